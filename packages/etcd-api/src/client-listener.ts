@@ -13,7 +13,7 @@ import {
   type TlsOptions,
 } from "node:tls";
 import { CodedError } from "@quorate/base";
-import type { GrpcServer } from "./grpc-server.ts";
+import type { GrpcServer } from "./grpc/grpc-server.ts";
 
 const HELLO_MS = 10_000;
 const PREFACE = Buffer.from("PRI * HTTP/2.0");

@@ -5,27 +5,27 @@
 import { createServer, type Server as HttpServer } from "node:http";
 import type { Socket } from "node:net";
 import { isEnding, letArrive, refuseClient } from "@quorate/http2";
-import { AccessCheck } from "./access-check.ts";
-import { AuthService, TOKEN_SECRET } from "./auth-service.ts";
-import { CallGate } from "./call-gate.ts";
+import { AccessCheck } from "./auth/access-check.ts";
+import { AuthService, TOKEN_SECRET } from "./auth/auth-service.ts";
+import { TokenKeeper, type TokenOptions } from "./auth/token-keeper.ts";
 import { ClientListener, type ClientTls, type ConnectionTargets } from "./client-listener.ts";
-import { ClusterService } from "./cluster-service.ts";
-import { ElectionService } from "./election-service.ts";
+import { ClusterService } from "./cluster/cluster-service.ts";
+import { MaintenanceService } from "./cluster/maintenance-service.ts";
 import type { EtcdBackend } from "./etcd-backend.ts";
-import { EtcdMetrics } from "./etcd-metrics.ts";
-import { GrpcServer, type SlowCalls } from "./grpc-server.ts";
-import { HealthEndpoints } from "./health-endpoints.ts";
-import { HealthService } from "./health-service.ts";
-import { answerAccess, type HttpAccess } from "./http-access.ts";
-import type { HttpHandler, HttpRequest, HttpResponse } from "./http-exchange.ts";
-import { JsonGateway } from "./json-gateway.ts";
-import { KvService } from "./kv-service.ts";
-import { LeaseService } from "./lease-service.ts";
-import { LockService } from "./lock-service.ts";
-import { MaintenanceService } from "./maintenance-service.ts";
-import { type RpcMethod, rpcTable } from "./rpc-table.ts";
-import { TokenKeeper, type TokenOptions } from "./token-keeper.ts";
-import { WatchService } from "./watch-service.ts";
+import { GrpcServer, type SlowCalls } from "./grpc/grpc-server.ts";
+import { answerAccess, type HttpAccess } from "./http/http-access.ts";
+import type { HttpHandler, HttpRequest, HttpResponse } from "./http/http-exchange.ts";
+import { JsonGateway } from "./http/json-gateway.ts";
+import { KvService } from "./kv/kv-service.ts";
+import { ElectionService } from "./lease/election-service.ts";
+import { LeaseService } from "./lease/lease-service.ts";
+import { LockService } from "./lease/lock-service.ts";
+import { EtcdMetrics } from "./monitoring/etcd-metrics.ts";
+import { HealthEndpoints } from "./monitoring/health-endpoints.ts";
+import { HealthService } from "./monitoring/health-service.ts";
+import { CallGate } from "./rpc/call-gate.ts";
+import { type RpcMethod, rpcTable } from "./rpc/rpc-table.ts";
+import { WatchService } from "./watch/watch-service.ts";
 
 /** What the surface is to be; defaults are etcd's. */
 export interface EtcdApiOptions {

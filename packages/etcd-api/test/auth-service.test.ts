@@ -1,7 +1,7 @@
 import { generateKeyPairSync } from "node:crypto";
 import test from "ava";
+import { hashPassword, isPassword } from "../src/auth/password-hash.ts";
 import { JwtSigner } from "../src/index.ts";
-import { hashPassword, isPassword } from "../src/password-hash.ts";
 import { b, openSurface, type Surface } from "./surface.ts";
 
 /** Of "wonder", as etcd 3.6 and as quorate 0.1.0 have made them. */

@@ -1,6 +1,6 @@
 import { CodedError } from "@quorate/base";
 import test from "ava";
-import { codeOfRpcError, findRpcError, rpcErrorOf } from "../src/rpc-error.ts";
+import { codeOfRpcError, findRpcError, rpcErrorOf } from "../src/rpc/rpc-error.ts";
 
 /** etcd's rpctypes that our codes stand for: what its clients compare. */
 const TABLE = `

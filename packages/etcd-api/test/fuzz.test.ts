@@ -6,9 +6,9 @@ import { once } from "node:events";
 import { type ClientHttp2Session, connect } from "node:http2";
 import { type Random, seededRandom } from "@quorate/base";
 import test from "ava";
+import { type MessageName, messageCodec, planOf } from "../src/codec/message-codec.ts";
 import { SERVICES } from "../src/generated/etcd-messages.ts";
-import { frameMessage } from "../src/grpc-framing.ts";
-import { type MessageName, messageCodec, planOf } from "../src/message-codec.ts";
+import { frameMessage } from "../src/grpc/grpc-framing.ts";
 import { b, openSurface } from "./surface.ts";
 
 const BODIES = Number(process.env["FUZZ_BODIES"] ?? 1_500);

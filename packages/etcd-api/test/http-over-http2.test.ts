@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { type ClientHttp2Session, connect, type IncomingHttpHeaders } from "node:http2";
 import test, { type ExecutionContext } from "ava";
-import { frameMessage } from "../src/grpc-framing.ts";
-import { messageCodec } from "../src/message-codec.ts";
+import { messageCodec } from "../src/codec/message-codec.ts";
+import { frameMessage } from "../src/grpc/grpc-framing.ts";
 import { b, openSurface, type Surface } from "./surface.ts";
 
 function sessionTo(t: ExecutionContext, url: string): ClientHttp2Session {

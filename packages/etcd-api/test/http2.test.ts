@@ -3,8 +3,8 @@ import { connect as connectHttp2, constants } from "node:http2";
 import { connect, type Socket } from "node:net";
 import { gzipSync } from "node:zlib";
 import test from "ava";
-import { frameMessage } from "../src/grpc-framing.ts";
-import { messageCodec } from "../src/message-codec.ts";
+import { messageCodec } from "../src/codec/message-codec.ts";
+import { frameMessage } from "../src/grpc/grpc-framing.ts";
 import { b, openSurface, type Surface } from "./surface.ts";
 
 const bytes = (hex: string) => Buffer.from(hex.replaceAll(" ", ""), "hex");

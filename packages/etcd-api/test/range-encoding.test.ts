@@ -1,8 +1,8 @@
 import test from "ava";
 import fc from "fast-check";
-import { headerMessage, rangeMessage } from "../src/kv-messages.ts";
-import { messageCodec } from "../src/message-codec.ts";
-import { encodeRange } from "../src/range-encoding.ts";
+import { messageCodec } from "../src/codec/message-codec.ts";
+import { headerMessage, rangeMessage } from "../src/kv/kv-messages.ts";
+import { encodeRange } from "../src/kv/range-encoding.ts";
 
 const codec = messageCodec("etcdserverpb.RangeResponse");
 const bytes = fc.uint8Array({ maxLength: 300 });

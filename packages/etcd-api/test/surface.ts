@@ -1,9 +1,9 @@
 /** The surface on a member in memory, and a real gRPC client of it that speaks our generated tables. */
 import { Client, type ClientDuplexStream, credentials, Metadata, type ServiceError } from "@grpc/grpc-js";
 import type { ExecutionContext } from "ava";
+import { type Encodable, type MessageName, messageCodec } from "../src/codec/message-codec.ts";
 import type * as pb from "../src/generated/etcd-types.ts";
 import { type EtcdApi, type EtcdApiOptions, type EtcdBackend, startEtcdApi } from "../src/index.ts";
-import { type Encodable, type MessageName, messageCodec } from "../src/message-codec.ts";
 import { localBackend } from "./local-backend.ts";
 
 /** Bound: an answer that does not come fails its test. */

@@ -1,6 +1,6 @@
 import type { AuthStore } from "@quorate/mvcc";
 import test from "ava";
-import { TokenKeeper } from "../src/token-keeper.ts";
+import { TokenKeeper } from "../src/auth/token-keeper.ts";
 
 test("a simple token holds as long as it is used, and ends some time after", (t) => {
   const auth = { revision: 7, findUser: () => ({ tokensSince: 3 }) } as unknown as AuthStore;

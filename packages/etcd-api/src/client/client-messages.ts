@@ -19,8 +19,8 @@ import type {
   TxnResponse,
   WatchRequest,
 } from "@quorate/mvcc";
+import type { Partially } from "../codec/message-codec.ts";
 import type * as pb from "../generated/etcd-types.ts";
-import type { Partially } from "../message-codec.ts";
 
 const SORT_ORDERS: Readonly<Record<SortOrder, number>> = { none: 0, ascend: 1, descend: 2 };
 const SORT_TARGETS: Readonly<Record<SortTarget, number>> = {

@@ -1,5 +1,5 @@
 /** The methods of etcd that our client calls, with the codecs of their messages. */
-import { type MessageCodec, type MessageName, messageCodec } from "../message-codec.ts";
+import { type MessageCodec, type MessageName, messageCodec } from "../codec/message-codec.ts";
 
 /** One method, as gRPC wants it. */
 export interface ClientMethod<Request extends MessageName, Response extends MessageName> {

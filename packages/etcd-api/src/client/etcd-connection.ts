@@ -14,9 +14,9 @@ import {
   type ServiceError,
 } from "@grpc/grpc-js";
 import type { Clock } from "@quorate/base";
+import type { Encodable, MessageName } from "../codec/message-codec.ts";
 import type { MessageTypes, StatusResponse } from "../generated/etcd-types.ts";
-import type { Encodable, MessageName } from "../message-codec.ts";
-import { GRPC } from "../rpc-error.ts";
+import { GRPC } from "../rpc/rpc-error.ts";
 import { type ClientMethod, METHODS } from "./client-methods.ts";
 import type { EndpointAddress } from "./endpoint-address.ts";
 import { EtcdFailure, failureOf, type Outcome } from "./etcd-failure.ts";

@@ -1,6 +1,6 @@
 /** What went wrong with a call to an etcd, and whether it may be made again elsewhere. */
 import { CodedError } from "@quorate/base";
-import { codeOfRpcError, GRPC } from "../rpc-error.ts";
+import { codeOfRpcError, GRPC } from "../rpc/rpc-error.ts";
 
 /**
  * - `answered`: the server has decided; asking again gives the same.

@@ -9,8 +9,8 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { type Clock, CodedError } from "@quorate/base";
 import type * as kv from "@quorate/mvcc";
+import type { Encodable, MessageName } from "../codec/message-codec.ts";
 import type { MessageTypes } from "../generated/etcd-types.ts";
-import type { Encodable, MessageName } from "../message-codec.ts";
 import {
   deleteRangeMessage,
   deleteRangeResponse,

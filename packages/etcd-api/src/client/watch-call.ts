@@ -11,7 +11,7 @@ import type { ServiceError } from "@grpc/grpc-js";
 import { type Clock, CodedError, messageOf, type Timer } from "@quorate/base";
 import type { Change, Revision, Watch, WatchRequest, WatchSink } from "@quorate/mvcc";
 import type * as pb from "../generated/etcd-types.ts";
-import { codeOfRpcError, GRPC, GRPC_NAMES } from "../rpc-error.ts";
+import { codeOfRpcError, GRPC, GRPC_NAMES } from "../rpc/rpc-error.ts";
 import { changeOf, watchMessage } from "./client-messages.ts";
 import { EtcdFailure, failureOf } from "./etcd-failure.ts";
 import type { ProgressMark } from "./progress-mark.ts";

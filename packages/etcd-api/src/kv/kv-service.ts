@@ -1,0 +1,103 @@
+/** etcd's KV service over the Kv port. */
+import type { Kv, RangeRequest } from "@quorate/mvcc";
+import { type AccessCheck, timeoutOf } from "../auth/access-check.ts";
+import type { EtcdBackend } from "../etcd-backend.ts";
+import type * as pb from "../generated/etcd-types.ts";
+import {
+  type MessageStream,
+  onlyRequest,
+  type RpcCall,
+  type ServiceHandlers,
+  streaming,
+  unary,
+} from "../rpc/rpc-call.ts";
+import {
+  deleteRangeMessage,
+  deleteRangeRequest,
+  headerMessage,
+  putMessage,
+  putRequest,
+  rangeRequest,
+  txnMessage,
+  txnRequest,
+} from "./kv-messages.ts";
+import { encodeRange } from "./range-encoding.ts";
+import { streamRange } from "./range-stream.ts";
+import { TurnBudget } from "./turn-budget.ts";
+
+/** The handlers of etcdserverpb.KV. */
+export class KvService {
+  readonly #kv: Kv;
+  readonly #access: AccessCheck;
+  readonly #turns = new TurnBudget();
+
+  constructor(backend: EtcdBackend, access: AccessCheck) {
+    this.#kv = backend.kv;
+    this.#access = access;
+  }
+
+  handlers(): ServiceHandlers {
+    return {
+      Range: unary((message: pb.RangeRequest, call) => this.#range(message, call)),
+      RangeStream: streaming((stream: MessageStream<pb.RangeRequest, pb.RangeStreamResponse>, call) =>
+        this.#rangeStream(stream, call),
+      ),
+      Put: unary((message: pb.PutRequest, call) => this.#put(message, call)),
+      DeleteRange: unary((message: pb.DeleteRangeRequest, call) => this.#deleteRange(message, call)),
+      Txn: unary((message: pb.TxnRequest, call) => this.#txn(message, call)),
+      Compact: unary((message: pb.CompactionRequest, call) => this.#compact(message, call)),
+    };
+  }
+
+  async #range(message: pb.RangeRequest, call: RpcCall) {
+    const request = rangeRequest(message);
+    const caller = this.#access.callerOf(call);
+    this.#access.checkRead(caller, request.key, request.rangeEnd);
+    const options = timeoutOf(call);
+    if (!request.serializable) await this.#kv.barrier(options);
+    if (request.rangeEnd) await this.#turns.whenFree();
+    // What has been waited for holds for the read that follows in the same turn.
+    const response = await this.#turns.spend(() => this.#kv.range({ ...request, serializable: true }));
+    this.#access.checkUnchanged(caller);
+    return this.#turns.spend(() => encodeRange(response));
+  }
+
+  async #rangeStream(
+    stream: MessageStream<pb.RangeRequest, pb.RangeStreamResponse>,
+    call: RpcCall,
+  ): Promise<void> {
+    const request = rangeRequest(await onlyRequest(stream));
+    const caller = this.#access.callerOf(call);
+    this.#access.checkRead(caller, request.key, request.rangeEnd);
+    if (!request.serializable) await this.#kv.barrier(timeoutOf(call));
+    const read = async (part: RangeRequest) => {
+      await this.#turns.whenFree();
+      const response = await this.#turns.spend(() => this.#kv.range({ ...part, serializable: true }));
+      this.#access.checkUnchanged(caller);
+      return response;
+    };
+    await streamRange(request, read, stream, call.signal);
+  }
+
+  async #put(message: pb.PutRequest, call: RpcCall) {
+    const response = await this.#kv.put(putRequest(message), this.#access.optionsOf(call));
+    return putMessage(response, headerMessage(response.header));
+  }
+
+  async #deleteRange(message: pb.DeleteRangeRequest, call: RpcCall) {
+    const response = await this.#kv.deleteRange(deleteRangeRequest(message), this.#access.optionsOf(call));
+    return deleteRangeMessage(response, headerMessage(response.header));
+  }
+
+  async #txn(message: pb.TxnRequest, call: RpcCall) {
+    const response = await this.#kv.txn(txnRequest(message), this.#access.optionsOf(call));
+    return txnMessage(response, headerMessage(response.header));
+  }
+
+  async #compact(message: pb.CompactionRequest, call: RpcCall) {
+    this.#access.checkAdmin(call);
+    const options = this.#access.optionsOf(call);
+    const request = { revision: message.revision, physical: message.physical };
+    return { header: headerMessage(await this.#kv.compact(request, options)) };
+  }
+}
