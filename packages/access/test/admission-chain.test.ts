@@ -9,8 +9,17 @@ const resource = schema.findResource("", "v1", "configmaps")!;
 
 function request(object: KubernetesObject): AdmissionRequest {
   return {
-    ...{ operation: "CREATE", resource, subresource: "", kind: resource, namespace: "default", name: "a" },
-    ...{ user: admin, dryRun: false, object, oldObject: undefined, warn: () => undefined },
+    operation: "CREATE",
+    resource,
+    subresource: "",
+    kind: resource,
+    namespace: "default",
+    name: "a",
+    user: admin,
+    dryRun: false,
+    object,
+    oldObject: undefined,
+    warn: () => undefined,
   };
 }
 

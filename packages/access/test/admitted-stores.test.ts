@@ -26,7 +26,10 @@ test(
     } as const;
     const by = { ...context, userName: "x", userGroups: [] };
     const map = (name: string): KubernetesObject => ({
-      ...{ kind: "ConfigMap", apiVersion: "v1", metadata: { name }, data: { a: "1" } },
+      kind: "ConfigMap",
+      apiVersion: "v1",
+      metadata: { name },
+      data: { a: "1" },
     });
     await maps.create(map("m"), by);
     await maps.update("default", "m", (current) => ({ ...current!, data: { a: "2" } }), by);

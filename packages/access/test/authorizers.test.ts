@@ -51,7 +51,8 @@ function open(t: ExecutionContext, authorizers: readonly AuthorizerSettings[], p
   const opened = openAuthorization(settings, { clock, log: silent, meter, serverId: "", rbac, node });
   t.teardown(() => opened.close());
   return {
-    ...{ clock, counts },
+    clock,
+    counts,
     ask: async (wanted: AccessAttributes, user = jane) => opened.authorize(user, wanted),
   };
 }
@@ -77,8 +78,14 @@ async function webhook(t: ExecutionContext, answer: (asked: Asked) => JsonObject
   await once(server, "listening");
   t.teardown(() => server.close());
   const settings: WebhookAuthorizerSettings = {
-    ...{ type: "Webhook", name: "hook", version: "v1", timeoutMs: 10_000, onFailure: "noOpinion" },
-    ...{ allowedTtlMs: 300_000, refusedTtlMs: 30_000, matchConditions: [] },
+    type: "Webhook",
+    name: "hook",
+    version: "v1",
+    timeoutMs: 10_000,
+    onFailure: "noOpinion",
+    allowedTtlMs: 300_000,
+    refusedTtlMs: 30_000,
+    matchConditions: [],
     endpoint: { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/` },
   };
   return { asked, settings };
@@ -135,10 +142,15 @@ test("a webhook is sent what the reference sends, and its answers count for thei
   };
   t.is(await decisions(), "allow,noOpinion");
   t.deepEqual(asked[0], {
-    ...{ kind: "SubjectAccessReview", apiVersion: "authorization.k8s.io/v1beta1", metadata: {} },
+    kind: "SubjectAccessReview",
+    apiVersion: "authorization.k8s.io/v1beta1",
+    metadata: {},
     spec: {
       resourceAttributes: {
-        ...{ namespace: "dev", verb: "list", version: "v1", resource: "pods" },
+        namespace: "dev",
+        verb: "list",
+        version: "v1",
+        resource: "pods",
         fieldSelector: {
           requirements: [
             { key: "spec.nodeName", operator: "In", values: ["n1"] },
@@ -201,7 +213,13 @@ test("a changed list is in force with the next request, a bad one never", async 
   const opened = openAuthorization(
     { authorizers: await read(file), file: { path: "authorization.yaml", hash: "1" } },
     {
-      ...{ clock, log: silent, meter, serverId: "", rbac, node, read },
+      clock,
+      log: silent,
+      meter,
+      serverId: "",
+      rbac,
+      node,
+      read,
       source: { stamp: async () => file.hash, read: async () => file },
     },
   );

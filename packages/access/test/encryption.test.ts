@@ -38,7 +38,10 @@ async function open(t: ExecutionContext, file: ConfigurationFile, options: Optio
   const encryption = await openEncryption(
     { ...file, path: "encryption.yaml", isReloaded: options.later !== undefined },
     {
-      ...{ kv: stored, schema: builtinSchema(), clock: options.clock ?? new SystemClock(), log: silent },
+      kv: stored,
+      schema: builtinSchema(),
+      clock: options.clock ?? new SystemClock(),
+      log: silent,
       source: { stamp: async () => later().hash, read: async () => later() },
     },
   );

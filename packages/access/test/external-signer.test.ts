@@ -8,8 +8,12 @@ import { SigningProgram } from "./support/signing-program.ts";
 
 const OPTIONS = { issuer: "https://cluster", signingKey: "", clock: new SystemClock() };
 const WISH = {
-  ...{ namespace: "default", account: { name: "robot", uid: "7" }, audiences: ["vault"] },
-  ...{ expirationSeconds: 600, warnAfterSeconds: 0, bindings: {} },
+  namespace: "default",
+  account: { name: "robot", uid: "7" },
+  audiences: ["vault"],
+  expirationSeconds: 600,
+  warnAfterSeconds: 0,
+  bindings: {},
 };
 
 async function started(t: ExecutionContext): Promise<{ program: SigningProgram; socket: string }> {

@@ -8,7 +8,9 @@ const apiVersion = "admissionregistration.k8s.io/v1";
 const resourceRules = [{ apiGroups: ["*"], apiVersions: ["*"], operations: ["*"], resources: ["*"] }];
 
 const policy = (name: string, more: object = {}) => ({
-  ...{ apiVersion, kind: "ValidatingAdmissionPolicy", metadata: { name } },
+  apiVersion,
+  kind: "ValidatingAdmissionPolicy",
+  metadata: { name },
   spec: {
     matchConstraints: { resourceRules },
     validations: [{ expression: "object.metadata.name != 'kept'", message: "kept" }],
@@ -16,7 +18,9 @@ const policy = (name: string, more: object = {}) => ({
   },
 });
 const binding = (policyName: string, more: object = {}) => ({
-  ...{ apiVersion, kind: "ValidatingAdmissionPolicyBinding", metadata: { name: "b.static.k8s.io" } },
+  apiVersion,
+  kind: "ValidatingAdmissionPolicyBinding",
+  metadata: { name: "b.static.k8s.io" },
   spec: { policyName, validationActions: ["Deny"], ...more },
 });
 

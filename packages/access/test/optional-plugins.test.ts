@@ -5,7 +5,9 @@ import { refusalOf, test, withFixture } from "./support/with-fixture.ts";
 
 function pod(spec: object = {}, metadata: object = {}): KubernetesObject {
   return {
-    ...{ kind: "Pod", apiVersion: "v1", metadata: { name: "p", ...metadata } },
+    kind: "Pod",
+    apiVersion: "v1",
+    metadata: { name: "p", ...metadata },
     spec: { containers: [{ name: "c", image: "i" }], ...spec },
   } as unknown as KubernetesObject;
 }
@@ -143,10 +145,12 @@ testPlugin(
     t.regex(told, /conflict with its cluster whitelist/);
   },
   {
-    ...{ kind: "Configuration", apiVersion: "podtolerationrestriction.admission.k8s.io/v1alpha1" },
+    kind: "Configuration",
+    apiVersion: "podtolerationrestriction.admission.k8s.io/v1alpha1",
     default: [{ key: "gpu", operator: "Exists" }],
     whitelist: ["gpu", "node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"].map((key) => ({
-      ...{ key, operator: "Exists" },
+      key,
+      operator: "Exists",
     })),
   },
 );
@@ -166,7 +170,8 @@ testPlugin(
     await event("b");
   },
   {
-    ...{ kind: "Configuration", apiVersion: "eventratelimit.admission.k8s.io/v1alpha1" },
+    kind: "Configuration",
+    apiVersion: "eventratelimit.admission.k8s.io/v1alpha1",
     limits: [{ type: "Namespace", qps: 1, burst: 2 }],
   },
 );
@@ -190,10 +195,12 @@ testPlugin(
     t.regex(named, /insufficient quota to match these scopes: \[\{PriorityClass In \[x\]\}\]/);
   },
   {
-    ...{ kind: "ResourceQuotaConfiguration", apiVersion: "apiserver.config.k8s.io/v1" },
+    kind: "ResourceQuotaConfiguration",
+    apiVersion: "apiserver.config.k8s.io/v1",
     limitedResources: [
       {
-        ...{ resource: "pods", matchContains: ["example.com/gpu"] },
+        resource: "pods",
+        matchContains: ["example.com/gpu"],
         matchScopes: [{ scopeName: "PriorityClass", operator: "In", values: ["x"] }],
       },
     ],
@@ -204,7 +211,8 @@ test(
   "pods carry the zone of their node, and grow no further than it can bear",
   withFixture(async (t, { add, admit, schema }) => {
     await add({
-      ...{ kind: "Node", apiVersion: "v1" },
+      kind: "Node",
+      apiVersion: "v1",
       metadata: { name: "n", labels: { "topology.kubernetes.io/zone": "a", other: "b" } },
       status: { allocatable: { cpu: "2", memory: "1Gi" } },
     });
@@ -215,7 +223,8 @@ test(
       target: { kind: "Node", name: "n" },
     };
     const bound = await admit(binding as KubernetesObject, {
-      ...{ resource: schema.findResourceOfKind("", "v1", "Pod")!, subresource: "binding" },
+      resource: schema.findResourceOfKind("", "v1", "Pod")!,
+      subresource: "binding",
     });
     t.deepEqual(bound.metadata.labels, { "topology.kubernetes.io/zone": "a" });
     const sized = (cpu: string, more: object = {}) =>

@@ -10,7 +10,9 @@ test(
   withFixture(
     async (t, fixture) => {
       const policy = (kind: string) => ({
-        ...{ apiVersion, kind: "ValidatingAdmissionPolicy", metadata: { name: "p" } },
+        apiVersion,
+        kind: "ValidatingAdmissionPolicy",
+        metadata: { name: "p" },
         spec: { paramKind: { apiVersion: "v1", kind } },
       });
       await fixture.admit(policy("ConfigMap"), { user: jane });
@@ -24,7 +26,9 @@ test(
       const { paramKind } = policy("ConfigMap").spec;
       await enforce(fixture, "Validating", { spec: { paramKind, validations: [{ expression: "true" }] } });
       const binding = (name: string) => ({
-        ...{ apiVersion, kind: "ValidatingAdmissionPolicyBinding", metadata: { name: "b" } },
+        apiVersion,
+        kind: "ValidatingAdmissionPolicyBinding",
+        metadata: { name: "b" },
         spec: { policyName: "p", paramRef: { name, namespace: "default" } },
       });
       await fixture.admit(binding("limits"), { user: jane });

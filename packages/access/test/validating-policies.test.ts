@@ -127,7 +127,8 @@ test(
     await enforce(fixture, "Validating", { spec });
     await refusalOf(t, () => fixture.admit(configMap()));
     const policy = await fixture.add({
-      ...{ apiVersion: "admissionregistration.k8s.io/v1", kind: "ValidatingAdmissionPolicyBinding" },
+      apiVersion: "admissionregistration.k8s.io/v1",
+      kind: "ValidatingAdmissionPolicyBinding",
       metadata: { name: "other" },
       spec: { policyName: "p", validationActions: ["Deny"] },
     });

@@ -71,7 +71,10 @@ test(
     await fixture.add(bootstrap("strang", { "auth-extra-groups": "system:masters" }));
 
     const wish: TokenWish = {
-      ...{ namespace: "default", audiences: [ISSUER], expirationSeconds: 3_600, warnAfterSeconds: 0 },
+      namespace: "default",
+      audiences: [ISSUER],
+      expirationSeconds: 3_600,
+      warnAfterSeconds: 0,
       account: { name: "robot", uid: robot.metadata.uid! },
       bindings: {},
     };
@@ -158,7 +161,9 @@ test(
     }
     t.is(refusals.size, wrong.length, "each kind was tried");
     const known = await authenticator.authenticate({
-      ...{ certificate: undefined, path: "/api", headers: { authorization: `Bearer ${right}` } },
+      certificate: undefined,
+      path: "/api",
+      headers: { authorization: `Bearer ${right}` },
     });
     t.is(known?.name, "system:serviceaccount:default:robot");
     const message = "invalid username/password combination";

@@ -51,7 +51,8 @@ test("APIServices are those of the versions that are served", async (t) => {
   });
   const plane = { ...(await controlPlane(t)), schema };
   const former = {
-    ...{ kind: "APIService", apiVersion: "apiregistration.k8s.io/v1" },
+    kind: "APIService",
+    apiVersion: "apiregistration.k8s.io/v1",
     metadata: { name: "v1.batch", labels: { "kube-aggregator.kubernetes.io/automanaged": "onstart" } },
     spec: { group: "batch", version: "v1", groupPriorityMinimum: 17_400, versionPriority: 15 },
   };

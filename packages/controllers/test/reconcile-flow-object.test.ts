@@ -47,7 +47,10 @@ test("what an older server made for itself goes, what people made stays", async 
   const store = plane.store(group, "prioritylevelconfigurations");
   const spec = { type: "Limited", limited: { limitResponse: { type: "Reject" } } };
   for (const [name, metadata] of Object.entries({
-    ...{ current: said("true"), former: said("true"), kept: said("false"), mine: {} },
+    current: said("true"),
+    former: said("true"),
+    kept: said("false"),
+    mine: {},
   })) {
     await plane.create(group, "prioritylevelconfigurations", level(name, spec, metadata));
   }

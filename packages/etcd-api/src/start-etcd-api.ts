@@ -118,7 +118,7 @@ export async function startEtcdApi(options: EtcdApiOptions): Promise<EtcdApi> {
   const withoutGateway = httpHandler(httpAccess, endpoints, undefined);
   const serverOptions = {
     maxRequestBytes,
-    ...(options.slowCalls ? { slowCalls: options.slowCalls } : {}),
+    slowCalls: options.slowCalls,
     maxConcurrentStreams: options.maxConcurrentStreams ?? 2 ** 31 - 1,
     keepAliveIntervalMs: options.keepAliveIntervalMs ?? KEEP_ALIVE_INTERVAL_MS,
     keepAliveTimeoutMs: options.keepAliveTimeoutMs ?? KEEP_ALIVE_TIMEOUT_MS,

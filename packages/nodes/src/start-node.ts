@@ -53,12 +53,22 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   await mkdir(folder, { recursive: true });
   const api = new ApiConnection(options.api);
   const context: PodContext = {
-    ...{ api, log, folder, runsCommands, nodeName: name, hostIp: host },
+    api,
+    log,
+    folder,
+    runsCommands,
+    nodeName: name,
+    hostIp: host,
     isolation: await findIsolation(),
   };
   const pods = new NodePods(context);
   const server = new KubeletServer({
-    ...{ host, port: options.port ?? 0, tls: options.tls, nodeName: name, runsCommands, log },
+    host,
+    port: options.port ?? 0,
+    tls: options.tls,
+    nodeName: name,
+    runsCommands,
+    log,
     rights: new ClientRights(api, name),
     find: (namespace, pod) => pods.find(namespace, pod),
   });

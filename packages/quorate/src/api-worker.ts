@@ -87,7 +87,7 @@ async function report(id: number, hasRequests: boolean): Promise<void> {
   const flows = door?.server.flows();
   const delaySeconds = delay.takeP999();
   const requests = hasRequests && door ? { requests: door.server.requests() } : {};
-  const report = { metrics, delaySeconds, ...(flows && { flows }), ...requests };
+  const report = { metrics, delaySeconds, flows, ...requests };
   await tell({ type: "reported", id, report });
 }
 

@@ -196,7 +196,7 @@ export async function startControlPlane(options: ControlPlaneOptions = {}): Prom
       authority: authority.certificate,
       admin: credentials,
       members: [{ name: "test", endpoint: url }],
-      ...(user !== undefined && { user }),
+      user,
     });
   const kubeconfig = kubeconfigOf(admin);
   const users: Record<string, PlaneUser> = {};

@@ -96,7 +96,7 @@ export class ObjectFollower {
         namespace: "",
         resourceVersion: "0",
         allowBookmarks: false,
-        ...(fieldSelector && { fieldSelector }),
+        fieldSelector,
       });
       if (this.#isOver(run)) {
         watch.close();

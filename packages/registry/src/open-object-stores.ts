@@ -2,6 +2,7 @@
  * All stores of one server over one Kv: one feed, one cache a key prefix, and the stores that stand on them
  * (`store-directory.ts`). The schema follows the definitions of custom resources that the feed brings.
  */
+
 import { type Clock, CodedError, type Random, type Timer } from "@quorate/base";
 import type { Kv } from "@quorate/mvcc";
 import type { ResourceTable, SchemaRegistry } from "@quorate/schema";
@@ -12,6 +13,7 @@ import { openServiceHooks } from "./kinds/open-service-hooks.ts";
 import { statusOfKvError } from "./kv-status.ts";
 import { LeasePool } from "./lease-pool.ts";
 import type { ObjectStores, ResourceExtent, ResourceStatistics, ResourceStore } from "./resource-store.ts";
+import { STORE_DEFAULTS } from "./store-defaults.ts";
 import { StoreDirectory } from "./store-directory.ts";
 import type { ConvertObjects } from "./versions/object-converter.ts";
 
@@ -48,7 +50,6 @@ export interface ObjectStoresOptions {
 /** Past states that nobody has asked for this long are forgotten: no page of a list comes so late. */
 const STATES_KEPT_MS = 300_000;
 const REQUEST_TIMEOUT_MS = 10_000;
-const EVENT_TTL_SECONDS = 3_600;
 
 /** Starts to load at once; `ready` tells when that is done. Owns none of what it is given. */
 export function openObjectStores(options: ObjectStoresOptions): ObjectStores {
@@ -67,7 +68,7 @@ class KvObjectStores implements ObjectStores {
 
   constructor(options: ObjectStoresOptions) {
     const { kv, clock, schema, random, serviceCidrs, nodePorts, convert, isStale } = options;
-    const root = `${options.root ?? "/registry"}/`;
+    const root = `${options.root ?? STORE_DEFAULTS.root}/`;
     const feed = new ChangeFeed(kv, clock, root);
     const freshness = new CacheFreshness(feed, clock, options.requestTimeoutMs ?? REQUEST_TIMEOUT_MS);
     const started = () => this.#started;
@@ -80,8 +81,17 @@ class KvObjectStores implements ObjectStores {
     this.#feed = feed;
     this.#freshness = freshness;
     this.#directory = new StoreDirectory({
-      ...{ kv, schema, clock, random, root, feed, freshness, started, convert, isStale },
-      eventLeases: new LeasePool(kv, clock, options.eventTtlSeconds ?? EVENT_TTL_SECONDS),
+      kv,
+      schema,
+      clock,
+      random,
+      root,
+      feed,
+      freshness,
+      started,
+      convert,
+      isStale,
+      eventLeases: new LeasePool(kv, clock, options.eventTtlSeconds ?? STORE_DEFAULTS.eventTtlSeconds),
       onChangeOf: (resource) => (isDefinitions(resource) ? (key) => definitions.changed(key) : undefined),
     });
     const cacheOf = (group: string, resource: string) => this.#directory.cacheOf(group, resource);

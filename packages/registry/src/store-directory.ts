@@ -220,7 +220,7 @@ export class StoreDirectory {
       cached: (key: string) => cache.tree.get(key),
       decode: (object: CachedObject) => object.decode(),
       encode: encodeStored,
-      ...(isStale && { isStale: (key: string) => isStale(cache.prefix + key) }),
+      isStale: isStale && ((key: string) => isStale(cache.prefix + key)),
     };
     const watcher = new ObjectWatcher(base, resource, kind);
     this.#watchers.add(watcher);

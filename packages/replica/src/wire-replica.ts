@@ -90,7 +90,9 @@ export function wireReplica(
         if (plain.op === "lease-grant" && result.ok) leases.granted(plain.id);
       },
       membershipChanged: loop.connectPeers,
-      ...{ applied: loop.applied, failed, wake },
+      applied: loop.applied,
+      failed,
+      wake,
     },
   );
   const membership = () => applier.state.membership;
@@ -111,17 +113,27 @@ export function wireReplica(
   const outbox = new PeerOutbox(transport);
   const ages = new ConnectionAges(isConnected, clock.now());
   const changes = new MemberChanges({
-    ...{ raft, membership, self, isConnected, wake },
+    raft,
+    membership,
+    self,
+    isConnected,
+    wake,
     strict: options.strictReconfigCheck ?? true,
     isStable: (member) => ages.isConnectedFor(member, options.healthIntervalMs ?? 0),
   });
   const knownLeader = new KnownLeader({
-    ...{ self, leases, changes, reads, now, note },
+    self,
+    leases,
+    changes,
+    reads,
+    now,
+    note,
     leaderChanged: (leader) => options.leaderChanged?.(leader),
   });
   const leader = () => knownLeader.leader;
   const upkeep = new Upkeep({
-    ...{ options, note },
+    options,
+    note,
     state: () => applier.state,
     propose: loop.propose,
     ask: loop.askLeader,
@@ -129,7 +141,13 @@ export function wireReplica(
     now: clock.now(),
   });
   const duties = new LeaderDuties({
-    ...{ self, clock, transferMs, leases, changes, membership, leader },
+    self,
+    clock,
+    transferMs,
+    leases,
+    changes,
+    membership,
+    leader,
     barrier: loop.barrier,
     hash: (revision) => upkeep.hash(revision),
     transfer: (to) => {
@@ -139,23 +157,42 @@ export function wireReplica(
   });
 
   const attempts = new ProposalAttempts({
-    ...{ self, session, isConnected },
+    self,
+    session,
+    isConnected,
     queue: proposals,
     raft: () => raft.head,
     append: (entries) => raft.propose(entries) === "accepted",
     send: (to, message) => transport.send(to, [message]),
   });
   const calls = new LeaderCalls({
-    ...{ clock, session, self, leader },
+    clock,
+    session,
+    self,
+    leader,
     carryOut: (call) => duties.carryOut(call),
     send: (to, message) => outbox.add(to, message),
   });
   const inbox = new PeerInbox({
-    ...{ self, raft, attempts, calls, note },
+    self,
+    raft,
+    attempts,
+    calls,
+    note,
     isRemoved: (member) => membership().isRemoved(member),
   });
   const snapshots = new SnapshotExchange({
-    ...{ self, raft, raftLog, writer, transport, counts, now, guard, wake, note, failed },
+    self,
+    raft,
+    raftLog,
+    writer,
+    transport,
+    counts,
+    now,
+    guard,
+    wake,
+    note,
+    failed,
     storage: options.state,
     storeOptions: storeOptionsOf(options),
     takeReadies: loop.takeReadies,
@@ -163,7 +200,9 @@ export function wireReplica(
     applied: loop.applied,
   });
   const trimmer = new LogTrimmer(options.trim ?? DEFAULT_TRIM, {
-    ...{ log: raftLog, writer, snapshots },
+    log: raftLog,
+    writer,
+    snapshots,
     isShort: () => upkeep.isShortOfSpace,
   });
 

@@ -93,7 +93,7 @@ export function builtinSchema(options: BuiltinSchemaOptions = {}): SchemaRegistr
     kinds: typeTables.kinds,
     findStruct: findBuiltinStruct,
     kindOf: tableKind,
-    ...(options.isHidden && { isHidden: options.isHidden }),
+    isHidden: options.isHidden,
   });
 }
 

@@ -137,7 +137,13 @@ class AdmittedStore implements ResourceStore {
     const kind = `${operation[0]}${operation.slice(1).toLowerCase()}Options`;
     const { resource } = this;
     return {
-      ...{ operation, resource, subresource, kind: resource, dryRun, object, oldObject },
+      operation,
+      resource,
+      subresource,
+      kind: resource,
+      dryRun,
+      object,
+      oldObject,
       namespace: resource.namespaced ? namespace || (oldObject?.metadata.namespace ?? "") : "",
       name: (object ?? oldObject)?.metadata.name ?? "",
       user: this.#user,

@@ -33,8 +33,11 @@ export interface EventLimit {
 const PLUGIN = "EventRateLimit";
 const CACHE_SIZE = 4096;
 const SHAPE = {
-  ...{ plugin: PLUGIN, kind: "Configuration", group: "eventratelimit.admission.k8s.io" },
-  ...{ versions: ["v1alpha1"], fields: ["limits"] },
+  plugin: PLUGIN,
+  kind: "Configuration",
+  group: "eventratelimit.admission.k8s.io",
+  versions: ["v1alpha1"],
+  fields: ["limits"],
 };
 
 /** Whose bucket an event takes from. */
@@ -111,7 +114,9 @@ function bucketOf(limit: EventLimit, buckets: Map<string, Bottleneck>, key: stri
   let bucket = buckets.get(key);
   if (bucket === undefined) {
     bucket = new Bottleneck({
-      ...{ reservoir: burst, reservoirIncreaseAmount: qps, reservoirIncreaseMaximum: burst },
+      reservoir: burst,
+      reservoirIncreaseAmount: qps,
+      reservoirIncreaseMaximum: burst,
       reservoirIncreaseInterval: 1_000,
     });
   } else buckets.delete(key);

@@ -21,8 +21,11 @@ export interface TolerationRestriction {
 const PLUGIN = "PodTolerationRestriction";
 const PREFIX = "scheduler.alpha.kubernetes.io/";
 const SHAPE = {
-  ...{ plugin: PLUGIN, kind: "Configuration", group: "podtolerationrestriction.admission.k8s.io" },
-  ...{ versions: ["v1alpha1"], fields: ["default", "whitelist"] },
+  plugin: PLUGIN,
+  kind: "Configuration",
+  group: "podtolerationrestriction.admission.k8s.io",
+  versions: ["v1alpha1"],
+  fields: ["default", "whitelist"],
 };
 const OPERATORS = ["", "Equal", "Exists", "Gt", "Lt"];
 const EFFECTS = ["", "NoSchedule", "PreferNoSchedule", "NoExecute"];

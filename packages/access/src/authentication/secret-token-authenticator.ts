@@ -131,8 +131,13 @@ export class SecretTokenAuthenticator implements TokenAuthenticator {
     if (this.#noted.size >= NOTED_MAX) this.#noted.clear();
     this.#noted.set(uid, day(now));
     const context: WriteContext = {
-      ...{ namespace, subresource: "" as const, dryRun: false, now: formatTime(now) },
-      ...{ userName: "system:apiserver", userGroups: ["system:masters"], manager: "kube-apiserver" },
+      namespace,
+      subresource: "" as const,
+      dryRun: false,
+      now: formatTime(now),
+      userName: "system:apiserver",
+      userGroups: ["system:masters"],
+      manager: "kube-apiserver",
     };
     try {
       await stores.store("", "secrets").update(

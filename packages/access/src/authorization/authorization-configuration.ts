@@ -70,7 +70,8 @@ function authorizerOf(given: JsonObject): ConfiguredAuthorizer {
   const ttlMs = (field: string, cache: string, initialMs: number): number =>
     webhook[cache] === false ? 0 : durationMs(webhook, field) || initialMs;
   return {
-    ...{ type, name },
+    type,
+    name,
     kubeconfig: stringIn(objectIn(webhook, "connectionInfo"), "kubeConfigFile"),
     version: stringIn(webhook, "subjectAccessReviewVersion") as "v1" | "v1beta1",
     timeoutMs: durationMs(webhook, "timeout"),

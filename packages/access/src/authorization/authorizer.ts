@@ -114,7 +114,7 @@ export class AuthorizerList implements Authorizer {
       resourceRules: all.flatMap((rules) => rules.resourceRules),
       nonResourceRules: all.flatMap((rules) => rules.nonResourceRules),
       incomplete: all.some((rules) => rules.incomplete),
-      ...(errors.length === 0 ? {} : { evaluationError: errors.join(", ") }),
+      evaluationError: errors.length === 0 ? undefined : errors.join(", "),
     };
   }
 }
@@ -127,6 +127,6 @@ function join(before: AccessAnswer, next: AccessAnswer, name: string | undefined
   return {
     decision: "noOpinion",
     reason: [before.reason, told].filter((reason) => reason !== "").join("\n"),
-    ...(errors.length === 0 ? {} : { evaluationError: errors.join(", ") }),
+    evaluationError: errors.length === 0 ? undefined : errors.join(", "),
   };
 }

@@ -128,7 +128,11 @@ class FollowedAuthorization implements RunningAuthorization {
     const metrics = new ConfigurationMetrics(meter, "authorization", hashText(serverId));
     metrics.configured(file.hash);
     return new FollowedFile({
-      ...{ clock, log, name: "--authorization-config", source, hash: file.hash },
+      clock,
+      log,
+      name: "--authorization-config",
+      source,
+      hash: file.hash,
       apply: async (changed) => {
         const { webhooks: former } = this.#current;
         this.#current = this.#open(await read(changed));

@@ -44,7 +44,10 @@ const FORM = {
         resources: ["text"],
         providers: [
           {
-            ...{ aesgcm: KEYS, aescbc: KEYS, secretbox: KEYS, identity: {} },
+            aesgcm: KEYS,
+            aescbc: KEYS,
+            secretbox: KEYS,
+            identity: {},
             kms: { apiVersion: "text", name: "text", cachesize: "number", endpoint: "text", timeout: "text" },
           },
         ],

@@ -1,8 +1,10 @@
 /**
  * Encryption at rest of one process: the store behind its configuration, reloads, and how the plugins are.
  */
+
 import { type Clock, type Log, messageOf } from "@quorate/base";
 import type { Kv } from "@quorate/mvcc";
+import { STORE_DEFAULTS } from "@quorate/registry/store-defaults";
 import type { SchemaRegistry } from "@quorate/schema";
 import { aggregateText } from "../configuration/aggregate-text.ts";
 import {
@@ -58,7 +60,7 @@ const RELOAD_HOOK = "start-encryption-provider-config-automatic-reload";
 /** Resolves once the plugins were asked; rejects with an Error where the configuration can't work. */
 export async function openEncryption(
   settings: EncryptionSettings,
-  { kv: stored, schema, root = "/registry", clock, log, source, ...options }: EncryptionOptions,
+  { kv: stored, schema, root = STORE_DEFAULTS.root, clock, log, source, ...options }: EncryptionOptions,
 ): Promise<RunningEncryption> {
   const { meter: given, serverId = "" } = options;
   const meter = given ? encryptionMetrics(given, serverId) : noEncryptionMeter;
@@ -85,7 +87,12 @@ export async function openEncryption(
   };
   const followed = settings.isReloaded
     ? new FollowedFile({
-        ...{ clock, log, name: "--encryption-provider-config", source, hash: settings.hash, apply },
+        clock,
+        log,
+        name: "--encryption-provider-config",
+        source,
+        hash: settings.hash,
+        apply,
         succeeded: (hash) => {
           meter.reloaded(true);
           meter.configured(hash);

@@ -54,8 +54,10 @@ export async function askWebhook(
   let redirects = 0;
   for (let tries = 1; ; ) {
     const answer = await exchange(client, body, {
-      ...{ path, method, leftMs: endsAt - performance.now() },
-      ...(traceparent !== undefined && { traceparent }),
+      path,
+      method,
+      leftMs: endsAt - performance.now(),
+      traceparent,
     });
     const next = redirectOf(client, answer);
     if (next !== undefined) {

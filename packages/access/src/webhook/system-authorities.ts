@@ -20,7 +20,9 @@ export interface ContextMaterial {
 /** The same for servers that are shown a certificate, or have an authority of their own. */
 export function contextOf({ ca, cert, key }: ContextMaterial): tls.SecureContext {
   return tls.createSecureContext({
-    ...{ ca: ca ?? systemAuthorities(), cert, key },
+    ca: ca ?? systemAuthorities(),
+    cert,
+    key,
     // Compat: a caBundle may hold the server's own certificate, signed by somebody who is not in it.
     allowPartialTrustChain: true,
   });

@@ -59,7 +59,7 @@ export class WebhookClient {
     const target = {
       host: hostname.replace(/^\[|\]$/g, ""),
       port: port === "" ? (isSecure ? HTTPS_PORT : HTTP_PORT) : Number(port),
-      ...(isSecure && { tls: { ca, cert, key, serverName, skipsVerification } }),
+      tls: isSecure ? { ca, cert, key, serverName, skipsVerification } : undefined,
     };
     this.#pool = shares === undefined ? new ConnectionPool(target) : shares.#pool;
     this.origin = `${protocol}//${endpoint.knownAs ?? host}`;

@@ -21,7 +21,9 @@ export async function enforce(
 ): Promise<void> {
   const object = (suffix: string, own: object) =>
     ({
-      ...{ apiVersion, kind: `${kind}AdmissionPolicy${suffix}`, metadata: { name } },
+      apiVersion,
+      kind: `${kind}AdmissionPolicy${suffix}`,
+      metadata: { name },
       spec: own as unknown as JsonObject,
     }) satisfies KubernetesObject;
   const operations = kind === "Mutating" ? ["CREATE", "UPDATE"] : ["*"];

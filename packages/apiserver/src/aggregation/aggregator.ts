@@ -81,8 +81,8 @@ export class Aggregator {
             "x-forwarded-proto": "https",
           }),
         },
-        ...(!info.isResource && { answerMs: DISCOVERY_MS }),
-        ...(refusesRedirects && { rewrite: refuseRedirect }),
+        answerMs: !info.isResource ? DISCOVERY_MS : undefined,
+        rewrite: refusesRedirects ? refuseRedirect : undefined,
       });
     } finally {
       done?.();

@@ -106,7 +106,7 @@ export class KeptDocuments<T> {
       const { question, read } = this.#kind;
       document = new KeptDocument(
         this.#clock,
-        (etag) => this.#client.ask(remote, { ...question(remote), ...(etag !== undefined && { etag }) }),
+        (etag) => this.#client.ask(remote, { ...question(remote), etag }),
         (answer) => read(answer, remote),
       );
       this.#documents.set(remote, document);

@@ -38,8 +38,8 @@ export function remoteApiOf({ metadata, spec, status }: KubernetesObject): Remot
     service: { namespace, name, port: numberIn(service, "port") || HTTPS_PORT },
     tls: {
       serverName: `${name}.${namespace}.svc`,
-      ...(ca !== "" && { ca }),
-      ...(isTrueIn(spec, "insecureSkipTLSVerify") && { skipsVerification: true }),
+      ca: ca === "" ? undefined : ca,
+      skipsVerification: isTrueIn(spec, "insecureSkipTLSVerify") ? true : undefined,
     },
     isAvailable: available?.status === "True",
     reason: stringIn(available, "reason"),

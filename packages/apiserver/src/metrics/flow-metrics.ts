@@ -56,7 +56,9 @@ function usageFamilies(control: FlowControl): Family[] {
     help: string,
     of: (usage: SchemaUsage) => number,
   ): Family => ({
-    ...{ name, type, help },
+    name,
+    type,
+    help,
     samples: () => all((usage) => [{ labels: labelsOf(usage), value: of(usage) }]),
   });
   const histogram = (
@@ -64,7 +66,9 @@ function usageFamilies(control: FlowControl): Family[] {
     help: string,
     of: (usage: SchemaUsage) => readonly (readonly [Labels, Distribution])[],
   ): Family => ({
-    ...{ name, type: "histogram", help },
+    name,
+    type: "histogram",
+    help,
     samples: () =>
       all((usage) =>
         of(usage).flatMap(([labels, from]) =>
@@ -121,7 +125,10 @@ function levelFamilies(control: FlowControl): Family[] {
     of: (level: Level) => number,
     aggregator?: Family["aggregator"],
   ): Family => ({
-    ...{ name, type: "gauge", help, ...(aggregator && { aggregator }) },
+    name,
+    type: "gauge",
+    help,
+    aggregator,
     samples: () =>
       [...control.levels.values()].map((level) => ({
         labels: { priority_level: level.name },
@@ -133,7 +140,9 @@ function levelFamilies(control: FlowControl): Family[] {
     help: string,
     of: (level: Level) => readonly (readonly [Labels, TimedRatio])[],
   ): Family => ({
-    ...{ name, type: "histogram", help },
+    name,
+    type: "histogram",
+    help,
     samples: () =>
       [...control.levels.values()].flatMap((level) =>
         of(level).flatMap(([labels, { times }]) =>
@@ -192,7 +201,10 @@ function levelFamilies(control: FlowControl): Family[] {
 /** Where the queues stand in which somebody waits; the second counts what runs from them, too. */
 function boundFamilies(control: FlowControl): Family[] {
   const bounds = (name: string, help: string, isDiscounted: boolean): Family => ({
-    ...{ name, type: "gauge", help, aggregator: "max" },
+    name,
+    type: "gauge",
+    help,
+    aggregator: "max",
     samples: () =>
       [...control.levels.values()].flatMap(({ name: level, queues }) => {
         const starts = queues.lines.map(
@@ -255,7 +267,10 @@ function register(registry: Registry, name: string, family: Family): void {
   const { help, type, samples } = family;
   const aggregator = family.aggregator ?? "sum";
   const metric = {
-    ...{ name, help, type, aggregator },
+    name,
+    help,
+    type,
+    aggregator,
     get: () => ({ name, help, type, aggregator, values: samples() }),
     reset: () => {},
   };

@@ -149,8 +149,13 @@ function labelsOf(exchange: Exchange): Record<string, string> {
   const isConnect = isLongRunning(exchange.info) && verb !== "watch";
   const label = isConnect ? "CONNECT" : (VERBS[verb] ?? verb.toUpperCase());
   return {
-    ...{ verb: label, group, version, resource, subresource },
-    ...{ scope: scopeOf(exchange), component: "apiserver" },
+    verb: label,
+    group,
+    version,
+    resource,
+    subresource,
+    scope: scopeOf(exchange),
+    component: "apiserver",
   };
 }
 

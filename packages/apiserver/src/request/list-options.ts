@@ -78,8 +78,8 @@ export function parseListOptions(
   return {
     namespace,
     ...selection,
-    ...(limit === undefined || limit <= 0 ? {} : { limit }),
-    ...(next === "" ? {} : { continue: next }),
+    limit: limit === undefined || limit <= 0 ? undefined : limit,
+    continue: next === "" ? undefined : next,
   };
 }
 
@@ -129,7 +129,7 @@ export function parseWatchOptions(
       namespace,
       ...selection,
       allowBookmarks: query.isTrue("allowWatchBookmarks"),
-      ...(sendInitialEvents === undefined ? {} : { sendInitialEvents }),
+      sendInitialEvents,
     },
     timeoutSeconds: timeoutSeconds === undefined || timeoutSeconds <= 0 ? undefined : timeoutSeconds,
   };
@@ -169,10 +169,10 @@ function parseSelection(query: RequestQuery, resource: ResourceTable, name = "")
   const match = query.text1("resourceVersionMatch") as Match;
   if (resourceVersion !== "") checkResourceVersion(resourceVersion);
   return {
-    ...(labels.isEverything ? {} : { labelSelector: labels }),
-    ...(known.isEverything ? {} : { fieldSelector: known }),
-    ...(resourceVersion === "" ? {} : { resourceVersion }),
-    ...(match === "" ? {} : { resourceVersionMatch: match }),
+    labelSelector: labels.isEverything ? undefined : labels,
+    fieldSelector: known.isEverything ? undefined : known,
+    resourceVersion: resourceVersion === "" ? undefined : resourceVersion,
+    resourceVersionMatch: match === "" ? undefined : match,
   };
 }
 

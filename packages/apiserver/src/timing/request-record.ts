@@ -97,16 +97,14 @@ export function recordOf(
       return us === 0 ? [] : [{ name, ms: us / US_PER_MS }];
     }),
     calls: exchange.calls ?? [],
-    ...(exchange.commit && { commit: exchange.commit }),
+    commit: exchange.commit,
     allowedBy: cut(exchange.allowedBy),
-    ...(ticket && {
-      flow: {
-        schema: ticket.flow.schema.name,
-        level: ticket.flow.level.name,
-        seats: ticket.request.initialSeats,
-      },
-    }),
-    ...(connection && { connection }),
+    flow: ticket && {
+      schema: ticket.flow.schema.name,
+      level: ticket.flow.level.name,
+      seats: ticket.request.initialSeats,
+    },
+    connection,
     answerBytes: exchange.bytesSent,
   };
 }

@@ -58,13 +58,13 @@ export function admissionRequest(
     name: request.name || write.name || nameIn(object),
     user: request.user,
     dryRun: write.dryRun,
-    ...(options && { options: { ...options, kind: OPTIONS_KINDS[operation], apiVersion: "meta.k8s.io/v1" } }),
+    options: options && { ...options, kind: OPTIONS_KINDS[operation], apiVersion: "meta.k8s.io/v1" },
     object,
     oldObject,
     timeLeftMs: () => timeLeftMs(request),
     warn: (text) => exchange.warn(text),
     annotate: (key, value, level) => exchange.audit?.annotate(key, value, level),
-    ...(exchange.trace && { traceparent: traceparentOf(exchange.trace) }),
+    traceparent: exchange.trace && traceparentOf(exchange.trace),
     waitedFor: (kind, name, ms) => exchange.waitedFor(kind, name, ms),
   };
 }

@@ -17,7 +17,7 @@ export async function deleteCollection(request: ResourceRequest): Promise<void> 
   const result = await request.store.deleteCollection(list, options, {
     ...context,
     // Compat: admission sees the options as they were given, without the time that each object gets.
-    ...(admit && { admit: (next, current) => admit(next, current) }),
+    admit: admit && ((next, current) => admit(next, current)),
   });
   await api.representation.sendList(exchange, result, codec, media);
 }

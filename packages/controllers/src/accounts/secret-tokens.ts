@@ -107,8 +107,10 @@ export class SecretTokens implements Controller {
       secretName: name,
     });
     await changeObject(this.#secrets, this.#context.clock, {
-      ...{ namespace, name, manager: this.name },
-      ...(secret.metadata.uid && { uid: secret.metadata.uid }),
+      namespace,
+      name,
+      manager: this.name,
+      uid: secret.metadata.uid,
       change: (current) => this.#fill(current, uid, token),
     });
     return undefined;
@@ -156,7 +158,9 @@ export class SecretTokens implements Controller {
     for (const item of items) {
       if (!names(item.decode())) continue;
       await changeObject(this.#accounts, this.#context.clock, {
-        ...{ namespace, name: item.name, manager: this.name },
+        namespace,
+        name: item.name,
+        manager: this.name,
         change: (account) => {
           if (!names(account)) return false;
           account["secrets"] = secretsOf(account).filter((one) => stringIn(one, "name") !== secretName);

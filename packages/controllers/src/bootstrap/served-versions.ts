@@ -40,7 +40,8 @@ export function turnedOnVersions(schema: SchemaRegistry, resource: ResourceTable
     ([group, version, groupPriorityMinimum, versionPriority]) => ({
       resource,
       object: {
-        ...{ kind: "APIService", apiVersion: "apiregistration.k8s.io/v1" },
+        kind: "APIService",
+        apiVersion: "apiregistration.k8s.io/v1",
         metadata: { name: `${version}.${group}`, labels: { [MANAGED]: AT_START } },
         spec: { group, groupPriorityMinimum, version, versionPriority },
       } satisfies KubernetesObject,

@@ -191,6 +191,6 @@ export class GarbageCollector implements Controller {
   ): Promise<void> {
     const store = this.#context.stores.store(group, resource);
     const manager = this.name;
-    await changeObject(store, this.#context.clock, { namespace, name, ...(uid && { uid }), manager, change });
+    await changeObject(store, this.#context.clock, { namespace, name, uid, manager, change });
   }
 }

@@ -93,7 +93,7 @@ export class InUseProtection implements Controller {
     await changeObject(this.#store, this.#context.clock, {
       namespace,
       name,
-      ...(uid && { uid }),
+      uid,
       manager: this.name,
       change: ({ metadata }) => {
         const kept = (metadata.finalizers ?? []).filter((one) => one !== finalizer);

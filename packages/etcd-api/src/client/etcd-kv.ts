@@ -216,7 +216,7 @@ export class EtcdKv implements kv.Kv {
       signal?.throwIfAborted();
       const connection = await this.#endpoints.connection(end - this.#clock.now(), signal);
       const left = end - this.#clock.now();
-      const bounds = { timeoutMs: this.#attemptMs(left, repeat), ...(signal ? { signal } : {}) };
+      const bounds = { timeoutMs: this.#attemptMs(left, repeat), signal };
       try {
         return await attempt(connection, bounds);
       } catch (error) {

@@ -127,7 +127,7 @@ export class PrefixOrder {
       };
       const aborted = () => done(rpcError("CANCELLED"));
       const watch = this.#kv.watch(
-        { key, ...(rangeEnd ? { rangeEnd } : {}), startRevision },
+        { key, rangeEnd, startRevision },
         {
           batch: ({ changes }) => {
             if (changes.some((change) => isWanted(change.type))) done();

@@ -75,7 +75,11 @@ export class ScriptedRun implements ContainerRun {
     const left = new AbortController();
     void streams.closed.then(() => left.abort());
     const reading = {
-      ...{ follow: true, tailLines: 0, limitBytes: undefined, timestamps: false, sinceMs: undefined },
+      follow: true,
+      tailLines: 0,
+      limitBytes: undefined,
+      timestamps: false,
+      sinceMs: undefined,
     };
     for await (const piece of log.read(reading, left.signal)) {
       const isTaken = streams.stdout?.write(piece) ?? true;

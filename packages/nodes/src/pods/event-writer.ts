@@ -23,7 +23,12 @@ export class EventWriter {
       metadata: { name: `${name}.${Date.now().toString(16)}${(count++).toString(16)}`, namespace },
       involvedObject: { kind: "Pod", apiVersion: "v1", namespace, name, uid },
       source: { component: "kubelet", host: this.#nodeName },
-      ...{ type, reason, message, firstTimestamp: now, lastTimestamp: now, count: 1 },
+      type,
+      reason,
+      message,
+      firstTimestamp: now,
+      lastTimestamp: now,
+      count: 1,
     };
     this.#api.call("POST", `/api/v1/namespaces/${namespace}/events`, event).catch(() => {});
   }

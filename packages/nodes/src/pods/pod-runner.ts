@@ -165,8 +165,13 @@ export class PodRunner {
       if (this.containers.has(name)) continue;
       added.push(name);
       const record: ContainerRecord = {
-        ...{ name, kind, image: stringIn(definition, "image"), state: FRESH },
-        ...{ last: undefined, restarts: 0, isReady: false },
+        name,
+        kind,
+        image: stringIn(definition, "image"),
+        state: FRESH,
+        last: undefined,
+        restarts: 0,
+        isReady: false,
       };
       const status = statuses.find((one) => stringIn(one, "name") === name);
       if (status !== undefined) readContainerStatus(record, status);

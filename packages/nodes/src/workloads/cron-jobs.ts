@@ -22,7 +22,11 @@ const SCHEDULED = "batch.kubernetes.io/cronjob-scheduled-timestamp";
 /** Works until it is stopped. */
 export function cronJobLoop(cronJobs: ObjectCache, jobs: ObjectCache, log: Log): OwnerLoop {
   return new OwnerLoop({
-    ...{ name: "cronjob-controller", kind: "CronJob", log, owners: cronJobs, owned: [jobs] },
+    name: "cronjob-controller",
+    kind: "CronJob",
+    log,
+    owners: cronJobs,
+    owned: [jobs],
     sync: (cronJob) => sync(cronJob, cronJobs, jobs),
   });
 }
@@ -63,7 +67,11 @@ async function sync(cronJob: KubernetesObject, cronJobs: ObjectCache, jobs: Obje
   if (!isTold) {
     await cronJobs.patchStatus(cronJob, {
       active: active.map(({ metadata: { name, namespace, uid } }) => ({
-        ...{ apiVersion: "batch/v1", kind: "Job", name, namespace, uid },
+        apiVersion: "batch/v1",
+        kind: "Job",
+        name,
+        namespace,
+        uid,
       })),
       ...(lastScheduleTime !== "" && { lastScheduleTime }),
       ...(lastSuccessfulTime !== "" && { lastSuccessfulTime }),

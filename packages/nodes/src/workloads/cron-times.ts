@@ -31,8 +31,13 @@ export function lastDueMs(
   }
   const fields = (DESCRIPTORS[schedule] ?? schedule).trim().split(/\s+/);
   const format = new Intl.DateTimeFormat("en-US", {
-    ...{ hourCycle: "h23", minute: "numeric", hour: "numeric", day: "numeric", month: "numeric" },
-    ...{ weekday: "short", ...(timeZone !== "" && { timeZone }) },
+    hourCycle: "h23",
+    minute: "numeric",
+    hour: "numeric",
+    day: "numeric",
+    month: "numeric",
+    weekday: "short",
+    ...(timeZone !== "" && { timeZone }),
   });
   let atMs = Math.floor(nowMs / MINUTE_MS) * MINUTE_MS;
   for (let looks = 0; atMs > sinceMs && looks < LOOK_BACK_MINUTES; looks++, atMs -= MINUTE_MS) {

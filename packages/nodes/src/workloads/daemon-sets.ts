@@ -27,7 +27,11 @@ const TOLERATIONS = [
 /** Works until it is stopped. */
 export function daemonSetLoop(sets: ObjectCache, pods: ObjectCache, nodes: ObjectCache, log: Log): OwnerLoop {
   const loop = new OwnerLoop({
-    ...{ name: "daemonset-controller", kind: "DaemonSet", log, owners: sets, owned: [pods] },
+    name: "daemonset-controller",
+    kind: "DaemonSet",
+    log,
+    owners: sets,
+    owned: [pods],
     sync: (set) => sync(set, sets, pods, nodes),
   });
   nodes.onChange(() => loop.addAll(sets.all()));
@@ -47,7 +51,8 @@ function podFor(set: KubernetesObject, node: string): KubernetesObject {
     requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchFields }] },
   };
   const tolerations: JsonObject[] = TOLERATIONS.map((name) => ({
-    ...{ key: `node.kubernetes.io/${name}`, operator: "Exists" },
+    key: `node.kubernetes.io/${name}`,
+    operator: "Exists",
     effect: name === "not-ready" || name === "unreachable" ? "NoExecute" : "NoSchedule",
   }));
   pod.spec = {

@@ -28,7 +28,11 @@ export function endpointSliceLoop(
   log: Log,
 ): OwnerLoop {
   const loop = new OwnerLoop({
-    ...{ name: "endpointslice-controller", kind: "Service", log, owners: services, owned: [slices] },
+    name: "endpointslice-controller",
+    kind: "Service",
+    log,
+    owners: services,
+    owned: [slices],
     sync: (service) => sync(service, slices, pods),
   });
   pods.onChange((pod) => {

@@ -23,7 +23,11 @@ const PAUSE_MS_MAX = 600_000;
 /** Works until it is stopped. */
 export function jobLoop(jobs: ObjectCache, pods: ObjectCache, log: Log): OwnerLoop {
   return new OwnerLoop({
-    ...{ name: "job-controller", kind: "Job", log, owners: jobs, owned: [pods] },
+    name: "job-controller",
+    kind: "Job",
+    log,
+    owners: jobs,
+    owned: [pods],
     sync: (job) => sync(job, jobs, pods),
   });
 }
@@ -97,7 +101,10 @@ async function sync(
   if (isTold && last === undefined && stringIn(status, "startTime") !== "") return waitMs;
   const condition = (type: string) => ({
     ...last,
-    ...{ type, status: "True", lastProbeTime: now, lastTransitionTime: now },
+    type,
+    status: "True",
+    lastProbeTime: now,
+    lastTransitionTime: now,
   });
   const first = last && condition(isDone ? "SuccessCriteriaMet" : "FailureTarget");
   const isAnnounced =

@@ -59,7 +59,10 @@ export class NodeWatch {
     const lastTransitionTime = formatTime(Date.now());
     const said = { reason: "NodeStatusUnknown", message: "Kubelet stopped posting node status." };
     const conditions = objectsIn(node.status, "conditions").map((one) => ({
-      ...{ type: stringIn(one, "type"), status: "Unknown", ...said, lastTransitionTime },
+      type: stringIn(one, "type"),
+      status: "Unknown",
+      ...said,
+      lastTransitionTime,
     }));
     await this.#nodes.patchStatus(node, { conditions });
   }

@@ -29,7 +29,11 @@ export function statefulSetLoop(
   log: Log,
 ): OwnerLoop {
   return new OwnerLoop({
-    ...{ name: "statefulset-controller", kind: "StatefulSet", log, owners: sets, owned: [pods] },
+    name: "statefulset-controller",
+    kind: "StatefulSet",
+    log,
+    owners: sets,
+    owned: [pods],
     sync: (set) => sync(set, sets, pods, claims),
   });
 }
@@ -54,7 +58,9 @@ async function makePod(
   const template = objectIn(set.spec, "template");
   const labels = {
     ...objectIn(objectIn(template, "metadata"), "labels"),
-    ...{ [HASH_LABEL]: revisionOf(set), [NAME_LABEL]: name, [INDEX_LABEL]: String(ordinal) },
+    [HASH_LABEL]: revisionOf(set),
+    [NAME_LABEL]: name,
+    [INDEX_LABEL]: String(ordinal),
   };
   const pod = podOf(set, template, { name, labels });
   delete (pod.metadata as { generateName?: string }).generateName;

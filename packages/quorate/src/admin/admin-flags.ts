@@ -73,7 +73,7 @@ async function openEtcdAdmin(flags: AdminFlags, endpoints: readonly string[]): P
   const isSecure = cacert !== undefined || cert !== undefined;
   const tls = isSecure
     ? {
-        ...(cacert ? { ca: await readPemBytes(cacert, "--cacert") } : undefined),
+        ca: cacert ? await readPemBytes(cacert, "--cacert") : undefined,
         ...(cert && key
           ? { cert: await readPemBytes(cert, "--cert"), key: await readPemBytes(key, "--key") }
           : undefined),

@@ -17,7 +17,7 @@ export class EtcdAdmin implements ClusterAdmin {
 
   constructor(options: { readonly endpoints: readonly string[]; readonly tls: EtcdTls | undefined }) {
     const { endpoints, tls } = options;
-    this.#client = new EtcdAdminClient({ endpoints, ...(tls ? { tls } : undefined) });
+    this.#client = new EtcdAdminClient({ endpoints, tls });
   }
 
   async members(): Promise<readonly AdminMember[]> {
@@ -35,7 +35,7 @@ export class EtcdAdmin implements ClusterAdmin {
           endpoint,
           role: "unknown",
           alarms: [],
-          ...(problem ? { problem } : {}),
+          problem,
         };
       const id = status.header?.member_id ?? 0n;
       const isLeader = id === status.leader;
@@ -50,7 +50,7 @@ export class EtcdAdmin implements ClusterAdmin {
         revision: status.header?.revision ?? 0,
         dbSizeBytes: status.dbSize,
         alarms: status.errors.filter((text) => text.includes("alarm:")).map((text) => text.trim()),
-        ...(status.leader === 0n ? { problem: "it knows no leader" } : undefined),
+        problem: status.leader === 0n ? "it knows no leader" : undefined,
       };
     });
   }

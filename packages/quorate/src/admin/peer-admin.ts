@@ -98,11 +98,18 @@ export class PeerAdmin implements ClusterAdmin {
           ? "candidate"
           : status.role;
       return {
-        ...{ id, name, endpoint, role: role as AdminStatus["role"] },
-        ...{ term, lastIndex, appliedIndex, revision, dbSizeBytes },
+        id,
+        name,
+        endpoint,
+        role: role as AdminStatus["role"],
+        term,
+        lastIndex,
+        appliedIndex,
+        revision,
+        dbSizeBytes,
         alarms: status.alarms,
         diskMsP99: logWrite.p99Ms,
-        ...(status.leader === 0n ? { problem: "it knows no leader" } : undefined),
+        problem: status.leader === 0n ? "it knows no leader" : undefined,
       };
     } catch (error) {
       return { id, name, endpoint, role: "unknown", alarms: [], problem: messageOf(error) };

@@ -52,8 +52,14 @@ const LENGTH_BYTES = 8;
 export async function readEtcdLog(folder: string, after: number): Promise<EtcdLog> {
   const names = (await readdir(folder).catch(() => [])).filter(isEtcdLogFile).sort();
   const log: Draft = {
-    ...{ memberId: 0n, clusterId: 0n, lastIndex: 0, term: 0, vote: 0n, commit: 0 },
-    ...{ entries: [], termBefore: 0 },
+    memberId: 0n,
+    clusterId: 0n,
+    lastIndex: 0,
+    term: 0,
+    vote: 0n,
+    commit: 0,
+    entries: [],
+    termBefore: 0,
   };
   let crc = 0;
   for (const name of names) {

@@ -131,7 +131,7 @@ export async function ensureClusterCertificates(
       authorityFile: store.paths("front-proxy-ca").certificateFile,
       commonName: FRONT_PROXY,
     },
-    ...(kubeletClient && { kubeletClient: store.paths(KUBELET_CLIENT) }),
+    kubeletClient: kubeletClient && store.paths(KUBELET_CLIENT),
     serviceAccountKeyFile,
     serviceAccountPublicKeyFile,
     admin,

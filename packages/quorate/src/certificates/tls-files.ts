@@ -86,14 +86,14 @@ export async function readClientTls(
   if (!pair) return undefined;
   return {
     ...pair,
-    ...(caFile ? { clientCa: await readPem(caFile, "--trusted-ca-file") } : undefined),
-    ...(crlFile ? { revokedSerials: await readRevoked(crlFile, "--client-crl-file") } : undefined),
-    ...(config.allowedHostnames.length > 0 ? { allowedHostnames: config.allowedHostnames } : undefined),
+    clientCa: caFile ? await readPem(caFile, "--trusted-ca-file") : undefined,
+    revokedSerials: crlFile ? await readRevoked(crlFile, "--client-crl-file") : undefined,
+    allowedHostnames: config.allowedHostnames.length > 0 ? config.allowedHostnames : undefined,
     // As etcd: an authority asks for certificates, whether --client-cert-auth is set or not.
     requireClientCertificate: clientCertAuth || caFile !== undefined,
     minVersion: config.minVersion,
-    ...(maxVersion ? { maxVersion } : undefined),
-    ...(ciphers ? { ciphers } : undefined),
+    maxVersion,
+    ciphers,
   };
 }
 
@@ -107,8 +107,8 @@ export async function readPeerTls(
   const { certFile, keyFile, caFile, crlFile, clientCertFile, clientKeyFile, maxVersion, ciphers } = config;
   const versions = {
     minVersion: config.minVersion,
-    ...(maxVersion ? { maxVersion } : undefined),
-    ...(ciphers ? { ciphers } : undefined),
+    maxVersion,
+    ciphers,
   };
   if (!certFile) {
     if (!config.auto) return undefined;
@@ -123,9 +123,9 @@ export async function readPeerTls(
       : undefined;
   return {
     ...pair,
-    ...(client ? { client } : undefined),
-    ...(caFile ? { ca: await readPem(caFile, "--peer-trusted-ca-file") } : undefined),
-    ...(crlFile ? { revokedSerials: await readRevoked(crlFile, "--peer-crl-file") } : undefined),
+    client,
+    ca: caFile ? await readPem(caFile, "--peer-trusted-ca-file") : undefined,
+    revokedSerials: crlFile ? await readRevoked(crlFile, "--peer-crl-file") : undefined,
     allowedNames: config.allowedNames,
     allowedHostnames: config.allowedHostnames,
     ...versions,

@@ -71,9 +71,9 @@ async function readState(name: string, endpoint: string, credentials: Credential
       endpoint,
       isReady,
       isLeader: metric(metrics.body, "etcd_server_is_leader") === 1,
-      ...(appliedIndex === undefined ? {} : { appliedIndex }),
-      ...(dbSizeBytes === undefined ? {} : { dbSizeBytes }),
-      ...(isReady ? {} : { problem: failing ?? `/readyz answers ${ready.status}` }),
+      appliedIndex,
+      dbSizeBytes,
+      problem: isReady ? undefined : (failing ?? `/readyz answers ${ready.status}`),
     };
   } catch (error) {
     return { name, endpoint, isReady: false, isLeader: false, problem: messageOf(error) };

@@ -80,9 +80,9 @@ export async function readAccessSettings(flags: AccessFlags): Promise<AccessSett
   const authorization = await readAuthorizationSettings(flags);
   const encryption = await readEncryptionSettings(flags);
   return {
-    ...(audit && { audit }),
-    ...(authorization && { authorization }),
-    ...(encryption && { encryption }),
+    audit,
+    authorization,
+    encryption,
   };
 }
 
@@ -107,19 +107,20 @@ async function readAudit(flags: AccessFlags): Promise<AccessSettings["audit"]> {
   }
   return {
     policy,
-    ...(auditLogPath !== undefined && { log: logSettings(flags, auditLogPath) }),
-    ...(auditWebhookConfigFile !== undefined && {
-      webhook: {
-        endpoint: await readWebhookKubeconfig("--audit-webhook-config-file", auditWebhookConfigFile),
-        mode: flags.auditWebhookMode,
-        bufferEvents: flags.auditWebhookBatchBufferSize,
-        batchEvents: flags.auditWebhookBatchMaxSize,
-        batchWaitMs: flags.auditWebhookBatchMaxWait,
-        batchesPerSecond: flags.auditWebhookBatchThrottleEnable ? flags.auditWebhookBatchThrottleQps : 0,
-        batchBurst: flags.auditWebhookBatchThrottleBurst,
-        initialBackoffMs: flags.auditWebhookInitialBackoff,
-      },
-    }),
+    log: auditLogPath === undefined ? undefined : logSettings(flags, auditLogPath),
+    webhook:
+      auditWebhookConfigFile === undefined
+        ? undefined
+        : {
+            endpoint: await readWebhookKubeconfig("--audit-webhook-config-file", auditWebhookConfigFile),
+            mode: flags.auditWebhookMode,
+            bufferEvents: flags.auditWebhookBatchBufferSize,
+            batchEvents: flags.auditWebhookBatchMaxSize,
+            batchWaitMs: flags.auditWebhookBatchMaxWait,
+            batchesPerSecond: flags.auditWebhookBatchThrottleEnable ? flags.auditWebhookBatchThrottleQps : 0,
+            batchBurst: flags.auditWebhookBatchThrottleBurst,
+            initialBackoffMs: flags.auditWebhookInitialBackoff,
+          },
   };
 }
 

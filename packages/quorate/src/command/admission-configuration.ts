@@ -47,10 +47,12 @@ export async function readAdmissionSettings(flags: AdmissionFlags): Promise<Admi
     );
   }
   return {
-    ...{ enabled, disabled, configurations },
+    enabled,
+    disabled,
+    configurations,
     tolerationSeconds: {
-      ...(notReady !== undefined && { notReady }),
-      ...(unreachable !== undefined && { unreachable }),
+      notReady,
+      unreachable,
     },
     ...(file !== undefined && (await serversIn(file, configurations))),
   };
@@ -142,7 +144,7 @@ async function serversIn(
       mutating: await usersOf("MutatingAdmissionWebhook"),
       validating: await usersOf("ValidatingAdmissionWebhook"),
     },
-    ...(server && { imagePolicyServer: server }),
+    imagePolicyServer: server,
   };
 }
 

@@ -65,7 +65,7 @@ async function tail(given: string | undefined, flags: TailFlags): Promise<void> 
   ]);
   const path = await findLog(given);
   const { slower, follow, output, tail: count } = flags;
-  const filter = new EventFilter({ ...flags, ...(slower !== undefined && { slowerMs: slower }) });
+  const filter = new EventFilter({ ...flags, slowerMs: slower });
   const isText = (output ?? (process.stdout.isTTY ? "text" : "json")) === "text";
   const print = printer(isText, render);
   const show = (line: string): void => {

@@ -144,28 +144,37 @@ export async function readAuthenticationSettings(
     warn("--basic-auth-file: passwords in a file never end; certificates and tokens are safer");
   }
   return {
-    ...(requestHeader && { requestHeader }),
-    ...(tokenAuthFile !== undefined && {
-      tokenUsers: await readUserFile({
-        ...{ flag: "--token-auth-file", file: tokenAuthFile, secret: "token", warn },
-      }),
-    }),
-    ...(basicAuthFile !== undefined && {
-      basicUsers: await readUserFile({
-        ...{ flag: "--basic-auth-file", file: basicAuthFile, secret: "password", warn },
-      }),
-    }),
+    requestHeader,
+    tokenUsers:
+      tokenAuthFile === undefined
+        ? undefined
+        : await readUserFile({
+            flag: "--token-auth-file",
+            file: tokenAuthFile,
+            secret: "token",
+            warn,
+          }),
+    basicUsers:
+      basicAuthFile === undefined
+        ? undefined
+        : await readUserFile({
+            flag: "--basic-auth-file",
+            file: basicAuthFile,
+            secret: "password",
+            warn,
+          }),
     secretTokensEnd: flags.serviceAccountLookup,
     bootstrapTokens: flags.enableBootstrapTokenAuth,
-    ...(jwt && { jwt }),
-    ...(webhookFile !== undefined && {
-      webhook: {
-        endpoint: await readWebhookKubeconfig("--authentication-token-webhook-config-file", webhookFile),
-        version: flags.authenticationTokenWebhookVersion,
-        cacheMs: flags.authenticationTokenWebhookCacheTtl,
-      },
-    }),
-    ...(anonymous && { anonymous }),
+    jwt,
+    webhook:
+      webhookFile === undefined
+        ? undefined
+        : {
+            endpoint: await readWebhookKubeconfig("--authentication-token-webhook-config-file", webhookFile),
+            version: flags.authenticationTokenWebhookVersion,
+            cacheMs: flags.authenticationTokenWebhookCacheTtl,
+          },
+    anonymous,
   };
 }
 
@@ -198,11 +207,11 @@ export function serviceAccountIssuerOf(flags: AuthenticationFlags): ServiceAccou
   return {
     issuer: names[0]!,
     otherIssuers: names.slice(1),
-    ...(flags.apiAudiences && { audiences: flags.apiAudiences }),
-    ...(jwksUri !== undefined && { jwksUri }),
-    ...(maxMs !== 0 && { maxExpirationSeconds: maxMs / 1000 }),
+    audiences: flags.apiAudiences,
+    jwksUri,
+    maxExpirationSeconds: maxMs !== 0 ? maxMs / 1000 : undefined,
     extendsExpiration: flags.serviceAccountExtendTokenExpiration,
-    ...(socket && { signingSocket: socket.startsWith("@") ? socket : resolve(socket) }),
+    signingSocket: socket ? (socket.startsWith("@") ? socket : resolve(socket)) : undefined,
   };
 }
 

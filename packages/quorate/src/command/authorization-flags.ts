@@ -101,7 +101,7 @@ export async function readAuthorizationSettings(
     return { type, name: mode.toLowerCase() };
   });
   const policies = modes.includes("ABAC") ? await readPolicies(policyFile) : undefined;
-  return { authorizers: await Promise.all(authorizers), ...(policies && { policies }) };
+  return { authorizers: await Promise.all(authorizers), policies };
 }
 
 async function webhookOf(flags: AuthorizationFlags): Promise<WebhookAuthorizerSettings> {
@@ -155,7 +155,7 @@ async function readConfiguration(flags: AuthorizationFlags, file: string): Promi
   const authorizers = await withEndpoints(configured);
   const needsPolicies = authorizers.some(({ type }) => type === "ABAC");
   const policies = needsPolicies ? await readPolicies(authorizationPolicyFile) : undefined;
-  return { authorizers, file: { path, hash }, ...(policies && { policies }) };
+  return { authorizers, file: { path, hash }, policies };
 }
 
 function withEndpoints(configured: readonly ConfiguredAuthorizer[]): Promise<AuthorizerSettings[]> {

@@ -8,26 +8,24 @@ import { access } from "node:fs/promises";
 import { isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
 import { join, resolve } from "node:path";
-import type { AdmissionSettings } from "@quorate/access";
 import { CodedError } from "@quorate/base";
-import { type ControllerName, selectControllers } from "@quorate/controllers/controller-selection";
+import { selectControllers } from "@quorate/controllers/controller-selection";
 import { type ClusterCertificates, ensureClusterCertificates } from "../certificates/cluster-certificates.ts";
 import { writeKubeconfig } from "../certificates/kubeconfig.ts";
 import { isFile } from "../files/is-file.ts";
 import { LockedWriter } from "../files/locked-writer.ts";
-import type { KeyPairFiles, MemberOptions } from "../member/member-options.ts";
+import type { CredentialFiles, KeyPairFiles, MemberOptions } from "../member/member-options.ts";
+import type { LoopSettings } from "../member/serve-api.ts";
 import { kubernetesServiceAddress } from "../member/service-address.ts";
 import { checkPortFree } from "../process/port-probe.ts";
 import type { ExternalEtcd } from "../store/external-etcd.ts";
-import { readAccessSettings } from "./access-flags.ts";
-import { ADMISSION_FLAG_NAMES } from "./admission-flags.ts";
 import { readAuthenticationSettings, serviceAccountIssuerOf } from "./authentication-flags.ts";
-import { kubeletOptions } from "./kubelet-flags.ts";
+import { readDoorSettings } from "./door-settings.ts";
+import { kubeletFilesOf } from "./kubelet-flags.ts";
 import { MEMBER_NAME } from "./member-name.ts";
-import { proxyClientOf, proxySettingsOf } from "./proxy-flags.ts";
-import { requestLimits } from "./request-limits.ts";
+import { proxyClientOf } from "./proxy-flags.ts";
 import type { ServeFlags } from "./serve-flags.ts";
-import { namedServingOf, nodePortsOf, servingRulesOf } from "./serving-flags.ts";
+import { namedServingOf } from "./serving-flags.ts";
 
 function refuse(message: string): never {
   throw new CodedError("BAD_FLAGS", message);
@@ -107,8 +105,9 @@ function externalStoreOf(flags: ServeFlags): ExternalEtcd | undefined {
   if (!etcdServers) return undefined;
   return {
     servers: etcdServers,
-    ...(etcdCafile ? { authorityFile: resolve(etcdCafile) } : {}),
-    ...(etcdCertfile ? { certificateFile: resolve(etcdCertfile), keyFile: resolve(etcdKeyfile!) } : {}),
+    authorityFile: etcdCafile ? resolve(etcdCafile) : undefined,
+    certificateFile: etcdCertfile ? resolve(etcdCertfile) : undefined,
+    keyFile: etcdKeyfile ? resolve(etcdKeyfile) : undefined,
   };
 }
 
@@ -116,13 +115,13 @@ function externalStoreOf(flags: ServeFlags): ExternalEtcd | undefined {
 function etcdClientsOf(
   flags: ServeFlags,
   peerTls: (KeyPairFiles & { readonly authorityFile: string }) | undefined,
-): Pick<MemberOptions, "etcdClients"> {
+): MemberOptions["etcdClients"] {
   const { listenClientUrls, certFile, keyFile, trustedCaFile, clientCertAuth } = flags;
   checkPair(["--cert-file", certFile], ["--key-file", keyFile]);
   if (!listenClientUrls) {
     const given = certFile ? "--cert-file" : trustedCaFile ? "--trusted-ca-file" : undefined;
     if (given) refuse(`${given} needs --listen-client-urls beside it`);
-    return {};
+    return undefined;
   }
   const plain = listenClientUrls.find((url) => url.startsWith("http:"));
   if (plain && clientCertAuth) {
@@ -138,16 +137,12 @@ function etcdClientsOf(
       "--listen-client-urls needs --cert-file, --key-file and --trusted-ca-file where peers have no TLS",
     );
   }
-  const advertiseUrls = flags.advertiseClientUrls ?? listenClientUrls;
-  const isCertificateRequired = clientCertAuth;
   return {
-    etcdClients: {
-      listenUrls: listenClientUrls,
-      advertiseUrls,
-      keyPair,
-      authorityFile,
-      isCertificateRequired,
-    },
+    listenUrls: listenClientUrls,
+    advertiseUrls: flags.advertiseClientUrls ?? listenClientUrls,
+    keyPair,
+    authorityFile,
+    isCertificateRequired: clientCertAuth,
   };
 }
 
@@ -172,11 +167,16 @@ function needsCertificates(flags: ServeFlags, isSecurePeer: boolean): boolean {
   return !clientCaFile || !tlsCertFile || !tokenKeys || (isSecurePeer && !peerCertFile);
 }
 
-function controllersOf({ controllers, enableGarbageCollector }: ServeFlags): ReadonlySet<ControllerName> {
-  return selectControllers([
-    ...(enableGarbageCollector ? [] : ["-garbage-collector-controller"]),
-    ...controllers,
-  ]);
+function loopSettingsOf(flags: ServeFlags, advertiseAddress: string): LoopSettings {
+  const off = flags.enableGarbageCollector ? [] : ["-garbage-collector-controller"];
+  // As in the reference, an address that nobody else can reach is not published.
+  const isLoopback = advertiseAddress.startsWith("127.") || advertiseAddress === "::1";
+  return {
+    controllers: selectControllers([...off, ...flags.controllers]),
+    endpointAddress: flags.endpointReconcilerType === "lease" && !isLoopback ? advertiseAddress : undefined,
+    kubernetesNodePort: flags.kubernetesServiceNodePort,
+    compactionIntervalMs: flags.etcdCompactionInterval,
+  };
 }
 
 function hostOf(url: string): string {
@@ -213,36 +213,23 @@ async function makeCredentials(
   }
 }
 
-/** What reads them is loaded only where there is something to read. */
-async function admissionOf(flags: ServeFlags): Promise<AdmissionSettings> {
-  const isPlain = ADMISSION_FLAG_NAMES.every((name) => flags[name] === undefined);
-  return isPlain ? {} : (await import("./admission-configuration.ts")).readAdmissionSettings(flags);
-}
-
-/** What reads it is loaded only where there is something to read. */
-async function egressOf({
-  egressSelectorConfigFile: file,
-}: ServeFlags): Promise<Pick<MemberOptions, "egress">> {
-  const { readEgressSettings } = file ? await import("./egress-configuration.ts") : {};
-  const egress = await readEgressSettings?.(file!);
-  return egress ? { egress } : {};
-}
-
-/** What reads it is loaded only where there is something to read. */
-async function tracingOf({ tracingConfigFile: file }: ServeFlags): Promise<Pick<MemberOptions, "tracing">> {
-  if (file === undefined) return {};
-  const { readTracingSettings } = await import("./tracing-configuration.ts");
-  return { tracing: await readTracingSettings(file) };
-}
-
-/** What knows all versions is loaded only where there is something to choose. */
-async function versionsOf(
-  { runtimeConfig: given }: ServeFlags,
-  warn: (text: string) => void,
-): Promise<Pick<MemberOptions, "runtimeConfig">> {
-  if (given === undefined) return {};
-  const { readRuntimeConfig } = await import("./runtime-config.ts");
-  return { runtimeConfig: readRuntimeConfig(given, warn) };
+function credentialFilesOf(flags: ServeFlags, made: ClusterCertificates | undefined): CredentialFiles {
+  return {
+    serving: flags.tlsCertFile
+      ? { certificateFile: flags.tlsCertFile, keyFile: flags.tlsPrivateKeyFile! }
+      : made!.members[0]!.serving,
+    namedServing: namedServingOf(flags),
+    clientAuthorityFile: flags.clientCaFile ?? made!.authorityFile,
+    rootAuthorityFile: flags.rootCaFile,
+    tokenKeys: flags.serviceAccountSigningEndpoint
+      ? undefined
+      : {
+          signingKeyFile: flags.serviceAccountSigningKeyFile ?? made!.serviceAccountKeyFile,
+          keyFiles: flags.serviceAccountKeyFile ?? [made!.serviceAccountPublicKeyFile],
+        },
+    proxyClient: proxyClientOf(flags, made?.frontProxy),
+    kubelets: kubeletFilesOf(flags, made?.kubeletClient),
+  };
 }
 
 /** Makes what is missing; throws BAD_FLAGS naming the flags that do not go together. */
@@ -255,13 +242,11 @@ export async function completeFlags(given: ServeFlags): Promise<MemberOptions> {
   const advertiseAddress = flags.advertiseAddress ?? hosts[0] ?? "127.0.0.1";
   const advertiseUrls = flags.initialAdvertisePeerUrls ?? flags.listenPeerUrls;
   const externalStore = externalStoreOf(flags);
-  const access = await readAccessSettings(flags);
-  const issuer = serviceAccountIssuerOf(flags);
+  const tokenIssuer = serviceAccountIssuerOf(flags);
   const warnings: string[] = [];
-  const nodePorts = nodePortsOf(flags);
-  const tracing = await tracingOf(flags);
-  const rules = await servingRulesOf(flags, (text) => warnings.push(text));
-  const served = await versionsOf(flags, (text) => warnings.push(text));
+  const warn = (text: string) => void warnings.push(text);
+  const door = await readDoorSettings(flags, warn);
+  const loops = loopSettingsOf(flags, advertiseAddress);
   const isSecurePeer = !externalStore && flags.listenPeerUrls.some((url) => url.startsWith("https:"));
   const { made, kubeconfigFile } = needsCertificates(flags, isSecurePeer)
     ? await makeCredentials(flags, {
@@ -270,7 +255,12 @@ export async function completeFlags(given: ServeFlags): Promise<MemberOptions> {
       })
     : {};
   const madeMember = made?.members[0];
-  const proxyClient = proxyClientOf(flags, made?.frontProxy);
+  const authentication = await readAuthenticationSettings(flags, {
+    ownProxy: made?.frontProxy,
+    warn,
+    allowsEverything:
+      door.access?.authorization?.authorizers.some(({ type }) => type === "AlwaysAllow") ?? false,
+  });
   const peerTls = flags.peerCertFile
     ? {
         certificateFile: flags.peerCertFile,
@@ -281,53 +271,14 @@ export async function completeFlags(given: ServeFlags): Promise<MemberOptions> {
   return {
     name: flags.name,
     dataDirectory,
-    ...(kubeconfigFile && { kubeconfigFile }),
-    ...(flags.loggingFormat && { logFormat: flags.loggingFormat }),
-    bindAddress: flags.bindAddress,
-    securePort: flags.securePort,
-    advertiseAddress,
-    serving: flags.tlsCertFile
-      ? { certificateFile: flags.tlsCertFile, keyFile: flags.tlsPrivateKeyFile! }
-      : madeMember!.serving,
-    namedServing: namedServingOf(flags),
-    ...{ rules, nodePorts, ...served, kubernetesNodePort: flags.kubernetesServiceNodePort },
-    clientAuthorityFile: flags.clientCaFile ?? made!.authorityFile,
-    ...(flags.rootCaFile ? { rootAuthorityFile: flags.rootCaFile } : {}),
-    serviceAccount: {
-      issuer,
-      ...(!issuer.signingSocket && {
-        keys: {
-          signingKeyFile: flags.serviceAccountSigningKeyFile ?? made!.serviceAccountKeyFile,
-          keyFiles: flags.serviceAccountKeyFile ?? [made!.serviceAccountPublicKeyFile],
-        },
-      }),
-    },
-    access: {
-      ...access,
-      authentication: await readAuthenticationSettings(flags, {
-        ownProxy: made?.frontProxy,
-        warn: (text) => warnings.push(text),
-        allowsEverything:
-          access.authorization?.authorizers.some(({ type }) => type === "AlwaysAllow") ?? false,
-      }),
-    },
+    kubeconfigFile,
+    logFormat: flags.loggingFormat,
     warnings,
-    ...(proxyClient && { proxyClient }),
-    proxying: proxySettingsOf(flags),
-    ...(await egressOf(flags)),
-    ...tracing,
-    kubelets: kubeletOptions(flags, made?.kubeletClient),
-    serviceRange: flags.serviceClusterIpRange,
-    controllers: controllersOf(flags),
-    publishesEndpoints: flags.endpointReconcilerType === "lease",
-    admission: await admissionOf(flags),
-    eventTtlSeconds: Math.ceil(flags.eventTtl / 1000),
-    compactionIntervalMs: flags.etcdCompactionInterval,
-    ...(externalStore ? { externalStore } : {}),
-    keyPrefix: flags.etcdPrefix,
-    limits: requestLimits(flags),
-    servesPage: flags.ui,
-    servesCbor: isFeatureOn(flags.featureGates, "CBORServingAndStorage"),
+    door: { ...door, access: { ...door.access, authentication } },
+    loops,
+    files: credentialFilesOf(flags, made),
+    tokenIssuer,
+    externalStore,
     apiWorkers: flags.apiWorkers,
     shutdownDelayMs: flags.shutdownDelayDuration,
     peers: {
@@ -341,23 +292,10 @@ export async function completeFlags(given: ServeFlags): Promise<MemberOptions> {
       heartbeatMs: flags.heartbeatInterval,
       electionMs: flags.electionTimeout,
     },
-    ...etcdClientsOf(flags, peerTls),
+    etcdClients: etcdClientsOf(flags, peerTls),
     snapshotCount: flags.snapshotCount,
-    quotaBytes: flags.quotaBackendBytes,
+    quotaBytes: flags.quotaBackendBytes || undefined,
   };
-}
-
-/** Of `Name=true` and `Name=false` the last counts; what is not named is off. */
-function isFeatureOn(gates: readonly string[], feature: string): boolean {
-  let isOn = false;
-  for (const gate of gates) {
-    const [, name, value] = /^\s*(\w+)\s*=\s*(true|false)\s*$/i.exec(gate) ?? [];
-    if (name === undefined) {
-      refuse(`--feature-gates must be like Name=true,Other=false, not ${JSON.stringify(gate)}`);
-    }
-    if (name === feature) isOn = value!.toLowerCase() === "true";
-  }
-  return isOn;
 }
 
 /** As with kube-apiserver, the serving certificate may lie in --cert-dir; else it is made, as without. */

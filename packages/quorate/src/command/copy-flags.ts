@@ -61,9 +61,9 @@ function externalEtcd(
 ): ExternalEtcd {
   return {
     servers,
-    ...(authorityFile === undefined ? {} : { authorityFile }),
-    ...(certificateFile === undefined ? {} : { certificateFile }),
-    ...(keyFile === undefined ? {} : { keyFile }),
+    authorityFile,
+    certificateFile,
+    keyFile,
   };
 }
 

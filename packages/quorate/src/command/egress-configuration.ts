@@ -88,8 +88,8 @@ async function readTransport(
       tls: {
         cert: await read("clientCert"),
         key: await read("clientKey"),
-        ...(stringIn(tls, "caBundle") !== "" && { ca: await read("caBundle") }),
-        ...(serverName !== "" && { serverName }),
+        ca: stringIn(tls, "caBundle") === "" ? undefined : await read("caBundle"),
+        serverName: serverName === "" ? undefined : serverName,
       },
     },
   };

@@ -1,9 +1,14 @@
 /**
  * The flags of `quorate serve` that say how kubelets are reached, with kube-apiserver's names and defaults.
  */
+
 import { resolve } from "node:path";
+import {
+  DEFAULT_KUBELET_SETTINGS as DEFAULTS,
+  type KubeletSettings,
+} from "@quorate/apiserver/kubelet-settings";
 import { CodedError } from "@quorate/base";
-import type { KeyPairFiles, KubeletOptions } from "../member/member-options.ts";
+import type { KeyPairFiles, KubeletFiles } from "../member/member-options.ts";
 import type { FlagRow } from "./flag-rows.ts";
 import { duration, list, port } from "./flag-values.ts";
 
@@ -18,7 +23,8 @@ export interface KubeletFlags {
   readonly egressSelectorConfigFile?: string;
 }
 
-const ADDRESS_TYPES = ["Hostname", "InternalDNS", "InternalIP", "ExternalDNS", "ExternalIP"];
+/** By default every type that there is. */
+const ADDRESS_TYPES = DEFAULTS.addressTypes;
 
 /** Listed under a heading of their own. */
 export const KUBELET_FLAGS: readonly FlagRow[] = [
@@ -32,9 +38,14 @@ export const KUBELET_FLAGS: readonly FlagRow[] = [
     "authority of the kubelets' certificates (default: they are not checked)",
   ],
   ["--kubelet-preferred-address-types <types>", "addresses of nodes, the best first", list, ADDRESS_TYPES],
-  ["--kubelet-port <port>", "for nodes that don't tell theirs", port, 10_250],
+  ["--kubelet-port <port>", "for nodes that don't tell theirs", port, DEFAULTS.port],
   ["--egress-selector-config-file <file>", "proxy to nodes, pods and services (EgressSelectorConfiguration)"],
-  ["--kubelet-timeout <duration>", "how long a connection to a kubelet may take", duration, 5_000],
+  [
+    "--kubelet-timeout <duration>",
+    "how long a connection to a kubelet may take",
+    duration,
+    DEFAULTS.timeoutMs,
+  ],
 ];
 
 function refuse(message: string): never {
@@ -42,7 +53,7 @@ function refuse(message: string): never {
 }
 
 /** `own` is shown where no other certificate is given. Throws BAD_FLAGS that names flag and fix. */
-export function kubeletOptions(flags: KubeletFlags, own: KeyPairFiles | undefined): KubeletOptions {
+export function kubeletFilesOf(flags: KubeletFlags, own: KeyPairFiles | undefined): KubeletFiles {
   const { kubeletClientCertificate: certificate, kubeletClientKey: key } = flags;
   if ((certificate === undefined) !== (key === undefined)) {
     const [given, missing] = certificate
@@ -50,22 +61,24 @@ export function kubeletOptions(flags: KubeletFlags, own: KeyPairFiles | undefine
       : ["--kubelet-client-key", "--kubelet-client-certificate"];
     refuse(`${given} needs ${missing} beside it: give both, or none`);
   }
+  const authority = flags.kubeletCertificateAuthority;
+  return {
+    client: certificate ? { certificateFile: resolve(certificate), keyFile: resolve(key!) } : own,
+    authorityFile: authority ? resolve(authority) : undefined,
+  };
+}
+
+/** Throws BAD_FLAGS for a type of address that there is not. */
+export function kubeletSettingsOf(flags: KubeletFlags): KubeletSettings {
   const unknown = flags.kubeletPreferredAddressTypes.find((type) => !ADDRESS_TYPES.includes(type));
   if (unknown !== undefined) {
     refuse(
       `--kubelet-preferred-address-types names "${unknown}", which is none of ${ADDRESS_TYPES.join(", ")}`,
     );
   }
-  const authority = flags.kubeletCertificateAuthority;
-  const given = certificate && { certificateFile: resolve(certificate), keyFile: resolve(key!) };
-  const client = given || own;
   return {
-    ...(client && { client }),
-    ...(authority && { authorityFile: resolve(authority) }),
-    settings: {
-      addressTypes: flags.kubeletPreferredAddressTypes,
-      port: flags.kubeletPort,
-      timeoutMs: flags.kubeletTimeout,
-    },
+    addressTypes: flags.kubeletPreferredAddressTypes,
+    port: flags.kubeletPort,
+    timeoutMs: flags.kubeletTimeout,
   };
 }

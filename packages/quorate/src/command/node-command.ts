@@ -87,7 +87,10 @@ async function runNode(flags: NodeFlags): Promise<void> {
     const log: NodeOptions["log"] = (level, message, fields) => logger[level](fields ?? {}, message);
     const node = await startNode({
       ...credentials,
-      ...{ name: flags.name, host: flags.bindAddress, port: flags.port, runsCommands: flags.runCommands },
+      name: flags.name,
+      host: flags.bindAddress,
+      port: flags.port,
+      runsCommands: flags.runCommands,
       folder: resolve(flags.dataDir ?? join(dirname(resolve(flags.kubeconfig)), "nodes", flags.name)),
       labels: labelsOf(flags.nodeLabels),
       version: KUBERNETES_RELEASE,

@@ -38,8 +38,8 @@ async function serve(flags: ServeFlags, stopping: StopSignals): Promise<void> {
     leaderChanged: (leader) => void reportToParent({ event: "leader", leader }),
   });
   const ready = member.untilReady().then(async () => {
-    const { bindAddress: address, securePort: port, kubeconfigFile: kubeconfig } = options;
-    log.info({ address, port, ...(kubeconfig && { kubeconfig }) }, "ready to serve requests");
+    const { host: address, port } = options.door.listen;
+    log.info({ address, port, kubeconfig: options.kubeconfigFile }, "ready to serve requests");
     await Promise.all([
       reportToParent({ event: "ready", leader: member.leader }),
       tellServiceManager("READY=1"),

@@ -3,8 +3,10 @@
  * store, with their meanings and defaults. A flag is listed only once what it controls exists; any other is
  * refused.
  */
+import { DEFAULT_LIMITS } from "@quorate/apiserver/limits";
 import { CONTROLLER_NAMES } from "@quorate/controllers/controller-selection";
 import { formatDuration } from "@quorate/object";
+import { STORE_DEFAULTS } from "@quorate/registry/store-defaults";
 import { type Command, Option } from "commander";
 import { DEFAULT_SERVICE_RANGE } from "../member/service-address.ts";
 import { API_WORKERS_MAX } from "../workers/workers-plan.ts";
@@ -126,9 +128,14 @@ const API_FLAGS: readonly FlagRow[] = [
     oneOf("lease", "none"),
     "lease",
   ],
-  ["--event-ttl <duration>", "how long events are kept", duration, 3_600_000],
-  ["--request-timeout <duration>", "how long a request may take", duration, 60_000],
-  ["--min-request-timeout <seconds>", "how long a watch lives, up to twice of it", integer(0), 1_800],
+  ["--event-ttl <duration>", "how long events are kept", duration, STORE_DEFAULTS.eventTtlSeconds * 1000],
+  ["--request-timeout <duration>", "how long a request may take", duration, DEFAULT_LIMITS.requestTimeoutMs],
+  [
+    "--min-request-timeout <seconds>",
+    "how long a watch lives, up to twice of it",
+    integer(0),
+    DEFAULT_LIMITS.minRequestTimeoutSeconds,
+  ],
   [
     "--enable-priority-and-fairness [boolean]",
     "requests go by flow schemas and priority levels; false: by the next two alone",
@@ -139,9 +146,14 @@ const API_FLAGS: readonly FlagRow[] = [
     "--max-requests-inflight <number>",
     "reading requests at a time; with the next, the seats that priority levels share",
     integer(0),
-    400,
+    DEFAULT_LIMITS.readingInFlightMax,
   ],
-  ["--max-mutating-requests-inflight <number>", "writing requests at a time (both 0: any)", integer(0), 200],
+  [
+    "--max-mutating-requests-inflight <number>",
+    "writing requests at a time (both 0: any)",
+    integer(0),
+    DEFAULT_LIMITS.mutatingInFlightMax,
+  ],
   [
     "--max-request-memory <bytes>",
     "memory that requests may hold at a time (0: a quarter of the machine's, 4 GiB at most)",
@@ -152,7 +164,7 @@ const API_FLAGS: readonly FlagRow[] = [
     "--slow-request-threshold <duration>",
     "requests that take as long are kept for quorate why (0: all)",
     duration,
-    500,
+    DEFAULT_LIMITS.slowRequestMs,
   ],
   [
     "--goaway-chance <part>",
@@ -174,7 +186,7 @@ const API_FLAGS: readonly FlagRow[] = [
     1,
   ],
   ["--shutdown-delay-duration <duration>", "how long to serve on, unready, before stopping", duration, 0],
-  ["--etcd-prefix <prefix>", "what the keys of all objects begin with", undefined, "/registry"],
+  ["--etcd-prefix <prefix>", "what the keys of all objects begin with", undefined, STORE_DEFAULTS.root],
   [
     "--etcd-compaction-interval <duration>",
     "how often the store's history is cut to this length (0: never)",

@@ -2,16 +2,18 @@
  * The flags of `quorate serve` that say how clients are served and what of the API: TLS, origins of browsers,
  * versions, ports of services. Names, defaults and rules are kube-apiserver's.
  */
+
 import { resolve } from "node:path";
 import type { ServingRules } from "@quorate/apiserver";
 import { CodedError } from "@quorate/base";
+import { STORE_DEFAULTS } from "@quorate/registry/store-defaults";
 import { InvalidArgumentError } from "commander";
 import { offeredSuites, openSslSuite } from "../certificates/tls-config.ts";
 import type { MemberOptions, NamedKeyPairFiles } from "../member/member-options.ts";
 import type { FlagRow } from "./flag-rows.ts";
 import { boolean, integer, list, texts } from "./flag-values.ts";
 
-type PortRange = MemberOptions["nodePorts"];
+type PortRange = NonNullable<MemberOptions["door"]["nodePorts"]>;
 
 /** What commander hands over. */
 export interface ServingFlags {
@@ -43,7 +45,6 @@ const FORMER_SUITES: ReadonlySet<string> = new Set([
 /** HTTP/2 asks for one of them. */
 const HTTP2_SUITE = /^TLS_ECDHE_(RSA|ECDSA)_WITH_AES_128_GCM_SHA256$/;
 const PORT_MAX = 65_535;
-const NODE_PORTS: PortRange = { first: 30_000, last: 32_767 };
 
 function tlsVersion(text: string): string {
   if (Object.hasOwn(VERSIONS, text)) return text;
@@ -98,7 +99,7 @@ export const SERVING_FLAGS: readonly FlagRow[] = [
     list,
   ],
   ["--tracing-config-file <file>", "where OpenTelemetry traces of requests go (TracingConfiguration)"],
-  ["--service-node-port-range <range>", "ports of nodes for services", portRange, NODE_PORTS],
+  ["--service-node-port-range <range>", "ports of nodes for services", portRange, STORE_DEFAULTS.nodePorts],
   [
     "--kubernetes-service-node-port <port>",
     "port of every node that leads to the kubernetes service (0: none)",
@@ -139,7 +140,7 @@ export function namedServingOf({ tlsSniCertKey = [] }: ServingFlags): readonly N
     return {
       certificateFile: resolve(certificate),
       keyFile: resolve(key),
-      ...(names !== undefined && { names: names.split(",").map((name) => name.trim()) }),
+      names: names === undefined ? undefined : names.split(",").map((name) => name.trim()),
     };
   });
 }
@@ -157,10 +158,10 @@ export async function servingRulesOf(
   const isOld = minVersion === "TLSv1" || minVersion === "TLSv1.1";
   const chosen = isOld ? `${ciphers ?? "DEFAULT"}:@SECLEVEL=0` : ciphers;
   return {
-    ...(minVersion && { minVersion }),
-    ...(chosen !== undefined && { ciphers: chosen }),
-    ...(isHttp1Only && { isHttp1Only }),
-    ...(corsAllowedOrigins && { corsOrigins: corsAllowedOrigins }),
+    minVersion,
+    ciphers: chosen,
+    isHttp1Only,
+    corsOrigins: corsAllowedOrigins,
   };
 }
 

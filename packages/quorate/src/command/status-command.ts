@@ -35,7 +35,7 @@ export function completeStatus(
     const problem = member.problem ?? door?.problem;
     return {
       ...member,
-      ...(appliedIndex === undefined ? undefined : { lag: Math.max(0, newest - appliedIndex) }),
+      lag: appliedIndex === undefined ? undefined : Math.max(0, newest - appliedIndex),
       ...(door ? { api: door.endpoint, isApiReady: door.isReady } : undefined),
       ...(problem === undefined ? undefined : { problem }),
     };

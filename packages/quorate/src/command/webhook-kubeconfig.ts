@@ -53,7 +53,7 @@ export async function readWebhookUsers(flag: string, file: string): Promise<Webh
   const current = stringIn(config, "current-context");
   const context = objectsIn(config, "contexts").find((one) => stringIn(one, "name") === current);
   const fallback = stringIn(objectIn(context, "context"), "user");
-  return { byName, ...(fallback !== "" && { fallback }) };
+  return { byName, fallback: fallback === "" ? undefined : fallback };
 }
 
 /** Reads what a kubeconfig holds in itself, or in other files beside it. */

@@ -21,7 +21,7 @@ export async function readMemberFlows(file: string, signal: AbortSignal): Promis
   return answers.map(({ name, answer = [], problem }) => ({
     name,
     views: answer as unknown as readonly FlowView[],
-    ...(problem !== undefined && { problem }),
+    problem,
   }));
 }
 

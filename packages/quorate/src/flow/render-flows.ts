@@ -45,7 +45,12 @@ function heaviest(levels: readonly Level[]): readonly Client[] {
     for (const { name, running, waiting, refused, seatMs } of level.clients) {
       const key = `${level.name}\0${name}`;
       const client = clients.get(key) ?? {
-        ...{ name, level: level.name, running: 0, waiting: 0, refused: 0, seatMs: 0 },
+        name,
+        level: level.name,
+        running: 0,
+        waiting: 0,
+        refused: 0,
+        seatMs: 0,
       };
       client.running += running;
       client.waiting += waiting;

@@ -89,12 +89,12 @@ export function openStores(
     schema,
     clock,
     random,
-    ...(keyPrefix === undefined ? {} : { root: keyPrefix }),
-    ...(eventTtlSeconds === undefined ? {} : { eventTtlSeconds }),
+    root: keyPrefix,
+    eventTtlSeconds,
     serviceCidrs: serviceRanges.split(","),
-    ...(nodePorts && { nodePorts }),
+    nodePorts,
     convert: (request) => convertByWebhook(webhooks, request),
-    ...(encryption && { isStale: encryption.isStale }),
+    isStale: encryption?.isStale,
   });
   const findEndpoint = findEndpointFor(settings, stores, random);
   const webhooks = new ConfiguredWebhooks(new ObjectLookup(stores), { findEndpoint });
@@ -113,8 +113,12 @@ export async function openFrontDoor(
   const rbac = new RbacAuthorizer(roles);
   const references = new FollowedReferences(stores, clock, log);
   const authorizer = openAuthorization(settings.access?.authorization ?? DEFAULT_AUTHORIZATION, {
-    ...{ clock, log, meter: metrics.meter, serverId: settings.serverId ?? "" },
-    ...{ rbac, node: new NodeAuthorizer(references) },
+    clock,
+    log,
+    meter: metrics.meter,
+    serverId: settings.serverId ?? "",
+    rbac,
+    node: new NodeAuthorizer(references),
     ...authorizationSource(settings.access?.authorization),
   });
   const audit = settings.access?.audit && openAudit(settings.access.audit, clock, log);
@@ -140,36 +144,29 @@ export async function openFrontDoor(
     settings.serviceAccounts && (await openServiceAccountTokens({ ...settings.serviceAccounts, clock }, log));
   const known = await openAuthenticationOf(settings, { stores, clock, log, tokens }, metrics);
   const page = settings.servesPage ? await import("../page/page-endpoints.ts") : undefined;
-  const ofPage = page?.pageEndpoints({ stores, clock, ...(members && { members }) }) ?? [];
+  const ofPage = page?.pageEndpoints({ stores, clock, members }) ?? [];
   const server = await startApiServer({
+    ...settings,
     schema,
     stores,
     authenticator: known.authenticator,
-    ...(requestHeader && { requestHeaders: requestHeader }),
-    ...(tokens && { tokens }),
-    ...(audit && { audit: audit.audit }),
+    requestHeaders: requestHeader,
+    tokens,
+    audit: audit?.audit,
     authorizer: page ? new OpenPaths(page.OPEN_PAGE_PATHS, authorizer) : authorizer,
     endpoints: [...ofPage, ...(ground.endpoints ?? [])],
     admission,
     clock,
     random,
     log,
-    listen: settings.listen,
-    tls: settings.tls,
-    ...(settings.rules && { rules: settings.rules }),
-    ...(settings.kubelets && { kubelets: settings.kubelets }),
     healthChecks: healthChecks(kv, stores, state, encryption?.checks),
     metrics,
-    ...(settings.proxying && { proxying: settings.proxying }),
-    ...(settings.egress && { egress: settings.egress }),
-    ...(settings.limits && { limits: settings.limits }),
-    servesCbor: settings.servesCbor ?? false,
-    ...(storeMetrics && { extraMetrics: storeMetrics }),
-    ...(collectMetrics && { collectMetrics }),
-    ...(collectFlows && { collectFlows }),
-    ...(collectRequests && { collectRequests }),
-    ...(tracer && { tracer }),
-    ...(ground.faults && { faults: ground.faults }),
+    extraMetrics: storeMetrics,
+    collectMetrics,
+    collectFlows,
+    collectRequests,
+    tracer,
+    faults: ground.faults,
   }).catch((error: unknown) => {
     void close();
     throw error;

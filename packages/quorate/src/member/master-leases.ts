@@ -2,9 +2,11 @@
  * The leases of API servers in the store, as kube-apiserver keeps them: an Endpoints object under
  * `<prefix>/masterleases/<address>` that goes with its lease 15 seconds after it was last renewed.
  */
+
 import { CodedError } from "@quorate/base";
 import type { ApiServerLeases } from "@quorate/controllers";
 import type { Kv } from "@quorate/mvcc";
+import { STORE_DEFAULTS } from "@quorate/registry/store-defaults";
 
 const FOLDER = "/masterleases/";
 const TTL_SECONDS = 15;
@@ -29,7 +31,7 @@ export class MasterLeases implements ApiServerLeases {
   readonly #prefix: string;
   #lease = 0n;
 
-  constructor(kv: Kv, keyPrefix = "/registry") {
+  constructor(kv: Kv, keyPrefix: string = STORE_DEFAULTS.root) {
     this.#kv = kv;
     this.#prefix = keyPrefix + FOLDER;
   }

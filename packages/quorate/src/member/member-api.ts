@@ -4,13 +4,12 @@
  */
 import { hostname } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
-import type { KubeletTls, NamedCertificate, TlsMaterial } from "@quorate/apiserver";
+import type { KubeletTls, TlsMaterial } from "@quorate/apiserver";
 import { hasCode, SystemClock, systemRandom } from "@quorate/base";
 import { identityLeaseName, type Leadership, type Log } from "@quorate/controllers";
 import type { Kv } from "@quorate/mvcc";
 import { CredentialReload } from "../certificates/credential-reload.ts";
 import {
-  type KeyPairPem,
   readAuthorities,
   readKeyPair,
   readNamedKeyPair,
@@ -20,7 +19,7 @@ import {
 } from "../certificates/read-credentials.ts";
 import type { WorkersPlan } from "../workers/workers-plan.ts";
 import type { Logger } from "./member-log.ts";
-import type { MemberOptions } from "./member-options.ts";
+import type { KubeletFiles, MemberOptions } from "./member-options.ts";
 import type { RunningApi } from "./serve-api.ts";
 
 /** How long other members may believe a deleted namespace alive. */
@@ -32,13 +31,7 @@ const PAUSE_MS = 20;
 
 /** PEM texts of what a member shows and trusts. */
 export interface Credentials {
-  readonly serving: KeyPairPem;
-  /** Absent where there are none. */
-  readonly named?: readonly NamedCertificate[];
-  readonly clientCa: string;
-  readonly proxyCa?: string;
-  readonly proxyClient?: KeyPairPem;
-  readonly kubelet: KubeletTls;
+  readonly tls: TlsMaterial;
   readonly rootCertificate: string;
   readonly serviceAccountKeys: ServiceAccountKeys;
 }
@@ -56,35 +49,36 @@ export interface MemberStore {
 }
 
 /** Throws CERTIFICATE_INVALID naming flag, file and fix. */
-export async function readCredentials(options: MemberOptions): Promise<Credentials> {
-  const serving = await readKeyPair(options.serving, ["--tls-cert-file", "--tls-private-key-file"]);
-  const { namedServing } = options;
-  const named = namedServing.length > 0 && { named: await Promise.all(namedServing.map(readNamedKeyPair)) };
-  const clientCa = await readAuthorities(options.clientAuthorityFile, "--client-ca-file");
-  const { rootAuthorityFile } = options;
-  const requestHeader = options.access.authentication?.requestHeader;
-  const proxyCa = requestHeader && { proxyCa: await readProxyAuthorities(requestHeader, clientCa) };
-  const proxyClient = options.proxyClient && {
-    proxyClient: await readKeyPair(options.proxyClient, [
-      "--proxy-client-cert-file",
-      "--proxy-client-key-file",
-    ]),
+export async function readCredentials({ files, door }: MemberOptions): Promise<Credentials> {
+  const { namedServing, rootAuthorityFile, proxyClient, tokenKeys } = files;
+  const serving = await readKeyPair(files.serving, ["--tls-cert-file", "--tls-private-key-file"]);
+  const clientCa = await readAuthorities(files.clientAuthorityFile, "--client-ca-file");
+  const requestHeader = door.access?.authentication?.requestHeader;
+  return {
+    tls: {
+      ...serving,
+      named: namedServing.length > 0 ? await Promise.all(namedServing.map(readNamedKeyPair)) : undefined,
+      clientCa,
+      proxyCa: requestHeader && (await readProxyAuthorities(requestHeader, clientCa)),
+      proxyClient:
+        proxyClient &&
+        (await readKeyPair(proxyClient, ["--proxy-client-cert-file", "--proxy-client-key-file"])),
+      kubelet: await readKubeletTls(files.kubelets),
+    },
+    rootCertificate: rootAuthorityFile
+      ? await readAuthorities(rootAuthorityFile, "--root-ca-file")
+      : clientCa,
+    serviceAccountKeys: tokenKeys
+      ? await readServiceAccountKeys(tokenKeys)
+      : { signingKey: "", otherKeys: [] },
   };
-  const rootCertificate = rootAuthorityFile
-    ? await readAuthorities(rootAuthorityFile, "--root-ca-file")
-    : clientCa;
-  const { keys } = options.serviceAccount;
-  const serviceAccountKeys = keys ? await readServiceAccountKeys(keys) : { signingKey: "", otherKeys: [] };
-  const kubelet = await readKubeletTls(options.kubelets);
-  const shown = { serving, ...named, kubelet, ...proxyClient };
-  return { ...shown, clientCa, ...proxyCa, rootCertificate, serviceAccountKeys };
 }
 
-async function readKubeletTls({ client, authorityFile }: MemberOptions["kubelets"]): Promise<KubeletTls> {
+async function readKubeletTls({ client, authorityFile }: KubeletFiles): Promise<KubeletTls> {
   const flags = ["--kubelet-client-certificate", "--kubelet-client-key"] as const;
   return {
     ...(client && (await readKeyPair(client, flags))),
-    ...(authorityFile && { ca: await readAuthorities(authorityFile, "--kubelet-certificate-authority") }),
+    ca: authorityFile ? await readAuthorities(authorityFile, "--kubelet-certificate-authority") : undefined,
   };
 }
 
@@ -115,46 +109,24 @@ export async function serveMemberApi(
   store: MemberStore,
 ): Promise<RunningApi> {
   const { serveApi } = await import("./serve-api.ts");
-  const { advertiseAddress } = options;
-  const isLoopback = advertiseAddress.startsWith("127.") || advertiseAddress === "::1";
   const clock = new SystemClock();
   const say: Log = (level, message, fields) => log[level](fields ?? {}, message);
   const current = renewableOf(credentials);
   const { workers, ...ground } = store;
-  const { logFormat } = options;
-  const logging = { level: log.level, member: options.name, ...(logFormat && { format: logFormat }) };
+  const logging = { level: log.level, member: options.name, format: options.logFormat };
   const api = await serveApi({
+    ...options.door,
+    ...options.loops,
     ...ground,
-    ...(workers && { workers: { ...workers, count: options.apiWorkers, log: logging } }),
+    workers: workers && { ...workers, count: options.apiWorkers, log: logging },
     clock,
     random: systemRandom(),
     log: say,
-    listen: { host: options.bindAddress, port: options.securePort },
-    tls: current.tls,
-    rules: options.rules,
-    ...(options.tracing && { tracing: options.tracing }),
-    ...(options.runtimeConfig && { runtimeConfig: options.runtimeConfig }),
-    nodePorts: options.nodePorts,
-    kubernetesNodePort: options.kubernetesNodePort,
+    tls: credentials.tls,
     rootCertificate: credentials.rootCertificate,
-    serviceAccounts: { ...credentials.serviceAccountKeys, ...options.serviceAccount.issuer },
-    access: options.access,
+    serviceAccounts: { ...credentials.serviceAccountKeys, ...options.tokenIssuer },
     serverId: identityLeaseName(identityOf(options)),
-    proxying: options.proxying,
-    ...(options.egress && { egress: options.egress }),
-    kubelets: options.kubelets.settings,
-    serviceRanges: options.serviceRange,
-    // As in the reference, an address that nobody else can reach is not published.
-    ...(!isLoopback && options.publishesEndpoints && { endpointAddress: advertiseAddress }),
     identity: { hostname: hostname(), identity: identityOf(options) },
-    controllers: options.controllers,
-    admission: options.admission,
-    eventTtlSeconds: options.eventTtlSeconds,
-    compactionIntervalMs: options.compactionIntervalMs,
-    keyPrefix: options.keyPrefix,
-    limits: options.limits,
-    servesCbor: options.servesCbor,
-    servesPage: options.servesPage,
     shutdownDelayMs: options.shutdownDelayMs,
   });
   const reload = new CredentialReload({
@@ -177,21 +149,7 @@ export async function serveMemberApi(
 }
 
 /** What is taken into use without a restart once its files have changed. */
-interface RenewableCredentials {
-  readonly tls: TlsMaterial;
-  readonly serviceAccountKeys: ServiceAccountKeys;
-}
-
-function renewableOf(credentials: Credentials): RenewableCredentials {
-  const { serving, named, clientCa, proxyCa, proxyClient, kubelet, serviceAccountKeys } = credentials;
-  const tls = {
-    ...serving,
-    ...(named && { named }),
-    clientCa,
-    kubelet,
-    ...(proxyCa !== undefined && { proxyCa }),
-    ...(proxyClient && { proxyClient }),
-  };
+function renewableOf({ tls, serviceAccountKeys }: Credentials): Omit<Credentials, "rootCertificate"> {
   return { tls, serviceAccountKeys };
 }
 

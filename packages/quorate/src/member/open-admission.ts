@@ -35,8 +35,14 @@ export async function openAdmission(
   const conversions = new ConfiguredWebhooks(new ObjectLookup(stores), { findEndpoint });
   const admission = builtinAdmission({
     ...settings.admission,
-    ...{ stores, authorizer, schema, clock, random, log, findEndpoint },
-    ...(rbac && { rbac }),
+    stores,
+    authorizer,
+    schema,
+    clock,
+    random,
+    log,
+    findEndpoint,
+    rbac,
     convert: (request) => convertByWebhook(conversions, request),
     manifests: manifestsOf(settings.admission),
     serverId: settings.serverId ?? "",

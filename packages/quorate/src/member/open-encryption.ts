@@ -17,8 +17,14 @@ export async function openEncryptionOf(
   const source = configurationSource(ENCRYPTION_FLAG, settings.path);
   try {
     return await openEncryption(settings, {
-      ...{ kv, schema, clock, log, source, serverId, meter: metrics.meter },
-      ...(keyPrefix !== undefined && { root: keyPrefix }),
+      kv,
+      schema,
+      clock,
+      log,
+      source,
+      serverId,
+      meter: metrics.meter,
+      root: keyPrefix,
     });
   } catch (error) {
     throw new CodedError("BAD_FLAGS", `${ENCRYPTION_FLAG} ${settings.path}: ${messageOf(error)}`);

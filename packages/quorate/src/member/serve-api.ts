@@ -30,8 +30,19 @@ import { servedSchema } from "./served-schema.ts";
 import { kubernetesServiceAddress } from "./service-address.ts";
 import { StoreCompactor } from "./store-compactor.ts";
 
+/** How the loops beside the front door behave. */
+export interface LoopSettings {
+  readonly controllers?: ReadonlySet<ControllerName>;
+  /** The address in the `kubernetes` service's endpoints; absent: none. */
+  readonly endpointAddress?: string;
+  /** A port of every node that leads to the `kubernetes` service; absent or 0: none. */
+  readonly kubernetesNodePort?: number;
+  /** Between two compactions of the store's history; absent or 0: never. */
+  readonly compactionIntervalMs?: number;
+}
+
 /** What the API server stands on, and how it behaves. */
-export interface ServeApiOptions extends FrontDoorSettings {
+export interface ServeApiOptions extends FrontDoorSettings, LoopSettings {
   readonly kv: Kv;
   readonly leadership: Leadership;
   readonly clock: Clock;
@@ -39,15 +50,8 @@ export interface ServeApiOptions extends FrontDoorSettings {
   readonly log: Log;
   /** PEM of the authority of serving certificates, for kube-root-ca.crt. */
   readonly rootCertificate: string;
-  /** The address in the `kubernetes` service's endpoints; absent: none. */
-  readonly endpointAddress?: string;
-  /** A port of every node that leads to the `kubernetes` service; absent: none. */
-  readonly kubernetesNodePort?: number;
   /** Absent: no identity lease. */
   readonly identity?: Omit<IdentityLeaseOptions, "address">;
-  readonly controllers?: ReadonlySet<ControllerName>;
-  /** Between two compactions of the store's history; absent or 0: never. */
-  readonly compactionIntervalMs?: number;
   /** How long it serves on, unready, before it stops. */
   readonly shutdownDelayMs?: number;
   readonly namespaceSettleMs: number;
@@ -98,14 +102,12 @@ function authenticationInfo({ access }: ServeApiOptions, tls: () => TlsMaterial)
     get clientAuthority() {
       return tls().clientCa;
     },
-    ...(requestHeader && {
-      requestHeader: {
-        ...requestHeader,
-        get authority() {
-          return tls().proxyCa ?? "";
-        },
+    requestHeader: requestHeader && {
+      ...requestHeader,
+      get authority() {
+        return tls().proxyCa ?? "";
       },
-    }),
+    },
   };
 }
 
@@ -135,18 +137,17 @@ function startLoops(options: ServeApiOptions, ground: LoopGround): RunningContro
       serviceRanges: options.serviceRanges,
       serviceAddress: kubernetesServiceAddress(options.serviceRanges),
       securePort: port,
-      ...(options.kubernetesNodePort && { nodePort: options.kubernetesNodePort }),
+      nodePort: options.kubernetesNodePort,
     },
     rootCertificate: options.rootCertificate,
-    ...(tokens && { signSecretToken: (token) => tokens.issueForSecret(token) }),
-    ...(identity && {
-      identity: { ...identity, address: `${endpointAddress ?? options.listen.host}:${port}` },
-    }),
-    ...(endpointAddress && {
-      endpoints: { leases: new MasterLeases(options.kv, options.keyPrefix), address: endpointAddress, port },
-    }),
-    ...(options.controllers && { enabled: options.controllers }),
-    ...{ remote, storesOf },
+    signSecretToken: tokens && ((token) => tokens.issueForSecret(token)),
+    identity: identity && { ...identity, address: `${endpointAddress ?? options.listen.host}:${port}` },
+    endpoints: endpointAddress
+      ? { leases: new MasterLeases(options.kv, options.keyPrefix), address: endpointAddress, port }
+      : undefined,
+    enabled: options.controllers,
+    remote,
+    storesOf,
     namespaceSettleMs: options.namespaceSettleMs,
   });
 }
@@ -155,16 +156,12 @@ async function openDoor(
   options: ServeApiOptions,
   ground: Pick<FrontDoorGround, "stores" | "schema" | "encryption" | "metrics">,
 ): Promise<FrontDoor> {
-  const { workers, storeMetrics, members, faults, endpoints } = options;
+  const { workers, storeMetrics, members } = options;
   if (workers) {
     const { ApiWorkers } = await import("../workers/api-workers.ts");
     return ApiWorkers.start(options, workers, { log: options.log, storeMetrics, members });
   }
-  const { kv, clock, random, log } = options;
-  const ofStore = storeMetrics && { storeMetrics: () => storeMetrics() };
-  const ofTests = { ...(faults && { faults }), ...(endpoints && { endpoints }) };
-  const asked = { ...ofStore, ...(members && { members }), ...ofTests };
-  return openFrontDoor(options, { ...ground, kv, clock, random, log, ...asked });
+  return openFrontDoor(options, { ...options, ...ground });
 }
 
 /** Resolves once the port is open and the caches have loaded, which needs a quorum. */
@@ -199,7 +196,12 @@ export async function serveApi(options: ServeApiOptions): Promise<RunningApi> {
       openAdmission(options, { ...options, stores, schema }, { authorizer: alwaysAllowAuthorizer }),
     );
     const ground = {
-      ...{ stores, schema, port: server.port, tls: () => tls, tokens, remote },
+      stores,
+      schema,
+      port: server.port,
+      tls: () => tls,
+      tokens,
+      remote,
       storesOf: admitted.of,
     };
     const loops = startLoops(options, ground);

@@ -1,10 +1,12 @@
 /**
  * The address of the `kubernetes` service: the first one of the service range, as every component expects.
  */
+
 import { isIPv6 } from "node:net";
+import { STORE_DEFAULTS } from "@quorate/registry/store-defaults";
 
 /** The reference's default of --service-cluster-ip-range. */
-export const DEFAULT_SERVICE_RANGE = "10.0.0.0/24";
+export const DEFAULT_SERVICE_RANGE: string = STORE_DEFAULTS.serviceCidr;
 
 function bigintOf(address: string): bigint {
   if (!isIPv6(address)) {

@@ -36,7 +36,7 @@ function openElection(options: MemberOptions, kv: Kv, log: Logger): StoreElectio
     kv,
     clock: new SystemClock(),
     log: (level, message, fields) => log[level](fields ?? {}, message),
-    key: options.keyPrefix + LEADER_KEY,
+    key: options.door.keyPrefix + LEADER_KEY,
     identity: identityOf(options),
   });
 }
@@ -53,11 +53,11 @@ export async function startExternalMember(
   { log, leaderChanged }: MemberHooks,
 ): Promise<RunningMember> {
   const credentials = await readCredentials(options);
-  await checkPortFree(options.bindAddress, options.securePort, "--secure-port");
+  await checkPortFree(options.door.listen.host, options.door.listen.port, "--secure-port");
   const kv = await openExternalEtcd(options.externalStore!, ETCD_FLAGS, {
     note: (line) => log.info({ part: "etcd" }, line),
-    barrierKey: options.keyPrefix + PROBE_KEY,
-    progressKey: options.keyPrefix + PROGRESS_KEY,
+    barrierKey: options.door.keyPrefix + PROBE_KEY,
+    progressKey: options.door.keyPrefix + PROGRESS_KEY,
   });
   const shared = options.apiWorkers > 1 ? await shareKv(kv) : undefined;
   const givenUp = new AbortController();
@@ -74,7 +74,7 @@ export async function startExternalMember(
       leadership,
       namespaceSettleMs: SETTLE_MS,
       storeMetrics,
-      ...(shared && { workers: { socket: shared.place, signal: givenUp.signal } }),
+      workers: shared && { socket: shared.place, signal: givenUp.signal },
     });
   };
   const opening = open();

@@ -72,8 +72,9 @@ async function openReplica(
   const { peers, etcdClients } = options;
   const surface = await surfaceOf(options);
   return startReplica({
-    ...(surface && { surface, advertiseClientUrls: etcdClients!.advertiseUrls }),
-    ...(socket && { socket }),
+    surface,
+    advertiseClientUrls: etcdClients?.advertiseUrls,
+    socket,
     dataDir: options.dataDirectory,
     name: options.name,
     initialCluster: peers.initialCluster,
@@ -81,17 +82,15 @@ async function openReplica(
     initialClusterToken: peers.initialClusterToken,
     promoteWhenReady: peers.promoteWhenReady,
     listenPeerUrls: peers.listenUrls,
-    ...(peers.tls && {
-      peerTls: {
-        certFile: peers.tls.certificateFile,
-        keyFile: peers.tls.keyFile,
-        caFile: peers.tls.authorityFile,
-      },
-    }),
+    peerTls: peers.tls && {
+      certFile: peers.tls.certificateFile,
+      keyFile: peers.tls.keyFile,
+      caFile: peers.tls.authorityFile,
+    },
     heartbeatMs: peers.heartbeatMs,
     electionMs: peers.electionMs,
     snapshotCount: options.snapshotCount,
-    ...(options.quotaBytes && { quotaBytes: options.quotaBytes }),
+    quotaBytes: options.quotaBytes,
     note: (line) => log.info({ part: "replica" }, line),
     leaderChanged: (leader) => leaders.changed(leader),
   });
@@ -111,7 +110,7 @@ async function openApi(
     kv: replica.kv,
     leadership: leaders,
     namespaceSettleMs: members.length > 1 ? SETTLE_MS : 0,
-    ...(workers && { workers }),
+    workers,
     members: async () => (await import("./members-report.ts")).membersReport(options.peers),
     storeMetrics: async (delays) =>
       (await import("./store-metrics.ts")).storeMetrics(await replica.status(), delays),
@@ -123,7 +122,7 @@ export async function startMember(options: MemberOptions, hooks: MemberHooks): P
   const { log } = hooks;
   const credentials = await readCredentials(options);
   await checkPeerCredentials(options);
-  await checkPortFree(options.bindAddress, options.securePort, "--secure-port");
+  await checkPortFree(options.door.listen.host, options.door.listen.port, "--secure-port");
   const leaders = new LeaderWatch((leader) => {
     log.info({ leader }, leader === undefined ? "nobody is known to lead" : `${leader} leads`);
     hooks.leaderChanged(leader);

@@ -50,12 +50,19 @@ export async function startLocalNodes(options: LocalNodesOptions): Promise<Local
     import("../certificates/authority.ts"),
   ]);
   const accessOf = ({ certificate, key }: CertificateFiles) => ({
-    ...{ urls, authority: authority.certificate, certificate, key },
+    urls,
+    authority: authority.certificate,
+    certificate,
+    key,
   });
   const start = async (name: string): Promise<RunningNode> => {
     const own = await issueCertificate(authority, nodeCertificateRequest(name, HOSTS));
     return startNode({
-      ...{ name, runsCommands, log, version: KUBERNETES_RELEASE, folder: join(folder, name) },
+      name,
+      runsCommands,
+      log,
+      version: KUBERNETES_RELEASE,
+      folder: join(folder, name),
       api: accessOf(own),
       tls: { cert: own.certificate, key: own.key, clientCa: authority.certificate },
     });

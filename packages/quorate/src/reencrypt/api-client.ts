@@ -40,7 +40,12 @@ export class ApiClient {
     const { ca, cert, key, serverName: servername, skipsVerification } = endpoint;
     this.#endpoint = endpoint;
     this.#agent = new Agent({
-      ...{ keepAlive: true, maxSockets: connections, ca, cert, key, servername },
+      keepAlive: true,
+      maxSockets: connections,
+      ca,
+      cert,
+      key,
+      servername,
       rejectUnauthorized: !skipsVerification,
     });
   }
@@ -66,7 +71,7 @@ export class ApiClient {
 
   /** The body of a success; rejects with API_REFUSED and the server's words for any other. */
   async get(path: string, signal: AbortSignal, accept?: string): Promise<JsonObject> {
-    const { status, body } = await this.ask({ path, ...(accept && { accept }) }, signal);
+    const { status, body } = await this.ask({ path, accept }, signal);
     if (status === 200) return body;
     throw new CodedError("API_REFUSED", `GET ${path}: ${stringIn(body, "message") || `code ${status}`}`, {
       details: { status, continue: fieldOf(fieldOf(body, "metadata"), "continue") },

@@ -142,8 +142,8 @@ function openTransport(settings: ReplicaSettings, plan: Plan, identity: MemberId
     clusterId: identity.clusterId,
     directoryId: identity.directoryId,
     listen: urls.map(parsePeerUrl),
-    ...(plan.tls ? { tls: plan.tls } : undefined),
-    ...(renewTls && { renewTls }),
+    tls: plan.tls,
+    renewTls,
     clock: new SystemClock(),
     random: systemRandom(),
     // Later than an election, which is to notice a silent leader first.
@@ -190,7 +190,7 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
       name: settings.name,
       peerUrls: plan.peerUrls,
       clientUrls: settings.advertiseClientUrls ?? [],
-      ...(isNew ? { bootstrap: plan.initial } : undefined),
+      bootstrap: isNew ? plan.initial : undefined,
       seeds,
       log,
       recovered,
@@ -206,7 +206,7 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
         return answerOperator(opened, request);
       },
       note: hooks.note,
-      ...(hooks.leaderChanged && { leaderChanged: hooks.leaderChanged }),
+      leaderChanged: hooks.leaderChanged,
       failed: hooks.failed,
     });
     if (settings.initialCorruptCheck) await checkInitially(replica, hooks);

@@ -47,7 +47,7 @@ export async function discoverCluster(
   note: (line: string) => void,
 ): Promise<string> {
   const { endpoints, tls, connectTimeoutMs, requestTimeoutMs } = config;
-  const kv = openEtcdKv({ endpoints, ...(tls ? { tls } : undefined), connectTimeoutMs, requestTimeoutMs });
+  const kv = openEtcdKv({ endpoints, tls, connectTimeoutMs, requestTimeoutMs });
   try {
     return await new Discovery(kv, config.token, own, note).join();
   } finally {
@@ -64,9 +64,9 @@ export async function readDiscovery(flags: DiscoveryFlags): Promise<DiscoveryCon
       throw new CodedError("BAD_FLAGS", `${flag} ${path} can't be read: ${messageOf(error)}`);
     });
   const tls = {
-    ...(caFile && { ca: await read(caFile, "--discovery-cacert") }),
-    ...(certFile && { cert: await read(certFile, "--discovery-cert") }),
-    ...(keyFile && { key: await read(keyFile, "--discovery-key") }),
+    ca: caFile ? await read(caFile, "--discovery-cacert") : undefined,
+    cert: certFile ? await read(certFile, "--discovery-cert") : undefined,
+    key: keyFile ? await read(keyFile, "--discovery-key") : undefined,
     takesAny,
   };
   const isSecure = !isPlain || caFile || certFile || keyFile;

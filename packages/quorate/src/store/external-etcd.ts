@@ -63,7 +63,7 @@ export async function openExternalEtcd(
   const readTls = () => tlsOf(etcd, flags);
   if (isSecure) await readTls();
   try {
-    return openEtcdKv({ endpoints: etcd.servers, ...(isSecure ? { tls: readTls } : {}), ...options });
+    return openEtcdKv({ endpoints: etcd.servers, tls: isSecure ? readTls : undefined, ...options });
   } catch (error) {
     if (!hasCode(error, "BAD_ENDPOINT")) throw error;
     throw new CodedError("BAD_ENDPOINT", `${flags.servers}: ${error.message}`);
@@ -78,7 +78,7 @@ async function tlsOf(etcd: ExternalEtcd, flags: ExternalEtcdFlags): Promise<Etcd
       ? undefined
       : await readKeyPair({ certificateFile, keyFile }, [flags.certificate, flags.key]);
   return {
-    ...(ca ? { ca: Buffer.from(ca) } : {}),
+    ca: ca ? Buffer.from(ca) : undefined,
     ...(pair ? { cert: Buffer.from(pair.cert), key: Buffer.from(pair.key) } : {}),
   };
 }

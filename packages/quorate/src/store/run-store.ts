@@ -73,7 +73,7 @@ async function start(
   const open = await openReplica(
     {
       dataDir: config.dataDir,
-      ...(config.walDir === undefined ? undefined : { walDir: config.walDir }),
+      walDir: config.walDir,
       name: config.name,
       initialCluster,
       initialClusterState: config.initialClusterState,
@@ -81,21 +81,21 @@ async function start(
       listenPeerUrls: config.listenPeerUrls,
       advertisePeerUrls: config.advertisePeerUrls,
       advertiseClientUrls: config.advertiseClientUrls,
-      ...(peerTls ? { peerCertificates: peerTls } : undefined),
+      peerCertificates: peerTls,
       heartbeatMs: config.heartbeatMs,
       electionMs: config.electionMs,
       snapshotCount: config.snapshotCount,
       catchUpEntries: config.catchUpEntries,
       strictReconfigCheck: config.strictReconfigCheck,
       healthIntervalMs: HEALTH_INTERVAL_MS,
-      ...(config.progressNotifyMs > 0 ? { progressNotifyMs: config.progressNotifyMs } : undefined),
+      progressNotifyMs: config.progressNotifyMs > 0 ? config.progressNotifyMs : undefined,
       forceNewCluster: config.forceNewCluster,
-      ...(config.autoCompaction ? { autoCompaction: config.autoCompaction } : undefined),
+      autoCompaction: config.autoCompaction,
       corruptCheckMs: config.corruptCheckMs,
       initialCorruptCheck: config.initialCorruptCheck,
       quotaBytes: config.quotaBytes < 0 ? Number.MAX_SAFE_INTEGER : config.quotaBytes,
     },
-    { note: (line) => logNote(line, log), ...(renewPeerTls && { renewPeerTls }), failed },
+    { note: (line) => logNote(line, log), renewPeerTls, failed },
   );
   const ready = untilPublished(open.replica);
   try {
@@ -122,7 +122,7 @@ async function start(
       },
       ready,
       {
-        ...(renewClientTls && { renewTls: renewClientTls }),
+        renewTls: renewClientTls,
         slowCalls: { thresholdMs: config.warningUnaryMs, tell: (call) => logSlowCall(call, log) },
         rejected: (remote, error) =>
           log.warn("rejected connection on client endpoint", { "remote-addr": remote, error }),

@@ -165,7 +165,11 @@ function discoveryOf(values: GivenFlags): DiscoveryFlags | undefined {
   }
   const file = (name: string) => values.text(`discovery-${name}`) || undefined;
   return {
-    ...{ token, endpoints, caFile: file("cacert"), certFile: file("cert"), keyFile: file("key") },
+    token,
+    endpoints,
+    caFile: file("cacert"),
+    certFile: file("cert"),
+    keyFile: file("key"),
     isPlain: values.bool("discovery-insecure-transport"),
     takesAny: values.bool("discovery-insecure-skip-tls-verify"),
     connectTimeoutMs: values.milliseconds("discovery-dial-timeout"),

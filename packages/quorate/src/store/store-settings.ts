@@ -156,7 +156,11 @@ async function readFiles(config: StoreConfig, log: StoreLog): Promise<StoreSetti
   if (!jwt) log.warn("simple token is not cryptographically signed");
   logSettings(config, log);
   return {
-    ...{ config, log, clientTls, peerTls, jwt },
+    config,
+    log,
+    clientTls,
+    peerTls,
+    jwt,
     renewClientTls: renewalOf(config.clientTls, () => readClientTls(config.clientTls, clients), log),
     renewPeerTls: renewalOf(config.peerTls, () => readPeerTls(config.peerTls, peers), log),
   };

@@ -85,7 +85,9 @@ export class SpanExporter {
     prefix.writeUInt32BE(message.length, 1);
     return new Promise((resolve, reject) => {
       const stream = this.#connected().request({
-        ...{ ":method": "POST", ":path": EXPORT, te: "trailers" },
+        ":method": "POST",
+        ":path": EXPORT,
+        te: "trailers",
         "content-type": "application/grpc",
       });
       let status: unknown;

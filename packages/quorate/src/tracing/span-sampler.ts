@@ -42,8 +42,10 @@ export class SpanSampler {
     const id = randomBytes(16);
     if (id.readBigUInt64BE(8) >> 1n >= this.#bound) return undefined;
     return {
-      ...{ traceId: id.toString("hex"), spanId: randomBytes(8).toString("hex"), parentId: "" },
-      ...(parent && { link: { traceId: parent.traceId, spanId: parent.spanId } }),
+      traceId: id.toString("hex"),
+      spanId: randomBytes(8).toString("hex"),
+      parentId: "",
+      link: parent && { traceId: parent.traceId, spanId: parent.spanId },
     };
   }
 }

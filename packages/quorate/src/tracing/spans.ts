@@ -108,8 +108,15 @@ export function spansOf(name: string, record: RequestRecord, trace: TraceContext
   const parentId = ids.get("admission") ?? root;
   return [
     encode({
-      ...{ trace, name, spanId: root, parentId: Buffer.from(trace.parentId, "hex"), kind: SERVER },
-      ...{ startMs: receivedAt, ms: tookMs, attributes: attributesOf(record), isFailed: code >= 500 },
+      trace,
+      name,
+      spanId: root,
+      parentId: Buffer.from(trace.parentId, "hex"),
+      kind: SERVER,
+      startMs: receivedAt,
+      ms: tookMs,
+      attributes: attributesOf(record),
+      isFailed: code >= 500,
     }),
     ...ofStages,
     ...calls.map((call) => {

@@ -140,7 +140,7 @@ export class ApiWorkerProcess extends EventEmitter<WorkerEvents> {
     } else {
       const { id, what } = message;
       this.emit("collect", what, (text) => {
-        this.#send(worker, { type: "collected", id, ...(text === undefined ? {} : { text }) });
+        this.#send(worker, { type: "collected", id, text });
       });
     }
   }

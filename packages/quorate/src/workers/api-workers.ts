@@ -71,7 +71,7 @@ export class ApiWorkers implements FrontDoor {
         ...whole,
         tls: this.#tls,
         limits: shareOut(settings.limits, { index, count: plan.count }),
-        ...(this.#serviceAccounts && { serviceAccounts: this.#serviceAccounts }),
+        serviceAccounts: this.#serviceAccounts,
       }));
     });
   }

@@ -1,7 +1,9 @@
 /** What Services share and take from: cluster IPs and node ports, each kept in keys of its own. */
+
 import type { Clock, Random } from "@quorate/base";
 import type { ChangeFeed } from "../cache/change-feed.ts";
 import { ResourceCache } from "../cache/resource-cache.ts";
+import { STORE_DEFAULTS } from "../store-defaults.ts";
 import type { KindHooks } from "../verbs/write-environment.ts";
 import { PortRange } from "./port-range.ts";
 import { ServiceAddresses } from "./service-addresses.ts";
@@ -23,14 +25,18 @@ export interface ServiceRangeOptions {
   readonly loaded: () => Promise<void>;
 }
 
-const SERVICE_CIDRS = ["10.0.0.0/24"];
-const NODE_PORTS = { first: 30_000, last: 32_767 };
 /** Keys that are no objects of the API: the node ports that Services hold. */
 const NODE_PORTS_PREFIX = "ranges/servicenodeports/";
 
 /** The hooks of Services; adds the cache of node ports to the feed. */
 export function openServiceHooks(options: ServiceRangeOptions): KindHooks {
-  const { clock, random, cacheOf, serviceCidrs = SERVICE_CIDRS, nodePorts = NODE_PORTS } = options;
+  const {
+    clock,
+    random,
+    cacheOf,
+    serviceCidrs = [STORE_DEFAULTS.serviceCidr],
+    nodePorts = STORE_DEFAULTS.nodePorts,
+  } = options;
   const ports = new ResourceCache({
     prefix: options.root + NODE_PORTS_PREFIX,
     namespaced: false,

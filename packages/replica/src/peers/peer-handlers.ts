@@ -38,7 +38,7 @@ export function peerHandlers(parts: PeerHandlersOptions): PeerHandlers {
     describe: () => ({ clusterId: options.clusterId, members: membership().list() }),
     isRemoved: (member) => membership().isRemoved(member),
     isReplaced: (member, directoryId) => membership().isReplaced(member, directoryId),
-    ...(options.control ? { control: options.control } : undefined),
+    control: options.control,
     refused: (by, refusal, reason) => {
       const fatal = inbox.fatalRefusal(by, refusal, reason);
       if (fatal) failed(fatal);

@@ -61,8 +61,8 @@ export class SocketPeerTransport implements PeerTransport {
       for (const listen of options.listen) {
         const server = await listenForPeers(listen, options.tls, {
           accept: (socket) => transport.#accept(socket),
-          ...(options.note && { note: options.note }),
-          ...(options.renewTls && { renewTls: () => transport.#renewed() }),
+          note: options.note,
+          renewTls: options.renewTls && (() => transport.#renewed()),
         });
         transport.#servers.push(server);
       }

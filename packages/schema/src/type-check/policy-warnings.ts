@@ -62,7 +62,7 @@ function expressionsFor(spec: JsonObject, object: Type, params: Type | undefined
       name: stringIn(variable, "name"),
       expression: stringIn(variable, "expression"),
     })),
-    types: { object, ...(params && { params }) },
+    types: { object, params },
   });
 }
 

@@ -94,7 +94,11 @@ export class StaticManifests {
     this.#hash = hash;
     this.#metrics?.configured(hash);
     this.#followed = new FollowedFile({
-      ...{ clock, log, source, hash, name: `manifests of ${plugin}` },
+      clock,
+      log,
+      source,
+      hash,
+      name: `manifests of ${plugin}`,
       apply: async (changed) => this.#take(changed.content),
       succeeded: (changed) => {
         this.#metrics?.reloaded(true);

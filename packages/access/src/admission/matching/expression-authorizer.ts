@@ -92,9 +92,15 @@ function attributesOf(question: AuthorizationQuestion): AccessAttributes {
   } = question;
   return {
     isResource: path === undefined,
-    ...{ verb, group, version: "*", resource, subresource, namespace, name },
+    verb,
+    group,
+    version: "*",
+    resource,
+    subresource,
+    namespace,
+    name,
     path: path ?? "",
-    ...(question.fieldSelector !== undefined && { fieldSelector: question.fieldSelector }),
-    ...(question.labelSelector !== undefined && { labelSelector: question.labelSelector }),
+    fieldSelector: question.fieldSelector,
+    labelSelector: question.labelSelector,
   };
 }

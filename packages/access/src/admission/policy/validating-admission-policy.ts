@@ -144,7 +144,10 @@ class Outcome {
       } else if (action === "Audit") {
         this.#failures ??= [];
         this.#failures.push({
-          ...{ message, policy: policy.name, binding: binding.name, expressionIndex: index },
+          message,
+          policy: policy.name,
+          binding: binding.name,
+          expressionIndex: index,
           validationActions: binding.actions,
         });
       }

@@ -61,9 +61,11 @@ export class WebhookCaller {
     const begunAt = performance.now();
     const count = (code: number, rejection?: RejectionCause) =>
       this.#metrics.called({
-        ...{ name: hook.name, operation: request.operation, code },
+        name: hook.name,
+        operation: request.operation,
+        code,
         seconds: (performance.now() - begunAt) / 1000,
-        ...(rejection && { rejection }),
+        rejection,
       });
     try {
       const answer = await this.#ask(call);

@@ -70,7 +70,8 @@ export function webhookPlugins(
     return {
       webhooks: new ActiveWebhooks(follower, schema, ground.matcher, resource),
       caller: new WebhookCaller(clients, metrics, log),
-      ...{ metrics, ground },
+      metrics,
+      ground,
     };
   };
   const { mutating, validating } = webhookUsers;

@@ -23,7 +23,7 @@ export class WebhookRefusal extends StatusError {
       status: (status === "" || status === "Success" ? "Failure" : status) as "Failure",
       message: why === "" ? `${head} without explanation` : `${head}: ${why}`,
       ...(reason !== "" && { reason: reason as StatusReason }),
-      ...(details && { details }),
+      details,
       code: Math.max(code, FIRST_FAILURE),
     } as Status);
   }

@@ -30,7 +30,11 @@ export function followIssuers(
   const followed =
     file && source
       ? new FollowedFile({
-          ...{ clock, log, name: "--authentication-config", source, hash: file.hash },
+          clock,
+          log,
+          name: "--authentication-config",
+          source,
+          hash: file.hash,
           apply: async ({ content }) => {
             const next = readJwtConfiguration(content, [...(tokens?.issuers ?? [])]);
             if (!jsonEqual(objectIn(next, "anonymous"), objectIn(configuration, "anonymous"))) {

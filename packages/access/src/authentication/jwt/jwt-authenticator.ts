@@ -186,7 +186,7 @@ export class JwtAuthenticator implements TokenAuthenticator {
     const { clock, log, metrics } = this.#ground;
     const authority = this.#authority;
     return new IssuerKeys(
-      { url, ...(discoveryUrl && { discoveryUrl }), ...(authority && { authority }) },
+      { url, discoveryUrl: discoveryUrl || undefined, authority },
       { clock, log, fetched: (keySet) => metrics.keysFetched(url, keySet) },
     );
   }

@@ -15,8 +15,12 @@ const FORM = {
     jwt: [
       {
         issuer: {
-          ...{ url: "text", discoveryURL: "text", certificateAuthority: "text", audiences: ["text"] },
-          ...{ audienceMatchPolicy: "text", egressSelectorType: "text" },
+          url: "text",
+          discoveryURL: "text",
+          certificateAuthority: "text",
+          audiences: ["text"],
+          audienceMatchPolicy: "text",
+          egressSelectorType: "text",
         },
         claimValidationRules: [{ ...CLAIM, requiredValue: "text", message: "text" }],
         claimMappings: {

@@ -73,7 +73,7 @@ export class RbacAuthorizer implements Authorizer {
       resourceRules: rules.filter(({ resources }) => resources.length > 0).map(resourceRule),
       nonResourceRules: rules.filter(({ nonResourceURLs }) => nonResourceURLs.length > 0).map(pathRule),
       incomplete: false,
-      ...(missing === "" ? {} : { evaluationError: missing }),
+      evaluationError: missing === "" ? undefined : missing,
     };
   }
 

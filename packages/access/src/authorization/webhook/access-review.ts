@@ -25,8 +25,13 @@ interface SelectorRequirement {
 export type AccessReviewSpec = JsonObject;
 
 const LABEL_OPERATORS: Readonly<Record<string, string>> = {
-  ...{ in: "In", "=": "In", "==": "In", notin: "NotIn", "!=": "NotIn" },
-  ...{ exists: "Exists", "!": "DoesNotExist" },
+  in: "In",
+  "=": "In",
+  "==": "In",
+  notin: "NotIn",
+  "!=": "NotIn",
+  exists: "Exists",
+  "!": "DoesNotExist",
 };
 
 /** In the order of the reference's fields, so that equal questions have equal texts. */

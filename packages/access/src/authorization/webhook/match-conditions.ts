@@ -62,7 +62,8 @@ function withAllTexts(spec: AccessReviewSpec): JsonObject {
   const texts = (of: JsonObject, names: readonly string[]) =>
     Object.fromEntries(names.map((name) => [name, stringIn(of, name)]));
   return {
-    ...{ user: stringIn(spec, "user"), uid: stringIn(spec, "uid") },
+    user: stringIn(spec, "user"),
+    uid: stringIn(spec, "uid"),
     groups: [...stringsIn(spec, "groups")],
     extra: objectIn(spec, "extra"),
     ...(resource && { resourceAttributes: { ...resource, ...texts(resource, TEXTS) } }),

@@ -103,8 +103,14 @@ export class ConnectionPool {
       }, timeoutMs);
       const begunAt = performance.now();
       const exchange: Exchange = {
-        ...{ request, bodyBytesMax, begunAt, resolve, reject, timer },
-        ...{ connection: undefined, isRepeated: false },
+        request,
+        bodyBytesMax,
+        begunAt,
+        resolve,
+        reject,
+        timer,
+        connection: undefined,
+        isRepeated: false,
       };
       if (this.isClosed) this.#fail(exchange, new TransportError("connect", "the client is closed"));
       else {
@@ -238,7 +244,9 @@ export class ConnectionPool {
     const { ca, cert, key, serverName = host, skipsVerification } = tls;
     this.#context ??= ca || cert ? contextOf({ ca, cert, key }) : systemContext();
     const socket = connectSecure({
-      ...{ host, port, secureContext: this.#context },
+      host,
+      port,
+      secureContext: this.#context,
       ...(isIP(serverName) === 0 && { servername: serverName }),
       ...(this.#session && { session: this.#session }),
       rejectUnauthorized: !skipsVerification,

@@ -30,7 +30,7 @@ export async function forwardTo(
     return;
   }
   const tls = { skipsVerification: true };
-  const backend = api.backends.of({ ...address, ...(scheme === "https" && { tls }) });
+  const backend = api.backends.of({ ...address, tls: scheme === "https" ? tls : undefined });
   const source = { prefix, hosts: [hostPort(address), exchange.headers.host] };
   await forward(exchange, backend, {
     path: `${path || "/"}${query}`,

@@ -1,0 +1,67 @@
+/**
+ * From the flags of `quorate serve` to how the front door behaves. What reads a configuration is loaded only
+ * where a flag names one.
+ */
+import type { AdmissionSettings } from "@quorate/access";
+import { CodedError } from "@quorate/base";
+import type { MemberOptions } from "../member/member-options.ts";
+import { readAccessSettings } from "./access-flags.ts";
+import { ADMISSION_FLAG_NAMES } from "./admission-flags.ts";
+import { kubeletSettingsOf } from "./kubelet-flags.ts";
+import { proxySettingsOf } from "./proxy-flags.ts";
+import { requestLimits } from "./request-limits.ts";
+import type { ServeFlags } from "./serve-flags.ts";
+import { nodePortsOf, servingRulesOf } from "./serving-flags.ts";
+
+/**
+ * All but authentication, which needs the certificates that are made later. Changes nothing on disk; throws
+ * BAD_FLAGS.
+ */
+export async function readDoorSettings(
+  flags: ServeFlags,
+  warn: (text: string) => void,
+): Promise<MemberOptions["door"]> {
+  const { egressSelectorConfigFile: egress, tracingConfigFile: tracing, runtimeConfig } = flags;
+  return {
+    listen: { host: flags.bindAddress, port: flags.securePort },
+    access: await readAccessSettings(flags),
+    admission: await admissionOf(flags),
+    rules: await servingRulesOf(flags, warn),
+    runtimeConfig:
+      runtimeConfig && (await import("./runtime-config.ts")).readRuntimeConfig(runtimeConfig, warn),
+    egress: egress ? await (await import("./egress-configuration.ts")).readEgressSettings(egress) : undefined,
+    tracing: tracing
+      ? await (await import("./tracing-configuration.ts")).readTracingSettings(tracing)
+      : undefined,
+    proxying: proxySettingsOf(flags),
+    kubelets: kubeletSettingsOf(flags),
+    serviceRanges: flags.serviceClusterIpRange,
+    nodePorts: nodePortsOf(flags),
+    eventTtlSeconds: Math.ceil(flags.eventTtl / 1000),
+    keyPrefix: flags.etcdPrefix,
+    limits: requestLimits(flags),
+    servesPage: flags.ui,
+    servesCbor: isFeatureOn(flags.featureGates, "CBORServingAndStorage"),
+  };
+}
+
+async function admissionOf(flags: ServeFlags): Promise<AdmissionSettings> {
+  const isPlain = ADMISSION_FLAG_NAMES.every((name) => flags[name] === undefined);
+  return isPlain ? {} : (await import("./admission-configuration.ts")).readAdmissionSettings(flags);
+}
+
+/** Of `Name=true` and `Name=false` the last counts; what is not named is off. */
+function isFeatureOn(gates: readonly string[], feature: string): boolean {
+  let isOn = false;
+  for (const gate of gates) {
+    const [, name, value] = /^\s*(\w+)\s*=\s*(true|false)\s*$/i.exec(gate) ?? [];
+    if (name === undefined) {
+      throw new CodedError(
+        "BAD_FLAGS",
+        `--feature-gates must be like Name=true,Other=false, not ${JSON.stringify(gate)}`,
+      );
+    }
+    if (name === feature) isOn = value!.toLowerCase() === "true";
+  }
+  return isOn;
+}
