@@ -7,7 +7,6 @@ import { type FlowView, HostMetrics, type RequestRecord } from "@quorate/apiserv
 import { CodedError, SystemClock, systemRandom } from "@quorate/base";
 import type { Log } from "@quorate/controllers";
 import { connectKvSocket } from "@quorate/replica/kv-socket";
-import { failureLine } from "./command/failure-line.ts";
 import { EventLoopDelay } from "./member/event-loop-delay.ts";
 import { type FrontDoor, openFrontDoor, openStores } from "./member/front-door.ts";
 import { openLog } from "./member/member-log.ts";
@@ -15,6 +14,7 @@ import { openEncryptionOf } from "./member/open-encryption.ts";
 import { servedSchema } from "./member/served-schema.ts";
 import { giveBackMemory } from "./process/give-back-memory.ts";
 import { keepCompiledCode } from "./process/keep-compiled-code.ts";
+import { failureLine } from "./terminal/failure-line.ts";
 import type { Collected, FromWorker, ToWorker, WorkerSettings } from "./workers/worker-messages.ts";
 
 const delay = new EventLoopDelay();

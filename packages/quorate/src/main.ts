@@ -2,7 +2,7 @@
  * The command line: whatever goes wrong ends in one line on stderr and an exit code. Only what is asked for
  * is loaded: `--version` answers at once, and the store has nothing of the API server.
  */
-import { failureLine } from "./command/failure-line.ts";
+import { failureLine } from "./terminal/failure-line.ts";
 
 const FAILED = 1;
 

@@ -2,8 +2,8 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
-import { readAdmissionSettings } from "../src/command/admission-configuration.ts";
-import type { AdmissionFlags } from "../src/command/admission-flags.ts";
+import { readAdmissionSettings } from "../src/configuration/admission-configuration.ts";
+import type { AdmissionFlags } from "../src/flags/admission-flags.ts";
 
 const HEAD = "apiVersion: apiserver.config.k8s.io/v1\nkind: AdmissionConfiguration\n";
 const SECURITY = `apiVersion: pod-security.admission.config.k8s.io/v1

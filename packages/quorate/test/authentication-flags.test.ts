@@ -7,8 +7,8 @@ import {
   type AuthenticationFlags,
   readAuthenticationSettings,
   serviceAccountIssuerOf,
-} from "../src/command/authentication-flags.ts";
-import { addServeFlags } from "../src/command/serve-flags.ts";
+} from "../src/flags/authentication-flags.ts";
+import { addServeFlags } from "../src/flags/serve-flags.ts";
 
 function parse(...args: string[]): AuthenticationFlags {
   const command = addServeFlags(new Command("serve")).exitOverride();

@@ -6,7 +6,7 @@ import {
   type AuthorizationFlags,
   authorizationSource,
   readAuthorizationSettings,
-} from "../src/command/authorization-flags.ts";
+} from "../src/flags/authorization-flags.ts";
 
 const KUBECONFIG = `
 clusters: [{name: a, cluster: {server: "https://127.0.0.1:1/authorize"}}]

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import test from "ava";
-import { placesOf, SCRIPTS } from "../src/command/completion-scripts.ts";
 import { makeProgram } from "../src/command/program.ts";
+import { placesOf, SCRIPTS } from "../src/terminal/completion-scripts.ts";
 
 test("every command and every flag that is shown can be completed, in each shell", async (t) => {
   const places = placesOf(await makeProgram(undefined), {

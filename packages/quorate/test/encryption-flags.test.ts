@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "ava";
-import { readEncryptionSettings } from "../src/command/encryption-flags.ts";
+import { readEncryptionSettings } from "../src/flags/encryption-flags.ts";
 
 const HEAD = "kind: EncryptionConfiguration\napiVersion: apiserver.config.k8s.io/v1\nresources:\n";
 const PLAIN = "providers: [{identity: {}}]}";

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
 import { Command } from "commander";
-import { completeFlags } from "../src/command/complete-flags.ts";
-import { addServeFlags, type ServeFlags } from "../src/command/serve-flags.ts";
+import { completeFlags } from "../src/flags/complete-flags.ts";
+import { addServeFlags, type ServeFlags } from "../src/flags/serve-flags.ts";
 import { ETCD_FLAGS, openExternalEtcd } from "../src/store/external-etcd.ts";
 
 async function complete(t: ExecutionContext, ...args: string[]) {

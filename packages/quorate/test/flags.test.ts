@@ -1,13 +1,13 @@
 import test from "ava";
 import { Command, InvalidArgumentError } from "commander";
-import { addApiserverFlags, checkApiserverFlags } from "../src/command/apiserver-flags.ts";
-import { checkServeArgs } from "../src/command/check-serve-args.ts";
-import { failureLine } from "../src/command/failure-line.ts";
-import { addressRanges, boolean, duration, integer, list, urlList } from "../src/command/flag-values.ts";
-import { requestLimits } from "../src/command/request-limits.ts";
-import { addServeFlags, type ServeFlags } from "../src/command/serve-flags.ts";
-import { shellWord } from "../src/command/shown-path.ts";
+import { addApiserverFlags, checkApiserverFlags } from "../src/flags/apiserver-flags.ts";
+import { checkServeArgs } from "../src/flags/check-serve-args.ts";
+import { addressRanges, boolean, duration, integer, list, urlList } from "../src/flags/flag-values.ts";
+import { requestLimits } from "../src/flags/request-limits.ts";
+import { addServeFlags, type ServeFlags } from "../src/flags/serve-flags.ts";
 import { kubernetesServiceAddress } from "../src/member/service-address.ts";
+import { failureLine } from "../src/terminal/failure-line.ts";
+import { shellWord } from "../src/terminal/shown-path.ts";
 
 const refused = { instanceOf: InvalidArgumentError };
 

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "ava";
-import { readWebhookKubeconfig } from "../src/command/webhook-kubeconfig.ts";
+import { readWebhookKubeconfig } from "../src/configuration/webhook-kubeconfig.ts";
 import { findResource } from "../src/history/find-resource.ts";
 import { changesOf, writersOf } from "../src/history/object-changes.ts";
 import { historyOf, type ObjectState } from "../src/history/object-history.ts";

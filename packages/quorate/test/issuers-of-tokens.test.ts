@@ -7,9 +7,9 @@ import type { JsonObject } from "@quorate/object";
 import type { ObjectStores } from "@quorate/registry";
 import test, { type ExecutionContext } from "ava";
 import { Command } from "commander";
-import { type AuthenticationFlags, readAuthenticationSettings } from "../src/command/authentication-flags.ts";
-import { configurationSource } from "../src/command/configuration-source.ts";
-import { addServeFlags } from "../src/command/serve-flags.ts";
+import { configurationSource } from "../src/configuration/configuration-source.ts";
+import { type AuthenticationFlags, readAuthenticationSettings } from "../src/flags/authentication-flags.ts";
+import { addServeFlags } from "../src/flags/serve-flags.ts";
 import { TokenIssuer } from "./support/token-issuer.ts";
 
 async function settingsOf(...args: string[]): Promise<AuthenticationSettings> {

@@ -3,7 +3,7 @@ import { request } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "ava";
-import { readWebhookKubeconfig } from "../src/command/webhook-kubeconfig.ts";
+import { readWebhookKubeconfig } from "../src/configuration/webhook-kubeconfig.ts";
 import { startControlPlane } from "../src/index.ts";
 import { makeLoginLink } from "../src/page/make-login-link.ts";
 import { ApiClient } from "../src/reencrypt/api-client.ts";

@@ -1,8 +1,8 @@
 import test from "ava";
 import { Command } from "commander";
-import { readRuntimeConfig } from "../src/command/runtime-config.ts";
-import { addServeFlags, type ServeFlags } from "../src/command/serve-flags.ts";
-import { namedServingOf, nodePortsOf, servingRulesOf } from "../src/command/serving-flags.ts";
+import { readRuntimeConfig } from "../src/flags/runtime-config.ts";
+import { addServeFlags, type ServeFlags } from "../src/flags/serve-flags.ts";
+import { namedServingOf, nodePortsOf, servingRulesOf } from "../src/flags/serving-flags.ts";
 import { servedSchema } from "../src/member/served-schema.ts";
 
 const GCM = "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256";
@@ -16,7 +16,7 @@ function parsed(...args: string[]): ServeFlags {
 test("TLS is chosen by Go's names", async (t) => {
   const warnings: string[] = [];
   const rules = (...args: string[]) => servingRulesOf(parsed(...args), (text) => warnings.push(text));
-  t.deepEqual(await rules(), {});
+  t.like(await rules(), { minVersion: undefined, ciphers: undefined, isHttp1Only: false });
   const chosen = await rules(
     "--tls-min-version=VersionTLS12",
     `--tls-cipher-suites=${GCM},TLS_RSA_WITH_RC4_128_SHA`,
@@ -52,7 +52,7 @@ test("certificates for other names come with their names or without", (t) => {
     ...{ certificateFile: "/b.crt", keyFile: "/b.key" },
     names: ["*.b.org", "b.org"],
   });
-  t.false("names" in named("/b.crt,/b.key")!);
+  t.is(named("/b.crt,/b.key")!.names, undefined);
   t.throws(() => named("/b.crt"), {
     code: "BAD_FLAGS",
     message: /expected comma separated certificate and key/,

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "ava";
-import { collectorOf, readTracingSettings } from "../src/command/tracing-configuration.ts";
+import { collectorOf, readTracingSettings } from "../src/configuration/tracing-configuration.ts";
 import { openTracing } from "../src/tracing/open-tracing.ts";
 import { SpanSampler } from "../src/tracing/span-sampler.ts";
 

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "ava";
-import { readWebhookKubeconfig } from "../src/command/webhook-kubeconfig.ts";
+import { readWebhookKubeconfig } from "../src/configuration/webhook-kubeconfig.ts";
 import { startControlPlane } from "../src/control-plane.ts";
 import { ApiClient } from "../src/reencrypt/api-client.ts";
 import { renderRequest, renderRequests, type ServedRequest } from "../src/why/render-request.ts";

@@ -11,7 +11,7 @@ import { CertificateStore } from "../certificates/certificate-store.ts";
 import { readPemBytes, readTls } from "../certificates/read-pem.ts";
 import type { ClusterLayout } from "../cluster/cluster-layout.ts";
 import { readLayout } from "../cluster/read-layout.ts";
-import { list } from "../command/flag-values.ts";
+import { list } from "../flags/flag-values.ts";
 import type { ClusterAdmin } from "./cluster-admin.ts";
 
 /** The flags of every command that speaks with a cluster. */

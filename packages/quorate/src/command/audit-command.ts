@@ -5,7 +5,7 @@ import { CodedError, messageOf } from "@quorate/base";
 import { Command, InvalidArgumentError } from "commander";
 import type { AuditEvent } from "../audit/audit-event.ts";
 import type { EventFilterOptions } from "../audit/event-filter.ts";
-import { duration, integer, list, oneOf } from "./flag-values.ts";
+import { duration, integer, list, oneOf } from "../flags/flag-values.ts";
 
 const LOOK_MS = 250;
 const DEFAULT_TAIL = 20;

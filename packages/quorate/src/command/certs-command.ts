@@ -3,10 +3,10 @@ import { isIP, isIPv6 } from "node:net";
 import { join } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
 import type { MemberPlace } from "../certificates/member-folders.ts";
+import { addressRanges, port } from "../flags/flag-values.ts";
+import { MEMBER_NAME } from "../flags/member-name.ts";
 import { DEFAULT_SERVICE_RANGE } from "../member/service-address.ts";
-import { addressRanges, port } from "./flag-values.ts";
-import { MEMBER_NAME } from "./member-name.ts";
-import { shellWord, shownPath } from "./shown-path.ts";
+import { shellWord, shownPath } from "../terminal/shown-path.ts";
 
 const HOST_NAME = /^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/i;
 const ON_THE_MACHINE = "/var/lib/quorate";

@@ -2,16 +2,16 @@
 import { hasCode } from "@quorate/base";
 import { Command } from "commander";
 import { MEMBERS_MAX } from "../cluster/cluster-layout.ts";
+import { renderCluster, renderLostMajority } from "../cluster/cluster-report.ts";
 import type { LocalCluster } from "../cluster/local-cluster.ts";
+import { startNodesOf } from "../cluster/start-nodes-of.ts";
+import { startWithProgress } from "../cluster/start-progress.ts";
+import { integer } from "../flags/flag-values.ts";
 import { NODES_MAX } from "../nodes/start-local-nodes.ts";
 import { tellServiceManager } from "../process/service-manager.ts";
+import { type StopSignals, untilAskedToStop } from "../process/stop-signals.ts";
+import { failureLine } from "../terminal/failure-line.ts";
 import { API_WORKERS_MAX } from "../workers/workers-plan.ts";
-import { renderCluster, renderLostMajority } from "./cluster-report.ts";
-import { failureLine } from "./failure-line.ts";
-import { integer } from "./flag-values.ts";
-import { startNodesOf } from "./start-nodes-of.ts";
-import { startWithProgress } from "./start-progress.ts";
-import { type StopSignals, untilAskedToStop } from "./stop-signals.ts";
 
 const BASE_PORT_MAX = 65_000;
 
@@ -68,7 +68,7 @@ async function runUntilAsked(
   serveArgs: readonly string[],
   flags: ClusterFlags,
 ): Promise<void> {
-  if (serveArgs.length > 0) (await import("./check-serve-args.ts")).checkServeArgs(serveArgs);
+  if (serveArgs.length > 0) (await import("../flags/check-serve-args.ts")).checkServeArgs(serveArgs);
   say("Quorate: preparing the data directory and certificates");
   const { LocalCluster } = await import("../cluster/local-cluster.ts");
   const cluster = await LocalCluster.prepare({
@@ -85,7 +85,7 @@ async function runUntilAsked(
   });
   reportTrouble(cluster);
   if (flags.replaceLost) {
-    (await import("./replace-lost.ts")).replaceLostMembers(cluster, say, sayTrouble);
+    (await import("../cluster/replace-lost.ts")).replaceLostMembers(cluster, say, sayTrouble);
   }
   const givenUp = new AbortController();
   let stopNodes: (() => Promise<void>) | undefined;

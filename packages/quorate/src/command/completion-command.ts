@@ -1,6 +1,6 @@
 /** `quorate completion`: a script that lets the shell complete commands and flags. */
 import { Command } from "commander";
-import { oneOf } from "./flag-values.ts";
+import { oneOf } from "../flags/flag-values.ts";
 
 const HELP = `
 Try it in the shell at hand:
@@ -22,7 +22,7 @@ export function completionCommand(allCommands: () => Promise<Command>): Command 
     .addHelpText("after", HELP)
     .action(async (shell: "bash" | "zsh" | "fish") => {
       const [scripts, { FLAG_GROUPS }] = await Promise.all([
-        import("./completion-scripts.ts"),
+        import("../terminal/completion-scripts.ts"),
         import("../store/store-flags.ts"),
       ]);
       const store = FLAG_GROUPS.flatMap(([, flags]) =>

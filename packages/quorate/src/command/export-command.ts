@@ -1,6 +1,6 @@
 /** `quorate export`: the key space of a running store of ours into an etcd. */
 import { Command } from "commander";
-import { addCopyFlags, type CopyFlags, runCopy } from "./copy-flags.ts";
+import { addCopyFlags, type CopyFlags, runCopy } from "../copy/copy-flags.ts";
 
 /** The command with its flags. */
 export function exportCommand(): Command {

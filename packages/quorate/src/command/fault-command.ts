@@ -6,10 +6,10 @@
 import { CodedError } from "@quorate/base";
 import type { JsonObject } from "@quorate/object";
 import { Argument, Command } from "commander";
+import { fraction, integer, list } from "../flags/flag-values.ts";
 import { askPlane } from "../testing/ask-plane.ts";
 import { FAULT_KINDS, type FaultOrder, type GivenFault } from "../testing/faults.ts";
 import { PLANE_PATHS } from "../testing/plane-endpoints.ts";
-import { fraction, integer, list } from "./flag-values.ts";
 import { planeKubeconfigOption } from "./plane-command.ts";
 
 interface FaultFlags extends Omit<FaultOrder, "fault"> {

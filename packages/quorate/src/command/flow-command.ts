@@ -4,10 +4,10 @@ import { setTimeout as delay } from "node:timers/promises";
 import { CodedError } from "@quorate/base";
 import type { FlowAttributes, FlowUser, RehearsedFlow } from "@quorate/flow";
 import { Command } from "commander";
-import { integer, list } from "./flag-values.ts";
-import { type OutputForm, outputOption, printOutput } from "./output.ts";
-import { renderTable } from "./render-table.ts";
-import { untilAskedToStop } from "./stop-signals.ts";
+import { integer, list } from "../flags/flag-values.ts";
+import { untilAskedToStop } from "../process/stop-signals.ts";
+import { type OutputForm, outputOption, printOutput } from "../terminal/output.ts";
+import { renderTable } from "../terminal/render-table.ts";
 
 interface ShowFlags {
   readonly kubeconfig: string;

@@ -3,10 +3,10 @@ import { join } from "node:path";
 import { CodedError } from "@quorate/base";
 import type { JsonObject, JsonValue } from "@quorate/object";
 import { Command } from "commander";
+import { integer } from "../flags/flag-values.ts";
 import type { FieldChange, Writer } from "../history/object-changes.ts";
 import type { HistoryEnd, ObjectState } from "../history/object-history.ts";
-import { integer } from "./flag-values.ts";
-import { type OutputForm, outputOption, printOutput } from "./output.ts";
+import { type OutputForm, outputOption, printOutput } from "../terminal/output.ts";
 
 interface HistoryFlags {
   readonly namespace: string;
@@ -39,7 +39,7 @@ async function showHistory(words: readonly string[], flags: HistoryFlags): Promi
     import("../reencrypt/api-client.ts"),
     import("../history/find-resource.ts"),
     import("../history/object-history.ts"),
-    import("./webhook-kubeconfig.ts"),
+    import("../configuration/webhook-kubeconfig.ts"),
   ]);
   const client = new ApiClient(await readWebhookKubeconfig("--kubeconfig", flags.kubeconfig), 1);
   try {

@@ -3,7 +3,7 @@
  * ours.
  */
 import { Command } from "commander";
-import { addCopyFlags, type CopyFlags, runCopy } from "./copy-flags.ts";
+import { addCopyFlags, type CopyFlags, runCopy } from "../copy/copy-flags.ts";
 
 /** The command with its flags. */
 export function importCommand(): Command {

@@ -4,8 +4,8 @@ import { setTimeout as delay } from "node:timers/promises";
 import { CodedError } from "@quorate/base";
 import { Command } from "commander";
 import { LogFollower } from "../cluster/log-follower.ts";
+import { integer, oneOf } from "../flags/flag-values.ts";
 import { parseLogLine, readableLine } from "../member/log-line.ts";
-import { integer, oneOf } from "./flag-values.ts";
 
 const LOOK_MS = 250;
 const DEFAULT_TAIL = 100;

@@ -5,9 +5,9 @@ import { Command } from "commander";
 import { type AdminFlags, findLocalLayout, openAdmin, withAdminFlags } from "../admin/admin-flags.ts";
 import type { AdminMember, ClusterAdmin } from "../admin/cluster-admin.ts";
 import type { ClusterLayout } from "../cluster/cluster-layout.ts";
-import { urlList } from "./flag-values.ts";
-import { type OutputForm, outputOption, printOutput, renderValue } from "./output.ts";
-import { renderTable } from "./render-table.ts";
+import { urlList } from "../flags/flag-values.ts";
+import { type OutputForm, outputOption, printOutput, renderValue } from "../terminal/output.ts";
+import { renderTable } from "../terminal/render-table.ts";
 
 interface OutputFlags extends AdminFlags {
   readonly output: OutputForm;

@@ -4,10 +4,10 @@ import { CodedError } from "@quorate/base";
 import type { NodeOptions } from "@quorate/nodes";
 import { Command, InvalidArgumentError } from "commander";
 import type { CertificateFiles } from "../certificates/certificate-request.ts";
+import { ipAddress, list, port } from "../flags/flag-values.ts";
+import { untilAskedToStop } from "../process/stop-signals.ts";
+import { shownPath } from "../terminal/shown-path.ts";
 import { KUBERNETES_RELEASE } from "../version.ts";
-import { ipAddress, list, port } from "./flag-values.ts";
-import { shownPath } from "./shown-path.ts";
-import { untilAskedToStop } from "./stop-signals.ts";
 
 const NODE_NAME = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/;
 const YEAR_MS = 365 * 24 * 3_600_000;
@@ -45,7 +45,7 @@ function labelsOf(texts: readonly string[]): Record<string, string> {
  */
 async function credentialsOf(flags: NodeFlags): Promise<Pick<NodeOptions, "api" | "tls">> {
   const file = resolve(flags.kubeconfig);
-  const { readWebhookKubeconfig } = await import("./webhook-kubeconfig.ts");
+  const { readWebhookKubeconfig } = await import("../configuration/webhook-kubeconfig.ts");
   const { readClusterAuthority, readMembers } = await import("../certificates/user-kubeconfig.ts");
   const { url, ca, cert, key } = await readWebhookKubeconfig("--kubeconfig", file);
   if (ca === undefined || cert === undefined || key === undefined) {
@@ -110,7 +110,7 @@ async function runNode(flags: NodeFlags): Promise<void> {
 
 /** The loops may do more than a node: they are who the kubeconfig names. */
 async function managerOf({ kubeconfig }: NodeFlags, api: NodeOptions["api"]): Promise<NodeOptions["api"]> {
-  const { readWebhookKubeconfig } = await import("./webhook-kubeconfig.ts");
+  const { readWebhookKubeconfig } = await import("../configuration/webhook-kubeconfig.ts");
   const { cert, key } = await readWebhookKubeconfig("--kubeconfig", resolve(kubeconfig));
   return { ...api, certificate: cert!, key: key! };
 }

@@ -2,11 +2,11 @@
 import { join } from "node:path";
 import { CodedError } from "@quorate/base";
 import { Command } from "commander";
+import { integer } from "../flags/flag-values.ts";
+import { untilAskedToStop } from "../process/stop-signals.ts";
 import type { RewriteProgress, RewriteResult } from "../reencrypt/rewrite-objects.ts";
-import { integer } from "./flag-values.ts";
-import { type OutputForm, outputOption, printOutput } from "./output.ts";
-import { renderTable } from "./render-table.ts";
-import { untilAskedToStop } from "./stop-signals.ts";
+import { type OutputForm, outputOption, printOutput } from "../terminal/output.ts";
+import { renderTable } from "../terminal/render-table.ts";
 
 interface ReencryptFlags {
   readonly kubeconfig: string;
@@ -27,8 +27,8 @@ async function reencrypt(wanted: readonly string[], flags: ReencryptFlags): Prom
     import("../reencrypt/api-client.ts"),
     import("../reencrypt/stored-resources.ts"),
     import("../reencrypt/rewrite-objects.ts"),
-    import("./progress-line.ts"),
-    import("./webhook-kubeconfig.ts"),
+    import("../terminal/progress-line.ts"),
+    import("../configuration/webhook-kubeconfig.ts"),
   ]);
   const client = new ApiClient(await readWebhookKubeconfig("--kubeconfig", flags.kubeconfig), flags.requests);
   const stopping = untilAskedToStop();

@@ -1,14 +1,14 @@
 /** `quorate serve`: one member in this process, until it is asked to stop or can't go on. */
 import { CodedError, startTimer } from "@quorate/base";
 import { Command } from "commander";
+import { checkApiserverFlags } from "../flags/apiserver-flags.ts";
+import { addServeFlags, type ServeFlags } from "../flags/serve-flags.ts";
 import { isClusterMember, reportToParent } from "../member/member-report.ts";
 import { giveBackMemory } from "../process/give-back-memory.ts";
 import { keepCompiledCode } from "../process/keep-compiled-code.ts";
 import { tellServiceManager } from "../process/service-manager.ts";
-import { checkApiserverFlags } from "./apiserver-flags.ts";
-import { failureLine } from "./failure-line.ts";
-import { addServeFlags, type ServeFlags } from "./serve-flags.ts";
-import { type StopSignals, untilAskedToStop } from "./stop-signals.ts";
+import { type StopSignals, untilAskedToStop } from "../process/stop-signals.ts";
+import { failureLine } from "../terminal/failure-line.ts";
 
 /** From kube-apiserver's verbosity 4 on, its lines are what others call debug. */
 const DEBUG_VERBOSITY = 4;
@@ -21,7 +21,7 @@ function levelOf({ logLevel, v }: ServeFlags): string {
 
 async function serve(flags: ServeFlags, stopping: StopSignals): Promise<void> {
   const [{ completeFlags }, { openLog }, { startMember }] = await Promise.all([
-    import("./complete-flags.ts"),
+    import("../flags/complete-flags.ts"),
     import("../member/member-log.ts"),
     import("../member/start-member.ts"),
   ]);

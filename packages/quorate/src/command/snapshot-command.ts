@@ -5,10 +5,10 @@ import { type AdminFlags, openAdmin, withAdminFlags } from "../admin/admin-flags
 import type { Survivor } from "../backup/survivor.ts";
 import type { ClusterLayout } from "../cluster/cluster-layout.ts";
 import { readLayout } from "../cluster/read-layout.ts";
-import { integer } from "./flag-values.ts";
-import { type OutputForm, outputOption, printOutput } from "./output.ts";
-import { renderBytes, renderTable } from "./render-table.ts";
-import { shellWord } from "./shown-path.ts";
+import { integer } from "../flags/flag-values.ts";
+import { type OutputForm, outputOption, printOutput } from "../terminal/output.ts";
+import { renderBytes, renderTable } from "../terminal/render-table.ts";
+import { shellWord } from "../terminal/shown-path.ts";
 
 function print(text: string): void {
   process.stdout.write(text);

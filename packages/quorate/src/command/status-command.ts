@@ -5,8 +5,8 @@ import { Command } from "commander";
 import { type AdminFlags, openAdmin, withAdminFlags } from "../admin/admin-flags.ts";
 import type { AdminStatus } from "../admin/cluster-admin.ts";
 import type { MemberState } from "../cluster/member-states.ts";
-import { type OutputForm, outputOption, printOutput } from "./output.ts";
-import { renderBytes, renderTable } from "./render-table.ts";
+import { type OutputForm, outputOption, printOutput } from "../terminal/output.ts";
+import { renderBytes, renderTable } from "../terminal/render-table.ts";
 
 interface StatusFlags extends AdminFlags {
   readonly kubeconfig?: string;

@@ -10,7 +10,7 @@ import { constants, tmpdir } from "node:os";
 import { join } from "node:path";
 import { CodedError } from "@quorate/base";
 import { Command } from "commander";
-import { integer, list } from "./flag-values.ts";
+import { integer, list } from "../flags/flag-values.ts";
 
 interface TestEnvFlags {
   readonly crds: string[];

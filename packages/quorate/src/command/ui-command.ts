@@ -1,7 +1,7 @@
 /** `quorate ui`: a link to the live page of a cluster, which lets in whoever opens it first. */
 import { join } from "node:path";
 import { Command } from "commander";
-import { duration } from "./flag-values.ts";
+import { duration } from "../flags/flag-values.ts";
 
 interface UiFlags {
   readonly kubeconfig: string;
@@ -13,7 +13,7 @@ async function printLink({ kubeconfig, role, lasts }: UiFlags): Promise<void> {
   const [{ ApiClient }, { makeLoginLink }, { readWebhookKubeconfig }] = await Promise.all([
     import("../reencrypt/api-client.ts"),
     import("../page/make-login-link.ts"),
-    import("./webhook-kubeconfig.ts"),
+    import("../configuration/webhook-kubeconfig.ts"),
   ]);
   const endpoint = await readWebhookKubeconfig("--kubeconfig", kubeconfig);
   const client = new ApiClient(endpoint, 1);

@@ -1,8 +1,8 @@
 /** `quorate user`: kubeconfigs for people who are not the administrator. What they may do, roles say. */
 import { join, resolve } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
-import { list } from "./flag-values.ts";
-import { shellWord, shownPath } from "./shown-path.ts";
+import { list } from "../flags/flag-values.ts";
+import { shellWord, shownPath } from "../terminal/shown-path.ts";
 
 /** As long as a certificate's common name may be. */
 const NAME_LENGTH_MAX = 64;

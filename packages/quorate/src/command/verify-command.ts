@@ -4,8 +4,8 @@
  */
 import { Command } from "commander";
 import type { MemberReport } from "../replica/verify-member.ts";
-import { type OutputForm, outputOption, printOutput } from "./output.ts";
-import { renderBytes } from "./render-table.ts";
+import { type OutputForm, outputOption, printOutput } from "../terminal/output.ts";
+import { renderBytes } from "../terminal/render-table.ts";
 
 /** The report in lines. */
 function renderReport(report: MemberReport): string {

@@ -1,7 +1,7 @@
 /** `quorate version`: what this is, and which versions of the references it behaves like. */
 import { Command } from "commander";
+import { type OutputForm, outputOption, printOutput } from "../terminal/output.ts";
 import { versions, versionText } from "../version.ts";
-import { type OutputForm, outputOption, printOutput } from "./output.ts";
 
 /** The command with its flags. */
 export function versionCommand(): Command {

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import type { RequestRecord } from "@quorate/apiserver";
 import { CodedError } from "@quorate/base";
 import { Command } from "commander";
-import { integer } from "./flag-values.ts";
-import { type OutputForm, outputOption, printOutput } from "./output.ts";
+import { integer } from "../flags/flag-values.ts";
+import { type OutputForm, outputOption, printOutput } from "../terminal/output.ts";
 
 interface WhyFlags {
   readonly kubeconfig: string;

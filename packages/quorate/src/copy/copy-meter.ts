@@ -1,6 +1,6 @@
 /** Shows how far a copy is. */
 import type { WriteStream } from "node:tty";
-import { ProgressLine } from "../command/progress-line.ts";
+import { ProgressLine } from "../terminal/progress-line.ts";
 import type { CopyProgress } from "./copy-key-space.ts";
 
 const LABELS = { deleting: "Deleting", copying: "Copying", verifying: "Comparing" } as const;

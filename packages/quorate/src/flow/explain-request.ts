@@ -11,7 +11,7 @@ import {
   hashFlow,
   whyNotMatched,
 } from "@quorate/flow";
-import { renderTable } from "../command/render-table.ts";
+import { renderTable } from "../terminal/render-table.ts";
 
 /** A schema that was tried, in the order of precedence. */
 export interface TriedSchema {

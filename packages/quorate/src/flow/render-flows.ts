@@ -1,6 +1,6 @@
 /** `quorate flow` for people: levels of the cluster, then the clients that take up most. */
 import type { FlowView } from "@quorate/apiserver";
-import { renderBytes, renderTable } from "../command/render-table.ts";
+import { renderBytes, renderTable } from "../terminal/render-table.ts";
 import type { MemberFlows } from "./member-flows.ts";
 
 const CLIENTS_SHOWN = 10;

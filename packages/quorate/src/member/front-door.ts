@@ -32,7 +32,7 @@ import type { Kv } from "@quorate/mvcc";
 import { type ObjectStores, openObjectStores } from "@quorate/registry";
 import type { builtinSchema } from "@quorate/schema";
 import type { ServiceAccountKeys } from "../certificates/read-credentials.ts";
-import { authorizationSource } from "../command/authorization-flags.ts";
+import { authorizationSource } from "../flags/authorization-flags.ts";
 import type { FrontDoorSettings } from "./front-door-settings.ts";
 import { type DoorState, healthChecks } from "./health-checks.ts";
 import { findEndpointFor, openAdmission } from "./open-admission.ts";

@@ -7,7 +7,7 @@ import { readdir, readFile, stat } from "node:fs/promises";
 import { extname, join } from "node:path";
 import type { ConfigurationSource, ManifestDocument } from "@quorate/access";
 import { CodedError, messageOf } from "@quorate/base";
-import { textOfFile } from "../command/read-text-file.ts";
+import { textOfFile } from "../configuration/read-text-file.ts";
 
 const EXTENSIONS: ReadonlySet<string> = new Set([".yaml", ".yml", ".json"]);
 

@@ -7,8 +7,8 @@ import {
   type RunningAuthentication,
 } from "@quorate/access";
 import type { HostMetrics } from "@quorate/apiserver";
-import { configurationSource } from "../command/configuration-source.ts";
-import { AUTHENTICATION_CONFIG } from "../command/oidc-flags.ts";
+import { configurationSource } from "../configuration/configuration-source.ts";
+import { AUTHENTICATION_CONFIG } from "../flags/oidc-flags.ts";
 import type { FrontDoorSettings } from "./front-door-settings.ts";
 
 /** Follows the file of --authentication-config, where there is one. */

@@ -1,8 +1,8 @@
 /** Encryption at rest of one process that serves the API, where its settings ask for it. */
 import type { RunningEncryption } from "@quorate/access";
 import { CodedError, messageOf } from "@quorate/base";
-import { configurationSource } from "../command/configuration-source.ts";
-import { ENCRYPTION_FLAG } from "../command/encryption-flags.ts";
+import { configurationSource } from "../configuration/configuration-source.ts";
+import { ENCRYPTION_FLAG } from "../flags/encryption-flags.ts";
 import type { FrontDoorGround } from "./front-door.ts";
 import type { FrontDoorSettings } from "./front-door-settings.ts";
 

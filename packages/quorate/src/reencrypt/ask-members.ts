@@ -1,8 +1,8 @@
 /** Asks every member of a kubeconfig the same question. */
 import { messageOf } from "@quorate/base";
 import { type JsonValue, objectsIn, stringIn } from "@quorate/object";
-import { readYamlFile } from "../command/read-yaml-file.ts";
-import { readWebhookKubeconfig } from "../command/webhook-kubeconfig.ts";
+import { readYamlFile } from "../configuration/read-yaml-file.ts";
+import { readWebhookKubeconfig } from "../configuration/webhook-kubeconfig.ts";
 import { ApiClient } from "./api-client.ts";
 
 /** What contexts of members begin with, as `quorate` writes them. */

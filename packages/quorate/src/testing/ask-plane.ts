@@ -6,7 +6,7 @@ import { type JsonObject, stringIn } from "@quorate/object";
 export async function askPlane(kubeconfig: string, path: string, body?: object): Promise<JsonObject> {
   const [{ ApiClient }, { readWebhookKubeconfig }] = await Promise.all([
     import("../reencrypt/api-client.ts"),
-    import("../command/webhook-kubeconfig.ts"),
+    import("../configuration/webhook-kubeconfig.ts"),
   ]);
   const client = new ApiClient(await readWebhookKubeconfig("--kubeconfig", kubeconfig), 1);
   try {

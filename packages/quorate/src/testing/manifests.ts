@@ -4,7 +4,7 @@
 import { readdir, readFile, stat } from "node:fs/promises";
 import { extname, join } from "node:path";
 import { CodedError, messageOf } from "@quorate/base";
-import { textOfFile } from "../command/read-text-file.ts";
+import { textOfFile } from "../configuration/read-text-file.ts";
 import type { PlainObject } from "./plane-client.ts";
 
 /** A file, a folder with all below it, an http(s) URL, or an object. */

@@ -1,6 +1,6 @@
 /** Where a request's time went, for people: what it was, then each part of its time. */
 import type { RequestRecord } from "@quorate/apiserver";
-import { renderTable } from "../command/render-table.ts";
+import { renderTable } from "../terminal/render-table.ts";
 
 /** A request, and the member that has served it. */
 export interface ServedRequest extends RequestRecord {

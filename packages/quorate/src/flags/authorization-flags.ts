@@ -13,10 +13,10 @@ import type {
   WebhookAuthorizerSettings,
 } from "@quorate/access";
 import { CodedError, messageOf } from "@quorate/base";
-import { configurationSource } from "./configuration-source.ts";
+import { configurationSource } from "../configuration/configuration-source.ts";
+import { readWebhookKubeconfig } from "../configuration/webhook-kubeconfig.ts";
 import type { FlagRow } from "./flag-rows.ts";
 import { duration, list, oneOf } from "./flag-values.ts";
-import { readWebhookKubeconfig } from "./webhook-kubeconfig.ts";
 
 /** What commander hands over; what was not given is absent. */
 export interface AuthorizationFlags {

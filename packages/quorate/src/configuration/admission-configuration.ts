@@ -14,7 +14,7 @@ import {
 } from "@quorate/access";
 import { CodedError, messageOf } from "@quorate/base";
 import { isObject, type JsonObject, objectIn, objectsIn, stringIn } from "@quorate/object";
-import type { AdmissionFlags } from "./admission-flags.ts";
+import type { AdmissionFlags } from "../flags/admission-flags.ts";
 import { readYamlFile } from "./read-yaml-file.ts";
 import { readWebhookKubeconfig, readWebhookUsers } from "./webhook-kubeconfig.ts";
 

@@ -1,10 +1,10 @@
 /** The flags of `quorate import` and `quorate export`, and how both run: one reads what the other writes. */
 import { CodedError } from "@quorate/base";
 import type { Command } from "commander";
-import type { CopyReport } from "../copy/copy-key-space.ts";
+import { list, oneOf } from "../flags/flag-values.ts";
+import { untilAskedToStop } from "../process/stop-signals.ts";
 import type { ExternalEtcd } from "../store/external-etcd.ts";
-import { list, oneOf } from "./flag-values.ts";
-import { untilAskedToStop } from "./stop-signals.ts";
+import type { CopyReport } from "./copy-key-space.ts";
 
 /** What commander hands over. */
 export interface CopyFlags {
@@ -73,8 +73,8 @@ export async function runCopy(flags: CopyFlags, direction: CopyDirection): Promi
   const [{ openExternalEtcd, ETCD_FLAGS, ENDPOINT_FLAGS }, { copyKeySpace }, { CopyMeter }] =
     await Promise.all([
       import("../store/external-etcd.ts"),
-      import("../copy/copy-key-space.ts"),
-      import("../copy/copy-meter.ts"),
+      import("./copy-key-space.ts"),
+      import("./copy-meter.ts"),
     ]);
   const theirs = externalEtcd(flags.etcdServers, flags.etcdCafile, flags.etcdCertfile, flags.etcdKeyfile);
   const ours = externalEtcd(flags.endpoints, flags.cacert, flags.cert, flags.key);

@@ -1,8 +1,8 @@
 /** `quorate cluster --replace-lost`: members that have lost their data get new ones in their place. */
 import { hasCode, messageOf } from "@quorate/base";
 import { openAdmin } from "../admin/admin-flags.ts";
-import type { LocalCluster } from "../cluster/local-cluster.ts";
-import { hasLostData, replaceLocalMember } from "../cluster/replace-local-member.ts";
+import type { LocalCluster } from "./local-cluster.ts";
+import { hasLostData, replaceLocalMember } from "./replace-local-member.ts";
 
 /** Does so from now on, as soon as the others can decide it, and says what was done. */
 export function replaceLostMembers(

@@ -1,7 +1,8 @@
 /** What `quorate cluster` says of itself once it has started, and of what happens to it afterwards. */
-import type { LocalCluster } from "../cluster/local-cluster.ts";
-import { hasLostData } from "../cluster/replace-local-member.ts";
-import { shellWord, shownPath } from "./shown-path.ts";
+
+import { shellWord, shownPath } from "../terminal/shown-path.ts";
+import type { LocalCluster } from "./local-cluster.ts";
+import { hasLostData } from "./replace-local-member.ts";
 
 const DEFAULT_DATA_DIRECTORY = ".quorate";
 

@@ -1,5 +1,5 @@
 /** Shows how the members of a local cluster start: a line for each, until all are ready or can't run. */
-import type { LocalCluster } from "../cluster/local-cluster.ts";
+import type { LocalCluster } from "./local-cluster.ts";
 
 /**
  * Starts the cluster and resolves once a majority answers. Rejects as `untilReady` does. An aborted `signal`

@@ -2,8 +2,8 @@
 import { createWriteStream } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { LocalCluster } from "../cluster/local-cluster.ts";
 import { type LocalNodes, startLocalNodes } from "../nodes/start-local-nodes.ts";
+import type { LocalCluster } from "./local-cluster.ts";
 
 /** Resolves once they are ready; what they say goes to a file beside the members' logs. */
 export async function startNodesOf(

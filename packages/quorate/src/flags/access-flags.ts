@@ -5,12 +5,12 @@
 import { resolve } from "node:path";
 import type { AccessSettings } from "@quorate/access";
 import { CodedError, messageOf } from "@quorate/base";
+import { readYamlFile } from "../configuration/read-yaml-file.ts";
+import { readWebhookKubeconfig } from "../configuration/webhook-kubeconfig.ts";
 import { type AuthorizationFlags, readAuthorizationSettings } from "./authorization-flags.ts";
 import { type EncryptionFlags, readEncryptionSettings } from "./encryption-flags.ts";
 import type { FlagRow } from "./flag-rows.ts";
 import { boolean, duration, integer, oneOf } from "./flag-values.ts";
-import { readYamlFile } from "./read-yaml-file.ts";
-import { readWebhookKubeconfig } from "./webhook-kubeconfig.ts";
 
 /** What commander hands over. */
 export interface AccessFlags extends AuthorizationFlags, EncryptionFlags {

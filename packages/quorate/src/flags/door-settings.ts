@@ -29,9 +29,11 @@ export async function readDoorSettings(
     rules: await servingRulesOf(flags, warn),
     runtimeConfig:
       runtimeConfig && (await import("./runtime-config.ts")).readRuntimeConfig(runtimeConfig, warn),
-    egress: egress ? await (await import("./egress-configuration.ts")).readEgressSettings(egress) : undefined,
+    egress: egress
+      ? await (await import("../configuration/egress-configuration.ts")).readEgressSettings(egress)
+      : undefined,
     tracing: tracing
-      ? await (await import("./tracing-configuration.ts")).readTracingSettings(tracing)
+      ? await (await import("../configuration/tracing-configuration.ts")).readTracingSettings(tracing)
       : undefined,
     proxying: proxySettingsOf(flags),
     kubelets: kubeletSettingsOf(flags),
@@ -47,7 +49,9 @@ export async function readDoorSettings(
 
 async function admissionOf(flags: ServeFlags): Promise<AdmissionSettings> {
   const isPlain = ADMISSION_FLAG_NAMES.every((name) => flags[name] === undefined);
-  return isPlain ? {} : (await import("./admission-configuration.ts")).readAdmissionSettings(flags);
+  return isPlain
+    ? {}
+    : (await import("../configuration/admission-configuration.ts")).readAdmissionSettings(flags);
 }
 
 /** Of `Name=true` and `Name=false` the last counts; what is not named is off. */

@@ -1,6 +1,6 @@
 /** The forms in which commands answer: for people, or as JSON or YAML with the same content. */
 import { Option } from "commander";
-import { oneOf } from "./flag-values.ts";
+import { oneOf } from "../flags/flag-values.ts";
 
 /** How an answer is written; `plain` is the form for people. */
 export type OutputForm = "plain" | "json" | "yaml";

@@ -4,7 +4,7 @@
 import { resolve } from "node:path";
 import type { AccessSettings } from "@quorate/access";
 import { CodedError, messageOf } from "@quorate/base";
-import { configurationSource } from "./configuration-source.ts";
+import { configurationSource } from "../configuration/configuration-source.ts";
 import type { FlagRow } from "./flag-rows.ts";
 import { boolean } from "./flag-values.ts";
 

@@ -9,11 +9,11 @@ import {
   STANDARD_REQUEST_HEADERS,
 } from "@quorate/access";
 import { CodedError } from "@quorate/base";
+import { readUserFile } from "../configuration/read-user-file.ts";
+import { readWebhookKubeconfig } from "../configuration/webhook-kubeconfig.ts";
 import type { FlagRow } from "./flag-rows.ts";
 import { boolean, duration, list, oneOf, texts } from "./flag-values.ts";
 import { anonymousIn, OIDC_FLAGS, type OidcFlags, readJwtSettings } from "./oidc-flags.ts";
-import { readUserFile } from "./read-user-file.ts";
-import { readWebhookKubeconfig } from "./webhook-kubeconfig.ts";
 
 /** What commander hands over. */
 export interface AuthenticationFlags extends OidcFlags {

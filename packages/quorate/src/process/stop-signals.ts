@@ -19,7 +19,7 @@
  *   exited                the replica's thread has ended, and the process ends by itself
  */
 import { isSupervised, type StopOrder } from "../member/member-report.ts";
-import { isAtTerminal } from "./terminal.ts";
+import { isAtTerminal } from "../terminal/terminal.ts";
 
 const SAME_REQUEST_MS = 500;
 

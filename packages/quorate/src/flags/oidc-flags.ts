@@ -7,7 +7,7 @@ import { resolve } from "node:path";
 import type { AnonymousSettings, JwtSettings } from "@quorate/access";
 import { CodedError, messageOf } from "@quorate/base";
 import { hasField, isTrueIn, type JsonObject, objectIn, objectsIn, stringIn } from "@quorate/object";
-import { configurationSource } from "./configuration-source.ts";
+import { configurationSource } from "../configuration/configuration-source.ts";
 import type { FlagRow } from "./flag-rows.ts";
 import { list, pairs } from "./flag-values.ts";
 
