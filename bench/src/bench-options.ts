@@ -93,6 +93,9 @@ export function readBenchOptions(args: string[]): BenchOptions | undefined {
     if (!known.has(name))
       throw new Error(`--only: there is no "${name}"; there are: ${[...known].join(", ")}`);
   }
+  const possible = experiments.filter(({ needsReference }) => values.reference || !needsReference);
+  const impossible = names && chosen(experiments, names).find((one) => !possible.includes(one));
+  if (impossible) throw new Error(`--only: "${impossible.name}" compares both sides: add --reference`);
   const scale = SCALES[size];
   const number = (flag: "objects" | "lists" | "list-bytes", fallback: number) =>
     values[flag] === undefined ? fallback : positive(values[flag], flag);
@@ -108,7 +111,7 @@ export function readBenchOptions(args: string[]): BenchOptions | undefined {
     share: positive(values.share, "share") / 100,
     rounds: positive(values.rounds ?? (values.reference && !values.smoke ? "3" : "1"), "rounds"),
     workloads: chosen(workloads, names),
-    experiments: chosen(experiments, names),
+    experiments: chosen(possible, names),
     protocol: oneOf(values.protocol, "protocol", ["h2", "http1"]),
     clients: values.clients
       ? positive(values.clients, "clients")

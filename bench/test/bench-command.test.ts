@@ -32,7 +32,7 @@ test("--smoke runs every workload and experiment and leaves JSON, a table and pl
   t.is(seen.size + unsupported, workloads.length);
   t.deepEqual(
     [...new Set(findings.map(({ experiment }) => experiment))],
-    experiments.map(({ name }) => name),
+    experiments.filter(({ needsReference }) => !needsReference).map(({ name }) => name),
   );
   for (const measurement of measurements) {
     t.true(measurement.operations > 0 && measurement.operationsPerSecond > 0, measurement.workload);

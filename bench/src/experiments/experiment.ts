@@ -31,6 +31,8 @@ export interface Finding {
   readonly unit: string;
   /** The target: no more than this. */
   readonly most?: number;
+  /** The target: no less than this. */
+  readonly least?: number | undefined;
 }
 
 /** What an experiment works with. */
@@ -49,12 +51,14 @@ export interface Lab {
 export interface Experiment {
   readonly name: string;
   readonly title: string;
+  /** It runs with --reference alone. */
+  readonly needsReference?: boolean;
   run(lab: Lab): Promise<Finding[]>;
 }
 
 /** Whether a finding is within its limit; true where it has none. */
-export function isMet({ value, most }: Finding): boolean {
-  return most === undefined || value <= most;
+export function isMet({ value, most, least }: Finding): boolean {
+  return (most === undefined || value <= most) && (least === undefined || value >= least);
 }
 
 /** Resolves after so long: for figures of a server at rest. */

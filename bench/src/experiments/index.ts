@@ -1,6 +1,7 @@
 /** All experiments, in the order in which they are run and shown. */
 import { access } from "./access.ts";
 import { aggregation } from "./aggregation.ts";
+import { clientGoExperiments } from "./client-go.ts";
 import { coldStart } from "./cold-start.ts";
 import { customResources } from "./custom-resources.ts";
 import type { Experiment } from "./experiment.ts";
@@ -20,6 +21,7 @@ export { type Experiment, type Finding, isMet, type Lab, SCALES, type Scale } fr
 export const experiments: readonly Experiment[] = [
   coldStart,
   loadTime,
+  ...clientGoExperiments,
   isolation,
   flood,
   growth,

@@ -79,12 +79,13 @@ function measurementSection(measurements: readonly Measurement[]): string[] {
 }
 
 function findingRow(finding: Finding, all: readonly Finding[]): string[] {
-  const { experiment, side, name, value, unit, most } = finding;
+  const { experiment, side, name, value, unit, most, least } = finding;
   const reference = all.find((other) => other.name === name && other.side === "reference");
   const promised = PROMISED_FINDINGS[name];
   const isOurs = side === "quorate";
   let limit = "";
   if (most !== undefined && isOurs) limit = `at most ${shown(most)}: ${isMet(finding) ? "met" : "missed"}`;
+  else if (least !== undefined) limit = `at least ${shown(least)}: ${isMet(finding) ? "met" : "missed"}`;
   else if (promised && reference && isOurs) {
     const ratio = reference.value / value;
     limit = `${promised}x less: ${shown(ratio)}x, ${ratio >= promised ? "met" : "missed"}`;

@@ -19,13 +19,17 @@ const GO_MINOR_MIN = 26;
 const LINKER_FLAGS = {
   etcd: "-s -w",
   expressions: "-s -w",
+  client: "-s -w",
   apiserver:
     `-s -w -X ${VERSION_PACKAGE}.gitVersion=${KUBERNETES_VERSION} ` +
     `-X ${VERSION_PACKAGE}.gitMajor=1 -X ${VERSION_PACKAGE}.gitMinor=37`,
 };
 
 /** Folders of their own modules, and one within another's. */
-const FOLDERS: Readonly<Partial<Record<Program, string>>> = { expressions: "apiserver/expressions" };
+const FOLDERS: Readonly<Partial<Record<Program, string>>> = {
+  expressions: "apiserver/expressions",
+  client: "apiserver/client",
+};
 
 type Program = keyof typeof LINKER_FLAGS;
 

@@ -38,7 +38,11 @@ export function etcdCommand(binaries: ReferenceBinaries): StoreCommand {
 }
 
 /** Starts etcd, then an API server at each of its members; resolves once all are ready. */
-export async function startReference(members: number, binaries: ReferenceBinaries): Promise<Target> {
+export async function startReference(
+  members: number,
+  binaries: ReferenceBinaries,
+  extraArgs: readonly string[] = [],
+): Promise<Target> {
   const directory = await mkdtemp(join(tmpdir(), "quorate-bench-reference-"));
   const children: ServerChild[] = [];
   const stop = async () => {
@@ -57,7 +61,7 @@ export async function startReference(members: number, binaries: ReferenceBinarie
     const servers = etcd.urls.map((url, member) =>
       startChild(
         binaries.apiserver,
-        apiserverArgs(files, directory, url, base + member),
+        [...apiserverArgs(files, directory, url, base + member), ...extraArgs],
         join(directory, `apiserver-${member}.log`),
       ),
     );

@@ -13,6 +13,8 @@ export interface TargetChoice {
   readonly members: number;
   /** Of Quorate's API: data of an earlier start to go on with. */
   readonly directory?: string;
+  /** Further flags of an API server. */
+  readonly args?: readonly string[];
 }
 
 /** Starts targets, for a run with or without the references. */
@@ -50,16 +52,22 @@ export class TargetStarter {
     await Promise.all([...this.#running].map((target) => target.stop()));
   }
 
-  #start({ side, surface, members, directory }: TargetChoice): Promise<Target> {
+  #start({ side, surface, members, directory, args = [] }: TargetChoice): Promise<Target> {
     if (surface === "embedded") return startEmbedded(members);
     if (side === "quorate") {
+      const extraArgs = [...(this.#quorate.extraArgs ?? []), ...args];
       return surface === "api"
-        ? startQuorate({ ...this.#quorate, members, ...(directory !== undefined && { directory }) })
+        ? startQuorate({
+            ...this.#quorate,
+            members,
+            extraArgs,
+            ...(directory !== undefined && { directory }),
+          })
         : startStore(members, QUORATE_STORE, this.#quorate.environment);
     }
     if (!this.binaries) throw new Error("the references were not asked for");
     return surface === "api"
-      ? startReference(members, this.binaries)
+      ? startReference(members, this.binaries, args)
       : startStore(members, etcdCommand(this.binaries));
   }
 }
