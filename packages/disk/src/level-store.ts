@@ -1,7 +1,8 @@
 /**
  * The OrderedStore on LevelDB, every value with a checksum. Reads are synchronous and see writes that are
  * still on their way: those lie in an overlay until LevelDB has them. One batch is under way at a time, since
- * LevelDB's pool of threads keeps no order; those that arrive meanwhile go together in the next.
+ * LevelDB's pool of threads keeps no order; what arrives meanwhile, or was staged, goes together in the next,
+ * each key once.
  *
  * Safety: no iterator lives while a write is under way, since each pins an older state and the LevelDB that
  * we have (1.20, google/leveldb#320) may bring back deleted records then. A compaction that must keep two
@@ -45,21 +46,13 @@ const FIRST_KEY = Buffer.alloc(1);
 /** Bound: bytes in one page. */
 const PAGE_BYTES = 1024 * 1024;
 
-type QueueItem =
-  | {
-      readonly kind: "write";
-      readonly batch: readonly StoreWrite[];
-      readonly sync: boolean;
-      readonly sequence: number;
-      readonly done: () => void;
-      readonly failed: (error: Error) => void;
-    }
-  /** Runs alone, when all before it is in LevelDB and nothing behind it. */
-  | { readonly kind: "read"; readonly run: () => Promise<void>; readonly failed: (error: Error) => void };
+/** The last write of each key, by the key's text. */
+type Overlay = Map<string, StoreWrite>;
 
-interface PendingValue {
-  readonly value: Uint8Array | undefined;
-  readonly sequence: number;
+/** Runs alone, when all that was written before it is in LevelDB. */
+interface WaitingRead {
+  readonly run: () => Promise<void>;
+  readonly failed: (error: Error) => void;
 }
 
 function asBuffer(bytes: Uint8Array): Buffer {
@@ -124,12 +117,16 @@ export class LevelStore implements OrderedStore {
   readonly #database: Database;
   readonly #folder: string;
   readonly #onSync: LevelStoreOptions["onSync"];
-  readonly #overlay = new Map<string, PendingValue>();
+  /** What goes with the next batch, and the batch under way. */
+  #staged: Overlay = new Map();
+  #underWay: Overlay | undefined;
+  /** The outcome of the next batch, once somebody has asked for one. */
+  #next: PromiseWithResolvers<void> | undefined;
+  #isNextSynced = false;
   /** Walks under way, which show what was there when they began. Weak, since some are left halfway. */
   readonly #walks = new Set<WeakRef<StoreWalk>>();
-  #queue: QueueItem[] = [];
+  readonly #reads: WaitingRead[] = [];
   #running = false;
-  #sequence = 0;
   #failed: Error | undefined;
   #closed = false;
   #idle: (() => void)[] = [];
@@ -162,33 +159,31 @@ export class LevelStore implements OrderedStore {
   }
 
   getSync(key: Uint8Array): Uint8Array | undefined {
-    if (this.#overlay.size > 0) {
-      const pending = this.#overlay.get(keyText(key));
-      if (pending) return pending.value;
+    if (this.#staged.size > 0 || this.#underWay) {
+      const text = keyText(key);
+      const pending = this.#staged.get(text) ?? this.#underWay?.get(text);
+      if (pending) return pending.type === "put" ? pending.value : undefined;
     }
     const sealed = this.#database.getSync(asBuffer(key));
     return sealed && this.#unseal(key, sealed);
   }
 
-  write(batch: readonly StoreWrite[], options: { readonly sync?: boolean } = {}): Promise<void> {
-    if (this.#failed || this.#closed) return Promise.reject(this.#failed ?? this.#closedError());
-    const sequence = ++this.#sequence;
+  stage(batch: readonly StoreWrite[]): void {
     for (const write of batch) {
       const key = keyText(write.key);
-      for (const reference of this.#walks) {
-        const walk = reference.deref();
-        if (!walk || walk.isOver) this.#walks.delete(reference);
-        else walk.replacing(key, () => this.getSync(write.key));
-      }
-      this.#overlay.set(key, {
-        value: write.type === "put" ? write.value : undefined,
-        sequence,
-      });
+      if (this.#walks.size > 0) this.#tellWalks(key, write);
+      this.#staged.set(key, write);
     }
-    return new Promise((done, failed) => {
-      this.#queue.push({ kind: "write", batch, sync: options.sync === true, sequence, done, failed });
-      void this.#run();
-    });
+  }
+
+  write(batch: readonly StoreWrite[], options: { readonly sync?: boolean } = {}): Promise<void> {
+    if (this.#failed || this.#closed) return Promise.reject(this.#failed ?? this.#closedError());
+    this.stage(batch);
+    this.#isNextSynced ||= options.sync === true;
+    this.#next ??= Promise.withResolvers();
+    const { promise } = this.#next;
+    void this.#run();
+    return promise;
   }
 
   pages(
@@ -220,9 +215,19 @@ export class LevelStore implements OrderedStore {
 
   async close(): Promise<void> {
     if (this.#closed) return;
+    // The log has what can't be written any more.
+    if (this.#staged.size > 0) this.write([]).catch(() => {});
     this.#closed = true;
     if (this.#running) await new Promise<void>((resolve) => this.#idle.push(resolve));
     await this.#database.close();
+  }
+
+  #tellWalks(key: string, write: StoreWrite): void {
+    for (const reference of this.#walks) {
+      const walk = reference.deref();
+      if (!walk || walk.isOver) this.#walks.delete(reference);
+      else walk.replacing(key, () => this.getSync(write.key));
+    }
   }
 
   #unseal(key: Uint8Array, sealed: Buffer): Buffer {
@@ -263,7 +268,7 @@ export class LevelStore implements OrderedStore {
   #alone<Result>(read: () => Promise<Result>): Promise<Result> {
     return new Promise((resolve, failed) => {
       if (this.#failed || this.#closed) return failed(this.#failed ?? this.#closedError());
-      this.#queue.push({ kind: "read", run: () => read().then(resolve, failed), failed });
+      this.#reads.push({ run: () => read().then(resolve, failed), failed });
       void this.#run();
     });
   }
@@ -271,50 +276,44 @@ export class LevelStore implements OrderedStore {
   async #run(): Promise<void> {
     if (this.#running) return;
     this.#running = true;
-    while (this.#queue.length > 0) {
-      const first = this.#queue[0]!;
-      if (first.kind === "read") {
-        this.#queue.shift();
-        await first.run();
-        continue;
+    while (this.#next || this.#reads.length > 0) {
+      const reads = this.#reads.splice(0);
+      const outcome = this.#next;
+      this.#next = undefined;
+      if (!this.#failed && (outcome || this.#staged.size > 0)) await this.#writeStaged();
+      if (this.#failed) outcome?.reject(this.#failed);
+      else outcome?.resolve();
+      for (const read of reads) {
+        if (this.#failed) read.failed(this.#failed);
+        else await read.run();
       }
-      const end = this.#queue.findIndex((item) => item.kind === "read");
-      const group = this.#queue.splice(0, end < 0 ? this.#queue.length : end);
-      await this.#writeGroup(group as (QueueItem & { kind: "write" })[]);
-      if (this.#failed) for (const item of this.#queue.splice(0)) item.failed(this.#failed);
     }
     this.#running = false;
     for (const resolve of this.#idle.splice(0)) resolve();
   }
 
-  async #writeGroup(group: readonly (QueueItem & { kind: "write" })[]): Promise<void> {
-    const chained = this.#database.batch();
-    let sync = false;
+  /** Never rejects: a failure stays in `#failed`, and the batch in the overlay. */
+  async #writeStaged(): Promise<void> {
+    const sync = this.#isNextSynced;
+    this.#isNextSynced = false;
+    this.#underWay = this.#staged;
+    this.#staged = new Map();
     try {
-      for (const item of group) {
-        sync ||= item.sync;
-        for (const write of item.batch) {
-          if (write.type === "put") chained.put(asBuffer(write.key), sealValue(write.key, write.value));
-          else chained.del(asBuffer(write.key));
-        }
-      }
-      if (sync && chained.length === 0) chained.del(SYNC_KEY);
-      await chained.write({ sync });
+      await batchOf(this.#database, this.#underWay, sync).write({ sync });
       if (sync) await syncLevelLogs(this.#folder, this.#onSync);
+      this.#underWay = undefined;
     } catch (error) {
-      const failure = levelError(error, "writing the state in", this.#folder);
-      this.#failed ??= failure;
-      for (const item of group) item.failed(failure);
-      return;
+      this.#failed = levelError(error, "writing the state in", this.#folder);
     }
-    const last = group.at(-1)!.sequence;
-    for (const item of group) {
-      for (const write of item.batch) {
-        const key = keyText(write.key);
-        const pending = this.#overlay.get(key);
-        if (pending && pending.sequence <= last) this.#overlay.delete(key);
-      }
-    }
-    for (const item of group) item.done();
   }
+}
+
+function batchOf(database: Database, writes: Overlay, isSynced: boolean) {
+  const batch = database.batch();
+  for (const write of writes.values()) {
+    if (write.type === "put") batch.put(asBuffer(write.key), sealValue(write.key, write.value));
+    else batch.del(asBuffer(write.key));
+  }
+  if (isSynced && writes.size === 0) batch.del(SYNC_KEY);
+  return batch;
 }

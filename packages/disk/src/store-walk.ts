@@ -14,7 +14,8 @@ type Pair = readonly [Uint8Array, Uint8Array];
 
 /** A string with one character a byte: equal for equal keys, and in the same order. */
 export function keyText(key: Uint8Array): string {
-  return Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString("latin1");
+  const bytes = key instanceof Buffer ? key : Buffer.from(key.buffer, key.byteOffset, key.byteLength);
+  return bytes.toString("latin1");
 }
 
 /** The place of one walk. */

@@ -31,6 +31,11 @@ export class MemoryOrderedStore implements OrderedStore {
   }
 
   write(batch: readonly StoreWrite[]): Promise<void> {
+    this.stage(batch);
+    return Promise.resolve();
+  }
+
+  stage(batch: readonly StoreWrite[]): void {
     for (const write of batch) {
       const key = textOf(write.key);
       const old = this.#values.get(key);
@@ -40,7 +45,6 @@ export class MemoryOrderedStore implements OrderedStore {
         this.#bytes += key.length + write.value.length;
       } else this.#values.delete(key);
     }
-    return Promise.resolve();
   }
 
   sizeBytes(): Promise<number> {

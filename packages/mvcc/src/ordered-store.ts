@@ -45,6 +45,11 @@ export interface OrderedStore {
    */
   write(batch: readonly StoreWrite[], options?: { readonly sync?: boolean }): Promise<void>;
   /**
+   * As `write`, but nothing is done for it before the next `write`, `pages` or `close`, which takes it along:
+   * a process that ends before loses it. The bytes must stay as they are.
+   */
+  stage(batch: readonly StoreWrite[]): void;
+  /**
    * Gives the space of what was deleted back to the disk, by rewriting what is left; stores that do so by
    * themselves have none.
    */

@@ -58,6 +58,10 @@ class ReopenedStore implements OrderedStore {
     return this.#inner.write(...args);
   }
 
+  stage(...args: Parameters<OrderedStore["stage"]>) {
+    this.#inner.stage(...args);
+  }
+
   sizeBytes() {
     return this.#inner.sizeBytes();
   }

@@ -127,7 +127,27 @@ export function orderedStoreContract({ test, factory, reopen }: OrderedStoreCont
     await store.close();
   });
 
+  test("what is staged is seen at once, in its order with writes", async (t) => {
+    const store = await factory();
+    const written = store.write([put("a", "1"), put("b", "1")]);
+    store.stage([put("a", "2"), del("b"), put("c", "2")]);
+    await written;
+    t.is(text(store.getSync(b("a"))!), "2");
+    t.is(store.getSync(b("b")), undefined);
+    t.deepEqual((await entries(store)).pairs, ["a=2", "c=2"]);
+    await store.close();
+  });
+
   if (!reopen) return;
+  test("closing writes what is staged", async (t) => {
+    const store = await factory();
+    store.stage([put("a", "1")]);
+    await store.close();
+    const again = await reopen(store);
+    t.deepEqual((await entries(again)).pairs, ["a=1"]);
+    await again.close();
+  });
+
   test("a synced write and all before it are there after opening again", async (t) => {
     const store = await factory();
     void store.write([put("a", "1"), put("b", "1")]);

@@ -17,6 +17,11 @@ const SLICE_MS = 8;
 const ENTRIES_BETWEEN_LOOKS = 16;
 /** Bound: bytes handed to the ordered store that it has not taken yet; applying waits beyond it. */
 const UNWRITTEN_BYTES_MAX = 32 * 1024 * 1024;
+/**
+ * Batches gather in the ordered store up to this size, or until the next tick: a write costs two threads a
+ * turn, however small it is, and the log has what a crash loses of them.
+ */
+const STAGED_BYTES_MAX = 128 * 1024;
 /** Bound: how long answers wait for watchers that catch up with the history. */
 const CATCH_UP_MS = 20;
 
@@ -68,6 +73,7 @@ export class Applier {
   #queue: Entry[] = [];
   #at = 0;
   #lastTerm: number;
+  #stagedBytes = 0;
   #unwrittenBytes = 0;
   #stopped = false;
   /** When raft last said that entries are committed. */
@@ -143,11 +149,22 @@ export class Applier {
     const { writes } = store.takeBatch();
     const member = membership.takeWrite();
     const batch: readonly StoreWrite[] = member ? [...writes, member] : writes;
-    let bytes = 0;
-    for (const write of batch) bytes += write.key.length + (write.type === "put" ? write.value.length : 0);
+    disk.stage(batch);
+    for (const write of batch) {
+      this.#stagedBytes += write.key.length + (write.type === "put" ? write.value.length : 0);
+    }
+    if (member || this.#stagedBytes >= STAGED_BYTES_MAX) this.writeStaged();
+  }
+
+  /** Has the ordered store write the batches that have gathered in it. */
+  writeStaged(): void {
+    const bytes = this.#stagedBytes;
+    if (bytes === 0) return;
+    const { disk } = this.#state;
+    this.#stagedBytes = 0;
     this.#unwrittenBytes += bytes;
     const begun = this.#now();
-    disk.write(batch).then(
+    disk.write([]).then(
       () => {
         this.#written(this.#now() - begun);
         const wasFull = this.#unwrittenBytes >= UNWRITTEN_BYTES_MAX;

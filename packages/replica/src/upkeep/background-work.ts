@@ -40,8 +40,9 @@ export class BackgroundWork {
     if (!store.isCompacting) this.close();
   }
 
-  /** Tells watches that asked for it, from time to time, how far they are. */
+  /** Writes what was applied, and tells watches that asked for it, from time to time, how far they are. */
   tick(now: number): void {
+    this.#applier.writeStaged();
     if (now < this.#notifyAt) return;
     this.#notifyAt = Math.max(this.#notifyAt + this.#notifyMs, now);
     this.#applier.state.store.watches.notifyProgress();

@@ -64,6 +64,10 @@ class LifeStore implements OrderedStore {
     })();
   }
 
+  stage(batch: readonly StoreWrite[]): void {
+    if (this.#life.alive) this.image.apply(batch);
+  }
+
   write(batch: readonly StoreWrite[], options: { readonly sync?: boolean } = {}): Promise<void> {
     if (!this.#life.alive) return new Promise(() => {});
     const sequence = this.image.apply(batch);
