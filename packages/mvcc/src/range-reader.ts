@@ -3,9 +3,8 @@
  */
 import { compareBytes } from "@quorate/base";
 import { textRange } from "./byte-text.ts";
-import type { KeyValue, RangeRequest, RangeResponse, Revision, SortTarget } from "./kv.ts";
+import type { KeyValue, RangeRequest, RangeResponse, ResponseHeader, SortTarget } from "./kv.ts";
 import { kvError } from "./kv-error.ts";
-import { decodeRecord } from "./record.ts";
 import type { Store } from "./store.ts";
 
 /**
@@ -24,40 +23,46 @@ export function checkRangeRevision(store: Store, request: RangeRequest): void {
 }
 
 /**
- * The answer without its header; `newest` is what "no revision" means (a transaction reads its own writes).
+ * The answer under `header`, whose revision is what "no revision" means (a transaction reads its own writes).
+ * With `take`, its keys go there instead.
  */
 export function readRange(
   store: Store,
   request: RangeRequest,
-  newest: Revision,
-): Omit<RangeResponse, "header"> {
+  header: ResponseHeader,
+  take?: (kv: KeyValue) => void,
+): RangeResponse {
   checkRangeRevision(store, request);
-  const revision = request.revision || newest;
+  const revision = request.revision || header.revision;
   const range = textRange(request.key, request.rangeEnd);
-  const limit = request.limit ?? 0;
-  const direct = isDirect(request);
+  const kvs: KeyValue[] = [];
+  if (request.countOnly) return { header, kvs, more: false, count: store.index.count(range, revision) };
+  const limit = (request.limit ?? 0) > 0 ? request.limit! : Number.POSITIVE_INFINITY;
+  const give = (kv: KeyValue): void => {
+    const shown = request.keysOnly ? withoutValue(kv) : kv;
+    if (take) take(shown);
+    else kvs.push(shown);
+  };
   // With filters or an order of values everything is read first, as etcd does; else the walk stops at the
   // limit.
-  const readMax = direct && limit > 0 ? limit : Number.POSITIVE_INFINITY;
-  if (request.countOnly) return { kvs: [], more: false, count: store.index.count(range, revision) };
-  const kvs: KeyValue[] = [];
-  let isCut = false;
+  const all: KeyValue[] | undefined = isDirect(request) ? undefined : [];
+  let count = 0;
   store.index.visit(range, (_key, history) => {
-    if (!history.isLiveAt(revision)) return true;
-    if (kvs.length >= readMax) {
-      isCut = true;
-      return false;
-    }
-    const { main, sub } = history.at(revision)!;
-    kvs.push(decodeRecord(store.recordAt(main, sub), main));
+    const place = history.at(revision);
+    if (!place) return true;
+    if (++count > limit && !all) return false;
+    const kv = store.records.read(place.main, place.sub);
+    if (all) all.push(kv);
+    else give(kv);
     return true;
   });
-  const count = isCut ? store.index.count(range, revision) : kvs.length;
-  const kept = direct ? kvs : sorted(filtered(kvs, request), request);
-  const cut = limit > 0 && kept.length > limit ? kept.slice(0, limit) : kept;
-  const more = direct ? limit > 0 && count > cut.length : cut.length < kept.length;
-  const answer = request.keysOnly ? cut.map(withoutValue) : cut;
-  return { kvs: answer, more, count };
+  if (all) {
+    const kept = sorted(filtered(all, request), request);
+    for (const kv of kept.slice(0, limit)) give(kv);
+    return { header, kvs, more: kept.length > limit, count };
+  }
+  const more = count > limit;
+  return { header, kvs, more, count: more ? store.index.count(range, revision) : count };
 }
 
 /** Whether keys can be read in the order of the index up to the limit. */

@@ -23,12 +23,25 @@ export const REVISION_KEY_BYTES = 13;
 export const TOMBSTONE = 1;
 
 function writeUint64(into: Buffer, value: number, at: number): void {
-  into.writeUInt32BE(Math.floor(value / TWO_32), at);
-  into.writeUInt32BE(value >>> 0, at + 4);
+  writeUint32(into, Math.floor(value / TWO_32), at);
+  writeUint32(into, value >>> 0, at + 4);
+}
+
+/** Buffer's own checks its arguments, which costs more than the writing. */
+function writeUint32(into: Buffer, value: number, at: number): void {
+  into[at] = value >>> 24;
+  into[at + 1] = value >>> 16;
+  into[at + 2] = value >>> 8;
+  into[at + 3] = value;
 }
 
 export function readUint64(from: Buffer, at: number): number {
   return from.readUInt32BE(at) * TWO_32 + from.readUInt32BE(at + 4);
+}
+
+/** Nearly no key has one, and every bigint that is read is an object. */
+function readLease(record: Buffer): bigint {
+  return readUint64(record, 17) === 0 ? 0n : record.readBigUInt64BE(17);
 }
 
 export function asBuffer(bytes: Uint8Array): Buffer {
@@ -39,7 +52,7 @@ export function revisionKey(main: number, sub: number): Buffer {
   const key = Buffer.allocUnsafe(REVISION_KEY_BYTES);
   key[0] = REVISION_TAG;
   writeUint64(key, main, 1);
-  key.writeUInt32BE(sub, 9);
+  writeUint32(key, sub, 9);
   return key;
 }
 
@@ -50,10 +63,11 @@ export function leaseKey(id: bigint): Buffer {
   return key;
 }
 
-export function leaseBytes(ttlSeconds: number, remainingSeconds: number): Buffer {
+/** Two numbers: a lease's time to live and what remains of it, or the applied index and its term. */
+export function pairBytes(first: number, second: number): Buffer {
   const bytes = Buffer.allocUnsafe(16);
-  writeUint64(bytes, ttlSeconds, 0);
-  writeUint64(bytes, remainingSeconds, 8);
+  writeUint64(bytes, first, 0);
+  writeUint64(bytes, second, 8);
   return bytes;
 }
 
@@ -84,8 +98,9 @@ export function encodeRecord(kv: KeyValue): Buffer {
   record[0] = 0;
   writeUint64(record, kv.createRevision, 1);
   writeUint64(record, kv.version, 9);
-  record.writeBigUInt64BE(kv.lease, 17);
-  record.writeUInt32BE(key.length, 25);
+  if (kv.lease === 0n) writeUint64(record, 0, 17);
+  else record.writeBigUInt64BE(kv.lease, 17);
+  writeUint32(record, key.length, 25);
   record.set(key, HEADER_BYTES);
   record.set(value, HEADER_BYTES + key.length);
   return record;
@@ -117,7 +132,7 @@ export function decodeHeader(bytes: Uint8Array): RecordHeader {
     tombstone: record[0] === TOMBSTONE,
     createRevision: readUint64(record, 1),
     version: readUint64(record, 9),
-    lease: record.readBigUInt64BE(17),
+    lease: readLease(record),
     key: record.subarray(HEADER_BYTES, HEADER_BYTES + keyLength),
     valueBytes: record.length - HEADER_BYTES - keyLength,
   };
@@ -133,6 +148,6 @@ export function decodeRecord(bytes: Uint8Array, modRevision: number, keysOnly = 
     createRevision: readUint64(record, 1),
     modRevision,
     version: readUint64(record, 9),
-    lease: record.readBigUInt64BE(17),
+    lease: readLease(record),
   };
 }

@@ -60,7 +60,7 @@ export class HashWalk {
       }
       records++;
       history.readable(this.#compactRevision, this.#revision, (main, sub) => {
-        const record = this.#store.recordAt(main, sub);
+        const record = this.#store.records.stored(main, sub);
         records++;
         bytes += record.length;
         this.#number(main);

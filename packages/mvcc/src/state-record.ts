@@ -15,11 +15,11 @@ import {
   encodeRecord,
   encodeTombstone,
   LEASE_RECORDS,
-  leaseBytes,
   leaseKey,
   META_RECORDS,
   metaKey,
   numberBytes,
+  pairBytes,
   REVISION_KEY_BYTES,
   REVISION_RECORDS,
   readUint64,
@@ -93,7 +93,7 @@ export function readLease([key, value]: RecordBytes): LeaseRecord {
 
 /** The bytes of a lease. */
 export function writeLease({ id, ttlSeconds, remainingSeconds }: LeaseRecord): RecordBytes {
-  return [leaseKey(id), leaseBytes(ttlSeconds, remainingSeconds)];
+  return [leaseKey(id), pairBytes(ttlSeconds, remainingSeconds)];
 }
 
 /** Reads a record of `STATE_RANGES.auth`; undefined for one of a kind that is not known. */

@@ -15,6 +15,7 @@ import { Compaction } from "./compaction.ts";
 import { FrozenHistory } from "./frozen-history.ts";
 import { KeyIndex } from "./key-index.ts";
 import type {
+  KeyValue,
   RangeRequest,
   RangeResponse,
   ResponseHeader,
@@ -28,8 +29,9 @@ import { LeaseBook } from "./lease-book.ts";
 import { loadState } from "./load-state.ts";
 import type { OrderedStore, StoreWrite } from "./ordered-store.ts";
 import { readRange } from "./range-reader.ts";
-import { authKey, decodeRecord, leaseBytes, leaseKey, metaKey, numberBytes, revisionKey } from "./record.ts";
+import { authKey, leaseKey, metaKey, numberBytes, pairBytes, revisionKey } from "./record.ts";
 import { RevisionLog } from "./revision-log.ts";
+import { RevisionRecords } from "./revision-records.ts";
 import { HashWalk, type KvHash } from "./state-hash.ts";
 import { Transaction } from "./transaction.ts";
 import { WatchHub } from "./watch-hub.ts";
@@ -43,6 +45,8 @@ export interface StoreOptions {
    * quota.
    */
   readonly quotaBytes?: number;
+  /** Memory for records that were written or read lately; none where absent. */
+  readonly cacheBytes?: number;
 }
 
 /** The log entry a command came in. */
@@ -70,6 +74,8 @@ const QUOTA_RELIEF = 0.95;
 const LEASE_TTL_SECONDS_MAX = 9_000_000_000;
 /** etcd's, with its default election timeout. */
 const LEASE_TTL_SECONDS_MIN = 2;
+const APPLIED_KEY = metaKey("applied");
+const REVISION_KEY = metaKey("revision");
 
 /** One member's copy of the key space. */
 export class Store {
@@ -80,6 +86,7 @@ export class Store {
   readonly auth: AuthStore;
   readonly permission: CommandPermission;
   readonly watches: WatchHub;
+  readonly records: RevisionRecords;
   readonly #history = new RevisionLog();
   readonly #disk: OrderedStore;
   readonly #options: StoreOptions;
@@ -90,14 +97,12 @@ export class Store {
   #appliedTerm = 0;
   #valueBytes = 0;
   #pending: StoreWrite[] = [];
-  /** Records of revisions from #unwrittenFrom on by their sub, for reads before the batch is handed over. */
-  #unwritten: Uint8Array[][] = [];
-  #unwrittenFrom = 2;
   #outOfSpace = false;
 
   private constructor(disk: OrderedStore, options: StoreOptions) {
     this.#disk = disk;
     this.#options = options;
+    this.records = new RevisionRecords(disk, options.cacheBytes ?? 0);
     const self = this;
     this.watches = new WatchHub({
       get revision() {
@@ -107,7 +112,7 @@ export class Store {
         return self.#compactRevision;
       },
       walk: (from, visit) => this.#history.walk(from, visit),
-      read: (main, sub) => decodeRecord(this.recordAt(main, sub), main),
+      read: (main, sub) => this.records.read(main, sub),
     });
     this.auth = new AuthStore((name, record) => {
       if (record === undefined) this.#delete(authKey(name));
@@ -115,7 +120,7 @@ export class Store {
     });
     this.permission = new CommandPermission(this.auth, this.leases);
     this.#compaction = new Compaction(this.index, (main, sub) => {
-      this.#valueBytes -= this.recordAt(main, sub).length;
+      this.#valueBytes -= this.records.stored(main, sub).length;
       this.#delete(revisionKey(main, sub));
     });
   }
@@ -131,7 +136,7 @@ export class Store {
       history: store.#history,
     });
     store.#revision = state.revision;
-    store.#unwrittenFrom = state.revision + 1;
+    store.records.handedOver(state.revision);
     store.#compactRevision = state.compactRevision;
     store.#appliedIndex = state.appliedIndex;
     store.#appliedTerm = state.appliedTerm;
@@ -164,11 +169,11 @@ export class Store {
     return this.#valueBytes;
   }
 
-  header(): ResponseHeader {
+  header(revision: Revision = this.#revision): ResponseHeader {
     return {
       clusterId: this.#options.clusterId,
       memberId: this.#options.memberId,
-      revision: this.#revision,
+      revision,
       raftTerm: this.#appliedTerm,
     };
   }
@@ -209,12 +214,11 @@ export class Store {
   takeBatch(): StoreBatch {
     const writes = this.#pending;
     writes.push(
-      { type: "put", key: metaKey("applied"), value: appliedBytes(this.#appliedIndex, this.#appliedTerm) },
-      { type: "put", key: metaKey("revision"), value: numberBytes(this.#revision) },
+      { type: "put", key: APPLIED_KEY, value: pairBytes(this.#appliedIndex, this.#appliedTerm) },
+      { type: "put", key: REVISION_KEY, value: numberBytes(this.#revision) },
     );
     this.#pending = [];
-    if (this.#unwritten.length > 0) this.#unwritten = [];
-    this.#unwrittenFrom = this.#revision + 1;
+    this.records.handedOver(this.#revision);
     return { writes, appliedIndex: this.#appliedIndex, appliedTerm: this.#appliedTerm };
   }
 
@@ -223,9 +227,12 @@ export class Store {
     return this.#pending.length > 0;
   }
 
-  /** A range at the newest or a past revision. Throws COMPACTED, FUTURE_REVISION or INVALID_SORT_OPTION. */
-  range(request: RangeRequest): RangeResponse {
-    return { header: this.header(), ...readRange(this, request, this.#revision) };
+  /**
+   * A range at the newest or a past revision. With `take`, keys are handed to it one by one and not kept for
+   * the answer. Throws COMPACTED, FUTURE_REVISION or INVALID_SORT_OPTION.
+   */
+  range(request: RangeRequest, take?: (kv: KeyValue) => void): RangeResponse {
+    return readRange(this, request, this.header(), take);
   }
 
   watch(request: WatchRequest, sink: WatchSink): Watch {
@@ -247,20 +254,6 @@ export class Store {
   /** Keys that have any history. */
   get keyCount(): number {
     return this.index.size;
-  }
-
-  /**
-   * The record of a revision, from the unwritten batch or the ordered store. Throws STATE_DAMAGED where there
-   * is none.
-   */
-  recordAt(main: number, sub: number): Uint8Array {
-    const record =
-      main >= this.#unwrittenFrom
-        ? this.#unwritten[main - this.#unwrittenFrom]?.[sub]
-        : this.#disk.getSync(revisionKey(main, sub));
-    if (record) return record;
-    const message = `the state has no record of revision ${main}.${sub}, which its index names`;
-    throw new CodedError("STATE_DAMAGED", `${message}; replace this member's data`);
   }
 
   /**
@@ -388,7 +381,7 @@ export class Store {
     if (this.leases.find(id)) throw kvError("LEASE_EXISTS");
     const granted = Math.max(LEASE_TTL_SECONDS_MIN, ttlSeconds);
     this.leases.grant(id, granted);
-    this.#put(leaseKey(id), leaseBytes(granted, 0));
+    this.#put(leaseKey(id), pairBytes(granted, 0));
     return { op: "lease-grant", header: this.header(), id, ttlSeconds: granted };
   }
 
@@ -397,7 +390,7 @@ export class Store {
       const lease = this.leases.find(id);
       if (!lease) continue;
       lease.remainingSeconds = remainingSeconds;
-      this.#put(leaseKey(id), leaseBytes(lease.ttlSeconds, remainingSeconds));
+      this.#put(leaseKey(id), pairBytes(lease.ttlSeconds, remainingSeconds));
     }
     return { op: "lease-checkpoint", header: this.header() };
   }
@@ -455,9 +448,7 @@ export class Store {
 
   /** Adds a revision's record to the batch, the subs of a revision in order; for Transaction. */
   stageRecord(main: number, sub: number, record: Uint8Array): void {
-    const at = main - this.#unwrittenFrom;
-    if (sub === 0) this.#unwritten[at] = [record];
-    else this.#unwritten[at]!.push(record);
+    this.records.add(main, sub, record);
     this.#pending.push({ type: "put", key: revisionKey(main, sub), value: record });
   }
 
@@ -482,8 +473,4 @@ export class Store {
 
 function isRefusal(code: string): boolean {
   return isKvErrorCode(code) || isAuthErrorCode(code);
-}
-
-function appliedBytes(index: number, term: number): Buffer {
-  return Buffer.concat([numberBytes(index), numberBytes(term)]);
 }

@@ -22,7 +22,7 @@ import type {
 } from "./kv.ts";
 import { kvError } from "./kv-error.ts";
 import { checkRangeRevision, readRange } from "./range-reader.ts";
-import { decodeRecord, encodeRecord, encodeTombstone } from "./record.ts";
+import { encodeRecord, encodeTombstone } from "./record.ts";
 import type { Store } from "./store.ts";
 import type { AppliedChange } from "./watch-hub.ts";
 
@@ -75,8 +75,7 @@ export class Transaction {
 
   /** The revision that reads within the step see, and the answer's header says. */
   #header(): ResponseHeader {
-    const header = this.#store.header();
-    return this.changes.length ? { ...header, revision: this.main } : header;
+    return this.#store.header(this.changes.length ? this.main : this.#store.revision);
   }
 
   #pathOf(request: TxnRequest): Path {
@@ -98,13 +97,19 @@ export class Transaction {
   }
 
   #checkPut(request: PutRequest): void {
-    const history = this.#store.index.find(textOf(request.key));
-    const exists = history?.isLive === true;
-    if ((request.ignoreValue || request.ignoreLease) && !exists) throw kvError("KEY_NOT_FOUND");
+    if ((request.ignoreValue || request.ignoreLease) && !this.#findLive(request.key)) {
+      throw kvError("KEY_NOT_FOUND");
+    }
     const lease = request.lease ?? 0n;
     if (lease !== 0n && !this.#store.leases.find(lease)) throw kvError("LEASE_NOT_FOUND");
-    if (this.#store.isOutOfSpace && !request.ignoreValue)
-      this.#checkGrowth(request, exists ? history : undefined);
+    if (this.#store.isOutOfSpace && !request.ignoreValue) {
+      this.#checkGrowth(request, this.#findLive(request.key));
+    }
+  }
+
+  #findLive(key: Uint8Array): KeyHistory | undefined {
+    const history = this.#store.index.find(textOf(key));
+    return history?.isLive ? history : undefined;
   }
 
   /** Deviation: etcd refuses every put when it is out of space; we admit those that do not grow a value. */
@@ -120,11 +125,8 @@ export class Transaction {
 
   #answer(op: RequestOp, nested: Path | undefined): ResponseOp {
     switch (op.op) {
-      case "range": {
-        const revision = this.changes.length ? this.main : this.#store.revision;
-        const header = this.#header();
-        return { op: "range", response: { header, ...readRange(this.#store, op.request, revision) } };
-      }
+      case "range":
+        return { op: "range", response: readRange(this.#store, op.request, this.#header()) };
       case "put":
         return { op: "put", response: this.#put(op.request) };
       case "delete-range":
@@ -153,7 +155,8 @@ export class Transaction {
     leases.move(key, history.lease, lease);
     this.#stage(history, encodeRecord(kv), { type: "put", kv });
     index.put(history, this.main, sub, kv);
-    return { header: this.#header(), ...(request.prevKv && previous ? { prevKv: previous } : {}) };
+    const header = this.#header();
+    return request.prevKv && previous ? { header, prevKv: previous } : { header };
   }
 
   #deleteRange(request: DeleteRangeRequest): DeleteRangeResponse {
@@ -197,7 +200,7 @@ export class Transaction {
   }
 
   #current(history: KeyHistory): KeyValue {
-    return decodeRecord(this.#store.recordAt(history.newestMain, history.newestSub), history.newestMain);
+    return this.#store.records.read(history.newestMain, history.newestSub);
   }
 
   /** Every key of the compare's range must hold; a range without keys compares as one that does not exist. */

@@ -40,7 +40,7 @@ test(`every readable revision is the model's, over compactions and crashes (seed
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: 60 }), async (steps) => {
       const disk = new MemoryOrderedStore();
-      let store = await Store.open(disk, { clusterId: 1n, memberId: 1n });
+      let store = await Store.open(disk, { clusterId: 1n, memberId: 1n, cacheBytes: 1 });
       const model = new Model();
       const log: Command[] = [];
       const apply = (command: Command) => {
@@ -64,7 +64,7 @@ test(`every readable revision is the model's, over compactions and crashes (seed
         else if (action.type === "flush") await disk.write(store.takeBatch().writes);
         else {
           // What was not flushed is lost with the memory; the log plays it again.
-          store = await Store.open(disk, { clusterId: 1n, memberId: 1n });
+          store = await Store.open(disk, { clusterId: 1n, memberId: 1n, cacheBytes: 1 });
           for (const [at, command] of log.entries()) store.apply(command, { index: at + 1, term: 1 });
         }
         if (store.revision !== model.revision)

@@ -1,0 +1,58 @@
+/**
+ * Where the record of a revision is found: in the batch that is still gathering, in the cache where there is
+ * one, else in the ordered store.
+ */
+import { CodedError } from "@quorate/base";
+import type { KeyValue } from "./kv.ts";
+import type { OrderedStore } from "./ordered-store.ts";
+import { decodeRecord, revisionKey } from "./record.ts";
+import { RecordCache } from "./record-cache.ts";
+
+/** The records of one store. */
+export class RevisionRecords {
+  readonly #disk: OrderedStore;
+  readonly #cache: RecordCache | undefined;
+  /** Records of revisions from #unwrittenFrom on by their sub, for reads before the batch is handed over. */
+  #unwritten: Uint8Array[][] = [];
+  #unwrittenFrom = 2;
+
+  /** `cacheBytes`: 0 for no cache. */
+  constructor(disk: OrderedStore, cacheBytes: number) {
+    this.#disk = disk;
+    if (cacheBytes > 0) this.#cache = new RecordCache(cacheBytes);
+  }
+
+  /** A record of the batch, the subs of a revision in order. */
+  add(main: number, sub: number, record: Uint8Array): void {
+    const at = main - this.#unwrittenFrom;
+    if (sub === 0) this.#unwritten[at] = [record];
+    else this.#unwritten[at]!.push(record);
+    this.#cache?.keep(main, sub, record);
+  }
+
+  /** The ordered store has all up to `revision`. */
+  handedOver(revision: number): void {
+    if (this.#unwritten.length > 0) this.#unwritten = [];
+    this.#unwrittenFrom = revision + 1;
+  }
+
+  /** What a client is shown of a revision. Throws as `stored` does. */
+  read(main: number, sub: number): KeyValue {
+    const cached = this.#cache?.find(main, sub);
+    if (cached) return decodeRecord(cached, main);
+    const record = this.stored(main, sub);
+    this.#cache?.keep(main, sub, record);
+    return decodeRecord(record, main);
+  }
+
+  /** Past the cache: for who checks the disk, or reads all once. Throws STATE_DAMAGED where there is none. */
+  stored(main: number, sub: number): Uint8Array {
+    const record =
+      main >= this.#unwrittenFrom
+        ? this.#unwritten[main - this.#unwrittenFrom]?.[sub]
+        : this.#disk.getSync(revisionKey(main, sub));
+    if (record) return record;
+    const message = `the state has no record of revision ${main}.${sub}, which its index names`;
+    throw new CodedError("STATE_DAMAGED", `${message}; replace this member's data`);
+  }
+}
