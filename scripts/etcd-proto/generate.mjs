@@ -3,7 +3,7 @@
  * etcd's v3 API as one plain table, from the .proto files in the Go module cache. Run by hand when the
  * reference version moves:
  *
- *   go mod download go.etcd.io/etcd/api/v3@v3.7.0 go.etcd.io/etcd/server/v3@v3.6.16
+ *   go mod download go.etcd.io/etcd/api/v3@v3.7.4 go.etcd.io/etcd/server/v3@v3.7.4
  *   node scripts/etcd-proto/generate.mjs
  */
 import { execFileSync } from "node:child_process";
@@ -11,12 +11,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import protobuf from "protobufjs";
 
-const VERSION = "v3.7.0";
-/** Of what the server alone knows, which has not changed since. */
-const SERVER_VERSION = "v3.6.16";
+const VERSION = "v3.7.4";
 const cache = execFileSync("go", ["env", "GOMODCACHE"], { encoding: "utf8" }).trim();
 const api = join(cache, `go.etcd.io/etcd/api/v3@${VERSION}`);
-const module = join(cache, `go.etcd.io/etcd/server/v3@${SERVER_VERSION}`);
+const module = join(cache, `go.etcd.io/etcd/server/v3@${VERSION}`);
 const server = join(module, "etcdserver/api");
 const FILES = [
   join(api, "mvccpb/kv.proto"),

@@ -165,3 +165,10 @@ test("changes of users and roles that can't be are refused with etcd's texts", a
   t.is(await text("Auth/UserGrantRole", { user: "alice", role: "none" }), "etcdserver: role name not found");
   t.is(await text("Auth/RoleGrantPermission", { name: "some" }), "etcdserver: permission not given");
 });
+
+test("anyone may ask whether auth is on", async (t) => {
+  const surface = await openSurface(t);
+  await secured(surface);
+  t.true((await surface.client.call("Auth/AuthStatus", {})).enabled);
+  t.true((await (await as(surface, "alice")).call("Auth/AuthStatus", {})).enabled);
+});

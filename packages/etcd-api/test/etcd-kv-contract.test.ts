@@ -26,7 +26,7 @@ const turnstile = new Turnstile(4);
 
 if (etcd === undefined) {
   test("over etcd: skipped, since there is no etcd on PATH", (t) => {
-    t.log("put an etcd 3.6 on PATH to run the contract of Kv against it");
+    t.log("put an etcd 3.7 on PATH to run the contract of Kv against it");
     t.pass();
   });
 } else {

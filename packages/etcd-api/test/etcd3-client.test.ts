@@ -28,7 +28,7 @@ test("the etcd3 client reads, writes, compares, watches, leases, locks and elect
   const held = await client.lock("job").do(async () => client.getAll().prefix("job").keys());
   t.is(held.length, 1);
   t.is((await client.cluster.memberList({} as never)).members.length, 1);
-  t.is((await client.maintenance.status()).version, "3.6.16");
+  t.is((await client.maintenance.status()).version, "3.7.4");
 });
 
 test("the etcd3 client finds users, roles and refusals as etcd gives them", async (t) => {

@@ -13,8 +13,8 @@ test("/version, /health, /livez and /readyz answer as etcd's", async (t) => {
   const { url } = await openSurface(t);
   t.deepEqual(JSON.parse((await get(`${url}/version`)).text), {
     etcdserver: ETCD_VERSION,
-    etcdcluster: "3.6.0",
-    storage: "3.6.0",
+    etcdcluster: "3.7.0",
+    storage: "3.7.0",
   });
   t.deepEqual(await get(`${url}/health`), { status: 200, text: '{"health":"true","reason":""}' });
   t.deepEqual(await get(`${url}/livez`), { status: 200, text: "ok\n" });

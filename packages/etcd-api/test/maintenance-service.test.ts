@@ -6,7 +6,7 @@ test("the status says version, leader, sizes and alarms", async (t) => {
   const { client } = await openSurface(t);
   await client.call("KV/Put", { key: b("a"), value: Buffer.alloc(1000) });
   const status = await client.call("Maintenance/Status", {});
-  t.deepEqual([status.version, status.storageVersion], [ETCD_VERSION, "3.6.0"]);
+  t.deepEqual([status.version, status.storageVersion], [ETCD_VERSION, "3.7.0"]);
   t.deepEqual([status.leader, status.isLearner, status.errors.length], [1n, false, 0]);
   t.true(status.raftAppliedIndex > 0 && status.raftIndex >= status.raftAppliedIndex);
   t.true(status.dbSizeInUse > 1000 && status.dbSize >= status.dbSizeInUse);
@@ -63,7 +63,7 @@ test("a backup comes in small messages, each of which says how much is left", as
       blobs.push(Buffer.from(blob));
       left -= blob.length;
       t.is(remaining, left);
-      t.is(version, "3.6.0");
+      t.is(version, "3.7.0");
     }
   } catch (ended) {
     t.deepEqual(ended, { code: 0, text: "" });
@@ -83,9 +83,22 @@ test("what a member alone can't do is refused with etcd's texts", async (t) => {
   t.is(await text("Maintenance/MoveLeader", { targetID: 5n }), "etcdserver: bad leader transferee");
   const downgrade = (version: string) => text("Maintenance/Downgrade", { action: 0, version });
   t.is(await downgrade("x"), "etcdserver: wrong downgrade target version format");
-  t.is(await downgrade("3.4.0"), "etcdserver: invalid downgrade target version");
-  t.is((await client.call("Maintenance/Downgrade", { action: 2 })).version, "3.6");
-  t.is((await client.call("Maintenance/Downgrade", { action: 0, version: "3.5.0" })).version, "3.6");
+  t.is(await downgrade("3.5.0"), "etcdserver: invalid downgrade target version");
   await client.call("Maintenance/Defragment", {});
   t.is((await client.call("Health/Check", {})).status, 1);
+});
+
+test("a downgrade lowers the version of the storage until it is taken back", async (t) => {
+  const { client } = await openSurface(t);
+  const storageAfter = async (action: number) => {
+    await client.call("Maintenance/Downgrade", { action, version: "3.6" });
+    return (await client.call("Maintenance/Status", {})).storageVersion;
+  };
+  const [validate, enable, cancel] = [0, 1, 2];
+  t.is(await storageAfter(cancel), "3.7.0");
+  t.is(await storageAfter(validate), "3.7.0");
+  t.is(await storageAfter(enable), "3.6.0");
+  const again = await client.refusal("Maintenance/Downgrade", { action: enable, version: "3.6" });
+  t.is(again.text, "etcdserver: cluster has a downgrade job in progress");
+  t.is(await storageAfter(cancel), "3.7.0");
 });

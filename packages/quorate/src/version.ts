@@ -6,7 +6,7 @@ export const KUBERNETES_VERSION = "1.37";
 /** As nodes tell it of themselves. */
 export const KUBERNETES_RELEASE = "v1.37.2";
 /** What the store behaves like. */
-export const ETCD_VERSION = "3.6";
+export const ETCD_VERSION = "3.7";
 
 /** The version in package.json. */
 export function ownVersion(): string {

@@ -26,6 +26,9 @@ test("a store starts by flags, logs JSON, ends by its signal, and keeps what it 
     "--listen-metrics-urls=http://127.0.0.1:0",
     ...["--wal-dir", join(folder, "log"), "--max-wals=3"],
   ];
+  const discovering = [...args, "--discovery=http://127.0.0.1:1/x"];
+  const { error } = await startStore(t, discovering).line("discovery failed");
+  t.regex(String(error), /a new member can't find its cluster by it: use --initial-cluster/);
   const first = startStore(t, args);
   const url = await first.readyUrl();
   for (const { level, ts, msg } of first.lines) {
@@ -36,7 +39,7 @@ test("a store starts by flags, logs JSON, ends by its signal, and keeps what it 
   t.true((await readdir(join(folder, "log"))).length > 0);
   const serving = await first.line("now serving");
   t.is((await get(`${(serving["listen-metrics-urls"] as string[])[0]}/health`)).status, 200);
-  t.is(JSON.parse((await get(`${url}/version`)).text).etcdserver, "3.6.16");
+  t.is(JSON.parse((await get(`${url}/version`)).text).etcdserver, "3.7.4");
   const removal = JSON.stringify({ ID: "1234567" });
   const unknown = await fetch(`${url}/v3/cluster/member/remove`, { method: "POST", body: removal });
   t.is(((await unknown.json()) as { message: string }).message, "etcdserver: member not found");
@@ -52,7 +55,8 @@ test("a store starts by flags, logs JSON, ends by its signal, and keeps what it 
   first.child.kill("SIGTERM");
   t.deepEqual(await first.exited, { code: null, signal: "SIGTERM" });
   t.deepEqual(first.lines.slice(-1)[0]?.msg, "closed etcd server");
-  const second = startStore(t, args);
+  const second = startStore(t, discovering);
+  await second.line("--discovery is gone from etcd 3.7");
   const body = JSON.stringify({ key: Buffer.from("a").toString("base64") });
   const again = await fetch(`${await second.readyUrl()}/v3/kv/range`, { method: "POST", body });
   t.is(((await again.json()) as { count: string }).count, "1");

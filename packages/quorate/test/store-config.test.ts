@@ -109,7 +109,6 @@ test("settings that can't be are refused with etcd's texts", (t) => {
   );
   t.is(refusal("--cipher-suites=NULL"), 'unexpected TLS cipher suite "NULL"');
   t.regex(refusal("--cert-file=x"), /--cert-file and --key-file/);
-  t.regex(refusal("--discovery=http://x"), /^--discovery is not supported here: use --discovery-token/);
   t.regex(
     refusal("--discovery-endpoints=x"),
     /^both --discovery-endpoints and --discovery-token must be set/,
@@ -124,7 +123,7 @@ test("settings that can't be are refused with etcd's texts", (t) => {
   );
 });
 
-test("names of before 3.6 mean what they meant", (t) => {
+test("names that are gone from etcd mean what they meant", (t) => {
   t.is(configOf("--experimental-corrupt-check-time=2m").corruptCheckMs, 120_000);
   t.true(configOf("--experimental-initial-corrupt-check").initialCorruptCheck);
   t.true(configOf("--feature-gates=InitialCorruptCheck=true").initialCorruptCheck);
@@ -136,4 +135,10 @@ test("names of before 3.6 mean what they meant", (t) => {
     configOf("--auto-compaction-mode=revision", "--auto-compaction-retention=1000").autoCompaction,
     { mode: "revision", retention: 1000 },
   );
+});
+
+test("a gate that is named counts before all of its stage", (t) => {
+  t.like(configOf().features, { FastLeaseKeepAlive: true, PriorityRequest: false });
+  const { features } = configOf("--feature-gates=InitialCorruptCheck=false,AllAlpha=true,AllBeta=false");
+  t.like(features, { FastLeaseKeepAlive: false, PriorityRequest: true, InitialCorruptCheck: false });
 });

@@ -59,7 +59,7 @@ async function runQuorate(...args: string[]): Promise<string> {
 
 if (etcd === undefined || apiserver === undefined) {
   test("skipped: there is no etcd or no kube-apiserver on PATH", (t) => {
-    t.log("put an etcd 3.6 and a kube-apiserver 1.37 on PATH to import what they have stored");
+    t.log("put an etcd 3.7 and a kube-apiserver 1.37 on PATH to import what they have stored");
     t.pass();
   });
 } else {

@@ -17,7 +17,7 @@ let second: OwnApiserver;
 
 if (etcd === undefined) {
   test("skipped: there is no etcd on PATH", (t) => {
-    t.log("put an etcd 3.6 on PATH to run the API server on three members of it");
+    t.log("put an etcd 3.7 on PATH to run the API server on three members of it");
     t.pass();
   });
 } else {

@@ -93,7 +93,8 @@ export class AuthService {
 
   async #status(call: RpcCall): Promise<Partially<pb.AuthStatusResponse>> {
     await this.#backend.kv.barrier(timeoutOf(call));
-    this.#access.checkAdmin(call);
+    // Compat: anyone may ask, to learn whether to log in; a token that is shown must hold all the same.
+    this.#access.callerOf(call);
     return { header: this.#header(), enabled: this.#auth.enabled, authRevision: this.#auth.revision };
   }
 

@@ -11,15 +11,20 @@ import type * as pb from "../generated/etcd-types.ts";
 import { headerMessage } from "../kv/kv-messages.ts";
 import { type MessageStream, type RpcCall, type ServiceHandlers, streaming, unary } from "../rpc/rpc-call.ts";
 import { rpcError } from "../rpc/rpc-error.ts";
-import { CLUSTER_VERSION, STORAGE_VERSION, VERSION } from "./etcd-version.ts";
+import {
+  clusterVersion,
+  DOWNGRADE_TARGET,
+  DOWNGRADE_VERSION,
+  isDowngrading,
+  minorOf,
+  VERSION,
+} from "./etcd-version.ts";
 
 const ACTION = { GET: 0, ACTIVATE: 1, DEACTIVATE: 2 } as const;
 const DOWNGRADE = { VALIDATE: 0, ENABLE: 1, CANCEL: 2 } as const;
 /** etcd's alarm types in the order of their numbers, none first. */
 const ALARMS = ["", "no-space", "corrupt"] as const;
 const ALARM_NAMES = ["NONE", "NOSPACE", "CORRUPT"] as const;
-/** The key of the state that says a downgrade is wanted. */
-const DOWNGRADE_TARGET = "downgrade-target";
 const CHUNK_BYTES = 32 * 1024;
 
 /** The handlers of etcdserverpb.Maintenance. */
@@ -89,7 +94,6 @@ export class MaintenanceService {
     for (const { memberID, alarm } of this.alarms()) {
       errors.push(`memberID:${memberID} alarm:${ALARM_NAMES[alarm]} `);
     }
-    const target = store.meta.get(DOWNGRADE_TARGET);
     return {
       header: headerMessage(status.header),
       version: VERSION,
@@ -102,9 +106,9 @@ export class MaintenanceService {
       // An empty store's few bytes are its own records.
       dbSizeInUse: Math.min(store.valueBytes, size.bytes) || size.bytes,
       isLearner: status.isLearner,
-      storageVersion: STORAGE_VERSION,
+      storageVersion: clusterVersion(store),
       dbSizeQuota: size.quotaBytes,
-      downgradeInfo: target ? { enabled: true, targetVersion: Buffer.from(target).toString() } : {},
+      downgradeInfo: isDowngrading(store) ? { enabled: true, targetVersion: DOWNGRADE_VERSION } : {},
     };
   }
 
@@ -153,12 +157,13 @@ export class MaintenanceService {
   ): Promise<void> {
     this.#access.checkAdmin(call);
     const { bytes, chunks } = await this.#backend.snapshot();
+    const version = clusterVersion(this.#backend.store());
     let left = bytes;
     for await (const chunk of chunks) {
       for (let at = 0; at < chunk.length; at += CHUNK_BYTES) {
         const blob = chunk.subarray(at, at + CHUNK_BYTES);
         left -= blob.length;
-        const isTaken = stream.send({ remaining_bytes: left, blob, version: STORAGE_VERSION });
+        const isTaken = stream.send({ remaining_bytes: left, blob, version });
         if (!isTaken) await stream.drained();
         if (call.signal.aborted) return;
       }
@@ -174,22 +179,23 @@ export class MaintenanceService {
 
   async #downgrade(message: pb.DowngradeRequest, call: RpcCall): Promise<Partially<pb.DowngradeResponse>> {
     this.#access.checkAdmin(call);
-    const { meta } = this.#backend.store();
+    await this.#backend.kv.barrier(timeoutOf(call));
+    const store = this.#backend.store();
+    const version = minorOf(clusterVersion(store));
     if (message.action === DOWNGRADE.CANCEL) {
       // Compat: as etcd, also where there is none under way.
-      if (meta.has(DOWNGRADE_TARGET)) {
+      if (store.meta.has(DOWNGRADE_TARGET)) {
         await this.#access.propose({ op: "meta-delete", key: DOWNGRADE_TARGET }, call);
       }
-      return { header: this.#header(), version: CLUSTER_VERSION };
+      return { header: this.#header(), version };
     }
-    const version = downgradeTarget(message.version);
+    checkDowngradeTarget(message.version);
+    if (isDowngrading(store)) throw rpcError("DOWNGRADE_IN_PROGRESS");
     if (message.action === DOWNGRADE.ENABLE) {
-      await this.#access.propose(
-        { op: "meta-put", key: DOWNGRADE_TARGET, value: Buffer.from(version) },
-        call,
-      );
+      const value = Buffer.from(DOWNGRADE_VERSION);
+      await this.#access.propose({ op: "meta-put", key: DOWNGRADE_TARGET, value }, call);
     }
-    return { header: this.#header(), version: CLUSTER_VERSION };
+    return { header: this.#header(), version };
   }
 
   #header(): Partially<pb.ResponseHeader> {
@@ -202,12 +208,7 @@ function matches(alarm: pb.AlarmMember, wanted: pb.AlarmRequest): boolean {
   return wanted.alarm === 0 || alarm.alarm === wanted.alarm;
 }
 
-/** One minor below ours is the only one that etcd accepts. */
-function downgradeTarget(text: string): string {
-  const match = /^(\d+)\.(\d+)(?:\.\d+)?$/.exec(text);
-  if (!match) throw rpcError("WRONG_DOWNGRADE_VERSION");
-  const [major, minor] = STORAGE_VERSION.split(".").map(Number);
-  if (Number(match[1]) !== major || Number(match[2]) !== minor! - 1)
-    throw rpcError("INVALID_DOWNGRADE_TARGET");
-  return `${match[1]}.${match[2]}.0`;
+function checkDowngradeTarget(text: string): void {
+  if (!/^\d+\.\d+(\.\d+)?$/.test(text)) throw rpcError("WRONG_DOWNGRADE_VERSION");
+  if (minorOf(text) !== minorOf(DOWNGRADE_VERSION)) throw rpcError("INVALID_DOWNGRADE_TARGET");
 }

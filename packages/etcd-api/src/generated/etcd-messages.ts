@@ -1,4 +1,4 @@
-/** Made by scripts/etcd-proto/generate.mjs from etcd v3.7.0; not to be edited. */
+/** Made by scripts/etcd-proto/generate.mjs from etcd v3.7.4; not to be edited. */
 /* biome-ignore-all format: generated */
 
 /** A field of a message: its number, scalar type or full name, and whether it is repeated or of a oneof. */

@@ -1,4 +1,4 @@
-/** Made by scripts/etcd-proto/generate.mjs from etcd v3.7.0; not to be edited. */
+/** Made by scripts/etcd-proto/generate.mjs from etcd v3.7.4; not to be edited. */
 
 /** mvccpb.KeyValue */
 export interface KeyValue {

@@ -1,6 +1,6 @@
 /** etcd's plain HTTP endpoints beside the gateway: /health, /livez, /readyz, /version and /metrics. */
 
-import { STORAGE_VERSION, VERSION } from "../cluster/etcd-version.ts";
+import { clusterVersion, VERSION } from "../cluster/etcd-version.ts";
 import type { EtcdBackend } from "../etcd-backend.ts";
 import type { HttpRequest, HttpResponse } from "../http/http-exchange.ts";
 import type { EtcdMetrics } from "./etcd-metrics.ts";
@@ -64,11 +64,8 @@ export class HealthEndpoints {
   async #answer(url: URL): Promise<{ status: number; type: string; body: string } | undefined> {
     const path = url.pathname.replace(/(.)\/$/, "$1");
     if (path === "/version") {
-      const body = JSON.stringify({
-        etcdserver: VERSION,
-        etcdcluster: STORAGE_VERSION,
-        storage: STORAGE_VERSION,
-      });
+      const version = clusterVersion(this.#backend.store());
+      const body = JSON.stringify({ etcdserver: VERSION, etcdcluster: version, storage: version });
       return { status: 200, type: "application/json", body };
     }
     if (path === "/metrics") {

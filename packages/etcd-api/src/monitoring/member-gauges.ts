@@ -1,6 +1,6 @@
 /** What the metrics tell of the member itself: read when they are scraped. */
 import { Counter, Gauge, type Registry } from "prom-client";
-import { VERSION } from "../cluster/etcd-version.ts";
+import { clusterVersion, minorOf, VERSION } from "../cluster/etcd-version.ts";
 import type { EtcdBackend } from "../etcd-backend.ts";
 import type { SurfaceCounts } from "./etcd-metrics.ts";
 
@@ -80,8 +80,16 @@ function addVersions(registry: Registry, backend: EtcdBackend): void {
   const one = (name: string, help: string, label: string, value: string) =>
     new Gauge({ name, help, labelNames: [label], registers: [registry] }).labels(value).set(1);
   one("etcd_server_version", "The version.", "server_version", VERSION);
-  const cluster = VERSION.split(".").slice(0, 2).join(".");
-  one("etcd_cluster_version", "The cluster's version.", "cluster_version", cluster);
+  new Gauge({
+    name: "etcd_cluster_version",
+    help: "The cluster's version.",
+    labelNames: ["cluster_version"],
+    registers: [registry],
+    collect() {
+      this.reset();
+      this.labels(minorOf(clusterVersion(backend.store()))).set(1);
+    },
+  });
   const id = backend.store().header().memberId.toString(16);
   one("etcd_server_id", "The member's id.", "server_id", id);
 }

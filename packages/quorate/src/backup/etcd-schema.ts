@@ -1,5 +1,5 @@
 /**
- * What etcd 3.6 keeps where in its database: buckets, keys and values. `etcd-snapshot.ts` writes a state so,
+ * What etcd keeps where in its database: buckets, keys and values. `etcd-snapshot.ts` writes a state so,
  * `etcd-records.ts` reads one.
  *
  *   key        main:u64 '_' sub:u64 ['t' for a tombstone], big-endian   -> mvccpb.KeyValue

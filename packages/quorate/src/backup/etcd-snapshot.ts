@@ -41,6 +41,7 @@ interface Walk {
 
 const PAGE_SIZE = 1_000;
 const DIGEST_BYTES = 32;
+/** Compat: 3.7 has the layout of 3.6 and opens both, while 3.6 refuses a database that says 3.7. */
 const STORAGE_VERSION = "3.6.0";
 const NOTHING = Buffer.alloc(0);
 

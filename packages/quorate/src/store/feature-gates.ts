@@ -1,4 +1,4 @@
-/** etcd's feature gates, and the flags of before 3.6 that have become such. */
+/** etcd's feature gates, and the former flags that have become such. */
 import { CodedError } from "@quorate/base";
 import type { GivenFlags } from "./given-flags.ts";
 import { parseBool } from "./go-flags.ts";
@@ -8,9 +8,14 @@ function refuse(message: string): never {
   throw new CodedError("BAD_FLAGS", message);
 }
 
+/** How far a feature has come in etcd. */
+export function stageOf(feature: string): "ALPHA" | "BETA" {
+  return FEATURES[feature] ? "BETA" : "ALPHA";
+}
+
 /** The features as they are. Throws BAD_FLAGS for unknown ones and for what contradicts itself. */
 export function readFeatures(values: GivenFlags): Readonly<Record<string, boolean>> {
-  const features: Record<string, boolean> = { ...FEATURES };
+  const said: Record<string, boolean> = {};
   const given = values.list("feature-gates");
   for (const part of given) {
     const [name = "", value] = part.split("=").map((one) => one.trim());
@@ -18,9 +23,13 @@ export function readFeatures(values: GivenFlags): Readonly<Record<string, boolea
     const isOn = parseBool(value);
     if (isOn === undefined)
       refuse(`invalid value of ${name}=${value}, err: strconv.ParseBool: invalid syntax`);
-    if (name === "AllAlpha" || name === "AllBeta") continue;
-    if (!Object.hasOwn(FEATURES, name)) refuse(`unrecognized feature gate: ${name}`);
-    features[name] = isOn;
+    const isKnown = name === "AllAlpha" || name === "AllBeta" || Object.hasOwn(FEATURES, name);
+    if (!isKnown) refuse(`unrecognized feature gate: ${name}`);
+    said[name] = isOn;
+  }
+  const features: Record<string, boolean> = {};
+  for (const [name, initial] of Object.entries(FEATURES)) {
+    features[name] = said[name] ?? (stageOf(name) === "BETA" ? said.AllBeta : said.AllAlpha) ?? initial;
   }
   for (const [flag, feature] of Object.entries(EXPERIMENTAL_FEATURES)) {
     if (!values.isGiven(flag)) continue;

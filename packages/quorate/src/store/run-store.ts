@@ -3,19 +3,20 @@
  * the etcd surface in this process (nothing else runs here, so no thread of its own is needed), log lines as
  * etcd writes them, and an end by the signal that asked for it.
  */
-import { stat } from "node:fs/promises";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { CodedError, hasCode } from "@quorate/base";
 import type { EtcdApi } from "@quorate/etcd-api";
+import { databaseOf } from "../backup/etcd-traces.ts";
 import { tellServiceManager } from "../process/service-manager.ts";
 import { type OpenReplica, openReplica } from "../replica/open-replica.ts";
 import { failureLine } from "../terminal/failure-line.ts";
 import { isAtTerminal } from "../terminal/terminal.ts";
 import { openEtcdSurface } from "./etcd-surface.ts";
 import { logSlowCall, logStart } from "./start-lines.ts";
-import type { StoreConfig } from "./store-config.ts";
+import { refuse, type StoreConfig } from "./store-config.ts";
 import type { StoreLog } from "./store-log.ts";
 import { readStoreSettings, type StoreSettings } from "./store-settings.ts";
 import { untilPublished } from "./until-published.ts";
@@ -142,10 +143,13 @@ async function start(
 
 /** As told, or as a discovery service says; that is asked only by a member that has no data yet. */
 async function clusterOf(
-  { discovery, dataDir, name, advertisePeerUrls, initialCluster, initialClusterToken }: StoreConfig,
+  config: StoreConfig,
   log: StoreLog,
 ): Promise<{ readonly initialCluster: string; readonly initialClusterToken: string }> {
-  const isKnown = await stat(join(dataDir, "member.json")).catch(() => undefined);
+  const { discovery, dataDir, name, advertisePeerUrls, initialCluster, initialClusterToken } = config;
+  const isKnown = existsSync(join(dataDir, "member.json")) || existsSync(databaseOf(dataDir));
+  // Safety: passing over it would make each member a cluster of its own.
+  if (config.unusableDiscovery && !isKnown) refuse(config.unusableDiscovery);
   if (!discovery || isKnown) return { initialCluster, initialClusterToken };
   const { discoverCluster, readDiscovery } = await import("./discovery.ts");
   const own = { name, peerUrls: advertisePeerUrls };

@@ -35,6 +35,7 @@ export function logSettings(config: StoreConfig, log: StoreLog): void {
     "auto-compaction-mode": config.autoCompaction?.mode ?? "periodic",
     "initial-corrupt-check": config.initialCorruptCheck,
     "corrupt-check-time-interval": `${config.corruptCheckMs}ms`,
+    "v2-deprecation": "write-only",
     "max-learners": config.learnersMax,
   });
 }

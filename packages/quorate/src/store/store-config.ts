@@ -26,6 +26,8 @@ export interface StoreConfig {
   readonly initialCluster: string;
   /** Where the members of a new cluster find each other, instead of `initialCluster`. */
   readonly discovery: DiscoveryFlags | undefined;
+  /** Why a member without data can't start; one that has data knows its cluster. */
+  readonly unusableDiscovery: string | undefined;
   readonly initialClusterState: "new" | "existing";
   readonly initialClusterToken: string;
   readonly forceNewCluster: boolean;
@@ -52,6 +54,8 @@ export interface StoreConfig {
   readonly authTokenTtlSeconds: number;
   readonly bcryptCost: number;
   readonly autoCompaction: AutoCompaction | undefined;
+  /** Every feature gate by its name. */
+  readonly features: Readonly<Record<string, boolean>>;
   readonly initialCorruptCheck: boolean;
   /** 0: never. */
   readonly corruptCheckMs: number;
@@ -138,20 +142,16 @@ function autoCompactionOf(values: GivenFlags): AutoCompaction | undefined {
   return retention > 0 ? { mode, retention } : undefined;
 }
 
+function unusableDiscoveryOf(values: GivenFlags): string | undefined {
+  const ways = "--initial-cluster, or --discovery-token and --discovery-endpoints";
+  const given = ["discovery-srv", "discovery-user", "discovery-password"].find((name) => values.text(name));
+  if (given) return `--${given} is not supported here: use ${ways}`;
+  const hasOtherWay = values.isGiven("initial-cluster") || values.text("discovery-token") !== "";
+  if (values.text("discovery") === "" || hasOtherWay) return undefined;
+  return `--discovery is gone from etcd 3.7, and a new member can't find its cluster by it: use ${ways}`;
+}
+
 function discoveryOf(values: GivenFlags): DiscoveryFlags | undefined {
-  for (const name of [
-    "discovery",
-    "discovery-srv",
-    "discovery-proxy",
-    "discovery-user",
-    "discovery-password",
-  ]) {
-    if (values.text(name) === "") continue;
-    refuse(`--${name} is not supported here: use --discovery-token and --discovery-endpoints`);
-  }
-  if (values.text("discovery-fallback") !== "exit") {
-    refuse(`v2 proxy is deprecated, and --discovery-fallback can't be configured as "proxy"`);
-  }
   const [token, endpoints] = [values.text("discovery-token"), values.list("discovery-endpoints")];
   if (token === "" && endpoints.length === 0) return undefined;
   if (token === "" || endpoints.length === 0) {
@@ -159,7 +159,7 @@ function discoveryOf(values: GivenFlags): DiscoveryFlags | undefined {
   }
   if (values.isGiven("initial-cluster")) {
     refuse(
-      'multiple discovery or bootstrap flags are set. Choose one of "initial-cluster", "discovery", ' +
+      'multiple discovery or bootstrap flags are set. Choose one of "initial-cluster", ' +
         '"discovery-endpoints" or "discovery-srv"',
     );
   }
@@ -239,6 +239,7 @@ export function storeConfigOf(values: GivenFlags): StoreConfig {
     advertiseClientUrls,
     initialCluster: initialClusterOf(values, name, advertisePeerUrls),
     discovery: discoveryOf(values),
+    unusableDiscovery: unusableDiscoveryOf(values),
     initialClusterState: state,
     initialClusterToken: values.text("initial-cluster-token"),
     forceNewCluster: values.bool("force-new-cluster"),
@@ -263,6 +264,7 @@ export function storeConfigOf(values: GivenFlags): StoreConfig {
     authTokenTtlSeconds: values.number("auth-token-ttl"),
     bcryptCost: bcryptCostOf(values.number("bcrypt-cost")),
     autoCompaction: autoCompactionOf(values),
+    features,
     initialCorruptCheck: features.InitialCorruptCheck === true,
     corruptCheckMs: values.milliseconds("corrupt-check-time"),
     progressNotifyMs: values.milliseconds("watch-progress-notify-interval"),

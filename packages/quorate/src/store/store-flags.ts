@@ -1,5 +1,5 @@
 /**
- * The flags of `quorate store`: etcd 3.6's names, kinds and defaults. Flags of things that do not exist here
+ * The flags of `quorate store`: etcd 3.7's names, kinds and defaults. Flags of things that do not exist here
  * (bbolt's freelist, the v2 store) are taken and have no effect, so that scripts which set them go on
  * working; `EFFECTLESS` says which, and the member logs a line for each that was given.
  */
@@ -56,7 +56,6 @@ const CLUSTERING: Readonly<Record<string, Row>> = {
   "initial-cluster-state": ["text", "new", "new, or existing to join"],
   "initial-cluster-token": ["text", "etcd-cluster", "makes the ids of a cluster its own"],
   "advertise-client-urls": ["urls", "http://localhost:2379", "client URLs that clients are told"],
-  discovery: ["text", "", "discovery URL"],
   "discovery-endpoints": ["list", "", "endpoints of the discovery service"],
   "discovery-token": ["text", "", "token of the cluster at the discovery service"],
   "discovery-dial-timeout": ["duration", "2s", "dial timeout of discovery"],
@@ -70,8 +69,6 @@ const CLUSTERING: Readonly<Record<string, Row>> = {
   "discovery-cacert": ["text", "", "authority of the discovery service"],
   "discovery-user": ["text", "", "user[:password] at the discovery service"],
   "discovery-password": ["text", "", "password at the discovery service"],
-  "discovery-fallback": ["text", "exit", "exit"],
-  "discovery-proxy": ["text", "", "proxy towards the discovery service"],
   "discovery-srv": ["text", "", "DNS domain whose SRV records name the members"],
   "discovery-srv-name": ["text", "", "suffix of the DNS service name"],
   "strict-reconfig-check": ["bool", "true", "refuse changes of the members that would lose the quorum"],
@@ -166,7 +163,17 @@ const OPERATION: Readonly<Record<string, Row>> = {
   "unsafe-no-fsync": ["bool", "false", "acknowledged writes are on disk all the same"],
 };
 
-/** Names before 3.6; what they are called now. */
+/** Of the v2 discovery service, which is gone from etcd 3.7. */
+const V2_DISCOVERY = ["discovery", "discovery-fallback", "discovery-proxy"];
+
+/** Compat: etcd's warnings, which those who prepare an upgrade look for. */
+const DEPRECATED: Readonly<Record<string, string>> = {
+  "max-snapshots": "is deprecated in 3.6 and will be decommissioned in 3.8.",
+  "v2-deprecation":
+    "is deprecated and scheduled for removal in v3.8. The default value is enforced, ignoring user input.",
+};
+
+/** Names that are gone from etcd 3.7; what they are called there. */
 const EXPERIMENTAL: Readonly<Record<string, string>> = {
   "experimental-compact-hash-check-time": "compact-hash-check-time",
   "experimental-corrupt-check-time": "corrupt-check-time",
@@ -187,7 +194,7 @@ const EXPERIMENTAL: Readonly<Record<string, string>> = {
   "experimental-distributed-tracing-sampling-rate": "distributed-tracing-sampling-rate",
 };
 
-/** Booleans of before 3.6 that are feature gates now. */
+/** Booleans that are gone from etcd 3.7; the feature gates in their place. */
 export const EXPERIMENTAL_FEATURES: Readonly<Record<string, string>> = {
   "experimental-stop-grpc-service-on-defrag": "StopGRPCServiceOnDefrag",
   "experimental-initial-corrupt-check": "InitialCorruptCheck",
@@ -197,7 +204,7 @@ export const EXPERIMENTAL_FEATURES: Readonly<Record<string, string>> = {
   "experimental-enable-lease-checkpoint-persist": "LeaseCheckpointPersist",
 };
 
-/** Features by their defaults. */
+/** Features by their defaults: those in beta are on, those in alpha off. */
 export const FEATURES: Readonly<Record<string, boolean>> = {
   StopGRPCServiceOnDefrag: false,
   InitialCorruptCheck: false,
@@ -206,6 +213,8 @@ export const FEATURES: Readonly<Record<string, boolean>> = {
   LeaseCheckpoint: false,
   LeaseCheckpointPersist: false,
   SetMemberLocalAddr: false,
+  FastLeaseKeepAlive: true,
+  PriorityRequest: false,
 };
 
 /** Taken without a word and without effect, as etcd does. */
@@ -215,10 +224,14 @@ const IGNORED = [
   ...["retry-interval", "snapshot", "v", "vv", "test.coverprofile", "test.outputdir"],
 ];
 
-/** What a deprecated flag is replaced by. */
-export function replacementOf(name: string): string | undefined {
+/** What the log says of a flag that is gone from etcd, or about to go; undefined for all others. */
+export function warningOf(name: string): string | undefined {
+  if (DEPRECATED[name]) return `--${name} ${DEPRECATED[name]}`;
+  const gone = `--${name} is gone from etcd 3.7`;
+  if (V2_DISCOVERY.includes(name)) return `${gone}, and has no effect here. Leave it out.`;
   const feature = EXPERIMENTAL_FEATURES[name];
-  return feature ? `feature-gates=${feature}=true` : EXPERIMENTAL[name];
+  const replacement = feature ? `feature-gates=${feature}=true` : EXPERIMENTAL[name];
+  return replacement && `${gone}, and still taken here. Use '--${replacement}' instead.`;
 }
 
 /** The name under which a flag's value is kept. */
@@ -262,6 +275,7 @@ function allFlags(): Record<string, FlagSpec> {
     const initial = String(FEATURES[feature]);
     specs[old] = { kind: "bool", initial, description: `now --feature-gates=${feature}` };
   }
+  for (const name of V2_DISCOVERY) specs[name] = { kind: "text", initial: "", description: "" };
   for (const name of IGNORED) specs[name] = { kind: "ignored", initial: "", description: "" };
   return specs;
 }

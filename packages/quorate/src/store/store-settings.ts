@@ -13,7 +13,7 @@ import { GivenFlags } from "./given-flags.ts";
 import { type ParsedFlags, parseGoFlags } from "./go-flags.ts";
 import { logSettings } from "./start-lines.ts";
 import { type StoreConfig, storeConfigOf } from "./store-config.ts";
-import { currentName, EFFECTLESS, replacementOf, STORE_FLAGS } from "./store-flags.ts";
+import { currentName, EFFECTLESS, STORE_FLAGS, warningOf } from "./store-flags.ts";
 import { helpText, USAGE_LINES, versionText } from "./store-help.ts";
 import { LOG_LEVELS, type LogLevel, StoreLog } from "./store-log.ts";
 
@@ -117,11 +117,8 @@ function logOf(values: GivenFlags): StoreLog {
 
 function warn(values: GivenFlags, config: StoreConfig, log: StoreLog): void {
   for (const name of values.explicit) {
-    const replacement = replacementOf(name);
-    if (replacement === undefined) continue;
-    log.warn(
-      `--${name} is deprecated in v3.6 and will be decommissioned in v3.7. Use '--${replacement}' instead.`,
-    );
+    const warning = warningOf(name);
+    if (warning !== undefined) log.warn(warning);
   }
   const effectless = [...values.explicit].filter((name) => EFFECTLESS.has(currentName(name)));
   if (effectless.length > 0) log.info("flags that have no effect here", { flags: effectless });
