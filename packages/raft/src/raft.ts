@@ -241,15 +241,16 @@ export class Raft {
   }
 
   /**
-   * The leader's connection broke. Forgets it, so that its lease holds no vote back, and campaigns: the
-   * voters one after the other by rank, a tick or two apart, so that they do not split the vote.
+   * The driver takes the leader for gone. Forgets it, so that its lease holds no vote back, and campaigns:
+   * the voters one after the other by rank, a tick or two apart, so that they do not split the vote. Answers
+   * with the number of voters whose turn this member waits for.
    */
-  loseLeader(member: MemberId): void {
+  loseLeader(member: MemberId): number {
     const core = this.#core;
-    if (core.leader !== member || core.role === "leader") return;
+    if (core.leader !== member || core.role === "leader") return 0;
     core.becomeFollower(core.term, NO_MEMBER);
     this.#answerEarlyPreVote();
-    if (!core.isPromotable || core.role !== "follower") return;
+    if (!core.isPromotable || core.role !== "follower") return 0;
     core.hurriedCampaigns = HURRIED_CAMPAIGNS;
     const rank = allVoters(core.conf)
       .filter((voter) => voter !== member)
@@ -257,6 +258,7 @@ export class Raft {
       .indexOf(core.id);
     if (rank === 0) hup(core, "pre-vote");
     else core.electionTimeout = 2 * rank + core.random.int(2);
+    return rank;
   }
 
   /** A message to the member could not be delivered: it is probed until it answers again. */

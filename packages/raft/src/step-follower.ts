@@ -68,6 +68,8 @@ function followLeader(core: Core, message: Message): void {
   core.electionElapsed = 0;
   core.leader = message.from;
   core.hurriedCampaigns = 0;
+  // The short timeout of a hurry must not outlive it.
+  if (core.electionTimeout < core.config.electionTicks) core.resetElectionTimeout();
   core.earlyPreVote = undefined;
 }
 

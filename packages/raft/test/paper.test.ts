@@ -198,6 +198,19 @@ test("a member that notices the leader's end late still votes for the one that n
   t.deepEqual(cluster.leaders(), [2n], "without a tick");
 });
 
+test("a follower that hears its leader again has its whole election timeout again", (t) => {
+  for (const id of [2, 3]) {
+    const cluster = new Cluster(3);
+    cluster.elect(1);
+    const { raft } = cluster.get(id);
+    raft.loseLeader(1n);
+    cluster.run();
+    cluster.tick(1);
+    for (let i = 0; i < 9; i++) raft.tick();
+    t.is(raft.status().leader, 1n);
+  }
+});
+
 test("a pre-vote of a moment ago is forgotten when the leader is heard of again", (t) => {
   const cluster = new Cluster(3);
   cluster.elect(1);
