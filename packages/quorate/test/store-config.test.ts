@@ -68,6 +68,8 @@ test("what is not set is as etcd has it", (t) => {
     requestBytesMax: 1_572_864,
     strictReconfigCheck: true,
   });
+  t.true(config.isElectionMeasured);
+  t.false(configOf("--election-timeout=1000").isElectionMeasured);
   t.is(config.autoCompaction, undefined);
   t.is(configOf("--name", "m1").initialCluster, "m1=http://localhost:2380");
   t.is(configOf("--name", "m1").dataDir, "m1.etcd");

@@ -38,7 +38,7 @@ export interface ReplicaOptions {
   readonly scheduler: Scheduler;
   /** Milliseconds between ticks; a leader's heartbeat goes out with each. */
   readonly heartbeatMs?: number;
-  /** Silence of the leader that starts an election; at least five heartbeats. */
+  /** Silence of the leader that starts an election; at least five heartbeats. Absent: it is measured. */
   readonly electionMs?: number;
   /** How long a request may take where its caller does not say. etcd: 5 s + 2 election timeouts. */
   readonly requestTimeoutMs?: number;
@@ -101,6 +101,8 @@ export interface ReplicaStatus extends ReplicaCountsView {
   readonly alarms: readonly string[];
   /** Times that this member has seen another leader than before. */
   readonly leaderChanges: number;
+  /** Silence of a leader after which this member would give it up now. */
+  readonly electionTimeoutMs: number;
   /** Heartbeats that this member, as the leader, sent too late. */
   readonly heartbeatFailures: number;
   /** What the connections with the others have carried. */

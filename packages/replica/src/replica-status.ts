@@ -4,7 +4,12 @@ import type { ReplicaOptions, ReplicaStatus } from "./replica-options.ts";
 import type { AppliedState } from "./state/applier.ts";
 import type { ReplicaCountsView } from "./upkeep/replica-counts.ts";
 
-type Counted = keyof ReplicaCountsView | "pendingProposals" | "leaderChanges" | "heartbeatFailures";
+type Counted =
+  | keyof ReplicaCountsView
+  | "pendingProposals"
+  | "leaderChanges"
+  | "heartbeatFailures"
+  | "electionTimeoutMs";
 
 /** On the leader: how far each member's log is known to reach; empty elsewhere. */
 export function progressOf(status: RaftStatus): ReplicaStatus["progress"] {

@@ -166,6 +166,7 @@ export class Replica {
         this.#parts.snapshots,
       ),
       ...this.#parts.knownLeader.counts,
+      electionTimeoutMs: this.#parts.timeout.ms,
     };
   }
 
@@ -187,17 +188,19 @@ export class Replica {
   async stop(options: { readonly transferLeadership?: boolean } = {}): Promise<void> {
     if (this.#stopping) return;
     this.#stopping = true;
-    if (options.transferLeadership && this.#parts.knownLeader.leading && !this.#stopped) {
-      const candidates = progressOf(this.#parts.raft.status()).filter(({ id }) =>
-        this.options.transport.isConnected(id),
-      );
-      await this.#parts.duties.handOver(candidates, (line) => this.note(line));
-    }
+    if (options.transferLeadership && this.#parts.knownLeader.leading && !this.#stopped)
+      await this.#handOver();
     this.#end(kvError("STOPPED"));
     await this.#parts.writer.drained();
     await this.options.transport.close();
     await this.options.log.close().catch(() => {});
     await this.options.state.close().catch(() => {});
+  }
+
+  #handOver(): Promise<void> {
+    const { raft, duties } = this.#parts;
+    const candidates = progressOf(raft.status()).filter(({ id }) => this.options.transport.isConnected(id));
+    return duties.handOver(candidates, (line) => this.note(line));
   }
 
   #start(): void {
@@ -237,10 +240,16 @@ export class Replica {
   #tick(): void {
     if (this.#stopped) return;
     const now = this.#clock.now();
+    this.#parts.silence.tick(Math.max(0, now - this.#lastTick - this.#heartbeatMs));
     // After a stall one tick is enough: the missed ones would only start needless elections.
     this.#lastTick = Math.max(this.#lastTick + this.#heartbeatMs, now - this.#heartbeatMs);
     this.#parts.knownLeader.tick(this.#heartbeatMs, this.state.membership.list().length - 1);
     this.#parts.raft.tick();
+    const lagMs = this.#parts.diskLag.takeExcess();
+    if (lagMs > 0) {
+      this.note(`the disk of this member has fallen ${Math.round(lagMs)} ms behind those of a majority`);
+      void this.#handOver();
+    }
     this.#parts.proposals.expire(now);
     this.#parts.reads.tick(now);
     this.#parts.calls.tick(now);
@@ -295,6 +304,7 @@ export class Replica {
 
   #handle(ready: Ready): void {
     if (ready.softState) this.#parts.knownLeader.changed(ready.softState, this.#parts.raft.head.term);
+    this.#parts.diskLag.took(ready, this.#parts.knownLeader.leading);
     for (const message of ready.messages) this.#send(message);
     for (const readState of ready.readStates) this.#parts.reads.confirmed(readState);
     const { snapshot } = ready;
@@ -316,6 +326,7 @@ export class Replica {
   #persisted(entries: readonly Entry[], messages: readonly Message[]): void {
     if (this.#stopped) return;
     this.#parts.raftLog.append(entries);
+    if (entries.length > 0) this.#parts.diskLag.stable(entries[entries.length - 1]!.index);
     for (const message of messages) this.#send(message);
     this.wake();
   }

@@ -5,10 +5,13 @@
 import type { Entry, MemberId, MemoryRaftLog, Message } from "@quorate/raft";
 import { Raft } from "@quorate/raft";
 import type { LogCommand } from "./codec/command-codec.ts";
+import { DiskLag } from "./leader/disk-lag.ts";
+import { ElectionTimeout } from "./leader/election-timeout.ts";
 import { KnownLeader } from "./leader/known-leader.ts";
 import { type LeaderCall, LeaderCalls } from "./leader/leader-calls.ts";
 import { LeaderDuties } from "./leader/leader-duties.ts";
 import { LeaseKeeper } from "./leader/lease-keeper.ts";
+import { SilenceWatch } from "./leader/silence-watch.ts";
 import { DEFAULT_TRIM, LogTrimmer } from "./log/log-trimmer.ts";
 import { LogWriter } from "./log/log-writer.ts";
 import { type RecoveredReplica, raftConfigOf } from "./log/recover-replica.ts";
@@ -65,10 +68,11 @@ export type ReplicaParts = ReturnType<typeof wireReplica>;
 export function wireReplica(
   options: ReplicaOptions,
   recovered: RecoveredReplica,
-  { electionMs, electionTicks, transferMs }: ReplicaTimes,
+  times: ReplicaTimes,
   loop: ReplicaLoop,
 ) {
   const { id: self, clock, random, transport } = options;
+  const { electionMs, electionTicks, transferMs } = times;
   const { guard, wake, note, failed } = loop;
   const session = random.int(2 ** 20) * 2 ** 32 + random.int(2 ** 32);
   const now = (): number => clock.now();
@@ -79,6 +83,21 @@ export function wireReplica(
   const raft = new Raft(raftConfigOf(self, recovered, electionTicks), raftLog, random);
   const proposals = new ProposalQueue(self, session);
   const reads = new ReadBarrier(BigInt(session) << 11n, (context) => raft.readIndex(context));
+
+  const timeout = new ElectionTimeout(times);
+  const silence = new SilenceWatch({
+    clock,
+    raft,
+    times,
+    timeout,
+    note,
+    roundTripMs: (member) => transport.roundTripMs?.(member) ?? 0,
+    act: (run) => {
+      guard(run);
+      wake();
+    },
+  });
+  const diskLag = new DiskLag(now, Math.max(times.electionMsMin, electionMs / 2));
 
   const applier = new Applier(
     recovered.state,
@@ -100,7 +119,10 @@ export function wireReplica(
   const writer = new LogWriter(options.log, now, {
     persisted: (entries, messages) => guard(() => loop.persisted(entries, messages)),
     failed,
-    measured: (ms) => counts.logWrite.add(ms),
+    measured: (ms) => {
+      counts.logWrite.add(ms);
+      timeout.synced(ms);
+    },
   });
 
   const leases = new LeaseKeeper(recovered.state.store, {
@@ -179,6 +201,7 @@ export function wireReplica(
     attempts,
     calls,
     note,
+    silence,
     isRemoved: (member) => membership().isRemoved(member),
   });
   const snapshots = new SnapshotExchange({
@@ -208,7 +231,7 @@ export function wireReplica(
 
   const log = { raftLog, writer, trimmer, snapshots };
   const peers = { outbox, inbox, ages };
-  const leading = { knownLeader, duties, leases, changes, calls };
+  const leading = { knownLeader, duties, leases, changes, calls, timeout, silence, diskLag };
   return {
     raft,
     ...log,

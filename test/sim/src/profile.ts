@@ -59,6 +59,8 @@ export interface Profile {
   readonly keptRevisions: number;
   /** Whether changes of the members that would endanger the majority are refused. */
   readonly strictReconfigCheck: boolean;
+  /** How many members, of the lowest ids, have a fixed election timeout; the others measure theirs. */
+  readonly fixedTimeouts: number;
   /** Raft's limits, so small at times that every one of them is met. */
   readonly raft: {
     readonly entryBytesMax: number;
@@ -97,6 +99,7 @@ export function profileOf(random: Random, overrides: ProfileOverrides = {}): Pro
     corruptCheckMs: choose(random, [0, 300, 3000]),
     keptRevisions: choose(random, [0, 0, 40]),
     strictReconfigCheck: random.int(2) === 0,
+    fixedTimeouts: choose(random, [0, 0, 0, 1, 2, 99]),
     raft: {
       entryBytesMax: choose(random, [1, 300, 1 << 20]),
       inflightMessagesMax: choose(random, [1, 3, 256]),

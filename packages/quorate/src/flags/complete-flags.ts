@@ -27,6 +27,9 @@ import { proxyClientOf } from "./proxy-flags.ts";
 import type { ServeFlags } from "./serve-flags.ts";
 import { namedServingOf } from "./serving-flags.ts";
 
+/** The longest that a measured election timeout gets. */
+const ELECTION_MS = 1000;
+
 function refuse(message: string): never {
   throw new CodedError("BAD_FLAGS", message);
 }
@@ -56,9 +59,10 @@ function checkFlags(flags: ServeFlags): void {
     refuse(`--service-account-signing-endpoint has keys of its own: leave it out, or ${file}`);
   }
   checkExternal(flags);
-  if (flags.electionTimeout < 5 * flags.heartbeatInterval) {
+  const { electionTimeout = ELECTION_MS } = flags;
+  if (electionTimeout < 5 * flags.heartbeatInterval) {
     refuse(
-      `--election-timeout ${flags.electionTimeout} must be at least five times ` +
+      `--election-timeout ${electionTimeout} must be at least five times ` +
         `--heartbeat-interval ${flags.heartbeatInterval}`,
     );
   }
@@ -290,7 +294,8 @@ export async function completeFlags(given: ServeFlags): Promise<MemberOptions> {
       advertiseUrls,
       tls: isSecurePeer ? peerTls : undefined,
       heartbeatMs: flags.heartbeatInterval,
-      electionMs: flags.electionTimeout,
+      electionMs: flags.electionTimeout ?? ELECTION_MS,
+      isElectionMeasured: flags.electionTimeout === undefined,
     },
     etcdClients: etcdClientsOf(flags, peerTls),
     snapshotCount: flags.snapshotCount,

@@ -94,7 +94,7 @@ export interface ServeFlags
   readonly trustedCaFile?: string;
   readonly clientCertAuth: boolean;
   readonly heartbeatInterval: number;
-  readonly electionTimeout: number;
+  readonly electionTimeout?: number;
   readonly snapshotCount: number;
   readonly quotaBackendBytes: number;
   readonly loggingFormat?: "json" | "text";
@@ -239,7 +239,11 @@ const MEMBER_FLAGS: readonly FlagRow[] = [
   ["--trusted-ca-file <file>", "authority of their certificates (default: that of the members)"],
   ["--client-cert-auth [boolean]", "whether they need one; they can read every secret", boolean, true],
   ["--heartbeat-interval <ms>", "between two heartbeats of the leader", integer(10, 60_000), 100],
-  ["--election-timeout <ms>", "silence of the leader that starts an election", integer(50, 50_000), 1000],
+  [
+    "--election-timeout <ms>",
+    "silence of the leader that starts an election (default: measured, 350 to 1000)",
+    integer(50, 50_000),
+  ],
   ["--snapshot-count <entries>", "applied entries between two trims of the log", integer(100), 10_000],
   ["--quota-backend-bytes <bytes>", "size over which writes that add are refused (0: 2 GiB)", integer(0), 0],
 ];

@@ -74,6 +74,8 @@ export interface MemberOptions {
     readonly tls: (KeyPairFiles & { readonly authorityFile: string }) | undefined;
     readonly heartbeatMs: number;
     readonly electionMs: number;
+    /** Whether `electionMs` is only the most that the timeout gets: nobody has set it. */
+    readonly isElectionMeasured?: boolean;
   };
   /** Where etcd's clients are served; absent: nowhere. */
   readonly etcdClients?: {

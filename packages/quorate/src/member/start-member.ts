@@ -88,7 +88,7 @@ async function openReplica(
       caFile: peers.tls.authorityFile,
     },
     heartbeatMs: peers.heartbeatMs,
-    electionMs: peers.electionMs,
+    ...(!peers.isElectionMeasured && { electionMs: peers.electionMs }),
     snapshotCount: options.snapshotCount,
     quotaBytes: options.quotaBytes,
     note: (line) => log.info({ part: "replica" }, line),

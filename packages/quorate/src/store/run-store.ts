@@ -84,7 +84,7 @@ async function start(
       advertiseClientUrls: config.advertiseClientUrls,
       peerCertificates: peerTls,
       heartbeatMs: config.heartbeatMs,
-      electionMs: config.electionMs,
+      ...(!config.isElectionMeasured && { electionMs: config.electionMs }),
       snapshotCount: config.snapshotCount,
       catchUpEntries: config.catchUpEntries,
       strictReconfigCheck: config.strictReconfigCheck,

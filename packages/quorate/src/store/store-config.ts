@@ -35,6 +35,8 @@ export interface StoreConfig {
   readonly learnersMax: number;
   readonly heartbeatMs: number;
   readonly electionMs: number;
+  /** Whether `electionMs` is only the most that the timeout gets: nobody has set it. */
+  readonly isElectionMeasured: boolean;
   readonly snapshotCount: number;
   readonly catchUpEntries: number;
   /** 0: the default; below 0: no quota. */
@@ -247,6 +249,7 @@ export function storeConfigOf(values: GivenFlags): StoreConfig {
     learnersMax: values.number("max-learners"),
     heartbeatMs,
     electionMs,
+    isElectionMeasured: !values.isGiven("election-timeout"),
     snapshotCount: values.number("snapshot-count"),
     catchUpEntries: values.number("snapshot-catchup-entries"),
     quotaBytes: values.number("quota-backend-bytes"),

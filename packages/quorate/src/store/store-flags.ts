@@ -15,7 +15,11 @@ const MEMBER: Readonly<Record<string, Row>> = {
   "snapshot-count": ["uint", "10000", "applied entries between two trims of the log"],
   "snapshot-catchup-entries": ["uint", "5000", "entries kept behind a trim for members that are slow"],
   "heartbeat-interval": ["uint", "100", "milliseconds between two heartbeats of the leader"],
-  "election-timeout": ["uint", "1000", "milliseconds of silence that start an election"],
+  "election-timeout": [
+    "uint",
+    "1000",
+    "milliseconds of silence that start an election; unless set, measured from 350 up to this",
+  ],
   "initial-election-tick-advance": ["bool", "true", "elect sooner at start"],
   "listen-peer-urls": ["urls", "http://localhost:2380", "where the other members connect"],
   "listen-client-urls": ["urls", "http://localhost:2379", "where clients connect"],

@@ -21,6 +21,8 @@ export class KnownLeader {
   #leader: MemberId = 0n;
   #leading = false;
   #leaderChanges = 0;
+  /** The last term whose leader was counted: one that is given up and heard again is no change. */
+  #countedTerm = 0;
   #heartbeatFailures = 0;
   #tickedMs: number | undefined;
 
@@ -56,7 +58,10 @@ export class KnownLeader {
     const { leases, changes, reads, now } = this.#options;
     const leading = role === "leader";
     const isOther = leader !== this.#leader;
-    if (isOther && leader !== 0n) this.#leaderChanges++;
+    if (isOther && leader !== 0n && term !== this.#countedTerm) {
+      this.#countedTerm = term;
+      this.#leaderChanges++;
+    }
     if (isOther) this.#tell(leader, term);
     if (leading && !this.#leading) leases.lead(term);
     if (!leading && this.#leading) {

@@ -60,9 +60,7 @@ export class LeaderDuties {
     }
   }
 
-  /**
-   * Before a clean stop: hands over to the voter among `candidates` that has most of the log. Never rejects.
-   */
+  /** Hands over to the voter among `candidates` that has most of the log. Never rejects. */
   async handOver(
     candidates: readonly { readonly id: MemberId; readonly match: number }[],
     note: (line: string) => void,

@@ -121,9 +121,13 @@ export class LogWriter {
     this.#writing = true;
     while (this.#pending.length > 0 && !this.#failed) {
       const group = this.#takeGroup();
+      if (!group.some((one) => one.mustSync)) {
+        this.#release(group);
+        continue;
+      }
       const start = this.#now();
       try {
-        if (group.some((one) => one.mustSync)) await this.#append(group);
+        await this.#append(group);
       } catch (error) {
         this.#failed = true;
         this.#pending = [];

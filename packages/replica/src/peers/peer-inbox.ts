@@ -2,6 +2,7 @@
 import { CodedError, hasCode } from "@quorate/base";
 import type { MemberId, Raft } from "@quorate/raft";
 import type { LeaderCalls } from "../leader/leader-calls.ts";
+import type { SilenceWatch } from "../leader/silence-watch.ts";
 import type { ProposalAttempts } from "../proposals/proposal-attempts.ts";
 import type { PeerMessage, PeerRefusal } from "./peer-transport.ts";
 
@@ -11,6 +12,7 @@ export interface PeerInboxOptions {
   readonly raft: Raft;
   readonly attempts: ProposalAttempts;
   readonly calls: LeaderCalls;
+  readonly silence: SilenceWatch;
   readonly isRemoved: (member: MemberId) => boolean;
   readonly note: (line: string) => void;
 }
@@ -63,10 +65,13 @@ export class PeerInbox {
   }
 
   #receiveOne(from: MemberId, one: PeerMessage): void {
-    const { self, raft, attempts, calls } = this.#options;
+    const { self, raft, attempts, calls, silence } = this.#options;
     if (one.kind === "raft") {
       const { message } = one;
-      if (message.to === self && message.type !== "snap") raft.step(message);
+      if (message.to !== self || message.type === "snap") return;
+      raft.step(message);
+      const isOfLeader = message.type === "app" || message.type === "heartbeat";
+      if (isOfLeader && message.term === raft.head.term) silence.heard();
     } else if (one.kind === "propose") attempts.received(from, one);
     else if (one.kind === "refused") attempts.refused(one);
     else if (one.kind === "ask") calls.asked(from, one);

@@ -24,6 +24,7 @@ const ROUND_TRIP_BUCKETS_MS = Array.from({ length: 16 }, (_, i) => 0.1 * 2 ** i)
 /** Counts by member; those of one that was removed go on where it comes back. */
 export class PeerTraffic {
   readonly #sums = new Map<MemberId, Sums>();
+  readonly #newestRoundTrips = new Map<MemberId, number>();
 
   sent(to: MemberId, bytes: number): void {
     this.#of(to).sentBytes += bytes;
@@ -43,6 +44,11 @@ export class PeerTraffic {
 
   roundTrip(to: MemberId, ms: number): void {
     this.#of(to).roundTrips.add(ms);
+    this.#newestRoundTrips.set(to, ms);
+  }
+
+  newestRoundTripMs(to: MemberId): number {
+    return this.#newestRoundTrips.get(to) ?? 0;
   }
 
   /** The counts of a member. */

@@ -106,6 +106,8 @@ export interface PeerTransport {
   sendSnapshot(to: MemberId, head: SnapshotHead, chunks: AsyncIterable<Uint8Array>): Promise<void>;
   /** Whether messages to the member are likely to arrive. */
   isConnected(member: MemberId): boolean;
+  /** The newest round trip to the member in milliseconds, 0 before the first; absent where none is timed. */
+  roundTripMs?(member: MemberId): number;
   /** What its connections have carried, one for each peer; absent where nothing is counted. */
   traffic?(): readonly PeerTrafficCounts[];
   close(): Promise<void>;

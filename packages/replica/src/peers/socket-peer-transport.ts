@@ -121,6 +121,10 @@ export class SocketPeerTransport implements PeerTransport {
     return this.#links.get(member)?.connected === true;
   }
 
+  roundTripMs(member: MemberId): number {
+    return this.#traffic.newestRoundTripMs(member);
+  }
+
   traffic(): readonly PeerTrafficCounts[] {
     return [...this.#links].map(([id, { connected }]) => this.#traffic.counts(id, connected));
   }

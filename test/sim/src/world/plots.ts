@@ -126,7 +126,7 @@ export class Plots {
 
   /** A leader stands still, cut off, until another has answered clients; then it goes on, still cut off. */
   async #frozenLeader(leader: SimMember): Promise<void> {
-    const frozenMs = 1300 + this.#random.int(1500);
+    const frozenMs = 400 + this.#random.int(2400);
     this.#isolate(leader);
     leader.life?.pause(frozenMs);
     await this.#cluster.loop.sleep(frozenMs + this.#random.int(300));

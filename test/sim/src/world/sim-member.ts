@@ -142,7 +142,7 @@ export class SimMember {
       random,
       scheduler: { soon: (run) => void life.after(0, run) },
       heartbeatMs: HEARTBEAT_MS,
-      electionMs: ELECTION_MS,
+      ...(this.id <= profile.fixedTimeouts ? { electionMs: ELECTION_MS } : undefined),
       requestTimeoutMs: REQUEST_MS,
       trim: {
         entriesMax: profile.trimEntries,

@@ -104,6 +104,10 @@ export class SimTransport implements PeerTransport {
     return this.#network.isConnected(this.#id, member);
   }
 
+  roundTripMs(): number {
+    return 2 * this.#network.faults.delayMs;
+  }
+
   async close(): Promise<void> {
     if (this.#life.alive) this.#network.detach(this.#id, false);
   }

@@ -1,0 +1,103 @@
+/**
+ * Gives up a leader that is silent for the measured election timeout, before raft's own ticks would. That
+ * begins a pre-vote only: the leader stays unless a majority has given it up.
+ *
+ * Time in which this process stood still is no silence: the leader's messages may wait in the socket, or
+ * the whole machine stood still and the leader with it.
+ */
+import type { Clock, Timer } from "@quorate/base";
+import { type MemberId, NO_MEMBER, type Raft } from "@quorate/raft";
+import type { ReplicaTimes } from "../replica-times.ts";
+import type { ElectionTimeout } from "./election-timeout.ts";
+
+/** Between the campaigns of two voters: the one before may be gone with the leader. */
+const TURN_MS = 40;
+/** A timer that is later than this was held up, and the sockets with it. */
+const PUNCTUAL_MS = 10;
+
+/** What the watch needs of the replica. */
+export interface SilenceWatchOptions {
+  readonly clock: Clock;
+  readonly raft: Pick<Raft, "head" | "loseLeader" | "campaign">;
+  readonly times: ReplicaTimes;
+  readonly timeout: ElectionTimeout;
+  /** The newest round trip to the member. */
+  readonly roundTripMs: (member: MemberId) => number;
+  /** Runs a step of raft outside of a tick; does nothing once the member has stopped. */
+  readonly act: (run: () => void) => void;
+  readonly note: (line: string) => void;
+}
+
+/** One member's ear for its leader. */
+export class SilenceWatch {
+  readonly #options: SilenceWatchOptions;
+  /** The term whose leader was heard last. */
+  #term = 0;
+  #heardAt = 0;
+  /** How long this process has stood still since then. */
+  #stalledMs = 0;
+  #tickedAt = 0;
+  #timer: Timer | undefined;
+
+  constructor(options: SilenceWatchOptions) {
+    this.#options = options;
+  }
+
+  /** Raft has taken an append or a heartbeat of its leader. */
+  heard(): void {
+    const { clock, raft, times, timeout } = this.#options;
+    const now = clock.now();
+    // A stall of this process is told by its tick, before this message or after it.
+    const stalledMs = this.#stalledMs + Math.max(0, now - this.#tickedAt - times.heartbeatMs);
+    if (raft.head.term === this.#term) timeout.delayed(now - this.#heardAt - stalledMs - times.heartbeatMs);
+    this.#term = raft.head.term;
+    this.#heardAt = now;
+    this.#stalledMs = 0;
+    this.#timer?.cancel();
+    this.#timer = undefined;
+  }
+
+  /** With every tick, which came `lateMs` after its time. */
+  tick(lateMs: number): void {
+    const { clock, raft, times, timeout, roundTripMs } = this.#options;
+    this.#tickedAt = clock.now();
+    timeout.age(times.heartbeatMs);
+    timeout.delayed(lateMs);
+    if (!this.#isFollowing) return;
+    timeout.roundTrip(roundTripMs(raft.head.leader));
+    this.#stalledMs = Math.min(this.#stalledMs + lateMs, clock.now() - this.#heardAt);
+    this.#timer?.cancel();
+    const { ms } = timeout;
+    const leftMs = this.#heardAt + this.#stalledMs + ms - clock.now();
+    // The longest timeout is raft's own.
+    if (leftMs > times.heartbeatMs || ms >= times.electionMs) return;
+    const waitMs = Math.max(1, leftMs);
+    const dueAt = clock.now() + waitMs;
+    this.#after(waitMs, () => {
+      if (clock.now() - dueAt <= PUNCTUAL_MS) this.#giveUp();
+      else this.#after(PUNCTUAL_MS, () => this.#giveUp());
+    });
+  }
+
+  get #isFollowing(): boolean {
+    const { role, leader, term } = this.#options.raft.head;
+    return role === "follower" && leader !== NO_MEMBER && term === this.#term;
+  }
+
+  #giveUp(): void {
+    if (!this.#isFollowing) return;
+    const { clock, raft, note } = this.#options;
+    const { leader, term } = raft.head;
+    note(`member ${leader.toString(16)} has been silent for ${Math.round(clock.now() - this.#heardAt)} ms`);
+    const votersAhead = raft.loseLeader(leader);
+    if (votersAhead === 0) return;
+    this.#after(votersAhead * TURN_MS, () => {
+      if (raft.head.term === term && raft.head.role === "follower") raft.campaign();
+    });
+  }
+
+  #after(ms: number, run: () => void): void {
+    const { clock, act } = this.#options;
+    this.#timer = clock.setTimer(ms, () => act(run));
+  }
+}
