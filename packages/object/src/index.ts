@@ -1,4 +1,5 @@
 export * from "./apply/index.ts";
+export * from "./bind-namespace.ts";
 export * from "./continue-token.ts";
 export * from "./field-error.ts";
 export * from "./field-selector.ts";

@@ -1,6 +1,7 @@
 /**
  * The seam between the front door and the objects: one `ResourceStore` a resource, the same for built-in and
- * custom kinds. Reads answer with bytes (`StoredObject.json`), never re-encoded; writes take decoded objects.
+ * custom kinds. Reads answer with bytes (`StoredObject.json`), never re-encoded; writes take decoded objects,
+ * those of built-in kinds in the version that is stored. `contract/` holds what every provider must do.
  */
 
 import type { CommitTimes } from "@quorate/mvcc";
@@ -26,7 +27,7 @@ export interface StoredObject {
   encoded(form: string, encode: (object: KubernetesObject) => Buffer): Buffer;
 }
 
-/** What a client said about the point in time it wants (references 1.306-1.331). */
+/** What a client said about the point in time it wants. */
 export interface ReadPoint {
   /** undefined or "": most recent. "0": any. */
   readonly resourceVersion?: string;

@@ -214,7 +214,6 @@ export class StoreDirectory {
       writer: new ObjectWriter(kv, cache, expires ? eventLeases : undefined),
       clock,
       random,
-      toStorage: (object: KubernetesObject) => kind.toStorage(object),
       trackFields: fieldTracker(schema, resource),
       dryObject: (key: string, object: KubernetesObject) => cache.dryObject(key, object),
       cached: (key: string) => cache.tree.get(key),

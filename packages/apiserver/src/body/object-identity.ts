@@ -5,17 +5,6 @@
 import { badRequest, type KubernetesObject } from "@quorate/object";
 import type { ResourceTable } from "@quorate/schema";
 
-/** For creates: sets the namespace of the URL. */
-export function bindNamespace(object: KubernetesObject, namespace: string): void {
-  const { metadata } = object;
-  if (metadata.namespace === namespace) return;
-  if (namespace === "") delete metadata.namespace;
-  else if (!metadata.namespace) metadata.namespace = namespace;
-  else {
-    throw badRequest("the namespace of the provided object does not match the namespace sent on the request");
-  }
-}
-
 /** For updates: the name is required, the namespace may be left out. */
 export function bindIdentity(
   object: KubernetesObject,

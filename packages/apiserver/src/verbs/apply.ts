@@ -2,11 +2,11 @@
  * Server-side apply: a PATCH that says what its manager wants of an object, and makes it where there is
  * none.
  */
-import { badRequest, conflict, type JsonObject, type KubernetesObject } from "@quorate/object";
+import { badRequest, bindNamespace, conflict, type JsonObject, type KubernetesObject } from "@quorate/object";
 import type { DecodeError } from "@quorate/schema";
 import { readConfiguration, requireConfigurationOf } from "../body/apply-body.ts";
 import { check, toStorage, withDefaults } from "../body/decode-object.ts";
-import { bindNamespace, requireName } from "../body/object-identity.ts";
+import { requireName } from "../body/object-identity.ts";
 import { readBody } from "../body/read-body.ts";
 import { parseWriteOptions } from "../request/write-options.ts";
 import type { ResourceRequest } from "../resource-request.ts";

@@ -1,6 +1,6 @@
 /** POST to a collection. */
+import { bindNamespace } from "@quorate/object";
 import { toStorage } from "../body/decode-object.ts";
-import { bindNamespace } from "../body/object-identity.ts";
 import { dropRepeatedOwners } from "../body/owner-references.ts";
 import type { ResourceRequest } from "../resource-request.ts";
 import { OBJECT_OFFER } from "../response/media-type.ts";

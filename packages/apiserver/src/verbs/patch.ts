@@ -1,7 +1,9 @@
 /** PATCH of an object, its status or another part that has the object's kind. */
+
 import type { KubernetesObject } from "@quorate/object";
+import { bindNamespace } from "@quorate/object";
 import { toStorage } from "../body/decode-object.ts";
-import { bindNamespace, requireName } from "../body/object-identity.ts";
+import { requireName } from "../body/object-identity.ts";
 import { PatchBody, patchTypeOf } from "../body/patch-body.ts";
 import { readBody } from "../body/read-body.ts";
 import { parseWriteOptions } from "../request/write-options.ts";

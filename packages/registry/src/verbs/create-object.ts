@@ -4,7 +4,7 @@
  */
 import {
   alreadyExists,
-  badRequest,
+  bindNamespace,
   generateNameConflict,
   invalidObject,
   type KubernetesObject,
@@ -28,10 +28,9 @@ const COMPANION_TRIES_MAX = 100;
 /** Creates an object; takes it over. */
 export async function createObject(
   environment: WriteEnvironment,
-  given: KubernetesObject,
+  object: KubernetesObject,
   context: WriteContext,
 ): Promise<CachedObject> {
-  const object = environment.toStorage(given);
   environment.trackFields(undefined, object, context);
   const { metadata } = object;
   if (!metadata.generateName || metadata.name) return createOnce(environment, object, context);
@@ -52,7 +51,8 @@ export async function createOnce(
   object: KubernetesObject,
   context: WriteContext,
 ): Promise<CachedObject> {
-  placeInNamespace(object, environment.resource.namespaced, context.namespace);
+  // Safety: what mutating admission has made of an object must lie where its user was allowed to write.
+  bindNamespace(object, environment.resource.namespaced ? context.namespace : "");
   fillSystemMetadata(object, context.now);
   for (let tries = 1; ; tries++) {
     const next = environment.hooks.companions ? structuredClone(object) : object;
@@ -101,17 +101,6 @@ async function writeNew(
   }
   const current = cached(key);
   return current ? { written: false, current } : { written: true, object: dryObject(key, object) };
-}
-
-/** The object lies where the request says; one that says otherwise is refused. */
-export function placeInNamespace(object: KubernetesObject, namespaced: boolean, namespace: string): void {
-  const expected = namespaced ? namespace : "";
-  const given = object.metadata.namespace ?? "";
-  if (given !== "" && given !== expected) {
-    throw badRequest("the namespace of the provided object does not match the namespace sent on the request");
-  }
-  if (expected === "") delete object.metadata.namespace;
-  else object.metadata.namespace = expected;
 }
 
 function taken(

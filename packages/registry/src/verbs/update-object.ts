@@ -6,6 +6,7 @@
  * that holds a deleted object deletes it.
  */
 import {
+  bindNamespace,
   conflict,
   differOnlyInTime,
   invalid,
@@ -20,7 +21,7 @@ import { isStoredAs, metadataOffset, servedLength } from "../cache/stored-bytes.
 import { objectKey } from "../object-key.ts";
 import type { CompanionWrite, WriteOutcome } from "../object-writer.ts";
 import type { UpdateOptions, WriteContext } from "../resource-store.ts";
-import { createOnce, placeInNamespace } from "./create-object.ts";
+import { createOnce } from "./create-object.ts";
 import { isJudgement } from "./is-judgement.ts";
 import type { WriteEnvironment } from "./write-environment.ts";
 import { writeLean } from "./write-lean.ts";
@@ -100,7 +101,7 @@ async function attempt(
   const { decode } = environment;
   const current = await decode(origin.object);
   const given = request.options.sharesCurrent ? current : await decode(origin.object);
-  const next = environment.toStorage(await request.change(given));
+  const next = await request.change(given);
   environment.trackFields(current, next, request.context);
   checkVersion(environment, next, current, request.name);
   const companions = await prepare(environment, next, current, request.context);
@@ -116,7 +117,7 @@ async function createAbsent(
   key: string,
 ): Promise<UpdateResult | { readonly current: CachedObject | undefined }> {
   if (!options.createIfAbsent) throw notFound(environment.resource, name);
-  const object = environment.toStorage(await change(undefined));
+  const object = await change(undefined);
   environment.trackFields(undefined, object, context);
   object.metadata.name = name;
   delete object.metadata.resourceVersion;
@@ -154,7 +155,7 @@ async function prepare(
   current: KubernetesObject,
   context: WriteContext,
 ): Promise<readonly CompanionWrite[]> {
-  placeInNamespace(next, resource.namespaced, context.namespace);
+  bindNamespace(next, resource.namespaced ? context.namespace : "");
   strategy.prepareForUpdate(next, current, context);
   const companions = (await hooks.companions?.(next, current, context)) ?? [];
   const errors = strategy.validateUpdate(next, current, context);

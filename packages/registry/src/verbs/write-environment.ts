@@ -39,8 +39,6 @@ export interface WriteEnvironment {
   readonly writer: ObjectWriter;
   readonly clock: Clock;
   readonly random: Random;
-  /** The object in the version that is stored; the same object where it is that already. */
-  readonly toStorage: (object: KubernetesObject) => KubernetesObject;
   /**
    * Sets the managed fields of `next`, which the context's manager has made of `live` (undefined: it is new);
    * nothing where the context names none.

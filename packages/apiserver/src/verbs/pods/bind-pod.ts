@@ -4,6 +4,7 @@
  */
 import {
   badRequest,
+  bindNamespace,
   conflict,
   type FieldError,
   type GroupVersionKind,
@@ -16,7 +17,6 @@ import {
   textOf,
   unclassified,
 } from "@quorate/object";
-import { bindNamespace } from "../../body/object-identity.ts";
 import type { ResourceRequest } from "../../resource-request.ts";
 import { PLAIN_OFFER } from "../../response/media-type.ts";
 import { admissionRequest, mutate, type WriteKind } from "../admit.ts";

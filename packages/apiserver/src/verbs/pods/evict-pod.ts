@@ -5,6 +5,7 @@
  */
 import {
   badRequest,
+  bindNamespace,
   type JsonObject,
   type KubernetesObject,
   objectsIn,
@@ -13,7 +14,6 @@ import {
 } from "@quorate/object";
 import type { DeleteOptions, ResourceStore } from "@quorate/registry";
 import type { AcceptedKind } from "../../body/decode-object.ts";
-import { bindNamespace } from "../../body/object-identity.ts";
 import { deleteOptionsFromBody } from "../../request/delete-options.ts";
 import type { ResourceRequest } from "../../resource-request.ts";
 import { PLAIN_OFFER } from "../../response/media-type.ts";

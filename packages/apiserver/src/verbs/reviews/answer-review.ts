@@ -1,6 +1,5 @@
 /** What all reviews share: they are posted, filled in, and sent back; nothing is stored. */
-import { formatTime, type KubernetesObject } from "@quorate/object";
-import { bindNamespace } from "../../body/object-identity.ts";
+import { bindNamespace, formatTime, type KubernetesObject } from "@quorate/object";
 import type { ResourceRequest } from "../../resource-request.ts";
 import { PLAIN_OFFER } from "../../response/media-type.ts";
 import { admissionRequest, mutate, type WriteKind } from "../admit.ts";
