@@ -13,7 +13,7 @@ import { testWithServer } from "./support/with-server.ts";
 const proxyAuthority = await issueAuthority("front-proxy-ca");
 const strangeAuthority = await issueAuthority("strange-ca");
 const requestHeaders = {
-  authorityFile: "",
+  caFile: "",
   allowedNames: ["front-proxy-client"],
   usernameHeaders: ["X-Remote-User"],
   uidHeaders: ["X-Remote-Uid"],

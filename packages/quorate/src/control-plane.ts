@@ -168,7 +168,7 @@ export async function startControlPlane(options: ControlPlaneOptions = {}): Prom
     },
     access: {
       authentication: {
-        requestHeader: { authorityFile: "", allowedNames: [FRONT_PROXY], ...STANDARD_REQUEST_HEADERS },
+        requestHeader: { caFile: "", allowedNames: [FRONT_PROXY], ...STANDARD_REQUEST_HEADERS },
       },
     },
     proxying: {

@@ -98,13 +98,11 @@ test("certificates that can't be used are named with the flag they came from", a
   const request = { commonName: "server", hosts: ["127.0.0.1"], usages: ["serverAuth"] as const };
   await store.certificate("one", authority, { ...request, usages: ["serverAuth"] });
   await store.certificate("two", authority, { ...request, usages: ["serverAuth"] });
-  const { certificateFile, keyFile } = store.paths("one");
+  const { certFile, keyFile } = store.paths("one");
   const tls = (cert: string, key: string) => ({ "tls-cert-file": cert, "tls-private-key-file": key });
   const start = async (more: Record<string, string>) =>
     oneLine(
-      await runCommand(
-        await serveArgs(folder, { "client-ca-file": store.paths("ca").certificateFile, ...more }),
-      ),
+      await runCommand(await serveArgs(folder, { "client-ca-file": store.paths("ca").certFile, ...more })),
     );
 
   t.regex(
@@ -113,16 +111,14 @@ test("certificates that can't be used are named with the flag they came from", a
   );
   t.regex(await start(tls(keyFile, keyFile)), /--tls-cert-file .*one\.key holds no PEM certificate/);
   t.regex(
-    await start(tls(certificateFile, store.paths("two").keyFile)),
+    await start(tls(certFile, store.paths("two").keyFile)),
     /--tls-private-key-file .*two\.key does not belong to .*one\.crt/,
   );
   t.regex(
-    await start({ ...tls(certificateFile, keyFile), "client-ca-file": join(folder, "no-ca.crt") }),
+    await start({ ...tls(certFile, keyFile), "client-ca-file": join(folder, "no-ca.crt") }),
     /--client-ca-file .*no-ca\.crt can't be read/,
   );
-  const alone = oneLine(
-    await runCommand([...(await serveArgs(folder)), `--tls-cert-file=${certificateFile}`]),
-  );
+  const alone = oneLine(await runCommand([...(await serveArgs(folder)), `--tls-cert-file=${certFile}`]));
   t.regex(alone, /--tls-cert-file needs --tls-private-key-file/);
 });
 

@@ -65,7 +65,7 @@ test("certificates are made once, keys only for their owner, and made anew when 
   const serving = first.members[0]!.serving;
   t.is((await stat(serving.keyFile)).mode & 0o777, 0o600);
   t.is((await stat(first.serviceAccountKeyFile)).mode & 0o777, 0o600);
-  const certificate = new X509Certificate(await readFile(serving.certificateFile));
+  const certificate = new X509Certificate(await readFile(serving.certFile));
   for (const host of ["localhost", "kubernetes.default.svc"]) t.truthy(certificate.checkHost(host));
   for (const ip of ["127.0.0.1", "10.0.0.1"]) t.truthy(certificate.checkIP(ip));
   t.deepEqual(new X509Certificate(first.admin.certificate).subject.split("\n"), [
@@ -85,7 +85,7 @@ test("certificates are made once, keys only for their owner, and made anew when 
     members: [{ name: "m1", hosts: ["127.0.0.1", "192.0.2.7"] }],
   });
   t.is(moved.authority, first.authority);
-  const renewed = new X509Certificate(await readFile(moved.members[0]!.serving.certificateFile));
+  const renewed = new X509Certificate(await readFile(moved.members[0]!.serving.certFile));
   t.truthy(renewed.checkIP("192.0.2.7"));
 });
 

@@ -28,8 +28,8 @@ test("an external etcd takes the place of the member's own store", async (t) => 
   );
   t.deepEqual(options.externalStore, {
     servers: ["https://10.0.0.1:2379", "https://10.0.0.2:2379"],
-    authorityFile: "/a",
-    certificateFile: "/b",
+    caFile: "/a",
+    certFile: "/b",
     keyFile: "/c",
   });
   t.deepEqual([options.door.keyPrefix, options.loops.compactionIntervalMs], ["/mine", 60_000]);
@@ -62,8 +62,8 @@ for (const [why, ...args] of refused) {
 }
 
 test("addresses and files that can't be used are named with their flag before anything connects", async (t) => {
-  const open = (servers: string[], authorityFile?: string) =>
-    openExternalEtcd({ servers, ...(authorityFile ? { authorityFile } : {}) }, ETCD_FLAGS);
+  const open = (servers: string[], caFile?: string) =>
+    openExternalEtcd({ servers, ...(caFile ? { caFile } : {}) }, ETCD_FLAGS);
   await t.throwsAsync(open(["ftp://a:1"]), { code: "BAD_ENDPOINT", message: /^--etcd-servers: ftp:/ });
   await t.throwsAsync(open(["https://a:1"], "/none"), { message: /^--etcd-cafile \/none can't be read/ });
 });

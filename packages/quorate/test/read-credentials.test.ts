@@ -37,12 +37,12 @@ test("a bundle of authorities is taken while one of them holds", async (t) => {
 test("an authority of users is one of front proxies only where these are named", async (t) => {
   const folder = await mkdtemp(join(tmpdir(), "quorate-"));
   t.teardown(() => rm(folder, { recursive: true }));
-  const authorityFile = join(folder, "proxy-ca.crt");
+  const caFile = join(folder, "proxy-ca.crt");
   const [users, proxies] = [authorityUntil("2049-01-01"), authorityUntil("2048-01-01")];
-  await writeFile(authorityFile, `${proxies}${users}`);
+  await writeFile(caFile, `${proxies}${users}`);
   const read = (allowedNames: string[], clientCa: string) => {
     const headers = { usernameHeaders: [], uidHeaders: [], groupHeaders: [], extraHeadersPrefix: [] };
-    return readProxyAuthorities({ authorityFile, allowedNames, ...headers }, clientCa);
+    return readProxyAuthorities({ caFile, allowedNames, ...headers }, clientCa);
   };
   t.is(await read(["proxy"], users), `${proxies}${users}`);
   t.is(await read([], authorityUntil("2047-01-01")), `${proxies}${users}`);
@@ -53,18 +53,18 @@ test("an authority of users is one of front proxies only where these are named",
 test("a certificate for other names has its own, unless some are given", async (t) => {
   const folder = await mkdtemp(join(tmpdir(), "quorate-"));
   t.teardown(() => rm(folder, { recursive: true }));
-  const [certificateFile, keyFile] = [join(folder, "a.crt"), join(folder, "a.key")];
+  const [certFile, keyFile] = [join(folder, "a.crt"), join(folder, "a.key")];
   const { certificate, key } = await issueCertificate(await issueAuthority("test"), {
     commonName: "a.example.com",
     hosts: ["*.b.example.com", "10.0.0.1"],
     usages: ["serverAuth"],
   });
-  await writeFile(certificateFile, certificate);
+  await writeFile(certFile, certificate);
   await writeFile(keyFile, key);
-  const own = await readNamedKeyPair({ certificateFile, keyFile });
+  const own = await readNamedKeyPair({ certFile, keyFile });
   t.deepEqual([own.names, own.isExplicit], [["a.example.com", "*.b.example.com"], false]);
-  const given = await readNamedKeyPair({ certificateFile, keyFile, names: ["c.example.com"] });
+  const given = await readNamedKeyPair({ certFile, keyFile, names: ["c.example.com"] });
   t.deepEqual([given.names, given.isExplicit], [["c.example.com"], true]);
-  const missing = readNamedKeyPair({ certificateFile: join(folder, "none"), keyFile });
+  const missing = readNamedKeyPair({ certFile: join(folder, "none"), keyFile });
   await t.throwsAsync(missing, { code: "CERTIFICATE_INVALID", message: /--tls-sni-cert-key .*none/ });
 });

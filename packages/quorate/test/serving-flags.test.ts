@@ -49,7 +49,7 @@ test("certificates for other names come with their names or without", (t) => {
   const named = (text: string) =>
     namedServingOf(parsed("--tls-sni-cert-key=/a.crt,/a.key", `--tls-sni-cert-key=${text}`))[1];
   t.deepEqual(named("/b.crt, /b.key: *.b.org, b.org"), {
-    ...{ certificateFile: "/b.crt", keyFile: "/b.key" },
+    ...{ certFile: "/b.crt", keyFile: "/b.key" },
     names: ["*.b.org", "b.org"],
   });
   t.is(named("/b.crt,/b.key")!.names, undefined);

@@ -132,12 +132,12 @@ test("with --client-cert-auth only who has a certificate of the authority gets i
   const store = startStore(t, [
     ...["--data-dir", join(folder, "data"), "--listen-client-urls", "https://127.0.0.1:0"],
     ...["--advertise-client-urls", "https://127.0.0.1:2379", "--listen-peer-urls", "https://127.0.0.1:0"],
-    ...["--cert-file", paths.certificateFile, "--key-file", paths.keyFile, "--client-cert-auth"],
-    ...["--trusted-ca-file", certificates.paths("ca").certificateFile, "--peer-auto-tls"],
+    ...["--cert-file", paths.certFile, "--key-file", paths.keyFile, "--client-cert-auth"],
+    ...["--trusted-ca-file", certificates.paths("ca").certFile, "--peer-auto-tls"],
   ]);
   const url = await store.readyUrl();
   const ca = authority.certificate;
-  const [cert, key] = [await readFile(paths.certificateFile), await readFile(paths.keyFile)];
+  const [cert, key] = [await readFile(paths.certFile), await readFile(paths.keyFile)];
   t.is(await statusOf(`${url}/health`, { ca, cert, key }), 200);
   t.not(await statusOf(`${url}/health`, { ca }), 200);
 });

@@ -11,7 +11,7 @@ import { type UserInfo, withAuthenticatedGroup } from "./user-info.ts";
 /** What --requestheader-* say. Names of headers in any letter case. */
 export interface RequestHeaderSettings {
   /** Of the proxies' authority; its text travels with the other certificates, as it may be renewed. */
-  readonly authorityFile: string;
+  readonly caFile: string;
   /** Common names that a proxy may have; none: any. */
   readonly allowedNames: readonly string[];
   readonly usernameHeaders: readonly string[];
@@ -38,7 +38,7 @@ export class RequestHeaderAuthenticator implements Authenticator {
   readonly #allowedNames: readonly string[];
   readonly #names: HeaderNames;
 
-  constructor(settings: Omit<RequestHeaderSettings, "authorityFile">) {
+  constructor(settings: Omit<RequestHeaderSettings, "caFile">) {
     this.#allowedNames = settings.allowedNames;
     this.#names = lowerCase(settings);
   }

@@ -119,8 +119,8 @@ async function findLocal(dataDirectory: string): Promise<Local | undefined> {
 
 async function localTls(folder: string, name: string): Promise<PeerTls | undefined> {
   const store = new CertificateStore(folder);
-  const { certificateFile, keyFile } = store.paths(`${name}-peer`);
-  const files = [certificateFile, keyFile, store.paths("peer-ca").certificateFile];
+  const { certFile, keyFile } = store.paths(`${name}-peer`);
+  const files = [certFile, keyFile, store.paths("peer-ca").certFile];
   const [cert, key, ca] = await Promise.all(files.map((file) => readFile(file).catch(() => undefined)));
   return cert && key && ca ? { cert, key, ca } : undefined;
 }

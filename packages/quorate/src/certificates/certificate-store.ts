@@ -12,8 +12,8 @@ import { join } from "node:path";
 import { CodedError, messageOf } from "@quorate/base";
 import type { WriteFile } from "../files/locked-writer.ts";
 import { writeFileAtomically } from "../files/write-file-atomically.ts";
-import type { KeyPairFiles } from "../member/member-options.ts";
 import type { CertificateFiles, CertificateRequest } from "./certificate-request.ts";
+import type { KeyPairFiles } from "./read-pem.ts";
 
 /** Certificates that end sooner than this are renewed at the next start. */
 const RENEW_BEFORE_MS = 30 * 24 * 3_600_000;
@@ -48,7 +48,7 @@ export class CertificateStore {
 
   paths(name: string): KeyPairFiles {
     return {
-      certificateFile: join(this.#folder, `${name}.crt`),
+      certFile: join(this.#folder, `${name}.crt`),
       keyFile: join(this.#folder, `${name}.key`),
     };
   }
@@ -65,8 +65,8 @@ export class CertificateStore {
     }
     const problem = this.#problemOf(found, found.key === "");
     if (!problem) return found;
-    const { certificateFile } = this.paths(name);
-    const message = `${certificateFile}: ${problem}: restore it, or remove ${this.#folder} to make all anew`;
+    const { certFile } = this.paths(name);
+    const message = `${certFile}: ${problem}: restore it, or remove ${this.#folder} to make all anew`;
     throw new CodedError("CERTIFICATE_INVALID", message);
   }
 
@@ -101,11 +101,11 @@ export class CertificateStore {
 
   /** One that was put here. Throws CERTIFICATE_INVALID where it can't be used: nothing can sign another. */
   #given(name: string, found: CertificateFiles | undefined, authority: CertificateFiles): CertificateFiles {
-    const { certificateFile } = this.paths(name);
+    const { certFile } = this.paths(name);
     const problem = found ? this.#problemOf(found) : "it is missing";
     const { publicKey } = new X509Certificate(authority.certificate);
     if (found && !problem && new X509Certificate(found.certificate).verify(publicKey)) return found;
-    const message = `${certificateFile}: ${problem ?? "another authority has signed it"}`;
+    const message = `${certFile}: ${problem ?? "another authority has signed it"}`;
     throw new CodedError(
       "CERTIFICATE_INVALID",
       `${message}: make it with "quorate certs" where the authority's key is, and copy it here`,
@@ -113,8 +113,8 @@ export class CertificateStore {
   }
 
   async #read(name: string): Promise<CertificateFiles | undefined> {
-    const { certificateFile, keyFile } = this.paths(name);
-    const [certificate, key] = await Promise.all([readIfPresent(certificateFile), readIfPresent(keyFile)]);
+    const { certFile, keyFile } = this.paths(name);
+    const [certificate, key] = await Promise.all([readIfPresent(certFile), readIfPresent(keyFile)]);
     // A key without its certificate is what a crash between the two writes leaves: nobody has used it yet.
     if (certificate === undefined) return undefined;
     return { certificate, key: key ?? "" };
@@ -132,9 +132,9 @@ export class CertificateStore {
   }
 
   async #write(name: string, files: CertificateFiles): Promise<CertificateFiles> {
-    const { certificateFile, keyFile } = this.paths(name);
+    const { certFile, keyFile } = this.paths(name);
     await this.#writeFile(keyFile, files.key, 0o600);
-    await this.#writeFile(certificateFile, files.certificate, 0o644);
+    await this.#writeFile(certFile, files.certificate, 0o644);
     return files;
   }
 }

@@ -8,8 +8,8 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { WriteFile } from "../files/locked-writer.ts";
 import { writeFileAtomically } from "../files/write-file-atomically.ts";
-import type { KeyPairFiles } from "../member/member-options.ts";
 import { CertificateStore } from "./certificate-store.ts";
+import type { KeyPairFiles, TlsFiles } from "./read-pem.ts";
 
 /** Names under which every API server of a cluster is reached from inside. */
 const SERVICE_HOSTS = [
@@ -40,11 +40,11 @@ export interface ClusterCertificatesOptions {
 
 /** Where everything lies, and the administrator's credentials as PEM for a kubeconfig. */
 export interface ClusterCertificates {
-  readonly authorityFile: string;
+  readonly caFile: string;
   readonly authority: string;
   readonly peerAuthorityFile: string;
   /** What the API server shows to aggregated API servers, and who vouches for it. */
-  readonly frontProxy: KeyPairFiles & { readonly authorityFile: string; readonly commonName: string };
+  readonly frontProxy: TlsFiles & { readonly commonName: string };
   /** What the API server shows to kubelets; absent where the authority's key is elsewhere and made none. */
   readonly kubeletClient?: KeyPairFiles;
   readonly serviceAccountKeyFile: string;
@@ -123,12 +123,12 @@ export async function ensureClusterCertificates(
     writeFile,
   );
   return {
-    authorityFile: store.paths("ca").certificateFile,
+    caFile: store.paths("ca").certFile,
     authority: authority.certificate,
-    peerAuthorityFile: store.paths("peer-ca").certificateFile,
+    peerAuthorityFile: store.paths("peer-ca").certFile,
     frontProxy: {
       ...store.paths(FRONT_PROXY),
-      authorityFile: store.paths("front-proxy-ca").certificateFile,
+      caFile: store.paths("front-proxy-ca").certFile,
       commonName: FRONT_PROXY,
     },
     kubeletClient: kubeletClient && store.paths(KUBELET_CLIENT),

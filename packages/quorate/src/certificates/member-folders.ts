@@ -38,12 +38,12 @@ export async function makeMemberFolders({
     serviceAddress: kubernetesServiceAddress(serviceRange),
   });
   const shared = [
-    made.authorityFile,
+    made.caFile,
     made.peerAuthorityFile,
-    made.frontProxy.authorityFile,
-    made.frontProxy.certificateFile,
+    made.frontProxy.caFile,
+    made.frontProxy.certFile,
     made.frontProxy.keyFile,
-    made.kubeletClient!.certificateFile,
+    made.kubeletClient!.certFile,
     made.kubeletClient!.keyFile,
     made.serviceAccountKeyFile,
     made.serviceAccountPublicKeyFile,
@@ -54,7 +54,7 @@ export async function makeMemberFolders({
     const { serving, peer } = made.members[index]!;
     const target = join(folder, name, "pki");
     await mkdir(target, { recursive: true, mode: 0o700 });
-    const own = [serving.keyFile, serving.certificateFile, peer.keyFile, peer.certificateFile];
+    const own = [serving.keyFile, serving.certFile, peer.keyFile, peer.certFile];
     for (const file of [...shared, ...own]) await copyWhole(file, join(target, basename(file)));
   }
   const kubeconfig = join(folder, "kubeconfig");

@@ -4,7 +4,7 @@ import { isIP } from "node:net";
 import type { RequestHeaderSettings } from "@quorate/access";
 import type { NamedCertificate } from "@quorate/apiserver";
 import { CodedError, messageOf } from "@quorate/base";
-import type { KeyPairFiles, NamedKeyPairFiles } from "../member/member-options.ts";
+import type { KeyPairFiles, NamedKeyPairFiles } from "./read-pem.ts";
 import { type KeyPairPem, readPem } from "./read-pem.ts";
 
 export type { KeyPairPem } from "./read-pem.ts";
@@ -30,13 +30,13 @@ function checkValidity(certificate: X509Certificate, file: string, flag: string)
  * `flags` are the names under which the two files were given. Throws CERTIFICATE_INVALID naming file and fix.
  */
 export async function readKeyPair(
-  { certificateFile, keyFile }: KeyPairFiles,
+  { certFile, keyFile }: KeyPairFiles,
   flags: readonly [certificate: string, key: string],
 ): Promise<KeyPairPem> {
-  const cert = await readPem(certificateFile, flags[0]);
+  const cert = await readPem(certFile, flags[0]);
   const key = await readPem(keyFile, flags[1]);
-  const certificate = parseCertificate(cert, certificateFile, flags[0]);
-  checkValidity(certificate, certificateFile, flags[0]);
+  const certificate = parseCertificate(cert, certFile, flags[0]);
+  checkValidity(certificate, certFile, flags[0]);
   let isPair: boolean;
   try {
     isPair = certificate.checkPrivateKey(createPrivateKey(key));
@@ -46,9 +46,7 @@ export async function readKeyPair(
     );
   }
   if (!isPair) {
-    throw invalid(
-      `${flags[1]} ${keyFile} does not belong to ${certificateFile}: give the key of that certificate`,
-    );
+    throw invalid(`${flags[1]} ${keyFile} does not belong to ${certFile}: give the key of that certificate`);
   }
   return { cert, key };
 }
@@ -91,17 +89,17 @@ function partsOf(pem: string): readonly string[] {
  * proxies are given. Throws CERTIFICATE_INVALID naming file and fix.
  */
 export async function readProxyAuthorities(
-  { authorityFile, allowedNames }: RequestHeaderSettings,
+  { caFile, allowedNames }: RequestHeaderSettings,
   clientCa: string,
 ): Promise<string> {
   const flag = "--requestheader-client-ca-file";
-  const pem = await readAuthorities(authorityFile, flag);
+  const pem = await readAuthorities(caFile, flag);
   const ofUsers = new Set(partsOf(clientCa).map((part) => new X509Certificate(part).fingerprint256));
   const isShared = partsOf(pem).some((part) => ofUsers.has(new X509Certificate(part).fingerprint256));
   // Safety: every user could speak for any other.
   if (isShared && allowedNames.length === 0) {
     const fix = "give --requestheader-allowed-names, for users' certificates are of it too";
-    throw invalid(`${flag} ${authorityFile} has an authority of --client-ca-file: ${fix}`);
+    throw invalid(`${flag} ${caFile} has an authority of --client-ca-file: ${fix}`);
   }
   return pem;
 }

@@ -9,10 +9,20 @@ export interface KeyPairPem {
   readonly key: string;
 }
 
-/** What one side of mutual TLS is started with, by the names of etcd's flags. */
-export interface TlsFiles {
+/** A certificate and its key, as PEM files. */
+export interface KeyPairFiles {
   readonly certFile: string;
   readonly keyFile: string;
+}
+
+/** A certificate for clients that ask for certain names. */
+export interface NamedKeyPairFiles extends KeyPairFiles {
+  /** Absent: those of the certificate. */
+  readonly names?: readonly string[];
+}
+
+/** What one side of mutual TLS is started with. */
+export interface TlsFiles extends KeyPairFiles {
   readonly caFile: string;
 }
 

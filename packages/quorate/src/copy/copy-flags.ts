@@ -55,14 +55,14 @@ function checkPairs(flags: CopyFlags): void {
 
 function externalEtcd(
   servers: readonly string[],
-  authorityFile?: string,
-  certificateFile?: string,
+  caFile?: string,
+  certFile?: string,
   keyFile?: string,
 ): ExternalEtcd {
   return {
     servers,
-    authorityFile,
-    certificateFile,
+    caFile,
+    certFile,
     keyFile,
   };
 }

@@ -110,7 +110,7 @@ function refuse(message: string): never {
 
 /** A front proxy of the cluster's own: who vouches for it, and its common name. */
 export interface OwnFrontProxy {
-  readonly authorityFile: string;
+  readonly caFile: string;
   readonly commonName: string;
 }
 
@@ -224,14 +224,14 @@ function requestHeaderOf(
     refuse("--requestheader-uid-headers needs X-Remote-Uid among them: aggregated API servers send that one");
   }
   const file = flags.requestheaderClientCaFile;
-  const authorityFile = file === undefined ? own?.authorityFile : resolve(file);
-  if (authorityFile === undefined) return undefined;
+  const caFile = file === undefined ? own?.caFile : resolve(file);
+  if (caFile === undefined) return undefined;
   const standard =
     file === undefined
       ? { ...STANDARD_REQUEST_HEADERS, allowedNames: [own!.commonName] }
       : { allowedNames: [], usernameHeaders: [], uidHeaders: [], groupHeaders: [], extraHeadersPrefix: [] };
   return {
-    authorityFile,
+    caFile,
     allowedNames: flags.requestheaderAllowedNames ?? standard.allowedNames,
     usernameHeaders: flags.requestheaderUsernameHeaders ?? standard.usernameHeaders,
     uidHeaders: uidHeaders ?? standard.uidHeaders,

@@ -12,9 +12,10 @@ import { CodedError } from "@quorate/base";
 import { selectControllers } from "@quorate/controllers/controller-selection";
 import { type ClusterCertificates, ensureClusterCertificates } from "../certificates/cluster-certificates.ts";
 import { writeKubeconfig } from "../certificates/kubeconfig.ts";
+import type { TlsFiles } from "../certificates/read-pem.ts";
 import { isFile } from "../files/is-file.ts";
 import { LockedWriter } from "../files/locked-writer.ts";
-import type { CredentialFiles, KeyPairFiles, MemberOptions } from "../member/member-options.ts";
+import type { CredentialFiles, MemberOptions } from "../member/member-options.ts";
 import type { LoopSettings } from "../member/serve-api.ts";
 import { kubernetesServiceAddress } from "../member/service-address.ts";
 import { checkPortFree } from "../process/port-probe.ts";
@@ -109,17 +110,14 @@ function externalStoreOf(flags: ServeFlags): ExternalEtcd | undefined {
   if (!etcdServers) return undefined;
   return {
     servers: etcdServers,
-    authorityFile: etcdCafile ? resolve(etcdCafile) : undefined,
-    certificateFile: etcdCertfile ? resolve(etcdCertfile) : undefined,
+    caFile: etcdCafile ? resolve(etcdCafile) : undefined,
+    certFile: etcdCertfile ? resolve(etcdCertfile) : undefined,
     keyFile: etcdKeyfile ? resolve(etcdKeyfile) : undefined,
   };
 }
 
 /** Where etcd's clients are served; what is not given is what the members use among themselves. */
-function etcdClientsOf(
-  flags: ServeFlags,
-  peerTls: (KeyPairFiles & { readonly authorityFile: string }) | undefined,
-): MemberOptions["etcdClients"] {
+function etcdClientsOf(flags: ServeFlags, peerTls: TlsFiles | undefined): MemberOptions["etcdClients"] {
   const { listenClientUrls, certFile, keyFile, trustedCaFile, clientCertAuth } = flags;
   checkPair(["--cert-file", certFile], ["--key-file", keyFile]);
   if (!listenClientUrls) {
@@ -134,9 +132,9 @@ function etcdClientsOf(
         "or say --client-cert-auth=false",
     );
   }
-  const keyPair = certFile ? { certificateFile: certFile, keyFile: keyFile! } : peerTls;
-  const authorityFile = trustedCaFile ?? peerTls?.authorityFile;
-  if (!keyPair || !authorityFile) {
+  const keyPair = certFile ? { certFile, keyFile: keyFile! } : peerTls;
+  const caFile = trustedCaFile ?? peerTls?.caFile;
+  if (!keyPair || !caFile) {
     refuse(
       "--listen-client-urls needs --cert-file, --key-file and --trusted-ca-file where peers have no TLS",
     );
@@ -144,8 +142,7 @@ function etcdClientsOf(
   return {
     listenUrls: listenClientUrls,
     advertiseUrls: flags.advertiseClientUrls ?? listenClientUrls,
-    keyPair,
-    authorityFile,
+    tls: { ...keyPair, caFile },
     isCertificateRequired: clientCertAuth,
   };
 }
@@ -220,10 +217,10 @@ async function makeCredentials(
 function credentialFilesOf(flags: ServeFlags, made: ClusterCertificates | undefined): CredentialFiles {
   return {
     serving: flags.tlsCertFile
-      ? { certificateFile: flags.tlsCertFile, keyFile: flags.tlsPrivateKeyFile! }
+      ? { certFile: flags.tlsCertFile, keyFile: flags.tlsPrivateKeyFile! }
       : made!.members[0]!.serving,
     namedServing: namedServingOf(flags),
-    clientAuthorityFile: flags.clientCaFile ?? made!.authorityFile,
+    clientAuthorityFile: flags.clientCaFile ?? made!.caFile,
     rootAuthorityFile: flags.rootCaFile,
     tokenKeys: flags.serviceAccountSigningEndpoint
       ? undefined
@@ -267,11 +264,11 @@ export async function completeFlags(given: ServeFlags): Promise<MemberOptions> {
   });
   const peerTls = flags.peerCertFile
     ? {
-        certificateFile: flags.peerCertFile,
+        certFile: flags.peerCertFile,
         keyFile: flags.peerKeyFile!,
-        authorityFile: flags.peerTrustedCaFile!,
+        caFile: flags.peerTrustedCaFile!,
       }
-    : madeMember && { ...madeMember.peer, authorityFile: made!.peerAuthorityFile };
+    : madeMember && { ...madeMember.peer, caFile: made!.peerAuthorityFile };
   return {
     name: flags.name,
     dataDirectory,

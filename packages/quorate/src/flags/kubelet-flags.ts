@@ -8,7 +8,8 @@ import {
   type KubeletSettings,
 } from "@quorate/apiserver/kubelet-settings";
 import { CodedError } from "@quorate/base";
-import type { KeyPairFiles, KubeletFiles } from "../member/member-options.ts";
+import type { KeyPairFiles } from "../certificates/read-pem.ts";
+import type { KubeletFiles } from "../member/member-options.ts";
 import type { FlagRow } from "./flag-rows.ts";
 import { duration, list, port } from "./flag-values.ts";
 
@@ -63,8 +64,8 @@ export function kubeletFilesOf(flags: KubeletFlags, own: KeyPairFiles | undefine
   }
   const authority = flags.kubeletCertificateAuthority;
   return {
-    client: certificate ? { certificateFile: resolve(certificate), keyFile: resolve(key!) } : own,
-    authorityFile: authority ? resolve(authority) : undefined,
+    client: certificate ? { certFile: resolve(certificate), keyFile: resolve(key!) } : own,
+    caFile: authority ? resolve(authority) : undefined,
   };
 }
 

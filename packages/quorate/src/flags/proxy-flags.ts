@@ -4,7 +4,7 @@
  */
 import type { ProxySettings } from "@quorate/apiserver";
 import { CodedError } from "@quorate/base";
-import type { KeyPairFiles } from "../member/member-options.ts";
+import type { KeyPairFiles } from "../certificates/read-pem.ts";
 import type { FlagRow } from "./flag-rows.ts";
 import { boolean } from "./flag-values.ts";
 
@@ -53,9 +53,9 @@ export const PROXY_FLAGS: readonly FlagRow[] = [
 
 /** Throws BAD_FLAGS where one of the two files is missing. `own` is shown where none is given. */
 export function proxyClientOf(flags: ProxyFlags, own: KeyPairFiles | undefined): KeyPairFiles | undefined {
-  const { proxyClientCertFile: certificateFile, proxyClientKeyFile: keyFile } = flags;
-  if (certificateFile !== undefined && keyFile !== undefined) return { certificateFile, keyFile };
-  if (certificateFile === undefined && keyFile === undefined) return own;
+  const { proxyClientCertFile: certFile, proxyClientKeyFile: keyFile } = flags;
+  if (certFile !== undefined && keyFile !== undefined) return { certFile, keyFile };
+  if (certFile === undefined && keyFile === undefined) return own;
   throw new CodedError(
     "BAD_FLAGS",
     "--proxy-client-cert-file and --proxy-client-key-file belong together: give both, or none",

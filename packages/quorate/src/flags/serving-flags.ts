@@ -8,8 +8,9 @@ import type { ServingRules } from "@quorate/apiserver";
 import { CodedError } from "@quorate/base";
 import { STORE_DEFAULTS } from "@quorate/registry/store-defaults";
 import { InvalidArgumentError } from "commander";
+import type { NamedKeyPairFiles } from "../certificates/read-pem.ts";
 import { offeredSuites, openSslSuite } from "../certificates/tls-config.ts";
-import type { MemberOptions, NamedKeyPairFiles } from "../member/member-options.ts";
+import type { MemberOptions } from "../member/member-options.ts";
 import type { FlagRow } from "./flag-rows.ts";
 import { boolean, integer, list, texts } from "./flag-values.ts";
 
@@ -138,7 +139,7 @@ export function namedServingOf({ tlsSniCertKey = [] }: ServingFlags): readonly N
       fail("expected comma separated certificate and key file paths");
     }
     return {
-      certificateFile: resolve(certificate),
+      certFile: resolve(certificate),
       keyFile: resolve(key),
       names: names === undefined ? undefined : names.split(",").map((name) => name.trim()),
     };

@@ -74,11 +74,11 @@ export async function readCredentials({ files, door }: MemberOptions): Promise<C
   };
 }
 
-async function readKubeletTls({ client, authorityFile }: KubeletFiles): Promise<KubeletTls> {
+async function readKubeletTls({ client, caFile }: KubeletFiles): Promise<KubeletTls> {
   const flags = ["--kubelet-client-certificate", "--kubelet-client-key"] as const;
   return {
     ...(client && (await readKeyPair(client, flags))),
-    ca: authorityFile ? await readAuthorities(authorityFile, "--kubelet-certificate-authority") : undefined,
+    ca: caFile ? await readAuthorities(caFile, "--kubelet-certificate-authority") : undefined,
   };
 }
 

@@ -1,29 +1,19 @@
 /** All that one member needs to run, checked and complete: what the flags of `quorate serve` come down to. */
+
 import type { ServiceAccountIssuer } from "@quorate/access";
 import type { TokenKeyFiles } from "../certificates/read-credentials.ts";
+import type { KeyPairFiles, NamedKeyPairFiles, TlsFiles } from "../certificates/read-pem.ts";
 import type { ExternalEtcd } from "../store/external-etcd.ts";
 import type { FrontDoorSettings } from "./front-door-settings.ts";
 import type { LogFormat } from "./member-log.ts";
 import type { LoopSettings } from "./serve-api.ts";
-
-/** A certificate and its key, as PEM files. */
-export interface KeyPairFiles {
-  readonly certificateFile: string;
-  readonly keyFile: string;
-}
-
-/** A certificate for clients that ask for certain names. */
-export interface NamedKeyPairFiles extends KeyPairFiles {
-  /** Absent: those of the certificate. */
-  readonly names?: readonly string[];
-}
 
 /** Certificates towards kubelets. */
 export interface KubeletFiles {
   /** What they are shown; absent: nothing. */
   readonly client?: KeyPairFiles;
   /** Who vouches for them; absent: they are not checked. */
-  readonly authorityFile?: string;
+  readonly caFile?: string;
 }
 
 /** The files of what the API server shows and trusts; they are read again while it runs. */
@@ -71,7 +61,7 @@ export interface MemberOptions {
     readonly listenUrls: readonly string[];
     readonly advertiseUrls: readonly string[];
     /** Absent where the peer URLs are http. */
-    readonly tls: (KeyPairFiles & { readonly authorityFile: string }) | undefined;
+    readonly tls: TlsFiles | undefined;
     readonly heartbeatMs: number;
     readonly electionMs: number;
     /** Whether `electionMs` is only the most that the timeout gets: nobody has set it. */
@@ -81,8 +71,7 @@ export interface MemberOptions {
   readonly etcdClients?: {
     readonly listenUrls: readonly string[];
     readonly advertiseUrls: readonly string[];
-    readonly keyPair: KeyPairFiles;
-    readonly authorityFile: string;
+    readonly tls: TlsFiles;
     /** Whether a client needs a certificate of that authority. */
     readonly isCertificateRequired: boolean;
   };

@@ -44,14 +44,14 @@ export interface MemberHooks {
 /** etcd's surface in the replica's thread, with etcd's limits. */
 async function surfaceOf({ etcdClients, peers }: MemberOptions): Promise<EtcdSurfaceSettings | undefined> {
   if (!etcdClients) return undefined;
-  const { keyPair, authorityFile, isCertificateRequired, listenUrls } = etcdClients;
-  const { cert, key } = await readKeyPair(keyPair, ["--cert-file", "--key-file"]);
-  const clientCa = await readAuthorities(authorityFile, "--trusted-ca-file");
+  const { tls: tlsFiles, isCertificateRequired, listenUrls } = etcdClients;
+  const { cert, key } = await readKeyPair(tlsFiles, ["--cert-file", "--key-file"]);
+  const clientCa = await readAuthorities(tlsFiles.caFile, "--trusted-ca-file");
   return {
     ...DEFAULT_SURFACE,
     listenUrls,
     tls: { cert, key, clientCa, requireClientCertificate: isCertificateRequired },
-    tlsFiles: { certFile: keyPair.certificateFile, keyFile: keyPair.keyFile, caFile: authorityFile },
+    tlsFiles,
     certificateNamesAreUsers: isCertificateRequired,
     electionMs: peers.electionMs,
   };
@@ -60,7 +60,7 @@ async function surfaceOf({ etcdClients, peers }: MemberOptions): Promise<EtcdSur
 async function checkPeerCredentials({ peers }: MemberOptions): Promise<void> {
   if (!peers.tls) return;
   await readKeyPair(peers.tls, ["--peer-cert-file", "--peer-key-file"]);
-  await readAuthorities(peers.tls.authorityFile, "--peer-trusted-ca-file");
+  await readAuthorities(peers.tls.caFile, "--peer-trusted-ca-file");
 }
 
 async function openReplica(
@@ -82,11 +82,7 @@ async function openReplica(
     initialClusterToken: peers.initialClusterToken,
     promoteWhenReady: peers.promoteWhenReady,
     listenPeerUrls: peers.listenUrls,
-    peerTls: peers.tls && {
-      certFile: peers.tls.certificateFile,
-      keyFile: peers.tls.keyFile,
-      caFile: peers.tls.authorityFile,
-    },
+    peerTls: peers.tls,
     heartbeatMs: peers.heartbeatMs,
     ...(!peers.isElectionMeasured && { electionMs: peers.electionMs }),
     snapshotCount: options.snapshotCount,

@@ -10,8 +10,8 @@ import { readAuthorities, readKeyPair } from "../certificates/read-credentials.t
 /** Where an etcd is. */
 export interface ExternalEtcd {
   readonly servers: readonly string[];
-  readonly authorityFile?: string;
-  readonly certificateFile?: string;
+  readonly caFile?: string;
+  readonly certFile?: string;
   readonly keyFile?: string;
 }
 
@@ -57,9 +57,7 @@ export async function openExternalEtcd(
   flags: ExternalEtcdFlags,
   options: ExternalEtcdOptions = {},
 ): Promise<Kv> {
-  const isSecure = [etcd.authorityFile, etcd.certificateFile, etcd.keyFile].some(
-    (file) => file !== undefined,
-  );
+  const isSecure = [etcd.caFile, etcd.certFile, etcd.keyFile].some((file) => file !== undefined);
   const readTls = () => tlsOf(etcd, flags);
   if (isSecure) await readTls();
   try {
@@ -71,12 +69,12 @@ export async function openExternalEtcd(
 }
 
 async function tlsOf(etcd: ExternalEtcd, flags: ExternalEtcdFlags): Promise<EtcdTls> {
-  const { authorityFile, certificateFile, keyFile } = etcd;
-  const ca = authorityFile === undefined ? undefined : await readAuthorities(authorityFile, flags.authority);
+  const { caFile, certFile, keyFile } = etcd;
+  const ca = caFile === undefined ? undefined : await readAuthorities(caFile, flags.authority);
   const pair =
-    certificateFile === undefined || keyFile === undefined
+    certFile === undefined || keyFile === undefined
       ? undefined
-      : await readKeyPair({ certificateFile, keyFile }, [flags.certificate, flags.key]);
+      : await readKeyPair({ certFile, keyFile }, [flags.certificate, flags.key]);
   return {
     ca: ca ? Buffer.from(ca) : undefined,
     ...(pair ? { cert: Buffer.from(pair.cert), key: Buffer.from(pair.key) } : {}),
