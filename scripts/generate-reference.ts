@@ -5,25 +5,17 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { request } from "node:https";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { freePorts } from "../packages/base/src/contract/free-ports.ts";
 import { flagsPage } from "./reference/flags.ts";
 import { metricsOf, metricsPage } from "./reference/metrics.ts";
 
 const COMMAND = fileURLToPath(new URL("../packages/quorate/bin/quorate.mjs", import.meta.url));
 const DOCS = fileURLToPath(new URL("../docs/", import.meta.url));
 const READY_MS = 60_000;
-
-async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const { port } = server.address() as { port: number };
-  await new Promise((resolve) => server.close(resolve));
-  return port;
-}
 
 /** Asks until there is an answer. */
 async function untilAnswered(ask: () => Promise<string>): Promise<string> {
@@ -68,7 +60,7 @@ async function stop(child: ChildProcess): Promise<void> {
 }
 
 const folder = await mkdtemp(join(tmpdir(), "quorate-reference-"));
-const [apiPort, clientPort, peerPort] = [await freePort(), await freePort(), await freePort()];
+const [apiPort, clientPort, peerPort] = await freePorts(3);
 const client = `http://127.0.0.1:${clientPort}`;
 const peer = `http://127.0.0.1:${peerPort}`;
 const children = [

@@ -1,7 +1,7 @@
 export { Distribution, type Log, type LogLevel } from "@quorate/base";
 export type { ProxyClient } from "./aggregation/remote-client.ts";
 export { RemoteServers } from "./aggregation/remote-servers.ts";
-export { ServiceAddresses } from "./aggregation/service-address.ts";
+export { ServiceResolver } from "./aggregation/service-resolver.ts";
 export * from "./api-server-options.ts";
 export type { FaultSource, OrderedFault } from "./chain/fault-filter.ts";
 export { originProblem } from "./chain/origin-problem.ts";

@@ -1,6 +1,6 @@
 import test from "ava";
 import { GivenFlags } from "../src/store/given-flags.ts";
-import { parseDuration, parseGoFlags } from "../src/store/go-flags.ts";
+import { parseDurationMs, parseGoFlags } from "../src/store/go-flags.ts";
 import { type StoreConfig, storeConfigOf } from "../src/store/store-config.ts";
 import { STORE_FLAGS } from "../src/store/store-flags.ts";
 
@@ -47,7 +47,7 @@ test("flags are read as Go reads them", (t) => {
   t.is(refusal("---name=x"), "bad flag syntax: ---name=x");
   t.is(refusal("--election-timeout=abc"), 'invalid value "abc" for flag -election-timeout: parse error');
   t.is(refusal("--auto-tls=maybe"), 'invalid boolean value "maybe" for -auto-tls: parse error');
-  t.deepEqual(["1h30m", "100ms", "1.5s", "0", "-2m", "5", ""].map(parseDuration), [
+  t.deepEqual(["1h30m", "100ms", "1.5s", "0", "-2m", "5", ""].map(parseDurationMs), [
     ...[5_400_000, 100, 1_500, 0, -120_000],
     ...[undefined, undefined],
   ]);

@@ -9,7 +9,7 @@ import type { ProxySettings } from "../proxy/proxy-settings.ts";
 import { type ReadAnswer, readAnswer } from "../proxy/read-answer.ts";
 import { identityHeaders } from "./identity-headers.ts";
 import type { RemoteApi } from "./remote-api.ts";
-import { ServiceAddresses } from "./service-address.ts";
+import { ServiceResolver } from "./service-resolver.ts";
 
 /** What we show to other servers, as PEM. */
 export interface ProxyClient {
@@ -46,12 +46,12 @@ const ANSWER_BYTES_MAX = 64 << 20;
 /** Holds nothing but what it was given. */
 export class RemoteClient {
   readonly #options: RemoteClientOptions;
-  readonly #addresses: ServiceAddresses;
+  readonly #addresses: ServiceResolver;
 
   constructor(options: RemoteClientOptions) {
     const { stores, random, settings } = options;
     this.#options = options;
-    this.#addresses = new ServiceAddresses(stores, random, settings.toEndpoints === true);
+    this.#addresses = new ServiceResolver(stores, random, settings.toEndpoints === true);
   }
 
   /** Rejects with the reason where there is no way to it. */

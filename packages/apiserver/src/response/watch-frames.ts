@@ -5,7 +5,7 @@
 import { type GroupVersionKind, goJson, type JsonObject, type KubernetesObject } from "@quorate/object";
 import type { StoredObject, WatchEvent, WatchEventType } from "@quorate/registry";
 import { encodeProtobuf, encodeWatchFrame, type SchemaRegistry, wrapProtobuf } from "@quorate/schema";
-import type { FrameEncoder } from "../verbs/watch-stream.ts";
+import type { FrameEncoder } from "../verbs/watch-writer.ts";
 import type { MediaType } from "./media-type.ts";
 import { PARTIAL, partialJson, type ResourceCodec } from "./resource-codec.ts";
 import { rowTable, type TableOptions } from "./table-chunks.ts";

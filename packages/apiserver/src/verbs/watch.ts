@@ -4,7 +4,7 @@ import type { ResourceRequest } from "../resource-request.ts";
 import { CONTENT_TYPES, type MediaType, WATCH_OFFER } from "../response/media-type.ts";
 import { frameEncoder } from "../response/watch-frames.ts";
 import { openWebSocket, wantsWebSocket } from "../response/web-socket-sink.ts";
-import { type FrameEncoder, type WatchObserver, WatchStream } from "./watch-stream.ts";
+import { type FrameEncoder, type WatchObserver, WatchWriter } from "./watch-writer.ts";
 
 const FRAME_LENGTH_BYTES = 4;
 
@@ -44,7 +44,7 @@ export async function watchObjects(request: ResourceRequest): Promise<void> {
         reject(error);
       },
     };
-    const stream = new WatchStream(watch, sink, encode, observer);
+    const stream = new WatchWriter(watch, sink, encode, observer);
     api.watches.add(stream, lifeMs(request, parsed.timeoutSeconds));
     stream.start();
     letOthersIn(request);

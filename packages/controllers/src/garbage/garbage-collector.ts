@@ -8,7 +8,7 @@ import type { DeleteOptions, ResourceStore } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
 import { WorkQueue } from "../work-queue.ts";
 import { changeObject, findObject, hasStatus, serverContext } from "../write-as-server.ts";
-import { type ObjectName, parseObjectKey } from "./object-key.ts";
+import { type ObjectName, parseGraphKey } from "./graph-key.ts";
 import { OwnerGraph } from "./owner-graph.ts";
 import { FOREGROUND, ORPHAN, OwnerLookup } from "./owner-lookup.ts";
 import { OwnerWatch } from "./owner-watch.ts";
@@ -60,7 +60,7 @@ export class GarbageCollector implements Controller {
   }
 
   async #sync(key: string): Promise<undefined> {
-    const name = parseObjectKey(key);
+    const name = parseGraphKey(key);
     if (await this.#isSettled(name)) return undefined;
     // Safety: an object whose dependents are not all known yet would be taken for one without.
     await this.#watch?.untilCaughtUp();
@@ -102,7 +102,7 @@ export class GarbageCollector implements Controller {
   /** Orphan: no dependent names the owner any more, then the owner may go. */
   async #orphanDependents(item: Item): Promise<void> {
     await this.#watch?.untilCaughtUp();
-    const dependents = this.#graph.dependentsOf(item.uid).map(({ key }) => parseObjectKey(key));
+    const dependents = this.#graph.dependentsOf(item.uid).map(({ key }) => parseGraphKey(key));
     await Promise.all(dependents.map((dependent) => this.#removeOwners(dependent, [item.uid])));
     await this.#removeFinalizer(item, ORPHAN);
   }

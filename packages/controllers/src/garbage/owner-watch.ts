@@ -8,7 +8,7 @@ import { ObjectFollower, type StoredObject } from "@quorate/registry";
 import type { ResourceTable } from "@quorate/schema";
 import type { ControllerContext } from "../controller.ts";
 import { storedResources } from "../stored-resources.ts";
-import { objectKeyOf, resourceKeyOf } from "./object-key.ts";
+import { graphKeyOf, resourceKeyOf } from "./graph-key.ts";
 import type { OwnerGraph } from "./owner-graph.ts";
 import { FOREGROUND, ORPHAN } from "./owner-lookup.ts";
 
@@ -99,7 +99,7 @@ export class OwnerWatch {
 
   #seen(resourceKey: string, object: StoredObject): void {
     const { graph, due } = this.#options;
-    const key = objectKeyOf(resourceKey, object.namespace, object.name);
+    const key = graphKeyOf(resourceKey, object.namespace, object.name);
     const known = graph.find(key);
     const hasOwners = object.json.includes(OWNERS_MARK);
     if (!hasOwners && !known && !object.json.includes(DELETION_MARK)) return;
@@ -121,7 +121,7 @@ export class OwnerWatch {
 
   #gone(resourceKey: string, object: StoredObject): void {
     const { graph, due } = this.#options;
-    const key = objectKeyOf(resourceKey, object.namespace, object.name);
+    const key = graphKeyOf(resourceKey, object.namespace, object.name);
     const known = graph.find(key);
     graph.remove(key);
     if (known) this.#wakeOwners(known.owners);

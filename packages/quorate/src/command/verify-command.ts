@@ -3,12 +3,12 @@
  * found.
  */
 import { Command } from "commander";
-import type { MemberReport } from "../replica/verify-member.ts";
+import type { DirectoryFindings } from "../replica/verify-member.ts";
 import { type OutputForm, outputOption, printOutput } from "../terminal/output.ts";
 import { renderBytes } from "../terminal/render-table.ts";
 
 /** The report in lines. */
-function renderReport(report: MemberReport): string {
+function renderReport(report: DirectoryFindings): string {
   const { log, state, content, problems } = report;
   const torn = log.tornBytes ? `, ${log.tornBytes} bytes of an interrupted write will be cut` : "";
   const lines = [

@@ -30,7 +30,7 @@ const BARRIER_TIMEOUT_MS = 2_000;
 const PAUSE_MS = 20;
 
 /** PEM texts of what a member shows and trusts. */
-export interface Credentials {
+export interface MemberCredentials {
   readonly tls: TlsMaterial;
   readonly rootCertificate: string;
   readonly serviceAccountKeys: ServiceAccountKeys;
@@ -49,7 +49,7 @@ export interface MemberStore {
 }
 
 /** Throws CERTIFICATE_INVALID naming flag, file and fix. */
-export async function readCredentials({ files, door }: MemberOptions): Promise<Credentials> {
+export async function readCredentials({ files, door }: MemberOptions): Promise<MemberCredentials> {
   const { namedServing, rootAuthorityFile, proxyClient, tokenKeys } = files;
   const serving = await readKeyPair(files.serving, ["--tls-cert-file", "--tls-private-key-file"]);
   const clientCa = await readAuthorities(files.clientAuthorityFile, "--client-ca-file");
@@ -104,7 +104,7 @@ export async function untilStoreAnswers(kv: Kv, late: () => void): Promise<void>
 /** Resolves once the port is open and the caches have loaded. */
 export async function serveMemberApi(
   options: MemberOptions,
-  credentials: Credentials,
+  credentials: MemberCredentials,
   log: Logger,
   store: MemberStore,
 ): Promise<RunningApi> {
@@ -149,7 +149,10 @@ export async function serveMemberApi(
 }
 
 /** What is taken into use without a restart once its files have changed. */
-function renewableOf({ tls, serviceAccountKeys }: Credentials): Omit<Credentials, "rootCertificate"> {
+function renewableOf({
+  tls,
+  serviceAccountKeys,
+}: MemberCredentials): Omit<MemberCredentials, "rootCertificate"> {
   return { tls, serviceAccountKeys };
 }
 

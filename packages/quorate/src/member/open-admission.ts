@@ -11,7 +11,7 @@ import {
   ObjectLookup,
   type RbacAuthorizer,
 } from "@quorate/access";
-import { ServiceAddresses } from "@quorate/apiserver";
+import { ServiceResolver } from "@quorate/apiserver";
 import { CodedError, hasCode, messageOf, type Random } from "@quorate/base";
 import { stringIn } from "@quorate/object";
 import type { ObjectStores } from "@quorate/registry";
@@ -64,7 +64,7 @@ export function findEndpointFor(
   random: Random,
 ): FindEndpoint | undefined {
   if (!proxying?.toEndpoints) return undefined;
-  const addresses = new ServiceAddresses(stores, random, true);
+  const addresses = new ServiceResolver(stores, random, true);
   return (service) => addresses.of(service);
 }
 

@@ -12,7 +12,7 @@ import { DEFAULT_SURFACE, type EtcdSurfaceSettings } from "../store/surface-sett
 import { placeSocket } from "../workers/workers-plan.ts";
 import { LeaderWatch } from "./leader-watch.ts";
 import {
-  type Credentials,
+  type MemberCredentials,
   type MemberStore,
   readCredentials,
   SETTLE_MS,
@@ -94,7 +94,7 @@ async function openReplica(
 
 async function openApi(
   options: MemberOptions,
-  credentials: Credentials,
+  credentials: MemberCredentials,
   replica: RunningReplica,
   leaders: LeaderWatch,
   log: Logger,

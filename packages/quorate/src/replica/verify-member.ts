@@ -24,7 +24,7 @@ export interface StateSummary {
 }
 
 /** What was found; sound where `problems` is empty. */
-export interface MemberReport extends DirectoryReport {
+export interface DirectoryFindings extends DirectoryReport {
   /** Keys that had come back after their deletion, and that this check has dropped again. */
   readonly revived: readonly string[];
   readonly content: StateSummary | undefined;
@@ -33,7 +33,7 @@ export interface MemberReport extends DirectoryReport {
 /**
  * Checks a directory. Throws DIRECTORY_LOCKED while a member runs on it, DIRECTORY_MISMATCH where it is none.
  */
-export async function verifyMember(path: string): Promise<MemberReport> {
+export async function verifyMember(path: string): Promise<DirectoryFindings> {
   const report = await verifyDirectory(path);
   const problems = [...report.problems];
   let content: StateSummary | undefined;

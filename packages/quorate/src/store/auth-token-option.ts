@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { CodedError, messageOf } from "@quorate/base";
 import type { JwtOptions } from "@quorate/etcd-api";
-import { parseDuration } from "./go-flags.ts";
+import { parseDurationMs } from "./go-flags.ts";
 
 function refused(why: string): CodedError<"BAD_FLAGS"> {
   return new CodedError("BAD_FLAGS", `--auth-token: ${why}`);
@@ -34,7 +34,7 @@ export async function readAuthToken(text: string): Promise<JwtOptions | undefine
     options.get("priv-key"),
     options.get("ttl"),
   ];
-  const ttlMs = ttl === undefined ? undefined : parseDuration(ttl);
+  const ttlMs = ttl === undefined ? undefined : parseDurationMs(ttl);
   if (ttl !== undefined && ttlMs === undefined) throw refused(`ttl=${ttl} is no duration`);
   return {
     signMethod,

@@ -1,7 +1,7 @@
 /**
  * The settings of a store by their flags' names, whichever way they came; what was not given has its default.
  */
-import { parseBool, parseDuration } from "./go-flags.ts";
+import { parseBool, parseDurationMs } from "./go-flags.ts";
 import { currentName, STORE_FLAGS } from "./store-flags.ts";
 
 /** Typed looks at texts that were checked when they came in. */
@@ -37,7 +37,7 @@ export class GivenFlags {
   }
 
   milliseconds(name: string): number {
-    return parseDuration(this.text(name)) ?? 0;
+    return parseDurationMs(this.text(name)) ?? 0;
   }
 
   /** The parts between commas, each once; none for an empty text. */

@@ -3,7 +3,9 @@
  * `-name value` or `-name=value`, a boolean without a value means true, parsing ends at the first argument
  * that is no flag.
  */
+
 import { CodedError } from "@quorate/base";
+import { parseDuration } from "@quorate/object/times";
 
 /** What a flag's value may be. */
 export type FlagKind = "text" | "bool" | "uint" | "int" | "duration" | "urls" | "list" | "ignored";
@@ -23,29 +25,10 @@ export interface ParsedFlags {
   readonly helpAsked: boolean;
 }
 
-const DURATION_UNITS: Readonly<Record<string, number>> = {
-  ns: 1e-6,
-  us: 1e-3,
-  µs: 1e-3,
-  ms: 1,
-  s: 1_000,
-  m: 60_000,
-  h: 3_600_000,
-};
-
-/**
- * Milliseconds of a text like "1h30m" or "100ms"; undefined for what is none. Not that of `object`: a store
- * does not load that package.
- */
-export function parseDuration(text: string): number | undefined {
-  const match = /^([+-]?)((?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|ms|s|m|h))+$/.exec(text);
-  if (text === "0") return 0;
-  if (!match) return undefined;
-  let milliseconds = 0;
-  for (const [, amount, unit] of text.matchAll(/(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|ms|s|m|h)/g)) {
-    milliseconds += Number(amount) * DURATION_UNITS[unit!]!;
-  }
-  return match[1] === "-" ? -milliseconds : milliseconds;
+/** Milliseconds of a text like "1h30m" or "100ms"; undefined for what is none. */
+export function parseDurationMs(text: string): number | undefined {
+  const ns = parseDuration(text);
+  return Number.isNaN(ns) ? undefined : ns / 1e6;
 }
 
 /** As Go's ParseBool; undefined for what is none. */
@@ -65,7 +48,7 @@ export function valueProblem(kind: FlagKind, text: string): string | undefined {
     case "int":
       return /^[+-]?\d+$/.test(text) && Number.isSafeInteger(Number(text)) ? undefined : "parse error";
     case "duration":
-      return parseDuration(text) === undefined ? "parse error" : undefined;
+      return parseDurationMs(text) === undefined ? "parse error" : undefined;
     case "urls":
       return text === "" || text === "*" ? undefined : urlsProblem(text);
     default:

@@ -9,7 +9,7 @@ import type { AutoCompaction } from "@quorate/replica";
 import { type TlsConfig, tlsConfigOf } from "../certificates/tls-config.ts";
 import { readFeatures } from "./feature-gates.ts";
 import type { GivenFlags } from "./given-flags.ts";
-import { parseDuration } from "./go-flags.ts";
+import { parseDurationMs } from "./go-flags.ts";
 import { STORE_FLAGS } from "./store-flags.ts";
 
 /** A store's settings. URL lists are sorted. */
@@ -135,7 +135,7 @@ function autoCompactionOf(values: GivenFlags): AutoCompaction | undefined {
     refuse(`unknown auto-compaction-mode ${JSON.stringify(mode)}`);
   const text = values.text("auto-compaction-retention");
   const count = /^\d+$/.test(text) ? Number(text) : undefined;
-  const duration = count === undefined ? parseDuration(text) : count * 3_600_000;
+  const duration = count === undefined ? parseDurationMs(text) : count * 3_600_000;
   if (duration === undefined) {
     refuse(`error parsing CompactionRetention: time: invalid duration ${JSON.stringify(text)}`);
   }

@@ -27,7 +27,7 @@ export interface WatchObserver {
 }
 
 /** Owns its cursor: closed with the stream. */
-export class WatchStream implements TrackedWatch {
+export class WatchWriter implements TrackedWatch {
   readonly #watch: ObjectWatch;
   readonly #sink: AnswerSink;
   readonly #encode: FrameEncoder;

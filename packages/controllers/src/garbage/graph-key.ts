@@ -17,12 +17,12 @@ export function resourceKeyOf({ group, resource }: Pick<ResourceTable, "group" |
 }
 
 /** The key of an object; names hold no `|`. */
-export function objectKeyOf(resourceKey: string, namespace: string, name: string): string {
+export function graphKeyOf(resourceKey: string, namespace: string, name: string): string {
   return `${resourceKey}|${namespace}|${name}`;
 }
 
-/** The parts of what objectKeyOf made. */
-export function parseObjectKey(key: string): ObjectName {
+/** The parts of what graphKeyOf made. */
+export function parseGraphKey(key: string): ObjectName {
   const [resourceKey = "", namespace = "", name = ""] = key.split("|");
   const slash = resourceKey.indexOf("/");
   return { group: resourceKey.slice(0, slash), resource: resourceKey.slice(slash + 1), namespace, name };

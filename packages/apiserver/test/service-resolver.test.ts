@@ -1,5 +1,5 @@
 import { seededRandom } from "@quorate/base";
-import { ServiceAddresses } from "../src/aggregation/service-address.ts";
+import { ServiceResolver } from "../src/aggregation/service-resolver.ts";
 import { testWithServer } from "./support/with-server.ts";
 
 const test = testWithServer();
@@ -33,7 +33,7 @@ test("a service leads to its cluster IP, or to an endpoint that is ready", async
     t.is((await admin.post(SLICES, one)).status, 201);
   }
   const addresses = (toEndpoints: boolean) =>
-    new ServiceAddresses(started.stores, seededRandom(1), toEndpoints);
+    new ServiceResolver(started.stores, seededRandom(1), toEndpoints);
   const find = (name: string, toEndpoints = false, port = 443) =>
     addresses(toEndpoints).of({ namespace: "default", name, port });
   t.deepEqual(await find("usual"), { host: "10.0.0.77", port: 443 });

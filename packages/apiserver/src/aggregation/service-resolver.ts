@@ -13,7 +13,7 @@ export interface HostPort {
 }
 
 /** Finds addresses anew with every call: services and endpoints come and go. */
-export class ServiceAddresses {
+export class ServiceResolver {
   readonly #stores: ObjectStores;
   readonly #lookup: ObjectLookup;
   readonly #random: Random;
