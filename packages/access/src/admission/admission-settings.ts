@@ -6,16 +6,16 @@ import { CodedError } from "@quorate/base";
 import type { JsonObject } from "@quorate/object";
 import type { WebhookEndpoint } from "../webhook/webhook-client.ts";
 import type { WebhookUsers } from "../webhook/webhook-credentials.ts";
-import type { TolerationSeconds } from "./default-toleration-seconds.ts";
-import { readEventLimits } from "./event-rate-limit.ts";
-import { readImagePolicy } from "./image-policy-webhook.ts";
+import { readEventLimits } from "./limits/event-rate-limit.ts";
+import { readLimitedResources } from "./limits/resource-quota-limits.ts";
 import type { ManifestPlugin } from "./manifests/static-manifests.ts";
 import { requireShape } from "./plugin-configuration.ts";
 import type { PluginChoice } from "./plugin-names.ts";
-import { readNodeSelectors } from "./pod-node-selector.ts";
 import { readPodSecurity } from "./pod-security/pod-security-configuration.ts";
-import { readTolerationRestriction } from "./pod-toleration-restriction.ts";
-import { readLimitedResources } from "./resource-quota-limits.ts";
+import type { TolerationSeconds } from "./pods/default-toleration-seconds.ts";
+import { readImagePolicy } from "./pods/image-policy-webhook.ts";
+import { readNodeSelectors } from "./pods/pod-node-selector.ts";
+import { readTolerationRestriction } from "./pods/pod-toleration-restriction.ts";
 
 /** What is absent is as by default. */
 export interface AdmissionSettings extends PluginChoice {

@@ -11,7 +11,7 @@ import {
 } from "@quorate/object";
 import { referencesOfPod } from "../../authorization/node/pod-references.ts";
 import type { AdmissionRequest } from "../admission.ts";
-import { isMirrorPod } from "../mirror-pod.ts";
+import { isMirrorPod } from "../pods/mirror-pod.ts";
 import { refuse } from "../refusal.ts";
 import type { NodeGround } from "./node-restriction.ts";
 

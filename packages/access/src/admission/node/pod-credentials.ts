@@ -11,9 +11,9 @@ import {
   stringsIn,
 } from "@quorate/object";
 import type { AdmissionRequest } from "../admission.ts";
-import { commonNameOf } from "../certificate-request-subject.ts";
-import { isMirrorPod } from "../mirror-pod.ts";
+import { commonNameOf } from "../certificates/certificate-request-subject.ts";
 import type { ObjectLookup } from "../object-lookup.ts";
+import { isMirrorPod } from "../pods/mirror-pod.ts";
 import { refuse } from "../refusal.ts";
 import type { NodeGround } from "./node-restriction.ts";
 
