@@ -1,3 +1,4 @@
+import { kvError } from "@quorate/mvcc";
 import test, { type ExecutionContext } from "ava";
 import type * as pb from "../src/generated/etcd-types.ts";
 import { b, openSurface, type Surface, shown } from "./surface.ts";
@@ -162,3 +163,15 @@ test("a client that does not read is caught up from the history, and others are 
     );
   }
 });
+
+for (const start_revision of [0, 2]) {
+  test(`a watch from revision ${start_revision} goes on in place when the state is replaced`, async (t) => {
+    const surface = await openSurface(t);
+    const { watch } = await watching(t, surface, { start_revision });
+    await put(surface, "a", "1");
+    t.deepEqual(events(await watch.next()), ["put a=1"]);
+    surface.backend.store().watches.closeAll(kvError("UNAVAILABLE"));
+    await put(surface, "a", "2");
+    t.deepEqual(events(await watch.next()), ["put a=2"]);
+  });
+}

@@ -14,8 +14,8 @@ const SIZES = [4 * 1024, 32 * 1024, 128 * 1024, BLOCK_BYTES_MAX] as const;
 const SPARE_BYTES_MAX = 8 * 1024 * 1024;
 
 const spares: readonly Buffer[][] = SIZES.map(() => []);
-/** The memory of our blocks, to tell them from others. */
-const own = new WeakSet<ArrayBufferLike>();
+/** Our blocks by their memory, to tell them from others. */
+const own = new WeakMap<ArrayBufferLike, Buffer>();
 
 /** The smallest block that holds so many bytes, or the largest there is. Its content is undefined. */
 export function takeBlock(bytes: number): Buffer {
@@ -24,15 +24,16 @@ export function takeBlock(bytes: number): Buffer {
   const spare = spares[size]!.pop();
   if (spare !== undefined) return spare;
   const fresh = Buffer.allocUnsafeSlow(SIZES[size]!);
-  own.add(fresh.buffer);
+  own.set(fresh.buffer, fresh);
   return fresh;
 }
 
 /** Gives back what `takeBlock` gave, or parts of it, once nobody reads them; others are left alone. */
 export function giveBlocks(blocks: readonly Buffer[]): void {
   for (const { buffer } of blocks) {
-    const spare = spares[SIZES.indexOf(buffer.byteLength as (typeof SIZES)[number])];
-    if (!spare || !own.has(buffer)) continue;
-    if ((spare.length + 1) * buffer.byteLength <= SPARE_BYTES_MAX) spare.push(Buffer.from(buffer));
+    const block = own.get(buffer);
+    if (block === undefined) continue;
+    const spare = spares[SIZES.indexOf(block.length as (typeof SIZES)[number])]!;
+    if ((spare.length + 1) * block.length <= SPARE_BYTES_MAX) spare.push(block);
   }
 }

@@ -62,11 +62,11 @@ export class FrameWriter {
 
   /** A header block of any length behind `prefix`, which is short. */
   headers(stream: number, prefix: Buffer, block: Buffer, isLast: boolean): void {
-    const first = block.subarray(0, DEFAULT_FRAME_BYTES_MAX - prefix.length);
-    const isWhole = first.length === block.length;
+    const isWhole = prefix.length + block.length <= DEFAULT_FRAME_BYTES_MAX;
+    const first = isWhole ? block : block.subarray(0, DEFAULT_FRAME_BYTES_MAX - prefix.length);
     const flags = (isWhole ? FLAG.END_HEADERS : 0) | (isLast ? FLAG.END_STREAM : 0);
     this.head(prefix.length + first.length, FRAME.HEADERS, flags, stream);
-    this.bytes(prefix);
+    if (prefix.length > 0) this.bytes(prefix);
     this.bytes(first);
     for (let at = first.length; at < block.length; at += DEFAULT_FRAME_BYTES_MAX) {
       const part = block.subarray(at, at + DEFAULT_FRAME_BYTES_MAX);

@@ -10,6 +10,7 @@ import Long from "long";
 import protobuf from "protobufjs/minimal.js";
 import { ENUMS, type FieldEntry, MESSAGES } from "../generated/etcd-messages.ts";
 import type { MessageTypes } from "../generated/etcd-types.ts";
+import { ProtoWriter } from "./proto-writer.ts";
 
 // Without it 64-bit fields would be read as doubles, before anyone could look at their halves.
 protobuf.util.Long = Long;
@@ -53,7 +54,8 @@ export interface MessagePlan {
   readonly fields: readonly FieldPlan[];
   readonly byId: readonly (FieldPlan | undefined)[];
   readonly byName: ReadonlyMap<string, FieldPlan>;
-  readonly empty: Readonly<Record<string, unknown>>;
+  /** Makes a message of zero values. */
+  readonly empty: () => Loose;
 }
 
 type Loose = Record<string, unknown>;
@@ -66,6 +68,7 @@ const NO_BYTES = Buffer.alloc(0);
 /** Bound: messages within messages; a txn in a txn costs two. */
 const DEPTH_MAX = 100;
 
+const scratch = new ProtoWriter();
 const plans = new Map<string, MessagePlan>();
 
 /** The plan of a message by its full name. */
@@ -82,10 +85,19 @@ export function planOf(name: string): MessagePlan {
     fields,
     byId,
     byName: new Map(fields.map((field) => [field.name, field])),
-    empty: Object.fromEntries(fields.map((field) => [field.name, zeroOf(field)])),
+    empty: makerOf(fields),
   };
   plans.set(name, plan);
   return plan;
+}
+
+/**
+ * A literal of its own for each message: one place that copies objects of many shapes does so property by
+ * property, at more than the cost of reading them. Safety: the names are the generated table's.
+ */
+function makerOf(fields: readonly FieldPlan[]): () => Loose {
+  const properties = fields.map(({ name }, at) => `${JSON.stringify(name)}: zeros[${at}]`);
+  return new Function("zeros", `return () => ({${properties.join()}});`)(fields.map(zeroOf));
 }
 
 function planField(name: string, entry: FieldEntry): FieldPlan {
@@ -131,9 +143,8 @@ export function messageCodec<Name extends MessageName>(name: Name): MessageCodec
   return {
     encode(message) {
       if (message instanceof Uint8Array) return Buffer.isBuffer(message) ? message : Buffer.from(message);
-      const writer = protobuf.Writer.create();
-      writeMessage(writer, plan, message as Loose);
-      return writer.finish() as Buffer;
+      writeMessage(scratch.clear(), plan, message as Loose);
+      return scratch.take();
     },
     decode(bytes) {
       const reader = protobuf.Reader.create(bytes);
@@ -142,7 +153,7 @@ export function messageCodec<Name extends MessageName>(name: Name): MessageCodec
   };
 }
 
-function writeMessage(writer: protobuf.Writer, plan: MessagePlan, message: Loose): void {
+function writeMessage(writer: ProtoWriter, plan: MessagePlan, message: Loose): void {
   for (const field of plan.fields) {
     const value = message[field.name];
     if (value === undefined || value === null) continue;
@@ -164,60 +175,54 @@ function isZero(kind: Kind, value: unknown): boolean {
   }
 }
 
-function writeList(writer: protobuf.Writer, field: FieldPlan, values: readonly unknown[]): void {
+function writeList(writer: ProtoWriter, field: FieldPlan, values: readonly unknown[]): void {
   if (values.length === 0) return;
   if (field.wireType === WIRE_BYTES) {
     for (const value of values) writeField(writer, field, value);
     return;
   }
-  writer.uint32((field.id << 3) | WIRE_BYTES).fork();
+  const start = writer.begin((field.id << 3) | WIRE_BYTES);
   for (const value of values) writeScalar(writer, field, value);
-  writer.ldelim();
+  writer.end(start);
 }
 
-function writeField(writer: protobuf.Writer, field: FieldPlan, value: unknown): void {
-  writer.uint32((field.id << 3) | field.wireType);
+function writeField(writer: ProtoWriter, field: FieldPlan, value: unknown): void {
+  const tag = (field.id << 3) | field.wireType;
   if (field.kind !== "message") {
+    writer.number(tag);
     writeScalar(writer, field, value);
     return;
   }
-  writer.fork();
+  const start = writer.begin(tag);
   writeMessage(writer, planOf(field.type), value as Loose);
-  writer.ldelim();
+  writer.end(start);
 }
 
-function writeScalar(writer: protobuf.Writer, field: FieldPlan, value: unknown): void {
+function writeScalar(writer: ProtoWriter, field: FieldPlan, value: unknown): void {
   switch (field.kind) {
     case "bool":
-      writer.bool(value as boolean);
+      writer.number(value ? 1 : 0);
       break;
     case "bytes":
       writer.bytes(value as Uint8Array);
       break;
     case "string":
-      writer.string(value as string);
+      writer.bytes(Buffer.from(value as string));
       break;
     case "int32":
-      if (field.unsigned) writer.uint32(value as number);
-      else writer.int32(value as number);
+      writer.number(field.unsigned ? (value as number) >>> 0 : (value as number) | 0);
       break;
     case "number":
-      writer.int64(value as number);
+      writer.number(value as number);
       break;
     default:
-      writer.uint64(bitsOf(BigInt(value as bigint)));
+      writer.id(BigInt(value as bigint));
   }
-}
-
-/** The two halves, as the writer takes them. */
-function bitsOf(value: bigint): never {
-  const high = Number(BigInt.asIntN(32, value >> 32n));
-  return { low: Number(BigInt.asIntN(32, value)), high, unsigned: true } as never;
 }
 
 function readMessage(reader: protobuf.Reader, plan: MessagePlan, end: number, depth: number): Loose {
   if (depth > DEPTH_MAX) throw new RangeError("a message is nested too deeply");
-  const message: Loose = { ...plan.empty };
+  const message = plan.empty();
   while (reader.pos < end) {
     const tag = reader.uint32();
     const field = plan.byId[tag >>> 3];

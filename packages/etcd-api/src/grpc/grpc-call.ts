@@ -34,9 +34,11 @@ export class GrpcCall implements RpcCall {
   constructor(fields: readonly HeaderField[], certificateName: string | undefined) {
     this.#fields = fields;
     this.certificateName = certificateName;
-    let [path, httpMethod, type] = ["", "", ""];
+    let path = "";
+    let httpMethod = "";
+    let type = "";
     let timeout: string | undefined;
-    for (const [name, value] of fields) {
+    for (const { 0: name, 1: value } of fields) {
       if (name === ":path") path = value;
       else if (name === ":method") httpMethod = value;
       else if (name === "content-type") type = value;
@@ -45,7 +47,7 @@ export class GrpcCall implements RpcCall {
     }
     this.path = path;
     this.httpMethod = httpMethod;
-    this.isGrpc = /^application\/grpc($|[+;])/.test(type);
+    this.isGrpc = type === "application/grpc" || /^application\/grpc[+;]/.test(type);
     if (timeout !== undefined && !TIMEOUT.test(timeout)) this.fault = `malformed grpc-timeout: ${timeout}`;
     const timeoutMs = timeout === undefined || this.fault ? undefined : parseTimeout(timeout);
     this.#deadline = timeoutMs === undefined ? undefined : performance.now() + timeoutMs;

@@ -1,6 +1,7 @@
 /** The bytes of gRPC: messages with their length before them, and the header blocks of answers. */
 import { gunzip } from "node:zlib";
-import { type H2Stream, HeaderBlock } from "@quorate/http2";
+import { giveBlocks, type H2Stream, HeaderBlock } from "@quorate/http2";
+import { MessageParts } from "../rpc/message-parts.ts";
 import { GRPC, RpcError } from "../rpc/rpc-error.ts";
 
 const HEAD_BYTES = 5;
@@ -35,13 +36,16 @@ function percentEncode(text: string): string {
 const COPY_BYTES_MAX = 16 * 1024;
 
 /** Sends a message on a stream; its bytes are the stream's then. False: better wait. */
-export function sendMessage(stream: H2Stream, message: Buffer): boolean {
-  if (message.length < COPY_BYTES_MAX) return stream.send(frameMessage(message));
+export function sendMessage(stream: H2Stream, message: Buffer | MessageParts): boolean {
+  const isWhole = !(message instanceof MessageParts);
+  if (isWhole && message.length < COPY_BYTES_MAX) return stream.send(frameMessage(message));
   const head = Buffer.allocUnsafe(HEAD_BYTES);
   head[0] = 0;
   head.writeUInt32BE(message.length, 1);
   stream.send(head);
-  return stream.send(message);
+  if (isWhole) return stream.send(message);
+  for (const part of message.parts) stream.send(part, () => giveBlocks([part]));
+  return !stream.isBlocked;
 }
 
 /** A message behind its head. */

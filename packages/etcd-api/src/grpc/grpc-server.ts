@@ -9,6 +9,7 @@ import { H2Connection } from "@quorate/http2";
 import { type HttpHandler, serveOverHttp2 } from "../http/http-exchange.ts";
 import type { EtcdMetrics } from "../monitoring/etcd-metrics.ts";
 import type { CallGate } from "../rpc/call-gate.ts";
+import { MessageParts } from "../rpc/message-parts.ts";
 import type { MessageStream, StreamHandler, UnaryHandler } from "../rpc/rpc-call.ts";
 import { GRPC, RpcError, rpcError, rpcErrorOf } from "../rpc/rpc-error.ts";
 import type { RpcMethod } from "../rpc/rpc-table.ts";
@@ -192,7 +193,8 @@ export class GrpcServer {
         if (isOver) return;
         isOver = true;
         metrics.handled(method, GRPC.OK);
-        const encoded = method.response.encode(response as object);
+        const encoded =
+          response instanceof MessageParts ? response : method.response.encode(response as object);
         stream.respond(HEADERS_BLOCK);
         sendMessage(stream, encoded);
         stream.end(OK_END);

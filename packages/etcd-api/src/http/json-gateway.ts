@@ -7,6 +7,7 @@ import type { TLSSocket } from "node:tls";
 import { readableText } from "@quorate/http2";
 import type { EtcdMetrics } from "../monitoring/etcd-metrics.ts";
 import type { CallGate } from "../rpc/call-gate.ts";
+import { MessageParts } from "../rpc/message-parts.ts";
 import { MessageQueue } from "../rpc/message-queue.ts";
 import type { MessageStream, RpcCall } from "../rpc/rpc-call.ts";
 import { GRPC, RpcError, rpcErrorOf } from "../rpc/rpc-error.ts";
@@ -120,7 +121,8 @@ export class JsonGateway {
   }
 
   #jsonOf(method: RpcMethod, answer: object): object {
-    const message = answer instanceof Uint8Array ? method.response.decode(answer) : answer;
+    const whole = answer instanceof MessageParts ? Buffer.concat(answer.parts) : answer;
+    const message = whole instanceof Uint8Array ? method.response.decode(whole) : whole;
     return toJson(method.entry.response, message);
   }
 

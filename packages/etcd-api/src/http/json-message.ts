@@ -61,7 +61,7 @@ export function fromJson(name: string, json: unknown, path = "", depth = 0): obj
   }
   if (depth > DEPTH_MAX) throw invalid(path, "is nested too deeply");
   const plan = planOf(name);
-  const message: Json = { ...plan.empty };
+  const message: Json = plan.empty();
   for (const [key, value] of Object.entries(json)) {
     const field = plan.byName.get(key) ?? byJsonName(plan).get(key);
     if (!field || value === null) continue;

@@ -1,22 +1,16 @@
 /** Between the messages of etcd's KV service and the requests and responses of the Kv port. */
 import type {
-  Change,
   Compare,
   CompareResult,
   DeleteRangeRequest,
-  DeleteRangeResponse,
   KeyValue,
   PutRequest,
-  PutResponse,
   RangeRequest,
-  RangeResponse,
   RequestOp,
   ResponseHeader,
-  ResponseOp,
   SortOrder,
   SortTarget,
   TxnRequest,
-  TxnResponse,
 } from "@quorate/mvcc";
 import type { Partially } from "../codec/message-codec.ts";
 import type * as pb from "../generated/etcd-types.ts";
@@ -27,12 +21,11 @@ const SORT_TARGETS: readonly SortTarget[] = ["key", "version", "create", "mod", 
 const COMPARE_RESULTS: readonly CompareResult[] = ["equal", "greater", "less", "not-equal"];
 /** etcd's enums, as numbers. */
 const TARGET = { VERSION: 0, CREATE: 1, MOD: 2, VALUE: 3, LEASE: 4 } as const;
-const EVENT = { put: 0, delete: 1 } as const;
 
 const NO_BYTES = Buffer.alloc(0);
 
-function rangeEndOf(end: Uint8Array): { rangeEnd?: Uint8Array } {
-  return end.length === 0 ? {} : { rangeEnd: end };
+function rangeEndOf(end: Uint8Array): Uint8Array | undefined {
+  return end.length === 0 ? undefined : end;
 }
 
 /** Throws INVALID_SORT_OPTION for an enum out of range. */
@@ -43,7 +36,7 @@ export function rangeRequest(message: pb.RangeRequest): RangeRequest {
   if (sortOrder === undefined || sortTarget === undefined) throw rpcError("INVALID_SORT_OPTION");
   return {
     key: message.key,
-    ...rangeEndOf(message.range_end),
+    rangeEnd: rangeEndOf(message.range_end),
     limit: Math.max(0, message.limit),
     revision: Math.max(0, message.revision),
     sortOrder,
@@ -72,7 +65,7 @@ export function putRequest(message: pb.PutRequest): PutRequest {
 
 /** A delete as the Kv port asks it. */
 export function deleteRangeRequest(message: pb.DeleteRangeRequest): DeleteRangeRequest {
-  return { key: message.key, ...rangeEndOf(message.range_end), prevKv: message.prev_kv };
+  return { key: message.key, rangeEnd: rangeEndOf(message.range_end), prevKv: message.prev_kv };
 }
 
 /** A txn as the Kv port asks it. Throws KEY_NOT_FOUND for an operation that says nothing. */
@@ -86,18 +79,19 @@ export function txnRequest(message: pb.TxnRequest): TxnRequest {
 
 function compareOf(message: pb.Compare): Compare {
   const result = COMPARE_RESULTS[message.result] ?? "equal";
-  const where = { key: message.key, ...rangeEndOf(message.range_end), result };
+  const { key } = message;
+  const rangeEnd = rangeEndOf(message.range_end);
   switch (message.target) {
     case TARGET.CREATE:
-      return { ...where, target: "create", createRevision: message.create_revision ?? 0 };
+      return { key, rangeEnd, result, target: "create", createRevision: message.create_revision ?? 0 };
     case TARGET.MOD:
-      return { ...where, target: "mod", modRevision: message.mod_revision ?? 0 };
+      return { key, rangeEnd, result, target: "mod", modRevision: message.mod_revision ?? 0 };
     case TARGET.VALUE:
-      return { ...where, target: "value", value: message.value ?? NO_BYTES };
+      return { key, rangeEnd, result, target: "value", value: message.value ?? NO_BYTES };
     case TARGET.LEASE:
-      return { ...where, target: "lease", lease: message.lease ?? 0n };
+      return { key, rangeEnd, result, target: "lease", lease: message.lease ?? 0n };
     default:
-      return { ...where, target: "version", version: message.version ?? 0 };
+      return { key, rangeEnd, result, target: "version", version: message.version ?? 0 };
   }
 }
 
@@ -132,51 +126,4 @@ export function kvMessage(kv: KeyValue): pb.KeyValue {
     value: kv.value,
     lease: kv.lease,
   };
-}
-
-/** A change, as the event of a watch. */
-export function eventMessage(change: Change): Partially<pb.Event> {
-  const { type, kv, prevKv } = change;
-  return { type: EVENT[type], kv: kvMessage(kv), ...(prevKv ? { prev_kv: kvMessage(prevKv) } : {}) };
-}
-
-type Header = Partially<pb.ResponseHeader>;
-
-/** The answer to a range. */
-export function rangeMessage(response: RangeResponse, header: Header): Partially<pb.RangeResponse> {
-  const { more, count } = response;
-  return { header, kvs: response.kvs.map(kvMessage), more, count };
-}
-
-/** The answer to a put. */
-export function putMessage(response: PutResponse, header: Header): Partially<pb.PutResponse> {
-  return { header, ...(response.prevKv ? { prev_kv: kvMessage(response.prevKv) } : {}) };
-}
-
-/** The answer to a delete. */
-export function deleteRangeMessage(
-  response: DeleteRangeResponse,
-  header: Header,
-): Partially<pb.DeleteRangeResponse> {
-  return { header, deleted: response.deleted, prev_kvs: response.prevKvs.map(kvMessage) };
-}
-
-/** The answer to a txn, those of its operations in it. */
-export function txnMessage(response: TxnResponse, header: Header): Partially<pb.TxnResponse> {
-  return { header, succeeded: response.succeeded, responses: response.responses.map(responseOp) };
-}
-
-/** As etcd: the header of an answer within a txn holds the revision only. */
-function responseOp(op: ResponseOp): Partially<pb.ResponseOp> {
-  const header = { revision: op.response.header.revision };
-  switch (op.op) {
-    case "range":
-      return { response_range: rangeMessage(op.response, header) };
-    case "put":
-      return { response_put: putMessage(op.response, header) };
-    case "delete-range":
-      return { response_delete_range: deleteRangeMessage(op.response, header) };
-    case "txn":
-      return { response_txn: txnMessage(op.response, header) };
-  }
 }

@@ -11,27 +11,21 @@ import {
   streaming,
   unary,
 } from "../rpc/rpc-call.ts";
-import {
-  deleteRangeMessage,
-  deleteRangeRequest,
-  headerMessage,
-  putMessage,
-  putRequest,
-  rangeRequest,
-  txnMessage,
-  txnRequest,
-} from "./kv-messages.ts";
+import { encodeAnswer } from "./kv-encoding.ts";
+import { deleteRangeRequest, headerMessage, putRequest, rangeRequest, txnRequest } from "./kv-messages.ts";
 import { encodeRange } from "./range-encoding.ts";
 import { streamRange } from "./range-stream.ts";
 import { TurnBudget } from "./turn-budget.ts";
 
 /** The handlers of etcdserverpb.KV. */
 export class KvService {
+  readonly #backend: EtcdBackend;
   readonly #kv: Kv;
   readonly #access: AccessCheck;
   readonly #turns = new TurnBudget();
 
   constructor(backend: EtcdBackend, access: AccessCheck) {
+    this.#backend = backend;
     this.#kv = backend.kv;
     this.#access = access;
   }
@@ -53,13 +47,14 @@ export class KvService {
     const request = rangeRequest(message);
     const caller = this.#access.callerOf(call);
     this.#access.checkRead(caller, request.key, request.rangeEnd);
-    const options = timeoutOf(call);
-    if (!request.serializable) await this.#kv.barrier(options);
+    if (!request.serializable) await this.#kv.barrier(timeoutOf(call));
     if (request.rangeEnd) await this.#turns.whenFree();
     // What has been waited for holds for the read that follows in the same turn.
-    const response = await this.#turns.spend(() => this.#kv.range({ ...request, serializable: true }));
     this.#access.checkUnchanged(caller);
-    return this.#turns.spend(() => encodeRange(response));
+    const store = this.#backend.store();
+    return request.rangeEnd
+      ? this.#turns.spend(() => encodeRange(store, request))
+      : encodeRange(store, request);
   }
 
   async #rangeStream(
@@ -81,17 +76,17 @@ export class KvService {
 
   async #put(message: pb.PutRequest, call: RpcCall) {
     const response = await this.#kv.put(putRequest(message), this.#access.optionsOf(call));
-    return putMessage(response, headerMessage(response.header));
+    return encodeAnswer({ op: "put", response });
   }
 
   async #deleteRange(message: pb.DeleteRangeRequest, call: RpcCall) {
     const response = await this.#kv.deleteRange(deleteRangeRequest(message), this.#access.optionsOf(call));
-    return deleteRangeMessage(response, headerMessage(response.header));
+    return encodeAnswer({ op: "delete-range", response });
   }
 
   async #txn(message: pb.TxnRequest, call: RpcCall) {
     const response = await this.#kv.txn(txnRequest(message), this.#access.optionsOf(call));
-    return txnMessage(response, headerMessage(response.header));
+    return encodeAnswer({ op: "txn", response });
   }
 
   async #compact(message: pb.CompactionRequest, call: RpcCall) {

@@ -2,52 +2,68 @@
  * The bytes of watch messages. Events are encoded once a batch and shared by all watches that are given it;
  * a message is those bytes behind a short head, since protobuf lets fields come in any order and number.
  */
-import type { WatchBatch } from "@quorate/mvcc";
-import { messageCodec, type Partially } from "../codec/message-codec.ts";
-import type * as pb from "../generated/etcd-types.ts";
-import { eventMessage } from "../kv/kv-messages.ts";
+import type { Change, ResponseHeader, WatchBatch } from "@quorate/mvcc";
+import { ProtoWriter } from "../codec/proto-writer.ts";
+import { writeHeader, writeKeyValue } from "../kv/kv-encoding.ts";
 
-const codec = messageCodec("etcdserverpb.WatchResponse");
-const encoded = new WeakMap<WatchBatch, Buffer>();
-const NOTHING = Buffer.alloc(0);
+/** Field numbers with their wire types, as they stand before the values. */
+const RESPONSE = { watchId: 0x10, fragment: 0x38, events: 0x5a } as const;
+const EVENT = { type: 0x08, kv: 0x12, prevKv: 0x1a } as const;
+/** Bound: what an event's numbers, tags and lengths take. */
+const EVENT_OVERHEAD_BYTES = 64;
 
-/** The `events` of a batch, encoded. */
-export function encodeEvents(batch: WatchBatch): Buffer {
-  if (batch.changes.length === 0) return NOTHING;
-  const known = encoded.get(batch);
-  if (known) return known;
-  const bytes = codec.encode({ events: batch.changes.map(eventMessage) });
-  encoded.set(batch, bytes);
-  return bytes;
+const scratch = new ProtoWriter();
+/** The watches that share a batch are given it one right after the other. */
+let last: EncodedBatch | undefined;
+
+function writeEvent({ type, kv, prevKv }: Change): void {
+  const start = scratch.begin(RESPONSE.events);
+  scratch.numberField(EVENT.type, type === "delete" ? 1 : 0);
+  writeKeyValue(scratch, kv, EVENT.kv);
+  if (prevKv) writeKeyValue(scratch, prevKv, EVENT.prevKv);
+  scratch.end(start);
+}
+
+/** A batch with its `events`, encoded. */
+export interface EncodedBatch {
+  readonly batch: WatchBatch;
+  readonly events: Buffer;
+}
+
+/** The same for all watches that share the batch. */
+export function encodeBatch(batch: WatchBatch): EncodedBatch {
+  if (last?.batch === batch) return last;
+  scratch.clear();
+  for (const change of batch.changes) writeEvent(change);
+  last = { batch, events: scratch.take() };
+  return last;
 }
 
 /** The events of a batch in parts of about `partBytes`, at least one event each. */
 export function splitEvents(batch: WatchBatch, partBytes: number): Buffer[] {
   const parts: Buffer[] = [];
-  let part: Partially<pb.Event>[] = [];
-  let bytes = 0;
+  scratch.clear();
   for (const change of batch.changes) {
     const { kv, prevKv } = change;
-    const size =
-      kv.key.length + kv.value.length + (prevKv ? prevKv.key.length + prevKv.value.length : 0) + 64;
-    if (part.length > 0 && bytes + size > partBytes) {
-      parts.push(codec.encode({ events: part }));
-      part = [];
-      bytes = 0;
+    const bytes = kv.key.length + kv.value.length + (prevKv ? prevKv.key.length + prevKv.value.length : 0);
+    if (scratch.length > 0 && scratch.length + bytes + EVENT_OVERHEAD_BYTES > partBytes) {
+      parts.push(scratch.take());
     }
-    part.push(eventMessage(change));
-    bytes += size;
+    writeEvent(change);
   }
-  parts.push(codec.encode({ events: part }));
-  return parts;
+  return [...parts, scratch.take()];
 }
 
 /** A whole message. */
 export function watchBytes(
-  header: Partially<pb.ResponseHeader>,
+  header: ResponseHeader,
   watchId: number,
   events: readonly Buffer[],
   fragment = false,
 ): Buffer {
-  return Buffer.concat([codec.encode({ header, watch_id: watchId, fragment }), ...events]);
+  writeHeader(scratch.clear(), header);
+  scratch.numberField(RESPONSE.watchId, watchId);
+  scratch.numberField(RESPONSE.fragment, fragment ? 1 : 0);
+  for (const part of events) scratch.raw(part);
+  return scratch.take();
 }

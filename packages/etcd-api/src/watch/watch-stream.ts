@@ -6,7 +6,7 @@
  * Bound: what waits for a slow client is at most PENDING_BYTES_MAX; beyond it the watch lets its place go
  * and comes back to it in the history when the client has read what there was.
  */
-import type { Kv, Watch, WatchBatch, WatchRequest } from "@quorate/mvcc";
+import type { Kv, ResponseHeader, Watch, WatchBatch, WatchRequest } from "@quorate/mvcc";
 import type { AccessCheck } from "../auth/access-check.ts";
 import type { Partially } from "../codec/message-codec.ts";
 import type { EtcdBackend } from "../etcd-backend.ts";
@@ -14,7 +14,7 @@ import type * as pb from "../generated/etcd-types.ts";
 import { headerMessage } from "../kv/kv-messages.ts";
 import type { MessageStream, RpcCall } from "../rpc/rpc-call.ts";
 import { findRpcError, GRPC, GRPC_NAMES, type RpcError, rpcErrorOf } from "../rpc/rpc-error.ts";
-import { encodeEvents, splitEvents, watchBytes } from "./watch-encoding.ts";
+import { type EncodedBatch, encodeBatch, splitEvents, watchBytes } from "./watch-encoding.ts";
 
 /** Sizes that a stream keeps to. */
 export interface WatchStreamLimits {
@@ -34,20 +34,14 @@ const FILTER = { NOPUT: 0, NODELETE: 1 } as const;
 const INVALID_WATCH_ID = -1;
 const FIRST_KEY = Buffer.from([0]);
 
-interface Pending {
-  readonly revision: number;
-  readonly events: Buffer;
-  readonly batch: WatchBatch;
-}
-
 interface StreamWatch {
   readonly id: number;
   readonly request: WatchRequest;
   readonly fragment: boolean;
   watch: Watch | undefined;
-  pending: Pending[];
-  /** Where to start again once the client has caught up; 0 while the watch runs. */
-  resumeFrom: number;
+  pending: EncodedBatch[];
+  /** The first revision that is neither sent nor pending: where the watch starts again. */
+  next: number;
   /** Whether the stream waits for its progress. */
   progressAwaited: boolean;
 }
@@ -62,6 +56,8 @@ export class WatchStream {
   readonly #limits: WatchStreamLimits;
   readonly #watches = new Map<number, StreamWatch>();
   readonly #dirty = new Set<StreamWatch>();
+  /** Watches that have let their place go, or lost it, and start again once the client has caught up. */
+  readonly #resting = new Set<StreamWatch>();
   #nextId = 0;
   #pendingBytes = 0;
   #flushing = false;
@@ -102,12 +98,12 @@ export class WatchStream {
       fragment: message.fragment,
       watch: undefined,
       pending: [],
-      resumeFrom: 0,
+      next: message.start_revision || this.#backend.store().revision + 1,
       progressAwaited: false,
     };
     this.#watches.set(id, watch);
     this.#control({ watch_id: id, created: true });
-    this.#start(watch, watch.request.startRevision ?? 0);
+    this.#start(watch);
   }
 
   cancel(id: number): void {
@@ -159,9 +155,9 @@ export class WatchStream {
     return this.#nextId++;
   }
 
-  #start(watch: StreamWatch, startRevision: number): void {
-    watch.resumeFrom = 0;
-    const request = startRevision > 0 ? { ...watch.request, startRevision } : watch.request;
+  #start(watch: StreamWatch): void {
+    this.#resting.delete(watch);
+    const request = { ...watch.request, startRevision: watch.next };
     watch.watch = this.#kv.watch(request, {
       batch: (batch) => this.#batch(watch, batch),
       closed: (error) => this.#ended(watch, error),
@@ -171,11 +167,10 @@ export class WatchStream {
 
   #batch(watch: StreamWatch, batch: WatchBatch): void {
     if (this.#closed || this.#watches.get(watch.id) !== watch) return;
-    if (watch.resumeFrom > 0) return;
-    const events = encodeEvents(batch);
-    watch.pending.push({ revision: batch.revision, events, batch });
-    this.#pendingBytes += events.length;
-    this.#dirty.add(watch);
+    const encoded = encodeBatch(batch);
+    if (watch.pending.push(encoded) === 1) this.#dirty.add(watch);
+    watch.next = Math.max(watch.next, batch.revision + 1);
+    this.#pendingBytes += encoded.events.length;
     if (this.#pendingBytes > PENDING_BYTES_MAX && this.#blocked) this.#letGo(watch);
     else this.#flushSoon();
   }
@@ -187,8 +182,14 @@ export class WatchStream {
     for (const { events } of watch.pending) this.#pendingBytes -= events.length;
     watch.pending = [];
     watch.watch?.cancel();
+    watch.next = first.batch.revision;
+    this.#rest(watch);
+  }
+
+  #rest(watch: StreamWatch): void {
     watch.watch = undefined;
-    watch.resumeFrom = first.revision;
+    this.#resting.add(watch);
+    this.#flushSoon();
   }
 
   #ended(watch: StreamWatch, error: Error | undefined): void {
@@ -197,10 +198,8 @@ export class WatchStream {
     const code = (error as { code?: string } | undefined)?.code;
     const details = (error as { details?: { compactRevision?: number } } | undefined)?.details;
     if (code === "SLOW_WATCHER" || code === "UNAVAILABLE") {
-      const last = watch.pending.at(-1)?.revision;
-      watch.watch = undefined;
-      watch.resumeFrom = last === undefined ? (watch.request.startRevision ?? 0) : last + 1;
-      this.#dirty.add(watch);
+      // A snapshot has replaced the state: what the client has not seen is in the history of the new one.
+      this.#rest(watch);
       return;
     }
     this.#drop(watch);
@@ -217,6 +216,7 @@ export class WatchStream {
     watch.watch?.cancel();
     this.#watches.delete(watch.id);
     this.#dirty.delete(watch);
+    this.#resting.delete(watch);
     for (const { events } of watch.pending) this.#pendingBytes -= events.length;
     watch.pending = [];
   }
@@ -252,9 +252,7 @@ export class WatchStream {
       this.#flushWatch(watch);
     }
     if (this.#blocked) return;
-    for (const watch of this.#watches.values()) {
-      if (watch.resumeFrom > 0 && !watch.watch) this.#start(watch, watch.resumeFrom);
-    }
+    for (const watch of this.#resting) this.#start(watch);
     this.#checkProgress();
   }
 
@@ -266,7 +264,7 @@ export class WatchStream {
       this.#pendingBytes -= first.events.length;
       at++;
       if (first.batch.changes.length === 0) {
-        this.#progress(watch, first.revision);
+        this.#progress(watch, first.batch.revision);
         continue;
       }
       if (watch.fragment && first.events.length > this.#limits.fragmentBytes) {
@@ -275,7 +273,7 @@ export class WatchStream {
       }
       const events = [first.events];
       let bytes = first.events.length;
-      let revision = first.revision;
+      let revision = first.batch.revision;
       while (at < pending.length && pending[at]!.batch.changes.length > 0) {
         const next = pending[at]!;
         if (bytes + next.events.length > MESSAGE_BYTES) break;
@@ -283,17 +281,17 @@ export class WatchStream {
         bytes += next.events.length;
         this.#pendingBytes -= next.events.length;
         events.push(next.events);
-        revision = next.revision;
+        revision = next.batch.revision;
       }
       this.#send(watchBytes(this.#header(revision), watch.id, events));
     }
   }
 
-  #sendFragments(watch: StreamWatch, { batch, revision }: Pending): void {
+  #sendFragments(watch: StreamWatch, { batch }: EncodedBatch): void {
     const parts = splitEvents(batch, this.#limits.fragmentBytes);
     for (const [at, events] of parts.entries()) {
       const fragment = at < parts.length - 1;
-      this.#send(watchBytes(this.#header(revision), watch.id, [events], fragment));
+      this.#send(watchBytes(this.#header(batch.revision), watch.id, [events], fragment));
     }
   }
 
@@ -302,21 +300,21 @@ export class WatchStream {
       watch.progressAwaited = false;
       this.#checkProgress();
     } else if (watch.request.progressNotify) {
-      this.#send({ header: this.#header(revision), watch_id: watch.id });
+      this.#send(watchBytes(this.#header(revision), watch.id, []));
     }
   }
 
   /** Answers a manual request for progress once every watch has told its own. */
   #checkProgress(): void {
     if (!this.#progressAsked || this.#blocked) return;
-    for (const watch of this.#watches.values()) if (watch.progressAwaited || watch.resumeFrom > 0) return;
-    if (this.#dirty.size > 0) return;
+    for (const watch of this.#watches.values()) if (watch.progressAwaited) return;
+    if (this.#dirty.size > 0 || this.#resting.size > 0) return;
     this.#progressAsked = false;
     this.#control({ watch_id: INVALID_WATCH_ID });
   }
 
-  #header(revision: number): Partially<pb.ResponseHeader> {
-    return headerMessage({ ...this.#backend.store().header(), revision });
+  #header(revision: number): ResponseHeader {
+    return this.#backend.store().header(revision);
   }
 }
 
@@ -331,7 +329,6 @@ function requestOf(message: pb.WatchCreateRequest): WatchRequest {
   return {
     key: message.key.length > 0 ? message.key : FIRST_KEY,
     ...(message.range_end.length > 0 ? { rangeEnd: message.range_end } : {}),
-    startRevision: message.start_revision,
     prevKv: message.prev_kv,
     noPut: message.filters.includes(FILTER.NOPUT),
     noDelete: message.filters.includes(FILTER.NODELETE),

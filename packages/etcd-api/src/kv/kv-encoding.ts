@@ -1,0 +1,92 @@
+/**
+ * The bytes of the KV service's answers, written straight from the responses of the Kv port: every request
+ * pays for them. A test holds them against the generated table.
+ */
+import type {
+  DeleteRangeResponse,
+  KeyValue,
+  PutResponse,
+  RangeResponse,
+  ResponseHeader,
+  ResponseOp,
+  TxnResponse,
+} from "@quorate/mvcc";
+import { ProtoWriter } from "../codec/proto-writer.ts";
+
+/** Field numbers with their wire types, as they stand before the values. */
+const HEADER = { itself: 0x0a, cluster: 0x08, member: 0x10, revision: 0x18, term: 0x20 } as const;
+const KV = { key: 0x0a, create: 0x10, mod: 0x18, version: 0x20, value: 0x2a, lease: 0x30 } as const;
+const RANGE = { kvs: 0x12, more: 0x18, count: 0x20 } as const;
+const PUT = { prevKv: 0x12 } as const;
+const DELETE = { deleted: 0x10, prevKvs: 0x1a } as const;
+const TXN = { succeeded: 0x10, responses: 0x1a } as const;
+const OPERATION = { range: 0x0a, put: 0x12, "delete-range": 0x1a, txn: 0x22 } as const;
+
+const scratch = new ProtoWriter();
+
+/** The answer to a put, a delete, a txn or a range. */
+export function encodeAnswer(answer: ResponseOp): Buffer {
+  writeHeader(scratch.clear(), answer.response.header);
+  writeAnswer(scratch, answer);
+  return scratch.take();
+}
+
+/** The first field of every answer. */
+export function writeHeader(w: ProtoWriter, header: ResponseHeader): void {
+  const start = w.begin(HEADER.itself);
+  w.idField(HEADER.cluster, header.clusterId);
+  w.idField(HEADER.member, header.memberId);
+  w.numberField(HEADER.revision, header.revision);
+  w.numberField(HEADER.term, header.raftTerm);
+  w.end(start);
+}
+
+/** A key with its value, as a field with that tag; without one, as one of a range's. */
+export function writeKeyValue(w: ProtoWriter, kv: KeyValue, tag: number = RANGE.kvs): void {
+  const start = w.begin(tag);
+  w.bytesField(KV.key, kv.key);
+  w.numberField(KV.create, kv.createRevision);
+  w.numberField(KV.mod, kv.modRevision);
+  w.numberField(KV.version, kv.version);
+  w.bytesField(KV.value, kv.value);
+  w.idField(KV.lease, kv.lease);
+  w.end(start);
+}
+
+/** What follows the header of a range's answer. */
+export function writeRange(w: ProtoWriter, { kvs, more, count }: Omit<RangeResponse, "header">): void {
+  for (const kv of kvs) writeKeyValue(w, kv);
+  w.numberField(RANGE.more, more ? 1 : 0);
+  w.numberField(RANGE.count, count);
+}
+
+function writeAnswer(w: ProtoWriter, { op, response }: ResponseOp): void {
+  if (op === "put") writePut(w, response);
+  else if (op === "txn") writeTxn(w, response);
+  else if (op === "range") writeRange(w, response);
+  else writeDelete(w, response);
+}
+
+function writePut(w: ProtoWriter, { prevKv }: PutResponse): void {
+  if (prevKv) writeKeyValue(w, prevKv, PUT.prevKv);
+}
+
+function writeDelete(w: ProtoWriter, { deleted, prevKvs }: DeleteRangeResponse): void {
+  w.numberField(DELETE.deleted, deleted);
+  for (const kv of prevKvs) writeKeyValue(w, kv, DELETE.prevKvs);
+}
+
+function writeTxn(w: ProtoWriter, { succeeded, responses }: TxnResponse): void {
+  w.numberField(TXN.succeeded, succeeded ? 1 : 0);
+  for (const answer of responses) {
+    const item = w.begin(TXN.responses);
+    const operation = w.begin(OPERATION[answer.op]);
+    // As etcd: the header of an answer within a txn holds the revision only.
+    const header = w.begin(HEADER.itself);
+    w.numberField(HEADER.revision, answer.response.header.revision);
+    w.end(header);
+    writeAnswer(w, answer);
+    w.end(operation);
+    w.end(item);
+  }
+}
