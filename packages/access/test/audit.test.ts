@@ -1,9 +1,9 @@
 import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
-import { createServer } from "node:http";
+import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ManualClock, SystemClock, silent } from "@quorate/base";
+import { type Clock, ManualClock, SystemClock, silent } from "@quorate/base";
 import type { KubernetesObject } from "@quorate/object";
 import test from "ava";
 import {
@@ -11,6 +11,8 @@ import {
   Audit,
   type AuditedRequest,
   AuditPolicy,
+  type AuditSettings,
+  type Meter,
   openAudit,
   type UserInfo,
 } from "../src/index.ts";
@@ -133,6 +135,34 @@ test("bodies are never recorded above the level that the policy allows", (t) => 
   t.deepEqual((both["responseObject"] as KubernetesObject).metadata, { name: "s" });
 });
 
+function open(backends: Omit<AuditSettings, "policy">, clock: Clock = new SystemClock(), level = "Metadata") {
+  const errors = { value: 0 };
+  const family = (name: string) => ({ child: () => (name.endsWith("error_total") ? errors : { value: 0 }) });
+  const meter: Meter = {
+    counter: family,
+    gauge: family,
+    histogram: () => ({ child: () => ({ observe() {} }) }),
+  };
+  return {
+    ...openAudit({ policy: policy({ level }), ...backends }, clock, silent, meter),
+    lost: () => errors.value,
+  };
+}
+
+async function webhookAt(server: Server) {
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  return {
+    endpoint: { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/` },
+    mode: "batch",
+    bufferEvents: 10,
+    batchEvents: 3,
+    batchWaitMs: 60_000,
+    batchesPerSecond: 0,
+    batchBurst: 1,
+    initialBackoffMs: 1,
+  } as const;
+}
+
 const LIMITS = { bytesMax: 0, filesMax: 0, daysMax: 0, compress: false };
 
 test("events are lines of a file, and files of a size follow each other up to a number", async (t) => {
@@ -147,7 +177,7 @@ test("events are lines of a file, and files of a size follow each other up to a 
     bytesMax: 1_000,
     filesMax: 2,
   } as const;
-  const { audit, close } = openAudit({ policy: policy({ level: "Metadata" }), log }, clock, silent);
+  const { audit, close } = open({ log }, clock);
   for (let i = 0; i < 9; i++) {
     clock.advance(1_000);
     const isKept = await audit.begin(requestOf({ auditId: `id-${i}` }))!.reached("ResponseComplete");
@@ -167,7 +197,7 @@ test("events that nobody waits for are written together, and none is left behind
   const path = join(folder, "audit.log");
   const clock = new ManualClock();
   const log = { path, mode: "blocking", bufferEvents: 1, ...LIMITS } as const;
-  const { audit, close } = openAudit({ policy: policy({ level: "Metadata" }), log }, clock, silent);
+  const { audit, close } = open({ log }, clock);
   const record = async (auditId: string) => audit.begin(requestOf({ auditId }))!.reached("ResponseComplete");
   for (const id of ["a", "b"]) t.true(await record(id));
   clock.advance(10);
@@ -185,11 +215,7 @@ test("where nothing may happen unrecorded, an event that can't be written is tol
   const folder = await mkdtemp(join(tmpdir(), "quorate-audit-"));
   // The folder itself has the file's name.
   const log = { path: folder, mode: "blocking-strict", bufferEvents: 1, ...LIMITS } as const;
-  const { audit, lost, close } = openAudit(
-    { policy: policy({ level: "Metadata" }), log },
-    new SystemClock(),
-    silent,
-  );
+  const { audit, lost, close } = open({ log });
   t.false(await audit.begin(requestOf())!.reached("RequestReceived"));
   t.is(lost(), 1);
   await close();
@@ -208,29 +234,49 @@ test("a server gets events many at a time, and again after it failed", async (t)
       if (fails-- > 0) response.writeHead(503).end("busy");
       else {
         lists.push(JSON.parse(body));
-        response.end();
+        response.end("ok");
       }
     });
   });
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const webhook = {
-    endpoint: { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/` },
-    mode: "batch",
-    bufferEvents: 10,
-    batchEvents: 3,
-    batchWaitMs: 60_000,
-    batchesPerSecond: 0,
-    batchBurst: 1,
-    initialBackoffMs: 1,
-  } as const;
-  const { audit, lost, close } = openAudit(
-    { policy: policy({ level: "Metadata" }), webhook },
-    new SystemClock(),
-    silent,
-  );
+  const webhook = await webhookAt(server);
+  const { audit, lost, close } = open({ webhook });
   for (let i = 0; i < 4; i++) audit.begin(requestOf({ auditId: `id-${i}` }))!.reached("ResponseComplete");
   await close();
   server.close();
   t.deepEqual(lists.map(({ items }) => items.length).sort(), [1, 3]);
   t.is(lost(), 0);
+});
+
+test("a server that takes no events keeps requests from happening in strict mode alone", async (t) => {
+  const server = createServer((_request, response) => response.writeHead(500).end());
+  t.teardown(() => server.close());
+  const webhook = await webhookAt(server);
+  for (const mode of ["blocking", "blocking-strict"] as const) {
+    const { audit, lost, close } = open({ webhook: { ...webhook, mode } }, new ManualClock());
+    t.is(await audit.begin(requestOf())!.reached("RequestReceived"), mode === "blocking");
+    t.is(lost(), 1);
+    await close();
+  }
+});
+
+test("large events lose their bodies where that is asked for, and legacy lines have none", async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), "quorate-audit-"));
+  t.teardown(() => rm(folder, { recursive: true }));
+  const written = async (name: string, more: Partial<AuditSettings["log"]>) => {
+    const log = { path: join(folder, name), mode: "blocking", bufferEvents: 1, ...LIMITS, ...more } as const;
+    const { audit, close } = open({ log }, new ManualClock(), "Request");
+    const record = audit.begin(requestOf({ auditId: "a", userAgent: 'say "x"' }))!;
+    record.sentPatch(Buffer.from(JSON.stringify({ text: "x".repeat(2_000) })));
+    await record.reached("RequestReceived");
+    await close();
+    return readFile(log.path, "utf8");
+  };
+  t.truthy(JSON.parse(await written("whole", { eventBytesMax: 4_000 })).requestObject);
+  t.like(JSON.parse(await written("short", { eventBytesMax: 1_000 })), {
+    auditID: "a",
+    requestObject: undefined,
+    annotations: { "audit.k8s.io/truncated": "true" },
+  });
+  const line = await written("legacy", { format: "legacy" });
+  t.regex(line, /^\S+ AUDIT: id="a" stage="RequestReceived" .* user-agent="say \\"x\\"" .*"<deferred>"\n$/);
 });

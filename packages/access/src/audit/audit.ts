@@ -1,5 +1,8 @@
 /** The policy and the sink together: what the front door asks at the beginning of each request. */
+
 import type { Clock } from "@quorate/base";
+import { internalError } from "@quorate/object";
+import type { AuditMetrics } from "./audit-metrics.ts";
 import type { AuditPolicy } from "./audit-policy.ts";
 import { type AuditedRequest, AuditRecord, type AuditSink } from "./audit-record.ts";
 
@@ -8,8 +11,10 @@ export class Audit {
   readonly #policy: AuditPolicy;
   readonly #sink: AuditSink;
   readonly #clock: Clock;
+  readonly #metrics: AuditMetrics | undefined;
 
-  constructor(policy: AuditPolicy, sink: AuditSink, clock: Clock) {
+  constructor(policy: AuditPolicy, sink: AuditSink, clock: Clock, metrics?: AuditMetrics) {
+    this.#metrics = metrics;
     this.#policy = policy;
     this.#sink = sink;
     this.#clock = clock;
@@ -18,6 +23,14 @@ export class Audit {
   /** undefined where the policy records nothing of such a request. */
   begin(request: AuditedRequest): AuditRecord | undefined {
     const rule = this.#policy.ruleFor(request.user, request.attributes);
+    if (this.#metrics) this.#metrics.atLevel(rule.level).value++;
     return rule.level === "None" ? undefined : new AuditRecord(rule, this.#sink, this.#clock, request);
+  }
+
+  /** Throws a 500 for a request that must not happen because its first event was not kept. */
+  requireKept(isKept: boolean): void {
+    if (isKept) return;
+    if (this.#metrics) this.#metrics.rejected.value++;
+    throw internalError("failed to store audit event");
   }
 }

@@ -2,15 +2,20 @@
  * Events as lines of a file, or of the standard output (`-`). Events of a moment are one write. What can't be
  * written is tried again with the next lines, up to a bound, and counted where it is lost.
  */
+
 import type { Clock, Log, Timer } from "@quorate/base";
 import { messageOf } from "@quorate/base";
+import type { Count } from "./audit-metrics.ts";
 import type { AuditSink } from "./audit-record.ts";
+import { legacyLine } from "./event-forms.ts";
 import { RotatingFile, type RotationLimits } from "./rotating-file.ts";
 
 /** Plain data: the flags --audit-log-*. */
 export interface AuditLogSettings extends RotationLimits {
   /** `-` for the standard output. */
   readonly path: string;
+  /** JSON where absent. */
+  readonly format?: "json" | "legacy";
   /**
    * `batch`: a request never waits; `blocking`: the same, but nothing is dropped for being late;
    * `blocking-strict`: a request that can't be recorded fails before it does anything.
@@ -18,6 +23,8 @@ export interface AuditLogSettings extends RotationLimits {
   readonly mode: "batch" | "blocking" | "blocking-strict";
   /** Events that may wait in `batch` mode. */
   readonly bufferEvents: number;
+  /** Larger events go without their bodies; absent: all are whole. */
+  readonly eventBytesMax?: number;
 }
 
 /** Bound: bytes that wait for a disk that takes none. */
@@ -43,28 +50,24 @@ export class AuditLogBackend implements AuditSink {
   #gathering: Timer | undefined;
   #writing: Promise<void> | undefined;
   #failed = false;
-  #lost = 0;
+  readonly #lost: Count;
 
-  constructor(settings: AuditLogSettings, clock: Clock, log: Log) {
+  constructor(settings: AuditLogSettings, clock: Clock, log: Log, lost: Count) {
+    this.#lost = lost;
     this.#settings = settings;
     this.#clock = clock;
     this.#log = log;
     if (settings.path !== "-") this.#file = new RotatingFile(settings.path, settings, clock);
   }
 
-  /** Events that were thrown away since the start. */
-  get lost(): number {
-    return this.#lost;
-  }
-
   write(event: string): boolean | Promise<boolean> {
-    const { mode, bufferEvents } = this.#settings;
+    const { mode, bufferEvents, format } = this.#settings;
     const isFull = mode === "batch" && this.#waiting.length >= bufferEvents;
     if (isFull || this.#waitingBytes >= WAITING_BYTES_MAX) {
-      this.#lost++;
+      this.#lost.value++;
       return false;
     }
-    const line = Buffer.from(`${event}\n`);
+    const line = Buffer.from(`${format === "legacy" ? legacyLine(event) : event}\n`);
     this.#waitingBytes += line.length;
     if (mode !== "blocking-strict") {
       this.#waiting.push({ line, kept: undefined });
@@ -132,7 +135,7 @@ export class AuditLogBackend implements AuditSink {
     for (const { line, kept } of batch) {
       if (!kept) continue;
       this.#waitingBytes -= line.length;
-      this.#lost++;
+      this.#lost.value++;
       kept(false);
     }
     this.#waiting.unshift(...batch.filter(({ kept }) => !kept));

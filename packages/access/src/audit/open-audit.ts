@@ -1,8 +1,12 @@
 /** From settings to running backends. */
+
 import type { Clock, Log } from "@quorate/base";
+import type { Meter } from "../meter.ts";
 import { Audit } from "./audit.ts";
+import { AuditMetrics } from "./audit-metrics.ts";
 import { AuditPolicy } from "./audit-policy.ts";
 import type { AuditSink } from "./audit-record.ts";
+import { truncatedEvent } from "./event-forms.ts";
 import { AuditLogBackend, type AuditLogSettings } from "./log-backend.ts";
 import { AuditWebhookBackend, type AuditWebhookSettings } from "./webhook-backend.ts";
 
@@ -16,26 +20,46 @@ export interface AuditSettings {
 /** Recording that runs until it is closed. */
 export interface OpenAudit {
   readonly audit: Audit;
-  /** Events that were thrown away since the start. */
-  lost(): number;
   /** Writes what waits. */
   close(): Promise<void>;
 }
 
 /** Throws CodedError `BAD_AUDIT_POLICY`. */
-export function openAudit({ policy, log, webhook }: AuditSettings, clock: Clock, say: Log): OpenAudit {
-  const checked = AuditPolicy.from(policy);
-  const backends = [
-    ...(log ? [new AuditLogBackend(log, clock, say)] : []),
-    ...(webhook ? [new AuditWebhookBackend(webhook, clock, say)] : []),
-  ];
-  const sink: AuditSink =
-    backends.length === 1 ? backends[0]! : { write: (event) => writeToAll(backends, event) };
+export function openAudit(settings: AuditSettings, clock: Clock, say: Log, meter: Meter): OpenAudit {
+  const { log, webhook } = settings;
+  const policy = AuditPolicy.from(settings.policy);
+  const metrics = new AuditMetrics(meter);
+  const toLog = log && new AuditLogBackend(log, clock, say, metrics.lostBy("log"));
+  const toWebhook = webhook && new AuditWebhookBackend(webhook, clock, say, metrics.lostBy("webhook"));
+  const sinks = [
+    toLog && sinkOf(toLog, log, metrics),
+    toWebhook && sinkOf(toWebhook, webhook, metrics),
+  ].filter((one) => one !== undefined);
+  const write = (event: string) => {
+    metrics.events.value++;
+    return sinks.length === 1 ? sinks[0]!.write(event) : writeToAll(sinks, event);
+  };
   return {
-    audit: new Audit(checked, sink, clock),
-    lost: () => backends.reduce((sum, backend) => sum + backend.lost, 0),
+    audit: new Audit(policy, { write }, clock, metrics),
     close: async () => {
-      await Promise.all(backends.map((backend) => backend.close()));
+      await Promise.all([toLog?.close(), toWebhook?.close()]);
+    },
+  };
+}
+
+/** Safety: only in `blocking-strict` mode does a lost event count against its request. */
+function sinkOf(
+  backend: AuditSink,
+  { mode, eventBytesMax }: AuditLogSettings | AuditWebhookSettings,
+  metrics: AuditMetrics,
+): AuditSink {
+  return {
+    write: (whole) => {
+      const event = eventBytesMax === undefined ? whole : truncatedEvent(whole, eventBytesMax);
+      if (event === undefined) metrics.lostBy("truncate").value++;
+      const kept = event !== undefined && backend.write(event);
+      if (mode === "blocking-strict") return kept;
+      return kept instanceof Promise ? kept.then(() => true) : true;
     },
   };
 }

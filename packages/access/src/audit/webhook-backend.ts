@@ -4,10 +4,12 @@
  * after a few tries. What doesn't fit the buffer is lost and counted: no request waits for this server in
  * `batch` mode.
  */
+
 import { type Clock, type Log, messageOf } from "@quorate/base";
 import Bottleneck from "bottleneck";
 import PQueue from "p-queue";
 import { WebhookClient, type WebhookEndpoint } from "../webhook/webhook-client.ts";
+import type { Count } from "./audit-metrics.ts";
 import type { AuditSink } from "./audit-record.ts";
 
 /** Plain data: the flags --audit-webhook-*. */
@@ -15,7 +17,11 @@ export interface AuditWebhookSettings {
   readonly endpoint: WebhookEndpoint;
   readonly mode: "batch" | "blocking" | "blocking-strict";
   readonly bufferEvents: number;
+  /** Larger events go without their bodies; absent: all are whole. */
+  readonly eventBytesMax?: number;
   readonly batchEvents: number;
+  /** Of the events of a batch together. */
+  readonly batchBytesMax?: number;
   readonly batchWaitMs: number;
   /** Batches a second; 0: as fast as they come. */
   readonly batchesPerSecond: number;
@@ -24,6 +30,8 @@ export interface AuditWebhookSettings {
 }
 
 const LIST_HEAD = '{"kind":"EventList","apiVersion":"audit.k8s.io/v1","metadata":{},"items":[';
+/** Bound: a batch is one text, and 400 large lists would be more than a text can hold. */
+const BATCH_BYTES_MAX = 64 << 20;
 const CALLS_MAX = 4;
 const TRIES_MAX = 5;
 const TIMEOUT_MS = 30_000;
@@ -38,12 +46,14 @@ export class AuditWebhookBackend implements AuditSink {
   readonly #calls = new PQueue({ concurrency: CALLS_MAX });
   readonly #pace: Bottleneck;
   #events: string[] = [];
+  #eventBytes = 0;
   #timer: { cancel(): void } | undefined;
   /** Events that were taken and not yet sent or given up. */
   #held = 0;
-  #lost = 0;
+  readonly #lost: Count;
 
-  constructor(settings: AuditWebhookSettings, clock: Clock, log: Log) {
+  constructor(settings: AuditWebhookSettings, clock: Clock, log: Log, lost: Count) {
+    this.#lost = lost;
     this.#settings = settings;
     this.#client = new WebhookClient(settings.endpoint);
     this.#clock = clock;
@@ -61,18 +71,16 @@ export class AuditWebhookBackend implements AuditSink {
     );
   }
 
-  /** Events that were thrown away since the start. */
-  get lost(): number {
-    return this.#lost;
-  }
-
   write(event: string): boolean | Promise<boolean> {
-    const { mode, bufferEvents, batchEvents, batchWaitMs } = this.#settings;
+    const { mode, bufferEvents, batchEvents, batchWaitMs, batchBytesMax = BATCH_BYTES_MAX } = this.#settings;
     if (mode !== "batch") return this.#post([event]);
     if (this.#held >= bufferEvents) {
-      this.#lost++;
+      this.#lost.value++;
       return false;
     }
+    const bytes = Buffer.byteLength(event);
+    if (this.#eventBytes + bytes > batchBytesMax) this.#sendBatch();
+    this.#eventBytes += bytes;
     this.#held++;
     this.#events.push(event);
     if (this.#events.length >= batchEvents) this.#sendBatch();
@@ -97,6 +105,7 @@ export class AuditWebhookBackend implements AuditSink {
     const batch = this.#events;
     if (batch.length === 0) return;
     this.#events = [];
+    this.#eventBytes = 0;
     void this.#calls.add(async () => {
       await this.#pace.schedule(() => this.#sendWithTries(batch));
       this.#held -= batch.length;
@@ -115,12 +124,14 @@ export class AuditWebhookBackend implements AuditSink {
   async #post(batch: readonly string[], isTriedAgain = false): Promise<boolean> {
     const list = `${LIST_HEAD}${batch.join(",")}]}`;
     try {
-      await this.#client.post(list, TIMEOUT_MS);
+      // Compat: collectors answer "ok" or a page; the status alone says whether they have the events.
+      const { status } = await this.#client.exchange(list, { timeoutMs: TIMEOUT_MS });
+      if (status < 200 || status > 299) throw new Error(`${this.#client.origin} answered ${status}`);
       return true;
     } catch (error) {
       const what = isTriedAgain ? "will be sent again" : "are lost";
       this.#log("warn", `audit events ${what}`, { events: batch.length, error: messageOf(error) });
-      if (!isTriedAgain) this.#lost += batch.length;
+      if (!isTriedAgain) this.#lost.value += batch.length;
       return false;
     }
   }

@@ -5,7 +5,7 @@
 import type { TLSSocket } from "node:tls";
 import type { Audit } from "@quorate/access";
 import type { Clock } from "@quorate/base";
-import { internalError, unauthorized } from "@quorate/object";
+import { unauthorized } from "@quorate/object";
 import type { Exchange } from "../exchange.ts";
 import { sourceIPs } from "../request/source-ips.ts";
 import { STAGE } from "../timing/stage-times.ts";
@@ -45,7 +45,8 @@ export class AuditFilter implements Filter {
     if (audit === undefined) return;
     exchange.isLongRunning = isLongRunning(exchange.info);
     const kept = audit.reached("RequestReceived");
-    if (kept instanceof Promise) return kept.then(requireKept);
+    if (kept instanceof Promise) return kept.then((isKept) => this.#audit.requireKept(isKept));
+    this.#audit.requireKept(kept);
   }
 
   finish({ audit, statusCode, isPanicked }: Exchange): void {
@@ -53,10 +54,6 @@ export class AuditFilter implements Filter {
     if (statusCode <= 0) audit.answered(200);
     void audit.reached(isPanicked ? "Panic" : "ResponseComplete");
   }
-}
-
-function requireKept(isKept: boolean): void {
-  if (!isKept) throw internalError("failed to store audit event");
 }
 
 /** In front of authentication. */

@@ -13,10 +13,7 @@ import { requestLimits } from "./request-limits.ts";
 import type { ServeFlags } from "./serve-flags.ts";
 import { nodePortsOf, servingRulesOf } from "./serving-flags.ts";
 
-/**
- * All but authentication, which needs the certificates that are made later. Changes nothing on disk; throws
- * BAD_FLAGS.
- */
+/** All but authentication, which needs the certificates that are made later. Throws BAD_FLAGS. */
 export async function readDoorSettings(
   flags: ServeFlags,
   warn: (text: string) => void,

@@ -103,3 +103,10 @@ export function addressRanges(text: string): string {
   if (ranges.length > 2) throw new InvalidArgumentError("It must not be more than two ranges.");
   return text;
 }
+
+/** A number above 0, whole or not. */
+export function positive(text: string): number {
+  const value = Number(text);
+  if (value > 0 && Number.isFinite(value)) return value;
+  throw new InvalidArgumentError("It must be a number above 0.");
+}

@@ -121,7 +121,7 @@ export async function openFrontDoor(
     node: new NodeAuthorizer(references),
     ...authorizationSource(settings.access?.authorization),
   });
-  const audit = settings.access?.audit && openAudit(settings.access.audit, clock, log);
+  const audit = settings.access?.audit && openAudit(settings.access.audit, clock, log, metrics.meter);
   const tracer =
     settings.tracing &&
     (await import("../tracing/open-tracing.ts")).openTracing(settings.tracing, settings.serverId ?? "", log);

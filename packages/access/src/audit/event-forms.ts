@@ -1,0 +1,36 @@
+/** Other forms of an event than its whole JSON. Both read that again: only who asks for them pays. */
+import { goJson, goQuote, type JsonObject, numberIn, objectIn, stringIn, stringsIn } from "@quorate/object";
+
+/** The event, without its bodies where it has more bytes with them; undefined where it has even then. */
+export function truncatedEvent(text: string, bytesMax: number): string | undefined {
+  if (Buffer.byteLength(text) <= bytesMax) return text;
+  const { requestObject, responseObject, ...event } = JSON.parse(text) as JsonObject;
+  event.annotations = { ...objectIn(event, "annotations"), "audit.k8s.io/truncated": "true" };
+  const short = goJson(event);
+  return Buffer.byteLength(short) <= bytesMax ? short : undefined;
+}
+
+/** The line of `--audit-log-format=legacy`. */
+export function legacyLine(text: string): string {
+  const event = JSON.parse(text) as JsonObject;
+  const groupsOf = (user: unknown) =>
+    stringsIn(user, "groups")
+      .map((group) => goQuote(group))
+      .join(",");
+  const fields = {
+    id: stringIn(event, "auditID"),
+    stage: stringIn(event, "stage"),
+    ip: stringsIn(event, "sourceIPs")[0] ?? "<unknown>",
+    method: stringIn(event, "verb"),
+    user: stringIn(event.user, "username") || "<none>",
+    groups: groupsOf(event.user) || "<none>",
+    as: stringIn(event.impersonatedUser, "username") || "<self>",
+    asgroups: groupsOf(event.impersonatedUser) || "<lookup>",
+    "user-agent": stringIn(event, "userAgent"),
+    namespace: stringIn(event.objectRef, "namespace") || "<none>",
+    uri: stringIn(event, "requestURI"),
+    response: event.responseStatus ? String(numberIn(event.responseStatus, "code")) : "<deferred>",
+  };
+  const pairs = Object.entries(fields).map(([name, value]) => `${name}=${goQuote(value)}`);
+  return `${stringIn(event, "requestReceivedTimestamp")} AUDIT: ${pairs.join(" ")}`;
+}
