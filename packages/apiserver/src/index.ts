@@ -7,6 +7,7 @@ export type { FaultSource, OrderedFault } from "./chain/fault-filter.ts";
 export { originProblem } from "./chain/origin-problem.ts";
 export type { NamedCertificate } from "./connection/named-certificates.ts";
 export type * from "./connection/serving-rules.ts";
+export { egressConnect } from "./egress/egress-connect.ts";
 export type * from "./egress/egress-settings.ts";
 export type * from "./endpoints/host-routes.ts";
 export type * from "./flow/flow-view.ts";

@@ -17,7 +17,7 @@ import type { SchemaRegistry } from "@quorate/schema";
 import type { Authorizer } from "../authorization/authorizer.ts";
 import type { RbacAuthorizer } from "../authorization/rbac/rbac-authorizer.ts";
 import { RoleEscalation } from "../authorization/rbac/role-escalation.ts";
-import type { FindEndpoint } from "../webhook/client-config.ts";
+import type { ServiceRoute } from "../webhook/client-config.ts";
 import type { Admission, AdmissionPlugin } from "./admission.ts";
 import { AdmissionChain } from "./admission-chain.ts";
 import type { AdmissionSettings } from "./admission-settings.ts";
@@ -63,7 +63,7 @@ import { StorageObjectInUseProtection } from "./storage/storage-object-in-use-pr
 import { webhookPlugins } from "./webhooks/webhook-plugins.ts";
 
 /** What the plugins work with, and which of them are on. */
-export interface BuiltinAdmissionOptions extends AdmissionSettings {
+export interface BuiltinAdmissionOptions extends AdmissionSettings, ServiceRoute {
   readonly stores: ObjectStores;
   readonly authorizer: Authorizer;
   /** Whose roles bound what a user may grant; absent: whoever may write roles may grant anything. */
@@ -74,8 +74,6 @@ export interface BuiltinAdmissionOptions extends AdmissionSettings {
   readonly convert?: ConvertObjects;
   /** Policies and webhooks from files, by plugin. */
   readonly manifests?: ManifestSources;
-  /** Where webhooks behind services are, if not at their cluster IPs. */
-  readonly findEndpoint?: FindEndpoint | undefined;
   /** Tells this server apart from others in metrics about them. */
   readonly serverId?: string;
   readonly clock?: Clock;

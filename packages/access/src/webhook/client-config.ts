@@ -2,10 +2,12 @@
  * Where a webhook is that objects of the API describe by a `clientConfig`: a URL, or a service that shows a
  * certificate for its name. Clients are kept, so that calls share connections.
  */
+
 import { CodedError, messageOf } from "@quorate/base";
 import { numberIn, objectIn, objectsIn, stringIn } from "@quorate/object";
 import type { StoredObject } from "@quorate/registry";
 import type { ObjectLookup } from "../admission/object-lookup.ts";
+import type { Connect } from "./http/connection-pool.ts";
 import { WebhookClient, type WebhookEndpoint } from "./webhook-client.ts";
 import type { WebhookCredentials } from "./webhook-credentials.ts";
 
@@ -20,18 +22,24 @@ export interface WebhookAddress {
 }
 
 /** Finds an endpoint of a service, with every call anew; rejects with the reason where there is none. */
-export type FindEndpoint = (service: {
+type FindEndpoint = (service: {
   readonly namespace: string;
   readonly name: string;
   readonly port: number;
 }) => Promise<WebhookAddress>;
 
+/** How webhooks behind services are reached. Those with a URL are always asked directly. */
+export interface ServiceRoute {
+  /** Where cluster IPs lead nowhere; absent: services are reached by theirs. */
+  readonly findEndpoint?: FindEndpoint;
+  /** Where the cluster's network is behind a proxy. */
+  readonly connect?: Connect;
+}
+
 /** What webhooks are found and greeted with. */
-export interface ConfiguredWebhooksOptions {
+export interface ConfiguredWebhooksOptions extends ServiceRoute {
   /** Who we are towards which server. */
   readonly credentials?: WebhookCredentials | undefined;
-  /** Where cluster IPs lead nowhere; absent: services are reached by theirs. */
-  readonly findEndpoint?: FindEndpoint | undefined;
 }
 
 /** The client that a configuration was given last, and what it was made for. */
@@ -103,7 +111,8 @@ export class ConfiguredWebhooks {
     if (server === undefined) {
       const [oldest] = this.#servers.keys();
       if (this.#servers.size >= SERVERS_MAX) this.#forget(oldest!);
-      server = new WebhookClient(endpoint);
+      const isService = endpoint.knownAs !== undefined;
+      server = new WebhookClient(endpoint, undefined, isService ? this.#options.connect : undefined);
       this.#servers.set(key, server);
     }
     return server;

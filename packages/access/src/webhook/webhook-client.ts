@@ -4,7 +4,7 @@
  */
 import { CodedError } from "@quorate/base";
 import type { HttpAnswer } from "./http/answer-reader.ts";
-import { ConnectionPool } from "./http/connection-pool.ts";
+import { type Connect, ConnectionPool } from "./http/connection-pool.ts";
 
 /** Where a webhook is and how we show who we are: a cluster and user of a kubeconfig, files read. */
 export interface WebhookEndpoint {
@@ -50,8 +50,8 @@ export class WebhookClient {
   /** Of the URL, with its query. */
   readonly path: string;
 
-  /** `shares`: a client of the same server, whose connections it uses. */
-  constructor(endpoint: WebhookEndpoint, shares?: WebhookClient) {
+  /** `shares`: a client of the same server, whose connections it uses. `connect`: see PoolTarget. */
+  constructor(endpoint: WebhookEndpoint, shares?: WebhookClient, connect?: Connect) {
     this.#endpoint = endpoint;
     const { protocol, hostname, port, host, pathname, search } = new URL(endpoint.url);
     const isSecure = protocol === "https:";
@@ -59,6 +59,7 @@ export class WebhookClient {
     const target = {
       host: hostname.replace(/^\[|\]$/g, ""),
       port: port === "" ? (isSecure ? HTTPS_PORT : HTTP_PORT) : Number(port),
+      connect,
       tls: isSecure ? { ca, cert, key, serverName, skipsVerification } : undefined,
     };
     this.#pool = shares === undefined ? new ConnectionPool(target) : shares.#pool;

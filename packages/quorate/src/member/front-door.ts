@@ -35,7 +35,7 @@ import type { ServiceAccountKeys } from "../certificates/read-credentials.ts";
 import { authorizationSource } from "../flags/authorization-flags.ts";
 import type { FrontDoorSettings } from "./front-door-settings.ts";
 import { type DoorState, healthChecks } from "./health-checks.ts";
-import { findEndpointFor, openAdmission } from "./open-admission.ts";
+import { openAdmission, serviceRouteOf } from "./open-admission.ts";
 import { openAuthenticationOf } from "./open-authentication.ts";
 
 /** What a front door stands on. */
@@ -96,8 +96,7 @@ export function openStores(
     convert: (request) => convertByWebhook(webhooks, request),
     isStale: encryption?.isStale,
   });
-  const findEndpoint = findEndpointFor(settings, stores, random);
-  const webhooks = new ConfiguredWebhooks(new ObjectLookup(stores), { findEndpoint });
+  const webhooks = new ConfiguredWebhooks(new ObjectLookup(stores), serviceRouteOf(settings, stores, random));
   return stores;
 }
 

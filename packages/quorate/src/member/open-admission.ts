@@ -6,12 +6,12 @@ import {
   builtinAdmission,
   ConfiguredWebhooks,
   convertByWebhook,
-  type FindEndpoint,
   type ManifestSources,
   ObjectLookup,
   type RbacAuthorizer,
+  type ServiceRoute,
 } from "@quorate/access";
-import { ServiceResolver } from "@quorate/apiserver";
+import { egressConnect, ServiceResolver } from "@quorate/apiserver";
 import { CodedError, hasCode, messageOf, type Random } from "@quorate/base";
 import { stringIn } from "@quorate/object";
 import type { ObjectStores } from "@quorate/registry";
@@ -27,12 +27,12 @@ export type AdmissionGround = Pick<FrontDoorGround, "stores" | "schema" | "clock
  * stops it. Rejects with BAD_FLAGS that names the file that can't be one of rules.
  */
 export async function openAdmission(
-  settings: Pick<FrontDoorSettings, "admission" | "proxying" | "serverId">,
+  settings: Pick<FrontDoorSettings, "admission" | "proxying" | "egress" | "serverId">,
   { stores, schema, clock, random, log }: AdmissionGround,
   { authorizer, rbac }: { readonly authorizer: Authorizer; readonly rbac?: RbacAuthorizer },
 ): Promise<Admission> {
-  const findEndpoint = findEndpointFor(settings, stores, random);
-  const conversions = new ConfiguredWebhooks(new ObjectLookup(stores), { findEndpoint });
+  const route = serviceRouteOf(settings, stores, random);
+  const conversions = new ConfiguredWebhooks(new ObjectLookup(stores), route);
   const admission = builtinAdmission({
     ...settings.admission,
     stores,
@@ -41,7 +41,7 @@ export async function openAdmission(
     clock,
     random,
     log,
-    findEndpoint,
+    ...route,
     rbac,
     convert: (request) => convertByWebhook(conversions, request),
     manifests: manifestsOf(settings.admission),
@@ -57,15 +57,14 @@ export async function openAdmission(
   return admission;
 }
 
-/** Where webhooks behind services are asked; undefined: at the cluster IPs. */
-export function findEndpointFor(
-  { proxying }: Pick<FrontDoorSettings, "proxying">,
+/** How webhooks behind services are reached. */
+export function serviceRouteOf(
+  { proxying, egress }: Pick<FrontDoorSettings, "proxying" | "egress">,
   stores: ObjectStores,
   random: Random,
-): FindEndpoint | undefined {
-  if (!proxying?.toEndpoints) return undefined;
-  const addresses = new ServiceResolver(stores, random, true);
-  return (service) => addresses.of(service);
+): ServiceRoute {
+  const resolver = proxying?.toEndpoints ? new ServiceResolver(stores, random, true) : undefined;
+  return { findEndpoint: resolver && ((service) => resolver.of(service)), connect: egressConnect(egress) };
 }
 
 function manifestsOf({ configurations = {} }: AdmissionSettings = {}): ManifestSources {

@@ -4,7 +4,13 @@
  * one inside a test's process.
  */
 import { alwaysAllowAuthorizer, ServiceAccountTokens } from "@quorate/access";
-import { HostMetrics, RemoteServers, type RunningApiServer, type TlsMaterial } from "@quorate/apiserver";
+import {
+  egressConnect,
+  HostMetrics,
+  RemoteServers,
+  type RunningApiServer,
+  type TlsMaterial,
+} from "@quorate/apiserver";
 import { type Clock, type Random, startTimer } from "@quorate/base";
 import {
   type AuthenticationInfo,
@@ -189,6 +195,7 @@ export async function serveApi(options: ServeApiOptions): Promise<RunningApi> {
       stores,
       random: options.random,
       settings: options.proxying ?? {},
+      connect: egressConnect(options.egress),
       proxyClient: () => tls.proxyClient,
     });
     // What these loops may do is not in question: there are no roles to ask.

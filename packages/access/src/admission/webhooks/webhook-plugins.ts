@@ -3,7 +3,7 @@ import type { Clock, Log } from "@quorate/base";
 import type { ConvertObjects, ObjectStores } from "@quorate/registry";
 import type { SchemaRegistry } from "@quorate/schema";
 import type { Authorizer } from "../../authorization/authorizer.ts";
-import { ConfiguredWebhooks, type FindEndpoint } from "../../webhook/client-config.ts";
+import { ConfiguredWebhooks, type ServiceRoute } from "../../webhook/client-config.ts";
 import { WebhookCredentials, type WebhookUsers } from "../../webhook/webhook-credentials.ts";
 import type { AdmissionPlugin } from "../admission.ts";
 import { findManifests, type ManifestSources } from "../manifests/static-manifests.ts";
@@ -17,7 +17,7 @@ import { WebhookCaller } from "./webhook-caller.ts";
 import { WebhookMetrics, type WebhookType } from "./webhook-metrics.ts";
 
 /** What they stand on. */
-export interface WebhookPluginOptions {
+export interface WebhookPluginOptions extends ServiceRoute {
   readonly stores: ObjectStores;
   readonly schema: SchemaRegistry;
   readonly authorizer: Authorizer;
@@ -28,8 +28,6 @@ export interface WebhookPluginOptions {
   readonly convert?: ConvertObjects;
   /** Directories with rules that are not stored. */
   readonly manifests?: ManifestSources;
-  /** See ConfiguredWebhooksOptions. */
-  readonly findEndpoint?: FindEndpoint | undefined;
   /** Tells this server apart from others in metrics about them. */
   readonly serverId?: string;
   /** Who we are towards webhooks; nobody where absent. */
@@ -63,6 +61,7 @@ export function webhookPlugins(
     const clients = new ConfiguredWebhooks(objects, {
       credentials: users && new WebhookCredentials(users),
       findEndpoint: options.findEndpoint,
+      connect: options.connect,
     });
     const metrics = new WebhookMetrics(type);
     const manifests = findManifests(options.manifests, { schema, clock, log, serverId });

@@ -6,18 +6,25 @@
  * It stands here instead of node:https because a webhook is asked with every write: a call costs a third of
  * the CPU.
  */
+
 import { connect as connectPlain, isIP, type Socket } from "node:net";
+import type { Duplex } from "node:stream";
 import { connect as connectSecure, type SecureContext } from "node:tls";
 import Bottleneck from "bottleneck";
 import { contextOf, systemContext } from "../system-authorities.ts";
 import type { HttpAnswer } from "./answer-reader.ts";
-import { Connection } from "./connection.ts";
+import { Connection, type ConnectionWatch } from "./connection.ts";
 import { TransportError, transportError } from "./transport-error.ts";
+
+/** Another way to a server than TCP from here. */
+export type Connect = (host: string, port: number) => Promise<Duplex>;
 
 /** Who is at the other end. PEM texts; the system's authorities where `ca` is absent. */
 export interface PoolTarget {
   readonly host: string;
   readonly port: number;
+  /** For TLS to go through; absent: it is reached directly. */
+  readonly connect?: Connect;
   /** Absent: plain HTTP. */
   readonly tls?: {
     readonly ca?: string | undefined;
@@ -203,10 +210,8 @@ export class ConnectionPool {
       ended();
       this.#dialMore();
     }, SLOW_DIAL_MS).unref();
-    const { tls, ...address } = this.#target;
-    const socket = tls === undefined ? connectPlain(address) : this.#secure(tls);
-    const connection = new Connection(socket, tls === undefined ? "connect" : "secureConnect", {
-      opened: () => {
+    void this.#connect({
+      opened: (connection) => {
         ended();
         this.#failures = 0;
         this.#release(connection, IDLE_MS);
@@ -217,13 +222,28 @@ export class ConnectionPool {
         this.#refuse(transportError("connect", error, this.#address), begunAt);
         this.#dialMore();
       },
-      closed: () => {
+      closed: (connection) => {
         this.#open.delete(connection);
         const at = this.#idle.indexOf(connection);
         if (at >= 0) this.#idle.splice(at, 1);
       },
     });
-    this.#open.add(connection);
+  }
+
+  /** Whatever goes wrong is told to `watch`, certificates that can't be read too. */
+  async #connect(watch: ConnectionWatch): Promise<void> {
+    const { host, port, tls, connect } = this.#target;
+    let ground: Duplex | undefined;
+    try {
+      ground = await connect?.(host, port);
+      // The TLS socket on it is told; an error without a listener would end the process.
+      ground?.on("error", () => {});
+      const socket = tls === undefined ? connectPlain({ host, port }) : this.#secure(tls, ground);
+      this.#open.add(new Connection(socket, tls === undefined ? "connect" : "secureConnect", watch));
+    } catch (error) {
+      ground?.destroy();
+      watch.unreachable(error);
+    }
   }
 
   /**
@@ -239,16 +259,17 @@ export class ConnectionPool {
     }
   }
 
-  #secure(tls: NonNullable<PoolTarget["tls"]>): Socket {
+  #secure(tls: NonNullable<PoolTarget["tls"]>, ground: Duplex | undefined): Socket {
     const { host, port } = this.#target;
     const { ca, cert, key, serverName = host, skipsVerification } = tls;
     this.#context ??= ca || cert ? contextOf({ ca, cert, key }) : systemContext();
     const socket = connectSecure({
       host,
       port,
+      socket: ground,
       secureContext: this.#context,
       ...(isIP(serverName) === 0 && { servername: serverName }),
-      ...(this.#session && { session: this.#session }),
+      session: this.#session,
       rejectUnauthorized: !skipsVerification,
       ALPNProtocols: ["http/1.1"],
     });
