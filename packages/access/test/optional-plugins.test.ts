@@ -248,3 +248,24 @@ test(
     );
   }),
 );
+
+test(
+  "where privileged containers are not allowed, pods and their templates are refused",
+  withFixture(
+    async (t, { admit, add }) => {
+      await add({ kind: "ServiceAccount", apiVersion: "v1", metadata: { name: "default" } });
+      const spec = { containers: [{ name: "c", image: "i", securityContext: { privileged: true } }] };
+      const why = "spec.containers[0].securityContext.privileged: Forbidden: disallowed by cluster policy";
+      t.is(await messageOf(t, () => admit(pod(spec))), `Pod "p" is invalid: ${why}`);
+      const job = {
+        kind: "Job",
+        apiVersion: "batch/v1",
+        metadata: { name: "j" },
+        spec: { template: { spec } },
+      };
+      t.is(await messageOf(t, () => admit(job)), `Job.batch "j" is invalid: spec.template.${why}`);
+      await t.notThrowsAsync(admit(pod()));
+    },
+    { allowsPrivileged: false },
+  ),
+);

@@ -57,8 +57,8 @@ export class Exchange extends StageTimes {
   commit: CommitTimes | undefined;
   /** Whom it has waited for, by name; absent: for nobody. */
   calls: RecordedCall[] | undefined;
-  /** What its answer tells a browser of another origin's page; absent: nothing. */
-  corsHeaders: OutgoingHttpHeaders | undefined;
+  /** What its answer tells browsers, of origins and of TLS; absent: nothing. */
+  browserHeaders: OutgoingHttpHeaders | undefined;
   /** Absent where it is not traced. */
   trace: TraceContext | undefined;
   /** Somebody wants to know where its time goes, however little it is. */
@@ -187,7 +187,7 @@ export class Exchange extends StageTimes {
     };
     if (contentType !== "") headers["content-type"] = contentType;
     if (this.challenge !== undefined) headers["www-authenticate"] = this.challenge;
-    if (this.corsHeaders !== undefined) Object.assign(headers, this.corsHeaders);
+    if (this.browserHeaders !== undefined) Object.assign(headers, this.browserHeaders);
     const { ticket } = this;
     if (ticket !== undefined) {
       headers["x-kubernetes-pf-flowschema-uid"] = ticket.flow.schema.uid;

@@ -27,6 +27,7 @@ import { MetricsFilter } from "./chain/metrics-filter.ts";
 import { PanicGuard } from "./chain/panic-guard.ts";
 import { RequestInfoFilter } from "./chain/request-info-filter.ts";
 import { TimingFilter } from "./chain/timing-filter.ts";
+import { transportSecurityFilter } from "./chain/transport-security-filter.ts";
 import { ConnectionCertificates } from "./connection/connection-certificates.ts";
 import { ConnectionTimes } from "./connection/connection-times.ts";
 import { SecureListener } from "./connection/secure-listener.ts";
@@ -94,6 +95,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
     inFlight,
     ...(limits.goawayChance > 0 ? [new GoawayFilter(limits.goawayChance, options.random)] : []),
     new DeadlineFilter(clock, limits.requestTimeoutMs),
+    ...(options.rules?.transportSecurity ? [transportSecurityFilter(options.rules.transportSecurity)] : []),
     ...(cors ? [new cors.CorsFilter(options.rules!.corsOrigins!)] : []),
     ...(options.audit ? [new RefusalAuditFilter(options.audit, clock)] : []),
     new AuthenticationFilter({

@@ -32,7 +32,8 @@ test("versions, suites and protocols of a connection are those that were chosen"
   await t.throwsAsync(shake(modern, { maxVersion: "TLSv1.2" }));
   t.is((await shake(modern, { ALPNProtocols })).protocol, "http/1.1");
   const ciphers = "ECDHE-ECDSA-AES256-GCM-SHA384";
-  const choosy = await serve(t, { rules: { ciphers } });
+  const choosy = await serve(t, { rules: { ciphers, curves: "P-256" } });
+  await t.throwsAsync(shake(choosy, { ecdhCurve: "X25519" }));
   await t.throwsAsync(shake(choosy, { maxVersion: "TLSv1.2", ciphers: "ECDHE-ECDSA-AES128-GCM-SHA256" }));
   t.is((await shake(choosy, { maxVersion: "TLSv1.2" })).cipher, ciphers);
 });
@@ -66,7 +67,9 @@ test("a client gets the certificate of the name that it asks for, also once it i
 });
 
 test("pages of allowed origins may ask, those of others are told nothing", async (t) => {
-  const started = await serve(t, { rules: { corsOrigins: ["//example\\.com(:|$)"] } });
+  const started = await serve(t, {
+    rules: { corsOrigins: ["//example\\.com(:|$)"], transportSecurity: "max-age=1" },
+  });
   const [admin, nobody] = [started.admin, undefined].map(
     (identity) => new ApiClient(started.server.url, started.ca, identity),
   );
@@ -81,6 +84,7 @@ test("pages of allowed origins may ask, those of others are told nothing", async
   t.regex(String(asked.headers["access-control-allow-methods"]), /PATCH/);
   const read = await admin!.get(CONFIG_MAPS, { origin });
   t.is(read.status, 200);
+  t.is(read.headers["strict-transport-security"], "max-age=1");
   t.is(read.headers["access-control-allow-credentials"], "true");
   const other = await admin!.get(CONFIG_MAPS, { origin: "https://example.com.evil.org" });
   t.false("access-control-allow-origin" in other.headers);

@@ -8,7 +8,7 @@ import { issueAuthority, issueCertificate } from "./support/certificates.ts";
 
 test("webhooks behind services are asked through the cluster's proxy", async (t) => {
   const authority = await issueAuthority("hooks");
-  const { cert, key } = await issueCertificate(authority, "CN=hook.ns.svc");
+  const { cert, key } = await issueCertificate(authority, "CN=hook", "hook.ns.svc");
   const server = createServer({ cert, key }, (_request, response) => response.end("{}"));
   await once(server.listen(0, "127.0.0.1"), "listening");
   const dialled: string[] = [];

@@ -58,8 +58,8 @@ test("serve takes kube-apiserver's flags in the ways that they are written", (t)
 
 test("flags without effect are named, those that would be a promise are refused", (t) => {
   const read = (...args: string[]) => checkApiserverFlags(parseServe(...args));
-  t.deepEqual(read("--allow-privileged", "--storage-backend=etcd3", "--watch-cache=false"), [
-    "allow-privileged",
+  t.deepEqual(read("--profiling", "--storage-backend=etcd3", "--watch-cache=false"), [
+    "profiling",
     "storage-backend",
     "watch-cache",
   ]);

@@ -30,6 +30,8 @@ export interface AdmissionSettings extends PluginChoice {
   readonly imagePolicyServer?: WebhookEndpoint;
   /** How long pods stay on nodes that are gone. */
   readonly tolerationSeconds?: TolerationSeconds;
+  /** Whether containers may be privileged; absent: they may. */
+  readonly allowsPrivileged?: boolean;
 }
 
 const GROUP = "apiserver.config.k8s.io";

@@ -2,6 +2,7 @@
  * The built-in plugins as one chain, in the reference's fixed order. Flags turn single plugins on and off by
  * name; only those that are on are made.
  */
+
 import {
   type Clock,
   CodedError,
@@ -44,6 +45,7 @@ import { PodSecurity } from "./pod-security/pod-security.ts";
 import { type PodSecurityConfiguration, readPodSecurity } from "./pod-security/pod-security-configuration.ts";
 import { AlwaysPullImages } from "./pods/always-pull-images.ts";
 import { DefaultTolerationSeconds } from "./pods/default-toleration-seconds.ts";
+import { DenyPrivileged } from "./pods/deny-privileged.ts";
 import { ExtendedResourceToleration } from "./pods/extended-resource-toleration.ts";
 import { ImagePolicyWebhook, readImagePolicy } from "./pods/image-policy-webhook.ts";
 import { LimitPodHardAntiAffinityTopology } from "./pods/limit-pod-hard-anti-affinity-topology.ts";
@@ -100,9 +102,8 @@ export function builtinAdmission(options: BuiltinAdmissionOptions): Admission {
   // No flag turns these off: they are part of what roles mean.
   const access = schema && new ParameterAccess(authorizer, schema, new ObjectLookup(stores));
   const escalation = rbac && new RoleEscalation(rbac, authorizer);
-  const first = access === undefined ? [] : [access];
-  const last = escalation === undefined ? [] : [escalation];
-  return new AdmissionChain([...first, ...plugins, ...last]);
+  const privileges = options.allowsPrivileged === false ? new DenyPrivileged() : undefined;
+  return new AdmissionChain([privileges, access, ...plugins, escalation].filter((one) => one !== undefined));
 }
 
 type Makers = Readonly<Record<string, () => AdmissionPlugin>>;

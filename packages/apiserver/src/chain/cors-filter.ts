@@ -35,7 +35,11 @@ export class CorsFilter implements Filter {
   apply(exchange: Exchange): void {
     const { origin } = exchange.headers;
     if (!origin || !this.#origins.some((allowed) => allowed.test(origin) === true)) return;
-    exchange.corsHeaders = { "access-control-allow-origin": origin, ...ALLOWED };
+    exchange.browserHeaders = {
+      ...exchange.browserHeaders,
+      "access-control-allow-origin": origin,
+      ...ALLOWED,
+    };
     if (exchange.method === "OPTIONS") exchange.answerEmpty(NO_CONTENT);
   }
 }

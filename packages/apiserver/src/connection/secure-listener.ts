@@ -197,8 +197,8 @@ export class SecureListener {
 }
 
 function secureOptions({ cert, key, clientCa, proxyCa }: TlsMaterial, rules: ServingRules) {
-  const { minVersion = "TLSv1.2", ciphers } = rules;
-  const common = { cert, key, minVersion, ...(ciphers !== undefined && { ciphers }) };
+  const { minVersion = "TLSv1.2", ciphers, curves } = rules;
+  const common = { cert, key, minVersion, ecdhCurve: curves, ...(ciphers !== undefined && { ciphers }) };
   if (proxyCa === undefined) return { ...common, ca: clientCa };
   // A resumed session no longer has the certificates between a client's and its authority, which tell whether
   // it is a user's or a proxy's.

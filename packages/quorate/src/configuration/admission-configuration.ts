@@ -50,10 +50,8 @@ export async function readAdmissionSettings(flags: AdmissionFlags): Promise<Admi
     enabled,
     disabled,
     configurations,
-    tolerationSeconds: {
-      notReady,
-      unreachable,
-    },
+    tolerationSeconds: { notReady, unreachable },
+    allowsPrivileged: flags.allowPrivileged,
     ...(file !== undefined && (await serversIn(file, configurations))),
   };
 }

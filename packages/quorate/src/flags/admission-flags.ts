@@ -1,6 +1,6 @@
 /** The flags of `quorate serve` for admission, with kube-apiserver's names and defaults. */
 import type { FlagRow } from "./flag-rows.ts";
-import { integer, list } from "./flag-values.ts";
+import { boolean, integer, list } from "./flag-values.ts";
 
 /** What commander hands over. */
 export interface AdmissionFlags {
@@ -10,6 +10,7 @@ export interface AdmissionFlags {
   readonly admissionControlConfigFile?: string;
   readonly defaultNotReadyTolerationSeconds?: number;
   readonly defaultUnreachableTolerationSeconds?: number;
+  readonly allowPrivileged?: boolean;
 }
 
 /** Listed with the flags of the API. */
@@ -21,6 +22,7 @@ export const ADMISSION_FLAGS: readonly FlagRow[] = [
   ],
   ["--disable-admission-plugins <names>", "admission plugins that are on by default", list],
   ["--admission-control <names>", "all admission plugins that are to run; better use the two above", list],
+  ["--allow-privileged [boolean]", "whether containers may be privileged (default: true)", boolean],
   ["--admission-control-config-file <file>", "what admission plugins are set up with"],
   [
     "--default-not-ready-toleration-seconds <seconds>",
@@ -36,7 +38,11 @@ export const ADMISSION_FLAGS: readonly FlagRow[] = [
 
 /** As commander names them. */
 export const ADMISSION_FLAG_NAMES: readonly (keyof AdmissionFlags)[] = [
-  ...(["enableAdmissionPlugins", "disableAdmissionPlugins", "admissionControlConfigFile"] as const),
+  "enableAdmissionPlugins",
+  "disableAdmissionPlugins",
   "admissionControl",
-  ...(["defaultNotReadyTolerationSeconds", "defaultUnreachableTolerationSeconds"] as const),
+  "admissionControlConfigFile",
+  "defaultNotReadyTolerationSeconds",
+  "defaultUnreachableTolerationSeconds",
+  "allowPrivileged",
 ];

@@ -8,7 +8,8 @@ import { type Command, Option } from "commander";
 
 /** Taken, and without effect: tuning of what is done in another way here, or the only value there is. */
 const IGNORED: Readonly<Record<string, string>> = {
-  "allow-privileged": "pods are stored, not run",
+  "allow-metric-labels": "metrics have the labels that they have",
+  "allow-metric-labels-manifest": "metrics have the labels that they have",
   "audit-log-batch-max-size": "events of one turn are one write",
   "audit-log-batch-max-wait": "events of one turn are one write",
   "audit-log-batch-throttle-burst": "events of one turn are one write",
@@ -22,6 +23,8 @@ const IGNORED: Readonly<Record<string, string>> = {
   "coordinated-leadership-renew-deadline": "the store's leader leads",
   "coordinated-leadership-retry-period": "the store's leader leads",
   "delete-collection-workers": "deletions of a collection share log batches",
+  "disabled-metrics": "all metrics are served",
+  "emulation-forward-compatible": "one Kubernetes release is served",
   "etcd-count-metric-poll-period": "counts are always current",
   "etcd-db-metric-poll-interval": "sizes are always current",
   "etcd-healthcheck-timeout": "two seconds, as the reference's default",
@@ -34,9 +37,14 @@ const IGNORED: Readonly<Record<string, string>> = {
   "log-flush-frequency": "lines are written at once",
   "log-text-info-buffer-size": "lines are written at once",
   "log-text-split-stream": "the log is one stream",
+  "peer-advertise-ip": "every member serves every resource",
+  "peer-advertise-port": "every member serves every resource",
+  "peer-ca-file": "every member serves every resource",
   "permit-address-sharing": "the port is the member's own",
   "permit-port-sharing": "the port is the member's own",
   profiling: "Node's own tools profile it",
+  "runtime-config-emulation-forward-compatible": "one Kubernetes release is served",
+  "show-hidden-metrics-for-version": "all metrics are served",
   "shutdown-send-retry-after": "clients are told to go by GOAWAY",
   "shutdown-watch-termination-grace-period": "watches end with the server",
   "storage-backend": "the store is part of the member",
@@ -52,6 +60,9 @@ const REFUSED: Readonly<Record<string, string>> = {
   "debug-socket-path": "there is no debug socket",
   "emulated-version": "one Kubernetes release is served",
   "enable-logs-handler": "no files of the machine are served",
+  "etcd-servers-overrides": "all resources lie in one store",
+  "max-connection-bytes-per-sec": "tunnels are not slowed down",
+  "min-compatibility-version": "one Kubernetes release is served",
 };
 
 function camel(name: string): string {
@@ -75,7 +86,7 @@ export function checkApiserverFlags(given: Readonly<Record<string, unknown>>): r
     if (given[camel(name)] === undefined) continue;
     throw new CodedError(
       "BAD_FLAGS",
-      `--${name} is a flag of kube-apiserver that has no effect yet: ${why}; leave it out`,
+      `--${name} is a flag of kube-apiserver that has no effect here: ${why}; leave it out`,
     );
   }
   return Object.keys(IGNORED).filter((name) => given[camel(name)] !== undefined);

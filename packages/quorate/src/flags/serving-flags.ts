@@ -4,6 +4,7 @@
  */
 
 import { resolve } from "node:path";
+import { createSecureContext } from "node:tls";
 import type { ServingRules } from "@quorate/apiserver";
 import { CodedError } from "@quorate/base";
 import { STORE_DEFAULTS } from "@quorate/registry/store-defaults";
@@ -20,6 +21,8 @@ type PortRange = NonNullable<MemberOptions["door"]["nodePorts"]>;
 export interface ServingFlags {
   readonly tlsMinVersion?: string;
   readonly tlsCipherSuites?: string[];
+  readonly tlsCurvePreferences?: string[];
+  readonly strictTransportSecurityDirectives?: string[];
   readonly tlsSniCertKey?: string[];
   readonly disableHttp2Serving: boolean;
   readonly corsAllowedOrigins?: string[];
@@ -45,6 +48,16 @@ const FORMER_SUITES: ReadonlySet<string> = new Set([
 ]);
 /** HTTP/2 asks for one of them. */
 const HTTP2_SUITE = /^TLS_ECDHE_(RSA|ECDSA)_WITH_AES_128_GCM_SHA256$/;
+/** OpenSSL's names of TLS's named groups, by IANA's numbers. */
+const CURVES: ReadonlyMap<string, string> = new Map([
+  ["23", "P-256"],
+  ["24", "P-384"],
+  ["25", "P-521"],
+  ["29", "X25519"],
+  ["4587", "SecP256r1MLKEM768"],
+  ["4588", "X25519MLKEM768"],
+  ["4589", "SecP384r1MLKEM1024"],
+]);
 const PORT_MAX = 65_535;
 
 function tlsVersion(text: string): string {
@@ -59,6 +72,28 @@ function cipherSuites(text: string, before: readonly string[] | undefined): stri
   const unknown = names.find((name) => !FORMER_SUITES.has(name) && openSslSuite(name) === undefined);
   if (unknown === undefined) return names;
   throw new InvalidArgumentError(`Cipher suite ${unknown} not supported or doesn't exist.`);
+}
+
+/** Numbers of key exchanges, as OpenSSL's names. */
+function curves(text: string, before: readonly string[] = []): string[] {
+  const names = list(text, undefined).map((id) => {
+    const ecdhCurve = CURVES.get(id);
+    if (!ecdhCurve) throw new InvalidArgumentError(`${id} is none of ${[...CURVES.keys()].join(", ")}.`);
+    try {
+      createSecureContext({ ecdhCurve });
+    } catch {
+      throw new InvalidArgumentError(`This Node does not have ${id} (${ecdhCurve}): use a newer one.`);
+    }
+    return ecdhCurve;
+  });
+  return [...new Set([...before, ...names])];
+}
+
+/** Those of RFC 6797, and `preload`. */
+function transportDirectives(text: string, before: readonly string[] | undefined): string[] {
+  const directives = list(text, before);
+  if (directives.every((one) => /^(max-age=\d+|includeSubDomains|preload)$/.test(one))) return directives;
+  throw new InvalidArgumentError("Each must be max-age=<seconds>, includeSubDomains or preload.");
 }
 
 /** `30000-32767`, `30000+100` or one port. */
@@ -87,6 +122,16 @@ export const SERVING_FLAGS: readonly FlagRow[] = [
     "--tls-sni-cert-key <files>",
     "certificate and key for other host names: a.crt,a.key or a.crt,a.key:*.example.com,example.com",
     texts,
+  ],
+  [
+    "--tls-curve-preferences <numbers>",
+    "key exchanges by their numbers, like 29,23 (default: Node's)",
+    curves,
+  ],
+  [
+    "--strict-transport-security-directives <list>",
+    "what browsers are told, like max-age=31536000,includeSubDomains",
+    transportDirectives,
   ],
   ["--disable-http2-serving [boolean]", "serve HTTP/1.1 alone", boolean, false],
   [
@@ -161,6 +206,8 @@ export async function servingRulesOf(
   return {
     minVersion,
     ciphers: chosen,
+    curves: flags.tlsCurvePreferences?.join(":") || undefined,
+    transportSecurity: flags.strictTransportSecurityDirectives?.join("; "),
     isHttp1Only,
     corsOrigins: corsAllowedOrigins,
   };

@@ -3,6 +3,7 @@
  * is refused; audit and warn: it is taken, and told of. Workloads are only told of: their pods are judged
  * when they come.
  */
+
 import type { Clock } from "@quorate/base";
 import {
   internalError,
@@ -19,6 +20,7 @@ import {
 import type { Meter } from "../../meter.ts";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../admission.ts";
 import type { ObjectLookup } from "../object-lookup.ts";
+import { POD_TEMPLATES } from "../pods/pod-templates.ts";
 import { refuse } from "../refusal.ts";
 import { NamespacePods } from "./namespace-pods.ts";
 import { DEFAULT_POD_SECURITY, type PodSecurityConfiguration } from "./pod-security-configuration.ts";
@@ -37,17 +39,6 @@ import {
 } from "./security-policy.ts";
 import { violationsOf } from "./security-standards.ts";
 
-/** Where the template of a workload's pods is, by `group/resource`. */
-const TEMPLATES: Readonly<Record<string, readonly string[]>> = {
-  "/podtemplates": ["template"],
-  "/replicationcontrollers": ["spec", "template"],
-  "apps/daemonsets": ["spec", "template"],
-  "apps/deployments": ["spec", "template"],
-  "apps/replicasets": ["spec", "template"],
-  "apps/statefulsets": ["spec", "template"],
-  "batch/cronjobs": ["spec", "jobTemplate", "spec", "template"],
-  "batch/jobs": ["spec", "template"],
-};
 /** These change no pod's spec. Safety: any other is judged, one that is yet to come too. */
 const HARMLESS: ReadonlySet<string> = new Set([
   ...["exec", "attach", "binding", "eviction", "log", "portforward", "proxy", "status"],
@@ -76,7 +67,7 @@ export class PodSecurity implements AdmissionPlugin {
     if (operation !== "CREATE" && operation !== "UPDATE") return false;
     const key = `${resource.group}/${resource.resource}`;
     if (key === "/pods") return !HARMLESS.has(subresource);
-    return subresource === "" && (key === "/namespaces" || TEMPLATES[key] !== undefined);
+    return subresource === "" && (key === "/namespaces" || POD_TEMPLATES[key] !== undefined);
   }
 
   measure(meter: Meter): void {
@@ -87,7 +78,7 @@ export class PodSecurity implements AdmissionPlugin {
     const { group, resource } = request.resource;
     if (group === "" && resource === "namespaces") return this.#judgeNamespace(request);
     if (group === "" && resource === "pods") return this.#judgePod(request);
-    return this.#judgeWorkload(request, TEMPLATES[`${group}/${resource}`]!);
+    return this.#judgeWorkload(request, POD_TEMPLATES[`${group}/${resource}`]!);
   }
 
   async #judgeNamespace(request: AdmissionRequest): Promise<void> {
