@@ -2,7 +2,7 @@
  * The Kv provider without replication: one store, applied at once. For tests, and for everything that needs
  * the port but no cluster. Nothing is synced: a crash of the process may lose the last writes.
  */
-import type { Clock, Timer } from "@quorate/base";
+import { type Clock, CodedError, type Timer } from "@quorate/base";
 import { checkDeleteRange, checkPut, checkRange, checkTxn } from "./check-request.ts";
 import type { Command, CommandResponse, PlainCommand } from "./command.ts";
 import type * as kv from "./kv.ts";
@@ -10,6 +10,7 @@ import { kvError } from "./kv-error.ts";
 import { LeaseExpiry } from "./lease-expiry.ts";
 import { MemoryOrderedStore } from "./memory-ordered-store.ts";
 import type { OrderedStore } from "./ordered-store.ts";
+import { SharedPast } from "./shared-past.ts";
 import { Store } from "./store.ts";
 
 /** What a LocalKv runs on. */
@@ -29,6 +30,8 @@ export class LocalKv implements kv.Kv {
   readonly #expiry: LeaseExpiry;
   #timer: Timer | undefined;
   #nextLease = 1n;
+  #past: SharedPast | undefined;
+  #isShared = false;
   #closed = false;
   #pumping = false;
 
@@ -47,6 +50,26 @@ export class LocalKv implements kv.Kv {
     return new LocalKv(store, disk, options.clock);
   }
 
+  /**
+   * A writable copy of all keys, their history and the leases, which shares what neither of the two writes.
+   * Each may outlive the other; from now on both refuse compactions with SHARED_PAST.
+   */
+  fork(clock: Clock): LocalKv {
+    this.#checkOpen();
+    const disk = new MemoryOrderedStore();
+    const past = new SharedPast(this.#store, this.#past);
+    const store = this.#store.fork(disk, past);
+    for (const { id, ttlSeconds, keys } of this.#store.leases.all()) {
+      store.leases.grant(id, ttlSeconds);
+      for (const key of keys) store.leases.move(key, 0n, id);
+    }
+    const fork = new LocalKv(store, disk, clock);
+    fork.#past = past;
+    fork.#isShared = true;
+    this.#isShared = true;
+    return fork;
+  }
+
   /** The state machine. */
   get store(): Store {
     return this.#store;
@@ -55,6 +78,7 @@ export class LocalKv implements kv.Kv {
   async range(request: kv.RangeRequest): Promise<kv.RangeResponse> {
     checkRange(request);
     this.#checkOpen();
+    this.#past?.prepare(this.#store, { op: "range", request });
     const response = this.#store.range(request);
     this.#catchUp();
     return response;
@@ -168,6 +192,10 @@ export class LocalKv implements kv.Kv {
   /** Applies any command, as a proposal that is committed at once. */
   async propose(command: Command): Promise<CommandResponse> {
     this.#checkOpen();
+    if (this.#isShared && command.op === "compact") {
+      throw new CodedError("SHARED_PAST", "a history that is shared with a fork can't be compacted");
+    }
+    this.#past?.prepare(this.#store, command);
     const result = this.#store.apply(command, { index: this.#store.appliedIndex + 1, term: 1 });
     await this.#flush();
     this.#catchUp();

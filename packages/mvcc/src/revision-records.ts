@@ -7,17 +7,28 @@ import type { KeyValue } from "./kv.ts";
 import type { OrderedStore } from "./ordered-store.ts";
 import { decodeRecord, revisionKey } from "./record.ts";
 import { RecordCache } from "./record-cache.ts";
+import type { LogVisitor } from "./revision-log.ts";
+
+/** Revisions that lie in another store: see SharedPast. */
+export interface StorePast {
+  readonly revision: number;
+  recordAt(main: number, sub: number): Uint8Array;
+  /** False where the visitor has ended the walk. */
+  walk(from: number, visit: LogVisitor): boolean;
+}
 
 /** The records of one store. */
 export class RevisionRecords {
   readonly #disk: OrderedStore;
+  readonly #past: StorePast | undefined;
   readonly #cache: RecordCache | undefined;
   /** Records of revisions from #unwrittenFrom on by their sub, for reads before the batch is handed over. */
   #unwritten: Uint8Array[][] = [];
   #unwrittenFrom = 2;
 
   /** `cacheBytes`: 0 for no cache. */
-  constructor(disk: OrderedStore, cacheBytes: number) {
+  constructor(disk: OrderedStore, cacheBytes: number, past?: StorePast) {
+    this.#past = past;
     this.#disk = disk;
     if (cacheBytes > 0) this.#cache = new RecordCache(cacheBytes);
   }
@@ -52,6 +63,7 @@ export class RevisionRecords {
         ? this.#unwritten[main - this.#unwrittenFrom]?.[sub]
         : this.#disk.getSync(revisionKey(main, sub));
     if (record) return record;
+    if (this.#past) return this.#past.recordAt(main, sub);
     const message = `the state has no record of revision ${main}.${sub}, which its index names`;
     throw new CodedError("STATE_DAMAGED", `${message}; replace this member's data`);
   }

@@ -100,11 +100,11 @@ export class SortedMap<Value> {
     }
   }
 
-  /** Notes that the weight of a key's value has changed by `difference`, at a stamp that never goes down. */
+  /** Notes that the weight of a key's value has changed by `difference`, at a stamp. */
   reweigh(key: string, difference: number, stamp: number): void {
     const chunk = this.#chunks[chunkOf(this.#chunks, key)]!;
     chunk.weight += difference;
-    chunk.stamp = stamp;
+    if (stamp > chunk.stamp) chunk.stamp = stamp;
   }
 
   /**

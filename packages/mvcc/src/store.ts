@@ -30,8 +30,8 @@ import { loadState } from "./load-state.ts";
 import type { OrderedStore, StoreWrite } from "./ordered-store.ts";
 import { readRange } from "./range-reader.ts";
 import { authKey, leaseKey, metaKey, numberBytes, pairBytes, revisionKey } from "./record.ts";
-import { RevisionLog } from "./revision-log.ts";
-import { RevisionRecords } from "./revision-records.ts";
+import { type LogVisitor, RevisionLog } from "./revision-log.ts";
+import { RevisionRecords, type StorePast } from "./revision-records.ts";
 import { HashWalk, type KvHash } from "./state-hash.ts";
 import { Transaction } from "./transaction.ts";
 import { WatchHub } from "./watch-hub.ts";
@@ -91,6 +91,7 @@ export class Store {
   readonly #disk: OrderedStore;
   readonly #options: StoreOptions;
   readonly #compaction: Compaction;
+  readonly #past: StorePast | undefined;
   #revision = 1;
   #compactRevision = 0;
   #appliedIndex = 0;
@@ -99,10 +100,11 @@ export class Store {
   #pending: StoreWrite[] = [];
   #outOfSpace = false;
 
-  private constructor(disk: OrderedStore, options: StoreOptions) {
+  private constructor(disk: OrderedStore, options: StoreOptions, past?: StorePast) {
+    this.#past = past;
     this.#disk = disk;
     this.#options = options;
-    this.records = new RevisionRecords(disk, options.cacheBytes ?? 0);
+    this.records = new RevisionRecords(disk, options.cacheBytes ?? 0, past);
     const self = this;
     this.watches = new WatchHub({
       get revision() {
@@ -111,7 +113,7 @@ export class Store {
       get compactRevision() {
         return self.#compactRevision;
       },
-      walk: (from, visit) => this.#history.walk(from, visit),
+      walk: (from, visit) => this.walk(from, visit),
       read: (main, sub) => this.records.read(main, sub),
     });
     this.auth = new AuthStore((name, record) => {
@@ -145,6 +147,21 @@ export class Store {
     store.#noteAlarms();
     if (state.compactionUnfinished) store.#compaction.start(state.compactRevision);
     return store;
+  }
+
+  /** A store on an empty disk that goes on from this one's keys, which `past` stands for. */
+  fork(disk: OrderedStore, past: StorePast): Store {
+    const store = new Store(disk, this.#options, past);
+    store.#revision = past.revision;
+    store.records.handedOver(past.revision);
+    store.#compactRevision = this.#compactRevision;
+    store.#appliedTerm = this.#appliedTerm;
+    return store;
+  }
+
+  /** Visits the writes from revision `from` on, in order, until the visitor answers false. */
+  walk(from: Revision, visit: LogVisitor): void {
+    if (this.#past?.walk(from, visit) !== false) this.#history.walk(from, visit);
   }
 
   /** The newest revision; 1 for an empty store, as in etcd. */

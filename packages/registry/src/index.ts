@@ -1,3 +1,4 @@
+export type { CacheImage } from "./cache/cache-image.ts";
 export * from "./complete-follower.ts";
 export * from "./object-follower.ts";
 export { INITIAL_EVENTS_END } from "./object-watcher.ts";

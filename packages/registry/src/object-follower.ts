@@ -29,6 +29,18 @@ export interface FollowerOptions {
 const BATCH_MAX = 200;
 const RETRY_MS = 500;
 
+const running = new WeakMap<Clock, Set<ObjectFollower>>();
+
+/**
+ * Has all followers of a clock tell what their caches know. Gives the resources of those that can't yet, as
+ * they are beginning. A control plane has a clock of its own.
+ */
+export function pullFollowers(clock: Clock): readonly string[] {
+  const followers = running.get(clock) ?? [];
+  for (const follower of followers) follower.pull();
+  return [...followers].flatMap((follower) => follower.opening ?? []);
+}
+
 /** May be started and stopped many times; after `stop` no handler is called any more. */
 export class ObjectFollower {
   readonly #options: FollowerOptions;
@@ -36,6 +48,7 @@ export class ObjectFollower {
   #watch: ObjectWatch | undefined;
   #timer: Timer | undefined;
   #stopped = true;
+  #isOpening = false;
   #isCaughtUp = false;
   /** Handlers are being called: a handler that pulls must not bring the next events before its own. */
   #isPulling = false;
@@ -48,14 +61,22 @@ export class ObjectFollower {
     this.#handlers = handlers;
   }
 
+  /** Its resource, for as long as its watch is being opened. */
+  get opening(): string | undefined {
+    return this.#isOpening ? this.#options.store.resource.resource : undefined;
+  }
+
   start(): void {
     if (!this.#stopped) return;
     this.#stopped = false;
+    const { clock } = this.#options;
+    running.set(clock, (running.get(clock) ?? new Set<ObjectFollower>()).add(this));
     void this.#open(++this.#run);
   }
 
   stop(): void {
     this.#stopped = true;
+    running.get(this.#options.clock)?.delete(this);
     this.#timer?.cancel();
     this.#watch?.close();
     this.#watch = undefined;
@@ -91,6 +112,7 @@ export class ObjectFollower {
 
   async #open(run: number): Promise<void> {
     const { store, fieldSelector } = this.#options;
+    this.#isOpening = true;
     try {
       const watch = await store.watch({
         namespace: "",
@@ -107,6 +129,8 @@ export class ObjectFollower {
       this.#pump(watch, run);
     } catch (error) {
       this.#retry(run, messageOf(error));
+    } finally {
+      if (run === this.#run) this.#isOpening = false;
     }
   }
 

@@ -6,6 +6,7 @@
 import { type Clock, CodedError, type Random, type Timer } from "@quorate/base";
 import type { Kv } from "@quorate/mvcc";
 import type { ResourceTable, SchemaRegistry } from "@quorate/schema";
+import type { CacheImage } from "./cache/cache-image.ts";
 import { ChangeFeed } from "./cache/change-feed.ts";
 import { CacheFreshness } from "./cache-freshness.ts";
 import { DefinitionFollower } from "./definitions/definition-follower.ts";
@@ -23,6 +24,8 @@ export interface ObjectStoresOptions {
   readonly schema: SchemaRegistry;
   readonly clock: Clock;
   readonly random: Random;
+  /** What the caches begin with, where `kv` is a fork; absent: they are read from it. */
+  readonly image?: CacheImage;
   /** What all keys begin with; default `/registry`. */
   readonly root?: string;
   /** How long a read may wait for the cache to catch up with the store; default 10 s. */
@@ -101,7 +104,7 @@ class KvObjectStores implements ObjectStores {
     feed.onRebuilt(() => {
       for (const watcher of this.#directory.watchers()) watcher.displace();
     });
-    this.#started = feed.start();
+    this.#started = options.image ? feed.startFrom(options.image) : feed.start();
     this.#started.catch(() => undefined);
     this.#scheduleStates();
   }
@@ -138,6 +141,10 @@ class KvObjectStores implements ObjectStores {
       recentChanges: cache.ring.end - cache.ring.first,
       watches: store.watcher.size,
     }));
+  }
+
+  image(): CacheImage {
+    return this.#feed.image();
   }
 
   ready(): Promise<void> {

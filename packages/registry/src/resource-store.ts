@@ -7,6 +7,7 @@
 import type { CommitTimes } from "@quorate/mvcc";
 import type { FieldSelector, KubernetesObject, LabelSelector } from "@quorate/object";
 import type { ResourceTable, StrategyContext, SubresourceName } from "@quorate/schema";
+import type { CacheImage } from "./cache/cache-image.ts";
 
 export type { CommitTimes };
 
@@ -215,6 +216,8 @@ export interface ObjectStores {
   ageMs(): number;
   /** Resolves once the caches know everything that was acknowledged before the call. */
   latest(): Promise<void>;
+  /** The caches as they are now, for the stores on a fork of the Kv. */
+  image(): CacheImage;
   /** Resolves once the cache has loaded; rejects where the store can't be read. */
   ready(): Promise<void>;
   close(): Promise<void>;

@@ -31,6 +31,7 @@ export function admittedStores(stores: ObjectStores, admission: FindAdmission, u
     },
     ageMs: () => stores.ageMs(),
     latest: () => stores.latest(),
+    image: () => stores.image(),
     ready: () => stores.ready(),
     close: () => stores.close(),
   };

@@ -3,7 +3,6 @@
  * is: an object that names owners, one that is held by a collector's finalizer, and those whose owner has
  * gone.
  */
-import type { Timer } from "@quorate/base";
 import { ObjectFollower, type StoredObject } from "@quorate/registry";
 import type { ResourceTable } from "@quorate/schema";
 import type { ControllerContext } from "../controller.ts";
@@ -15,10 +14,9 @@ import { FOREGROUND, ORPHAN } from "./owner-lookup.ts";
 /** Looked for in an object's bytes, so that the many objects that concern nobody are never decoded. */
 const OWNERS_MARK = Buffer.from('"ownerReferences"');
 const DELETION_MARK = Buffer.from('"deletionTimestamp"');
-/** How often the served resources are compared with those followed. */
-const RESOURCES_MS = 1_000;
 /** Events are many, short-lived, and own nothing. */
 const IGNORED = "/events";
+const DEFINITIONS = "apiextensions.k8s.io/customresourcedefinitions";
 
 /** What it feeds, and whom it tells. */
 export interface OwnerWatchOptions {
@@ -35,23 +33,16 @@ export class OwnerWatch {
   /** Owners that are held until their dependents are gone: key by uid. */
   readonly #waiting = new Map<string, string>();
   #generation = -1;
-  #timer: Timer | undefined;
 
   constructor(options: OwnerWatchOptions) {
     this.#options = options;
   }
 
   start(): void {
-    const { schema, clock } = this.#options.context;
-    if (schema.generation !== this.#generation) {
-      this.#generation = schema.generation;
-      this.#follow(storedResources(schema, ["list", "watch", "delete"]));
-    }
-    this.#timer = clock.setTimer(RESOURCES_MS, () => this.start());
+    this.#followServed();
   }
 
   stop(): void {
-    this.#timer?.cancel();
     for (const follower of this.#followers.values()) follower.stop();
     this.#followers.clear();
   }
@@ -59,6 +50,14 @@ export class OwnerWatch {
   /** Resolves once all that the caches know is in the graph. */
   async untilCaughtUp(): Promise<void> {
     await Promise.all([...this.#followers.values()].map((follower) => follower.untilCaughtUp()));
+  }
+
+  /** Resources come and go with their definitions, of which the schema knows before any follower. */
+  #followServed(): void {
+    const { schema } = this.#options.context;
+    if (schema.generation === this.#generation) return;
+    this.#generation = schema.generation;
+    this.#follow(storedResources(schema, ["list", "watch", "delete"]));
   }
 
   #follow(resources: readonly ResourceTable[]): void {
@@ -80,6 +79,7 @@ export class OwnerWatch {
           seen: (object) => this.#seen(key, object),
           gone: (object) => this.#gone(key, object),
           restarted: () => {
+            this.#followServed();
             if (!isFirst) this.#lookAtAll(key);
             isFirst = false;
           },
@@ -98,6 +98,7 @@ export class OwnerWatch {
   }
 
   #seen(resourceKey: string, object: StoredObject): void {
+    if (resourceKey === DEFINITIONS) this.#followServed();
     const { graph, due } = this.#options;
     const key = graphKeyOf(resourceKey, object.namespace, object.name);
     const known = graph.find(key);
@@ -120,6 +121,7 @@ export class OwnerWatch {
   }
 
   #gone(resourceKey: string, object: StoredObject): void {
+    if (resourceKey === DEFINITIONS) this.#followServed();
     const { graph, due } = this.#options;
     const key = graphKeyOf(resourceKey, object.namespace, object.name);
     const known = graph.find(key);

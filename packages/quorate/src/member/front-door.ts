@@ -29,7 +29,7 @@ import {
 import type { Clock, Random } from "@quorate/base";
 import type { Log } from "@quorate/controllers";
 import type { Kv } from "@quorate/mvcc";
-import { type ObjectStores, openObjectStores } from "@quorate/registry";
+import { type CacheImage, type ObjectStores, openObjectStores } from "@quorate/registry";
 import type { builtinSchema } from "@quorate/schema";
 import type { ServiceAccountKeys } from "../certificates/read-credentials.ts";
 import { authorizationSource } from "../flags/authorization-flags.ts";
@@ -81,11 +81,13 @@ export interface FrontDoor {
 export function openStores(
   settings: FrontDoorSettings,
   ground: Pick<FrontDoorGround, "kv" | "schema" | "clock" | "random" | "encryption">,
+  image?: CacheImage,
 ): ObjectStores {
   const { keyPrefix, eventTtlSeconds, serviceRanges, nodePorts } = settings;
   const { schema, clock, random, encryption } = ground;
   const stores: ObjectStores = openObjectStores({
     kv: encryption?.kv ?? ground.kv,
+    image,
     schema,
     clock,
     random,

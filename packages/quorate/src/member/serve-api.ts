@@ -22,7 +22,7 @@ import {
   startControllers,
 } from "@quorate/controllers";
 import type { Kv } from "@quorate/mvcc";
-import type { ObjectStores } from "@quorate/registry";
+import type { CacheImage, ObjectStores } from "@quorate/registry";
 import type { builtinSchema } from "@quorate/schema";
 import type { ServiceAccountKeys } from "../certificates/read-credentials.ts";
 import type { WorkersPlan } from "../workers/workers-plan.ts";
@@ -50,6 +50,8 @@ export interface LoopSettings {
 /** What the API server stands on, and how it behaves. */
 export interface ServeApiOptions extends FrontDoorSettings, LoopSettings {
   readonly kv: Kv;
+  /** See ObjectStoresOptions. */
+  readonly image?: CacheImage;
   readonly leadership: Leadership;
   readonly clock: Clock;
   readonly random: Random;
@@ -176,7 +178,7 @@ export async function serveApi(options: ServeApiOptions): Promise<RunningApi> {
   const schema = servedSchema(options.runtimeConfig);
   const metrics = new HostMetrics();
   const encryption = await openEncryptionOf(options, { ...options, schema, metrics });
-  const stores = openStores(options, { ...options, schema, encryption });
+  const stores = openStores(options, { ...options, schema, encryption }, options.image);
   try {
     await stores.ready();
     const door = await openDoor(options, { stores, schema, encryption, metrics });

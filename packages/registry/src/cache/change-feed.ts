@@ -6,6 +6,7 @@
 import type { Clock } from "@quorate/base";
 import { CodedError, hasCode, prefixEnd } from "@quorate/base";
 import type { Change, Kv, Watch, WatchBatch } from "@quorate/mvcc";
+import type { CacheImage, CacheState } from "./cache-image.ts";
 import { ObjectTree } from "./object-tree.ts";
 import { readPrefix } from "./read-prefix.ts";
 import type { ResourceCache } from "./resource-cache.ts";
@@ -27,6 +28,8 @@ export class ChangeFeed {
   #lastFound: ResourceCache | undefined;
   /** Caches that were added later and are being read: what changes meanwhile. */
   readonly #attaching = new Map<ResourceCache, Change[]>();
+  /** States of an image that no cache has asked for yet. */
+  #inherited = new Map<string, CacheState>();
   #revision = 0;
   #watch: Watch | undefined;
   #closed = false;
@@ -60,6 +63,7 @@ export class ChangeFeed {
   async attach(cache: ResourceCache): Promise<void> {
     this.#caches.set(cache.prefix, cache);
     this.#lastFound = undefined;
+    this.#inherit(cache);
     while (!this.#closed && this.#caches.get(cache.prefix) === cache && !cache.isLoaded) {
       const changes: Change[] = [];
       this.#attaching.set(cache, changes);
@@ -81,6 +85,30 @@ export class ChangeFeed {
   /** Calls back when the caches were rebuilt: their watchers have lost their place. */
   onRebuilt(callback: () => void): void {
     this.#onRebuilt.push(callback);
+  }
+
+  /** The caches as they are now, at the cost of their lists of chunks. */
+  image(): CacheImage {
+    const loaded = [...this.#caches].filter(([, cache]) => cache.isLoaded);
+    const states = [...this.#inherited, ...loaded].map(
+      ([prefix, { tree, bytes }]) => [prefix, { tree: tree.snapshot(), bytes }] as const,
+    );
+    return { revision: this.#revision, states: new Map(states) };
+  }
+
+  /** As `start`, without reading: the image is of a feed with the same caches and the same history. */
+  async startFrom({ revision, states }: CacheImage): Promise<void> {
+    this.#inherited = new Map(states);
+    this.#advance(revision);
+    for (const cache of [...this.#caches.values()]) this.#inherit(cache);
+    this.#follow();
+  }
+
+  #inherit(cache: ResourceCache): void {
+    const state = this.#inherited.get(cache.prefix);
+    if (!state) return;
+    this.#inherited.delete(cache.prefix);
+    cache.install(state.tree, this.#revision, state.bytes);
   }
 
   /** Loads and starts to follow; tries again until the store answers or the feed is closed. */
@@ -206,7 +234,11 @@ export class ChangeFeed {
 
   #applyChange(change: Change, nowMs: number): void {
     const found = this.#find(change.kv.key);
-    if (!found) return;
+    if (!found) {
+      // Safety: the change may be one of a state that waits for its cache.
+      this.#inherited.clear();
+      return;
+    }
     const { cache, key } = found;
     const attaching = this.#attaching.size > 0 ? this.#attaching.get(cache) : undefined;
     if (attaching) attaching.push(change);

@@ -30,6 +30,15 @@ export interface ResourceCacheOptions {
   readonly onChange?: ((key?: string) => void) | undefined;
 }
 
+function bytesOf(tree: ObjectTree): number {
+  let bytes = 0;
+  tree.visit("", undefined, (_key, object) => {
+    bytes += object.bytes;
+    return true;
+  });
+  return bytes;
+}
+
 /** The cache of one key prefix. */
 export class ResourceCache {
   readonly prefix: string;
@@ -83,16 +92,12 @@ export class ResourceCache {
   }
 
   /** Takes over a whole state as of `revision`: what came before in the ring is forgotten. */
-  install(tree: ObjectTree, revision: number): void {
+  install(tree: ObjectTree, revision: number, bytes = bytesOf(tree)): void {
     this.#tree = tree;
     this.#ring = new EventRing(revision);
     this.#snapshots.clear();
     this.#changedAt = revision;
-    this.#bytes = 0;
-    tree.visit("", undefined, (_key, object) => {
-      this.#bytes += object.bytes;
-      return true;
-    });
+    this.#bytes = bytes;
     this.#isLoaded = true;
     this.#onChange?.();
   }
