@@ -9,6 +9,8 @@ import type { Clock } from "@quorate/base";
 import { type AnswerSink, type RequestStream, type SwitchedConnection, wireText } from "@quorate/http2";
 import type { CommitTimes } from "@quorate/registry";
 import type { ResourceTable } from "@quorate/schema";
+import type { RequestFaults } from "./faults/fault-source.ts";
+import { loseAnswer } from "./faults/lose-answer.ts";
 import { FLOW_HEADER } from "./flow/flow-header.ts";
 import type { FlowTicket } from "./flow/flow-ticket.ts";
 import type { RequestInfo } from "./request/request-info.ts";
@@ -67,8 +69,8 @@ export class Exchange extends StageTimes {
   isLongRunning = false;
   /** How a tunnel ends that has no end of its own when the server stops; absent for all other requests. */
   endWell: (() => void) | undefined;
-  /** Its client is not to hear how it went: see FaultFilter. */
-  losesAnswer = false;
+  /** What a test has ordered for it: see FaultFilter. */
+  faults: RequestFaults | undefined;
   /** A defect of ours ended it. */
   isPanicked = false;
   /** 0 until answered. */
@@ -165,8 +167,8 @@ export class Exchange extends StageTimes {
 
   #respond(status: number, headers: OutgoingHttpHeaders, isEmpty: boolean): boolean {
     this.#began(status);
-    if (this.losesAnswer) {
-      this.request.abort();
+    if (this.faults?.lostAnswer) {
+      loseAnswer(this.request, this.faults.lostAnswer.instead);
       return false;
     }
     return this.request.respond(status, headers, isEmpty);

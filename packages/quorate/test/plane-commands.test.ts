@@ -51,7 +51,7 @@ test("the plane settles and goes back to its beginning by command", async (t) =>
 test("an order that makes no sense is refused, naming the field", async (t) => {
   const refusals = {
     '{"fault":"fire"}': /fault must be one of conflict/,
-    '{"fault":"delay","ms":"1s"}': /ms must be a whole number/,
+    '{"fault":"delay","ms":"1s"}': /ms must be a number/,
     '{"fault":"delay","chance":2}': /chance must be a number from 0 to 1/,
     '{"fault":"delay","who":"me"}': /who: there is no such field/,
     fire: /not JSON/,

@@ -1,8 +1,12 @@
+import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { createServer } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { json } from "node:stream/consumers";
 import test from "ava";
-import { ApiError, type PlainObject, startControlPlane } from "../src/index.ts";
+import { parseAllDocuments } from "yaml";
+import { ApiError, type ControlPlane, type PlainObject, startControlPlane } from "../src/index.ts";
 
 const CONFIG_MAP = { apiVersion: "v1", kind: "ConfigMap" };
 
@@ -87,4 +91,70 @@ test("what can't be read is refused by its name, and leaves nothing running", as
   });
   const noKind = { metadata: { name: "a" } } as unknown as PlainObject;
   await t.throwsAsync(startControlPlane({ objects: noKind }), { message: /without apiVersion and kind/ });
+});
+
+const WIDGET = { apiVersion: "example.com/v1", kind: "Widget" };
+
+test("a fork has the objects, past and users of its origin, and goes its own way", async (t) => {
+  await using origin = await startControlPlane({
+    crds: parseAllDocuments(WIDGETS)[0]!.toJS(),
+    users: { jane: { clusterRole: "view", namespace: "team-a" } },
+  });
+  const owner = await origin.client.create<PlainObject>({ ...WIDGET, metadata: { name: "owner" }, size: 1 });
+  const ownerReferences = [{ ...WIDGET, name: "owner", uid: owner.metadata["uid"] }];
+  await origin.client.create({ ...WIDGET, metadata: { name: "owned", ownerReferences } });
+  const asOf = origin.revision;
+  await origin.client.patch({ ...WIDGET, name: "owner" }, { size: 2 });
+  await origin.settled();
+  await using fork = await origin.fork();
+  const sizes = async ({ client }: ControlPlane, query = {}) =>
+    (await client.list(WIDGET.apiVersion, WIDGET.kind, query)).map(({ size }) => size ?? 0);
+  await origin.client.patch({ ...WIDGET, name: "owner" }, { size: 3 });
+  t.deepEqual(
+    [await sizes(fork), await sizes(fork, { asOf })],
+    [
+      [0, 2],
+      [0, 1],
+    ],
+  );
+  t.is((await fork.users["jane"]!.client.list("v1", "ConfigMap", { namespace: "team-a" })).length, 1);
+  await fork.client.delete({ ...WIDGET, name: "owner" });
+  await using second = await fork.fork();
+  await Promise.all([fork.settled(), second.settled()]);
+  t.deepEqual([await sizes(origin), await sizes(fork), await sizes(second)], [[0, 3], [], []]);
+  await origin.client.delete({ ...WIDGET, name: "owner" });
+  await origin.settled();
+  t.deepEqual(await sizes(origin), []);
+  await origin.stop();
+  await fork.reset();
+  t.deepEqual(await sizes(fork), [0, 2]);
+  await t.throwsAsync(
+    fork.until(() => 0, { timeoutMs: 1 }),
+    { message: "after 1 ms the check gave 0" },
+  );
+});
+
+test("a project's webhook configuration is led to the port of its server", async (t) => {
+  await using plane = await startControlPlane();
+  const { certificate: cert, key } = await plane.issueServer();
+  const server = createServer({ cert, key }, async (incoming, answer) => {
+    const { request, ...review } = (await json(incoming)) as { request: { uid: string } };
+    const response = { uid: request.uid, allowed: false, status: { message: `asked at ${incoming.url}` } };
+    answer.setHeader("content-type", "application/json").end(JSON.stringify({ ...review, response }));
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  t.teardown(() => server.close().closeAllConnections());
+  const hook = {
+    ...{ name: "maps.example.com", sideEffects: "None", admissionReviewVersions: ["v1"] },
+    clientConfig: { service: { namespace: "system", name: "webhook-service", path: "/judge" } },
+    rules: [{ apiGroups: [""], apiVersions: ["v1"], resources: ["configmaps"], operations: ["CREATE"] }],
+  };
+  const kind = { apiVersion: "admissionregistration.k8s.io/v1", kind: "ValidatingWebhookConfiguration" };
+  await plane.addWebhooks({ ...kind, metadata: { name: "a" }, webhooks: [hook] }, server.address() as object);
+  const map = { ...CONFIG_MAP, metadata: { name: "a" } };
+  await t.throwsAsync(plane.client.create(map), { message: /asked at \/judge/ });
+  await plane.reset();
+  await plane.client.create(map);
+  const withoutGroup = plane.addWebhooks({ resources: ["deployments"], validate: () => {} });
+  await t.throwsAsync(withoutGroup, { message: /with its group/ });
 });

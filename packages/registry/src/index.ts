@@ -1,5 +1,6 @@
 export type { CacheImage } from "./cache/cache-image.ts";
 export * from "./complete-follower.ts";
+export { statusOfKvError } from "./kv-status.ts";
 export * from "./object-follower.ts";
 export { INITIAL_EVENTS_END } from "./object-watcher.ts";
 export * from "./open-object-stores.ts";

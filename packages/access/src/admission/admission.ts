@@ -54,6 +54,8 @@ export interface AdmissionRequest extends AdmissionTarget {
   annotate?(key: string, value: string, level?: "Request"): void;
   /** Tells webhooks which trace the request is part of; absent where it is not traced. */
   readonly traceparent?: string;
+  /** Whether a test has ordered that the call of a webhook fails; absent outside of tests. */
+  isWebhookDown?(name: string): boolean;
   /** Notes who has held it up until now, and for how long. */
   waitedFor?(kind: "plugin" | "webhook" | "policy", name: string, ms: number): void;
 }

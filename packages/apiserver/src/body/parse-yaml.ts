@@ -23,8 +23,8 @@ export interface ParsedYaml {
   readonly repeated: string | undefined;
 }
 
-/** Throws a 400 with the position of the fault. */
-export function parseYaml(text: string): ParsedYaml {
+/** The documents of a text that are not empty, each with its errors. */
+export function yamlDocuments(text: string): Document[] {
   const all = parseAllDocuments(text, {
     version: "1.1",
     merge: true,
@@ -33,7 +33,12 @@ export function parseYaml(text: string): ParsedYaml {
     customTags: (tags: Tags) =>
       tags.filter((tag) => typeof tag === "string" || !(NOT_IN_GO.has(tag.tag) || isSexagesimal(tag))),
   });
-  const [document, ...more] = [...all].filter((one) => one.errors.length > 0 || !isEmpty(one));
+  return [...all].filter((one) => one.errors.length > 0 || !isEmpty(one));
+}
+
+/** Throws a 400 with the position of the fault. */
+export function parseYaml(text: string): ParsedYaml {
+  const [document, ...more] = yamlDocuments(text);
   if (document === undefined) return { value: null, repeated: undefined };
   if (more.length > 0) {
     const fix = "send each in a request of its own";

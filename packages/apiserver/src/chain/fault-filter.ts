@@ -3,27 +3,13 @@
  * authorization, so that they happen to requests that would have gone well. Only there where somebody orders.
  */
 import type { Clock } from "@quorate/base";
-import type { StatusError } from "@quorate/object";
 import type { Exchange } from "../exchange.ts";
-import type { RequestInfo } from "../request/request-info.ts";
+import type { FaultSource } from "../faults/fault-source.ts";
+import { RequestQuery } from "../request/request-query.ts";
 import { STAGE } from "../timing/stage-times.ts";
 import type { Filter } from "./filter.ts";
 
-/** What becomes of one request. */
-export type OrderedFault =
-  /** It is refused, and changes nothing. */
-  | { readonly is: "refusal"; readonly error: StatusError }
-  /** It is carried out, and its client never hears of it. */
-  | { readonly is: "lost-answer" }
-  /** It waits before it is carried out. */
-  | { readonly is: "delay"; readonly ms: number }
-  /** Its connection breaks after so long: for watches. */
-  | { readonly is: "break"; readonly afterMs: number };
-
-/** Says what happens to a request; undefined: nothing. */
-export type FaultSource = (info: RequestInfo, userAgent: string) => OrderedFault | undefined;
-
-/** Asks the source for every request. */
+/** Asks the source for every request for a resource. */
 export class FaultFilter implements Filter {
   readonly name = "faults";
   readonly stage = STAGE.work;
@@ -36,19 +22,39 @@ export class FaultFilter implements Filter {
   }
 
   apply(exchange: Exchange): void | Promise<void> {
-    const fault = this.#source(exchange.info, exchange.headers["user-agent"] ?? "");
-    if (fault === undefined) return;
-    if (fault.is === "refusal") throw fault.error;
-    if (fault.is === "lost-answer") {
-      exchange.losesAnswer = true;
-      return;
-    }
-    if (fault.is === "delay") {
-      return new Promise((resolve) => {
-        this.#clock.setTimer(fault.ms, resolve);
-      });
-    }
-    const timer = this.#clock.setTimer(fault.afterMs, () => exchange.abort());
-    exchange.sink.on("close", () => timer.cancel());
+    if (!exchange.info.isResource || exchange.isClosed) return;
+    const faults = this.#source({
+      info: exchange.info,
+      userAgent: exchange.headers["user-agent"] ?? "",
+      oldestRevision: oldestRevisionFor(exchange),
+      onClose: (closed) => void exchange.sink.on("close", closed),
+      drop: (afterMs) => {
+        const timer = this.#clock.setTimer(afterMs, () => exchange.abort());
+        exchange.sink.on("close", () => timer.cancel());
+      },
+    });
+    if (faults === undefined) return;
+    exchange.faults = faults;
+    const { refusal, asOf, delayMs } = faults;
+    if (refusal) throw refusal;
+    if (asOf !== undefined) exchange.query = queryAsOf(exchange.query, asOf);
+    if (delayMs) return new Promise((resolve) => void this.#clock.setTimer(delayMs, resolve));
   }
+}
+
+function oldestRevisionFor({ info, query }: Exchange): number | undefined {
+  const asked = query.text1("resourceVersion");
+  if ((info.verb !== "get" && info.verb !== "list") || !/^\d+$/.test(asked)) return undefined;
+  const match = query.text1("resourceVersionMatch");
+  const isExact = match === "Exact" || (match === "" && asked !== "0" && query.has("limit"));
+  return isExact || query.text1("continue") !== "" ? undefined : Number(asked);
+}
+
+function queryAsOf(query: RequestQuery, revision: number): RequestQuery {
+  const values = new URLSearchParams(query.text);
+  if (values.get("resourceVersion") === "0") values.delete("limit");
+  values.delete("resourceVersion");
+  values.delete("resourceVersionMatch");
+  values.set("asOf", String(revision));
+  return new RequestQuery(values.toString());
 }

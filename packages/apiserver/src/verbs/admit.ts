@@ -65,6 +65,7 @@ export function admissionRequest(
     warn: (text) => exchange.warn(text),
     annotate: (key, value, level) => exchange.audit?.annotate(key, value, level),
     traceparent: exchange.trace && traceparentOf(exchange.trace),
+    isWebhookDown: exchange.faults?.isWebhookDown,
     waitedFor: (kind, name, ms) => exchange.waitedFor(kind, name, ms),
   };
 }

@@ -1,4 +1,5 @@
 /** GET of a collection with `watch=1`, and the legacy paths under /watch/. */
+import { laggingWatch } from "../faults/lagging-watch.ts";
 import { parseWatchOptions } from "../request/list-options.ts";
 import type { ResourceRequest } from "../resource-request.ts";
 import { CONTENT_TYPES, type MediaType, WATCH_OFFER } from "../response/media-type.ts";
@@ -16,7 +17,8 @@ export async function watchObjects(request: ResourceRequest): Promise<void> {
   representation.requireEncodable(codec.resource, media);
   const name = request.info.verbByPath ? request.name : "";
   const parsed = parseWatchOptions(request.query, request.resource, request.namespace, name);
-  const watch = await request.store.watch(parsed.options);
+  const cursor = await request.store.watch(parsed.options);
+  const watch = exchange.faults?.lagMs ? laggingWatch(cursor, api.clock, exchange.faults.lagMs) : cursor;
   const isMessages = wantsWebSocket(exchange);
   const sink = isMessages
     ? await openWebSocket(exchange, media.encoding === "json")

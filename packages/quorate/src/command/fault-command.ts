@@ -8,7 +8,8 @@ import type { JsonObject } from "@quorate/object";
 import { Argument, Command } from "commander";
 import { fraction, integer, list } from "../flags/flag-values.ts";
 import { askPlane } from "../testing/ask-plane.ts";
-import { FAULT_KINDS, type FaultOrder, type GivenFault } from "../testing/faults.ts";
+import { FAULT_KINDS, type FaultOrder } from "../testing/fault-order.ts";
+import type { GivenFault } from "../testing/fault-trace.ts";
 import { PLANE_PATHS } from "../testing/plane-endpoints.ts";
 import { planeKubeconfigOption } from "./plane-command.ts";
 
@@ -47,9 +48,14 @@ export function faultCommand(): Command {
     .option("--namespace <name>", "in this namespace")
     .option("--name <name>", "of this name")
     .option("--user-agent <text>", "of clients with this in their User-Agent")
+    .option("--webhook <name>", "which is down; by default all")
     .option("--times <number>", "how often; always where absent", integer(1))
     .option("--chance <number>", "how likely, from 0 to 1", fraction(1))
-    .option("--ms <number>", "of a delay, or until a watch is dropped", integer(0))
+    .option(
+      "--ms <number>",
+      "of a delay, an election, the lag of a watch, or until a watch is dropped",
+      integer(0),
+    )
     .option("--clear", "take back all orders before")
     .addOption(planeKubeconfigOption())
     .action(fault);

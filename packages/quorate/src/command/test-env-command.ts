@@ -5,17 +5,25 @@
  *   quorate test-env --crds config/crd -- go test ./...
  */
 import { type ChildProcess, spawn } from "node:child_process";
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { constants, tmpdir } from "node:os";
 import { join } from "node:path";
-import { CodedError } from "@quorate/base";
+import { CodedError, messageOf } from "@quorate/base";
 import { Command } from "commander";
+import { textOfFile } from "../configuration/read-text-file.ts";
 import { integer, list } from "../flags/flag-values.ts";
+import type { TracedFault } from "../testing/fault-trace.ts";
+import { type ControlPlane, WEBHOOK_PORT } from "../testing/plane.ts";
 
 interface TestEnvFlags {
   readonly crds: string[];
   readonly objects: string[];
+  readonly webhooks: string[];
+  readonly webhookPort: number;
   readonly nodes: number;
+  readonly seed: number;
+  readonly trace?: string;
+  readonly replay?: string;
 }
 
 const PASSED_ON = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
@@ -45,7 +53,31 @@ function run(command: string, args: readonly string[], env: NodeJS.ProcessEnv): 
   });
 }
 
-async function testEnv(words: readonly string[], { crds, objects, nodes }: TestEnvFlags): Promise<void> {
+async function readTrace(file: string): Promise<TracedFault[]> {
+  try {
+    return JSON.parse(textOfFile(await readFile(file)));
+  } catch (error) {
+    throw new CodedError("BAD_FLAGS", `--replay ${file} is no file of --trace: ${messageOf(error)}`);
+  }
+}
+
+async function writeTrace(file: string | undefined, { faults }: ControlPlane): Promise<void> {
+  if (file === undefined) return;
+  const lines = faults.trace.map((fault) => `\n${JSON.stringify(fault)}`);
+  await writeFile(file, `[${lines.join(",")}\n]\n`).catch((error: unknown) => {
+    throw new CodedError("BAD_FLAGS", `--trace ${file} can't be written: ${messageOf(error)}`);
+  });
+}
+
+/** Writes what a server of webhooks needs, and gives the variables that tell it. */
+async function forWebhooks(plane: ControlPlane, folder: string, port: number): Promise<NodeJS.ProcessEnv> {
+  const { certificate, key } = await plane.issueServer();
+  await writeFile(join(folder, "tls.crt"), certificate);
+  await writeFile(join(folder, "tls.key"), key, { mode: 0o600 });
+  return { QUORATE_WEBHOOK_CERT_DIR: folder, QUORATE_WEBHOOK_PORT: String(port) };
+}
+
+async function testEnv(words: readonly string[], { trace, replay, ...flags }: TestEnvFlags): Promise<void> {
   const [command, ...args] = words;
   if (command === undefined) {
     throw new CodedError("BAD_FLAGS", "say what to run, as in: quorate test-env -- go test ./...");
@@ -56,12 +88,18 @@ async function testEnv(words: readonly string[], { crds, objects, nodes }: TestE
   ]);
   const folder = await mkdtemp(join(tmpdir(), "quorate-test-env-"));
   try {
-    const plane = await startControlPlane({ crds, objects, nodes });
+    const plane = await startControlPlane({ ...flags, replay: replay ? await readTrace(replay) : undefined });
     try {
       const kubeconfig = join(folder, "kubeconfig");
       await Promise.all([plane.writeKubeconfig(kubeconfig), writeEnvtestAssets(folder)]);
-      const env = { ...process.env, KUBECONFIG: kubeconfig, KUBEBUILDER_ASSETS: folder };
+      // A file that can't be written is told of before the run that it is to keep.
+      await writeTrace(trace, plane);
+      const webhooks = flags.webhooks.length > 0 && (await forWebhooks(plane, folder, flags.webhookPort));
+      const env = { ...process.env, ...webhooks, KUBECONFIG: kubeconfig, KUBEBUILDER_ASSETS: folder };
       process.exitCode = await run(command, args, env);
+      await writeTrace(trace, plane);
+      const { length } = plane.faults.missed;
+      if (length > 0) process.stderr.write(`quorate: --replay: faults whose request never came: ${length}\n`);
     } finally {
       await plane.stop();
     }
@@ -75,8 +113,13 @@ export function testEnvCommand(): Command {
   return new Command("test-env")
     .description("run a command beside a control plane of its own: KUBECONFIG and KUBEBUILDER_ASSETS are set")
     .argument("[command...]", "what to run, behind --")
-    .option("--crds <files>", "definitions of custom resources: files, folders or URLs", list, [])
-    .option("--objects <files>", "objects to begin with: files, folders or URLs", list, [])
+    .option("--crds <files>", "definitions of custom resources: files, folders, charts or URLs", list, [])
+    .option("--objects <files>", "objects to begin with: files, folders, charts or URLs", list, [])
     .option("--nodes <number>", "nodes that run pods as if", integer(0, 100), 0)
+    .option("--webhooks <files>", "webhook configurations, whose services are led to loopback", list, [])
+    .option("--webhook-port <port>", "where the command serves them", integer(1, 65_535), WEBHOOK_PORT)
+    .option("--seed <number>", "of the faults that come by chance", integer(0), 1)
+    .option("--trace <file>", "write the faults that were given to this file")
+    .option("--replay <file>", "give the faults of such a file again, and no others")
     .action(testEnv);
 }

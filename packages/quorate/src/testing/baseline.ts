@@ -1,58 +1,49 @@
 /**
- * What a control plane held at one moment, to go back to: the keys and values of its store. Going back is
- * writing, so that everybody who watches sees it.
+ * What a control plane held at one moment, to go back to. It keeps only the keys that have changed since, so
+ * going back costs what a test has written. Going back is writing: everybody who watches sees it.
  */
-import type { KeyValue, Kv, RequestOp } from "@quorate/mvcc";
+import { bytesOf, type Change, type Kv, type RequestOp, textOf } from "@quorate/mvcc";
 
 /** Bound: operations of a transaction. */
 const OPS_MAX = 1_000;
 const FIRST = Buffer.from([0]);
 
-/** Immutable. */
+/** Of the moment of its making; it follows the store until that is closed. */
 export class Baseline {
-  readonly #values: ReadonlyMap<string, Uint8Array>;
+  readonly #kv: Kv;
+  /** By key, the value that it had; undefined: none, or one that ends by itself (events). */
+  readonly #former = new Map<string, Uint8Array | undefined>();
 
-  private constructor(values: ReadonlyMap<string, Uint8Array>) {
-    this.#values = values;
-  }
-
-  /** As everything is now, but for what ends by itself (events, leases). */
-  static async take(kv: Kv): Promise<Baseline> {
-    const values = new Map<string, Uint8Array>();
-    for (const { key, value, lease } of await allOf(kv)) {
-      if (!lease) values.set(nameOf(key), Uint8Array.from(value));
-    }
-    return new Baseline(values);
+  constructor(kv: Kv) {
+    this.#kv = kv;
+    kv.watch(
+      { key: FIRST, rangeEnd: FIRST, prevKv: true },
+      {
+        batch: ({ changes }) => {
+          for (const change of changes) this.#note(change);
+        },
+        closed: () => {},
+      },
+    );
   }
 
   /** Makes everything as it was; true where something had to be written. */
-  async restore(kv: Kv): Promise<boolean> {
-    const missing = new Map(this.#values);
-    const ops: RequestOp[] = [];
-    for (const { key, value } of await allOf(kv)) {
-      const name = nameOf(key);
-      const wanted = missing.get(name);
-      missing.delete(name);
-      if (wanted === undefined) ops.push({ op: "delete-range", request: { key: Uint8Array.from(key) } });
-      else if (Buffer.compare(wanted, value) !== 0) ops.push(putOf(name, wanted));
-    }
-    for (const [name, value] of missing) ops.push(putOf(name, value));
+  async restore(): Promise<boolean> {
+    const ops = [...this.#former].map(([name, value]): RequestOp => {
+      const key = bytesOf(name);
+      return value ? { op: "put", request: { key, value } } : { op: "delete-range", request: { key } };
+    });
     for (let from = 0; from < ops.length; from += OPS_MAX) {
-      await kv.txn({ compare: [], success: ops.slice(from, from + OPS_MAX), failure: [] });
+      await this.#kv.txn({ compare: [], success: ops.slice(from, from + OPS_MAX), failure: [] });
     }
     return ops.length > 0;
   }
-}
 
-async function allOf(kv: Kv): Promise<readonly KeyValue[]> {
-  return (await kv.range({ key: FIRST, rangeEnd: FIRST })).kvs;
-}
-
-/** Keys are bytes; as latin1 text each has one of its own. */
-function nameOf(key: Uint8Array): string {
-  return Buffer.from(key).toString("latin1");
-}
-
-function putOf(name: string, value: Uint8Array): RequestOp {
-  return { op: "put", request: { key: Buffer.from(name, "latin1"), value } };
+  #note({ type, kv, prevKv }: Change): void {
+    const name = textOf(kv.key);
+    if (!this.#former.has(name)) this.#former.set(name, prevKv?.lease ? undefined : prevKv?.value);
+    const was = this.#former.get(name);
+    const isBack = was ? type === "put" && Buffer.compare(was, kv.value) === 0 : type === "delete";
+    if (isBack) this.#former.delete(name);
+  }
 }

@@ -1,13 +1,80 @@
-/** Orders of faults as other processes send them, as JSON. */
+/** Orders of faults: what they say, which requests they are for, and their checks. */
 import { CodedError } from "@quorate/base";
 import { isObject } from "@quorate/object";
-import { FAULT_KINDS, type FaultOrder } from "./faults.ts";
 
-const isText = (value: unknown) => typeof value === "string" && value !== "";
+/** What can be ordered. */
+export const FAULT_KINDS = [
+  "conflict",
+  "too-many-requests",
+  "unavailable",
+  "server-timeout",
+  "lost-answer",
+  "expired-watch",
+  "dropped-watch",
+  "delay",
+  "stale-read",
+  "leader-change",
+  "webhook-down",
+] as const;
+/** One of them. */
+export type FaultKind = (typeof FAULT_KINDS)[number];
+
+/** Which requests are hit, and how. */
+export interface FaultOrder {
+  readonly fault: FaultKind;
+  /** Part of the client's User-Agent. */
+  readonly userAgent?: string;
+  /**
+   * `get`, `list`, `watch`, `create`, `update`, `patch`, `delete`, ...: those that the fault fits where
+   * absent.
+   */
+  readonly verbs?: readonly string[];
+  /** The plural, as `deployments`. */
+  readonly resource?: string;
+  readonly namespace?: string;
+  readonly name?: string;
+  /** Of `webhook-down`: the name of the webhook; all where absent. */
+  readonly webhook?: string;
+  /** How many requests; all where absent. */
+  readonly times?: number;
+  /** How often, from 0 to 1; always where absent. */
+  readonly chance?: number;
+  /** Of a delay, an election, the lag of a watch, and of a watch until it is dropped; 100 where absent. */
+  readonly ms?: number;
+}
+
+/** What orders and traces know a request by. */
+export interface RequestName {
+  readonly verb: string;
+  readonly resource: string;
+  readonly namespace: string;
+  readonly name: string;
+  readonly userAgent: string;
+}
+
+/** Of an order without `ms`. */
+export const DEFAULT_MS = 100;
+
+const WRITES = ["create", "update", "patch", "delete", "deletecollection"];
+/** Verbs that each fits; others would never see it from a real server. */
+const FITTING: Readonly<Record<FaultKind, readonly string[] | undefined>> = {
+  conflict: ["update", "patch", "delete"],
+  "too-many-requests": undefined,
+  unavailable: undefined,
+  "server-timeout": undefined,
+  "lost-answer": WRITES,
+  "expired-watch": ["watch"],
+  "dropped-watch": ["watch"],
+  delay: undefined,
+  "stale-read": ["get", "list", "watch"],
+  "leader-change": WRITES,
+  "webhook-down": WRITES,
+};
+
+const isText = (value: unknown) => typeof value === "string";
 const isNumber = (min: number, max: number) => (value: unknown) =>
   typeof value === "number" && value >= min && value <= max;
-const isCount = (min: number) => (value: unknown) =>
-  Number.isSafeInteger(value) && isNumber(min, 2 ** 31)(value);
+const isCount = (value: unknown) => isNumber(1, Infinity)(value) && value === Math.floor(value as number);
 
 type Check = readonly [holds: (value: unknown) => boolean, what: string];
 const TEXT: Check = [isText, "must be a text"];
@@ -18,27 +85,52 @@ const CHECKS: Readonly<Record<keyof FaultOrder, Check>> = {
   resource: TEXT,
   namespace: TEXT,
   name: TEXT,
-  times: [isCount(1), "must be a whole number of at least 1"],
+  webhook: TEXT,
+  times: [isCount, "must be a whole number of at least 1"],
   chance: [isNumber(0, 1), "must be a number from 0 to 1"],
-  ms: [isCount(0), "must be a whole number of at least 0"],
+  ms: [isNumber(0, 2 ** 31), "must be a number of at least 0"],
 };
 
+function refuse(what: string): never {
+  throw new CodedError("BAD_FAULT", what);
+}
+
 /** Throws BAD_FAULT that names the field. */
+export function checkFaultOrder(order: unknown): asserts order is FaultOrder {
+  if (!isObject(order) || order["fault"] === undefined) refuse(`fault ${CHECKS.fault[1]}`);
+  for (const [field, value] of Object.entries(order)) {
+    const check = Object.hasOwn(CHECKS, field) ? CHECKS[field as keyof FaultOrder] : undefined;
+    if (!check) refuse(`${field}: there is no such field; there are ${Object.keys(CHECKS).join(", ")}`);
+    if (value !== undefined && !check[0](value)) refuse(`${field} ${check[1]}`);
+  }
+  const { fault, verbs, webhook } = order as unknown as FaultOrder;
+  const fitting = FITTING[fault] ?? ["get", "list", "watch", ...WRITES];
+  const wrong = verbs?.find((verb) => !fitting.includes(verb));
+  if (wrong !== undefined) refuse(`a ${wrong} never meets "${fault}": it is for ${fitting.join(", ")}`);
+  if (webhook !== undefined && fault !== "webhook-down") refuse('webhook goes with "webhook-down" only');
+}
+
+/** An order as other processes send it. Throws as `checkFaultOrder`. */
 export function readFaultOrder(text: string): FaultOrder {
-  const refuse = (what: string): never => {
-    throw new CodedError("BAD_FAULT", what);
-  };
   let order: unknown;
   try {
     order = JSON.parse(text);
   } catch {
-    return refuse('not JSON: send an order as {"fault": "conflict", "times": 1}');
+    refuse('not JSON: send an order as {"fault": "conflict", "times": 1}');
   }
-  if (!isObject(order) || order["fault"] === undefined) return refuse(`fault ${CHECKS.fault[1]}`);
-  for (const [field, value] of Object.entries(order)) {
-    const check = Object.hasOwn(CHECKS, field) ? CHECKS[field as keyof FaultOrder] : undefined;
-    if (!check) refuse(`${field}: there is no such field; there are ${Object.keys(CHECKS).join(", ")}`);
-    else if (!check[0](value)) refuse(`${field} ${check[1]}`);
-  }
-  return order as unknown as FaultOrder;
+  checkFaultOrder(order);
+  return order;
+}
+
+/** Whether an order is for a request, and for the webhook that this is about to call. */
+export function isFor(order: FaultOrder, request: RequestName, webhook: string | undefined): boolean {
+  const verbs = order.verbs ?? FITTING[order.fault];
+  return (
+    (verbs === undefined || verbs.includes(request.verb)) &&
+    (order.resource === undefined || order.resource === request.resource) &&
+    (order.namespace === undefined || order.namespace === request.namespace) &&
+    (order.name === undefined || order.name === request.name) &&
+    (order.webhook === undefined || order.webhook === webhook) &&
+    (order.userAgent === undefined || request.userAgent.includes(order.userAgent))
+  );
 }

@@ -1,161 +1,142 @@
 /**
- * Faults on order, for tests of clients and operators: each is one that a real cluster may show. The same
- * seed and the same requests give the same faults, and `log` says which were given.
+ * Faults on order, for tests of clients and operators: which request meets which. The same seed and the same
+ * requests give the same faults. A trace names each by its place among the like requests of its client, so
+ * that it is replayed however clients and objects interleave.
  */
-import type { FaultSource, OrderedFault } from "@quorate/apiserver";
-import { CodedError, type Random } from "@quorate/base";
-import { conflict, expired, serverTimeout, serviceUnavailable, tooManyRequests } from "@quorate/object";
+import type { Random } from "@quorate/base";
+import {
+  checkFaultOrder,
+  DEFAULT_MS,
+  type FaultKind,
+  type FaultOrder,
+  isFor,
+  type RequestName,
+} from "./fault-order.ts";
+import { checkFaultTrace, type GivenFault, type TracedFault } from "./fault-trace.ts";
 
-/** What can be ordered. */
-export const FAULT_KINDS = [
-  "conflict",
-  "too-many-requests",
-  "unavailable",
-  "server-timeout",
-  "lost-answer",
-  "expired-watch",
-  "dropped-watch",
-  "delay",
-] as const;
-/** One of them. */
-export type FaultKind = (typeof FAULT_KINDS)[number];
-
-/** Which requests are hit, and how. */
-export interface FaultOrder {
-  readonly fault: FaultKind;
-  /** Part of the client's User-Agent. */
-  readonly userAgent?: string;
-  /**
-   * `get`, `list`, `watch`, `create`, `update`, `patch`, `delete`, ...: those that the fault fits where
-   * absent.
-   */
-  readonly verbs?: readonly string[];
-  /** The plural, as `deployments`. */
-  readonly resource?: string;
-  readonly namespace?: string;
-  readonly name?: string;
-  /** How many requests; all where absent. */
-  readonly times?: number;
-  /** How often, from 0 to 1; always where absent. */
-  readonly chance?: number;
-  /** Of a delay, and of a watch until it is dropped; 100 where absent. */
-  readonly ms?: number;
+/** The orders of one control plane; none at first. */
+export interface Faults {
+  /** From now on; the result takes the order back. Throws BAD_FAULT that names the field. */
+  order(order: FaultOrder): () => void;
+  /** Takes all orders back. */
+  clear(): void;
+  /** What was given since the start or the last `clear`. */
+  readonly log: readonly GivenFault[];
+  /** All that was given since the start: plain JSON, for the option `replay`. */
+  readonly trace: readonly TracedFault[];
+  /** Of a replay, the faults whose requests have not come. */
+  readonly missed: readonly TracedFault[];
 }
 
-/** A fault that was given. */
-export interface GivenFault {
-  readonly fault: FaultKind;
-  readonly verb: string;
-  readonly resource: string;
-  readonly namespace: string;
-  readonly name: string;
-  readonly userAgent: string;
+/** A moment in the life of a request at which it may meet a fault. */
+export interface Occasion {
+  readonly request: RequestName;
+  readonly nth: number;
+  readonly kinds: readonly FaultKind[];
+  /** The webhook that it is about to call. */
+  readonly webhook?: string;
+  /** Which of its news a watch is about to tell, from 1. */
+  readonly news?: number;
+  /** For how long a watch has been open. */
+  readonly ageMs?: number;
 }
 
-type Info = Parameters<FaultSource>[0];
-
-const WRITES = ["create", "update", "patch", "delete", "deletecollection"];
-/** Verbs that each fits; others would never see it from a real server. */
-const FITTING: Readonly<Record<FaultKind, readonly string[] | undefined>> = {
-  conflict: ["update", "patch", "delete"],
-  "too-many-requests": undefined,
-  unavailable: undefined,
-  "server-timeout": undefined,
-  "lost-answer": WRITES,
-  "expired-watch": ["watch"],
-  "dropped-watch": ["watch"],
-  delay: undefined,
-};
-const DEFAULT_MS = 100;
+/** What a book stands on. */
+export interface FaultBookOptions {
+  readonly random: Random;
+  /** The newest revision of the store. */
+  readonly revision: () => number;
+  /** These are given, and orders have no effect. */
+  readonly replay: readonly TracedFault[] | undefined;
+  /** Told of every order that stands. */
+  readonly ordered: (order: FaultOrder) => void;
+}
 
 interface Standing {
   readonly order: FaultOrder;
+  readonly revision: number;
   left: number;
 }
 
-/** The orders of one control plane; none at first. */
-export class Faults {
-  readonly #random: Random;
+/** Decides and keeps the record; `ordered-faults.ts` carries out. */
+export class FaultBook implements Faults {
+  readonly log: GivenFault[] = [];
+  readonly trace: TracedFault[] = [];
+  readonly #options: FaultBookOptions;
   readonly #orders = new Set<Standing>();
-  readonly #log: GivenFault[] = [];
+  readonly #counts = new Map<string, number>();
+  readonly #due: Map<string, TracedFault[]> | undefined;
 
-  constructor(random: Random) {
-    this.#random = random;
+  constructor(options: FaultBookOptions) {
+    if (options.replay !== undefined) checkFaultTrace(options.replay);
+    this.#options = options;
+    this.#due = options.replay && Map.groupBy(options.replay, (one) => `${one.nth} ${keyOf(one)}`);
   }
 
-  /** What was given since the start or the last `clear`. */
-  get log(): readonly GivenFault[] {
-    return this.#log;
+  get missed(): readonly TracedFault[] {
+    return [...(this.#due?.values() ?? [])].flat();
   }
 
-  /** From now on; the result takes the order back. Throws BAD_FAULT for verbs that the fault does not fit. */
   order(order: FaultOrder): () => void {
-    const fitting = FITTING[order.fault];
-    const wrong = order.verbs?.find((verb) => fitting !== undefined && !fitting.includes(verb));
-    if (wrong !== undefined) {
-      throw new CodedError(
-        "BAD_FAULT",
-        `a ${wrong} never meets "${order.fault}": it is for ${fitting!.join(", ")}`,
-      );
-    }
-    const standing = { order, left: order.times ?? Number.POSITIVE_INFINITY };
+    checkFaultOrder(order);
+    if (this.#due) return () => {};
+    const { revision, ordered } = this.#options;
+    const standing = { order, revision: revision(), left: order.times ?? Number.POSITIVE_INFINITY };
     this.#orders.add(standing);
+    ordered(order);
     return () => this.#orders.delete(standing);
   }
 
-  /** Takes all orders back. */
   clear(): void {
     this.#orders.clear();
-    this.#log.length = 0;
+    this.log.length = 0;
   }
 
-  /** For the server. */
-  readonly source: FaultSource = (info, userAgent) => {
+  /** Notes a request, and gives its place among those of the same name, from 1. */
+  count(request: RequestName): number {
+    const key = keyOf(request);
+    const nth = (this.#counts.get(key) ?? 0) + 1;
+    this.#counts.set(key, nth);
+    return nth;
+  }
+
+  /** The fault of an occasion, which counts as given. */
+  draw(occasion: Occasion): TracedFault | undefined {
+    const drawn = this.#due ? this.#replayed(occasion) : this.#ordered(occasion);
+    if (drawn === undefined) return undefined;
+    this.trace.push(drawn);
+    this.log.push({ fault: drawn.fault, ...occasion.request });
+    return drawn;
+  }
+
+  #replayed({ request, nth, kinds, webhook, news }: Occasion): TracedFault | undefined {
+    const due = this.#due?.get(`${nth} ${keyOf(request)}`) ?? [];
+    const at = due.findIndex(
+      (one) => kinds.includes(one.fault) && one.webhook === webhook && one.news === news,
+    );
+    return at < 0 ? undefined : due.splice(at, 1)[0];
+  }
+
+  #ordered({ request, nth, kinds, webhook, news, ageMs = 0 }: Occasion): TracedFault | undefined {
+    const { random, revision } = this.#options;
     for (const standing of this.#orders) {
       const { order } = standing;
-      if (!hits(order, info, userAgent)) continue;
-      if (order.chance !== undefined && this.#random.next() >= order.chance) continue;
+      const { fault, chance, ms = DEFAULT_MS } = order;
+      if (!kinds.includes(fault) || !isFor(order, request, webhook)) continue;
+      if (chance !== undefined && random.next() >= chance) continue;
       if (--standing.left <= 0) this.#orders.delete(standing);
-      const { verb, resource, namespace, name } = info;
-      this.#log.push({ fault: order.fault, verb, resource, namespace, name, userAgent });
-      return faultOf(order, info);
+      return {
+        ...{ fault, ...request, nth, ms: ageMs + ms },
+        ...(webhook !== undefined && { webhook }),
+        ...(news !== undefined && { news }),
+        ...(fault === "stale-read" && news === undefined && { behind: revision() - standing.revision }),
+        ...(fault === "leader-change" && { isCommitted: random.next() < 0.5 }),
+      };
     }
     return undefined;
-  };
-}
-
-function hits(order: FaultOrder, info: Info, userAgent: string): boolean {
-  const verbs = order.verbs ?? FITTING[order.fault];
-  return (
-    info.isResource &&
-    (verbs === undefined || verbs.includes(info.verb)) &&
-    (order.resource === undefined || order.resource === info.resource) &&
-    (order.namespace === undefined || order.namespace === info.namespace) &&
-    (order.name === undefined || order.name === info.name) &&
-    (order.userAgent === undefined || userAgent.includes(order.userAgent))
-  );
-}
-
-function faultOf({ fault, ms = DEFAULT_MS }: FaultOrder, info: Info): OrderedFault {
-  switch (fault) {
-    case "conflict":
-      return { is: "refusal", error: conflict(info, info.name) };
-    case "too-many-requests":
-      return { is: "refusal", error: tooManyRequests("too many requests, please try again later", 1) };
-    case "unavailable":
-      return {
-        is: "refusal",
-        error: serviceUnavailable("the server is currently unable to handle the request"),
-      };
-    case "server-timeout":
-      return { is: "refusal", error: serverTimeout(info, info.verb, 1) };
-    case "expired-watch":
-      return { is: "refusal", error: expired("too old resource version") };
-    case "lost-answer":
-      return { is: "lost-answer" };
-    case "dropped-watch":
-      return { is: "break", afterMs: ms };
-    case "delay":
-      return { is: "delay", ms };
   }
+}
+
+function keyOf({ verb, resource, namespace, name, userAgent }: RequestName): string {
+  return [verb, resource, namespace, name, userAgent].join("/");
 }

@@ -1,64 +1,83 @@
-/**
- * Reads the objects that a test begins with: from files as people save them, folders, URLs, or as they are.
- */
-import { readdir, readFile, stat } from "node:fs/promises";
-import { extname, join } from "node:path";
-import { CodedError, messageOf } from "@quorate/base";
+/** Reads the objects that a test begins with: from files as people save them, charts, or as they are. */
+import { fieldOf } from "@quorate/object";
 import { textOfFile } from "../configuration/read-text-file.ts";
+import { manifestFiles, refuseManifest as refuse } from "./manifest-files.ts";
 import type { PlainObject } from "./plane-client.ts";
 
-/** A file, a folder with all below it, an http(s) URL, or an object. */
-export type Manifest = string | PlainObject;
+/** A Helm chart with values beside its own. */
+export interface Chart {
+  /** Its folder, its .tgz, or the URL of that. */
+  readonly chart: string;
+  readonly values?: object;
+}
 
-const EXTENSIONS: ReadonlySet<string> = new Set([".yaml", ".yml", ".json"]);
-/** Bound: how long a URL may take. */
-const FETCH_MS = 30_000;
+/** A file, a folder with all below it, an http(s) URL, a chart by any of these, or an object. */
+export type Manifest = string | PlainObject | Chart;
+
+const DEFINITION = "CustomResourceDefinition";
+/** What lies beside the objects in a project's folders and is for kustomize. */
+const OF_KUSTOMIZE = /(^|\/)(kustomization|kustomizeconfig)\.ya?ml$|(^|\/)patches\//;
+const CHART_CRDS = /^(charts\/[^/]+\/)*crds\//;
+const CHART_TEMPLATES = /^(charts\/[^/]+\/)*templates\//;
+
+/** Whether it defines a custom resource. */
+export function isDefinition({ kind }: PlainObject): boolean {
+  return kind === DEFINITION;
+}
 
 /** All objects in their order; lists are taken apart. Throws BAD_MANIFEST that names file and fix. */
 export async function readManifests(given: Manifest | readonly Manifest[] = []): Promise<PlainObject[]> {
+  const parts: PlainObject[][] = [];
+  for (const one of [given].flat()) parts.push(await read(one, false));
+  return parts.flat();
+}
+
+/** As `readManifests`, the definitions of custom resources alone; each manifest must have one. */
+export async function readDefinitions(given: Manifest | readonly Manifest[] = []): Promise<PlainObject[]> {
   const out: PlainObject[] = [];
-  for (const one of Array.isArray(given) ? (given as readonly Manifest[]) : [given as Manifest]) {
-    if (typeof one !== "string") out.push(...objectsOf("an object", one));
-    else if (/^https?:\/\//.test(one)) out.push(...(await parsed(one, await fetched(one))));
-    else for (const file of await filesOf(one)) out.push(...(await parsed(file, await read(file))));
+  for (const one of [given].flat()) {
+    const found = (await read(one, true)).filter(isDefinition);
+    const fix = "other objects belong in objects, and a chart may need { chart, values }";
+    if (found.length === 0) refuse(`crds: ${nameOf(one) ?? "an object"} has no ${DEFINITION}; ${fix}`);
+    out.push(...found);
   }
   return out;
 }
 
-function refuse(message: string): never {
-  throw new CodedError("BAD_MANIFEST", message);
+/** Undefined for an object. */
+function nameOf(one: Manifest): string | undefined {
+  const name = typeof one === "string" ? one : !fieldOf(one, "kind") && fieldOf(one, "chart");
+  return typeof name === "string" ? name : undefined;
 }
 
-async function fetched(url: string): Promise<string> {
-  const answer = await fetch(url, { signal: AbortSignal.timeout(FETCH_MS) }).catch((error: unknown) =>
-    refuse(`${url} can't be fetched: ${messageOf(error)}`),
-  );
-  if (!answer.ok) refuse(`${url} can't be fetched: ${answer.status} ${answer.statusText}`);
-  return textOfFile(Buffer.from(await answer.arrayBuffer()));
-}
-
-async function read(file: string): Promise<string> {
-  return textOfFile(await readFile(file));
-}
-
-async function filesOf(path: string): Promise<readonly string[]> {
-  const found = await stat(path).catch((error: unknown) => refuse(`${path}: ${messageOf(error)}`));
-  if (!found.isDirectory()) return [path];
-  const names = (await readdir(path, { recursive: true })).filter((name) => EXTENSIONS.has(extname(name)));
-  if (names.length === 0) refuse(`${path} has no .yaml, .yml or .json file in it`);
-  return names.sort().map((name) => join(path, name));
+async function read(one: Manifest, isForDefinitions: boolean): Promise<PlainObject[]> {
+  const name = nameOf(one);
+  if (name === undefined) return objectsOf("an object", one);
+  const { files, archive } = await manifestFiles(name);
+  if (files.length === 0) refuse(`${name} has no .yaml, .yml or .json file in it`);
+  const isChart = files.some(({ path }) => path === "Chart.yaml");
+  const plain = files.filter(({ path }) => (isChart ? CHART_CRDS.test(path) : !OF_KUSTOMIZE.test(path)));
+  if (isChart) {
+    const { values } = one as Chart;
+    const definesMore = files.some(
+      ({ path, bytes }) => CHART_TEMPLATES.test(path) && bytes.includes(`kind: ${DEFINITION}`),
+    );
+    if (!isForDefinitions || values || definesMore || plain.length === 0) {
+      const { renderChart } = await import("./render-chart.ts");
+      return parsed(name, await renderChart(name, archive, values ?? {}));
+    }
+  }
+  const parts = plain.map(({ path, bytes }) => parsed(path ? `${name}/${path}` : name, textOfFile(bytes)));
+  return (await Promise.all(parts)).flat();
 }
 
 async function parsed(file: string, text: string): Promise<PlainObject[]> {
-  const { parseAllDocuments } = await import("yaml");
-  const out: PlainObject[] = [];
-  for (const document of parseAllDocuments(text)) {
+  const { yamlDocuments } = await import("@quorate/apiserver/yaml");
+  return yamlDocuments(text).flatMap((document) => {
     const [error] = document.errors;
     if (error) refuse(`${file} is no YAML: ${error.message.split("\n")[0]}`);
-    const value = document.toJS() as unknown;
-    if (value !== null && value !== undefined) out.push(...objectsOf(file, value));
-  }
-  return out;
+    return objectsOf(file, document.toJS());
+  });
 }
 
 function objectsOf(where: string, value: unknown): PlainObject[] {
@@ -67,6 +86,7 @@ function objectsOf(where: string, value: unknown): PlainObject[] {
     refuse(`${where} holds something without apiVersion and kind: only Kubernetes objects can be taken`);
   }
   if (kind.endsWith("List") && Array.isArray(items)) return items.flatMap((item) => objectsOf(where, item));
-  if (typeof metadata !== "object") refuse(`${where}: a ${kind} needs metadata with a name`);
+  if (typeof metadata !== "object" || metadata === null)
+    refuse(`${where}: a ${kind} needs metadata with a name`);
   return [value as PlainObject];
 }

@@ -2,8 +2,11 @@
  * A small client of a control plane in the same test: objects by apiVersion and kind, whatever defines them.
  * For more than this, any client takes the kubeconfig.
  */
+import type { IncomingMessage } from "node:http";
 import { Agent, request } from "node:https";
+import { text as textOf } from "node:stream/consumers";
 import type { CertificateFiles } from "../certificates/certificate-request.ts";
+import { type ObjectEvent, watchEvents } from "./watch-events.ts";
 
 /** What every object has; a test names its own types beside it. */
 export interface PlainObject {
@@ -24,6 +27,8 @@ export interface ObjectReference {
   readonly name: string;
   /** "default" where absent and the kind has one. */
   readonly namespace?: string;
+  /** For `get` and `find`: as it was at this revision. */
+  readonly asOf?: number;
 }
 
 /** What a list is to hold. */
@@ -32,6 +37,8 @@ export interface ListQuery {
   readonly namespace?: string;
   readonly labelSelector?: string;
   readonly fieldSelector?: string;
+  /** As they were at this revision. */
+  readonly asOf?: number;
 }
 
 /** An answer that is no success. */
@@ -63,6 +70,7 @@ interface ResourceList {
   }[];
 }
 
+const WITH_OBJECTS = { sendInitialEvents: true, resourceVersionMatch: "NotOlderThan" };
 const JSON_TYPE = "application/json";
 const APPLY_TYPE = "application/apply-patch+yaml";
 const MERGE_TYPE = "application/merge-patch+json";
@@ -72,8 +80,11 @@ export class PlaneClient {
   readonly #url: string;
   readonly #agent: Agent;
   readonly #places = new Map<string, Place>();
+  readonly #userAgent: string;
+  #isClosed = false;
 
-  constructor(url: string, authority: string, credentials: CertificateFiles) {
+  constructor(url: string, authority: string, credentials: CertificateFiles, userAgent = "") {
+    this.#userAgent = encodeURI(userAgent);
     this.#url = url;
     const { certificate: cert, key } = credentials;
     this.#agent = new Agent({ ca: authority, cert, key, keepAlive: true });
@@ -102,7 +113,7 @@ export class PlaneClient {
   }
 
   async get<T extends PlainObject>(of: ObjectReference): Promise<T> {
-    return (await this.request("GET", await this.#pathOf(of))) as T;
+    return (await this.request("GET", `${await this.#pathOf(of)}${queryOf({ asOf: of.asOf })}`)) as T;
   }
 
   /** As `get`; undefined where there is none. */
@@ -114,14 +125,26 @@ export class PlaneClient {
   }
 
   async list<T extends PlainObject>(apiVersion: string, kind: string, query: ListQuery = {}): Promise<T[]> {
-    const { namespace, labelSelector, fieldSelector } = query;
-    const place = await this.#placeOf(apiVersion, kind);
-    const params = new URLSearchParams({
-      ...(labelSelector !== undefined && { labelSelector }),
-      ...(fieldSelector !== undefined && { fieldSelector }),
-    });
-    const found = await this.request("GET", `${pathIn(place, namespace ?? "")}?${params}`);
+    const { namespace = "", labelSelector, fieldSelector, asOf } = query;
+    const path = pathIn(await this.#placeOf(apiVersion, kind), namespace);
+    const found = await this.request("GET", path + queryOf({ labelSelector, fieldSelector, asOf }));
     return (found as { items: T[] }).items.map((item) => ({ ...item, apiVersion, kind }));
+  }
+
+  /** All objects, then every change, until the loop is left or the client closed. Broken watches go on. */
+  watch<T extends PlainObject>(
+    apiVersion: string,
+    kind: string,
+    query: Omit<ListQuery, "asOf"> = {},
+  ): AsyncGenerator<ObjectEvent<T>, void> {
+    const { namespace = "", labelSelector, fieldSelector } = query;
+    const open = async (resourceVersion: string) => {
+      const path = pathIn(await this.#placeOf(apiVersion, kind), namespace);
+      const from = resourceVersion === "" ? WITH_OBJECTS : { resourceVersion };
+      const asked = { watch: true, allowWatchBookmarks: true, labelSelector, fieldSelector, ...from };
+      return (await this.#send("GET", path + queryOf(asked))).setEncoding("utf8");
+    };
+    return watchEvents(open, () => this.#isClosed);
   }
 
   async delete(of: ObjectReference): Promise<void> {
@@ -129,29 +152,30 @@ export class PlaneClient {
   }
 
   /** Any request; gives what the answer's JSON holds. */
-  request(method: string, path: string, body?: unknown, contentType = JSON_TYPE): Promise<unknown> {
-    return new Promise((resolve, reject) => {
-      const headers = body === undefined ? {} : { "content-type": contentType };
-      const call = request(new URL(path, this.#url), { method, agent: this.#agent, headers });
-      call.on("error", reject);
-      call.on("response", (response) => {
-        const chunks: Buffer[] = [];
-        response.on("data", (chunk: Buffer) => chunks.push(chunk));
-        response.on("error", reject);
-        response.on("end", () => {
-          const text = Buffer.concat(chunks).toString();
-          const value = text.startsWith("{") ? (JSON.parse(text) as Record<string, unknown>) : text;
-          if ((response.statusCode ?? 0) < 400) return resolve(value);
-          const { reason = "", message = text } = typeof value === "string" ? {} : value;
-          reject(new ApiError(response.statusCode ?? 0, String(reason), String(message)));
-        });
-      });
-      call.end(body === undefined ? undefined : JSON.stringify(body));
-    });
+  async request(method: string, path: string, body?: unknown, contentType = JSON_TYPE): Promise<unknown> {
+    return contentOf(await this.#send(method, path, body, contentType));
   }
 
   close(): void {
+    this.#isClosed = true;
     this.#agent.destroy();
+  }
+
+  async #send(method: string, path: string, body?: unknown, type = JSON_TYPE): Promise<IncomingMessage> {
+    const sent = body === undefined ? undefined : JSON.stringify(body);
+    const headers = {
+      ...(sent && { "content-type": type, "content-length": Buffer.byteLength(sent) }),
+      ...(this.#userAgent && { "user-agent": this.#userAgent }),
+    };
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      const options = { method, agent: this.#agent, headers };
+      request(new URL(path, this.#url), options, resolve).on("error", reject).end(sent);
+    });
+    const { statusCode = 0 } = response;
+    if (statusCode < 400) return response;
+    const status = await contentOf(response);
+    const { reason = "", message = status } = typeof status === "string" ? {} : status;
+    throw new ApiError(statusCode, String(reason), String(message));
   }
 
   async #write<T extends PlainObject>(
@@ -185,6 +209,23 @@ export class PlaneClient {
     this.#places.set(key, found);
     return found;
   }
+}
+
+async function contentOf(response: IncomingMessage): Promise<Record<string, unknown> | string> {
+  const text = await textOf(response);
+  try {
+    return text.startsWith("{") ? JSON.parse(text) : text;
+  } catch {
+    // Lines of JSON, as in a log.
+    return text;
+  }
+}
+
+function queryOf(values: Readonly<Record<string, unknown>>): string {
+  const given = Object.entries(values).filter(([, value]) => value !== undefined);
+  return given
+    .map(([name, value], at) => `${at ? "&" : "?"}${name}=${encodeURIComponent(`${value}`)}`)
+    .join("");
 }
 
 /** Without a namespace the path of all objects. */

@@ -1,32 +1,37 @@
 /** Waits until the loops of a control plane have caught up with what was written. */
-import { setTimeout as pause } from "node:timers/promises";
-import { CodedError } from "@quorate/base";
+import { setImmediate as nextTurn, setTimeout as pause } from "node:timers/promises";
+import { type Clock, CodedError } from "@quorate/base";
+import { keysAtWork } from "@quorate/controllers";
+import { pullFollowers } from "@quorate/registry";
 
 /** What is looked at. */
 export interface SettleOptions {
   /** The newest revision of the store. */
   readonly revision: () => number;
-  /** What the loops are doing. */
-  readonly atWork: () => readonly string[];
+  /** The plane's own, by which its loops are known. */
+  readonly clock: Clock;
+  /** For how long nothing must have been written: for loops that are clients, and can't be asked. */
+  readonly quietMs: number;
   readonly timeoutMs: number;
 }
 
-/** Longer than any watch of this process sleeps before it is told of a change. */
-const QUIET_MS = 15;
+const POLL_MS = 2;
 const SHOWN_MAX = 3;
 
-/**
- * Resolves once nothing was written and nobody had anything to do for long enough that everybody has seen the
- * last write. Rejects with STILL_AT_WORK after `timeoutMs`.
- */
-export async function untilSettled({ revision, atWork, timeoutMs }: SettleOptions): Promise<void> {
+/** Tells the loops of a clock all that was written, and gives what they have to do then. */
+export function workLeft(clock: Clock): readonly string[] {
+  return [...pullFollowers(clock), ...keysAtWork(clock)];
+}
+
+/** Resolves once all have seen the last write and are idle. Rejects with STILL_AT_WORK after `timeoutMs`. */
+export async function untilSettled({ revision, clock, quietMs, timeoutMs }: SettleOptions): Promise<void> {
   const end = performance.now() + timeoutMs;
   for (;;) {
     const before = revision();
-    await pause(QUIET_MS);
-    // Watches that were woken hand over their events within this turn.
-    await new Promise((resolve) => setImmediate(resolve));
-    const keys = atWork();
+    const waitMs = workLeft(clock).length > 0 ? Math.max(POLL_MS, quietMs) : quietMs;
+    // What a loop begins on hearing of a change reaches its queue within this turn.
+    await (waitMs > 0 ? pause(waitMs) : nextTurn());
+    const keys = workLeft(clock);
     if (keys.length === 0 && revision() === before) return;
     if (performance.now() < end) continue;
     const at = keys.length === 0 ? "objects that change without an end" : keys.slice(0, SHOWN_MAX).join(", ");

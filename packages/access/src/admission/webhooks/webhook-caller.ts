@@ -120,6 +120,10 @@ export class WebhookCaller {
     try {
       const query = `?timeout=${Math.ceil(timeoutMs / 1000)}s`;
       const client = await this.#webhooks.clientOf(hook.clientConfig, query);
+      if (request.isWebhookDown?.(hook.name)) {
+        const call = `Post "${client.origin}${client.path}${query}"`;
+        throw new WebhookCallError(UNAVAILABLE, `${call}: connect: connection refused`);
+      }
       try {
         return await this.#inTurn(client, body, timeoutMs, request.traceparent);
       } finally {

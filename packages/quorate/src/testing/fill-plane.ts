@@ -1,0 +1,43 @@
+/** Writes what a control plane for tests begins with: definitions, rights, objects, and last the webhooks. */
+import { isDefinition, readDefinitions, readManifests } from "./manifests.ts";
+import type { ControlPlane, ControlPlaneOptions } from "./plane.ts";
+import { ApiError, type PlainObject } from "./plane-client.ts";
+import { grantsOf } from "./test-users.ts";
+import { untilEstablished } from "./until-established.ts";
+
+/** Resolves once the plane has settled. An ApiError names the object that was refused. */
+export async function fillPlane(plane: ControlPlane, options: ControlPlaneOptions): Promise<void> {
+  const given = [...(await readDefinitions(options.crds)), ...(await readManifests(options.objects))];
+  // A chart may be named for its definitions and for its objects.
+  const definitions = new Map(given.filter(isDefinition).map((one) => [one.metadata.name ?? "", one]));
+  for (const definition of definitions.values()) await create(plane, definition);
+  for (const [name, { apiVersion, kind }] of definitions) {
+    await untilEstablished(plane.client, { apiVersion, kind, name });
+  }
+  const objects = given.filter((one) => !isDefinition(one));
+  const isNamespace = ({ apiVersion, kind }: PlainObject) => apiVersion === "v1" && kind === "Namespace";
+  for (const namespace of objects.filter(isNamespace)) await create(plane, namespace);
+  for (const [user, rights] of Object.entries(options.users ?? {})) {
+    if (rights.namespace !== undefined) await ensureNamespace(plane, rights.namespace);
+    for (const grant of grantsOf(user, rights)) await create(plane, grant);
+  }
+  // Pods need the service account of their namespace.
+  await plane.settled();
+  for (const object of objects) if (!isNamespace(object)) await create(plane, object);
+  if (options.webhooks) await plane.addWebhooks(options.webhooks);
+  await plane.settled();
+}
+
+async function ensureNamespace(plane: ControlPlane, name: string): Promise<void> {
+  const kind = { apiVersion: "v1", kind: "Namespace" };
+  if (!(await plane.client.find({ ...kind, name }))) await create(plane, { ...kind, metadata: { name } });
+}
+
+async function create({ client }: ControlPlane, object: PlainObject): Promise<void> {
+  try {
+    await client.create(object);
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    throw new ApiError(error.code, error.reason, `${object.kind} ${object.metadata.name}: ${error.message}`);
+  }
+}

@@ -1,0 +1,96 @@
+/** The texts behind the name of a manifest: a file, a folder, a URL; a chart as a folder or an archive. */
+import { readdir, readFile, stat } from "node:fs/promises";
+import { join, sep } from "node:path";
+import { CodedError, messageOf } from "@quorate/base";
+
+/** One file, where it lies or in an archive. */
+export interface ManifestFile {
+  /** Below the folder or in the archive, with slashes; "" for a file that was named itself. */
+  readonly path: string;
+  readonly bytes: Buffer;
+}
+
+/** What a name stands for. */
+export interface ManifestFiles {
+  /** In the order of their paths. */
+  readonly files: readonly ManifestFile[];
+  /** The bytes that they were packed in. */
+  readonly archive?: Buffer;
+}
+
+const WANTED = /\.(ya?ml|json)$|(^|\/)charts\/[^/]+\.tgz$/;
+/** Bound: how long a URL may take. */
+const FETCH_MS = 30_000;
+/** Bound: what an archive holds with all archives in it, as Helm limits charts. */
+const UNPACKED_MIB_MAX = 100;
+
+/** Throws BAD_MANIFEST. */
+export function refuseManifest(message: string): never {
+  throw new CodedError("BAD_MANIFEST", message);
+}
+
+/** Archives are unpacked in memory, the subcharts in them too. */
+export async function manifestFiles(name: string): Promise<ManifestFiles> {
+  const room = { bytes: UNPACKED_MIB_MAX << 20 };
+  const isUrl = /^https?:\/\//.test(name);
+  try {
+    if (!isUrl && (await stat(name)).isDirectory())
+      return { files: await opened(await inFolder(name), room) };
+    const bytes = await (isUrl ? fetched(name) : readFile(name));
+    const isGzip = bytes[0] === 0x1f && bytes[1] === 0x8b;
+    return isGzip ? { files: await unpacked(bytes, room), archive: bytes } : { files: [{ path: "", bytes }] };
+  } catch (error) {
+    return refuseManifest(`${name}${isUrl ? " can't be fetched" : ""}: ${messageOf(error)}`);
+  }
+}
+
+async function fetched(url: string): Promise<Buffer> {
+  const answer = await fetch(url, { signal: AbortSignal.timeout(FETCH_MS) });
+  if (!answer.ok) throw new Error(`${answer.status} ${answer.statusText}`);
+  return Buffer.from(await answer.arrayBuffer());
+}
+
+async function inFolder(folder: string): Promise<ManifestFile[]> {
+  const files: ManifestFile[] = [];
+  for (const name of await readdir(folder, { recursive: true })) {
+    const path = name.replaceAll(sep, "/");
+    if (WANTED.test(path)) files.push({ path, bytes: await readFile(join(folder, name)) });
+  }
+  return files;
+}
+
+/** With the files of subcharts in place of their archives, and without what macOS puts beside files. */
+async function opened(files: ManifestFile[], room: { bytes: number }): Promise<ManifestFile[]> {
+  const out: ManifestFile[] = [];
+  for (const file of files.sort((a, b) => (a.path < b.path ? -1 : 1))) {
+    if (/(^|\/)\._/.test(file.path)) continue;
+    const inner = file.path.endsWith(".tgz") ? await unpacked(file.bytes, room) : undefined;
+    out.push(...(inner?.map(({ path, bytes }) => ({ path: `${file.path}/${path}`, bytes })) ?? [file]));
+  }
+  return out;
+}
+
+async function unpacked(archive: Buffer, room: { bytes: number }): Promise<ManifestFile[]> {
+  const [{ Parser }, { gunzipSync }] = await Promise.all([import("tar/parse"), import("node:zlib")]);
+  let tar: Buffer;
+  try {
+    tar = gunzipSync(archive, { maxOutputLength: Math.max(1, room.bytes) });
+  } catch (error) {
+    throw new Error(`no whole .tgz of at most ${UNPACKED_MIB_MAX} MiB unpacked (${messageOf(error)})`);
+  }
+  room.bytes -= tar.length;
+  const files: Promise<ManifestFile>[] = [];
+  await new Promise((resolve, reject) => {
+    const parser = new Parser({
+      strict: true,
+      filter: (path) => WANTED.test(path),
+      onReadEntry: (entry) => {
+        // A chart lies in a folder of its name.
+        const path = entry.path.replace(/^[^/]+\//, "");
+        files.push(entry.concat().then((bytes) => ({ path, bytes })));
+      },
+    });
+    parser.on("error", reject).on("end", resolve).end(tar);
+  });
+  return opened(await Promise.all(files), room);
+}

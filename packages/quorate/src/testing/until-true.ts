@@ -1,0 +1,23 @@
+/** Waits for what a program under test is to bring about. */
+import { setTimeout as pause } from "node:timers/promises";
+import { CodedError, messageOf } from "@quorate/base";
+
+const POLL_MS = 5;
+
+/** See `ControlPlane.until`. */
+export async function untilTrue<T>(check: () => T | Promise<T>, timeoutMs: number): Promise<NonNullable<T>> {
+  const end = performance.now() + timeoutMs;
+  for (;;) {
+    let last: string;
+    try {
+      const value = await check();
+      if (value) return value;
+      last = `gave ${JSON.stringify(value)}`;
+    } catch (error) {
+      last = `threw: ${messageOf(error)}`;
+    }
+    if (performance.now() > end)
+      throw new CodedError("NEVER_TRUE", `after ${timeoutMs} ms the check ${last}`);
+    await pause(POLL_MS);
+  }
+}

@@ -1,0 +1,48 @@
+/** The events of a watch for the client of a test: it goes on where its connection broke. */
+import { setTimeout as pause } from "node:timers/promises";
+
+/** One change; what was there before the watch comes as ADDED. */
+export interface ObjectEvent<T> {
+  readonly type: "ADDED" | "MODIFIED" | "DELETED";
+  readonly object: T;
+}
+
+const RETRY_MS = 20;
+const GONE = 410;
+const TOO_MANY = 429;
+
+/** Ends once `isClosed`; rejects with refusals that another try would meet. After a 410 it begins anew. */
+export async function* watchEvents<T>(
+  open: (resourceVersion: string) => Promise<AsyncIterable<string>>,
+  isClosed: () => boolean,
+): AsyncGenerator<ObjectEvent<T>, void> {
+  let version = "";
+  while (!isClosed()) {
+    try {
+      for await (const line of linesOf(await open(version))) {
+        const { type, object } = JSON.parse(line);
+        if (isClosed()) return;
+        if (type === "ERROR") throw Object.assign(new Error(object.message), { code: object.code });
+        // The objects of the beginning come in the order of their names; a bookmark ends them.
+        if (version !== "" || type === "BOOKMARK") version = object.metadata.resourceVersion;
+        if (type !== "BOOKMARK") yield { type, object };
+      }
+    } catch (error) {
+      const { code } = error as { code?: unknown };
+      if (isClosed()) return;
+      if (code === GONE) version = "";
+      else if (typeof code === "number" ? code < 500 && code !== TOO_MANY : code !== "ECONNRESET")
+        throw error;
+    }
+    await pause(RETRY_MS);
+  }
+}
+
+async function* linesOf(parts: AsyncIterable<string>): AsyncGenerator<string> {
+  let rest = "";
+  for await (const part of parts) {
+    const lines = (rest + part).split("\n");
+    rest = lines.pop()!;
+    yield* lines;
+  }
+}
