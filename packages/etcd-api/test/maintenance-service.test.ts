@@ -99,6 +99,6 @@ test("a downgrade lowers the version of the storage until it is taken back", asy
   t.is(await storageAfter(validate), "3.7.0");
   t.is(await storageAfter(enable), "3.6.0");
   const again = await client.refusal("Maintenance/Downgrade", { action: enable, version: "3.6" });
-  t.is(again.text, "etcdserver: cluster has a downgrade job in progress");
+  t.is(again.text, "etcdserver: invalid downgrade target version");
   t.is(await storageAfter(cancel), "3.7.0");
 });

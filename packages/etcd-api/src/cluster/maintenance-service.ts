@@ -190,7 +190,8 @@ export class MaintenanceService {
       return { header: this.#header(), version };
     }
     checkDowngradeTarget(message.version);
-    if (isDowngrading(store)) throw rpcError("DOWNGRADE_IN_PROGRESS");
+    // The cluster has that version already.
+    if (isDowngrading(store)) throw rpcError("INVALID_DOWNGRADE_TARGET");
     if (message.action === DOWNGRADE.ENABLE) {
       const value = Buffer.from(DOWNGRADE_VERSION);
       await this.#access.propose({ op: "meta-put", key: DOWNGRADE_TARGET, value }, call);

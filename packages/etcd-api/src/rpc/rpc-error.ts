@@ -107,7 +107,6 @@ const ERRORS: Readonly<Record<string, Entry>> = {
   BAD_LEADER_TRANSFEREE: [GRPC.FAILED_PRECONDITION, "bad leader transferee"],
   WRONG_DOWNGRADE_VERSION: [GRPC.INVALID_ARGUMENT, "wrong downgrade target version format"],
   INVALID_DOWNGRADE_TARGET: [GRPC.INVALID_ARGUMENT, "invalid downgrade target version"],
-  DOWNGRADE_IN_PROGRESS: [GRPC.FAILED_PRECONDITION, "cluster has a downgrade job in progress"],
   NO_DOWNGRADE: [GRPC.FAILED_PRECONDITION, "no inflight downgrade job"],
   CANCELLED: [GRPC.CANCELLED, "request canceled"],
   DEADLINE_EXCEEDED: [GRPC.DEADLINE_EXCEEDED, "context deadline exceeded"],
