@@ -44,3 +44,13 @@ test("leases that can't be are refused with etcd's codes and texts", async (t) =
     text: "etcdserver: requested lease not found",
   });
 });
+
+test("renewals that are sent ahead are all answered, in their order", async (t) => {
+  const { client } = await openSurface(t);
+  await client.call("Lease/LeaseGrant", { TTL: 60, ID: 7n });
+  const alive = client.open("Lease/LeaseKeepAlive");
+  const ids = Array.from({ length: 200 }, (_, at) => BigInt(at + 1));
+  for (const ID of ids) alive.send({ ID });
+  alive.end();
+  for (const ID of ids) t.like(await alive.next(), { ID, TTL: ID === 7n ? 60 : 0 });
+});

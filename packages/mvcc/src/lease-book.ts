@@ -4,6 +4,9 @@
  */
 import type { LeaseId } from "./kv.ts";
 
+/** The time of what is not planned. */
+export const NEVER = Number.POSITIVE_INFINITY;
+
 /** A lease as all members know it. */
 export interface Lease {
   readonly id: LeaseId;
@@ -12,6 +15,10 @@ export interface Lease {
   remainingSeconds: number;
   /** Keys as latin1 text. */
   readonly keys: Set<string>;
+  /** Not replicated, but the leader's notes (`LeaseExpiry`): here, so that a renewal is one look-up. */
+  endsAt: number;
+  checkpointAt: number;
+  isCheckpointProposed: boolean;
 }
 
 /** All leases by id. */
@@ -27,7 +34,15 @@ export class LeaseBook {
   }
 
   grant(id: LeaseId, ttlSeconds: number, remainingSeconds = 0): Lease {
-    const lease = { id, ttlSeconds, remainingSeconds, keys: new Set<string>() };
+    const lease = {
+      id,
+      ttlSeconds,
+      remainingSeconds,
+      keys: new Set<string>(),
+      endsAt: NEVER,
+      checkpointAt: NEVER,
+      isCheckpointProposed: false,
+    };
     this.#leases.set(id, lease);
     return lease;
   }

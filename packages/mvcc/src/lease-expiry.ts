@@ -5,16 +5,17 @@
  */
 
 import type { LeaseId } from "./kv.ts";
-import type { Lease, LeaseBook } from "./lease-book.ts";
+import { type Lease, type LeaseBook, NEVER } from "./lease-book.ts";
 
 /** Leases that live longer than this are checkpointed that often, as in etcd. */
-const CHECKPOINT_SECONDS = 300;
+const CHECKPOINT_MS = 300_000;
 
 /** When leases end, as the member that leads sees it. */
 export class LeaseExpiry {
   readonly #book: LeaseBook;
-  readonly #endsAt = new Map<LeaseId, number>();
-  readonly #checkpointAt = new Map<LeaseId, number>();
+  /** No lease ends, and none is due for a checkpoint, before these: until then none is looked at. */
+  #firstEnd = NEVER;
+  #firstCheckpoint = NEVER;
   #leading = false;
 
   constructor(book: LeaseBook) {
@@ -28,8 +29,6 @@ export class LeaseExpiry {
   /** Begins to lead at `now` (ms): every lease lasts what is left of it and `extendMs` from here. */
   promote(now: number, extendMs: number): void {
     this.#leading = true;
-    this.#endsAt.clear();
-    this.#checkpointAt.clear();
     for (const lease of this.#book.all()) {
       this.#set(lease, now, extendMs + (lease.remainingSeconds || lease.ttlSeconds) * 1000);
     }
@@ -37,8 +36,8 @@ export class LeaseExpiry {
 
   demote(): void {
     this.#leading = false;
-    this.#endsAt.clear();
-    this.#checkpointAt.clear();
+    this.#firstEnd = NEVER;
+    this.#firstCheckpoint = NEVER;
   }
 
   /** A lease was granted at `now`, maybe under the id of one that is gone. */
@@ -54,81 +53,89 @@ export class LeaseExpiry {
    */
   renew(id: LeaseId, now: number): number {
     const lease = this.#book.find(id);
-    if (!lease) {
-      this.#forget(id);
-      return 0;
-    }
-    if (this.#leading && (this.#endsAt.get(id) ?? now + 1) <= now) return 0;
-    if (this.#leading) this.#set(lease, now, lease.ttlSeconds * 1000);
-    return lease.ttlSeconds;
+    return lease ? this.#renew(lease, now) : 0;
+  }
+
+  /** As `renew`, but 0 also where a checkpoint stands against it. */
+  renewUnlessCheckpointed(id: LeaseId, now: number): number {
+    const lease = this.#book.find(id);
+    return lease && !hasCheckpoint(lease) ? this.#renew(lease, now) : 0;
+  }
+
+  /** Whether the log says, or is about to say, that less than its TTL is left of the lease. */
+  isCheckpointed(id: LeaseId): boolean {
+    const lease = this.#book.find(id);
+    return lease !== undefined && hasCheckpoint(lease);
+  }
+
+  /** The log says at `now` that the lease was renewed: its checkpoint is void. */
+  checkpointTakenBack(id: LeaseId, now: number): void {
+    const lease = this.#book.find(id);
+    if (lease) lease.isCheckpointProposed = false;
+    this.granted(id, now);
   }
 
   /** Whole seconds left, -1 where the lease does not exist. */
   remainingSeconds(id: LeaseId, now: number): number {
     const lease = this.#book.find(id);
     if (!lease) return -1;
-    const endsAt = this.#endsAt.get(id);
-    return endsAt === undefined ? lease.ttlSeconds : Math.max(0, Math.ceil((endsAt - now) / 1000));
+    if (!this.#leading || lease.endsAt === NEVER) return lease.ttlSeconds;
+    return Math.max(0, Math.ceil((lease.endsAt - now) / 1000));
   }
 
   /** Leases that ended by `now`, at most `max`: the driver proposes their revocation. */
   expired(now: number, max = 500): LeaseId[] {
     const ids: LeaseId[] = [];
-    if (!this.#leading) return ids;
-    for (const [id, endsAt] of this.#endsAt) {
-      if (!this.#book.find(id)) this.#forget(id);
-      else if (endsAt <= now) {
-        ids.push(id);
-        if (ids.length >= max) break;
-      }
+    if (now < this.#firstEnd) return ids;
+    let first = NEVER;
+    for (const { id, endsAt } of this.#book.all()) {
+      first = Math.min(first, endsAt);
+      if (endsAt <= now && ids.length < max) ids.push(id);
     }
+    this.#firstEnd = first;
     return ids;
   }
 
   /**
-   * What a `lease-checkpoint` should say at `now`, at most `max` leases: those whose last checkpoint is old,
-   * and those that were renewed since a checkpoint (remaining 0). Empty for nearly everyone: only long leases
-   * are noted.
+   * What a `lease-checkpoint` should say at `now`, at most `max` leases. Empty for nearly everyone: only long
+   * leases that nobody has renewed for a while are noted.
    */
   checkpoints(now: number, max = 500): { id: LeaseId; remainingSeconds: number }[] {
     const due: { id: LeaseId; remainingSeconds: number }[] = [];
-    for (const [id, at] of this.#checkpointAt) {
-      if (at > now) continue;
-      const lease = this.#book.find(id);
-      const endsAt = this.#endsAt.get(id);
-      if (!lease || endsAt === undefined) {
-        this.#forget(id);
-        continue;
+    if (now < this.#firstCheckpoint) return due;
+    let first = NEVER;
+    for (const lease of this.#book.all()) {
+      if (lease.checkpointAt <= now && due.length < max) {
+        due.push({ id: lease.id, remainingSeconds: Math.max(1, Math.ceil((lease.endsAt - now) / 1000)) });
+        lease.isCheckpointProposed = true;
+        this.#set(lease, now, lease.endsAt - now);
       }
-      const left = Math.max(1, Math.ceil((endsAt - now) / 1000));
-      due.push({ id, remainingSeconds: left >= lease.ttlSeconds ? 0 : left });
-      this.#planCheckpoint(id, now, left);
-      if (due.length >= max) break;
+      first = Math.min(first, lease.checkpointAt);
     }
+    this.#firstCheckpoint = first;
     return due;
   }
 
-  /** When the next lease ends, undefined where none does. */
+  /** When `expired` is to be asked next; undefined where no lease ends. */
   nextEnd(): number | undefined {
-    let next: number | undefined;
-    for (const endsAt of this.#endsAt.values()) if (next === undefined || endsAt < next) next = endsAt;
-    return next;
+    return this.#firstEnd === NEVER ? undefined : this.#firstEnd;
+  }
+
+  #renew(lease: Lease, now: number): number {
+    if (!this.#leading) return lease.ttlSeconds;
+    if (lease.endsAt <= now) return 0;
+    this.#set(lease, now, lease.ttlSeconds * 1000);
+    return lease.ttlSeconds;
   }
 
   #set(lease: Lease, now: number, leftMs: number): void {
-    this.#endsAt.set(lease.id, now + leftMs);
-    // A renewal makes the checkpoint before it wrong: it is taken back at once.
-    if (lease.remainingSeconds > 0) this.#checkpointAt.set(lease.id, now);
-    else this.#planCheckpoint(lease.id, now, leftMs / 1000);
+    lease.endsAt = now + leftMs;
+    lease.checkpointAt = leftMs > CHECKPOINT_MS ? now + CHECKPOINT_MS : NEVER;
+    this.#firstEnd = Math.min(this.#firstEnd, lease.endsAt);
+    this.#firstCheckpoint = Math.min(this.#firstCheckpoint, lease.checkpointAt);
   }
+}
 
-  #planCheckpoint(id: LeaseId, now: number, leftSeconds: number): void {
-    if (leftSeconds > CHECKPOINT_SECONDS) this.#checkpointAt.set(id, now + CHECKPOINT_SECONDS * 1000);
-    else this.#checkpointAt.delete(id);
-  }
-
-  #forget(id: LeaseId): void {
-    this.#endsAt.delete(id);
-    this.#checkpointAt.delete(id);
-  }
+function hasCheckpoint(lease: Lease): boolean {
+  return lease.isCheckpointProposed || lease.remainingSeconds > 0;
 }

@@ -28,6 +28,7 @@ interface Confirmed {
 /** The reads of one member. */
 export class ReadBarrier {
   readonly #ask: (context: bigint) => void;
+  readonly #answered: (askedAt: number) => void;
   #waiting: Read[] = [];
   #asked: Read[] = [];
   #context: bigint;
@@ -39,9 +40,10 @@ export class ReadBarrier {
 
   /**
    * `ask` starts a ReadIndex round, or does nothing where there is no leader. Contexts must not repeat over
-   * restarts.
+   * restarts. `answered` is told of each round that is confirmed, before its point is applied.
    */
-  constructor(firstContext: bigint, ask: (context: bigint) => void) {
+  constructor(firstContext: bigint, ask: (context: bigint) => void, answered = (_askedAt: number) => {}) {
+    this.#answered = answered;
     this.#context = firstContext;
     this.#ask = ask;
   }
@@ -84,6 +86,7 @@ export class ReadBarrier {
     if (state.context !== this.#context || this.#asked.length === 0) return;
     this.#confirmed.push({ index: state.index, reads: this.#asked });
     this.#asked = [];
+    this.#answered(this.#askedAt);
   }
 
   /** Releases the reads whose point has been applied. */

@@ -117,8 +117,8 @@ export class ReplicaKv implements Kv {
     return (await this.#write<"lease-revoke">({ op: "lease-revoke", id }, options)).header;
   }
 
-  async leaseKeepAlive(id: LeaseId, options: CallOptions = {}): Promise<number> {
-    return Number(await this.#replica.askLeader({ op: "lease-renew", lease: id }, options));
+  leaseKeepAlive(id: LeaseId, options?: CallOptions): Promise<number> {
+    return this.#replica.renewLease(id, options);
   }
 
   async leaseTimeToLive(id: LeaseId, withKeys: boolean, options: CallOptions = {}): Promise<LeaseStatus> {

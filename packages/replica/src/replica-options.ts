@@ -1,7 +1,9 @@
 /** What a replica is made with, and what it tells of itself. */
+
 import type { Clock, Random } from "@quorate/base";
 import type { StateStorage } from "@quorate/mvcc";
 import type { DurableLog, MemberId, RecoveredLog } from "@quorate/raft";
+import type { LeaseCounts } from "./leader/lease-keeper.ts";
 import type { LogTrimmerOptions } from "./log/log-trimmer.ts";
 import type { MemberAttributes } from "./members/member-attributes.ts";
 import type { MemberView } from "./members/member-book.ts";
@@ -56,6 +58,8 @@ export interface ReplicaOptions {
   readonly strictReconfigCheck?: boolean;
   /** How long a member must have been connected to count for such a change; 0 where absent. etcd: 5 s. */
   readonly healthIntervalMs?: number;
+  /** False: each renewal of a lease waits for a majority, and for all before it to be applied. */
+  readonly fastLeaseRenewal?: boolean;
   /** While this member is a learner, it asks to be promoted as soon as it has caught up. */
   readonly promoteWhenReady?: boolean;
   /** Answers operators at the peer port. */
@@ -94,6 +98,7 @@ export interface ReplicaStatus extends ReplicaCountsView {
   /** Of `logBytes` those in memory: the rest is read from the disk when a follower needs it. */
   readonly logMemoryBytes: number;
   readonly pendingProposals: number;
+  readonly leases: LeaseCounts;
   readonly isLearner: boolean;
   readonly members: readonly MemberView[];
   /** On the leader: how far each member's log is known to reach. */

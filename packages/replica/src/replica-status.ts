@@ -6,6 +6,7 @@ import type { ReplicaCountsView } from "./upkeep/replica-counts.ts";
 
 type Counted =
   | keyof ReplicaCountsView
+  | "leases"
   | "pendingProposals"
   | "leaderChanges"
   | "heartbeatFailures"

@@ -134,6 +134,15 @@ export class Replica {
     return answer;
   }
 
+  /** Renews a lease at the leader; resolves with its TTL in seconds, 0 where it is gone. */
+  renewLease(lease: bigint, options?: RequestOptions): Promise<number> {
+    const ttl = this.#parts.leases.renewAtOnce(lease);
+    if (ttl > 0) return Promise.resolve(ttl);
+    // A call has one deadline, so who brings their own travels alone.
+    if (options?.timeoutMs === undefined) return this.#parts.renewals.add(lease);
+    return this.askLeader({ op: "lease-renew", lease }, options).then(Number);
+  }
+
   /** The hash of every member's data at this one's newest revision, where it can be had. */
   compareMembers(): Promise<readonly MemberHash[]> {
     return this.#parts.upkeep.compare();
@@ -158,6 +167,7 @@ export class Replica {
   status(): ReplicaStatus {
     return {
       ...statusOf(this.options, this.#parts.raft.status(), { ...this.state, log: this.#parts.raftLog }),
+      leases: this.#parts.leases.counts,
       pendingProposals: this.#parts.proposals.size,
       ...this.#parts.counts.view(
         this.#parts.proposals,
@@ -388,6 +398,7 @@ export class Replica {
     this.#parts.proposals.close(error);
     this.#parts.reads.close(error);
     this.#parts.calls.close(error);
+    this.#parts.leases.follow();
     this.#parts.changes.close(error);
     this.#parts.snapshots.close();
     this.store.watches.closeAll(error);

@@ -2,6 +2,7 @@
  * Puts the parts of a replica together: who knows whom, and what each may ask of the loop in `replica.ts`. No
  * part does anything before that loop runs.
  */
+
 import type { Entry, MemberId, MemoryRaftLog, Message } from "@quorate/raft";
 import { Raft } from "@quorate/raft";
 import type { LogCommand } from "./codec/command-codec.ts";
@@ -11,6 +12,7 @@ import { KnownLeader } from "./leader/known-leader.ts";
 import { type LeaderCall, LeaderCalls } from "./leader/leader-calls.ts";
 import { LeaderDuties } from "./leader/leader-duties.ts";
 import { LeaseKeeper } from "./leader/lease-keeper.ts";
+import { LeaseRenewals } from "./leader/lease-renewals.ts";
 import { SilenceWatch } from "./leader/silence-watch.ts";
 import { DEFAULT_TRIM, LogTrimmer } from "./log/log-trimmer.ts";
 import { LogWriter } from "./log/log-writer.ts";
@@ -82,7 +84,11 @@ export function wireReplica(
   const raftLog: MemoryRaftLog = recovered.raftLog;
   const raft = new Raft(raftConfigOf(self, recovered, electionTicks), raftLog, random);
   const proposals = new ProposalQueue(self, session);
-  const reads = new ReadBarrier(BigInt(session) << 11n, (context) => raft.readIndex(context));
+  const reads = new ReadBarrier(
+    BigInt(session) << 11n,
+    (context) => raft.readIndex(context),
+    (askedAt) => leases.confirmed(askedAt),
+  );
 
   const timeout = new ElectionTimeout(times);
   const silence = new SilenceWatch({
@@ -106,7 +112,7 @@ export function wireReplica(
       conf: loop.applyConf,
       command: (command, result) => {
         const plain = command.op === "as-user" ? command.command : command;
-        if (plain.op === "lease-grant" && result.ok) leases.granted(plain.id);
+        if (result.ok) leases.applied(plain, result.response);
       },
       membershipChanged: loop.connectPeers,
       applied: loop.applied,
@@ -128,6 +134,8 @@ export function wireReplica(
   const leases = new LeaseKeeper(recovered.state.store, {
     now,
     extendMs: electionMs,
+    isFast: options.fastLeaseRenewal ?? true,
+    barrier: loop.barrier,
     revoke: (lease, onlyTerm) => loop.propose({ op: "lease-revoke", id: lease }, onlyTerm),
     checkpoint: (remaining, onlyTerm) =>
       loop.propose({ op: "lease-checkpoint", leases: remaining }, onlyTerm),
@@ -239,6 +247,7 @@ export function wireReplica(
     proposals,
     attempts,
     reads,
+    renewals: new LeaseRenewals(options.scheduler, loop.askLeader),
     ...peers,
     ...leading,
     upkeep,

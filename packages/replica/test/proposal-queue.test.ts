@@ -121,3 +121,13 @@ test("a full queue refuses, and a closed one fails everything", async (t) => {
   const settled = await Promise.allSettled(answers);
   t.true(settled.every((one) => one.status === "rejected" && (one.reason === end || hasCode(one.reason))));
 });
+
+test("leases are revoked while other writes are refused as too many", async (t) => {
+  const queue = new ProposalQueue(1n, 100);
+  const add = (op: string) => queue.add(command(op), { op }, open);
+  for (let at = 0; at < 20_000; at++) void add("put");
+  await t.throwsAsync(add("put"), { code: "TOO_MANY_REQUESTS" });
+  for (let at = 0; at < 20_000; at++) void add("lease-revoke");
+  t.is(queue.size, 40_000);
+  await t.throwsAsync(add("lease-revoke"), { code: "TOO_MANY_REQUESTS" });
+});

@@ -7,6 +7,9 @@ import type * as pb from "../generated/etcd-types.ts";
 import { headerMessage } from "../kv/kv-messages.ts";
 import { type MessageStream, type RpcCall, type ServiceHandlers, streaming, unary } from "../rpc/rpc-call.ts";
 
+/** Bound: renewals of one stream that are under way. */
+const RENEWALS_MAX = 1_000;
+
 /** The handlers of etcdserverpb.Lease. */
 export class LeaseService {
   readonly #backend: EtcdBackend;
@@ -71,18 +74,32 @@ export class LeaseService {
     stream: MessageStream<pb.LeaseKeepAliveRequest, Partially<pb.LeaseKeepAliveResponse>>,
     call: RpcCall,
   ): Promise<void> {
-    for await (const { ID } of stream.requests) {
-      this.#checkRenewal(ID, call);
-      const TTL = await this.#kv.leaseKeepAlive(ID, timeoutOf(call));
-      if (!stream.send({ header: this.#header(), ID, TTL })) await stream.drained();
+    for (;;) {
+      // A client renews all its leases on one stream: they go to the leader together, and come back in order.
+      const requests = await stream.requests.take(RENEWALS_MAX);
+      if (requests.length === 0) return;
+      const renewals = requests.map(({ ID }) => this.#renew(ID, call));
+      // The first failure ends the stream; those behind it are not waited for.
+      if (renewals.length > 1) Promise.all(renewals).catch(() => {});
+      let hasRoom = true;
+      for (let at = 0; at < requests.length; at++) {
+        const TTL = await renewals[at]!;
+        hasRoom = stream.send({ header: this.#header(), ID: requests[at]!.ID, TTL });
+      }
+      if (!hasRoom) await stream.drained();
     }
   }
 
+  #renew(id: LeaseId, call: RpcCall): Promise<number> {
+    return this.#access.isOn ? this.#renewChecked(id, call) : this.#kv.leaseKeepAlive(id);
+  }
+
   /** As etcd: who may not write a lease's keys must not keep it alive. */
-  #checkRenewal(id: LeaseId, call: RpcCall): void {
+  async #renewChecked(id: LeaseId, call: RpcCall): Promise<number> {
     this.#access.checkKnown(call);
     const caller = this.#access.callerOf(call);
     if (caller) this.#backend.store().permission.checkLease(caller, id);
+    return this.#kv.leaseKeepAlive(id);
   }
 
   #header(): Partially<pb.ResponseHeader> {

@@ -20,7 +20,7 @@ export class MessageQueue<Message> implements AsyncIterable<Message> {
     if (this.#ended) return;
     this.#messages.push(message);
     if (this.#messages.length >= HIGH_MARK && !this.#paused) this.#setPaused(true);
-    this.#wake?.();
+    this.#wakeReader();
   }
 
   /** No more come; with an error, reading rejects with it, what waits is dropped. */
@@ -29,7 +29,14 @@ export class MessageQueue<Message> implements AsyncIterable<Message> {
     this.#ended = true;
     this.#error = error;
     if (error) this.#messages = [];
-    this.#wake?.();
+    this.#wakeReader();
+  }
+
+  /** Resolves with those that wait, `max` at most, as soon as there is one; with none at the end. */
+  async take(max: number): Promise<Message[]> {
+    while (this.#messages.length === 0 && !this.#ended) await this.#arrival();
+    if (this.#error) throw this.#error;
+    return this.#messages.splice(0, max);
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<Message> {
@@ -37,12 +44,20 @@ export class MessageQueue<Message> implements AsyncIterable<Message> {
       while (this.#messages.length > 0) yield this.#messages.shift()!;
       if (this.#error) throw this.#error;
       if (this.#ended) return;
-      if (this.#paused) this.#setPaused(false);
-      await new Promise<void>((resolve) => {
-        this.#wake = resolve;
-      });
-      this.#wake = undefined;
+      await this.#arrival();
     }
+  }
+
+  #arrival(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#wake = resolve;
+      if (this.#paused) this.#setPaused(false);
+    });
+  }
+
+  #wakeReader(): void {
+    this.#wake?.();
+    this.#wake = undefined;
   }
 
   #setPaused(paused: boolean): void {

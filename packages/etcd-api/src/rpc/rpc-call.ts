@@ -17,10 +17,16 @@ export interface RpcCall {
   header(name: string): string | undefined;
 }
 
+/** What a client sends on a stream, one by one or as it has come. */
+interface Requests<Request> extends AsyncIterable<Request> {
+  /** Those that wait, `max` at most, as soon as there is one; none at the end. */
+  take(max: number): Promise<Request[]>;
+}
+
 /** The two directions of a streaming call. */
 export interface MessageStream<Request, Response> {
   /** Ends when the client has said all it will. */
-  readonly requests: AsyncIterable<Request>;
+  readonly requests: Requests<Request>;
   /** Sends a message, or its encoded bytes; false: better wait for `drained` before the next. */
   send(message: Response | Uint8Array): boolean;
   /** Resolves when there is room again, or when the client is gone. */

@@ -62,6 +62,8 @@ export interface ReplicaSettings {
   readonly strictReconfigCheck?: boolean;
   /** How long a member must have been connected to count for such a change. */
   readonly healthIntervalMs?: number;
+  /** The feature gate FastLeaseKeepAlive; on where absent. */
+  readonly fastLeaseRenewal?: boolean;
   /** Compact by itself; absent: never. */
   readonly autoCompaction?: AutoCompaction;
   /** How often the leader compares the members' data; 0 or absent: never. */
@@ -282,7 +284,7 @@ function pick(settings: ReplicaSettings) {
   const { autoCompaction, corruptCheckMs } = settings;
   const care = { autoCompaction, corruptCheckMs, diskSpace: () => diskSpaceOf(settings.dataDir) };
   const times = { heartbeatMs, electionMs, requestTimeoutMs, progressNotifyMs };
-  return { ...times, quotaBytes, ...members, ...care };
+  return { ...times, quotaBytes, ...members, ...care, fastLeaseRenewal: settings.fastLeaseRenewal };
 }
 
 /** Whom a joining member answers before the state names the members. */

@@ -88,6 +88,7 @@ async function start(
       snapshotCount: config.snapshotCount,
       catchUpEntries: config.catchUpEntries,
       strictReconfigCheck: config.strictReconfigCheck,
+      fastLeaseRenewal: config.features.FastLeaseKeepAlive === true,
       healthIntervalMs: HEALTH_INTERVAL_MS,
       progressNotifyMs: config.progressNotifyMs > 0 ? config.progressNotifyMs : undefined,
       forceNewCluster: config.forceNewCluster,

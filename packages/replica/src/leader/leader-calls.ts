@@ -11,7 +11,8 @@ import type { PeerMessage } from "../peers/peer-transport.ts";
 
 /** What can be asked. Plain data, as it travels. */
 export type LeaderCall =
-  | { readonly op: "lease-renew"; readonly lease: bigint }
+  /** Answered with a TTL; where `more` is given, with a list of them. */
+  | { readonly op: "lease-renew"; readonly lease: bigint; readonly more?: readonly bigint[] }
   | { readonly op: "lease-remaining"; readonly lease: bigint }
   | {
       readonly op: "change-members";

@@ -38,11 +38,14 @@ export class LeaderDuties {
     const { leases, changes, leader, self, barrier, hash } = this.#options;
     if (call.op === "move-leader") return this.moveLeader(call.member);
     if (call.op === "change-members" || call.op === "replace-member") return changes.carryOut(call);
-    // Safety: a leader that was cut off must not extend a lease that its successor lets end.
+    if (call.op === "lease-renew") {
+      const ttls = await leases.renew([call.lease, ...(call.more ?? [])]);
+      return call.more ? ttls : ttls[0];
+    }
     await barrier();
     if (call.op === "hash-kv") return hash(call.revision);
     if (leader() !== self) throw new CodedError("NOT_LEADER", "this member does not lead");
-    return call.op === "lease-renew" ? leases.renew(call.lease) : leases.remainingSeconds(call.lease);
+    return leases.remainingSeconds(call.lease);
   }
 
   /** Resolves when `to` leads. Throws BAD_LEADER_TRANSFEREE, or TIMEOUT where it does not come to that. */

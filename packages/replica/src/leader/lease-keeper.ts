@@ -2,18 +2,38 @@
  * Time for leases, on the member that leads: proposes the revocation of those that ended. A revocation is
  * proposed for the leader's own term only: a later leader has given every lease new time, and must not be
  * overtaken by an old one's opinion.
+ *
+ * A renewal asks no other member. Safety: where a majority has confirmed this leader in a round begun at t,
+ * any successor begins after t, and gives every lease its TTL and `extendMs`. So what is renewed here until
+ * t + `extendMs` is kept by the successor without its knowing, however soon it is elected.
  */
-import { LeaseExpiry, type LeaseId, type Store } from "@quorate/mvcc";
+
+import { CodedError } from "@quorate/base";
+import {
+  type CommandResponse,
+  LeaseExpiry,
+  type LeaseId,
+  type PlainCommand,
+  type Store,
+} from "@quorate/mvcc";
+import { DurationHistogram, type DurationSummary } from "../upkeep/duration-histogram.ts";
 
 /** Bound: revocations under way. */
 const REVOKES_MAX = 500;
 const CHECK_MS = 500;
+/** Of `extendMs` only so much is relied on: other members may have other clocks and a shorter timeout. */
+const TRUSTED_SHARE = 0.25;
+/** etcd's buckets of `lease_ttl_total`. */
+const TTL_BUCKETS_MS = Array.from({ length: 24 }, (_, i) => 1000 * 2 ** i);
 
 /** The time, and how to propose. */
 export interface LeaseKeeperOptions {
   readonly now: () => number;
   /** A new leader adds this to every lease: no lease may end early because of a change of leaders. */
   readonly extendMs: number;
+  /** False: every renewal waits for a barrier of its own. */
+  readonly isFast: boolean;
+  readonly barrier: () => Promise<void>;
   /** Proposes in this term or fails. */
   readonly revoke: (id: LeaseId, term: number) => Promise<unknown>;
   /** Proposes in this term or fails: what is left of long leases. */
@@ -23,21 +43,42 @@ export interface LeaseKeeperOptions {
   ) => Promise<unknown>;
 }
 
+/** What became of leases on one member. Only a leader renews them and finds them expired. */
+export interface LeaseCounts {
+  /** One for each grant. */
+  readonly ttls: DurationSummary;
+  readonly renewed: number;
+  readonly revoked: number;
+  readonly expired: number;
+}
+
 /** The leases of one store, as their leader sees them. */
 export class LeaseKeeper {
   readonly #options: LeaseKeeperOptions;
   readonly #revoking = new Set<LeaseId>();
+  readonly #ttls = new DurationHistogram(TTL_BUCKETS_MS);
+  readonly #counts = { renewed: 0, revoked: 0, expired: 0 };
+  #store: Store;
+  #trustedUntil = Number.NEGATIVE_INFINITY;
+  #confirmation: PromiseWithResolvers<void> | undefined;
   #expiry: LeaseExpiry;
   #term = 0;
   #checkAt = 0;
 
   constructor(store: Store, options: LeaseKeeperOptions) {
     this.#options = options;
+    this.#store = store;
     this.#expiry = new LeaseExpiry(store.leases);
+  }
+
+  get counts(): LeaseCounts {
+    return { ...this.#counts, ttls: this.#ttls.summary() };
   }
 
   /** The state was replaced by a snapshot. */
   replace(store: Store): void {
+    this.follow();
+    this.#store = store;
     this.#expiry = new LeaseExpiry(store.leases);
   }
 
@@ -47,17 +88,55 @@ export class LeaseKeeper {
   }
 
   follow(): void {
-    if (this.#expiry.isLeading) this.#expiry.demote();
+    this.#expiry.demote();
+    this.#trustedUntil = Number.NEGATIVE_INFINITY;
+    this.#confirmation = undefined;
   }
 
-  /** The lease was granted: its time begins here. */
-  granted(id: LeaseId): void {
-    this.#expiry.granted(id, this.#options.now());
+  /** A majority has confirmed the leader in a round that this member began at `askedAt`. */
+  confirmed(askedAt: number): void {
+    if (!this.#options.isFast || !this.#knowsAll) return;
+    this.#trustedUntil = askedAt + this.#options.extendMs * TRUSTED_SHARE;
+    this.#confirmation?.resolve();
+    this.#confirmation = undefined;
   }
 
-  /** Renews the lease; its TTL in seconds, 0 where there is none or it has ended. */
-  renew(id: LeaseId): number {
-    return this.#expiry.renew(id, this.#options.now());
+  /** A command was carried out by the store. */
+  applied(command: PlainCommand, response: CommandResponse): void {
+    if (response.op === "lease-grant") {
+      this.#ttls.add(response.ttlSeconds * 1000);
+      this.#expiry.granted(response.id, this.#timeOfEntry());
+    } else if (command.op === "lease-revoke") this.#counts.revoked++;
+    else if (command.op === "lease-checkpoint") {
+      for (const { id, remainingSeconds } of command.leases) {
+        if (remainingSeconds === 0) this.#expiry.checkpointTakenBack(id, this.#timeOfEntry());
+      }
+    }
+  }
+
+  /** Renews where nothing has to be waited for: the TTL in seconds. 0: only `renew` can tell. */
+  renewAtOnce(id: LeaseId): number {
+    const now = this.#options.now();
+    if (now >= this.#trustedUntil) return 0;
+    const ttl = this.#expiry.renewUnlessCheckpointed(id, now);
+    if (ttl > 0) this.#counts.renewed++;
+    return ttl;
+  }
+
+  /** The TTL of each in seconds, 0 where there is none or it has ended. Rejects with NOT_LEADER. */
+  async renew(ids: readonly LeaseId[]): Promise<readonly number[]> {
+    let ttls = ids.map((id) => this.renewAtOnce(id));
+    if (!ttls.includes(0)) return ttls;
+    const term = this.#term;
+    const barrier = this.#options.barrier();
+    // Leases that are known need the majority's word, and not what waits to be applied.
+    if (this.#options.isFast) this.#confirmation ??= Promise.withResolvers();
+    await Promise.race([barrier, this.#confirmation?.promise ?? barrier]);
+    ttls = ids.map((id, at) => ttls[at] || this.renewAtOnce(id));
+    if (!ttls.includes(0)) return ttls;
+    await barrier;
+    this.#checkLeading(term);
+    return Promise.all(ids.map((id, at) => ttls[at] || this.#renewBehindBarrier(id, term)));
   }
 
   remainingSeconds(id: LeaseId): number {
@@ -66,7 +145,7 @@ export class LeaseKeeper {
 
   tick(): void {
     const now = this.#options.now();
-    if (!this.#expiry.isLeading || now < this.#checkAt) return;
+    if (!this.#knowsAll || now < this.#checkAt) return;
     this.#checkAt = now + CHECK_MS;
     const notes = this.#expiry.checkpoints(now);
     // One that is lost only costs a new leader's generosity.
@@ -75,8 +154,40 @@ export class LeaseKeeper {
       if (this.#revoking.size >= REVOKES_MAX) return;
       if (this.#revoking.has(id)) continue;
       this.#revoking.add(id);
-      const done = (): void => void this.#revoking.delete(id);
-      this.#options.revoke(id, this.#term).then(done, done);
+      this.#options
+        .revoke(id, this.#term)
+        .then(() => this.#counts.expired++)
+        .catch(() => {})
+        .finally(() => this.#revoking.delete(id));
     }
+  }
+
+  /** Whether this member leads, and has applied all that earlier leaders wrote. */
+  get #knowsAll(): boolean {
+    return this.#expiry.isLeading && this.#store.appliedTerm >= this.#term;
+  }
+
+  /** Safety: what an earlier leader wrote is extended too, though it is applied after the election. */
+  #timeOfEntry(): number {
+    return this.#options.now() + (this.#knowsAll ? 0 : this.#options.extendMs);
+  }
+
+  async #renewBehindBarrier(id: LeaseId, term: number): Promise<number> {
+    const ttl = this.#expiry.renew(id, this.#options.now());
+    if (ttl === 0) return 0;
+    if (this.#expiry.isCheckpointed(id)) {
+      // Safety: a successor gives a lease only what its checkpoint says, so that goes before the answer.
+      await this.#options.checkpoint([{ id, remainingSeconds: 0 }], term).catch((error: unknown) => {
+        this.#checkLeading(term);
+        throw error;
+      });
+    }
+    this.#counts.renewed++;
+    return ttl;
+  }
+
+  #checkLeading(term: number): void {
+    if (this.#expiry.isLeading && this.#term === term) return;
+    throw new CodedError("NOT_LEADER", "this member does not lead");
   }
 }

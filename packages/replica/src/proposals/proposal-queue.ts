@@ -11,8 +11,10 @@
  * drops it where it had come. Safety: a refusal of a repeated attempt says nothing about the first time, at
  * which the leader may have been in an earlier life.
  */
+
 import { kvError } from "@quorate/mvcc";
 import type { MemberId } from "@quorate/raft";
+import type { LogCommand } from "../codec/command-codec.ts";
 import { onAbort } from "../kv/abort-listener.ts";
 import { type Proposal, proposalBytes } from "./proposal-codec.ts";
 
@@ -90,7 +92,7 @@ export class ProposalQueue {
     },
   ): Promise<unknown> {
     if (this.#closed) return Promise.reject(this.#closed);
-    if (this.#pending.size >= PENDING_MAX) {
+    if (this.#pending.size >= PENDING_MAX && !this.#hasPriority(decoded as LogCommand)) {
       return Promise.reject(kvError("TOO_MANY_REQUESTS"));
     }
     const { signal } = options;
@@ -241,6 +243,12 @@ export class ProposalQueue {
     for (const proposal of [...this.#pending.values()]) this.#fail(proposal, error);
     this.#waiting = [];
     this.#doubtful = [];
+  }
+
+  /** Leases end, and are renewed, also while other writes are refused. Bound: twice PENDING_MAX. */
+  #hasPriority(command: LogCommand): boolean {
+    const { op } = command.op === "as-user" ? command.command : command;
+    return (op === "lease-revoke" || op === "lease-checkpoint") && this.#pending.size < 2 * PENDING_MAX;
   }
 
   #waitAgain(proposals: PendingProposal[]): void {

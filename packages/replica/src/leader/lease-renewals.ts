@@ -1,0 +1,51 @@
+/** Renewals on their way to the leader: those of one event-loop turn travel in one call. */
+import type { LeaseId } from "@quorate/mvcc";
+import type { Scheduler } from "../scheduler.ts";
+import type { LeaderCall } from "./leader-calls.ts";
+
+/** Bound: leases in one call. */
+const LEASES_MAX = 1_000;
+
+interface Batch {
+  readonly ids: LeaseId[];
+  readonly ttls: Promise<readonly number[]>;
+}
+
+/** The renewals that one member can't answer at once. */
+export class LeaseRenewals {
+  readonly #scheduler: Scheduler;
+  readonly #askLeader: (call: LeaderCall) => Promise<unknown>;
+  #open: Batch | undefined;
+
+  constructor(scheduler: Scheduler, askLeader: (call: LeaderCall) => Promise<unknown>) {
+    this.#scheduler = scheduler;
+    this.#askLeader = askLeader;
+  }
+
+  /** Resolves with the lease's TTL in seconds, 0 where it is gone. */
+  add(id: LeaseId): Promise<number> {
+    if (!this.#open || this.#open.ids.length >= LEASES_MAX) this.#open = this.#begin();
+    const at = this.#open.ids.push(id) - 1;
+    return this.#open.ttls.then((ttls) => ttls[at]!);
+  }
+
+  #begin(): Batch {
+    const ids: LeaseId[] = [];
+    const ttls = new Promise<readonly number[]>((resolve) => {
+      this.#scheduler.soon(() => {
+        this.#open = undefined;
+        resolve(this.#send(ids));
+      });
+    });
+    return { ids, ttls };
+  }
+
+  async #send(ids: readonly LeaseId[]): Promise<readonly number[]> {
+    const more = ids.slice(1);
+    const answer = await this.#askLeader({ op: "lease-renew", lease: ids[0]!, more });
+    if (Array.isArray(answer)) return answer as number[];
+    // Compat: a leader of an earlier release knows no `more`, and has renewed the first alone.
+    const rest = await Promise.all(more.map((lease) => this.#askLeader({ op: "lease-renew", lease })));
+    return [answer, ...rest].map(Number);
+  }
+}
