@@ -1,5 +1,6 @@
 /** What the client does when endpoints break, freeze, are of another cluster or are not there. */
-import type { Change, Kv } from "@quorate/mvcc";
+import { Readable } from "node:stream";
+import type { Change, Kv, RangePiece } from "@quorate/mvcc";
 import test, { type ExecutionContext } from "ava";
 import { type EtcdKvClientOptions, openEtcdKv, startEtcdApi } from "../src/index.ts";
 import { CuttableProxy } from "./cuttable-proxy.ts";
@@ -292,3 +293,26 @@ withEtcd(
     t.deepEqual([...followed].sort(), [...stored].sort());
   },
 );
+
+test("a streamed range comes whole, is refused as a range is, and ends early where it breaks", async (t) => {
+  const { kv, first, direct } = await twoWays(t);
+  for (let at = 0; at < 80; at++) await direct.put({ key: b(`k${at}`), value: Buffer.alloc(300_000) });
+  const revision = await kv.barrier();
+  const piecesAt = (at: number): Promise<RangePiece[]> =>
+    Readable.from(kv.rangePieces!({ ...ALL, revision: at })).toArray();
+  const whole = await piecesAt(4);
+  t.deepEqual(
+    whole.flatMap(({ kvs }) => kvs.map(({ key }) => text(key))),
+    ["k0", "k1", "k2"],
+  );
+  t.deepEqual(
+    whole.map(({ isLast }) => isLast),
+    [false, false, true],
+  );
+  const early = piecesAt(revision + 1);
+  await t.throwsAsync(early, { code: "FUTURE_REVISION" });
+  for await (const { isLast } of kv.rangePieces!({ ...ALL, revision })) {
+    t.false(isLast);
+    first.cut();
+  }
+});

@@ -253,7 +253,20 @@ export interface CallOptions {
   readonly caller?: Caller;
 }
 
+/** Some keys of a range, in order. */
+export interface RangePiece {
+  readonly kvs: readonly KeyValue[];
+  /** Whether it is the end of the range. */
+  readonly isLast: boolean;
+}
+
+/** The store, whoever provides it. */
 export interface Kv {
+  /**
+   * A range at a given revision in pieces, of providers for which one call is cheaper than many. It ends
+   * before the last piece where the store can't stream or the stream breaks: `range` reads the rest then.
+   */
+  rangePieces?(request: RangeRequest & { readonly revision: Revision }): AsyncIterable<RangePiece>;
   range(request: RangeRequest, options?: CallOptions): Promise<RangeResponse>;
   put(request: PutRequest, options?: CallOptions): Promise<PutResponse>;
   deleteRange(request: DeleteRangeRequest, options?: CallOptions): Promise<DeleteRangeResponse>;

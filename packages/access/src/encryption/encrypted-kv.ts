@@ -22,6 +22,7 @@ import type {
   LeaseStatus,
   PutRequest,
   PutResponse,
+  RangePiece,
   RangeRequest,
   RangeResponse,
   RequestOp,
@@ -104,6 +105,12 @@ export class EncryptedKv implements Kv {
 
   async range(request: RangeRequest, options?: CallOptions): Promise<RangeResponse> {
     return this.#answer(await this.#kv.range(request, options), (response) => this.#openRange(response));
+  }
+
+  async *rangePieces(request: RangeRequest & { readonly revision: Revision }): AsyncGenerator<RangePiece> {
+    for await (const piece of this.#kv.rangePieces?.(request) ?? []) {
+      yield await this.#answer(piece, (sealed) => this.#openRange(sealed));
+    }
   }
 
   async put(request: PutRequest, options?: CallOptions): Promise<PutResponse> {
@@ -252,7 +259,7 @@ export class EncryptedKv implements Kv {
     this.#log("error", "failed to decrypt data", { resource, why });
   }
 
-  #openRange(response: RangeResponse): Soon<RangeResponse> {
+  #openRange<Range extends RangeResponse | RangePiece>(response: Range): Soon<Range> {
     return mapAll(
       response.kvs,
       (kv) => this.#open(kv),

@@ -20,6 +20,11 @@ function method<Request extends MessageName, Response extends MessageName>(
 /** By our names. */
 export const METHODS = {
   range: method("/etcdserverpb.KV/Range", "etcdserverpb.RangeRequest", "etcdserverpb.RangeResponse"),
+  rangeStream: method(
+    "/etcdserverpb.KV/RangeStream",
+    "etcdserverpb.RangeRequest",
+    "etcdserverpb.RangeStreamResponse",
+  ),
   put: method("/etcdserverpb.KV/Put", "etcdserverpb.PutRequest", "etcdserverpb.PutResponse"),
   deleteRange: method(
     "/etcdserverpb.KV/DeleteRange",

@@ -6,6 +6,7 @@
  * where it is certain that nothing was done. Deviation: Go's client spreads calls over all endpoints; the
  * order that Kv promises needs them to be where the watches are.
  */
+
 import { setTimeout as pause } from "node:timers/promises";
 import { type Clock, CodedError } from "@quorate/base";
 import type * as kv from "@quorate/mvcc";
@@ -28,6 +29,7 @@ import type { EtcdEndpoints } from "./etcd-endpoints.ts";
 import { EtcdFailure } from "./etcd-failure.ts";
 import { keepAliveOnce } from "./keep-alive-once.ts";
 import { PendingWatch } from "./pending-watch.ts";
+import { rangePieces } from "./range-pieces.ts";
 import { SharedBarrier } from "./shared-barrier.ts";
 
 /** How calls are made. */
@@ -72,6 +74,12 @@ export class EtcdKv implements kv.Kv {
 
   async range(request: kv.RangeRequest, options?: kv.CallOptions): Promise<kv.RangeResponse> {
     return rangeResponse(await this.#call(METHODS.range, rangeMessage(request), "repeatable", options));
+  }
+
+  async *rangePieces(request: kv.RangeRequest): AsyncGenerator<kv.RangePiece> {
+    const { requestTimeoutMs } = this.#options;
+    const connection = await this.#endpoints.connection(requestTimeoutMs);
+    yield* rangePieces(connection, request, this.#clock, this.#attemptMs(requestTimeoutMs, "repeatable"));
   }
 
   async put(request: kv.PutRequest, options?: kv.CallOptions): Promise<kv.PutResponse> {

@@ -1,6 +1,7 @@
 /**
  * Everything below a prefix at one revision, page by page, so that no answer is large and others come
- * between. The next page is made while its reader is busy with the one before.
+ * between. The next page is made while its reader is busy with the one before. Where the store streams,
+ * pages are asked for only from where its stream has broken off.
  */
 import { setImmediate } from "node:timers/promises";
 import { prefixEnd } from "@quorate/base";
@@ -21,15 +22,24 @@ export async function* readPrefix(
   revision: number,
 ): AsyncGenerator<readonly KeyValue[]> {
   const rangeEnd = prefixEnd(Buffer.from(prefix));
+  let from = Buffer.from(prefix);
+  let isWhole = false;
+  const pieces = kv.rangePieces?.({ key: from, rangeEnd, revision, serializable: true });
+  for await (const { kvs, isLast } of pieces ?? []) {
+    if (kvs.length > 0) from = keyAfter(kvs.at(-1)!);
+    isWhole = isLast;
+    yield kvs;
+  }
+  if (isWhole) return;
   const read = (key: Uint8Array, limit: number): Promise<RangeResponse> =>
     kv.range({ key, rangeEnd, limit, revision, serializable: true });
-  let next = read(Buffer.from(prefix), FIRST_PAGE_KEYS);
+  let next = read(from, FIRST_PAGE_KEYS);
   for (;;) {
     const { kvs, more, release } = await next;
     const last = kvs[kvs.length - 1];
     const isLast = !more || !last;
     if (!isLast) {
-      next = read(Buffer.concat([last.key, Buffer.from([0])]), keysOfNext(kvs));
+      next = read(keyAfter(last), keysOfNext(kvs));
       // Whoever breaks off does not want to hear of it.
       next.catch(() => {});
       // Lets the question leave before this thread is busy.
@@ -39,6 +49,10 @@ export async function* readPrefix(
     release?.();
     if (isLast) return;
   }
+}
+
+function keyAfter({ key }: KeyValue): Buffer<ArrayBuffer> {
+  return Buffer.concat([key, Buffer.from([0])]);
 }
 
 function keysOfNext(kvs: readonly KeyValue[]): number {

@@ -1,0 +1,48 @@
+/**
+ * A range through etcd's RangeStream. Bound: the server is held back by flow control while the reader is
+ * busy, so only a few pieces are in memory.
+ */
+import type { ServiceError } from "@grpc/grpc-js";
+import type { Clock } from "@quorate/base";
+import type { RangePiece, RangeRequest } from "@quorate/mvcc";
+import type { RangeStreamResponse } from "../generated/etcd-types.ts";
+import { GRPC } from "../rpc/rpc-error.ts";
+import { rangeMessage, rangeResponse } from "./client-messages.ts";
+import { METHODS } from "./client-methods.ts";
+import type { EtcdConnection } from "./etcd-connection.ts";
+
+/** Asked, not told by the version: a proxy before an etcd 3.7 says 3.7, and need not stream. */
+const unable = new WeakSet<EtcdConnection>();
+
+/**
+ * Ends early where the endpoint can't stream, fails, or is silent for `silenceMs`. Throws what another
+ * endpoint would say too, as COMPACTED.
+ */
+export async function* rangePieces(
+  connection: EtcdConnection,
+  request: RangeRequest,
+  clock: Clock,
+  silenceMs: number,
+): AsyncGenerator<RangePiece> {
+  if (unable.has(connection) || connection.isClosed) return;
+  const stream = connection.stream(METHODS.rangeStream);
+  const cancel = (): void => stream.cancel();
+  // A cancelled stream says so when nobody reads it any more.
+  stream.on("error", () => {});
+  stream.end(rangeMessage(request));
+  let timer = clock.setTimer(silenceMs, cancel);
+  try {
+    for await (const { range_response: piece } of stream as AsyncIterable<RangeStreamResponse>) {
+      timer.cancel();
+      if (piece) yield { kvs: rangeResponse(piece).kvs, isLast: piece.header !== undefined };
+      timer = clock.setTimer(silenceMs, cancel);
+    }
+  } catch (error) {
+    if ((error as ServiceError).code === GRPC.UNIMPLEMENTED) unable.add(connection);
+    const failure = connection.failure(error as ServiceError, clock.now());
+    if (failure.outcome === "answered") throw failure;
+  } finally {
+    timer.cancel();
+    cancel();
+  }
+}
