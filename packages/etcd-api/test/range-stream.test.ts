@@ -1,5 +1,8 @@
 import test from "ava";
+import { messageCodec } from "../src/codec/message-codec.ts";
 import type * as pb from "../src/generated/etcd-types.ts";
+import { RangeStream } from "../src/kv/range-stream.ts";
+import { localBackend } from "./local-backend.ts";
 import { b, openSurface, type Refusal, type SurfaceClient } from "./surface.ts";
 
 type Asked = Partial<pb.RangeRequest> & { readonly key: Buffer };
@@ -35,11 +38,13 @@ async function fill(client: SurfaceClient, keys: number, valueBytes: number): Pr
 test("the pieces of a range make up the answer that Range gives", async (t) => {
   const { client } = await openSurface(t);
   await fill(client, 250, 4000);
+  await client.call("KV/Put", { key: b("k0000"), value: Buffer.alloc(4000) });
   const all = { key: b("k"), range_end: b("l") };
   const asked: Asked[] = [
     all,
     { ...all, limit: 120 },
-    { ...all, limit: 250 },
+    ...[65, 66, 67, 250].map((limit) => ({ ...all, limit })),
+    { ...all, sort_target: 3 },
     { ...all, revision: 180 },
     { ...all, keys_only: true },
     { ...all, count_only: true },
@@ -56,13 +61,24 @@ test("the pieces of a range make up the answer that Range gives", async (t) => {
   t.true((await piecesOf(client, all)).length > 2, "a megabyte comes in pieces");
 });
 
-test("a streamed range shows one revision, whatever is written meanwhile", async (t) => {
-  const { client } = await openSurface(t);
-  await fill(client, 400, 3000);
-  const before = await client.call("KV/Range", { key: b("k"), range_end: b("l") });
-  const streamed = piecesOf(client, { key: b("k"), range_end: b("l"), revision: before.header!.revision });
-  await client.call("KV/DeleteRange", { key: b("k02"), range_end: b("l") });
-  t.deepEqual(whole(await streamed).kvs, before.kvs);
+test("pieces stay small where values grow, and show one revision whatever is written", async (t) => {
+  const { kv } = await localBackend();
+  for (let at = 100; at < 305; at++)
+    await kv.put({ key: b(`k${at}`), value: Buffer.alloc(at < 300 ? 1 : 300_000) });
+  const { revision } = kv.store;
+  const stream = new RangeStream({ key: b("k"), rangeEnd: b("l") });
+  const pieces: pb.RangeResponse[] = [];
+  while (!stream.isDone) {
+    pieces.push(
+      messageCodec("etcdserverpb.RangeStreamResponse").decode(stream.next(kv.store)).range_response!,
+    );
+    await kv.deleteRange({ key: b("k"), rangeEnd: b("l") });
+  }
+  t.deepEqual(
+    pieces.map(({ kvs }) => kvs.length),
+    [201, 1, 1, 1, 1],
+  );
+  t.like(pieces.at(-1), { header: { revision }, count: 205, more: false });
 });
 
 test("a streamed range of a revision that is gone or to come is refused", async (t) => {

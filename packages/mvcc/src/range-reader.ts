@@ -24,23 +24,25 @@ export function checkRangeRevision(store: Store, request: RangeRequest): void {
 
 /**
  * The answer under `header`, whose revision is what "no revision" means (a transaction reads its own writes).
- * With `take`, its keys go there instead.
+ * With `take`, its keys go there instead; where it answers false the walk ends, and the rest is not counted.
  */
 export function readRange(
   store: Store,
   request: RangeRequest,
   header: ResponseHeader,
-  take?: (kv: KeyValue) => void,
+  take?: (kv: KeyValue) => unknown,
 ): RangeResponse {
   checkRangeRevision(store, request);
   const revision = request.revision || header.revision;
   const range = textRange(request.key, request.rangeEnd);
   const kvs: KeyValue[] = [];
   if (request.countOnly) return { header, kvs, more: false, count: store.index.count(range, revision) };
+  let isEnough = false;
+  let isCut = false;
   const limit = (request.limit ?? 0) > 0 ? request.limit! : Number.POSITIVE_INFINITY;
   const give = (kv: KeyValue): void => {
     const shown = request.keysOnly ? withoutValue(kv) : kv;
-    if (take) take(shown);
+    if (take) isEnough = take(shown) === false;
     else kvs.push(shown);
   };
   // With filters or an order of values everything is read first, as etcd does; else the walk stops at the
@@ -50,7 +52,8 @@ export function readRange(
   store.index.visit(range, (_key, history) => {
     const place = history.at(revision);
     if (!place) return true;
-    if (++count > limit && !all) return false;
+    isCut = isEnough;
+    if (isCut || (++count > limit && !all)) return false;
     const kv = store.records.read(place.main, place.sub);
     if (all) all.push(kv);
     else give(kv);
@@ -61,6 +64,7 @@ export function readRange(
     for (const kv of kept.slice(0, limit)) give(kv);
     return { header, kvs, more: kept.length > limit, count };
   }
+  if (isCut) return { header, kvs, more: true, count };
   const more = count > limit;
   return { header, kvs, more, count: more ? store.index.count(range, revision) : count };
 }

@@ -248,7 +248,7 @@ export class Store {
    * A range at the newest or a past revision. With `take`, keys are handed to it one by one and not kept for
    * the answer. Throws COMPACTED, FUTURE_REVISION or INVALID_SORT_OPTION.
    */
-  range(request: RangeRequest, take?: (kv: KeyValue) => void): RangeResponse {
+  range(request: RangeRequest, take?: (kv: KeyValue) => unknown): RangeResponse {
     return readRange(this, request, this.header(), take);
   }
 

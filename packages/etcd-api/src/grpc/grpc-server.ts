@@ -10,7 +10,7 @@ import { type HttpHandler, serveOverHttp2 } from "../http/http-exchange.ts";
 import type { EtcdMetrics } from "../monitoring/etcd-metrics.ts";
 import type { CallGate } from "../rpc/call-gate.ts";
 import { MessageParts } from "../rpc/message-parts.ts";
-import type { MessageStream, StreamHandler, UnaryHandler } from "../rpc/rpc-call.ts";
+import type { StreamHandler, UnaryHandler } from "../rpc/rpc-call.ts";
 import { GRPC, RpcError, rpcError, rpcErrorOf } from "../rpc/rpc-error.ts";
 import type { RpcMethod } from "../rpc/rpc-table.ts";
 import { GrpcCall } from "./grpc-call.ts";
@@ -300,7 +300,7 @@ export class GrpcServer {
       finish(error);
       return;
     }
-    handler.handle(messages as MessageStream<never, unknown>, call).then(() => finish(), finish);
+    handler.handle(messages, call).then(() => finish(), finish);
   }
 }
 

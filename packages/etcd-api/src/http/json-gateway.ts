@@ -113,7 +113,7 @@ export class JsonGateway {
     };
     const cut = this.#gate.guard(call, (error) => requests.end(error));
     try {
-      await method.handler.handle(stream as unknown as MessageStream<never, unknown>, call);
+      await method.handler.handle(stream, call);
     } finally {
       cut();
     }

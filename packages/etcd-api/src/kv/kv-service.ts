@@ -1,5 +1,5 @@
 /** etcd's KV service over the Kv port. */
-import type { Kv, RangeRequest } from "@quorate/mvcc";
+import type { Kv } from "@quorate/mvcc";
 import { type AccessCheck, timeoutOf } from "../auth/access-check.ts";
 import type { EtcdBackend } from "../etcd-backend.ts";
 import type * as pb from "../generated/etcd-types.ts";
@@ -14,7 +14,7 @@ import {
 import { encodeAnswer } from "./kv-encoding.ts";
 import { deleteRangeRequest, headerMessage, putRequest, rangeRequest, txnRequest } from "./kv-messages.ts";
 import { encodeRange } from "./range-encoding.ts";
-import { streamRange } from "./range-stream.ts";
+import { RangeStream } from "./range-stream.ts";
 import { TurnBudget } from "./turn-budget.ts";
 
 /** The handlers of etcdserverpb.KV. */
@@ -65,13 +65,13 @@ export class KvService {
     const caller = this.#access.callerOf(call);
     this.#access.checkRead(caller, request.key, request.rangeEnd);
     if (!request.serializable) await this.#kv.barrier(timeoutOf(call));
-    const read = async (part: RangeRequest) => {
+    const pieces = new RangeStream(request);
+    while (!pieces.isDone && !call.signal.aborted) {
       await this.#turns.whenFree();
-      const response = await this.#turns.spend(() => this.#kv.range({ ...part, serializable: true }));
       this.#access.checkUnchanged(caller);
-      return response;
-    };
-    await streamRange(request, read, stream, call.signal);
+      const piece = this.#turns.spend(() => pieces.next(this.#backend.store()));
+      if (!stream.send(piece)) await stream.drained();
+    }
   }
 
   async #put(message: pb.PutRequest, call: RpcCall) {

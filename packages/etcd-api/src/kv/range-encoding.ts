@@ -3,13 +3,11 @@
  * a large range leaves the collector neither objects nor megabytes.
  */
 import { BLOCK_BYTES_MAX, takeBlock } from "@quorate/http2";
-import type { KeyValue, RangeRequest, RangeResponse, Store } from "@quorate/mvcc";
+import type { RangeRequest, Store } from "@quorate/mvcc";
 import { ProtoWriter } from "../codec/proto-writer.ts";
 import { MessageParts } from "../rpc/message-parts.ts";
 import { writeHeader, writeKeyValue, writeRange } from "./kv-encoding.ts";
 
-/** The tag of a RangeStreamResponse's only field. */
-const STREAMED = 0x0a;
 /** Bound: what a key's numbers, tags and lengths take. */
 const KEY_OVERHEAD_BYTES = 64;
 
@@ -34,13 +32,4 @@ function takePart(): Buffer {
   part.set(scratch.view);
   scratch.clear();
   return part;
-}
-
-/** A piece of a streamed range. Only the last one has a header and says what there is. */
-export function encodeRangePiece(kvs: readonly KeyValue[], last?: Omit<RangeResponse, "kvs">): Buffer {
-  const start = scratch.clear().begin(STREAMED);
-  if (last) writeHeader(scratch, last.header);
-  writeRange(scratch, { kvs, more: last?.more ?? false, count: last?.count ?? 0 });
-  scratch.end(start);
-  return scratch.take();
 }

@@ -1,14 +1,21 @@
 /** etcd's Lease service over the Kv port. */
+
 import type { Kv, LeaseId } from "@quorate/mvcc";
 import { type AccessCheck, timeoutOf } from "../auth/access-check.ts";
 import type { Partially } from "../codec/message-codec.ts";
+import { ProtoWriter } from "../codec/proto-writer.ts";
 import type { EtcdBackend } from "../etcd-backend.ts";
 import type * as pb from "../generated/etcd-types.ts";
+import { writeHeader } from "../kv/kv-encoding.ts";
 import { headerMessage } from "../kv/kv-messages.ts";
 import { type MessageStream, type RpcCall, type ServiceHandlers, streaming, unary } from "../rpc/rpc-call.ts";
 
 /** Bound: renewals of one stream that are under way. */
 const RENEWALS_MAX = 1_000;
+/** The tags of a LeaseKeepAliveResponse. */
+const RENEWED = { id: 0x10, ttl: 0x18 } as const;
+
+const scratch = new ProtoWriter();
 
 /** The handlers of etcdserverpb.Lease. */
 export class LeaseService {
@@ -83,11 +90,18 @@ export class LeaseService {
       if (renewals.length > 1) Promise.all(renewals).catch(() => {});
       let hasRoom = true;
       for (let at = 0; at < requests.length; at++) {
-        const TTL = await renewals[at]!;
-        hasRoom = stream.send({ header: this.#header(), ID: requests[at]!.ID, TTL });
+        const ttl = await renewals[at]!;
+        hasRoom = stream.send(this.#renewed(requests[at]!.ID, ttl));
       }
       if (!hasRoom) await stream.drained();
     }
+  }
+
+  #renewed(id: LeaseId, ttlSeconds: number): Buffer {
+    writeHeader(scratch.clear(), this.#backend.store().header());
+    scratch.idField(RENEWED.id, id);
+    scratch.numberField(RENEWED.ttl, ttlSeconds);
+    return scratch.take();
   }
 
   #renew(id: LeaseId, call: RpcCall): Promise<number> {

@@ -42,7 +42,7 @@ export interface UnaryHandler {
 /** Messages both ways; the call is over when the promise settles. */
 export interface StreamHandler {
   readonly kind: "stream";
-  handle(stream: MessageStream<never, unknown>, call: RpcCall): Promise<void>;
+  handle(stream: MessageStream<unknown, unknown>, call: RpcCall): Promise<void>;
 }
 
 /** Handlers of one service by method. */
