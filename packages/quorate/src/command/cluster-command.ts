@@ -10,7 +10,7 @@ import { integer } from "../flags/flag-values.ts";
 import { NODES_MAX } from "../nodes/start-local-nodes.ts";
 import { tellServiceManager } from "../process/service-manager.ts";
 import { type StopSignals, untilAskedToStop } from "../process/stop-signals.ts";
-import { failureLine } from "../terminal/failure-line.ts";
+import { exitCodeOf, failureLine } from "../terminal/failure-line.ts";
 import { API_WORKERS_MAX } from "../workers/workers-plan.ts";
 
 const BASE_PORT_MAX = 65_000;
@@ -103,7 +103,7 @@ async function runUntilAsked(
     }
     say("\nStopping (Ctrl-C again forces it) ...");
   } catch (error) {
-    process.exitCode = 1;
+    process.exitCode = exitCodeOf(error);
     // Each member has said why.
     const why = hasCode(error, "CLUSTER_NOT_STARTED") ? renderLostMajority(cluster) : failureLine(error);
     if (why) sayTrouble(why);

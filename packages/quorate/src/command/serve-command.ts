@@ -8,7 +8,7 @@ import { giveBackMemory } from "../process/give-back-memory.ts";
 import { keepCompiledCode } from "../process/keep-compiled-code.ts";
 import { tellServiceManager } from "../process/service-manager.ts";
 import { type StopSignals, untilAskedToStop } from "../process/stop-signals.ts";
-import { failureLine } from "../terminal/failure-line.ts";
+import { exitCodeOf, failureLine } from "../terminal/failure-line.ts";
 
 /** From kube-apiserver's verbosity 4 on, its lines are what others call debug. */
 const DEBUG_VERBOSITY = 4;
@@ -74,7 +74,7 @@ async function runServe(flags: ServeFlags): Promise<void> {
     process.stderr.write(`quorate: ${message}\n`);
     await reportToParent({ event: "failed", code, message });
     // Threads and sockets of a half-started member must not keep the process.
-    process.exit(1);
+    process.exit(exitCodeOf(error));
   }
 }
 

@@ -2,7 +2,7 @@
  * Anything thrown as the one line that an operator reads. Errors of ours already name the thing and the fix;
  * the system's are given one here. What nobody foresaw keeps the place it came from.
  */
-import { CodedError } from "@quorate/base";
+import { CodedError, hasCode } from "@quorate/base";
 
 interface SystemError extends Error {
   readonly code?: string;
@@ -42,6 +42,11 @@ export function failureLine(error: unknown): string {
   if (!(error instanceof Error)) return oneLine(String(error));
   const place = error.stack?.split("\n").find((line) => line.trimStart().startsWith("at "));
   return oneLine(systemLine(error) ?? `${error.message}${place ? ` (${place.trim()})` : ""}`);
+}
+
+/** 2 for wrong flags, with which a service manager need not try again; else 1. */
+export function exitCodeOf(error: unknown): number {
+  return hasCode(error, "BAD_FLAGS") ? 2 : 1;
 }
 
 function oneLine(text: string): string {
