@@ -20,7 +20,6 @@ test("manifests are read in order, as people save them, and changes are noticed"
   t.deepEqual(content, [
     { file: file("a.JSON"), content: { name: "a" } },
     { file: file("b.yaml"), content: { name: "b1" } },
-    { file: file("b.yaml"), content: null },
     { file: file("b.yaml"), content: { name: "b2" } },
   ]);
 

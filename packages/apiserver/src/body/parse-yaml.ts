@@ -24,11 +24,11 @@ export interface ParsedYaml {
 }
 
 /** The documents of a text that are not empty, each with its errors. */
-export function yamlDocuments(text: string): Document[] {
+export function yamlDocuments(text: string, { uniqueKeys = false } = {}): Document[] {
   const all = parseAllDocuments(text, {
     version: "1.1",
     merge: true,
-    uniqueKeys: false,
+    uniqueKeys,
     stringKeys: true,
     customTags: (tags: Tags) =>
       tags.filter((tag) => typeof tag === "string" || !(NOT_IN_GO.has(tag.tag) || isSexagesimal(tag))),

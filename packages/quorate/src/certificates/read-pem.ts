@@ -1,7 +1,9 @@
 /** The one reader of PEM files that an operator named; texts have the names that Node's TLS has for them. */
+
 import { readFile } from "node:fs/promises";
 import { createSecureContext } from "node:tls";
 import { CodedError, messageOf } from "@quorate/base";
+import { textOfFile } from "../configuration/read-text-file.ts";
 
 /** A certificate (with its chain) and its key, as PEM. */
 export interface KeyPairPem {
@@ -26,9 +28,9 @@ export interface TlsFiles extends KeyPairFiles {
   readonly caFile: string;
 }
 
-/** The text of a file. Throws CERTIFICATE_INVALID naming flag and file. */
+/** The text of a file, however it was saved. Throws CERTIFICATE_INVALID naming flag and file. */
 export async function readPem(file: string, flag: string): Promise<string> {
-  return (await readPemBytes(file, flag)).toString();
+  return textOfFile(await readPemBytes(file, flag)).replace(/\r\n?/g, "\n");
 }
 
 /** As `readPem`, for what may be DER. */

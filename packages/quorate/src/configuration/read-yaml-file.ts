@@ -9,12 +9,24 @@ export async function readYamlFile(flag: string, file: string): Promise<unknown>
 
 /** The content of such a file. */
 export async function parseYamlText(flag: string, file: string, text: string): Promise<unknown> {
-  const { parse } = await import("yaml");
+  const refuse = (why: string): never => {
+    throw new CodedError("BAD_FLAGS", `${flag} ${file} ${why}`);
+  };
+  const [content = null, ...more] = await yamlContents(text, (why) => refuse(`is no YAML: ${why}`));
+  return more.length === 0 ? content : refuse("has several documents: leave one");
+}
+
+/** The documents of a text that are not empty, with the reference's merge keys and its `yes` and `no`. */
+export async function yamlContents(text: string, refuse: (why: string) => never): Promise<unknown[]> {
+  const { yamlDocuments } = await import("@quorate/apiserver/yaml");
   try {
-    return parse(text);
+    // The parser does not take a lone CR for a line's end.
+    return yamlDocuments(text.replace(/\r\n?/g, "\n"), { uniqueKeys: true }).map((document): unknown => {
+      if (document.errors.length > 0) throw document.errors[0];
+      return document.toJS();
+    });
   } catch (error) {
     // The parser shows the place in the text, which may be a secret's.
-    const why = messageOf(error).split("\n")[0]!.replace(/:$/, "");
-    throw new CodedError("BAD_FLAGS", `${flag} ${file} is no YAML: ${why}`);
+    return refuse(messageOf(error).split("\n")[0]!.replace(/:$/, ""));
   }
 }

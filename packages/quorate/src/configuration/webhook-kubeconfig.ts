@@ -2,11 +2,13 @@
  * Kubeconfigs about webhooks: one names a server and who we are towards it, the other who we are towards
  * many.
  */
+
 import { readFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import type { WebhookCredential, WebhookEndpoint, WebhookUsers } from "@quorate/access";
 import { CodedError, messageOf } from "@quorate/base";
 import { isTrueIn, objectIn, objectsIn, stringIn } from "@quorate/object";
+import { textOfFile } from "./read-text-file.ts";
 import { readYamlFile } from "./read-yaml-file.ts";
 
 /** Of the current context, or another. Throws BAD_FLAGS that names flag, file and what is missing in it. */
@@ -65,7 +67,7 @@ function readerOf(
   credential(user: unknown): Promise<WebhookCredential>;
 } {
   const fileOf = (field: string, path: string): Promise<string> =>
-    readFile(resolve(dirname(file), path), "utf8").catch((error: unknown) => {
+    readFile(resolve(dirname(file), path)).then(textOfFile, (error: unknown) => {
       const why = `${field} ${path} can't be read: ${messageOf(error)}`;
       throw new CodedError("BAD_FLAGS", `${flag} ${file}: ${why}`);
     });

@@ -2,12 +2,14 @@
  * The files of a directory of manifests as one configuration: `.yaml`, `.yml` and `.json` in the order of
  * their names, each with any number of documents.
  */
+
 import { createHash } from "node:crypto";
 import { readdir, readFile, stat } from "node:fs/promises";
 import { extname, join } from "node:path";
 import type { ConfigurationSource, ManifestDocument } from "@quorate/access";
 import { CodedError, messageOf } from "@quorate/base";
 import { textOfFile } from "../configuration/read-text-file.ts";
+import { yamlContents } from "../configuration/read-yaml-file.ts";
 
 const EXTENSIONS: ReadonlySet<string> = new Set([".yaml", ".yml", ".json"]);
 
@@ -47,14 +49,8 @@ async function filesIn(directory: string): Promise<string[]> {
 }
 
 async function documentsOf(file: string, text: string): Promise<ManifestDocument[]> {
-  const { parseAllDocuments } = await import("yaml");
-  const documents = parseAllDocuments(text);
-  if (!Array.isArray(documents)) return [];
-  return documents.map((document) => {
-    const [problem] = document.errors;
-    if (problem !== undefined) refuse(file, problem.message.split("\n")[0]!.replace(/:$/, ""));
-    return { file, content: document.toJS() as unknown };
-  });
+  const contents = await yamlContents(text, (why) => refuse(file, why));
+  return contents.map((content) => ({ file, content }));
 }
 
 function refuse(place: string, why: string): never {
