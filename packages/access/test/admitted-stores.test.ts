@@ -1,6 +1,8 @@
 import type { KubernetesObject } from "@quorate/object";
+import { resourceStoreContract } from "@quorate/registry/contract";
+import type { ExecutionContext } from "ava";
 import { AdmissionChain, type AdmissionRequest, admittedStores } from "../src/index.ts";
-import { admin } from "./support/admission-fixture.ts";
+import { admin, openFixture } from "./support/admission-fixture.ts";
 import { test, withFixture } from "./support/with-fixture.ts";
 
 test(
@@ -47,3 +49,14 @@ test(
     t.is(seen.at(-1), "validate DELETE n 1 - admin");
   }),
 );
+
+resourceStoreContract<ExecutionContext>({
+  name: "behind admission",
+  test,
+  open: async (t) => {
+    const { stores, close } = await openFixture();
+    t.teardown(close);
+    const chain = new AdmissionChain([{ name: "x", concerns: () => true, mutate() {}, validate() {} }]);
+    return admittedStores(stores, async () => chain, admin).store("", "configmaps");
+  },
+});

@@ -1,5 +1,7 @@
 import type { KubernetesObject } from "@quorate/object";
+import type { ExecutionContext } from "ava";
 import test from "ava";
+import { resourceStoreContract } from "../src/contract/resource-store-contract.ts";
 import { configMap, context, NOW, openStores, pod } from "./support/open-stores.ts";
 import { refusal } from "./support/refusal.ts";
 
@@ -129,4 +131,10 @@ test("names that would lead out of the resource's keys are refused", async (t) =
     t.regex(status.message ?? "", /^Name parameter invalid: /);
   }
   t.is((await refusal(t, configMaps.get("..", "a"))).code, 400);
+});
+
+resourceStoreContract<ExecutionContext>({
+  name: "a built-in kind",
+  test,
+  open: async (t) => (await openStores(t)).configMaps,
 });

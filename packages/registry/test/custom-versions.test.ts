@@ -1,6 +1,7 @@
 import type { JsonObject, KubernetesObject } from "@quorate/object";
 import { builtinSchema } from "@quorate/schema";
 import test, { type ExecutionContext } from "ava";
+import { resourceStoreContract } from "../src/contract/resource-store-contract.ts";
 import type { ConvertObjects } from "../src/index.ts";
 import { context, openStores } from "./support/open-stores.ts";
 import { WatchReader } from "./support/watch-reader.ts";
@@ -120,4 +121,10 @@ test("a definition that changes shows old objects as it says now, and its watche
   t.deepEqual((await dials("v1").get("ns", "old")).decode().spec, { a: "1", c: "3" });
   await dials("v1").create(dial("v1", "new", {}), context("ns"));
   t.regex((await reader.until(2)).at(-1)!, /^ADDED new@/);
+});
+
+resourceStoreContract<ExecutionContext>({
+  name: "a version that is not the stored one",
+  test,
+  open: async (t) => (await open(t, definition([version("v1", {}, true), version("v2", {})]))).dials("v2"),
 });

@@ -116,6 +116,7 @@ class AdmittedStore implements ResourceStore {
     return {
       ...context,
       admit: async (next, current, graceSeconds) => {
+        await context.admit?.(next, current, graceSeconds);
         if (!isDeletion) {
           const actual = current === undefined ? "CREATE" : operation;
           return admission.validate(this.#request(actual, context, next, current));
