@@ -78,7 +78,22 @@ export class Core {
 
   send(draft: Draft): void {
     const forwarded = draft.type === "prop" || draft.type === "read-index";
-    const message: Message = { ...draft, from: this.id, term: draft.term ?? (forwarded ? 0 : this.term) };
+    // Every field in every message: code that meets one shape is several times cheaper.
+    const message: Message = {
+      type: draft.type,
+      from: this.id,
+      to: draft.to,
+      term: draft.term ?? (forwarded ? 0 : this.term),
+      index: draft.index,
+      logTerm: draft.logTerm,
+      entries: draft.entries,
+      commit: draft.commit,
+      reject: draft.reject,
+      rejectHint: draft.rejectHint,
+      snapshot: draft.snapshot,
+      context: draft.context,
+      force: draft.force,
+    };
     // Safety: these promise that something is on stable storage: the vote, the term, or the entries. The
     // answer to a pre-vote promises nothing.
     const promises = draft.type === "app-resp" || draft.type === "vote-resp" || draft.to === this.id;

@@ -39,8 +39,8 @@ export class LogView {
   }
 
   get lastIndex(): number {
-    const last = this.#unstable[this.#unstable.length - 1];
-    return last?.index ?? this.#snapshot?.index ?? this.#reader.lastIndex();
+    if (this.#unstable.length > 0) return this.#offset + this.#unstable.length - 1;
+    return this.#snapshot?.index ?? this.#reader.lastIndex();
   }
 
   get lastTerm(): number {

@@ -123,7 +123,7 @@ export class MemoryRaftLog implements RaftLogReader {
       this.append(rest);
       return;
     }
-    this.#cut(first.index - this.#trimmed.index - 1);
+    if (first.index <= this.lastIndex()) this.#cut(first.index - this.#trimmed.index - 1);
     for (const entry of entries) {
       this.#entries.push(entry);
       this.#count(entry, 1);

@@ -84,7 +84,7 @@ export type MessageType =
   | "timeout-now"
   | "storage-append-resp"; // from the member to itself, after its own log write is durable
 
-/** One message. Fields that a type does not use are left out. */
+/** One message. Fields that a type does not use are undefined. */
 export interface Message {
   readonly type: MessageType;
   readonly from: MemberId;
@@ -95,8 +95,9 @@ export interface Message {
    * votes: last index.
    */
   readonly index?: number;
-  /** Term of the entry at `index`. */
+  /** Term of the entry at `index`. `read-index`: the term in which its first sender asked. */
   readonly logTerm?: number;
+  /** An `app` without any list tells the commit alone, and is answered only where it does not fit. */
   readonly entries?: readonly Entry[];
   readonly commit?: number;
   readonly reject?: boolean;

@@ -13,8 +13,15 @@ export type VoteResult = "won" | "lost" | "pending";
  */
 export function majorityIndex(members: readonly MemberId[], reachedBy: (member: MemberId) => number): number {
   if (members.length === 0) return Number.POSITIVE_INFINITY;
-  const values = members.map(reachedBy).sort((a, b) => a - b);
-  return values[values.length - (Math.floor(values.length / 2) + 1)]!;
+  const values = members.map(reachedBy);
+  // Counting among a handful costs less than setting up a sort.
+  let highest = Number.NEGATIVE_INFINITY;
+  for (const value of values) {
+    let reached = 0;
+    for (const other of values) if (other >= value) reached++;
+    if (2 * reached > values.length && value > highest) highest = value;
+  }
+  return highest;
 }
 
 /** The highest value that every majority of the configuration has reached. */

@@ -225,7 +225,9 @@ export class Raft {
   readIndex(context: bigint): void {
     const core = this.#core;
     if (core.role === "leader") requestRead(core, { from: core.id, context });
-    else if (core.leader !== NO_MEMBER) core.send({ type: "read-index", to: core.leader, context });
+    else if (core.leader !== NO_MEMBER) {
+      core.send({ type: "read-index", to: core.leader, logTerm: core.term, context });
+    }
   }
 
   /** Asks that `to` takes over. */
@@ -305,7 +307,9 @@ export class Raft {
     const entries = core.log.takeUnstable();
     const mustSync = entries.length > 0 || snapshot !== undefined || voteChanged;
     if (mustSync && core.log.hasUnstable) {
-      core.afterPersist.push(this.#appendResponse(snapshot));
+      // What the member tells itself once the write is durable.
+      const { lastIndex: index, lastTerm: logTerm } = core.log;
+      core.send({ type: "storage-append-resp", to: core.id, index, logTerm, snapshot });
     }
     const committed = core.log.takeCommitted(core.config.committedBytesMax);
     if (committed.length) this.#releaseUncommitted(committed);
@@ -327,30 +331,15 @@ export class Raft {
     if (softChanged) this.#saidSoftState = softState;
     if (hardChanged) this.#saidHardState = hardState;
     return {
-      ...(softChanged ? { softState } : {}),
-      ...(hardChanged ? { hardState } : {}),
-      ...(snapshot ? { snapshot } : {}),
+      softState: softChanged ? softState : undefined,
+      hardState: hardChanged ? hardState : undefined,
+      snapshot,
       entries,
       messages,
       afterPersist,
       committed,
       readStates,
       mustSync,
-    };
-  }
-
-  /** What the member tells itself once the write is durable. */
-  #appendResponse(snapshot: Ready["snapshot"]): Message {
-    const core = this.#core;
-    const index = core.log.lastIndex;
-    return {
-      type: "storage-append-resp",
-      from: core.id,
-      to: core.id,
-      term: core.term,
-      index,
-      logTerm: core.log.term(index) ?? 0,
-      ...(snapshot ? { snapshot } : {}),
     };
   }
 
@@ -365,6 +354,12 @@ export class Raft {
   /** The little of `status` that is looked at all the time. */
   get head(): { readonly term: number; readonly leader: MemberId; readonly role: Role } {
     return this.#core;
+  }
+
+  /** Whether entries are on their way: a leader's to a quorum, a follower's to its own disk. */
+  get isAppending(): boolean {
+    const { role, log } = this.#core;
+    return role === "leader" ? log.committed < log.lastIndex : log.hasUnstable;
   }
 
   status(): RaftStatus {

@@ -44,8 +44,22 @@ export function broadcastAppend(core: Core): void {
  * what is proposed in it carries the commit along.
  */
 export function tellCommit(core: Core): void {
+  const { log } = core;
   for (const [member, progress] of core.progress) {
-    if (member !== core.id && progress.toldCommit < core.log.committed) sendAppend(core, member);
+    if (progress.toldCommit >= log.committed || member === core.id) continue;
+    if (progress.state !== "replicate" || progress.next <= log.lastIndex) {
+      sendAppend(core, member);
+      continue;
+    }
+    // It has been sent everything, and answers that: one more answer would only cost both sides a turn.
+    core.send({
+      type: "app",
+      to: member,
+      index: log.lastIndex,
+      logTerm: log.lastTerm,
+      commit: log.committed,
+    });
+    progress.toldCommit = log.committed;
   }
 }
 
@@ -55,7 +69,7 @@ export function broadcastHeartbeat(core: Core): void {
   for (const [to, progress] of core.progress) {
     if (to === core.id) continue;
     const commit = Math.min(progress.match, core.log.committed);
-    core.send({ type: "heartbeat", to, commit, ...(context === undefined ? {} : { context }) });
+    core.send({ type: "heartbeat", to, commit, context });
   }
 }
 
@@ -74,8 +88,8 @@ export function hasCommittedInTerm(core: Core): boolean {
   return core.log.term(core.log.committed) === core.term;
 }
 
-/** Takes a read request in, at the leader. */
-export function requestRead(core: Core, request: ReadRequest): void {
+/** Takes a read request in, at the leader; `askedIn`: the term of the follower that asks, if it says. */
+export function requestRead(core: Core, request: ReadRequest, askedIn?: number): void {
   if (isAlone(core)) {
     if (hasCommittedInTerm(core)) answerRead(core, request, core.log.committed);
     else core.reads.postpone(request);
@@ -85,8 +99,18 @@ export function requestRead(core: Core, request: ReadRequest): void {
     core.reads.postpone(request);
     return;
   }
+  // Safety: a round shows that a quorum was still in this term after the read began. The follower was when it
+  // asked, the leader is now: where the two are a quorum, there is nothing more to learn.
+  if (askedIn === core.term && isQuorumWith(core, request.from)) {
+    answerRead(core, request, core.log.committed);
+    return;
+  }
   core.reads.add(request, core.log.committed);
   broadcastHeartbeat(core);
+}
+
+function isQuorumWith(core: Core, other: MemberId): boolean {
+  return quorumIndex(core.conf, (member) => (member === core.id || member === other ? 1 : 0)) >= 1;
 }
 
 /** Whether this member is the only one that votes. */

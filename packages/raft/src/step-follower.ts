@@ -33,11 +33,7 @@ export function stepFollower(core: Core, message: Message): void {
     case "heartbeat":
       followLeader(core, message);
       core.log.commitTo(Math.min(message.commit ?? 0, core.log.lastIndex));
-      core.send({
-        type: "heartbeat-resp",
-        to: message.from,
-        ...(message.context === undefined ? {} : { context: message.context }),
-      });
+      core.send({ type: "heartbeat-resp", to: message.from, context: message.context });
       break;
     case "snap":
       followLeader(core, message);
@@ -81,7 +77,7 @@ function append(core: Core, message: Message): void {
   }
   const last = core.log.maybeAppend(index, message.logTerm ?? 0, message.commit ?? 0, message.entries ?? []);
   if (last !== undefined) {
-    core.send({ type: "app-resp", to: message.from, index: last });
+    if (message.entries) core.send({ type: "app-resp", to: message.from, index: last });
     return;
   }
   const hint = core.log.findConflictByTerm(Math.min(index, core.log.lastIndex), message.logTerm ?? 0);

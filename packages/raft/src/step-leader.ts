@@ -22,7 +22,7 @@ export function stepLeader(core: Core, message: Message): void {
       propose(core, message.entries ?? []);
       break;
     case "read-index":
-      requestRead(core, { from: message.from, context: message.context ?? 0n });
+      requestRead(core, { from: message.from, context: message.context ?? 0n }, message.logTerm);
       break;
     case "app-resp":
       appended(core, message);

@@ -74,7 +74,7 @@ test("what is proposed in the turn of a commit carries it along, and where nothi
     const sent: string[] = [];
     for (let ready = raft.take(); ready; ready = raft.take()) {
       for (const { type, to, entries, commit } of ready.messages) {
-        if (type === "app") sent.push(`${to}: ${entries!.length} entries, commit ${commit}`);
+        if (type === "app") sent.push(`${to}: ${entries?.length ?? 0} entries, commit ${commit}`);
       }
     }
     return sent;
@@ -319,6 +319,20 @@ test("a read is answered only after a quorum confirmed the leader (6.4)", (t) =>
   cluster.get(1).raft.readIndex(9n);
   cluster.run();
   t.is(cluster.get(1).reads.length, 1, "cut off, it answers nothing");
+});
+
+test("who asks for a read confirms the leader only as a voter, in its term, and as half of a quorum", (t) => {
+  const isAnsweredAtOnce = (cluster: Cluster, from: bigint, logTerm: number | undefined): boolean => {
+    cluster.elect(1);
+    const { raft } = cluster.get(1);
+    raft.step({ type: "read-index", from, to: 1n, term: 0, logTerm, context: 7n });
+    return raft.take()!.messages.some(({ type }) => type === "read-index-resp");
+  };
+  t.true(isAnsweredAtOnce(new Cluster(3), 2n, 2));
+  t.false(isAnsweredAtOnce(new Cluster(3), 2n, 3), "it may have elected another");
+  t.false(isAnsweredAtOnce(new Cluster(3), 2n, undefined), "a member of an earlier release names no term");
+  t.false(isAnsweredAtOnce(new Cluster(3, 1, [4n]), 4n, 2), "a learner");
+  t.false(isAnsweredAtOnce(new Cluster(5), 2n, 2), "the three others may have elected another");
 });
 
 test("a read waits for the new leader's first entry of its term to be committed (6.4)", (t) => {
