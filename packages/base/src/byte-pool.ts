@@ -28,7 +28,7 @@ export class BytePool {
   /** A copy that keeps nothing else alive. */
   copy(bytes: Buffer): Buffer {
     const copy = this.allocate(bytes.length);
-    bytes.copy(copy);
+    copy.set(bytes);
     return copy;
   }
 }

@@ -44,10 +44,12 @@ export type LogRecord =
 
 class RecordWriter {
   readonly frame: Buffer;
+  readonly #view: DataView;
   #at = FRAME_HEADER_BYTES;
 
   constructor(payloadBytes: number) {
     this.frame = Buffer.allocUnsafe(frameBytes(payloadBytes));
+    this.#view = new DataView(this.frame.buffer, this.frame.byteOffset, this.frame.length);
   }
 
   begin(kind: number, length: number): void {
@@ -60,15 +62,18 @@ class RecordWriter {
   }
 
   uint32(value: number): void {
-    this.#at = this.frame.writeUInt32LE(value, this.#at);
+    this.#view.setUint32(this.#at, value, true);
+    this.#at += 4;
   }
 
   integer(value: number): void {
-    this.#at = this.frame.writeDoubleLE(value, this.#at);
+    this.#view.setFloat64(this.#at, value, true);
+    this.#at += 8;
   }
 
   id(value: bigint): void {
-    this.#at = this.frame.writeBigUInt64LE(value, this.#at);
+    this.#view.setBigUint64(this.#at, value, true);
+    this.#at += 8;
   }
 
   bytes(value: Uint8Array): void {

@@ -67,7 +67,8 @@ export class ReplicaKv implements Kv {
     checkTxn(request, this.#limits);
     const begunAt = this.#replica.options.clock.now();
     const { response } = await this.#write<"txn">({ op: "txn", request }, options);
-    return { ...response, took: this.#replica.commitTimes(begunAt) };
+    const { header, succeeded, responses } = response;
+    return { header, succeeded, responses, took: this.#replica.commitTimes(begunAt) };
   }
 
   async compact(request: CompactRequest, options: CallOptions = {}): Promise<ResponseHeader> {
@@ -153,13 +154,13 @@ export class ReplicaKv implements Kv {
     for (const watch of [...this.#watches]) watch.cancel();
   }
 
-  async #write<Op extends CommandResponse["op"]>(
+  #write<Op extends CommandResponse["op"]>(
     command: Command & { op: Op },
     options: CallOptions,
   ): Promise<ResponseTo<Op>> {
     const { caller } = options;
     const proposed: Command = caller ? { op: "as-user", caller, command: command as PlainCommand } : command;
-    return (await this.#replica.propose(proposed, options)) as ResponseTo<Op>;
+    return this.#replica.propose(proposed, options) as Promise<ResponseTo<Op>>;
   }
 
   #chooseLeaseId(): LeaseId {

@@ -48,6 +48,8 @@ export interface ReplicaOptions {
   /** Time between two notices of progress to watches that ask for them; etcd: 10 minutes. */
   readonly progressNotifyMs?: number;
   readonly quotaBytes?: number;
+  /** Memory for records that were written or read lately; none where absent. */
+  readonly cacheBytes?: number;
   /** Compact by itself; absent: never. */
   readonly autoCompaction?: AutoCompaction;
   /** How often the leader compares the members' data; 0 or absent: never. */

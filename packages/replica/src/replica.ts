@@ -111,7 +111,7 @@ export class Replica {
     const answer = this.#parts.proposals.add(encodeCommand(command), command, {
       deadline: this.deadline(options),
       signal: options.signal,
-      ...(options.onlyTerm === undefined ? undefined : { onlyTerm: options.onlyTerm }),
+      onlyTerm: options.onlyTerm,
     });
     this.wake();
     return (await answer) as CommandResponse | undefined;

@@ -22,6 +22,7 @@ import { ConnectionAges } from "./peers/connection-ages.ts";
 import { PeerInbox } from "./peers/peer-inbox.ts";
 import { PeerOutbox } from "./peers/peer-outbox.ts";
 import { ProposalAttempts } from "./proposals/proposal-attempts.ts";
+import { ProposalPace } from "./proposals/proposal-pace.ts";
 import { ProposalQueue } from "./proposals/proposal-queue.ts";
 import { ReadBarrier } from "./read-barrier.ts";
 import type { ReplicaOptions } from "./replica-options.ts";
@@ -186,6 +187,7 @@ export function wireReplica(
     },
   });
 
+  const pace = new ProposalPace(clock, wake);
   const attempts = new ProposalAttempts({
     self,
     session,
@@ -193,7 +195,8 @@ export function wireReplica(
     queue: proposals,
     raft: () => raft.head,
     append: (entries) => raft.propose(entries) === "accepted",
-    send: (to, message) => transport.send(to, [message]),
+    isDue: () => pace.lets(raft.isAppending),
+    send: (to, message) => outbox.sendNow(to, message),
   });
   const calls = new LeaderCalls({
     clock,

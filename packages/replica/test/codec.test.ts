@@ -8,6 +8,7 @@ import { ByteWriter } from "../src/codec/byte-writer.ts";
 import { decodeCommand, encodeCommand, type LogCommand } from "../src/codec/command-codec.ts";
 import { readPeerMessages, writePeerMessages } from "../src/peers/peer-codec.ts";
 import type { PeerMessage } from "../src/peers/peer-transport.ts";
+import { withoutUndefined } from "./without-undefined.ts";
 
 const SEED = 20_261;
 
@@ -200,7 +201,7 @@ test(`what members send each other is read back as it was (seed ${SEED})`, (t) =
   const random = seededRandom(SEED);
   for (let i = 0; i < 2000; i++) {
     const messages = peerMessages(random);
-    const read = readPeerMessages(new ByteReader(frameOf(messages)));
+    const read = withoutUndefined(readPeerMessages(new ByteReader(frameOf(messages))));
     if (!isDeepStrictEqual(read, messages)) t.deepEqual(read, messages);
   }
   t.pass();

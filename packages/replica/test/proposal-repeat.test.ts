@@ -20,14 +20,17 @@ function leaderOf(term: number) {
     queue: new ProposalQueue(1n, 1),
     raft: () => ({ term, leader: 1n, role: "leader" }),
     append: (entries) => appended.push(...entries) > 0,
+    isDue: () => true,
     isConnected: () => true,
     send: (_to, message) => answers.push(message) > 0,
   });
   const data = encodeProposals([
     { origin: 2n, counter: 1, command: encodeCommand({ op: "lease-revoke", id: 1n }) },
   ]);
-  const receive = (session: number, sequence: number) =>
+  const receive = (session: number, sequence: number) => {
     attempts.received(2n, { kind: "propose", term: 4, session, sequence, data });
+    attempts.flush();
+  };
   return { appended, answers, receive };
 }
 

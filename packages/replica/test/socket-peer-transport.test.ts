@@ -9,6 +9,7 @@ import type { PeerTls } from "../src/peers/peer-socket.ts";
 import type { PeerHandlers, PeerMessage, SnapshotHead } from "../src/peers/peer-transport.ts";
 import { SocketPeerTransport } from "../src/peers/socket-peer-transport.ts";
 import { peerTls, strangerTls } from "./tls-fixture.ts";
+import { withoutUndefined } from "./without-undefined.ts";
 
 const A = 0xa000_0000_0000_0001n;
 const B = 0xb000_0000_0000_0002n;
@@ -105,7 +106,7 @@ for (const plain of [false, true]) {
     ];
     a.transport.send(B, wanted);
     await b.until(() => b.received.length >= first + 3);
-    t.deepEqual(b.received.slice(-3), wanted);
+    t.deepEqual(withoutUndefined(b.received.slice(-3)), wanted);
   });
 }
 
@@ -305,7 +306,7 @@ test("a snapshot arrives whole, and the sender learns that it did", async (t) =>
   };
   await a.transport.sendSnapshot(B, head, someChunks(150));
   t.is(bytes, 15_000_000);
-  t.deepEqual(got, head);
+  t.deepEqual(withoutUndefined(got), head);
 });
 
 test("a snapshot that the receiver can't take, or whose sender breaks off, fails on both sides", async (t) => {
@@ -378,7 +379,7 @@ test("garbage on the peer port closes that connection and nothing else (seeded)"
   }
   a.transport.setPeers([{ id: B, urls: [b.url] }]);
   await sendUntil(a, B, [{ kind: "raft", message: app }], () => b.received.length > 0);
-  t.deepEqual(b.received[0], { kind: "raft", message: app });
+  t.deepEqual(withoutUndefined(b.received[0]), { kind: "raft", message: app });
 });
 
 test("a TLS client without a certificate is turned away", async (t) => {

@@ -56,6 +56,8 @@ export interface ReplicaSettings {
   readonly catchUpEntries?: number;
   /** 0 or absent: the default of 2 GiB. */
   readonly quotaBytes?: number;
+  /** Whether etcd's clients read from it; the API server has a cache of its own. */
+  readonly cachesRecords?: boolean;
   /** Time between two notices of progress to watches that ask for them. */
   readonly progressNotifyMs?: number;
   /** Refuse changes of the members that would endanger the majority: true where absent. */
@@ -102,6 +104,7 @@ interface Plan {
 
 const TOKEN = "etcd-cluster";
 const SNAPSHOT_COUNT = 10_000;
+const RECORD_CACHE_BYTES = 64 * 1024 * 1024;
 const LOG_BYTES_MAX = 32 * 1024 * 1024;
 
 async function planOf(settings: ReplicaSettings, isKnown: boolean): Promise<Plan> {
@@ -202,6 +205,7 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
       random: systemRandom(),
       scheduler: turnScheduler,
       ...pick(settings),
+      cacheBytes: settings.cachesRecords ? RECORD_CACHE_BYTES : 0,
       trim: { entriesMax: snapshotCount + entriesKept, entriesKept, bytesMax: LOG_BYTES_MAX },
       control: async (request) => {
         if (!opened) throw new CodedError("UNAVAILABLE", "the member is starting");

@@ -32,7 +32,8 @@ function failure(error: unknown): { readonly code: string; readonly message: str
 
 /** The replica, and the etcd surface before it where there is to be one. */
 async function openMember(): Promise<OpenReplica> {
-  const open = await openReplica(settings, {
+  const own = { ...settings, cachesRecords: surface !== undefined };
+  const open = await openReplica(own, {
     note: (line) => tell({ type: "note", line }),
     leaderChanged: (leader) => tell({ type: "leader", leader }),
     failed: (error) => tell({ type: "failed", ...failure(error) }),

@@ -95,6 +95,7 @@ async function start(
       autoCompaction: config.autoCompaction,
       corruptCheckMs: config.corruptCheckMs,
       initialCorruptCheck: config.initialCorruptCheck,
+      cachesRecords: true,
       quotaBytes: config.quotaBytes < 0 ? Number.MAX_SAFE_INTEGER : config.quotaBytes,
     },
     { note: (line) => logNote(line, log), renewPeerTls, failed },

@@ -42,7 +42,8 @@ export class ByteReader {
   integer(): number {
     const value = this.#buffer.readDoubleLE(this.#skip(8));
     if (!Number.isSafeInteger(value)) throw malformed("a number is not a safe integer");
-    return value;
+    // Read as a double it would make a boxed one of every field that it ever gets into.
+    return value === (value | 0) ? value | 0 : value;
   }
 
   id(): bigint {

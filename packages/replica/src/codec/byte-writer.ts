@@ -10,10 +10,13 @@ const MIN_BYTES = 1024;
 /** A growing buffer with a write position. */
 export class ByteWriter {
   #buffer: Buffer;
+  /** Its methods are instructions, where those of a Buffer are functions that check their arguments. */
+  #view: DataView;
   #at = 0;
 
   constructor(capacity: number = MIN_BYTES) {
     this.#buffer = Buffer.allocUnsafeSlow(Math.max(MIN_BYTES, capacity));
+    this.#view = new DataView(this.#buffer.buffer);
   }
 
   /** Bytes written so far. */
@@ -53,19 +56,21 @@ export class ByteWriter {
     if (!Number.isSafeInteger(value))
       throw new CodedError("MALFORMED_FRAME", `${value} is not a safe integer`);
     this.#reserve(8);
-    this.#at = this.#buffer.writeDoubleLE(value, this.#at);
+    this.#view.setFloat64(this.#at, value, true);
+    this.#at += 8;
   }
 
   id(value: bigint): void {
     this.#reserve(8);
-    this.#at = this.#buffer.writeBigUInt64LE(BigInt.asUintN(64, value), this.#at);
+    this.#view.setBigUint64(this.#at, value, true);
+    this.#at += 8;
   }
 
   bytes(value: Uint8Array): void {
     this.#reserve(4 + value.length);
-    this.#at = this.#buffer.writeUInt32LE(value.length, this.#at);
-    this.#buffer.set(value, this.#at);
-    this.#at += value.length;
+    this.#view.setUint32(this.#at, value.length, true);
+    this.#buffer.set(value, this.#at + 4);
+    this.#at += 4 + value.length;
   }
 
   text(value: string): void {
@@ -117,5 +122,6 @@ export class ByteWriter {
     const larger = Buffer.allocUnsafeSlow(Math.max(needed, this.#buffer.length * 2));
     this.#buffer.copy(larger, 0, 0, this.#at);
     this.#buffer = larger;
+    this.#view = new DataView(larger.buffer);
   }
 }

@@ -78,6 +78,7 @@ export function writeRange(w: ByteWriter, request: RangeRequest): void {
 /** Reads a range request; throws MALFORMED_FRAME on anything else. */
 export function readRange(r: ByteReader): RangeRequest {
   const flags = r.byte();
+  if (flags === 0) return { key: r.bytes() };
   return {
     key: r.bytes(),
     ...(flags & RANGE_END ? { rangeEnd: r.bytes() } : undefined),
@@ -116,7 +117,8 @@ export function writePut(w: ByteWriter, request: PutRequest): void {
 /** Reads a put request; throws MALFORMED_FRAME on anything else. */
 export function readPut(r: ByteReader): PutRequest {
   const flags = r.byte();
-  const [key, value] = [r.bytes(), r.bytes()];
+  const key = r.bytes();
+  const value = r.bytes();
   if (flags === 0) return { key, value };
   return {
     key,
@@ -161,18 +163,18 @@ function readCompare(r: ByteReader): Compare {
   const head = r.byte();
   const result = r.name(COMPARE_RESULTS);
   const key = r.bytes();
-  const common = head & 128 ? { key, rangeEnd: r.bytes(), result } : { key, result };
+  const rangeEnd = head & 128 ? r.bytes() : undefined;
   switch (COMPARE_TARGETS[head & 127]) {
     case "version":
-      return { target: "version", version: r.integer(), ...common };
+      return { key, rangeEnd, result, target: "version", version: r.integer() };
     case "create":
-      return { target: "create", createRevision: r.integer(), ...common };
+      return { key, rangeEnd, result, target: "create", createRevision: r.integer() };
     case "mod":
-      return { target: "mod", modRevision: r.integer(), ...common };
+      return { key, rangeEnd, result, target: "mod", modRevision: r.integer() };
     case "value":
-      return { target: "value", value: r.bytes(), ...common };
+      return { key, rangeEnd, result, target: "value", value: r.bytes() };
     case "lease":
-      return { target: "lease", lease: r.id(), ...common };
+      return { key, rangeEnd, result, target: "lease", lease: r.id() };
     default:
       throw new CodedError("MALFORMED_FRAME", "malformed frame: an unknown compare target");
   }

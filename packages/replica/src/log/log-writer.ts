@@ -69,10 +69,12 @@ export class LogWriter {
     if (lazy && work.hardState) this.#lazy = work.hardState;
     if (lazy && work.afterPersist.length === 0) return;
     this.#submit({
-      ...EMPTY,
+      reset: undefined,
       entries: work.entries,
       hardState: lazy ? undefined : work.hardState,
+      trim: undefined,
       messages: work.afterPersist,
+      done: undefined,
       mustSync: !lazy,
     });
   }
@@ -170,12 +172,7 @@ export class LogWriter {
       trim = one.trim ?? trim;
     }
     this.#lazy = undefined;
-    return this.#log.append({
-      entries,
-      ...(first.reset ? { reset: first.reset } : undefined),
-      ...(hardState ? { hardState } : undefined),
-      ...(trim ? { trim } : undefined),
-    });
+    return this.#log.append({ entries, reset: first.reset, hardState, trim });
   }
 
   #release(group: readonly Pending[]): void {

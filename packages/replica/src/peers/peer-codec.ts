@@ -96,7 +96,8 @@ function writeEntries(w: ByteWriter, entries: readonly Entry[]): void {
 function readEntries(r: ByteReader): readonly Entry[] {
   const entries: Entry[] = [];
   for (let left = r.count(ENTRY_BYTES_MIN); left > 0; left--) {
-    const [index, term] = [r.integer(), r.integer()];
+    const index = r.integer();
+    const term = r.integer();
     const type = r.flag() ? "conf" : "normal";
     entries.push({ index, term, type, data: entryPool.copy(r.bytes()) });
   }
@@ -132,21 +133,24 @@ export function writeMessage(w: ByteWriter, m: Message): void {
 /** Reads a raft message; throws MALFORMED_FRAME on anything else. */
 export function readMessage(r: ByteReader): Message {
   const type = r.name(TYPES);
-  const [from, to, term, has] = [r.id(), r.id(), r.integer(), r.uint32()];
+  const from = r.id();
+  const to = r.id();
+  const term = r.integer();
+  const has = r.uint32();
   return {
     type,
     from,
     to,
     term,
-    ...(has & HAS.index ? { index: r.integer() } : undefined),
-    ...(has & HAS.logTerm ? { logTerm: r.integer() } : undefined),
-    ...(has & HAS.entries ? { entries: readEntries(r) } : undefined),
-    ...(has & HAS.commit ? { commit: r.integer() } : undefined),
-    ...(has & HAS.reject ? { reject: true } : undefined),
-    ...(has & HAS.rejectHint ? { rejectHint: r.integer() } : undefined),
-    ...(has & HAS.snapshot ? { snapshot: readSnapshotMeta(r) } : undefined),
-    ...(has & HAS.context ? { context: r.id() } : undefined),
-    ...(has & HAS.force ? { force: true } : undefined),
+    index: has & HAS.index ? r.integer() : undefined,
+    logTerm: has & HAS.logTerm ? r.integer() : undefined,
+    entries: has & HAS.entries ? readEntries(r) : undefined,
+    commit: has & HAS.commit ? r.integer() : undefined,
+    reject: has & HAS.reject ? true : undefined,
+    rejectHint: has & HAS.rejectHint ? r.integer() : undefined,
+    snapshot: has & HAS.snapshot ? readSnapshotMeta(r) : undefined,
+    context: has & HAS.context ? r.id() : undefined,
+    force: has & HAS.force ? true : undefined,
   };
 }
 

@@ -63,13 +63,21 @@ const REFUSALS: readonly PeerRefusal[] = [
   "DIRECTORY_REPLACED",
 ];
 
+/** Bound: a larger frame takes the scratch buffer with it. */
+const SCRATCH_BYTES = 64 * 1024;
+/** Most frames are a few dozen bytes, for which memory of their own costs more than a copy. */
+let scratch = new ByteWriter(SCRATCH_BYTES);
+
 /** A whole frame whose body `write` writes. */
 export function encodeFrame(kind: number, write?: (writer: ByteWriter) => void): Buffer {
-  const w = new ByteWriter();
+  const w = scratch;
+  w.rewind(0);
   w.uint32(0);
   w.byte(kind);
   write?.(w);
-  const frame = w.take();
+  const isLarge = w.length > SCRATCH_BYTES;
+  if (isLarge) scratch = new ByteWriter(SCRATCH_BYTES);
+  const frame = isLarge ? w.take() : w.takeCopy();
   frame.writeUInt32LE(frame.length - HEADER_BYTES, 0);
   return frame;
 }

@@ -17,6 +17,14 @@ export class PeerOutbox {
     else this.#pending.set(to, [message]);
   }
 
+  /** Sends at once, with what waits for that peer; false where it was certainly not sent. */
+  sendNow(to: MemberId, message: PeerMessage): boolean {
+    const messages = this.#pending.get(to) ?? [];
+    this.#pending.delete(to);
+    messages.push(message);
+    return this.#transport.send(to, messages);
+  }
+
   flush(): void {
     if (this.#pending.size === 0) return;
     // Taken out first: a transport may say at once that a member is unreachable, and that may cause messages.

@@ -24,9 +24,18 @@ export interface ProposalAttemptsOptions {
   readonly raft: () => { readonly term: number; readonly leader: MemberId; readonly role: string };
   /** Appends to raft's log as the leader; false where raft takes nothing: it does not lead, or hands over. */
   readonly append: (entries: readonly Uint8Array[]) => boolean;
+  /** Whether what waits is to go in this turn. */
+  readonly isDue: () => boolean;
   readonly isConnected: (member: MemberId) => boolean;
   /** False where the message was certainly not sent. */
   readonly send: (to: MemberId, message: PeerMessage) => boolean;
+}
+
+/** An attempt of another member, checked and not yet appended. */
+interface ReceivedAttempt {
+  readonly from: MemberId;
+  readonly attempt: PeerMessage & { kind: "propose" };
+  readonly entries: readonly Uint8Array[];
 }
 
 /** The attempts of this member, and those that others make with it. */
@@ -37,6 +46,7 @@ export class ProposalAttempts {
    * of an earlier life may still be on their way when the next begins.
    */
   readonly #seen = new Map<MemberId, Map<number, number>>();
+  readonly #received: ReceivedAttempt[] = [];
   /** Whom the last attempt was sent to. */
   #sentTo: MemberId = 0n;
 
@@ -46,8 +56,9 @@ export class ProposalAttempts {
 
   /** Attempts what waits, where there is a leader to take it. */
   flush(): void {
-    const { queue, raft, self, isConnected } = this.#options;
-    if (!queue.hasWaiting) return;
+    const { queue, raft, self, isConnected, isDue } = this.#options;
+    if ((!queue.hasWaiting && this.#received.length === 0) || !isDue()) return;
+    for (const received of this.#received.splice(0)) this.#appendReceived(received);
     const { term, leader, role } = raft();
     if (role === "leader") this.#attemptHere(term);
     else if (leader !== 0n && leader !== self && isConnected(leader)) this.#attemptThere(leader, term);
@@ -55,15 +66,20 @@ export class ProposalAttempts {
 
   /** Another member hands its proposals to this one. */
   received(from: MemberId, attempt: PeerMessage & { kind: "propose" }): void {
-    const { raft, append, send } = this.#options;
     const { session, sequence } = attempt;
     // Safety: a message that comes twice, or late, must not be appended again. One that was refused and comes
     // again is not answered either: it is tried again in the next term.
     if (!this.#isNew(from, session, sequence)) return;
+    this.#received.push({ from, attempt, entries: readable(attempt.data) });
+  }
+
+  #appendReceived({ from, attempt, entries }: ReceivedAttempt): void {
+    const { raft, append, send } = this.#options;
+    const { session, sequence } = attempt;
     const { role, term } = raft();
     // Safety: an attempt is valid in its own term only; the sender counts on that when it tries again.
     const isOurs = role === "leader" && term === attempt.term;
-    if (!isOurs || !append(readable(attempt.data))) send(from, { kind: "refused", session, sequence });
+    if (!isOurs || !append(entries)) send(from, { kind: "refused", session, sequence });
   }
 
   /** The connection with a member broke: what was sent to it may not have arrived. */

@@ -4,6 +4,6 @@ import type { ReplicaOptions } from "../replica-options.ts";
 
 /** The part of a replica's options that is the store's. */
 export function storeOptionsOf(options: ReplicaOptions): StoreOptions {
-  const { clusterId, id, quotaBytes } = options;
-  return { clusterId, memberId: id, ...(quotaBytes === undefined ? undefined : { quotaBytes }) };
+  const { clusterId, id, quotaBytes, cacheBytes } = options;
+  return { clusterId, memberId: id, quotaBytes, cacheBytes };
 }
