@@ -11,7 +11,7 @@ import { workloads } from "./workloads/index.ts";
 export const HELP = `npm run bench -- [options]
 
   --smoke            seconds instead of minutes: shows that it works, not how fast
-  --reference        also build kube-apiserver 1.37 and etcd 3.6 (needs Go); the same work on both in turn
+  --reference        also build kube-apiserver 1.37 and etcd 3.7 (needs Go); the same work on both in turn
   --only a,b,...     these only (default: all):
                      ${[...workloads, ...experiments].map((one) => one.name).join("\n                     ")}
   --surface S        api, store (gRPC) or embedded; default: every one that a workload has

@@ -1,9 +1,7 @@
 /** The program on client-go (bench/reference/apiserver/client), as a user whom roles let in. */
-import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
-import { createInterface } from "node:readline";
-import { text } from "node:stream/consumers";
-import { usageOf } from "../process-tree.ts";
+
 import type { Target } from "../target.ts";
+import { GoProgram } from "./go-program.ts";
 
 const CONNECTIONS = 4;
 
@@ -41,34 +39,8 @@ export interface StepCost {
 }
 
 /** One process, connected to one target. */
-export class GoClient {
-  readonly #target: Target;
-  readonly #child: ChildProcessWithoutNullStreams;
-  readonly #lines: AsyncIterator<string>;
-  readonly #complaint: Promise<string>;
-
+export class GoClient extends GoProgram<GoStep, StepCost> {
   constructor(program: string, target: Target) {
-    this.#target = target;
-    this.#child = spawn(program);
-    this.#lines = createInterface(this.#child.stdout)[Symbol.asyncIterator]();
-    this.#complaint = text(this.#child.stderr);
-    // Why it has ended is in its complaint.
-    this.#child.stdin.on("error", () => {});
-    const server = { endpoint: target.endpoints[0], connections: CONNECTIONS, ...target.user };
-    this.#child.stdin.write(JSON.stringify(server));
-  }
-
-  /** Throws at the first answer that is no success. */
-  async run(step: GoStep): Promise<StepCost> {
-    const { pids, name } = this.#target;
-    const before = usageOf(pids).cpuMs;
-    this.#child.stdin.write(JSON.stringify(step));
-    const line = await this.#lines.next();
-    if (line.done) throw new Error(`client-go at ${name}: ${await this.#complaint}`);
-    return { ...JSON.parse(line.value), cpuMs: usageOf(pids).cpuMs - before };
-  }
-
-  close(): void {
-    this.#child.kill();
+    super(program, target, { endpoint: target.endpoints[0], connections: CONNECTIONS, ...target.user });
   }
 }

@@ -4,6 +4,7 @@ import { aggregation } from "./aggregation.ts";
 import { clientGoExperiments } from "./client-go.ts";
 import { coldStart } from "./cold-start.ts";
 import { customResources } from "./custom-resources.ts";
+import { etcdClient } from "./etcd-client.ts";
 import type { Experiment } from "./experiment.ts";
 import { expressions } from "./expressions.ts";
 import { flood } from "./flood.ts";
@@ -22,6 +23,7 @@ export const experiments: readonly Experiment[] = [
   coldStart,
   loadTime,
   ...clientGoExperiments,
+  etcdClient,
   isolation,
   flood,
   growth,

@@ -65,7 +65,7 @@ export const QUORATE_SERVE: MemberProgram = {
 /** `quorate store`. */
 export const QUORATE_STORE_PROGRAM = storeProgram("Quorate's store", QUORATE_STORE);
 
-/** etcd 3.6. */
+/** etcd 3.7. */
 export function etcdProgram(binaries: ReferenceBinaries): MemberProgram {
   return storeProgram("etcd", etcdCommand(binaries));
 }

@@ -1,5 +1,5 @@
 /**
- * The references' programs: kube-apiserver 1.37 and etcd 3.6, built from their Go modules by a small main of
+ * The references' programs: kube-apiserver 1.37 and etcd 3.7, built from their Go modules by a small main of
  * ours under bench/reference and kept under node_modules/.cache.
  */
 import { execFile } from "node:child_process";
@@ -20,6 +20,7 @@ const LINKER_FLAGS = {
   etcd: "-s -w",
   expressions: "-s -w",
   client: "-s -w",
+  "etcd-client": "-s -w",
   apiserver:
     `-s -w -X ${VERSION_PACKAGE}.gitVersion=${KUBERNETES_VERSION} ` +
     `-X ${VERSION_PACKAGE}.gitMajor=1 -X ${VERSION_PACKAGE}.gitMinor=37`,
@@ -29,6 +30,7 @@ const LINKER_FLAGS = {
 const FOLDERS: Readonly<Partial<Record<Program, string>>> = {
   expressions: "apiserver/expressions",
   client: "apiserver/client",
+  "etcd-client": "etcd/client",
 };
 
 type Program = keyof typeof LINKER_FLAGS;

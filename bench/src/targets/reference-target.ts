@@ -1,5 +1,5 @@
 /**
- * The reference: one kube-apiserver 1.37 for each member of an etcd 3.6 cluster, with fresh data every time.
+ * The reference: one kube-apiserver 1.37 for each member of an etcd 3.7 cluster, with fresh data every time.
  * Flags are kube-apiserver's defaults (priority and fairness, the watch cache, its admission plugins) but for
  * the identity of service accounts, which no workload uses; the links between them are mutual TLS, as kubeadm
  * sets them up.

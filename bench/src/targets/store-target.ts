@@ -1,5 +1,5 @@
 /**
- * Stores by etcd's command line: etcd 3.6 itself and `quorate store`, which takes the same flags. Members
+ * Stores by etcd's command line: etcd 3.7 itself and `quorate store`, which takes the same flags. Members
  * with fresh data and mutual TLS towards clients and each other, everything else by default.
  */
 import { mkdtemp, rm } from "node:fs/promises";

@@ -1,7 +1,7 @@
 // Command client puts work on a store through etcd's own client, so that a measurement owes nothing to ours.
 //
 // It is steered by lines of JSON. The first says where the store is. Each further one orders a work, which is
-// prepared and answered with an empty line; another line lets it run, and the answer is its outcome.
+// prepared and answered with an empty outcome; another line lets it run, and the answer is its outcome.
 package main
 
 import (
@@ -65,7 +65,7 @@ func main() {
 		var next order
 		check(in.Decode(&next))
 		run := works[next.Work](client, next)
-		fmt.Println()
+		check(out.Encode(outcome{}))
 		check(in.Decode(&struct{}{}))
 		start := time.Now()
 		operations := run()
