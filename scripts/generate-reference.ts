@@ -63,8 +63,38 @@ const folder = await mkdtemp(join(tmpdir(), "quorate-reference-"));
 const [apiPort, clientPort, peerPort] = await freePorts(3);
 const client = `http://127.0.0.1:${clientPort}`;
 const peer = `http://127.0.0.1:${peerPort}`;
+/** Parts that have metrics only where they are configured. */
+const CONFIGURED = {
+  "audit-policy-file": { apiVersion: "audit.k8s.io/v1", kind: "Policy", rules: [{ level: "Metadata" }] },
+  "authentication-config": { apiVersion: "apiserver.config.k8s.io/v1", kind: "AuthenticationConfiguration" },
+  "authorization-config": {
+    apiVersion: "apiserver.config.k8s.io/v1",
+    kind: "AuthorizationConfiguration",
+    authorizers: [{ type: "RBAC", name: "rbac" }],
+  },
+  "encryption-provider-config": {
+    apiVersion: "apiserver.config.k8s.io/v1",
+    kind: "EncryptionConfiguration",
+    resources: [{ resources: ["secrets"], providers: [{ identity: {} }] }],
+  },
+};
+const serveFlags = ["--audit-log-path", join(folder, "audit.log")];
+for (const [flag, content] of Object.entries(CONFIGURED)) {
+  await writeFile(join(folder, flag), JSON.stringify(content));
+  serveFlags.push(`--${flag}`, join(folder, flag));
+}
 const children = [
-  start(["cluster", "--members", "1", "--data-dir", join(folder, "api"), "--base-port", String(apiPort)]),
+  start([
+    "cluster",
+    "--members",
+    "1",
+    "--data-dir",
+    join(folder, "api"),
+    "--base-port",
+    String(apiPort),
+    "--",
+    ...serveFlags,
+  ]),
   start([
     ...["store", "--data-dir", join(folder, "store")],
     ...["--listen-client-urls", client, "--advertise-client-urls", client],

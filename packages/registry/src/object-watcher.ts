@@ -1,5 +1,5 @@
 /**
- * Opens watches on one resource: decides where a cursor starts (references 1.322 to 1.326). What goes wrong
+ * Opens watches on one resource: decides where a cursor starts. What goes wrong
  * once the watch is admitted comes as an ERROR event in the stream, as the reference does.
  */
 import { hasCode } from "@quorate/base";
