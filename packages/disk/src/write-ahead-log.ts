@@ -63,6 +63,7 @@ function withOwnBytes(entries: readonly Entry[]): readonly Entry[] {
 
 /** The durable log of one member. Calls of `append` must not overlap. */
 export class WriteAheadLog {
+  lastWriteCallMs = 0;
   readonly #fs: FileSystem;
   readonly #options: WriteAheadLogOptions;
   readonly #segmentBytes: number;
@@ -296,7 +297,9 @@ export class WriteAheadLog {
     if (end > this.#allocated && this.#extending) await this.#extending;
     const crc = sealFrame(frame, length, this.#link, this.#position);
     const file = this.#file!;
+    const begunAt = performance.now();
     await file.write(position, frame);
+    this.lastWriteCallMs = performance.now() - begunAt;
     await file.datasync();
     this.#position = end;
     this.#allocated = Math.max(this.#allocated, end);

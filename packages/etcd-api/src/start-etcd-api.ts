@@ -2,6 +2,7 @@
  * Puts the etcd surface together: services over one member, on gRPC, the JSON gateway and the plain
  * endpoints.
  */
+
 import { createServer, type Server as HttpServer } from "node:http";
 import type { Socket } from "node:net";
 import { isEnding, letArrive, refuseClient } from "@quorate/http2";
@@ -20,9 +21,10 @@ import { KvService } from "./kv/kv-service.ts";
 import { ElectionService } from "./lease/election-service.ts";
 import { LeaseService } from "./lease/lease-service.ts";
 import { LockService } from "./lease/lock-service.ts";
-import { EtcdMetrics } from "./monitoring/etcd-metrics.ts";
+import { EtcdMetrics, type FeatureGate } from "./monitoring/etcd-metrics.ts";
 import { HealthEndpoints } from "./monitoring/health-endpoints.ts";
 import { HealthService } from "./monitoring/health-service.ts";
+import { ServiceTimes } from "./monitoring/service-times.ts";
 import { CallGate } from "./rpc/call-gate.ts";
 import { type RpcMethod, rpcTable } from "./rpc/rpc-table.ts";
 import { WatchService } from "./watch/watch-service.ts";
@@ -55,6 +57,10 @@ export interface EtcdApiOptions {
   readonly electionTimeoutMs?: number;
   /** Who may use HTTP from a browser; everyone where absent. */
   readonly httpAccess?: HttpAccess;
+  /** --metrics=extensive: the times of all methods of gRPC. */
+  readonly extensiveMetrics?: boolean;
+  /** For the metrics to tell. */
+  readonly features?: readonly FeatureGate[];
   readonly slowCalls?: SlowCalls;
   /** Told of connections whose TLS handshake fails. */
   readonly rejected?: (remote: string, error: Error) => void;
@@ -94,21 +100,27 @@ export async function startEtcdApi(options: EtcdApiOptions): Promise<EtcdApi> {
   );
   const access = new AccessCheck(backend, tokens, options.certificateNamesAreUsers === true);
   const gate = new CallGate(backend, 3 * (options.electionTimeoutMs ?? ELECTION_TIMEOUT_MS));
-  const watches = new WatchService(backend, access, { fragmentBytes: maxRequestBytes + FRAGMENT_OVERHEAD });
+  const times = new ServiceTimes();
+  const watches = new WatchService(backend, access, {
+    fragmentBytes: maxRequestBytes + FRAGMENT_OVERHEAD,
+    times,
+  });
   const methods = rpcTable({
-    "etcdserverpb.KV": new KvService(backend, access).handlers(),
+    "etcdserverpb.KV": new KvService(backend, access, times).handlers(),
     "etcdserverpb.Watch": watches.handlers(),
     "etcdserverpb.Lease": new LeaseService(backend, access).handlers(),
     "etcdserverpb.Cluster": new ClusterService(backend, access).handlers(),
-    "etcdserverpb.Maintenance": new MaintenanceService(backend, access).handlers(),
+    "etcdserverpb.Maintenance": new MaintenanceService(backend, access, times).handlers(),
     "etcdserverpb.Auth": new AuthService(backend, access, tokens, options.bcryptCost).handlers(),
     "v3lockpb.Lock": new LockService(backend, access).handlers(),
     "v3electionpb.Election": new ElectionService(backend, access).handlers(),
     "grpc.health.v1.Health": new HealthService(() => backend.hasLeader()).handlers(),
   });
-  const metrics = new EtcdMetrics(backend, methods, () => {
-    const { streams, watches: count } = watches.counts;
-    return { watchStreams: streams, watches: count, ...grpc.bytes, ...endpoints.counts };
+  const metrics: EtcdMetrics = new EtcdMetrics(backend, methods, {
+    times,
+    counts: () => ({ ...watches.counts, ...grpc.bytes, ...endpoints.counts, eventsSent: times.eventsSent }),
+    isExtensive: options.extensiveMetrics ?? false,
+    features: options.features ?? [],
   });
   const endpoints = new HealthEndpoints(backend, metrics);
   const httpAccess = options.httpAccess ?? { origins: ["*"], hosts: ["*"] };

@@ -44,6 +44,13 @@ test("/metrics counts calls by method and code, and tells of the member", async 
   const { url, client } = await openSurface(t);
   await client.call("KV/Put", { key: b("a") });
   await client.refusal("KV/Put", {});
+  await client.refusal("KV/Range", { key: b("a"), revision: 9 });
+  await client.call("Maintenance/HashKV", {});
+  const watch = client.open("Watch/Watch");
+  watch.send({ create_request: { key: b("a"), start_revision: 1 } });
+  await watch.next();
+  await watch.next();
+  await get(`${url}/livez`);
   const { text } = await get(`${url}/metrics`);
   const put = 'grpc_method="Put",grpc_service="etcdserverpb.KV",grpc_type="unary"';
   for (const line of [
@@ -51,10 +58,18 @@ test("/metrics counts calls by method and code, and tells of the member", async 
     `grpc_server_handled_total{grpc_code="OK",${put}} 1`,
     `grpc_server_handled_total{grpc_code="InvalidArgument",${put}} 1`,
     `etcd_server_version{server_version="${ETCD_VERSION}"} 1`,
-    'etcd_server_client_requests_total{client_api_version="unknown",type="unary"} 2',
+    'etcd_server_client_requests_total{client_api_version="unknown",type="unary"} 4',
     "etcd_server_has_leader 1",
     "etcd_debugging_mvcc_keys_total 1",
-    "etcd_mvcc_put_total 2",
+    "etcd_mvcc_put_total 1",
+    "etcd_debugging_mvcc_events_total 1",
+    "etcd_debugging_mvcc_pending_events_total 0",
+    "etcd_debugging_server_watch_send_loop_control_stream_duration_seconds_count 1",
+    `grpc_server_handled_total{grpc_code="Unavailable",${put}} 0`,
+    'etcd_server_request_duration_seconds_bucket{success="false",type="Put",le="+Inf"} 1',
+    'etcd_server_range_duration_seconds_count{success="false"} 1',
+    'etcd_server_healthcheck{name="serializable_read",type="livez"} 1',
+    "etcd_mvcc_hash_rev_duration_seconds_count 1",
   ]) {
     t.true(text.split("\n").includes(line), line);
   }

@@ -83,6 +83,8 @@ export class Store {
   readonly leases = new LeaseBook();
   readonly meta = new Map<string, Uint8Array>();
   readonly alarms = new Set<string>();
+  /** For the metrics, since this state was opened. */
+  readonly counts = { puts: 0, putBytes: 0, deletes: 0, compactedRecords: 0 };
   readonly auth: AuthStore;
   readonly permission: CommandPermission;
   readonly watches: WatchHub;
@@ -124,6 +126,7 @@ export class Store {
     this.#compaction = new Compaction(this.index, (main, sub) => {
       this.#valueBytes -= this.records.stored(main, sub).length;
       this.#delete(revisionKey(main, sub));
+      this.counts.compactedRecords++;
     });
   }
 
@@ -373,6 +376,11 @@ export class Store {
     for (let sub = 0; sub < changes.length; sub++) {
       const { change, history } = changes[sub]!;
       this.#history.append(main, sub, change.type === "delete", history);
+      if (change.type === "delete") this.counts.deletes++;
+      else {
+        this.counts.puts++;
+        this.counts.putBytes += change.kv.key.length + change.kv.value.length;
+      }
     }
     this.watches.applied(main, changes);
   }

@@ -23,6 +23,7 @@ test("a store starts by flags, logs JSON, ends by its signal, and keeps what it 
   const args = [
     ...aloneFlags(join(folder, "data")),
     "-name=solo",
+    "--metrics=extensive",
     "--listen-metrics-urls=http://127.0.0.1:0",
     ...["--wal-dir", join(folder, "log"), "--max-wals=3"],
   ];
@@ -44,7 +45,21 @@ test("a store starts by flags, logs JSON, ends by its signal, and keeps what it 
   const unknown = await fetch(`${url}/v3/cluster/member/remove`, { method: "POST", body: removal });
   t.is(((await unknown.json()) as { message: string }).message, "etcdserver: member not found");
   t.is(await put(url, "a", "1"), 200);
+  t.is(await put(url, "a", "22"), 200);
+  await fetch(`${url}/v3/kv/compaction`, { method: "POST", body: '{"revision":3,"physical":true}' });
+  await fetch(`${url}/v3/lease/grant`, { method: "POST", body: '{"TTL":600}' });
   const metrics = (await get(`${url}/metrics`)).text;
+  for (const line of [
+    'etcd_server_apply_duration_seconds_count{op="Put",success="true",version="v3"} 2',
+    'etcd_server_feature_enabled{name="FastLeaseKeepAlive",stage="BETA"} 1',
+    "etcd_debugging_mvcc_total_put_size_in_bytes 5",
+    "etcd_debugging_mvcc_db_compaction_keys_total 1",
+    "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds_count 1",
+    "etcd_debugging_lease_ttl_total_sum 600",
+  ]) {
+    t.true(metrics.split("\n").includes(line), line);
+  }
+  t.regex(metrics, /^grpc_server_handling_seconds_count\{grpc_method="Put".*\} 2$/m);
   t.regex(metrics, /^etcd_disk_wal_fsync_duration_seconds_count [1-9]/m);
   t.regex(metrics, /^etcd_disk_backend_commit_duration_seconds_count [1-9]/m);
   t.regex(metrics, /^etcd_disk_wal_write_bytes_total [1-9]/m);

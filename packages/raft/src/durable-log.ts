@@ -35,6 +35,8 @@ export interface DurableLog {
    * written. Absent: all entries stay in memory.
    */
   readEntries?(start: number, end: number): readonly Entry[];
+  /** Of the last `append`, how long its write took before the sync; absent where the two are one. */
+  readonly lastWriteCallMs?: number;
   close(): Promise<void>;
 }
 

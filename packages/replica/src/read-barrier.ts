@@ -37,6 +37,8 @@ export class ReadBarrier {
   #count = 0;
   #closed: Error | undefined;
   #failures = 0;
+  /** Rounds that were asked again for want of an answer. */
+  slowRounds = 0;
 
   /**
    * `ask` starts a ReadIndex round, or does nothing where there is no leader. Contexts must not repeat over
@@ -114,7 +116,10 @@ export class ReadBarrier {
     }
     this.#waiting = this.#waiting.filter((read) => !read.over);
     this.#asked = this.#asked.filter((read) => !read.over);
-    if (this.#asked.length > 0 && now - this.#askedAt >= RETRY_MS) this.#start(now);
+    if (this.#asked.length > 0 && now - this.#askedAt >= RETRY_MS) {
+      this.slowRounds++;
+      this.#start(now);
+    }
   }
 
   close(error: Error): void {

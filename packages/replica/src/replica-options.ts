@@ -3,7 +3,6 @@
 import type { Clock, Random } from "@quorate/base";
 import type { StateStorage } from "@quorate/mvcc";
 import type { DurableLog, MemberId, RecoveredLog } from "@quorate/raft";
-import type { LeaseCounts } from "./leader/lease-keeper.ts";
 import type { LogTrimmerOptions } from "./log/log-trimmer.ts";
 import type { MemberAttributes } from "./members/member-attributes.ts";
 import type { MemberView } from "./members/member-book.ts";
@@ -100,7 +99,6 @@ export interface ReplicaStatus extends ReplicaCountsView {
   /** Of `logBytes` those in memory: the rest is read from the disk when a follower needs it. */
   readonly logMemoryBytes: number;
   readonly pendingProposals: number;
-  readonly leases: LeaseCounts;
   readonly isLearner: boolean;
   readonly members: readonly MemberView[];
   /** On the leader: how far each member's log is known to reach. */

@@ -6,7 +6,6 @@ import type { ReplicaCountsView } from "./upkeep/replica-counts.ts";
 
 type Counted =
   | keyof ReplicaCountsView
-  | "leases"
   | "pendingProposals"
   | "leaderChanges"
   | "heartbeatFailures"

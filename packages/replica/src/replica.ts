@@ -167,14 +167,8 @@ export class Replica {
   status(): ReplicaStatus {
     return {
       ...statusOf(this.options, this.#parts.raft.status(), { ...this.state, log: this.#parts.raftLog }),
-      leases: this.#parts.leases.counts,
       pendingProposals: this.#parts.proposals.size,
-      ...this.#parts.counts.view(
-        this.#parts.proposals,
-        this.#parts.reads,
-        this.#parts.writer,
-        this.#parts.snapshots,
-      ),
+      ...this.#parts.counts.view(this.#parts),
       ...this.#parts.knownLeader.counts,
       electionTimeoutMs: this.#parts.timeout.ms,
     };

@@ -122,12 +122,13 @@ export function wireReplica(
     },
   );
   const membership = () => applier.state.membership;
-  const background = new BackgroundWork(applier, clock.now(), options.progressNotifyMs);
+  const background = new BackgroundWork(applier, clock, options.progressNotifyMs);
   const writer = new LogWriter(options.log, now, {
     persisted: (entries, messages) => guard(() => loop.persisted(entries, messages)),
     failed,
     measured: (ms) => {
       counts.logWrite.add(ms);
+      counts.logWriteCall.add(options.log.lastWriteCallMs ?? ms);
       timeout.synced(ms);
     },
   });

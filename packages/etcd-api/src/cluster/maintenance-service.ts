@@ -2,13 +2,17 @@
  * etcd's Maintenance service: status, alarms, hashes, backups, leader transfer, and what has nothing to do
  * here.
  */
+
 import { setImmediate as nextTurn } from "node:timers/promises";
+import type { Distribution } from "@quorate/base";
 import type { KvHash } from "@quorate/mvcc";
 import { type AccessCheck, timeoutOf } from "../auth/access-check.ts";
 import type { Partially } from "../codec/message-codec.ts";
 import type { EtcdBackend } from "../etcd-backend.ts";
 import type * as pb from "../generated/etcd-types.ts";
 import { headerMessage } from "../kv/kv-messages.ts";
+import { secondsSince } from "../monitoring/durations.ts";
+import type { ServiceTimes } from "../monitoring/service-times.ts";
 import { type MessageStream, type RpcCall, type ServiceHandlers, streaming, unary } from "../rpc/rpc-call.ts";
 import { rpcError } from "../rpc/rpc-error.ts";
 import {
@@ -31,8 +35,10 @@ const CHUNK_BYTES = 32 * 1024;
 export class MaintenanceService {
   readonly #backend: EtcdBackend;
   readonly #access: AccessCheck;
+  readonly #times: ServiceTimes;
 
-  constructor(backend: EtcdBackend, access: AccessCheck) {
+  constructor(backend: EtcdBackend, access: AccessCheck, times: ServiceTimes) {
+    this.#times = times;
     this.#backend = backend;
     this.#access = access;
   }
@@ -121,13 +127,13 @@ export class MaintenanceService {
 
   async #hash(call: RpcCall): Promise<Partially<pb.HashResponse>> {
     this.#access.checkAdmin(call);
-    const { hash } = await this.#walk(0, call);
+    const { hash } = await this.#walk(0, call, this.#times.hash);
     return { header: this.#header(), hash };
   }
 
   async #hashKv(message: pb.HashKVRequest, call: RpcCall): Promise<Partially<pb.HashKVResponse>> {
     this.#access.checkAdmin(call);
-    const found = await this.#walk(Math.max(0, message.revision), call);
+    const found = await this.#walk(Math.max(0, message.revision), call, this.#times.hashKv);
     return {
       header: this.#header(),
       hash: found.hash,
@@ -137,7 +143,8 @@ export class MaintenanceService {
     };
   }
 
-  async #walk(revision: number, call: RpcCall): Promise<KvHash> {
+  async #walk(revision: number, call: RpcCall, times: Distribution): Promise<KvHash> {
+    const start = performance.now();
     const walk = this.#backend.store().hashKv(revision);
     try {
       for (;;) {
@@ -147,6 +154,7 @@ export class MaintenanceService {
         await nextTurn();
       }
     } finally {
+      times.observe(secondsSince(start));
       walk.return({ hash: 0, hashRevision: 0, compactRevision: 0 });
     }
   }
@@ -156,6 +164,7 @@ export class MaintenanceService {
     call: RpcCall,
   ): Promise<void> {
     this.#access.checkAdmin(call);
+    const start = performance.now();
     const { bytes, chunks } = await this.#backend.snapshot();
     const version = clusterVersion(this.#backend.store());
     let left = bytes;
@@ -168,6 +177,7 @@ export class MaintenanceService {
         if (call.signal.aborted) return;
       }
     }
+    this.#times.snapshot.observe(secondsSince(start));
   }
 
   async #moveLeader(message: pb.MoveLeaderRequest, call: RpcCall): Promise<Partially<pb.MoveLeaderResponse>> {

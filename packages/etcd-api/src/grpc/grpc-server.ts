@@ -176,29 +176,30 @@ export class GrpcServer {
   ): void {
     const metrics = this.#metrics;
     metrics.started(method, call);
+    const startedAt = performance.now();
     let isOver = false;
     const failed = (error: unknown): void => {
       if (isOver) return;
       isOver = true;
       const failure = call.failureOf(error);
-      metrics.handled(method, failure.code);
+      metrics.handled(method, failure.code, performance.now() - startedAt);
       fail(stream, failure);
     };
     const begin = (message: Buffer): void => {
       const request = decode(method, message);
       const requestBytes = message.length;
-      const startedAt = performance.now();
       this.#gate.check(call, request);
       handler.handle(request as never, call).then((response) => {
         if (isOver) return;
         isOver = true;
-        metrics.handled(method, GRPC.OK);
+        const durationMs = performance.now() - startedAt;
+        metrics.handled(method, GRPC.OK, durationMs);
         const encoded =
           response instanceof MessageParts ? response : method.response.encode(response as object);
         stream.respond(HEADERS_BLOCK);
         sendMessage(stream, encoded);
         stream.end(OK_END);
-        this.#noteDuration(call, stream, startedAt, [requestBytes, encoded.length]);
+        this.#noteDuration(call, stream, durationMs, [requestBytes, encoded.length]);
       }, failed);
     };
     let isBegun = false;
@@ -236,13 +237,11 @@ export class GrpcServer {
   #noteDuration(
     call: GrpcCall,
     stream: H2Stream,
-    startedAt: number,
+    durationMs: number,
     [requestBytes, responseBytes]: readonly [number, number],
   ): void {
     const { slowCalls } = this.#options;
-    if (!slowCalls) return;
-    const durationMs = performance.now() - startedAt;
-    if (durationMs <= slowCalls.thresholdMs) return;
+    if (!slowCalls || durationMs <= slowCalls.thresholdMs) return;
     const { remoteAddress, remotePort } = stream.connection.socket;
     const remote = remoteAddress === undefined ? "" : `${remoteAddress}:${remotePort}`;
     slowCalls.tell({ method: call.path, durationMs, remote, requestBytes, responseBytes });
@@ -256,6 +255,7 @@ export class GrpcServer {
     assembler: MessageAssembler,
   ): void {
     this.#metrics.started(method, call);
+    const startedAt = performance.now();
     const messages = new GrpcStream(stream, method, this.#metrics, (isPaused) =>
       assembler.setPaused(isPaused),
     );
@@ -267,7 +267,7 @@ export class GrpcServer {
       unguard();
       this.#streams.delete(finish);
       const failure = error === undefined ? undefined : call.failureOf(error);
-      this.#metrics.handled(method, failure?.code ?? GRPC.OK);
+      this.#metrics.handled(method, failure?.code ?? GRPC.OK, performance.now() - startedAt);
       messages.finish(failure);
       call.abort();
     };

@@ -49,13 +49,14 @@ export class JsonGateway {
     }
     const call = new HttpCall(method.fullName, request, response);
     this.#metrics.started(method, call);
+    const startedAt = performance.now();
     try {
       if (method.handler.kind === "unary") await this.#unary(method, request, response, call);
       else await this.#stream(method, request, response, call);
-      this.#metrics.handled(method, GRPC.OK);
+      this.#metrics.handled(method, GRPC.OK, performance.now() - startedAt);
     } catch (error) {
       const failure = rpcErrorOf(error);
-      this.#metrics.handled(method, failure.code);
+      this.#metrics.handled(method, failure.code, performance.now() - startedAt);
       if (!response.headersSent) sendError(response, failure);
       else response.end(`${JSON.stringify({ error: errorBody(failure) })}\n`);
     }

@@ -1,8 +1,11 @@
 /** etcd's KV service over the Kv port. */
+
 import type { Kv } from "@quorate/mvcc";
 import { type AccessCheck, timeoutOf } from "../auth/access-check.ts";
 import type { EtcdBackend } from "../etcd-backend.ts";
 import type * as pb from "../generated/etcd-types.ts";
+import { secondsSince } from "../monitoring/durations.ts";
+import type { ServiceTimes } from "../monitoring/service-times.ts";
 import {
   type MessageStream,
   onlyRequest,
@@ -22,9 +25,11 @@ export class KvService {
   readonly #backend: EtcdBackend;
   readonly #kv: Kv;
   readonly #access: AccessCheck;
+  readonly #times: ServiceTimes;
   readonly #turns = new TurnBudget();
 
-  constructor(backend: EtcdBackend, access: AccessCheck) {
+  constructor(backend: EtcdBackend, access: AccessCheck, times: ServiceTimes) {
+    this.#times = times;
     this.#backend = backend;
     this.#kv = backend.kv;
     this.#access = access;
@@ -51,10 +56,20 @@ export class KvService {
     if (request.rangeEnd) await this.#turns.whenFree();
     // What has been waited for holds for the read that follows in the same turn.
     this.#access.checkUnchanged(caller);
-    const store = this.#backend.store();
-    return request.rangeEnd
-      ? this.#turns.spend(() => encodeRange(store, request))
-      : encodeRange(store, request);
+    const read = () => encodeRange(this.#backend.store(), request);
+    return request.rangeEnd ? this.#turns.spend(() => this.#timed(read)) : this.#timed(read);
+  }
+
+  #timed<Answer>(read: () => Answer): Answer {
+    const start = performance.now();
+    try {
+      const answer = read();
+      this.#times.range.observe(secondsSince(start));
+      return answer;
+    } catch (error) {
+      this.#times.failedRange.observe(secondsSince(start));
+      throw error;
+    }
   }
 
   async #rangeStream(
@@ -69,7 +84,7 @@ export class KvService {
     while (!pieces.isDone && !call.signal.aborted) {
       await this.#turns.whenFree();
       this.#access.checkUnchanged(caller);
-      const piece = this.#turns.spend(() => pieces.next(this.#backend.store()));
+      const piece = this.#turns.spend(() => this.#timed(() => pieces.next(this.#backend.store())));
       if (!stream.send(piece)) await stream.drained();
     }
   }

@@ -2,20 +2,20 @@
  * etcd's metrics by their names, as far as they mean something here. What calls count is kept in plain
  * numbers, since it is on their path; the registry reads it, and the member, when it is scraped.
  */
-import { Counter, collectDefaultMetrics, Registry } from "prom-client";
+import { Distribution } from "@quorate/base";
+import { Counter, collectDefaultMetrics, Gauge, Registry } from "prom-client";
 import type { EtcdBackend } from "../etcd-backend.ts";
 import type { RpcCall } from "../rpc/rpc-call.ts";
-import { GRPC_NAMES } from "../rpc/rpc-error.ts";
+import { GRPC, GRPC_NAMES } from "../rpc/rpc-error.ts";
 import type { RpcMethod } from "../rpc/rpc-table.ts";
+import { durations, histogramText, type Series } from "./durations.ts";
 import { addMemberGauges } from "./member-gauges.ts";
+import type { ServiceTimes } from "./service-times.ts";
 
-/** etcd's counters of what the key space was asked for, by method. */
-const OPERATIONS: Readonly<Record<string, string>> = {
-  Range: "etcd_mvcc_range_total",
-  Put: "etcd_mvcc_put_total",
-  DeleteRange: "etcd_mvcc_delete_total",
-  Txn: "etcd_mvcc_txn_total",
-};
+/** Methods whose requests etcd times, beside all of Auth. */
+const REQUESTS = /^(Range|Put|DeleteRange|Txn|Compact|LeaseGrant|LeaseRevoke|Alarm)$/;
+/** gRPC's buckets. */
+const HANDLING_SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 /** Bound: versions of clients that are told apart. */
 const VERSIONS_MAX = 100;
 
@@ -23,12 +23,28 @@ const VERSIONS_MAX = 100;
 export interface SurfaceCounts {
   readonly watchStreams: number;
   readonly watches: number;
+  readonly eventsSent: number;
+  readonly pendingEvents: number;
   /** Bytes of gRPC connections. */
   readonly receivedBytes: number;
   readonly sentBytes: number;
   /** Answers of /health, good and bad ones. */
   readonly healthy: number;
   readonly unhealthy: number;
+}
+
+/** One of etcd's feature gates, as it is set. */
+export interface FeatureGate {
+  readonly name: string;
+  readonly stage: string;
+  readonly isOn: boolean;
+}
+
+interface MetricsOptions {
+  readonly counts: () => SurfaceCounts;
+  readonly times: ServiceTimes;
+  readonly isExtensive: boolean;
+  readonly features: readonly FeatureGate[];
 }
 
 interface MethodCounts {
@@ -42,21 +58,36 @@ interface MethodCounts {
   sent: number;
   received: number;
   readonly handled: number[];
+  /** Seconds of calls; each is made when there is a first. */
+  succeeded: Distribution | undefined;
+  failed: Distribution | undefined;
+  handling: Distribution | undefined;
 }
 
 /** The metrics of one surface. */
 export class EtcdMetrics {
   readonly #registry = new Registry();
   readonly #backend: EtcdBackend;
+  readonly #options: MetricsOptions;
+  readonly #check = this.#gauge("etcd_server_healthcheck", "Whether a check passed last.", ["name", "type"]);
+  readonly #checks = new Counter({
+    name: "etcd_server_healthchecks_total",
+    help: "Checks of /livez and /readyz, by outcome.",
+    labelNames: ["name", "status", "type"],
+    registers: [this.#registry],
+  });
   readonly #methods = new Map<RpcMethod, MethodCounts>();
   /** By "unary" or "stream" and the client's version. */
   readonly #requests = { unary: new Map<string, number>(), stream: new Map<string, number>() };
 
-  constructor(backend: EtcdBackend, methods: readonly RpcMethod[], counts: () => SurfaceCounts) {
+  constructor(backend: EtcdBackend, methods: readonly RpcMethod[], options: MetricsOptions) {
+    this.#options = options;
     this.#backend = backend;
     for (const method of methods) this.#methods.set(method, countsOf(method));
     this.#calls();
-    addMemberGauges(this.#registry, backend, counts);
+    addMemberGauges(this.#registry, backend, options.counts);
+    const gates = this.#gauge("etcd_server_feature_enabled", "Feature gates as set.", ["name", "stage"]);
+    for (const { name, stage, isOn } of options.features) gates.set({ name, stage }, Number(isOn));
     collectDefaultMetrics({ register: this.#registry });
   }
 
@@ -65,7 +96,14 @@ export class EtcdMetrics {
   }
 
   async text(): Promise<string> {
-    return `${await this.#registry.metrics()}\n${this.#backend.metrics?.() ?? ""}`;
+    const times = this.#callTimes() + this.#options.times.text();
+    return `${await this.#registry.metrics()}\n${times}${this.#backend.metrics?.() ?? ""}`;
+  }
+
+  /** A check of "livez" or "readyz" was made. */
+  checked(type: string, name: string, isGood: boolean): void {
+    this.#check.set({ name, type }, Number(isGood));
+    this.#checks.inc({ name, status: isGood ? "success" : "error", type });
   }
 
   started(method: RpcMethod, call: RpcCall): void {
@@ -76,9 +114,15 @@ export class EtcdMetrics {
     if (known !== undefined || requests.size < VERSIONS_MAX) requests.set(version, (known ?? 0) + 1);
   }
 
-  handled(method: RpcMethod, code: number): void {
-    const { handled } = this.#methods.get(method)!;
-    handled[code] = (handled[code] ?? 0) + 1;
+  handled(method: RpcMethod, code: number, durationMs: number): void {
+    const counts = this.#methods.get(method)!;
+    counts.handled[code]!++;
+    const outcome = code === GRPC.OK ? "succeeded" : "failed";
+    counts[outcome] ??= durations();
+    counts[outcome].observe(durationMs / 1000);
+    if (!this.#options.isExtensive) return;
+    counts.handling ??= new Distribution(HANDLING_SECONDS);
+    counts.handling.observe(durationMs / 1000);
   }
 
   sent(method: RpcMethod): void {
@@ -87,6 +131,26 @@ export class EtcdMetrics {
 
   received(method: RpcMethod): void {
     this.#methods.get(method)!.received++;
+  }
+
+  #callTimes(): string {
+    const requests: Series[] = [];
+    const calls: Series[] = [];
+    for (const [method, { labels, succeeded, failed, handling }] of this.#methods) {
+      const type = requestTypeOf(method);
+      if (type && succeeded) requests.push([`success="true",type="${type}"`, succeeded]);
+      if (type && failed) requests.push([`success="false",type="${type}"`, failed]);
+      const pairs = Object.entries(labels).map(([name, value]) => `${name}="${value}"`);
+      if (handling) calls.push([pairs.join(","), handling]);
+    }
+    return (
+      histogramText("etcd_server_request_duration_seconds", "From a request to its answer.", requests) +
+      histogramText("grpc_server_handling_seconds", "RPCs by method, with --metrics=extensive.", calls)
+    );
+  }
+
+  #gauge(name: string, help: string, labelNames: readonly string[]): Gauge {
+    return new Gauge({ name, help, labelNames, registers: [this.#registry] });
   }
 
   #calls(): void {
@@ -106,7 +170,8 @@ export class EtcdMetrics {
       (counter) => {
         for (const { labels, handled } of methods) {
           for (const [code, count] of handled.entries()) {
-            if (count) counter.inc({ grpc_code: GRPC_NAMES[code] ?? "Unknown", ...labels }, count);
+            // Compat: zeroes too, or dashboards that subtract or sum them show nothing.
+            counter.inc({ grpc_code: GRPC_NAMES[code] ?? "Unknown", ...labels }, count);
           }
         }
       },
@@ -119,13 +184,12 @@ export class EtcdMetrics {
         }
       }
     });
-    for (const [method, counts] of this.#methods) {
-      const name = method.service === "etcdserverpb.KV" ? OPERATIONS[method.name] : undefined;
-      if (!name) continue;
-      this.#counter(name, `${method.name} requests seen by this member.`, [], (counter) =>
-        counter.inc(counts.started),
-      );
-    }
+    const operations = (name: string, help: string, of: RegExp) =>
+      this.#counter(name, help, [], (counter) => {
+        for (const { labels, started } of methods) if (of.test(labels.grpc_method)) counter.inc(started);
+      });
+    operations("etcd_mvcc_range_total", "Range requests seen by this member.", /^Range/);
+    operations("etcd_mvcc_txn_total", "Txn requests seen by this member.", /^Txn$/);
   }
 
   /** A counter that is filled when it is read. */
@@ -148,10 +212,25 @@ export class EtcdMetrics {
   }
 }
 
+/** What etcd calls the requests of a method; undefined for those that it does not time. */
+function requestTypeOf({ service, name }: RpcMethod): string | undefined {
+  if (service === "etcdserverpb.Auth") return name.startsWith("Auth") ? name : `Auth${name}`;
+  return REQUESTS.test(name) ? name.replace("Compact", "Compaction") : undefined;
+}
+
 function countsOf(method: RpcMethod): MethodCounts {
   const { requestStream, responseStream } = method.entry;
   const streams = responseStream ? "server_stream" : "unary";
   const type = requestStream ? (responseStream ? "bidi_stream" : "client_stream") : streams;
   const labels = { grpc_method: method.name, grpc_service: method.service, grpc_type: type };
-  return { labels, started: 0, sent: 0, received: 0, handled: [] };
+  return {
+    labels,
+    started: 0,
+    sent: 0,
+    received: 0,
+    handled: GRPC_NAMES.map(() => 0),
+    succeeded: undefined,
+    failed: undefined,
+    handling: undefined,
+  };
 }

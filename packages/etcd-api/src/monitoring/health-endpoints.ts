@@ -113,6 +113,7 @@ export class HealthEndpoints {
     let text = "";
     for (const [at, name] of wanted.entries()) {
       const failure = failures[at];
+      this.#metrics.checked(kind, name, failure === undefined);
       text += failure === undefined ? `[+]${name} ok\n` : `[-]${name} failed: ${failure}\n`;
     }
     for (const name of names) if (excluded.has(name)) text += `[+]${name} excluded: ok\n`;

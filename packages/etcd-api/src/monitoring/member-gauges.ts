@@ -51,6 +51,16 @@ export function addMemberGauges(registry: Registry, backend: EtcdBackend, counts
   gauge("etcd_server_quota_backend_bytes", "Bytes that the state may take.", async () => {
     return (await backend.dbSize()).quotaBytes;
   });
+  counter("etcd_mvcc_put_total", "Keys written, in transactions too.", () => store().counts.puts);
+  counter("etcd_mvcc_delete_total", "Keys deleted.", () => store().counts.deletes);
+  gauge("etcd_debugging_mvcc_total_put_size_in_bytes", "Keys and values put.", () => store().counts.putBytes);
+  counter(
+    "etcd_debugging_mvcc_db_compaction_keys_total",
+    "Revisions of keys that compactions dropped.",
+    () => store().counts.compactedRecords,
+  );
+  counter("etcd_debugging_mvcc_events_total", "Events sent to watchers.", () => counts().eventsSent);
+  gauge("etcd_debugging_mvcc_pending_events_total", "Events that wait.", () => counts().pendingEvents);
   addAlarms(registry, backend);
   addVersions(registry, backend);
 }

@@ -4,26 +4,29 @@ import type { Partially } from "../codec/message-codec.ts";
 import type { EtcdBackend } from "../etcd-backend.ts";
 import type * as pb from "../generated/etcd-types.ts";
 import { type MessageStream, type RpcCall, type ServiceHandlers, streaming } from "../rpc/rpc-call.ts";
-import { WatchStream, type WatchStreamLimits } from "./watch-stream.ts";
+import { WatchStream, type WatchStreamOptions } from "./watch-stream.ts";
 
 /** The handlers of etcdserverpb.Watch. */
 export class WatchService {
   readonly #backend: EtcdBackend;
   readonly #access: AccessCheck;
-  readonly #limits: WatchStreamLimits;
+  readonly #options: WatchStreamOptions;
   readonly #streams = new Set<WatchStream>();
 
-  constructor(backend: EtcdBackend, access: AccessCheck, limits: WatchStreamLimits) {
+  constructor(backend: EtcdBackend, access: AccessCheck, options: WatchStreamOptions) {
     this.#backend = backend;
     this.#access = access;
-    this.#limits = limits;
+    this.#options = options;
   }
 
-  /** Open streams, and the watches on them. */
-  get counts(): { streams: number; watches: number } {
-    let watches = 0;
-    for (const stream of this.#streams) watches += stream.size;
-    return { streams: this.#streams.size, watches };
+  /** Open streams, the watches on them, and the events that wait for their clients. */
+  get counts(): { watchStreams: number; watches: number; pendingEvents: number } {
+    const counts = { watchStreams: this.#streams.size, watches: 0, pendingEvents: 0 };
+    for (const stream of this.#streams) {
+      counts.watches += stream.size;
+      counts.pendingEvents += stream.pendingEvents;
+    }
+    return counts;
   }
 
   handlers(): ServiceHandlers {
@@ -38,7 +41,7 @@ export class WatchService {
     stream: MessageStream<pb.WatchRequest, Partially<pb.WatchResponse>>,
     call: RpcCall,
   ): Promise<void> {
-    const watches = new WatchStream(this.#backend, this.#access, stream, call, this.#limits);
+    const watches = new WatchStream(this.#backend, this.#access, stream, call, this.#options);
     this.#streams.add(watches);
     try {
       for await (const request of stream.requests) {

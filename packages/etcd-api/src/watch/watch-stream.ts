@@ -6,20 +6,24 @@
  * Bound: what waits for a slow client is at most PENDING_BYTES_MAX; beyond it the watch lets its place go
  * and comes back to it in the history when the client has read what there was.
  */
+
 import type { Kv, ResponseHeader, Watch, WatchBatch, WatchRequest } from "@quorate/mvcc";
 import type { AccessCheck } from "../auth/access-check.ts";
 import type { Partially } from "../codec/message-codec.ts";
 import type { EtcdBackend } from "../etcd-backend.ts";
 import type * as pb from "../generated/etcd-types.ts";
 import { headerMessage } from "../kv/kv-messages.ts";
+import { secondsSince } from "../monitoring/durations.ts";
+import type { ServiceTimes } from "../monitoring/service-times.ts";
 import type { MessageStream, RpcCall } from "../rpc/rpc-call.ts";
 import { findRpcError, GRPC, GRPC_NAMES, type RpcError, rpcErrorOf } from "../rpc/rpc-error.ts";
 import { type EncodedBatch, encodeBatch, splitEvents, watchBytes } from "./watch-encoding.ts";
 
-/** Sizes that a stream keeps to. */
-export interface WatchStreamLimits {
+/** Sizes that a stream keeps to, and where it notes its work. */
+export interface WatchStreamOptions {
   /** A message of a watch with `fragment` is split where it would be larger. */
   readonly fragmentBytes: number;
+  readonly times: ServiceTimes;
 }
 
 /** Bound: encoded events that wait for the client. */
@@ -28,6 +32,8 @@ const PENDING_BYTES_MAX = 8 * 2 ** 20;
 const MESSAGE_BYTES = 512 * 2 ** 10;
 /** Bound: watches of one stream. */
 const WATCHES_MAX = 100_000;
+/** One message of events in so many is timed, and counts for all. */
+const TIMED_EVERY = 64;
 
 const FILTER = { NOPUT: 0, NODELETE: 1 } as const;
 /** What etcd's clients take for "no watch". */
@@ -53,7 +59,7 @@ export class WatchStream {
   readonly #access: AccessCheck;
   readonly #stream: MessageStream<pb.WatchRequest, Partially<pb.WatchResponse>>;
   readonly #call: RpcCall;
-  readonly #limits: WatchStreamLimits;
+  readonly #options: WatchStreamOptions;
   readonly #watches = new Map<number, StreamWatch>();
   readonly #dirty = new Set<StreamWatch>();
   /** Watches that have let their place go, or lost it, and start again once the client has caught up. */
@@ -70,18 +76,25 @@ export class WatchStream {
     access: AccessCheck,
     stream: MessageStream<pb.WatchRequest, Partially<pb.WatchResponse>>,
     call: RpcCall,
-    limits: WatchStreamLimits,
+    options: WatchStreamOptions,
   ) {
     this.#backend = backend;
     this.#kv = backend.kv;
     this.#access = access;
     this.#stream = stream;
     this.#call = call;
-    this.#limits = limits;
+    this.#options = options;
   }
 
   get size(): number {
     return this.#watches.size;
+  }
+
+  /** Events that wait for the client. */
+  get pendingEvents(): number {
+    let events = 0;
+    for (const { pending } of this.#dirty) for (const { batch } of pending) events += batch.changes.length;
+    return events;
   }
 
   /** Starts a watch, or says in `cancel_reason` why not. */
@@ -223,7 +236,9 @@ export class WatchStream {
 
   /** A message that is not about events. */
   #control(response: Partially<pb.WatchResponse>): void {
+    const start = performance.now();
     this.#send({ header: headerMessage(this.#backend.store().header()), ...response });
+    this.#options.times.watchControl.observe(secondsSince(start));
   }
 
   #send(message: Partially<pb.WatchResponse> | Uint8Array): void {
@@ -267,28 +282,42 @@ export class WatchStream {
         this.#progress(watch, first.batch.revision);
         continue;
       }
-      if (watch.fragment && first.events.length > this.#limits.fragmentBytes) {
+      if (watch.fragment && first.events.length > this.#options.fragmentBytes) {
         this.#sendFragments(watch, first);
         continue;
       }
       const events = [first.events];
+      let count = first.batch.changes.length;
       let bytes = first.events.length;
       let revision = first.batch.revision;
       while (at < pending.length && pending[at]!.batch.changes.length > 0) {
         const next = pending[at]!;
         if (bytes + next.events.length > MESSAGE_BYTES) break;
         at++;
+        count += next.batch.changes.length;
         bytes += next.events.length;
         this.#pendingBytes -= next.events.length;
         events.push(next.events);
         revision = next.batch.revision;
       }
-      this.#send(watchBytes(this.#header(revision), watch.id, events));
+      this.#sendEvents(watch, revision, events, count);
     }
   }
 
+  #sendEvents(watch: StreamWatch, revision: number, events: Buffer[], count: number): void {
+    const { times } = this.#options;
+    times.eventsSent += count;
+    const start = ++times.eventMessages % TIMED_EVERY === 0 ? performance.now() : 0;
+    this.#send(watchBytes(this.#header(revision), watch.id, events));
+    if (start === 0) return;
+    const seconds = secondsSince(start);
+    times.watchEvents.observe(seconds, TIMED_EVERY);
+    times.watchEvent.observe(seconds / count, TIMED_EVERY);
+  }
+
   #sendFragments(watch: StreamWatch, { batch }: EncodedBatch): void {
-    const parts = splitEvents(batch, this.#limits.fragmentBytes);
+    this.#options.times.eventsSent += batch.changes.length;
+    const parts = splitEvents(batch, this.#options.fragmentBytes);
     for (const [at, events] of parts.entries()) {
       const fragment = at < parts.length - 1;
       this.#send(watchBytes(this.#header(batch.revision), watch.id, [events], fragment));
@@ -300,7 +329,9 @@ export class WatchStream {
       watch.progressAwaited = false;
       this.#checkProgress();
     } else if (watch.request.progressNotify) {
+      const start = performance.now();
       this.#send(watchBytes(this.#header(revision), watch.id, []));
+      this.#options.times.watchProgress.observe(secondsSince(start));
     }
   }
 

@@ -1,33 +1,12 @@
 /** The store's numbers for /metrics, under etcd's names, in Prometheus' text form. */
-import type { DurationSummary, PeerTrafficCounts, ReplicaStatus, SnapshotCounts } from "@quorate/replica";
-import { EventLoopDelay } from "./event-loop-delay.ts";
 
-type Row = readonly [name: string, help: string, type: "gauge" | "counter", value: number];
+import type { PeerTrafficCounts, ReplicaStatus, SnapshotCounts } from "@quorate/replica";
+import { EventLoopDelay } from "./event-loop-delay.ts";
+import { histogram, type Row, textOf } from "./metric-text.ts";
+import { workMetrics } from "./work-metrics.ts";
 
 /** Of the thread that answers the scrapes, which is the one that serves the API. */
 const apiThread = new EventLoopDelay();
-
-/** A histogram's text; `labels` are as they stand between braces, empty for none. */
-function histogram(
-  name: string,
-  help: string,
-  series: readonly (readonly [labels: string, summary: DurationSummary])[],
-): string {
-  if (series.length === 0) return "";
-  const lines = series.flatMap(([labels, { boundsMs, buckets, count, sumMs }]) => {
-    const before = labels === "" ? "" : `${labels},`;
-    const alone = labels === "" ? "" : `{${labels}}`;
-    return [
-      ...boundsMs.map(
-        (ms, i) => `${name}_bucket{${before}le="${Number((ms / 1000).toPrecision(9))}"} ${buckets[i]}`,
-      ),
-      `${name}_bucket{${before}le="+Inf"} ${count}`,
-      `${name}_sum${alone} ${sumMs / 1000}`,
-      `${name}_count${alone} ${count}`,
-    ];
-  });
-  return `# HELP ${name} ${help}\n# TYPE ${name} histogram\n${lines.join("\n")}\n`;
-}
 
 /** Writes of the log, one sync each, and of the applied state. */
 function diskMetrics({ logWrite, stateWrite }: ReplicaStatus): string {
@@ -95,13 +74,6 @@ function rowsOf(status: ReplicaStatus, delays: readonly number[] = []): readonly
     ["quorate_log_bytes", "Bytes of the log kept.", "gauge", status.logBytes],
     ["quorate_log_memory_bytes", "Bytes of the log kept in memory.", "gauge", status.logMemoryBytes],
   ];
-}
-
-function textOf(rows: readonly Row[]): string {
-  const blocks = rows.map(
-    ([name, help, type, value]) => `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n${name} ${value}\n`,
-  );
-  return blocks.join("");
 }
 
 /** What the connections with the others have carried; none of it where this is the only member. */
@@ -185,7 +157,13 @@ function snapshotMetrics({ snapshotsSent, snapshotsReceived }: ReplicaStatus): s
 
 /** The text, one block a metric. `delays` are those of other processes that serve the API, in seconds. */
 export function storeMetrics(status: ReplicaStatus, delays: readonly number[] = []): string {
-  return textOf(rowsOf(status, delays)) + peerMetrics(status) + snapshotMetrics(status) + diskMetrics(status);
+  return (
+    textOf(rowsOf(status, delays)) +
+    peerMetrics(status) +
+    snapshotMetrics(status) +
+    diskMetrics(status) +
+    workMetrics(status)
+  );
 }
 
 /** Of that, what the etcd surface can't see of the member itself. */
@@ -198,5 +176,5 @@ export function logMetrics(status: ReplicaStatus): string {
     ...["quorate_log_entries", "quorate_log_bytes", "quorate_log_memory_bytes"],
   ]);
   const rows = textOf(rowsOf(status).filter(([name]) => unseen.has(name)));
-  return rows + peerMetrics(status) + snapshotMetrics(status) + diskMetrics(status);
+  return rows + peerMetrics(status) + snapshotMetrics(status) + diskMetrics(status) + workMetrics(status);
 }

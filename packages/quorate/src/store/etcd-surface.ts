@@ -66,6 +66,8 @@ export function openEtcdSurface(
     httpAccess: settings.httpAccess,
     keepAliveIntervalMs: settings.keepAliveIntervalMs,
     keepAliveTimeoutMs: settings.keepAliveTimeoutMs,
+    extensiveMetrics: settings.extensiveMetrics,
+    features: settings.features,
     ready,
     ...hooks,
   });

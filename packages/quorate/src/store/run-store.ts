@@ -3,6 +3,7 @@
  * the etcd surface in this process (nothing else runs here, so no thread of its own is needed), log lines as
  * etcd writes them, and an end by the signal that asked for it.
  */
+
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -15,6 +16,7 @@ import { type OpenReplica, openReplica } from "../replica/open-replica.ts";
 import { failureLine } from "../terminal/failure-line.ts";
 import { isAtTerminal } from "../terminal/terminal.ts";
 import { openEtcdSurface } from "./etcd-surface.ts";
+import { stageOf } from "./feature-gates.ts";
 import { logSlowCall, logStart } from "./start-lines.ts";
 import { refuse, type StoreConfig } from "./store-config.ts";
 import type { StoreLog } from "./store-log.ts";
@@ -111,6 +113,12 @@ async function start(
         tls: clientTls,
         certificateNamesAreUsers: config.clientTls.clientCertAuth,
         jwt,
+        extensiveMetrics: config.extensiveMetrics,
+        features: Object.entries(config.features).map(([name, isOn]) => ({
+          name,
+          stage: stageOf(name),
+          isOn,
+        })),
         tokenTtlSeconds: config.authTokenTtlSeconds,
         bcryptCost: config.bcryptCost,
         txnOpsMax: config.txnOpsMax,

@@ -130,7 +130,7 @@ const SECURITY: Readonly<Record<string, Row>> = {
 const OPERATION: Readonly<Record<string, Row>> = {
   version: ["bool", "false", "say the version and end"],
   "enable-pprof": ["bool", "false", "serve profiles"],
-  metrics: ["text", "basic", "basic or extensive"],
+  metrics: ["text", "basic", "basic, or extensive for the times of all gRPC methods"],
   logger: ["text", "zap", "zap"],
   "log-outputs": ["list", "default", "stderr, stdout or files"],
   "log-level": ["text", "info", "debug, info, warn, error, panic or fatal"],
@@ -248,7 +248,7 @@ export const EFFECTLESS: ReadonlySet<string> = new Set([
   ...["max-snapshots", "max-wals", "backend-bbolt-freelist-type", "backend-batch-interval"],
   ...["backend-batch-limit", "memory-mlock", "initial-election-tick-advance", "raft-read-timeout"],
   ...["raft-write-timeout", "socket-reuse-port", "socket-reuse-address", "grpc-keepalive-min-time"],
-  ...["enable-pprof", "pre-vote", "v2-deprecation", "enable-log-rotation", "metrics"],
+  ...["enable-pprof", "pre-vote", "v2-deprecation", "enable-log-rotation"],
   ...["log-rotation-config-json", "warning-apply-duration"],
   ...["enable-distributed-tracing", "distributed-tracing-address", "distributed-tracing-service-name"],
   ...["distributed-tracing-instance-id", "distributed-tracing-sampling-rate", "compact-hash-check-time"],

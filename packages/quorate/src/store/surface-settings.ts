@@ -2,11 +2,11 @@
  * What the etcd surface is to be, as plain data for the thread that opens it; nothing of the surface is
  * loaded here.
  */
-import type { ClientTls, HttpAccess, JwtOptions } from "@quorate/etcd-api";
+import type { ClientTls, EtcdApiOptions, HttpAccess, JwtOptions } from "@quorate/etcd-api";
 import type { TlsFiles } from "../certificates/read-pem.ts";
 
 /** What the surface is to be. */
-export interface EtcdSurfaceSettings {
+export interface EtcdSurfaceSettings extends Pick<EtcdApiOptions, "extensiveMetrics" | "features"> {
   readonly listenUrls: readonly string[];
   /** Addresses for HTTP alone; where there are any, `listenUrls` serve gRPC alone. */
   readonly listenHttpUrls: readonly string[];

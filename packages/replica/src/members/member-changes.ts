@@ -43,6 +43,8 @@ function refused(code: string, message: string): CodedError {
 
 /** The changes of membership that this member carries out while it leads. */
 export class MemberChanges {
+  /** Learners that this member has made voters while it led. */
+  promotions = 0;
   readonly #options: MemberChangesOptions;
   #pending:
     | { readonly change: ConfChange; isJoint: boolean; resolve: () => void; reject: (error: Error) => void }
@@ -66,6 +68,7 @@ export class MemberChanges {
     });
     this.#options.wake();
     await done;
+    if (call.op === "change-members" && call.change === "promote") this.promotions++;
   }
 
   /**

@@ -4,17 +4,17 @@
  * batch, with the applied index in it, to the ordered store, and only then are its requests answered:
  * watchers have their changes by then.
  */
+
 import type { ApplyResult, Command, OrderedStore, Store, StoreWrite } from "@quorate/mvcc";
 import type { Entry, MemberId } from "@quorate/raft";
 import { decodeCommand, type LogCommand } from "../codec/command-codec.ts";
 import type { MemberBook } from "../members/member-book.ts";
 import { decodeProposal } from "../proposals/proposal-codec.ts";
 import type { ProposalQueue } from "../proposals/proposal-queue.ts";
+import { ApplyTimes } from "./apply-times.ts";
 
 /** Bound: how long a slice may take. */
 const SLICE_MS = 8;
-/** Looking at the clock costs as much as an apply does. */
-const ENTRIES_BETWEEN_LOOKS = 16;
 /** Bound: bytes handed to the ordered store that it has not taken yet; applying waits beyond it. */
 const UNWRITTEN_BYTES_MAX = 32 * 1024 * 1024;
 /**
@@ -64,6 +64,7 @@ export interface ApplierOptions {
 
 /** The apply loop of one member. */
 export class Applier {
+  readonly times = new ApplyTimes();
   readonly #self: MemberId;
   readonly #proposals: ProposalQueue;
   readonly #now: () => number;
@@ -76,6 +77,8 @@ export class Applier {
   #stagedBytes = 0;
   #unwrittenBytes = 0;
   #stopped = false;
+  /** When the last command was done: one look at the clock ends it and begins the next. */
+  #doneAt = 0;
   /** When raft last said that entries are committed. */
   committedAt = 0;
 
@@ -180,8 +183,8 @@ export class Applier {
   }
 
   #applySlice(answers: Answer[]): void {
-    const end = this.#now() + SLICE_MS;
-    let looked = 0;
+    this.#doneAt = this.#now();
+    const end = this.#doneAt + SLICE_MS;
     while (this.#at < this.#queue.length) {
       const entry = this.#queue[this.#at++]!;
       if (entry.term > this.#lastTerm) {
@@ -189,7 +192,7 @@ export class Applier {
         this.#proposals.termApplied(entry.term);
       }
       if (entry.index > this.#state.store.appliedIndex) this.#apply(entry, answers);
-      if (++looked % ENTRIES_BETWEEN_LOOKS === 0 && this.#now() >= end) break;
+      if (this.#doneAt >= end) break;
     }
     if (this.#at === this.#queue.length) {
       this.#queue = [];
@@ -220,6 +223,9 @@ export class Applier {
       return;
     }
     const result = store.apply(command, entry);
+    const now = this.#now();
+    this.times.add(command, result.ok, now - this.#doneAt);
+    this.#doneAt = now;
     this.#handlers.command(command, result);
     if (own) answers.push({ counter: proposal.counter, result });
   }

@@ -2,7 +2,9 @@
  * What a replica does between requests, a little at a time: compaction, watches that catch up, progress
  * notices.
  */
+import type { Clock } from "@quorate/base";
 import type { Applier } from "../state/applier.ts";
+import { CompactionTimes } from "./compaction-times.ts";
 
 /** Compacted history is dropped so many keys at a time. */
 const COMPACTION_KEYS = 500;
@@ -11,16 +13,18 @@ const PROGRESS_NOTIFY_MS = 600_000;
 
 /** The background work of one replica. */
 export class BackgroundWork {
+  readonly compactions: CompactionTimes;
   readonly #applier: Applier;
   readonly #notifyMs: number;
   #notifyAt: number;
   #compactionWaiters: (() => void)[] = [];
 
   /** `notifyMs`: time between two notices; about etcd's where absent. */
-  constructor(applier: Applier, now: number, notifyMs: number = PROGRESS_NOTIFY_MS) {
+  constructor(applier: Applier, clock: Clock, notifyMs: number = PROGRESS_NOTIFY_MS) {
     this.#applier = applier;
     this.#notifyMs = notifyMs;
-    this.#notifyAt = now + notifyMs;
+    this.#notifyAt = clock.now() + notifyMs;
+    this.compactions = new CompactionTimes(clock);
   }
 
   /** Whether another `pump` is due. */
@@ -34,7 +38,7 @@ export class BackgroundWork {
     const { store } = this.#applier.state;
     if (store.watches.hasBacklog) store.watches.pump();
     if (store.isCompacting) {
-      store.pumpCompaction(COMPACTION_KEYS);
+      this.compactions.measure(() => store.pumpCompaction(COMPACTION_KEYS));
       this.#applier.writeBatch();
     }
     if (!store.isCompacting) this.close();

@@ -1,5 +1,9 @@
 /** What a member counts beside what its parts know, for its metrics. */
+
 import type { MemberId } from "@quorate/raft";
+import type { LeaseCounts } from "../leader/lease-keeper.ts";
+import type { ApplyCounts } from "../state/apply-times.ts";
+import type { CompactionCounts } from "./compaction-times.ts";
 import { DurationHistogram, type DurationSummary } from "./duration-histogram.ts";
 
 /** Snapshots to or from one other member. */
@@ -22,10 +26,28 @@ export interface ReplicaCountsView {
   readonly logWrittenBytes: number;
   /** Writes of the log, each made durable. */
   readonly logWrite: DurationSummary;
+  /** The same without their syncs. */
+  readonly logWriteCall: DurationSummary;
+  readonly slowReads: number;
+  readonly promotions: number;
+  readonly leases: LeaseCounts;
+  readonly applies: ApplyCounts;
+  readonly compactions: CompactionCounts;
   /** Batches that the applied state has taken. */
   readonly stateWrite: DurationSummary;
   readonly snapshotsSent: readonly SnapshotCounts[];
   readonly snapshotsReceived: readonly SnapshotCounts[];
+}
+
+interface CountingParts {
+  readonly proposals: { readonly failures: number };
+  readonly reads: { readonly failures: number; readonly slowRounds: number };
+  readonly writer: { readonly writtenBytes: number };
+  readonly snapshots: { readonly isInstalling: boolean };
+  readonly changes: { readonly promotions: number };
+  readonly leases: { readonly counts: LeaseCounts };
+  readonly applier: { readonly times: { readonly counts: ApplyCounts } };
+  readonly background: { readonly compactions: { readonly counts: CompactionCounts } };
 }
 
 /** etcd's buckets of `snapshot_send_total_duration_seconds`. */
@@ -73,18 +95,29 @@ class SnapshotTally {
 /** The counts of one replica since its start. */
 export class ReplicaCounts {
   readonly logWrite = new DurationHistogram();
+  readonly logWriteCall = new DurationHistogram();
   readonly stateWrite = new DurationHistogram();
   readonly snapshotsSent = new SnapshotTally();
   readonly snapshotsReceived = new SnapshotTally();
 
   /** With what the replica's parts count themselves. */
-  view(
-    proposals: { readonly failures: number },
-    reads: { readonly failures: number },
-    writer: { readonly writtenBytes: number },
-    snapshots: { readonly isInstalling: boolean },
-  ): ReplicaCountsView {
+  view({
+    proposals,
+    reads,
+    writer,
+    snapshots,
+    changes,
+    leases,
+    applier,
+    background,
+  }: CountingParts): ReplicaCountsView {
     return {
+      slowReads: reads.slowRounds,
+      promotions: changes.promotions,
+      leases: leases.counts,
+      applies: applier.times.counts,
+      compactions: background.compactions.counts,
+      logWriteCall: this.logWriteCall.summary(),
       failedProposals: proposals.failures,
       failedReads: reads.failures,
       logWrittenBytes: writer.writtenBytes,

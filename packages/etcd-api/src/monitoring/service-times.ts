@@ -1,0 +1,48 @@
+/** How long the services of one surface take for their work, in etcd's buckets. */
+import { durations, histogramText } from "./durations.ts";
+
+const SEND_LOOP = "etcd_debugging_server_watch_send_loop";
+
+/** Fed by the services, read by /metrics. */
+export class ServiceTimes {
+  readonly range = durations(0.0001, 20);
+  readonly failedRange = durations(0.0001, 20);
+  readonly hash = durations(0.01, 15);
+  readonly hashKv = durations(0.01, 15);
+  readonly snapshot = durations(0.01, 17);
+  readonly watchEvents = durations();
+  readonly watchEvent = durations();
+  readonly watchControl = durations();
+  readonly watchProgress = durations();
+  /** Events that watches have sent, and the messages that they were in. */
+  eventsSent = 0;
+  eventMessages = 0;
+
+  text(): string {
+    return [
+      histogramText("etcd_server_range_duration_seconds", "Ranges, or pieces of them, read and encoded.", [
+        ['success="true"', this.range],
+        ['success="false"', this.failedRange],
+      ]),
+      histogramText("etcd_mvcc_hash_duration_seconds", "Hashes of the state.", this.hash),
+      histogramText("etcd_mvcc_hash_rev_duration_seconds", "Hashes at a revision.", this.hashKv),
+      histogramText("etcd_disk_backend_snapshot_duration_seconds", "Backups sent to clients.", this.snapshot),
+      histogramText(
+        `${SEND_LOOP}_watch_stream_duration_seconds`,
+        "Messages of events, sampled.",
+        this.watchEvents,
+      ),
+      histogramText(
+        `${SEND_LOOP}_watch_stream_duration_per_event_seconds`,
+        "Messages of events, by event, sampled.",
+        this.watchEvent,
+      ),
+      histogramText(
+        `${SEND_LOOP}_control_stream_duration_seconds`,
+        "Answers to watchers.",
+        this.watchControl,
+      ),
+      histogramText(`${SEND_LOOP}_progress_duration_seconds`, "Notices of progress.", this.watchProgress),
+    ].join("");
+  }
+}

@@ -1,0 +1,50 @@
+/** What a member's store has done, under etcd's names: commands, leases, compactions. */
+import type { DurationSummary, ReplicaStatus } from "@quorate/replica";
+import { histogram, type Row, textOf } from "./metric-text.ts";
+
+/** The text, one block a metric. */
+export function workMetrics(status: ReplicaStatus): string {
+  const { leases, applies, compactions } = status;
+  const counter = (name: string, help: string, value: number): Row => [name, help, "counter", value];
+  const times = (name: string, help: string, summary: DurationSummary) =>
+    histogram(name, help, [["", summary]]);
+  return [
+    textOf([
+      counter("etcd_debugging_lease_granted_total", "Leases granted.", leases.ttls.count),
+      counter("etcd_debugging_lease_renewed_total", "Renewals, on the leader.", leases.renewed),
+      counter("etcd_debugging_lease_revoked_total", "Leases revoked, expired ones too.", leases.revoked),
+      counter("etcd_debugging_server_lease_expired_total", "Leases expired, on the leader.", leases.expired),
+      counter("etcd_server_slow_apply_total", "Commands that took over 100 ms to apply.", applies.slow),
+      counter("etcd_server_slow_read_indexes_total", "Rounds of reads asked again.", status.slowReads),
+      counter("etcd_server_learner_promote_successes", "Promotions, on the leader.", status.promotions),
+      [
+        "etcd_debugging_mvcc_db_compaction_last",
+        "Unix time at which the last compaction ended.",
+        "gauge",
+        Math.floor(compactions.lastEndMs / 1000),
+      ],
+    ]),
+    times("etcd_debugging_lease_ttl_total", "Seconds that leases were granted for.", leases.ttls),
+    times("etcd_disk_wal_write_duration_seconds", "Writes of the log, before the sync.", status.logWriteCall),
+    times("etcd_debugging_mvcc_db_compaction_total_duration_milliseconds", "Compactions.", compactions.whole),
+    ...["db", "index"].map((part) =>
+      times(
+        `etcd_debugging_mvcc_${part}_compaction_pause_duration_milliseconds`,
+        "Slices of compactions; each does both index and records.",
+        compactions.slices,
+      ),
+    ),
+    histogram(
+      "etcd_server_apply_duration_seconds",
+      "Commands applied, by kind.",
+      applies.kinds.map((kind) => [`op="${nameOf(kind.op)}",success="${kind.ok}",version="v3"`, kind.times]),
+    ),
+  ].join("");
+}
+
+/** "DeleteRange" of "delete-range". */
+function nameOf(op: string): string {
+  return op === "compact"
+    ? "Compaction"
+    : op.replace(/(?:^|-)(.)/g, (_, first: string) => first.toUpperCase());
+}

@@ -1,0 +1,41 @@
+/** How long compactions take, and the slices that they are done in. */
+import type { Clock } from "@quorate/base";
+import { DurationHistogram, type DurationSummary } from "./duration-histogram.ts";
+
+/** The times as others are told of them. */
+export interface CompactionCounts {
+  readonly slices: DurationSummary;
+  readonly whole: DurationSummary;
+  /** By the wall clock; 0 where none has ended yet. */
+  readonly lastEndMs: number;
+}
+
+/** Of one member since its start. */
+export class CompactionTimes {
+  readonly #clock: Clock;
+  readonly #slices = new DurationHistogram(Array.from({ length: 14 }, (_, i) => 0.5 * 2 ** i));
+  readonly #whole = new DurationHistogram(Array.from({ length: 14 }, (_, i) => 100 * 2 ** i));
+  #begunAt: number | undefined;
+  #lastEndMs = 0;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Runs a slice, which says whether work is left. */
+  measure(slice: () => boolean): void {
+    const start = this.#clock.now();
+    this.#begunAt ??= start;
+    const goesOn = slice();
+    const end = this.#clock.now();
+    this.#slices.add(end - start);
+    if (goesOn) return;
+    this.#whole.add(end - this.#begunAt);
+    this.#begunAt = undefined;
+    this.#lastEndMs = this.#clock.wallMs();
+  }
+
+  get counts(): CompactionCounts {
+    return { slices: this.#slices.summary(), whole: this.#whole.summary(), lastEndMs: this.#lastEndMs };
+  }
+}
