@@ -42,6 +42,11 @@ test("the states of an object are told from now back to its creation, also once 
   for (let i = 0; i < 5; i++) await client.create({ ...MAP, metadata: { name: `later-${i}` } });
   const gone = await read();
   t.deepEqual([gone.values, gone.states[0]!.isLast], [["3", "2", "1"], true]);
+  await client.create({ ...MAP, metadata: { name: "brief" } });
+  await client.delete({ ...MAP, name: "brief" });
+  await client.delete({ ...MAP, name: "later-0" });
+  const brief = await historyOf(api, { collection, path: `${collection}/brief` }, 1, signal).next();
+  t.like(brief.value, { isLast: true, object: { metadata: { name: "brief" } } });
   const revision = gone.states[1]!.revision;
   const { items } = (await client.request("GET", `${collection}?asOf=${revision}`)) as {
     items: { metadata: { name: string } }[];

@@ -27,6 +27,8 @@ export interface HistoryEnd {
 }
 
 const NOT_FOUND = 404;
+/** Bound: how long the past is searched; a watch does not say when it has reached the present. */
+const SEARCH_SECONDS = 2;
 const GONE = 410;
 
 /**
@@ -78,6 +80,41 @@ async function stateAt(
   }
 }
 
+/** The first revision that can be read, between one that can't and one that can. */
+async function oldestKept(
+  client: ApiClient,
+  place: ObjectPlace,
+  [gone, kept]: [number, number],
+  signal: AbortSignal,
+): Promise<number> {
+  while (kept - gone > 1) {
+    const middle = Math.floor((kept + gone) / 2);
+    if ((await stateAt(client, place, middle, signal)) === "gone") gone = middle;
+    else kept = middle;
+  }
+  return kept;
+}
+
+/** A short life falls between any steps: a watch from the past tells of its end. */
+async function lastSince(
+  client: ApiClient,
+  place: ObjectPlace,
+  revision: number,
+  signal: AbortSignal,
+): Promise<JsonObject> {
+  const name = place.path.split("/").pop();
+  const query = `watch=1&timeoutSeconds=${SEARCH_SECONDS}&fieldSelector=metadata.name=${name}`;
+  const { text } = await client.ask(
+    { path: `${place.collection}?${query}&resourceVersion=${revision}` },
+    signal,
+  );
+  const end = text.split("\n").findLast((line) => line.startsWith('{"type":"DELETED"'));
+  const state = end && (await stateAt(client, place, revisionOf(JSON.parse(end).object) - 1, signal));
+  if (state && state !== "gone") return state;
+  const why = "there is none, and a search of the history that the store keeps found no trace of one";
+  throw new CodedError("NO_HISTORY", `${name}: ${why}`);
+}
+
 /** The last state of an object that is gone: steps back that double, then halves between them. */
 async function lastState(client: ApiClient, place: ObjectPlace, signal: AbortSignal): Promise<JsonObject> {
   let absentAt = revisionOf(await client.get(`${place.collection}?limit=1`, signal));
@@ -85,8 +122,8 @@ async function lastState(client: ApiClient, place: ObjectPlace, signal: AbortSig
   for (let step = 1; found === undefined; step *= 2) {
     const state = await stateAt(client, place, absentAt - step, signal);
     if (state === "gone" || absentAt - step < 1) {
-      const why = "there is none, and the history that the store keeps has no trace of one";
-      throw new CodedError("NO_HISTORY", `${place.path.split("/").pop()}: ${why}`);
+      const oldest = await oldestKept(client, place, [Math.max(0, absentAt - step), absentAt], signal);
+      return lastSince(client, place, oldest, signal);
     }
     if (state === undefined) absentAt -= step;
     else found = state;

@@ -9,7 +9,7 @@ import { fieldOf, type JsonObject, stringIn } from "@quorate/object";
 
 /** What is asked for. */
 export interface ApiQuestion {
-  readonly method?: "GET" | "PATCH" | "POST";
+  readonly method?: "GET" | "PATCH" | "POST" | "DELETE";
   /** With its query. */
   readonly path: string;
   readonly accept?: string;
@@ -23,6 +23,8 @@ export interface ApiQuestion {
 export interface ApiAnswer {
   readonly status: number;
   readonly body: JsonObject;
+  /** The body as it came. */
+  readonly text: string;
 }
 
 const TIMEOUT_MS = 60_000;
@@ -106,7 +108,7 @@ export class ApiClient {
         response.on("error", reject);
         response.on("end", () => {
           const text = Buffer.concat(chunks).toString();
-          resolve({ status: response.statusCode ?? 0, body: parsed(text) });
+          resolve({ status: response.statusCode ?? 0, body: parsed(text), text });
         });
       });
       sent.on("timeout", () => sent.destroy(new Error(`no answer within ${TIMEOUT_MS / 1000} s`)));
