@@ -1,5 +1,5 @@
 /**
- * Takes the pictures of the live page that the README shows: `node scripts/take-pictures.ts`. Needs a
+ * Takes the pictures of the live page that the README shows: `node scripts/take-pictures.ts [PORT]`. Needs a
  * Chromium on the PATH; starts a cluster with something in it, and stops it again.
  */
 import { execFile, spawn } from "node:child_process";
@@ -14,11 +14,10 @@ import { Browser } from "./pictures/browser.ts";
 const run = promisify(execFile);
 const COMMAND = fileURLToPath(new URL("../packages/quorate/bin/quorate.mjs", import.meta.url));
 const IMAGES = fileURLToPath(new URL("../docs/images/", import.meta.url));
-const BASE_PORT = 26_443;
+const BASE_PORT = Number(process.argv[2] ?? 26_443);
 const READY_MS = 60_000;
-/** How long the page has to draw itself. */
-const DRAW_MS = 6_000;
-const VIEWS = { Overview: "page-overview.png", Objects: "page-objects.png" };
+/** Changes a second apart, so that the overview has something to show. */
+const CHANGES = 14;
 
 const folder = await mkdtemp(join(tmpdir(), "quorate-pictures-"));
 const kubeconfig = join(folder, "data", "kubeconfig");
@@ -41,10 +40,34 @@ async function untilReady(): Promise<void> {
   }
 }
 
-async function take(browser: Browser, view: string, file: string): Promise<void> {
+async function link(): Promise<string> {
   const { stdout } = await run(process.execPath, [COMMAND, "ui", "--kubeconfig", kubeconfig]);
-  const [link] = stdout.split("\n");
-  await writeFile(join(IMAGES, file), await browser.takePicture(`${link}/${view}`, DRAW_MS));
+  return stdout.split("\n")[0]!;
+}
+
+async function takeAll(browser: Browser): Promise<void> {
+  const keep = async (name: string) => writeFile(join(IMAGES, `page-${name}.png`), await browser.picture());
+  await browser.open(`${await link()}/Objects`);
+  await browser.untilShown("Running");
+  await keep("objects");
+  await browser.press("1");
+  for (let change = 0; change < CHANGES; change++) {
+    await pause(1_000);
+    await kubectl("scale", "deployment/worker", `--replicas=${2 + ((change * change) % 7)}`);
+  }
+  await keep("overview");
+  await kubectl("create", "configmap", "app", "--from-literal=level=info", "--from-literal=workers=2");
+  await kubectl("label", "configmap", "app", "team=shop");
+  await kubectl("patch", "configmap", "app", '--patch={"data":{"level":"debug"}}');
+  await browser.open(`${await link()}/Objects`, "dark");
+  await browser.untilShown("configmaps");
+  await browser.click(".resources input");
+  await browser.press(..."config", "Enter");
+  await browser.untilShown("kube-root-ca.crt");
+  await browser.press("j", "Enter");
+  await browser.click(".tools button:last-child");
+  await browser.untilShown("created");
+  await keep("history");
 }
 
 try {
@@ -55,8 +78,7 @@ try {
   }
   await pause(2_000);
   const browser = await Browser.start(join(folder, "browser"));
-  for (const [view, file] of Object.entries(VIEWS)) await take(browser, view, file);
-  await browser.stop();
+  await takeAll(browser).finally(() => browser.stop());
 } finally {
   const ended = new Promise((resolve) => cluster.once("exit", resolve));
   cluster.kill("SIGTERM");

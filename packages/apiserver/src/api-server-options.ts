@@ -1,4 +1,5 @@
 /** What the front door is given by its host, and what it gives back: the seam to the `quorate` package. */
+
 import type {
   Admission,
   Audit,
@@ -11,6 +12,7 @@ import type { Clock, Log, Random } from "@quorate/base";
 import type { ObjectStores } from "@quorate/registry";
 import type { SchemaRegistry } from "@quorate/schema";
 import type { ProxyClient } from "./aggregation/remote-client.ts";
+import type { ClientActivity } from "./chain/activity-filter.ts";
 import type { NamedCertificate } from "./connection/named-certificates.ts";
 import type { ServingRules } from "./connection/serving-rules.ts";
 import type { EgressSettings } from "./egress/egress-settings.ts";
@@ -103,6 +105,8 @@ export interface ApiServerOptions {
   readonly servesCbor?: boolean;
   /** Flow control of all processes that serve this port; absent: of this one. */
   readonly collectFlows?: () => Promise<readonly FlowView[]>;
+  /** Writers and watchers of all processes that serve this port; absent: of this one. */
+  readonly collectActivity?: () => Promise<readonly ClientActivity[]>;
   /** Kept requests of all processes that serve this port; absent: of this one. */
   readonly collectRequests?: () => Promise<readonly RequestRecord[]>;
   /** host:port under which clients are told to come back; the listening address where absent. */
@@ -135,4 +139,6 @@ export interface RunningApiServer {
   flows(): FlowView | undefined;
   /** Where the time of this process's slow requests went, the newest first. */
   requests(): readonly RequestRecord[];
+  /** Who writes and watches what in this process; asking has writes counted for a while. */
+  activity(): readonly ClientActivity[];
 }

@@ -3,6 +3,7 @@ export type { ProxyClient } from "./aggregation/remote-client.ts";
 export { RemoteServers } from "./aggregation/remote-servers.ts";
 export { ServiceResolver } from "./aggregation/service-resolver.ts";
 export * from "./api-server-options.ts";
+export type { ClientActivity } from "./chain/activity-filter.ts";
 export { originProblem } from "./chain/origin-problem.ts";
 export type { NamedCertificate } from "./connection/named-certificates.ts";
 export type * from "./connection/serving-rules.ts";

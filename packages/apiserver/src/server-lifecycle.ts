@@ -42,7 +42,7 @@ export class ServerLifecycle {
     listener: SecureListener,
     host: string,
     port: number,
-  ): Omit<RunningApiServer, "metrics" | "renewTls" | "flows" | "requests"> {
+  ): Omit<RunningApiServer, "metrics" | "renewTls" | "flows" | "requests" | "activity"> {
     let end: (error: Error | undefined) => void;
     const ended = new Promise<Error | undefined>((resolve) => {
       end = resolve;

@@ -9,6 +9,7 @@ import { ApiServices } from "./aggregation/api-services.ts";
 import { type ProxyClient, RemoteClient } from "./aggregation/remote-client.ts";
 import type { Api } from "./api.ts";
 import type { ApiServerOptions, RunningApiServer } from "./api-server-options.ts";
+import { ActivityFilter } from "./chain/activity-filter.ts";
 import { AuditFilter, RefusalAuditFilter } from "./chain/audit-filter.ts";
 import { auditIdFilter } from "./chain/audit-id-filter.ts";
 import { AuthenticationFilter } from "./chain/authentication-filter.ts";
@@ -73,12 +74,14 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   const loadRoutes = async () => {
     const { serverRoutes } = await import("./endpoints/server-routes.ts");
     const { readiness } = lifecycle;
-    const collected = { collectFlows, collectRequests };
+    const collected = { collectFlows, collectRequests, collectActivity };
     return serverRoutes({ options, api, registry, readiness, ...collected, address: () => address });
   };
   const kept = new KeptRecords();
   const requests = () => kept.all();
   const collectRequests = options.collectRequests ?? (() => Promise.resolve(requests()));
+  const activity = new ActivityFilter(clock);
+  const collectActivity = options.collectActivity ?? (() => Promise.resolve(activity.look()));
   const connections = new ConnectionTimes(clock);
   const certificates = new ConnectionCertificates(options.tls);
   const flows = await startFlows({ stores: options.stores, clock, log, registry, limits });
@@ -116,6 +119,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
       : new ConcurrencyFilter(limits.readingInFlightMax, limits.mutatingInFlightMax),
     new AuthorizationFilter(options.authorizer),
     ...(options.faults ? [new FaultFilter(options.faults, clock)] : []),
+    activity,
     new DispatchFilter(api.aggregator, new ResourceDispatcher(api), loadRoutes),
   ]);
   const read = options.servesCbor ? await cborReader(limits) : (request: RequestStream) => request;
@@ -146,6 +150,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
     metrics: () => registry.getMetricsAsJSON(),
     flows: ownFlows,
     requests,
+    activity: () => activity.look(),
   };
 }
 

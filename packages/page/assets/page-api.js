@@ -36,7 +36,11 @@ export async function ask(path, { accept = "application/json", method = "GET", b
     headers,
     ...(body !== undefined && { body: JSON.stringify(body) }),
     ...(signal && { signal }),
+  }).catch((error) => {
+    if (!signal?.aborted) document.body.classList.add("away");
+    throw error;
   });
+  document.body.classList.remove("away");
   if (response.ok) return response;
   const text = await response.text();
   /** @type {{ message?: string }} */
@@ -92,7 +96,7 @@ export async function repeat(signal, pauseMs, act) {
       await act();
     } catch (error) {
       if (signal.aborted) return;
-      if (error instanceof Refusal && error.code < 500) throw error;
+      if (error instanceof Refusal && error.code < 500 && ![410, 429].includes(error.code)) throw error;
     }
     await new Promise((resolve) => setTimeout(resolve, pauseMs));
   }

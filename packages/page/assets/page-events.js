@@ -1,11 +1,42 @@
 /** What happens, as it happens: the newest first. */
 import { json, Refusal, repeat, watch } from "./page-api.js";
-import { ago, h } from "./page-dom.js";
+import { h } from "./page-dom.js";
 import { RowList } from "./page-table.js";
 
 const PATH = "/api/v1/events";
 /** Bound: events that are kept. */
 const KEPT_MAX = 5000;
+
+/** @param {any} event @returns {string} */
+function timeOf({ series, lastTimestamp, eventTime, metadata }) {
+  return series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? metadata.creationTimestamp;
+}
+
+/** @param {any} event */
+function rowOf(event) {
+  const { involvedObject: about = {}, type = "", reason = "", message = "", count = 1, series } = event;
+  const object = `${about.kind ?? ""} ${about.namespace ? `${about.namespace}/` : ""}${about.name ?? ""}`;
+  return {
+    key: event.metadata.uid,
+    tone: type === "Warning" ? "warn" : "",
+    cells: [message, "", type, reason, object, String(series?.count ?? count)],
+    age: { column: 1, since: timeOf(event) },
+  };
+}
+
+/** Lists come by name: all pages are read for those that were written last. @param {AbortSignal} signal */
+async function newest(signal) {
+  /** @type {any[]} */
+  let items = [];
+  for (let next = ""; ; ) {
+    const page = await json(`${PATH}?limit=${KEPT_MAX}&continue=${encodeURIComponent(next)}`, { signal });
+    items = [...items, ...page.items]
+      .sort((a, b) => a.metadata.resourceVersion - b.metadata.resourceVersion)
+      .slice(-KEPT_MAX);
+    next = page.metadata.continue;
+    if (!next) return { items, metadata: page.metadata };
+  }
+}
 
 /**
  * @param {HTMLElement} main
@@ -13,7 +44,7 @@ const KEPT_MAX = 5000;
  */
 export async function showEvents(main, signal) {
   main.className = "";
-  /** @type {Map<string, any>} */
+  /** @type {Map<string, import("./page-table.js").Row>} */
   const events = new Map();
   const filter = h("input", {
     placeholder: "filter  /",
@@ -21,49 +52,29 @@ export async function showEvents(main, signal) {
     "data-filter": true,
     "aria-label": "filter",
   });
-  const list = new RowList(() => {});
+  const list = new RowList(() => {}, signal);
   list.columns(["Message", "Age", "Type", "Reason", "Object", "Times"], ["Message", "Object"]);
   const pane = h("div", { class: "pane" }, h("div", { class: "tools" }, filter), list.element);
   pane.style.height = "100%";
   main.replaceChildren(pane);
-  const draw = () => {
+  list.focus();
+  const filtered = () => {
     const wanted = filter.value.toLowerCase();
-    const rows = [...events.values()].reverse().map((event) => {
-      const { involvedObject: about = {}, type = "", reason = "", message = "", count = 1 } = event;
-      const time = event.lastTimestamp ?? event.eventTime ?? event.metadata.creationTimestamp;
-      const object = `${about.kind ?? ""} ${about.namespace ? `${about.namespace}/` : ""}${about.name ?? ""}`;
-      return {
-        key: event.metadata.uid,
-        tone: type === "Warning" ? "warn" : "",
-        cells: [message, ago(time), type, reason, object, String(count)],
-      };
-    });
-    list.show(
-      wanted === ""
-        ? rows
-        : rows.filter(({ cells }) => cells.some((cell) => cell.toLowerCase().includes(wanted))),
-    );
+    const rows = [...events.values()].reverse();
+    return rows.filter(({ cells }) => !wanted || cells.some((cell) => cell.toLowerCase().includes(wanted)));
   };
+  const draw = () => list.show(filtered);
   filter.addEventListener("input", draw);
-  let isDue = false;
-  const later = () => {
-    if (isDue) return;
-    isDue = true;
-    setTimeout(() => {
-      isDue = false;
-      draw();
-    }, 100);
-  };
   /** @param {any} event */
   const keep = (event) => {
     // Set anew, so that the latest stands last.
     events.delete(event.metadata.uid);
-    events.set(event.metadata.uid, event);
+    events.set(event.metadata.uid, rowOf(event));
     if (events.size > KEPT_MAX) events.delete(/** @type {string} */ (events.keys().next().value));
   };
   try {
     await repeat(signal, 1000, async () => {
-      const { items, metadata } = await json(`${PATH}?limit=${KEPT_MAX}`, { signal });
+      const { items, metadata } = await newest(signal);
       events.clear();
       for (const event of items) keep(event);
       draw();
@@ -73,7 +84,7 @@ export async function showEvents(main, signal) {
         ({ type, object }) => {
           if (type === "DELETED") events.delete(object.metadata.uid);
           else if (type !== "ERROR") keep(object);
-          later();
+          draw();
         },
       );
     });

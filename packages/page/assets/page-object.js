@@ -84,7 +84,10 @@ async function showHistory(path, body) {
  */
 function stepOf(revision, state, before, why) {
   const known = new Set(writersOf(before ?? ""));
-  const who = writersOf(state).filter((writer) => !known.has(writer));
+  const all = writersOf(state);
+  const changed = all.filter((writer) => !known.has(writer));
+  // Times are whole seconds: who writes twice within one leaves their entry as it was.
+  const who = changed.length === 0 && all.length === 1 ? all : changed;
   const lines = before === undefined ? [] : lineDiff(plain(before), plain(state));
   const shown = lines.map(({ sign, text }) =>
     h(sign === "+" ? "ins" : sign === "-" ? "del" : "span", {}, `${sign} ${text}\n`),
@@ -96,7 +99,7 @@ function stepOf(revision, state, before, why) {
   return h(
     "section",
     {},
-    h("div", { class: "faint" }, `revision ${revision}${by.join(";")}${lines.length > 0 ? "" : ` ${why}`}`),
+    h("div", { class: "faint" }, `revision ${revision}${by.join(";")}${before ? "" : `: ${why}`}`),
     h("pre", {}, ...shown),
   );
 }

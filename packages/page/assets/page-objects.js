@@ -87,6 +87,7 @@ export async function showObjects(main, signal) {
   };
   search.addEventListener("input", draw);
   const [first] = all;
+  search.addEventListener("keydown", ({ key }) => key === "Enter" && names.querySelector("button")?.click());
   if (first) open(first);
 }
 
@@ -105,38 +106,49 @@ async function follow(resource, pane, signal) {
     "data-filter": true,
     "aria-label": "filter",
   });
-  const list = new RowList((row) => openRow(row.key));
+  const list = new RowList((row) => openRow(row.key), signal);
   const tools = h("div", { class: "tools" }, h("strong", {}, resource.plural), filter, count);
-  const show = () => pane.replaceChildren(tools, list.element);
-  const draw = () => {
+  const show = () => {
+    pane.replaceChildren(tools, list.element);
+    list.focus();
+  };
+  const draw = () => list.show(filtered);
+  const filtered = () => {
     const wanted = filter.value.toLowerCase();
     const shown = [...rows.values()].filter(
       ({ cells }) => wanted === "" || cells.some((cell) => cell.toLowerCase().includes(wanted)),
     );
     count.textContent = wanted === "" ? `${rows.size}` : `${shown.length} of ${rows.size}`;
-    list.show(shown);
+    return shown.sort((a, b) => (a.key < b.key ? -1 : 1));
   };
   /** @param {string} key */
   const openRow = (key) => {
     const [namespace = "", name = ""] = key.split("/");
     const at = resource.path.lastIndexOf("/");
     const scope = resource.isNamespaced ? `/namespaces/${encodeURIComponent(namespace)}` : "";
-    const path = `${resource.path.slice(0, at)}${scope}${resource.path.slice(at)}/${encodeURIComponent(name)}`;
+    const collection = `${resource.path.slice(0, at)}${scope}${resource.path.slice(at)}`;
+    const path = `${collection}/${encodeURIComponent(name)}`;
     pane.replaceChildren(...showObject(path, resource.isNamespaced ? key : name, show).childNodes);
   };
   filter.addEventListener("input", draw);
+  filter.addEventListener("keydown", ({ key }) => ["Enter", "ArrowDown"].includes(key) && list.focus());
   show();
   /** @param {any} table */
   const take = (table) => {
     if (table.columnDefinitions?.length) {
       const names = columnsOf(table).map(({ name }) => name);
       list.columns(resource.isNamespaced ? ["Namespace", ...names] : names, ["Name", "Message", "Hosts"]);
+      ageAt = names.includes("Age") ? names.indexOf("Age") + Number(resource.isNamespaced) : -1;
       shownAt = columnsOf(table).map(({ at }) => at);
     }
-    return (table.rows ?? []).map((/** @type {any} */ row) => rowOf(row, shownAt, resource.isNamespaced));
+    return (table.rows ?? []).map((/** @type {any} */ row) => ({
+      ...rowOf(row, shownAt, resource.isNamespaced),
+      age: { column: ageAt, since: row.object.metadata.creationTimestamp },
+    }));
   };
   /** @type {number[]} */
   let shownAt = [];
+  let ageAt = -1;
   try {
     await repeat(signal, 1000, async () => {
       const first = await json(resource.path, { accept: TABLE, signal });

@@ -1,28 +1,29 @@
 /** The members, and what they are asked for. */
 import { ask, json, Refusal, repeat } from "./page-api.js";
+import { followClients } from "./page-clients.js";
 import { h, size, table } from "./page-dom.js";
 
 const EVERY_MS = 2000;
-const POINTS_MAX = 120;
-const SHOWN_MAX = 12;
+const POINTS_MAX = 60;
+const SHOWN_MAX = 10;
 
 /**
  * @param {HTMLElement} main
  * @param {AbortSignal} signal
  */
 export async function showOverview(main, signal) {
-  main.className = "";
-  const members = h("div");
-  const rate = h("div");
-  const busiest = h("div");
-  main.replaceChildren(
-    h("h2", {}, "Members"),
-    members,
-    h("h2", {}, "Requests a second"),
-    rate,
-    h("h2", {}, "What is asked for"),
-    busiest,
-  );
+  main.className = "cards";
+  /** @param {string} title */
+  const card = (title) => {
+    const body = h("div", {}, h("p", { class: "faint" }, "..."));
+    main.append(h("section", {}, h("h2", {}, title), body));
+    return body;
+  };
+  const members = card("Members");
+  const rate = card("Requests a second, to this member");
+  const writers = card("Who writes");
+  const watchers = card("Who watches");
+  const busiest = card("What is asked for");
   /** @type {Map<string, number>} */
   let before = new Map();
   let beforeAt = 0;
@@ -36,6 +37,9 @@ export async function showOverview(main, signal) {
   void repeat(signal, EVERY_MS, async () => {
     members.replaceChildren(memberTable(await json("/ui/members", { signal })));
   }).catch((error) => tell(members, error));
+  followClients(writers, watchers, signal).catch((error) => {
+    for (const place of [writers, watchers]) tell(place, error);
+  });
   await repeat(signal, EVERY_MS, async () => {
     const now = requestCounts(await (await ask("/metrics", { accept: "text/plain", signal })).text());
     const at = performance.now();
@@ -59,15 +63,16 @@ export async function showOverview(main, signal) {
     before = now;
     beforeAt = at;
   }).catch((error) => {
-    if (error instanceof Refusal) tell(rate, error);
+    if (error instanceof Refusal) for (const place of [rate, busiest]) tell(place, error);
   });
 }
 
 /** @param {any[]} members */
 function memberTable(members) {
+  if (members.length === 0) return h("p", { class: "faint" }, "Its store is in memory, or an etcd.");
   const newest = Math.max(0, ...members.map(({ lastIndex = 0 }) => lastIndex));
   return table(
-    ["Name", "Role", "Term", "Behind", "Revision", "State", "Disk, p99", ""],
+    ["Name", "Role", "Term", "Behind", "Revision", "Data", "Disk, p99", ""],
     members.map(
       ({ name, role, term, appliedIndex, revision, dbSizeBytes, diskMsP99, alarms = [], problem }) => [
         name,
@@ -91,7 +96,8 @@ function requestCounts(text) {
     const label = (/** @type {string} */ name) =>
       new RegExp(`(?:^|,)${name}="([^"]*)"`).exec(labels)?.[1] ?? "";
     const [resource, subresource] = [label("resource"), label("subresource")];
-    const what = `${label("verb").toLowerCase()} ${resource || subresource || "other paths"}${resource && subresource ? `/${subresource}` : ""}`;
+    const about = [resource, subresource].filter(Boolean).join("/") || "other paths";
+    const what = `${label("verb").toLowerCase()} ${about}`;
     out.set(what, (out.get(what) ?? 0) + Number(count));
   }
   return out;
@@ -101,7 +107,8 @@ function requestCounts(text) {
 function spark(points) {
   const most = Math.max(1, ...points);
   const line = points.map(
-    (value, at) => `${at === 0 ? "M" : "L"}${(at * 100) / (POINTS_MAX - 1)} ${38 - (value / most) * 36}`,
+    (value, at) =>
+      `${at === 0 ? "M" : "L"}${(at * 100) / Math.max(1, points.length - 1)} ${38 - (value / most) * 36}`,
   );
   const svg = document.createElementNS("http://www.w3.org/2000/svg", "svg");
   const path = document.createElementNS("http://www.w3.org/2000/svg", "path");

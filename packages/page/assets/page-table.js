@@ -1,28 +1,49 @@
 /**
- * A list of any length, of which only what is seen has elements: ten thousand rows cost what forty do. Changes
- * are drawn with the next frame, however many come.
+ * A list of any length, of which only what is seen has elements: ten thousand rows cost what forty do.
+ * Changes are drawn ten times a second, however many come. Elements stay, so that a click outlasts a drawing.
  */
-import { h } from "./page-dom.js";
+import { ago, h } from "./page-dom.js";
 
 const ROW_PX = 28;
+const DRAW_MS = 100;
 const SPARE_ROWS = 8;
 
 /**
- * @typedef {{ key: string, cells: readonly string[], tone?: string }} Row
+ * @typedef {{ key: string, cells: readonly string[], tone?: string, age?: Age }} Row
+ * @typedef {{ column: number, since: string }} Age A cell that tells how long ago something was.
  */
+
+/**
+ * Gives an element so many children.
+ *
+ * @param {HTMLElement} parent
+ * @param {number} count
+ * @param {(at: number) => HTMLElement} make
+ */
+function fit(parent, count, make) {
+  while (parent.children.length > count) parent.lastChild?.remove();
+  while (parent.children.length < count) parent.append(make(parent.children.length));
+}
 
 export class RowList {
   /** @type {readonly Row[]} */
   #rows = [];
   #selected = "";
-  #isDue = false;
+  /** Of the first element. */
+  #first = 0;
+  /** @type {(() => readonly Row[]) | undefined} */
+  #due;
   #head = h("div", { class: "head", role: "row" });
   #space = h("div", {});
   /** @type {(row: Row) => void} */
   #open;
 
-  /** @param {(row: Row) => void} open */
-  constructor(open) {
+  /**
+   * @param {(row: Row) => void} open
+   * @param {AbortSignal} signal Ends it.
+   */
+  constructor(open, signal) {
+    const aging = setInterval(() => (signal.aborted ? clearInterval(aging) : this.#draw()), 1000);
     this.#open = open;
     this.element = h(
       "div",
@@ -44,15 +65,22 @@ export class RowList {
     this.element.style.setProperty("--columns", widths.join(" "));
   }
 
-  /** @param {readonly Row[]} rows */
+  /** The rows have changed; they are asked for when they are drawn. @param {() => readonly Row[]} rows */
   show(rows) {
-    this.#rows = rows;
-    if (this.#isDue) return;
-    this.#isDue = true;
-    requestAnimationFrame(() => {
-      this.#isDue = false;
-      this.#draw();
-    });
+    if (!this.#due) {
+      setTimeout(() => {
+        this.#rows = this.#due?.() ?? [];
+        this.#due = undefined;
+        this.#draw();
+      }, DRAW_MS);
+    }
+    this.#due = rows;
+  }
+
+  /** Takes the keyboard, at the row that was chosen last. */
+  focus() {
+    this.element.focus();
+    this.#reveal(this.#rows.findIndex(({ key }) => key === this.#selected));
   }
 
   #draw() {
@@ -60,25 +88,26 @@ export class RowList {
     const first = Math.max(0, Math.floor(scrollTop / ROW_PX) - SPARE_ROWS);
     const last = Math.min(this.#rows.length, Math.ceil((scrollTop + clientHeight) / ROW_PX) + SPARE_ROWS);
     this.#space.style.height = `${this.#rows.length * ROW_PX}px`;
-    const seen = this.#rows.slice(first, last).map((row, at) => {
-      const element = h(
-        "div",
-        {
-          class: `row ${row.tone ?? ""}`,
-          role: "row",
-          "aria-selected": row.key === this.#selected,
-          onclick: () => this.#choose(row),
-        },
-        ...row.cells.map((cell) => h("span", { role: "gridcell", title: cell }, cell)),
-      );
+    this.#first = first;
+    const seen = this.#rows.slice(first, last);
+    fit(this.#space, seen.length, (at) => h("div", { role: "row", onclick: () => this.#choose(at) }));
+    for (const [at, { key, cells, age, tone = "" }] of seen.entries()) {
+      const element = /** @type {HTMLElement} */ (this.#space.children[at]);
+      element.className = `row ${tone}`;
+      element.ariaSelected = String(key === this.#selected);
       element.style.top = `${(first + at + 1) * ROW_PX}px`;
-      return element;
-    });
-    this.#space.replaceChildren(...seen);
+      fit(element, cells.length, () => h("span", { role: "gridcell" }));
+      for (const [column, given] of cells.entries()) {
+        const text = column === age?.column ? ago(age.since) : given;
+        const cell = /** @type {HTMLElement} */ (element.children[column]);
+        if (cell.title !== text) Object.assign(cell, { title: text, textContent: text });
+      }
+    }
   }
 
-  /** @param {Row} row */
-  #choose(row) {
+  /** @param {number} at Among the elements. */
+  #choose(at) {
+    const row = /** @type {Row} */ (this.#rows[this.#first + at]);
     this.#selected = row.key;
     this.#draw();
     this.#open(row);
@@ -93,7 +122,12 @@ export class RowList {
     event.preventDefault();
     const next = Math.min(this.#rows.length - 1, Math.max(0, at + step));
     this.#selected = /** @type {Row} */ (this.#rows[next]).key;
-    const top = next * ROW_PX;
+    this.#reveal(next);
+  }
+
+  /** @param {number} at */
+  #reveal(at) {
+    const top = at * ROW_PX;
     const { scrollTop, clientHeight } = this.element;
     if (top < scrollTop) this.element.scrollTop = top;
     else if (top > scrollTop + clientHeight - 3 * ROW_PX)

@@ -27,7 +27,7 @@ async function whoAmI() {
   }
 }
 
-/** A link brings a code that works once, and may name a view: `#login=CODE/Objects`. @returns {Promise<string>} */
+/** A link brings a code that works once, and a view: `#login=CODE/Objects`. @returns {Promise<string>} */
 async function takeCode() {
   const [, code, view] = /^#login=([\w.-]+)(?:\/(\w+))?$/.exec(location.hash) ?? [];
   if (code === undefined) return "";
@@ -111,6 +111,11 @@ function showViews(user) {
       {},
       h("strong", {}, "Quorate"),
       h("nav", {}, ...links),
+      h(
+        "span",
+        { class: "bad away-note", role: "alert" },
+        "No answer from this member: what you see is old.",
+      ),
       h("span", { class: "who", title: user }, user.slice(user.lastIndexOf(":") + 1), " ", out),
     ),
     main,
@@ -150,5 +155,8 @@ async function start() {
     await start();
   }
 }
+
+// A link that is pasted over the open page changes no more than its fragment.
+addEventListener("hashchange", () => location.hash.startsWith("#login=") && location.reload());
 
 await start();

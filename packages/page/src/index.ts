@@ -33,5 +33,6 @@ export const PAGE_FILES: readonly PageFile[] = [
   file("page-objects.js", SCRIPT, new URL("../assets/page-objects.js", import.meta.url)),
   file("page-object.js", SCRIPT, new URL("../assets/page-object.js", import.meta.url)),
   file("page-events.js", SCRIPT, new URL("../assets/page-events.js", import.meta.url)),
+  file("page-clients.js", SCRIPT, new URL("../assets/page-clients.js", import.meta.url)),
   file("page-flow.js", SCRIPT, new URL("../assets/page-flow.js", import.meta.url)),
 ];

@@ -3,7 +3,7 @@
  * cache, on the member's Kv over a socket. It ends with the member's process, and when the store's connection
  * ends; the member brings it back where that was not meant.
  */
-import { type FlowView, HostMetrics, type RequestRecord } from "@quorate/apiserver";
+import { type ClientActivity, type FlowView, HostMetrics, type RequestRecord } from "@quorate/apiserver";
 import { CodedError, SystemClock, systemRandom } from "@quorate/base";
 import type { Log } from "@quorate/controllers";
 import { connectKvSocket } from "@quorate/replica/kv-socket";
@@ -66,9 +66,17 @@ async function start(settings: WorkerSettings): Promise<void> {
   const collectMetrics = () => collect("metrics");
   const collectFlows = async () => JSON.parse(await collect("flows")) as FlowView[];
   const collectRequests = async () => JSON.parse(await collect("requests")) as RequestRecord[];
+  const collectActivity = async () => JSON.parse(await collect("activity")) as ClientActivity[];
   const ground = { kv, schema, stores, clock, random, log, encryption, metrics };
   const members = () => collect("members");
-  door = await openFrontDoor(settings, { ...ground, collectMetrics, collectFlows, collectRequests, members });
+  door = await openFrontDoor(settings, {
+    ...ground,
+    collectMetrics,
+    collectFlows,
+    collectRequests,
+    collectActivity,
+    members,
+  });
   if (settings.isBootstrapped) door.bootstrapDone();
   await tell({ type: "ready", port: door.server.port });
   keepCompiledCode();
@@ -86,7 +94,8 @@ async function report(id: number, hasRequests: boolean): Promise<void> {
   const metrics = (await door?.server.metrics()) ?? [];
   const flows = door?.server.flows();
   const delaySeconds = delay.takeP999();
-  const requests = hasRequests && door ? { requests: door.server.requests() } : {};
+  const requests =
+    hasRequests && door ? { requests: door.server.requests(), activity: door.server.activity() } : {};
   const report = { metrics, delaySeconds, flows, ...requests };
   await tell({ type: "reported", id, report });
 }

@@ -52,3 +52,23 @@ test("the page is open to all, the cluster to whoever has the link first", async
   t.is((await ask("GET", "/api/v1/pods", undefined, token)).status, 200);
   t.is((await ask("GET", "/api/v1/secrets", undefined, token)).status, 403, "the role says what it may see");
 });
+
+test("who writes and who watches is told to those who may know, once somebody looks", async (t) => {
+  await using plane = await startControlPlane({ users: { jane: { clusterRole: "edit" } } });
+  const { client } = plane.users["jane"]!;
+  const look = async (by = plane.client) =>
+    JSON.parse(`${await by.request("GET", "/debug/client_activity")}`);
+  const create = (name: string) => client.create({ apiVersion: "v1", kind: "ConfigMap", metadata: { name } });
+  await create("unseen");
+  t.deepEqual(await look(), []);
+  await create("a");
+  await t.throwsAsync(create("a"));
+  const watch = client.watch("v1", "ConfigMap");
+  await watch.next();
+  t.deepEqual(await look(), [
+    { user: "jane", program: "jane", resource: "configmaps", writes: 1, watches: 1 },
+  ]);
+  await watch.return();
+  await plane.until(async () => (await look())[0].watches === 0);
+  await t.throwsAsync(look(client), { code: 403 });
+});

@@ -7,9 +7,11 @@ import { MergedDiscovery } from "../aggregation/merged-discovery.ts";
 import { RemoteOpenApi } from "../aggregation/remote-openapi.ts";
 import type { Api } from "../api.ts";
 import type { ApiServerOptions, HealthCheck } from "../api-server-options.ts";
+import type { ClientActivity } from "../chain/activity-filter.ts";
 import type { FlowView } from "../flow/flow-view.ts";
 import { HealthMetrics } from "../metrics/health-metrics.ts";
 import type { RequestRecord } from "../timing/request-record.ts";
+import { addActivity } from "./activity-route.ts";
 import { DiscoveryRoutes } from "./discovery-routes.ts";
 import { FixedRoutes } from "./fixed-routes.ts";
 import { addFlows } from "./flow-routes.ts";
@@ -31,6 +33,7 @@ export interface ServedThings {
   /** Absent where priority and fairness is off. */
   readonly collectFlows: (() => Promise<readonly FlowView[]>) | undefined;
   readonly collectRequests: () => Promise<readonly RequestRecord[]>;
+  readonly collectActivity: () => Promise<readonly ClientActivity[]>;
   /** host:port under which clients come back. */
   readonly address: () => string;
 }
@@ -52,6 +55,7 @@ export function serverRoutes(served: ServedThings): FixedRoutes {
     addMetrics(router, { registry, levels, log: api.log, ...options });
     if (collectFlows) addFlows(router, collectFlows);
     addRequests(router, collectRequests);
+    addActivity(router, served.collectActivity);
     addRoot(router, () => [...discovery.paths(), ...health.paths()]);
     // Behind the root, which lists what the API has.
     addHostEndpoints(router, options.endpoints ?? [], api.limits.bodyBytesMax);

@@ -23,7 +23,7 @@ function waysBack(cluster: LocalCluster): string[] {
 }
 
 /** Where everything is, and what to type next. */
-export function renderCluster(cluster: LocalCluster, nodes: readonly string[] = []): string {
+export function renderCluster(cluster: LocalCluster, nodes: readonly string[] = [], link?: string): string {
   const { layout, leader } = cluster;
   const width = Math.max(...layout.members.map((member) => member.endpoint.length));
   const rows = layout.members.map(({ name, endpoint, logFile }) => {
@@ -45,6 +45,7 @@ export function renderCluster(cluster: LocalCluster, nodes: readonly string[] = 
     ...(nodes.length > 0 ? [`  nodes       ${nodes.join(", ")}`] : []),
     `  try         kubectl --kubeconfig ${shellWord(kubeconfig)} get ${shown}`,
     `  live page   npx quorate ui${isUsual ? "" : ` --kubeconfig ${shellWord(kubeconfig)}`}`,
+    ...(link ? [`  or, once    ${link}`] : []),
     ...waysBack(cluster),
     "",
     `Ctrl-C stops it; its data stays in ${shownPath(cluster.dataDirectory)}.`,

@@ -12,6 +12,7 @@ import { tellServiceManager } from "../process/service-manager.ts";
 import { type StopSignals, untilAskedToStop } from "../process/stop-signals.ts";
 import { exitCodeOf, failureLine } from "../terminal/failure-line.ts";
 import { API_WORKERS_MAX } from "../workers/workers-plan.ts";
+import { linkForTerminal } from "./ui-command.ts";
 
 const BASE_PORT_MAX = 65_000;
 
@@ -95,7 +96,9 @@ async function runUntilAsked(
     if (!givenUp.signal.aborted) {
       const nodes = flags.nodes ? await startNodesOf(cluster, flags.nodes, flags.runCommands) : undefined;
       stopNodes = nodes?.stop;
-      say(renderCluster(cluster, nodes?.names));
+      const hasPage = !serveArgs.includes("--ui=false") && cluster.members[0]?.state === "ready";
+      const link = hasPage ? await linkForTerminal(cluster.layout.kubeconfigFile) : undefined;
+      say(renderCluster(cluster, nodes?.names, link));
       void tellServiceManager("READY=1");
       reportChanges(cluster);
       await stopping.asked;

@@ -1,7 +1,13 @@
 /** `quorate ui`: a link to the live page of a cluster, which lets in whoever opens it first. */
 import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import { Command } from "commander";
 import { duration } from "../flags/flag-values.ts";
+
+const ROLE = "cluster-admin";
+const LASTS_MS = 8 * 3_600_000;
+/** Bound: the member of the kubeconfig may be down. */
+const LINK_WAIT_MS = 2_000;
 
 interface UiFlags {
   readonly kubeconfig: string;
@@ -10,23 +16,20 @@ interface UiFlags {
 }
 
 async function printLink({ kubeconfig, role, lasts }: UiFlags): Promise<void> {
-  const [{ ApiClient }, { makeLoginLink }, { readWebhookKubeconfig }] = await Promise.all([
-    import("../reencrypt/api-client.ts"),
-    import("../page/make-login-link.ts"),
-    import("../configuration/webhook-kubeconfig.ts"),
-  ]);
-  const endpoint = await readWebhookKubeconfig("--kubeconfig", kubeconfig);
-  const client = new ApiClient(endpoint, 1);
-  try {
-    const options = { server: new URL(endpoint.url).origin, role, lastsSeconds: Math.ceil(lasts / 1000) };
-    const link = await makeLoginLink(client, options, new AbortController().signal);
-    process.stdout.write(
-      `${link}\n\nIt works once, within ten minutes. Browsers warn of the cluster's own authority:\n` +
-        "its certificate is the certificate-authority-data of the kubeconfig.\n",
-    );
-  } finally {
-    client.close();
-  }
+  const { loginLinkBy } = await import("../page/make-login-link.ts");
+  const link = await loginLinkBy(kubeconfig, role, lasts);
+  process.stdout.write(
+    `${link}\n\nIt works once, within ten minutes. Browsers warn of the cluster's own authority:\n` +
+      "its certificate is the certificate-authority-data of the kubeconfig.\n",
+  );
+}
+
+/** A link for who has started a cluster. Safety: on a terminal alone, since logs have many readers. */
+export async function linkForTerminal(kubeconfig: string): Promise<string | undefined> {
+  if (!process.stdout.isTTY) return undefined;
+  const { loginLinkBy } = await import("../page/make-login-link.ts");
+  const link = loginLinkBy(kubeconfig, ROLE, LASTS_MS).catch(() => undefined);
+  return Promise.race([link, pause(LINK_WAIT_MS, undefined, { ref: false })]);
 }
 
 /** The command. */
@@ -34,12 +37,7 @@ export function uiCommand(): Command {
   return new Command("ui")
     .description("print a link that opens the live page of the cluster in a browser, once")
     .option("--kubeconfig <file>", "the administrator's", join(".quorate", "kubeconfig"))
-    .option("--role <name>", "cluster role that says what the page may see, like view", "cluster-admin")
-    .option(
-      "--lasts <duration>",
-      "how long the browser stays logged in, at least 10m",
-      duration,
-      8 * 3_600_000,
-    )
+    .option("--role <name>", "cluster role that says what the page may see, like view", ROLE)
+    .option("--lasts <duration>", "how long the browser stays logged in, at least 10m", duration, LASTS_MS)
     .action(printLink);
 }

@@ -18,6 +18,7 @@ import {
   type RunningEncryption,
 } from "@quorate/access";
 import {
+  type ClientActivity,
   type FaultSource,
   type FlowView,
   type HostEndpoint,
@@ -64,6 +65,8 @@ export interface FrontDoorGround {
   readonly collectFlows?: () => Promise<readonly FlowView[]>;
   /** Slow requests of all processes. */
   readonly collectRequests?: () => Promise<readonly RequestRecord[]>;
+  /** Writers and watchers of all processes. */
+  readonly collectActivity?: () => Promise<readonly ClientActivity[]>;
 }
 
 /** An open port, by whatever process serves it. */
@@ -166,6 +169,7 @@ export async function openFrontDoor(
     collectMetrics,
     collectFlows,
     collectRequests,
+    collectActivity: ground.collectActivity,
     tracer,
     faults: ground.faults,
   }).catch((error: unknown) => {

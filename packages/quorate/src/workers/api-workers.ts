@@ -151,6 +151,7 @@ export class ApiWorkers implements FrontDoor {
 
   async #collected(what: Collected): Promise<string> {
     if (what === "members") return (await this.#host.members?.()) ?? "[]";
+    if (what === "activity") return this.#collectActivity();
     if (what === "requests") return this.#collectRequests();
     return what === "metrics" ? this.#collect() : this.#collectFlows();
   }
@@ -173,6 +174,11 @@ export class ApiWorkers implements FrontDoor {
     const reports = await Promise.all(this.#workers.map((worker) => worker.report(true)));
     const requests = reports.flatMap((report) => report?.requests ?? []);
     return JSON.stringify(requests.sort((a, b) => b.receivedAt - a.receivedAt));
+  }
+
+  async #collectActivity(): Promise<string> {
+    const reports = await Promise.all(this.#workers.map((worker) => worker.report(true)));
+    return JSON.stringify(reports.flatMap((report) => report?.activity ?? []));
   }
 
   #asServer(): RunningApiServer {
@@ -199,6 +205,7 @@ export class ApiWorkers implements FrontDoor {
       metrics: () => this.#ownMetrics(),
       flows: () => undefined,
       requests: () => [],
+      activity: () => [],
     };
   }
 }

@@ -1,5 +1,11 @@
 /** What a member's process and its API workers tell each other over Node's message channel. */
-import type { FlowView, MetricsSnapshot, RequestRecord, RunningApiServer } from "@quorate/apiserver";
+import type {
+  ClientActivity,
+  FlowView,
+  MetricsSnapshot,
+  RequestRecord,
+  RunningApiServer,
+} from "@quorate/apiserver";
 import type { KvSocketAddress } from "@quorate/replica";
 import type { ServiceAccountKeys } from "../certificates/read-credentials.ts";
 import type { FrontDoorSettings } from "../member/front-door-settings.ts";
@@ -16,7 +22,7 @@ export interface WorkerSettings extends FrontDoorSettings {
 }
 
 /** What one process can be asked about all. */
-export type Collected = "metrics" | "flows" | "members" | "requests";
+export type Collected = "metrics" | "flows" | "members" | "requests" | "activity";
 
 /** What a worker says of itself. */
 export interface WorkerReport {
@@ -25,6 +31,8 @@ export interface WorkerReport {
   readonly flows?: FlowView;
   /** Where the time of its slow requests went; only where that was asked for. */
   readonly requests?: readonly RequestRecord[];
+  /** Who writes and watches; together with `requests`. */
+  readonly activity?: readonly ClientActivity[];
   /** How late its event loop was since the last report, as `EventLoopDelay` counts. */
   readonly delaySeconds: number;
 }
