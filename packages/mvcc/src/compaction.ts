@@ -1,12 +1,14 @@
 /**
- * The physical half of a compaction: walks all keys in slices and drops the revisions that nobody can read
- * any more. Starting again at the first key (after a restart, or for a higher revision) is harmless.
+ * The physical half of a compaction: walks the keys written since the last one in slices, and drops the
+ * revisions that nobody can read any more. Starting again at the first key (after a restart, or for a higher
+ * revision) is harmless.
  *
  * Those who read a past revision in slices pin what can be read: nothing compacted later is dropped while
  * they do. What was compacted before still is, so that readers who always overlap never keep all history.
  *
  *   compact 50, pin A, compact 80, pin B, compact 90; A lets go: all below 80 is dropped; B lets go: below 90
  */
+import type { KeyHistory } from "./key-history.ts";
 import type { KeyIndex } from "./key-index.ts";
 
 /** A reader, and the compaction that it was begun at. */
@@ -26,6 +28,8 @@ export class Compaction {
   /** What the log has compacted; the physical half follows as the pins allow. */
   #wanted = 0;
   #revision = 0;
+  /** The last compaction that was walked to its end: keys not written since have nothing to drop. */
+  #finished = 0;
   /** Oldest first. */
   #pins: readonly Pin[] = [];
   /** The key to go on from; undefined where nothing is to do. */
@@ -90,7 +94,7 @@ export class Compaction {
   /** Visits up to `keysMax` keys; true where more are left. */
   pump(keysMax: number): boolean {
     if (this.#cursor === undefined) return false;
-    const empty: string[] = [];
+    const empty: KeyHistory[] = [];
     let visited = 0;
     let dropped = 0;
     let next: string | undefined;
@@ -98,19 +102,21 @@ export class Compaction {
       dropped++;
       this.#drop(main, sub);
     };
-    this.#index.visit({ start: this.#cursor, end: undefined, single: false }, (key, history) => {
+    const visit = (history: KeyHistory): boolean => {
       if (visited++ >= keysMax || dropped >= DROPS_MAX) {
-        next = key;
+        next = history.key;
         return false;
       }
       if (history.compact(this.#revision, drop, DROPS_MAX - dropped)) {
-        next = key;
+        next = history.key;
         return false;
       }
-      if (history.isEmpty) empty.push(key);
+      if (history.isEmpty) empty.push(history);
       return true;
-    });
-    for (const key of empty) this.#index.remove(key);
+    };
+    this.#index.visit({ start: this.#cursor, end: undefined, single: false }, visit, this.#finished);
+    for (const history of empty) this.#index.remove(history);
+    if (next === undefined) this.#finished = this.#revision;
     this.#cursor = next;
     return next !== undefined;
   }

@@ -6,6 +6,7 @@
  * at(8) is 5, at(9) is absent, at(2) is absent. compact(7) drops 3; compact(9) drops 3 and 5 and keeps the
  * tombstone, for a watch may still start at 9; compact(10) drops it too.
  */
+import { placeOf, type RowPage } from "./key-rows.ts";
 
 /** A position in the history of all keys: `sub` counts the writes of one transaction. */
 export interface RevisionPair {
@@ -13,27 +14,56 @@ export interface RevisionPair {
   readonly sub: number;
 }
 
-const NO_LEASE = 0n;
-
 /**
- * One key's revisions, and what the next write of it builds on. There is one for every key, so it is small.
+ * One key's revisions, and what the next write of it builds on: a view of its row in the index, good until a
+ * compaction takes the key out.
  */
 export class KeyHistory {
-  /** The key as text. */
-  readonly key: string;
-  createRevision = 0;
-  /** 0 while the key does not exist. */
-  version = 0;
-  lease = NO_LEASE;
-  /** The newest revision of any kind, 0 for an empty history. */
-  newestMain = 0;
-  /** Of the newest: sub * 2 + (1 for a tombstone). */
-  #newestCode = 0;
-  /** The others, oldest first, as pairs of numbers: main, code. */
-  #older: number[] | undefined;
+  readonly row: number;
+  readonly #page: RowPage;
+  readonly #place: number;
+  #key: string | ((row: number) => string);
 
-  constructor(key: string) {
-    this.key = key;
+  /** `key`: the text, or how to get it: most walks never ask. */
+  constructor(page: RowPage, row: number, key: string | ((row: number) => string)) {
+    this.row = row;
+    this.#page = page;
+    this.#place = placeOf(row);
+    this.#key = key;
+  }
+
+  /** The key as text. */
+  get key(): string {
+    if (typeof this.#key !== "string") this.#key = this.#key(this.row);
+    return this.#key;
+  }
+
+  get createRevision(): number {
+    return this.#page.createRevisions[this.#place]!;
+  }
+
+  /** 0 while the key does not exist. */
+  get version(): number {
+    return this.#page.versions[this.#place]!;
+  }
+
+  get lease(): bigint {
+    return this.#page.lease(this.#place);
+  }
+
+  /** The newest revision of any kind, 0 for an empty history. */
+  get newestMain(): number {
+    return this.#page.mains[this.#place]!;
+  }
+
+  /** Of the newest: sub * 2 + (1 for a tombstone). */
+  get #newestCode(): number {
+    return this.#page.codes[this.#place]!;
+  }
+
+  /** The others, oldest first, as pairs of numbers: main, code. */
+  get #older(): number[] | undefined {
+    return this.#page.older(this.#place);
   }
 
   get isLive(): boolean {
@@ -46,17 +76,12 @@ export class KeyHistory {
 
   put(main: number, sub: number, createRevision: number, version: number, lease: bigint): void {
     this.#push(main, sub * 2);
-    this.createRevision = createRevision;
-    this.version = version;
-    // One shared zero: a bigint is an object on the heap, and nearly no key has a lease.
-    this.lease = lease === NO_LEASE ? NO_LEASE : lease;
+    this.#setState(createRevision, version, lease);
   }
 
   delete(main: number, sub: number): void {
     this.#push(main, sub * 2 + 1);
-    this.createRevision = 0;
-    this.version = 0;
-    this.lease = NO_LEASE;
+    this.#setState(0, 0, 0n);
   }
 
   get newestSub(): number {
@@ -121,11 +146,10 @@ export class KeyHistory {
     for (let place = 0; place < keep && place < older.length; place += 2) {
       drop(older[place]!, older[place + 1]! >> 1);
     }
-    this.#older = keep < older.length ? older.slice(keep) : undefined;
+    this.#page.setOlder(this.#place, keep < older.length ? older.slice(keep) : undefined);
     if (keep <= older.length) return keep < all;
     drop(this.newestMain, this.#newestCode >> 1);
-    this.newestMain = 0;
-    this.#newestCode = 0;
+    this.#setNewest(0, 0);
     return false;
   }
 
@@ -141,11 +165,22 @@ export class KeyHistory {
 
   #push(main: number, code: number): void {
     if (this.newestMain > 0) {
-      if (this.#older) this.#older.push(this.newestMain, this.#newestCode);
-      else this.#older = [this.newestMain, this.#newestCode];
+      const older = this.#older;
+      if (older) older.push(this.newestMain, this.#newestCode);
+      else this.#page.setOlder(this.#place, [this.newestMain, this.#newestCode]);
     }
-    this.newestMain = main;
-    this.#newestCode = code;
+    this.#setNewest(main, code);
+  }
+
+  #setNewest(main: number, code: number): void {
+    this.#page.mains[this.#place] = main;
+    this.#page.codes[this.#place] = code;
+  }
+
+  #setState(createRevision: number, version: number, lease: bigint): void {
+    this.#page.createRevisions[this.#place] = createRevision;
+    this.#page.versions[this.#place] = version;
+    this.#page.setLease(this.#place, lease);
   }
 
   #liveAt(place: number): RevisionPair | undefined {

@@ -1,7 +1,15 @@
-/** All keys in order, each with its history: what a range walks before it reads a single value. */
+/**
+ * All keys in order, each with its history: what a range walks before it reads a single value. A sorted list
+ * of leaves holds the keys' bytes and rows hold their numbers, so the heap has nothing for a key with one
+ * revision, and no table is ever rebuilt as a whole.
+ *
+ *   bounds  ""        "c"       "g"         a leaf has the keys from its bound up to the next
+ *   leaves  [a, b]    [ca, f]   [go]
+ */
 import type { TextRange } from "./byte-text.ts";
 import { KeyHistory } from "./key-history.ts";
-import { SortedMap } from "./sorted-map.ts";
+import { headOf, KeyLeaf, sharedLength } from "./key-leaf.ts";
+import { KeyRows } from "./key-rows.ts";
 
 /** What a put leaves of a key. */
 interface KeyState {
@@ -12,60 +20,159 @@ interface KeyState {
 
 /** Keys with their histories; a key is here from its first write until a compaction drops its last record. */
 export class KeyIndex {
-  readonly #histories = new SortedMap<KeyHistory>((history) => (history.isLive ? 1 : 0));
+  readonly #rows = new KeyRows();
+  /** The first leaf stays when it is empty; all others go. */
+  readonly #leaves = [new KeyLeaf(0)];
+  readonly #bounds = [""];
+  readonly #leavesById: (KeyLeaf | undefined)[] = [...this.#leaves];
+  readonly #freeIds: number[] = [];
+  /** Where the last search ended: the next is often for the same key, or the one behind it. */
+  #recent = 0;
 
   /** Keys with any history, tombstones included. */
   get size(): number {
-    return this.#histories.size;
+    return this.#rows.size;
   }
 
   find(key: string): KeyHistory | undefined {
-    return this.#histories.get(key);
+    const leaf = this.#leaves[this.#locate(key)]!;
+    const place = leaf.search(key);
+    return place < 0 ? undefined : this.historyOf(leaf.rowAt(place), key);
   }
 
   /** The key's history, made where there is none. */
   ensure(key: string): KeyHistory {
-    let history = this.#histories.get(key);
-    if (!history) {
-      history = new KeyHistory(key);
-      this.#histories.set(key, history);
-    }
-    return history;
+    const at = this.#locate(key);
+    const leaf = this.#leaves[at]!;
+    const place = leaf.search(key);
+    if (place >= 0) return this.historyOf(leaf.rowAt(place), key);
+    const row = this.#rows.take();
+    leaf.insert(~place, key, row);
+    this.#rows.setLeaf(row, leaf.id);
+    if (leaf.isOverfull) this.#split(at, ~place);
+    return this.historyOf(row, key);
+  }
+
+  /** The history in a row that is in use; `key` where the caller has it at hand. */
+  historyOf(row: number, key?: string): KeyHistory {
+    return new KeyHistory(this.#rows.pageOf(row), row, key ?? this.#keyOf);
   }
 
   /** A put of the key's history; all writes of histories in the index go through here and `delete`. */
   put(history: KeyHistory, main: number, sub: number, kv: KeyState): void {
-    const difference = history.isLive ? 0 : 1;
+    const leaf = this.#leafOf(history.row);
+    if (!history.isLive) leaf.live++;
+    leaf.writtenAt = Math.max(leaf.writtenAt, main);
     history.put(main, sub, kv.createRevision, kv.version, kv.lease);
-    this.#histories.reweigh(history.key, difference, main);
   }
 
   delete(history: KeyHistory, main: number, sub: number): void {
-    const difference = history.isLive ? -1 : 0;
+    const leaf = this.#leafOf(history.row);
+    if (history.isLive) leaf.live--;
+    leaf.writtenAt = Math.max(leaf.writtenAt, main);
     history.delete(main, sub);
-    this.#histories.reweigh(history.key, difference, main);
   }
 
-  /** How many keys of the range exist at `revision`. */
+  /** How many keys of the range exist at `revision`. Leaves not written to since then count as a whole. */
   count(range: TextRange, revision: number): number {
-    if (range.single) return this.#histories.get(range.start)?.isLiveAt(revision) ? 1 : 0;
-    return this.#histories.weight(range.start, range.end, revision, (history) =>
-      history.isLiveAt(revision) ? 1 : 0,
-    );
+    if (range.single) return this.find(range.start)?.isLiveAt(revision) ? 1 : 0;
+    let count = 0;
+    this.#visitLeaves(range, (leaf, start, end) => {
+      const isKnown = end - start === leaf.size && leaf.writtenAt <= revision;
+      count += isKnown ? leaf.live : this.#countLive(leaf, start, end, revision);
+      return true;
+    });
+    return count;
   }
 
-  remove(key: string): void {
-    this.#histories.delete(key);
+  /** Takes out a key whose history is empty. Nobody may use that history any more: its row is free. */
+  remove(history: KeyHistory): void {
+    const leaf = this.#leafOf(history.row);
+    if (leaf.size > 1 || leaf === this.#leaves[0]) leaf.remove(leaf.placeOfRow(history.row));
+    else {
+      const at = this.#locate(history.key);
+      this.#leaves.splice(at, 1);
+      this.#bounds.splice(at, 1);
+      this.#leavesById[leaf.id] = undefined;
+      this.#freeIds.push(leaf.id);
+      this.#recent = 0;
+    }
+    this.#rows.giveBack(history.row);
   }
 
   /**
-   * Calls `visit` for each key of the range in order until it answers false. The index must not change
-   * meanwhile.
+   * Calls `visit` for each key of the range in order until it answers false. Keys whose last write was before
+   * revision `since` may be left out. No key may come or go meanwhile.
    */
-  visit(range: TextRange, visit: (key: string, history: KeyHistory) => boolean): void {
+  visit(range: TextRange, visit: (history: KeyHistory) => boolean, since = 0): void {
     if (range.single) {
-      const history = this.#histories.get(range.start);
-      if (history) visit(range.start, history);
-    } else this.#histories.visit(range.start, range.end, visit);
+      const history = this.find(range.start);
+      if (history) visit(history);
+      return;
+    }
+    this.#visitLeaves(range, (leaf, start, end) => {
+      if (leaf.writtenAt < since) return true;
+      for (let place = start; place < end; place++)
+        if (!visit(this.historyOf(leaf.rowAt(place)))) return false;
+      return true;
+    });
+  }
+
+  #visitLeaves({ start, end }: TextRange, visit: (leaf: KeyLeaf, start: number, end: number) => boolean) {
+    const first = this.#locate(start);
+    const last = end === undefined ? this.#leaves.length - 1 : this.#locate(end);
+    for (let at = first; at <= last; at++) {
+      const leaf = this.#leaves[at]!;
+      const upTo = at === last && end !== undefined ? leaf.countBelow(end) : leaf.size;
+      if (!visit(leaf, at === first ? leaf.countBelow(start) : 0, upTo)) return;
+    }
+  }
+
+  #countLive(leaf: KeyLeaf, start: number, end: number, revision: number): number {
+    let count = 0;
+    for (let place = start; place < end; place++)
+      if (this.historyOf(leaf.rowAt(place)).isLiveAt(revision)) count++;
+    return count;
+  }
+
+  readonly #keyOf = (row: number): string => {
+    const leaf = this.#leafOf(row);
+    return leaf.keyAt(leaf.placeOfRow(row));
+  };
+
+  #leafOf(row: number): KeyLeaf {
+    return this.#leavesById[this.#rows.leafOf(row)]!;
+  }
+
+  /** The last leaf whose bound is not greater than the key. */
+  #locate(key: string): number {
+    const bounds = this.#bounds;
+    const recent = this.#recent;
+    let low = 0;
+    let high = bounds.length - 1;
+    if (bounds[recent]! <= key && (recent === high || key < bounds[recent + 1]!)) return recent;
+    while (low < high) {
+      const middle = (low + high + 1) >> 1;
+      if (bounds[middle]! <= key) low = middle;
+      else high = middle - 1;
+    }
+    this.#recent = low;
+    return low;
+  }
+
+  /** Ascending inserts at the very end leave full leaves behind; others split in the middle. */
+  #split(at: number, inserted: number): void {
+    const leaf = this.#leaves[at]!;
+    const isAscending = at === this.#leaves.length - 1 && inserted === leaf.size - 1;
+    const next = new KeyLeaf(this.#freeIds.pop() ?? this.#leavesById.length);
+    leaf.split(isAscending ? inserted : leaf.size >> 1, next);
+    for (let place = 0; place < next.size; place++) this.#rows.setLeaf(next.rowAt(place), next.id);
+    next.writtenAt = leaf.writtenAt;
+    next.live = this.#countLive(next, 0, next.size, leaf.writtenAt);
+    leaf.live -= next.live;
+    const first = next.keyAt(0);
+    this.#leavesById[next.id] = next;
+    this.#leaves.splice(at + 1, 0, next);
+    this.#bounds.splice(at + 1, 0, headOf(first, sharedLength(first, leaf.keyAt(leaf.size - 1)) + 1));
   }
 }

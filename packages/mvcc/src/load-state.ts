@@ -67,8 +67,8 @@ export async function loadState(disk: OrderedStore, parts: StateParts): Promise<
   }
   // After all records, since only the newest version of a key counts for its lease.
   if (leases.size > 0) {
-    index.visit({ start: "", end: undefined, single: false }, (key, history) => {
-      if (history.lease !== 0n) leases.find(history.lease)?.keys.add(key);
+    index.visit({ start: "", end: undefined, single: false }, (history) => {
+      if (history.lease !== 0n) leases.find(history.lease)?.keys.add(history.key);
       return true;
     });
   }

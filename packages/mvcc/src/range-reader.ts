@@ -49,7 +49,7 @@ export function readRange(
   // limit.
   const all: KeyValue[] | undefined = isDirect(request) ? undefined : [];
   let count = 0;
-  store.index.visit(range, (_key, history) => {
+  store.index.visit(range, (history) => {
     const place = history.at(revision);
     if (!place) return true;
     isCut = isEnough;

@@ -5,14 +5,21 @@
  *   txn 7: put a, delete b; put 8: c   ->   [7.0 a] [7.1 b†] [8.0 c]
  */
 import type { KeyHistory } from "./key-history.ts";
+import type { KeyIndex } from "./key-index.ts";
 
 const CHUNK = 1_024;
 
 interface Chunk {
-  readonly mains: number[];
+  size: number;
+  readonly mains: Float64Array;
   /** sub * 2 + (1 for a tombstone). */
-  readonly codes: number[];
-  readonly histories: KeyHistory[];
+  readonly codes: Uint32Array;
+  /** Safety: a key keeps its row while it has a write that is not compacted, and no walk begins below. */
+  readonly rows: Uint32Array;
+}
+
+function lastMain({ mains, size }: Chunk): number {
+  return mains[size - 1]!;
 }
 
 /** Called for each write; false ends the walk before the next one. */
@@ -20,27 +27,38 @@ export type LogVisitor = (main: number, sub: number, tombstone: boolean, history
 
 /** Appended by every write, trimmed by compactions; searched by halves. */
 export class RevisionLog {
+  readonly #index: KeyIndex;
   #chunks: Chunk[] = [];
+
+  constructor(index: KeyIndex) {
+    this.#index = index;
+  }
 
   append(main: number, sub: number, tombstone: boolean, history: KeyHistory): void {
     let last = this.#chunks.at(-1);
-    if (!last || last.mains.length >= CHUNK) {
-      last = { mains: [], codes: [], histories: [] };
+    if (!last || last.size === CHUNK) {
+      last = {
+        size: 0,
+        mains: new Float64Array(CHUNK),
+        codes: new Uint32Array(CHUNK),
+        rows: new Uint32Array(CHUNK),
+      };
       this.#chunks.push(last);
     }
-    last.mains.push(main);
-    last.codes.push(sub * 2 + (tombstone ? 1 : 0));
-    last.histories.push(history);
+    last.mains[last.size] = main;
+    last.codes[last.size] = sub * 2 + (tombstone ? 1 : 0);
+    last.rows[last.size++] = history.row;
   }
 
   /** Visits writes from revision `from` on, in order, until the visitor answers false. */
   walk(from: number, visit: LogVisitor): void {
     const first = this.#chunkOf(from);
     for (let at = first; at < this.#chunks.length; at++) {
-      const { mains, codes, histories } = this.#chunks[at]!;
-      for (let place = at === first ? lowerBound(mains, from) : 0; place < mains.length; place++) {
+      const chunk = this.#chunks[at]!;
+      const { mains, codes, rows } = chunk;
+      for (let place = at === first ? lowerBound(chunk, from) : 0; place < chunk.size; place++) {
         const code = codes[place]!;
-        if (!visit(mains[place]!, code >> 1, (code & 1) === 1, histories[place]!)) return;
+        if (!visit(mains[place]!, code >> 1, (code & 1) === 1, this.#index.historyOf(rows[place]!))) return;
       }
     }
   }
@@ -48,7 +66,7 @@ export class RevisionLog {
   /** Forgets the chunks that lie wholly below `revision`. */
   trim(revision: number): void {
     let drop = 0;
-    while (drop < this.#chunks.length && this.#chunks[drop]!.mains.at(-1)! < revision) drop++;
+    while (drop < this.#chunks.length && lastMain(this.#chunks[drop]!) < revision) drop++;
     if (drop > 0) this.#chunks = this.#chunks.slice(drop);
   }
 
@@ -58,16 +76,16 @@ export class RevisionLog {
     let high = this.#chunks.length;
     while (low < high) {
       const middle = (low + high) >> 1;
-      if (this.#chunks[middle]!.mains.at(-1)! < from) low = middle + 1;
+      if (lastMain(this.#chunks[middle]!) < from) low = middle + 1;
       else high = middle;
     }
     return low;
   }
 }
 
-function lowerBound(mains: readonly number[], from: number): number {
+function lowerBound({ mains, size }: Chunk, from: number): number {
   let low = 0;
-  let high = mains.length;
+  let high = size;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (mains[middle]! < from) low = middle + 1;

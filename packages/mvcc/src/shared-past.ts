@@ -65,7 +65,8 @@ export class SharedPast implements StorePast {
       this.#taken.push(range);
     }
     if (this.#earlier) this.#earlier.#take(this.#origin, range);
-    this.#origin.index.visit(range, (key, history) => {
+    this.#origin.index.visit(range, (history) => {
+      const { key } = history;
       if (index.find(key)) return true;
       history.readable(0, this.revision, (main, sub) => {
         const header = decodeHeader(this.recordAt(main, sub));

@@ -1,5 +1,5 @@
 /**
- * A sorted map of strings in chunks: the order that ranges walk. Keys are byte strings held as latin1 text,
+ * A sorted map of strings in chunks: the ordered store in memory. Keys are byte strings held as latin1 text,
  * one character a byte, so that JavaScript's comparison of strings is etcd's comparison of bytes and a Map
  * can hold them.
  *
@@ -15,21 +15,12 @@ const CHUNK_MAX = 512;
 interface Chunk<Value> {
   readonly keys: string[];
   readonly values: Value[];
-  /** The sum of the values' weights, and the greatest stamp since the chunk was made. */
-  weight: number;
-  stamp: number;
 }
 
-/** Sorted by key, with point lookups in constant time, and sums over ranges that skip whole chunks. */
+/** Sorted by key, with point lookups in constant time. */
 export class SortedMap<Value> {
   readonly #byKey = new Map<string, Value>();
   readonly #chunks: Chunk<Value>[] = [];
-  readonly #weightOf: (value: Value) => number;
-
-  /** Values weigh what the function says when they are added; `reweigh` tells of changes. */
-  constructor(weightOf: (value: Value) => number = () => 0) {
-    this.#weightOf = weightOf;
-  }
 
   get size(): number {
     return this.#byKey.size;
@@ -44,15 +35,13 @@ export class SortedMap<Value> {
     const isNew = !this.#byKey.has(key);
     this.#byKey.set(key, value);
     if (this.#chunks.length === 0) {
-      this.#chunks.push({ keys: [key], values: [value], weight: this.#weightOf(value), stamp: 0 });
+      this.#chunks.push({ keys: [key], values: [value] });
       return;
     }
     const at = chunkOf(this.#chunks, key);
     const chunk = this.#chunks[at]!;
     const place = lowerBound(chunk.keys, key);
-    chunk.weight += this.#weightOf(value);
     if (!isNew) {
-      chunk.weight -= this.#weightOf(chunk.values[place]!);
       chunk.values[place] = value;
       return;
     }
@@ -74,7 +63,6 @@ export class SortedMap<Value> {
     const chunk = this.#chunks[at]!;
     const { keys, values } = chunk;
     const place = lowerBound(keys, key);
-    chunk.weight -= this.#weightOf(values[place]!);
     keys.splice(place, 1);
     values.splice(place, 1);
     if (keys.length === 0) this.#chunks.splice(at, 1);
@@ -100,46 +88,13 @@ export class SortedMap<Value> {
     }
   }
 
-  /** Notes that the weight of a key's value has changed by `difference`, at a stamp. */
-  reweigh(key: string, difference: number, stamp: number): void {
-    const chunk = this.#chunks[chunkOf(this.#chunks, key)]!;
-    chunk.weight += difference;
-    if (stamp > chunk.stamp) chunk.stamp = stamp;
-  }
-
-  /**
-   * The weight of the keys of [start, end) as of `stamp`: whole chunks that no later stamp has touched count
-   * by their sum, the keys of others by what `weigh` says of each.
-   */
-  weight(start: string, end: string | undefined, stamp: number, weigh: (value: Value) => number): number {
-    if (this.#chunks.length === 0) return 0;
-    let sum = 0;
-    const first = chunkOf(this.#chunks, start);
-    for (let at = first; at < this.#chunks.length; at++) {
-      const { keys, values, weight, stamp: touched } = this.#chunks[at]!;
-      const inside = end === undefined || keys[keys.length - 1]! < end;
-      const from = at === first ? lowerBound(keys, start) : 0;
-      if (inside && from === 0 && touched <= stamp) {
-        sum += weight;
-        continue;
-      }
-      for (let place = from; place < keys.length; place++) {
-        if (!inside && keys[place]! >= end!) return sum;
-        sum += weigh(values[place]!);
-      }
-    }
-    return sum;
-  }
-
   /** Ascending inserts at the very end leave full chunks behind; others split in the middle. */
   #split(at: number, place: number): void {
     const chunk = this.#chunks[at]!;
-    const { keys, values, stamp } = chunk;
+    const { keys, values } = chunk;
     const isAscending = at === this.#chunks.length - 1 && place === keys.length - 1;
     const cut = isAscending ? CHUNK_MAX : keys.length >> 1;
-    const next = { keys: keys.splice(cut), values: values.splice(cut), weight: 0, stamp };
-    for (const value of next.values) next.weight += this.#weightOf(value);
-    chunk.weight -= next.weight;
+    const next = { keys: keys.splice(cut), values: values.splice(cut) };
     this.#chunks.splice(at + 1, 0, next);
   }
 }

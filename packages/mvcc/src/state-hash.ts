@@ -14,7 +14,7 @@ export interface KvHash {
 }
 
 /** Bound: records and bytes hashed in one step. */
-const STEP_RECORDS = 500;
+const STEP_RECORDS = 200;
 const STEP_BYTES = 2 ** 20;
 
 /** "key" */
@@ -52,9 +52,9 @@ export class HashWalk {
     let records = 0;
     let bytes = 0;
     let isDone = true;
-    this.#store.index.visit({ start: this.#cursor, end: undefined, single: false }, (key, history) => {
+    this.#store.index.visit({ start: this.#cursor, end: undefined, single: false }, (history) => {
       if (records >= STEP_RECORDS || bytes >= STEP_BYTES) {
-        this.#cursor = key;
+        this.#cursor = history.key;
         isDone = false;
         return false;
       }

@@ -89,7 +89,7 @@ export class Store {
   readonly permission: CommandPermission;
   readonly watches: WatchHub;
   readonly records: RevisionRecords;
-  readonly #history = new RevisionLog();
+  readonly #history = new RevisionLog(this.index);
   readonly #disk: OrderedStore;
   readonly #options: StoreOptions;
   readonly #compaction: Compaction;

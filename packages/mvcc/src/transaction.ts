@@ -69,7 +69,7 @@ export class Transaction {
   deleteKeys(keys: readonly string[]): void {
     for (const key of keys) {
       const history = this.#store.index.find(key);
-      if (history?.isLive) this.#deleteKey(key, history);
+      if (history?.isLive) this.#deleteKey(history);
     }
   }
 
@@ -160,17 +160,18 @@ export class Transaction {
   }
 
   #deleteRange(request: DeleteRangeRequest): DeleteRangeResponse {
-    const doomed: [string, KeyHistory][] = [];
-    this.#store.index.visit(textRange(request.key, request.rangeEnd), (key, history) => {
-      if (history.isLive) doomed.push([key, history]);
+    const doomed: KeyHistory[] = [];
+    this.#store.index.visit(textRange(request.key, request.rangeEnd), (history) => {
+      if (history.isLive) doomed.push(history);
       return true;
     });
-    const prevKvs = request.prevKv ? doomed.map(([, history]) => this.#current(history)) : [];
-    for (const [key, history] of doomed) this.#deleteKey(key, history);
+    const prevKvs = request.prevKv ? doomed.map((history) => this.#current(history)) : [];
+    for (const history of doomed) this.#deleteKey(history);
     return { header: this.#header(), deleted: doomed.length, prevKvs };
   }
 
-  #deleteKey(key: string, history: KeyHistory): void {
+  #deleteKey(history: KeyHistory): void {
+    const { key } = history;
     const sub = this.changes.length;
     const bytes = bytesOf(key);
     const kv: KeyValue = {
@@ -208,7 +209,7 @@ export class Transaction {
     const range = textRange(compare.key, compare.rangeEnd);
     let found = false;
     let holds = true;
-    this.#store.index.visit(range, (_key, history) => {
+    this.#store.index.visit(range, (history) => {
       if (!history.isLive) return true;
       found = true;
       holds = this.#keyHolds(compare, history);

@@ -105,8 +105,8 @@ export async function dropRevivedKeys(
   if (log.hasDamage || [...store.alarms].some((alarm) => alarm.startsWith("corrupt/"))) return [];
   const names: string[] = [];
   const writes: StoreWrite[] = [];
-  store.index.visit({ start: "", end: undefined, single: false }, (key, history) => {
-    const { newestMain } = history;
+  store.index.visit({ start: "", end: undefined, single: false }, (history) => {
+    const { key, newestMain } = history;
     if (!history.isLive || newestMain >= store.compactRevision || !log.isDeleted(key, newestMain))
       return true;
     names.push(Buffer.from(key, "latin1").toString());

@@ -1,0 +1,85 @@
+/**
+ * What the index knows of each key, as rows of numbers in pages outside the heap: an object a key would fill
+ * the heap at some ten million keys, and the collector's pauses would grow with them. A key keeps its row
+ * for as long as it has any history; then the row is given to another.
+ */
+
+const PAGE_BITS = 10;
+const PAGE_ROWS = 1 << PAGE_BITS;
+
+/** Of a row's number, its place in its page. */
+export function placeOf(row: number): number {
+  return row & (PAGE_ROWS - 1);
+}
+
+/** The columns of so many rows; `KeyHistory` says what they mean. */
+export class RowPage {
+  readonly createRevisions = new Float64Array(PAGE_ROWS);
+  readonly versions = new Float64Array(PAGE_ROWS);
+  readonly mains = new Float64Array(PAGE_ROWS);
+  readonly codes = new Uint32Array(PAGE_ROWS);
+  /** The leaf that has the key's bytes; of a free row, the next free one. */
+  readonly leaves = new Int32Array(PAGE_ROWS);
+  /** These two are made when a row first needs them: most keys have one revision and no lease. */
+  #leases: BigUint64Array | undefined;
+  #older: Map<number, number[]> | undefined;
+
+  lease(place: number): bigint {
+    return this.#leases ? this.#leases[place]! : 0n;
+  }
+
+  setLease(place: number, lease: bigint): void {
+    if (lease !== 0n) this.#leases ??= new BigUint64Array(PAGE_ROWS);
+    if (this.#leases) this.#leases[place] = lease;
+  }
+
+  older(place: number): number[] | undefined {
+    return this.#older?.get(place);
+  }
+
+  setOlder(place: number, older: number[] | undefined): void {
+    this.#older ??= new Map();
+    if (older) this.#older.set(place, older);
+    else this.#older.delete(place);
+  }
+}
+
+/** Gives rows out and takes them back. Bound: 32 bytes for each of the most keys there were at a time. */
+export class KeyRows {
+  readonly #pages: RowPage[] = [];
+  #made = 0;
+  #firstFree = -1;
+  /** Rows in use. */
+  size = 0;
+
+  pageOf(row: number): RowPage {
+    return this.#pages[row >>> PAGE_BITS]!;
+  }
+
+  /** A row with an empty history. */
+  take(): number {
+    this.size++;
+    const free = this.#firstFree;
+    if (free >= 0) {
+      this.#firstFree = this.leafOf(free);
+      return free;
+    }
+    if (placeOf(this.#made) === 0) this.#pages.push(new RowPage());
+    return this.#made++;
+  }
+
+  /** The row's history must be empty. */
+  giveBack(row: number): void {
+    this.size--;
+    this.setLeaf(row, this.#firstFree);
+    this.#firstFree = row;
+  }
+
+  leafOf(row: number): number {
+    return this.pageOf(row).leaves[placeOf(row)]!;
+  }
+
+  setLeaf(row: number, leaf: number): void {
+    this.pageOf(row).leaves[placeOf(row)] = leaf;
+  }
+}
