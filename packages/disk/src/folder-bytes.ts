@@ -2,12 +2,16 @@
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 
+/** A large state has thousands, and each answer waits a turn. Bound: what the log queues behind. */
+const FILES_AT_ONCE = 128;
+
 /** The sum of the sizes of the files directly in `folder`; 0 where there is none. */
 export async function folderBytes(folder: string): Promise<number> {
   let bytes = 0;
-  for (const name of await readdir(folder).catch(() => [])) {
-    const entry = await stat(join(folder, name)).catch(() => undefined);
-    if (entry?.isFile()) bytes += entry.size;
+  const names = await readdir(folder).catch(() => []);
+  for (let at = 0; at < names.length; at += FILES_AT_ONCE) {
+    const asked = names.slice(at, at + FILES_AT_ONCE).map((name) => stat(join(folder, name)).catch(() => {}));
+    for (const entry of await Promise.all(asked)) if (entry?.isFile()) bytes += entry.size;
   }
   return bytes;
 }

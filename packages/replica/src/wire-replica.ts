@@ -122,7 +122,7 @@ export function wireReplica(
     },
   );
   const membership = () => applier.state.membership;
-  const background = new BackgroundWork(applier, clock, options.progressNotifyMs);
+  const background = new BackgroundWork(applier, clock, wake, options.progressNotifyMs);
   const writer = new LogWriter(options.log, now, {
     persisted: (entries, messages) => guard(() => loop.persisted(entries, messages)),
     failed,
@@ -238,6 +238,7 @@ export function wireReplica(
     log: raftLog,
     writer,
     snapshots,
+    stateBytes: () => applier.state.store.valueBytes,
     isShort: () => upkeep.isShortOfSpace,
   });
 

@@ -34,7 +34,13 @@ async function open() {
   writer.write({ entries, mustSync: true, afterPersist: [] });
   const snapshots = { isInstalling: false, neededFrom: () => undefined };
   const options = { entriesMax: 5, entriesKept: 2, bytesMax: 1 << 20 };
-  const trimmer = new LogTrimmer(options, { log, writer, snapshots, isShort: () => false });
+  const trimmer = new LogTrimmer(options, {
+    log,
+    writer,
+    snapshots,
+    isShort: () => false,
+    stateBytes: () => 0,
+  });
   const reopened = async () => {
     await writer.drained();
     await durable.close();

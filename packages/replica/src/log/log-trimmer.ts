@@ -31,8 +31,12 @@ export const DEFAULT_TRIM: LogTrimmerOptions = {
   bytesMax: 32 * 1024 * 1024,
 };
 
-/** Bound: so many times `bytesMax` may be held for a snapshot on its way. */
+/**
+ * Bound: so many times `bytesMax` may be held for a member that gets a snapshot, and this share of the state
+ * more: the larger that is, the more is written while it is on its way.
+ */
 const HELD_TIMES = 6;
+const HELD_STATE_SHARE = 1 / 16;
 
 /** Of `bytesMax`, where the disk is nearly full: slow followers then get a snapshot. */
 const SHORT_SHARE = 1 / 8;
@@ -44,9 +48,10 @@ export interface TrimmedLog {
   readonly snapshots: {
     /** The log is being replaced by a snapshot; the applied index may be that of the snapshot already. */
     readonly isInstalling: boolean;
-    /** Entries behind this one are needed by a snapshot on its way; undefined where none is. */
-    neededFrom(): number | undefined;
+    /** Entries behind this one are needed by a member that gets a snapshot; undefined where none is. */
+    neededFrom(keptFrom: number): number | undefined;
   };
+  readonly stateBytes: () => number;
   /** Whether the disk is nearly full. */
   readonly isShort: () => boolean;
 }
@@ -84,14 +89,15 @@ export class LogTrimmer {
 
   #indexFor(appliedIndex: number): number | undefined {
     const { entriesMax, entriesKept } = this.#options;
-    const { log, snapshots, isShort } = this.#trimmed;
+    const { log, snapshots, isShort, stateBytes } = this.#trimmed;
     const bytesMax = this.#options.bytesMax * (isShort() ? SHORT_SHARE : 1);
     const applied = appliedIndex - log.firstIndex() + 1;
     const overBytes = log.bytes > bytesMax;
     if (applied <= 1 || (applied <= entriesMax && !overBytes)) return undefined;
-    // A snapshot on its way holds the trim back, but not for ever: the follower then needs another.
-    const needed = log.bytes < bytesMax * HELD_TIMES ? snapshots.neededFrom() : undefined;
     const kept = overBytes ? Math.min(entriesKept, applied >> 1) : entriesKept;
+    // A snapshot on its way holds the trim back, but not for ever: the follower then needs another.
+    const heldMax = bytesMax * HELD_TIMES + (isShort() ? 0 : stateBytes() * HELD_STATE_SHARE);
+    const needed = log.bytes < heldMax ? snapshots.neededFrom(appliedIndex - kept) : undefined;
     const index = Math.min(needed ?? appliedIndex, appliedIndex - kept);
     return index < log.firstIndex() ? undefined : index;
   }

@@ -42,13 +42,16 @@ export class SnapshotExchange {
   readonly #sender: SnapshotSender;
   readonly #receiver: SnapshotReceiver;
   readonly #installer: SnapshotInstaller;
+  /** The index of the snapshot that has arrived at a member, until that has caught up. */
+  readonly #catchingUp = new Map<MemberId, number>();
 
   constructor(options: SnapshotExchangeOptions) {
     const { raft, raftLog, guard, wake, note } = options;
     this.#options = options;
     this.#sender = new SnapshotSender(options.transport, {
       began: (to) => options.counts.snapshotsSent.began(to),
-      finished: (to, ok, ms) => {
+      finished: (to, ok, ms, index) => {
+        if (ok) this.#catchingUp.set(to, index);
         options.counts.snapshotsSent.ended(to, ok, ms);
         raft.reportSnapshot(to, ok);
         wake();
@@ -80,9 +83,21 @@ export class SnapshotExchange {
     return this.#installer.isBusy;
   }
 
-  /** Entries behind this index are needed by a snapshot on its way to a member; undefined where none is. */
-  neededFrom(): number | undefined {
-    return this.#sender.oldestIndex();
+  /**
+   * Entries behind this index are needed by a member that gets a snapshot, or fetches what was written while
+   * it got one: without them it would need the next snapshot at once. Undefined where there is no such
+   * member. One that has reached `keptFrom`, behind which entries stay anyway, has caught up.
+   */
+  neededFrom(keptFrom: number): number | undefined {
+    const { raft, transport } = this.#options;
+    let oldest = this.#sender.oldestIndex();
+    for (const [member, start] of this.#catchingUp) {
+      const match = raft.status().progress.get(member)?.match;
+      if (match === undefined || match >= keptFrom || !transport.isConnected(member))
+        this.#catchingUp.delete(member);
+      else oldest = Math.min(oldest ?? keptFrom, Math.max(start, match));
+    }
+    return oldest;
   }
 
   /** Sends the state that raft's `snap` message asks for. */

@@ -11,8 +11,8 @@ import { encodeState } from "./snapshot-codec.ts";
 /** What becomes of the transfers. */
 export interface SnapshotSenderHandlers {
   began(to: MemberId): void;
-  /** The transfer ended after `ms`; raft goes on from there, or tries again. */
-  finished(to: MemberId, ok: boolean, ms: number): void;
+  /** The transfer of the state at `index` ended after `ms`; raft goes on from there, or tries again. */
+  finished(to: MemberId, ok: boolean, ms: number, index: number): void;
   note(line: string): void;
   now(): number;
 }
@@ -50,7 +50,7 @@ export class SnapshotSender {
     const finish = (ok: boolean, outcome: string): void => {
       this.#active.delete(to);
       this.#handlers.note(`the snapshot for member ${to.toString(16)} ${outcome}`);
-      this.#handlers.finished(to, ok, this.#handlers.now() - begun);
+      this.#handlers.finished(to, ok, this.#handlers.now() - begun, index);
     };
     const history = state.store.freeze();
     this.#transport

@@ -7,7 +7,11 @@ import type { Applier } from "../state/applier.ts";
 import { CompactionTimes } from "./compaction-times.ts";
 
 /** Compacted history is dropped so many keys at a time. */
-const COMPACTION_KEYS = 500;
+const COMPACTION_KEYS = 32;
+/** Bound: how long a slice of it may take. Each record that goes is read, perhaps from a cold disk. */
+const COMPACTION_MS = 2;
+/** Bound: steps after which it waits until the ordered store has taken their deletions. */
+const UNWRITTEN_STEPS_MAX = 64;
 /** About as often as etcd does. */
 const PROGRESS_NOTIFY_MS = 600_000;
 
@@ -16,13 +20,18 @@ export class BackgroundWork {
   readonly compactions: CompactionTimes;
   readonly #applier: Applier;
   readonly #notifyMs: number;
+  readonly #clock: Clock;
+  readonly #wake: () => void;
+  #unwrittenSteps = 0;
   #notifyAt: number;
   #compactionWaiters: (() => void)[] = [];
 
   /** `notifyMs`: time between two notices; about etcd's where absent. */
-  constructor(applier: Applier, clock: Clock, notifyMs: number = PROGRESS_NOTIFY_MS) {
+  constructor(applier: Applier, clock: Clock, wake: () => void, notifyMs: number = PROGRESS_NOTIFY_MS) {
     this.#applier = applier;
     this.#notifyMs = notifyMs;
+    this.#clock = clock;
+    this.#wake = wake;
     this.#notifyAt = clock.now() + notifyMs;
     this.compactions = new CompactionTimes(clock);
   }
@@ -30,17 +39,14 @@ export class BackgroundWork {
   /** Whether another `pump` is due. */
   get hasWork(): boolean {
     const { store } = this.#applier.state;
-    return store.isCompacting || store.watches.hasBacklog;
+    return this.#canCompact || store.watches.hasBacklog;
   }
 
   /** Does a slice. */
   pump(): void {
     const { store } = this.#applier.state;
     if (store.watches.hasBacklog) store.watches.pump();
-    if (store.isCompacting) {
-      this.compactions.measure(() => store.pumpCompaction(COMPACTION_KEYS));
-      this.#applier.writeBatch();
-    }
+    if (this.#canCompact) this.#compact();
     if (!store.isCompacting) this.close();
   }
 
@@ -62,5 +68,30 @@ export class BackgroundWork {
   close(): void {
     if (this.#compactionWaiters.length === 0) return;
     for (const resolve of this.#compactionWaiters.splice(0)) resolve();
+  }
+
+  get #canCompact(): boolean {
+    return this.#applier.state.store.isCompacting && this.#unwrittenSteps < UNWRITTEN_STEPS_MAX;
+  }
+
+  #compact(): void {
+    const { store, disk } = this.#applier.state;
+    const end = this.#clock.now() + COMPACTION_MS;
+    this.compactions.measure(() => {
+      do {
+        store.pumpCompaction(COMPACTION_KEYS);
+        this.#unwrittenSteps++;
+      } while (this.#canCompact && this.#clock.now() < end);
+      return store.isCompacting;
+    });
+    this.#applier.writeBatch();
+    if (this.#unwrittenSteps < UNWRITTEN_STEPS_MAX) return;
+    const goOn = (): void => {
+      this.#unwrittenSteps = 0;
+      this.#wake();
+    };
+    // A write that fails stops the member through the applier.
+    this.#applier.writeStaged();
+    disk.write([]).then(goOn, goOn);
   }
 }
