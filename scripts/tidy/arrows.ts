@@ -14,7 +14,7 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
   cel: ["base", "object"],
   schema: ["object", "base", "cel"],
   flow: ["base"],
-  http2: [],
+  http2: ["base"],
   streams: [],
   page: [],
   nodes: ["base", "object", "streams", "controllers"],

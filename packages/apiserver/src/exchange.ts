@@ -27,8 +27,12 @@ const CALLS_MAX = 100;
 /** What took less is noted only of requests that are followed. */
 const NOTED_MS = 1;
 
+let made = 0;
+
 /** A request with its answer: made when the request comes, done when the answer is out or the client gone. */
 export class Exchange extends StageTimes {
+  /** Tells it from all others of this process. */
+  readonly serial = made++;
   readonly request: RequestStream;
   readonly method: string;
   readonly headers: IncomingHttpHeaders;

@@ -6,5 +6,6 @@ export * from "./crc32c.ts";
 export * from "./distribution.ts";
 export * from "./key-search.ts";
 export * from "./log.ts";
+export * from "./passing-map.ts";
 export * from "./random.ts";
 export * from "./safe-integer.ts";

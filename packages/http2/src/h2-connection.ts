@@ -6,7 +6,9 @@
  * Bound: what the client sends ahead (windows), headers, streams at a time, control frames a time, and
  * bytes that wait for a client that does not read.
  */
+
 import type { Socket } from "node:net";
+import { PassingMap } from "@quorate/base";
 import { FloodGuard, type FloodLimit } from "./flood-guard.ts";
 import {
   ConnectionError,
@@ -74,7 +76,7 @@ export class H2Connection implements FrameSink, WatchedConnection {
   readonly #out: Outbox;
   readonly #sender: Sender;
   readonly #window: ReceiveWindow;
-  readonly #streams = new Map<number, H2Stream>();
+  readonly #streams = new PassingMap<H2Stream>();
   readonly #unfinished: UnfinishedRequests;
   /** The last stream that the client has begun. */
   #lastStream = 0;

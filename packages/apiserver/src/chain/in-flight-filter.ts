@@ -3,7 +3,7 @@
  * deadline has passed, and tells when all are done. One sweep looks at all deadlines, so that a request needs
  * no timer.
  */
-import type { Clock, Timer } from "@quorate/base";
+import { type Clock, PassingMap, type Timer } from "@quorate/base";
 import { serviceUnavailable, timeout } from "@quorate/object";
 import type { Exchange } from "../exchange.ts";
 import { sendStatus } from "../response/send-status.ts";
@@ -16,7 +16,7 @@ const SWEEP_MS = 100;
 export class InFlightFilter implements Filter {
   readonly name = "in-flight";
   readonly #clock: Clock;
-  readonly #exchanges = new Set<Exchange>();
+  readonly #exchanges = new PassingMap<Exchange>();
   #sweep: Timer | undefined;
   #isDraining = false;
   #whenIdle: (() => void) | undefined;
@@ -30,7 +30,7 @@ export class InFlightFilter implements Filter {
   }
 
   apply(exchange: Exchange): void {
-    this.#exchanges.add(exchange);
+    this.#exchanges.set(exchange.serial, exchange);
     if (this.#isDraining && !isHealthPath(exchange.path)) {
       const refusal = serviceUnavailable("apiserver is shutting down");
       refusal.status.details = { retryAfterSeconds: 1 };
@@ -40,7 +40,7 @@ export class InFlightFilter implements Filter {
   }
 
   finish(exchange: Exchange): void {
-    this.#exchanges.delete(exchange);
+    this.#exchanges.delete(exchange.serial);
     if (this.#exchanges.size === 0) this.#whenIdle?.();
   }
 
@@ -55,18 +55,18 @@ export class InFlightFilter implements Filter {
 
   /** Ends tunnels and logs that are followed, which would go on for ever. */
   endTunnels(): void {
-    for (const exchange of this.#exchanges) exchange.endWell?.();
+    for (const exchange of this.#exchanges.values()) exchange.endWell?.();
   }
 
   /** Ends whatever is still there. */
   abortAll(): void {
-    for (const exchange of this.#exchanges) exchange.abort();
+    for (const exchange of this.#exchanges.values()) exchange.abort();
   }
 
   readonly #onSweep = (): void => {
     this.#sweep = undefined;
     const now = this.#clock.now();
-    for (const exchange of this.#exchanges) if (now >= exchange.deadlineAt) expire(exchange);
+    for (const exchange of this.#exchanges.values()) if (now >= exchange.deadlineAt) expire(exchange);
     if (this.#exchanges.size > 0) this.#sweep = this.#clock.setTimer(SWEEP_MS, this.#onSweep);
   };
 }

@@ -3,7 +3,7 @@
  * the carrier closes, calls under way fail with UNAVAILABLE (a write may or may not have happened) and
  * watches end so.
  */
-import { CodedError } from "@quorate/base";
+import { CodedError, PassingMap } from "@quorate/base";
 import type {
   CallOptions,
   CompactRequest,
@@ -80,7 +80,7 @@ function readLeases(r: ByteReader): readonly LeaseId[] {
 export class PortKv implements Kv {
   readonly #carrier: FrameCarrier;
   readonly #outbox: FrameOutbox;
-  readonly #calls = new Map<number, PendingCall>();
+  readonly #calls = new PassingMap<PendingCall>();
   readonly #watches = new Map<number, WatchSink>();
   #nextId = 1;
   #closed: CodedError<KvErrorCode> | undefined;

@@ -1,0 +1,42 @@
+/**
+ * A map for values that come and go by the thousand: requests under way. A `Map` that is added to and deleted
+ * from replaces its table every few dozen entries, and a table that it has left behind in the old generation
+ * holds its values until the next full collection: each request would be promoted, with its buffers. Here
+ * such a table holds emptied boxes.
+ */
+export class PassingMap<Value> {
+  readonly #boxes = new Map<number, { value: Value | undefined }>();
+
+  get size(): number {
+    return this.#boxes.size;
+  }
+
+  has(id: number): boolean {
+    return this.#boxes.has(id);
+  }
+
+  get(id: number): Value | undefined {
+    return this.#boxes.get(id)?.value;
+  }
+
+  set(id: number, value: Value): void {
+    this.#boxes.set(id, { value });
+  }
+
+  /** False where there was none. */
+  delete(id: number): boolean {
+    const box = this.#boxes.get(id);
+    if (box === undefined) return false;
+    box.value = undefined;
+    return this.#boxes.delete(id);
+  }
+
+  clear(): void {
+    this.#boxes.clear();
+  }
+
+  /** In the order in which they came; the map may be changed meanwhile. */
+  *values(): IterableIterator<Value> {
+    for (const { value } of this.#boxes.values()) yield value as Value;
+  }
+}
