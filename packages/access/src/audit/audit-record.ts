@@ -3,11 +3,19 @@
  * an event is written at each stage that the policy wants. Bodies are kept as JSON text, and only where the
  * level asks for them: nothing above the level is ever held here.
  */
+
 import type { Clock } from "@quorate/base";
-import { formatMicroTime, goJson, type KubernetesObject, type Status } from "@quorate/object";
+import {
+  formatMicroTime,
+  goJson,
+  type KubernetesObject,
+  type ObjectMeta,
+  type Status,
+} from "@quorate/object";
 import { type UserInfo, userInfoJson } from "../authentication/user-info.ts";
 import type { AccessAttributes } from "../authorization/authorizer.ts";
 import type { AuditRule, AuditStage } from "./audit-policy.ts";
+import { quoted, quotedWord } from "./quoted.ts";
 
 /** Where events go: one line of JSON each, without its line end. */
 export interface AuditSink {
@@ -26,6 +34,10 @@ export interface AuditedRequest {
   readonly receivedAtMs: number;
 }
 
+/** What a body says of its object. */
+type NamedObject = Pick<ObjectMeta, "name" | "namespace" | "uid" | "resourceVersion">;
+
+const UNNAMED: NamedObject = {};
 /** Requests that took longer say how long. */
 const SLOW_MS = 500;
 /** Bound: annotations of one event, as those of admission may be many. */
@@ -37,12 +49,19 @@ export class AuditRecord {
   readonly #sink: AuditSink;
   readonly #clock: Clock;
   readonly #request: AuditedRequest;
-  readonly #annotations: Record<string, string> = {};
-  readonly #object: Record<string, string> = {};
-  #annotationCount = 0;
+  readonly #annotationKeys: string[] = [];
+  /** Members of a JSON object. */
+  #annotations = "";
+  #object: NamedObject = UNNAMED;
+  /** Parts that its events have in common, made for the first. */
+  #head: string | undefined;
+  #asked: string | undefined;
+  #objectRef: string | undefined;
+  #received: string | undefined;
+  #code: number | undefined;
   #impersonated: UserInfo | undefined;
   #constraint = "";
-  #status: Partial<Status> | undefined;
+  #status: Status | undefined;
   #requestObject: string | undefined;
   #responseObject: string | undefined;
 
@@ -66,23 +85,24 @@ export class AuditRecord {
    */
   annotate(key: string, value: string, level?: "Request"): void {
     if (level === "Request" && !this.wantsRequest) return;
-    if (key in this.#annotations || this.#annotationCount >= ANNOTATIONS_MAX) return;
-    this.#annotationCount++;
-    this.#annotations[key] = value;
+    const keys = this.#annotationKeys;
+    if (keys.length >= ANNOTATIONS_MAX || keys.includes(key)) return;
+    this.#annotations += `${keys.length === 0 ? "" : ","}${quotedWord(key)}:${quotedWord(value)}`;
+    keys.push(key);
   }
 
   /** `constraint` is the kind of permission that allowed it; "" for the general one. */
   impersonated(user: UserInfo, constraint = ""): void {
     this.#impersonated = user;
     this.#constraint = constraint;
+    this.#asked = undefined;
   }
 
   /** The decoded body of a write: it may name what the path doesn't. */
   sent(object: KubernetesObject): void {
     const { name, namespace, uid, resourceVersion } = object.metadata;
-    for (const [key, value] of Object.entries({ name, namespace, uid, resourceVersion })) {
-      if (value) this.#object[key] = value;
-    }
+    this.#object = { name, namespace, uid, resourceVersion };
+    this.#objectRef = undefined;
     if (this.wantsRequest) this.#requestObject = this.#jsonOf(object);
   }
 
@@ -104,12 +124,13 @@ export class AuditRecord {
   /** A Status as the answer. */
   answeredStatus(status: Status): void {
     this.#status = status;
+    this.#code = status.code;
     if (this.wantsResponse) this.#responseObject = goJson(status);
   }
 
   /** The code that the client is told. */
   answered(code: number): void {
-    this.#status = { ...this.#status, code };
+    this.#code = code;
   }
 
   /** Writes the event of a stage unless the policy leaves it out; false where it was lost. */
@@ -123,69 +144,61 @@ export class AuditRecord {
   }
 
   #event(stage: AuditStage): string {
-    const { auditId, requestURI, attributes, user, sourceIPs, userAgent, receivedAtMs } = this.#request;
+    const { auditId, attributes, receivedAtMs } = this.#request;
     const now = this.#clock.wallMs();
     if (stage === "ResponseComplete" && now - receivedAtMs > SLOW_MS) {
       this.annotate("apiserver.latency.k8s.io/total", `${now - receivedAtMs}ms`);
     }
-    const parts = [
-      `{"kind":"Event","apiVersion":"audit.k8s.io/v1","level":"${this.#rule.level}"`,
-      part("auditID", auditId),
-      part("stage", stage),
-      part("requestURI", requestURI),
-      part("verb", attributes.verb),
-      `"user":${user === undefined ? "{}" : userText(user)}`,
-    ];
-    if (this.#impersonated) parts.push(`"impersonatedUser":${userText(this.#impersonated)}`);
+    this.#head ??=
+      `{"kind":"Event","apiVersion":"audit.k8s.io/v1","level":"${this.#rule.level}",` +
+      `"auditID":${quoted(auditId)},"stage":"`;
+    this.#asked ??= this.#whoAsked();
+    this.#objectRef ??= attributes.isResource ? objectRef(attributes, this.#object) : "";
+    this.#received ??= `,"requestReceivedTimestamp":"${formatMicroTime(receivedAtMs)}","stageTimestamp":"`;
+    let text = `${this.#head}${stage}"${this.#asked}${this.#objectRef}`;
+    if (stage !== "RequestReceived") text += responseStatus(this.#status, this.#code);
+    if (this.#requestObject !== undefined) text += `,"requestObject":${this.#requestObject}`;
+    if (this.#responseObject !== undefined) text += `,"responseObject":${this.#responseObject}`;
+    text += this.#received + formatMicroTime(now);
+    return this.#annotations === "" ? `${text}"}` : `${text}","annotations":{${this.#annotations}}}`;
+  }
+
+  #whoAsked(): string {
+    const { requestURI, attributes, user, sourceIPs, userAgent } = this.#request;
+    let text = `,"requestURI":${quoted(requestURI)},"verb":${quotedWord(attributes.verb)}`;
+    text += `,"user":${user === undefined ? "{}" : userText(user)}`;
+    if (this.#impersonated) text += `,"impersonatedUser":${userText(this.#impersonated)}`;
     if (this.#constraint !== "") {
-      parts.push(part("authenticationMetadata", { impersonationConstraint: this.#constraint }));
+      text += `,"authenticationMetadata":{"impersonationConstraint":${quoted(this.#constraint)}}`;
     }
-    if (sourceIPs.length > 0) parts.push(part("sourceIPs", sourceIPs));
-    if (userAgent !== "") parts.push(part("userAgent", userAgent));
-    if (attributes.isResource) parts.push(`"objectRef":${objectRef(attributes, this.#object)}`);
-    if (stage !== "RequestReceived")
-      parts.push(part("responseStatus", { metadata: {}, ...told(this.#status) }));
-    if (this.#requestObject !== undefined) parts.push(`"requestObject":${this.#requestObject}`);
-    if (this.#responseObject !== undefined) parts.push(`"responseObject":${this.#responseObject}`);
-    parts.push(part("requestReceivedTimestamp", formatMicroTime(receivedAtMs)));
-    parts.push(part("stageTimestamp", formatMicroTime(now)));
-    if (this.#annotationCount > 0) parts.push(part("annotations", this.#annotations));
-    return `${parts.join(",")}}`;
+    if (sourceIPs.length === 1) text += `,"sourceIPs":[${quotedWord(sourceIPs[0]!)}]`;
+    else if (sourceIPs.length > 1) text += `,"sourceIPs":${JSON.stringify(sourceIPs)}`;
+    return userAgent === "" ? text : `${text},"userAgent":${quotedWord(userAgent)}`;
   }
 }
 
-function part(key: string, value: unknown): string {
-  return `"${key}":${JSON.stringify(value)}`;
-}
-
 /** Of a Status, what an event says; kind and version go without saying. */
-function told(status: Partial<Status> | undefined): Partial<Status> {
-  if (status === undefined) return {};
-  const { status: outcome, message, reason, details, code } = status;
-  return {
-    ...(outcome && { status: outcome }),
-    ...(message && { message }),
-    ...(reason && { reason }),
-    ...(details && { details }),
-    ...(code !== undefined && { code }),
-  };
+function responseStatus(status: Status | undefined, code: number | undefined): string {
+  let text = ',"responseStatus":{"metadata":{}';
+  if (status?.status) text += `,"status":${quotedWord(status.status)}`;
+  if (status?.message) text += `,"message":${quoted(status.message)}`;
+  if (status?.reason) text += `,"reason":${quotedWord(status.reason)}`;
+  if (status?.details) text += `,"details":${JSON.stringify(status.details)}`;
+  return code === undefined ? `${text}}` : `${text},"code":${code}}`;
 }
 
-function objectRef(wanted: AccessAttributes, object: Readonly<Record<string, string>>): string {
-  const { resource, namespace, name, group, version, subresource } = wanted;
-  let text = "";
-  const add = (key: string, value: string | undefined): void => {
-    if (value) text += `${text === "" ? "" : ","}${part(key, value)}`;
-  };
-  add("resource", resource);
-  add("namespace", namespace || object["namespace"]);
-  add("name", name || object["name"]);
-  add("uid", object["uid"]);
-  add("apiGroup", group);
-  add("apiVersion", version);
-  add("resourceVersion", object["resourceVersion"]);
-  add("subresource", subresource);
-  return `{${text}}`;
+function objectRef(wanted: AccessAttributes, object: NamedObject): string {
+  const namespace = wanted.namespace || object.namespace;
+  const name = wanted.name || object.name;
+  let text = `,"objectRef":{"resource":${quoted(wanted.resource)}`;
+  if (namespace) text += `,"namespace":${quoted(namespace)}`;
+  if (name) text += `,"name":${quoted(name)}`;
+  if (object.uid) text += `,"uid":${quoted(object.uid)}`;
+  if (wanted.group) text += `,"apiGroup":${quoted(wanted.group)}`;
+  if (wanted.version) text += `,"apiVersion":${quoted(wanted.version)}`;
+  if (object.resourceVersion) text += `,"resourceVersion":${quoted(object.resourceVersion)}`;
+  if (wanted.subresource) text += `,"subresource":${quoted(wanted.subresource)}`;
+  return `${text}}`;
 }
 
 /** Users are the same object in all requests of a connection. */

@@ -8,6 +8,7 @@ import { messageOf } from "@quorate/base";
 import type { Count } from "./audit-metrics.ts";
 import type { AuditSink } from "./audit-record.ts";
 import { legacyLine } from "./event-forms.ts";
+import { PendingLines } from "./pending-lines.ts";
 import { RotatingFile, type RotationLimits } from "./rotating-file.ts";
 
 /** Plain data: the flags --audit-log-*. */
@@ -33,10 +34,7 @@ const RETRY_MS = 1_000;
 /** Bound: how long events that nobody waits for are gathered: a write costs as much as ten of them. */
 const GATHER_MS = 10;
 
-interface Waiting {
-  readonly line: Buffer;
-  readonly kept: ((isKept: boolean) => void) | undefined;
-}
+type Kept = (isKept: boolean) => void;
 
 /** Writes in the order in which events come. */
 export class AuditLogBackend implements AuditSink {
@@ -44,8 +42,10 @@ export class AuditLogBackend implements AuditSink {
   readonly #file: RotatingFile | undefined;
   readonly #clock: Clock;
   readonly #log: Log;
-  #waiting: Waiting[] = [];
-  #waitingBytes = 0;
+  readonly #lines = new PendingLines();
+  /** Events that wait and are not being written, and in strict mode who waits for each. */
+  #waiting = 0;
+  #kept: Kept[] = [];
   #isDue = false;
   #gathering: Timer | undefined;
   #writing: Promise<void> | undefined;
@@ -62,22 +62,15 @@ export class AuditLogBackend implements AuditSink {
 
   write(event: string): boolean | Promise<boolean> {
     const { mode, bufferEvents, format } = this.#settings;
-    const isFull = mode === "batch" && this.#waiting.length >= bufferEvents;
-    if (isFull || this.#waitingBytes >= WAITING_BYTES_MAX) {
+    const isFull = mode === "batch" && this.#waiting >= bufferEvents;
+    if (isFull || this.#lines.length >= WAITING_BYTES_MAX) {
       this.#lost.value++;
       return false;
     }
-    const line = Buffer.from(`${format === "legacy" ? legacyLine(event) : event}\n`);
-    this.#waitingBytes += line.length;
-    if (mode !== "blocking-strict") {
-      this.#waiting.push({ line, kept: undefined });
-      this.#start();
-      return true;
-    }
-    return new Promise((kept) => {
-      this.#waiting.push({ line, kept });
-      this.#start();
-    });
+    this.#lines.add(format === "legacy" ? legacyLine(event) : event);
+    this.#waiting++;
+    this.#start();
+    return mode !== "blocking-strict" || new Promise((kept) => this.#kept.push(kept));
   }
 
   /** Resolves once all that waits is written, or can't be. */
@@ -96,7 +89,7 @@ export class AuditLogBackend implements AuditSink {
       this.#isDue = false;
       this.#writing = this.#flush().finally(() => {
         this.#writing = undefined;
-        if (this.#waiting.length > 0 && !this.#failed) this.#start();
+        if (this.#waiting > 0 && !this.#failed) this.#start();
       });
     };
     if (this.#settings.mode === "blocking-strict") setImmediate(write);
@@ -104,18 +97,26 @@ export class AuditLogBackend implements AuditSink {
   }
 
   async #flush(): Promise<void> {
-    const batch = this.#waiting;
-    if (batch.length === 0) return;
-    this.#waiting = [];
-    const lines = Buffer.concat(batch.map(({ line }) => line));
+    const events = this.#waiting;
+    if (events === 0) return;
+    const kept = this.#kept;
+    const lines = this.#lines.view();
+    this.#waiting = 0;
+    this.#kept = [];
     try {
       await this.#append(lines);
-      this.#waitingBytes -= lines.length;
       this.#failed = false;
-      for (const { kept } of batch) kept?.(true);
     } catch (error) {
-      this.#keepForLater(batch, error);
+      this.#tryLater(error);
+      // Who waits for an event is told; events that nobody waits for are tried again.
+      if (kept.length === 0) {
+        this.#waiting += events;
+        return;
+      }
+      this.#lost.value += events;
     }
+    this.#lines.drop(lines.length);
+    for (const tell of kept) tell(!this.#failed);
   }
 
   #append(lines: Buffer): Promise<void> {
@@ -125,23 +126,15 @@ export class AuditLogBackend implements AuditSink {
     });
   }
 
-  /** Who waits for an event is told; the others' events are tried again. */
-  #keepForLater(batch: readonly Waiting[], error: unknown): void {
+  #tryLater(error: unknown): void {
     if (!this.#failed) {
       const { path } = this.#settings;
       this.#log("error", "audit events can't be written", { path, error: messageOf(error) });
     }
     this.#failed = true;
-    for (const { line, kept } of batch) {
-      if (!kept) continue;
-      this.#waitingBytes -= line.length;
-      this.#lost.value++;
-      kept(false);
-    }
-    this.#waiting.unshift(...batch.filter(({ kept }) => !kept));
     this.#clock.setTimer(RETRY_MS, () => {
       this.#failed = false;
-      if (this.#waiting.length > 0) this.#start();
+      if (this.#waiting > 0) this.#start();
     });
   }
 }

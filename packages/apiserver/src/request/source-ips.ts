@@ -8,6 +8,9 @@ const MAPPED = /^::ffff:(?=\d+\.)/;
 export function sourceIPs(headers: IncomingHttpHeaders, remoteAddress: string | undefined): string[] {
   const forwarded = headers["x-forwarded-for"];
   const real = headers["x-real-ip"];
+  if (forwarded === undefined && real === undefined) {
+    return remoteAddress ? [remoteAddress.replace(MAPPED, "")] : [];
+  }
   const said = [
     ...(forwarded === undefined ? [] : String(forwarded).split(",")),
     ...(real === undefined ? [] : [String(real)]),

@@ -1,0 +1,45 @@
+/** Lines on their way to a file, as bytes in one piece of memory that is used again. */
+
+const FIRST_BYTES = 64 << 10;
+/** Bound: memory that is kept while nothing waits. */
+const KEPT_BYTES_MAX = 1 << 20;
+/** Of one code unit in UTF-8. */
+const UNIT_BYTES_MAX = 3;
+const LINE_END = 0x0a;
+
+/** Added at the end, dropped at the beginning. */
+export class PendingLines {
+  #memory: Buffer = Buffer.allocUnsafeSlow(FIRST_BYTES);
+  #length = 0;
+
+  /** In bytes. */
+  get length(): number {
+    return this.#length;
+  }
+
+  /** All that is there now; stays as it is until `drop`. */
+  view(): Buffer {
+    return this.#memory.subarray(0, this.#length);
+  }
+
+  /** `line` is without its end. */
+  add(line: string): void {
+    if (this.#length + line.length * UNIT_BYTES_MAX >= this.#memory.length) {
+      const needed = this.#length + Buffer.byteLength(line) + 1;
+      if (needed > this.#memory.length) this.#move(0, Buffer.allocUnsafeSlow(Math.ceil(needed * 1.5)));
+    }
+    this.#length += this.#memory.write(line, this.#length);
+    this.#memory[this.#length++] = LINE_END;
+  }
+
+  /** Forgets the first bytes. */
+  drop(bytes: number): void {
+    const isTooLarge = this.#memory.length > KEPT_BYTES_MAX && this.#length - bytes <= FIRST_BYTES;
+    this.#move(bytes, isTooLarge ? Buffer.allocUnsafeSlow(FIRST_BYTES) : this.#memory);
+  }
+
+  #move(start: number, to: Buffer): void {
+    this.#length = this.#memory.copy(to, 0, start, this.#length);
+    this.#memory = to;
+  }
+}

@@ -1,0 +1,26 @@
+/** Texts as JSON strings, for less than `JSON.stringify` asks for each: an event has a dozen. */
+
+/** Printable ASCII but for quote and backslash. */
+const PLAIN = /^[ !#-[\]-~]*$/;
+/** Bound: texts that are remembered, and the length of one. */
+const WORDS_MAX = 1_000;
+const WORD_LENGTH_MAX = 256;
+
+const words = new Map<string, string>();
+
+/** What `JSON.stringify` gives. */
+export function quoted(text: string): string {
+  return PLAIN.test(text) ? `"${text}"` : JSON.stringify(text);
+}
+
+/** The same, of a text that comes again and again. */
+export function quotedWord(text: string): string {
+  if (text.length > WORD_LENGTH_MAX) return JSON.stringify(text);
+  let known = words.get(text);
+  if (known === undefined) {
+    if (words.size >= WORDS_MAX) words.clear();
+    known = JSON.stringify(text);
+    words.set(text, known);
+  }
+  return known;
+}
