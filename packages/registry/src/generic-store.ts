@@ -5,6 +5,7 @@ import type { ResourceTable } from "@quorate/schema";
 import type { ObjectReader } from "./object-reader.ts";
 import type { ObjectWatcher } from "./object-watcher.ts";
 import type {
+  CachedObjects,
   DeleteOptions,
   DeleteResult,
   ListOptions,
@@ -39,6 +40,10 @@ export class GenericStore implements ResourceStore {
 
   get watcher(): ObjectWatcher {
     return this.#watcher;
+  }
+
+  get cached(): CachedObjects | undefined {
+    return this.#reader.isLoaded && this.resource.definedBy === undefined ? this.#reader : undefined;
   }
 
   get(namespace: string, name: string, point?: ReadPoint): Promise<StoredObject> {

@@ -19,7 +19,7 @@ export function fillSystemMetadata(object: KubernetesObject, now: string): void 
   const { metadata } = object;
   metadata.uid = crypto.randomUUID();
   metadata.creationTimestamp = now;
-  delete metadata.deletionTimestamp;
-  delete metadata.deletionGracePeriodSeconds;
-  delete metadata.selfLink;
+  if ("deletionTimestamp" in metadata) delete metadata.deletionTimestamp;
+  if ("deletionGracePeriodSeconds" in metadata) delete metadata.deletionGracePeriodSeconds;
+  if ("selfLink" in metadata) delete metadata.selfLink;
 }

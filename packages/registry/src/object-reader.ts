@@ -20,7 +20,7 @@ import type { ObjectTree } from "./cache/object-tree.ts";
 import { objectKey } from "./object-key.ts";
 import { type ListView, listPrefix, readPage } from "./read-page.ts";
 import type { ResourceBase } from "./resource-base.ts";
-import type { ListOptions, ListResult, ReadPoint } from "./resource-store.ts";
+import type { CachedObjects, ListOptions, ListResult, ReadPoint } from "./resource-store.ts";
 import { type Selection, selectionOf } from "./selection.ts";
 
 const CONTINUE_TOO_OLD =
@@ -32,7 +32,7 @@ const CONTINUE_TOO_OLD =
 const LIST_TOO_OLD = "The resourceVersion for the provided list is too old.";
 
 /** Reads of one resource. */
-export class ObjectReader {
+export class ObjectReader implements CachedObjects {
   readonly #base: ResourceBase;
   readonly #resource: ResourceTable;
   readonly #kind: Kind;
@@ -41,6 +41,18 @@ export class ObjectReader {
     this.#base = base;
     this.#resource = resource;
     this.#kind = kind;
+  }
+
+  get isLoaded(): boolean {
+    return this.#base.cache.isLoaded;
+  }
+
+  find(namespace: string, name: string): CachedObject | undefined {
+    return this.#base.cache.tree.get(objectKey(this.#resource, namespace, name));
+  }
+
+  countIn(namespace: string): number {
+    return this.#base.countIn(namespace);
   }
 
   async get(namespace: string, name: string, point: ReadPoint = {}): Promise<CachedObject> {
@@ -71,16 +83,21 @@ export class ObjectReader {
     const selection = selectionOf(this.#resource, this.#kind, options);
     const view = await this.#view(options, selection);
     options.reached?.();
-    return readPage(view, selection);
+    const { cache, feed } = this.#base;
+    // Safety: the live state may have gone on since the view was made; its revision goes with it.
+    return readPage(view.tree === cache.tree ? { ...view, revision: feed.revision } : view, selection);
   }
 
   /** Waits until the cache may answer; "0" takes it as it is. */
-  async #reach(resourceVersion: string): Promise<void> {
-    const base = this.#base;
-    if (!base.cache.isLoaded) await base.loaded();
-    if (resourceVersion === "0") return;
-    if (resourceVersion === "") await base.freshness.latest();
-    else await base.freshness.notOlderThan(Number(resourceVersion));
+  #reach(resourceVersion: string): Promise<unknown> | undefined {
+    if (this.isLoaded) return this.#catchUp(resourceVersion);
+    return this.#base.loaded().then(() => this.#catchUp(resourceVersion));
+  }
+
+  #catchUp(resourceVersion: string): Promise<unknown> | undefined {
+    if (resourceVersion === "0") return undefined;
+    const { freshness } = this.#base;
+    return resourceVersion === "" ? freshness.latest() : freshness.notOlderThan(Number(resourceVersion));
   }
 
   async #view(options: ListOptions, selection: Selection): Promise<ListView> {

@@ -73,7 +73,11 @@ export class ObjectWriter {
     const tried = await this.#put(key, stored, revision, companions);
     const { response, isRepeated } = tried;
     if (response.succeeded) {
-      return { ...this.#written(key, response.header.revision, stored), took: response.took };
+      return {
+        written: true,
+        object: this.objectAt(key, response.header.revision, stored),
+        took: response.took,
+      };
     }
     const kv = rangedKv(response);
     if (!isRepeated || !kv) return { written: false, current: kv && this.#objectOf(key, kv) };
@@ -111,7 +115,7 @@ export class ObjectWriter {
   ): Promise<Tried> {
     const bytes = this.#bytesOf(key);
     for (let isAgain = false; ; isAgain = true) {
-      const lease = (await this.#leases?.take()) ?? 0n;
+      const lease = this.#leases ? await this.#leases.take() : 0n;
       const put: RequestOp = { op: "put", request: { key: bytes, value: stored, lease } };
       try {
         return await this.#try(guarded(bytes, revision, put, companions));

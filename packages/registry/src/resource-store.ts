@@ -141,6 +141,8 @@ export interface DeleteOptions {
 
 /** What became of a deletion. */
 export interface DeleteResult {
+  /** Of the object, where it is at hand without decoding that. */
+  readonly uid?: string | undefined;
   /** The object as it was last (deleted), or as it is now (held by finalizers or a grace period). */
   readonly object: StoredObject;
   readonly deleted: boolean;
@@ -150,6 +152,8 @@ export interface DeleteResult {
 export interface ResourceStore {
   readonly resource: ResourceTable;
   get(namespace: string, name: string, point?: ReadPoint): Promise<StoredObject>;
+  /** The cache as it is now, without waiting; undefined until it has loaded, and of custom resources. */
+  readonly cached?: CachedObjects | undefined;
   list(options: ListOptions): Promise<ListResult>;
   watch(options: WatchOptions): Promise<ObjectWatch>;
   /**
@@ -176,6 +180,12 @@ export interface ResourceStore {
     context: WriteContext,
   ): Promise<DeleteResult>;
   deleteCollection(list: ListOptions, options: DeleteOptions, context: WriteContext): Promise<ListResult>;
+}
+
+/** Objects of a resource as `resourceVersion=0` would give them. */
+export interface CachedObjects {
+  find(namespace: string, name: string): StoredObject | undefined;
+  countIn(namespace: string): number;
 }
 
 /** What a server holds of one resource, for metrics and flow control. */

@@ -66,8 +66,24 @@ function predicate(
   labels: LabelSelector | undefined,
   fields: FieldSelector,
 ): ((object: CachedObject) => boolean) | undefined {
-  if (fields.isEverything) return labels && ((object) => labels.matches(object.labels ?? {}));
+  if (fields.isEverything) return labels && labelPredicate(labels);
   return (object) =>
     fields.matches((field) => object.field(field, fieldText)) &&
     (labels === undefined || labels.matches(object.labels ?? {}));
+}
+
+/** Bound: sets of labels of which a selection remembers what it said. */
+const JUDGED_MAX = 64;
+
+/** Many objects share their labels (`readLabels`): those are judged once. */
+function labelPredicate(selector: LabelSelector): (object: CachedObject) => boolean {
+  const judged = new Map<CachedObject["labels"], boolean>();
+  return ({ labels }) => {
+    let isSelected = judged.get(labels);
+    if (isSelected === undefined) {
+      isSelected = selector.matches(labels);
+      if (judged.size < JUDGED_MAX) judged.set(labels, isSelected);
+    }
+    return isSelected;
+  };
 }

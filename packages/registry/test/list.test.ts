@@ -275,8 +275,11 @@ test("a selector over many objects is read in slices of one moment", async (t) =
     );
   }
   const labelSelector = parseLabelSelector("odd=1");
-  const listing = configMaps.list({ namespace: "ns", labelSelector, resourceVersion: "0" });
-  const removing = configMaps.delete("ns", name(count - 1), {}, context("ns"));
+  let removing: Promise<unknown> | undefined;
+  const reached = () => {
+    removing = configMaps.delete("ns", name(count - 1), {}, context("ns"));
+  };
+  const listing = configMaps.list({ namespace: "ns", labelSelector, resourceVersion: "0", reached });
   const { items, revision } = await listing;
   await removing;
   t.is(items.length, count / 2);
@@ -301,4 +304,14 @@ test("a stored value that can't be read is a 500 that names it, and ends a watch
   const events: WatchEvent[] = [];
   watch.next(events, 10);
   t.is(events.at(-1)?.type, "ERROR");
+});
+
+test("a list names the revision that it shows, however close a write comes", async (t) => {
+  const { configMaps } = await openStores(t);
+  for (let ticks = 0; ticks < 12; ticks++) {
+    const creating = configMaps.create(configMap(`cm-${ticks}`), context("ns"));
+    for (let tick = 0; tick < ticks; tick++) await undefined;
+    const { items, revision } = await configMaps.list({ namespace: "ns", resourceVersion: "0" });
+    t.is(items.length, revision < (await creating).revision ? ticks : ticks + 1);
+  }
 });

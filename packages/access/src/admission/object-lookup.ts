@@ -3,7 +3,7 @@
  * may lag behind by a moment). Missing objects are `undefined`, never an error.
  */
 import { type KubernetesObject, StatusError } from "@quorate/object";
-import type { ObjectStores, StoredObject } from "@quorate/registry";
+import type { CachedObjects, ObjectStores, StoredObject } from "@quorate/registry";
 
 const FROM_CACHE = { resourceVersion: "0" } as const;
 
@@ -13,6 +13,11 @@ export class ObjectLookup {
 
   constructor(stores: ObjectStores) {
     this.#stores = stores;
+  }
+
+  /** A built-in resource's cache, for who would rather not wait; undefined until it has loaded. */
+  cached(group: string, resource: string): CachedObjects | undefined {
+    return this.#stores.store(group, resource).cached;
   }
 
   /** The object as stored; shared, not to be changed. */

@@ -40,11 +40,6 @@ export class TypedEvent implements WatchEvent {
     }
     return view;
   }
-
-  dropFrames(): void {
-    this.#frames = undefined;
-    this.#views = undefined;
-  }
 }
 
 /** A change with the states before and after it. */
@@ -93,9 +88,10 @@ export class CacheEvent {
   }
 
   dropFrames(): void {
-    this.#added?.dropFrames();
-    this.#modified?.dropFrames();
-    this.#deleted?.dropFrames();
+    this.#added = undefined;
+    this.#modified = undefined;
+    this.#deleted = undefined;
+    this.previous?.dropEncodings();
   }
 
   get bytes(): number {

@@ -22,6 +22,16 @@ export interface ForeignReader {
 /** An object as versions of a custom resource show it, by apiVersion. */
 type Views = Map<string, { readonly by: KindVersions; readonly object: CachedObject }>;
 
+/** The object in one form, and in the others: there is seldom a second. */
+interface Encoding {
+  readonly form: string;
+  readonly bytes: Buffer;
+  readonly next: Encoding | undefined;
+}
+
+/** Encodings live as long as their objects. */
+const encodingPool = new BytePool();
+
 type Labels = Readonly<Record<string, string>> | undefined;
 
 /** A revision of an object, immutable to all who share it. */
@@ -34,7 +44,7 @@ export class CachedObject implements StoredObject {
   #foreign: ForeignReader | undefined;
   #labels: Labels | null = null;
   #fields: Map<string, string> | undefined;
-  #encodings: Map<string, Buffer> | undefined;
+  #encodings: Encoding | undefined;
   /** The kind that shows the object as it lies, which is the rule, or how several show it. */
   #views: KindVersions | Views | undefined;
 
@@ -111,13 +121,17 @@ export class CachedObject implements StoredObject {
   }
 
   encoded(form: string, encode: (object: KubernetesObject) => Buffer): Buffer {
-    let bytes = this.#encodings?.get(form);
-    if (!bytes) {
-      bytes = encode(this.decode());
-      this.#encodings ??= new Map();
-      this.#encodings.set(form, bytes);
+    for (let known = this.#encodings; known !== undefined; known = known.next) {
+      if (known.form === form) return known.bytes;
     }
+    const bytes = encodingPool.copy(encode(this.decode()));
+    this.#encodings = { form, bytes, next: this.#encodings };
     return bytes;
+  }
+
+  /** A revision that has been replaced is seldom asked for again. */
+  dropEncodings(): void {
+    this.#encodings = undefined;
   }
 
   /** What `show` has kept for a kind; undefined where it was not called, or for another state of the kind. */

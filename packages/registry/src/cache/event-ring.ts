@@ -1,12 +1,14 @@
 /**
  * The recent changes of a resource in order: what watchers read by cursor, and what past states are rebuilt
  * from. Each event has a sequence number; the ring keeps those of the last HISTORY_MS, more than EVENTS_MIN
- * of them, and never more than EVENTS_MAX or BYTES_MAX.
+ * of them, and never more than EVENTS_MAX, or more bytes than the resource itself has (within BYTES_MIN
+ * and BYTES_MAX). Whoever needs older ones gets them from the store.
  */
 import type { CacheEvent } from "./cache-event.ts";
 
 const EVENTS_MIN = 100;
 const EVENTS_MAX = 102_400;
+const BYTES_MIN = 8 << 20;
 const BYTES_MAX = 64 << 20;
 const HISTORY_MS = 75_000;
 /** Encoded frames are kept for the newest events only. */
@@ -14,7 +16,7 @@ const FRAMES_KEPT = 1_024;
 
 /** The recent changes of one resource. */
 export class EventRing {
-  #events: CacheEvent[] = [];
+  #events: (CacheEvent | undefined)[] = [];
   #head = 0;
   #firstSequence = 0;
   #bytes = 0;
@@ -46,12 +48,14 @@ export class EventRing {
     return this.#events[this.#head + sequence - this.#firstSequence]!;
   }
 
-  push(event: CacheEvent): void {
+  /** `stateBytes`: of all objects of the resource. */
+  push(event: CacheEvent, stateBytes: number): void {
     this.#events.push(event);
     this.#bytes += event.bytes;
     const aged = this.end - FRAMES_KEPT;
     if (aged >= this.#firstSequence) this.at(aged).dropFrames();
-    while (this.#isOver(event.atMs)) this.#dropOldest();
+    const bytesMax = Math.min(BYTES_MAX, Math.max(BYTES_MIN, stateBytes));
+    while (this.#isOver(event.atMs, bytesMax)) this.#dropOldest();
   }
 
   /** The sequence number of the first event after `revision`. */
@@ -66,10 +70,10 @@ export class EventRing {
     return this.#firstSequence + low - this.#head;
   }
 
-  #isOver(nowMs: number): boolean {
+  #isOver(nowMs: number, bytesMax: number): boolean {
     const count = this.#events.length - this.#head;
     if (count <= EVENTS_MIN) return false;
-    if (count > EVENTS_MAX || this.#bytes > BYTES_MAX) return true;
+    if (count > EVENTS_MAX || this.#bytes > bytesMax) return true;
     return nowMs - this.#events[this.#head]!.atMs > HISTORY_MS;
   }
 
@@ -77,7 +81,7 @@ export class EventRing {
     const event = this.#events[this.#head]!;
     this.#completeSince = event.revision;
     this.#bytes -= event.bytes;
-    this.#head++;
+    this.#events[this.#head++] = undefined;
     this.#firstSequence++;
     if (this.#head > 1_024 && this.#head * 2 > this.#events.length) {
       this.#events = this.#events.slice(this.#head);

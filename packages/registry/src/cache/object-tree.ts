@@ -94,11 +94,12 @@ export class ObjectTree {
     const first = chunkOf(this.#chunks, start);
     for (let at = first; at < this.#chunks.length; at++) {
       const { keys, objects } = this.#chunks[at]!;
-      for (let place = at === first ? lowerBound(keys, start) : 0; place < keys.length; place++) {
-        const key = keys[place]!;
-        if (end !== undefined && key >= end) return;
-        if (!visit(key, objects[place]!)) return;
+      const isWhole = end === undefined || keys[keys.length - 1]! < end;
+      const until = isWhole ? keys.length : lowerBound(keys, end);
+      for (let place = at === first ? lowerBound(keys, start) : 0; place < until; place++) {
+        if (!visit(keys[place]!, objects[place]!)) return;
       }
+      if (!isWhole) return;
     }
   }
 

@@ -2,6 +2,8 @@
  * The labels of an object straight from its bytes: walks over the fields of the metadata without decoding
  * them, so that a selector over a hundred thousand objects costs microseconds each, not a parse of each.
  */
+import { isAt } from "./stored-bytes.ts";
+
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 const COMMA = 0x2c;
@@ -19,14 +21,31 @@ const LABELS = Buffer.from('"labels":');
 export function readLabels(json: Buffer, at: number): Readonly<Record<string, string>> | undefined {
   let position = at;
   while (json[position] === QUOTE) {
-    const isLabels = json.compare(LABELS, 0, LABELS.length, position, position + LABELS.length) === 0;
+    const isLabels = isAt(json, LABELS, position);
     const value = stringEnd(json, position) + 1;
     const end = valueEnd(json, value);
-    if (isLabels) return JSON.parse(json.toString("utf8", value, end)) as Record<string, string>;
+    if (isLabels) return labelsOf(json.toString("utf8", value, end));
     if (json[end] !== COMMA) return undefined;
     position = end + 1;
   }
   return undefined;
+}
+
+/** Bound: sets of labels that are remembered, and the length of one. */
+const KNOWN_MAX = 1_000;
+const KNOWN_LENGTH_MAX = 1_024;
+const known = new Map<string, Readonly<Record<string, string>>>();
+
+/** Objects that one controller has made have the same labels, and share them here. */
+function labelsOf(text: string): Readonly<Record<string, string>> {
+  if (text.length > KNOWN_LENGTH_MAX) return JSON.parse(text);
+  let labels = known.get(text);
+  if (labels === undefined) {
+    if (known.size >= KNOWN_MAX) known.clear();
+    labels = JSON.parse(text) as Record<string, string>;
+    known.set(text, labels);
+  }
+  return labels;
 }
 
 /** Just behind the closing quote of the string that begins at `start`. */

@@ -9,6 +9,7 @@ import { CacheEvent } from "./cache-event.ts";
 import { CachedObject, type ForeignReader } from "./cached-object.ts";
 import { EventRing } from "./event-ring.ts";
 import { ObjectTree } from "./object-tree.ts";
+import { isAt } from "./stored-bytes.ts";
 import { WakeList } from "./wake-list.ts";
 
 /** Bound: past states kept for paged lists and exact reads. */
@@ -131,7 +132,7 @@ export class ResourceCache {
     this.#changedAt = event.revision;
     this.#bytes = Math.max(0, this.#bytes + (event.object?.bytes ?? 0) - (event.previous?.bytes ?? 0));
     const sequence = this.#ring.end;
-    this.#ring.push(event);
+    this.#ring.push(event, this.#bytes);
     this.waiting.wake(event.key, sequence);
     this.#onChange?.(event.key);
   }
@@ -140,7 +141,7 @@ export class ResourceCache {
   owns(stored: Uint8Array): boolean {
     const prefix = this.#prefixBytes;
     if (stored.length <= prefix.length) return false;
-    return prefix.compare(stored, 0, prefix.length) === 0;
+    return isAt(stored, prefix, 0);
   }
 
   /** The key of an object here, of its key in the store. */

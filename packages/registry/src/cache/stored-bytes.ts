@@ -6,6 +6,7 @@
 import type { BytePool } from "@quorate/base";
 import type { KubernetesObject } from "@quorate/object";
 
+const KIND = Buffer.from('{"kind":"');
 const METADATA = Buffer.from('"metadata":{');
 /** The metadata of our own encoding begins within this many bytes; longer heads are foreign. */
 const HEAD_BYTES_MAX = 512;
@@ -21,9 +22,18 @@ export function isSealedValue(stored: Uint8Array): boolean {
 
 /** An object as the store keeps it. resourceVersion and selfLink are left out; `object` is not changed. */
 export function encodeStored(object: KubernetesObject): Buffer {
-  const { kind, apiVersion, metadata, ...rest } = object;
-  const { resourceVersion: _version, selfLink: _link, ...kept } = metadata;
-  return Buffer.from(JSON.stringify({ kind, apiVersion, metadata: kept, ...rest }));
+  let { metadata } = object;
+  if (metadata.resourceVersion !== undefined) metadata = { ...metadata, resourceVersion: undefined };
+  if (metadata.selfLink !== undefined) metadata = { ...metadata, selfLink: undefined };
+  if (beginsAsStored(object)) return Buffer.from(JSON.stringify({ ...object, metadata }));
+  const { kind, apiVersion, metadata: _given, ...rest } = object;
+  return Buffer.from(JSON.stringify({ kind, apiVersion, metadata, ...rest }));
+}
+
+/** Decoded objects do; taking one apart costs a good part of what writing it does. */
+function beginsAsStored(object: KubernetesObject): boolean {
+  const keys = Object.keys(object);
+  return keys[0] === "kind" && keys[1] === "apiVersion" && keys[2] === "metadata";
 }
 
 /**
@@ -36,14 +46,18 @@ export function metadataOffset(stored: Buffer, head?: Buffer): number {
     if (stored.length < end || !isAt(stored, head, 0)) return -1;
     if (isAt(stored, METADATA, head.length)) return end;
   }
-  if (stored.length < 10 || stored.toString("latin1", 0, 9) !== '{"kind":"') return -1;
-  const at = stored.subarray(0, HEAD_BYTES_MAX).indexOf(METADATA);
-  return at < 0 ? -1 : at + METADATA.length;
+  if (!isAt(stored, KIND, 0)) return -1;
+  const last = Math.min(stored.length, HEAD_BYTES_MAX);
+  for (let end = KIND.length + METADATA.length - 1; end <= last; end++) {
+    if (stored[end - 1] === 0x7b && isAt(stored, METADATA, end - METADATA.length)) return end;
+  }
+  return -1;
 }
 
-/** Whether `part` stands at an offset; without views and searches, which cost more than the comparison. */
-function isAt(bytes: Buffer, part: Buffer, offset: number): boolean {
-  return bytes.compare(part, 0, part.length, offset, offset + part.length) === 0;
+/** Whether `part` stands at an offset; without a call into Node, which costs more than a few bytes. */
+export function isAt(bytes: Uint8Array, part: Buffer, offset: number): boolean {
+  for (let i = 0; i < part.length; i++) if (bytes[offset + i] !== part[i]) return false;
+  return true;
 }
 
 /** The served bytes of stored ones. `offset` is what metadataOffset said, not negative. */

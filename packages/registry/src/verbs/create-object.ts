@@ -75,11 +75,11 @@ async function prepareNew(
   context: WriteContext,
 ): Promise<readonly CompanionWrite[]> {
   strategy.prepareForCreate(object, context);
-  const companions = (await hooks.companions?.(object, undefined, context)) ?? [];
+  const companions = hooks.companions ? await hooks.companions(object, undefined, context) : [];
   const errors = strategy.validateCreate(object, context);
   if (errors.length > 0) throw invalidObject(resource, object.metadata.name ?? "", errors);
   for (const text of strategy.warnings?.(object, undefined) ?? []) context.warn?.(text);
-  await context.admit?.(object, undefined);
+  if (context.admit) await context.admit(object, undefined);
   return companions;
 }
 

@@ -78,7 +78,7 @@ async function attempt(
   const begun = hooks.beginDeletion?.(object, options, context);
   const next = begun ?? beginDeletion(environment, object, options, context);
   if (next === "wait") return { object: current, deleted: false };
-  await context.admit?.(object, object, graceOf(environment, next));
+  if (context.admit) await context.admit(object, object, graceOf(environment, next));
   if (next !== "now") {
     const stored = await encode(next);
     if (isStoredAs(current.json, stored, current.revision)) return { object: current, deleted: false };
@@ -93,11 +93,11 @@ async function attempt(
     return removeMarked(environment, key, outcome.object);
   }
   if (context.dryRun) return { object: current, deleted: true };
-  const companions = await hooks.companions?.(undefined, object, context);
+  const companions = hooks.companions && (await hooks.companions(undefined, object, context));
   const outcome = await writer.remove(key, current.revision, companions);
   if (!outcome.removed) return { current: outcome.current };
   context.committed?.(outcome.took);
-  return { object: current.atRevision(outcome.revision), deleted: true };
+  return { object: current.atRevision(outcome.revision), deleted: true, uid: object.metadata.uid };
 }
 
 /** The grace period that a deletion gives; undefined where the kind has none. */

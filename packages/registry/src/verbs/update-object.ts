@@ -157,11 +157,11 @@ async function prepare(
 ): Promise<readonly CompanionWrite[]> {
   bindNamespace(next, resource.namespaced ? context.namespace : "");
   strategy.prepareForUpdate(next, current, context);
-  const companions = (await hooks.companions?.(next, current, context)) ?? [];
+  const companions = hooks.companions ? await hooks.companions(next, current, context) : [];
   const errors = strategy.validateUpdate(next, current, context);
   if (errors.length > 0) throw invalidObject(resource, next.metadata.name ?? "", errors);
   for (const text of strategy.warnings?.(next, current, context.subresource) ?? []) context.warn?.(text);
-  await context.admit?.(next, current);
+  if (context.admit) await context.admit(next, current);
   return companions;
 }
 
@@ -231,6 +231,7 @@ function isSameObject(
 ): boolean {
   if (json.length !== servedLength(stored, revision)) return false;
   if (isStoredAs(json, stored, revision)) return true;
+  for (const part in next) if (part !== "metadata" && !jsonEqual(next[part], current[part])) return false;
   // What lies in another version than it would be stored in now is written: that is how storage migrates.
   const head = metadataOffset(stored);
   if (json.compare(stored, 0, head, 0, head) !== 0) return false;

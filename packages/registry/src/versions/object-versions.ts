@@ -51,6 +51,8 @@ export class ObjectVersions {
 
   /** All of them in this version, in slices where they are many. */
   async all(objects: readonly CachedObject[]): Promise<readonly CachedObject[]> {
+    const kind = this.#kind();
+    if (objects.every((object) => object.shownBy(kind) === object)) return objects;
     const shown: CachedObject[] = [];
     const waiting: number[] = [];
     for (const [i, object] of objects.entries()) {

@@ -75,8 +75,8 @@ export class VersionedStore extends GenericStore {
     options: DeleteOptions,
     context: WriteContext,
   ): Promise<DeleteResult> {
-    const { object, deleted } = await super.delete(namespace, name, options, context);
-    return { object: await this.#versions.one(object as CachedObject), deleted };
+    const { object, deleted, uid } = await super.delete(namespace, name, options, context);
+    return { object: await this.#versions.one(object as CachedObject), deleted, uid };
   }
 
   override async deleteCollection(

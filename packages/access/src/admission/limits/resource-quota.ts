@@ -59,7 +59,12 @@ export class ResourceQuota implements AdmissionPlugin {
     return operation === "UPDATE" && group === "" && GROWING.has(name) && (subresource === "" || isResize);
   }
 
-  async validate(request: AdmissionRequest): Promise<void> {
+  validate(request: AdmissionRequest): void | Promise<void> {
+    const quotas = this.#objects.cached("", "resourcequotas")?.countIn(request.namespace);
+    if (quotas !== 0 || this.#limits.length > 0) return this.#requireRoom(request);
+  }
+
+  async #requireRoom(request: AdmissionRequest): Promise<void> {
     const quotas = await this.#objects.list("", "resourcequotas", request.namespace);
     if (quotas.length === 0 && this.#limits.length === 0) return;
     const object = request.object!;

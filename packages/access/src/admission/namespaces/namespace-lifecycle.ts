@@ -31,14 +31,17 @@ export class NamespaceLifecycle implements AdmissionPlugin {
   }
 
   mutate(request: AdmissionRequest): void | Promise<void> {
-    if (request.operation !== "DELETE") return this.#requireLiving(request);
+    if (request.operation !== "DELETE") {
+      if (request.namespace === "") return;
+      const known = this.#objects.cached("", "namespaces")?.find("", request.namespace);
+      return known !== undefined && !this.#isTerminating(known) ? undefined : this.#requireLiving(request);
+    }
     if (!IMMORTAL.has(request.name)) return;
     throw forbiddenAccess(NAMESPACES, request.name, "this namespace may not be deleted");
   }
 
   async #requireLiving(request: AdmissionRequest): Promise<void> {
     const { namespace } = request;
-    if (namespace === "") return;
     const found = await this.#objects.find("", "namespaces", "", namespace);
     if (found === undefined) throw notFound(NAMESPACES, namespace);
     if (!this.#isTerminating(found)) return;
