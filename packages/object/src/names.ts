@@ -122,13 +122,13 @@ export function checkWildcardSubdomain(value: string): string[] {
 
 /** `[prefix/]name`: label keys, annotation keys, finalizers, resource names. */
 export function checkQualifiedName(value: string): string[] {
+  if (value.length <= LABEL_BYTES_MAX && qualifiedRegex.test(value)) return [];
   const parts = value.split("/");
   const errors: string[] = [];
-  const examples = regexText(QUALIFIED_TEXT, QUALIFIED, "MyName", "my.name", "123-abc");
+  const examples = () => regexText(QUALIFIED_TEXT, QUALIFIED, "MyName", "my.name", "123-abc");
   if (parts.length > 2) {
-    return [
-      `a valid label key ${examples} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
-    ];
+    const prefix = "with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')";
+    return [`a valid label key ${examples()} ${prefix}`];
   }
   const name = parts.at(-1)!;
   if (parts.length === 2) {
@@ -138,7 +138,7 @@ export function checkQualifiedName(value: string): string[] {
   }
   if (name === "") errors.push("name part must be non-empty");
   else if (name.length > LABEL_BYTES_MAX) errors.push(`name part ${maxBytesText(LABEL_BYTES_MAX)}`);
-  if (!qualifiedRegex.test(name)) errors.push(`name part ${examples}`);
+  if (!qualifiedRegex.test(name)) errors.push(`name part ${examples()}`);
   return errors;
 }
 

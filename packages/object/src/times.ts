@@ -42,10 +42,24 @@ export function formatTime(ms: number): string {
 /** RFC 3339 with six digits: MicroTime (leases, events). */
 export function formatMicroTime(ms: number, microseconds = 0): string {
   const whole = Math.floor(ms);
-  return `${secondsText(ms)}.${pad(whole - Math.floor(whole / 1000) * 1000, 3)}${pad(microseconds % 1000, 3)}Z`;
+  const fraction = (whole - Math.floor(whole / 1000) * 1000) * 1000 + (microseconds % 1000);
+  return `${secondsText(ms)}.${pad(fraction, 6)}Z`;
 }
 
+/** The second that was asked for last, which is mostly the present one. */
+let lastSecond = Number.NaN;
+let lastText = "";
+
 function secondsText(ms: number): string {
+  const second = Math.floor(ms / 1000);
+  if (second !== lastSecond) {
+    lastSecond = second;
+    lastText = calendarText(ms);
+  }
+  return lastText;
+}
+
+function calendarText(ms: number): string {
   const days = Math.floor(ms / DAY_MS);
   const seconds = Math.floor((ms - days * DAY_MS) / 1000);
   const clock = `${pad(Math.floor(seconds / 3600))}:${pad(Math.floor(seconds / 60) % 60)}:${pad(seconds % 60)}`;

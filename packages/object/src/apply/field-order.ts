@@ -7,7 +7,7 @@
 import { type FieldSet, LEAF, type MutableFieldSet } from "./field-set.ts";
 
 /** The place of each kind of element, by its first letter. */
-const RANKS: Readonly<Record<string, number>> = { ".": 0, f: 1, k: 2, v: 3, i: 4 };
+const RANKS: Readonly<Record<string, number>> = { f: 1, k: 2, v: 3, i: 4 };
 
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
@@ -41,9 +41,12 @@ function isOrdered(set: FieldSet): boolean {
 }
 
 function compareElements(a: string, b: string): number {
+  if (a[0] === "f" && b[0] === "f") return a < b ? -1 : a > b ? 1 : 0;
+  if (a === b) return 0;
+  if (a === ".") return -1;
+  if (b === ".") return 1;
   const rank = RANKS[a[0]!]! - RANKS[b[0]!]!;
   if (rank !== 0) return rank;
-  if (a[0] === "f" || a === b) return a < b ? -1 : a > b ? 1 : 0;
   return compareTexts(a, b) ?? compareValues(JSON.parse(a.slice(2)), JSON.parse(b.slice(2)));
 }
 

@@ -47,8 +47,8 @@ export function ownedBy(owner: FieldOwner, fields: FieldSet, time: string | unde
 }
 
 /** The entry as its owner writes it anew, with the same fields. */
-export function renewed({ fieldsType, fieldsV1, ...entry }: OwnedFields, time: string): OwnedFields {
-  const { manager, operation, apiVersion, subresource } = entry;
+export function renewed(entry: OwnedFields, time: string): OwnedFields {
+  const { manager, operation, apiVersion, fieldsType, fieldsV1, subresource } = entry;
   const last = subresource === undefined ? {} : { subresource };
   return { manager, operation, apiVersion, time, fieldsType, fieldsV1, ...last };
 }

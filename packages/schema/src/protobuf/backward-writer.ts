@@ -4,27 +4,43 @@
  * last to first.
  */
 
-const START_BYTES = 1024;
+const START_BYTES = 16 << 10;
+/** Texts up to this length are copied here, for less than two calls into Node. */
+const SHORT_MAX = 48;
 const TWO_32 = 0x1_0000_0000;
+
+/** The first buffer of the writer that has finished last. */
+let spare: Buffer | undefined;
 
 /** A buffer that grows to the front. */
 export class BackwardWriter {
-  #buffer = Buffer.allocUnsafe(START_BYTES);
+  #buffer = spare ?? Buffer.allocUnsafeSlow(START_BYTES);
   /** First byte in use. */
   #at = START_BYTES;
+
+  constructor() {
+    spare = undefined;
+  }
 
   /** Bytes written so far: the difference of two readings is the length of what lies between. */
   get length(): number {
     return this.#buffer.length - this.#at;
   }
 
-  /** A copy of what has been written. */
+  /** A copy of what has been written; the writer is not to be used again. */
   finish(): Buffer {
-    return Buffer.from(this.#buffer.subarray(this.#at));
+    const bytes = Buffer.allocUnsafe(this.length);
+    this.#buffer.copy(bytes, 0, this.#at);
+    if (this.#buffer.length === START_BYTES) spare = this.#buffer;
+    return bytes;
   }
 
   /** An unsigned 32-bit number: tags, lengths. */
   unsigned(value: number): void {
+    if (value <= 0x7f) {
+      this.byte(value);
+      return;
+    }
     let rest = value;
     let bytes = 1;
     while (rest > 0x7f) {
@@ -76,6 +92,7 @@ export class BackwardWriter {
 
   /** UTF-8 and its length before it. */
   string(text: string): void {
+    if (text.length <= SHORT_MAX && this.#ascii(text)) return;
     const bytes = Buffer.byteLength(text);
     this.#reserve(bytes);
     this.#at -= bytes;
@@ -88,6 +105,21 @@ export class BackwardWriter {
     const bytes = Buffer.from(text, "base64");
     this.raw(bytes);
     this.unsigned(bytes.length);
+  }
+
+  /** False, with nothing written, where the text has other characters. */
+  #ascii(text: string): boolean {
+    this.#reserve(text.length + 1);
+    const buffer = this.#buffer;
+    const start = this.#at - text.length;
+    for (let i = 0; i < text.length; i++) {
+      const code = text.charCodeAt(i);
+      if (code > 0x7f) return false;
+      buffer[start + i] = code;
+    }
+    this.#at = start - 1;
+    buffer[this.#at] = text.length;
+    return true;
   }
 
   #reserve(bytes: number): void {

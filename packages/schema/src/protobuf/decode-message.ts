@@ -18,9 +18,13 @@ import {
 /** Bound: messages nested deeper than this are refused (only JSONSchemaProps can nest at all). */
 const DEPTH_MAX = 1000;
 
-/** Reads a whole message. Throws CodedError `BadProtobuf`. */
-export function decodeMessage(type: TypeTable, bytes: Buffer, resolve: Resolve): JsonObject {
-  const object: JsonObject = {};
+/** Reads a whole message, into `object` where one is given. Throws CodedError `BadProtobuf`. */
+export function decodeMessage(
+  type: TypeTable,
+  bytes: Buffer,
+  resolve: Resolve,
+  object: JsonObject = {},
+): JsonObject {
   readStruct(new ForwardReader(bytes), bytes.length, protoPlanOf(type, resolve), object, 0);
   return object;
 }

@@ -90,8 +90,11 @@ function writeMap(writer: BackwardWriter, entry: ProtoEntry, map: JsonObject): v
   }
 }
 
+const SURROGATE = /[\ud800-\udfff]/;
+
 /** UTF-16 order is not byte order beyond the basic plane. */
 function byBytes(a: string, b: string): number {
+  if (!SURROGATE.test(a) && !SURROGATE.test(b)) return a < b ? -1 : 1;
   return Buffer.compare(Buffer.from(a), Buffer.from(b));
 }
 

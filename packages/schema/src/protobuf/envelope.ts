@@ -12,6 +12,7 @@ import { encodeMessage } from "./encode-message.ts";
 import { badProtobuf, ForwardReader } from "./forward-reader.ts";
 
 const MAGIC = Buffer.from("k8s\0", "latin1");
+const NOTHING = Buffer.alloc(0);
 const TAG_1_BYTES = 0x0a;
 const TAG_2_BYTES = 0x12;
 const TAG_3_BYTES = 0x1a;
@@ -38,7 +39,16 @@ export function encodeProtobuf(schema: SchemaRegistry, gvk: GroupVersionKind, ob
  * it.
  */
 export function wrapProtobuf(gvk: GroupVersionKind, message: Uint8Array): Buffer {
-  return Buffer.concat([envelopeHead(gvk, message.length), message, ENVELOPE_TAIL]);
+  const names = namesOf(gvk);
+  const bytes = Buffer.allocUnsafe(
+    names.length + itemHeadBytes(message.length) + message.length + ENVELOPE_TAIL.length,
+  );
+  bytes.set(names);
+  // The message has the number in its envelope that items have in a list.
+  const at = writeItemHead(bytes, names.length, message.length);
+  bytes.set(message, at);
+  bytes.set(ENVELOPE_TAIL, at + message.length);
+  return bytes;
 }
 
 /** Encoding and type of the content, both empty. */
@@ -49,15 +59,27 @@ function envelopeHead(gvk: GroupVersionKind, messageBytes: number): Buffer {
   const writer = new BackwardWriter();
   writer.unsigned(messageBytes);
   writer.byte(TAG_2_BYTES);
-  const before = writer.length;
+  writer.raw(namesOf(gvk));
+  return writer.finish();
+}
+
+const knownNames = new WeakMap<GroupVersionKind, Uint8Array>();
+
+/** The magic, and the part of an envelope that names the kind. */
+function namesOf(gvk: GroupVersionKind): Uint8Array {
+  const known = knownNames.get(gvk);
+  if (known !== undefined) return known;
+  const writer = new BackwardWriter();
   writer.string(gvk.kind);
   writer.byte(TAG_2_BYTES);
   writer.string(apiVersionOf(gvk.group, gvk.version));
   writer.byte(TAG_1_BYTES);
-  writer.unsigned(writer.length - before);
+  writer.unsigned(writer.length);
   writer.byte(TAG_1_BYTES);
   writer.raw(MAGIC);
-  return writer.finish();
+  const names = new Uint8Array(writer.finish());
+  knownNames.set(gvk, names);
+  return names;
 }
 
 /** Splits an encoded object into its kind and its message. Throws CodedError `BadProtobuf`. */
@@ -69,7 +91,7 @@ export function unwrapProtobuf(bytes: Uint8Array): { apiVersion: string; kind: s
   const reader = new ForwardReader(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), MAGIC.length);
   let apiVersion = "";
   let kind = "";
-  let message: Buffer = Buffer.alloc(0);
+  let message: Buffer = NOTHING;
   while (reader.at < reader.size) {
     const tag = reader.unsigned(reader.size);
     if (tag === TAG_1_BYTES) {
@@ -106,9 +128,8 @@ export function decodeProtobuf(
     throw new CodedError("UnknownKind", "the protobuf message names no kind and apiVersion");
   const type = schema.typeOf(gvk);
   const resolve = (ref: string) => schema.resolve(ref);
-  const object = decodeMessage(type, message, resolve);
-  object.kind = gvk.kind;
-  object.apiVersion = apiVersionOf(gvk.group, gvk.version);
+  const object = { kind: gvk.kind, apiVersion: apiVersionOf(gvk.group, gvk.version) };
+  decodeMessage(type, message, resolve, object);
   return checkObject(type, object, resolve).object;
 }
 

@@ -56,6 +56,15 @@ export function validateMetadata(meta: ObjectMeta, namespaced: boolean, checkNam
   return errors;
 }
 
+const FIXED_FIELDS = [
+  "name",
+  "namespace",
+  "uid",
+  "creationTimestamp",
+  "deletionTimestamp",
+  "deletionGracePeriodSeconds",
+] as const;
+
 /** What an update may not change in the metadata. */
 export function validateMetadataUpdate(next: ObjectMeta, current: ObjectMeta): FieldError[] {
   const errors: FieldError[] = [];
@@ -78,8 +87,8 @@ export function validateMetadataUpdate(next: ObjectMeta, current: ObjectMeta): F
   if ((next.generation ?? 0) < (current.generation ?? 0)) {
     errors.push(invalid("metadata.generation", next.generation ?? 0, "must not be decremented"));
   }
-  const fixed = ["name", "namespace", "uid", "creationTimestamp"] as const;
-  for (const key of [...fixed, "deletionTimestamp", "deletionGracePeriodSeconds"] as const) {
+  for (const key of FIXED_FIELDS) {
+    if (next[key] === current[key]) continue;
     const empty = key === "name" || key === "namespace" || key === "uid" ? "" : null;
     const value = next[key] ?? empty;
     if (value !== (current[key] ?? empty)) errors.push(invalid(`metadata.${key}`, value, IMMUTABLE));
@@ -201,7 +210,7 @@ function validateManagedFields(meta: ObjectMeta, errors: FieldError[]): void {
       errors.push(invalid(`${field}.fieldsType`, entry.fieldsType, "must be `FieldsV1`"));
     }
     validateManager(entry.manager ?? "", `${field}.manager`, errors);
-    if (Buffer.byteLength(entry.subresource ?? "") > SUBRESOURCE_BYTES_MAX) {
+    if (entry.subresource && Buffer.byteLength(entry.subresource) > SUBRESOURCE_BYTES_MAX) {
       errors.push(tooLong(`${field}.subresource`, SUBRESOURCE_BYTES_MAX));
     }
   });
@@ -212,6 +221,7 @@ const UNPRINTABLE = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u;
 /** The name of a field manager (also the query parameter fieldManager). */
 export function validateManager(manager: string, field: string, errors: FieldError[]): void {
   if (Buffer.byteLength(manager) > MANAGER_BYTES_MAX) errors.push(tooLong(field, MANAGER_BYTES_MAX));
+  if (!UNPRINTABLE.test(manager)) return;
   let position = 0;
   for (const char of manager) {
     if (UNPRINTABLE.test(char)) {
