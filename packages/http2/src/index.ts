@@ -5,6 +5,7 @@ export * from "./h2-stream.ts";
 export * from "./header-block.ts";
 export { CompressionError, type HeaderField, HpackDecoder } from "./hpack-decoder.ts";
 export { decodeHuffman } from "./huffman.ts";
+export { readInto } from "./read-into.ts";
 export * from "./request/http1-request.ts";
 export * from "./request/http1-upgrade.ts";
 export * from "./request/http2-request.ts";

@@ -7,6 +7,7 @@
  */
 import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
+import { passBlocks } from "./pass-blocks.ts";
 
 const HELD_BYTES_MAX = 512 * 1024;
 
@@ -26,6 +27,7 @@ export function passBytes(from: Duplex, to: Duplex): void {
     to.end();
     return;
   }
+  if (passBlocks(from, to)) return;
   let held: Buffer[] = [];
   let bytes = 0;
   let isPlanned = false;

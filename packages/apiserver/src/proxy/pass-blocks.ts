@@ -1,0 +1,55 @@
+/**
+ * Passes bytes from one socket to another in blocks that are used again: they are decrypted into the memory
+ * that they are encrypted from, and what has come in one turn of the event loop is one write. Blocks are as
+ * large as the traffic asks for; a terminal keeps the smallest.
+ *
+ * Bound: UNSENT_BYTES_MAX that `to` has not taken yet, and the block that is being filled; then `from` waits.
+ */
+import { Socket } from "node:net";
+import type { Duplex } from "node:stream";
+import { giveBlocks, readInto, takeBlock } from "@quorate/http2";
+
+const UNSENT_BYTES_MAX = 256 * 1024;
+
+/** As `passBytes`. False, with nothing done, where the two are no sockets that allow it. */
+export function passBlocks(from: Duplex, to: Duplex): boolean {
+  // Safety: of a socket alone is known that it is done with a piece when it says so.
+  if (!(to instanceof Socket)) return false;
+  let block = takeBlock(0);
+  /** The block's bytes in [start, end) are yet to be written. */
+  let start = 0;
+  let end = 0;
+  let turnBytes = 0;
+  const flush = (): void => {
+    if (start === end) return;
+    const piece = block.subarray(start, end);
+    const isLast = end === block.length;
+    start = end;
+    if (to.destroyed || to.writableEnded) return;
+    to.write(piece, (error) => {
+      if (isLast && !error) giveBlocks([piece]);
+      if (to.writableLength < UNSENT_BYTES_MAX && from.isPaused()) from.resume();
+    });
+    if (to.writableLength >= UNSENT_BYTES_MAX) from.pause();
+  };
+  const endTurn = (): void => {
+    turnBytes = 0;
+    flush();
+  };
+  const filled = (bytes: number): void => {
+    if (turnBytes === 0) setImmediate(endTurn);
+    turnBytes += bytes;
+    end += bytes;
+    if (end < block.length) return;
+    flush();
+    block = takeBlock(turnBytes * 16);
+    start = 0;
+    end = 0;
+  };
+  if (!readInto(from, { room: () => block.subarray(end), filled })) return false;
+  from.on("end", () => {
+    flush();
+    to.end();
+  });
+  return true;
+}
