@@ -80,8 +80,8 @@ export class ResourceRequest {
     return options.fieldManager || userAgentName(this.exchange.headers["user-agent"]);
   }
 
-  /** What the store has to know of a write, without validating admission. */
-  writeContext(subresource: SubresourceName, dryRun: boolean): WriteContext {
+  /** What the store has to know of a write; `admit`: the admission that is its to ask. */
+  writeContext(subresource: SubresourceName, dryRun: boolean, admit?: WriteContext["admit"]): WriteContext {
     const { exchange } = this;
     return {
       namespace: this.namespace,
@@ -90,6 +90,7 @@ export class ResourceRequest {
       userName: this.user.name,
       userGroups: this.user.groups,
       dryRun,
+      admit,
       warn: (text) => exchange.warn(text),
       committed: (took) => exchange.committed(took),
     };

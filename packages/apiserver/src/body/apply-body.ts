@@ -20,7 +20,9 @@ export function readConfiguration(
   validation: FieldValidation,
 ): JsonObject {
   const text = yamlText(bytes);
-  const json = parseJson(api, text);
+  const mayBeJson = /^\s*\{/.test(text);
+  const members = mayBeJson ? requireShallow(text, api.limits.jsonDepthMax) : 0;
+  const json = mayBeJson ? parseJson(text) : undefined;
   const yaml = json === undefined ? parse(text) : undefined;
   const value = json ?? yaml?.value;
   if (value === null || value === undefined) return {};
@@ -29,7 +31,7 @@ export function readConfiguration(
     const why = `json: cannot unmarshal ${given} into Go value of type map[string]interface {}`;
     throw badRequest(`error decoding patch: error unmarshaling JSON: while decoding JSON: ${why}`);
   }
-  if (validation === "Ignore" || (json !== undefined && duplicateFields(text, json).length === 0))
+  if (validation === "Ignore" || (json !== undefined && duplicateFields(text, json, members).length === 0))
     return value;
   const repeated = (yaml ?? parse(text)).repeated;
   if (repeated === undefined) return value;
@@ -40,9 +42,7 @@ export function readConfiguration(
 }
 
 /** Most clients send JSON, which is YAML too but read much faster; undefined where it is none. */
-function parseJson(api: Api, text: string): unknown {
-  if (!/^\s*\{/.test(text)) return undefined;
-  requireShallow(text, api.limits.jsonDepthMax);
+function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

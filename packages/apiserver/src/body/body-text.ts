@@ -7,6 +7,8 @@ import { badRequest } from "@quorate/object";
 /** All but tab, line ends and NEL. */
 const CONTROL = /[^\P{Cc}\t\n\r\u0085]/u;
 
+const UTF8 = new TextDecoder("utf-8", { fatal: true });
+
 /** Throws a 400 for bytes that are no text in the encoding that they claim, and for control characters. */
 export function yamlText(bytes: Buffer): string {
   const text = decode(bytes, encodingOf(bytes));
@@ -29,7 +31,7 @@ function encodingOf(bytes: Buffer): string {
 
 function decode(bytes: Buffer, encoding: string): string {
   try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+    return (encoding === "utf-8" ? UTF8 : new TextDecoder(encoding, { fatal: true })).decode(bytes);
   } catch {
     const fix = "save it as UTF-8, or with a byte-order mark";
     throw badRequest(`error converting YAML to JSON: yaml: the body is no ${encoding} text: ${fix}`);

@@ -67,7 +67,7 @@ export function parseBody(
     const value = requireObject(yaml.value, text, what);
     return { value, duplicates: [], repeated: validation === "Ignore" ? undefined : yaml.repeated };
   }
-  requireShallow(text, api.limits.jsonDepthMax);
+  const members = requireShallow(text, api.limits.jsonDepthMax);
   let value: unknown;
   try {
     value = JSON.parse(text);
@@ -75,7 +75,7 @@ export function parseBody(
     throw unrecognized(what, text, `json parse error: ${goJsonError(text)}`);
   }
   const object = requireObject(value, text, what);
-  return { value: object, duplicates: validation === "Ignore" ? [] : duplicateFields(text, object) };
+  return { value: object, duplicates: validation === "Ignore" ? [] : duplicateFields(text, object, members) };
 }
 
 function requireObject(value: unknown, text: string, what: string): JsonObject {

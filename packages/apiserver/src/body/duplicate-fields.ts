@@ -7,27 +7,15 @@
  */
 import { stringEnd } from "./string-end.ts";
 
-const QUOTE = 0x22;
-const COLON = 0x3a;
 /** Bound: the reference reports no more than this. */
 const REPORTED_MAX = 100;
 
 /**
  * Paths of duplicate keys in document order, each once. `text` must be valid JSON and `value` what it parses
- * to.
+ * to, `members` what `requireShallow` gave.
  */
-export function duplicateFields(text: string, value: unknown): string[] {
-  return countMembers(text) === countKeys(value) ? [] : new DuplicateWalk(text).run();
-}
-
-function countMembers(text: string): number {
-  let count = 0;
-  for (let i = 0; i < text.length; i++) {
-    const code = text.charCodeAt(i);
-    if (code === COLON) count++;
-    else if (code === QUOTE) i = stringEnd(text, i);
-  }
-  return count;
+export function duplicateFields(text: string, value: unknown, members: number): string[] {
+  return members === countKeys(value) ? [] : new DuplicateWalk(text).run();
 }
 
 function countKeys(value: unknown): number {

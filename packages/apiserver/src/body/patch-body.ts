@@ -75,20 +75,21 @@ export class PatchBody {
     this.#type = patch.type;
     this.#text = jsonText(patch.bytes);
     this.#validation = patch.validation;
-    requireShallow(this.#text, api.limits.jsonDepthMax);
+    const members = requireShallow(this.#text, api.limits.jsonDepthMax);
     this.#unused = this.#parse();
     requireShape(patch.type, this.#unused);
     if (patch.type === "json") decodeJsonPatch(this.#unused);
     this.#changesOwnership = patch.type === "json" || namesOwnership(this.#unused);
-    this.#ownFindings = this.#validation === "Ignore" ? [] : this.#findingsIn(this.#unused);
+    this.#ownFindings = this.#validation === "Ignore" ? [] : this.#findingsIn(this.#unused, members);
   }
 
   /** A copy for `apply` to change; managed fields, often half of an object, are shared where they stay. */
   copyOf(live: KubernetesObject): KubernetesObject {
-    const { managedFields, ...metadata } = live.metadata;
+    const { managedFields } = live.metadata;
     if (managedFields === undefined || this.#changesOwnership) {
       return cloneJson(live as unknown as JsonObject) as unknown as KubernetesObject;
     }
+    const metadata = { ...live.metadata, managedFields: undefined };
     const copy = cloneJson({ ...live, metadata } as unknown as JsonObject) as unknown as KubernetesObject;
     copy.metadata.managedFields = managedFields;
     return copy;
@@ -149,8 +150,8 @@ export class PatchBody {
     }
   }
 
-  #findingsIn(patch: unknown): readonly string[] {
-    const duplicates = strictFindings([], duplicateFields(this.#text, patch));
+  #findingsIn(patch: unknown, members: number): readonly string[] {
+    const duplicates = strictFindings([], duplicateFields(this.#text, patch, members));
     if (this.#type !== "json") return duplicates;
     return [...strictFindings(unknownMembers(patch), []), ...duplicates].map((text) => `json patch ${text}`);
   }

@@ -14,12 +14,15 @@ export class HandlerChain {
   readonly #guard: PanicGuard;
   readonly #filters: readonly Filter[];
   /** The last first, each with its place in the chain. */
-  readonly #finishers: readonly (readonly [number, Filter])[];
+  readonly #finishers: readonly { readonly place: number; readonly filter: Filter }[];
 
   constructor(guard: PanicGuard, filters: readonly Filter[]) {
     this.#guard = guard;
     this.#filters = filters;
-    this.#finishers = [...filters.entries()].filter(([, filter]) => filter.finish !== undefined).reverse();
+    this.#finishers = filters
+      .map((filter, place) => ({ place, filter }))
+      .filter(({ filter }) => filter.finish !== undefined)
+      .reverse();
   }
 
   get names(): readonly string[] {
@@ -30,8 +33,8 @@ export class HandlerChain {
   async run(exchange: Exchange): Promise<void> {
     let applied = 0;
     try {
-      for (const filter of this.#filters) {
-        applied++;
+      while (applied < this.#filters.length) {
+        const filter = this.#filters[applied++]!;
         if (filter.stage !== undefined) exchange.enter(filter.stage);
         const pending = filter.apply(exchange);
         if (pending !== undefined) await pending;
@@ -40,7 +43,11 @@ export class HandlerChain {
     } catch (error) {
       this.#guard.handle(exchange, error);
     }
-    for (const [place, filter] of this.#finishers) {
+    this.#finish(exchange, applied);
+  }
+
+  #finish(exchange: Exchange, applied: number): void {
+    for (const { place, filter } of this.#finishers) {
       if (place >= applied) continue;
       try {
         filter.finish!(exchange);

@@ -8,7 +8,7 @@ import { once } from "node:events";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer, type Server } from "node:https";
 import type { AddressInfo, Socket } from "node:net";
-import { createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
+import { createSecureContext, DEFAULT_CIPHERS, type SecureContext, type TLSSocket } from "node:tls";
 import {
   H2Connection,
   type H2ConnectionOptions,
@@ -23,6 +23,7 @@ import {
 import type { TlsMaterial } from "../api-server-options.ts";
 import type { Limits } from "../limits.ts";
 import type { ConnectionTimes } from "./connection-times.ts";
+import { gatherRequests } from "./gather-requests.ts";
 import { keepChains } from "./keep-chains.ts";
 import { type NamedCertificate, NamedCertificates } from "./named-certificates.ts";
 import type { ServingRules } from "./serving-rules.ts";
@@ -31,6 +32,10 @@ import { StalledClients } from "./stalled-clients.ts";
 /** Called for each request of either protocol. */
 type RequestHandler = (request: RequestStream) => void;
 
+/** Node's choice, in which the reference's favourite goes first: ten rounds, where AES-256 has 14. */
+const CIPHERS = DEFAULT_CIPHERS.split(":")
+  .sort((a, b) => Number(b === "TLS_AES_128_GCM_SHA256") - Number(a === "TLS_AES_128_GCM_SHA256"))
+  .join(":");
 /** How long a silent peer may hold a connection before the kernel asks whether it is still there. */
 const KEEP_ALIVE_MS = 30_000;
 /** How often connections are looked at for headers that don't come. */
@@ -62,7 +67,7 @@ export class SecureListener {
   ) {
     this.#rules = rules;
     this.#named = this.#namedOf(tls);
-    this.#http2 = this.#http2Options(limits, handler);
+    this.#http2 = this.#http2Options(limits, gatherRequests(handler));
     const serveHttp1 = (request: IncomingMessage, response: ServerResponse, isWaiting: boolean): void => {
       if (!isEnding(request.socket)) handler(new Http1Request(request, response, isWaiting));
     };
@@ -197,8 +202,8 @@ export class SecureListener {
 }
 
 function secureOptions({ cert, key, clientCa, proxyCa }: TlsMaterial, rules: ServingRules) {
-  const { minVersion = "TLSv1.2", ciphers, curves } = rules;
-  const common = { cert, key, minVersion, ecdhCurve: curves, ...(ciphers !== undefined && { ciphers }) };
+  const { minVersion = "TLSv1.2", ciphers = CIPHERS, curves } = rules;
+  const common = { cert, key, minVersion, ciphers, ecdhCurve: curves };
   if (proxyCa === undefined) return { ...common, ca: clientCa };
   // A resumed session no longer has the certificates between a client's and its authority, which tell whether
   // it is a user's or a proxy's.

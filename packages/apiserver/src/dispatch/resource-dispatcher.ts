@@ -71,7 +71,7 @@ export class ResourceDispatcher {
       routes = new Map();
       this.#routes.set(resource, routes);
     }
-    const key = `${info.subresource}:${info.verb}`;
+    const key = info.subresource === "" ? info.verb : `${info.subresource}:${info.verb}`;
     let route = routes.get(key);
     if (route === undefined) {
       route = makeRoute(resource, info);

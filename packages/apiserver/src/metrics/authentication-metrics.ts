@@ -19,6 +19,7 @@ const KNOWN_USERS: ReadonlySet<string> = new Set([
 /** Counts for one server. */
 export class AuthenticationMetrics {
   readonly #users: LabelledCounter;
+  readonly #byLabel = new Map<string, Tally>();
   readonly #attempts: Readonly<Record<AuthenticationResult, Tally>>;
   readonly #durations: Readonly<Record<AuthenticationResult, Distribution>>;
 
@@ -52,14 +53,18 @@ export class AuthenticationMetrics {
   count(result: AuthenticationResult, durationMs: number, user?: UserInfo): void {
     this.#attempts[result].value++;
     this.#durations[result].observe(durationMs / 1000);
-    if (user !== undefined) this.#users.child(user.name === "" ? OTHER : labelsOf(user.name)).value++;
+    if (user === undefined) return;
+    const username = labelOf(user.name);
+    let requests = this.#byLabel.get(username);
+    if (requests === undefined) {
+      requests = this.#users.child({ username });
+      this.#byLabel.set(username, requests);
+    }
+    requests.value++;
   }
 }
 
-const OTHER = { username: "other" };
-const EMAIL = { username: "email_id" };
-
-function labelsOf(name: string): { readonly username: string } {
-  if (KNOWN_USERS.has(name)) return { username: name };
-  return name.includes("@") ? EMAIL : OTHER;
+function labelOf(name: string): string {
+  if (KNOWN_USERS.has(name)) return name;
+  return name.includes("@") ? "email_id" : "other";
 }

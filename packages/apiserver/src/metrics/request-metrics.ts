@@ -25,10 +25,12 @@ const VERBS: Readonly<Record<string, string>> = {
   delete: "DELETE",
   deletecollection: "DELETECOLLECTION",
 };
-/** Bound: kinds of requests that are told apart; unknown paths all count as one. */
-const KINDS_MAX = 10_000;
+/** Bound: kinds of requests that are kept ready, of one resource. */
+const KINDS_MAX = 100;
 
 interface RequestChildren {
+  readonly verb: string;
+  readonly dryRun: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly byCode: Map<number, Tally>;
   readonly duration: Distribution;
@@ -45,7 +47,8 @@ export class RequestMetrics {
   readonly #longRunning: LabelledGauge;
   readonly #reading: Tally;
   readonly #mutating: Tally;
-  readonly #kinds = new Map<string, RequestChildren>();
+  /** By resource; all that name none are kept under `NO_RESOURCE`. */
+  readonly #kinds = new WeakMap<object, RequestChildren[]>();
 
   constructor(registry: Registry, clock: Clock) {
     this.#clock = clock;
@@ -110,27 +113,30 @@ export class RequestMetrics {
   #childrenOf(exchange: Exchange): RequestChildren {
     const { info, resource } = exchange;
     // Only what is served makes a label: paths that clients think up would grow the metrics without bound.
-    const isKnown = resource !== undefined;
+    const isKnown =
+      resource !== undefined &&
+      (info.subresource === "" || resource.subresources.some(({ name }) => name === info.subresource));
+    const { verb } = info;
     const dryRun = dryRunOf(exchange);
-    const path = `${info.group}/${info.version}/${info.resource}/${info.subresource}`;
-    const key = isKnown
-      ? `${info.verb} ${path} ${scopeOf(exchange)} ${dryRun}`
-      : `${info.isResource} ${info.verb}`;
-    let children = this.#kinds.get(key);
-    if (children === undefined) {
-      const labels = isKnown
-        ? labelsOf(exchange)
-        : { ...NO_RESOURCE, verb: VERBS[info.verb] ?? info.verb.toUpperCase() };
-      children = {
-        labels,
-        byCode: new Map(),
-        duration: this.#duration.child({ ...labels, dry_run: dryRun }),
-        size: this.#sizes.child(labels),
-        open: this.#longRunning.child(labels),
-      };
-      if (this.#kinds.size >= KINDS_MAX) this.#kinds.clear();
-      this.#kinds.set(key, children);
+    const scope = isKnown ? scopeOf(exchange) : "";
+    const subresource = isKnown ? info.subresource : "";
+    const owner = isKnown ? resource : NO_RESOURCE;
+    const kinds = this.#kinds.get(owner) ?? [];
+    for (const kind of kinds) {
+      if (kind.verb !== verb || kind.dryRun !== dryRun) continue;
+      if (kind.labels["scope"] === scope && kind.labels["subresource"] === subresource) return kind;
     }
+    const labels = isKnown ? labelsOf(exchange) : { ...NO_RESOURCE, verb: VERBS[verb] ?? verb.toUpperCase() };
+    const children = {
+      verb,
+      dryRun,
+      labels,
+      byCode: new Map(),
+      duration: this.#duration.child({ ...labels, dry_run: dryRun }),
+      size: this.#sizes.child(labels),
+      open: this.#longRunning.child(labels),
+    };
+    this.#kinds.set(owner, [...kinds.slice(-KINDS_MAX), children]);
     return children;
   }
 }
@@ -165,5 +171,6 @@ function scopeOf({ info }: Exchange): string {
 }
 
 function dryRunOf({ query }: Exchange): string {
-  return query.text !== "" && query.has("dryRun") ? query.text1("dryRun") : "";
+  if (!query.has("dryRun")) return "";
+  return query.text1("dryRun") === "All" ? "All" : "invalid";
 }

@@ -3,11 +3,13 @@
  * the other in the order of asking, so that small requests wait for one piece and not for one piece of each
  * list.
  *
- *   three lists, pieces of 256 KiB:  turn 1: a  turn 2: b  turn 3: c  turn 4: a ...
+ *   three lists, pieces of 128 KiB:  turn 1: a  turn 2: b  turn 3: c  turn 4: a ...
  */
 
 /** Bound: bytes of a turn; a piece that is larger has a turn of its own. */
-const TURN_BYTES = 256 * 1024;
+const TURN_BYTES = 128 * 1024;
+/** With its frames a piece fits one block of its connection: several would be copied into one. */
+export const PIECE_BYTES_MAX = TURN_BYTES - 2 * 1024;
 
 /** The lane of one event loop. */
 export class BulkLane {

@@ -2,9 +2,10 @@
  * The body of a list, joined from the bytes of its items: head, items in large pieces, tail. Nothing is
  * encoded again.
  */
-import { BLOCK_BYTES_MAX, takeBlock } from "@quorate/http2";
+import { takeBlock } from "@quorate/http2";
 import { goJson, type JsonObject } from "@quorate/object";
 import type { ListResult } from "@quorate/registry";
+import { PIECE_BYTES_MAX } from "./bulk-lane.ts";
 import { partialJson, type ResourceCodec } from "./resource-codec.ts";
 
 const COMMA = 0x2c;
@@ -12,7 +13,7 @@ const OPEN_BRACE = 0x7b;
 /** A comma and an opening brace. */
 const SEPARATOR_BYTES = 2;
 /** Larger items are sent as they lie in the cache. */
-const COPIED_BYTES_MAX = BLOCK_BYTES_MAX / 4;
+const COPIED_BYTES_MAX = PIECE_BYTES_MAX / 4;
 const TAIL = Buffer.from("]}\n");
 
 /** metadata of a list, in the reference's order; empty parts left out. */
@@ -49,15 +50,15 @@ export function jsonListChunks(
 }
 
 function* joinItems(codec: ResourceCodec, head: Buffer, parts: readonly Buffer[]): Generator<Buffer> {
-  let chunk = takeBlock(BLOCK_BYTES_MAX);
+  let chunk = takeBlock(PIECE_BYTES_MAX);
   let at = head.copy(chunk);
   for (let i = 0; i < parts.length; i++) {
     const json = parts[i]!;
     const start = codec.itemOffset(json);
     const copied = json.length > COPIED_BYTES_MAX ? 0 : json.length;
-    if (at + copied + SEPARATOR_BYTES + TAIL.length > BLOCK_BYTES_MAX) {
+    if (at + copied + SEPARATOR_BYTES + TAIL.length > PIECE_BYTES_MAX) {
       yield chunk.subarray(0, at);
-      chunk = takeBlock(BLOCK_BYTES_MAX);
+      chunk = takeBlock(PIECE_BYTES_MAX);
       at = 0;
     }
     if (i > 0) chunk[at++] = COMMA;
@@ -68,7 +69,7 @@ function* joinItems(codec: ResourceCodec, head: Buffer, parts: readonly Buffer[]
     }
     yield chunk.subarray(0, at);
     yield json.subarray(start);
-    chunk = takeBlock(BLOCK_BYTES_MAX);
+    chunk = takeBlock(PIECE_BYTES_MAX);
     at = 0;
   }
   at += TAIL.copy(chunk, at);
@@ -89,7 +90,7 @@ export function* partialListChunks(result: ListResult, metaVersion: string): Gen
   for (const item of result.items) {
     text += `${isFirst ? "" : ","}${partialJson(item.decode(), metaVersion)}`;
     isFirst = false;
-    if (text.length < BLOCK_BYTES_MAX) continue;
+    if (text.length < PIECE_BYTES_MAX) continue;
     yield Buffer.from(text);
     text = "";
   }

@@ -20,7 +20,7 @@ export function objectBody(json: Buffer, media: MediaType): Buffer {
   if (media.encoding === "yaml") return Buffer.from(yamlText(parsed(json)));
   if (media.pretty) return Buffer.from(goJson(parsed(json), 2));
   const body = Buffer.allocUnsafe(json.length + 1);
-  json.copy(body, 0);
+  body.set(json);
   body[json.length] = NEWLINE;
   return body;
 }

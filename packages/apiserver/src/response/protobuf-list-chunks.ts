@@ -2,34 +2,36 @@
  * The body of a list in protobuf, put together from the encoded items in large pieces, as `list-chunks.ts`
  * does for JSON: no list is ever there as a whole.
  */
-import { BLOCK_BYTES_MAX, takeBlock } from "@quorate/http2";
+import { takeBlock } from "@quorate/http2";
 import { ITEM_HEAD_BYTES_MAX, type ProtobufListFrame, writeItemHead } from "@quorate/schema";
+import { PIECE_BYTES_MAX } from "./bulk-lane.ts";
 
 /** Larger items are sent as they are kept. */
-const COPIED_BYTES_MAX = BLOCK_BYTES_MAX / 4;
+const COPIED_BYTES_MAX = PIECE_BYTES_MAX / 4;
 
 /** Pieces are blocks to be given back. */
 export function* protobufListChunks(
   { head, tail }: ProtobufListFrame,
   messages: readonly Buffer[],
 ): Generator<Buffer> {
-  let chunk = takeBlock(BLOCK_BYTES_MAX);
+  let chunk = takeBlock(PIECE_BYTES_MAX);
   let at = head.copy(chunk);
   for (const message of messages) {
     const copied = message.length > COPIED_BYTES_MAX ? 0 : message.length;
-    if (at + ITEM_HEAD_BYTES_MAX + copied + tail.length > BLOCK_BYTES_MAX) {
+    if (at + ITEM_HEAD_BYTES_MAX + copied + tail.length > PIECE_BYTES_MAX) {
       yield chunk.subarray(0, at);
-      chunk = takeBlock(BLOCK_BYTES_MAX);
+      chunk = takeBlock(PIECE_BYTES_MAX);
       at = 0;
     }
     at = writeItemHead(chunk, at, message.length);
     if (copied > 0) {
-      at += message.copy(chunk, at);
+      chunk.set(message, at);
+      at += copied;
       continue;
     }
     yield chunk.subarray(0, at);
     yield message;
-    chunk = takeBlock(BLOCK_BYTES_MAX);
+    chunk = takeBlock(PIECE_BYTES_MAX);
     at = 0;
   }
   at += tail.copy(chunk, at);

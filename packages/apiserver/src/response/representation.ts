@@ -34,8 +34,9 @@ import { sendChunks, takesGzip } from "./send-chunks.ts";
 import { parseIncludeObject, rowTable, type TableOptions, tableChunks } from "./table-chunks.ts";
 import { prettyListChunks, yamlListChunks } from "./text-list-chunks.ts";
 
-/** Bound: objects that are encoded to protobuf before other work gets its turn. */
-const ENCODED_AT_ONCE = 128;
+/** Bound: how long objects are encoded to protobuf before other work gets its turn. */
+const ENCODING_MS = 1;
+const ENCODED_AT_ONCE = 64;
 /** A body in pieces, with its length where that is known. */
 interface Chunks {
   readonly length?: number;
@@ -203,9 +204,12 @@ export class Representation {
   async #protobufList(result: ListResult, codec: ResourceCodec, media: MediaType): Promise<Chunks> {
     const isPartial = media.form !== "";
     const messages: Buffer[] = [];
+    let since = performance.now();
     for (const item of result.items) {
       messages.push(isPartial ? codec.partialMessage(item) : codec.message(item));
-      if (messages.length % ENCODED_AT_ONCE === 0) await nextTurn();
+      if (messages.length % ENCODED_AT_ONCE !== 0 || performance.now() - since < ENCODING_MS) continue;
+      await nextTurn();
+      since = performance.now();
     }
     const kind = isPartial ? { ...PARTIAL_LIST, version: media.metaVersion } : codec.listKind;
     const frame = protobufListFrame(this.#schema, kind, listMetadata(result), messages);

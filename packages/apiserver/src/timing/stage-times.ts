@@ -60,7 +60,7 @@ export class StageTimes {
    */
   enter(stage: Stage): Stage {
     const before = this.#stage;
-    if (before === STAGE.answer) return before;
+    if (before === stage || before === STAGE.answer) return before;
     this.settle();
     this.#stage = stage;
     return before;

@@ -92,14 +92,17 @@ export function mutate(
   object: KubernetesObject,
   oldObject: KubernetesObject | undefined,
 ): void | Promise<void> {
-  const { exchange } = request;
+  const { exchange, resource, subresource } = request;
+  const target = { operation: write.operation, resource, subresource: subresource?.name ?? "" };
+  const dropRepeated = () => dropRepeatedOwners(exchange, object, " after mutating admission happens");
+  if (!request.api.admission.mutates(target)) return dropRepeated();
   const before = exchange.enter(STAGE.admission);
   const managedFields = object.metadata?.managedFields;
   const pending = request.api.admission.mutate(admissionRequest(request, write, object, oldObject));
   const finish = () => {
     exchange.enter(before);
     if (object.metadata?.managedFields !== managedFields) keepReadable(request, object, managedFields);
-    dropRepeatedOwners(exchange, object, " after mutating admission happens");
+    dropRepeated();
   };
   return pending === undefined ? finish() : pending.then(finish);
 }
@@ -122,26 +125,29 @@ function keepReadable(
 /** The store's context of a write, with the admission that is the store's to ask where any plugin looks. */
 export function writeContext(request: ResourceRequest, write: WriteKind): WriteContext {
   const subresource = (request.subresource?.name ?? "") as SubresourceName;
-  const context = request.writeContext(subresource, write.dryRun);
+  return request.writeContext(subresource, write.dryRun, lateAdmission(request, write, subresource));
+}
+
+function lateAdmission(
+  request: ResourceRequest,
+  write: WriteKind,
+  subresource: string,
+): WriteContext["admit"] {
   const { exchange, api } = request;
   const { admission } = api;
   const target = { operation: write.operation, resource: request.resource, subresource };
   if (write.operation === "DELETE") {
-    if (!admission.mutates(target) && !admission.validates(target)) return context;
-    return {
-      ...context,
-      admit: (_next, current, grace) => admitDeletion(request, write, current!, grace),
-    };
+    if (!admission.mutates(target) && !admission.validates(target)) return undefined;
+    return (_next, current, grace) => admitDeletion(request, write, current!, grace);
   }
-  if (!admission.validates(target)) return context;
-  return {
-    ...context,
-    admit: async (next, current) => {
-      const before = exchange.enter(STAGE.admission);
-      const operation = current === undefined ? "CREATE" : write.operation;
-      await admission.validate(admissionRequest(request, { ...write, operation }, next, current));
-      exchange.enter(before);
-    },
+  if (!admission.validates(target)) return undefined;
+  return async (next, current) => {
+    const before = exchange.enter(STAGE.admission);
+    const operation = current === undefined ? "CREATE" : write.operation;
+    const told = operation === write.operation ? write : { ...write, operation };
+    const pending = admission.validate(admissionRequest(request, told, next, current));
+    if (pending !== undefined) await pending;
+    exchange.enter(before);
   };
 }
 

@@ -32,7 +32,8 @@ export async function deleteObject(request: ResourceRequest): Promise<void> {
   const { options, dryRun, given } = await readDeleteOptions(request);
   const write: WriteKind = { operation: "DELETE", dryRun, options: given };
   const context = writeContext(request, write);
-  const { object, deleted } = await request.store.delete(request.namespace, request.name, options, context);
+  const result = await request.store.delete(request.namespace, request.name, options, context);
+  const { object, deleted } = result;
   // Compat: 202 only for clients that said they would not wait for the dependents.
   const status = !deleted && options.orphanDependents === false ? 202 : 200;
   if (resource.flags.deleteReturnsObject || !deleted) {
@@ -40,7 +41,7 @@ export async function deleteObject(request: ResourceRequest): Promise<void> {
     api.representation.sendObject(exchange, status, object, codec, media);
     return;
   }
-  const uid = object.decode().metadata.uid ?? "";
+  const uid = result.uid ?? object.decode().metadata.uid ?? "";
   const body = success(request.ref, request.name, uid) as unknown as JsonObject;
   api.representation.sendValue(exchange, status, STATUS_KIND, body, { ...media, form: "" });
 }

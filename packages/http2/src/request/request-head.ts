@@ -24,12 +24,14 @@ const SINGLE_HEADERS: ReadonlySet<string> = new Set([
   ...["proxy-authorization", "range", "referer", "user-agent"],
 ]);
 const COLON = 58;
+/** Headers inherit nothing; an object without any prototype would be a hash table, slow to walk. */
+const NO_HEADERS = Object.freeze(Object.create(null));
 
 /** Undefined where the fields are no request. */
 export function readHead(fields: readonly HeaderField[]): RequestHead | undefined {
   let [method, path, scheme, authority] = ["", "", "", ""];
   let isInRegular = false;
-  const headers: Record<string, string> = Object.create(null);
+  const headers: Record<string, string> = Object.create(NO_HEADERS);
   let repeated: Record<string, string[]> | undefined;
   for (const [name, value] of fields) {
     if (name.charCodeAt(0) === COLON) {

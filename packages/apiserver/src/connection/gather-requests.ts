@@ -1,0 +1,20 @@
+/**
+ * Requests that come in one turn of the event loop begin together at its end. By then their bodies are there,
+ * and they pass each step of a verb one behind the other, while its code is in the processor's caches.
+ */
+import type { RequestStream } from "@quorate/http2";
+
+type Serve = (request: RequestStream) => void;
+
+/** `serve` must not throw. It never sees a request that its client has given up in the same turn. */
+export function gatherRequests(serve: Serve): Serve {
+  let gathered: RequestStream[] = [];
+  const serveAll = (): void => {
+    const requests = gathered;
+    gathered = [];
+    for (const request of requests) if (!request.sink.destroyed) serve(request);
+  };
+  return (request) => {
+    if (gathered.push(request) === 1) setImmediate(serveAll);
+  };
+}
