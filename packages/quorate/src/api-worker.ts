@@ -14,6 +14,7 @@ import { openEncryptionOf } from "./member/open-encryption.ts";
 import { servedSchema } from "./member/served-schema.ts";
 import { giveBackMemory } from "./process/give-back-memory.ts";
 import { keepCompiledCode } from "./process/keep-compiled-code.ts";
+import { tuneEngine } from "./process/tune-engine.ts";
 import { failureLine } from "./terminal/failure-line.ts";
 import type { Collected, FromWorker, ToWorker, WorkerSettings } from "./workers/worker-messages.ts";
 
@@ -80,6 +81,7 @@ async function start(settings: WorkerSettings): Promise<void> {
   if (settings.isBootstrapped) door.bootstrapDone();
   await tell({ type: "ready", port: door.server.port });
   keepCompiledCode();
+  tuneEngine();
   await giveBackMemory();
 }
 

@@ -8,6 +8,7 @@ import { giveBackMemory } from "../process/give-back-memory.ts";
 import { keepCompiledCode } from "../process/keep-compiled-code.ts";
 import { tellServiceManager } from "../process/service-manager.ts";
 import { type StopSignals, untilAskedToStop } from "../process/stop-signals.ts";
+import { tuneEngine } from "../process/tune-engine.ts";
 import { exitCodeOf, failureLine } from "../terminal/failure-line.ts";
 
 /** From kube-apiserver's verbosity 4 on, its lines are what others call debug. */
@@ -45,6 +46,7 @@ async function serve(flags: ServeFlags, stopping: StopSignals): Promise<void> {
       tellServiceManager("READY=1"),
     ]);
     keepCompiledCode();
+    tuneEngine();
     await giveBackMemory();
   });
   // A member that is stopped before it was ready has nothing to say about it.
