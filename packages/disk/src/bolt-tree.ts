@@ -21,8 +21,8 @@ import {
 
 /** Where pages go: numbers are given in order, and a page is made only where it is wanted. */
 export interface BoltSink {
-  /** Takes `pages` pages; returns the number of the first. */
-  add(pages: number, encode: (id: number) => Buffer): number;
+  /** Takes `pages` pages; returns the number of the first. `encode` gets them filled with zeros. */
+  add(pages: number, encode: (id: number, page: Buffer) => void): number;
 }
 
 interface Child {
@@ -79,7 +79,7 @@ export class BoltTree {
     const entries = this.#leaf;
     const bytes = this.#leafBytes;
     const pages = pagesOf(bytes);
-    const page = this.#sink.add(pages, (id) => encodeLeaf(id, entries, pages, this.#elementFlags));
+    const page = this.#sink.add(pages, (id, into) => encodeLeaf(id, entries, into, this.#elementFlags));
     this.#leaf = [];
     this.#leafBytes = PAGE_HEADER_BYTES;
     this.#name(0, { key: entries[0]?.[0] ?? Buffer.alloc(0), page });
@@ -105,19 +105,17 @@ export class BoltTree {
       of.reduce((sum, { key }) => sum + ELEMENT_BYTES + key.length, PAGE_HEADER_BYTES);
     branch.bytes = size(branch.children);
     const pages = pagesOf(size(children));
-    const page = this.#sink.add(pages, (id) => encodeBranch(id, children, pages));
+    const page = this.#sink.add(pages, (id, into) => encodeBranch(id, children, into));
     this.#name(level + 1, { key: children[0]!.key, page });
   }
 }
 
-function startPage(id: number, flags: number, count: number, pages: number): Buffer {
-  const page = Buffer.alloc(pages * BOLT_PAGE_BYTES);
-  writePageHeader(page, { id, flags, count, overflow: pages - 1 });
-  return page;
+function startPage(id: number, flags: number, count: number, page: Buffer): void {
+  writePageHeader(page, { id, flags, count, overflow: pagesOf(page.length) - 1 });
 }
 
-function encodeLeaf(id: number, entries: readonly BoltEntry[], pages: number, flags: number): Buffer {
-  const page = startPage(id, PAGE_FLAG.leaf, entries.length, pages);
+function encodeLeaf(id: number, entries: readonly BoltEntry[], page: Buffer, flags: number): void {
+  startPage(id, PAGE_FLAG.leaf, entries.length, page);
   let element = PAGE_HEADER_BYTES;
   let at = PAGE_HEADER_BYTES + entries.length * ELEMENT_BYTES;
   for (const [key, value] of entries) {
@@ -130,11 +128,10 @@ function encodeLeaf(id: number, entries: readonly BoltEntry[], pages: number, fl
     at += key.length + value.length;
     element += ELEMENT_BYTES;
   }
-  return page;
 }
 
-function encodeBranch(id: number, children: readonly Child[], pages: number): Buffer {
-  const page = startPage(id, PAGE_FLAG.branch, children.length, pages);
+function encodeBranch(id: number, children: readonly Child[], page: Buffer): void {
+  startPage(id, PAGE_FLAG.branch, children.length, page);
   let element = PAGE_HEADER_BYTES;
   let at = PAGE_HEADER_BYTES + children.length * ELEMENT_BYTES;
   for (const child of children) {
@@ -145,5 +142,4 @@ function encodeBranch(id: number, children: readonly Child[], pages: number): Bu
     at += child.key.length;
     element += ELEMENT_BYTES;
   }
-  return page;
 }

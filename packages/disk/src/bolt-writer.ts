@@ -39,7 +39,8 @@ const CHUNK_BYTES = 256 * 1024;
 class Pages implements BoltSink {
   readonly #encodes: boolean;
   #next = FIRST_PAGE;
-  #made: Buffer[] = [];
+  /** Pages are encoded in place; behind `#bytes` it holds zeros. */
+  #chunk = Buffer.alloc(0);
   #bytes = 0;
 
   constructor(encodes: boolean) {
@@ -54,23 +55,30 @@ class Pages implements BoltSink {
     return this.#bytes;
   }
 
-  add(pages: number, encode: (id: number) => Buffer): number {
+  add(pages: number, encode: (id: number, page: Buffer) => void): number {
     const id = this.#next;
     this.#next += pages;
-    if (this.#encodes) this.push(encode(id));
+    if (this.#encodes) encode(id, this.#reserve(pages * BOLT_PAGE_BYTES));
     return id;
   }
 
   push(page: Buffer): void {
-    this.#made.push(page);
-    this.#bytes += page.length;
+    this.#reserve(page.length).set(page);
   }
 
   take(): Buffer {
-    const made = this.#made.length === 1 ? this.#made[0]! : Buffer.concat(this.#made);
-    this.#made = [];
+    const made = this.#chunk.subarray(0, this.#bytes);
+    this.#chunk = Buffer.alloc(0);
     this.#bytes = 0;
     return made;
+  }
+
+  #reserve(bytes: number): Buffer {
+    const start = this.#bytes;
+    this.#bytes += bytes;
+    if (this.#bytes > this.#chunk.length)
+      this.#chunk = Buffer.concat([this.#chunk], Math.max(CHUNK_BYTES, this.#bytes));
+    return this.#chunk.subarray(start, this.#bytes);
   }
 }
 

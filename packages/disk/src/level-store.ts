@@ -253,9 +253,9 @@ export class LevelStore implements OrderedStore {
         const part = await this.#alone(() => readPage(this.#database, { range, after: walk.after, size }));
         const shown = walk.pass(part.map(([key, sealed]): Pair => [key, this.#unseal(key, sealed)]));
         for (let at = 0; at < shown.length; at += size) yield shown.slice(at, at + size);
-        if (part.length === 0 || once) return;
         // Measured: left to the collector, the values of a large state are some 50 MB of holes afterwards.
         if (transient) for (const [, sealed] of part) giveBack(sealed);
+        if (part.length === 0 || once) return;
       }
     } catch (error) {
       throw levelError(error, "reading the state in", this.#folder);

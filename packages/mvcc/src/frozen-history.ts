@@ -48,13 +48,16 @@ export class FrozenHistory {
     });
   }
 
-  /** Pages in the order of revisions, none of them empty. Rejects with SNAPSHOT_BROKEN once it was ended. */
-  async *pages(pageSize = PAGE_SIZE): AsyncGenerator<readonly RecordBytes[]> {
+  /**
+   * Pages in the order of revisions, none of them empty; `transient` as for `OrderedStore.pages`. Rejects
+   * with SNAPSHOT_BROKEN once it was ended.
+   */
+  async *pages(pageSize = PAGE_SIZE, { transient = false } = {}): AsyncGenerator<readonly RecordBytes[]> {
     const end = revisionKey(this.revision + 1, 0);
     let start: Buffer = REVISION_RECORDS.start;
     for (;;) {
       let last: Uint8Array | undefined;
-      for await (const page of this.#disk.pages({ start, end }, pageSize, { once: true })) {
+      for await (const page of this.#disk.pages({ start, end }, pageSize, { once: true, transient })) {
         if (this.#isEnded) throw new CodedError("SNAPSHOT_BROKEN", NO_ROOM);
         last = page.at(-1)![0];
         const kept = page.filter((record) => this.#isReadable(record));

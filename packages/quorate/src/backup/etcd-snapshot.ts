@@ -62,7 +62,8 @@ export async function etcdSnapshot(disk: OrderedStore, history?: FrozenHistory):
   const walks = [0, 1].map(
     (): Walk => ({
       leases: disk.pages(STATE_RANGES.leases, PAGE_SIZE),
-      revisions: history?.pages(PAGE_SIZE) ?? disk.pages(STATE_RANGES.revisions, PAGE_SIZE),
+      revisions:
+        history?.pages(PAGE_SIZE, { transient: true }) ?? disk.pages(STATE_RANGES.revisions, PAGE_SIZE),
     }),
   );
   const membership = MemberBook.read((key) => disk.getSync(key));

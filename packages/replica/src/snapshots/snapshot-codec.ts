@@ -19,7 +19,7 @@ export function encodeState(disk: OrderedStore, history?: FrozenHistory): AsyncI
   const { start, end } = STATE_RANGES.revisions;
   // Called here and not in the generator, so that the rest is the one of this moment too.
   const [before, behind] = [disk.pages({ end: start }, PAGE_SIZE), disk.pages({ start: end }, PAGE_SIZE)];
-  return chunksOf([before, history.pages(PAGE_SIZE), behind]);
+  return chunksOf([before, history.pages(PAGE_SIZE, { transient: true }), behind]);
 }
 
 async function* chunksOf(parts: readonly Pages[]): AsyncGenerator<Uint8Array> {
