@@ -8,7 +8,7 @@ import { QUORATE_STORE } from "../targets/quorate-target.ts";
 
 /** Bound: how long a start or a call may take. */
 export const PATIENCE_MS = 3_600_000;
-const LOOK_MS = 100;
+const LOOK_MS = 400;
 
 /** A member over its lives. */
 export class SizedMember {

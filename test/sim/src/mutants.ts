@@ -1,8 +1,7 @@
 /**
  * `node test/sim/src/mutants.ts`: puts each classic bug into the product and counts the seeds until the
- * simulator finds it, from several starts. Prints the table; `--write` puts it into docs/simulator.md.
+ * simulator finds it, from several starts. Prints a table.
  */
-import { readFile, writeFile } from "node:fs/promises";
 import { parseArgs } from "node:util";
 import { CLASSIC_MUTANTS } from "./mutant/classic-mutants.ts";
 import { huntMutant, hurtBy } from "./mutant/hunt-mutant.ts";
@@ -14,13 +13,10 @@ const HELP = `node test/sim/src/mutants.ts [options]
   --starts N        so many starts each (default 5)
   --seeds N         seeds of a start at most (default 400)
   --operations N    client calls in a run (default 400)
-  --write           put the rows into the table of docs/simulator.md
 `;
 
 /** Starts lie so far apart. */
 const START_DISTANCE = 100_000;
-const BEGIN = "<!-- mutants: begin -->";
-const END = "<!-- mutants: end -->";
 const HEAD = [
   "| mutant | what is wrong | faults | caught by | starts | seeds: median | most |",
   "|---|---|---|---|---|---|---|",
@@ -68,20 +64,6 @@ function line({ mutant, checkers, seeds }: Row): string {
   return `| ${mutant.name} | ${mutant.about} | ${faults} | ${caughtBy} | ${seeds.length} | ${numbers} |`;
 }
 
-/** Puts a row into the table, in the place of the mutant's former one; the others stay as they are. */
-async function write(row: Row): Promise<void> {
-  const file = new URL("../../../docs/simulator.md", import.meta.url);
-  const text = await readFile(file, "utf8");
-  const [before, after] = [text.indexOf(BEGIN), text.indexOf(END)];
-  if (before < 0 || after < before) throw new Error(`docs/simulator.md lacks ${BEGIN} ... ${END}`);
-  const lines = text.slice(before + BEGIN.length, after).split("\n");
-  const rows = CLASSIC_MUTANTS.map(({ name }) =>
-    name === row.mutant.name ? line(row) : lines.find((one) => one.startsWith(`| ${name} |`)),
-  );
-  const table = [HEAD, ...rows.filter((one) => one !== undefined)].join("\n");
-  await writeFile(file, `${text.slice(0, before + BEGIN.length)}\n\n${table}\n\n${text.slice(after)}`);
-}
-
 async function main(): Promise<void> {
   const { values } = parseArgs({
     options: {
@@ -89,7 +71,6 @@ async function main(): Promise<void> {
       starts: { type: "string", default: "5" },
       seeds: { type: "string", default: "400" },
       operations: { type: "string", default: "400" },
-      write: { type: "boolean", default: false },
       help: { type: "boolean", short: "h", default: false },
     },
   });
@@ -99,6 +80,7 @@ async function main(): Promise<void> {
   }
   const names = values.only?.split(",") ?? CLASSIC_MUTANTS.map(({ name }) => name);
   const rows: Row[] = [];
+  process.stdout.write(`${HEAD}\n`);
   for (const name of names) {
     const mutant = CLASSIC_MUTANTS.find((one) => one.name === name);
     if (!mutant) throw new Error(`--only: there is no mutant "${name}"`);
@@ -106,7 +88,6 @@ async function main(): Promise<void> {
     const row = await hunt(mutant, starts!, seeds!, operations!);
     rows.push(row);
     process.stdout.write(`${line(row)}\n`);
-    if (values.write) await write(row);
   }
   process.exitCode = rows.every(({ seeds }) => seeds.every((one) => one !== undefined)) ? 0 : 1;
 }

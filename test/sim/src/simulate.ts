@@ -38,6 +38,8 @@ export interface RunResult {
 const FAULTS_MS_MAX = 120_000;
 /** A healed cluster has that long to be well again. */
 const HEALED_MS_MAX = 90_000;
+/** A healed cluster without clients is watched for that long at least. */
+const QUIET_MS = 4000;
 /** Share of the calls that are made while things go wrong. */
 const FAULTY_SHARE = 0.85;
 
@@ -128,10 +130,12 @@ class Run {
     const { loop, history } = cluster;
     // Longer than any lease lives, a new leader's generosity included.
     const leasesOver = loop.now + 30_000;
+    const quietFrom = loop.now + QUIET_MS;
+    const hasLeases = (): boolean => cluster.serving.some(({ replica }) => replica!.store.leases.size > 0);
     let lagging = "";
     await loop.run(() => {
       if (isOver()) return true;
-      if (loop.now < leasesOver) return false;
+      if (loop.now < quietFrom || (loop.now < leasesOver && hasLeases())) return false;
       watchers.hurry();
       lagging = this.#lagging();
       return lagging === "";

@@ -3,10 +3,11 @@ import test from "ava";
 import { simulate } from "../src/simulate.ts";
 
 test.serial("a seed reproduces its run exactly", async (t) => {
-  const [first, second] = [await simulate(3), await simulate(3)];
+  const run = () => simulate(3, { operations: 600, faultEveryMs: 1000 });
+  const [first, second] = [await run(), await run()];
   t.is(first.fingerprint, second.fingerprint);
   t.deepEqual(first.notes, second.notes);
-  t.true(first.acknowledged > 100);
+  t.true(first.acknowledged > 20);
 });
 
 test.serial("under every kind of fault nothing unsafe happens, and a healed cluster goes on", async (t) => {

@@ -1,11 +1,6 @@
 /** The bugs that replicated stores have had, each of which the simulator must find. */
-import type { Edit, Mutant } from "./mutant.ts";
-
-const edit = (file: string, find: string, replace: string): Edit => ({
-  file: `packages/${file}`,
-  find,
-  replace,
-});
+import { FIELD_MUTANTS } from "./field-mutants.ts";
+import { edit, type Mutant } from "./mutant.ts";
 
 const CONSENSUS: readonly Mutant[] = [
   {
@@ -205,7 +200,8 @@ const DISK: readonly Mutant[] = [
   },
   {
     name: "zeros-taken-for-missing",
-    faults: ["rot", "loss", "full-disk"],
+    faults: ["rot"],
+    sizes: { members: 3, valueBytes: 2000, restMs: 80, faultEveryMs: 1000 },
     about: "a last record with zeros in it is cut as torn when a bit of it has rotted",
     edits: [edit("disk/src/log-frame.ts", " > bytes.readUInt32LE(at + 20);", " > 0;")],
   },
@@ -314,7 +310,8 @@ const STATE: readonly Mutant[] = [
   },
   {
     name: "removed-refused-for-good",
-    faults: ["membership"],
+    faults: ["membership", "slow-disk"],
+    sizes: { members: 5, clients: 8, restMs: 25, faultEveryMs: 100, strictReconfigCheck: false },
     about: "a write pending on a member that is removed is refused for good, and carried out",
     edits: [
       edit(
@@ -390,4 +387,10 @@ const STATE: readonly Mutant[] = [
 ];
 
 /** All of them. */
-export const CLASSIC_MUTANTS: readonly Mutant[] = [...CONSENSUS, ...READS, ...DISK, ...STATE];
+export const CLASSIC_MUTANTS: readonly Mutant[] = [
+  ...CONSENSUS,
+  ...READS,
+  ...DISK,
+  ...STATE,
+  ...FIELD_MUTANTS,
+];

@@ -7,9 +7,9 @@ import type { MutantFinding, MutantRun } from "./mutant-worker.ts";
 /** Simulated milliseconds between faults that are chosen for a mutant. */
 const FAULT_EVERY_MS = 250;
 
-/** The faults that a mutant is hunted with. */
-export function hurtBy({ faults }: Mutant): ProfileOverrides {
-  return faults ? { faults, faultEveryMs: FAULT_EVERY_MS } : {};
+/** The faults and sizes that a mutant is hunted with. */
+export function hurtBy({ faults, sizes }: Mutant): ProfileOverrides {
+  return { ...(faults && { faults, faultEveryMs: FAULT_EVERY_MS }), ...sizes };
 }
 
 /**

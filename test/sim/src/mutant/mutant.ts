@@ -3,7 +3,7 @@
  * for it.
  */
 
-import type { Fault } from "../profile.ts";
+import type { Fault, ProfileOverrides } from "../profile.ts";
 
 /** A fragment of a file and what stands there instead. */
 export interface Edit {
@@ -14,6 +14,11 @@ export interface Edit {
   readonly replace: string;
 }
 
+/** An edit of a file below `packages`. */
+export function edit(file: string, find: string, replace: string): Edit {
+  return { file: `packages/${file}`, find, replace };
+}
+
 /** One bug. */
 export interface Mutant {
   readonly name: string;
@@ -22,4 +27,6 @@ export interface Mutant {
   readonly edits: readonly Edit[];
   /** The faults that it takes: it is hunted with just these, and often; absent: with what each seed draws. */
   readonly faults?: readonly Fault[];
+  /** The sizes that it takes, where few seeds draw them. */
+  readonly sizes?: ProfileOverrides;
 }

@@ -65,7 +65,6 @@ export class Nemesis {
       });
     }
     loop.after(RESTART_MS + 1, () => this.#supervise());
-    if (this.#isOver) return;
   }
 
   #strike(): void {

@@ -55,6 +55,7 @@ export class SimNetwork {
   readonly #random: Random;
   readonly #observe: MessageObserver;
   readonly #endpoints = new Map<MemberId, Endpoint>();
+  readonly #writer = new ByteWriter();
   readonly #cut = new Set<string>();
   readonly #beliefs = new Map<MemberId, Map<MemberId, Belief>>();
   /** When the last frame of a link arrives, so that the next does not overtake it. */
@@ -99,7 +100,8 @@ export class SimNetwork {
 
   /** Whether frames from `from` would reach `to` now. */
   passes(from: MemberId, to: MemberId): boolean {
-    return this.#endpoints.has(from) && this.#endpoints.has(to) && !this.#cut.has(`${from}-${to}`);
+    const isCut = this.#cut.size > 0 && this.#cut.has(`${from}-${to}`);
+    return !isCut && this.#endpoints.has(from) && this.#endpoints.has(to);
   }
 
   isConnected(from: MemberId, to: MemberId): boolean {
@@ -116,7 +118,7 @@ export class SimNetwork {
     const sender = this.#endpoints.get(from);
     if (!sender) return true;
     if (!this.isConnected(from, to)) return false;
-    const w = new ByteWriter();
+    const w = this.#writer;
     writePeerMessages(w, messages);
     const frame = w.takeCopy();
     const { faults } = this;
