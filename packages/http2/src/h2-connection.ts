@@ -25,6 +25,7 @@ import { H2Stream } from "./h2-stream.ts";
 import { HeaderBlock } from "./header-block.ts";
 import { CompressionError, type HeaderField, HpackDecoder } from "./hpack-decoder.ts";
 import { Outbox } from "./outbox.ts";
+import { PingAnswers } from "./ping-answers.ts";
 import { ReceiveWindow } from "./receive-window.ts";
 import { Sender } from "./sender.ts";
 import { type SilenceOptions, SilenceWatch, type WatchedConnection } from "./silence-watch.ts";
@@ -74,6 +75,7 @@ export class H2Connection implements FrameSink, WatchedConnection {
   #pings = 0;
   readonly #resets: FloodGuard;
   readonly #out: Outbox;
+  readonly #pingAnswers: PingAnswers;
   readonly #sender: Sender;
   readonly #window: ReceiveWindow;
   readonly #streams = new PassingMap<H2Stream>();
@@ -96,6 +98,7 @@ export class H2Connection implements FrameSink, WatchedConnection {
     this.#resets = new FloodGuard(options.resets);
     this.#window = new ReceiveWindow(options.connectionWindowBytes, RETURN_BYTES);
     this.#out = new Outbox(socket, () => this.#sender.drainAll());
+    this.#pingAnswers = new PingAnswers(this.#out);
     this.#sender = new Sender(this.#out, (stream) => this.#answered(stream));
     this.#unfinished = new UnfinishedRequests(
       (id, code) => this.#writeReset(id, code),
@@ -149,11 +152,11 @@ export class H2Connection implements FrameSink, WatchedConnection {
   ping(payload: Buffer, isAck: boolean): void {
     if (isAck) return;
     if (++this.#pings > FREE_PINGS) this.#countControl();
-    this.#out.frames.ping(payload, FLAG.ACK);
-    this.#out.flushSoon();
+    this.#pingAnswers.answer(payload, this.#sender.queuedBytes > 0);
   }
 
   windowUpdate(id: number, increment: number): void {
+    if (this.#sender.queuedBytes > 0) this.#pingAnswers.release();
     if (id === 0) {
       if (increment === 0) throw new ConnectionError(H2_ERROR.PROTOCOL_ERROR, "a window update of nothing");
       this.#sender.widen(increment);

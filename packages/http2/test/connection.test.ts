@@ -474,3 +474,21 @@ test("a client that does not read its answers is read no more until it does", as
   socket.resume();
   t.truthy(await until(([, , of]) => of === id));
 });
+
+test("grpc-go's gauge is answered after a pause, every other ping at once", async (t) => {
+  const socket = connectTcp(await serve(t, () => {}), "127.0.0.1");
+  t.teardown(() => socket.destroy());
+  const [gauge, other] = ["02041010090e0707", "0000000000000001"];
+  const pings = [gauge, other].map((payload) => frame(6, 0, 0, Buffer.from(payload, "hex")));
+  socket.write(Buffer.concat([PREFACE, frame(4, 0, 0, Buffer.alloc(0)), ...pings]));
+  const chunks: Buffer[] = [];
+  const answers = () => framesOf(Buffer.concat(chunks)).filter(([type, flags]) => type === 6 && flags === 1);
+  for await (const chunk of socket) {
+    chunks.push(chunk);
+    if (answers().length === 2) break;
+  }
+  t.deepEqual(
+    answers().map(([, , , payload]) => payload.toString("hex")),
+    [other, gauge],
+  );
+});
