@@ -48,13 +48,14 @@ export class ProtoWriter {
 
   /** A whole number, or a tag; one below 0 takes 64 bits. */
   number(value: number): void {
-    if (value >= 0 && value < TWO_31) this.#varint(value | 0, 0);
-    else this.#varint(value | 0, Math.floor(value / TWO_32) | 0);
+    this.#reserve(VARINT_BYTES_MAX);
+    this.#at = writeNumber(this.#bytes, this.#at, value);
   }
 
   id(value: bigint): void {
     halves.setBigUint64(0, value);
-    this.#varint(halves.getInt32(4), halves.getInt32(0));
+    this.#reserve(VARINT_BYTES_MAX);
+    this.#at = writeHalves(this.#bytes, this.#at, halves.getInt32(4), halves.getInt32(0));
   }
 
   /** Behind their length. */
@@ -70,11 +71,12 @@ export class ProtoWriter {
     this.#at += bytes.length;
   }
 
-  /** Left out where it is 0, as those below. */
+  /** Left out where it is 0, as the two below. Their tags are of one byte: fields 1 to 15. */
   numberField(tag: number, value: number): void {
     if (value === 0) return;
-    this.number(tag);
-    this.number(value);
+    this.#reserve(1 + VARINT_BYTES_MAX);
+    this.#bytes[this.#at] = tag;
+    this.#at = writeNumber(this.#bytes, this.#at + 1, value);
   }
 
   idField(tag: number, value: bigint): void {
@@ -85,14 +87,14 @@ export class ProtoWriter {
 
   bytesField(tag: number, bytes: Uint8Array): void {
     if (bytes.length === 0) return;
-    this.number(tag);
-    this.bytes(bytes);
+    this.numberField(tag, bytes.length);
+    this.raw(bytes);
   }
 
   /** Begins a field whose length is not known yet; `end` takes the answer. */
   begin(tag: number): number {
     this.number(tag);
-    this.#reserve(LENGTH_BYTES);
+    // A tag leaves that much of the room for a number.
     this.#at += LENGTH_BYTES;
     return this.#at;
   }
@@ -102,28 +104,38 @@ export class ProtoWriter {
     const shift = (((38 - Math.clz32(length | 1)) / 7) | 0) - LENGTH_BYTES;
     this.#reserve(VARINT_BYTES_MAX);
     if (shift !== 0) this.#bytes.copyWithin(start + shift, start, this.#at);
-    this.#at = start - LENGTH_BYTES;
-    this.#varint(length, 0);
-    this.#at += length;
-  }
-
-  #varint(lowBits: number, highBits: number): void {
-    this.#reserve(VARINT_BYTES_MAX);
-    const bytes = this.#bytes;
-    let at = this.#at;
-    let low = lowBits;
-    for (let high = highBits; high !== 0 || low >>> 7 !== 0; high >>>= 7) {
-      bytes[at++] = low | 0x80;
-      low = (low >>> 7) | (high << 25);
-    }
-    bytes[at] = low;
-    this.#at = at + 1;
+    this.#at = writeNumber(this.#bytes, start - LENGTH_BYTES, length) + length;
   }
 
   #reserve(bytes: number): void {
-    if (this.#at + bytes <= this.#bytes.length) return;
+    if (this.#at + bytes > this.#bytes.length) this.#grow(bytes);
+  }
+
+  #grow(bytes: number): void {
     const larger = Buffer.allocUnsafeSlow(Math.max(this.#at + bytes + FIRST_BYTES, 2 * this.#bytes.length));
     larger.set(this.view);
     this.#bytes = larger;
   }
+}
+
+/** Answers with where the next byte goes. */
+function writeNumber(bytes: Buffer, start: number, value: number): number {
+  if (value < 0 || value >= TWO_31)
+    return writeHalves(bytes, start, value | 0, Math.floor(value / TWO_32) | 0);
+  let at = start;
+  let rest = value | 0;
+  for (; rest > 0x7f; rest >>= 7) bytes[at++] = rest | 0x80;
+  bytes[at] = rest;
+  return at + 1;
+}
+
+function writeHalves(bytes: Buffer, start: number, lowBits: number, highBits: number): number {
+  let at = start;
+  let low = lowBits;
+  for (let high = highBits; high !== 0 || low >>> 7 !== 0; high >>>= 7) {
+    bytes[at++] = low | 0x80;
+    low = (low >>> 7) | (high << 25);
+  }
+  bytes[at] = low;
+  return at + 1;
 }
