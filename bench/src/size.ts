@@ -3,10 +3,10 @@ import { mkdtemp, rm, statfs } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { freePorts } from "@quorate/base/free-ports";
 import { positive } from "./positive.ts";
 import { type Phase, SizeRun, type StoreSize } from "./size/size-run.ts";
 import { SizedMember } from "./size/sized-member.ts";
-import { freePorts } from "./targets/free-port.ts";
 
 const HELP = `npm run size -- [options]
 
@@ -35,7 +35,7 @@ function rowOf({ name, seconds, cpuSeconds, memoryBytes, requests, longestMs }: 
 
 async function run(size: StoreSize): Promise<void> {
   await checkRoom(size);
-  const port = await freePorts(4);
+  const port = (await freePorts(4))[0]!;
   const folder = await mkdtemp(join(tmpdir(), "quorate-size-"));
   const members = [new SizedMember("m1", folder, port), new SizedMember("m2", folder, port + 2)] as const;
   const clean = async (): Promise<void> => {

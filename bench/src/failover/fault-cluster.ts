@@ -8,11 +8,11 @@ import { closeSync, openSync, readFileSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freePorts } from "@quorate/base/free-ports";
 import { pause } from "../pause.ts";
 import { getText, samplesOf } from "../scrape.ts";
 import type { Credentials } from "../target.ts";
 import { type Certificates, makeCertificates } from "../targets/certificates.ts";
-import { freePorts } from "../targets/free-port.ts";
 import { isReady } from "../targets/ready.ts";
 import { canFreeze, type DataDisks, FrozenDisks, HeldSyncs } from "./disk-stall.ts";
 import type { MemberProgram } from "./member-program.ts";
@@ -102,7 +102,7 @@ export class FaultCluster {
       network.clientHost(member),
     ]);
     const files = await makeCertificates(directory, addresses);
-    const base = network.kind === "proxies" ? await freePorts(count * 2) : undefined;
+    const base = network.kind === "proxies" ? (await freePorts(count * 2))[0]! : undefined;
     for (let index = 0; index < count; index++) {
       members.push({
         index,

@@ -9,11 +9,11 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { freePorts } from "@quorate/base/free-ports";
 import { runInProcess } from "../client/job-process.ts";
 import type { Target } from "../target.ts";
 import { makeCertificates } from "./certificates.ts";
 import type { EmbeddedMember } from "./embedded-member.ts";
-import { freePorts } from "./free-port.ts";
 
 const MEMBER = fileURLToPath(new URL("./embedded-member.ts", import.meta.url));
 const STOP_MS = 10_000;
@@ -52,7 +52,7 @@ export async function startEmbedded(members: number): Promise<Target> {
   };
   try {
     const files = await makeCertificates(directory);
-    const base = await freePorts(members);
+    const base = (await freePorts(members))[0]!;
     const initialCluster = Array.from(
       { length: members },
       (_, i) => `m${i}=https://127.0.0.1:${base + i}`,

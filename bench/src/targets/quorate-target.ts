@@ -6,13 +6,15 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { freePorts } from "@quorate/base/free-ports";
 import type { Target } from "../target.ts";
 import { type Certificates, makeCertificates } from "./certificates.ts";
 import { type ServerChild, startChild, untilReady } from "./child.ts";
-import { freePorts } from "./free-port.ts";
 import { isReady } from "./ready.ts";
 import type { StoreCommand } from "./store-target.ts";
 
+/** Of `quorate cluster`, from its base port. */
+const PEER_PORT_OFFSET = 10;
 const COMMAND = fileURLToPath(new URL("../../../packages/quorate/bin/quorate.mjs", import.meta.url));
 const READY_LIMIT_MS = 90_000;
 const HOST = "127.0.0.1";
@@ -100,7 +102,7 @@ function startMembers(options: QuorateOptions, directory: string, files: Certifi
 async function basePortOf(directory: string, members: number): Promise<number> {
   const file = join(directory, "base-port");
   const known = await readFile(file, "utf8").catch(() => "");
-  const base = Number(known) || (await freePorts(members * 2));
+  const base = Number(known) || (await freePorts(PEER_PORT_OFFSET + members))[0]!;
   await writeFile(file, String(base));
   return base;
 }

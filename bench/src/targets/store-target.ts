@@ -5,10 +5,10 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freePorts } from "@quorate/base/free-ports";
 import type { Side, Target } from "../target.ts";
 import { type Certificates, makeCertificates } from "./certificates.ts";
 import { type ServerChild, startChild, untilReady } from "./child.ts";
-import { freePorts } from "./free-port.ts";
 import { isReady } from "./ready.ts";
 
 const READY_LIMIT_MS = 120_000;
@@ -60,7 +60,7 @@ export async function startStoreCluster(
   command: StoreCommand,
   environment: Readonly<Record<string, string>> = {},
 ): Promise<StoreCluster> {
-  const base = await freePorts(members * 2);
+  const base = (await freePorts(members * 2))[0]!;
   const urls = Array.from({ length: members }, (_, member) => ({
     client: `https://127.0.0.1:${base + member * 2}`,
     peer: `https://127.0.0.1:${base + member * 2 + 1}`,
