@@ -26,7 +26,7 @@ export interface EtcdBackend {
   isLeader(): boolean;
   isLearner(): boolean;
   /** The applied state as of the call, as the file that etcd's clients keep. */
-  snapshot(): Promise<SnapshotFile>;
+  snapshot(storageVersion?: string): Promise<SnapshotFile>;
   /** More for /metrics, in Prometheus' text form. */
   metrics?(): string;
   /** Bytes the state takes on disk, and how many may be used. */

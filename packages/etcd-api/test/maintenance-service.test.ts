@@ -102,3 +102,13 @@ test("a downgrade lowers the version of the storage until it is taken back", asy
   t.is(again.text, "etcdserver: invalid downgrade target version");
   t.is(await storageAfter(cancel), "3.7.0");
 });
+
+test("the hash of a revision is the same after a compaction at it, and refused after a later one", async (t) => {
+  const { client } = await openSurface(t);
+  for (const value of ["1", "2", "3"]) await client.call("KV/Put", { key: b("a"), value: b(value) });
+  const before = await client.call("Maintenance/HashKV", { revision: 3 });
+  await client.call("KV/Compact", { revision: 3, physical: true });
+  t.is((await client.call("Maintenance/HashKV", { revision: 3 })).hash, before.hash);
+  await client.call("KV/Compact", { revision: 4 });
+  t.regex((await client.refusal("Maintenance/HashKV", { revision: 3 })).text, /compacted/);
+});

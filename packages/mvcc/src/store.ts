@@ -466,6 +466,11 @@ export class Store {
     return this.#isAbove(QUOTA_RELIEF);
   }
 
+  /** Whether an alarm stands and the history has gone on growing, to twice the quota. */
+  get isFarOverQuota(): boolean {
+    return this.#outOfSpace && this.#isAbove(2);
+  }
+
   #isAbove(share: number): boolean {
     const quotaBytes = this.#options.quotaBytes || DEFAULT_QUOTA_BYTES;
     return quotaBytes > 0 && this.#valueBytes > quotaBytes * share;

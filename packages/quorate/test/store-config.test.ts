@@ -144,3 +144,8 @@ test("a gate that is named counts before all of its stage", (t) => {
   const { features } = configOf("--feature-gates=InitialCorruptCheck=false,AllAlpha=true,AllBeta=false");
   t.like(features, { FastLeaseKeepAlive: false, PriorityRequest: true, InitialCorruptCheck: false });
 });
+
+test("a flag with few values names them", (t) => {
+  t.is(refusal("--v2-deprecation=gone"), "ok");
+  t.regex(refusal("--v2-deprecation=not-yet"), /for flag -v2-deprecation: .*give one of write-only, /);
+});

@@ -60,6 +60,14 @@ if (binary === undefined) {
     t.is(await kubectl(["--namespace=flows", "get", "configmap", "one", "--ignore-not-found"]), "");
   });
 
+  test.serial("it fills its caches by RangeStream", async (t) => {
+    const texts = await Promise.all(store.urls.map(async (url) => (await fetch(`${url}/metrics`)).text()));
+    t.regex(
+      texts.join(""),
+      /^grpc_server_handled_total\{grpc_code="OK",grpc_method="RangeStream".*\} [1-9]/m,
+    );
+  });
+
   for (const role of ["follower", "leader"] as const) {
     test.serial(`the death of the ${role} loses nothing, and the API server stays ready`, async (t) => {
       const namespace = `death-of-${role}`;

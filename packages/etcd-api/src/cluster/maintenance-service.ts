@@ -36,6 +36,7 @@ export class MaintenanceService {
   readonly #backend: EtcdBackend;
   readonly #access: AccessCheck;
   readonly #times: ServiceTimes;
+  #lastHash: KvHash | undefined;
 
   constructor(backend: EtcdBackend, access: AccessCheck, times: ServiceTimes) {
     this.#times = times;
@@ -133,7 +134,12 @@ export class MaintenanceService {
 
   async #hashKv(message: pb.HashKVRequest, call: RpcCall): Promise<Partially<pb.HashKVResponse>> {
     this.#access.checkAdmin(call);
-    const found = await this.#walk(Math.max(0, message.revision), call, this.#times.hashKv);
+    const revision = Math.max(0, message.revision);
+    // Compat: as in etcd, a compaction at a revision does not change the hash that was given for it.
+    const isKept =
+      revision === this.#lastHash?.hashRevision && revision === this.#backend.store().compactRevision;
+    const found = isKept ? this.#lastHash! : await this.#walk(revision, call, this.#times.hashKv);
+    if (revision > 0) this.#lastHash = found;
     return {
       header: this.#header(),
       hash: found.hash,
@@ -165,8 +171,8 @@ export class MaintenanceService {
   ): Promise<void> {
     this.#access.checkAdmin(call);
     const start = performance.now();
-    const { bytes, chunks } = await this.#backend.snapshot();
     const version = clusterVersion(this.#backend.store());
+    const { bytes, chunks } = await this.#backend.snapshot(version);
     let left = bytes;
     for await (const chunk of chunks) {
       for (let at = 0; at < chunk.length; at += CHUNK_BYTES) {

@@ -14,6 +14,7 @@ import {
   streaming,
   unary,
 } from "../rpc/rpc-call.ts";
+import { rpcError } from "../rpc/rpc-error.ts";
 import { encodeAnswer } from "./kv-encoding.ts";
 import { deleteRangeRequest, headerMessage, putRequest, rangeRequest, txnRequest } from "./kv-messages.ts";
 import { encodeRange } from "./range-encoding.ts";
@@ -90,6 +91,8 @@ export class KvService {
   }
 
   async #put(message: pb.PutRequest, call: RpcCall) {
+    // Bound: each put of a key adds to its history. Kubernetes writes by transactions, which are still taken.
+    if (this.#backend.store().isFarOverQuota) throw rpcError("NO_SPACE");
     const response = await this.#kv.put(putRequest(message), this.#access.optionsOf(call));
     return encodeAnswer({ op: "put", response });
   }

@@ -55,7 +55,11 @@ const alarms = messageCodec("etcdserverpb.AlarmMember");
  * The state as of the call. Of a store that is written to meanwhile `history` is to be given, frozen in the
  * same turn; it is released when the chunks have been read or left.
  */
-export async function etcdSnapshot(disk: OrderedStore, history?: FrozenHistory): Promise<StateFile> {
+export async function etcdSnapshot(
+  disk: OrderedStore,
+  history?: FrozenHistory,
+  version = STORAGE_VERSION,
+): Promise<StateFile> {
   // Safety: all of it is asked for before anything else can run, so that it is the state of one moment.
   const auth = disk.pages(STATE_RANGES.auth);
   const meta = disk.pages(STATE_RANGES.meta);
@@ -72,8 +76,8 @@ export async function etcdSnapshot(disk: OrderedStore, history?: FrozenHistory):
     for await (const page of meta) for (const [key, value] of page) marks.set(metaNameOf(key), value);
     const small = [
       ...(await authBuckets(auth)),
-      ...clusterBuckets(membership),
-      ...metaBuckets(marks, membership),
+      ...clusterBuckets(membership, version),
+      ...metaBuckets(marks, membership, version),
     ];
     const bucketsOf = (walk: Walk): BoltBucket[] => [...small, ...largeBuckets(walk, readMarks(marks))];
     const layout = await measureBolt(bucketsOf(walks[0]!));
@@ -185,10 +189,10 @@ function roleEntry({ name, permissions }: (AuthRecord & { type: "role" })["role"
   return [key, roles.encode({ name: key, keyPermission })];
 }
 
-function clusterBuckets(membership: MemberBook | undefined): BoltBucket[] {
+function clusterBuckets(membership: MemberBook | undefined, version: string): BoltBucket[] {
   const members = membership?.list() ?? [];
   return [
-    bucket(BUCKET.cluster, [["clusterVersion", Buffer.from(STORAGE_VERSION)]]),
+    bucket(BUCKET.cluster, [["clusterVersion", Buffer.from(version)]]),
     bucket(
       BUCKET.members,
       members.map((member) => [member.id.toString(16), Buffer.from(memberJson(member))]),
@@ -220,6 +224,7 @@ function memberJson({
 function metaBuckets(
   meta: ReadonlyMap<string, Uint8Array>,
   membership: MemberBook | undefined,
+  version: string,
 ): BoltBucket[] {
   const { appliedIndex, appliedTerm, compactRevision, compactionDone } = readMarks(meta);
   const compactions: [string, number][] = [
@@ -232,7 +237,7 @@ function metaBuckets(
       [META.confState, Buffer.from(confJson(membership))],
       [META.consistentIndex, uint64(appliedIndex)],
       [META.term, uint64(appliedTerm)],
-      [META.storageVersion, Buffer.from(STORAGE_VERSION)],
+      [META.storageVersion, Buffer.from(version)],
       ...compactions
         .filter(([, revision]) => revision > 0)
         .map(([name, revision]): [string, Buffer] => [name, revisionBytes(revision, 0)]),

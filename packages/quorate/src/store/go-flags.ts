@@ -16,6 +16,8 @@ export interface FlagSpec {
   /** As it is written. */
   readonly initial: string;
   readonly description: string;
+  /** The only values that it takes. */
+  readonly choices?: readonly string[];
 }
 
 /** What was given, and what is left of the arguments. */
@@ -73,6 +75,11 @@ function urlsProblem(text: string): string | undefined {
   return undefined;
 }
 
+function choiceProblem({ choices }: FlagSpec, text: string): string | undefined {
+  if (!choices || choices.includes(text)) return undefined;
+  return `invalid value ${JSON.stringify(text)}: give one of ${choices.join(", ")}`;
+}
+
 function refused(message: string): CodedError<"BAD_FLAGS"> {
   return new CodedError("BAD_FLAGS", message);
 }
@@ -110,7 +117,7 @@ export function parseGoFlags(
       if (at >= args.length) throw refused(`flag needs an argument: -${name}`);
       value = args[at++]!;
     }
-    const problem = valueProblem(spec.kind, value);
+    const problem = valueProblem(spec.kind, value) ?? choiceProblem(spec, value);
     if (problem !== undefined) {
       const what = spec.kind === "bool" ? "boolean value" : "value";
       const where = spec.kind === "bool" ? `for -${name}` : `for flag -${name}`;

@@ -5,7 +5,7 @@
  */
 import type { FlagKind, FlagSpec } from "./go-flags.ts";
 
-type Row = readonly [kind: FlagKind, initial: string, description: string];
+type Row = readonly [kind: FlagKind, initial: string, description: string, choices?: readonly string[]];
 
 const MEMBER: Readonly<Record<string, Row>> = {
   name: ["text", "default", "name of this member"],
@@ -83,7 +83,12 @@ const CLUSTERING: Readonly<Record<string, Row>> = {
     "0",
     "history that is kept: a duration, hours, or revisions (0: all)",
   ],
-  "v2-deprecation": ["text", "write-only", "phase of the v2 store's end"],
+  "v2-deprecation": [
+    "text",
+    "write-only",
+    "phase of the v2 store's end",
+    ["write-only", "write-only-skip-check", "write-only-drop-data", "gone"],
+  ],
   "max-learners": ["int", "1", "most learners at a time"],
 };
 
@@ -265,8 +270,8 @@ export const FLAG_GROUPS: readonly (readonly [heading: string, flags: Readonly<R
   ["Operation", OPERATION],
 ];
 
-function specOf([kind, initial, description]: Row): FlagSpec {
-  return { kind, initial, description };
+function specOf([kind, initial, description, choices]: Row): FlagSpec {
+  return { kind, initial, description, choices };
 }
 
 function allFlags(): Record<string, FlagSpec> {
