@@ -6,15 +6,16 @@ async function addQuota(
   fixture: AdmissionFixture,
   hard: Record<string, string>,
   spec: Record<string, unknown> = {},
+  name = "quota",
 ): Promise<void> {
-  await fixture.add(account("default"));
-  const metadata = { name: "quota", namespace: "default" };
+  if (name === "quota") await fixture.add(account("default"));
+  const metadata = { name, namespace: "default" };
   await fixture.add({ kind: "ResourceQuota", apiVersion: "v1", metadata, spec: { hard, ...spec } as never });
   const used = Object.fromEntries(Object.keys(hard).map((key) => [key, "0"]));
   const context = { namespace: "default", subresource: "status", now: "2026-01-01T00:00:00Z" } as const;
   await fixture.stores
     .store("", "resourcequotas")
-    .update("default", "quota", (current) => ({ ...current!, status: { hard, used } }), {
+    .update("default", name, (current) => ({ ...current!, status: { hard, used } }), {
       ...context,
       userName: "",
       userGroups: [],
@@ -165,5 +166,39 @@ test(
     await addQuota(fixture, { configmaps: "1" });
     await fixture.admit(configMap, { dryRun: true });
     t.deepEqual(await usedOf(fixture), { configmaps: "0" });
+  }),
+);
+
+test(
+  "what one quota refuses is not charged to another",
+  withFixture(async (t, fixture) => {
+    await addQuota(fixture, { configmaps: "5" });
+    await addQuota(fixture, { configmaps: "0" }, {}, "tight");
+    t.regex((await refusalOf(t, () => fixture.admit(configMap))).message, /exceeded quota: tight/);
+    t.deepEqual(await usedOf(fixture), { configmaps: "0" });
+  }),
+);
+
+test(
+  "a pod that is older than a quota can still be updated",
+  withFixture(async (t, fixture) => {
+    await addQuota(fixture, { "requests.cpu": "1" });
+    await t.notThrowsAsync(fixture.admit(pod({}), { operation: "UPDATE", oldObject: pod({}) }));
+  }),
+);
+
+test(
+  "claims are counted by their class of attributes",
+  withFixture(async (t, fixture) => {
+    const matchExpressions = [{ scopeName: "VolumeAttributesClass", operator: "In", values: ["gold"] }];
+    await addQuota(fixture, { persistentvolumeclaims: "5" }, { scopeSelector: { matchExpressions } });
+    for (const volumeAttributesClassName of ["gold", "tin"]) {
+      await fixture.admit({
+        ...configMap,
+        kind: "PersistentVolumeClaim",
+        spec: { volumeAttributesClassName },
+      });
+    }
+    t.deepEqual(await usedOf(fixture), { persistentvolumeclaims: "1" });
   }),
 );

@@ -1,4 +1,4 @@
-/** Which pods a quota with scopes is about. Scopes speak of pods alone: other objects are in none. */
+/** What a quota with scopes is about. Scopes speak of pods and of claims: other objects are in none. */
 import {
   hasField,
   type JsonObject,
@@ -22,6 +22,8 @@ export interface ScopeRequirement {
 export function isInScope(quota: KubernetesObject, object: KubernetesObject, isPod: boolean): boolean {
   const requirements = scopesOf(quota);
   if (requirements.length === 0) return true;
+  const isClaim = object.kind === "PersistentVolumeClaim" && object.apiVersion === "v1";
+  if (isClaim) return requirements.every((requirement) => holdsForClaim(requirement, object));
   return isPod && requirements.every((requirement) => holds(requirement, object));
 }
 
@@ -58,6 +60,17 @@ export function holds({ scope, operator, values }: ScopeRequirement, pod: Kubern
     default:
       return false;
   }
+}
+
+/** A claim on its way from one class to another is of both. */
+function holdsForClaim({ scope, operator, values }: ScopeRequirement, claim: KubernetesObject): boolean {
+  if (scope !== "VolumeAttributesClass") return false;
+  const names = [
+    stringIn(claim.spec, "volumeAttributesClassName"),
+    stringIn(claim.status, "currentVolumeAttributesClassName"),
+    stringIn(objectIn(claim.status, "modifyVolumeStatus"), "targetVolumeAttributesClassName"),
+  ].filter((name) => name !== "");
+  return (names.length > 0 ? names : [""]).some((name) => matchesClass(name, operator, values));
 }
 
 function matchesClass(name: string, operator: string, values: readonly string[]): boolean {

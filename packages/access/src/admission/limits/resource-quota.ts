@@ -9,6 +9,7 @@
 import type { Clock } from "@quorate/base";
 import {
   formatTime,
+  hasField,
   type JsonObject,
   jsonEqual,
   type KubernetesObject,
@@ -69,16 +70,21 @@ export class ResourceQuota implements AdmissionPlugin {
     if (quotas.length === 0 && this.#limits.length === 0) return;
     const object = request.object!;
     const isPod = request.resource.resource === "pods" && request.resource.group === "";
+    if (isPod && !changesUse(request)) return;
     const usage = usageOf(object, request.resource);
     if (this.#limits.length > 0 && !jsonEqual(object.spec, request.oldObject?.spec)) {
       requireCovered(request, this.#limits, quotas, { usage, isPod });
     }
+    const charges: (readonly [KubernetesObject, Resources])[] = [];
     for (const quota of quotas) {
       if (!isInScope(quota, object, isPod)) continue;
       const wanted = this.#growth(request, quota, usage, isPod);
       if (isPod) requireSaid(request, quota, object);
-      if (wanted.size > 0) await this.#reserve(request, quota, wanted);
+      if (wanted.size > 0) charges.push([quota, wanted]);
     }
+    // Safety: none is charged before all have room, or each refused try would use the others up.
+    if (charges.length > 1) for (const [quota, wanted] of charges) usedAfter(request, quota, wanted);
+    for (const [quota, wanted] of charges) await this.#reserve(request, quota, wanted);
   }
 
   /** What the write adds to the use of a quota. */
@@ -118,6 +124,14 @@ export class ResourceQuota implements AdmissionPlugin {
     const who = { userName: "system:apiserver", userGroups: ["system:masters"] };
     return { namespace, subresource: "status", now, ...who, dryRun };
   }
+}
+
+/** Other updates are no matter of quotas: a pod that is older than one can still lose its finalizers. */
+function changesUse({ subresource, object, oldObject }: AdmissionRequest): boolean {
+  if (oldObject === undefined || subresource === "resize") return true;
+  return (
+    hasField(object!.spec, "activeDeadlineSeconds") !== hasField(oldObject.spec, "activeDeadlineSeconds")
+  );
 }
 
 /** Throws a 403 that says what was wanted, what is used and what there is. */
