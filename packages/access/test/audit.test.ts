@@ -280,3 +280,12 @@ test("large events lose their bodies where that is asked for, and legacy lines h
   const line = await written("legacy", { format: "legacy" });
   t.regex(line, /^\S+ AUDIT: id="a" stage="RequestReceived" .* user-agent="say \\"x\\"" .*"<deferred>"\n$/);
 });
+
+test("a slip in a rule does not silently make it hold for everybody", (t) => {
+  t.throws(() => AuditPolicy.from(policy({ level: "None", users: "jane" })), {
+    message: 'field "rules[0].users" must be a list, not a text',
+  });
+  t.deepEqual(AuditPolicy.from(policy({ level: "None", user: ["jane"] })).warnings, [
+    'unknown field "rules[0].user"',
+  ]);
+});

@@ -3,11 +3,13 @@
  * request counts; where none does, nothing is recorded. Users and groups are those of who asks, not of whom
  * they act as.
  */
+
 import { CodedError } from "@quorate/base";
 import { hasField, isTrueIn, type JsonObject, objectsIn, stringIn, stringsIn } from "@quorate/object";
 import type { UserInfo } from "../authentication/user-info.ts";
 import type { AccessAttributes } from "../authorization/authorizer.ts";
 import { urlCovers } from "../authorization/rbac/policy-rule.ts";
+import { checkLeniently, type FieldShape } from "../configuration/strict-fields.ts";
 
 /** How much is recorded, each with all before it. */
 const AUDIT_LEVELS = ["None", "Metadata", "Request", "RequestResponse"] as const;
@@ -39,13 +41,37 @@ interface PolicyEntry extends AuditRule {
 }
 
 const VERSIONS: ReadonlySet<string> = new Set(["audit.k8s.io/v1"]);
+const TEXTS = ["text"] as const;
+const SHAPE: FieldShape = {
+  apiVersion: "text",
+  kind: "text",
+  metadata: "any",
+  omitStages: TEXTS,
+  omitManagedFields: "boolean",
+  rules: [
+    {
+      level: "text",
+      users: TEXTS,
+      userGroups: TEXTS,
+      verbs: TEXTS,
+      namespaces: TEXTS,
+      nonResourceURLs: TEXTS,
+      resources: [{ group: "text", resources: TEXTS, resourceNames: TEXTS }],
+      omitStages: TEXTS,
+      omitManagedFields: "boolean",
+    },
+  ],
+};
 const NOTHING: AuditRule = { level: "None", omitStages: [], omitManagedFields: false };
 
 /** Immutable. */
 export class AuditPolicy {
   readonly #entries: readonly PolicyEntry[];
+  /** Of fields that count for nothing. */
+  readonly warnings: readonly string[];
 
-  private constructor(entries: readonly PolicyEntry[]) {
+  private constructor(entries: readonly PolicyEntry[], warnings: readonly string[]) {
+    this.warnings = warnings;
     this.#entries = entries;
   }
 
@@ -56,6 +82,9 @@ export class AuditPolicy {
       const found = `apiVersion "${apiVersion}", kind "${stringIn(value, "kind")}"`;
       throw invalid(`expected apiVersion audit.k8s.io/v1 and kind Policy, found ${found}`);
     }
+    // Safety: a rule whose `users: jane` were passed over would hold for everybody.
+    const { unknown, wrong } = checkLeniently(value, SHAPE);
+    if (wrong.length > 0) throw invalid(wrong.join(", "));
     const rules = objectsIn(value, "rules");
     if (rules.length === 0)
       throw invalid("rules: at least one is needed, as without any nothing is recorded");
@@ -63,6 +92,7 @@ export class AuditPolicy {
     const omitManagedFields = isTrueIn(value, "omitManagedFields");
     return new AuditPolicy(
       rules.map((rule, index) => readEntry(rule, `rules[${index}]`, omitted, omitManagedFields)),
+      unknown,
     );
   }
 

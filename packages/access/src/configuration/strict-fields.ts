@@ -21,6 +21,8 @@ export interface ConfigurationForm {
   readonly fields: { readonly [name: string]: FieldShape };
 }
 
+const UNKNOWN = "unknown field";
+
 /** The content as an object of that kind; throws an Error that says what it is instead. */
 export function readStrictly(content: unknown, { kind, apiVersions, fields }: ConfigurationForm): JsonObject {
   if (!isObject(content)) throw new Error(`it holds no object: expected a ${kind} of ${apiVersions[0]}`);
@@ -34,6 +36,13 @@ export function readStrictly(content: unknown, { kind, apiVersions, fields }: Co
   const errors = problemsOf(rest, fields, "");
   if (errors.length > 0) throw new Error(`strict decoding error: ${errors.join(", ")}`);
   return rest as JsonObject;
+}
+
+/** For files whose unknown fields the reference passes over: these, and the fields of a wrong type. */
+export function checkLeniently(content: unknown, shape: FieldShape): { unknown: string[]; wrong: string[] } {
+  const all = problemsOf(content, shape, "");
+  const isUnknown = (problem: string) => problem.startsWith(UNKNOWN);
+  return { unknown: all.filter(isUnknown), wrong: all.filter((problem) => !isUnknown(problem)) };
 }
 
 function isObject(value: unknown): value is Record<string, unknown> {
@@ -55,7 +64,7 @@ function problemsOf(value: unknown, shape: FieldShape, path: string): string[] {
   return Object.entries(value).flatMap(([name, field]) => {
     const at = path === "" ? name : `${path}.${name}`;
     const known = Object.hasOwn(shape, name) ? shape[name] : undefined;
-    return known === undefined ? [`unknown field "${at}"`] : problemsOf(field, known, at);
+    return known === undefined ? [`${UNKNOWN} "${at}"`] : problemsOf(field, known, at);
   });
 }
 
