@@ -2,8 +2,10 @@
  * Users by tokens that a server of others knows: it is asked by a TokenReview. Its answers are remembered by
  * who asks it.
  */
-import { type Clock, hasCode, messageOf } from "@quorate/base";
+
+import { type Clock, messageOf } from "@quorate/base";
 import { isTrueIn, objectIn, stringIn, stringsIn } from "@quorate/object";
+import { retryPauseMs } from "../webhook/retry-pause.ts";
 import { WebhookClient, type WebhookEndpoint } from "../webhook/webhook-client.ts";
 import {
   refusedToken,
@@ -23,11 +25,6 @@ export interface TokenWebhookSettings {
 }
 
 const TIMEOUT_MS = 30_000;
-const TRIES_MAX = 5;
-const FIRST_PAUSE_MS = 500;
-const PAUSE_GROWTH = 1.5;
-/** Codes after which it is worth to ask again. */
-const PASSING: ReadonlySet<unknown> = new Set([429, 500, 504]);
 
 /** One server; `close` gives its connections back. */
 export class WebhookTokenAuthenticator implements TokenAuthenticator {
@@ -86,17 +83,10 @@ export class WebhookTokenAuthenticator implements TokenAuthenticator {
       try {
         return await this.#client.post(body, TIMEOUT_MS);
       } catch (error) {
-        if (tries === TRIES_MAX || !isPassing(error)) throw error;
-        const pauseMs = FIRST_PAUSE_MS * PAUSE_GROWTH ** (tries - 1);
+        const pauseMs = retryPauseMs(error, tries);
+        if (pauseMs === undefined) throw error;
         await new Promise<void>((resolve) => this.#clock.setTimer(pauseMs, resolve));
       }
     }
   }
-}
-
-function isPassing(error: unknown): boolean {
-  if (!hasCode(error, "WEBHOOK_FAILED")) return false;
-  const { status, retryAfter } = error.details;
-  const cut = (error.cause as { readonly cause?: { readonly code?: unknown } } | undefined)?.cause;
-  return PASSING.has(status) || retryAfter !== undefined || cut?.code === "ECONNRESET";
 }

@@ -3,9 +3,11 @@
  * for good, or leave it to the next authorizer. Its answers count for a while; where it has none after some
  * tries, the settings say whether the request is refused.
  */
+
 import { type Clock, hasCode, messageOf } from "@quorate/base";
 import type { UserInfo } from "../../authentication/user-info.ts";
 import type { TransportError } from "../../webhook/http/transport-error.ts";
+import { retryPauseMs } from "../../webhook/retry-pause.ts";
 import { WebhookClient } from "../../webhook/webhook-client.ts";
 import type { AuthorizationMetrics, WebhookMeter } from "../authorization-metrics.ts";
 import type { WebhookAuthorizerSettings } from "../authorization-settings.ts";
@@ -28,11 +30,6 @@ import { MatchConditions } from "./match-conditions.ts";
 /** Bound: answers kept, and the length of what a client says in a question that is kept. */
 const ANSWERS_MAX = 8_192;
 const SAID_MAX = 10_000;
-const TRIES_MAX = 5;
-const FIRST_PAUSE_MS = 500;
-const PAUSE_GROWTH = 1.5;
-/** Codes after which it is worth to ask again. */
-const PASSING: ReadonlySet<unknown> = new Set([429, 500, 504]);
 
 const NO_RULES: AccessRules = {
   resourceRules: [],
@@ -97,8 +94,9 @@ export class WebhookAuthorizer implements Authorizer {
       } catch (error) {
         const result = isLate(error) ? "timeout" : "error";
         tell(result);
-        if (tries < TRIES_MAX && isPassing(error)) {
-          await this.#pause(FIRST_PAUSE_MS * PAUSE_GROWTH ** (tries - 1));
+        const pauseMs = retryPauseMs(error, tries);
+        if (pauseMs !== undefined) {
+          await this.#pause(pauseMs);
           continue;
         }
         if (onFailure === "noOpinion") this.#meter.failedOpen(result);
@@ -123,21 +121,7 @@ function saidLength(wanted: AccessAttributes): number {
   return [namespace, verb, group, version, resource, subresource, name, path].join("").length;
 }
 
-function isPassing(error: unknown): boolean {
-  if (!hasCode(error, "WEBHOOK_FAILED")) return false;
-  const { status, retryAfter } = error.details;
-  return PASSING.has(status) || retryAfter !== undefined || codeOf(causeOf(error.cause)) === "ECONNRESET";
-}
-
 function isLate(error: unknown): boolean {
   if (!hasCode(error, "WEBHOOK_FAILED")) return false;
   return error.details["status"] === 504 || (error.cause as TransportError | undefined)?.stage === "timeout";
-}
-
-function causeOf(error: unknown): unknown {
-  return (error as Error | undefined)?.cause;
-}
-
-function codeOf(error: unknown): unknown {
-  return (error as { code?: unknown } | undefined)?.code;
 }
