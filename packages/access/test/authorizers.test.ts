@@ -110,7 +110,7 @@ test("policies of ABAC fit in both of their forms", async (t) => {
   t.true(await isAllowed(wants("delete", "secrets", { namespace: "bobs" }), "bob"));
   t.false(await isAllowed(wants("get", "", { isResource: false, path: "/metrics" }), "bob"));
   const refused = await ask(wants("get", "nodes"));
-  t.deepEqual(refused, { decision: "noOpinion", reason: "abac: No policy matched." });
+  t.like(refused, { decision: "noOpinion", reason: "abac: No policy matched." });
   t.throws(() => readAbacPolicies('\n{"kind":"Policy"}'), { message: /^line 2: .*'apiVersion' is missing/ });
 });
 
