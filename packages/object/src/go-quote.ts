@@ -2,6 +2,7 @@
  * Text as Go's `%q` and encoding/json print it: the reference's messages carry both, and clients (and tests
  * of controllers) compare whole messages.
  */
+import { objectJson } from "./object-json.ts";
 
 /** Characters that have a short escape, with it. */
 export const SHORT_ESCAPES: Readonly<Record<string, string>> = {
@@ -45,6 +46,6 @@ const HTML = /[<>&\u2028\u2029]/g;
  * on one line where absent.
  */
 export function goJson(value: unknown, indent?: number): string {
-  const text = JSON.stringify(value, null, indent) ?? "null";
+  const text = objectJson(value, indent);
   return text.replace(HTML, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }

@@ -10,6 +10,7 @@ export * from "./json-read.ts";
 export * from "./kubernetes-object.ts";
 export * from "./label-selector.ts";
 export * from "./names.ts";
+export * from "./object-json.ts";
 export * from "./patch/json-equal.ts";
 export * from "./patch/json-patch.ts";
 export * from "./patch/merge-patch.ts";

@@ -66,3 +66,9 @@ test("values that somebody else has stored are read: protobuf, and JSON in anoth
   );
   t.is(changed.json.subarray(0, 9).toString(), '{"kind":"');
 });
+
+test("the ends of int64 are stored as they came, and texts that look like them stay", (t) => {
+  const spec = '{"a":[9223372036854775807,-9223372036854775808],"b":"\\":9223372036854776000,"}';
+  const text = `{"kind":"K","apiVersion":"v1","metadata":{},"spec":${spec}}`;
+  t.is(encodeStored(JSON.parse(text)).toString(), text);
+});

@@ -2,6 +2,7 @@
  * Asks the webhook of a custom resource's definition to turn objects into another version. What comes back
  * must be the same objects: their metadata stays as it was but for labels and annotations.
  */
+
 import { randomUUID } from "node:crypto";
 import { messageOf } from "@quorate/base";
 import {
@@ -9,6 +10,7 @@ import {
   type JsonObject,
   type KubernetesObject,
   objectIn,
+  objectJson,
   type StatusError,
   stringIn,
   unclassified,
@@ -50,7 +52,7 @@ async function ask(
   const offered = (webhook.conversionReviewVersions ?? []) as readonly string[];
   const version = offered.find((one) => REVIEW_VERSIONS.includes(one));
   if (version === undefined) throw unclassified("no supported conversion review versions");
-  const body = JSON.stringify({
+  const body = objectJson({
     kind: "ConversionReview",
     apiVersion: `apiextensions.k8s.io/${version}`,
     request: { uid, desiredAPIVersion: apiVersion, objects },

@@ -2,8 +2,9 @@
  * One object revision in the cache: its served bytes and nothing decoded but the few values that selectors
  * asked for. Everything is made on first use and then shared by get, list and watch.
  */
+
 import { BytePool, messageOf } from "@quorate/base";
-import { internalError, type JsonObject, type KubernetesObject } from "@quorate/object";
+import { internalError, type JsonObject, type KubernetesObject, objectJson } from "@quorate/object";
 import type { KindVersions } from "@quorate/schema";
 import type { StoredObject } from "../resource-store.ts";
 import { readLabels } from "./read-labels.ts";
@@ -152,7 +153,7 @@ export class CachedObject implements StoredObject {
     const object =
       json === undefined
         ? this
-        : new CachedObject(this.namespace, this.name, this.revision, Buffer.from(JSON.stringify(json)));
+        : new CachedObject(this.namespace, this.name, this.revision, Buffer.from(objectJson(json)));
     if (!(this.#views instanceof Map)) this.#views = new Map();
     this.#views.set(kind.apiVersion, { by: kind, object });
     return object;

@@ -1,5 +1,5 @@
 /** An object that is in no cache: the Status of an ERROR event, the little that a BOOKMARK shows. */
-import type { KubernetesObject } from "@quorate/object";
+import { type KubernetesObject, objectJson } from "@quorate/object";
 import type { StoredObject } from "../resource-store.ts";
 
 /** An object that was made for one event and is in no cache. */
@@ -9,7 +9,7 @@ export function plainObject(object: KubernetesObject, revision = 0): StoredObjec
     namespace: "",
     name: "",
     revision,
-    json: Buffer.from(JSON.stringify(object)),
+    json: Buffer.from(objectJson(object)),
     decode: () => structuredClone(object),
     encoded(form, encode) {
       let bytes = encodings.get(form);

@@ -4,7 +4,7 @@
  */
 
 import type { BytePool } from "@quorate/base";
-import type { KubernetesObject } from "@quorate/object";
+import { type KubernetesObject, objectJson } from "@quorate/object";
 
 const KIND = Buffer.from('{"kind":"');
 const METADATA = Buffer.from('"metadata":{');
@@ -25,9 +25,9 @@ export function encodeStored(object: KubernetesObject): Buffer {
   let { metadata } = object;
   if (metadata.resourceVersion !== undefined) metadata = { ...metadata, resourceVersion: undefined };
   if (metadata.selfLink !== undefined) metadata = { ...metadata, selfLink: undefined };
-  if (beginsAsStored(object)) return Buffer.from(JSON.stringify({ ...object, metadata }));
+  if (beginsAsStored(object)) return Buffer.from(objectJson({ ...object, metadata }));
   const { kind, apiVersion, metadata: _given, ...rest } = object;
-  return Buffer.from(JSON.stringify({ kind, apiVersion, metadata, ...rest }));
+  return Buffer.from(objectJson({ kind, apiVersion, metadata, ...rest }));
 }
 
 /** Decoded objects do; taking one apart costs a good part of what writing it does. */

@@ -349,7 +349,8 @@ function jsonType(value: Exclude<JsonValue, null>): string {
 
 function isInRange(value: number, format: string): boolean {
   const bound = format === "int32" ? INT32 : INT64;
-  return Number.isInteger(value) && value >= -bound && value < bound;
+  // As a double the largest int64 is its bound.
+  return Number.isInteger(value) && value >= -bound && value <= bound - 1;
 }
 
 function isNearInteger(value: number): boolean {

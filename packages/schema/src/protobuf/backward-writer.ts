@@ -63,7 +63,8 @@ export class BackwardWriter {
       this.unsigned(value);
       return;
     }
-    let rest = BigInt.asUintN(64, BigInt(value));
+    // The largest int64 is 2^63 as a double, which would come out negative.
+    let rest = value === 2 ** 63 ? 2n ** 63n - 1n : BigInt.asUintN(64, BigInt(value));
     const bytes: number[] = [];
     while (rest > 0x7fn) {
       bytes.push(Number(rest & 0x7fn) | 0x80);

@@ -2,7 +2,13 @@
  * One request as webhooks look at it: which of them it concerns, and what they are asked. Everything is made
  * when it is first needed, once for all webhooks.
  */
-import { forbiddenAccess, formatTime, type JsonObject, type KubernetesObject } from "@quorate/object";
+import {
+  forbiddenAccess,
+  formatTime,
+  type JsonObject,
+  type KubernetesObject,
+  objectJson,
+} from "@quorate/object";
 import type { Authorizer } from "../../authorization/authorizer.ts";
 import type { AdmissionRequest } from "../admission.ts";
 import { ExpressionAuthorizer, requestQuestion } from "../matching/expression-authorizer.ts";
@@ -100,7 +106,7 @@ export class WebhookRequest {
     if (object === undefined) return "";
     let text = this.#texts.get(object);
     if (text === undefined) {
-      text = JSON.stringify(object);
+      text = objectJson(object);
       this.#texts.set(object, text);
     }
     return text;
