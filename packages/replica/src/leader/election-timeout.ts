@@ -12,6 +12,8 @@ import type { ReplicaTimes } from "../replica-times.ts";
 const DELAY_MARGIN = 3;
 /** The worst delay counts half after this time. */
 const HALF_LIFE_MS = 30_000;
+/** A delay that has come in two such spans is the machine's way, and counts half only after this time. */
+const RECURRING_HALF_LIFE_MS = 900_000;
 /** Two outages within this time are a habit. */
 const HABIT_MS = 10_000;
 /** What is usual moves by at most this with a sample, so that it follows the median and no outlier. */
@@ -27,6 +29,11 @@ type Bounds = Pick<ReplicaTimes, "heartbeatMs" | "electionMsMin" | "electionMs">
 export class ElectionTimeout {
   readonly #bounds: Bounds;
   #delayMs = 0;
+  /** How long the present span has lasted, its worst delay, and the two worst of the spans before. */
+  #spanMs = 0;
+  #spanDelayMs = 0;
+  #onceMs = 0;
+  #twiceMs = 0;
   #sinceOutageMs = Number.POSITIVE_INFINITY;
   #roundTripMs = 0;
   #syncMs = 0;
@@ -37,18 +44,21 @@ export class ElectionTimeout {
 
   get ms(): number {
     const { heartbeatMs, electionMsMin, electionMs } = this.#bounds;
-    const silenceMs = Math.max(electionMsMin, heartbeatMs + DELAY_MARGIN * this.#delayMs);
+    const delayMs = Math.max(this.#delayMs, this.#twiceMs);
+    const silenceMs = Math.max(electionMsMin, heartbeatMs + DELAY_MARGIN * delayMs);
     return Math.min(electionMs, silenceMs + 2 * (this.#roundTripMs + this.#syncMs));
   }
 
   /**
    * Something came so much too late. What the timeout would not have borne was an outage: that counts only
-   * where it happens again soon, and a longer timeout would bear it.
+   * where it happens again, and a longer timeout would bear it.
    */
   delayed(ms: number): void {
-    if (ms <= this.#delayMs) return;
+    if (ms <= 0) return;
     const { heartbeatMs, electionMs } = this.#bounds;
     if (heartbeatMs + ms >= electionMs) return;
+    this.#spanDelayMs = Math.max(this.#spanDelayMs, ms);
+    if (ms <= this.#delayMs) return;
     if (heartbeatMs + ms > this.ms) {
       const sinceMs = this.#sinceOutageMs;
       this.#sinceOutageMs = 0;
@@ -69,5 +79,12 @@ export class ElectionTimeout {
   age(ms: number): void {
     this.#sinceOutageMs += ms;
     this.#delayMs *= 0.5 ** (ms / HALF_LIFE_MS);
+    this.#spanMs += ms;
+    if (this.#spanMs < HALF_LIFE_MS) return;
+    const left = 0.5 ** (this.#spanMs / RECURRING_HALF_LIFE_MS);
+    this.#twiceMs = left * Math.max(this.#twiceMs, Math.min(this.#onceMs, this.#spanDelayMs));
+    this.#onceMs = left * Math.max(this.#onceMs, this.#spanDelayMs);
+    this.#spanMs = 0;
+    this.#spanDelayMs = 0;
   }
 }
