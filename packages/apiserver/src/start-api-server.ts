@@ -2,7 +2,7 @@
 
 import { type Log, silent } from "@quorate/base";
 import type { RequestStream } from "@quorate/http2";
-import { collectDefaultMetrics, type Registry } from "prom-client";
+import type { Registry } from "prom-client";
 import { Aggregator } from "./aggregation/aggregator.ts";
 import { measureApiServices } from "./aggregation/api-service-metrics.ts";
 import { ApiServices } from "./aggregation/api-services.ts";
@@ -40,6 +40,7 @@ import { startFlows } from "./flow/start-flows.ts";
 import { DEFAULT_LIMITS, type Limits } from "./limits.ts";
 import { AuthenticationMetrics } from "./metrics/authentication-metrics.ts";
 import { HostMetrics } from "./metrics/host-metrics.ts";
+import { addProcessMetrics } from "./metrics/process-metrics.ts";
 import { RequestMetrics } from "./metrics/request-metrics.ts";
 import { TunnelMetrics } from "./metrics/tunnel-metrics.ts";
 import { WatchMetrics } from "./metrics/watch-metrics.ts";
@@ -61,7 +62,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   const log = options.log ?? silent;
   const { clock } = options;
   const { registry, meter } = options.metrics ?? new HostMetrics();
-  collectDefaultMetrics({ register: registry });
+  addProcessMetrics(registry);
   let { tls } = options;
   const services = new ApiServices(options.stores, clock, log);
   measureApiServices(registry, services);
