@@ -11,6 +11,7 @@ import { ClientPool } from "./client/client-pool.ts";
 import type { Finding } from "./experiments/index.ts";
 import type { Measurement } from "./measure.ts";
 import { profileReport } from "./report/cpu-profile.ts";
+import { findingPlots } from "./report/finding-plots.ts";
 import { markdownOf, type RunFacts } from "./report/markdown.ts";
 import { plotsOf } from "./report/plots.ts";
 import { groupsOf, type RunEvents, runGroup, type Skipped, stepsOf } from "./run-plan.ts";
@@ -86,7 +87,8 @@ async function writeResults(options: BenchOptions, outcome: Outcome): Promise<st
   const markdown = markdownOf(facts, outcome.measurements, outcome.findings, outcome.skipped);
   await write("bench.json", `${JSON.stringify({ facts, ...outcome }, undefined, 1)}\n`);
   await write("bench.md", markdown);
-  for (const plot of plotsOf(outcome.measurements)) await write(plot.file, plot.svg);
+  const plots = [...plotsOf(outcome.measurements), ...findingPlots(outcome.findings)];
+  for (const plot of plots) await write(plot.file, plot.svg);
   return markdown;
 }
 

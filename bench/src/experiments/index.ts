@@ -12,6 +12,7 @@ import { growth } from "./growth.ts";
 import { isolation } from "./isolation.ts";
 import { loadTime } from "./load-time.ts";
 import { policies } from "./policies.ts";
+import { testPlanes } from "./test-planes.ts";
 import { tunnels } from "./tunnels.ts";
 import { webhooks } from "./webhooks.ts";
 import { workers } from "./workers.ts";
@@ -22,6 +23,7 @@ export { type Experiment, type Finding, isMet, type Lab, SCALES, type Scale } fr
 export const experiments: readonly Experiment[] = [
   coldStart,
   loadTime,
+  testPlanes,
   ...clientGoExperiments,
   etcdClient,
   isolation,

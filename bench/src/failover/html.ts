@@ -2,16 +2,17 @@
  * The page of a failover run: a table of all scenarios, then each one's timeline as inline SVG with its
  * figures; no script, no network.
  */
+import { COLORS } from "../report/chart.ts";
 import { passed, type ScenarioResult } from "./scenario.ts";
 import { timelineSvg } from "./timeline-plot.ts";
 
 const STYLE = `
 body { font: 16px/1.5 system-ui, sans-serif; max-width: 64rem; margin: 2rem auto; padding: 0 1rem; }
-body { color: #1c2430; background: #fff; }
+body { color: ${COLORS.text}; background: #fff; }
 table { border-collapse: collapse; margin: 1rem 0; font-variant-numeric: tabular-nums; }
 th, td { text-align: left; padding: .25rem .75rem; border-bottom: 1px solid #d8dde5; }
 th { font-weight: 500; } td.number { text-align: right; }
-.ok { color: #1f7a3a; } .bad { color: #b3261e; font-weight: 600; }
+.ok { color: ${COLORS.good}; } .bad { color: ${COLORS.bad}; font-weight: 600; }
 section { margin-top: 3rem; } svg { max-width: 100%; height: auto; }
 `;
 

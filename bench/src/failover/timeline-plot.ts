@@ -3,7 +3,7 @@
  * below.
  */
 import type { EChartsOption } from "echarts";
-import { renderSvg } from "../report/chart.ts";
+import { COLORS, renderSvg } from "../report/chart.ts";
 import type { ScenarioResult } from "./scenario.ts";
 import { BUCKET_MS } from "./timeline.ts";
 
@@ -64,7 +64,7 @@ function markLine(marks: readonly PlacedMark[], lastSecond: number, isNamed: boo
   return {
     symbol: "none",
     silent: true,
-    lineStyle: { color: "#5b6472", type: "dashed" as const, width: 1 },
+    lineStyle: { color: COLORS.faint, type: "dashed" as const, width: 1 },
     data: marks.map(({ seconds, what, row }) => ({
       xAxis: seconds,
       label: {
@@ -74,7 +74,7 @@ function markLine(marks: readonly PlacedMark[], lastSecond: number, isNamed: boo
         // To the left of its line near the right edge, so that nothing is cut off.
         align: seconds > lastSecond * 0.85 ? ("right" as const) : ("left" as const),
         offset: [0, -row * ROW_HEIGHT],
-        color: "#1c2430",
+        color: COLORS.text,
         fontSize: 12,
       },
     })),
@@ -124,14 +124,14 @@ export function timelineSvg(result: ScenarioResult): string {
       },
       line("linearizable reads", timeline.reads, size),
       line("events at the watch", timeline.watchEvents, size),
-      { ...line("errors", timeline.errors, size), color: "#c23b3b", areaStyle: { opacity: 0.15 } },
+      { ...line("errors", timeline.errors, size), color: COLORS.bad, areaStyle: { opacity: 0.15 } },
       {
         name: `slowest write of each ${secondsOf(size)} s`,
         type: "scatter",
         xAxisIndex: 1,
         yAxisIndex: 1,
         symbolSize: 4,
-        color: "#2f6fdb",
+        color: COLORS.quorate,
         data: slowest,
         markLine: markLine(marks, lastSecond, false),
       },

@@ -6,7 +6,7 @@ import type { EChartsOption } from "echarts";
 import { type Measurement, TIMELINE_BUCKET_MS } from "../measure.ts";
 import { median } from "../statistics.ts";
 import type { Side } from "../target.ts";
-import { renderSvg } from "./chart.ts";
+import { COLORS, renderSvg, title } from "./chart.ts";
 import { placeOf, type Ratio, ratiosOf } from "./ratios.ts";
 
 /** A file of the results. */
@@ -15,12 +15,10 @@ export interface Plot {
   readonly svg: string;
 }
 
-const COLORS: Readonly<Record<Side, string>> = { quorate: "#2f6fdb", reference: "#e07b39" };
 const PERCENTILES = ["0", "90 %", "99 %", "99.9 %"];
 const BAR_WIDTH = 70;
 const LEAST_WIDTH = 640;
 
-const title = (text: string) => ({ text, left: "center", top: 8, textStyle: { fontSize: 16 } });
 const named = (name: string, nameGap: number) => ({ name, nameLocation: "middle" as const, nameGap });
 const rounded = (value: number) => Number(value.toPrecision(4));
 
@@ -113,7 +111,7 @@ function ratioPlot(surface: string, ratios: readonly Ratio[]): Plot {
     symbol: "rect",
     symbolSize: [28, 3],
     symbolOffset: [offset, 0],
-    color: "#1c2430",
+    color: COLORS.text,
     data: ratios.flatMap((ratio, i) => {
       const value = pick(ratio);
       return value === undefined ? [] : [[i, value]];
@@ -125,14 +123,14 @@ function ratioPlot(surface: string, ratios: readonly Ratio[]): Plot {
     {
       name: "CPU per operation",
       type: "bar",
-      color: "#2f6fdb",
+      color: COLORS.quorate,
       data: ratios.map(({ cpu }) => rounded(cpu[0])),
-      markLine: { ...equal, lineStyle: { color: "#5b6472", type: "dashed", width: 1 } },
+      markLine: { ...equal, lineStyle: { color: COLORS.faint, type: "dashed", width: 1 } },
     },
     {
       name: "throughput",
       type: "bar",
-      color: "#3d9a50",
+      color: COLORS.good,
       data: ratios.map(({ throughput }) => rounded(throughput[0])),
     },
     targets("target", (ratio) => ratio.target?.cpu, -13),
