@@ -3,6 +3,7 @@ import { Command, InvalidArgumentError } from "commander";
 import { addApiserverFlags, checkApiserverFlags } from "../src/flags/apiserver-flags.ts";
 import { checkServeArgs } from "../src/flags/check-serve-args.ts";
 import { addressRanges, boolean, duration, integer, list, urlList } from "../src/flags/flag-values.ts";
+import { kubeletSettingsOf } from "../src/flags/kubelet-flags.ts";
 import { requestLimits } from "../src/flags/request-limits.ts";
 import { addServeFlags, type ServeFlags } from "../src/flags/serve-flags.ts";
 import { kubernetesServiceAddress } from "../src/member/service-address.ts";
@@ -68,6 +69,12 @@ test("flags without effect are named, those that would be a promise are refused"
     code: "BAD_FLAGS",
     message: /--emulated-version .*one Kubernetes release is served; leave it out/,
   });
+});
+
+test("kubelets are never reached without TLS", (t) => {
+  const read = (...args: string[]) => kubeletSettingsOf(parseServe(...args) as unknown as ServeFlags);
+  t.deepEqual(read("--kubelet-https"), read());
+  t.throws(() => read("--kubelet-https=false"), { code: "BAD_FLAGS" });
 });
 
 test("seats are the sum of two flags, each of which alone is a bound without fairness", (t) => {

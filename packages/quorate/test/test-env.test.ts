@@ -1,4 +1,7 @@
 import { spawn } from "node:child_process";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import test from "ava";
 
@@ -40,4 +43,27 @@ test("without a command, or with one that is not there, it says so", async (t) =
   const missing = await run(["--", "no-such-program-anywhere"]);
   t.is(missing.code, 127);
   t.regex(missing.err, /no-such-program-anywhere: there is no such program/);
+});
+
+/** Orders faults by chance, and prints the codes that it meets. */
+const MEETS_FAULTS = `
+  const config = require("node:fs").readFileSync(process.env.KUBECONFIG, "utf8");
+  const field = (name) => new RegExp(name + ": (\\\\S+)").exec(config)[1];
+  const pem = (name) => Buffer.from(field(name + "-data"), "base64");
+  const tls = { ca: pem("authority"), cert: pem("certificate"), key: pem("key") };
+  const ask = (method, path, body) => new Promise((done) => require("node:https")
+    .request(field("server") + path, { method, ...tls }, (answer) => done(answer.resume().statusCode))
+    .end(body));
+  ask("POST", "/test-plane/faults", '{"fault":"unavailable","chance":0.5}').then(async () => {
+    for (let i = 0; i < 16; i++) console.log(await ask("GET", "/api/v1/pods"));
+  });
+`;
+
+test("the trace of one run gives the next one the same faults", async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), "quorate-trace-"));
+  t.teardown(() => rm(folder, { recursive: true }));
+  const [file, command] = [join(folder, "trace.json"), ["--", process.execPath, "-e", MEETS_FAULTS]];
+  const first = await run(["--seed=5", `--trace=${file}`, ...command]);
+  t.regex(first.out, /200\n503/);
+  t.deepEqual(await run([`--replay=${file}`, ...command]), first);
 });

@@ -11,7 +11,7 @@ import { CodedError } from "@quorate/base";
 import type { KeyPairFiles } from "../certificates/read-pem.ts";
 import type { KubeletFiles } from "../member/member-options.ts";
 import type { FlagRow } from "./flag-rows.ts";
-import { duration, list, port } from "./flag-values.ts";
+import { boolean, duration, list, port } from "./flag-values.ts";
 
 /** What commander hands over. */
 export interface KubeletFlags {
@@ -19,6 +19,7 @@ export interface KubeletFlags {
   readonly kubeletClientKey?: string;
   readonly kubeletCertificateAuthority?: string;
   readonly kubeletPreferredAddressTypes: string[];
+  readonly kubeletHttps?: boolean;
   readonly kubeletPort: number;
   readonly kubeletTimeout: number;
   readonly egressSelectorConfigFile?: string;
@@ -39,6 +40,7 @@ export const KUBELET_FLAGS: readonly FlagRow[] = [
     "authority of the kubelets' certificates (default: they are not checked)",
   ],
   ["--kubelet-preferred-address-types <types>", "addresses of nodes, the best first", list, ADDRESS_TYPES],
+  ["--kubelet-https [boolean]", "kubelets are always reached by TLS: false is refused", boolean],
   ["--kubelet-port <port>", "for nodes that don't tell theirs", port, DEFAULTS.port],
   ["--egress-selector-config-file <file>", "proxy to nodes, pods and services (EgressSelectorConfiguration)"],
   [
@@ -69,8 +71,9 @@ export function kubeletFilesOf(flags: KubeletFlags, own: KeyPairFiles | undefine
   };
 }
 
-/** Throws BAD_FLAGS for a type of address that there is not. */
+/** Throws BAD_FLAGS for a type of address that there is not, and for plain HTTP. */
 export function kubeletSettingsOf(flags: KubeletFlags): KubeletSettings {
+  if (flags.kubeletHttps === false) refuse("--kubelet-https=false: kubelets serve TLS alone; leave it out");
   const unknown = flags.kubeletPreferredAddressTypes.find((type) => !ADDRESS_TYPES.includes(type));
   if (unknown !== undefined) {
     refuse(

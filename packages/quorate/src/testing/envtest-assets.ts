@@ -9,12 +9,13 @@ import { isFile } from "../files/is-file.ts";
 
 const COMMAND = fileURLToPath(new URL("../../bin/quorate.mjs", import.meta.url));
 
-/** By name, the command that does its work. */
-const PROGRAMS: Readonly<Record<string, string>> = { etcd: "store", "kube-apiserver": "serve" };
-
 /** Writes them into a folder; kubectl is the one of the PATH, where there is one. */
-export async function writeEnvtestAssets(folder: string): Promise<void> {
-  for (const [name, command] of Object.entries(PROGRAMS)) {
+export async function writeEnvtestAssets(folder: string, controllers = ["*"]): Promise<void> {
+  const programs = {
+    etcd: "store",
+    "kube-apiserver": `serve --controllers=${quoted(controllers.join(","))}`,
+  };
+  for (const [name, command] of Object.entries(programs)) {
     const file = join(folder, name);
     await writeFile(file, `#!/bin/sh\nexec ${quoted(process.execPath)} ${quoted(COMMAND)} ${command} "$@"\n`);
     await chmod(file, 0o755);

@@ -1,6 +1,7 @@
 /** The texts behind the name of a manifest: a file, a folder, a URL; a chart as a folder or an archive. */
 import { readdir, readFile, stat } from "node:fs/promises";
 import { join, sep } from "node:path";
+import { gunzipSync } from "node:zlib";
 import { CodedError, messageOf } from "@quorate/base";
 
 /** One file, where it lies or in an archive. */
@@ -71,7 +72,7 @@ async function opened(files: ManifestFile[], room: { bytes: number }): Promise<M
 }
 
 async function unpacked(archive: Buffer, room: { bytes: number }): Promise<ManifestFile[]> {
-  const [{ Parser }, { gunzipSync }] = await Promise.all([import("tar/parse"), import("node:zlib")]);
+  const { Parser } = await import("tar/parse");
   let tar: Buffer;
   try {
     tar = gunzipSync(archive, { maxOutputLength: Math.max(1, room.bytes) });
