@@ -31,6 +31,8 @@ export class RowList {
   #selected = "";
   /** Of the first element. */
   #first = 0;
+  /** Rows that lay above the view when they were drawn. */
+  #above = 0;
   /** @type {(() => readonly Row[]) | undefined} */
   #due;
   #head = h("div", { class: "head", role: "row" });
@@ -47,7 +49,7 @@ export class RowList {
     this.#open = open;
     this.element = h(
       "div",
-      { class: "rows", role: "grid", tabindex: 0, onscroll: () => this.#draw() },
+      { class: "rows", role: "grid", tabindex: 0, onscroll: () => this.#scrolled() },
       this.#head,
       this.#space,
     );
@@ -83,12 +85,19 @@ export class RowList {
     this.#reveal(this.#rows.findIndex(({ key }) => key === this.#selected));
   }
 
+  /** Spare rows cover a short way. */
+  #scrolled() {
+    const above = this.element.scrollTop / ROW_PX - this.#first;
+    if (above < 0 || above > this.#above + SPARE_ROWS - 1) this.#draw();
+  }
+
   #draw() {
     const { scrollTop, clientHeight } = this.element;
     const first = Math.max(0, Math.floor(scrollTop / ROW_PX) - SPARE_ROWS);
     const last = Math.min(this.#rows.length, Math.ceil((scrollTop + clientHeight) / ROW_PX) + SPARE_ROWS);
     this.#space.style.height = `${this.#rows.length * ROW_PX}px`;
     this.#first = first;
+    this.#above = scrollTop / ROW_PX - first;
     const seen = this.#rows.slice(first, last);
     fit(this.#space, seen.length, (at) => h("div", { role: "row", onclick: () => this.#choose(at) }));
     for (const [at, { key, cells, age, tone = "" }] of seen.entries()) {
