@@ -1,4 +1,4 @@
-import { readFile } from "node:fs/promises";
+import { mkdir, readFile, symlink } from "node:fs/promises";
 import { join } from "node:path";
 import test from "ava";
 import { compile } from "./support/compile.ts";
@@ -8,6 +8,10 @@ let project: Project;
 
 test.before(async () => {
   project = await installPackage();
+  const runners = join(project.folder, "examples", "node_modules");
+  await mkdir(runners, { recursive: true });
+  for (const name of ["ava"])
+    await symlink(join(ROOT, "node_modules", name), join(runners, name), "junction");
 });
 
 test.after.always(() => project?.remove());
@@ -29,12 +33,27 @@ test("the README's example runs as a module, typed or not", async (t) => {
   t.regex(await readFile(join(project.folder, "kubeconfig"), "utf8"), /^current-context: /m);
 });
 
-test("the guide's example of a test runs with Node's own runner", async (t) => {
-  const guide = await readFile(join(ROOT, "docs/testing.md"), "utf8");
-  const [, code] = /```ts\n(import assert[^`]+)```/.exec(guide) ?? [];
-  await project.write("owned.test.mjs", code!);
-  t.regex(await project.node("--test", "--test-reporter=tap", "owned.test.mjs"), /^# pass 1$/m);
-});
+const NODE_TEST = { args: ["--test", "--test-reporter=tap"], passed: /^# pass 1$/m };
+const binOf = (runner: string, file: string) => join(ROOT, "node_modules", runner, file);
+const EXAMPLES = {
+  "operator.test.mjs": NODE_TEST,
+  "node.test.mjs": NODE_TEST,
+  "ava.test.mjs": {
+    args: [binOf("ava", "entrypoints/cli.js"), "--tap", "--timeout=3m"],
+    passed: /^# pass 1$/m,
+  },
+};
+
+for (const [file, { args, passed }] of Object.entries(EXAMPLES)) {
+  test(`the example ${file} passes with its runner, as the docs have it`, async (t) => {
+    const pages = await Promise.all(
+      ["README.md", "docs/testing.md"].map((page) => readFile(join(ROOT, page))),
+    );
+    const [, code] = new RegExp(`\n// ${file}\n([^\`]+)`).exec(pages.join("")) ?? [];
+    await project.write(join("examples", file), code!);
+    t.regex(await project.node(...args, `examples/${file}`), passed);
+  });
+}
 
 test("require gives the same as import", async (t) => {
   await project.write(
