@@ -2,6 +2,7 @@
  * Pods: phase and QoS class at birth, the scheduling gate's condition, label keys merged into affinity and
  * spread selectors, the writes of status, ephemeralcontainers and resize, and the grace period of a deletion.
  */
+
 import {
   fieldOf,
   hasField,
@@ -16,6 +17,7 @@ import {
 } from "@quorate/object";
 import type { KindRules } from "./kind-rules.ts";
 import { ownPart } from "./own-part.ts";
+import { completePodResources } from "./pod-level-resources.ts";
 import { qosClassOf } from "./pod-qos.ts";
 
 const STATUS_KEPT = ["qosClass", "resourceClaimStatuses", "extendedResourceClaimStatus"] as const;
@@ -39,6 +41,7 @@ export const podStrategy: KindRules = {
         },
       ];
     }
+    completePodResources(spec);
     status.qosClass = qosClassOf(spec);
     pod.status = status;
     mergeLabelKeys(spec, pod.metadata.labels ?? {});

@@ -1,4 +1,5 @@
 /** Rules of pod specs and templates, and of what may change in a pod once it is there. */
+
 import {
   checkDns1123Label,
   checkDns1123Subdomain,
@@ -25,6 +26,7 @@ import {
 import { type ContainerScope, validateContainers, validateEphemeralContainers } from "./container-rules.ts";
 import { Findings } from "./findings.ts";
 import { validateAnnotations } from "./metadata.ts";
+import { validateCombinations } from "./pod-combinations.ts";
 import { validateAmount } from "./resource-rules.ts";
 import {
   validateAffinity,
@@ -46,6 +48,7 @@ export function validatePodTemplate(template: JsonObject, field: string, finding
   validateAnnotations(stringMapIn(metadata, "annotations"), `${field}.annotations`, findings.list);
   const spec = objectIn(template, "spec");
   validatePodSpec(spec, `${field}.spec`, findings, false);
+  validateCombinations(spec, `${field}.spec`, findings);
   if (listIn(spec, "ephemeralContainers").length > 0) {
     findings.forbidden(
       `${field}.spec.ephemeralContainers`,
@@ -227,6 +230,7 @@ function validateOwnVolumes({ metadata, spec = {} }: KubernetesObject, findings:
 export function validatePod(pod: KubernetesObject): FieldError[] {
   const findings = new Findings();
   validatePodSpec(pod.spec ?? {}, "spec", findings, true);
+  validateCombinations(pod.spec ?? {}, "spec", findings);
   validateOwnVolumes(pod, findings);
   if (listIn(pod.spec, "ephemeralContainers").length > 0) {
     findings.forbidden("spec.ephemeralContainers", "cannot be set on create");

@@ -1,6 +1,6 @@
 /** The constraints of a LimitRange item on what something asks for; each gives what is wrong, or nothing. */
 import { type JsonObject, Quantity, stringMapIn } from "@quorate/object";
-import type { Resources } from "./resource-lists.ts";
+import type { Resources } from "@quorate/schema";
 
 /** The two halves that a constraint looks at. */
 export interface Asked {

@@ -10,11 +10,11 @@ import {
   stringIn,
   stringMapIn,
 } from "@quorate/object";
+import { type Half, podResources, resourcesIn } from "@quorate/schema";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../admission.ts";
 import type { ObjectLookup } from "../object-lookup.ts";
 import { refuse } from "../refusal.ts";
 import { brokenLimits, brokenRequests } from "./limit-constraints.ts";
-import { type Half, podResources, resourcesIn } from "./resource-lists.ts";
 
 const ANNOTATION = "kubernetes.io/limit-ranger";
 const CLAIMS = "persistentvolumeclaims";

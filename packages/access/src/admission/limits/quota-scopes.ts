@@ -9,7 +9,7 @@ import {
   stringIn,
   stringsIn,
 } from "@quorate/object";
-import { resourcesIn } from "./resource-lists.ts";
+import { resourcesIn } from "@quorate/schema";
 
 /** One thing that a quota asks of pods. */
 export interface ScopeRequirement {

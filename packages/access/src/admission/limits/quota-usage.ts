@@ -12,9 +12,10 @@ import {
   objectsIn,
   Quantity,
   stringIn,
+  stringMapIn,
 } from "@quorate/object";
 import type { ResourceTable } from "@quorate/schema";
-import { podResources, type Resources, resourcesIn } from "./resource-lists.ts";
+import { addAll, podResources, type Resources, resourcesIn, resourcesOf } from "@quorate/schema";
 
 const ONE = Quantity.ofInteger(1);
 /** Kinds that are also counted under their plain name; pods are, too, but only while they run. */
@@ -43,13 +44,16 @@ export function usageOf(object: KubernetesObject, resource: ResourceTable): Reso
 function addPod(usage: Resources, pod: KubernetesObject): void {
   if (OVER.has(stringIn(pod.status, "phase"))) return;
   usage.set("pods", ONE);
-  for (const [name, quantity] of podResources(pod, "requests")) {
+  const overhead = resourcesOf(stringMapIn(pod.spec, "overhead"));
+  const requests = podResources(pod, "requests");
+  addAll(requests, overhead);
+  for (const [name, quantity] of requests) {
     const isHuge = name.startsWith("hugepages-");
     if (STANDARD.has(name) || isHuge) usage.set(name, quantity);
     if (STANDARD.has(name) || isHuge || name.includes("/")) usage.set(`requests.${name}`, quantity);
   }
   for (const [name, quantity] of podResources(pod, "limits")) {
-    if (STANDARD.has(name)) usage.set(`limits.${name}`, quantity);
+    if (STANDARD.has(name)) usage.set(`limits.${name}`, overhead.get(name)?.add(quantity) ?? quantity);
   }
 }
 

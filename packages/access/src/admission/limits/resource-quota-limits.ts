@@ -10,11 +10,11 @@ import {
   stringIn,
   stringsIn,
 } from "@quorate/object";
+import type { Resources } from "@quorate/schema";
 import type { AdmissionRequest } from "../admission.ts";
 import { badConfiguration, requireShape } from "../plugin-configuration.ts";
 import { refuse } from "../refusal.ts";
 import { holds, isInScope, readScope, type ScopeRequirement, scopesOf } from "./quota-scopes.ts";
-import type { Resources } from "./resource-lists.ts";
 
 /** One rule of the configuration. */
 export interface LimitedResource {

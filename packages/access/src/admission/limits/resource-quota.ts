@@ -20,12 +20,12 @@ import {
   stringMapIn,
 } from "@quorate/object";
 import type { ObjectStores, WriteContext } from "@quorate/registry";
+import { type Resources, resourcesOf } from "@quorate/schema";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../admission.ts";
 import { ObjectLookup } from "../object-lookup.ts";
 import { refuse } from "../refusal.ts";
 import { isInScope } from "./quota-scopes.ts";
 import { usageOf } from "./quota-usage.ts";
-import { type Resources, resourcesOf } from "./resource-lists.ts";
 import { type LimitedResource, requireCovered } from "./resource-quota-limits.ts";
 
 const UNCOUNTED: ReadonlySet<string> = new Set([

@@ -79,7 +79,7 @@ export async function admitEviction(
 ): Promise<void> {
   const pod = await podOf(request, ground);
   if (stringIn(pod.spec, "nodeName") === node) return;
-  throw refuse(request, `node "${node}" can only evict pods with spec.nodeName set to itself`);
+  throw refuse(request, `node ${node} can only evict pods with spec.nodeName set to itself`);
 }
 
 async function admitMirror(

@@ -7,8 +7,8 @@ import {
   stringIn,
   stringMapIn,
 } from "@quorate/object";
+import { podResources } from "@quorate/schema";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../admission.ts";
-import { podResources } from "../limits/resource-lists.ts";
 import type { ObjectLookup } from "../object-lookup.ts";
 import { refuse } from "../refusal.ts";
 

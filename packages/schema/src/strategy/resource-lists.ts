@@ -14,7 +14,10 @@ export type Resources = Map<string, Quantity>;
 /** Which half of a container's resources. */
 export type Half = "requests" | "limits";
 
-const POD_LEVEL: ReadonlySet<string> = new Set(["cpu", "memory"]);
+/** Whether a pod may ask for the resource as a whole. */
+export function isPodLevel(name: string): boolean {
+  return name === "cpu" || name === "memory" || name.startsWith("hugepages-");
+}
 
 /** The quantities of a decoded resource list. */
 export function resourcesOf(list: Readonly<Record<string, string>>): Resources {
@@ -40,16 +43,16 @@ function raiseTo(into: Resources, other: Resources): void {
 }
 
 /**
- * What a pod asks for: the sum of its containers, or the most that an init container needs where that is
+ * What a pod's containers ask for: their sum, or the most that an init container needs where that is
  * more. Init containers that go on running count with the containers and beside the init containers after
  * them.
  */
-export function podResources(pod: KubernetesObject, half: Half): Resources {
+export function containerResources(spec: JsonObject | undefined, half: Half): Resources {
   const total: Resources = new Map();
-  for (const container of objectsIn(pod.spec, "containers")) addAll(total, resourcesIn(container, half));
+  for (const container of objectsIn(spec, "containers")) addAll(total, resourcesIn(container, half));
   const sidecars: Resources = new Map();
   const most: Resources = new Map();
-  for (const container of objectsIn(pod.spec, "initContainers")) {
+  for (const container of objectsIn(spec, "initContainers")) {
     const own = resourcesIn(container, half);
     if (stringIn(container, "restartPolicy") === "Always") {
       addAll(total, own);
@@ -61,7 +64,12 @@ export function podResources(pod: KubernetesObject, half: Half): Resources {
     }
   }
   raiseTo(total, most);
-  for (const [name, quantity] of resourcesIn(pod.spec, half))
-    if (POD_LEVEL.has(name)) total.set(name, quantity);
+  return total;
+}
+
+/** What a pod asks for: what it says itself, else what its containers do. */
+export function podResources(pod: KubernetesObject, half: Half): Resources {
+  const total = containerResources(pod.spec, half);
+  for (const [name, quantity] of resourcesIn(pod.spec, half)) if (isPodLevel(name)) total.set(name, quantity);
   return total;
 }
