@@ -12,11 +12,12 @@ import { getWorkload } from "../workloads/index.ts";
 import { type Experiment, type Finding, type Lab, settled } from "./experiment.ts";
 
 const COST_RATIO_MAX = 1.3;
+const TRACKING_RATIO_MAX = 1.1;
 const DEFINE_SECONDS_MAX = 20;
-const OPERATIONS = { smoke: 100, full: 5_000 };
+const OPERATIONS = { smoke: 40, full: 3_000 };
 const OBJECTS = { smoke: 20, full: 500 };
 const DEFINITIONS = { smoke: 10, full: 500 };
-const COMPARISONS = { smoke: 1, full: 3 };
+const COMPARISONS = { smoke: 1, full: 5 };
 /** A list is as much work as hundreds of gets. */
 const OPERATIONS_A_LIST = 20;
 
@@ -43,13 +44,13 @@ async function run(lab: Lab): Promise<Finding[]> {
       say(`${all} definitions until the last is served`, made.seconds, "s", DEFINE_SECONDS_MAX);
       const grown = usageOf(target.pids).residentBytes - empty;
       say("memory an idle definition of 30 KiB as it is written, garbage and all", grown / all / 1024, "KiB");
-      for (const verb of COMPARED_VERBS)
-        say(
-          `${verb}: a custom resource over a ConfigMap, server CPU`,
-          await compare(lab, target, verb),
-          "x",
-          COST_RATIO_MAX,
-        );
+      if (side === "reference") continue;
+      for (const verb of COMPARED_VERBS) {
+        const ratio = await compare(lab, target, verb, ["custom", "config"]);
+        say(`${verb}: a custom resource over a ConfigMap, server CPU`, ratio, "x", COST_RATIO_MAX);
+      }
+      const tracking = await compare(lab, target, "update", ["config", "untracked"]);
+      say("update: a ConfigMap with managed fields over one without", tracking, "x", TRACKING_RATIO_MAX);
     } finally {
       await target.stop();
     }
@@ -63,15 +64,18 @@ function costOf(seen: Measurement, verb: string): number {
   return verb === "list" ? serverCpuMsPerOperation / receivedBytesPerOperation : serverCpuMsPerOperation;
 }
 
+/** Gives each run a namespace of its own. */
+let runs = 0;
+
 /** The median ratio of the server's CPU time; both sides of a pair run one after the other. */
-async function compare(lab: Lab, target: Target, verb: string): Promise<number> {
+async function compare(lab: Lab, target: Target, verb: string, [one, other]: string[]): Promise<number> {
   const operations = Math.ceil(OPERATIONS[lab.size] * lab.options.share);
   const count = verb === "list" ? Math.ceil(operations / OPERATIONS_A_LIST) : operations;
   const ratios: number[] = [];
   for (let round = 1; round <= COMPARISONS[lab.size]; round++) {
-    const custom = await runOnce(lab, target, `${verb}-custom`, count, round);
-    const config = await runOnce(lab, target, `${verb}-config`, count, round);
-    ratios.push(costOf(custom, verb) / costOf(config, verb));
+    const dearer = await runOnce(lab, target, `${verb}-${one}`, count, ++runs);
+    const cheaper = await runOnce(lab, target, `${verb}-${other}`, count, ++runs);
+    ratios.push(costOf(dearer, verb) / costOf(cheaper, verb));
   }
   return median(ratios);
 }

@@ -13,6 +13,7 @@ import { isolation } from "./isolation.ts";
 import { loadTime } from "./load-time.ts";
 import { policies } from "./policies.ts";
 import { testPlanes } from "./test-planes.ts";
+import { shares } from "./shares.ts";
 import { tunnels } from "./tunnels.ts";
 import { webhooks } from "./webhooks.ts";
 import { workers } from "./workers.ts";
@@ -28,6 +29,7 @@ export const experiments: readonly Experiment[] = [
   etcdClient,
   isolation,
   flood,
+  shares,
   growth,
   customResources,
   expressions,

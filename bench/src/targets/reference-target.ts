@@ -21,7 +21,7 @@ function apiserverArgs(files: Certificates, directory: string, etcd: string, por
   return [
     ...["--etcd-servers", etcd, "--etcd-cafile", files.ca],
     ...["--etcd-certfile", files.cert, "--etcd-keyfile", files.key],
-    ...["--secure-port", String(port), "--bind-address", "127.0.0.1"],
+    ...["--secure-port", String(port), "--bind-address", "127.0.0.1", "--advertise-address", "127.0.0.1"],
     ...["--cert-dir", directory, "--endpoint-reconciler-type", "none"],
     ...["--client-ca-file", files.ca, "--tls-cert-file", files.cert, "--tls-private-key-file", files.key],
     ...["--authorization-mode", "RBAC", "--service-cluster-ip-range", "10.0.0.0/24"],

@@ -3,18 +3,31 @@
  * as many bytes, and definitions by the hundred.
  */
 import type { ApiRequest } from "../client/api-client.ts";
-import { type ApiContext, type ApiWorkload, inParallel, measured, warmUpCount } from "../workload.ts";
+import {
+  type ApiContext,
+  type ApiWorkload,
+  inParallel,
+  measured,
+  type Recorder,
+  warmUpCount,
+} from "../workload.ts";
 import { configMapBody, configMapPath } from "./config-map.ts";
 import { customBody, customPath, define, definitionBody, untilServed } from "./custom-resource.ts";
+import { runFanOut } from "./fan-out.ts";
+import { openWatch } from "./watches.ts";
 
 /** What a workload's requests are about. */
 interface Subject {
   path(context: ApiContext, name?: string): string;
   body(name: string, index: number): string;
   prepare(context: ApiContext): Promise<void>;
+  /** Its objects have no managed fields, and so get none. */
+  readonly isUntracked?: boolean;
 }
 
 const PLURAL = "gadgets";
+const MERGE_PATCH = "application/merge-patch+json";
+const WATCHERS = 20;
 const FILL_CONCURRENCY = 16;
 /** Metadata and braces of a ConfigMap beside its payload. */
 const CONFIG_MAP_BYTES = 130;
@@ -44,12 +57,11 @@ const REQUESTS: Readonly<Record<string, Requests>> = {
     path: subject.path(context),
     body: subject.body(`new-${index}`, index),
   }),
-  // An update of a custom resource needs its version, a patch does not.
   patch: (context, subject, index, objects) => ({
     method: "PATCH",
     path: subject.path(context, `old-${index % objects}`),
     body: subject.body(`old-${index % objects}`, index + 1_000_000),
-    contentType: "application/merge-patch+json",
+    contentType: MERGE_PATCH,
   }),
   get: (context, subject, index, objects) => ({
     method: "GET",
@@ -57,6 +69,38 @@ const REQUESTS: Readonly<Record<string, Requests>> = {
   }),
   list: (context, subject) => ({ method: "GET", path: subject.path(context) }),
 };
+
+/** Each names the version that the object's last answer had. */
+async function runUpdates(context: ApiContext, recorder: Recorder, subject: Subject): Promise<void> {
+  const { api, parameters } = context;
+  const { items } = JSON.parse((await api.expect({ method: "GET", path: subject.path(context) })).body);
+  await measured(parameters["operations"] ?? 1, context, recorder, async (index) => {
+    const { name, resourceVersion } = items.shift().metadata;
+    const body = subject
+      .body(name, index + 1_000_000)
+      .replace('"metadata":{', `$&"resourceVersion":"${resourceVersion}",`);
+    const answer = await api.expect({ method: "PUT", path: subject.path(context, name), body });
+    items.push(JSON.parse(answer.body));
+    return answer;
+  });
+}
+
+function runWatches(context: ApiContext, recorder: Recorder, subject: Subject): Promise<void> {
+  const { api, parameters } = context;
+  const path = subject.path(context);
+  const watched = `${path}?watch=1&labelSelector=sentAt`;
+  const fanOut = { watchers: WATCHERS, events: parameters["operations"] ?? 1 };
+  return runFanOut(context, recorder, fanOut, {
+    open: (slot, event) => openWatch(api, slot, watched, event, (bytes) => recorder.received(bytes)),
+    write: async (index, sentAt) => {
+      const body = subject.body(`new-${index}`, index).replace('"labels":{', `$&"sentAt":"${sentAt}",`);
+      await api.expect({ method: "POST", path, body });
+    },
+  });
+}
+
+/** Verbs that are more than a request by its number. */
+const RUNS: Readonly<Record<string, typeof runUpdates>> = { update: runUpdates, watch: runWatches };
 
 function workload(verb: string, name: string, subject: Subject): ApiWorkload {
   const objectsOf = ({ parameters }: ApiContext) => parameters["objects"] ?? 1;
@@ -67,14 +111,20 @@ function workload(verb: string, name: string, subject: Subject): ApiWorkload {
     surfaces: ["api"],
     concurrency: 16,
     members: [1],
+    clientsMax: 1,
     prepare: async (context) => {
       await subject.prepare(context);
       await inParallel(objectsOf(context), FILL_CONCURRENCY, async (index) => {
         const body = subject.body(`old-${index}`, index);
         await context.api.expect({ method: "POST", path: subject.path(context), body });
+        if (!subject.isUntracked) return;
+        const path = subject.path(context, `old-${index}`);
+        const reset = '{"metadata":{"managedFields":[{}]}}';
+        await context.api.expect({ method: "PATCH", path, body: reset, contentType: MERGE_PATCH });
       });
     },
     run: (context, recorder) =>
+      RUNS[verb]?.(context, recorder, subject) ??
       measured(context.parameters["operations"] ?? 1, context, recorder, (index) =>
         context.api.send(REQUESTS[verb]!(context, subject, index, objectsOf(context))),
       ),
@@ -104,7 +154,7 @@ const definitions: ApiWorkload = {
 };
 
 /** The verbs that are compared. */
-export const COMPARED_VERBS: readonly string[] = Object.keys(REQUESTS);
+export const COMPARED_VERBS: readonly string[] = Object.keys({ ...REQUESTS, ...RUNS });
 
 /** Not run by themselves. */
 export const customWorkloads: readonly ApiWorkload[] = [
@@ -112,5 +162,6 @@ export const customWorkloads: readonly ApiWorkload[] = [
     workload(verb, "custom", customs),
     workload(verb, "config", configMaps),
   ]),
+  workload("update", "untracked", { ...configMaps, isUntracked: true }),
   definitions,
 ];
