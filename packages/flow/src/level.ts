@@ -94,7 +94,8 @@ export class Level {
     bounds.lower = partOf(nominal - lent, part);
     bounds.upper = partOf(nominal + borrowed, part);
     this.queues.queuing = queuing;
-    this.queues.limits.upper = bounds.upper;
+    // A process whose part of a small level is no seat runs one request at a time: its clients have no other.
+    this.queues.limits.upper = Math.max(bounds.upper, Math.min(1, nominal + borrowed));
     this.#room = queuing ? queuing.queues * queuing.queueLengthMax : 1;
     this.#widest = queuing
       ? Math.max(

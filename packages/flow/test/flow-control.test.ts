@@ -246,3 +246,13 @@ test("ten thousand flows are told apart and forgotten again", (t) => {
   clock.advance(30_000);
   t.is(flow.level.clients.size, 0);
 });
+
+test("a level with fewer seats than there are processes serves in each", (t) => {
+  const configuration = { schemas: [schema("a")], levels: [level("a", { borrowingPercentMax: 0 })] };
+  const { control } = new Load({ seats: 1, part: { index: 3, count: 4 } }, configuration);
+  const flow = control.classes.find(({ schema }) => schema.name === "a")!;
+  const work = { initialSeats: 1, finalSeats: 0, extraMs: 0, bytes: 0 };
+  const arrival = { user: { name: "a", groups: [] }, namespace: "", work, waitMsMax: 1, subject: undefined };
+  t.is(control.enter(flow, arrival).state, "running");
+  t.not(control.enter(flow, arrival).state, "running");
+});
