@@ -16,6 +16,7 @@ import {
 } from "@quorate/schema";
 import type { CachedObject } from "./cache/cached-object.ts";
 import type { ChangeFeed } from "./cache/change-feed.ts";
+import { KnownFieldSets } from "./cache/known-field-sets.ts";
 import { ResourceCache } from "./cache/resource-cache.ts";
 import { encodeStored } from "./cache/stored-bytes.ts";
 import type { CacheFreshness } from "./cache-freshness.ts";
@@ -205,6 +206,7 @@ export class StoreDirectory {
     const { cache } = base;
     const kind = schema.kindOf(resource);
     const reader = new ObjectReader(base, resource, kind);
+    const fieldSets = new KnownFieldSets();
     const expires = resource.keyPrefix === EVENTS_PREFIX;
     const environment: WriteEnvironment = {
       resource,
@@ -217,7 +219,7 @@ export class StoreDirectory {
       trackFields: fieldTracker(schema, resource),
       dryObject: (key: string, object: KubernetesObject) => cache.dryObject(key, object),
       cached: (key: string) => cache.tree.get(key),
-      decode: (object: CachedObject) => object.decode(),
+      decode: (object: CachedObject) => fieldSets.parse(object.json.toString("utf8")),
       encode: encodeStored,
       isStale: isStale && ((key: string) => isStale(cache.prefix + key)),
     };
@@ -236,8 +238,10 @@ export class StoreDirectory {
     const { resource } = environment;
     const { convert, schema } = this.#options;
     const versions = new ObjectVersions(resource, () => own, convert);
-    const decode = (object: CachedObject): KubernetesObject | Promise<KubernetesObject> =>
-      versions.now(object)?.decode() ?? versions.one(object).then((shown) => shown.decode());
+    const decode = (object: CachedObject): KubernetesObject | Promise<KubernetesObject> => {
+      const shown = versions.now(object);
+      return shown ? environment.decode(shown) : versions.one(object).then(environment.decode);
+    };
     const { group, version, resource: name } = resource;
     let generation = schema.generation;
     let newest = own;

@@ -45,8 +45,7 @@ function compareElements(a: string, b: string): number {
   if (a === b) return 0;
   if (a === ".") return -1;
   if (b === ".") return 1;
-  const rank = RANKS[a[0]!]! - RANKS[b[0]!]!;
-  if (rank !== 0) return rank;
+  if (a[0] !== b[0]) return RANKS[a[0]!]! - RANKS[b[0]!]!;
   return compareTexts(a, b) ?? compareValues(JSON.parse(a.slice(2)), JSON.parse(b.slice(2)));
 }
 
@@ -57,7 +56,8 @@ function compareElements(a: string, b: string): number {
 function compareTexts(a: string, b: string): number | undefined {
   let isInText = false;
   for (let i = 0; i < a.length; i++) {
-    const [left, right] = [a.charCodeAt(i), b.charCodeAt(i)];
+    const left = a.charCodeAt(i);
+    const right = b.charCodeAt(i);
     if (left === BACKSLASH || right === BACKSLASH) return undefined;
     if (left === right) {
       if (left === QUOTE) isInText = !isInText;

@@ -5,7 +5,7 @@
  */
 import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
 import { isObject } from "../patch/json-equal.ts";
-import { type FieldSet, LEAF, type MutableFieldSet, SELF } from "./field-set.ts";
+import { type FieldSet, LEAF, type MutableFieldSet } from "./field-set.ts";
 import type { MergeList, MergeMap, MergeType } from "./merge-type.ts";
 import { fieldElement, itemElement } from "./path-element.ts";
 
@@ -64,7 +64,7 @@ function fieldsOfMap(
   ignored?: IgnoredFields,
 ): FieldSet | undefined {
   let out: MutableFieldSet | undefined;
-  for (const name in object) {
+  for (const name of sortedNames(object)) {
     const value = object[name];
     const ignoredHere = ignored?.get(name);
     if (value === undefined || ignoredHere === true) continue;
@@ -76,10 +76,26 @@ function fieldsOfMap(
       node = fieldsOfMap(value, type.map, isWhole, false, ignoredHere);
     } else node = fieldsOf(value, type, isWhole, isWhole || named === undefined || isNothing(value));
     if (node === undefined) continue;
-    out ??= isSelf ? { [SELF]: LEAF } : {};
+    out ??= isSelf ? { ".": LEAF } : {};
     out[fieldElement(name)] = node;
   }
   return out ?? (isSelf ? LEAF : undefined);
+}
+
+/** Up to so many names, sorting by insertion is faster than `sort`. */
+const FEW = 16;
+
+/** A set that is made in the order in which it is written need not be made again. */
+function sortedNames(object: JsonObject): string[] {
+  const names = Object.keys(object);
+  if (names.length > FEW) return names.sort();
+  for (let i = 1; i < names.length; i++) {
+    const name = names[i]!;
+    let at = i;
+    for (; at > 0 && names[at - 1]! > name; at--) names[at] = names[at - 1]!;
+    names[at] = name;
+  }
+  return names;
 }
 
 /** Who sets a field to nothing owns it. */
@@ -97,7 +113,7 @@ function fieldsOfList(
   isSelf: boolean,
 ): FieldSet | undefined {
   if (items.length === 0) return isSelf ? LEAF : undefined;
-  const out: MutableFieldSet = isSelf ? { [SELF]: LEAF } : {};
+  const out: MutableFieldSet = isSelf ? { ".": LEAF } : {};
   for (const item of items) {
     const element = itemElement(list, item);
     // Items that can't be told apart are owned together, without what is in them.

@@ -80,13 +80,27 @@ export function readOwnership(entries: readonly ManagedFieldsEntry[] | undefined
     if (operation !== "Apply" && operation !== "Update") return undefined;
     if (!apiVersion || fieldsType !== "FieldsV1") return undefined;
     if (fieldsV1 === undefined || fieldsV1 === null) continue;
-    const fields = readFields(fieldsV1);
+    const fields = frozen.has(fieldsV1) ? (fieldsV1 as FieldSet) : readFields(fieldsV1);
     if (fields === undefined) return undefined;
     if (isBare(fields)) continue;
     const isSame = (fields as unknown) === fieldsV1;
     out.push(isSame ? (entry as OwnedFields) : withFields(entry as OwnedFields, fields));
   }
   return out;
+}
+
+/** Sets that were read once and can't change. */
+const frozen = new WeakSet<object>();
+
+/** Makes a set of fields fit to be shared. False, with nothing done, where it is none in its one form. */
+export function freezeFields(fields: JsonObject): boolean {
+  if (readFields(fields) !== fields) return false;
+  const freeze = (node: unknown): void => {
+    if (typeof node === "object" && node !== null) Object.values(Object.freeze(node)).forEach(freeze);
+  };
+  freeze(fields);
+  frozen.add(fields);
+  return true;
 }
 
 /** Whether a client asks to forget all managed fields: an empty list, or one with an empty entry. */

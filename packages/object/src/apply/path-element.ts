@@ -56,6 +56,22 @@ function keyElement(list: MergeList, item: JsonValue | undefined): string {
   if (typeof item !== "object" || Array.isArray(item)) {
     throw new ItemError("associative list with keys may not have non-map elements");
   }
+  const name = item.name;
+  const isByName = list.keys.length === 1 && list.keys[0] === "name" && typeof name === "string";
+  if (!isByName || name.length > NAME_LENGTH_MAX) return keyText(list, item);
+  let element = namedItems.get(name);
+  if (element === undefined) {
+    if (namedItems.size >= NAMES_MAX) namedItems.clear();
+    element = keyText(list, item);
+    namedItems.set(name, element);
+  }
+  return element;
+}
+
+/** Most lists tell their items apart by a name, and the same names come in object after object. */
+const namedItems = new Map<string, string>();
+
+function keyText(list: MergeList, item: JsonObject): string {
   let text = "";
   for (const { key, head } of keyHeads(list.keys)) {
     const value = item[key] === undefined ? list.keyDefault(key) : item[key];

@@ -53,7 +53,10 @@ function isNothing(value: unknown): boolean {
 export function cloneJson<T extends JsonValue | undefined>(value: T): T {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map((item) => cloneJson(item)) as T;
-  const copy: JsonObject = {};
-  for (const key of Object.keys(value)) copy[key] = cloneJson(value[key]);
+  const copy: JsonObject = { ...value };
+  for (const key in copy) {
+    const inner = copy[key];
+    if (typeof inner === "object") copy[key] = cloneJson(inner);
+  }
   return copy as T;
 }

@@ -5,6 +5,7 @@
 
 import type { BytePool } from "@quorate/base";
 import { type KubernetesObject, objectJson } from "@quorate/object";
+import { stringifyObject } from "./known-field-sets.ts";
 
 const KIND = Buffer.from('{"kind":"');
 const METADATA = Buffer.from('"metadata":{');
@@ -25,7 +26,7 @@ export function encodeStored(object: KubernetesObject): Buffer {
   let { metadata } = object;
   if (metadata.resourceVersion !== undefined) metadata = { ...metadata, resourceVersion: undefined };
   if (metadata.selfLink !== undefined) metadata = { ...metadata, selfLink: undefined };
-  if (beginsAsStored(object)) return Buffer.from(objectJson({ ...object, metadata }));
+  if (beginsAsStored(object)) return Buffer.from(stringifyObject({ ...object, metadata }));
   const { kind, apiVersion, metadata: _given, ...rest } = object;
   return Buffer.from(objectJson({ kind, apiVersion, metadata, ...rest }));
 }

@@ -68,11 +68,12 @@ export class CustomKind implements Kind, KindVersions {
     const given = value as JsonObject;
     this.#readMetadata ??= metadataReader(this.definition.schema);
     const unknownFields = [...this.#readMetadata(given, "")];
-    const { kind, apiVersion, metadata, ...rest } = given;
+    const { kind, apiVersion, metadata } = given;
+    const object: JsonObject = { kind, apiVersion, metadata, ...given };
     const reader = new ValueReader(this.#readMetadata);
-    reader.root(rest, this.node);
+    reader.root(object, this.node);
     unknownFields.push(...reader.unknown.sort());
-    return { object: { kind, apiVersion, metadata, ...rest }, unknownFields };
+    return { object, unknownFields };
   }
 
   applyDefaults(object: JsonObject): void {

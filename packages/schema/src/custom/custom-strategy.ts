@@ -95,7 +95,7 @@ export class CustomStrategy implements KindStrategy {
     current: KubernetesObject | undefined,
     subresource: SubresourceName = "",
   ): string[] {
-    if (subresource === "status") return [];
+    if (subresource === "status" || object.metadata.finalizers === undefined) return [];
     const known = new Set(current?.metadata.finalizers);
     const added = (object.metadata.finalizers ?? []).filter((name) => !known.has(name));
     return [...new Set(added)].sort().flatMap(finalizerWarnings);

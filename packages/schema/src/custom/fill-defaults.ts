@@ -26,11 +26,8 @@ function fillList(list: JsonValue[], items: SchemaNode | undefined): boolean {
 
 function fillObject(object: JsonObject, node: SchemaNode): boolean {
   let isFilled = false;
-  if (node.properties !== undefined) {
-    for (const [name, property] of node.properties) {
-      if (fillField(object, name, property)) isFilled = true;
-    }
-  }
+  for (const property of node.defaulted!)
+    if (fillField(object, property.name, property.node)) isFilled = true;
   if (node.further === undefined) return isFilled;
   for (const key in object) {
     if (!node.properties?.has(key) && fillField(object, key, node.further)) isFilled = true;

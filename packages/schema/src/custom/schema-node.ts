@@ -67,6 +67,8 @@ export class SchemaNode {
   readonly hasKeyedLists: boolean;
   readonly hasEmbedded: boolean;
   readonly hasRules: boolean;
+  /** The properties with a default, or with one below them. */
+  readonly defaulted: readonly { readonly name: string; readonly node: SchemaNode }[] | undefined;
 
   constructor(props: SchemaProps) {
     this.types = typesOf(props);
@@ -93,6 +95,11 @@ export class SchemaNode {
     this.mapType = props["x-kubernetes-map-type"];
     this.rules = filled(props["x-kubernetes-validations"]);
     this.hasDefaults = this.#some((node) => node.defaultValue !== undefined || node.hasDefaults);
+    this.defaulted = this.hasDefaults
+      ? Array.from(this.properties ?? [], ([name, node]) => ({ name, node })).filter(
+          ({ node }) => node.hasDefaults || node.defaultValue !== undefined,
+        )
+      : undefined;
     this.hasKeyedLists =
       this.listType === "map" || this.listType === "set" || this.#some((node) => node.hasKeyedLists);
     this.hasEmbedded = this.isEmbedded || this.#some((node) => node.hasEmbedded);

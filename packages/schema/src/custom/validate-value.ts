@@ -23,6 +23,7 @@ import {
 } from "@quorate/object";
 import { itemFinder } from "./list-items.ts";
 import type { Junctors, SchemaNode, ValueLimits } from "./schema-node.ts";
+import { surelyFits } from "./surely-fits.ts";
 
 const INT32 = 2 ** 31;
 const INT64 = 2 ** 63;
@@ -37,6 +38,7 @@ export function validateValue(
   old: JsonValue | undefined,
   prefix = "",
 ): FieldError[] {
+  if (surelyFits(node, value)) return [];
   const validation = new Validation(prefix);
   validation.value(node, value, old);
   return validation.errors.map(({ error }) => error);

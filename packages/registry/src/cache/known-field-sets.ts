@@ -1,0 +1,95 @@
+/**
+ * Managed fields are half of an object's text and most of its nodes, and the objects of a resource have the
+ * same few sets of them. Sets that are known are neither parsed nor written again: in the text a mark
+ * stands in for each, which no client can know.
+ *
+ *   {..."fieldsV1":{"f:data":{...}}...}  ->  parse {..."fieldsV1":"<mark>"...}  ->  put the known set in
+ */
+import { freezeFields, type JsonObject, type KubernetesObject, objectJson } from "@quorate/object";
+
+/** Quotes within strings have a backslash before them: this is a key with an object behind it. */
+const OPENING = ',"fieldsV1":{';
+const MARK = crypto.randomUUID();
+/** Shorter ones are parsed for less. */
+const LENGTH_MIN = 256;
+/** Bound: sets of one resource, and the text of one. */
+const SETS_MAX = 8;
+const LENGTH_MAX = 8_192;
+/** Learning a set costs more than parsing it: it is done for one in so many objects with unknown ones. */
+const LEARNING_EVERY = 16;
+
+interface KnownSet {
+  readonly text: string;
+  readonly fields: JsonObject;
+}
+
+/** Those of one resource. */
+export class KnownFieldSets {
+  /** The newest first. */
+  #sets: readonly KnownSet[] = [];
+  #misses = 0;
+
+  /** As `JSON.parse` of a stored object, but sets of fields may be shared, and are frozen then. */
+  parse(text: string): KubernetesObject {
+    const found: KnownSet[] = [];
+    let short = "";
+    let from = 0;
+    for (
+      let at = this.#sets.length === 0 ? -1 : text.indexOf(OPENING);
+      at >= 0;
+      at = text.indexOf(OPENING, at)
+    ) {
+      at += OPENING.length - 1;
+      const set = this.#sets.find((known) => text.slice(at, at + known.text.length) === known.text);
+      if (set === undefined) continue;
+      found.push(set);
+      short += `${text.slice(from, at)}"${MARK}"`;
+      at += set.text.length;
+      from = at;
+    }
+    const object = JSON.parse(short + text.slice(from)) as KubernetesObject;
+    const entries = object.metadata.managedFields ?? [];
+    let placed = 0;
+    for (const entry of entries)
+      if ((entry.fieldsV1 as unknown) === MARK) entry.fieldsV1 = found[placed++]!.fields;
+    // One stood elsewhere, in an embedded object for example.
+    if (placed < found.length) return JSON.parse(text) as KubernetesObject;
+    if (placed < entries.length && ++this.#misses % LEARNING_EVERY === 0) {
+      for (const { fieldsV1 } of entries) this.#learn(JSON.stringify(fieldsV1 ?? {}));
+    }
+    return object;
+  }
+
+  #learn(text: string): void {
+    if (text.length < LENGTH_MIN || text.length > LENGTH_MAX) return;
+    if (this.#sets.some((known) => known.text === text)) return;
+    const fields = JSON.parse(text) as JsonObject;
+    if (!freezeFields(fields)) return;
+    texts.set(fields, text);
+    this.#sets = [{ text, fields }, ...this.#sets.slice(0, SETS_MAX - 1)];
+  }
+}
+
+const texts = new WeakMap<object, string>();
+
+/** As `objectJson`. */
+export function stringifyObject(object: KubernetesObject): string {
+  const { metadata } = object;
+  if (!metadata.managedFields?.some(({ fieldsV1 }) => texts.has(fieldsV1!))) return objectJson(object);
+  const known: string[] = [];
+  const managedFields = metadata.managedFields.map((entry) => {
+    const text = texts.get(entry.fieldsV1!);
+    if (text === undefined) return entry;
+    known.push(text);
+    return { ...entry, fieldsV1: MARK };
+  });
+  const short = objectJson({ ...object, metadata: { ...metadata, managedFields } });
+  let text = "";
+  let from = 0;
+  for (const set of known) {
+    const at = short.indexOf(MARK, from);
+    text += short.slice(from, at - 1) + set;
+    from = at + MARK.length + 1;
+  }
+  return text + short.slice(from);
+}

@@ -1,0 +1,73 @@
+/**
+ * The quick look before validation: most values are right, and need no path, no old value and no count of
+ * checks. Whatever is rare or doubtful is left to `validateValue`, which alone says what is wrong.
+ */
+import type { JsonObject, JsonValue } from "@quorate/object";
+import type { Junctors, SchemaNode } from "./schema-node.ts";
+
+const INT32 = 2 ** 31;
+/** Longer texts are matched by validation alone, which spares those that an update leaves as they are. */
+const MATCHED_LENGTH_MAX = 256;
+
+/** True only where validation would find nothing. */
+export function surelyFits(node: SchemaNode, value: JsonValue | undefined): boolean {
+  if (value === undefined || (node.enum !== undefined && !node.enum.includes(value))) return false;
+  if (value === null) return node.nullable && node.enum === undefined;
+  if (node.junctors !== undefined && !fitsJunctors(node.junctors, value)) return false;
+  if (typeof value === "string") return takes(node, "string") && fitsText(node, value);
+  if (typeof value === "number") return fitsNumber(node, value);
+  if (typeof value === "boolean") return takes(node, "boolean");
+  if (Array.isArray(value)) return takes(node, "array") && fitsList(node, value);
+  return takes(node, "object") && fitsObject(node, value);
+}
+
+function takes({ types, format }: SchemaNode, type: string): boolean {
+  return types.length === 0 ? format === "" : types[0] === type || types.includes(type);
+}
+
+/** That a value does not fit is never sure here, which `oneOf` and `not` would need. */
+function fitsJunctors({ anyOf, allOf, oneOf, not }: Junctors, value: JsonValue): boolean {
+  if (oneOf !== undefined || not !== undefined) return false;
+  const fits = (node: SchemaNode) => surelyFits(node, value);
+  return (anyOf?.some(fits) ?? true) && (allOf?.every(fits) ?? true);
+}
+
+function fitsText({ limits, checkFormat }: SchemaNode, text: string): boolean {
+  if (checkFormat !== undefined && !checkFormat(text)) return false;
+  if (limits === undefined) return true;
+  const { minLength = 0, maxLength, pattern } = limits;
+  // A character has one code unit or two.
+  if (!isWithin(text.length, 2 * minLength - 1, maxLength)) return false;
+  return pattern === undefined || (text.length <= MATCHED_LENGTH_MAX && pattern.test(text));
+}
+
+function fitsNumber(node: SchemaNode, value: number): boolean {
+  const { limits, format } = node;
+  const isInteger = Number.isSafeInteger(value) && (format !== "int32" || Math.abs(value) < INT32);
+  if (!(isInteger && takes(node, "integer")) && !takes(node, "number")) return false;
+  if (limits === undefined) return true;
+  if (limits.multipleOf !== undefined || limits.exclusiveMinimum || limits.exclusiveMaximum) return false;
+  return isWithin(value, limits.minimum, limits.maximum);
+}
+
+function fitsList({ items, limits }: SchemaNode, list: readonly JsonValue[]): boolean {
+  if (limits !== undefined && !isWithin(list.length, limits.minItems, limits.maxItems)) return false;
+  if (items !== undefined) for (const item of list) if (!surelyFits(items, item)) return false;
+  return true;
+}
+
+function fitsObject(node: SchemaNode, object: JsonObject): boolean {
+  const { required, limits } = node;
+  let count = 0;
+  for (const key in object) {
+    count++;
+    const child = node.child(key);
+    if (child === undefined ? node.takesFurther === false : !surelyFits(child, object[key])) return false;
+  }
+  if (required !== undefined) for (const name of required) if (object[name] === undefined) return false;
+  return limits === undefined || isWithin(count, limits.minProperties, limits.maxProperties);
+}
+
+function isWithin(value: number, least: number | undefined, most: number | undefined): boolean {
+  return (least === undefined || value >= least) && (most === undefined || value <= most);
+}
