@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { request as httpsRequest } from "node:https";
 import { gunzipSync } from "node:zlib";
 import { ApiClient } from "./support/api-client.ts";
-import { configMap } from "./support/objects.ts";
+import { configMap, PROTOBUF } from "./support/objects.ts";
 import { testWithServer } from "./support/with-server.ts";
 
 const test = testWithServer();
@@ -29,7 +29,23 @@ function overHttp1(url: string, options: object): Promise<Buffer> {
   });
 }
 
-test("concurrent large lists never share a piece that is still on its way", async (t) => {
+test.serial("a list that is asked for again is the same, until anything changes", async (t) => {
+  const { admin } = t.context;
+  const path = "/api/v1/namespaces/kube-system/configmaps";
+  const filler = "x".repeat(30_000);
+  for (let i = 0; i < 10; i++) await admin.post(path, configMap(`again-${i}`, { filler }));
+  for (const accept of ["application/json", PROTOBUF]) {
+    const { bytes } = await admin.get(path, { accept });
+    t.true(bytes.equals((await admin.get(path, { accept })).bytes));
+    t.true(bytes.equals(gunzipSync((await admin.get(path, { accept, "accept-encoding": "gzip" })).bytes)));
+  }
+  const elsewhere = await admin.post("/api/v1/namespaces", { metadata: { name: "elsewhere" } });
+  t.is((await admin.get(path)).json.metadata.resourceVersion, elsewhere.json.metadata.resourceVersion);
+  await admin.put(`${path}/again-5`, configMap("again-5", { filler: "changed" }));
+  t.is((await admin.get(path)).json.items[5].data.filler, "changed");
+});
+
+test.serial("concurrent large lists never share a piece that is still on its way", async (t) => {
   const { admin, started } = t.context;
   for (const namespace of NAMESPACES) {
     for (let i = 0; i < ITEMS; i++) {

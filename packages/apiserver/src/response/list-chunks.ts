@@ -6,6 +6,7 @@ import { takeBlock } from "@quorate/http2";
 import { goJson, type JsonObject } from "@quorate/object";
 import type { ListResult } from "@quorate/registry";
 import { PIECE_BYTES_MAX } from "./bulk-lane.ts";
+import type { ListBody } from "./repeated-lists.ts";
 import { partialJson, type ResourceCodec } from "./resource-codec.ts";
 
 const COMMA = 0x2c;
@@ -32,21 +33,20 @@ function listHead(kind: string, apiVersion: string, metadata: JsonObject): Buffe
   );
 }
 
-/** The bytes of the whole list and its pieces, which are blocks to be given back. */
-export function jsonListChunks(
-  codec: ResourceCodec,
-  result: ListResult,
-): { readonly length: number; readonly chunks: Iterable<Buffer> } {
-  const head = listHead(codec.listKind.kind, codec.apiVersion, listMetadata(result));
-  const { items } = result;
+/** A list in JSON. */
+export function jsonListBody(codec: ResourceCodec, items: ListResult["items"]): ListBody {
   const parts = new Array<Buffer>(items.length);
-  let length = head.length + TAIL.length + Math.max(0, items.length - 1);
+  let length = TAIL.length + Math.max(0, items.length - 1);
   for (let i = 0; i < items.length; i++) {
     const json = codec.json(items[i]!);
     parts[i] = json;
     length += json.length - codec.itemOffset(json) + 1;
   }
-  return { length, chunks: joinItems(codec, head, parts) };
+  return {
+    length,
+    head: (result) => listHead(codec.listKind.kind, codec.apiVersion, listMetadata(result)),
+    chunks: (head) => joinItems(codec, head, parts),
+  };
 }
 
 function* joinItems(codec: ResourceCodec, head: Buffer, parts: readonly Buffer[]): Generator<Buffer> {

@@ -11,7 +11,7 @@ const COPIED_BYTES_MAX = PIECE_BYTES_MAX / 4;
 
 /** Pieces are blocks to be given back. */
 export function* protobufListChunks(
-  { head, tail }: ProtobufListFrame,
+  { head, tail }: Omit<ProtobufListFrame, "length">,
   messages: readonly Buffer[],
 ): Generator<Buffer> {
   let chunk = takeBlock(PIECE_BYTES_MAX);

@@ -25,10 +25,11 @@ import {
 } from "@quorate/schema";
 import type { Exchange } from "../exchange.ts";
 import { STAGE } from "../timing/stage-times.ts";
-import { jsonListChunks, listMetadata, partialListChunks } from "./list-chunks.ts";
+import { jsonListBody, listMetadata, partialListChunks } from "./list-chunks.ts";
 import { CONTENT_TYPES, type MediaType, negotiate, type Offer, wantsPretty } from "./media-type.ts";
 import { objectBody } from "./object-body.ts";
 import { protobufListChunks } from "./protobuf-list-chunks.ts";
+import { type ListBody, RepeatedLists } from "./repeated-lists.ts";
 import { PARTIAL, partialJson, ResourceCodec } from "./resource-codec.ts";
 import { sendChunks, takesGzip } from "./send-chunks.ts";
 import { parseIncludeObject, rowTable, type TableOptions, tableChunks } from "./table-chunks.ts";
@@ -41,6 +42,7 @@ const ENCODED_AT_ONCE = 64;
 interface Chunks {
   readonly length?: number;
   readonly chunks: Iterable<Buffer>;
+  readonly isShared?: boolean;
 }
 
 const PARTIAL_LIST: GroupVersionKind = { ...PARTIAL, kind: "PartialObjectMetadataList" };
@@ -50,11 +52,13 @@ export class Representation {
   readonly #schema: SchemaRegistry;
   readonly #clock: Clock;
   readonly #gzipThresholdBytes: number;
+  readonly #repeated: RepeatedLists;
   readonly #codecs = new WeakMap<ResourceTable, ResourceCodec>();
 
   constructor(schema: SchemaRegistry, clock: Clock, gzipThresholdBytes: number) {
     this.#schema = schema;
     this.#clock = clock;
+    this.#repeated = new RepeatedLists(clock);
     this.#gzipThresholdBytes = gzipThresholdBytes;
   }
 
@@ -168,18 +172,44 @@ export class Representation {
       const json = Buffer.concat([...this.#listChunks(exchange, result, codec, media).chunks]);
       return this.#sendWhole(exchange, media, objectBody(json.subarray(0, -1), media));
     }
-    if (media.encoding === "protobuf") {
-      return this.#sendChunks(exchange, media, await this.#protobufList(result, codec, media));
-    }
+    if (media.encoding === "protobuf" || media.form === "")
+      return this.#sendItems(exchange, result, codec, media);
     return this.#sendChunks(exchange, media, this.#listChunks(exchange, result, codec, media));
   }
 
+  /** A list that is joined from the bytes of its objects. */
+  async #sendItems(exchange: Exchange, result: ListResult, codec: ResourceCodec, media: MediaType) {
+    const form = [
+      media.encoding,
+      media.form,
+      media.metaVersion,
+      codec.apiVersion,
+      codec.listKind.kind,
+    ].join();
+    const { items } = result;
+    const repeated = this.#repeated.find(form, items);
+    if (repeated === undefined) {
+      const isJson = media.encoding === "json";
+      const body = isJson ? jsonListBody(codec, items) : await this.#protobufList(result, codec, media);
+      this.#repeated.note(form, items, body);
+      return this.#sendChunks(exchange, media, chunksOf(body, result));
+    }
+    const head = repeated.body.head(result);
+    const length = head.length + repeated.body.length;
+    repeated.readers++;
+    try {
+      await this.#sendChunks(exchange, media, { length, chunks: repeated.chunks(head), isShared: true });
+    } finally {
+      repeated.readers--;
+    }
+  }
+
   /** Bodies of unknown length are long ones. */
-  #sendChunks(exchange: Exchange, media: MediaType, { length, chunks }: Chunks): Promise<void> {
+  #sendChunks(exchange: Exchange, media: MediaType, { length, chunks, isShared }: Chunks): Promise<void> {
     if (length !== undefined) exchange.ticket?.holds(Math.min(length, STREAMED_BYTES_MAX));
     const gzip = takesGzip(exchange, length ?? this.#gzipThresholdBytes, this.#gzipThresholdBytes);
     const contentType = CONTENT_TYPES[media.encoding];
-    return sendChunks(exchange, 200, { contentType, chunks, length, gzip });
+    return sendChunks(exchange, 200, { contentType, chunks, length, gzip, isShared });
   }
 
   #listChunks(exchange: Exchange, result: ListResult, codec: ResourceCodec, media: MediaType): Chunks {
@@ -189,7 +219,7 @@ export class Representation {
     }
     if (media.form === "PartialObjectMetadataList")
       return joined(partialListChunks(result, media.metaVersion));
-    return jsonListChunks(codec, result);
+    return chunksOf(jsonListBody(codec, result.items), result);
   }
 
   #sendWhole(exchange: Exchange, media: MediaType, body: Buffer): Promise<void> | void {
@@ -201,7 +231,7 @@ export class Representation {
     return sendChunks(exchange, 200, { contentType, chunks: piecesOf(body), length: body.length, gzip });
   }
 
-  async #protobufList(result: ListResult, codec: ResourceCodec, media: MediaType): Promise<Chunks> {
+  async #protobufList(result: ListResult, codec: ResourceCodec, media: MediaType): Promise<ListBody> {
     const isPartial = media.form !== "";
     const messages: Buffer[] = [];
     let since = performance.now();
@@ -212,9 +242,19 @@ export class Representation {
       since = performance.now();
     }
     const kind = isPartial ? { ...PARTIAL_LIST, version: media.metaVersion } : codec.listKind;
-    const frame = protobufListFrame(this.#schema, kind, listMetadata(result), messages);
-    return { length: frame.length, chunks: protobufListChunks(frame, messages) };
+    const frameOf = (list: ListResult) => protobufListFrame(this.#schema, kind, listMetadata(list), messages);
+    const { length, head: first, tail } = frameOf(result);
+    return {
+      length: length - first.length,
+      head: (list) => (list === result ? first : frameOf(list).head),
+      chunks: (head) => protobufListChunks({ head, tail }, messages),
+    };
   }
+}
+
+function chunksOf(body: ListBody, result: ListResult): Chunks {
+  const head = body.head(result);
+  return { length: head.length + body.length, chunks: body.chunks(head) };
 }
 
 function* piecesOf(body: Buffer): Generator<Buffer> {

@@ -7,6 +7,7 @@ import { constants, createGzip, type Gzip } from "node:zlib";
 import { type AnswerSink, giveBlocks } from "@quorate/http2";
 import type { Exchange } from "../exchange.ts";
 import { BulkLane } from "./bulk-lane.ts";
+import { canGzipShared, gzipShared } from "./gzip-shared.ts";
 import { untilReady } from "./slow-client.ts";
 
 /** One for all answers of this thread. */
@@ -19,6 +20,8 @@ export interface ChunkedBody {
   /** Bytes of all chunks, where known. */
   readonly length?: number;
   readonly gzip: boolean;
+  /** Other answers have the same chunks, which never change. */
+  readonly isShared?: boolean;
 }
 
 /** Resolves when the last piece has been handed to the connection, or the client has gone. */
@@ -34,6 +37,7 @@ export async function sendChunks(exchange: Exchange, status: number, body: Chunk
     sink.end();
     return;
   }
+  if (body.gzip && body.isShared && canGzipShared) return pump(exchange, gzipShared(body.chunks), sink, sink);
   const target = body.gzip ? gzipInto(sink) : sink;
   await pump(exchange, body.chunks, target, sink);
 }
@@ -47,11 +51,12 @@ export function takesGzip(exchange: Exchange, bytes: number, thresholdBytes: num
 
 async function pump(
   exchange: Exchange,
-  chunks: Iterable<Buffer>,
+  chunks: Iterable<Buffer | Promise<Buffer>>,
   target: AnswerSink | Gzip,
   sink: AnswerSink,
 ): Promise<void> {
-  for (const chunk of chunks) {
+  for (const next of chunks) {
+    const chunk = next instanceof Promise ? await next : next;
     await lane.next(chunk.length);
     if (sink.destroyed) return;
     exchange.bytesSent += chunk.length;

@@ -1,0 +1,34 @@
+/**
+ * One gzip stream (RFC 1952) of pieces that many answers share: each is deflated once and by itself, and ends
+ * at a byte's border, so that any of them may follow any other.
+ */
+import { promisify } from "node:util";
+import zlib from "node:zlib";
+
+const HEAD = Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 4, 0xff]);
+/** An empty last block, and room for checksum and length. */
+const TAIL = [3, 0, 0, 0, 0, 0, 0, 0, 0, 0];
+const OPTIONS = { level: zlib.constants.Z_BEST_SPEED, finishFlush: zlib.constants.Z_SYNC_FLUSH };
+
+const deflate = promisify(zlib.deflateRaw);
+const deflated = new WeakMap<Buffer, Promise<Buffer>>();
+
+/** False before Node 20.15. */
+export const canGzipShared = typeof zlib.crc32 === "function";
+
+/** The pieces must never change. */
+export function* gzipShared(pieces: Iterable<Buffer>): Generator<Buffer | Promise<Buffer>> {
+  let checksum = 0;
+  let length = 0;
+  yield HEAD;
+  for (const piece of pieces) {
+    checksum = zlib.crc32(piece, checksum);
+    length += piece.length;
+    if (!deflated.has(piece)) deflated.set(piece, deflate(piece, OPTIONS));
+    yield deflated.get(piece)!;
+  }
+  const tail = Buffer.from(TAIL);
+  tail.writeUInt32LE(checksum, 2);
+  tail.writeUInt32LE(length >>> 0, 6);
+  yield tail;
+}

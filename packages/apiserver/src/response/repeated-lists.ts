@@ -1,0 +1,105 @@
+/**
+ * Large lists come in crowds: every node asks for the services after a restart, a flood asks for the same
+ * again and again. From the second list with the very same objects on, their pieces are joined, and
+ * compressed, once for all. Objects are compared by identity, so that nothing stale or foreign can be sent.
+ *
+ * Bound: LISTS_MAX lists and BYTES_MAX of pieces, those that slow clients are still reading included.
+ */
+import type { Clock, Timer } from "@quorate/base";
+import { giveBlocks } from "@quorate/http2";
+import type { ListResult, StoredObject } from "@quorate/registry";
+
+const LISTS_MAX = 8;
+const BYTES_MIN = 128 << 10;
+const BYTES_MAX = 32 << 20;
+/** A list is forgotten when nobody has asked for it for so long, or up to twice that. */
+const KEPT_MS = 1_000;
+
+/** The items of a list in one encoding, and what closes it. */
+export interface ListBody {
+  /** Without the head. */
+  readonly length: number;
+  /** What stands before the items; lists of the same objects differ in it. */
+  head(result: ListResult): Buffer;
+  /** The head and all else, in blocks to be given back. */
+  chunks(head: Buffer): Generator<Buffer>;
+}
+
+/** A list that was sent a moment ago. */
+export class RepeatedList {
+  readonly form: string;
+  readonly items: readonly StoredObject[];
+  readonly body: ListBody;
+  /** Answers that are under way; they count themselves. */
+  readers = 0;
+  isWanted = true;
+  readonly #pieces: Buffer[] = [];
+  readonly #source: Generator<Buffer>;
+
+  constructor(form: string, items: readonly StoredObject[], body: ListBody) {
+    this.form = form;
+    this.items = items;
+    this.body = body;
+    this.#source = body.chunks(Buffer.alloc(0));
+  }
+
+  /** The same buffers for everybody behind the head, each made by who comes to it first. */
+  *chunks(head: Buffer): Generator<Buffer> {
+    yield head;
+    for (let at = 0; at < this.#pieces.length || this.#makePiece(); at++) yield this.#pieces[at]!;
+  }
+
+  #makePiece(): boolean {
+    const { done, value } = this.#source.next();
+    if (done) return false;
+    this.#pieces.push(Buffer.from(value));
+    giveBlocks([value]);
+    return true;
+  }
+}
+
+/** Those of one server. A form is a version and an encoding. */
+export class RepeatedLists {
+  readonly #clock: Clock;
+  /** The newest first. */
+  #lists: RepeatedList[] = [];
+  #timer: Timer | undefined;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  find(form: string, items: readonly StoredObject[]): RepeatedList | undefined {
+    const list = this.#lists.find((one) => one.form === form && areSame(one.items, items));
+    if (list !== undefined) list.isWanted = true;
+    return list;
+  }
+
+  /** Takes the place of the oldest that nobody reads, where there is no room. */
+  note(form: string, items: readonly StoredObject[], body: ListBody): void {
+    if (body.length < BYTES_MIN || body.length > BYTES_MAX) return;
+    const lists = this.#lists;
+    while (
+      lists.length >= LISTS_MAX ||
+      lists.reduce((sum, one) => sum + one.body.length, body.length) > BYTES_MAX
+    ) {
+      const unread = lists.findLastIndex(({ readers }) => readers === 0);
+      if (unread < 0) return;
+      lists.splice(unread, 1);
+    }
+    lists.unshift(new RepeatedList(form, items, body));
+    this.#timer ??= this.#clock.setTimer(KEPT_MS, this.#forget);
+  }
+
+  readonly #forget = (): void => {
+    this.#lists = this.#lists.filter(({ isWanted, readers }) => isWanted || readers > 0);
+    for (const list of this.#lists) list.isWanted = false;
+    this.#timer = this.#lists.length > 0 ? this.#clock.setTimer(KEPT_MS, this.#forget) : undefined;
+  };
+}
+
+function areSame(items: readonly StoredObject[], others: readonly StoredObject[]): boolean {
+  if (items.length !== others.length) return false;
+  for (let i = 0; i < items.length; i++) if (items[i] !== others[i]) return false;
+  return true;
+}
