@@ -97,7 +97,9 @@ function addClaim(usage: Resources, claim: KubernetesObject): void {
   const className =
     claim.metadata.annotations?.["volume.beta.kubernetes.io/storage-class"] ??
     (hasField(claim.spec, "storageClassName") ? stringIn(claim.spec, "storageClassName") : "");
-  const storage = resourcesIn(claim.spec, "requests").get("storage");
+  const asked = resourcesIn(claim.spec, "requests").get("storage");
+  // Whole bytes: 1.1Gi is not a whole number of them.
+  const storage = asked && Quantity.ofInteger(asked.value(), asked.format);
   if (storage !== undefined) usage.set("requests.storage", storage);
   if (className === "") return;
   const prefix = `${className}.storageclass.storage.k8s.io/`;
