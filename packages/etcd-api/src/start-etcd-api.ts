@@ -3,9 +3,9 @@
  * endpoints.
  */
 
-import { createServer, type Server as HttpServer } from "node:http";
+import type { Server as HttpServer } from "node:http";
 import type { Socket } from "node:net";
-import { isEnding, letArrive, refuseClient } from "@quorate/http2";
+import { isEnding, letArrive, nodeHttp, refuseClient } from "@quorate/http2";
 import { AccessCheck } from "./auth/access-check.ts";
 import { AuthService, TOKEN_SECRET } from "./auth/auth-service.ts";
 import { TokenKeeper, type TokenOptions } from "./auth/token-keeper.ts";
@@ -221,7 +221,7 @@ function httpHandler(
 }
 
 function httpServer(handler: HttpHandler): HttpServer {
-  const server = createServer({ requestTimeout: 0 }, (request, response) => {
+  const server = nodeHttp.createServer({ requestTimeout: 0 }, (request, response) => {
     if (isEnding(request.socket)) return;
     if (!request.complete && request.method === "POST") letArrive(request, response);
     handler(request, response);

@@ -15,7 +15,7 @@ export function majorityIndex(members: readonly MemberId[], reachedBy: (member: 
   if (members.length === 0) return Number.POSITIVE_INFINITY;
   const values = members.map(reachedBy);
   // Counting among a handful costs less than setting up a sort.
-  let highest = Number.NEGATIVE_INFINITY;
+  let highest = 0;
   for (const value of values) {
     let reached = 0;
     for (const other of values) if (other >= value) reached++;

@@ -1,8 +1,9 @@
 /** Connections through a proxy that is asked by CONNECT (RFC 9110, section 9.3.6). */
-import { request } from "node:http";
+
 import { connect as connectPlain, isIP, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect as connectSecure } from "node:tls";
+import { nodeHttp } from "@quorate/http2";
 import { hostPort } from "../proxy/backend-address.ts";
 import type { Connect } from "../proxy/backend-pool.ts";
 import type { EgressAddress, EgressSocket } from "./egress-settings.ts";
@@ -24,7 +25,7 @@ export function connectByHttp(at: EgressSocket | EgressAddress): Connect {
     new Promise<Duplex>((resolve, reject) => {
       const target = hostPort({ host, port });
       const proxy = "path" in at ? at.path : hostPort(at);
-      const asked = request({
+      const asked = nodeHttp.request({
         createConnection: () => openProxy(at),
         method: "CONNECT",
         path: target,

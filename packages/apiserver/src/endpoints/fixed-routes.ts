@@ -3,8 +3,9 @@
  * it, and that leaves through the request's exchange. The chain has authenticated and authorized before; what
  * a route throws goes back to it, and becomes a Status.
  */
-import { IncomingMessage, type OutgoingHttpHeaders, ServerResponse } from "node:http";
+import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from "node:http";
 import Router from "@koa/router";
+import { nodeHttp } from "@quorate/http2";
 import { methodNotAllowed } from "@quorate/object";
 import Koa, { type Next, type ParameterizedContext } from "koa";
 import type { Exchange } from "../exchange.ts";
@@ -23,7 +24,7 @@ export type Routes = Router<RouteState>;
 export type RouteContext = ParameterizedContext<RouteState>;
 
 /** The request as koa reads it: the connections are ours, and have none of Node's. */
-class RoutedRequest extends IncomingMessage {
+class RoutedRequest extends nodeHttp.IncomingMessage {
   readonly exchange: Exchange;
   /** What a route threw. */
   failure: unknown;
@@ -60,7 +61,7 @@ export class FixedRoutes {
   /** Rejects with what the route threw. */
   async serve(exchange: Exchange): Promise<void> {
     const request = new RoutedRequest(exchange);
-    await this.#handle(request, new ServerResponse(request));
+    await this.#handle(request, new nodeHttp.ServerResponse(request));
     if (request.failure !== undefined) throw request.failure;
   }
 }

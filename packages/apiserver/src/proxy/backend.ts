@@ -2,15 +2,11 @@
  * A server that requests are forwarded to, over whichever protocol it speaks: HTTP/2 where it can, else
  * HTTP/1.1. Connections are kept. Bodies are streams both ways, as fast as the slower end takes them.
  */
-import {
-  type IncomingHttpHeaders,
-  type IncomingMessage,
-  type OutgoingHttpHeaders,
-  request as requestPlain,
-} from "node:http";
+import type { IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import { constants } from "node:http2";
 import type { Duplex, Readable, Writable } from "node:stream";
 import type { TLSSocket } from "node:tls";
+import { nodeHttp } from "@quorate/http2";
 import { type BackendAddress, Dialler, HEADER_BYTES_MAX, hostPort } from "./backend-address.ts";
 import { Http2Sessions } from "./http2-sessions.ts";
 import { KeptSockets } from "./kept-sockets.ts";
@@ -104,7 +100,7 @@ export class Backend {
   async upgrade({ method, path, headers }: BackendRequest): Promise<BackendSwitch | BackendAnswer> {
     const socket = await this.#dialler.dial(["http/1.1"]);
     return new Promise((resolve, reject) => {
-      const request = requestPlain({
+      const request = nodeHttp.request({
         createConnection: () => socket,
         method,
         path,
@@ -169,7 +165,7 @@ export class Backend {
 
   #overHttp1({ method, path, headers, hasBody }: BackendRequest): BackendCall {
     const isUnmeasured = hasBody && headers["content-length"] === undefined;
-    const request = requestPlain({
+    const request = nodeHttp.request({
       agent: this.#sockets,
       method,
       path,

@@ -1,6 +1,7 @@
 /** HTTP/1.1 connections to one server, kept for the next request. */
-import { Agent } from "node:http";
+
 import type { Duplex } from "node:stream";
+import { nodeHttp } from "@quorate/http2";
 import type { Dialler } from "./backend-address.ts";
 
 /** Bound: connections that wait for a request, and for how long. */
@@ -10,7 +11,7 @@ const IDLE_MS = 90_000;
 type Created = (error: Error | null, socket: Duplex) => void;
 
 /** Node's agent, on connections of our own making. */
-export class KeptSockets extends Agent {
+export class KeptSockets extends nodeHttp.Agent {
   readonly #dialler: Dialler;
   readonly #spare: Duplex[] = [];
   #isRetired = false;

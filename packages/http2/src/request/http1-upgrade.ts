@@ -3,8 +3,9 @@
  * 9110, section 7.8). It is a request like any other until somebody takes the connection; where nobody does,
  * its answer is the last of the connection.
  */
-import { type IncomingMessage, ServerResponse } from "node:http";
+import type { IncomingMessage } from "node:http";
 import { Http1Request } from "./http1-request.ts";
+import { nodeHttp } from "./node-http.ts";
 import type { SwitchedConnection } from "./request-stream.ts";
 
 /** What Node gives with an `upgrade` event. */
@@ -16,7 +17,7 @@ export class Http1Upgrade extends Http1Request {
   /** `head`: bytes that the client has sent behind the request. */
   constructor(request: IncomingMessage, head: Buffer) {
     const { socket } = request;
-    const response = new ServerResponse(request);
+    const response = new nodeHttp.ServerResponse(request);
     response.shouldKeepAlive = false;
     response.assignSocket(socket);
     super(request, response);

@@ -7,11 +7,12 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { setFlagsFromString } from "node:v8";
 import { CodedError, hasCode } from "@quorate/base";
 import type { EtcdApi } from "@quorate/etcd-api";
 import { databaseOf } from "../backup/etcd-traces.ts";
+import { keepCompiledCode } from "../process/keep-compiled-code.ts";
 import { tellServiceManager } from "../process/service-manager.ts";
+import { tuneEngine } from "../process/tune-engine.ts";
 import { type OpenReplica, openReplica } from "../replica/open-replica.ts";
 import { failureLine } from "../terminal/failure-line.ts";
 import { isAtTerminal } from "../terminal/terminal.ts";
@@ -45,8 +46,6 @@ export async function runStore(args: readonly string[]): Promise<void> {
     return;
   }
   const { config, log } = found;
-  // Measured: the young generation would grow to 96 MB and save nothing.
-  setFlagsFromString("--semi-space-growth-factor=1");
   // A state that is half changed must not go on.
   process.on("uncaughtException", (error) => {
     log.fatal("unexpected failure", { error: failureLine(error), stacktrace: error.stack });
@@ -61,6 +60,9 @@ export async function runStore(args: readonly string[]): Promise<void> {
     log.fatal("discovery failed", { error: failureLine(error) });
     process.exit(FAILED);
   }
+  // Node would write it at the exit, which an end by a signal never comes to.
+  keepCompiledCode();
+  tuneEngine();
   const why = await Promise.race([stopping, failed.promise]);
   if (why instanceof Error) await endFailed(store, why, log);
   else await endBySignal(store, why, config, log);
