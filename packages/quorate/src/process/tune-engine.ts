@@ -11,7 +11,7 @@ const FLAGS = [
   // Little survives a request: helpers take longer to wake than to do it.
   "--no-parallel-scavenge",
   // Left alone, V8 collects a small heap twice a second under load, and lets a large one grow fourfold.
-  "--heap-growing-percent=100",
+  "--heap-growing-percent=60",
   // The way of a request is long and has no hot spot: compiling it well pays only after many thousands.
   "--invocation-count-for-turbofan=20000",
   "--max-maglev-inlined-bytecode-size-cumulative=200",
