@@ -2,7 +2,7 @@ import { type KubernetesObject, objectsIn, stringIn } from "@quorate/object";
 import test from "ava";
 import type { ContainerKind, ContainerRecord, ContainerState } from "../src/pods/container-record.ts";
 import { containerScript } from "../src/pods/pod-script.ts";
-import { phaseOf, podStatus } from "../src/pods/pod-status.ts";
+import { phaseOf, podStatus, withTold } from "../src/pods/pod-status.ts";
 
 const WAITING: ContainerState = { is: "waiting", reason: "ContainerCreating" };
 const RUNNING: ContainerState = { is: "running", startedMs: 0 };
@@ -80,4 +80,11 @@ test("annotations say how containers behave, one of them alone too", (t) => {
   t.is(containerScript(scripted, "other").exitCode, 0);
   t.is(containerScript(pod("Always"), "web").runForMs, undefined);
   t.is(containerScript(pod("Never"), "web").runForMs, 1_000);
+});
+
+test("times stay as they were told, however old the pod is that a watch shows", (t) => {
+  const unwritten = { kind: "Pod", apiVersion: "v1", metadata: {}, spec: {} };
+  const place = { hostIp: "127.0.0.1", podIp: "10.0.0.2" };
+  const told = podStatus(unwritten, [], place, 0);
+  t.deepEqual(podStatus(withTold(unwritten, told), [], place, 5_000), told);
 });

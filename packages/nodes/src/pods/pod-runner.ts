@@ -25,7 +25,7 @@ import { environmentOf } from "./environment.ts";
 import { EventWriter } from "./event-writer.ts";
 import type { PodContext } from "./pod-context.ts";
 import { containerScript } from "./pod-script.ts";
-import { isSidecar, phaseOf, podStatus } from "./pod-status.ts";
+import { isSidecar, phaseOf, podStatus, withTold } from "./pod-status.ts";
 import { PodVolumes } from "./pod-volumes.ts";
 import { StatusWriter } from "./status-writer.ts";
 import { WakeableTimer } from "./wakeable-timer.ts";
@@ -84,7 +84,7 @@ export class PodRunner {
       log,
       path: this.#path,
       uid: this.uid,
-      status: () => podStatus(this.#pod, this.#records, { hostIp, podIp }, Date.now()),
+      status: (told) => podStatus(withTold(this.#pod, told), this.#records, { hostIp, podIp }, Date.now()),
     });
     this.#events = new EventWriter(api, context.nodeName);
     for (const kind of ["init", "main", "ephemeral"] as const) this.#learn(kind);

@@ -102,6 +102,17 @@ export function podStatus(
   };
 }
 
+/**
+ * The pod with the times of what its node has `told` last. Safety: a watch lags; with times taken from there,
+ * two writes would undo each other for ever.
+ */
+export function withTold(pod: KubernetesObject, told: JsonObject | undefined): KubernetesObject {
+  if (told === undefined) return pod;
+  // Of two conditions of a type the first counts; readiness gates are those of others.
+  const conditions = [...objectsIn(told, "conditions"), ...objectsIn(pod.status, "conditions")];
+  return { ...pod, status: { ...pod.status, startTime: told.startTime, conditions } };
+}
+
 function isTrue({ status }: KubernetesObject, type: string): boolean {
   return objectsIn(status, "conditions").some(
     (one) => stringIn(one, "type") === type && stringIn(one, "status") === "True",

@@ -3,7 +3,7 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { type Log, messageOf } from "@quorate/base";
-import type { JsonObject } from "@quorate/object";
+import { type JsonObject, jsonEqual } from "@quorate/object";
 import { type ApiConnection, ApiError, STRATEGIC_PATCH } from "../api/api-connection.ts";
 
 const PAUSE_MS = 1_000;
@@ -15,13 +15,14 @@ export interface StatusWriterOptions {
   /** Of the pod. */
   readonly path: string;
   readonly uid: string;
-  readonly status: () => JsonObject;
+  /** `told`: what was written last. */
+  readonly status: (told: JsonObject | undefined) => JsonObject;
 }
 
 /** Writes when it is told to, and not at all where nothing has changed. */
 export class StatusWriter {
   readonly #options: StatusWriterOptions;
-  #written = "";
+  #written: JsonObject | undefined;
   #isDue = false;
   #turn: Promise<void> | undefined;
   #isStopped = false;
@@ -51,12 +52,11 @@ export class StatusWriter {
     const { api, path, uid, status, log } = this.#options;
     while (this.#isDue && !this.#isStopped) {
       this.#isDue = false;
-      const body = { metadata: { uid }, status: status() };
-      const text = JSON.stringify(body);
-      if (text === this.#written) continue;
+      const body = { metadata: { uid }, status: status(this.#written) };
+      if (jsonEqual(body.status, this.#written)) continue;
       try {
         await api.call("PATCH", `${path}/status`, body, STRATEGIC_PATCH);
-        this.#written = text;
+        this.#written = body.status;
       } catch (error) {
         // Gone, or another pod of the name.
         if (error instanceof ApiError && (error.code === 404 || error.code === 409)) return;
