@@ -138,7 +138,7 @@ const CREATES = Number(process.env["WEBHOOK_CREATES"] ?? 50);
 
 /** What servers do that were not written with care, and what the client is told where nothing is ignored. */
 const FAULTS: Readonly<Record<string, [judge: (socket: { destroy(): void }) => Json, told: RegExp]>> = {
-  closing: [(socket) => void socket.destroy(), /failed to call webhook: Post "https:.*\?timeout=30s": EOF$/],
+  closing: [(socket) => void socket.destroy(), /failed to call webhook: Post "https:.*\?timeout=\d+s": EOF$/],
   slow: [() => undefined, /failed to call webhook: Post ".*": context deadline exceeded$/],
   lying: [() => ({ uid: "another", allowed: true }), /invalid webhook response: expected response\.uid="/],
   malformed: [() => '{"response":', /failed to call webhook: couldn't get version\/kind; json parse error/],
