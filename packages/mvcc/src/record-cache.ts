@@ -8,6 +8,8 @@
  * Safety: the record of a revision never changes, so nothing here goes stale; and a slab is written once, so
  * views of it stay right after it has gone.
  */
+import type { KeyValue } from "./kv.ts";
+import { decodeRecordAt, memoryOf, type RecordMemory } from "./record.ts";
 
 const SLAB_BYTES = 256 * 1024;
 /** Larger ones cost by their bytes wherever they come from, and would leave the ends of slabs empty. */
@@ -20,7 +22,9 @@ const SUB_STRIDE = 0x9e3779b1;
 
 /** The records of one store, by revision. */
 export class RecordCache {
-  readonly #slabs: (Buffer | undefined)[];
+  readonly #slabs: (RecordMemory | undefined)[];
+  /** The slab that is being filled. */
+  #newest = Buffer.alloc(0);
   readonly #table: Float64Array;
   readonly #rows: number;
   /** Positions count all bytes that were ever kept; those of [#start, #end) still are. */
@@ -34,15 +38,15 @@ export class RecordCache {
     this.#table = new Float64Array(this.#rows * ROW_NUMBERS);
   }
 
-  /** A view that nobody may change, and that holds its whole slab: who keeps it for long copies it. */
-  find(main: number, sub: number): Buffer | undefined {
+  /** Key and value are views that hold their whole slab: who keeps them for long copies them. */
+  find(main: number, sub: number): KeyValue | undefined {
     const table = this.#table;
     const row = this.#rowOf(main, sub);
     const position = table[row + 2]!;
     if (table[row] !== main || table[row + 1] !== sub || position < this.#start) return undefined;
     const slab = Math.floor(position / SLAB_BYTES);
-    const at = position - slab * SLAB_BYTES;
-    return this.#slabs[slab % this.#slabs.length]!.subarray(at, at + table[row + 3]!);
+    const at = (position - slab * SLAB_BYTES) | 0;
+    return decodeRecordAt(this.#slabs[slab % this.#slabs.length]!, at, (at + table[row + 3]!) | 0, main);
   }
 
   /** Copies the record in; another one may have to go for it. */
@@ -53,11 +57,12 @@ export class RecordCache {
     const slab = Math.floor((this.#end + length - 1) / SLAB_BYTES);
     const slabStart = slab * SLAB_BYTES;
     if (this.#end <= slabStart) {
-      slabs[slab % slabs.length] = Buffer.allocUnsafeSlow(SLAB_BYTES);
+      this.#newest = Buffer.allocUnsafeSlow(SLAB_BYTES);
+      slabs[slab % slabs.length] = memoryOf(this.#newest.buffer);
       this.#end = slabStart;
       this.#start = slabStart - (slabs.length - 1) * SLAB_BYTES;
     }
-    slabs[slab % slabs.length]!.set(record, this.#end - slabStart);
+    this.#newest.set(record, this.#end - slabStart);
     const table = this.#table;
     const row = this.#rowOf(main, sub);
     table[row] = main;

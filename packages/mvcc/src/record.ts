@@ -139,15 +139,44 @@ export function decodeHeader(bytes: Uint8Array): RecordHeader {
 }
 
 /** The record as etcd's KeyValue at its revision; key and value share the record's memory. */
-export function decodeRecord(bytes: Uint8Array, modRevision: number, keysOnly = false): KeyValue {
-  const record = asBuffer(bytes);
-  const keyEnd = HEADER_BYTES + record.readUInt32BE(25);
+export function decodeRecord(bytes: Uint8Array, modRevision: number): KeyValue {
+  const { buffer, byteOffset, length } = bytes;
+  return decodeRecordAt(memoryOf(buffer), byteOffset, byteOffset + length, modRevision);
+}
+
+/** Memory that records lie in. Asking a view for it is a call into the engine, so both are kept. */
+export interface RecordMemory {
+  readonly buffer: ArrayBufferLike;
+  readonly view: DataView;
+}
+
+/** For `decodeRecordAt`. */
+export function memoryOf(buffer: ArrayBufferLike): RecordMemory {
+  return { buffer, view: new DataView(buffer) };
+}
+
+/** What `subarray` makes its Buffers by, after it has asked for their memory. */
+const BufferView: new (buffer: ArrayBufferLike, start: number, length: number) => Buffer = Reflect.get(
+  Buffer,
+  Symbol.species,
+);
+
+/** As `decodeRecord`, of the record at [start, end). */
+export function decodeRecordAt(
+  { buffer, view }: RecordMemory,
+  start: number,
+  end: number,
+  modRevision: number,
+): KeyValue {
+  const keyBytes = view.getUint32(start + 25);
+  const keyEnd = start + HEADER_BYTES + keyBytes;
+  const hasLease = (view.getInt32(start + 17) | view.getInt32(start + 21)) !== 0;
   return {
-    key: record.subarray(HEADER_BYTES, keyEnd),
-    value: keysOnly ? record.subarray(keyEnd, keyEnd) : record.subarray(keyEnd),
-    createRevision: readUint64(record, 1),
+    key: new BufferView(buffer, start + HEADER_BYTES, keyBytes),
+    value: new BufferView(buffer, keyEnd, end - keyEnd),
+    createRevision: view.getUint32(start + 1) * TWO_32 + view.getUint32(start + 5),
     modRevision,
-    version: readUint64(record, 9),
-    lease: readLease(record),
+    version: view.getUint32(start + 9) * TWO_32 + view.getUint32(start + 13),
+    lease: hasLease ? view.getBigUint64(start + 17) : 0n,
   };
 }

@@ -50,7 +50,7 @@ export class RevisionRecords {
   /** What a client is shown of a revision. Throws as `stored` does. */
   read(main: number, sub: number): KeyValue {
     const cached = this.#cache?.find(main, sub);
-    if (cached) return decodeRecord(cached, main);
+    if (cached) return cached;
     const record = this.stored(main, sub);
     this.#cache?.keep(main, sub, record);
     return decodeRecord(record, main);
