@@ -1,9 +1,12 @@
 /** etcd's Watch service: each call is one stream of many watches. */
+
+import { SystemClock } from "@quorate/base";
 import type { AccessCheck } from "../auth/access-check.ts";
 import type { Partially } from "../codec/message-codec.ts";
 import type { EtcdBackend } from "../etcd-backend.ts";
 import type * as pb from "../generated/etcd-types.ts";
 import { type MessageStream, type RpcCall, type ServiceHandlers, streaming } from "../rpc/rpc-call.ts";
+import { FanOutPace } from "./fan-out-pace.ts";
 import { WatchStream, type WatchStreamOptions } from "./watch-stream.ts";
 
 /** The handlers of etcdserverpb.Watch. */
@@ -13,10 +16,10 @@ export class WatchService {
   readonly #options: WatchStreamOptions;
   readonly #streams = new Set<WatchStream>();
 
-  constructor(backend: EtcdBackend, access: AccessCheck, options: WatchStreamOptions) {
+  constructor(backend: EtcdBackend, access: AccessCheck, options: Omit<WatchStreamOptions, "pace">) {
     this.#backend = backend;
     this.#access = access;
-    this.#options = options;
+    this.#options = { ...options, pace: new FanOutPace(new SystemClock()) };
   }
 
   /** Open streams, the watches on them, and the events that wait for their clients. */

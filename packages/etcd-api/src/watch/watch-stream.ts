@@ -1,5 +1,5 @@
 /**
- * The watches of one stream. Batches of a turn go out together, one message a watch; the bytes of a batch
+ * The watches of one stream. Batches of a round go out together, one message a watch; the bytes of a batch
  * are made once for all watches that share it. Safety: a watch's `created` goes out before its first event,
  * events keep the order of revisions, and a revision is not split unless the client allows fragments.
  *
@@ -17,6 +17,7 @@ import { secondsSince } from "../monitoring/durations.ts";
 import type { ServiceTimes } from "../monitoring/service-times.ts";
 import type { MessageStream, RpcCall } from "../rpc/rpc-call.ts";
 import { findRpcError, GRPC, GRPC_NAMES, type RpcError, rpcErrorOf } from "../rpc/rpc-error.ts";
+import type { FanOutPace } from "./fan-out-pace.ts";
 import { type EncodedBatch, encodeBatch, splitEvents, watchBytes } from "./watch-encoding.ts";
 
 /** Sizes that a stream keeps to, and where it notes its work. */
@@ -24,10 +25,13 @@ export interface WatchStreamOptions {
   /** A message of a watch with `fragment` is split where it would be larger. */
   readonly fragmentBytes: number;
   readonly times: ServiceTimes;
+  readonly pace: FanOutPace;
 }
 
 /** Bound: encoded events that wait for the client. */
 const PENDING_BYTES_MAX = 8 * 2 ** 20;
+/** Bound: encoded events that wait for the next round. */
+const ROUND_BYTES_MAX = 2 * 2 ** 20;
 /** Several revisions go in one message up to this size. */
 const MESSAGE_BYTES = 512 * 2 ** 10;
 /** Bound: watches of one stream. */
@@ -181,12 +185,22 @@ export class WatchStream {
   #batch(watch: StreamWatch, batch: WatchBatch): void {
     if (this.#closed || this.#watches.get(watch.id) !== watch) return;
     const encoded = encodeBatch(batch);
-    if (watch.pending.push(encoded) === 1) this.#dirty.add(watch);
+    if (watch.pending.push(encoded) === 1) {
+      this.#dirty.add(watch);
+      this.#options.pace.add(this.#flushInRound);
+    }
     watch.next = Math.max(watch.next, batch.revision + 1);
     this.#pendingBytes += encoded.events.length;
     if (this.#pendingBytes > PENDING_BYTES_MAX && this.#blocked) this.#letGo(watch);
-    else this.#flushSoon();
+    // Compat: kube-apiserver's consistent lists wait for progress.
+    else if (batch.changes.length === 0 || this.#pendingBytes > ROUND_BYTES_MAX) this.#flushSoon();
   }
+
+  readonly #flushInRound = (): number => {
+    const before = this.#dirty.size;
+    this.#flush();
+    return before - this.#dirty.size;
+  };
 
   /** Forgets what waits of a watch, to read it again from the history. */
   #letGo(watch: StreamWatch): void {

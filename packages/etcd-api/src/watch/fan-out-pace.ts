@@ -1,0 +1,43 @@
+/**
+ * When the streams of a surface send their events. A message costs both sides as much as a dozen events in
+ * it, so a round of many messages is followed by a rest in which the next events gather. Few watchers never
+ * wait, nor does the first event after a quiet moment.
+ */
+import type { Clock } from "@quorate/base";
+
+const MESSAGES_WITHOUT_REST = 16;
+const REST_MS_A_MESSAGE = 0.25;
+/** Bound: how much later an event leaves. */
+const REST_MS_MAX = 10;
+
+/** Sends what waits; answers with the number of messages. */
+type Flush = () => number;
+
+/** The pace of one surface. */
+export class FanOutPace {
+  readonly #clock: Clock;
+  #waiting = new Set<Flush>();
+  #isPlanned = false;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Calls `flush` once, with the next round. */
+  add(flush: Flush): void {
+    this.#waiting.add(flush);
+    if (this.#isPlanned) return;
+    this.#isPlanned = true;
+    queueMicrotask(this.#round);
+  }
+
+  readonly #round = (): void => {
+    const waiting = this.#waiting;
+    this.#waiting = new Set();
+    let messages = 0;
+    for (const flush of waiting) messages += flush();
+    this.#isPlanned = messages > MESSAGES_WITHOUT_REST || this.#waiting.size > 0;
+    if (this.#isPlanned)
+      this.#clock.setTimer(Math.min(REST_MS_MAX, messages * REST_MS_A_MESSAGE), this.#round);
+  };
+}
