@@ -66,3 +66,12 @@ test("odd paths lead nowhere", async (t) => {
   }
   t.deepEqual(failures, []);
 });
+
+test("what clients think up makes no series of metrics", async (t) => {
+  const { admin } = t.context;
+  await admin.get("/api/v1/namespaces/default/configmaps/a/thought-up");
+  await admin.get("/api/v1/namespaces/default/configmaps/a?dryRun=thought-up");
+  const { text } = await admin.get("/metrics");
+  t.true(text.includes('dry_run="invalid"'));
+  t.false(text.includes("thought-up"));
+});

@@ -26,7 +26,7 @@ export interface ListBody {
 }
 
 /** A list that was sent a moment ago. */
-export class RepeatedList {
+class RepeatedList {
   readonly form: string;
   readonly items: readonly StoredObject[];
   readonly body: ListBody;
