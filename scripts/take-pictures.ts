@@ -15,7 +15,7 @@ const run = promisify(execFile);
 const COMMAND = fileURLToPath(new URL("../packages/quorate/bin/quorate.mjs", import.meta.url));
 const IMAGES = fileURLToPath(new URL("../docs/images/", import.meta.url));
 const BASE_PORT = Number(process.argv[2] ?? 26_443);
-const READY_MS = 60_000;
+const READY_MS = 180_000;
 /** Changes a second apart, so that the overview has something to show. */
 const CHANGES = 14;
 
@@ -29,7 +29,7 @@ const cluster = spawn(
 const kubectl = (...args: string[]) => run("kubectl", ["--kubeconfig", kubeconfig, ...args]);
 
 async function untilReady(): Promise<void> {
-  for (const end = Date.now() + READY_MS; ; await pause(500)) {
+  for (const end = Date.now() + READY_MS; ; await pause(2_000)) {
     try {
       await access(kubeconfig);
       await kubectl("get", "node", "node-2");

@@ -20,7 +20,7 @@ interface TestEnvFlags {
   readonly objects: string[];
   readonly webhooks: string[];
   readonly webhookPort: number;
-  readonly controllers?: string[];
+  readonly controllers?: string[] | false;
   readonly nodes: number;
   readonly seed: number;
   readonly trace?: string;
@@ -87,12 +87,18 @@ async function testEnv(words: readonly string[], { trace, replay, ...flags }: Te
     import("../control-plane.ts"),
     import("../testing/envtest-assets.ts"),
   ]);
+  // A list without a star runs only what it names.
+  const controllers = flags.controllers === false ? ["-garbage-collector-controller"] : flags.controllers;
   const folder = await mkdtemp(join(tmpdir(), "quorate-test-env-"));
   try {
-    const plane = await startControlPlane({ ...flags, replay: replay ? await readTrace(replay) : undefined });
+    const plane = await startControlPlane({
+      ...flags,
+      controllers,
+      replay: replay ? await readTrace(replay) : undefined,
+    });
     try {
       const kubeconfig = join(folder, "kubeconfig");
-      await Promise.all([plane.writeKubeconfig(kubeconfig), writeEnvtestAssets(folder, flags.controllers)]);
+      await Promise.all([plane.writeKubeconfig(kubeconfig), writeEnvtestAssets(folder, controllers)]);
       // A file that can't be written is told of before the run that it is to keep.
       await writeTrace(trace, plane);
       const webhooks = flags.webhooks.length > 0 && (await forWebhooks(plane, folder, flags.webhookPort));
@@ -118,6 +124,7 @@ export function testEnvCommand(): Command {
     .option("--objects <files>", "objects to begin with: files, folders, charts or URLs", list, [])
     .option("--nodes <number>", "nodes that run pods as if", integer(0, 100), 0)
     .option("--controllers <names>", "as of quorate serve, also for envtest's servers (default: all)", list)
+    .option("--no-controllers", "run none, for suites that count on garbage and namespaces staying")
     .option("--webhooks <files>", "webhook configurations, whose services are led to loopback", list, [])
     .option("--webhook-port <port>", "where the command serves them", integer(1, 65_535), WEBHOOK_PORT)
     .option("--seed <number>", "of the faults that come by chance", integer(0), 1)

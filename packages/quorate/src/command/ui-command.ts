@@ -7,7 +7,7 @@ import { duration } from "../flags/flag-values.ts";
 const ROLE = "cluster-admin";
 const LASTS_MS = 8 * 3_600_000;
 /** Bound: the member of the kubeconfig may be down. */
-const LINK_WAIT_MS = 2_000;
+const LINK_WAIT_MS = 10_000;
 
 interface UiFlags {
   readonly kubeconfig: string;
