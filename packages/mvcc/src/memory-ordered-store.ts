@@ -1,6 +1,8 @@
 /** The OrderedStore's twin in memory, for tests, simulation and clusters that need not survive a restart. */
+import { BytePool } from "@quorate/base";
 import { bytesOf, textOf } from "./byte-text.ts";
 import type { OrderedStore, PageOptions, StoreRange, StoreWrite } from "./ordered-store.ts";
+import { asBuffer } from "./record.ts";
 import { SortedMap } from "./sorted-map.ts";
 
 const PAGE_SIZE = 1_000;
@@ -8,6 +10,7 @@ const PAGE_SIZE = 1_000;
 /** Keeps copies of what it is given; `close` keeps the data, so that a test can open it again. */
 export class MemoryOrderedStore implements OrderedStore {
   readonly #values = new SortedMap<Uint8Array>();
+  readonly #pool = new BytePool();
   #bytes = 0;
 
   getSync(key: Uint8Array): Uint8Array | undefined {
@@ -41,7 +44,7 @@ export class MemoryOrderedStore implements OrderedStore {
       const old = this.#values.get(key);
       if (old) this.#bytes -= key.length + old.length;
       if (write.type === "put") {
-        this.#values.set(key, Buffer.from(write.value));
+        this.#values.set(key, this.#pool.copy(asBuffer(write.value)));
         this.#bytes += key.length + write.value.length;
       } else this.#values.delete(key);
     }
