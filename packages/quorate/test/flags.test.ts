@@ -71,10 +71,10 @@ test("flags without effect are named, those that would be a promise are refused"
   });
 });
 
-test("kubelets are never reached without TLS", (t) => {
+test("kubelets are reached without TLS only on request, and never beside an authority", (t) => {
   const read = (...args: string[]) => kubeletSettingsOf(parseServe(...args) as unknown as ServeFlags);
-  t.deepEqual(read("--kubelet-https"), read());
-  t.throws(() => read("--kubelet-https=false"), { code: "BAD_FLAGS" });
+  t.deepEqual([read().isPlain, read("--kubelet-https=false").isPlain], [false, true]);
+  t.throws(() => read("--kubelet-https=false", "--kubelet-certificate-authority=a"), { code: "BAD_FLAGS" });
 });
 
 test("seats are the sum of two flags, each of which alone is a bound without fairness", (t) => {

@@ -16,6 +16,8 @@ export interface KubeletSettings {
   readonly port: number;
   /** How long a connection may take. */
   readonly timeoutMs: number;
+  /** Deviation: without TLS, as kubemark's kubelets serve; the reference has dropped that. */
+  readonly isPlain?: boolean;
 }
 
 /** The reference's. */

@@ -26,6 +26,7 @@ const SPEAKS_WEB_SOCKETS = "ExtendWebSocketsToKubelet";
 
 /** One kubelet, found. */
 export interface Kubelet {
+  readonly scheme: "http" | "https";
   readonly host: string;
   readonly port: number;
   /** Host and port, for headers and messages. */
@@ -59,9 +60,11 @@ export class Kubelets {
     return {
       host,
       port,
+      scheme: this.#settings.isPlain ? "http" : "https",
       authority: hostPort({ host, port }),
       speaksWebSockets: stringsIn(node.status, "declaredFeatures").includes(SPEAKS_WEB_SOCKETS),
       backend: (skipsVerification = false) => {
+        if (this.#settings.isPlain) return this.#backends.of({ host, port });
         const { ca, ...own } = this.#tls;
         const isTrusted = skipsVerification || ca === undefined;
         return this.#backends.of({

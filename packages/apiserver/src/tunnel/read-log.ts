@@ -59,7 +59,7 @@ async function ask(
       exchange.sink.off("close", leave);
     }
   } catch (error) {
-    const where = `Get "https://${kubelet.authority}${path}"`;
+    const where = `Get "${kubelet.scheme}://${kubelet.authority}${path}"`;
     throw unclassified(`${where}: ${dialFailureText(error, kubelet.authority)}`);
   }
 }

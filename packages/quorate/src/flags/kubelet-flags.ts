@@ -40,7 +40,7 @@ export const KUBELET_FLAGS: readonly FlagRow[] = [
     "authority of the kubelets' certificates (default: they are not checked)",
   ],
   ["--kubelet-preferred-address-types <types>", "addresses of nodes, the best first", list, ADDRESS_TYPES],
-  ["--kubelet-https [boolean]", "kubelets are always reached by TLS: false is refused", boolean],
+  ["--kubelet-https [boolean]", "false: plain HTTP, for kubemark's kubelets", boolean, true],
   ["--kubelet-port <port>", "for nodes that don't tell theirs", port, DEFAULTS.port],
   ["--egress-selector-config-file <file>", "proxy to nodes, pods and services (EgressSelectorConfiguration)"],
   [
@@ -71,9 +71,12 @@ export function kubeletFilesOf(flags: KubeletFlags, own: KeyPairFiles | undefine
   };
 }
 
-/** Throws BAD_FLAGS for a type of address that there is not, and for plain HTTP. */
+/** Throws BAD_FLAGS for a type of address that there is not, and for an authority without TLS. */
 export function kubeletSettingsOf(flags: KubeletFlags): KubeletSettings {
-  if (flags.kubeletHttps === false) refuse("--kubelet-https=false: kubelets serve TLS alone; leave it out");
+  const isPlain = flags.kubeletHttps === false;
+  if (isPlain && flags.kubeletCertificateAuthority) {
+    refuse("--kubelet-certificate-authority checks nothing with --kubelet-https=false: leave one out");
+  }
   const unknown = flags.kubeletPreferredAddressTypes.find((type) => !ADDRESS_TYPES.includes(type));
   if (unknown !== undefined) {
     refuse(
@@ -82,6 +85,7 @@ export function kubeletSettingsOf(flags: KubeletFlags): KubeletSettings {
   }
   return {
     addressTypes: flags.kubeletPreferredAddressTypes,
+    isPlain,
     port: flags.kubeletPort,
     timeoutMs: flags.kubeletTimeout,
   };
