@@ -52,11 +52,13 @@ async function write(
 }
 
 async function underLoad(view: string, one: (at: number) => Promise<unknown>): Promise<void> {
+  const cpuMs = await browser.cpuMs();
   const writes = write((WRITES_A_SECOND * LOAD_MS) / 1000, WRITES_A_SECOND, one);
   const [gaps, rate] = await Promise.all([browser.evaluate<number[]>(FRAMES), writes]);
+  const cost = `${Math.round((await browser.cpuMs()) - cpuMs)} ms of the page's CPU in all`;
   const frames = `${Math.round((gaps.length * 1000) / LOAD_MS)} frames a second`;
   const longest = `the longest ${Math.round(gaps.at(-1)!)} ms`;
-  process.stdout.write(`${view}: ${Math.round(rate)} writes and ${frames}, ${longest}\n`);
+  process.stdout.write(`${view}: ${Math.round(rate)} writes and ${frames}, ${longest}; ${cost}\n`);
   if (process.argv[2]) await writeFile(join(process.argv[2], `${view}.png`), await browser.picture());
 }
 

@@ -62,6 +62,7 @@ export class Browser {
     await this.#inTab("Emulation.setEmulatedMedia", {
       features: [{ name: "prefers-color-scheme", value: scheme }],
     });
+    await this.#inTab("Performance.enable", { timeDomain: "threadTicks" });
     await this.#inTab("Page.navigate", { url });
   }
 
@@ -102,6 +103,13 @@ export class Browser {
     await this.#inTab("Input.dispatchMouseEvent", { ...mouse, type: "mousePressed" });
     await pause(PRESS_MS);
     await this.#inTab("Input.dispatchMouseEvent", { ...mouse, type: "mouseReleased" });
+  }
+
+  /** CPU time that the page's thread has taken so far: scripts, layout, painting. */
+  async cpuMs(): Promise<number> {
+    const { metrics } = await this.#inTab("Performance.getMetrics", {});
+    const all = metrics as readonly { name: string; value: number }[];
+    return all.find(({ name }) => name === "TaskDuration")!.value * 1000;
   }
 
   /** The tab as PNG. */
