@@ -118,10 +118,9 @@ export class HealthEndpoints {
     }
     for (const name of names) if (excluded.has(name)) text += `[+]${name} excluded: ok\n`;
     const isGood = failures.every((failure) => failure === undefined);
-    if (!isGood)
-      return { status: 503, type: "text/plain; charset=utf-8", body: `${text}${kind} check failed\n` };
+    if (!isGood) return { status: 503, type: "text/plain; charset=utf-8", body: `${text}\n` };
     const isVerbose = url.searchParams.has("verbose");
-    const body = isVerbose ? `${text}${kind} check passed\n` : "ok\n";
+    const body = isVerbose ? `${text}ok\n` : "ok\n";
     return { status: 200, type: "text/plain; charset=utf-8", body };
   }
 
