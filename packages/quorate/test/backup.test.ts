@@ -163,6 +163,16 @@ test("a snapshot of etcd becomes a cluster of ours, with its leases, users and r
   await restored(t, file, summary.revision);
 });
 
+test("a snapshot of etcd 3.7 is read as etcdutl reads it, and restored", async (t) => {
+  const file = await fixture(t, "etcd-3.7.4-snapshot.db.gz");
+  const facts = { revision: 4, keys: 2 };
+  t.like(await inspectBackup(file), { ...facts, version: "3.7.0", hash: "037e1929" });
+  const [target] = await targets(t, file, 1);
+  await restoreBackup(target!);
+  await backUpSurvivor(target!.dataDir, `${file}.again`);
+  t.like(await inspectBackup(`${file}.again`), { keys: facts.keys, revision: facts.revision + BUMP });
+});
+
 test("a backup in the format of 0.1.0 is read as before", async (t) => {
   const file = await fixture(t, "backup-0.1.0.db.gz");
   const summary = await inspectBackup(file);

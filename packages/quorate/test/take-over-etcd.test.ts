@@ -20,8 +20,8 @@ interface Recorded {
   readonly logAhead: Readonly<Record<string, string>>;
 }
 
-async function recorded(): Promise<Recorded> {
-  const file = new URL("fixtures/etcd-3.6.16-directory.json.gz", import.meta.url);
+async function recorded(version = "3.6.16"): Promise<Recorded> {
+  const file = new URL(`fixtures/etcd-${version}-directory.json.gz`, import.meta.url);
   return JSON.parse(gunzipSync(await readFile(file)).toString()) as Recorded;
 }
 
@@ -74,6 +74,19 @@ test("what a killed etcd had logged and not applied is there, in its place", asy
     kvs.filter(({ modRevision }) => modRevision === 16).map(({ key, value }) => `${key}=${value}`),
     ["later=x"],
   );
+});
+
+test("the directory of a killed etcd 3.7 is taken over, with what only its log holds", async (t) => {
+  const dataDir = await directoryOf(t, await recorded("3.7.4"));
+  const [port] = await freePorts(1);
+  const member = await started(t, { dataDir, name: "m1", initialCluster: `m1=http://127.0.0.1:${port}` });
+  const { kvs } = await member.kv.range({ key: bytes("\0"), rangeEnd: bytes("\0") });
+  t.deepEqual(
+    kvs.map(({ key, value, modRevision }) => `${key}=${value}@${modRevision}`),
+    ["a=3@4", "b=2@3", "later=x@5"],
+  );
+  t.deepEqual(await member.kv.leases(), [kvs[1]!.lease]);
+  await t.throwsAsync(member.kv.range({ key: bytes("a"), revision: 2 }), { code: "COMPACTED" });
 });
 
 /** All files below a folder, and what is in them. */
