@@ -103,7 +103,7 @@ test("a downgrade lowers the version of the storage until it is taken back", asy
   t.is(await storageAfter(cancel), "3.7.0");
 });
 
-test("the hash of a revision is the same after a compaction at it, and refused after a later one", async (t) => {
+test("a hash holds over a compaction at its revision, and not over a later one", async (t) => {
   const { client } = await openSurface(t);
   for (const value of ["1", "2", "3"]) await client.call("KV/Put", { key: b("a"), value: b(value) });
   const before = await client.call("Maintenance/HashKV", { revision: 3 });
