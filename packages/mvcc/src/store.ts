@@ -33,6 +33,7 @@ import { authKey, leaseKey, metaKey, numberBytes, pairBytes, revisionKey } from 
 import { type LogVisitor, RevisionLog } from "./revision-log.ts";
 import { RevisionRecords, type StorePast } from "./revision-records.ts";
 import { HashWalk, type KvHash } from "./state-hash.ts";
+import { StoreCounts } from "./store-counts.ts";
 import { Transaction } from "./transaction.ts";
 import { WatchHub } from "./watch-hub.ts";
 
@@ -83,8 +84,7 @@ export class Store {
   readonly leases = new LeaseBook();
   readonly meta = new Map<string, Uint8Array>();
   readonly alarms = new Set<string>();
-  /** For the metrics, since this state was opened. */
-  readonly counts = { puts: 0, putBytes: 0, deletes: 0, compactedRecords: 0 };
+  readonly counts = new StoreCounts();
   readonly auth: AuthStore;
   readonly permission: CommandPermission;
   readonly watches: WatchHub;
@@ -376,11 +376,7 @@ export class Store {
     for (let sub = 0; sub < changes.length; sub++) {
       const { change, history } = changes[sub]!;
       this.#history.append(main, sub, change.type === "delete", history);
-      if (change.type === "delete") this.counts.deletes++;
-      else {
-        this.counts.puts++;
-        this.counts.putBytes += change.kv.key.length + change.kv.value.length;
-      }
+      this.counts.add(change);
     }
     this.watches.applied(main, changes);
   }
@@ -452,10 +448,7 @@ export class Store {
     return this.#outOfSpace;
   }
 
-  /**
-   * Whether this member holds more than its quota: the driver proposes the alarm then, and its end when it is
-   * over.
-   */
+  /** Whether it holds more than its quota: the driver proposes the alarm then, and later its end. */
   get isOverQuota(): boolean {
     // What is compacted and only kept for a copy is as good as gone.
     return this.#isAbove(1) && !this.#compaction.isHeld;
