@@ -73,8 +73,9 @@ function memberTable(members) {
   const newest = Math.max(0, ...members.map(({ lastIndex = 0 }) => lastIndex));
   return table(
     ["Name", "Role", "Term", "Behind", "Revision", "Data", "Disk, p99", ""],
-    members.map(
-      ({ name, role, term, appliedIndex, revision, dbSizeBytes, diskMsP99, alarms = [], problem }) => [
+    members
+      .toSorted((a, b) => String(a.name).localeCompare(b.name))
+      .map(({ name, role, term, appliedIndex, revision, dbSizeBytes, diskMsP99, alarms = [], problem }) => [
         name,
         h("span", { class: role === "leader" ? "good" : role === "unknown" ? "bad" : "" }, role),
         term,
@@ -83,8 +84,7 @@ function memberTable(members) {
         dbSizeBytes === undefined ? "" : size(dbSizeBytes),
         diskMsP99 === undefined ? "" : `${diskMsP99} ms`,
         h("span", { class: "bad" }, [problem, ...alarms].filter(Boolean).join(", ")),
-      ],
-    ),
+      ]),
   );
 }
 
