@@ -61,24 +61,24 @@ export class KeyIndex {
   /** A put of the key's history; all writes of histories in the index go through here and `delete`. */
   put(history: KeyHistory, main: number, sub: number, kv: KeyState): void {
     const leaf = this.#leafOf(history.row);
-    if (!history.isLive) leaf.live++;
+    if (!history.isLive) leaf.changeLive(1, main);
     leaf.writtenAt = Math.max(leaf.writtenAt, main);
     history.put(main, sub, kv.createRevision, kv.version, kv.lease);
   }
 
   delete(history: KeyHistory, main: number, sub: number): void {
     const leaf = this.#leafOf(history.row);
-    if (history.isLive) leaf.live--;
+    if (history.isLive) leaf.changeLive(-1, main);
     leaf.writtenAt = Math.max(leaf.writtenAt, main);
     history.delete(main, sub);
   }
 
-  /** How many keys of the range exist at `revision`. Leaves not written to since then count as a whole. */
+  /** How many keys of the range exist at `revision`. Leaves with the same keys since count as a whole. */
   count(range: TextRange, revision: number): number {
     if (range.single) return this.find(range.start)?.isLiveAt(revision) ? 1 : 0;
     let count = 0;
     this.#visitLeaves(range, (leaf, start, end) => {
-      const isKnown = end - start === leaf.size && leaf.writtenAt <= revision;
+      const isKnown = end - start === leaf.size && leaf.liveSince <= revision;
       count += isKnown ? leaf.live : this.#countLive(leaf, start, end, revision);
       return true;
     });
@@ -168,6 +168,7 @@ export class KeyIndex {
     leaf.split(isAscending ? inserted : leaf.size >> 1, next);
     for (let place = 0; place < next.size; place++) this.#rows.setLeaf(next.rowAt(place), next.id);
     next.writtenAt = leaf.writtenAt;
+    next.liveSince = leaf.liveSince;
     next.live = this.#countLive(next, 0, next.size, leaf.writtenAt);
     leaf.live -= next.live;
     const first = next.keyAt(0);

@@ -33,8 +33,10 @@ export function headOf(text: string, length: number): string {
 export class KeyLeaf {
   readonly id: number;
   size = 0;
-  /** How many of its keys exist now, and a revision since which none of them was written. */
+  /** How many of its keys exist now, and a revision since which none has come or gone. */
   live = 0;
+  liveSince = 0;
+  /** A revision since which none of them was written. */
   writtenAt = 0;
   #prefix = "";
   #rows = NO_NUMBERS.subarray(1);
@@ -48,6 +50,12 @@ export class KeyLeaf {
   /** Whether it is time to `split`. */
   get isOverfull(): boolean {
     return this.size > KEYS_MAX || (this.size > 1 && this.#starts[this.size]! > BYTES_MAX);
+  }
+
+  /** A key has come (1) or gone (-1) at `revision`. */
+  changeLive(by: number, revision: number): void {
+    this.live += by;
+    this.liveSince = Math.max(this.liveSince, revision);
   }
 
   rowAt(place: number): number {
