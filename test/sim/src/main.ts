@@ -1,6 +1,6 @@
 /**
  * `node test/sim/src/main.ts --seeds A..B`: runs seeds of the simulator and says which break a property.
- * One seed is run again, with what happened in it, by `--seed N`.
+ * One seed is run again, with what happened in it, by `--seed N`. A signal ends it after the present seed.
  */
 import { parseArgs } from "node:util";
 import { FAULTS, type Fault, type ProfileOverrides } from "./profile.ts";
@@ -80,6 +80,8 @@ async function main(): Promise<void> {
       `${(steps / seconds).toFixed(0)} steps/s, ${broken} broken\n`
     );
   };
+  let isStopped = false;
+  for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => (isStopped = true));
   let seed = first;
   for (; seed <= last; seed++) {
     const result = await simulate(seed, overrides);
@@ -90,6 +92,7 @@ async function main(): Promise<void> {
     if (result.violations.length > 0) broken++;
     if (result.violations.length > 0 || values.seed !== undefined) show(result, values.seed !== undefined);
     if (result.violations.length > 0 && !values["keep-going"]) break;
+    if (isStopped) break;
     if (!values.quiet && (seed - first + 1) % 100 === 0) process.stdout.write(summary(seed));
   }
   process.stdout.write(summary(Math.min(seed, last)));

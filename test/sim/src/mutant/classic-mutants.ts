@@ -180,6 +180,8 @@ const DISK: readonly Mutant[] = [
   },
   {
     name: "torn-tail-taken",
+    faults: ["crash-in-io"],
+    sizes: { valueBytes: 2000, faultEveryMs: 1000 },
     about: "a record that a crash cut short is taken for whole",
     edits: [
       edit(
@@ -192,6 +194,8 @@ const DISK: readonly Mutant[] = [
   },
   {
     name: "damage-cut-as-tail",
+    faults: ["rot"],
+    sizes: { segmentBytes: 65_536, restMs: 80, faultEveryMs: 1000 },
     about: "a record that does not match its checksum is cut as if a crash had torn it, whatever follows",
     edits: [
       edit("disk/src/log-frame.ts", '  if (!torn) return { kind: "damaged", reason };\n', "  void reason;\n"),
