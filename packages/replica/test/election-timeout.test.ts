@@ -9,6 +9,8 @@ test("one delay is forgotten within minutes, one that recurs only within an hour
     return timeout.ms;
   };
   timeout.delayed(240);
+  t.is(after(0.05), 350, "those of the start end with it");
+  timeout.delayed(240);
   t.is(after(0), 820);
   t.is(after(2), 350);
   timeout.delayed(240);

@@ -14,6 +14,8 @@ const DELAY_MARGIN = 3;
 const HALF_LIFE_MS = 30_000;
 /** A delay that has come in two such spans is the machine's way, and counts half only after this time. */
 const RECURRING_HALF_LIFE_MS = 900_000;
+/** A member loads and compiles code for so long: its delays of that time end with it. */
+const START_MS = 3000;
 /** Two outages within this time are a habit. */
 const HABIT_MS = 10_000;
 /** What is usual moves by at most this with a sample, so that it follows the median and no outlier. */
@@ -28,6 +30,7 @@ type Bounds = Pick<ReplicaTimes, "heartbeatMs" | "electionMsMin" | "electionMs">
 /** The election timeout of one member. */
 export class ElectionTimeout {
   readonly #bounds: Bounds;
+  #isStarting = true;
   #delayMs = 0;
   /** How long the present span has lasted, its worst delay, and the two worst of the spans before. */
   #spanMs = 0;
@@ -80,6 +83,12 @@ export class ElectionTimeout {
     this.#sinceOutageMs += ms;
     this.#delayMs *= 0.5 ** (ms / HALF_LIFE_MS);
     this.#spanMs += ms;
+    if (this.#isStarting && this.#spanMs >= START_MS) {
+      this.#isStarting = false;
+      this.#delayMs = 0;
+      this.#spanDelayMs = 0;
+      this.#sinceOutageMs = Number.POSITIVE_INFINITY;
+    }
     if (this.#spanMs < HALF_LIFE_MS) return;
     const left = 0.5 ** (this.#spanMs / RECURRING_HALF_LIFE_MS);
     this.#twiceMs = left * Math.max(this.#twiceMs, Math.min(this.#onceMs, this.#spanDelayMs));
