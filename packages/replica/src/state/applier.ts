@@ -44,7 +44,7 @@ export interface ApplierHandlers {
   applied(index: number): void;
   /** The state can't be read or written: the member must stop. */
   failed(error: Error): void;
-  /** There is room again. */
+  /** There is room again, or something to propose. */
   wake(): void;
 }
 
@@ -190,6 +190,8 @@ export class Applier {
       if (entry.term > this.#lastTerm) {
         this.#lastTerm = entry.term;
         this.#proposals.termApplied(entry.term);
+        // What was lost with the last leader waits to be proposed again.
+        this.#handlers.wake();
       }
       if (entry.index > this.#state.store.appliedIndex) this.#apply(entry, answers);
       if (this.#doneAt >= end) break;
