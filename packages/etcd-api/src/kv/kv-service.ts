@@ -54,10 +54,10 @@ export class KvService {
     const caller = this.#access.callerOf(call);
     this.#access.checkRead(caller, request.key, request.rangeEnd);
     if (!request.serializable) await this.#kv.barrier(timeoutOf(call));
-    if (request.rangeEnd) await this.#turns.whenFree();
-    // What has been waited for holds for the read that follows in the same turn.
-    this.#access.checkUnchanged(caller);
-    const read = () => encodeRange(this.#backend.store(), request);
+    const read = () => {
+      this.#access.checkUnchanged(caller);
+      return encodeRange(this.#backend.store(), request);
+    };
     return request.rangeEnd ? this.#turns.spend(() => this.#timed(read)) : this.#timed(read);
   }
 
@@ -83,9 +83,8 @@ export class KvService {
     if (!request.serializable) await this.#kv.barrier(timeoutOf(call));
     const pieces = new RangeStream(request);
     while (!pieces.isDone && !call.signal.aborted) {
-      await this.#turns.whenFree();
+      const piece = await this.#turns.spend(() => this.#timed(() => pieces.next(this.#backend.store())));
       this.#access.checkUnchanged(caller);
-      const piece = this.#turns.spend(() => this.#timed(() => pieces.next(this.#backend.store())));
       if (!stream.send(piece)) await stream.drained();
     }
   }

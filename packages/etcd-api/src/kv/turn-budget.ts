@@ -16,13 +16,10 @@ export class TurnBudget {
     return this.#spentMs >= TURN_MS;
   }
 
-  /** Resolves in a turn that has time left. */
-  async whenFree(): Promise<void> {
+  /** Does a piece of work in a turn that has time left, and counts what it takes. */
+  async spend<Result>(work: () => Result): Promise<Result> {
+    // No await between the look and the work: all reads that one barrier lets go would pass it together.
     while (this.isSpent) await new Promise<void>((resolve) => setImmediate(resolve));
-  }
-
-  /** Does a piece of work and counts what it takes. */
-  spend<Result>(work: () => Result): Result {
     const start = performance.now();
     try {
       return work();
