@@ -10,7 +10,7 @@ test.before(async () => {
   project = await installPackage();
   const runners = join(project.folder, "examples", "node_modules");
   await mkdir(runners, { recursive: true });
-  for (const name of ["ava"])
+  for (const name of ["ava", "vitest"])
     await symlink(join(ROOT, "node_modules", name), join(runners, name), "junction");
 });
 
@@ -34,6 +34,7 @@ test("the README's example runs as a module, typed or not", async (t) => {
 });
 
 const NODE_TEST = { args: ["--test", "--test-reporter=tap"], passed: /^# pass 1$/m };
+const IN_JSON = /"numPassedTests":1,/;
 const binOf = (runner: string, file: string) => join(ROOT, "node_modules", runner, file);
 const EXAMPLES = {
   "operator.test.mjs": NODE_TEST,
@@ -41,6 +42,14 @@ const EXAMPLES = {
   "ava.test.mjs": {
     args: [binOf("ava", "entrypoints/cli.js"), "--tap", "--timeout=3m"],
     passed: /^# pass 1$/m,
+  },
+  "vitest.test.mjs": {
+    args: [binOf("vitest", "vitest.mjs"), "run", "--reporter=tap-flat", "--testTimeout=0", "--hookTimeout=0"],
+    passed: /^ok 1 /m,
+  },
+  "jest.test.js": {
+    args: [binOf("jest", "bin/jest.js"), "--json", "--testTimeout=180000", "--cacheDirectory=cache"],
+    passed: IN_JSON,
   },
 };
 
