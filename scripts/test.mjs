@@ -16,6 +16,8 @@ const BIN = join(ROOT, "node_modules", ".bin");
 const ENVIRONMENT = {
   ...process.env,
   PATH: [dirname(PROJECT_NODE), BIN, process.env["PATH"]].join(delimiter),
+  // Every test file is a process, which would strip the types of the same hundreds of files again.
+  NODE_COMPILE_CACHE: join(ROOT, "node_modules", ".cache", "quorate-compiled"),
   TURBO_TELEMETRY_DISABLED: "1",
   TURBO_NO_UPDATE_NOTIFIER: "1",
   DO_NOT_TRACK: "1",
