@@ -87,6 +87,7 @@ export class SeatRequest {
 
   /** How long it has stood in line. */
   waitedMs(nowMs: number): number {
+    if (this.reason === "queue-full" || this.reason === "concurrency-limit") return 0;
     return (this.state === "waiting" || this.state === "refused" ? nowMs : this.startedAt) - this.arrivedAt;
   }
 }
