@@ -16,7 +16,7 @@ const HELP = `npm run torture -- [options]
   --members N[,M]     3 to 5 (default 3); several sizes are tortured one after the other, each with all harms
   --clients N         concurrent clients (default 12)
   --network KIND      namespaces or proxies (default: namespaces where root on Linux may make them)
-  --mutant NAME       a bug of the simulator's table is put into the members: the torture has to find it
+  --mutant NAME       one of the simulator's mutants is put into the members: the torture has to find it
   -o, --output KIND   text or json (default text)
 
 Exit codes: 0 all is well, 1 a property was broken, 2 nothing was broken, but not all was done or decided.
