@@ -92,42 +92,39 @@ function insert(
 }
 
 const FAILED = 0xffff;
+const UNKNOWN = 0xfffe;
 
 /**
  * For a state and a byte: the state after it, and up to two symbols that ended within the byte (codes have
- * five bits or more), each 256 where there is none.
+ * five bits or more), each 256 where there is none. Filled as they are met: clients use a few hundred of
+ * 65,536, and all of them would hold up the first request.
  */
 interface Tables {
   readonly next: Uint16Array;
   readonly first: Uint16Array;
   readonly second: Uint16Array;
-  readonly mayEnd: readonly boolean[];
+  readonly nodes: readonly Node[];
 }
 
 function buildTables(): Tables {
   const nodes = buildTree();
-  const [next, first, second] = [0, 0, 0].map(() => new Uint16Array(nodes.length * 256).fill(256)) as [
-    Uint16Array,
-    Uint16Array,
-    Uint16Array,
-  ];
-  for (const node of nodes) {
-    for (let byte = 0; byte < 256; byte++) {
-      const at = node.id * 256 + byte;
-      let state: Node | undefined = node;
-      for (let bit = 7; bit >= 0 && state; bit--) {
-        const reached: Node | number | undefined = state.next[((byte >> bit) & 1) as 0 | 1];
-        if (typeof reached !== "number") state = reached;
-        else {
-          if (first[at] === 256) first[at] = reached;
-          else second[at] = reached;
-          state = nodes[0];
-        }
-      }
-      next[at] = state ? state.id : FAILED;
+  const column = (value: number) => new Uint16Array(nodes.length * 256).fill(value);
+  return { next: column(UNKNOWN), first: column(256), second: column(256), nodes };
+}
+
+/** `at`: the state times 256, and the byte. */
+function fillTables({ next, first, second, nodes }: Tables, at: number): void {
+  let state = nodes[at >> 8];
+  for (let bit = 7; bit >= 0 && state; bit--) {
+    const reached: Node | number | undefined = state.next[((at >> bit) & 1) as 0 | 1];
+    if (typeof reached !== "number") state = reached;
+    else {
+      if (first[at] === 256) first[at] = reached;
+      else second[at] = reached;
+      state = nodes[0];
     }
   }
-  return { next, first, second, mayEnd: nodes.map((node) => node.isPadding) };
+  next[at] = state ? state.id : FAILED;
 }
 
 let tables: Tables | undefined;
@@ -136,7 +133,7 @@ let scratch = Buffer.allocUnsafe(1024);
 /** The text (latin1) of coded bytes; undefined where they are no code. */
 export function decodeHuffman(bytes: Uint8Array, start: number, end: number): string | undefined {
   tables ??= buildTables();
-  const { next, first, second, mayEnd } = tables;
+  const { next, first, second, nodes } = tables;
   // No code is shorter than five bits.
   if (scratch.length < (end - start) * 2) scratch = Buffer.allocUnsafe((end - start) * 2);
   const out = scratch;
@@ -144,10 +141,11 @@ export function decodeHuffman(bytes: Uint8Array, start: number, end: number): st
   let state = 0;
   for (let at = start; at < end; at++) {
     const index = (state << 8) | bytes[at]!;
+    if (next[index] === UNKNOWN) fillTables(tables, index);
     state = next[index]!;
     if (state === FAILED) return undefined;
     if (first[index]! < 256) out[length++] = first[index]!;
     if (second[index]! < 256) out[length++] = second[index]!;
   }
-  return mayEnd[state] ? out.toString("latin1", 0, length) : undefined;
+  return nodes[state]!.isPadding ? out.toString("latin1", 0, length) : undefined;
 }
