@@ -130,8 +130,10 @@ test("a write whose answer is lost is not made again, but may have happened", as
 
 test("a call that waits in vain while others are answered takes the connection from nobody", async (t) => {
   const { kv, notes, direct } = await twoWays(t);
-  const range = direct.range.bind(direct);
-  direct.range = (request) => (text(request.key) === "slow" ? new Promise(() => {}) : range(request));
+  const barrier = direct.barrier.bind(direct);
+  // Only the slow call has so little time.
+  direct.barrier = (options) =>
+    (options?.timeoutMs ?? Infinity) <= 1_000 ? new Promise(() => {}) : barrier(options);
   await kv.barrier();
   const changes: Change[] = [];
   let closed: Error | undefined;
