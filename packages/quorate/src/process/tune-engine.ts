@@ -10,31 +10,35 @@ const V8_MAJOR = "13.";
 const FLAGS = [
   // Little survives a request: helpers take longer to wake than to do it.
   "--no-parallel-scavenge",
-  // Left alone, V8 collects a small heap twice a second under load, and lets a large one grow fourfold.
-  "--heap-growing-percent=60",
   // The way of a request is long and has no hot spot: compiling it well pays only after many thousands.
   "--invocation-count-for-turbofan=20000",
   "--max-maglev-inlined-bytecode-size-cumulative=200",
 ];
 /** Of both halves together. V8 would go on to 128 MB, and save no time by it. */
 const YOUNG_BYTES_MAX = 16 << 20;
+/** Left alone, V8 collects a small heap twice a second under load, and lets a large one grow fourfold. */
+const OLD_GROWTH = { smallPercent: 200, largePercent: 60, smallBytesMax: 80 << 20 };
 
 /** Leaves a process alone that was started with a size for its young generation. */
 export function tuneEngine(): void {
   if (!process.versions.v8.startsWith(V8_MAJOR)) return;
   if (/semi.space/.test(`${process.execArgv} ${process.env["NODE_OPTIONS"]}`)) return;
   for (const flag of FLAGS) setFlagsFromString(flag);
-  boundYoungGeneration();
+  steerHeap();
 }
 
-/** Its largest size is fixed before any code runs; the factor by which it grows is not. */
-function boundYoungGeneration(): void {
-  let factor = 2;
+/** The sizes of the generations are fixed before any code runs; the factors by which they grow are not. */
+function steerHeap(): void {
+  let inForce = "";
   const look = (): void => {
-    const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === "new_space");
-    const wanted = (young?.space_size ?? 0) > YOUNG_BYTES_MAX * 0.75 ? 1 : 2;
-    if (wanted !== factor) setFlagsFromString(`--semi-space-growth-factor=${wanted}`);
-    factor = wanted;
+    const spaces = getHeapSpaceStatistics();
+    const sizeOf = (name: string) => spaces.find(({ space_name }) => space_name === name)?.space_size ?? 0;
+    const factor = sizeOf("new_space") > YOUNG_BYTES_MAX * 0.75 ? 1 : 2;
+    const isSmall = sizeOf("old_space") <= OLD_GROWTH.smallBytesMax;
+    const percent = isSmall ? OLD_GROWTH.smallPercent : OLD_GROWTH.largePercent;
+    const wanted = `--semi-space-growth-factor=${factor} --heap-growing-percent=${percent}`;
+    if (wanted !== inForce) setFlagsFromString(wanted);
+    inForce = wanted;
   };
   look();
   new PerformanceObserver(look).observe({ entryTypes: ["gc"] });
