@@ -356,11 +356,6 @@ export class Raft {
     return this.#core;
   }
 
-  /** Of the log, stable or not. */
-  get lastIndex(): number {
-    return this.#core.log.lastIndex;
-  }
-
   /** Whether entries are on their way: a leader's to a quorum, a follower's to its own disk. */
   get isAppending(): boolean {
     const { role, log } = this.#core;

@@ -196,7 +196,7 @@ export function wireReplica(
     queue: proposals,
     raft: () => raft.head,
     append: (entries) => raft.propose(entries) === "accepted",
-    isDue: () => pace.lets(raft),
+    isDue: () => pace.lets(raft.isAppending),
     send: (to, message) => outbox.sendNow(to, message),
   });
   const calls = new LeaderCalls({

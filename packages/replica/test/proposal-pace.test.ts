@@ -10,10 +10,7 @@ function paced() {
 
 test("proposals wait for the entries under way and for nothing else", (t) => {
   const { clock, wakes, pace } = paced();
-  t.true(pace.lets({ isAppending: false, lastIndex: 1 }));
-  t.false(pace.lets({ isAppending: false, lastIndex: 1 }), "the last ones are on their way to the leader");
-  t.false(pace.lets({ isAppending: true, lastIndex: 2 }));
-  t.true(pace.lets({ isAppending: false, lastIndex: 2 }));
+  t.deepEqual([pace.lets(false), pace.lets(true), pace.lets(false)], [true, false, true]);
   clock.advance(100);
   t.deepEqual(wakes, []);
 });
@@ -21,12 +18,11 @@ test("proposals wait for the entries under way and for nothing else", (t) => {
 test("behind a stalled disk they go every five milliseconds", (t) => {
   const { clock, wakes, pace } = paced();
   for (let round = 0; round < 2; round++) {
-    const stalled = { isAppending: true, lastIndex: round };
-    t.false(pace.lets(stalled));
+    t.false(pace.lets(true));
     clock.advance(4);
-    t.false(pace.lets(stalled));
+    t.false(pace.lets(true));
     clock.advance(1);
-    t.true(pace.lets(stalled));
+    t.true(pace.lets(true));
   }
   t.deepEqual(wakes, [5, 10]);
 });

@@ -4,7 +4,6 @@
  * waits; behind a long way or a stalled disk rounds overlap, GATHER_MS apart.
  */
 import type { Clock, Timer } from "@quorate/base";
-import type { Raft } from "@quorate/raft";
 
 /** Bound: how long proposals wait for others at one member. */
 const GATHER_MS = 5;
@@ -15,8 +14,6 @@ export class ProposalPace {
   readonly #wake: () => void;
   #timer: Timer | undefined;
   #isOverdue = false;
-  /** The log's end when the last proposals went: while it stays, they are on their way to the leader. */
-  #wentAtIndex = -1;
 
   /** `wake` is called when proposals have waited long enough. */
   constructor(clock: Clock, wake: () => void) {
@@ -25,8 +22,8 @@ export class ProposalPace {
   }
 
   /** Asked in every turn in which proposals wait: whether they go now. */
-  lets({ isAppending, lastIndex }: Pick<Raft, "isAppending" | "lastIndex">): boolean {
-    if ((isAppending || lastIndex === this.#wentAtIndex) && !this.#isOverdue) {
+  lets(isAppending: boolean): boolean {
+    if (isAppending && !this.#isOverdue) {
       this.#timer ??= this.#clock.setTimer(GATHER_MS, () => {
         this.#isOverdue = true;
         this.#wake();
@@ -36,7 +33,6 @@ export class ProposalPace {
     this.#timer?.cancel();
     this.#timer = undefined;
     this.#isOverdue = false;
-    this.#wentAtIndex = lastIndex;
     return true;
   }
 }
