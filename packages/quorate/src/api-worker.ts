@@ -81,7 +81,7 @@ async function start(settings: WorkerSettings): Promise<void> {
   if (settings.isBootstrapped) door.bootstrapDone();
   await tell({ type: "ready", port: door.server.port });
   keepCompiledCode();
-  tuneEngine();
+  tuneEngine("api");
   await giveBackMemory();
 }
 

@@ -46,7 +46,7 @@ async function serve(flags: ServeFlags, stopping: StopSignals): Promise<void> {
       tellServiceManager("READY=1"),
     ]);
     keepCompiledCode();
-    tuneEngine();
+    tuneEngine("api");
     await giveBackMemory();
   });
   // A member that is stopped before it was ready has nothing to say about it.

@@ -16,26 +16,30 @@ const FLAGS = [
 ];
 /** Of both halves together. V8 would go on to 128 MB, and save no time by it. */
 const YOUNG_BYTES_MAX = 16 << 20;
-/** Left alone, V8 collects a small heap twice a second under load, and lets a large one grow fourfold. */
-const OLD_GROWTH = { smallPercent: 200, largePercent: 60, smallBytesMax: 80 << 20 };
+/** Left alone, V8 lets a large heap grow fourfold between collections. */
+const OLD_GROWTH_PERCENT = 60;
+/** A store's data lies outside of its heap, which is so small that V8 would collect it twice a second. */
+const SMALL_STORE = { growthPercent: 200, bytesMax: 80 << 20 };
+
+type Server = "api" | "store";
 
 /** Leaves a process alone that was started with a size for its young generation. */
-export function tuneEngine(): void {
+export function tuneEngine(server: Server): void {
   if (!process.versions.v8.startsWith(V8_MAJOR)) return;
   if (/semi.space/.test(`${process.execArgv} ${process.env["NODE_OPTIONS"]}`)) return;
   for (const flag of FLAGS) setFlagsFromString(flag);
-  steerHeap();
+  steerHeap(server);
 }
 
 /** The sizes of the generations are fixed before any code runs; the factors by which they grow are not. */
-function steerHeap(): void {
+function steerHeap(server: Server): void {
   let inForce = "";
   const look = (): void => {
     const spaces = getHeapSpaceStatistics();
     const sizeOf = (name: string) => spaces.find(({ space_name }) => space_name === name)?.space_size ?? 0;
     const factor = sizeOf("new_space") > YOUNG_BYTES_MAX * 0.75 ? 1 : 2;
-    const isSmall = sizeOf("old_space") <= OLD_GROWTH.smallBytesMax;
-    const percent = isSmall ? OLD_GROWTH.smallPercent : OLD_GROWTH.largePercent;
+    const isSmallStore = server === "store" && sizeOf("old_space") <= SMALL_STORE.bytesMax;
+    const percent = isSmallStore ? SMALL_STORE.growthPercent : OLD_GROWTH_PERCENT;
     const wanted = `--semi-space-growth-factor=${factor} --heap-growing-percent=${percent}`;
     if (wanted !== inForce) setFlagsFromString(wanted);
     inForce = wanted;

@@ -62,7 +62,7 @@ export async function runStore(args: readonly string[]): Promise<void> {
   }
   // Node would write it at the exit, which an end by a signal never comes to.
   keepCompiledCode();
-  tuneEngine();
+  tuneEngine("store");
   const why = await Promise.race([stopping, failed.promise]);
   if (why instanceof Error) await endFailed(store, why, log);
   else await endBySignal(store, why, config, log);
