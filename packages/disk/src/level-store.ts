@@ -308,10 +308,13 @@ export class LevelStore implements OrderedStore {
   }
 }
 
+/** Safety: a chained batch has copied a value by the time `put` returns. */
+const sealRoom = Buffer.allocUnsafeSlow(64 * 1024);
+
 function batchOf(database: Database, writes: Overlay, isSynced: boolean) {
   const batch = database.batch();
   for (const write of writes.values()) {
-    if (write.type === "put") batch.put(asBuffer(write.key), sealValue(write.key, write.value));
+    if (write.type === "put") batch.put(asBuffer(write.key), sealValue(write.key, write.value, sealRoom));
     else batch.del(asBuffer(write.key));
   }
   if (isSynced && writes.size === 0) batch.del(SYNC_KEY);

@@ -6,9 +6,10 @@ import { crc32 } from "node:zlib";
 
 const CHECKSUM_BYTES = 4;
 
-/** The value with its checksum; a copy. */
-export function sealValue(key: Uint8Array, value: Uint8Array): Buffer {
-  const sealed = Buffer.allocUnsafe(value.length + CHECKSUM_BYTES);
+/** The value with its checksum: a copy, in `room` where it fits. */
+export function sealValue(key: Uint8Array, value: Uint8Array, room?: Buffer): Buffer {
+  const bytes = value.length + CHECKSUM_BYTES;
+  const sealed = room && bytes <= room.length ? room.subarray(0, bytes) : Buffer.allocUnsafe(bytes);
   sealed.set(value);
   sealed.writeUInt32LE(crc32(value, crc32(key)), value.length);
   return sealed;

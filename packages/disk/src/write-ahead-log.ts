@@ -68,6 +68,8 @@ export class WriteAheadLog {
   readonly #options: WriteAheadLogOptions;
   readonly #segmentBytes: number;
   readonly #preallocateBytes: number;
+  /** Kept: V8 answers every few fresh megabytes with a collection of its whole heap. */
+  #zeros: Buffer | undefined;
   readonly #reader: EntryReader;
   #segments: Segment[] = [];
   #file: OpenFile | undefined;
@@ -315,7 +317,8 @@ export class WriteAheadLog {
     if (this.#extending || ahead * 2 > this.#preallocateBytes || this.#allocated >= this.#segmentBytes)
       return;
     const start = this.#allocated;
-    this.#extending = file.write(start, Buffer.alloc(this.#preallocateBytes)).then(
+    this.#zeros ??= Buffer.alloc(this.#preallocateBytes);
+    this.#extending = file.write(start, this.#zeros).then(
       () => {
         this.#extending = undefined;
         // Only now: what lies behind `#allocated` waits for the zeros on their way there.
