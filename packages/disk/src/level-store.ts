@@ -20,6 +20,7 @@ import { Level } from "level";
 import { type DiskErrorCode, diskError, errnoOf, REPLACE_MEMBER } from "./disk-error.ts";
 import { folderBytes } from "./folder-bytes.ts";
 import { syncLevelLogs } from "./level-log-repair.ts";
+import { readPage } from "./level-page.ts";
 import { openValue, sealValue } from "./sealed-value.ts";
 import { keyText, StoreWalk } from "./store-walk.ts";
 
@@ -43,8 +44,6 @@ export interface LevelStoreOptions {
 /** A key that never holds anything: deleting it gives a batch without content something to sync. */
 const SYNC_KEY = Buffer.from([0xff]);
 const FIRST_KEY = Buffer.alloc(1);
-/** Bound: bytes in one page. */
-const PAGE_BYTES = 1024 * 1024;
 
 /** The last write of each key, by the key's text. */
 type Overlay = Map<string, StoreWrite>;
@@ -62,29 +61,6 @@ function asBuffer(bytes: Uint8Array): Buffer {
 /** Frees the memory of bytes that share it with nothing else. */
 function giveBack({ buffer, byteOffset, length }: Buffer): void {
   if (byteOffset === 0 && buffer.byteLength === length) (buffer as ArrayBuffer).transfer(0);
-}
-
-/** The next entries of a range behind `after`. */
-async function readPage(
-  database: Database,
-  {
-    range,
-    after,
-    size,
-  }: { readonly range: StoreRange; readonly after: Buffer | undefined; readonly size: number },
-): Promise<readonly [Buffer, Buffer][]> {
-  const iterator = database.iterator({
-    ...(after ? { gt: after } : range.start ? { gte: asBuffer(range.start) } : {}),
-    ...(range.end ? { lt: asBuffer(range.end) } : {}),
-    fillCache: false,
-    highWaterMarkBytes: PAGE_BYTES,
-  });
-  try {
-    // Whole bytes of a page are bounded by the iterator, however large the values are.
-    return await iterator.nextv(size);
-  } finally {
-    await iterator.close();
-  }
 }
 
 /** An error of LevelDB with its cause spelled out. */
@@ -248,9 +224,12 @@ export class LevelStore implements OrderedStore {
     walk: StoreWalk,
     { range, size, transient, once }: PageOptions & { readonly range: StoreRange; readonly size: number },
   ): AsyncGenerator<readonly Pair[]> {
+    const [start, end] = [range.start, range.end].map((key) => key && asBuffer(key));
     try {
       for (;;) {
-        const part = await this.#alone(() => readPage(this.#database, { range, after: walk.after, size }));
+        const part = await this.#alone(() =>
+          readPage(this.#database, { start, end, after: walk.after }, size),
+        );
         const shown = walk.pass(part.map(([key, sealed]): Pair => [key, this.#unseal(key, sealed)]));
         for (let at = 0; at < shown.length; at += size) yield shown.slice(at, at + size);
         // Measured: left to the collector, the values of a large state are some 50 MB of holes afterwards.
