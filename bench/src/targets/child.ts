@@ -51,7 +51,7 @@ export async function untilReady(
 ): Promise<void> {
   const limit = performance.now() + limitMs;
   while (performance.now() < limit) {
-    if (child.process.exitCode !== null || child.pid === -1) break;
+    if ((child.process.exitCode ?? child.process.signalCode) !== null || child.pid === -1) break;
     if (await probe().catch(() => false)) return;
     await pause(10);
   }
