@@ -11,8 +11,11 @@ const FLAGS = [
   // Little survives a request: helpers take longer to wake than to do it.
   "--no-parallel-scavenge",
   // The way of a request is long and has no hot spot: compiling it well pays only after many thousands.
-  "--invocation-count-for-turbofan=20000",
+  "--invocation-count-for-turbofan=40000",
   "--max-maglev-inlined-bytecode-size-cumulative=200",
+  "--max-inlined-bytecode-size-cumulative=150",
+  "--no-turbo-loop-peeling",
+  "--no-turboshaft-loop-unrolling",
 ];
 /** Of both halves together. V8 would go on to 128 MB, and save no time by it. */
 const YOUNG_BYTES_MAX = 16 << 20;
