@@ -1,8 +1,7 @@
 /**
  * One collection of a thread's garbage once it has started. Loading the modules leaves the heap of a member
  * that then idles larger than what it holds, and V8 sees no reason to collect until there is work.
- * Measured: an idle member takes 120 to 140 MB instead of 165; the pause is 15 ms (the replica) to 35 ms
- * (the API) of CPU, once.
+ * It stops the thread once, for 40 ms (the replica) to 140 ms (the API), and shrinks its young generation.
  */
 
 /** Never fails: a Node that was built without the inspector keeps its garbage a little longer. */

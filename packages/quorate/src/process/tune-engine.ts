@@ -2,7 +2,7 @@
  * V8's settings for a process that is a server and nothing else; never applied to a program that embeds one.
  * They are set once the server is ready, since code that was compiled under other settings is not reused.
  */
-import { PerformanceObserver } from "node:perf_hooks";
+import { constants, type NodeGCPerformanceDetail, PerformanceObserver } from "node:perf_hooks";
 import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 
 /** The V8 that they were measured on; others may not know them. */
@@ -22,7 +22,7 @@ const YOUNG_BYTES_MAX = 16 << 20;
 /** Left alone, V8 lets a large heap grow fourfold between collections. */
 const OLD_GROWTH_PERCENT = 60;
 /** A store's data lies outside of its heap, which is so small that V8 would collect it twice a second. */
-const SMALL_STORE = { growthPercent: 200, bytesMax: 80 << 20 };
+const SMALL_STORE = { growthPercent: 160, bytesMax: 80 << 20 };
 
 type Server = "api" | "store";
 
@@ -37,16 +37,26 @@ export function tuneEngine(server: Server): void {
 /** The sizes of the generations are fixed before any code runs; the factors by which they grow are not. */
 function steerHeap(server: Server): void {
   let inForce = "";
+  // A factor holds for all threads, and each reads it at the end of a full collection. So an API server's is
+  // in force while its own heap is being marked, and at other times that of the store in its thread.
+  let isMarking = false;
   const look = (): void => {
     const spaces = getHeapSpaceStatistics();
     const sizeOf = (name: string) => spaces.find(({ space_name }) => space_name === name)?.space_size ?? 0;
     const factor = sizeOf("new_space") > YOUNG_BYTES_MAX * 0.75 ? 1 : 2;
-    const isSmallStore = server === "store" && sizeOf("old_space") <= SMALL_STORE.bytesMax;
+    const isSmallStore = (server === "store" || !isMarking) && sizeOf("old_space") <= SMALL_STORE.bytesMax;
     const percent = isSmallStore ? SMALL_STORE.growthPercent : OLD_GROWTH_PERCENT;
     const wanted = `--semi-space-growth-factor=${factor} --heap-growing-percent=${percent}`;
     if (wanted !== inForce) setFlagsFromString(wanted);
     inForce = wanted;
   };
   look();
-  new PerformanceObserver(look).observe({ entryTypes: ["gc"] });
+  new PerformanceObserver((list) => {
+    for (const entry of list.getEntries()) {
+      const { kind } = (entry as unknown as { detail: NodeGCPerformanceDetail }).detail;
+      if (kind === constants.NODE_PERFORMANCE_GC_INCREMENTAL) isMarking = true;
+      else if (kind === constants.NODE_PERFORMANCE_GC_MAJOR) isMarking = false;
+    }
+    look();
+  }).observe({ entryTypes: ["gc"] });
 }
