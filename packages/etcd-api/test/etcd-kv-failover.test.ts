@@ -1,6 +1,6 @@
 /** What the client does when endpoints break, freeze, are of another cluster or are not there. */
 import { Readable } from "node:stream";
-import type { Change, Kv, RangePiece } from "@quorate/mvcc";
+import type { CallOptions, Change, Kv, RangePiece } from "@quorate/mvcc";
 import test, { type ExecutionContext } from "ava";
 import { type EtcdKvClientOptions, openEtcdKv, startEtcdApi } from "../src/index.ts";
 import { CuttableProxy } from "./cuttable-proxy.ts";
@@ -132,7 +132,7 @@ test("a call that waits in vain while others are answered takes the connection f
   const { kv, notes, direct } = await twoWays(t);
   const barrier = direct.barrier.bind(direct);
   // Only the slow call has so little time.
-  direct.barrier = (options) =>
+  direct.barrier = (options?: CallOptions) =>
     (options?.timeoutMs ?? Infinity) <= 1_000 ? new Promise(() => {}) : barrier(options);
   await kv.barrier();
   const changes: Change[] = [];
