@@ -8,7 +8,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     about: "a reader of the state stays open while it is written to",
     edits: [
       {
-        file: "packages/disk/src/level-store.ts",
+        file: "packages/disk/src/level-page.ts",
         find: "    await iterator.close();\n",
         replace:
           "    const held = (globalThis.heldReaders ??= []);\n" +
