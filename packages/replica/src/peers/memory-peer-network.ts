@@ -52,9 +52,12 @@ export class MemoryPeerNetwork {
       [a, b],
       [b, a],
     ] as const) {
-      this.#losing.delete(`${from}-${to}`);
       const handlers = this.#members.get(from);
-      this.#scheduler.soon(() => handlers?.lost(to));
+      this.#scheduler.soon(() => {
+        // As with sockets, nothing arrives behind a gap before the sender has been told of it.
+        this.#losing.delete(`${from}-${to}`);
+        handlers?.lost(to);
+      });
     }
   }
 
