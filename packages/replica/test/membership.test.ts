@@ -190,3 +190,28 @@ test("ids are those that etcd makes of the same flags", (t) => {
     t.throws(() => parseInitialCluster(text), { code: "INVALID_INITIAL_CLUSTER" });
   }
 });
+
+test("a leader that is deposed in the turn of a change does not pass it on as checked", async (t) => {
+  const cluster = await TestCluster.start(3);
+  t.teardown(() => cluster.stop());
+  const old = await cluster.leader();
+  await cluster.until(() => old.replica.status().members.every(({ name }) => name !== ""), "names");
+  const others = cluster.running.filter((member) => member !== old);
+  const successor = () => others.find(({ replica }) => replica.status().role === "leader");
+  const handlers = cluster.network.handlers(old.id)!;
+  const { receive } = handlers;
+  // It hears neither of the election nor of the member that is added behind it.
+  const deaf = Object.assign(handlers, { receive: (() => {}) as typeof receive });
+  const call = { op: "change-members", change: "add-learner", member: 4n } as const;
+  void old.replica.askLeader({ op: "move-leader", member: others[0]!.id }).catch(() => {});
+  await cluster.until(() => successor() !== undefined, "the next leader");
+  const next = successor()!;
+  await next.kv.put({ key: bytes("a"), value: bytes("1") });
+  await next.replica.askLeader({ ...call, peerUrls: ["https://first:1"] });
+  const { term } = next.replica.status();
+  deaf.receive = receive;
+  receive(next.id, [{ kind: "raft", message: { type: "heartbeat", from: next.id, to: old.id, term } }]);
+  const again = old.replica.askLeader({ ...call, peerUrls: ["https://second:1"] });
+  await t.throwsAsync(again, { code: "MEMBER_EXISTS" });
+  t.deepEqual(next.replica.state.membership.find(4n)!.peerUrls, ["https://first:1"]);
+});

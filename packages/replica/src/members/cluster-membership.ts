@@ -66,7 +66,8 @@ export class ClusterMembership implements Membership {
   }
 
   async remove(id: MemberId, options: CallOptions = {}): Promise<void> {
-    if (this.#book.isRemoved(id)) throw unknown(id);
+    // Compat: in the data of earlier releases a removed member can be back, and must be able to go.
+    if (this.#book.isRemoved(id) && !this.#book.find(id)) throw unknown(id);
     const call = { op: "change-members", change: "remove", member: id, peerUrls: [] } as const;
     await this.#change(call, (book) => !book.find(id), options);
   }

@@ -56,11 +56,12 @@ export class MemberChanges {
 
   /** Resolves when the change is applied here. Rejects with MEMBER_EXISTS, MEMBER_NOT_FOUND, ... */
   async carryOut(call: ChangeCall | ReplaceCall): Promise<void> {
+    const { raft } = this.#options;
+    // Safety: callers learn a turn later that this member was deposed. Raft would pass the change on to the
+    // new leader, checked against members that are no longer so.
+    if (raft.head.role !== "leader") throw refused("NOT_LEADER", "this member does not lead");
     const change = call.op === "replace-member" ? this.#replacementOf(call) : this.#changeOf(call);
-    if (this.#pending) throw refused("CONF_CHANGE_PENDING", "another change of the membership is under way");
-    const outcome = this.#options.raft.proposeConfChange(change);
-    if (outcome === "no-leader") throw refused("NOT_LEADER", "this member does not lead");
-    if (outcome !== "accepted") {
+    if (this.#pending || raft.proposeConfChange(change) !== "accepted") {
       throw refused("CONF_CHANGE_PENDING", "another change of the membership is under way");
     }
     const done = new Promise<void>((resolve, reject) => {
