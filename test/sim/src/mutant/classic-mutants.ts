@@ -84,11 +84,7 @@ const CONSENSUS: readonly Mutant[] = [
     about: "a membership change is begun while another is under way",
     edits: [
       edit("raft/src/step-leader.ts", "if (core.pendingConfIndex > core.log.applied) return false;", ""),
-      edit(
-        "replica/src/members/member-changes.ts",
-        "if (this.#pending) throw",
-        "if (this.#pending === null) throw",
-      ),
+      edit("replica/src/members/member-changes.ts", "if (this.#pending || ", "if ("),
     ],
   },
   {
