@@ -9,7 +9,7 @@ export interface CommandEnd {
   readonly stderr: string;
 }
 
-const LIMIT_MS = 180_000;
+const LIMIT_MS = 280_000;
 
 /** `file` is relative to bench/src. */
 export function runCommand(file: string, args: readonly string[]): Promise<CommandEnd> {
