@@ -1,20 +1,21 @@
 /**
  * The server's end of a WebSocket that carries streams (RFC 6455).
  *
- * Bound: MESSAGE_BYTES_MAX of a message, which is held whole; the reference takes as much.
+ * Bound: a client's message may have any length, and comes as pieces of PIECE_BYTES_MAX at most.
  */
 import type { IncomingMessage } from "node:http";
 import { type WebSocket, WebSocketServer } from "ws";
 import { listedIn, type UpgradeRequest } from "../upgrade.ts";
+import { MessageCutter, PIECE_BYTES_MAX } from "./message-cutter.ts";
 
-const MESSAGE_BYTES_MAX = 32 * 1024 * 1024;
-
+/** Those whose newest `message` was a piece that others follow. */
+const unfinished = new WeakSet<WebSocket>();
 const agreed = new WeakMap<IncomingMessage, string>();
 const server = new WebSocketServer({
   noServer: true,
   clientTracking: false,
   perMessageDeflate: false,
-  maxPayload: MESSAGE_BYTES_MAX,
+  maxPayload: PIECE_BYTES_MAX,
   skipUTF8Validation: true,
 });
 // The library refuses names with a slash, as tunnels have, so it does not see any.
@@ -36,14 +37,27 @@ export function acceptWebSocket(upgrade: UpgradeRequest, protocol: string): Prom
   const { request, socket, head } = upgrade;
   if (protocol !== "") agreed.set(request, protocol);
   delete request.headers["sec-websocket-protocol"];
+  if (!socket.readable || !socket.writable) {
+    socket.destroy();
+    return Promise.resolve(undefined);
+  }
+  socket.setTimeout(0).setNoDelay();
+  const cutter = new MessageCutter(socket, head);
   return new Promise((resolve) => {
-    const gone = () => resolve(undefined);
-    socket.once("close", gone);
-    server.handleUpgrade(request, socket, head, (webSocket) => {
-      socket.off("close", gone);
+    cutter.once("close", () => resolve(undefined));
+    server.handleUpgrade(request, cutter, Buffer.alloc(0), (webSocket) => {
       // A client that breaks the protocol has its connection closed by the library; there is no more to do.
       webSocket.on("error", () => {});
+      webSocket.on("message", () => {
+        if (cutter.takeEnd()) unfinished.delete(webSocket);
+        else unfinished.add(webSocket);
+      });
       resolve(webSocket);
     });
   });
+}
+
+/** For a listener of `message`: whether the peer's message ends with what it is given. */
+export function endsMessage(webSocket: WebSocket): boolean {
+  return !unfinished.has(webSocket);
 }

@@ -15,6 +15,7 @@ export interface ChannelProtocol {
 /** A message that ends a channel begins with it. */
 export const END_SIGNAL = 255;
 const DIGIT_ZERO = 48;
+const LINE_ENDS = /[\r\n]/g;
 const BASE64_NAME = /(^|\.)base64\.channel\.k8s\.io$/;
 
 /** "" is what speaks who names no protocol. */
@@ -38,14 +39,36 @@ export type ChannelEvent =
   /** The peer does not keep to the protocol. */
   | { readonly isWrong: true };
 
-/** Undefined for an empty message, which means nothing. */
-export function readChannelMessage(protocol: ChannelProtocol, message: Buffer): ChannelEvent | undefined {
-  const first = message[0];
-  if (first === undefined) return undefined;
-  if (protocol.endsChannels && first === END_SIGNAL) {
-    return message.length === 2 ? { ended: message[1]! } : { isWrong: true };
+/** Reads the messages of one connection, each in any number of pieces. */
+export class ChannelReader {
+  readonly #protocol: ChannelProtocol;
+  /** The first byte of the message that is being read. */
+  #first: number | undefined;
+  /** What means nothing without the next piece, as Latin-1: three bytes at most. */
+  #held = "";
+
+  constructor(protocol: ChannelProtocol) {
+    this.#protocol = protocol;
   }
-  const rest = message.subarray(1);
-  if (!protocol.isBase64) return { channel: first, piece: rest };
-  return { channel: first - DIGIT_ZERO, piece: Buffer.from(rest.toString("latin1"), "base64") };
+
+  /** Undefined where the piece says nothing by itself. */
+  read(piece: Buffer, isLast: boolean): ChannelEvent | undefined {
+    const first = this.#first ?? piece[0];
+    if (first === undefined) return undefined;
+    const rest = this.#first === undefined ? piece.subarray(1) : piece;
+    this.#first = isLast ? undefined : first;
+    if (this.#protocol.endsChannels && first === END_SIGNAL) return this.#readEnd(rest, isLast);
+    if (!this.#protocol.isBase64) return { channel: first, piece: rest };
+    const text = this.#held + rest.toString("latin1").replace(LINE_ENDS, "");
+    const whole = isLast ? text.length : text.length - (text.length % 4);
+    this.#held = text.slice(whole);
+    return { channel: first - DIGIT_ZERO, piece: Buffer.from(text.slice(0, whole), "base64") };
+  }
+
+  #readEnd(rest: Buffer, isLast: boolean): ChannelEvent | undefined {
+    const named = (this.#held + rest.toString("latin1", 0, 2)).slice(0, 2);
+    this.#held = isLast ? "" : named;
+    if (!isLast) return undefined;
+    return named.length === 1 ? { ended: named.charCodeAt(0) } : { isWrong: true };
+  }
 }

@@ -2,17 +2,18 @@
  * A WebSocket whose messages belong to numbered channels, each a two-way Node stream. Either end of a
  * connection can be one.
  *
- * Bound: of a channel that nobody reads CHANNEL_BYTES_MAX and one message are held; then nothing is read
+ * Bound: of a channel that nobody reads CHANNEL_BYTES_MAX and one piece are held; then nothing is read
  * from the connection, all channels together, as with the reference.
  */
 import { Duplex } from "node:stream";
 import type { WebSocket } from "ws";
+import { endsMessage } from "./accept-web-socket.ts";
 import {
   type ChannelProtocol,
+  ChannelReader,
   channelMessage,
   channelProtocol,
   END_SIGNAL,
-  readChannelMessage,
 } from "./channel-protocol.ts";
 import { closeWebSocket, sendMessage } from "./message-stream.ts";
 
@@ -76,6 +77,7 @@ export class ChannelSocket {
   readonly closed: Promise<void>;
   readonly #webSocket: WebSocket;
   readonly #protocol: ChannelProtocol;
+  readonly #reader: ChannelReader;
   readonly #options: ChannelSocketOptions;
   readonly #full = new Set<Channel>();
   readonly #ended = new Set<Channel>();
@@ -86,6 +88,7 @@ export class ChannelSocket {
     this.#webSocket = webSocket;
     this.#options = options;
     this.#protocol = channelProtocol(options.protocol);
+    this.#reader = new ChannelReader(this.#protocol);
     this.channels = Array.from({ length: options.channels }, (_, number) => new Channel(this, number));
     webSocket.on("message", (message: Buffer) => this.#receive(message));
     this.closed = new Promise((resolve) => {
@@ -128,7 +131,7 @@ export class ChannelSocket {
 
   #receive(message: Buffer): void {
     this.#activeAt = Date.now();
-    const event = readChannelMessage(this.#protocol, message);
+    const event = this.#reader.read(message, endsMessage(this.#webSocket));
     if (event === undefined) return;
     const number = "channel" in event ? event.channel : "ended" in event ? event.ended : -1;
     const channel = this.channels[number];
