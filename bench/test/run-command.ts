@@ -9,6 +9,7 @@ export interface CommandEnd {
   readonly stderr: string;
 }
 
+/** Below ava's own limit, so that a run that hangs is stopped and its output shown. */
 const LIMIT_MS = 280_000;
 
 /** `file` is relative to bench/src. */

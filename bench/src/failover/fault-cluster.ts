@@ -13,6 +13,7 @@ import { pause } from "../pause.ts";
 import { getText, samplesOf } from "../scrape.ts";
 import type { Credentials } from "../target.ts";
 import { type Certificates, makeCertificates } from "../targets/certificates.ts";
+import { hasEnded } from "../targets/child.ts";
 import { isReady } from "../targets/ready.ts";
 import { canFreeze, type DataDisks, FrozenDisks, HeldSyncs } from "./disk-stall.ts";
 import type { MemberProgram } from "./member-program.ts";
@@ -258,7 +259,7 @@ export class FaultCluster {
 
   async #end(member: Member, signal: NodeJS.Signals): Promise<void> {
     const { child } = member;
-    if (!child || child.exitCode !== null || child.signalCode !== null) return;
+    if (!child || hasEnded(child)) return;
     const ended = new Promise<void>((resolve) => child.once("exit", () => resolve()));
     child.kill("SIGCONT");
     child.kill(signal);

@@ -16,6 +16,11 @@ export interface ServerChild {
 
 const STOP_MS = 15_000;
 
+/** Whether it has exited, or was ended by a signal. */
+export function hasEnded(child: ChildProcess): boolean {
+  return child.exitCode !== null || child.signalCode !== null;
+}
+
 /** Starts a program; its output is appended to the log file. */
 export function startChild(
   command: string,
@@ -31,7 +36,7 @@ export function startChild(
     child.once("error", () => resolve());
   });
   const stop = async () => {
-    if (child.exitCode !== null || child.signalCode !== null || child.pid === undefined) return;
+    if (hasEnded(child) || child.pid === undefined) return;
     child.kill("SIGTERM");
     const timer = setTimeout(() => child.kill("SIGKILL"), STOP_MS);
     await ended;
@@ -51,7 +56,7 @@ export async function untilReady(
 ): Promise<void> {
   const limit = performance.now() + limitMs;
   while (performance.now() < limit) {
-    if ((child.process.exitCode ?? child.process.signalCode) !== null || child.pid === -1) break;
+    if (hasEnded(child.process) || child.pid === -1) break;
     if (await probe().catch(() => false)) return;
     await pause(10);
   }

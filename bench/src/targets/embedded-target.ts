@@ -13,6 +13,7 @@ import { freePorts } from "@quorate/base/free-ports";
 import { runInProcess } from "../client/job-process.ts";
 import type { Target } from "../target.ts";
 import { makeCertificates } from "./certificates.ts";
+import { hasEnded } from "./child.ts";
 import type { EmbeddedMember } from "./embedded-member.ts";
 
 const MEMBER = fileURLToPath(new URL("./embedded-member.ts", import.meta.url));
@@ -34,7 +35,7 @@ function next(child: ChildProcess): Promise<EmbeddedMemberMessage> {
 }
 
 async function stopMember(child: ChildProcess): Promise<void> {
-  if (child.exitCode !== null || child.signalCode !== null) return;
+  if (hasEnded(child)) return;
   const ended = once(child, "exit");
   child.disconnect();
   const timer = setTimeout(() => child.kill("SIGKILL"), STOP_MS);
