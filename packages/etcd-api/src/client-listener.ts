@@ -206,10 +206,10 @@ function contextOf(tls: ClientTls): TlsOptions {
   return {
     cert: tls.cert,
     key: tls.key,
-    ...(tls.clientCa ? { ca: tls.clientCa } : {}),
+    ca: tls.clientCa,
     minVersion: tls.minVersion ?? "TLSv1.2",
-    ...(tls.maxVersion ? { maxVersion: tls.maxVersion } : {}),
-    ...(tls.ciphers ? { ciphers: tls.ciphers } : {}),
+    maxVersion: tls.maxVersion,
+    ciphers: tls.ciphers,
   };
 }
 

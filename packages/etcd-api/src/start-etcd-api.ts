@@ -137,7 +137,7 @@ export async function startEtcdApi(options: EtcdApiOptions): Promise<EtcdApi> {
   };
   const grpc = new GrpcServer(methods, gate, metrics, {
     ...serverOptions,
-    ...(httpUrls.length > 0 ? {} : { http: withGateway }),
+    http: httpUrls.length > 0 ? undefined : withGateway,
   });
   // HTTP/2 where no gRPC is served.
   const http2 = new GrpcServer([], gate, metrics, { ...serverOptions, http: withGateway });
@@ -154,17 +154,15 @@ export async function startEtcdApi(options: EtcdApiOptions): Promise<EtcdApi> {
     for (const listener of listeners) listener.destroy();
   };
   try {
+    const { tls, renewTls, ready, rejected } = options;
     const open = async (urls: readonly string[], targets: ConnectionTargets) => {
       // An address may be served with and without TLS.
       for (const own of Map.groupBy(urls, addressOf).values()) {
-        const renewal = options.renewTls ? { renewTls: options.renewTls } : {};
-        listeners.push(await ClientListener.open(own, options.tls, { ...targets, ...renewal }));
+        listeners.push(await ClientListener.open(own, tls, { ...targets, renewTls }));
       }
     };
-    const ready = options.ready ? { ready: options.ready } : {};
-    const told = options.rejected ? { rejected: options.rejected } : {};
-    await open(options.listenUrls, { grpc, ...(httpUrls.length > 0 ? {} : { http }), ...ready, ...told });
-    await open(httpUrls, { grpc: http2, http, ...ready, ...told });
+    await open(options.listenUrls, { grpc, http: httpUrls.length > 0 ? undefined : http, ready, rejected });
+    await open(httpUrls, { grpc: http2, http, ready, rejected });
     await open(options.listenMetricsUrls ?? [], { grpc: plainHttp2, http: plain });
   } catch (error) {
     await close(0);

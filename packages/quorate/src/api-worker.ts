@@ -87,7 +87,7 @@ async function start(settings: WorkerSettings): Promise<void> {
 
 async function stop(graceMs: number | undefined): Promise<void> {
   isStopping = true;
-  await door?.server.stop(graceMs === undefined ? {} : { graceMs });
+  await door?.server.stop({ graceMs });
   await closeStores();
   process.exit(0);
 }

@@ -46,9 +46,9 @@ export class Replica {
     this.#heartbeatMs = times.heartbeatMs;
     this.requestTimeoutMs = times.requestTimeoutMs;
     this.#parts = wireReplica(options, recovered, times, {
-      propose: (command, onlyTerm) => this.propose(command, onlyTerm === undefined ? {} : { onlyTerm }),
+      propose: (command, onlyTerm) => this.propose(command, { onlyTerm }),
       barrier: () => this.barrier(),
-      askLeader: (call, target) => this.askLeader(call, target === undefined ? {} : { target }),
+      askLeader: (call, target) => this.askLeader(call, { target }),
       persisted: (entries, messages) => this.#persisted(entries, messages),
       applyConf: (entry, state) => this.#applyConf(entry, state),
       applied: (index) => this.#applied(index),

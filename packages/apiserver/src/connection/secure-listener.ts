@@ -74,7 +74,7 @@ export class SecureListener {
     const server = createServer(
       {
         ...secureOptions(tls, rules),
-        ...(this.#named && { SNICallback: this.#choose }),
+        SNICallback: this.#named && this.#choose,
         ALPNProtocols: rules.isHttp1Only ? ["http/1.1"] : ["h2", "http/1.1"],
         requestCert: true,
         rejectUnauthorized: false,

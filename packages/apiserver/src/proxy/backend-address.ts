@@ -73,9 +73,9 @@ export class Dialler {
     return connectSecure({
       host,
       port,
-      ...(ground && { socket: ground }),
+      socket: ground,
       ...(serverName !== undefined && isIP(serverName) === 0 && { servername: serverName }),
-      ...(this.#context && { secureContext: this.#context }),
+      secureContext: this.#context,
       rejectUnauthorized: !tls.skipsVerification,
       ALPNProtocols: [...protocols],
     });

@@ -218,7 +218,7 @@ function serveArgs(
   index: number,
 ): string[] {
   const { serving, peer } = certificates.members[index]!;
-  const flags: Record<string, string> = {
+  const flags: Record<string, string | undefined> = {
     name: member.name,
     "data-dir": member.dataDirectory,
     "bind-address": member.host,
@@ -235,10 +235,8 @@ function serveArgs(
     "requestheader-uid-headers": "X-Remote-Uid",
     "requestheader-group-headers": "X-Remote-Group",
     "requestheader-extra-headers-prefix": "X-Remote-Extra-",
-    ...(certificates.kubeletClient && {
-      "kubelet-client-certificate": certificates.kubeletClient.certFile,
-      "kubelet-client-key": certificates.kubeletClient.keyFile,
-    }),
+    "kubelet-client-certificate": certificates.kubeletClient?.certFile,
+    "kubelet-client-key": certificates.kubeletClient?.keyFile,
     "service-account-key-file": certificates.serviceAccountPublicKeyFile,
     "service-account-signing-key-file": certificates.serviceAccountKeyFile,
     "listen-peer-urls": member.peerUrl,
@@ -249,5 +247,5 @@ function serveArgs(
     "peer-key-file": peer.keyFile,
     "peer-trusted-ca-file": certificates.peerAuthorityFile,
   };
-  return Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
+  return Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`));
 }

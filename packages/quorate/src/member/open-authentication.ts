@@ -22,9 +22,7 @@ export function openAuthenticationOf(
   return openAuthentication(settings, {
     ...ground,
     serverId,
-    ...(file && {
-      source: configurationSource(AUTHENTICATION_CONFIG, file.path),
-      reloads: new ConfigurationMetrics(metrics.meter, "authentication", hashText(serverId ?? "")),
-    }),
+    source: file && configurationSource(AUTHENTICATION_CONFIG, file.path),
+    reloads: file && new ConfigurationMetrics(metrics.meter, "authentication", hashText(serverId ?? "")),
   });
 }

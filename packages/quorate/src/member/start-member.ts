@@ -84,7 +84,7 @@ async function openReplica(
     listenPeerUrls: peers.listenUrls,
     peerTls: peers.tls,
     heartbeatMs: peers.heartbeatMs,
-    ...(!peers.isElectionMeasured && { electionMs: peers.electionMs }),
+    electionMs: peers.isElectionMeasured ? undefined : peers.electionMs,
     snapshotCount: options.snapshotCount,
     quotaBytes: options.quotaBytes,
     note: (line) => log.info({ part: "replica" }, line),

@@ -88,7 +88,8 @@ async function main(): Promise<void> {
   const { replica } = open;
   serveKvPort(new ReplicaKv(replica), new MessagePortCarrier(port), {
     control: async (request) => answerControl(open, request as ReplicaRequest),
-    ...(socket && { sharesBatches: true, later: pausedScheduler }),
+    sharesBatches: socket !== undefined,
+    later: socket && pausedScheduler,
   });
   keepCompiledCode();
   await giveBackMemory();

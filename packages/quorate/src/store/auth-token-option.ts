@@ -38,8 +38,8 @@ export async function readAuthToken(text: string): Promise<JwtOptions | undefine
   if (ttl !== undefined && ttlMs === undefined) throw refused(`ttl=${ttl} is no duration`);
   return {
     signMethod,
-    ...(publicFile ? { publicKey: await readKey("pub-key", publicFile) } : undefined),
-    ...(privateFile ? { privateKey: await readKey("priv-key", privateFile) } : undefined),
+    publicKey: publicFile ? await readKey("pub-key", publicFile) : undefined,
+    privateKey: privateFile ? await readKey("priv-key", privateFile) : undefined,
     ...(ttlMs === undefined ? undefined : { ttlSeconds: ttlMs / 1000 }),
   };
 }

@@ -77,6 +77,7 @@ async function tlsOf(etcd: ExternalEtcd, flags: ExternalEtcdFlags): Promise<Etcd
       : await readKeyPair({ certFile, keyFile }, [flags.certificate, flags.key]);
   return {
     ca: ca ? Buffer.from(ca) : undefined,
-    ...(pair ? { cert: Buffer.from(pair.cert), key: Buffer.from(pair.key) } : {}),
+    cert: pair && Buffer.from(pair.cert),
+    key: pair && Buffer.from(pair.key),
   };
 }

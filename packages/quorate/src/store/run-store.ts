@@ -88,7 +88,7 @@ async function start(
       advertiseClientUrls: config.advertiseClientUrls,
       peerCertificates: peerTls,
       heartbeatMs: config.heartbeatMs,
-      ...(!config.isElectionMeasured && { electionMs: config.electionMs }),
+      electionMs: config.isElectionMeasured ? undefined : config.electionMs,
       snapshotCount: config.snapshotCount,
       catchUpEntries: config.catchUpEntries,
       strictReconfigCheck: config.strictReconfigCheck,

@@ -92,8 +92,8 @@ class KvPortServer {
       const cancellable = body.flag();
       const abort = cancellable ? new AbortController() : undefined;
       const options: CallOptions = {
-        ...(timeoutMs > 0 ? { timeoutMs } : undefined),
-        ...(abort ? { signal: abort.signal } : undefined),
+        timeoutMs: timeoutMs > 0 ? timeoutMs : undefined,
+        signal: abort?.signal,
       };
       this.#calls.set(id, abort);
       this.#start(method, body, options).then(

@@ -12,6 +12,7 @@ import {
   checkServerIdentity,
   connect as connectTls,
   createServer as createTlsServer,
+  DEFAULT_CIPHERS,
   type PeerCertificate,
 } from "node:tls";
 import { CodedError } from "@quorate/base";
@@ -103,7 +104,7 @@ export function connectPeer(address: PeerAddress, tls: PeerTls | undefined, read
         ...where,
         cert,
         key,
-        ...(tls.ca ? { ca: tls.ca } : undefined),
+        ca: tls.ca,
         rejectUnauthorized: tls.selfSigned !== true,
         checkServerIdentity: (name, certificate) => checkPeer(tls, name, certificate),
         ...versionsOf(tls),
@@ -117,12 +118,8 @@ export function connectPeer(address: PeerAddress, tls: PeerTls | undefined, read
   return socket;
 }
 
-function versionsOf({ minVersion, maxVersion, ciphers }: PeerTls) {
-  return {
-    minVersion: minVersion ?? ("TLSv1.2" as const),
-    ...(maxVersion ? { maxVersion } : undefined),
-    ...(ciphers ? { ciphers } : undefined),
-  };
+function versionsOf({ minVersion = "TLSv1.2", maxVersion, ciphers = DEFAULT_CIPHERS }: PeerTls) {
+  return { minVersion, maxVersion, ciphers };
 }
 
 /** A server's certificate is good for its host, or for one of the names that are allowed instead. */
@@ -208,7 +205,7 @@ function createPeerServer(tls: PeerTls | undefined, listener: PeerListener): Ser
 }
 
 function contextOf(tls: PeerTls) {
-  return { cert: tls.cert, key: tls.key, ...(tls.ca ? { ca: tls.ca } : undefined), ...versionsOf(tls) };
+  return { cert: tls.cert, key: tls.key, ca: tls.ca, ...versionsOf(tls) };
 }
 
 /**
