@@ -18,7 +18,7 @@ import type { Kind, ResourceTable } from "@quorate/schema";
 import type { CachedObject } from "./cache/cached-object.ts";
 import type { ObjectTree } from "./cache/object-tree.ts";
 import { objectKey } from "./object-key.ts";
-import { type ListView, listPrefix, readPage } from "./read-page.ts";
+import { type ListView, listPrefix, readPage, readShownPage, type ShowObjects } from "./read-page.ts";
 import type { ResourceBase } from "./resource-base.ts";
 import type { CachedObjects, ListOptions, ListResult, ReadPoint } from "./resource-store.ts";
 import { type Selection, selectionOf } from "./selection.ts";
@@ -36,11 +36,14 @@ export class ObjectReader implements CachedObjects {
   readonly #base: ResourceBase;
   readonly #resource: ResourceTable;
   readonly #kind: Kind;
+  readonly #show: ShowObjects | undefined;
 
-  constructor(base: ResourceBase, resource: ResourceTable, kind: Kind) {
+  /** `show` is given for custom resources. */
+  constructor(base: ResourceBase, resource: ResourceTable, kind: Kind, show?: ShowObjects) {
     this.#base = base;
     this.#resource = resource;
     this.#kind = kind;
+    this.#show = show;
   }
 
   get isLoaded(): boolean {
@@ -85,7 +88,8 @@ export class ObjectReader implements CachedObjects {
     options.reached?.();
     const { cache, feed } = this.#base;
     // Safety: the live state may have gone on since the view was made; its revision goes with it.
-    return readPage(view.tree === cache.tree ? { ...view, revision: feed.revision } : view, selection);
+    const now = view.tree === cache.tree ? { ...view, revision: feed.revision } : view;
+    return selection.selectsShown ? readShownPage(now, selection, this.#show!) : readPage(now, selection);
   }
 
   /** Waits until the cache may answer; "0" takes it as it is. */

@@ -2,6 +2,7 @@
  * A page of a list out of a state. Selectors may have to look into every object of a large resource: that is
  * done in slices, on a snapshot, so that nobody waits for it.
  */
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { encodeContinue } from "@quorate/object";
 import type { CachedObject } from "./cache/cached-object.ts";
 import type { ObjectTree } from "./cache/object-tree.ts";
@@ -10,6 +11,8 @@ import type { Selection } from "./selection.ts";
 
 /** Bound: objects that a selector looks at in one turn of the event loop. */
 const SLICE_OBJECTS = 4_096;
+/** Bound: objects that are shown, perhaps by a webhook, before it is known whether the page needs them. */
+const SHOWN_OBJECTS = 500;
 
 /** A state to list, and which part of it. */
 export interface ListView {
@@ -38,11 +41,31 @@ export async function readPage(view: ListView, selection: Selection): Promise<Ca
   else if (!page.read(view.tree, view.start, SLICE_OBJECTS)) {
     // Safety: the state may be the live one, which changes between the slices.
     const tree = view.tree.snapshot();
-    do await new Promise((resolve) => setImmediate(resolve));
+    do await nextTurn();
     while (!page.read(tree, `${page.position}\0`, SLICE_OBJECTS));
     return page.result(tree, view.revision);
   }
   return page.result(view.tree, view.revision);
+}
+
+/** Gives objects as a version of a custom resource shows them, in their order. */
+export type ShowObjects = (objects: readonly CachedObject[]) => Promise<readonly CachedObject[]>;
+
+/** As `readPage`, of a selection with `selectsShown`. Rejects as `show` does. */
+export async function readShownPage(
+  view: ListView,
+  selection: Selection,
+  show: ShowObjects,
+): Promise<CachedPage> {
+  const tree = view.tree.snapshot();
+  const page = new Page(selection, view.limit);
+  for (let { start } = view; ; await nextTurn()) {
+    const slice = await readPage({ ...view, tree, start, limit: SHOWN_OBJECTS }, selection);
+    const shown = await show(slice.items);
+    const isFull = slice.items.some((object, at) => selection.selectsShown!(shown[at]!) && page.add(object));
+    if (isFull || slice.continue === undefined) return page.result(tree, view.revision);
+    start = `${slice.items.at(-1)!.key}\0`;
+  }
 }
 
 class Page {
@@ -71,6 +94,13 @@ class Page {
       return !this.#isFull && --left > 0;
     });
     return this.#isFull || left > 0;
+  }
+
+  /** Takes the next selected object; true where the page is full. */
+  add(object: CachedObject): boolean {
+    this.position = object.key;
+    this.#isFull = this.#items.push(object) === this.#limit;
+    return this.#isFull;
   }
 
   result(tree: ObjectTree, revision: number): CachedPage {

@@ -6,6 +6,9 @@ import { FieldSelector, type LabelSelector } from "@quorate/object";
 import type { Kind, ResourceTable } from "@quorate/schema";
 import type { CachedObject } from "./cache/cached-object.ts";
 
+/** Whether an object is among those asked for. */
+export type Selects = (object: CachedObject) => boolean;
+
 /** A selection of objects. */
 export interface Selection {
   /** Keys [start, end) of the cache; `end` undefined: no bound. */
@@ -16,7 +19,12 @@ export interface Selection {
   /** Where only one object can be meant. */
   readonly key?: string;
   /** Undefined: every object of the range is selected. */
-  readonly selects: ((object: CachedObject) => boolean) | undefined;
+  readonly selects: Selects | undefined;
+  /**
+   * What is asked besides of a custom resource as its version shows it: conversion and defaults give it
+   * fields that are not stored.
+   */
+  readonly selectsShown?: Selects;
   /** Whether the client gave a selector: such lists have no remainingItemCount. */
   readonly hasSelector: boolean;
 }
@@ -39,12 +47,22 @@ export function selectionOf(resource: ResourceTable, kind: Kind, options: Select
     ? options.namespace || (fieldSelector.exactValue("metadata.namespace") ?? "")
     : "";
   const name = fieldSelector.exactValue("metadata.name");
+  const selectsShown = shownPredicate(kind, fieldSelector);
+  const storedFields = selectsShown ? FieldSelector.everything : fieldSelector;
   return {
     ...keysOf(resource, namespace, name),
-    ...(namespace === "" ? {} : { namespace }),
-    selects: predicate(kind, hasLabels ? labelSelector : undefined, fieldSelector),
+    namespace: namespace || undefined,
+    selects: predicate(kind, hasLabels ? labelSelector : undefined, storedFields),
+    selectsShown,
     hasSelector: hasLabels || !fieldSelector.isEverything,
   };
+}
+
+/** `Selection.selectsShown`; undefined where the fields can be read of what is stored. */
+export function shownPredicate(kind: Kind, fields = FieldSelector.everything): Selects | undefined {
+  if (kind.versions === undefined) return undefined;
+  const isStored = fields.requirements.every(({ field }) => field.startsWith("metadata."));
+  return isStored ? undefined : predicate(kind, undefined, fields);
 }
 
 function keysOf(
@@ -65,7 +83,7 @@ function predicate(
   { fieldText }: Kind,
   labels: LabelSelector | undefined,
   fields: FieldSelector,
-): ((object: CachedObject) => boolean) | undefined {
+): Selects | undefined {
   if (fields.isEverything) return labels && labelPredicate(labels);
   return (object) =>
     fields.matches((field) => object.field(field, fieldText)) &&
@@ -76,7 +94,7 @@ function predicate(
 const JUDGED_MAX = 64;
 
 /** Many objects share their labels (`readLabels`): those are judged once. */
-function labelPredicate(selector: LabelSelector): (object: CachedObject) => boolean {
+function labelPredicate(selector: LabelSelector): Selects {
   const judged = new Map<CachedObject["labels"], boolean>();
   return ({ labels }) => {
     let isSelected = judged.get(labels);

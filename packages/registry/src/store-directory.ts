@@ -202,10 +202,12 @@ export class StoreDirectory {
   }
 
   #storeOn(base: ResourceBase, resource: ResourceTable): GenericStore {
-    const { kv, schema, clock, random, eventLeases, isStale } = this.#options;
+    const { kv, schema, clock, random, eventLeases, isStale, convert } = this.#options;
     const { cache } = base;
     const kind = schema.kindOf(resource);
-    const reader = new ObjectReader(base, resource, kind);
+    const own = kind.versions;
+    const versions = own && new ObjectVersions(resource, () => own, convert);
+    const reader = new ObjectReader(base, resource, kind, versions && ((objects) => versions.all(objects)));
     const fieldSets = new KnownFieldSets();
     const expires = resource.keyPrefix === EVENTS_PREFIX;
     const environment: WriteEnvironment = {
@@ -225,26 +227,25 @@ export class StoreDirectory {
     };
     const watcher = new ObjectWatcher(base, resource, kind);
     this.#watchers.add(watcher);
-    if (kind.versions === undefined) return new GenericStore(environment, watcher);
-    return this.#versionedStore(environment, watcher, kind, kind.versions);
+    if (versions === undefined) return new GenericStore(environment, watcher);
+    return this.#versionedStore(environment, watcher, kind, versions);
   }
 
   #versionedStore(
     environment: WriteEnvironment,
     watcher: ObjectWatcher,
     kind: Kind,
-    own: KindVersions,
+    versions: ObjectVersions,
   ): GenericStore {
     const { resource } = environment;
     const { convert, schema } = this.#options;
-    const versions = new ObjectVersions(resource, () => own, convert);
     const decode = (object: CachedObject): KubernetesObject | Promise<KubernetesObject> => {
       const shown = versions.now(object);
       return shown ? environment.decode(shown) : versions.one(object).then(environment.decode);
     };
     const { group, version, resource: name } = resource;
     let generation = schema.generation;
-    let newest = own;
+    let newest = kind.versions!;
     const now = (): KindVersions => {
       if (generation === schema.generation) return newest;
       generation = schema.generation;
@@ -260,8 +261,7 @@ export class StoreDirectory {
         hooks: definedHooks(resource, kind),
       },
       watcher,
-      versions,
-      new ObjectVersions(resource, now, convert),
+      { kind, versions, watched: new ObjectVersions(resource, now, convert) },
     );
   }
 }

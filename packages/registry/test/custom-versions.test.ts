@@ -1,8 +1,8 @@
-import type { JsonObject, KubernetesObject } from "@quorate/object";
+import { type JsonObject, type KubernetesObject, parseFieldSelector } from "@quorate/object";
 import { builtinSchema } from "@quorate/schema";
 import test, { type ExecutionContext } from "ava";
 import { resourceStoreContract } from "../src/contract/resource-store-contract.ts";
-import type { ConvertObjects } from "../src/index.ts";
+import type { ConvertObjects, ListResult } from "../src/index.ts";
 import { context, openStores } from "./support/open-stores.ts";
 import { WatchReader } from "./support/watch-reader.ts";
 
@@ -75,7 +75,8 @@ test("an object is shown in each version with its fields and defaults, and store
   );
 });
 
-test("a webhook converts what is stored in another version, in one question for a list", async (t) => {
+/** `a` of the stored v1 is `b` in v2. `asked` has the number of objects of each question. */
+async function openConverted(t: ExecutionContext) {
   const asked: number[] = [];
   const convert: ConvertObjects = async ({ objects, apiVersion }) => {
     asked.push(objects.length);
@@ -91,6 +92,11 @@ test("a webhook converts what is stored in another version, in one question for 
     }),
     convert,
   );
+  return { dials, asked };
+}
+
+test("a webhook converts what is stored in another version, in one question for a list", async (t) => {
+  const { dials, asked } = await openConverted(t);
   const reader = new WatchReader(await dials("v2").watch({ namespace: "", allowBookmarks: false }));
   for (const name of ["one", "two", "three"]) {
     await dials("v1").create(dial("v1", name, { a: name }), context("ns"));
@@ -108,6 +114,50 @@ test("a webhook converts what is stored in another version, in one question for 
   t.is((await reader.until(4)).length, 4);
 });
 
+const selecting = (fields: string) => ({ namespace: "ns", fieldSelector: parseFieldSelector(fields) });
+const namesOf = ({ items }: ListResult) => items.map(({ name }) => name);
+
+test("lists and deletions select by the fields that a webhook gives, and pages are full", async (t) => {
+  const { dials, asked } = await openConverted(t);
+  const create = (i: number) =>
+    dials("v1").create(dial("v1", `d${1000 + i}`, { a: `${i % 499}` }), context("ns"));
+  await Promise.all(Array.from({ length: 1_100 }, (_, i) => create(i)));
+  const first = await dials("v2").list({ ...selecting("spec.b=1"), limit: 2 });
+  t.deepEqual(namesOf(first), ["d1001", "d1500"]);
+  t.deepEqual(asked, [500, 500]);
+  const rest = await dials("v2").list({ ...selecting("spec.b=1"), limit: 2, continue: first.continue });
+  t.deepEqual([namesOf(rest), rest.continue], [["d1999"], undefined]);
+  await dials("v2").deleteCollection(selecting("spec.b!=0,metadata.name!=d1007"), {}, context("ns"));
+  t.deepEqual(namesOf(await dials("v1").list({ namespace: "" })), ["d1000", "d1007", "d1499", "d1998"]);
+});
+
+test("a watch sees objects enter and leave a selection of fields that a webhook gives", async (t) => {
+  const { dials } = await openConverted(t);
+  const put = async (name: string, a: string, labels = {}) => {
+    const change = (old?: KubernetesObject) => ({
+      ...old!,
+      metadata: { ...old!.metadata, labels },
+      spec: { a },
+    });
+    return (await dials("v1").update("ns", name, change, context("ns"))).object.revision;
+  };
+  const { revision } = await dials("v1").create(dial("v1", "x", { a: "in" }), context("ns"));
+  await dials("v1").create(dial("v1", "y", { a: "out" }), context("ns"));
+  const reader = new WatchReader(
+    await dials("v2").watch({ ...selecting("spec.b=in"), allowBookmarks: false }),
+  );
+  await put("y", "still out");
+  const expected = [
+    `ADDED x@${revision}`,
+    `DELETED x@${await put("x", "out")}`,
+    `ADDED y@${await put("y", "in")}`,
+  ];
+  await dials("v1").delete("ns", "x", {}, context("ns"));
+  const last = await put("y", "in", { changed: "yes" });
+  await dials("v1").delete("ns", "y", {}, context("ns"));
+  t.deepEqual(await reader.until(5), [...expected, `MODIFIED y@${last}`, `DELETED y@${last + 1}`]);
+});
+
 test("a definition that changes shows old objects as it says now, and its watches go on", async (t) => {
   const { dials, change, stores } = await open(
     t,
@@ -119,6 +169,7 @@ test("a definition that changes shows old objects as it says now, and its watche
   await change(definition([version("v1", { a: text(), c: text({ default: "3" }) }, true)]));
   await stores.latest();
   t.deepEqual((await dials("v1").get("ns", "old")).decode().spec, { a: "1", c: "3" });
+  t.deepEqual(namesOf(await dials("v1").list(selecting("spec.c=3,spec.b="))), ["old"]);
   await dials("v1").create(dial("v1", "new", {}), context("ns"));
   t.regex((await reader.until(2)).at(-1)!, /^ADDED new@/);
 });

@@ -10,11 +10,14 @@ export class TypedEvent implements WatchEvent {
   readonly type: WatchEventType;
   readonly revision: number;
   readonly object: StoredObject;
+  /** Of a MODIFIED one: the change, to which a further selector may give another type. */
+  readonly change: CacheEvent | undefined;
   #frames: Map<string, Buffer> | undefined;
   /** The same event with the object as versions of a custom resource show it. */
   #views: Map<StoredObject, TypedEvent> | undefined;
 
-  constructor(type: WatchEventType, revision: number, object: StoredObject) {
+  constructor(type: WatchEventType, revision: number, object: StoredObject, change?: CacheEvent) {
+    this.change = change;
     this.type = type;
     this.revision = revision;
     this.object = object;
@@ -75,7 +78,7 @@ export class CacheEvent {
   seenBy(wasSelected: boolean, isSelected: boolean): TypedEvent | undefined {
     const { revision } = this;
     if (isSelected && wasSelected) {
-      this.#modified ??= new TypedEvent("MODIFIED", revision, this.object!);
+      this.#modified ??= new TypedEvent("MODIFIED", revision, this.object!, this);
       return this.#modified;
     }
     if (isSelected) {

@@ -1,6 +1,7 @@
 /**
  * The store of one version of a custom resource: the generic verbs, on objects as this version shows them.
  */
+import type { Kind } from "@quorate/schema";
 import type { CachedObject } from "../cache/cached-object.ts";
 import { GenericStore } from "../generic-store.ts";
 import type { ObjectWatcher } from "../object-watcher.ts";
@@ -17,24 +18,29 @@ import type {
   WatchOptions,
   WriteContext,
 } from "../resource-store.ts";
+import { shownPredicate } from "../selection.ts";
 import type { ChangeObject } from "../verbs/update-object.ts";
 import type { WriteEnvironment } from "../verbs/write-environment.ts";
 import type { ObjectVersions } from "./object-versions.ts";
 import { VersionedWatch } from "./versioned-watch.ts";
 
+/** The version that a store serves. */
+interface Version {
+  readonly kind: Kind;
+  readonly versions: ObjectVersions;
+  /** As `versions`, following the definition; watches outlive its changes. */
+  readonly watched: ObjectVersions;
+}
+
 /** The verbs of one resource in one version. */
 export class VersionedStore extends GenericStore {
+  readonly #kind: Kind;
   readonly #versions: ObjectVersions;
   readonly #watched: ObjectVersions;
 
-  /** `watched`: as `versions`, following the definition; watches outlive its changes. */
-  constructor(
-    environment: WriteEnvironment,
-    watcher: ObjectWatcher,
-    versions: ObjectVersions,
-    watched: ObjectVersions,
-  ) {
+  constructor(environment: WriteEnvironment, watcher: ObjectWatcher, { kind, versions, watched }: Version) {
     super(environment, watcher);
+    this.#kind = kind;
     this.#versions = versions;
     this.#watched = watched;
   }
@@ -48,7 +54,8 @@ export class VersionedStore extends GenericStore {
   }
 
   override async watch(options: WatchOptions): Promise<ObjectWatch> {
-    return new VersionedWatch(await super.watch(options), this.#watched);
+    const selects = shownPredicate(this.#kind, options.fieldSelector);
+    return new VersionedWatch(await super.watch(options), this.#watched, selects);
   }
 
   override async create(

@@ -3,23 +3,27 @@
  * has to be asked, the watch has nothing for its reader until the answer is there, and holds one batch.
  */
 import { messageOf } from "@quorate/base";
-import { internalError, type KubernetesObject, StatusError } from "@quorate/object";
+import { internalError, type KubernetesObject, objectJson, StatusError } from "@quorate/object";
 import { TypedEvent } from "../cache/cache-event.ts";
-import type { CachedObject } from "../cache/cached-object.ts";
+import { CachedObject } from "../cache/cached-object.ts";
 import { plainObject } from "../cache/plain-object.ts";
 import type { ObjectWatch, WatchEvent } from "../resource-store.ts";
+import type { Selects } from "../selection.ts";
 import type { ObjectVersions } from "./object-versions.ts";
 
 /** Owns the watch below it: closed with it. */
 export class VersionedWatch implements ObjectWatch {
   readonly #watch: ObjectWatch;
   readonly #versions: ObjectVersions;
+  readonly #selects: Selects | undefined;
   /** Taken from the watch below, and not handed out because one of them waits. */
   #held: WatchEvent[] = [];
   #isAsking = false;
   #ready: (() => void) | undefined;
 
-  constructor(watch: ObjectWatch, versions: ObjectVersions) {
+  /** `selects` is asked of objects as they are shown. */
+  constructor(watch: ObjectWatch, versions: ObjectVersions, selects?: Selects) {
+    this.#selects = selects;
     this.#watch = watch;
     this.#versions = versions;
   }
@@ -32,16 +36,15 @@ export class VersionedWatch implements ObjectWatch {
     if (this.#isAsking) return 0;
     const events = this.#held;
     if (events.length === 0) this.#watch.next(events, max);
-    let count = 0;
-    for (const event of events) {
-      const shown = this.#shown(event);
-      if (shown === undefined) break;
-      into.push(shown);
-      count++;
+    const before = into.length;
+    let passed = 0;
+    while (passed < events.length && this.#pass(events[passed] as TypedEvent, into)) passed++;
+    if (passed === events.length) events.length = 0;
+    else {
+      this.#held = events.slice(passed);
+      void this.#ask();
     }
-    this.#held = events.slice(count);
-    if (this.#held.length > 0) void this.#ask();
-    return count;
+    return into.length - before;
   }
 
   onReady(callback: () => void): void {
@@ -60,22 +63,32 @@ export class VersionedWatch implements ObjectWatch {
     this.#watch.close();
   }
 
-  #shown(event: WatchEvent): WatchEvent | undefined {
-    if (event.type === "BOOKMARK" || event.type === "ERROR") return event;
-    const object = event.object as CachedObject;
-    const shown = this.#versions.now(object);
-    if (shown === undefined || shown === object) return shown && event;
-    return (event as TypedEvent).showing(shown);
+  /** Adds what an event is to this watcher, if anything; false where a webhook has to be asked first. */
+  #pass(event: TypedEvent, into: WatchEvent[]): boolean {
+    if (!isChange(event)) {
+      into.push(event);
+      return true;
+    }
+    const { object, change, revision } = event;
+    const selects = this.#selects;
+    const shown = this.#versions.now(object as CachedObject);
+    const previous = selects && change ? this.#versions.now(change.previous!) : shown;
+    if (shown === undefined || previous === undefined) return false;
+    const wasSelected = selects?.(previous) ?? true;
+    if (selects?.(shown) ?? true) {
+      const seen = wasSelected ? event : change!.seenBy(false, true)!;
+      into.push(shown === object ? seen : seen.showing(shown));
+    } else if (wasSelected) into.push(leavingEvent(previous, revision));
+    return true;
   }
 
   async #ask(): Promise<void> {
     this.#isAsking = true;
     try {
-      await this.#versions.all(
-        this.#held
-          .filter(({ type }) => type !== "BOOKMARK" && type !== "ERROR")
-          .map(({ object }) => object as CachedObject),
-      );
+      const objects = (this.#held as TypedEvent[])
+        .filter(isChange)
+        .flatMap(({ object, change }) => (this.#selects && change ? [object, change.previous] : object));
+      await this.#versions.all([...new Set(objects)] as CachedObject[]);
     } catch (error) {
       const { status } = error instanceof StatusError ? error : internalError(messageOf(error));
       this.#held = [new TypedEvent("ERROR", 0, plainObject(status as unknown as KubernetesObject))];
@@ -85,4 +98,17 @@ export class VersionedWatch implements ObjectWatch {
     this.#ready = undefined;
     ready?.();
   }
+}
+
+function isChange({ type }: WatchEvent): boolean {
+  return type !== "BOOKMARK" && type !== "ERROR";
+}
+
+/** Of an object that is selected no more: its last selected state, at the revision that ended it. */
+function leavingEvent(shown: CachedObject, revision: number): TypedEvent {
+  // A webhook gives the fields in an order of its own, so the version has no known place in the bytes.
+  const object = shown.decode();
+  object.metadata.resourceVersion = String(revision);
+  const json = Buffer.from(objectJson(object));
+  return new TypedEvent("DELETED", revision, new CachedObject(shown.namespace, shown.name, revision, json));
 }
