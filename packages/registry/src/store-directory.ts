@@ -168,7 +168,8 @@ export class StoreDirectory {
 
   /** Watchers of versions that were replaced are kept while anybody watches. */
   #forgetIdleWatchers(): void {
-    const current = new Set([...this.stores()].map(({ store }) => store.watcher));
+    const resources = this.#options.schema.knownResources();
+    const current = new Set(Array.from(resources, (resource) => this.#stores.get(resource)?.watcher));
     for (const watcher of this.#watchers) {
       if (watcher.size === 0 && !current.has(watcher)) this.#watchers.delete(watcher);
     }

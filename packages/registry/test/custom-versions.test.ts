@@ -27,21 +27,24 @@ async function open(t: ExecutionContext, given: KubernetesObject, convert?: Conv
   const schema = builtinSchema();
   const { stores } = await openStores(t, { schema, ...(convert && { convert }) });
   const definitions = stores.store("apiextensions.k8s.io", "customresourcedefinitions");
-  await definitions.create(given, context(""));
-  await definitions.update(
-    "",
-    "dials.example.com",
-    (current) => {
-      const conditions = [
-        { type: "Established", status: "True" },
-        { type: "NamesAccepted", status: "True" },
-      ];
-      current!.status = { acceptedNames: NAMES, conditions, storedVersions: ["v1"] };
-      return current!;
-    },
-    context("", "status"),
-  );
-  await stores.latest();
+  const define = async (object: KubernetesObject) => {
+    const { name } = await definitions.create(object, context(""));
+    await definitions.update(
+      "",
+      name,
+      (current) => {
+        const conditions = [
+          { type: "Established", status: "True" },
+          { type: "NamesAccepted", status: "True" },
+        ];
+        current!.status = { acceptedNames: NAMES, conditions, storedVersions: ["v1"] };
+        return current!;
+      },
+      context("", "status"),
+    );
+    await stores.latest();
+  };
+  await define(given);
   const dials = (name: string) => stores.storeOf(schema.findResource("example.com", name, "dials")!);
   const change = (next: KubernetesObject) =>
     definitions.update(
@@ -50,7 +53,7 @@ async function open(t: ExecutionContext, given: KubernetesObject, convert?: Conv
       (current) => ({ ...current!, spec: next.spec! }),
       context(""),
     );
-  return { stores, dials, change };
+  return { stores, dials, change, define, definitions };
 }
 
 const dial = (apiVersion: string, name: string, spec: JsonObject): KubernetesObject => ({
@@ -172,6 +175,24 @@ test("a definition that changes shows old objects as it says now, and its watche
   t.deepEqual(namesOf(await dials("v1").list(selecting("spec.c=3,spec.b="))), ["old"]);
   await dials("v1").create(dial("v1", "new", {}), context("ns"));
   t.regex((await reader.until(2)).at(-1)!, /^ADDED new@/);
+});
+
+test("a watch ends with its definition, also of a version that was idle while others changed", async (t) => {
+  const given = definition([version("v1", {}, true), version("v2", {})]);
+  const { dials, stores, define, definitions } = await open(t, given);
+  await dials("v2").list({ namespace: "" });
+  const metadata = { name: "dials.example.org" };
+  await define({
+    ...definition([version("v1", {}, true)]),
+    metadata,
+    spec: { ...given.spec, group: "example.org" },
+  });
+  const reader = new WatchReader(await dials("v2").watch({ namespace: "", allowBookmarks: false }));
+  await definitions.delete("", "dials.example.com", {}, context(""));
+  const free = (old?: KubernetesObject) => ({ ...old!, metadata: { ...old!.metadata, finalizers: [] } });
+  await definitions.update("", "dials.example.com", free, context(""));
+  await stores.latest();
+  t.regex((await reader.until(1))[0]!, /^ERROR/);
 });
 
 resourceStoreContract<ExecutionContext>({
