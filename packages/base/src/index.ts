@@ -4,6 +4,7 @@ export * from "./clock.ts";
 export * from "./coded-error.ts";
 export * from "./crc32c.ts";
 export * from "./distribution.ts";
+export * from "./etcd-defaults.ts";
 export * from "./key-search.ts";
 export * from "./log.ts";
 export * from "./passing-map.ts";

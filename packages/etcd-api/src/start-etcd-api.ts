@@ -5,6 +5,7 @@
 
 import type { Server as HttpServer } from "node:http";
 import type { Socket } from "node:net";
+import { ETCD_DEFAULTS } from "@quorate/base";
 import { isEnding, letArrive, nodeHttp, refuseClient } from "@quorate/http2";
 import { AccessCheck } from "./auth/access-check.ts";
 import { AuthService, TOKEN_SECRET } from "./auth/auth-service.ts";
@@ -81,25 +82,21 @@ export interface EtcdApi {
   close(graceMs?: number): Promise<void>;
 }
 
-const MAX_REQUEST_BYTES = 1_572_864;
-const ELECTION_TIMEOUT_MS = 1_000;
 const GRACE_MS = 500;
-const KEEP_ALIVE_INTERVAL_MS = 2 * 3_600_000;
-const KEEP_ALIVE_TIMEOUT_MS = 20_000;
 /** What fragments of a watch are cut to. */
 const FRAGMENT_OVERHEAD = 512 * 1024;
 
 /** Serves etcd's API for one member. Rejects, with nothing left open, where an address can't be taken. */
 export async function startEtcdApi(options: EtcdApiOptions): Promise<EtcdApi> {
   const { backend } = options;
-  const maxRequestBytes = options.maxRequestBytes ?? MAX_REQUEST_BYTES;
+  const maxRequestBytes = options.maxRequestBytes ?? ETCD_DEFAULTS.requestBytesMax;
   const tokens = new TokenKeeper(
     options.tokens ?? {},
     () => backend.store().meta.get(TOKEN_SECRET),
     Date.now,
   );
   const access = new AccessCheck(backend, tokens, options.certificateNamesAreUsers === true);
-  const gate = new CallGate(backend, 3 * (options.electionTimeoutMs ?? ELECTION_TIMEOUT_MS));
+  const gate = new CallGate(backend, 3 * (options.electionTimeoutMs ?? ETCD_DEFAULTS.electionMs));
   const times = new ServiceTimes();
   const watches = new WatchService(backend, access, {
     fragmentBytes: maxRequestBytes + FRAGMENT_OVERHEAD,
@@ -132,8 +129,8 @@ export async function startEtcdApi(options: EtcdApiOptions): Promise<EtcdApi> {
     maxRequestBytes,
     slowCalls: options.slowCalls,
     maxConcurrentStreams: options.maxConcurrentStreams ?? 2 ** 31 - 1,
-    keepAliveIntervalMs: options.keepAliveIntervalMs ?? KEEP_ALIVE_INTERVAL_MS,
-    keepAliveTimeoutMs: options.keepAliveTimeoutMs ?? KEEP_ALIVE_TIMEOUT_MS,
+    keepAliveIntervalMs: options.keepAliveIntervalMs ?? ETCD_DEFAULTS.keepAliveIntervalMs,
+    keepAliveTimeoutMs: options.keepAliveTimeoutMs ?? ETCD_DEFAULTS.keepAliveTimeoutMs,
   };
   const grpc = new GrpcServer(methods, gate, metrics, {
     ...serverOptions,

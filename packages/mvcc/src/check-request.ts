@@ -2,12 +2,16 @@
  * The checks that etcd makes before a request is proposed: what can be seen without the state. Throws Kv
  * errors.
  */
+import { ETCD_DEFAULTS } from "@quorate/base";
 import { textOf } from "./byte-text.ts";
 import type { DeleteRangeRequest, PutRequest, RangeRequest, RequestOp, TxnRequest } from "./kv.ts";
 import { kvError } from "./kv-error.ts";
 
 /** etcd's --max-txn-ops and --max-request-bytes. */
-export const DEFAULT_LIMITS = { txnOpsMax: 128, requestBytesMax: 1_572_864 } as const;
+export const DEFAULT_LIMITS = {
+  txnOpsMax: ETCD_DEFAULTS.txnOpsMax,
+  requestBytesMax: ETCD_DEFAULTS.requestBytesMax,
+} as const;
 
 export interface RequestLimits {
   readonly txnOpsMax: number;

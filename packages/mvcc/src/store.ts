@@ -6,7 +6,7 @@
  *
  * etcd server/storage/mvcc and server/etcdserver/apply for the semantics.
  */
-import { CodedError } from "@quorate/base";
+import { CodedError, ETCD_DEFAULTS } from "@quorate/base";
 import { isAuthErrorCode } from "./auth-request.ts";
 import { AuthStore } from "./auth-store.ts";
 import type { Command, CommandResponse, PlainCommand } from "./command.ts";
@@ -69,7 +69,6 @@ export interface StoreBatch {
   readonly appliedTerm: number;
 }
 
-const DEFAULT_QUOTA_BYTES = 2 * 2 ** 30;
 /** The share of the quota below which its alarm ends. */
 const QUOTA_RELIEF = 0.95;
 const LEASE_TTL_SECONDS_MAX = 9_000_000_000;
@@ -465,7 +464,7 @@ export class Store {
   }
 
   #isAbove(share: number): boolean {
-    const quotaBytes = this.#options.quotaBytes || DEFAULT_QUOTA_BYTES;
+    const quotaBytes = this.#options.quotaBytes || ETCD_DEFAULTS.quotaBytes;
     return quotaBytes > 0 && this.#valueBytes > quotaBytes * share;
   }
 

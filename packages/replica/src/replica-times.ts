@@ -1,8 +1,7 @@
 /** The times of a replica, from what it was started with; defaults are etcd's. */
+import { ETCD_DEFAULTS } from "@quorate/base";
 import type { ReplicaOptions } from "./replica-options.ts";
 
-const HEARTBEAT_MS = 100;
-const ELECTION_MS = 1000;
 /** A heartbeat, the 200 ms after which TCP sends a lost one again, and time to spare. */
 const ELECTION_MS_MIN = 350;
 const REQUEST_MS = 5000;
@@ -24,8 +23,8 @@ export interface ReplicaTimes {
 export function timesOf(
   options: Pick<ReplicaOptions, "heartbeatMs" | "electionMs" | "requestTimeoutMs">,
 ): ReplicaTimes {
-  const { heartbeatMs = HEARTBEAT_MS, electionMs = ELECTION_MS } = options;
-  const adaptedMsMin = ELECTION_MS_MIN * Math.max(1, heartbeatMs / HEARTBEAT_MS);
+  const { heartbeatMs = ETCD_DEFAULTS.heartbeatMs, electionMs = ETCD_DEFAULTS.electionMs } = options;
+  const adaptedMsMin = ELECTION_MS_MIN * Math.max(1, heartbeatMs / ETCD_DEFAULTS.heartbeatMs);
   const electionMsMin = options.electionMs ?? Math.min(electionMs, adaptedMsMin);
   const electionTicks = Math.max(2, Math.round(electionMs / heartbeatMs));
   const requestTimeoutMs = options.requestTimeoutMs ?? REQUEST_MS + 2 * electionMs;

@@ -33,8 +33,10 @@ const FORM: ConfigurationForm = {
 };
 
 const NS_PER_MS = 1e6;
-const ALLOWED_TTL_MS = 300_000;
-const REFUSED_TTL_MS = 30_000;
+/** How long a webhook's consent is kept by default. */
+export const ALLOWED_TTL_MS = 300_000;
+/** The same of its refusal. */
+export const REFUSED_TTL_MS = 30_000;
 
 /**
  * `required`: types that have to stay in the file, since they were there at the start; no others that follow

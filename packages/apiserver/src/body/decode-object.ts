@@ -230,13 +230,9 @@ function wrongKind(api: Api, givenKind: string, givenVersion: string, kind: Grou
       `the API version in the data (${givenVersion}) does not match the expected API version (${expected})`,
     );
   }
-  const from = `${goPackage(given.group, given.version)}.${givenKind}`;
+  const from = `${given.version}.${givenKind}`;
   const to = `${kind.group === "" ? "core" : kind.group.split(".")[0]}.${kind.kind}`;
   return unhandled(names, kind, `converting (${from}) to (${to}): unknown conversion`);
-}
-
-function goPackage(_group: string, version: string): string {
-  return version;
 }
 
 function unhandled(

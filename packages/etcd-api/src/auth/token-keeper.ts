@@ -6,7 +6,9 @@
  * Simple tokens last as long as they are used: a member remembers when it saw one last, as in etcd. Other
  * members, and this one after a restart, take it until 300 s after it was given.
  */
+
 import { createHmac, timingSafeEqual } from "node:crypto";
+import { ETCD_DEFAULTS } from "@quorate/base";
 import type { AuthStore, Caller } from "@quorate/mvcc";
 import type { JwtSigner } from "./jwt-signer.ts";
 
@@ -18,8 +20,6 @@ export interface TokenOptions {
   readonly ttlSeconds?: number;
 }
 
-/** etcd's --auth-token-ttl. */
-const TTL_SECONDS = 300;
 /** Bound: tokens whose use is remembered. */
 const USED_MAX = 100_000;
 
@@ -51,7 +51,7 @@ export class TokenKeeper {
     const secret = this.#secret();
     const since = auth.findUser(user)?.tokensSince;
     if (!secret || since === undefined) return undefined;
-    const expires = Math.floor(nowSeconds) + (this.#options.ttlSeconds ?? TTL_SECONDS);
+    const expires = Math.floor(nowSeconds) + (this.#options.ttlSeconds ?? ETCD_DEFAULTS.tokenTtlSeconds);
     const claims: Claims = { user, since, expires };
     const body = Buffer.from(JSON.stringify(claims)).toString("base64url");
     return `${body}.${signature(secret, body).toString("base64url")}`;
@@ -74,7 +74,7 @@ export class TokenKeeper {
   #noteUse(token: string, nowSeconds: number): void {
     const used = this.#used;
     used.delete(token);
-    used.set(token, nowSeconds + (this.#options.ttlSeconds ?? TTL_SECONDS));
+    used.set(token, nowSeconds + (this.#options.ttlSeconds ?? ETCD_DEFAULTS.tokenTtlSeconds));
     const [oldest] = used;
     if (oldest !== undefined && (oldest[1] < nowSeconds || used.size > USED_MAX)) used.delete(oldest[0]);
   }

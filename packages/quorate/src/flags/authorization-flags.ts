@@ -61,8 +61,6 @@ export const AUTHORIZATION_FLAGS: readonly FlagRow[] = [
   ],
 ];
 
-const ALLOWED_TTL_MS = 300_000;
-const REFUSED_TTL_MS = 30_000;
 const WEBHOOK_TIMEOUT_MS = 30_000;
 /** Of the webhook that flags name, in metrics and messages. */
 const WEBHOOK_NAME = "default";
@@ -109,6 +107,7 @@ async function webhookOf(flags: AuthorizationFlags): Promise<WebhookAuthorizerSe
   if (file === undefined) {
     refuse(`authorization-mode Webhook's authorization config file not passed: give ${WEBHOOK_FILE}`);
   }
+  const { ALLOWED_TTL_MS, REFUSED_TTL_MS } = await import("@quorate/access");
   return {
     type: "Webhook",
     name: WEBHOOK_NAME,

@@ -8,7 +8,7 @@ import { access } from "node:fs/promises";
 import { isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
 import { join, resolve } from "node:path";
-import { CodedError } from "@quorate/base";
+import { CodedError, ETCD_DEFAULTS } from "@quorate/base";
 import { selectControllers } from "@quorate/controllers/controller-selection";
 import { type ClusterCertificates, ensureClusterCertificates } from "../certificates/cluster-certificates.ts";
 import { writeKubeconfig } from "../certificates/kubeconfig.ts";
@@ -27,9 +27,6 @@ import { MEMBER_NAME } from "./member-name.ts";
 import { proxyClientOf } from "./proxy-flags.ts";
 import type { ServeFlags } from "./serve-flags.ts";
 import { namedServingOf } from "./serving-flags.ts";
-
-/** The longest that a measured election timeout gets. */
-const ELECTION_MS = 1000;
 
 function refuse(message: string): never {
   throw new CodedError("BAD_FLAGS", message);
@@ -60,7 +57,7 @@ function checkFlags(flags: ServeFlags): void {
     refuse(`--service-account-signing-endpoint has keys of its own: leave it out, or ${file}`);
   }
   checkExternal(flags);
-  const { electionTimeout = ELECTION_MS } = flags;
+  const { electionTimeout = ETCD_DEFAULTS.electionMs } = flags;
   if (electionTimeout < 5 * flags.heartbeatInterval) {
     refuse(
       `--election-timeout ${electionTimeout} must be at least five times ` +
@@ -291,7 +288,7 @@ export async function completeFlags(given: ServeFlags): Promise<MemberOptions> {
       advertiseUrls,
       tls: isSecurePeer ? peerTls : undefined,
       heartbeatMs: flags.heartbeatInterval,
-      electionMs: flags.electionTimeout ?? ELECTION_MS,
+      electionMs: flags.electionTimeout ?? ETCD_DEFAULTS.electionMs,
       isElectionMeasured: flags.electionTimeout === undefined,
     },
     etcdClients: etcdClientsOf(flags, peerTls),

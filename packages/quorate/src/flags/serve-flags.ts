@@ -3,7 +3,9 @@
  * store, with their meanings and defaults. A flag is listed only once what it controls exists; any other is
  * refused.
  */
+
 import { DEFAULT_LIMITS } from "@quorate/apiserver/limits";
+import { ETCD_DEFAULTS } from "@quorate/base";
 import { CONTROLLER_NAMES } from "@quorate/controllers/controller-selection";
 import { formatDuration } from "@quorate/object";
 import { STORE_DEFAULTS } from "@quorate/registry/store-defaults";
@@ -238,7 +240,12 @@ const MEMBER_FLAGS: readonly FlagRow[] = [
   ["--key-file <file>", "its private key"],
   ["--trusted-ca-file <file>", "authority of their certificates (default: that of the members)"],
   ["--client-cert-auth [boolean]", "whether they need one; they can read every secret", boolean, true],
-  ["--heartbeat-interval <ms>", "between two heartbeats of the leader", integer(10, 60_000), 100],
+  [
+    "--heartbeat-interval <ms>",
+    "between two heartbeats of the leader",
+    integer(10, 60_000),
+    ETCD_DEFAULTS.heartbeatMs,
+  ],
   [
     "--election-timeout <ms>",
     "silence of the leader that starts an election (default: measured, 350 to 1000)",

@@ -1,12 +1,10 @@
 /** The EtcdBackend of a replica in the same thread: what the etcd surface asks, answered without a hop. */
+import { ETCD_DEFAULTS } from "@quorate/base";
 import type { EtcdBackend } from "@quorate/etcd-api";
 import type { RequestLimits } from "@quorate/mvcc";
 import { ClusterMembership, type Replica, ReplicaKv } from "@quorate/replica";
 import { etcdSnapshot } from "../backup/etcd-snapshot.ts";
 import { logMetrics } from "../member/store-metrics.ts";
-
-/** etcd's default where no quota is set. */
-const QUOTA_BYTES = 2 * 2 ** 30;
 
 /** What the cluster is asked to keep to. */
 export interface BackendLimits extends RequestLimits {
@@ -29,7 +27,7 @@ export function replicaBackend(replica: Replica, limits: BackendLimits): EtcdBac
     metrics: () => logMetrics(replica.status()),
     dbSize: async () => ({
       bytes: await replica.state.disk.sizeBytes(),
-      quotaBytes: replica.options.quotaBytes || QUOTA_BYTES,
+      quotaBytes: replica.options.quotaBytes || ETCD_DEFAULTS.quotaBytes,
     }),
   };
 }

@@ -3,6 +3,7 @@
  * (bbolt's freelist, the v2 store) are taken and have no effect, so that scripts which set them go on
  * working; `EFFECTLESS` says which, and the member logs a line for each that was given.
  */
+import { ETCD_DEFAULTS } from "@quorate/base";
 import type { FlagKind, FlagSpec } from "./go-flags.ts";
 
 type Row = readonly [kind: FlagKind, initial: string, description: string, choices?: readonly string[]];
@@ -14,10 +15,14 @@ const MEMBER: Readonly<Record<string, Row>> = {
   "config-file": ["text", "", "YAML file with these settings; flags and environment are passed over then"],
   "snapshot-count": ["uint", "10000", "applied entries between two trims of the log"],
   "snapshot-catchup-entries": ["uint", "5000", "entries kept behind a trim for members that are slow"],
-  "heartbeat-interval": ["uint", "100", "milliseconds between two heartbeats of the leader"],
+  "heartbeat-interval": [
+    "uint",
+    `${ETCD_DEFAULTS.heartbeatMs}`,
+    "milliseconds between two heartbeats of the leader",
+  ],
   "election-timeout": [
     "uint",
-    "1000",
+    `${ETCD_DEFAULTS.electionMs}`,
     "milliseconds of silence that start an election; unless set, measured from 350 up to this",
   ],
   "initial-election-tick-advance": ["bool", "true", "elect sooner at start"],
@@ -35,9 +40,13 @@ const MEMBER: Readonly<Record<string, Row>> = {
   "backend-bbolt-freelist-type": ["text", "map", "array or map"],
   "backend-batch-interval": ["duration", "0s", "longest time between two writes of the state"],
   "backend-batch-limit": ["int", "0", "most operations between two writes of the state"],
-  "max-txn-ops": ["uint", "128", "most operations of a transaction"],
-  "max-request-bytes": ["uint", "1572864", "largest request"],
-  "max-concurrent-streams": ["uint", "4294967295", "most calls at a time on one connection"],
+  "max-txn-ops": ["uint", `${ETCD_DEFAULTS.txnOpsMax}`, "most operations of a transaction"],
+  "max-request-bytes": ["uint", `${ETCD_DEFAULTS.requestBytesMax}`, "largest request"],
+  "max-concurrent-streams": [
+    "uint",
+    `${ETCD_DEFAULTS.concurrentStreamsMax}`,
+    "most calls at a time on one connection",
+  ],
   "grpc-keepalive-min-time": ["duration", "5s", "shortest time between two pings of a client"],
   "grpc-keepalive-interval": ["duration", "2h0m0s", "time between two pings of the server (0: none)"],
   "grpc-keepalive-timeout": ["duration", "20s", "how long the answer to a ping may take"],
@@ -89,7 +98,7 @@ const CLUSTERING: Readonly<Record<string, Row>> = {
     "phase of the v2 store's end",
     ["write-only", "write-only-skip-check", "write-only-drop-data", "gone"],
   ],
-  "max-learners": ["int", "1", "most learners at a time"],
+  "max-learners": ["int", `${ETCD_DEFAULTS.learnersMax}`, "most learners at a time"],
 };
 
 const SECURITY: Readonly<Record<string, Row>> = {
@@ -128,8 +137,8 @@ const SECURITY: Readonly<Record<string, Row>> = {
   "tls-min-version": ["text", "TLS1.2", "TLS1.2 or TLS1.3"],
   "tls-max-version": ["text", "", "TLS1.2 or TLS1.3"],
   "auth-token": ["text", "simple", "simple, or jwt,sign-method=...,pub-key=...,priv-key=...,ttl=..."],
-  "bcrypt-cost": ["uint", "10", "cost of password hashes"],
-  "auth-token-ttl": ["uint", "300", "seconds that a token holds"],
+  "bcrypt-cost": ["uint", `${ETCD_DEFAULTS.bcryptCost}`, "cost of password hashes"],
+  "auth-token-ttl": ["uint", `${ETCD_DEFAULTS.tokenTtlSeconds}`, "seconds that a token holds"],
 };
 
 const OPERATION: Readonly<Record<string, Row>> = {

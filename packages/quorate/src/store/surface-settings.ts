@@ -2,6 +2,7 @@
  * What the etcd surface is to be, as plain data for the thread that opens it; nothing of the surface is
  * loaded here.
  */
+import { ETCD_DEFAULTS } from "@quorate/base";
 import type { ClientTls, EtcdApiOptions, HttpAccess, JwtOptions } from "@quorate/etcd-api";
 import type { TlsFiles } from "../certificates/read-pem.ts";
 
@@ -36,14 +37,14 @@ export const DEFAULT_SURFACE: Omit<EtcdSurfaceSettings, "listenUrls" | "tls" | "
   listenMetricsUrls: [],
   certificateNamesAreUsers: false,
   jwt: undefined,
-  tokenTtlSeconds: 300,
-  bcryptCost: 10,
-  txnOpsMax: 128,
-  requestBytesMax: 1_572_864,
-  concurrentStreamsMax: 0xffff_ffff,
-  keepAliveIntervalMs: 2 * 3_600_000,
-  keepAliveTimeoutMs: 20_000,
-  learnersMax: 1,
+  tokenTtlSeconds: ETCD_DEFAULTS.tokenTtlSeconds,
+  bcryptCost: ETCD_DEFAULTS.bcryptCost,
+  txnOpsMax: ETCD_DEFAULTS.txnOpsMax,
+  requestBytesMax: ETCD_DEFAULTS.requestBytesMax,
+  concurrentStreamsMax: ETCD_DEFAULTS.concurrentStreamsMax,
+  keepAliveIntervalMs: ETCD_DEFAULTS.keepAliveIntervalMs,
+  keepAliveTimeoutMs: ETCD_DEFAULTS.keepAliveTimeoutMs,
+  learnersMax: ETCD_DEFAULTS.learnersMax,
   gateway: true,
   httpAccess: { origins: ["*"], hosts: ["*"] },
 };
