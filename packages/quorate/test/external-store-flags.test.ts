@@ -23,7 +23,7 @@ test("an external etcd takes the place of the member's own store", async (t) => 
     t,
     servers,
     ...files,
-    "--etcd-prefix=/mine",
+    "--etcd-prefix=mine/",
     "--etcd-compaction-interval=1m",
   );
   t.deepEqual(options.externalStore, {
@@ -51,8 +51,7 @@ const refused: readonly (readonly [why: RegExp, ...args: string[]])[] = [
     "--initial-cluster=a=http://b:1",
   ],
   [/--etcd-cafile needs --etcd-servers/, "--etcd-cafile=/a"],
-  [/--etcd-prefix "registry" must begin with a slash/, "--etcd-prefix=registry"],
-  [/--etcd-prefix "\/registry\/" must begin/, "--etcd-prefix=/registry/"],
+  [/--etcd-prefix "\/" names nothing/, "--etcd-prefix=/"],
 ];
 
 for (const [why, ...args] of refused) {

@@ -89,8 +89,8 @@ async function checkPeerCertificates(flags: ServeFlags, folder: string): Promise
 /** On an external etcd there is no replica, and nothing that says how it should be. */
 function checkExternal(flags: ServeFlags): void {
   checkPair(["--etcd-certfile", flags.etcdCertfile], ["--etcd-keyfile", flags.etcdKeyfile]);
-  if (!/^\/.*[^/]$/.test(flags.etcdPrefix)) {
-    refuse(`--etcd-prefix ${JSON.stringify(flags.etcdPrefix)} must begin with a slash and not end with one`);
+  if (/^\/*$/.test(flags.etcdPrefix)) {
+    refuse(`--etcd-prefix ${JSON.stringify(flags.etcdPrefix)} names nothing: give one like /registry`);
   }
   const { etcdServers, etcdCafile, etcdCertfile, initialCluster, peerCertFile } = flags;
   if (!etcdServers) {

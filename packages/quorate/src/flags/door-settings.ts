@@ -37,7 +37,8 @@ export async function readDoorSettings(
     serviceRanges: flags.serviceClusterIpRange,
     nodePorts: nodePortsOf(flags),
     eventTtlSeconds: Math.ceil(flags.eventTtl / 1000),
-    keyPrefix: flags.etcdPrefix,
+    // Compat: to the reference it is a path, so `kubernetes.io` and `/kubernetes.io/` name the same keys.
+    keyPrefix: flags.etcdPrefix.replace(/^\/?/, "/").replace(/\/+$/, ""),
     limits: requestLimits(flags),
     servesPage: flags.ui,
     servesCbor: isFeatureOn(flags.featureGates, "CBORServingAndStorage"),
