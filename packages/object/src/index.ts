@@ -16,6 +16,7 @@ export * from "./patch/json-patch.ts";
 export * from "./patch/merge-patch.ts";
 export * from "./patch/strategic-merge-patch.ts";
 export * from "./quantity.ts";
+export * from "./set-own.ts";
 export * from "./status.ts";
 export * from "./statuses.ts";
 export * from "./table.ts";

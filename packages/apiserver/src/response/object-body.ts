@@ -2,18 +2,26 @@
  * The body of one object from its JSON: as it is with a newline, indented, or as YAML with sorted keys.
  */
 import { goJson, type JsonValue } from "@quorate/object";
-import { stringify } from "yaml";
+import { DEFAULT_SCALAR_STYLE_RULES, dump, SCALAR_STYLE, type ScalarLayout, strTag } from "js-yaml";
+import { yamlScalar } from "../body/yaml-scalar.ts";
 import type { MediaType } from "./media-type.ts";
 
 const NEWLINE = 0x0a;
-/** YAML 1.1, as Go's: texts that look like times, numbers or booleans are quoted. */
+const END_MARK = "...\n";
 const YAML_STYLE = {
-  version: "1.1",
-  sortMapEntries: true,
-  lineWidth: 0,
-  indentSeq: false,
-  aliasDuplicateObjects: false,
+  sortKeys: true,
+  lineWidth: -1,
+  seqNoIndent: true,
+  noRefs: true,
+  quoteStyle: "double",
+  scalarStyleRules: [quoteForGo, ...Object.values(DEFAULT_SCALAR_STYLE_RULES)],
 } as const;
+
+/** Go takes more texts for numbers than any version of YAML does: `0X1F`, `-_1`. */
+function quoteForGo(layout: ScalarLayout): void {
+  const { tag, value } = layout.node;
+  if (tag === strTag.tagName && yamlScalar(value) !== value) layout.style = SCALAR_STYLE.DOUBLE_QUOTED;
+}
 
 /** `json` is compact JSON without a newline at its end; it is not changed. Not for protobuf. */
 export function objectBody(json: Buffer, media: MediaType): Buffer {
@@ -31,5 +39,7 @@ function parsed(json: Buffer): JsonValue {
 
 /** YAML as the reference writes it, with a newline at its end. */
 export function yamlText(value: unknown): string {
-  return stringify(value, YAML_STYLE);
+  const text = dump(value, YAML_STYLE);
+  // The mark of a document's end follows a last text with empty lines; in a list it would stand inside.
+  return text.endsWith(`\n${END_MARK}`) ? text.slice(0, -END_MARK.length) : text;
 }

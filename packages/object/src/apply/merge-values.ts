@@ -3,8 +3,10 @@
  * follow the order of the configuration; items that only the object has keep their place among them. The
  * result shares whatever did not change, and is the object itself where nothing did.
  */
+
 import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
 import { isObject, jsonEqual } from "../patch/json-equal.ts";
+import { setOwn } from "../set-own.ts";
 import type { MergeList, MergeMap, MergeType } from "./merge-type.ts";
 import { itemElement } from "./path-element.ts";
 
@@ -51,15 +53,9 @@ function mergeMaps(live: JsonObject, config: JsonObject, map: MergeMap): JsonObj
     const merged = type === undefined ? wanted : mergeValue(current, wanted, type);
     if (merged === current) continue;
     if (out === live) out = { ...live };
-    set(out, name, merged);
+    setOwn(out, name, merged);
   }
   return out;
-}
-
-/** An assignment to `__proto__` would change the prototype; JSON may hold such a key. */
-function set(object: JsonObject, name: string, value: JsonValue): void {
-  if (name !== "__proto__") object[name] = value;
-  else Object.defineProperty(object, name, { value, enumerable: true, configurable: true, writable: true });
 }
 
 /**

@@ -3,7 +3,9 @@
  * an absent key adds it, at most 10,000 operations, at most 3 MiB of copied data. A patch that can't be
  * decoded is a 400, one that can't be applied a 422; nothing of a failed patch is kept.
  */
+
 import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
+import { setOwn } from "../set-own.ts";
 import { badRequest, entityTooLarge, unprocessable } from "../statuses.ts";
 import { isObject, jsonEqual } from "./json-equal.ts";
 
@@ -103,7 +105,7 @@ class Application {
 
   #add(op: string, path: string, value: JsonValue): void {
     const { container, key } = this.#find(op, path);
-    if (!Array.isArray(container)) put(container, key, value);
+    if (!Array.isArray(container)) setOwn(container, key, value);
     else if (key === "-") container.push(value);
     else container.splice(arrayIndex(key, container.length + 1, op, path), 0, value);
   }
@@ -118,7 +120,7 @@ class Application {
     }
     const { container, key } = this.#find("replace", path);
     if (Array.isArray(container)) container[arrayIndex(key, container.length, "replace", path)] = value;
-    else put(container, key, value);
+    else setOwn(container, key, value);
   }
 
   #test(path: string, value: JsonValue): void {
@@ -202,13 +204,6 @@ function arrayIndex(key: string, length: number, op: string, path: string): numb
     throw new PatchFailure(`error in ${op} for path: '${path}': ${why}`);
   }
   return index < 0 ? index + length : index;
-}
-
-/** Safety: `__proto__` must become a key like any other, not a prototype. */
-function put(container: JsonObject, key: string, value: JsonValue): void {
-  if (key === "__proto__") {
-    Object.defineProperty(container, key, { value, enumerable: true, configurable: true, writable: true });
-  } else container[key] = value;
 }
 
 function decodePart(part: string): string {

@@ -20,13 +20,11 @@ export async function parseYamlText(flag: string, file: string, text: string): P
 export async function yamlContents(text: string, refuse: (why: string) => never): Promise<unknown[]> {
   const { yamlDocuments } = await import("@quorate/apiserver/yaml");
   try {
-    // The parser does not take a lone CR for a line's end.
-    return yamlDocuments(text.replace(/\r\n?/g, "\n"), { uniqueKeys: true }).map((document): unknown => {
-      if (document.errors.length > 0) throw document.errors[0];
-      return document.toJS();
+    return yamlDocuments(text.replace(/\r\n?/g, "\n")).map(({ value, repeated: [twice] }) => {
+      if (twice) throw new Error(`the key ${JSON.stringify(twice.key)} stands twice at line ${twice.line}`);
+      return value;
     });
   } catch (error) {
-    // The parser shows the place in the text, which may be a secret's.
-    return refuse(messageOf(error).split("\n")[0]!.replace(/:$/, ""));
+    return refuse(messageOf(error));
   }
 }

@@ -5,7 +5,7 @@
  */
 import { readFile } from "node:fs/promises";
 import { CodedError, messageOf } from "@quorate/base";
-import { parse } from "yaml";
+import { loadAll } from "js-yaml";
 import { type FlagKind, valueProblem } from "./go-flags.ts";
 import { STORE_FLAGS } from "./store-flags.ts";
 
@@ -44,7 +44,7 @@ function textOf(value: unknown, kind: FlagKind): string | undefined {
 export async function readConfigFile(path: string): Promise<Map<string, string>> {
   let content: unknown;
   try {
-    content = parse(await readFile(path, "utf8"));
+    content = loadAll(await readFile(path, "utf8"))[0];
   } catch (error) {
     throw refused(path, messageOf(error));
   }

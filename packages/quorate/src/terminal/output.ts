@@ -25,5 +25,5 @@ export async function renderValue(value: unknown, form: "json" | "yaml"): Promis
   const shown = (_key: string, part: unknown) => (typeof part === "bigint" ? part.toString(16) : part);
   const json = JSON.stringify(value, shown, 2);
   if (form === "json") return `${json}\n`;
-  return (await import("yaml")).stringify(JSON.parse(json));
+  return (await import("js-yaml")).dump(JSON.parse(json));
 }

@@ -1,4 +1,5 @@
 /** Reads the objects that a test begins with: from files as people save them, charts, or as they are. */
+import { messageOf } from "@quorate/base";
 import { fieldOf } from "@quorate/object";
 import { textOfFile } from "../configuration/read-text-file.ts";
 import { manifestFiles, refuseManifest as refuse } from "./manifest-files.ts";
@@ -73,11 +74,13 @@ async function read(one: Manifest, isForDefinitions: boolean): Promise<PlainObje
 
 async function parsed(file: string, text: string): Promise<PlainObject[]> {
   const { yamlDocuments } = await import("@quorate/apiserver/yaml");
-  return yamlDocuments(text).flatMap((document) => {
-    const [error] = document.errors;
-    if (error) refuse(`${file} is no YAML: ${error.message.split("\n")[0]}`);
-    return objectsOf(file, document.toJS());
-  });
+  let values: unknown[];
+  try {
+    values = yamlDocuments(text).map(({ value }) => value);
+  } catch (error) {
+    refuse(`${file} is no YAML: ${messageOf(error)}`);
+  }
+  return values.flatMap((value) => objectsOf(file, value));
 }
 
 function objectsOf(where: string, value: unknown): PlainObject[] {

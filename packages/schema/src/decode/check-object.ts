@@ -15,6 +15,7 @@ import {
   type JsonValue,
   parseDuration,
   QuantityError,
+  setOwn,
 } from "@quorate/object";
 import type { TypeTable } from "../kind.ts";
 import { canonicalBase64 } from "./base64-text.ts";
@@ -192,8 +193,7 @@ class Reader {
       this.#path[at] = key;
       this.#owner = owner;
       const checked = item === null || item === undefined ? this.#zero(elem) : this.#value(elem, item);
-      if (key === "__proto__") defineOwn(out, key, checked);
-      else out[key] = checked;
+      setOwn(out, key, checked);
     }
     this.#path.length = at;
     return out;
@@ -363,11 +363,6 @@ function isSorted(keys: readonly string[]): boolean {
 
 function byCodePoint(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
-}
-
-/** An assignment to `__proto__` would change the prototype; JSON may hold such a key. */
-function defineOwn(out: JsonObject, key: string, value: JsonValue): void {
-  Object.defineProperty(out, key, { value, enumerable: true, configurable: true, writable: true });
 }
 
 function jsonWord(value: unknown): string {

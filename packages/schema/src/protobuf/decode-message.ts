@@ -2,7 +2,7 @@
  * A protobuf message as JSON of its type: any order of fields, unknown ones ignored, the last of a repeated
  * scalar wins, lists of numbers packed or not. The result is not normalised yet: zero values are in it.
  */
-import { formatDuration, type JsonObject, type JsonValue } from "@quorate/object";
+import { formatDuration, type JsonObject, type JsonValue, setOwn } from "@quorate/object";
 import { formatMicroseconds, formatSeconds } from "../decode/time-text.ts";
 import type { TypeTable } from "../kind.ts";
 import { badProtobuf, ForwardReader } from "./forward-reader.ts";
@@ -103,11 +103,7 @@ function readMapEntry(
     else if (tag === 16 + elem.wire) value = readValue(reader, end, elem, depth);
     else reader.skip(tag & 7, end);
   }
-  if (key === "__proto__") {
-    Object.defineProperty(map, key, { value, enumerable: true, configurable: true, writable: true });
-  } else {
-    map[key] = value;
-  }
+  setOwn(map, key, value);
 }
 
 function readValue(reader: ForwardReader, end: number, of: ProtoValue, depth: number): JsonValue {

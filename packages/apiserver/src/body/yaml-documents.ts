@@ -1,0 +1,176 @@
+/**
+ * YAML as the reference reads it: the booleans and numbers of YAML 1.1, merge keys, no timestamps or binary
+ * tags. The library parses; values are built here, with a bound on what aliases make of them.
+ */
+import { isObject, type JsonObject, type JsonValue, setOwn } from "@quorate/object";
+import {
+  EVENT_ID,
+  type Event,
+  getScalarValue,
+  parseEvents,
+  SCALAR_STYLE,
+  type ScalarEvent,
+  YAMLException,
+} from "js-yaml";
+import { yamlScalar } from "./yaml-scalar.ts";
+
+/** Bound: as of JSON. */
+const DEPTH_MAX = 1_000;
+/** Bound: what aliases may add to a text; a value counts as its characters and VALUE_WEIGHT. */
+const ALIASED_MAX = 8 << 20;
+const VALUE_WEIGHT = 16;
+/** Bound: repeated keys that are named. */
+const REPEATED_MAX = 100;
+const MERGE_KEY = "<<";
+const RESOLVED_TAGS: ReadonlySet<string> = new Set(["!!int", "!!float", "!!bool", "!!null"]);
+
+/** One document as plain JSON; no two parts of it are the same object. */
+export interface YamlDocument {
+  readonly value: JsonValue;
+  /** Keys that stand twice in a map, with the lines of their later values, which count. */
+  readonly repeated: readonly { readonly key: string; readonly line: number }[];
+}
+
+/** The documents of a text that are not empty. Throws an error of one line, with the place of the fault. */
+export function yamlDocuments(text: string): YamlDocument[] {
+  try {
+    return new DocumentReader(text).all();
+  } catch (error) {
+    if (!(error instanceof YAMLException) || error.mark === undefined) throw error;
+    // Its own message shows the text around the place, which may be a secret's.
+    throw new Error(`${error.reason} at line ${error.mark.line + 1}, column ${error.mark.column + 1}`);
+  }
+}
+
+class DocumentReader {
+  readonly #text: string;
+  readonly #events: readonly Event[];
+  #next = 0;
+  /** In the text, of the newest node that has a place. */
+  #place = 0;
+  #line = 1;
+  #linePlace = 0;
+  #aliased = 0;
+  readonly #anchors = new Map<string, JsonValue>();
+  #repeated: { key: string; line: number }[] = [];
+
+  constructor(text: string) {
+    this.#text = text;
+    this.#events = parseEvents(text, { maxDepth: DEPTH_MAX });
+  }
+
+  all(): YamlDocument[] {
+    const documents: YamlDocument[] = [];
+    while (this.#next++ < this.#events.length) {
+      this.#repeated = [];
+      while (!this.#ends()) {
+        const value = this.#value(0);
+        if (value !== null) documents.push({ value, repeated: this.#repeated });
+      }
+      this.#anchors.clear();
+    }
+    return documents;
+  }
+
+  /** Passes the end of a collection or document, where that is next. */
+  #ends(): boolean {
+    const isEnd = this.#events[this.#next]!.type === EVENT_ID.POP;
+    if (isEnd) this.#next++;
+    return isEnd;
+  }
+
+  /** The node that is next. */
+  #peek() {
+    const node = this.#events[this.#next] as Extract<Event, { anchorStart: number }>;
+    const place = "valueStart" in node ? node.valueStart : "start" in node ? node.start : node.anchorStart;
+    this.#place = Math.max(this.#place, place);
+    return node;
+  }
+
+  #value(depth: number): JsonValue {
+    const node = this.#peek();
+    this.#next++;
+    const anchor = node.anchorStart < 0 ? "" : this.#text.slice(node.anchorStart, node.anchorEnd);
+    let value: JsonValue;
+    if (node.type === EVENT_ID.ALIAS) {
+      if (!this.#anchors.has(anchor)) this.#fail("an alias names no anchor that ends before it");
+      return this.#copy(this.#anchors.get(anchor)!, depth);
+    }
+    if (node.type === EVENT_ID.SCALAR) value = this.#scalar(node);
+    else if (node.type === EVENT_ID.MAPPING) value = this.#map(depth + 1);
+    else for (value = []; !this.#ends(); ) value.push(this.#value(depth + 1));
+    if (anchor !== "") this.#anchors.set(anchor, value);
+    return value;
+  }
+
+  #scalar(node: ScalarEvent): JsonValue {
+    const text = getScalarValue(this.#text, node);
+    const { tagStart, tagEnd, style } = node;
+    const isResolved =
+      tagStart < 0 ? style === SCALAR_STYLE.PLAIN : RESOLVED_TAGS.has(this.#text.slice(tagStart, tagEnd));
+    return isResolved ? yamlScalar(text) : text;
+  }
+
+  #map(depth: number): JsonObject {
+    const map: JsonObject = {};
+    const merged: JsonValue[] = [];
+    while (!this.#ends()) {
+      const node = this.#peek();
+      const read = this.#value(depth);
+      // Keys stay as they are written: `on` and `1.0` are names.
+      const key =
+        typeof read !== "string" && node.type === EVENT_ID.SCALAR ? getScalarValue(this.#text, node) : read;
+      if (typeof key !== "string") this.#fail("a key must be a text");
+      if (key === MERGE_KEY && node.type === EVENT_ID.SCALAR && node.style === SCALAR_STYLE.PLAIN) {
+        merged.push(this.#value(depth));
+        continue;
+      }
+      if (Object.hasOwn(map, key)) this.#noteRepeated(key);
+      setOwn(map, key, this.#value(depth));
+    }
+    if (merged.length > 0) this.#merge(map, merged.flat());
+    return map;
+  }
+
+  /** The map's own keys win, then those of the earlier source. */
+  #merge(map: JsonObject, sources: readonly JsonValue[]): void {
+    for (const source of sources) {
+      if (!isObject(source)) this.#fail(`${MERGE_KEY} takes a map or a list of maps`);
+      for (const key in source) {
+        this.#weigh(0);
+        if (!Object.hasOwn(map, key)) setOwn(map, key, source[key]!);
+      }
+    }
+  }
+
+  /** Safety: pruning and defaults change values in place, each place by its own schema. */
+  #copy(value: JsonValue, depth: number): JsonValue {
+    this.#weigh(typeof value === "string" ? value.length : 0);
+    if (typeof value !== "object" || value === null) return value;
+    if (depth >= DEPTH_MAX) this.#fail(`aliases nest deeper than ${DEPTH_MAX} levels`);
+    if (Array.isArray(value)) return value.map((item) => this.#copy(item, depth + 1));
+    const copy: JsonObject = {};
+    for (const key in value) {
+      this.#weigh(key.length);
+      setOwn(copy, key, this.#copy(value[key]!, depth + 1));
+    }
+    return copy;
+  }
+
+  #weigh(characters: number): void {
+    this.#aliased += VALUE_WEIGHT + characters;
+    if (this.#aliased > ALIASED_MAX) this.#fail("document contains excessive aliasing");
+  }
+
+  #noteRepeated(key: string): void {
+    if (this.#repeated.length >= REPEATED_MAX) return;
+    this.#peek();
+    for (; this.#linePlace < this.#place; this.#linePlace++)
+      if (this.#text[this.#linePlace] === "\n") this.#line++;
+    this.#repeated.push({ key, line: this.#line });
+  }
+
+  #fail(why: string): never {
+    return YAMLException.throwAt(this.#text, this.#place, why);
+  }
+}

@@ -1,0 +1,22 @@
+/** What a YAML scalar without quotes is to Go. Times and base-60 numbers (`1:30`) stay texts. */
+import type { JsonValue } from "@quorate/object";
+
+const NULL = /^(?:|~|null|Null|NULL)$/;
+const TRUE = /^(?:[yY]|[yY]es|YES|[tT]rue|TRUE|[oO]n|ON)$/;
+const FALSE = /^(?:[nN]|[nN]o|NO|[fF]alse|FALSE|[oO]ff|OFF)$/;
+const NUMBER_START = /^[-+.\d]/;
+const OCTAL = /^0[0-7]+$/;
+const UNSIGNED = /^(?:0x[\da-f]+|0o[0-7]+|0b[01]+|(?:\.\d+|\d+(?:\.\d*)?)(?:e[-+]?\d+)?)$/i;
+
+/** Numbers that JSON can't hold stay texts too: a commit `123e4567` is none. */
+export function yamlScalar(text: string): JsonValue {
+  if (!NUMBER_START.test(text)) {
+    if (NULL.test(text)) return null;
+    return TRUE.test(text) ? true : FALSE.test(text) ? false : text;
+  }
+  const digits = text.replace(/^[-+]|_/g, "");
+  if (!UNSIGNED.test(digits)) return text;
+  const amount = OCTAL.test(digits) ? Number.parseInt(digits, 8) : Number(digits);
+  if (!Number.isFinite(amount)) return text;
+  return text.startsWith("-") ? 0 - amount : amount;
+}

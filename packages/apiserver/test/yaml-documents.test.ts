@@ -1,0 +1,43 @@
+import test from "ava";
+import { yamlDocuments } from "../src/body/yaml-documents.ts";
+import { yamlText } from "../src/response/object-body.ts";
+
+const read = (text: string) => yamlDocuments(text)[0]?.value;
+
+test("scalars are what they are to Go, and keys stay as they are written", (t) => {
+  t.deepEqual(
+    read("[yes, Off, n, ~, 0644, 0o17, 0x1f, 09, 1_000, -1.5e3, .5, !!int '7']"),
+    JSON.parse("[true, false, false, null, 420, 15, 31, 9, 1000, -1500, 0.5, 7]"),
+  );
+  const texts = ["1:30", "2026-01-01", "1.2.3", "123e4567", "100m", ".", "e3", "yEs"];
+  t.deepEqual(read(`[${texts}, "no", !!str 1]`), [...texts, "no", "1"]);
+  t.is(JSON.stringify(read("on: a\n1.0:\n__proto__: {}")), '{"on":"a","1.0":null,"__proto__":{}}');
+});
+
+test("texts that look like other values come back from our own YAML", (t) => {
+  const value = { "<<": ["y", "", "~", "0644", "0o17", "0X1F", "09", "1e3", "-_1", "a\n b\n"] };
+  t.deepEqual(read(yamlText(value)), value);
+  t.is(yamlText({ a: "b\n\n" }), "a: |+\n  b\n\n");
+});
+
+test("aliases are copies, as many as people write, and merged keys yield to a map's own", (t) => {
+  const { all } = read(`one: &a {x: 1}\nall: [${"*a,".repeat(5_000)}]`) as { all: object[] };
+  t.is(new Set(all).size, 5_000);
+  const [merged] = yamlDocuments("- &a {x: 1, z: 1}\n- {x: 3, <<: [*a, {z: 2, w: 2}]}");
+  t.deepEqual(merged, { value: JSON.parse('[{"x": 1, "z": 1}, {"x": 3, "z": 1, "w": 2}]'), repeated: [] });
+});
+
+test("what would grow without end is refused with its place, and without the text", (t) => {
+  const doubling = Array.from({ length: 40 }, (_, i) => `- &a${i + 1} [*a${i}, *a${i}]`).join("\n");
+  for (const [text, message] of [
+    [`- &a0 x\n${doubling}`, /excessive aliasing at line \d+/],
+    [`- &a ${"x".repeat(100_000)}\n- [${"*a,".repeat(100)}]`, /excessive aliasing at line 2/],
+    ["&a [*a]", /no anchor that ends before it at line 1/],
+    ["[".repeat(1_000_000), /1000.* at line 1/],
+    ["a: 1\nsecret: b: c", /^(?!.*secret).* at line 2, column \d+$/],
+    ["<<: 1", /takes a map/],
+    ["[a]: 1", /a key must be a text/],
+  ] as const) {
+    t.throws(() => read(text), { message });
+  }
+});

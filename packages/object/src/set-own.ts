@@ -1,0 +1,8 @@
+/** Keys that clients have chosen, put into plain objects. */
+import type { JsonObject, JsonValue } from "./kubernetes-object.ts";
+
+/** Assigns. Safety: `__proto__` becomes a key like any other, where an assignment would set the prototype. */
+export function setOwn(object: JsonObject, key: string, value: JsonValue): void {
+  if (key !== "__proto__") object[key] = value;
+  else Object.defineProperty(object, key, { value, enumerable: true, configurable: true, writable: true });
+}
