@@ -165,6 +165,8 @@ export interface ResourceTable {
   readonly shortNames: readonly string[];
   readonly categories: readonly string[];
   readonly verbs: readonly Verb[];
+  /** Those that discovery names, where they are fewer. */
+  readonly listedVerbs?: readonly Verb[];
   /** Absent for resources that are never stored (reviews, bindings). */
   readonly storageVersionHash?: string;
   readonly subresources: readonly SubresourceTable[];

@@ -28,7 +28,7 @@ const VERBS: readonly Verb[] = [
   "update",
   "watch",
 ];
-/** What is left of them while a definition is being deleted. */
+/** What discovery names while a definition is being deleted. Updates go on: finalizers must come off. */
 const LAST_VERBS: readonly Verb[] = ["delete", "deletecollection", "get", "list", "watch"];
 const PART_VERBS: readonly Verb[] = ["get", "patch", "update"];
 const HASH_BYTES = 8;
@@ -101,7 +101,6 @@ export class CustomDefinition {
     const { group, kind, plural, namespaced } = this;
     const name = stringIn(version, "name");
     const subresources = subresourcesOf(objectIn(version, "subresources"), group, name, kind);
-    const verbs = this.isTerminating ? LAST_VERBS : VERBS;
     return {
       group,
       version: name,
@@ -112,7 +111,8 @@ export class CustomDefinition {
       namespaced,
       shortNames: stringsIn(names, "shortNames"),
       categories: stringsIn(names, "categories"),
-      verbs,
+      verbs: VERBS,
+      listedVerbs: this.isTerminating ? LAST_VERBS : undefined,
       storageVersionHash: hashOf(`${group}/${this.storageVersion}/${kind}`),
       subresources,
       storage: { group, version: name },

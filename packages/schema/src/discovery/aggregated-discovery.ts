@@ -57,7 +57,7 @@ function resourceItem(resource: ResourceTable, isDefined: boolean): JsonObject {
     responseKind: kindOf(resource, isDefined),
     scope: resource.namespaced ? "Namespaced" : "Cluster",
     singularResource: resource.singular,
-    verbs: [...resource.verbs],
+    verbs: [...(resource.listedVerbs ?? resource.verbs)],
   };
   if (resource.shortNames.length > 0) item.shortNames = [...resource.shortNames];
   if (resource.categories.length > 0) item.categories = [...resource.categories];

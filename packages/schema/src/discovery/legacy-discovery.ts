@@ -62,7 +62,7 @@ function resourceEntry(resource: ResourceTable): JsonObject {
     singularName: resource.singular,
     namespaced: resource.namespaced,
     kind: resource.kind,
-    verbs: [...resource.verbs],
+    verbs: [...(resource.listedVerbs ?? resource.verbs)],
   };
   if (resource.shortNames.length > 0) entry.shortNames = [...resource.shortNames];
   if (resource.categories.length > 0) entry.categories = [...resource.categories];
