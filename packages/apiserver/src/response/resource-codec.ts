@@ -4,7 +4,7 @@
  * shared by get, list and watch.
  *
  * Bytes of the storage version are served as they are. JSON of every version begins with the same head for
- * all objects of the resource, which list items leave out as the reference's do:
+ * all objects of the resource, which list items of built-in kinds leave out as the reference's do:
  *
  *   {"kind":"Pod","apiVersion":"v1","metadata":{...},"spec":...}   ->   {"metadata":{...},"spec":...}
  */
@@ -30,6 +30,8 @@ export class ResourceCodec {
   readonly apiVersion: string;
   /** Custom resources and a few others have no protobuf form. */
   readonly hasProtobuf: boolean;
+  /** Compat: those of custom resources do; clients without types go by them. */
+  readonly itemsNameKind: boolean;
   readonly #schema: SchemaRegistry;
   readonly #isStorage: boolean;
   readonly #headLength: number;
@@ -44,6 +46,7 @@ export class ResourceCodec {
     this.apiVersion = apiVersionOf(group, version);
     this.kind = schema.kindOf(resource);
     this.hasProtobuf = this.kind.hasProtobuf;
+    this.itemsNameKind = resource.definedBy !== undefined;
     this.#schema = schema;
     this.#isStorage = storage.group === group && storage.version === version;
     this.#headLength = Buffer.byteLength(`{"kind":"${kind}","apiVersion":"${this.apiVersion}",`);
@@ -69,6 +72,7 @@ export class ResourceCodec {
 
   /** Where the part of `json` begins that a list item consists of, after its opening brace. */
   itemOffset(json: Buffer): number {
+    if (this.itemsNameKind) return OPEN.length;
     const at = this.#headLength;
     // Foreign bytes may have another head: such an item is sent whole.
     return json[at] === QUOTE && json[at + 1] === 0x6d && json[at + 9] === QUOTE ? at : OPEN.length;

@@ -36,7 +36,6 @@ export function* yamlListChunks(codec: ResourceCodec, result: ListResult): Gener
   yield* pieces(`${head}items:\n`, items, tail);
 }
 
-/** Items say no kind, as in every list. */
 function* joinTexts(
   codec: ResourceCodec,
   items: readonly StoredObject[],
@@ -45,7 +44,8 @@ function* joinTexts(
 ): Generator<string> {
   let isFirst = true;
   for (const stored of items) {
-    const { kind: _kind, apiVersion: _version, ...item } = codec.decode(stored);
+    const object = codec.decode(stored);
+    const item = codec.itemsNameKind ? object : { ...object, kind: undefined, apiVersion: undefined };
     yield isFirst ? write(item) : separator + write(item);
     isFirst = false;
   }
