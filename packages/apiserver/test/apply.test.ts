@@ -153,3 +153,14 @@ test("an empty list of managed fields forgets them, a missing one keeps them", a
   const { json } = await admin.put(path, body);
   t.is(json.metadata.managedFields, undefined);
 });
+
+test("a manager that is renamed to another leaves one entry", async (t) => {
+  const { admin } = t.context;
+  const path = `${CONFIG_MAPS}/renamed`;
+  await apply(admin, path, config("renamed", { a: "1" }));
+  await apply(admin, path, config("renamed", { b: "1" }), "fieldManager=bob");
+  const rename = [{ op: "replace", path: "/metadata/managedFields/1/manager", value: "ann" }];
+  const { json } = await admin.patch(path, "json", rename);
+  t.deepEqual(owners(json), ["ann Apply"]);
+  t.deepEqual(json.metadata.managedFields[0].fieldsV1, { "f:data": { "f:b": {} } });
+});

@@ -89,6 +89,13 @@ export function readOwnership(entries: readonly ManagedFieldsEntry[] | undefined
   return out;
 }
 
+/** Compat: of entries that a client has given to one owner, as by renaming a manager, the last counts. */
+export function lastOfEachOwner(entries: Ownership): Ownership {
+  const ownerOf = ({ manager = "", operation, apiVersion, subresource = "" }: OwnedFields) =>
+    JSON.stringify([manager, subresource, operation === "Apply" || apiVersion]);
+  return sortedOwnership([...new Map(entries.map((entry) => [ownerOf(entry), entry])).values()]);
+}
+
 /** Sets that were read once and can't change. */
 const frozen = new WeakSet<object>();
 

@@ -19,6 +19,7 @@ import {
   KUBECTL,
   type KubernetesObject,
   lastAppliedFields,
+  lastOfEachOwner,
   type ManagedFieldsEntry,
   type MergeType,
   type MergeVersion,
@@ -204,7 +205,7 @@ export class FieldTracking {
     if (this.#subresource === "" && given !== undefined && given !== stored) {
       if (isReset(given)) return UNOWNED;
       const sent = jsonEqual(given, stored) ? undefined : readOwnership(given);
-      if (sent !== undefined && sent.length > 0) return sent;
+      if (sent !== undefined && sent.length > 0) return lastOfEachOwner(sent);
     }
     return readOwnership(stored) ?? UNOWNED;
   }
