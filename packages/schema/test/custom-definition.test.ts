@@ -30,6 +30,10 @@ test("findings about the schema of a single version stand above the versions", (
     [{ type: "array" }, "items: Required value: must be specified"],
     [{}, "type: Required value: must not be empty for specified object fields"],
     [{ type: "string", pattern: "(" }, "pattern: Invalid value"],
+    [
+      { type: "integer", default: 0, "x-kubernetes-validations": [{ rule: "self > 0" }] },
+      "default: Invalid value: 0: failed rule: self > 0",
+    ],
     [{ type: "integer", default: "x" }, "default: Invalid value"],
     [{ type: "object", default: { a: 1 } }, 'default: Invalid value: {"a":1}: must not have unknown fields'],
     [
@@ -209,4 +213,9 @@ test("formats of texts", (t) => {
   for (const [name, text] of Object.entries(right)) t.true(findFormat(name)?.(text), `${name} ${text}`);
   for (const [name, text] of Object.entries(wrong)) t.false(findFormat(name)?.(text), `${name} ${text}`);
   t.is(findFormat("strange"), undefined);
+});
+
+test("the default of an embedded object's metadata needs no schema of its fields", (t) => {
+  const properties = { metadata: { type: "object", default: { labels: { a: "b" } } } };
+  t.deepEqual(findings(widgets({ type: "object", "x-kubernetes-embedded-resource": true, properties })), []);
 });

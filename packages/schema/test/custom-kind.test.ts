@@ -189,3 +189,24 @@ test("a pattern that would stall others is answered at once", (t) => {
   const kind = kindOf(widgets(object({ a: { type: "string", pattern: "^(a+)+$" } })));
   t.is(findings(kind, { a: `${"a".repeat(50_000)}!` }).length, 1);
 });
+
+test("a list by keys that no longer fits may change its order, and nothing else", (t) => {
+  const items = object({ name: { type: "string" } }, { required: ["name"] });
+  const list = {
+    type: "array",
+    items,
+    "x-kubernetes-list-type": "map",
+    "x-kubernetes-list-map-keys": ["name"],
+  };
+  const spec = (...names: string[]) => ({ list: names.map((name) => ({ name })) });
+  for (const limit of [{ maxItems: 1 }, { "x-kubernetes-validations": [{ rule: "size(self) < 2" }] }]) {
+    const kind = kindOf(widgets(object({ list: { ...list, ...limit } })));
+    t.deepEqual(updateFindings(kind, spec("a", "b"), spec("b", "a")), []);
+    t.is(updateFindings(kind, spec("a", "b"), spec("b", "c")).length, 1);
+  }
+});
+
+test("wrong metadata of an embedded object is named by its path", (t) => {
+  const kind = kindOf(widgets(object({}, { "x-kubernetes-embedded-resource": true })));
+  t.throws(() => kind.check(widget({ metadata: { name: 1 } })), { message: /^spec.metadata: Invalid value/ });
+});

@@ -9,10 +9,13 @@ import {
   formatTime,
   type GroupVersionKind,
   goJson,
+  invalid,
+  invalidObject,
   isObject,
   type JsonObject,
   type KubernetesObject,
   type StatusError,
+  stringIn,
 } from "@quorate/object";
 import {
   apiVersionOf,
@@ -208,24 +211,30 @@ function requireKind(api: Api, value: JsonObject, kind: AcceptedKind): void {
   if (givenKind === "") value.kind = kind.kind;
   if (givenVersion === "" || isOlder(givenVersion, kind)) value.apiVersion = apiVersion;
   if (value.kind === kind.kind && value.apiVersion === apiVersion) return;
-  throw wrongKind(api, String(value.kind), String(value.apiVersion), kind);
+  throw wrongKind(api, value, kind);
 }
 
 function isOlder(apiVersion: string, { group, olderVersions = [] }: AcceptedKind): boolean {
   return olderVersions.some((version) => apiVersionOf(group, version) === apiVersion);
 }
 
-function wrongKind(api: Api, givenKind: string, givenVersion: string, kind: GroupVersionKind): StatusError {
+function wrongKind(api: Api, value: JsonObject, kind: GroupVersionKind): StatusError {
+  const [givenKind, givenVersion] = [String(value.kind), String(value.apiVersion)];
   const given = parseApiVersion(givenVersion);
   if (given === undefined) return badRequest(`unexpected GroupVersion string: ${givenVersion}`);
   const body = { ...given, kind: givenKind };
   const names = { kind: givenKind, version: given.version };
-  if (api.schema.findKind(body.group, body.version, body.kind) === undefined) {
+  const expected = apiVersionOf(kind.group, kind.version);
+  const isCustom = api.schema.kindOf(kind).versions !== undefined;
+  if (isCustom && givenVersion === expected) {
+    const name = stringIn(value.metadata, "name");
+    return invalidObject(body, name, [invalid("kind", givenKind, `must be ${kind.kind}`)]);
+  }
+  if (!isCustom && api.schema.findKind(body.group, body.version, body.kind) === undefined) {
     const quoted = `no kind ${goJson(givenKind)} is registered for version ${goJson(givenVersion)} in scheme`;
     return unhandled(names, kind, `${quoted} "pkg/runtime/scheme.go:111"`);
   }
-  if (givenKind === kind.kind) {
-    const expected = apiVersionOf(kind.group, kind.version);
+  if (isCustom || givenKind === kind.kind) {
     return badRequest(
       `the API version in the data (${givenVersion}) does not match the expected API version (${expected})`,
     );
@@ -255,7 +264,7 @@ function decodeBinary(api: Api, bytes: Buffer, kind: AcceptedKind): JsonObject {
     const expected = apiVersionOf(kind.group, kind.version);
     if (given.apiVersion === "" || isOlder(given.apiVersion, kind)) given.apiVersion = expected;
     if (given.kind !== kind.kind || given.apiVersion !== expected) {
-      throw wrongKind(api, given.kind, given.apiVersion, kind);
+      throw wrongKind(api, given, kind);
     }
     const isOld = isOlder(head.apiVersion, kind);
     return decodeProtobuf(api.schema, isOld ? wrapProtobuf(kind, head.message) : bytes, kind);

@@ -98,7 +98,9 @@ function requireScope(resource: ResourceTable, info: RequestInfo): void {
   if (resource.namespaced && info.namespace === "") {
     // All namespaces: only collections can be read so.
     if (info.hasName && !info.verbByPath) throw resourceNotFound();
-    if (info.verb === "create" || info.verb === "deletecollection") throw methodNotAllowed();
+    if (info.verb === "create" || info.verb === "deletecollection") {
+      throw resource.definedBy === undefined ? methodNotAllowed() : resourceNotFound();
+    }
   }
   if (info.subresource !== "") return;
   if (info.verb === "create" && info.hasName) throw methodNotAllowed();

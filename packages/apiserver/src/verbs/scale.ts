@@ -31,6 +31,8 @@ import { readSent } from "./read-sent.ts";
 import { otherUid } from "./update.ts";
 
 const SCALE: GroupVersionKind = { group: "autoscaling", version: "v1", kind: "Scale" };
+/** Compat: what a write starts from where a custom resource has no replicas yet. */
+const UNSET_REPLICAS = -(2 ** 31);
 const SCALE_OFFER: Offer = { ...OBJECT_OFFER, forms: ["", "Table"] };
 
 /** Answers with the Scale of an object. */
@@ -54,7 +56,7 @@ export async function updateScale(request: ResourceRequest): Promise<void> {
 /** Sets the replicas of an object from a patch of its Scale. */
 export async function patchScale(request: ResourceRequest): Promise<void> {
   const { api, exchange } = request;
-  const type = patchTypeOf(exchange.headers["content-type"], true);
+  const type = patchTypeOf(exchange.headers["content-type"], request.codec.kind.patchSchema !== undefined);
   const media = negotiate(request);
   const bytes = await readBody(exchange, api.limits.bodyBytesMax);
   const options = parseWriteOptions(request.query, "PatchOptions", type === "apply");
@@ -89,7 +91,7 @@ async function write(
     request.name,
     async (current) => {
       const object = current as KubernetesObject;
-      const before = scaleOf(request, object);
+      const before = scaleOf(request, object, UNSET_REPLICAS);
       before.metadata.managedFields = scaleOwnership(
         object.metadata.managedFields,
         path,
@@ -102,6 +104,9 @@ async function write(
       }
       await admission.mutate(admissionRequest(request, kind, scale, before));
       validateScale(request, scale, before);
+      if (numberIn(scale.spec, "replicas") === UNSET_REPLICAS) {
+        throw badRequest(`the spec replicas field ".${path.join(".")}" cannot be empty`);
+      }
       await admission.validate(admissionRequest(request, kind, scale, before));
       access.write(object, numberIn(scale.spec, "replicas"));
       setOwnership(object, scale, path);
@@ -149,9 +154,9 @@ function requireName(request: ResourceRequest, { metadata }: KubernetesObject): 
   }
 }
 
-function scaleOf(request: ResourceRequest, object: KubernetesObject): KubernetesObject {
+function scaleOf(request: ResourceRequest, object: KubernetesObject, unset?: number): KubernetesObject {
   const { name, namespace, uid, resourceVersion, creationTimestamp } = object.metadata;
-  const { replicas, statusReplicas, selector } = request.codec.kind.scale.read(object);
+  const { replicas, statusReplicas, selector } = request.codec.kind.scale.read(object, unset);
   const scale: JsonObject = {
     kind: SCALE.kind,
     apiVersion: "autoscaling/v1",

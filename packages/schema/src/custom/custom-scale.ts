@@ -26,8 +26,8 @@ export function customScale(scale: ScaleProps): ScaleAccess {
   const selector = scale.labelSelectorPath ? partsOf(scale.labelSelectorPath) : undefined;
   return {
     replicasPath: replicas,
-    read: (object) => {
-      const wanted = valueAt(object, replicas);
+    read: (object, unset) => {
+      const wanted = valueAt(object, replicas) ?? unset;
       if (wanted === undefined) {
         throw internalError(
           `the spec replicas field ${JSON.stringify(scale.specReplicasPath)} does not exist`,

@@ -102,10 +102,10 @@ export class CustomStrategy implements KindStrategy {
   }
 
   #withRules(errors: FieldError[], object: JsonObject, old: JsonObject | undefined): FieldError[] {
-    const { rules } = this.#kind;
+    const { rules, node } = this.#kind;
     if (rules === undefined) return errors;
     if (errors.some(({ type }) => BLOCKING.has(type))) errors.push(invalid("<nil>", null, NOT_CHECKED));
-    else errors.push(...runRules(rules, object, old));
+    else errors.push(...runRules(rules, node, object, old));
     return errors;
   }
 }

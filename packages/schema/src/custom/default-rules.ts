@@ -4,23 +4,28 @@ import { ValueReader } from "./read-value.ts";
 import type { SchemaNode } from "./schema-node.ts";
 import { validateValue } from "./validate-value.ts";
 
-/** Findings about the default of a value and all that are below it; `path` is its schema's own. */
-export function validateDefaults(node: SchemaNode, path: string): FieldError[] {
-  const errors = validateDefault(node, `${path}.default`);
-  if (!node.hasDefaults) return errors;
-  if (node.items !== undefined) errors.push(...validateDefaults(node.items, `${path}.items`));
-  for (const [name, property] of node.properties ?? []) {
-    errors.push(...validateDefaults(property, `${path}.properties[${name}]`));
-  }
-  return errors;
+/** Findings about all defaults of a whole object; `path` is its schema's own. */
+export function validateDefaults(root: SchemaNode, path: string): FieldError[] {
+  const walk = (node: SchemaNode, at: string, isInMetadata: boolean): FieldError[] => {
+    const errors = validateDefault(node, `${at}.default`, isInMetadata);
+    if (!node.hasDefaults) return errors;
+    if (node.items !== undefined) errors.push(...walk(node.items, `${at}.items`, isInMetadata));
+    for (const [name, property] of node.properties ?? []) {
+      const isMetadata = name === "metadata" && (node === root || node.isEmbedded);
+      errors.push(...walk(property, `${at}.properties[${name}]`, isInMetadata || isMetadata));
+    }
+    return errors;
+  };
+  return walk(root, path, false);
 }
 
-function validateDefault(node: SchemaNode, path: string): FieldError[] {
+/** Metadata has fields that no schema needs to name. */
+function validateDefault(node: SchemaNode, path: string, isInMetadata: boolean): FieldError[] {
   const value = node.defaultValue;
   if (value === undefined) return [];
   const errors: FieldError[] = [];
   const reader = new ValueReader(() => []);
-  reader.value(structuredClone(value), node);
+  if (!isInMetadata) reader.value(structuredClone(value), node);
   if (reader.unknown.length > 0) errors.push(invalid(path, value, "must not have unknown fields"));
   return errors.concat(validateValue(node, value, undefined, path));
 }

@@ -1,11 +1,13 @@
 /**
  * The rules of a new schema: they must compile, and what they may cost at worst, on the largest object that
- * the schema allows, must stay within limits.
+ * the schema allows, must stay within limits. Its defaults must pass them.
  */
+
 import { type FieldError, forbidden, invalid } from "@quorate/object";
 import type { CompiledRule } from "./compiled-rule.ts";
 import { goRule } from "./go-definition.ts";
 import { type RuleNode, ruleTree } from "./rule-tree.ts";
+import { runRulesOnDefaults } from "./run-rules.ts";
 import type { SchemaProps } from "./schema-props.ts";
 
 /** Bound: estimated costs of one expression, and of all of a schema. */
@@ -34,7 +36,8 @@ export function validateRules(schema: SchemaProps, path: string, faulty: readonl
   if (root === undefined) return [];
   const costs = new RuleCosts(faulty);
   costs.node(root, path, { count: 1, uncorrelated: undefined });
-  return costs.findings(path);
+  const errors = costs.findings(path);
+  return errors.length > 0 || faulty.length > 0 ? errors : runRulesOnDefaults(root, path);
 }
 
 class RuleCosts {

@@ -32,6 +32,21 @@ export function itemFinder(
   return (item) => (isObject(item) ? byKeys.get(canonicalText(keysOf(item, keys))) : undefined);
 }
 
+/** Whether an update has left a value as it was: items that are told apart by keys may have moved. */
+export function isUnchanged(node: SchemaNode | undefined, value?: JsonValue, old?: JsonValue): boolean {
+  if (!node?.hasKeyedLists) return jsonEqual(value, old);
+  if (isObject(value) && isObject(old)) {
+    const keys = Object.keys(value);
+    const isKept = (key: string) =>
+      isUnchanged(node.properties?.get(key) ?? node.further, value[key], old[key]);
+    return keys.length === Object.keys(old).length && keys.every(isKept);
+  }
+  if (jsonEqual(value, old)) return true;
+  if (node.listType !== "map" || !Array.isArray(value) || !Array.isArray(old)) return false;
+  const find = itemFinder(old, node.listMapKeys);
+  return value.length === old.length && value.every((item) => isUnchanged(node.items, item, find(item)));
+}
+
 /** Items that stand twice where they may not. */
 export function duplicateItems(node: SchemaNode, value: JsonValue | undefined): FieldError[] {
   return mayRepeat(node, value) ? duplicatesIn(node, value, "") : [];
@@ -73,10 +88,7 @@ function duplicatesIn(
   if (Array.isArray(value)) {
     const own =
       node.listType === "set" ? inSet(value, path) : node.listType === "map" ? inMap(node, value, path) : [];
-    return value.reduce(
-      (errors: FieldError[], item, i) => errors.concat(duplicatesIn(node.items, item, `${path}[${i}]`)),
-      own,
-    );
+    return own.concat(value.flatMap((item, i) => duplicatesIn(node.items, item, `${path}[${i}]`)));
   }
   const errors: FieldError[] = [];
   for (const key in value) {

@@ -1,6 +1,8 @@
 /** Reads the metadata of objects whose own schema says nothing of it, as the table of ObjectMeta does. */
-import type { JsonObject, JsonValue, MergeType } from "@quorate/object";
+
+import { invalid, type JsonObject, type JsonValue, type MergeType, textOf } from "@quorate/object";
 import { type CheckedObject, checkObject } from "../decode/check-object.ts";
+import { DecodeError } from "../decode/decode-error.ts";
 import type { TypeTable } from "../kind.ts";
 import { mergeTypeOf } from "../merge-types.ts";
 import type { SchemaRegistry } from "../schema-registry.ts";
@@ -27,10 +29,15 @@ export function metadataReader(schema: SchemaRegistry): ReadMetadata {
   const resolve = (ref: string) => schema.resolve(ref);
   const type = resolve(OBJECT_META);
   return (object: JsonObject, path: string) => {
-    const { object: metadata, unknownFields } = check(type, object.metadata ?? {}, resolve);
-    object.metadata = metadata;
     const prefix = path === "" ? "metadata" : `${path}.metadata`;
-    return unknownFields.map((field) => `${prefix}.${field}`);
+    try {
+      const { object: metadata, unknownFields } = check(type, object.metadata ?? {}, resolve);
+      object.metadata = metadata;
+      return unknownFields.map((field) => `${prefix}.${field}`);
+    } catch (error) {
+      if (path === "" || !(error instanceof DecodeError)) throw error;
+      throw new DecodeError(textOf(invalid(prefix, object.metadata, error.message)), prefix);
+    }
   };
 }
 

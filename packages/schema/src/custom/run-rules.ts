@@ -3,6 +3,7 @@
  * validation. On updates a rule that says nothing of the old value is not held against a part that is as it
  * was.
  */
+
 import {
   type FieldError,
   forbidden,
@@ -10,13 +11,13 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
-  jsonEqual,
   omitted,
   required,
 } from "@quorate/object";
 import type { CompiledRule } from "./compiled-rule.ts";
-import { itemFinder } from "./list-items.ts";
+import { isUnchanged, itemFinder } from "./list-items.ts";
 import type { RuleNode } from "./rule-tree.ts";
+import type { SchemaNode } from "./schema-node.ts";
 
 /** Bound: the reference's costs of one expression, and of all expressions of a request. */
 const CALL_MAX = 1_000_000;
@@ -29,6 +30,7 @@ const STOPPED = "no further validation rules will be run due to call cost exceed
 
 /** A value with what it was, where that can be told. */
 interface Correlated {
+  readonly node: SchemaNode | undefined;
   readonly value: JsonValue;
   readonly old: JsonValue;
 }
@@ -42,10 +44,30 @@ interface Ratchet {
 const NO_RATCHET: Ratchet = { here: undefined, above: undefined };
 
 /** Findings about a whole object; `old` is what an update replaces. */
-export function runRules(node: RuleNode, object: JsonObject, old: JsonObject | undefined): FieldError[] {
+export function runRules(
+  rules: RuleNode,
+  node: SchemaNode,
+  object: JsonObject,
+  old: JsonObject | undefined,
+): FieldError[] {
   const run = new RuleRun();
-  const here = old && { value: object, old };
-  run.value(node, object, old, "", { here, above: undefined });
+  const here = old && { node, value: object, old };
+  run.value(rules, object, old, "", { here, above: undefined });
+  return run.errors;
+}
+
+/** What the rules of a schema say of its own defaults, as kept values and as new ones; `path` is its own. */
+export function runRulesOnDefaults(rules: RuleNode, path: string): FieldError[] {
+  const run = new RuleRun();
+  const walk = (node: RuleNode, at: string): void => {
+    const value = node.schema.default as JsonValue | undefined;
+    const before = run.errors.length;
+    run.value(node, value, value, `${at}.default`, NO_RATCHET);
+    if (run.errors.length === before) run.value(node, value, undefined, `${at}.default`, NO_RATCHET);
+    if (node.items !== undefined) walk(node.items, `${at}.items`);
+    for (const [name, property] of node.properties) walk(property, `${at}.properties[${name}]`);
+  };
+  walk(rules, path);
   return run.errors;
 }
 
@@ -100,7 +122,7 @@ class RuleRun {
       if (value[name] === undefined) continue;
       const isTypeField = path === "" && (name === "kind" || name === "apiVersion");
       const at = path === "" ? name : `${path}.${name}`;
-      const next = isTypeField ? NO_RATCHET : below(ratchet, value[name], old?.[name]);
+      const next = isTypeField ? NO_RATCHET : below(ratchet, value[name], old?.[name], name);
       this.value(property, value[name], old?.[name], at, next);
     }
     if (node.further === undefined) return;
@@ -110,7 +132,7 @@ class RuleRun {
         value[key],
         old?.[key],
         `${path}[${key}]`,
-        below(ratchet, value[key]!, old?.[key]),
+        below(ratchet, value[key]!, old?.[key], key),
       );
     }
   }
@@ -152,7 +174,7 @@ class RuleRun {
       return;
     }
     if (result === true) return;
-    const isOld = !compiled.usesOldSelf && isUnchanged(ratchet);
+    const isOld = !compiled.usesOldSelf && isRatcheted(ratchet);
     const message = this.#message(compiled, variables);
     if (isOld) return;
     const at =
@@ -222,14 +244,16 @@ function finding(field: string, value: unknown, detail: string, reason: string |
   }
 }
 
-function below(ratchet: Ratchet, value: JsonValue | undefined, old: JsonValue | undefined): Ratchet {
+/** Of a field by its `key`, or of an item. */
+function below(ratchet: Ratchet, value?: JsonValue, old?: JsonValue, key?: string): Ratchet {
   const { here } = ratchet;
   if (here === undefined) return ratchet;
   const isKnown = old !== undefined && value !== undefined;
-  return { here: isKnown ? { value, old } : undefined, above: here };
+  const node = key === undefined ? here.node?.items : (here.node?.properties?.get(key) ?? here.node?.further);
+  return { here: isKnown ? { node, value, old } : undefined, above: here };
 }
 
-function isUnchanged({ here, above }: Ratchet): boolean {
+function isRatcheted({ here, above }: Ratchet): boolean {
   const known = here ?? above;
-  return known !== undefined && jsonEqual(known.value, known.old);
+  return known !== undefined && isUnchanged(known.node, known.value, known.old);
 }

@@ -21,7 +21,7 @@ import {
   tooMany,
   typeInvalid,
 } from "@quorate/object";
-import { itemFinder } from "./list-items.ts";
+import { isUnchanged, itemFinder } from "./list-items.ts";
 import type { Junctors, SchemaNode, ValueLimits } from "./schema-node.ts";
 import { surelyFits } from "./surely-fits.ts";
 
@@ -64,7 +64,7 @@ class Validation {
     const before = this.errors.length;
     if (value === null) this.#null(node);
     else this.#present(node, value, old);
-    if (this.errors.length === before || old === undefined || !jsonEqual(value, old)) return;
+    if (this.errors.length === before || old === undefined || !isUnchanged(node, value, old)) return;
     this.errors.length = before;
   }
 

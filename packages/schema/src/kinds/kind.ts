@@ -42,8 +42,8 @@ export interface ScaleView {
 
 /** Where an object keeps what its scale subresource shows. */
 export interface ScaleAccess {
-  /** Throws a StatusError where the object has no scale to show. */
-  read(object: KubernetesObject): ScaleView;
+  /** Throws a StatusError where the object has no scale to show. `unset` stands for absent replicas. */
+  read(object: KubernetesObject, unset?: number): ScaleView;
   /** Sets the wanted replicas, in place. */
   write(object: KubernetesObject, replicas: number): void;
   /** The names on the way to the wanted replicas; absent: `spec`, `replicas`. */

@@ -57,7 +57,7 @@ export function objectModel(kind: CustomKind, shared: SharedProperties, dialect:
     ...model,
     properties: { ...(model.properties as JsonObject | undefined), ...shared },
     ...names,
-    ...(dialect === "v2" || selectable.length === 0
+    ...(selectable.length === 0
       ? {}
       : { "x-kubernetes-selectable-fields": selectable.map((fieldPath) => ({ fieldPath })) }),
   };

@@ -1,0 +1,64 @@
+/** Custom resources from the front door to the controllers of their definitions. */
+import test, { type ExecutionContext } from "ava";
+import { startControlPlane } from "../src/index.ts";
+
+const WIDGET = { apiVersion: "example.com/v1", kind: "Widget" };
+const DEFINITION = { apiVersion: "apiextensions.k8s.io/v1", kind: "CustomResourceDefinition" };
+const NAME = "widgets.example.com";
+const GROUP = "/apis/example.com/v1";
+const WIDGETS = `${GROUP}/namespaces/default/widgets`;
+
+async function open(t: ExecutionContext) {
+  const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
+  const scale = { specReplicasPath: ".spec.size", statusReplicasPath: ".status.size" };
+  const versions = [{ name: "v1", served: true, storage: true, schema, subresources: { scale } }];
+  const names = { plural: "widgets", kind: "Widget", listKind: "Shelf" };
+  const spec = { group: "example.com", scope: "Namespaced", names, versions };
+  const plane = await startControlPlane({
+    crds: { ...DEFINITION, metadata: { name: NAME }, spec },
+    objects: { ...WIDGET, metadata: { name: "a", finalizers: ["example.com/hold"] } },
+  });
+  t.teardown(() => plane.stop());
+  return plane;
+}
+
+test("while a definition is being deleted finalizers come off, and nothing is created", async (t) => {
+  const plane = await open(t);
+  const { client } = plane;
+  await client.delete({ ...DEFINITION, name: NAME });
+  await plane.until(async () => (await client.get({ ...WIDGET, name: "a" })).metadata.deletionTimestamp);
+  const other = { ...WIDGET, metadata: { name: "b" } };
+  await t.throwsAsync(client.create(other), { message: /forbidden: create not allowed .* is terminating/ });
+  await t.throwsAsync(client.apply(other), { message: /is terminating/ });
+  t.regex(JSON.stringify(await client.request("GET", GROUP)), /"deletecollection","get","list","watch"/);
+  await client.patch({ ...WIDGET, name: "a" }, { metadata: { finalizers: [] } });
+  await plane.until(async () => (await client.find({ ...DEFINITION, name: NAME })) === undefined);
+});
+
+test("the items of a list name their kind", async (t) => {
+  const { client } = await open(t);
+  for (const path of [WIDGETS, `${WIDGETS}?pretty=true`]) {
+    t.like(await client.request("GET", path), { kind: "Shelf", items: [WIDGET] });
+  }
+});
+
+test("another kind, another version and a missing namespace are refused as by the reference", async (t) => {
+  const { client } = await open(t);
+  const post = (path: string, more: object) =>
+    client.request("POST", path, { ...WIDGET, metadata: { name: "b" }, ...more });
+  await t.throwsAsync(post(WIDGETS, { kind: "Gadget" }), {
+    message: /"b" is invalid: kind: .* must be Widget/,
+  });
+  await t.throwsAsync(post(WIDGETS, { apiVersion: "example.com/v2" }), { message: /expected API version/ });
+  await t.throwsAsync(post(`${GROUP}/widgets`, {}), { message: /could not find/ });
+});
+
+test("an object without replicas gets them by its scale, though by no strategic patch", async (t) => {
+  const { client } = await open(t);
+  const scale = (spec: object, type = "merge") =>
+    client.request("PATCH", `${WIDGETS}/a/scale`, { spec }, `application/${type}-patch+json`);
+  await t.throwsAsync(scale({}), { message: /".spec.size" cannot be empty/ });
+  await t.throwsAsync(scale({ replicas: 2 }, "strategic-merge"), { message: /unknown format|media type/i });
+  await scale({ replicas: 2 });
+  t.like(await client.get({ ...WIDGET, name: "a" }), { spec: { size: 2 } });
+});
