@@ -24,7 +24,7 @@ const SEALED = "it is encrypted, and no provider of --encryption-provider-config
 export function foreignReader(schema: SchemaRegistry, resource: ResourceTable): ForeignReader {
   const gvk = { ...resource.storage, kind: resource.kind };
   const apiVersion = apiVersionOf(gvk.group, gvk.version);
-  const isCustom = resource.definedBy !== undefined || schema.isCustomGroup(resource.group);
+  const isCustom = resource.definedBy !== undefined;
   const decode = (value: Uint8Array): KubernetesObject => {
     if (isSealedValue(value)) throw new Error(SEALED);
     if (isProtobuf(value)) return decodeProtobuf(schema, value, gvk) as unknown as KubernetesObject;

@@ -33,7 +33,6 @@ export * from "./protobuf/envelope.ts";
 export * from "./schema-registry.ts";
 export * from "./strategy/kind-strategy.ts";
 export * from "./strategy/resource-lists.ts";
-export { customRules } from "./strategy/rule-strategy.ts";
 export { needsHealthPort, needsNodePort } from "./strategy/service-strategy.ts";
 export { nameClaimTemplates } from "./strategy/stateful-set-strategy.ts";
 export * from "./strategy/strategy-for.ts";

@@ -9,7 +9,7 @@ import { withDefined } from "./defined-groups.ts";
 import type { GroupTable, KindTable, ResourceTable, TypeName, TypeTable, VersionTable } from "./kind.ts";
 import type { Kind } from "./kinds/kind.ts";
 
-/** What a registry is made of; custom resources bring the same. */
+/** What a registry is made of: the built-in kinds. */
 export interface SchemaTables {
   /** Groups in order of priority, each with its versions, most preferred first. */
   readonly groups: readonly GroupTable[];
@@ -42,8 +42,6 @@ export class SchemaRegistry {
   readonly #resources = new Map<string, ResourceTable>();
   readonly #hidden = new Map<string, ResourceTable>();
   readonly #resourcesByKind = new Map<string, ResourceTable>();
-  readonly #custom = new Map<string, GroupTable>();
-  readonly #customKinds = new Map<string, TypeTable>();
   /** Of the tables, by group, version and kind. */
   readonly #kinds = new Map<string, Kind>();
   /** The same by who asks: resources and constants, so that a request joins no names. */
@@ -66,17 +64,12 @@ export class SchemaRegistry {
 
   /** Groups with their versions, in the reference's order; "" (core) first. */
   groups(): readonly GroupTable[] {
-    this.#groups ??= this.#allGroups();
+    this.#groups ??= withDefined(this.#servedGroups(), this.definedResources());
     return this.#groups;
   }
 
   findGroup(group: string): GroupTable | undefined {
     return this.groups().find((candidate) => candidate.group === group);
-  }
-
-  /** Whether the group was added at run time. */
-  isCustomGroup(group: string): boolean {
-    return this.#custom.has(group);
   }
 
   /** Every served resource of every version, in the reference's order. */
@@ -129,8 +122,6 @@ export class SchemaRegistry {
 
   /** The kind's struct; options and Status are found in every group/version, as clients send them. */
   findKind(group: string, version: string, kind: string): KindTable | undefined {
-    const custom = this.#customKinds.get(`${group}/${version}/${kind}`);
-    if (custom !== undefined) return { group, version, kind, type: custom.name };
     const type =
       this.#tables.kinds[apiVersionOf(group, version)]?.[kind] ??
       this.#tables.kinds["meta.k8s.io/v1"]?.[kind];
@@ -138,8 +129,6 @@ export class SchemaRegistry {
   }
 
   findType(gvk: GroupVersionKind): TypeTable | undefined {
-    const custom = this.#customKinds.get(`${gvk.group}/${gvk.version}/${gvk.kind}`);
-    if (custom !== undefined) return custom;
     const kind = this.findKind(gvk.group, gvk.version, gvk.kind);
     return kind === undefined ? undefined : this.#tables.findStruct(kind.type);
   }
@@ -162,29 +151,6 @@ export class SchemaRegistry {
   /** The kinds by `apiVersion` and name, custom ones not included: for OpenAPI. */
   builtinKinds(): SchemaTables["kinds"] {
     return this.#tables.kinds;
-  }
-
-  /**
-   * Replaces what is served of a custom group; no versions removes it. Custom groups come after the built-in
-   * ones, by name. Built-in groups can't be replaced, their names are refused with CodedError `BuiltinGroup`.
-   */
-  setCustomGroup(group: GroupTable, types: ReadonlyMap<string, TypeTable>): void {
-    if (this.#tables.groups.some((builtin) => builtin.group === group.group)) {
-      throw new CodedError(
-        "BuiltinGroup",
-        `group "${group.group}" is built in; a custom resource can't be in it`,
-      );
-    }
-    const former = this.#custom.get(group.group);
-    if (former !== undefined) this.#forget(resourcesOf(former));
-    this.#custom.delete(group.group);
-    if (group.versions.length > 0) {
-      this.#custom.set(group.group, group);
-      this.#index(resourcesOf(group));
-      for (const [kind, type] of types) this.#customKinds.set(kind, type);
-    }
-    this.#groups = undefined;
-    this.#generation++;
   }
 
   /**
@@ -211,11 +177,6 @@ export class SchemaRegistry {
   #isBuiltin(group: string, version: string): boolean {
     const builtin = this.#tables.groups.find((one) => one.group === group);
     return builtin?.versions.some((one) => one.version === version) ?? false;
-  }
-
-  #allGroups(): readonly GroupTable[] {
-    const custom = [...this.#custom.values()].sort((a, b) => (a.group < b.group ? -1 : 1));
-    return withDefined([...this.#servedGroups(), ...custom], this.definedResources());
   }
 
   #servedGroups(): readonly GroupTable[] {
@@ -246,9 +207,7 @@ export class SchemaRegistry {
       const prefix = `${resource.group}/${resource.version}/`;
       this.#resources.delete(prefix + resource.resource);
       this.#resourcesByKind.delete(prefix + resource.kind);
-      this.#customKinds.delete(prefix + resource.kind);
       this.#kinds.delete(prefix + resource.kind);
-      this.#customKinds.delete(`${prefix}${resource.kind}List`);
     }
   }
 }

@@ -15,7 +15,7 @@ const PAGE = Buffer.from("404 page not found\n");
  * others.
  */
 export function answerNothingInGroup(exchange: Exchange, schema: SchemaRegistry, group: string): void {
-  if (schema.findGroup(group) !== undefined && !schema.isCustomGroup(group)) throw resourceNotFound();
+  if (schema.findGroup(group) !== undefined) throw resourceNotFound();
   answerPageNotFound(exchange);
 }
 

@@ -21,7 +21,6 @@ import { mergeTypeOf } from "../merge-types.ts";
 import { patchSchemaOf } from "../patch-schema.ts";
 import type { SchemaRegistry } from "../schema-registry.ts";
 import type { KindStrategy } from "../strategy/kind-strategy.ts";
-import { customRules, RuleStrategy } from "../strategy/rule-strategy.ts";
 import { strategyFor } from "../strategy/strategy-for.ts";
 import type { Kind, Printer, ScaleAccess } from "./kind.ts";
 import { selectableField } from "./selectable-field.ts";
@@ -75,9 +74,7 @@ class TableKind implements Kind {
   }
 
   get strategy(): KindStrategy {
-    this.#strategy ??= this.#schema.isCustomGroup(this.#name.group)
-      ? new RuleStrategy(this.#resource!, customRules)
-      : strategyFor(this.#resource!);
+    this.#strategy ??= strategyFor(this.#resource!);
     return this.#strategy;
   }
 
