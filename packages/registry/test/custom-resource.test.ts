@@ -66,3 +66,10 @@ test("writes while a new resource is being read are not lost", async (t) => {
   );
   t.is((await refusal(t, store.get("ns", "d"))).code, 404);
 });
+
+test("custom resources are served, whichever built-in ones are hidden", (t) => {
+  const schema = builtinSchema({ isHidden: () => true });
+  defineWidgets(schema);
+  t.is(schema.findResource("x.io", "v1", "widgets")?.kind, "Widget");
+  t.is(schema.findResource("", "v1", "pods"), undefined);
+});

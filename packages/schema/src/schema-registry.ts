@@ -17,7 +17,7 @@ export interface SchemaTables {
   readonly kinds: Readonly<Record<string, Readonly<Record<string, TypeName>>>>;
   /** The table of a struct; undefined where there is none of this name. */
   findStruct(name: TypeName): TypeTable | undefined;
-  /** Resources that are known, stored and yet not served; absent: none. */
+  /** Built-in resources that are known, stored and yet not served; absent: none. */
   isHidden?(resource: ResourceTable): boolean;
   /** What the tables say of a kind; asked for once a kind. */
   kindOf(schema: SchemaRegistry, name: GroupVersionKind): Kind;
@@ -196,7 +196,8 @@ export class SchemaRegistry {
   #index(resources: Iterable<ResourceTable>): void {
     for (const resource of resources) {
       const prefix = `${resource.group}/${resource.version}/`;
-      const served = this.#tables.isHidden?.(resource) ? this.#hidden : this.#resources;
+      const isHidden = resource.definedBy === undefined && this.#tables.isHidden?.(resource);
+      const served = isHidden ? this.#hidden : this.#resources;
       served.set(prefix + resource.resource, resource);
       this.#resourcesByKind.set(prefix + resource.kind, resource);
     }
