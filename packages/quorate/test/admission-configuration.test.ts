@@ -33,6 +33,7 @@ test("plugins are configured in place or in a file beside it, and faults name th
   await write("security.yaml", `\ufeff${SECURITY.replaceAll("\n", "\r\n")}`);
   const beside = `${HEAD}plugins:\n- name: PodSecurity\n  path: security.yaml\n`;
   t.deepEqual(await read(beside), inPlace);
+  t.deepEqual(await read(beside.replace("config.k8s.io/v1", "k8s.io/v1alpha1")), inPlace);
   t.deepEqual((await read(HEAD)).configurations, {});
   t.regex(
     await refusal(`${HEAD}plugins: [{name: LimitRanger, configuration: {a: 1}}]`),

@@ -1,6 +1,7 @@
 import { type KubernetesObject, textOf } from "@quorate/object";
 import test from "ava";
 import { validateWebhooks } from "../src/validation/admission-webhook-rules.ts";
+import { webhookWarnings } from "../src/warnings/webhook-warnings.ts";
 
 const good = {
   name: "a.example.com",
@@ -54,4 +55,19 @@ test("what an older server has accepted may stay, and may not come anew", (t) =>
   const twins = validateWebhooks(configuration({}, {}));
   t.deepEqual(twins.map(textOf), ['webhooks[1].name: Duplicate value: "a.example.com"']);
   t.deepEqual(validateWebhooks(configuration({}, {}), configuration({}, {})), []);
+});
+
+test("a name like those of files is refused for a new configuration only", (t) => {
+  const named = { ...configuration({}), metadata: { name: "a.static.k8s.io" } };
+  t.regex(validateWebhooks(named).map(textOf).join(), /^metadata.name: .* reserved for static/);
+  t.deepEqual(validateWebhooks(named, named), []);
+});
+
+test("a rule that names a review is warned of, a wildcard is not", (t) => {
+  const rules = [{ apiGroups: ["", "authentication.k8s.io"], resources: ["pods", "tokenreviews"] }];
+  const warnings = webhookWarnings(configuration({}, { rules }));
+  t.deepEqual(
+    warnings.map((text) => text.split(" is ")[0]),
+    ["webhooks[1].rules[0]: tokenreviews.authentication.k8s.io"],
+  );
 });

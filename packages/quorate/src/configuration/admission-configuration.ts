@@ -21,7 +21,10 @@ import { readWebhookKubeconfig, readWebhookUsers } from "./webhook-kubeconfig.ts
 type Configurations = Readonly<Record<string, JsonObject>>;
 
 const FLAG = "--admission-control-config-file";
-const VERSIONS = ["v1", "v1beta1", "v1alpha1"].map((version) => `apiserver.config.k8s.io/${version}`);
+const VERSIONS = [
+  ...["v1", "v1beta1", "v1alpha1"].map((version) => `apiserver.config.k8s.io/${version}`),
+  "apiserver.k8s.io/v1alpha1",
+];
 /** Plugins whose configuration may be the whole file, each with the field by which it is known. */
 const UNNAMED = { ImagePolicyWebhook: "imagePolicy", PodNodeSelector: "podNodeSelectorPluginConfig" };
 

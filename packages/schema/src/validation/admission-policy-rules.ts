@@ -2,6 +2,7 @@
  * Rules of admission policies and their bindings. Expressions are compiled as they will run; new ones with the
  * functions of one version before, so that a cluster can go back to it.
  */
+
 import {
   checkDns1035Label,
   checkDns1123Subdomain,
@@ -22,20 +23,13 @@ import {
   validateParamRef,
 } from "./admission-match-rules.ts";
 import { Findings, POINTER } from "./findings.ts";
+import { validateStaticSuffix } from "./static-suffix.ts";
 
 const MUTATING_OPERATIONS = ["*", "CONNECT", "CREATE", "UPDATE"];
 const REASONS = ["Forbidden", "Invalid", "RequestEntityTooLarge"];
 const ACTIONS = ["Audit", "Deny", "Warn"];
 const ANNOTATIONS_MAX = 20;
 const ANNOTATION_BYTES_MAX = 5 * 1024;
-const STATIC_SUFFIX = ".static.k8s.io";
-/** Names of configurations that come from files are not for objects. */
-function validateStaticSuffix({ metadata }: KubernetesObject, findings: Findings): void {
-  const { name = "" } = metadata;
-  if (!name.endsWith(STATIC_SUFFIX)) return;
-  const what = "reserved for static manifest-based configurations and cannot be managed via the API";
-  findings.invalid("metadata.name", name, `names ending with "${STATIC_SUFFIX}" are ${what}`);
-}
 
 /** Findings about a ValidatingAdmissionPolicy; `current` is what an update replaces. */
 export function validateValidatingPolicy(policy: KubernetesObject, current?: KubernetesObject): FieldError[] {

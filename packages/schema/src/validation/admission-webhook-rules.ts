@@ -1,4 +1,5 @@
 /** Rules of MutatingWebhookConfigurations and ValidatingWebhookConfigurations. */
+
 import {
   checkDns1123Subdomain,
   type FieldError,
@@ -15,6 +16,7 @@ import {
 import { validateMatchConditions, validateRuleWithOperations } from "./admission-match-rules.ts";
 import { Findings } from "./findings.ts";
 import { validateSelectorIn } from "./label-selector-rules.ts";
+import { validateStaticSuffix } from "./static-suffix.ts";
 import { validateReviewVersions, validateWebhookTarget } from "./webhook-client-rules.ts";
 
 const HARMLESS = ["None", "NoneOnDryRun"];
@@ -42,6 +44,7 @@ export function validateWebhooks(object: KubernetesObject, old?: KubernetesObjec
     if (names.has(name) && name !== "" && !accepted.hasTwins) findings.duplicate(`${at}.name`, name);
     names.add(name);
   });
+  if (old === undefined) validateStaticSuffix(object, findings);
   return findings.list;
 }
 

@@ -2,6 +2,7 @@
  * Which kinds warn of what, by `group/Kind`. On an update most warn only where the spec has changed, which
  * the generation tells.
  */
+
 import {
   checkDns1123Label,
   cidrWarnings,
@@ -28,6 +29,7 @@ import { byteFraction } from "./container-warnings.ts";
 import { nodeLabelMessage, nodeSelectorTermWarnings } from "./deprecated-node-labels.ts";
 import { keyPairProblem } from "./key-pair.ts";
 import { OLD_VOLUMES, type PodLike, podWarnings } from "./pod-warnings.ts";
+import { webhookWarnings } from "./webhook-warnings.ts";
 
 type Warnings = Required<KindRules>["warnings"];
 
@@ -218,6 +220,8 @@ export const warningsOfKinds: Readonly<Record<string, Pick<KindRules, "warnings"
   "/ReplicationController": { warnings: workload },
   "/Secret": { warnings: secret },
   "/Service": { warnings: service },
+  "admissionregistration.k8s.io/MutatingWebhookConfiguration": { warnings: webhookWarnings },
+  "admissionregistration.k8s.io/ValidatingWebhookConfiguration": { warnings: webhookWarnings },
   "apps/DaemonSet": { warnings: ofTemplate(template, "spec.template.", false) },
   "apps/Deployment": { warnings: workload },
   "apps/ReplicaSet": { warnings: workload },
