@@ -1,8 +1,10 @@
+import { existsSync, readFileSync, renameSync } from "node:fs";
 import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import { type Clock, ManualClock, SystemClock, silent } from "@quorate/base";
 import type { KubernetesObject } from "@quorate/object";
 import test from "ava";
@@ -196,7 +198,7 @@ test("events that nobody waits for are written together, and none is left behind
   const folder = await mkdtemp(join(tmpdir(), "quorate-audit-"));
   const path = join(folder, "audit.log");
   const clock = new ManualClock();
-  const log = { path, mode: "blocking", bufferEvents: 1, ...LIMITS } as const;
+  const log = { path, mode: "batch", bufferEvents: 3, ...LIMITS } as const;
   const { audit, close } = open({ log }, clock);
   const record = async (auditId: string) => audit.begin(requestOf({ auditId }))!.reached("ResponseComplete");
   for (const id of ["a", "b"]) t.true(await record(id));
@@ -209,6 +211,31 @@ test("events that nobody waits for are written together, and none is left behind
     ["a", "b", "c"],
   );
   await rm(folder, { recursive: true });
+});
+
+test("in blocking mode an event is in the file before its turn ends, also after a move of it", async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), "quorate-audit-"));
+  t.teardown(() => rm(folder, { recursive: true }));
+  const path = join(folder, "audit.log");
+  const { audit, close } = open(
+    { log: { path, mode: "blocking", bufferEvents: 1, ...LIMITS } },
+    new ManualClock(),
+  );
+  let count = 0;
+  const isWrittenAtOnce = async () => {
+    const auditId = `id-${count++}`;
+    audit.begin(requestOf({ auditId }))!.reached("ResponseComplete");
+    await new Promise(process.nextTick);
+    return existsSync(path) && readFileSync(path, "utf8").includes(`"${auditId}"`);
+  };
+  for (const moved of ["a.log", "b.log"]) {
+    // Until the file is open.
+    for (let inRow = 0; inRow < 20; await pause(1)) inRow = (await isWrittenAtOnce()) ? inRow + 1 : 0;
+    renameSync(path, join(folder, moved));
+  }
+  await close();
+  const all = ["a.log", "b.log"].map((name) => readFileSync(join(folder, name), "utf8")).join("");
+  t.is(all.trimEnd().split("\n").length, count);
 });
 
 test("where nothing may happen unrecorded, an event that can't be written is told", async (t) => {

@@ -18,8 +18,8 @@ export interface AuditLogSettings extends RotationLimits {
   /** JSON where absent. */
   readonly format?: "json" | "legacy";
   /**
-   * `batch`: a request never waits; `blocking`: the same, but nothing is dropped for being late;
-   * `blocking-strict`: a request that can't be recorded fails before it does anything.
+   * `batch`: a request never waits; `blocking`: events are written in their turn, ahead of its answers;
+   * `blocking-strict`: besides, a request that can't be recorded fails before it does anything.
    */
   readonly mode: "batch" | "blocking" | "blocking-strict";
   /** Events that may wait in `batch` mode. */
@@ -57,7 +57,10 @@ export class AuditLogBackend implements AuditSink {
     this.#settings = settings;
     this.#clock = clock;
     this.#log = log;
-    if (settings.path !== "-") this.#file = new RotatingFile(settings.path, settings, clock);
+    if (settings.path === "-") return;
+    this.#file = new RotatingFile(settings.path, settings, clock);
+    // Opens it for the first event, which also tells of a failure.
+    this.#track(this.#file.append(Buffer.alloc(0)).catch(() => {}));
   }
 
   write(event: string): boolean | Promise<boolean> {
@@ -75,9 +78,9 @@ export class AuditLogBackend implements AuditSink {
 
   /** Resolves once all that waits is written, or can't be. */
   async close(): Promise<void> {
+    while (this.#writing) await this.#writing;
     this.#gathering?.cancel();
     this.#isDue = false;
-    await this.#writing;
     await this.#flush();
     await this.#file?.close();
   }
@@ -85,15 +88,27 @@ export class AuditLogBackend implements AuditSink {
   #start(): void {
     if (this.#isDue || this.#writing) return;
     this.#isDue = true;
-    const write = () => {
-      this.#isDue = false;
-      this.#writing = this.#flush().finally(() => {
-        this.#writing = undefined;
-        if (this.#waiting > 0 && !this.#failed) this.#start();
-      });
-    };
-    if (this.#settings.mode === "blocking-strict") setImmediate(write);
-    else this.#gathering = this.#clock.setTimer(GATHER_MS, write);
+    if (this.#settings.mode === "batch") this.#gathering = this.#clock.setTimer(GATHER_MS, this.#writeDue);
+    else process.nextTick(this.#writeDue);
+  }
+
+  readonly #writeDue = (): void => {
+    if (!this.#isDue) return;
+    this.#isDue = false;
+    if (this.#settings.mode !== "batch" && this.#file?.appendNow(this.#lines.view())) {
+      this.#lines.drop(this.#lines.length);
+      this.#waiting = 0;
+      for (const tell of this.#kept.splice(0)) tell(true);
+      return;
+    }
+    this.#track(this.#flush());
+  };
+
+  #track(writing: Promise<void>): void {
+    this.#writing = writing.finally(() => {
+      this.#writing = undefined;
+      if (this.#waiting > 0 && !this.#failed) this.#start();
+    });
   }
 
   async #flush(): Promise<void> {

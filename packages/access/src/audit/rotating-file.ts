@@ -4,7 +4,7 @@
  *
  *   audit.log, audit-2026-01-31T12-00-00.000.log, audit-2026-01-30T08-15-00.000.log.gz
  */
-import { createReadStream, createWriteStream } from "node:fs";
+import { createReadStream, createWriteStream, statSync, writeSync } from "node:fs";
 import { type FileHandle, mkdir, open, readdir, rename, rm, stat } from "node:fs/promises";
 import { basename, dirname, extname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
@@ -48,6 +48,26 @@ export class RotatingFile {
     }
   }
 
+  /**
+   * Appends within the call. False where `append` has to do it: open or rotate the file, or tell what is
+   * wrong with it.
+   */
+  appendNow(lines: Buffer): boolean {
+    if (this.#file === undefined || this.#isTorn) return false;
+    try {
+      const { ino, size } = statSync(this.#path);
+      if (ino !== this.#inode || this.#isFull(size + lines.length)) return false;
+      this.#isTorn = writeSync(this.#file.fd, lines) < lines.length;
+      return !this.#isTorn;
+    } catch {
+      return false;
+    }
+  }
+
+  #isFull(bytes: number): boolean {
+    return this.#limits.bytesMax > 0 && bytes > this.#limits.bytesMax;
+  }
+
   async close(): Promise<void> {
     const file = this.#file;
     this.#file = undefined;
@@ -57,9 +77,7 @@ export class RotatingFile {
   /** Another process may have begun a new file: lines go to the one that has the name now. */
   async #open(length: number): Promise<FileHandle> {
     const now = await stat(this.#path).catch(() => undefined);
-    const isFull =
-      now !== undefined && this.#limits.bytesMax > 0 && now.size + length > this.#limits.bytesMax;
-    if (isFull && now.size > 0) await this.#rotate();
+    if (now !== undefined && now.size > 0 && this.#isFull(now.size + length)) await this.#rotate();
     else if (this.#file && now?.ino === this.#inode) return this.#file;
     await this.close();
     await mkdir(dirname(this.#path), { recursive: true });
