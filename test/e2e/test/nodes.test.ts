@@ -16,7 +16,7 @@ let kubectlPath: string;
 test.before(async () => {
   kubectlPath = (await clientTools()).kubectl;
   folder = await mkdtemp(join(tmpdir(), "quorate-nodes-"));
-  plane = await startControlPlane({ nodes: 2 });
+  plane = await startControlPlane({ nodes: 2, runCommands: true });
   await plane.writeKubeconfig(join(folder, "kubeconfig"));
   const deployment = ["create", "deployment", "web", "--image=web:1", "--replicas=2", "--port=80"];
   await output(deployment);
@@ -194,4 +194,21 @@ test("a shell is there for who attaches, and for who debugs", async (t) => {
   t.deepEqual([code, stdout], [4, "42\n"]);
   const debug = ["debug", await podOfWeb(), "-i", "--image=any", "--quiet"];
   t.is((await kubectl(debug, { input: "echo here\n" })).stdout, "here\n");
+});
+
+test("who attaches is let go at the end of their input, and a container that reads on stays", async (t) => {
+  const run = [
+    "run",
+    "reader",
+    "--image=any",
+    "-i",
+    "--leave-stdin-open",
+    "--quiet",
+    "--command",
+    "--",
+    "cat",
+  ];
+  await output(run, { input: "one line\n" });
+  await plane.until(async () => (await output(["logs", "reader"])) === "one line\n");
+  t.regex(await output(["get", "pod", "reader", "--no-headers"]), /Running +0 /);
 });

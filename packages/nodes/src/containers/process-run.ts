@@ -48,7 +48,9 @@ export class ProcessRun implements ContainerRun {
     if (stderr !== undefined) this.#stderr.add(stderr);
     streams.onResize((size) => void this.#process.resize(size));
     stdin?.pipe(this.#process.stdin, { end: this.#closesStdin });
-    await Promise.race([this.ended, streams.closed]);
+    // Compat: as with containerd, the end of a client's input detaches it where the container reads on.
+    const detached = new Promise((resolve) => this.#closesStdin || stdin?.once("end", resolve));
+    await Promise.race([this.ended, streams.closed, detached]);
     stdin?.unpipe(this.#process.stdin);
     if (stdout !== undefined) this.#stdout.remove(stdout);
     if (stderr !== undefined) this.#stderr.remove(stderr);
