@@ -70,3 +70,10 @@ test("events of a watch are a sequence of documents", async (t) => {
   const event = decodeCbor(watched.bytes) as { type: string; object: { metadata: { name: string } } };
   t.deepEqual([event.type, event.object.metadata.name], ["ADDED", "seen"]);
 });
+
+test("the version is JSON for who takes that too, and a body above the limit is too large", async (t) => {
+  const { admin } = t.context;
+  t.is((await admin.get("/version", { accept: "application/cbor, */*" })).json.major, "1");
+  t.is((await admin.get("/api/v1", CBOR)).headers["content-type"], "application/cbor");
+  t.is((await admin.post(SECRETS, encodeCbor({ type: "x".repeat(4 << 20) }), CBOR)).status, 413);
+});

@@ -15,6 +15,7 @@ const BODY_TYPES: Readonly<Record<string, string>> = {
   [CBOR]: "application/json",
   "application/apply-patch+cbor": "application/apply-patch+yaml",
 };
+const RESOURCE_PATH = /^\/(?:api|apis\/[^/?]+)\/[^/?]+\/[^/?]/;
 const NEWLINE = 0x0a;
 
 /** The request as it is, unless something of it is in CBOR. `bodyBytesMax` holds for what was sent. */
@@ -22,7 +23,7 @@ export function translated(request: RequestStream, bodyBytesMax: number): Reques
   const { headers } = request;
   const given = mediaName(headers["content-type"]);
   const sends = BODY_TYPES[given];
-  const takes = prefersCbor(headers.accept);
+  const takes = prefersCbor(headers.accept, request.url);
   return sends === undefined && !takes ? request : new CborRequest(request, sends, takes, bodyBytesMax);
 }
 
@@ -30,11 +31,15 @@ function mediaName(contentType = ""): string {
   return contentType.split(";", 1)[0]!.trim().toLowerCase();
 }
 
-/** The first of what the client takes decides. */
-function prefersCbor(accept: string | undefined): boolean {
+/** For a resource the first of what the client takes decides; other paths give JSON where they may. */
+function prefersCbor(accept: string | undefined, url: string): boolean {
   if (accept === undefined || !accept.includes("cbor")) return false;
-  const [first] = parseAccept(accept);
-  return first?.type === "application" && (first.subtype === "cbor" || first.subtype === "cbor-seq");
+  const clauses = parseAccept(accept);
+  // Compat: client-go reads `/version` and discovery as JSON, whatever it says that it prefers.
+  const deciding = RESOURCE_PATH.test(url) ? clauses.slice(0, 1) : clauses;
+  const isCbor = ({ type, subtype }: (typeof clauses)[number]) =>
+    [CBOR, SEQUENCE].includes(`${type}/${subtype}`);
+  return deciding.length > 0 && deciding.every(isCbor);
 }
 
 class CborRequest implements RequestStream {
@@ -136,9 +141,9 @@ class CborBody implements BodyListener {
 
   data(chunk: Buffer): void {
     this.#length += chunk.length;
+    this.#chunks.push(chunk);
     // Who reads the body counts as well, and refuses it.
-    if (this.#length > this.#bytesMax) this.#listener.data(chunk);
-    else this.#chunks.push(chunk);
+    if (this.#length > this.#bytesMax) for (const held of this.#chunks.splice(0)) this.#listener.data(held);
   }
 
   end(): void {
