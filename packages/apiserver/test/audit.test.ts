@@ -28,6 +28,16 @@ test("every request leaves an event with who, what and the answer, the refused o
     await jane.get(`${CONFIG_MAPS}/audited`);
     await nobody.get(CONFIG_MAPS, { authorization: "Bearer nobody's" });
     await admin.get(`${CONFIG_MAPS}?watch=1&timeoutSeconds=1`);
+    const path = `${CONFIG_MAPS}/audited`;
+    const config = "{apiVersion: v1, kind: ConfigMap, data: {a: b}}";
+    await admin.request("PATCH", `${path}?fieldManager=ann`, config, {
+      "content-type": "application/apply-patch+yaml",
+    });
+    await admin.request("DELETE", path, { gracePeriodSeconds: 0 });
+    t.like(events.splice(-2), [
+      { requestObject: { data: { a: "b" } } },
+      { requestObject: { kind: "DeleteOptions", gracePeriodSeconds: 0 } },
+    ]);
     for (const client of [admin, jane, nobody]) client.close();
     const told = events.map(({ stage, verb, user, responseStatus, objectRef }) => {
       return [stage, verb, user.username, responseStatus.code, objectRef.name];

@@ -116,6 +116,11 @@ export class AuditRecord {
     }
   }
 
+  /** A body that is no object of the resource: an applied configuration, the options of a deletion. */
+  sentValue(value: object): void {
+    if (this.wantsRequest) this.#requestObject = goJson(value);
+  }
+
   /** The object or list of the answer; asked for only where the level wants it. */
   answeredWith(body: () => KubernetesObject): void {
     if (this.wantsResponse) this.#responseObject = this.#jsonOf(body());

@@ -31,6 +31,7 @@ export function readConfiguration(
     const why = `json: cannot unmarshal ${given} into Go value of type map[string]interface {}`;
     throw badRequest(`error decoding patch: error unmarshaling JSON: while decoding JSON: ${why}`);
   }
+  exchange.audit?.sentValue(value);
   if (validation === "Ignore" || (json !== undefined && duplicateFields(text, json, members).length === 0))
     return value;
   const repeated = (yaml ?? parse(text)).repeated;

@@ -65,14 +65,14 @@ async function parseDeleteOptions(request: ResourceRequest): Promise<ParsedDelet
   const bytes = await readBody(exchange, api.limits.bodyBytesMax);
   if (bytes.length === 0) return deleteOptionsFromQuery(request.query);
   const encoding = bodyEncoding(exchange.headers["content-type"]);
-  if (encoding === "protobuf") {
-    return deleteOptionsFromBody(decodeBinaryOptions(request, bytes));
-  }
-  const value = parseOptions(request, bytes, encoding);
-  const { object } = check(api, value, DELETE_OPTIONS, (message) =>
-    badRequest(`DeleteOptions in version "v1" cannot be handled as a DeleteOptions: ${message}`),
-  );
-  return deleteOptionsFromBody(object);
+  const refuse = (message: string) =>
+    badRequest(`DeleteOptions in version "v1" cannot be handled as a DeleteOptions: ${message}`);
+  const body =
+    encoding === "protobuf"
+      ? decodeBinaryOptions(request, bytes)
+      : check(api, parseOptions(request, bytes, encoding), DELETE_OPTIONS, refuse).object;
+  exchange.audit?.sentValue({ kind: DELETE_OPTIONS.kind, apiVersion: "meta.k8s.io/v1", ...body });
+  return deleteOptionsFromBody(body);
 }
 
 /** Compat: a kind and version of any group are taken, as clients send those of the resource's own group. */

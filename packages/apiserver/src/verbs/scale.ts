@@ -70,6 +70,7 @@ export async function patchScale(request: ResourceRequest): Promise<void> {
         .object as unknown as KubernetesObject;
     });
   }
+  exchange.audit?.sentPatch(bytes);
   const patch = new PatchBody(api, exchange, { type, bytes, validation }, SCALE);
   return write(request, media, options, (scale) => patch.apply(scale));
 }
