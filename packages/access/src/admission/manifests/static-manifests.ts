@@ -83,7 +83,7 @@ export class StaticManifests {
   measure(meter: Meter): void {
     const { plugin, serverId } = this.#options;
     this.#metrics = new ConfigurationMetrics(meter, "manifest_admission", hashText(serverId), { plugin });
-    if (this.#hash !== "") this.#metrics.configured(this.#hash);
+    if (this.#hash !== "") this.#loaded(this.#hash);
   }
 
   /** Reads the files; rejects with CodedError `BadManifest` that names the file and what is wrong with it. */
@@ -91,8 +91,7 @@ export class StaticManifests {
     const { plugin, source, clock, log } = this.#options;
     const { content, hash } = await source.read();
     this.#take(content);
-    this.#hash = hash;
-    this.#metrics?.configured(hash);
+    this.#loaded(hash);
     this.#followed = new FollowedFile({
       clock,
       log,
@@ -100,16 +99,20 @@ export class StaticManifests {
       hash,
       name: `manifests of ${plugin}`,
       apply: async (changed) => this.#take(changed.content),
-      succeeded: (changed) => {
-        this.#metrics?.reloaded(true);
-        this.#metrics?.configured(changed);
-      },
+      succeeded: (changed) => this.#loaded(changed),
       failed: () => this.#metrics?.reloaded(false),
     });
   }
 
   stop(): void {
     this.#followed?.stop();
+  }
+
+  /** Compat: the first reading counts as a reload. */
+  #loaded(hash: string): void {
+    this.#hash = hash;
+    this.#metrics?.reloaded(true);
+    this.#metrics?.configured(hash);
   }
 
   #take(content: unknown): void {
