@@ -212,3 +212,8 @@ test("who attaches is let go at the end of their input, and a container that rea
   await plane.until(async () => (await output(["logs", "reader"])) === "one line\n");
   t.regex(await output(["get", "pod", "reader", "--no-headers"]), /Running +0 /);
 });
+
+test("a command may be longer than Node takes a request's head to be", async (t) => {
+  const word = "a".repeat(50_000);
+  t.is(await output(["exec", await podOfWeb(), "--", "echo", word]), `${word}\n`);
+});

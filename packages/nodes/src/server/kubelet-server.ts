@@ -55,6 +55,9 @@ interface Target {
   readonly query: URLSearchParams;
 }
 
+/** Bound: as the API server's. The command of an exec stands in the URL. */
+const HEAD_BYTES_MAX = 1 << 20;
+
 /** Owns the port and its connections. */
 export class KubeletServer {
   readonly #options: KubeletServerOptions;
@@ -64,7 +67,15 @@ export class KubeletServer {
   constructor(options: KubeletServerOptions) {
     this.#options = options;
     const { cert, key, clientCa } = options.tls;
-    const settings = { cert, key, ca: clientCa, requestCert: true, rejectUnauthorized: false, noDelay: true };
+    const settings = {
+      cert,
+      key,
+      ca: clientCa,
+      requestCert: true,
+      rejectUnauthorized: false,
+      noDelay: true,
+      maxHeaderSize: HEAD_BYTES_MAX,
+    };
     this.#server = createServer(settings, (request, response) => void this.#answer(request, response));
     this.#server.on("upgrade", (request, socket, head) => {
       void this.#switch({ request, socket: socket as Socket, head });
