@@ -32,6 +32,8 @@ export interface AdmissionRequest extends AdmissionTarget {
   /** "" for a create with generateName until it is named, and for each object of a deleted collection. */
   readonly name: string;
   readonly user: UserInfo;
+  /** As it was authorized, which tells a patch from an update; absent for the server's own writes. */
+  readonly verb?: string;
   readonly dryRun: boolean;
   /** What the client said of the write: CreateOptions, UpdateOptions or DeleteOptions; absent for CONNECT. */
   readonly options?: JsonObject;
