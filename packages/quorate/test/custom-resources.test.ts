@@ -62,3 +62,12 @@ test("an object without replicas gets them by its scale, though by no strategic 
   await scale({ replicas: 2 });
   t.like(await client.get({ ...WIDGET, name: "a" }), { spec: { size: 2 } });
 });
+
+test("an apply that creates is judged by the rules about creations", async (t) => {
+  const plane = await open(t);
+  await plane.addWebhooks({ resources: [NAME, "configmaps"], operations: ["CREATE"], validate: () => false });
+  for (const kind of [WIDGET, { apiVersion: "v1", kind: "ConfigMap" }]) {
+    await t.throwsAsync(plane.client.apply({ ...kind, metadata: { name: "b" } }), { message: /denied/ });
+  }
+  await plane.client.apply({ ...WIDGET, metadata: { name: "a" }, spec: { size: 1 } });
+});

@@ -57,6 +57,7 @@ export function admissionRequest(
     namespace: request.namespace,
     name: request.name || write.name || nameIn(object),
     user: request.user,
+    verb: request.info.verb,
     dryRun: write.dryRun,
     options: options && { ...options, kind: OPTIONS_KINDS[operation], apiVersion: "meta.k8s.io/v1" },
     object,
@@ -140,7 +141,9 @@ function lateAdmission(
     if (!admission.mutates(target) && !admission.validates(target)) return undefined;
     return (_next, current, grace) => admitDeletion(request, write, current!, grace);
   }
-  if (!admission.validates(target)) return undefined;
+  // Safety: an update or apply may turn out to create, which other rules are about.
+  if (!admission.validates(target) && !admission.validates({ ...target, operation: "CREATE" }))
+    return undefined;
   return async (next, current) => {
     const before = exchange.enter(STAGE.admission);
     const operation = current === undefined ? "CREATE" : write.operation;
