@@ -89,6 +89,8 @@ export class ResourceRequest {
       now: formatTime(this.api.clock.wallMs()),
       userName: this.user.name,
       userGroups: this.user.groups,
+      userUid: this.user.uid,
+      userExtra: this.user.extra,
       dryRun,
       admit,
       warn: (text) => exchange.warn(text),

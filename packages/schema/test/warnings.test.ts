@@ -162,3 +162,10 @@ test("a key that is not that of its certificate is told of, as a TLS server woul
     t.deepEqual(warningsOf(secret), expected === undefined ? [] : [expected]);
   }
 });
+
+test("the deprecated annotation of a service account is told of when it comes", (t) => {
+  const annotations = { "kubernetes.io/enforce-mountable-secrets": "false" };
+  const account = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "a", annotations } };
+  t.regex(warningsOf(account).join(), /deprecated in v1.32/);
+  t.deepEqual(warningsOf(account, account), []);
+});

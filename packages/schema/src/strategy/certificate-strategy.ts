@@ -14,7 +14,10 @@ export const certificateStrategy: KindRules = {
     const spec = ownPart(request, "spec");
     for (const key of ["username", "uid", "groups", "extra"]) delete spec[key];
     if (context.userName !== "") spec.username = context.userName;
+    if (context.userUid) spec.uid = context.userUid;
     if (context.userGroups.length > 0) spec.groups = [...context.userGroups];
+    const extra = Object.entries(context.userExtra ?? {}).map(([key, values]) => [key, [...values]]);
+    if (extra.length > 0) spec.extra = Object.fromEntries(extra);
   },
 
   prepareUpdate(next, current) {

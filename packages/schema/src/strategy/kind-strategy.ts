@@ -25,6 +25,8 @@ export interface StrategyContext {
   readonly now: string;
   readonly userName: string;
   readonly userGroups: readonly string[];
+  readonly userUid?: string;
+  readonly userExtra?: Readonly<Record<string, readonly string[]>>;
   readonly dryRun: boolean;
 }
 

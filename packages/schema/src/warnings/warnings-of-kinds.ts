@@ -209,6 +209,15 @@ const node: Warnings = ({ spec }) => {
   return found;
 };
 
+const MOUNTABLE = "kubernetes.io/enforce-mountable-secrets";
+
+const serviceAccount: Warnings = (account, current) => {
+  const isNew =
+    hasField(account.metadata.annotations, MOUNTABLE) && !hasField(current?.metadata.annotations, MOUNTABLE);
+  const advice = "prefer separate namespaces to isolate access to mounted secrets";
+  return isNew ? [`metadata.annotations[${MOUNTABLE}]: deprecated in v1.32+; ${advice}`] : [];
+};
+
 /** Warnings by `group/Kind`; kinds that are not here have none. */
 export const warningsOfKinds: Readonly<Record<string, Pick<KindRules, "warnings">>> = {
   "/Endpoints": { warnings: endpointsWarnings },
@@ -220,6 +229,7 @@ export const warningsOfKinds: Readonly<Record<string, Pick<KindRules, "warnings"
   "/ReplicationController": { warnings: workload },
   "/Secret": { warnings: secret },
   "/Service": { warnings: service },
+  "/ServiceAccount": { warnings: serviceAccount },
   "admissionregistration.k8s.io/MutatingWebhookConfiguration": { warnings: webhookWarnings },
   "admissionregistration.k8s.io/ValidatingWebhookConfiguration": { warnings: webhookWarnings },
   "apps/DaemonSet": { warnings: ofTemplate(template, "spec.template.", false) },
