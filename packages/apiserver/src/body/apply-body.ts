@@ -2,12 +2,14 @@
  * The body of a server-side apply: a configuration in YAML or JSON. It is kept as it was sent, neither
  * checked nor with defaults, for only what it says is to be owned.
  */
+
 import { badRequest, type GroupVersionKind, isObject, type JsonObject, StatusError } from "@quorate/object";
 import { apiVersionOf, parseApiVersion } from "@quorate/schema";
 import type { Api } from "../api.ts";
 import type { Exchange } from "../exchange.ts";
 import type { FieldValidation } from "../request/write-options.ts";
 import { yamlText } from "./body-text.ts";
+import { report } from "./decode-object.ts";
 import { duplicateFields } from "./duplicate-fields.ts";
 import { requireShallow } from "./json-depth.ts";
 import { type ParsedYaml, parseYaml } from "./parse-yaml.ts";
@@ -36,9 +38,9 @@ export function readConfiguration(
     return value;
   const repeated = (yaml ?? parse(text)).repeated;
   if (repeated === undefined) return value;
-  const why = `error converting YAML to JSON: ${repeated}`;
-  if (validation === "Strict") throw badRequest(`error strict decoding patch: ${why}`);
-  exchange.warn(why);
+  const refuse = (all: string) =>
+    badRequest(`error strict decoding patch: error converting YAML to JSON: ${all}`);
+  report(exchange, [repeated], validation, refuse);
   return value;
 }
 
