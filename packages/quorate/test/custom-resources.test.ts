@@ -1,4 +1,6 @@
 /** Custom resources from the front door to the controllers of their definitions. */
+import { once } from "node:events";
+import { get, type RequestOptions } from "node:https";
 import test, { type ExecutionContext } from "ava";
 import { startControlPlane } from "../src/index.ts";
 
@@ -70,4 +72,26 @@ test("an apply that creates is judged by the rules about creations", async (t) =
     await t.throwsAsync(plane.client.apply({ ...kind, metadata: { name: "b" } }), { message: /denied/ });
   }
   await plane.client.apply({ ...WIDGET, metadata: { name: "a" }, spec: { size: 1 } });
+});
+
+test("who prefers protobuf gets the next that they take, and metadata in protobuf", async (t) => {
+  const { url, authority, admin } = await open(t);
+  const answerTo = async (path: string, accept: string) => {
+    const options: RequestOptions = {
+      ca: authority,
+      cert: admin.certificate,
+      key: admin.key,
+      headers: { accept },
+    };
+    const [answer] = await once(get(url + path, options), "response");
+    answer.destroy();
+    return answer.statusCode === 200 ? answer.headers["content-type"] : answer.statusCode;
+  };
+  const protobuf = "application/vnd.kubernetes.protobuf";
+  for (const path of [WIDGETS, `${WIDGETS}/a`, `${WIDGETS}?watch=1`]) {
+    t.is(await answerTo(path, `${protobuf},application/json`), "application/json");
+    t.is(await answerTo(path, `${protobuf}, */*`), "application/json");
+    t.is(await answerTo(path, protobuf), 406);
+  }
+  t.is(await answerTo(`${WIDGETS}/a`, `${protobuf};as=PartialObjectMetadata;g=meta.k8s.io;v=v1`), protobuf);
 });

@@ -74,20 +74,22 @@ const plain: Readonly<Record<Encoding, MediaType>> = {
 /** Plain JSON. */
 export const JSON_MEDIA: MediaType = plain.json;
 
-/** Throws 406 where the header names nothing that is offered. */
-export function negotiate(header: string | undefined, offer: Offer): MediaType {
+/** Throws 406 where the header names nothing that is offered. `hasProtobuf`: whether the objects do. */
+export function negotiate(header: string | undefined, offer: Offer, hasProtobuf = true): MediaType {
   if (header === undefined || header === "" || header === "*/*" || header === "application/json") {
     return plain.json;
   }
   const clauses = parseAccept(header);
   for (const clause of clauses) {
     const media = accepts(clause, offer);
-    if (media !== undefined) return media;
+    if (media === undefined) continue;
+    if (hasProtobuf || media.encoding !== "protobuf" || media.form !== "") return media;
   }
   const { routeTypes } = offer;
   if (routeTypes && !clauses.some((clause) => encodingOf(clause, ALL_ENCODINGS) !== undefined)) {
     throw noRepresentation(routeTypes);
   }
+  if (!hasProtobuf) throw notAcceptable([CONTENT_TYPES.json, CONTENT_TYPES.yaml]);
   throw notAcceptable(offer.isWatch ? WATCH_TYPES : OBJECT_TYPES);
 }
 

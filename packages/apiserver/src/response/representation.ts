@@ -11,13 +11,11 @@ import {
   goJson,
   type JsonObject,
   type KubernetesObject,
-  notAcceptable,
   type Status,
 } from "@quorate/object";
 import type { ListResult, StoredObject } from "@quorate/registry";
 import {
   encodeProtobuf,
-  hasProtobuf,
   protobufListFrame,
   type ResourceTable,
   type SchemaRegistry,
@@ -71,18 +69,12 @@ export class Representation {
     return codec;
   }
 
-  /** What the client wants of `offer`; throws a 406. Call it before anything is changed. */
-  negotiate(exchange: Exchange, offer: Offer): MediaType {
-    const media = negotiate(exchange.headers.accept, offer);
+  /** What the client wants of `offer`, for objects of `codec`; throws a 406. Call it before any change. */
+  negotiate(exchange: Exchange, offer: Offer, codec?: ResourceCodec): MediaType {
+    const media = negotiate(exchange.headers.accept, offer, codec?.hasProtobuf);
     if (media.encoding !== "json" || media.pretty) return media;
     const pretty = wantsPretty(exchange.query.text1("pretty"), exchange.headers["user-agent"]);
     return pretty ? { ...media, pretty } : media;
-  }
-
-  /** Throws a 406 for protobuf of a kind that has none. */
-  requireEncodable(kind: GroupVersionKind, media: MediaType): void {
-    if (media.encoding !== "protobuf" || media.form !== "" || hasProtobuf(this.#schema, kind)) return;
-    throw notAcceptable([CONTENT_TYPES.json, CONTENT_TYPES.yaml]);
   }
 
   /** Answers with one stored object. */

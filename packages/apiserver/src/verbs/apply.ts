@@ -17,8 +17,7 @@ import { requireCreate } from "./require-create.ts";
 /** Answers with the object as it is stored: a 201 where it was created, a 200 else. */
 export async function applyObject(request: ResourceRequest): Promise<void> {
   const { api, exchange, codec, resource, kind } = request;
-  const media = api.representation.negotiate(exchange, OBJECT_OFFER);
-  api.representation.requireEncodable(codec.resource, media);
+  const media = api.representation.negotiate(exchange, OBJECT_OFFER, codec);
   const bytes = await readBody(exchange, api.limits.bodyBytesMax);
   const options = parseWriteOptions(request.query, "PatchOptions", true);
   const config = readConfiguration(api, exchange, bytes, options.fieldValidation);

@@ -10,8 +10,7 @@ import { readSent } from "./read-sent.ts";
 /** Answers with a 201 and the object as it is stored. */
 export async function createObject(request: ResourceRequest): Promise<void> {
   const { api, exchange, codec } = request;
-  const media = api.representation.negotiate(exchange, OBJECT_OFFER);
-  api.representation.requireEncodable(codec.resource, media);
+  const media = api.representation.negotiate(exchange, OBJECT_OFFER, codec);
   const sent = await readSent(request, request.kind, "CreateOptions");
   bindNamespace(sent.object, request.namespace);
   dropRepeatedOwners(exchange, sent.object);

@@ -8,8 +8,7 @@ import { readDeleteOptions } from "./delete.ts";
 /** Answers with the list of what was to be deleted; objects that are gone already are no failure. */
 export async function deleteCollection(request: ResourceRequest): Promise<void> {
   const { api, exchange, codec } = request;
-  const media = api.representation.negotiate(exchange, LIST_OFFER);
-  api.representation.requireEncodable(codec.resource, media);
+  const media = api.representation.negotiate(exchange, LIST_OFFER, codec);
   const list = parseListOptions(request.query, request.resource, request.namespace);
   const { options, dryRun, given } = await readDeleteOptions(request);
   const write: WriteKind = { operation: "DELETE", dryRun, options: given };

@@ -28,7 +28,7 @@ const DELETE_OPTIONS: GroupVersionKind = { group: "meta.k8s.io", version: "v1", 
 /** Answers with a Success Status, or with the object where it stays or its kind wants it so. */
 export async function deleteObject(request: ResourceRequest): Promise<void> {
   const { api, exchange, codec, resource } = request;
-  const media = api.representation.negotiate(exchange, OBJECT_OFFER);
+  const media = api.representation.negotiate(exchange, OBJECT_OFFER, codec);
   const { options, dryRun, given } = await readDeleteOptions(request);
   const write: WriteKind = { operation: "DELETE", dryRun, options: given };
   const context = writeContext(request, write);
@@ -37,7 +37,6 @@ export async function deleteObject(request: ResourceRequest): Promise<void> {
   // Compat: 202 only for clients that said they would not wait for the dependents.
   const status = !deleted && options.orphanDependents === false ? 202 : 200;
   if (resource.flags.deleteReturnsObject || !deleted) {
-    api.representation.requireEncodable(codec.resource, media);
     api.representation.sendObject(exchange, status, object, codec, media);
     return;
   }

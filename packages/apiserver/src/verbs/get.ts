@@ -7,8 +7,7 @@ import { OBJECT_OFFER } from "../response/media-type.ts";
 export async function getObject(request: ResourceRequest): Promise<void> {
   const { exchange, codec } = request;
   const { representation } = request.api;
-  const media = representation.negotiate(exchange, OBJECT_OFFER);
-  representation.requireEncodable(codec.resource, media);
+  const media = representation.negotiate(exchange, OBJECT_OFFER, codec);
   const stored = await request.store.get(request.namespace, request.name, parseReadPoint(request.query));
   representation.sendObject(exchange, 200, stored, codec, media);
 }

@@ -8,8 +8,7 @@ import { STAGE } from "../timing/stage-times.ts";
 export async function listObjects(request: ResourceRequest): Promise<void> {
   const { exchange, codec } = request;
   const { representation } = request.api;
-  const media = representation.negotiate(exchange, LIST_OFFER);
-  representation.requireEncodable(codec.resource, media);
+  const media = representation.negotiate(exchange, LIST_OFFER, codec);
   const options = parseListOptions(request.query, request.resource, request.namespace);
   const reached = () => void exchange.enter(STAGE.cache);
   const result = await request.store.list({ ...options, reached });

@@ -17,8 +17,7 @@ export async function patchObject(request: ResourceRequest): Promise<void> {
   const { api, exchange, codec, resource } = request;
   const type = patchTypeOf(exchange.headers["content-type"], codec.kind.patchSchema !== undefined);
   if (type === "apply") return applyObject(request);
-  const media = api.representation.negotiate(exchange, OBJECT_OFFER);
-  api.representation.requireEncodable(codec.resource, media);
+  const media = api.representation.negotiate(exchange, OBJECT_OFFER, codec);
   const bytes = await readBody(exchange, api.limits.bodyBytesMax);
   exchange.audit?.sentPatch(bytes);
   const options = parseWriteOptions(request.query, "PatchOptions");

@@ -12,8 +12,7 @@ import { requireCreate } from "./require-create.ts";
 /** Answers with the object as it is stored: a 201 where it was created, a 200 else. */
 export async function updateObject(request: ResourceRequest): Promise<void> {
   const { api, exchange, codec, resource } = request;
-  const media = api.representation.negotiate(exchange, OBJECT_OFFER);
-  api.representation.requireEncodable(codec.resource, media);
+  const media = api.representation.negotiate(exchange, OBJECT_OFFER, codec);
   const sent = await readSent(request, request.kind, "UpdateOptions");
   const bind = (object: KubernetesObject): KubernetesObject => {
     bindIdentity(object, resource, request.namespace, request.name);

@@ -13,8 +13,7 @@ const FRAME_LENGTH_BYTES = 4;
 export async function watchObjects(request: ResourceRequest): Promise<void> {
   const { api, exchange, codec } = request;
   const { representation } = api;
-  const media = representation.negotiate(exchange, WATCH_OFFER);
-  representation.requireEncodable(codec.resource, media);
+  const media = representation.negotiate(exchange, WATCH_OFFER, codec);
   const name = request.info.verbByPath ? request.name : "";
   const parsed = parseWatchOptions(request.query, request.resource, request.namespace, name);
   const cursor = await request.store.watch(parsed.options);

@@ -12,7 +12,6 @@ export async function answerReview(
 ): Promise<void> {
   const { api, exchange, kind } = request;
   const media = api.representation.negotiate(exchange, PLAIN_OFFER);
-  api.representation.requireEncodable(kind, media);
   const { object: review, options } = await readSent(request, kind, "CreateOptions");
   bindNamespace(review, request.namespace);
   const now = formatTime(api.clock.wallMs());
