@@ -110,3 +110,11 @@ test("versions are turned on and off, one word after the other", (t) => {
   refuse(/no resource "Deployments"/, "apps/v1/Deployments=false");
   refuse(/invalid key v1/, "v1=false");
 });
+
+test("an empty list says nothing, and truth has the spellings of Go", (t) => {
+  const given = (...args: string[]) => JSON.stringify(parsed(...args));
+  t.is(given("--feature-gates=", "--authorization-mode=", "--runtime-config=", "--controllers="), given());
+  t.is(given("--feature-gates=A=true", "--feature-gates="), given("--feature-gates=A=true"));
+  t.is(given("--anonymous-auth=False"), given("--anonymous-auth=false"));
+  t.throws(() => parsed("--feature-gates=A=true,,B=true"), { message: /A part of it is empty/ });
+});

@@ -36,10 +36,10 @@ export function ipAddress(text: string): string {
   return text;
 }
 
-/** `true` where the flag stands alone, as in `--flag` and `--flag=true`. */
+/** `true` where the flag stands alone, as in `--flag` and `--flag=true`; Go's other spellings too. */
 export function boolean(text: string): boolean {
-  if (text === "true") return true;
-  if (text === "false") return false;
+  if (/^(1|[tT]|[tT]rue|TRUE)$/.test(text)) return true;
+  if (/^(0|[fF]|[fF]alse|FALSE)$/.test(text)) return false;
   throw new InvalidArgumentError("It must be true or false.");
 }
 

@@ -268,7 +268,16 @@ function listAfter(
   parse: typeof list,
   initial: unknown,
 ): (text: string, before: string[] | undefined) => string[] {
-  return (text, before) => parse(text, before, before === initial);
+  return (text, before) =>
+    parse === list && text === "" ? (before ?? []) : parse(text, before, before === initial);
+}
+
+/** Compat: scripts write `--feature-gates=` where they have nothing to say. It counts as not given. */
+function ignoreEmpty(command: Command, option: Option): void {
+  const name = option.attributeName();
+  command.on(`option:${option.name()}`, () => {
+    if (command.getOptionValue(name).length === 0) command.setOptionValue(name, option.defaultValue);
+  });
 }
 
 /** Adds every flag to the command, in the groups that --help shows. */
@@ -296,6 +305,7 @@ export function addServeFlags(command: Command): Command {
       if (parse === duration) option.default(initial, formatDuration((initial as number) * NS_PER_MS));
       else if (initial !== undefined) option.default(initial);
       command.addOption(option);
+      if (parse === list) ignoreEmpty(command, option);
     }
   }
   return addApiserverFlags(command);
