@@ -101,6 +101,7 @@ test("versions are turned on and off, one word after the other", (t) => {
   const few = served("api/all=false", "/v1=true", "coordination.k8s.io/v1");
   t.true(few("/v1/pods") && few("coordination.k8s.io/v1/leases"));
   t.false(few("apps/v1/daemonsets"));
+  for (const core of ["v1", "api/v1"]) t.true(served("api/all=false", core, "api/legacy=false")("/v1/pods"));
   const refuse = (message: RegExp, ...given: string[]) =>
     t.throws(() => readRuntimeConfig(given, () => {}), { code: "BAD_FLAGS", message });
   refuse(/api\/all=false alone/, "api/all=false");

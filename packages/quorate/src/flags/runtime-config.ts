@@ -27,9 +27,12 @@ export function readRuntimeConfig(given: readonly string[], warn: (text: string)
   const config: Record<string, boolean> = {};
   const schema = wholeSchema();
   for (const text of given) {
-    const [, key = "", value = ""] = /^([^=]*)=?(.*)$/s.exec(text.trim()) ?? [];
-    config[key.trim()] = truthOf(key.trim(), value.trim());
-    if (!MATCHERS.has(key.trim())) checkKey(key.trim());
+    const [, written = "", value = ""] = /^([^=]*)=?(.*)$/s.exec(text.trim()) ?? [];
+    // Compat: the core group has older names, and `api/legacy` has lost its meaning.
+    const key = written.trim().replace(/^(api\/)?v1(?=\/|$)/, "/v1");
+    if (key === "api/legacy") continue;
+    config[key] = truthOf(key, value.trim());
+    if (!MATCHERS.has(key)) checkKey(key);
   }
   if (config["api/all"] === false && Object.keys(config).length === 1) {
     refuse("api/all=false alone leaves nothing to serve: name what is to stay, like apps/v1=true");
