@@ -109,7 +109,7 @@ test("versions are turned on and off, one word after the other", (t) => {
   refuse(/unknown api groups example\.com\/v1/, "example.com/v1=true");
   refuse(/apps\/v2 has not been registered: there are v1/, "apps/v2=true");
   refuse(/no resource "Deployments"/, "apps/v1/Deployments=false");
-  refuse(/invalid key v1/, "v1=false");
+  refuse(/invalid key apps/, "apps=false");
 });
 
 test("an empty list says nothing, and truth has the spellings of Go", (t) => {
