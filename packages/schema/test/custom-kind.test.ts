@@ -210,3 +210,12 @@ test("wrong metadata of an embedded object is named by its path", (t) => {
   const kind = kindOf(widgets(object({}, { "x-kubernetes-embedded-resource": true })));
   t.throws(() => kind.check(widget({ metadata: { name: 1 } })), { message: /^spec.metadata: Invalid value/ });
 });
+
+test("a null that an apply leaves is refused, unless a default takes its place", (t) => {
+  const kind = kindOf(widgets(object({ part: object({}), size: { type: "integer", default: 1 } })));
+  const applied = kind.check(widget({ part: null, size: null }), true).object;
+  kind.applyDefaults(applied, CONTEXT);
+  t.deepEqual(texts(kind.strategy.validateCreate(applied as unknown as KubernetesObject, CONTEXT)), [
+    'spec.part: Invalid value: "null": spec.part in body must be of type object: "null"',
+  ]);
+});

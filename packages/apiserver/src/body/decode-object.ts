@@ -137,10 +137,11 @@ export function check(
   value: JsonObject,
   kind: GroupVersionKind,
   refuse: (message: string, error: DecodeError) => Error,
+  isApplied = false,
 ): { object: JsonObject; unknownFields: readonly string[] } {
   keepReset(value);
   try {
-    return api.schema.kindOf(kind).check(value);
+    return api.schema.kindOf(kind).check(value, isApplied);
   } catch (error) {
     if (error instanceof DecodeError) throw refuse(error.message, error);
     throw error;

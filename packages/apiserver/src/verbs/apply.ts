@@ -57,7 +57,7 @@ function completed({ api, kind }: ResourceRequest, applied: KubernetesObject): K
       `failed to convert new object (${namespace}/${name}; ${type}) to proper version: ${why}`,
     );
   };
-  const { object } = check(api, applied as unknown as JsonObject, kind, refuse);
+  const { object } = check(api, applied as unknown as JsonObject, kind, refuse, true);
   return withDefaults(api, object, kind);
 }
 

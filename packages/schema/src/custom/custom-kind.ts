@@ -64,13 +64,13 @@ export class CustomKind implements Kind, KindVersions {
     return this.#plan;
   }
 
-  check(value: unknown): CheckedObject {
+  check(value: unknown, isApplied = false): CheckedObject {
     const given = value as JsonObject;
     this.#readMetadata ??= metadataReader(this.definition.schema);
     const unknownFields = [...this.#readMetadata(given, "")];
     const { kind, apiVersion, metadata } = given;
     const object: JsonObject = { kind, apiVersion, metadata, ...given };
-    const reader = new ValueReader(this.#readMetadata);
+    const reader = new ValueReader(this.#readMetadata, isApplied);
     reader.root(object, this.node);
     unknownFields.push(...reader.unknown.sort());
     return { object, unknownFields };

@@ -20,9 +20,11 @@ export class ValueReader {
   /** Whether anything was dropped, a null included. */
   hasDropped = false;
   readonly #readMetadata: ReadMetadata;
+  readonly #keepsNulls: boolean;
   readonly #path: (string | number)[] = [];
 
-  constructor(readMetadata: ReadMetadata) {
+  constructor(readMetadata: ReadMetadata, keepsNulls = false) {
+    this.#keepsNulls = keepsNulls;
     this.#readMetadata = readMetadata;
   }
 
@@ -70,7 +72,7 @@ export class ValueReader {
       }
       const known = child ?? node?.further;
       const value = object[key]!;
-      if (value === null) {
+      if (value === null && !this.#keepsNulls) {
         if (known === undefined || known.nullable || known.defaultValue !== undefined) continue;
         this.hasDropped = true;
         delete object[key];

@@ -54,9 +54,10 @@ export interface ScaleAccess {
 export interface Kind {
   /**
    * Checks decoded JSON and gives it as it is kept, without what the kind does not know. The input may be
-   * changed and shared. Throws DecodeError at the first value of a wrong type.
+   * changed and shared. Throws DecodeError at the first value of a wrong type. `isApplied`: it is the outcome
+   * of an apply, in which a custom resource's nulls stay, for validation to refuse.
    */
-  check(value: unknown): CheckedObject;
+  check(value: unknown, isApplied?: boolean): CheckedObject;
   /** Fills in defaults, in place; `object` has been checked. */
   applyDefaults(object: JsonObject, context: DefaultsContext): void;
   /** What strategic merge patches go by; undefined: the kind takes none. */
