@@ -95,3 +95,13 @@ test("who prefers protobuf gets the next that they take, and metadata in protobu
   }
   t.is(await answerTo(`${WIDGETS}/a`, `${protobuf};as=PartialObjectMetadata;g=meta.k8s.io;v=v1`), protobuf);
 });
+
+test("a refused apply names the wrong field, and none of the free ones beside it", async (t) => {
+  const { client } = await open(t);
+  const applying = client.apply({
+    ...WIDGET,
+    metadata: { name: "a", colour: "red" } as never,
+    spec: { free: 1 },
+  });
+  await t.throwsAsync(applying, { message: /\): .metadata.colour: field not declared in schema$/ });
+});

@@ -50,7 +50,7 @@ function check(value: JsonValue, type: MergeType, path: string, errors: string[]
   const { map, list, scalar } = type;
   if (isObject(value) && map !== undefined) checkMap(value, map, path, errors);
   else if (Array.isArray(value) && list !== undefined) checkList(value, list, path, errors);
-  else if (value !== null) {
+  else if (!isFitting(value, type)) {
     const other = `expected ${map ? "map" : "list"}, got ${shown(value)}`;
     const why = map || scalar === undefined ? other : scalarError(value, scalar);
     if (why !== undefined) errors.push(at(path, why));
