@@ -1,6 +1,6 @@
 import type { KubernetesObject } from "@quorate/object";
 import type { AdmissionRequest, UserInfo } from "../src/index.ts";
-import { account, pod } from "./support/admission-fixture.ts";
+import { account, allowing, pod } from "./support/admission-fixture.ts";
 import { refusalOf, test, withFixture } from "./support/with-fixture.ts";
 
 const user: UserInfo = { name: "system:node:n1", uid: "", groups: ["system:nodes"], extra: {} };
@@ -100,5 +100,62 @@ test(
         rulesOf: () => ({ resourceRules: [], nonResourceRules: [], incomplete: false }),
       },
     },
+  ),
+);
+
+test(
+  "a kubelet writes no part of a pod but its status, whatever roles it has",
+  withFixture(async (t, fixture) => {
+    await fixture.add(account("default"));
+    const oldObject = pod({ nodeName: "n2", serviceAccountName: "default" });
+    for (const subresource of ["ephemeralcontainers", "resize", "binding"]) {
+      const write = () => fixture.admit(oldObject, { user, operation: "UPDATE", subresource, oldObject });
+      t.regex((await refusalOf(t, write)).message, /unexpected pod subresource/);
+    }
+  }),
+);
+
+test(
+  "a pod's certificate names the true node and account, and a signer that is mounted or granted",
+  withFixture(
+    async (t, fixture) => {
+      const uidOf = async (object: KubernetesObject) => (await fixture.add(object)).metadata.uid;
+      const names = { nodeName: "n1", serviceAccountName: "default" };
+      const spec = {
+        ...{ ...names, podName: "p", signerName: "example.com/granted" },
+        nodeUID: await uidOf(nodeObject("n1")),
+        serviceAccountUID: await uidOf(account("default")),
+        podUID: await uidOf(pod(names)),
+      };
+      const kind = { kind: "PodCertificateRequest", apiVersion: "certificates.k8s.io/v1" };
+      const ask = (more: object) => () =>
+        fixture.admit({ ...kind, metadata: { name: "r" }, spec: { ...spec, ...more } }, { user });
+      await t.notThrowsAsync(ask({}));
+      t.regex((await refusalOf(t, ask({ nodeUID: "x" }))).message, /spec\.nodeUID/);
+      t.regex((await refusalOf(t, ask({ serviceAccountUID: "x" }))).message, /spec\.serviceAccountUID/);
+      t.regex((await refusalOf(t, ask({ signerName: "example.com/x" }))).message, /no podCertificate volume/);
+    },
+    { authorizer: allowing("request-serviceaccounts-podcertificate-signer example.com:granted default") },
+  ),
+);
+
+test(
+  "an in-tree volume has the token audiences of the CSI driver that serves it",
+  withFixture(
+    async (t, fixture) => {
+      const driver = {
+        metadata: { name: "ebs.csi.aws.com" },
+        spec: { tokenRequests: [{ audience: "ebs" }] },
+      };
+      await fixture.add({ kind: "CSIDriver", apiVersion: "storage.k8s.io/v1", ...driver });
+      const volumes = [{ name: "v", awsElasticBlockStore: { volumeID: "vol-1" } }];
+      const { uid } = (await fixture.add(pod({ nodeName: "n1", volumes }))).metadata;
+      const boundObjectRef = { apiVersion: "v1", kind: "Pod", name: "p", uid };
+      const ask = (audiences: string[]) => () =>
+        fixture.admit(account("a", { spec: { boundObjectRef, audiences } }), { user, subresource: "token" });
+      await t.notThrowsAsync(ask(["ebs"]));
+      t.regex((await refusalOf(t, ask(["other"]))).message, /not authorized to request tokens/);
+    },
+    { authorizer: allowing() },
   ),
 );

@@ -25,11 +25,15 @@ export type NodeCheck = (node: string, request: AdmissionRequest, ground: NodeGr
 
 const LEASE_NAMESPACE = "kube-node-lease";
 
-/** By `group/resource`, and `/subresource` where it is another matter; `undefined` refuses nothing. */
+/** By `group/resource`, with `/subresource`, or `/*` for all others; `undefined` refuses nothing. */
 const CHECKS: Readonly<Record<string, NodeCheck>> = {
   "/pods": admitPod,
   "/pods/status": admitPodStatus,
   "/pods/eviction": admitEviction,
+  "/pods/*": (_node, request) => {
+    const allowed = "only 'status' and 'eviction' are allowed";
+    throw refuse(request, `unexpected pod subresource "${request.subresource}", ${allowed}`);
+  },
   "/nodes": admitOwnNode,
   "/nodes/status": admitOwnNode,
   "/persistentvolumeclaims": (_node, request) => {
@@ -38,6 +42,7 @@ const CHECKS: Readonly<Record<string, NodeCheck>> = {
   "/persistentvolumeclaims/status": admitClaimStatus,
   "/serviceaccounts/token": admitToken,
   "certificates.k8s.io/podcertificaterequests": admitPodCertificate,
+  "certificates.k8s.io/podcertificaterequests/*": admitPodCertificate,
   "certificates.k8s.io/certificatesigningrequests": admitCertificateRequest,
   "coordination.k8s.io/leases": (node, request) => {
     if (request.namespace !== LEASE_NAMESPACE) {
@@ -69,7 +74,7 @@ export class NodeRestriction implements AdmissionPlugin {
   }
 
   concerns(target: AdmissionTarget): boolean {
-    return checkOf(target) !== undefined;
+    return target.operation !== "CONNECT" && checkOf(target) !== undefined;
   }
 
   mutate(request: AdmissionRequest): void | Promise<void> {
@@ -82,7 +87,7 @@ export class NodeRestriction implements AdmissionPlugin {
 
 function checkOf({ resource, subresource }: AdmissionTarget): NodeCheck | undefined {
   const key = `${resource.group}/${resource.resource}`;
-  return CHECKS[subresource === "" ? key : `${key}/${subresource}`];
+  return subresource === "" ? CHECKS[key] : (CHECKS[`${key}/${subresource}`] ?? CHECKS[`${key}/*`]);
 }
 
 function nameOf({ name, object }: AdmissionRequest): string {

@@ -21,6 +21,16 @@ const KUBELET_SIGNERS: ReadonlySet<string> = new Set([
   "kubernetes.io/kubelet-serving",
   "kubernetes.io/kube-apiserver-client-kubelet",
 ]);
+/** The CSI drivers that serve in-tree volumes, by the field of the volume (csi-translation-lib). */
+const MIGRATED_DRIVERS = Object.entries({
+  awsElasticBlockStore: "ebs.csi.aws.com",
+  azureDisk: "disk.csi.azure.com",
+  azureFile: "file.csi.azure.com",
+  cinder: "cinder.csi.openstack.org",
+  gcePersistentDisk: "pd.csi.storage.gke.io",
+  portworxVolume: "pxd.portworx.com",
+  vsphereVolume: "csi.vsphere.vmware.com",
+});
 
 /** A token must be bound to a pod on the node, for an audience that the pod asks for. */
 export async function admitToken(node: string, request: AdmissionRequest, ground: NodeGround): Promise<void> {
@@ -54,11 +64,19 @@ async function requireAudience(
   const audience = audiences[0] ?? "";
   if (await asksForAudience(pod, audience, ground.objects)) return;
   const verb = "request-serviceaccounts-token-audience";
-  const { user, namespace, name } = request;
-  const what = { group: "", version: "*", resource: audience, subresource: "", namespace, name };
-  const answer = await ground.authorizer.authorize(user, { isResource: true, verb, path: "", ...what });
-  if (answer.decision === "allow") return;
+  const { user, name } = request;
+  if (await isGranted(request, ground, { verb, resource: audience, name })) return;
   throw refuse(request, `${user.name} is not authorized to request tokens for audience "${audience}"`);
+}
+
+/** Whether a role lets the node ask for what the pod does not; `name` is that of the account. */
+async function isGranted(
+  { user, namespace, resource: { group, version } }: AdmissionRequest,
+  { authorizer }: NodeGround,
+  what: { readonly verb: string; readonly resource: string; readonly name: string },
+): Promise<boolean> {
+  const attributes = { isResource: true, group, version, subresource: "", namespace, path: "", ...what };
+  return (await authorizer.authorize(user, attributes)).decision === "allow";
 }
 
 /** By a projected token, or by the driver of a CSI volume. */
@@ -85,16 +103,20 @@ async function asksForAudience(
 }
 
 async function driverOf(pod: KubernetesObject, volume: JsonObject, objects: ObjectLookup): Promise<string> {
-  if (hasField(volume, "csi")) return stringIn(objectIn(volume, "csi"), "driver");
   const claim = hasField(volume, "ephemeral")
     ? `${pod.metadata.name}-${stringIn(volume, "name")}`
     : stringIn(objectIn(volume, "persistentVolumeClaim"), "claimName");
-  if (claim === "") return "";
+  if (claim === "") return driverOfSource(volume);
   const bound = await objects.find("", "persistentvolumeclaims", pod.metadata.namespace ?? "", claim);
   const name = stringIn(bound?.decode().spec, "volumeName");
   if (name === "") return "";
   const found = await objects.find("", "persistentvolumes", "", name);
-  return stringIn(objectIn(found?.decode().spec, "csi"), "driver");
+  return driverOfSource(found?.decode().spec);
+}
+
+function driverOfSource(source: JsonObject | undefined): string {
+  const migrated = MIGRATED_DRIVERS.find(([field]) => hasField(source, field));
+  return migrated?.[1] ?? stringIn(objectIn(source, "csi"), "driver");
 }
 
 /** A certificate is for a pod that runs on the node, under its account. */
@@ -121,8 +143,17 @@ export async function admitPodCertificate(
   if (stringIn(pod.spec, "nodeName") !== node)
     throw refuse(request, `${who} is not running on node "${node}"`);
   if (isMirrorPod(pod)) throw refuse(request, `${who} is a mirror pod`);
-  if (stringIn(pod.spec, "serviceAccountName") !== stringIn(spec, "serviceAccountName")) {
+  const account = stringIn(spec, "serviceAccountName");
+  if (stringIn(pod.spec, "serviceAccountName") !== account) {
     throw refuse(request, `${who} runs under another service account than the request says`);
+  }
+  for (const [field, resource, place, name] of [
+    ["nodeUID", "nodes", "", node],
+    ["serviceAccountUID", "serviceaccounts", namespace, account],
+  ] as const) {
+    const found = await ground.objects.find("", resource, place, name);
+    if (found?.decode().metadata.uid === stringIn(spec, field)) continue;
+    throw refuse(request, `spec.${field} is not the UID of ${resource} "${name}"`);
   }
   const signer = stringIn(spec, "signerName");
   const isAsked = objectsIn(pod.spec, "volumes").some((volume) =>
@@ -130,7 +161,11 @@ export async function admitPodCertificate(
       (source) => stringIn(objectIn(source, "podCertificate"), "signerName") === signer,
     ),
   );
-  if (!isAsked) throw refuse(request, `${who} has no podCertificate volume for signer "${signer}"`);
+  if (isAsked) return;
+  const verb = "request-serviceaccounts-podcertificate-signer";
+  if (await isGranted(request, ground, { verb, resource: signer.replaceAll("/", ":"), name: account }))
+    return;
+  throw refuse(request, `${who} has no podCertificate volume for signer "${signer}"`);
 }
 
 /** A kubelet asks for certificates in its own name. */
