@@ -202,3 +202,75 @@ test(
     t.deepEqual(await usedOf(fixture), { persistentvolumeclaims: "1" });
   }),
 );
+
+test(
+  "a burst gets all the room that there is, in a few writes, and what is refused uses up nothing",
+  withFixture(async (t, fixture) => {
+    await addQuota(fixture, { configmaps: "200" });
+    await addQuota(fixture, { configmaps: "110" }, {}, "tight");
+    const quotas = fixture.stores.store("", "resourcequotas");
+    const { revision } = await quotas.get("default", "tight");
+    const tries = await Promise.allSettled(Array.from({ length: 120 }, () => fixture.admit(configMap)));
+    t.is(tries.filter(({ status }) => status === "fulfilled").length, 110);
+    t.deepEqual(await usedOf(fixture), { configmaps: "110" });
+    t.true((await quotas.get("default", "tight")).revision - revision < 10);
+  }),
+);
+
+test(
+  "devices count as their class's extended resource, once where a pod has asked for them",
+  withFixture(async (t, fixture) => {
+    const [named, implied] = ["requests.example.com/gpu", "requests.deviceclass.resource.kubernetes.io/gpu"];
+    await addQuota(fixture, { [named]: "3", [implied]: "9" });
+    const apiVersion = "resource.k8s.io/v1";
+    const spec = { extendedResourceName: "example.com/gpu" };
+    await fixture.add({ kind: "DeviceClass", apiVersion, metadata: { name: "gpu" }, spec });
+    const exactly = { deviceClassName: "gpu", allocationMode: "ExactCount", count: 2 };
+    const claim = (name: string, more = {}): KubernetesObject => ({
+      ...{ kind: "ResourceClaim", apiVersion, metadata: { name, ...more } },
+      spec: { devices: { requests: [{ name: "r", exactly }] } },
+    });
+    await fixture.admit(claim("a"));
+    t.deepEqual(await usedOf(fixture), { [named]: "2", [implied]: "2" });
+    const resources = { limits: { "example.com/gpu": "2" }, requests: { "example.com/gpu": "2" } };
+    const { metadata } = await fixture.add(pod({ containers: [{ name: "c", image: "i", resources }] }));
+    const ofPod = {
+      annotations: { "resource.kubernetes.io/extended-resource-claim": "true" },
+      ownerReferences: [{ apiVersion: "v1", kind: "Pod", name: "p", uid: metadata.uid, controller: true }],
+    };
+    await fixture.add(await fixture.admit(claim("b", ofPod)));
+    t.deepEqual(await usedOf(fixture), { [named]: "2", [implied]: "4" });
+    t.regex((await refusalOf(t, () => fixture.admit(claim("c", ofPod)))).message, /exceeded quota/);
+  }),
+);
+
+test(
+  "growing back to what a pod or a volume still has costs nothing",
+  withFixture(async (t, fixture) => {
+    await addQuota(fixture, { cpu: "0", "requests.storage": "0" });
+    const status = { containerStatuses: [{ name: "main", resources: { requests: { cpu: "2" } } }] };
+    const oldObject = { ...asking("1"), status };
+    const resize = (cpu: string) =>
+      fixture.admit({ ...asking(cpu), status }, { operation: "UPDATE", subresource: "resize", oldObject });
+    await resize("2");
+    t.regex((await refusalOf(t, () => resize("3"))).message, /requested: cpu=1,/);
+    const kind = { kind: "StorageClass", apiVersion: "storage.k8s.io/v1" };
+    await fixture.add({ ...kind, metadata: { name: "s" }, provisioner: "p", allowVolumeExpansion: true });
+    const claim = (storage: string): KubernetesObject => ({
+      ...{ kind: "PersistentVolumeClaim", apiVersion: "v1", metadata: { name: "c" } },
+      spec: { storageClassName: "s", resources: { requests: { storage } } },
+      status: { phase: "Bound", allocatedResources: { storage: "2Gi" } },
+    });
+    const grow = () => fixture.admit(claim("3Gi"), { operation: "UPDATE", oldObject: claim("1Gi") });
+    t.regex((await refusalOf(t, grow)).message, /requested: requests.storage=1Gi,/);
+  }),
+);
+
+test(
+  "custom resources count whatever they are called",
+  withFixture(async (t, fixture) => {
+    await addQuota(fixture, { "count/bindings.example.com": "0" });
+    const resource = { ...fixture.request(configMap).resource, group: "example.com", resource: "bindings" };
+    t.regex((await refusalOf(t, () => fixture.admit(configMap, { resource }))).message, /exceeded quota/);
+  }),
+);

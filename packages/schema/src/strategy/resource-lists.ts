@@ -35,7 +35,7 @@ export function addAll(into: Resources, other: Resources): void {
 }
 
 /** Raises `into` to `other`, resource by resource. */
-function raiseTo(into: Resources, other: Resources): void {
+export function raiseTo(into: Resources, other: Resources): void {
   for (const [name, quantity] of other) {
     const own = into.get(name);
     if (own === undefined || own.compare(quantity) < 0) into.set(name, quantity);

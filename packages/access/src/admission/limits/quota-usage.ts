@@ -15,8 +15,18 @@ import {
   stringMapIn,
 } from "@quorate/object";
 import type { ResourceTable } from "@quorate/schema";
-import { addAll, podResources, type Resources, resourcesIn, resourcesOf } from "@quorate/schema";
+import {
+  addAll,
+  type Half,
+  podResources,
+  type Resources,
+  raiseTo,
+  resourcesIn,
+  resourcesOf,
+} from "@quorate/schema";
 
+/** Behind the name of a class: how quotas call its devices. */
+export const DEVICES_SUFFIX = ".deviceclass.resource.k8s.io/devices";
 const ONE = Quantity.ofInteger(1);
 /** Kinds that are also counted under their plain name; pods are, too, but only while they run. */
 const PLAIN: ReadonlySet<string> = new Set([
@@ -29,7 +39,10 @@ const DEVICES_MAX = 32;
 const OVER: ReadonlySet<string> = new Set(["Succeeded", "Failed"]);
 
 /** The usage of `object`; names that cost nothing are left out. */
-export function usageOf(object: KubernetesObject, resource: ResourceTable): Resources {
+export function usageOf(
+  object: KubernetesObject,
+  resource: Pick<ResourceTable, "group" | "resource">,
+): Resources {
   const { group, resource: name } = resource;
   const usage: Resources = new Map([[`count/${group === "" ? name : `${name}.${group}`}`, ONE]]);
   if (group === "resource.k8s.io" && name === "resourceclaims") addDevices(usage, object);
@@ -45,16 +58,36 @@ function addPod(usage: Resources, pod: KubernetesObject): void {
   if (OVER.has(stringIn(pod.status, "phase"))) return;
   usage.set("pods", ONE);
   const overhead = resourcesOf(stringMapIn(pod.spec, "overhead"));
-  const requests = podResources(pod, "requests");
+  const requests = heldBy(pod, "requests");
   addAll(requests, overhead);
   for (const [name, quantity] of requests) {
     const isHuge = name.startsWith("hugepages-");
     if (STANDARD.has(name) || isHuge) usage.set(name, quantity);
     if (STANDARD.has(name) || isHuge || name.includes("/")) usage.set(`requests.${name}`, quantity);
   }
-  for (const [name, quantity] of podResources(pod, "limits")) {
+  for (const [name, quantity] of heldBy(pod, "limits")) {
     if (STANDARD.has(name)) usage.set(`limits.${name}`, overhead.get(name)?.add(quantity) ?? quantity);
   }
+}
+
+/** A pod that is being resized holds the most of what it asks for, was granted and runs with. */
+function heldBy(pod: KubernetesObject, half: Half): Resources {
+  const held = podResources(pod, half);
+  const states = ["containerStatuses", "initContainerStatuses"].flatMap((key) => objectsIn(pod.status, key));
+  if (states.length === 0) return held;
+  const byName = new Map(states.map((state) => [state.name, state]));
+  const granted = (state?: JsonObject) => (half === "requests" ? state?.allocatedResources : undefined);
+  const running = (state?: JsonObject) => objectIn(state, "resources")[half] ?? granted(state);
+  for (const read of [granted, running]) {
+    const [containers, initContainers] = ["containers", "initContainers"].map((key) =>
+      objectsIn(pod.spec, key).map((container) => {
+        const list = read(byName.get(container.name));
+        return list === undefined ? container : { ...container, resources: { [half]: list } };
+      }),
+    );
+    raiseTo(held, podResources({ ...pod, spec: { ...pod.spec, containers, initContainers } }, half));
+  }
+  return held;
 }
 
 function addService(usage: Resources, service: KubernetesObject): void {
@@ -83,7 +116,7 @@ function addDevices(usage: Resources, claim: KubernetesObject): void {
     for (const [className, count] of most) counts.set(className, (counts.get(className) ?? 0) + count);
   }
   for (const [className, count] of counts) {
-    usage.set(`${className}.deviceclass.resource.k8s.io/devices`, Quantity.ofInteger(count));
+    usage.set(className + DEVICES_SUFFIX, Quantity.ofInteger(count));
   }
 }
 
@@ -97,7 +130,9 @@ function addClaim(usage: Resources, claim: KubernetesObject): void {
   const className =
     claim.metadata.annotations?.["volume.beta.kubernetes.io/storage-class"] ??
     (hasField(claim.spec, "storageClassName") ? stringIn(claim.spec, "storageClassName") : "");
-  const asked = resourcesIn(claim.spec, "requests").get("storage");
+  const held = resourcesIn(claim.spec, "requests");
+  raiseTo(held, resourcesOf(stringMapIn(claim.status, "allocatedResources")));
+  const asked = held.get("storage");
   // Whole bytes: 1.1Gi is not a whole number of them.
   const storage = asked && Quantity.ofInteger(asked.value(), asked.format);
   if (storage !== undefined) usage.set("requests.storage", storage);

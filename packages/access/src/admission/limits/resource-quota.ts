@@ -8,28 +8,27 @@
 
 import type { Clock } from "@quorate/base";
 import {
-  formatTime,
   hasField,
-  type JsonObject,
   jsonEqual,
   type KubernetesObject,
   objectIn,
   objectsIn,
   type Quantity,
-  StatusError,
-  stringMapIn,
 } from "@quorate/object";
-import type { ObjectStores, WriteContext } from "@quorate/registry";
-import { type Resources, resourcesOf } from "@quorate/schema";
+import type { ObjectStores } from "@quorate/registry";
+import type { Resources } from "@quorate/schema";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../admission.ts";
 import { ObjectLookup } from "../object-lookup.ts";
 import { refuse } from "../refusal.ts";
+import { isObjectOf } from "../target.ts";
+import { addExtendedResources } from "./extended-resource-usage.ts";
+import { QuotaCharges } from "./quota-charges.ts";
 import { isInScope } from "./quota-scopes.ts";
 import { usageOf } from "./quota-usage.ts";
 import { type LimitedResource, requireCovered } from "./resource-quota-limits.ts";
 
 const UNCOUNTED: ReadonlySet<string> = new Set([
-  ...["bindings", "events", "componentstatuses", "localsubjectaccessreviews"],
+  ...["/bindings", "/events", "events.k8s.io/events", "authorization.k8s.io/localsubjectaccessreviews"],
 ]);
 /** The kinds whose use changes with an update. */
 const GROWING: ReadonlySet<string> = new Set(["pods", "services", "persistentvolumeclaims"]);
@@ -39,22 +38,20 @@ const REQUIRED = /^(requests\.|limits\.)?(cpu|memory)$/;
 /** Bounds what a namespace holds. */
 export class ResourceQuota implements AdmissionPlugin {
   readonly name = "ResourceQuota";
-  readonly #stores: ObjectStores;
+  readonly #charges: QuotaCharges;
   readonly #objects: ObjectLookup;
-  readonly #clock: Clock;
   readonly #limits: readonly LimitedResource[];
 
   /** `limits`: what may only be used where a quota speaks of it. */
   constructor(stores: ObjectStores, clock: Clock, limits: readonly LimitedResource[] = []) {
     this.#limits = limits;
-    this.#stores = stores;
+    this.#charges = new QuotaCharges(stores, clock);
     this.#objects = new ObjectLookup(stores);
-    this.#clock = clock;
   }
 
   concerns({ operation, resource, subresource }: AdmissionTarget): boolean {
     const { group, resource: name, namespaced } = resource;
-    if (!namespaced || UNCOUNTED.has(name)) return false;
+    if (!namespaced || UNCOUNTED.has(`${group}/${name}`)) return false;
     if (operation === "CREATE") return subresource === "";
     const isResize = subresource === "resize";
     return operation === "UPDATE" && group === "" && GROWING.has(name) && (subresource === "" || isResize);
@@ -72,19 +69,20 @@ export class ResourceQuota implements AdmissionPlugin {
     const isPod = request.resource.resource === "pods" && request.resource.group === "";
     if (isPod && !changesUse(request)) return;
     const usage = usageOf(object, request.resource);
+    if (isObjectOf(request, "resource.k8s.io", "resourceclaims")) {
+      await addExtendedResources(usage, request, this.#objects);
+    }
     if (this.#limits.length > 0 && !jsonEqual(object.spec, request.oldObject?.spec)) {
       requireCovered(request, this.#limits, quotas, { usage, isPod });
     }
-    const charges: (readonly [KubernetesObject, Resources])[] = [];
+    const charges = new Map<string, Resources>();
     for (const quota of quotas) {
       if (!isInScope(quota, object, isPod)) continue;
       const wanted = this.#growth(request, quota, usage, isPod);
       if (isPod) requireSaid(request, quota, object);
-      if (wanted.size > 0) charges.push([quota, wanted]);
+      if (wanted.size > 0) charges.set(quota.metadata.name!, wanted);
     }
-    // Safety: none is charged before all have room, or each refused try would use the others up.
-    if (charges.length > 1) for (const [quota, wanted] of charges) usedAfter(request, quota, wanted);
-    for (const [quota, wanted] of charges) await this.#reserve(request, quota, wanted);
+    if (charges.size > 0) await this.#charges.charge(request, charges);
   }
 
   /** What the write adds to the use of a quota. */
@@ -102,28 +100,6 @@ export class ResourceQuota implements AdmissionPlugin {
     }
     return growth;
   }
-
-  async #reserve(request: AdmissionRequest, quota: KubernetesObject, wanted: Resources): Promise<void> {
-    const name = quota.metadata.name ?? "";
-    const { namespace } = request;
-    const take = (current: KubernetesObject | undefined): KubernetesObject => {
-      const status: JsonObject = { ...current!.status };
-      status.used = usedAfter(request, current!, wanted);
-      return { ...current!, status };
-    };
-    try {
-      await this.#stores.store("", "resourcequotas").update(namespace, name, take, this.#context(request));
-    } catch (error) {
-      // A quota that has gone meanwhile bounds nothing.
-      if (!(error instanceof StatusError && error.status.code === 404)) throw error;
-    }
-  }
-
-  #context({ namespace, dryRun }: AdmissionRequest): WriteContext {
-    const now = formatTime(this.#clock.wallMs());
-    const who = { userName: "system:apiserver", userGroups: ["system:masters"] };
-    return { namespace, subresource: "status", now, ...who, dryRun };
-  }
 }
 
 /** Other updates are no matter of quotas: a pod that is older than one can still lose its finalizers. */
@@ -132,30 +108,6 @@ function changesUse({ subresource, object, oldObject }: AdmissionRequest): boole
   return (
     hasField(object!.spec, "activeDeadlineSeconds") !== hasField(oldObject.spec, "activeDeadlineSeconds")
   );
-}
-
-/** Throws a 403 that says what was wanted, what is used and what there is. */
-function usedAfter(
-  request: AdmissionRequest,
-  quota: KubernetesObject,
-  wanted: Resources,
-): Record<string, string> {
-  const name = quota.metadata.name ?? "";
-  const used = resourcesOf(stringMapIn(quota.status, "used"));
-  const hard = resourcesOf(stringMapIn(quota.status, "hard"));
-  const unknown = [...wanted.keys()].filter((key) => !used.has(key)).sort();
-  if (unknown.length > 0) {
-    throw refuse(request, `status unknown for quota: ${name}, resources: ${unknown.join(",")}`);
-  }
-  const after = new Map(used);
-  for (const [key, more] of wanted) after.set(key, used.get(key)!.add(more));
-  const exceeded = [...wanted.keys()].filter((key) => after.get(key)!.compare(hard.get(key)!) > 0).sort();
-  if (exceeded.length > 0) {
-    const show = (list: Resources) => exceeded.map((key) => `${key}=${list.get(key)}`).join(",");
-    const texts = `requested: ${show(wanted)}, used: ${show(used)}, limited: ${show(hard)}`;
-    throw refuse(request, `exceeded quota: ${name}, ${texts}`);
-  }
-  return Object.fromEntries([...after].map(([key, quantity]) => [key, String(quantity)]));
 }
 
 /** Throws a 403 where a container leaves open what the quota bounds. */
