@@ -274,3 +274,14 @@ test(
     t.regex((await refusalOf(t, () => fixture.admit(configMap, { resource }))).message, /exceeded quota/);
   }),
 );
+
+test(
+  "a service that is tried again with another address is charged once",
+  withFixture(async (t, fixture) => {
+    await addQuota(fixture, { services: "5" });
+    for (const uid of ["a", "a", "b"]) {
+      await fixture.admit({ kind: "Service", apiVersion: "v1", metadata: { name: "s", uid } });
+    }
+    t.deepEqual(await usedOf(fixture), { services: "2" });
+  }),
+);

@@ -34,6 +34,8 @@ const UNCOUNTED: ReadonlySet<string> = new Set([
 const GROWING: ReadonlySet<string> = new Set(["pods", "services", "persistentvolumeclaims"]);
 /** Compat: containers must say what they want of these, where a quota bounds them. */
 const REQUIRED = /^(requests\.|limits\.)?(cpu|memory)$/;
+/** Bound: more than are created while one is tried again. */
+const CHARGED_SERVICES_MAX = 1_024;
 
 /** Bounds what a namespace holds. */
 export class ResourceQuota implements AdmissionPlugin {
@@ -41,6 +43,8 @@ export class ResourceQuota implements AdmissionPlugin {
   readonly #charges: QuotaCharges;
   readonly #objects: ObjectLookup;
   readonly #limits: readonly LimitedResource[];
+  /** UIDs of new services: one that loses its address to another comes to admission once more. */
+  readonly #chargedServices = new Set<string>();
 
   /** `limits`: what may only be used where a quota speaks of it. */
   constructor(stores: ObjectStores, clock: Clock, limits: readonly LimitedResource[] = []) {
@@ -82,7 +86,17 @@ export class ResourceQuota implements AdmissionPlugin {
       if (isPod) requireSaid(request, quota, object);
       if (wanted.size > 0) charges.set(quota.metadata.name!, wanted);
     }
-    if (charges.size > 0) await this.#charges.charge(request, charges);
+    if (charges.size > 0) await this.#chargeOnce(request, charges);
+  }
+
+  async #chargeOnce(request: AdmissionRequest, charges: ReadonlyMap<string, Resources>): Promise<void> {
+    const charged = this.#chargedServices;
+    const isNewService = request.operation === "CREATE" && isObjectOf(request, "", "services");
+    const uid = isNewService ? request.object!.metadata.uid : undefined;
+    if (uid && charged.has(uid)) return;
+    await this.#charges.charge(request, charges);
+    if (uid) charged.add(uid);
+    if (charged.size > CHARGED_SERVICES_MAX) charged.delete(charged.values().next().value!);
   }
 
   /** What the write adds to the use of a quota. */
