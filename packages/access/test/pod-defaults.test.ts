@@ -87,9 +87,11 @@ test(
       metadata: { name: "kata" },
       handler: "kata",
       overhead: { podFixed: { memory: "64Mi" } },
-      scheduling: { nodeSelector: { runtime: "kata" } },
+      scheduling: { nodeSelector: { runtime: "kata" }, tolerations: [{ key: "kata", operator: "Exists" }] },
     });
-    const { spec } = await fixture.admit(pod({ runtimeClassName: "kata" }));
+    const tolerations = [{ operator: "Exists" }];
+    const { spec } = await fixture.admit(pod({ runtimeClassName: "kata", tolerations }));
+    t.deepEqual(spec!.tolerations, tolerations, "they cover those of the class");
     t.deepEqual(spec!.overhead, { memory: "64Mi" });
     t.deepEqual(spec!.nodeSelector, { runtime: "kata" });
     const absent = await refusalOf(t, () => fixture.admit(pod({ runtimeClassName: "none" })));
@@ -98,5 +100,27 @@ test(
     t.true((await refusalOf(t, () => fixture.admit(conflicting))).message.includes("conflict:"));
     const unfounded = await refusalOf(t, () => fixture.admit(pod({ overhead: { cpu: "1" } })));
     t.true(unfounded.message.includes("Pod Overhead set without corresponding RuntimeClass"));
+  }),
+);
+
+test(
+  "a resized pod has to fit on its node with its overhead",
+  withAccount(async (t, fixture) => {
+    const status = { allocatable: { cpu: "2" } };
+    await fixture.add({ kind: "Node", apiVersion: "v1", metadata: { name: "n" }, status });
+    const containers = [{ name: "main", image: "nginx", resources: { requests: { cpu: "2" } } }];
+    const grown = pod({ nodeName: "n", overhead: { cpu: "1" }, containers });
+    const resize = () =>
+      fixture.admit(grown, { operation: "UPDATE", subresource: "resize", oldObject: pod() });
+    t.regex((await refusalOf(t, resize)).message, /requested: 3000, allocatable: 2000/);
+  }),
+);
+
+test(
+  "a mirror pod gets no secret by a projection",
+  withAccount(async (t, fixture) => {
+    const mirror = pod({ volumes: [{ name: "v", projected: { sources: [{ secret: { name: "s" } }] } }] });
+    mirror.metadata.annotations = { "kubernetes.io/config.mirror": "x" };
+    t.regex((await refusalOf(t, () => fixture.admit(mirror))).message, /may not reference secrets/);
   }),
 );

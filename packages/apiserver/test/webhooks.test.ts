@@ -44,6 +44,7 @@ test("a webhook refuses in its own words, with its code, and warns", async (t) =
   const labels = 'name="friday.hooks.example.com",type="validating",operation="CREATE"';
   const counted = `webhook_rejection_count{${labels},error_type="no_error",rejection_code="409"} 1`;
   t.true(text.includes(`apiserver_admission_${counted}`));
+  t.regex(text, /^pod_security_exemptions_total\{.*\} 0$/m);
 });
 
 test("webhooks change an object one after another, and are asked again where they want to be", async (t) => {

@@ -20,6 +20,11 @@ export class PodSecurityMetrics {
       "Policies that were evaluated, without requests that are exempt or of no concern.",
     );
     this.#exemptions = meter.counter("pod_security_exemptions_total", "Requests that are exempt.");
+    for (const resource of ["pod", "controller"]) {
+      for (const operation of ["create", "update"]) {
+        this.#exemptions.child({ request_operation: operation, resource, subresource: "" });
+      }
+    }
     this.#errors = meter.counter(
       "pod_security_errors_total",
       "What kept policies from being evaluated; where it was not fatal, the strictest may have been used.",

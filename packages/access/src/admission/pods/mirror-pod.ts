@@ -3,9 +3,9 @@
  * out.
  */
 import { hasField, type KubernetesObject, objectIn, objectsIn, stringIn } from "@quorate/object";
+import { referencesOfPod } from "../../authorization/node/pod-references.ts";
 import type { AdmissionRequest } from "../admission.ts";
 import { refuse } from "../refusal.ts";
-import { secretsOf } from "./pod-secrets.ts";
 
 const MIRROR_ANNOTATION = "kubernetes.io/config.mirror";
 
@@ -19,7 +19,9 @@ export function requireHarmlessMirror(request: AdmissionRequest, pod: Kubernetes
   if (stringIn(pod.spec, "serviceAccountName") !== "") {
     throw refuse(request, "a mirror pod may not reference service accounts");
   }
-  if (secretsOf(pod).length > 0) throw refuse(request, "a mirror pod may not reference secrets");
+  if (referencesOfPod(pod).some((reference) => reference.startsWith("secrets/"))) {
+    throw refuse(request, "a mirror pod may not reference secrets");
+  }
   for (const volume of objectsIn(pod.spec, "volumes")) {
     const sources = objectsIn(objectIn(volume, "projected"), "sources");
     if (sources.some((source) => hasField(source, "serviceAccountToken"))) {

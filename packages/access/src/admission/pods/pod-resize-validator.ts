@@ -7,7 +7,7 @@ import {
   stringIn,
   stringMapIn,
 } from "@quorate/object";
-import { podResources } from "@quorate/schema";
+import { addAll, podResources, resourcesOf } from "@quorate/schema";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../admission.ts";
 import type { ObjectLookup } from "../object-lookup.ts";
 import { refuse } from "../refusal.ts";
@@ -47,6 +47,7 @@ export class PodResizeValidator implements AdmissionPlugin {
 function missingOn(node: KubernetesObject, pod: KubernetesObject): string[] {
   const allocatable = stringMapIn(node.status, "allocatable");
   const requests = podResources(pod, "requests");
+  addAll(requests, resourcesOf(stringMapIn(pod.spec, "overhead")));
   return (["cpu", "memory"] as const).flatMap((name) => {
     const wanted = requests.get(name) ?? Quantity.zero;
     const there = Quantity.parse(allocatable[name] ?? "0");

@@ -21,11 +21,6 @@ const CONTAINERS = [
   ["ephemeralContainers", "ephemeral container"],
 ] as const;
 
-/** Secret volumes, environment variables and pull secrets of a pod. */
-export function secretsOf(pod: KubernetesObject): SecretUse[] {
-  return [...volumeSecrets(pod), ...containerSecrets(pod), ...pullSecrets(pod)];
-}
-
 /** Volumes of the secret type alone: those of plugins and projections are not mountable secrets. */
 export function volumeSecrets(pod: KubernetesObject): SecretUse[] {
   return objectsIn(pod.spec, "volumes")
@@ -33,11 +28,11 @@ export function volumeSecrets(pod: KubernetesObject): SecretUse[] {
     .map((volume) => ({ name: stringIn(objectIn(volume, "secret"), "secretName"), where: "volume" }));
 }
 
-/** Of the containers in `lists`; all where absent. */
-export function containerSecrets(pod: KubernetesObject, lists?: readonly string[]): SecretUse[] {
+/** Of the containers in `lists`. */
+export function containerSecrets(pod: KubernetesObject, lists: readonly string[]): SecretUse[] {
   const uses: SecretUse[] = [];
   for (const [list, what] of CONTAINERS) {
-    if (lists !== undefined && !lists.includes(list)) continue;
+    if (!lists.includes(list)) continue;
     for (const container of objectsIn(pod.spec, list)) addUses(uses, container, what);
   }
   return uses;

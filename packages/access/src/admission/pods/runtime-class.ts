@@ -16,6 +16,7 @@ import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../admi
 import type { ObjectLookup } from "../object-lookup.ts";
 import { refuse } from "../refusal.ts";
 import { isObjectOf } from "../target.ts";
+import { mergeTolerations } from "./tolerations.ts";
 
 const DIFFERS = "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead";
 const UNFOUNDED = "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead";
@@ -90,9 +91,6 @@ function schedule(request: AdmissionRequest, spec: JsonObject, scheduling: JsonO
     selector[key] = value;
   }
   if (Object.keys(selector).length > 0) spec.nodeSelector = selector;
-  const tolerations = objectsIn(spec, "tolerations");
-  const added = objectsIn(scheduling, "tolerations").filter(
-    (item) => !tolerations.some((own) => jsonEqual(own, item)),
-  );
-  if (added.length > 0) spec.tolerations = [...tolerations, ...added];
+  const tolerations = mergeTolerations(objectsIn(spec, "tolerations"), objectsIn(scheduling, "tolerations"));
+  if (tolerations.length > 0) spec.tolerations = tolerations;
 }
