@@ -121,6 +121,29 @@ test("an eviction deletes a pod, unless its budget allows no disruption", async 
   const { json: budget } = await admin.get(`${BUDGETS}/guard`);
   t.is(budget.status.disruptionsAllowed, 0);
   t.deepEqual(Object.keys(budget.status.disruptedPods), ["guarded"]);
+  t.like(budget.status.conditions?.[0], { type: "DisruptionAllowed", status: "False" });
+});
+
+test("an eviction that is meant for an earlier pod of the name leaves no mark on this one", async (t) => {
+  const { admin } = t.context;
+  const { json: made } = await admin.post(PODS, pod("heir"));
+  const deleteOptions = { preconditions: { uid: "earlier" } };
+  t.is((await admin.post(`${PODS}/heir/eviction`, { ...eviction("heir"), deleteOptions })).status, 409);
+  t.deepEqual((await admin.get(`${PODS}/heir`)).json, made);
+});
+
+test.serial("a pending pod is evicted although it changes meanwhile", async (t) => {
+  const { admin, started } = t.context;
+  await admin.post(PODS, pod("busy"));
+  const pods = started.stores.store("", "pods");
+  const { get } = pods;
+  pods.get = async (...place) => {
+    pods.get = get;
+    const read = await pods.get(...place);
+    await admin.patch(`${PODS}/busy`, "merge", { metadata: { labels: { changed: "yes" } } });
+    return read;
+  };
+  t.is((await admin.post(`${PODS}/busy/eviction`, eviction("busy"))).status, 201);
 });
 
 test("an eviction of an older version is one too, as JSON and as protobuf", async (t) => {

@@ -58,6 +58,7 @@ export async function takeFromBudget(
     const { status } = budget;
     const left = numberIn(status, "disruptionsAllowed") - 1;
     status.disruptionsAllowed = left;
+    if (left === 0) markUsedUp(status, formatTime(api.clock.wallMs()));
     status.disruptedPods = {
       ...objectIn(status, "disruptedPods"),
       [podName]: formatTime(api.clock.wallMs()),
@@ -67,6 +68,23 @@ export async function takeFromBudget(
   const context = request.writeContext("status", dryRun);
   const store = api.stores.store(BUDGETS.group, BUDGETS.resource);
   await store.update(metadata.namespace ?? "", metadata.name ?? "", change, context);
+}
+
+function markUsedUp(status: JsonObject, now: string): void {
+  const type = "DisruptionAllowed";
+  const others = objectsIn(status, "conditions").filter((item) => item.type !== type);
+  const { observedGeneration } = status;
+  status.conditions = [
+    ...others,
+    {
+      type,
+      status: "False",
+      observedGeneration,
+      lastTransitionTime: now,
+      reason: "InsufficientPods",
+      message: "",
+    },
+  ];
 }
 
 function requireAllowance({ metadata, status }: KubernetesObject): void {

@@ -9,6 +9,7 @@ import {
   type JsonObject,
   type KubernetesObject,
   objectsIn,
+  StatusError,
   stringIn,
   unclassified,
 } from "@quorate/object";
@@ -30,6 +31,8 @@ const EVICTION: AcceptedKind = {
   kind: "Eviction",
   olderVersions: ["v1beta1"],
 };
+/** Bound: tries against others who write to a pending pod. */
+const TRIES_MAX = 20;
 
 interface Eviction {
   readonly request: ResourceRequest;
@@ -45,26 +48,31 @@ export async function evictPod(request: ResourceRequest): Promise<void> {
   const sent = await readSent(request, EVICTION, "CreateOptions");
   const eviction = sent.object;
   bindNamespace(eviction, request.namespace);
-  const given = deleteOptionsFromBody((eviction.deleteOptions ?? {}) as JsonObject);
-  const dryRun = sent.options.dryRun || given.dryRun;
+  const readOptions = () => deleteOptionsFromBody((eviction.deleteOptions ?? {}) as JsonObject);
+  const dryRun = sent.options.dryRun || readOptions().dryRun;
   const write: WriteKind = { operation: "CREATE", dryRun, kind: EVICTION, options: sent.options.given };
   await mutate(request, write, eviction, undefined);
   if (eviction.metadata.name !== request.name) {
     throw badRequest("name in URL does not match name in Eviction object");
   }
+  const given = readOptions();
   await api.admission.validate(admissionRequest(request, write, eviction, undefined));
   exchange.enter(STAGE.store);
-  await evict({ request, pods: api.stores.store("", "pods"), options: given.options, dryRun });
+  const pods = api.stores.store("", "pods");
+  await evict({ request, pods, options: given.options, dryRun: dryRun || given.dryRun });
   sendSuccess(request, media);
 }
 
-async function evict(eviction: Eviction): Promise<void> {
+async function evict(eviction: Eviction, tries = 1): Promise<void> {
   const { request, pods } = eviction;
   const pod = (await pods.get(request.namespace, request.name)).decode();
   if (isBeyondBudgets(pod)) {
     // A pending pod may become healthy meanwhile, one that is over can't.
     const isOver = phaseOf(pod) !== "Pending" || pod.metadata.deletionTimestamp !== undefined;
-    return remove(eviction, isOver ? undefined : pod.metadata.resourceVersion);
+    return remove(eviction, isOver ? undefined : pod.metadata.resourceVersion).catch((error: unknown) => {
+      if (tries >= TRIES_MAX || !isOvertaken(eviction, error)) throw error;
+      return evict(eviction, tries + 1);
+    });
   }
   const budgets = await budgetsOf(request.api.stores, pod);
   if (budgets.length > 1) {
@@ -88,10 +96,14 @@ async function removeUnhealthy(
   try {
     await remove(eviction, pod.metadata.resourceVersion);
   } catch (error) {
-    const isConflict = (error as { status?: { code?: number } }).status?.code === 409;
-    if (!isConflict || eviction.options.preconditions?.resourceVersion) throw error;
+    if (!isOvertaken(eviction, error)) throw error;
     throw budgetBusy(budget.metadata.name ?? "");
   }
+}
+
+/** Whether the pod has changed meanwhile, and the client has not insisted on a version. */
+function isOvertaken({ options }: Eviction, error: unknown): boolean {
+  return error instanceof StatusError && error.status.code === 409 && !options.preconditions?.resourceVersion;
 }
 
 /** Writes down why, then deletes. */
@@ -103,6 +115,8 @@ async function remove(eviction: Eviction, resourceVersion: string | undefined): 
   if (!dryRun) {
     const change = (pod: KubernetesObject | undefined): KubernetesObject => {
       const { metadata } = pod!;
+      // Safety: another pod of the name must not be marked; the deletion below refuses.
+      if (preconditions.uid !== undefined && preconditions.uid !== metadata.uid) return pod!;
       if (preconditions.resourceVersion) metadata.resourceVersion = preconditions.resourceVersion;
       const status = pod!.status ?? {};
       pod!.status = status;
