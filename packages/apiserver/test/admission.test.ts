@@ -85,3 +85,29 @@ test.serial("whoever connects to a pod is asked about with the options of the co
   const dry = await admin.post(`${PODS}/reached/exec?dryRun=All&command=ls`, undefined);
   t.is(dry.json.message, "dryRun is not supported");
 });
+
+test.serial("a new object can't pass for one that is being deleted", async (t) => {
+  t.teardown(() => Object.assign(admission, { mutate: note("mutate") }));
+  admission.mutate = ({ object }) => {
+    object!.data = {
+      seen: Object.keys(object!.metadata)
+        .filter((key) => /^(uid|deletion)/.test(key))
+        .join(),
+    };
+  };
+  const metadata = { name: "dying", uid: "u", deletionTimestamp: "2026-01-01T00:00:00Z" };
+  const { json } = await t.context.admin.post(CONFIG_MAPS, { ...configMap("dying"), metadata });
+  t.deepEqual(json.data, { seen: "" });
+});
+
+test.serial("an eviction deletes with the options that admission has left", async (t) => {
+  const { admin } = t.context;
+  await admin.post(PODS, pod("spared"));
+  t.teardown(() => Object.assign(admission, { mutate: note("mutate") }));
+  admission.mutate = ({ object }) => {
+    object!.deleteOptions = { dryRun: ["All"] };
+  };
+  const eviction = { kind: "Eviction", apiVersion: "policy/v1", metadata: { name: "spared" } };
+  t.is((await admin.post(`${PODS}/spared/eviction`, eviction)).status, 201);
+  t.is((await admin.get(`${PODS}/spared`)).status, 200);
+});

@@ -7,6 +7,14 @@ import { OBJECT_OFFER } from "../response/media-type.ts";
 import { mutate, type WriteKind, writeContext } from "./admit.ts";
 import { readSent } from "./read-sent.ts";
 
+/** Safety: mutating rules must not take a client's word for these; many leave out what is being deleted. */
+const SERVER_FIELDS = [
+  "uid",
+  "creationTimestamp",
+  "deletionTimestamp",
+  "deletionGracePeriodSeconds",
+] as const;
+
 /** Answers with a 201 and the object as it is stored. */
 export async function createObject(request: ResourceRequest): Promise<void> {
   const { api, exchange, codec } = request;
@@ -15,7 +23,9 @@ export async function createObject(request: ResourceRequest): Promise<void> {
   bindNamespace(sent.object, request.namespace);
   dropRepeatedOwners(exchange, sent.object);
   const { dryRun, given } = sent.options;
-  const { name } = sent.object.metadata;
+  const { metadata } = sent.object;
+  for (const field of SERVER_FIELDS) if (metadata[field] !== undefined) delete metadata[field];
+  const { name } = metadata;
   const write: WriteKind = { operation: "CREATE", dryRun, options: given, name };
   const context = writeContext(request, write);
   const writer = { manager: request.managerOf(sent.options), now: context.now };
