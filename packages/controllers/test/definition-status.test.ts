@@ -197,3 +197,19 @@ test("custom resources go with their namespace, and with the owner that they nam
   await plane.until(["", "namespaces", "", "default"], (current) => current === undefined);
   t.is(await plane.find("example.com", "widgets", "default", "other"), undefined);
 });
+
+test("a name that one definition gives up goes to the one that waits for it", async (t) => {
+  const plane = await start(t);
+  const [widgets, gadgets] = [definition("widgets", "Widget"), definition("gadgets", "Gadget")];
+  for (const { spec } of [widgets, gadgets]) objectIn(spec, "names").shortNames = ["get"];
+  await define(plane, widgets);
+  await plane.create(...DEFINITIONS, gadgets);
+  const at = [...DEFINITIONS, "", "gadgets.example.com"] as const;
+  await plane.until(at, (current) => conditionsOf(current)["Established"] === "False NotAccepted");
+  await changeObject(plane.store(...DEFINITIONS), plane.clock, {
+    namespace: "",
+    name: "widgets.example.com",
+    change: ({ spec }) => delete objectIn(spec, "names").shortNames,
+  });
+  t.deepEqual(objectIn((await plane.until(at, established))!.status, "acceptedNames").shortNames, ["get"]);
+});

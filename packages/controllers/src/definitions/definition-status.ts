@@ -6,12 +6,13 @@
 import {
   formatTime,
   type JsonObject,
+  jsonEqual,
   type KubernetesObject,
   objectIn,
   objectsIn,
   stringIn,
 } from "@quorate/object";
-import { ObjectFollower, type ResourceStore, type StoredObject } from "@quorate/registry";
+import { ObjectFollower, type ResourceStore } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
 import { WorkQueue } from "../work-queue.ts";
 import { changeObject, findObject } from "../write-as-server.ts";
@@ -57,7 +58,7 @@ export class DefinitionStatus implements Controller {
       { store: this.#definitions, clock, log },
       {
         seen: (object) => {
-          this.#learn(object);
+          this.#learn(object.name, object.decode());
           queue.add(object.name);
         },
         gone: ({ name }) => {
@@ -76,11 +77,14 @@ export class DefinitionStatus implements Controller {
     this.#known.clear();
   }
 
-  #learn(object: StoredObject): void {
-    this.#known.set(object.name, knownOf(object.decode()));
+  #learn(name: string, definition: KubernetesObject): void {
+    const before = this.#known.get(name);
+    const known = knownOf(definition);
+    this.#known.set(name, known);
+    if (before !== undefined && !jsonEqual(before.accepted, known.accepted)) this.#retryConflicts();
   }
 
-  /** Names have become free. */
+  /** Names may have become free. */
   #retryConflicts(): void {
     for (const [name, { isWaiting }] of this.#known) if (isWaiting) this.#queue?.add(name);
   }
@@ -118,7 +122,7 @@ export class DefinitionStatus implements Controller {
     const now = formatTime(this.#context.clock.wallMs());
     const isChanged = bringStatusUpToDate(definition, takenNames(others), now);
     // Promised: another definition may be decided on before this one is written.
-    this.#known.set(name, knownOf(definition));
+    this.#learn(name, definition);
     return isChanged;
   }
 }
