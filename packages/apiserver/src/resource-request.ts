@@ -3,6 +3,7 @@ import type { UserInfo } from "@quorate/access";
 import { formatTime, type GroupVersionKind, type ResourceRef } from "@quorate/object";
 import type { ResourceStore, WriteContext } from "@quorate/registry";
 import {
+  ConvertingTracking,
   type FieldTracking,
   fieldTracking,
   type ResourceTable,
@@ -70,9 +71,13 @@ export class ResourceRequest {
     return this.api.stores.storeOf(this.resource);
   }
 
-  /** The managed fields of what the request writes. */
-  get fields(): FieldTracking {
-    return fieldTracking(this.api.schema, this.resource, this.subresource?.name ?? "");
+  /** The managed fields of what the request writes; they must be waited for where a webhook converts. */
+  get fields(): FieldTracking | ConvertingTracking {
+    const { api, resource } = this;
+    const subresource = this.subresource?.name ?? "";
+    const tracking = fieldTracking(api.schema, resource, subresource);
+    const convert = resource.definedBy && api.stores.storeOf(resource).convert;
+    return convert ? new ConvertingTracking(tracking, subresource, convert) : tracking;
   }
 
   /** Who writes, as managed fields name him: what the client says, or else what it is. */

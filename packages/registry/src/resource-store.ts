@@ -180,6 +180,8 @@ export interface ResourceStore {
     context: WriteContext,
   ): Promise<DeleteResult>;
   deleteCollection(list: ListOptions, options: DeleteOptions, context: WriteContext): Promise<ListResult>;
+  /** Set where a webhook converts: gives an object of any version in another one, and does not change it. */
+  readonly convert?: (object: KubernetesObject, apiVersion: string) => Promise<KubernetesObject>;
 }
 
 /** Objects of a resource as `resourceVersion=0` would give them. */

@@ -1,5 +1,6 @@
 export { addressText, checkIp, isIpv6, parseCidr, parseIp } from "@quorate/object";
 
+export * from "./apply/converting-tracking.ts";
 export * from "./apply/field-tracking.ts";
 
 export * from "./builtin-schema.ts";

@@ -31,7 +31,7 @@ export async function applyObject(request: ResourceRequest): Promise<void> {
     async (current) => {
       if (current === undefined) await requireCreate(request);
       const live = current && codec.versioned(current);
-      const applied = request.fields.apply(live, config, writer, options.force);
+      const applied = await request.fields.apply(live, config, writer, options.force);
       const next = applied === live ? structuredClone(live) : completed(request, applied);
       if (next.metadata.uid && current === undefined) throw noSuchObject(request, next.metadata.uid);
       bindNamespace(next, request.namespace);

@@ -29,7 +29,8 @@ export async function createObject(request: ResourceRequest): Promise<void> {
   const write: WriteKind = { operation: "CREATE", dryRun, options: given, name };
   const context = writeContext(request, write);
   const writer = { manager: request.managerOf(sent.options), now: context.now };
-  request.fields.update(undefined, sent.object, writer);
+  const tracking = request.fields.update(undefined, sent.object, writer);
+  if (tracking !== undefined) await tracking;
   const object = toStorage(api, sent.object, request.resource);
   const pending = mutate(request, write, object, undefined);
   if (pending !== undefined) await pending;

@@ -34,7 +34,8 @@ export async function patchObject(request: ResourceRequest): Promise<void> {
       const patched = patch.apply(patch.copyOf(live));
       bindNamespace(patched, request.namespace);
       requireName(patched, request.name);
-      request.fields.update(live, patched, writer);
+      const tracking = request.fields.update(live, patched, writer);
+      if (tracking !== undefined) await tracking;
       const next = toStorage(api, patched, resource);
       const pending = mutate(request, write, next, current);
       if (pending !== undefined) await pending;

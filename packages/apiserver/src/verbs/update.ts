@@ -33,7 +33,8 @@ export async function updateObject(request: ResourceRequest): Promise<void> {
       const wanted = unused ?? bind(sent.again());
       unused = undefined;
       requireSameUid(request, wanted, current);
-      request.fields.update(current && codec.versioned(current), wanted, writer);
+      const tracking = request.fields.update(current && codec.versioned(current), wanted, writer);
+      if (tracking !== undefined) await tracking;
       const next = toStorage(api, wanted, resource);
       const operation = current === undefined ? "CREATE" : "UPDATE";
       const pending = mutate(request, { ...write, operation }, next, current);

@@ -15,7 +15,7 @@ import {
 } from "@quorate/access";
 import { type Clock, SystemClock, seededRandom } from "@quorate/base";
 import { LocalKv } from "@quorate/mvcc";
-import { type ObjectStores, openObjectStores } from "@quorate/registry";
+import { type ConvertObjects, type ObjectStores, openObjectStores } from "@quorate/registry";
 import { builtinSchema } from "@quorate/schema";
 import type { ApiServerOptions, RunningApiServer } from "../../src/index.ts";
 import { startApiServer } from "../../src/index.ts";
@@ -45,7 +45,10 @@ export interface TestServer {
 
 const SYSTEM_NAMESPACES = ["default", "kube-system", "kube-public", "kube-node-lease"];
 
-export async function startTestServer(overrides: Partial<ApiServerOptions> = {}): Promise<TestServer> {
+export async function startTestServer(
+  overrides: Partial<ApiServerOptions> = {},
+  convert?: ConvertObjects,
+): Promise<TestServer> {
   const ca = await sharedAuthority();
   const serving = await issueCertificate(ca, "CN=quorate-test");
   const admin = await issueCertificate(ca, "O=system:masters, CN=admin");
@@ -53,7 +56,8 @@ export async function startTestServer(overrides: Partial<ApiServerOptions> = {})
   const random = overrides.random ?? seededRandom(1);
   const schema = overrides.schema ?? builtinSchema();
   const kv = await LocalKv.open({ clock: new SystemClock() });
-  const stores = overrides.stores ?? openObjectStores({ kv, schema, clock, random });
+  const stores =
+    overrides.stores ?? openObjectStores({ kv, schema, clock, random, ...(convert && { convert }) });
   await stores.ready();
   const authorizer = new AuthorizerList([new SuperuserAuthorizer(), new BasicAuthorizer()]);
   const admission = overrides.admission ?? builtinAdmission({ stores, authorizer, schema, clock });

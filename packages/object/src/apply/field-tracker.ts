@@ -26,7 +26,7 @@ export interface MergeVersion {
   readonly ignored: IgnoredFields;
   /** The object in this version, whatever version it has; the same object where it is that one. */
   convert(object: JsonObject): JsonObject;
-  /** Another version of the kind; undefined where it is served no more. */
+  /** Another version of the kind; undefined where it is gone. */
   other(apiVersion: string): MergeVersion | undefined;
 }
 

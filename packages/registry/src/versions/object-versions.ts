@@ -76,7 +76,7 @@ export class ObjectVersions {
   encode(object: KubernetesObject): Buffer | Promise<Buffer> {
     const kind = this.#kind();
     if (kind.storedAs === kind.apiVersion) return encodeStored(object);
-    if (kind.webhook !== undefined) return this.#encodeConverted(kind, object);
+    if (kind.webhook !== undefined) return this.convert(object, kind.storedAs).then(encodeStored);
     return encodeStored(this.asStored(object));
   }
 
@@ -97,10 +97,12 @@ export class ObjectVersions {
     return this.one(object);
   }
 
-  async #encodeConverted(kind: KindVersions, object: KubernetesObject): Promise<Buffer> {
-    const [stored] = await this.#converted([object], kind, kind.storedAs);
-    kind.find(kind.storedAs)?.refit(stored as unknown as JsonObject, false);
-    return encodeStored(stored!);
+  /** What the webhook makes of an object, without the fields that the other version does not know. */
+  async convert(object: KubernetesObject, apiVersion: string): Promise<KubernetesObject> {
+    const kind = this.#kind();
+    const [converted] = await this.#converted([object], kind, apiVersion);
+    kind.find(apiVersion)?.refit(converted as unknown as JsonObject, false);
+    return converted!;
   }
 
   async #ask(objects: readonly CachedObject[]): Promise<readonly CachedObject[]> {

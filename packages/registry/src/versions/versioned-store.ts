@@ -34,6 +34,7 @@ interface Version {
 
 /** The verbs of one resource in one version. */
 export class VersionedStore extends GenericStore {
+  readonly convert?: ObjectVersions["convert"];
   readonly #kind: Kind;
   readonly #versions: ObjectVersions;
   readonly #watched: ObjectVersions;
@@ -43,6 +44,7 @@ export class VersionedStore extends GenericStore {
     this.#kind = kind;
     this.#versions = versions;
     this.#watched = watched;
+    if (kind.versions?.webhook !== undefined) this.convert = (object, to) => versions.convert(object, to);
   }
 
   override async get(namespace: string, name: string, point?: ReadPoint): Promise<StoredObject> {

@@ -108,7 +108,7 @@ export class FieldTracking {
   }
 
   /** The kind as this writes it, for managers of other versions. */
-  get version(): MergeVersion {
+  get version(): TrackedVersion {
     return this.#version;
   }
 
@@ -222,7 +222,8 @@ export class FieldTracking {
   }
 }
 
-function setManagedFields(
+/** An object without entries has no such field. */
+export function setManagedFields(
   object: KubernetesObject,
   entries: readonly ManagedFieldsEntry[] | undefined,
 ): void {
@@ -270,7 +271,12 @@ class KindVersion implements TrackedVersion {
 
   other(apiVersion: string): MergeVersion | undefined {
     const resource = this.#find(apiVersion);
-    return resource && fieldTracking(this.#schema, resource, this.#subresource).version;
+    if (resource !== undefined) return fieldTracking(this.#schema, resource, this.#subresource).version;
+    // Managers keep their fields while a definition has their version, served or not.
+    const definedBy = this.kind.versions?.find(apiVersion);
+    if (definedBy?.apiVersion !== apiVersion) return undefined;
+    const unserved = { ...this.#resource, ...parseApiVersion(apiVersion), definedBy };
+    return new KindVersion(this.#schema, unserved, this.#subresource);
   }
 
   #find(apiVersion: string): ResourceTable | undefined {

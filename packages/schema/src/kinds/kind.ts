@@ -95,7 +95,7 @@ export interface KindVersions {
   /** Whether objects that were just written are shown with more than was stored: a status with defaults. */
   readonly addsToWritten: boolean;
   /** The same of another version; undefined where the definition has none of this name. */
-  find(apiVersion: string): KindVersions | undefined;
+  find(apiVersion: string): (Kind & KindVersions) | undefined;
   /**
    * Fits an object of this version that was stored earlier to the schema as it is now, in place; gives
    * whether anything was changed. `fillsDefaults`: false for an object that has just come from another

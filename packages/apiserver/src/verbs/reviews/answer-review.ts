@@ -15,7 +15,7 @@ export async function answerReview(
   const { object: review, options } = await readSent(request, kind, "CreateOptions");
   bindNamespace(review, request.namespace);
   const now = formatTime(api.clock.wallMs());
-  request.fields.update(undefined, review, { manager: request.managerOf(options), now });
+  await request.fields.update(undefined, review, { manager: request.managerOf(options), now });
   const write: WriteKind = { operation: "CREATE", dryRun: options.dryRun, options: options.given };
   await mutate(request, write, review, undefined);
   await api.admission.validate(admissionRequest(request, write, review, undefined));
