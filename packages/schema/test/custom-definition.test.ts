@@ -34,6 +34,10 @@ test("findings about the schema of a single version stand above the versions", (
       { type: "integer", default: 0, "x-kubernetes-validations": [{ rule: "self > 0" }] },
       "default: Invalid value: 0: failed rule: self > 0",
     ],
+    [
+      { "x-kubernetes-preserve-unknown-fields": true, "x-kubernetes-validations": [{ rule: "false" }] },
+      "x-kubernetes-validations: Internal error: rules need a value with a type",
+    ],
     [{ type: "integer", default: "x" }, "default: Invalid value"],
     [{ type: "object", default: { a: 1 } }, 'default: Invalid value: {"a":1}: must not have unknown fields'],
     [
@@ -218,4 +222,41 @@ test("formats of texts", (t) => {
 test("the default of an embedded object's metadata needs no schema of its fields", (t) => {
   const properties = { metadata: { type: "object", default: { labels: { a: "b" } } } };
   t.deepEqual(findings(widgets({ type: "object", "x-kubernetes-embedded-resource": true, properties })), []);
+});
+
+test("`$schema` is refused, and spares a schema no other rule", (t) => {
+  const $schema = "http://json-schema.org/draft-04/schema#";
+  t.regex(findings(widgets({}, {}, { $schema })).join(), /'schema' is not supported/);
+  t.regex(findings(widgets({ type: "object", $schema })).join(), /'schema' is not supported/);
+});
+
+function updateFindings(before: KubernetesObject, after: KubernetesObject): string {
+  for (const { metadata } of [before, after]) metadata.resourceVersion = "1";
+  return texts(strategy.validateUpdate(after, before, CONTEXT)).join();
+}
+
+test("a status subresource needs a plain root, also where it comes later", (t) => {
+  const status = { subresources: { status: {} } };
+  const root = { anyOf: [{ required: ["spec"] }] };
+  const spec = { type: "object" };
+  t.regex(updateFindings(widgets(spec, {}, root), widgets(spec, status, root)), /allowed at the root/);
+  const schema = { openAPIV3Schema: { "x-kubernetes-preserve-unknown-fields": true } };
+  t.deepEqual(findings(widgets(spec, { ...status, schema })), []);
+});
+
+test("a definition of old needs a structural schema once it prunes or uses an extension", (t) => {
+  const old = (spec: JsonObject, more?: JsonObject) => {
+    const definition = widgets(spec, more);
+    definition.spec!.preserveUnknownFields = true;
+    return definition;
+  };
+  t.is(updateFindings(old({}), old({ minimum: 1 })), "");
+  t.regex(updateFindings(old({}), old({ "x-kubernetes-validations": [{ rule: "true" }] })), /type: Required/);
+  t.regex(updateFindings(old({}), widgets({})), /type: Required/);
+  t.regex(updateFindings(old({}, { schema: {} }), widgets({}, { schema: {} })), /all fields are pruned/);
+});
+
+test("of very many faults of a schema the first are told", (t) => {
+  const allOf = Array(150_000).fill({ type: "object" });
+  t.is(findings(widgets({ type: "object", allOf })).length, 100);
 });

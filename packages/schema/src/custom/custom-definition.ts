@@ -80,10 +80,14 @@ export class CustomDefinition {
       const name = stringIn(version, "name");
       this.#kinds.set(name, new CustomKind(this, name));
     }
+    const [best] = versions
+      .filter((version) => version.served === true && version.deprecated !== true)
+      .map((version) => stringIn(version, "name"))
+      .sort(compareVersions);
     // The objects of one that goes are deleted as they are stored, whether clients saw that version or not.
     this.resources = versions
       .filter((version) => version.served === true || (this.isTerminating && version.storage === true))
-      .map((version) => this.#resource(version, names, versions))
+      .map((version) => this.#resource(version, names, best))
       .sort((a, b) => compareVersions(a.version, b.version));
   }
 
@@ -97,7 +101,7 @@ export class CustomDefinition {
     return objectsIn(this.#read().spec, "versions").find((version) => version.name === name);
   }
 
-  #resource(version: JsonObject, names: JsonObject, all: readonly JsonObject[]): ResourceTable {
+  #resource(version: JsonObject, names: JsonObject, best: string | undefined): ResourceTable {
     const { group, kind, plural, namespaced } = this;
     const name = stringIn(version, "name");
     const subresources = subresourcesOf(objectIn(version, "subresources"), group, name, kind);
@@ -123,7 +127,7 @@ export class CustomDefinition {
       ),
       hasStatus: subresources.some((one) => one.name === "status"),
       enabledByDefault: true,
-      ...(version.deprecated === true ? { deprecation: deprecationOf(group, kind, version, all) } : {}),
+      ...(version.deprecated === true ? { deprecation: deprecationOf(group, kind, version, best) } : {}),
       definedBy: this.#kinds.get(name)!,
     };
   }
@@ -148,16 +152,13 @@ function subresourcesOf(
   return found;
 }
 
-function deprecationOf(group: string, kind: string, version: JsonObject, all: readonly JsonObject[]): string {
+/** `best` is the most preferred version that is served and not deprecated. */
+function deprecationOf(group: string, kind: string, version: JsonObject, best: string | undefined): string {
   if (typeof version.deprecationWarning === "string") return version.deprecationWarning;
   const name = stringIn(version, "name");
   const text = `${group}/${name} ${kind} is deprecated`;
-  const [better] = all
-    .filter((other) => other.served === true && other.deprecated !== true)
-    .map((other) => stringIn(other, "name"))
-    .filter((other) => compareVersions(other, name) < 0)
-    .sort(compareVersions);
-  return better === undefined ? text : `${text}; use ${group}/${better} ${kind}`;
+  if (best === undefined || compareVersions(best, name) >= 0) return text;
+  return `${text}; use ${group}/${best} ${kind}`;
 }
 
 function hashOf(text: string): string {

@@ -1,5 +1,6 @@
 /** Defaults of a schema must themselves fit it, and have nothing that it does not know. */
 import { type FieldError, invalid } from "@quorate/object";
+import { addFindings } from "./add-findings.ts";
 import { ValueReader } from "./read-value.ts";
 import type { SchemaNode } from "./schema-node.ts";
 import { validateValue } from "./validate-value.ts";
@@ -9,10 +10,10 @@ export function validateDefaults(root: SchemaNode, path: string): FieldError[] {
   const walk = (node: SchemaNode, at: string, isInMetadata: boolean): FieldError[] => {
     const errors = validateDefault(node, `${at}.default`, isInMetadata);
     if (!node.hasDefaults) return errors;
-    if (node.items !== undefined) errors.push(...walk(node.items, `${at}.items`, isInMetadata));
+    if (node.items !== undefined) addFindings(errors, walk(node.items, `${at}.items`, isInMetadata));
     for (const [name, property] of node.properties ?? []) {
       const isMetadata = name === "metadata" && (node === root || node.isEmbedded);
-      errors.push(...walk(property, `${at}.properties[${name}]`, isInMetadata || isMetadata));
+      addFindings(errors, walk(property, `${at}.properties[${name}]`, isInMetadata || isMetadata));
     }
     return errors;
   };

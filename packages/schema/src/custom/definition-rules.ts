@@ -20,12 +20,13 @@ import {
   tooMany,
 } from "@quorate/object";
 import { IMMUTABLE } from "../validation/metadata.ts";
+import { addFindings } from "./add-findings.ts";
 import { validateConversion } from "./conversion-rules.ts";
 import { bundleErrors } from "./conversion-trust.ts";
 import { hasCondition } from "./custom-definition.ts";
 import { approvalErrors } from "./definition-approval.ts";
 import { definitionNameErrors } from "./definition-names.ts";
-import { validateDefinitionSchema } from "./definition-schema-rules.ts";
+import { mayStayLoose, validateDefinitionSchema } from "./definition-schema-rules.ts";
 import { findField } from "./field-path.ts";
 import { goVersions } from "./go-definition.ts";
 import { type SchemaProps, someSchema } from "./schema-props.ts";
@@ -60,9 +61,9 @@ export function validateDefinition(
       errors.push(invalid("metadata.name", name, 'must be spec.names.plural+"."+spec.group'));
     }
   }
-  errors.push(...new DefinitionRules(spec, current?.spec).findings());
+  addFindings(errors, new DefinitionRules(spec, current?.spec).findings());
   if (current !== undefined) errors.push(...immutableErrors(spec, current));
-  errors.push(...storedVersionErrors(definition), ...approvalErrors(definition, current));
+  addFindings(errors, storedVersionErrors(definition).concat(approvalErrors(definition, current)));
   errors.push(...bundleErrors(definition, current));
   if (isTrueIn(spec, "preserveUnknownFields") && !isTrueIn(current?.spec, "preserveUnknownFields")) {
     const text =
@@ -78,11 +79,20 @@ class DefinitionRules {
   readonly #before: JsonObject | undefined;
   readonly #versions: readonly JsonObject[];
   readonly #errors: FieldError[] = [];
+  readonly #shared = new Map<Part, boolean>();
+  /** Schemas that have passed the same rules before, by version. */
+  readonly #accepted: ReadonlyMap<string, SchemaProps | undefined>;
+  readonly #mayBeLoose: boolean;
 
   constructor(spec: JsonObject, before: JsonObject | undefined) {
     this.#spec = spec;
     this.#before = before;
     this.#versions = objectsIn(spec, "versions");
+    const former = objectsIn(before, "versions");
+    const keepsAll = isTrueIn(spec, "preserveUnknownFields");
+    const accepted = !keepsAll && isTrueIn(before, "preserveUnknownFields") ? [] : former;
+    this.#accepted = new Map(accepted.map((version) => [stringIn(version, "name"), schemaOf(version)]));
+    this.#mayBeLoose = keepsAll && mayStayLoose(former.map(schemaOf), this.#versions.map(schemaOf));
   }
 
   findings(): FieldError[] {
@@ -96,7 +106,7 @@ class DefinitionRules {
     this.#names();
     const [first] = this.#versions;
     if (first !== undefined) this.#parts(first, "spec", (part) => this.#isShared(part), PARTS);
-    this.#errors.push(...validateConversion(this.#spec));
+    addFindings(this.#errors, validateConversion(this.#spec));
     return this.#errors;
   }
 
@@ -117,12 +127,14 @@ class DefinitionRules {
   }
 
   #schemas(): void {
+    const keepsAll = isTrueIn(this.#spec, "preserveUnknownFields");
+    const hadNone = hasNoSchema(this.#before);
     this.#versions.forEach((version, i) => {
-      if (schemaOf(version) === undefined && !hasNoSchema(this.#before)) {
-        this.#errors.push(required(`spec.versions[${i}].schema.openAPIV3Schema`));
-      }
+      if (schemaOf(version) !== undefined || (hadNone && (keepsAll || version.served !== true))) return;
+      const why = hadNone ? "because otherwise all fields are pruned" : "";
+      this.#errors.push(required(`spec.versions[${i}].schema.openAPIV3Schema`, why));
     });
-    if (!isTrueIn(this.#spec, "preserveUnknownFields")) return;
+    if (!keepsAll) return;
     const hasDefault = (schema: SchemaProps) => schema.default !== undefined && schema.default !== null;
     if (this.#versions.some((version) => someSchema(schemaOf(version), hasDefault))) {
       const text = "must be false in order to use defaults in the schema";
@@ -150,13 +162,12 @@ class DefinitionRules {
     const schema = schemaOf(version);
     const at = (part: Part) => `${path}.${names[part] ?? part}`;
     if (isHere("schema") && schema !== undefined) {
-      const before = objectsIn(this.#before, "versions").find(({ name }) => name === version.name);
+      const before = this.#accepted.get(stringIn(version, "name"));
       const hasStatus = (names.schema ? this.#versions : [version]).some((one) =>
         Boolean(objectIn(one, "subresources").status),
       );
-      this.#errors.push(
-        ...validateDefinitionSchema(schema, at("schema"), { hasStatus, before: before && schemaOf(before) }),
-      );
+      const circumstances = { hasStatus, before, mayBeLoose: this.#mayBeLoose };
+      addFindings(this.#errors, validateDefinitionSchema(schema, at("schema"), circumstances));
     }
     if (isHere("subresources")) this.#scale(objectIn(version, "subresources"), at("subresources"));
     if (isHere("additionalPrinterColumns")) this.#columns(version, at("additionalPrinterColumns"));
@@ -164,8 +175,12 @@ class DefinitionRules {
   }
 
   #isShared(part: Part): boolean {
-    const [first, ...others] = this.#versions;
-    return first !== undefined && others.every((version) => jsonEqual(version[part], first[part]));
+    const [first] = this.#versions;
+    const isShared =
+      this.#shared.get(part) ??
+      (first !== undefined && this.#versions.every((version) => jsonEqual(version[part], first[part])));
+    this.#shared.set(part, isShared);
+    return isShared;
   }
 
   #versionNames(): void {
@@ -189,7 +204,7 @@ class DefinitionRules {
     for (const key of ["plural", "singular", "kind", "listKind"]) {
       if (stringIn(names, key) === "") this.#errors.push(required(`spec.names.${key}`));
     }
-    this.#errors.push(...definitionNameErrors(names, "spec.names"));
+    addFindings(this.#errors, definitionNameErrors(names, "spec.names"));
   }
 
   #scale(subresources: JsonObject, path: string): void {

@@ -10,12 +10,13 @@ import {
   objectsIn,
   textOf,
 } from "@quorate/object";
+import { addFindings, FINDINGS_MAX } from "./add-findings.ts";
 import { validateDefaults } from "./default-rules.ts";
 import type { DefinitionCondition } from "./definition-approval.ts";
 import { validateRules } from "./definition-rule-costs.ts";
 import { goSchema } from "./go-definition.ts";
 import { SchemaNode } from "./schema-node.ts";
-import type { SchemaProps } from "./schema-props.ts";
+import { type SchemaProps, someSchema } from "./schema-props.ts";
 import { validateSchema } from "./schema-rules.ts";
 import { validateStructural } from "./structural-rules.ts";
 
@@ -25,6 +26,8 @@ export interface SchemaCircumstances {
   readonly hasStatus: boolean;
   /** The schema that the version had before an update. */
   readonly before: SchemaProps | undefined;
+  /** It need not be structural: see `mayStayLoose`. */
+  readonly mayBeLoose: boolean;
 }
 
 /** What a schema may not have at its root beside a status subresource: its status is validated by itself. */
@@ -57,32 +60,47 @@ const UNSUPPORTED = [
 export function validateDefinitionSchema(
   schema: SchemaProps,
   path: string,
-  { hasStatus, before }: SchemaCircumstances,
+  { hasStatus, before, mayBeLoose }: SchemaCircumstances,
 ): FieldError[] {
-  // What was accepted once is not judged anew: most updates change something else.
-  if (before !== undefined && jsonEqual(schema as JsonObject, before as JsonObject)) return [];
   const at = `${path}.openAPIV3Schema`;
   const errors: FieldError[] = hasStatus ? rootErrors(schema, at) : [];
+  // What was accepted once is not judged anew: most updates change something else.
+  if (before !== undefined && jsonEqual(schema as JsonObject, before as JsonObject)) return errors;
   if (schema.nullable) errors.push(forbidden(`${at}.nullable`, "nullable cannot be true at the root"));
   let isStructural = false;
-  const unsupported = UNSUPPORTED.find((key) => schema[key] !== undefined);
-  if (unsupported === undefined) {
+  const unsupported = UNSUPPORTED.find((key) => schema[key]);
+  if (unsupported === undefined && !mayBeLoose) {
     const structural = validateStructural(schema, at);
     const found = structural.length > 0 ? structural : validateDefaults(new SchemaNode(schema), at);
     isStructural = found.length === 0;
-    errors.push(...found);
+    addFindings(errors, found);
   }
   const others = validateSchema(schema, at);
-  errors.push(...others);
-  if (!isStructural) return errors;
+  addFindings(errors, others);
+  if (errors.length === 0 && !mayBeLoose && someSchema(schema, ({ $schema }) => Boolean($schema))) {
+    return [invalid(at, "", "OpenAPIV3Schema 'schema' is not supported")];
+  }
+  if (!isStructural || errors.length >= FINDINGS_MAX) return errors;
   const faulty = others.map(({ field }) => field);
   return errors.concat(validateRules(schema, at, faulty));
+}
+
+/** Schemas of old that were not structural may stay so, until one of them uses an extension. */
+export function mayStayLoose(
+  before: readonly (SchemaProps | undefined)[],
+  after: readonly (SchemaProps | undefined)[],
+): boolean {
+  const isExtended = (props: SchemaProps) => Object.keys(props).some((key) => key.startsWith("x-"));
+  return (
+    before.some((schema) => schema !== undefined && validateStructural(schema, "").length > 0) &&
+    !after.some((schema) => someSchema(schema, isExtended))
+  );
 }
 
 function rootErrors(schema: SchemaProps, path: string): FieldError[] {
   const { type = "" } = schema;
   const where = "at the root of the schema if the status subresource is enabled";
-  if (type !== "object") {
+  if (type !== "" && type !== "object") {
     const text = 'only "object" is allowed as the type';
     return [invalid(`${path}.type`, type, `${text} ${where}`)];
   }
@@ -98,7 +116,7 @@ export function structuralCondition(definition: KubernetesObject): DefinitionCon
   objectsIn(definition.spec, "versions").forEach((version, i) => {
     const schema = (version.schema as { openAPIV3Schema?: SchemaProps } | undefined)?.openAPIV3Schema;
     if (schema === undefined) return;
-    errors.push(...validateStructural(schema, `spec.versions[${i}].schema.openAPIV3Schema`));
+    addFindings(errors, validateStructural(schema, `spec.versions[${i}].schema.openAPIV3Schema`));
   });
   const texts = errors.map(textOf);
   const message = texts.length === 1 ? texts[0]! : `[${texts.join(", ")}]`;

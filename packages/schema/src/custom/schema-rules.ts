@@ -1,5 +1,12 @@
 /** What a definition's schema may say, value by value, beyond being structural. */
-import { type FieldError, forbidden, invalid, notSupported, required } from "@quorate/object";
+import {
+  type FieldError,
+  forbidden,
+  internalFieldError,
+  invalid,
+  notSupported,
+  required,
+} from "@quorate/object";
 import { findField } from "./field-path.ts";
 import { furtherOf, itemsOf, type RuleProps, type SchemaProps } from "./schema-props.ts";
 
@@ -66,6 +73,17 @@ function check(schema: SchemaProps, path: string, place: Place, errors: FieldErr
   schema["x-kubernetes-validations"]?.forEach((rule, i) => {
     checkRule(schema, rule, `${path}.x-kubernetes-validations[${i}]`, errors);
   });
+  if (schema["x-kubernetes-validations"]?.length && isFreeForm(schema)) {
+    const text = "rules need a value with a type: set `type` beside x-kubernetes-preserve-unknown-fields";
+    errors.push(internalFieldError(`${path}.x-kubernetes-validations`, text));
+  }
+}
+
+/** Expressions have no type for a value of any type, nor for a list or a map of such. */
+function isFreeForm(schema: SchemaProps): boolean {
+  if (!schema.type) return schema["x-kubernetes-preserve-unknown-fields"] === true;
+  const element = schema.type === "array" ? itemsOf(schema) : furtherOf(schema);
+  return element !== undefined && isFreeForm(element);
 }
 
 function checkValue(schema: SchemaProps, path: string, place: Place, errors: FieldError[]): void {
@@ -184,12 +202,13 @@ function checkKeys(
     errors.push(forbidden(`${path}.items.nullable`, `cannot be nullable when ${LIST_TYPE} is ${listType}`));
   }
   if (listType !== "map") return;
+  const needed = new Set(items.required);
   for (const key of keys) {
     const property = items.properties?.[key];
     if (property === undefined) continue;
     const field = `${path}.items.properties[${key}]`;
     const because = `this property is in ${MAP_KEYS}, so it`;
-    if (!items.required?.includes(key) && property.default === undefined) {
+    if (!needed.has(key) && property.default === undefined) {
       errors.push(required(`${field}.default`, `${because} must have a default or be a required property`));
     }
     if (property.nullable) errors.push(forbidden(`${field}.nullable`, `${because} cannot be nullable`));

@@ -3,6 +3,7 @@
  * `not`, which may only narrow what is there. Pruning, defaults and merging need that.
  */
 import { type FieldError, forbidden, invalid, jsonEqual, required, textOf } from "@quorate/object";
+import { FINDINGS_MAX } from "./add-findings.ts";
 import { patternError } from "./pattern.ts";
 import { furtherOf, itemsOf, type SchemaProps } from "./schema-props.ts";
 
@@ -179,7 +180,7 @@ class StructuralRules {
   }
 
   #add(error: FieldError): void {
-    this.errors.push(error);
+    if (this.errors.length < FINDINGS_MAX) this.errors.push(error);
   }
 }
 
