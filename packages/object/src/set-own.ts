@@ -6,3 +6,8 @@ export function setOwn(object: JsonObject, key: string, value: JsonValue): void 
   if (key !== "__proto__") object[key] = value;
   else Object.defineProperty(object, key, { value, enumerable: true, configurable: true, writable: true });
 }
+
+/** Reads by a key that a user has chosen: `constructor` and `__proto__` are absent unless they were set. */
+export function ownField(object: JsonObject, key: string): JsonValue | undefined {
+  return Object.hasOwn(object, key) ? object[key] : undefined;
+}

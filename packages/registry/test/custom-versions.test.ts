@@ -195,6 +195,20 @@ test("a watch ends with its definition, also of a version that was idle while ot
   t.regex((await reader.until(1))[0]!, /^ERROR/);
 });
 
+test("defaults that multiply are refused, and a watch is told so", async (t) => {
+  let a = text({ default: "x".repeat(1_000) });
+  for (let i = 0; i < 9; i++) {
+    a = { type: "array", default: Array(10).fill({}), items: { type: "object", properties: { a } } };
+  }
+  const { dials, change, stores } = await open(t, definition([version("v1", {}, true)]));
+  await dials("v1").create(dial("v1", "old", {}), context("ns"));
+  await change(definition([version("v1", { a }, true)]));
+  await stores.latest();
+  await t.throwsAsync(dials("v1").get("ns", "old"), { message: /add more than 8 MiB/ });
+  const reader = new WatchReader(await dials("v1").watch({ namespace: "", allowBookmarks: false }));
+  t.regex((await reader.until(1))[0]!, /^ERROR/);
+});
+
 resourceStoreContract<ExecutionContext>({
   name: "a version that is not the stored one",
   test,

@@ -219,3 +219,53 @@ test("a null that an apply leaves is refused, unless a default takes its place",
     'spec.part: Invalid value: "null": spec.part in body must be of type object: "null"',
   ]);
 });
+
+test("what an update leaves as it was does not make other alternatives fit", (t) => {
+  const mode = (name: string) => ({ properties: { mode: { enum: [name] } } });
+  const properties = { mode: { type: "string" }, size: { type: "integer" } };
+  const update = (junctor: JsonObject) =>
+    updateFindings(kindOf(widgets(object(properties, junctor))), { mode: "a", size: 1 }, { mode: "a" });
+  t.deepEqual(update({ oneOf: [mode("a"), mode("b")] }), []);
+  t.deepEqual(update({ not: mode("b") }), []);
+  t.regex(update({ anyOf: [{ required: ["size"] }, mode("b")] }).join(), /at least one schema/);
+});
+
+test("a definition of old keeps unknown fields at every depth", (t) => {
+  const definition = widgets(object({ known: object({}) }));
+  definition.spec!.preserveUnknownFields = true;
+  const kind = kindOf(definition);
+  const spec = { known: { a: 1 }, b: 2 };
+  t.deepEqual(kind.check(widget(structuredClone(spec))).object.spec, spec);
+  t.false(kind.versions!.refit(widget(spec), true));
+});
+
+test("names that JavaScript's objects inherit are fields like any other", (t) => {
+  const scale = { specReplicasPath: ".spec.__proto__.leaked", statusReplicasPath: ".status.n" };
+  const spec = object({ valueOf: { type: "string", default: "x" } }, { required: ["constructor"] });
+  const kind = kindOf(widgets(spec, { subresources: { scale } }));
+  t.deepEqual(findings(kind, {}), ["spec.constructor: Required value"]);
+  const made = widget({});
+  kind.applyDefaults(made, CONTEXT);
+  kind.scale.write(made as unknown as KubernetesObject, 3);
+  t.is(JSON.stringify(made.spec), '{"valueOf":"x","__proto__":{"leaked":3}}');
+  t.false("leaked" in {});
+});
+
+test("stored metadata of a wrong type is dropped, also of objects inside", (t) => {
+  const kind = kindOf(widgets(object({}, { "x-kubernetes-embedded-resource": true })));
+  const stored = widget({ metadata: { name: "b", odd: 1 } }, { metadata: { name: "a", labels: { n: 1 } } });
+  t.true(kind.versions!.refit(stored, true));
+  t.deepEqual([stored.metadata, stored.spec], [{ name: "a" }, { metadata: { name: "b" } }]);
+  t.false(kind.versions!.refit(stored, true));
+});
+
+test("of very many faults the first are told, and old ones hide no new one", (t) => {
+  const list = (items: JsonObject) => ({ type: "array", items });
+  const short = list({ type: "string", maxLength: 1 });
+  const whole = list(object({}, { "x-kubernetes-embedded-resource": true }));
+  const kind = kindOf(widgets(object({ a: short, b: short, whole })));
+  const a = Array(500).fill("long");
+  t.is(findings(kind, { a }).length, 100);
+  t.is(findings(kind, { whole: Array(70_000).fill({}) }).length, 100);
+  t.regex(updateFindings(kind, { a }, { a, b: ["long"] }).join(), /^spec.b\[0]: Too long/);
+});

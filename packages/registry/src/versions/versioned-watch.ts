@@ -38,7 +38,12 @@ export class VersionedWatch implements ObjectWatch {
     if (events.length === 0) this.#watch.next(events, max);
     const before = into.length;
     let passed = 0;
-    while (passed < events.length && this.#pass(events[passed] as TypedEvent, into)) passed++;
+    try {
+      while (passed < events.length && this.#pass(events[passed] as TypedEvent, into)) passed++;
+    } catch (error) {
+      into.push(errorEvent(error));
+      passed = events.length;
+    }
     if (passed === events.length) events.length = 0;
     else {
       this.#held = events.slice(passed);
@@ -90,14 +95,18 @@ export class VersionedWatch implements ObjectWatch {
         .flatMap(({ object, change }) => (this.#selects && change ? [object, change.previous] : object));
       await this.#versions.all([...new Set(objects)] as CachedObject[]);
     } catch (error) {
-      const { status } = error instanceof StatusError ? error : internalError(messageOf(error));
-      this.#held = [new TypedEvent("ERROR", 0, plainObject(status as unknown as KubernetesObject))];
+      this.#held = [errorEvent(error)];
     }
     this.#isAsking = false;
     const ready = this.#ready;
     this.#ready = undefined;
     ready?.();
   }
+}
+
+function errorEvent(error: unknown): TypedEvent {
+  const { status } = error instanceof StatusError ? error : internalError(messageOf(error));
+  return new TypedEvent("ERROR", 0, plainObject(status as unknown as KubernetesObject));
 }
 
 function isChange({ type }: WatchEvent): boolean {

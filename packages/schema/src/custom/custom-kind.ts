@@ -12,7 +12,7 @@ import { type ColumnProps, customPrinter } from "./custom-printer.ts";
 import { customScale, type ScaleProps } from "./custom-scale.ts";
 import { CustomStrategy } from "./custom-strategy.ts";
 import { fillDefaults } from "./fill-defaults.ts";
-import { metadataMergeType, metadataReader } from "./metadata-reader.ts";
+import { metadataMergeType, metadataReader, storedMetadataReader } from "./metadata-reader.ts";
 import { type ReadMetadata, ValueReader } from "./read-value.ts";
 import { type RuleNode, ruleTree } from "./rule-tree.ts";
 import { SchemaNode } from "./schema-node.ts";
@@ -37,6 +37,7 @@ export class CustomKind implements Kind, KindVersions {
   readonly hasProtobuf = false;
   #plan: VersionPlan | undefined;
   #readMetadata: ReadMetadata | undefined;
+  #readStored: ReadMetadata | undefined;
   #strategy: KindStrategy | undefined;
   #mergeType: MergeType | undefined;
   #rules: RuleNode | undefined;
@@ -67,13 +68,13 @@ export class CustomKind implements Kind, KindVersions {
   check(value: unknown, isApplied = false): CheckedObject {
     const given = value as JsonObject;
     this.#readMetadata ??= metadataReader(this.definition.schema);
-    const unknownFields = [...this.#readMetadata(given, "")];
+    const unknownFields = this.#readMetadata(given, "");
     const { kind, apiVersion, metadata } = given;
     const object: JsonObject = { kind, apiVersion, metadata, ...given };
-    const reader = new ValueReader(this.#readMetadata, isApplied);
+    const keepsAll = this.definition.preservesUnknown;
+    const reader = new ValueReader(this.#readMetadata, { keepsAll, keepsNulls: isApplied });
     reader.root(object, this.node);
-    unknownFields.push(...reader.unknown.sort());
-    return { object, unknownFields };
+    return { object, unknownFields: unknownFields.concat(reader.unknown.sort()) };
   }
 
   applyDefaults(object: JsonObject): void {
@@ -145,11 +146,13 @@ export class CustomKind implements Kind, KindVersions {
   }
 
   refit(object: JsonObject, fillsDefaults: boolean): boolean {
+    this.#readStored ??= storedMetadataReader(this.definition.schema);
+    const isMended = fillsDefaults && this.#readStored(object, "").length > 0;
     const { kind, apiVersion, metadata, ...rest } = object;
-    const reader = new ValueReader(() => []);
+    const reader = new ValueReader(this.#readStored, { keepsAll: this.definition.preservesUnknown });
     reader.root(rest, this.node);
     const isFilled = fillsDefaults && fillDefaults(rest, this.node);
-    if (!reader.hasDropped && !isFilled) return false;
+    if (!reader.hasDropped && reader.unknown.length === 0 && !isFilled && !isMended) return false;
     for (const key of Object.keys(object)) delete object[key];
     Object.assign(object, { kind, apiVersion, metadata }, rest);
     return true;

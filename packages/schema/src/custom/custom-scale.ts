@@ -7,6 +7,8 @@ import {
   type JsonObject,
   type JsonValue,
   type KubernetesObject,
+  ownField,
+  setOwn,
 } from "@quorate/object";
 import type { ScaleAccess } from "../kinds/kind.ts";
 
@@ -42,15 +44,15 @@ export function customScale(scale: ScaleProps): ScaleAccess {
     write: (object, value) => {
       let parent = object as unknown as JsonObject;
       for (const part of replicas.slice(0, -1)) {
-        const next = parent[part];
+        const next = ownField(parent, part);
         if (typeof next === "object" && next !== null && !Array.isArray(next)) parent = next;
         else {
           const made: JsonObject = {};
-          parent[part] = made;
+          setOwn(parent, part, made);
           parent = made;
         }
       }
-      parent[replicas.at(-1)!] = value;
+      setOwn(parent, replicas.at(-1)!, value);
     },
   };
 }
@@ -129,7 +131,7 @@ function valueAt(object: KubernetesObject, parts: readonly string[]): JsonValue 
   let value: JsonValue | undefined = object as unknown as JsonObject;
   for (const part of parts) {
     if (typeof value !== "object" || value === null || Array.isArray(value)) return undefined;
-    value = value[part];
+    value = ownField(value, part);
   }
   return value;
 }

@@ -13,6 +13,7 @@ import {
 } from "@quorate/object";
 import type { KindStrategy, StrategyContext, SubresourceName } from "../strategy/kind-strategy.ts";
 import { customRules, RuleStrategy } from "../strategy/rule-strategy.ts";
+import { addFindings } from "./add-findings.ts";
 import type { CustomKind } from "./custom-kind.ts";
 import { validateScale } from "./custom-scale.ts";
 import { validateEmbedded } from "./embedded-objects.ts";
@@ -105,7 +106,7 @@ export class CustomStrategy implements KindStrategy {
     const { rules, node } = this.#kind;
     if (rules === undefined) return errors;
     if (errors.some(({ type }) => BLOCKING.has(type))) errors.push(invalid("<nil>", null, NOT_CHECKED));
-    else errors.push(...runRules(rules, node, object, old));
+    else addFindings(errors, runRules(rules, node, object, old));
     return errors;
   }
 }

@@ -10,6 +10,7 @@ import {
 } from "@quorate/object";
 import { parseApiVersion } from "../schema-registry.ts";
 import { pathSegmentName, validateMetadata } from "../validation/metadata.ts";
+import { addFindings } from "./add-findings.ts";
 import type { SchemaNode } from "./schema-node.ts";
 
 const MIXED_CASE = "may have mixed case, but should otherwise match: ";
@@ -22,13 +23,17 @@ export function validateEmbedded(
 ): FieldError[] {
   if (!node?.hasEmbedded || typeof value !== "object" || value === null) return [];
   if (Array.isArray(value)) {
-    return value.flatMap((item, i) => validateEmbedded(node.items, item, `${path}[${i}]`));
+    const found: FieldError[] = [];
+    for (const [i, item] of value.entries()) {
+      addFindings(found, validateEmbedded(node.items, item, `${path}[${i}]`));
+    }
+    return found;
   }
   const errors = node.isEmbedded ? validateObject(value, path) : [];
   for (const key in value) {
     const property = node.properties?.get(key);
     const name = property === undefined ? `${path}[${key}]` : path === "" ? key : `${path}.${key}`;
-    errors.push(...validateEmbedded(property ?? node.further, value[key], name));
+    addFindings(errors, validateEmbedded(property ?? node.further, value[key], name));
   }
   return errors;
 }

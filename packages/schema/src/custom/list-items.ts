@@ -8,6 +8,7 @@ import {
   type JsonValue,
   jsonEqual,
 } from "@quorate/object";
+import { addFindings } from "./add-findings.ts";
 import type { SchemaNode } from "./schema-node.ts";
 
 /** Lists up to this length are searched item by item. */
@@ -94,7 +95,7 @@ function duplicatesIn(
   for (const key in value) {
     const property = node.properties?.get(key);
     const name = property === undefined ? `${path}[${key}]` : path === "" ? key : `${path}.${key}`;
-    errors.push(...duplicatesIn(property ?? node.further, value[key], name));
+    addFindings(errors, duplicatesIn(property ?? node.further, value[key], name));
   }
   return errors;
 }

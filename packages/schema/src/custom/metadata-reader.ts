@@ -1,6 +1,6 @@
 /** Reads the metadata of objects whose own schema says nothing of it, as the table of ObjectMeta does. */
 
-import { invalid, type JsonObject, type JsonValue, type MergeType, textOf } from "@quorate/object";
+import { invalid, isObject, type JsonObject, type JsonValue, type MergeType, textOf } from "@quorate/object";
 import { type CheckedObject, checkObject } from "../decode/check-object.ts";
 import { DecodeError } from "../decode/decode-error.ts";
 import type { TypeTable } from "../kind.ts";
@@ -38,6 +38,29 @@ export function metadataReader(schema: SchemaRegistry): ReadMetadata {
       if (path === "" || !(error instanceof DecodeError)) throw error;
       throw new DecodeError(textOf(invalid(prefix, object.metadata, error.message)), prefix);
     }
+  };
+}
+
+/**
+ * Reads stored metadata in place: a field of a wrong type is dropped, so that the object can still be read
+ * and written. Metadata with nothing to drop stays as it lies.
+ */
+export function storedMetadataReader(schema: SchemaRegistry): ReadMetadata {
+  const read = metadataReader(schema);
+  const unknownIn = (metadata: JsonValue | undefined): readonly string[] | undefined => {
+    try {
+      return read({ metadata }, "");
+    } catch (error) {
+      if (error instanceof DecodeError) return undefined;
+      throw error;
+    }
+  };
+  return (object, path) => {
+    if (unknownIn(object.metadata)?.length === 0) return [];
+    const fields = Object.entries(isObject(object.metadata) ? object.metadata : {});
+    object.metadata = Object.fromEntries(fields.filter(([key, value]) => unknownIn({ [key]: value })));
+    read(object, path);
+    return [path];
   };
 }
 

@@ -20,11 +20,14 @@ export class ValueReader {
   /** Whether anything was dropped, a null included. */
   hasDropped = false;
   readonly #readMetadata: ReadMetadata;
+  readonly #keepsAll: boolean;
   readonly #keepsNulls: boolean;
   readonly #path: (string | number)[] = [];
 
-  constructor(readMetadata: ReadMetadata, keepsNulls = false) {
-    this.#keepsNulls = keepsNulls;
+  /** `keepsAll`: nothing but metadata is pruned, at any depth, as definitions of old ask. */
+  constructor(readMetadata: ReadMetadata, { keepsAll = false, keepsNulls = false } = {}) {
+    this.#keepsAll = keepsAll;
+    this.#keepsNulls = keepsAll || keepsNulls;
     this.#readMetadata = readMetadata;
   }
 
@@ -64,7 +67,7 @@ export class ValueReader {
       if (isWhole && TYPE_FIELDS.has(key)) continue;
       const child = node?.properties?.get(key);
       if (child === undefined && !node?.takesFurther) {
-        if (keeps) continue;
+        if (keeps || this.#keepsAll) continue;
         if (!(isRoot && TYPE_FIELDS.has(key))) this.unknown.push(this.#pathOf(key));
         this.hasDropped = true;
         delete object[key];
@@ -87,7 +90,7 @@ export class ValueReader {
 
   #embedded(object: JsonObject): void {
     if (object.metadata === undefined) return;
-    this.unknown.push(...this.#readMetadata(object, this.#pathOf("")));
+    for (const path of this.#readMetadata(object, this.#pathOf(""))) this.unknown.push(path);
   }
 
   #pathOf(key: string): string {

@@ -12,6 +12,7 @@ import {
   type JsonObject,
   type JsonValue,
   omitted,
+  ownField,
   required,
 } from "@quorate/object";
 import type { CompiledRule } from "./compiled-rule.ts";
@@ -33,6 +34,8 @@ interface Correlated {
   readonly node: SchemaNode | undefined;
   readonly value: JsonValue;
   readonly old: JsonValue;
+  /** Found out once: every item of a list may ask. */
+  isUnchanged?: boolean;
 }
 
 /** What decides whether a finding is about something that an update has left as it was. */
@@ -119,21 +122,17 @@ class RuleRun {
   ): void {
     const old = isObject(given) ? given : undefined;
     for (const [name, property] of node.properties) {
-      if (value[name] === undefined) continue;
+      if (ownField(value, name) === undefined) continue;
+      const was = old && ownField(old, name);
       const isTypeField = path === "" && (name === "kind" || name === "apiVersion");
       const at = path === "" ? name : `${path}.${name}`;
-      const next = isTypeField ? NO_RATCHET : below(ratchet, value[name], old?.[name], name);
-      this.value(property, value[name], old?.[name], at, next);
+      const next = isTypeField ? NO_RATCHET : below(ratchet, value[name], was, name);
+      this.value(property, value[name], was, at, next);
     }
     if (node.further === undefined) return;
     for (const key in value) {
-      this.value(
-        node.further,
-        value[key],
-        old?.[key],
-        `${path}[${key}]`,
-        below(ratchet, value[key]!, old?.[key], key),
-      );
+      const was = old && ownField(old, key);
+      this.value(node.further, value[key], was, `${path}[${key}]`, below(ratchet, value[key]!, was, key));
     }
   }
 
@@ -255,5 +254,7 @@ function below(ratchet: Ratchet, value?: JsonValue, old?: JsonValue, key?: strin
 
 function isRatcheted({ here, above }: Ratchet): boolean {
   const known = here ?? above;
-  return known !== undefined && isUnchanged(known.node, known.value, known.old);
+  if (known === undefined) return false;
+  known.isUnchanged ??= isUnchanged(known.node, known.value, known.old);
+  return known.isUnchanged;
 }

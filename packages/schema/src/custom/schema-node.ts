@@ -4,7 +4,7 @@
  *
  * Flags say what a node or anything below it has, so that whole branches are passed over.
  */
-import type { JsonValue } from "@quorate/object";
+import { type JsonValue, jsonEqual } from "@quorate/object";
 import { compilePattern, type Pattern } from "./pattern.ts";
 import { furtherOf, itemsOf, type RuleProps, type SchemaProps } from "./schema-props.ts";
 import { type FormatCheck, findFormat } from "./text-formats.ts";
@@ -56,6 +56,8 @@ export class SchemaNode {
   readonly limits: ValueLimits | undefined;
   readonly junctors: Junctors | undefined;
   readonly defaultValue: JsonValue | undefined;
+  /** Of the default as JSON. */
+  readonly defaultLength: number;
   readonly preservesUnknown: boolean;
   readonly isEmbedded: boolean;
   readonly listType: string | undefined;
@@ -69,6 +71,7 @@ export class SchemaNode {
   readonly hasRules: boolean;
   /** The properties with a default, or with one below them. */
   readonly defaulted: readonly { readonly name: string; readonly node: SchemaNode }[] | undefined;
+  #enumSet: ReadonlySet<JsonValue> | undefined;
 
   constructor(props: SchemaProps) {
     this.types = typesOf(props);
@@ -88,6 +91,7 @@ export class SchemaNode {
     this.limits = limitsOf(props);
     this.junctors = junctorsOf(props);
     this.defaultValue = props.default ?? undefined;
+    this.defaultLength = JSON.stringify(this.defaultValue)?.length ?? 0;
     this.preservesUnknown = props["x-kubernetes-preserve-unknown-fields"] === true;
     this.isEmbedded = props["x-kubernetes-embedded-resource"] === true;
     this.listType = props["x-kubernetes-list-type"];
@@ -109,6 +113,13 @@ export class SchemaNode {
   /** What holds for a property of this value. */
   child(name: string): SchemaNode | undefined {
     return this.properties?.get(name) ?? this.further;
+  }
+
+  /** Whether `enum` names the value. */
+  isInEnum(value: JsonValue): boolean {
+    if (typeof value === "object") return this.enum?.some((one) => jsonEqual(one, value)) ?? false;
+    this.#enumSet ??= new Set(this.enum);
+    return this.#enumSet.has(value);
   }
 
   #some(test: (node: SchemaNode) => boolean): boolean {

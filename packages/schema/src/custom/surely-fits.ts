@@ -2,7 +2,7 @@
  * The quick look before validation: most values are right, and need no path, no old value and no count of
  * checks. Whatever is rare or doubtful is left to `validateValue`, which alone says what is wrong.
  */
-import type { JsonObject, JsonValue } from "@quorate/object";
+import { type JsonObject, type JsonValue, ownField } from "@quorate/object";
 import type { Junctors, SchemaNode } from "./schema-node.ts";
 
 const INT32 = 2 ** 31;
@@ -11,7 +11,7 @@ const MATCHED_LENGTH_MAX = 256;
 
 /** True only where validation would find nothing. */
 export function surelyFits(node: SchemaNode, value: JsonValue | undefined): boolean {
-  if (value === undefined || (node.enum !== undefined && !node.enum.includes(value))) return false;
+  if (value === undefined || (node.enum !== undefined && !node.isInEnum(value))) return false;
   if (value === null) return node.nullable && node.enum === undefined;
   if (node.junctors !== undefined && !fitsJunctors(node.junctors, value)) return false;
   if (typeof value === "string") return takes(node, "string") && fitsText(node, value);
@@ -64,7 +64,7 @@ function fitsObject(node: SchemaNode, object: JsonObject): boolean {
     const child = node.child(key);
     if (child === undefined ? node.takesFurther === false : !surelyFits(child, object[key])) return false;
   }
-  if (required !== undefined) for (const name of required) if (object[name] === undefined) return false;
+  if (required?.some((name) => ownField(object, name) === undefined)) return false;
   return limits === undefined || isWithin(count, limits.minProperties, limits.maxProperties);
 }
 

@@ -14,13 +14,14 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
-  jsonEqual,
   notSupported,
+  ownField,
   required,
   tooLong,
   tooMany,
   typeInvalid,
 } from "@quorate/object";
+import { FINDINGS_MAX } from "./add-findings.ts";
 import { isUnchanged, itemFinder } from "./list-items.ts";
 import type { Junctors, SchemaNode, ValueLimits } from "./schema-node.ts";
 import { surelyFits } from "./surely-fits.ts";
@@ -41,7 +42,7 @@ export function validateValue(
   if (surelyFits(node, value)) return [];
   const validation = new Validation(prefix);
   validation.value(node, value, old);
-  return validation.errors.map(({ error }) => error);
+  return [...new Map(validation.errors.map(({ text, error }) => [text, error])).values()];
 }
 
 interface Finding {
@@ -62,6 +63,8 @@ class Validation {
 
   value(node: SchemaNode, value: JsonValue, old: JsonValue | undefined): void {
     const before = this.errors.length;
+    // Safety: those are only dropped for a part that is as it was, and this value lies in that part.
+    if (before >= FINDINGS_MAX) return;
     if (value === null) this.#null(node);
     else this.#present(node, value, old);
     if (this.errors.length === before || old === undefined || !isUnchanged(node, value, old)) return;
@@ -79,11 +82,11 @@ class Validation {
     // What the reference counts for every value, whatever its schema says.
     this.#matches += 4;
     if (node.types.length > 0 || node.format !== "") this.#type(node, value);
-    if (node.junctors !== undefined) this.#junctors(node.junctors, value, old);
+    if (node.junctors !== undefined) this.#junctors(node.junctors, value);
     if (typeof value === "string") this.#text(node, value, value === old);
     else if (typeof value === "number") this.#number(node, value);
     else if (Array.isArray(value)) this.#list(node, value, old);
-    if (node.enum !== undefined && !node.enum.some((one) => jsonEqual(one, value))) {
+    if (node.enum !== undefined && !node.isInEnum(value)) {
       this.#notInEnum(node.enum, value);
     }
     if (typeof value === "object" && !Array.isArray(value)) this.#object(node, value, old);
@@ -113,7 +116,7 @@ class Validation {
   #textLimits({ minLength, maxLength, pattern }: ValueLimits, value: string): void {
     // Texts have as many characters as code units, or fewer.
     if (maxLength !== undefined && value.length > maxLength && [...value].length > maxLength) {
-      this.#add(tooLong(this.#field(), maxLength), `should be at most ${maxLength} chars long`);
+      this.#add(tooLong(this.#field(), maxLength), `${this.#name()} is longer than ${maxLength}`);
     } else if (minLength !== undefined && isShorter(value, minLength)) {
       this.#invalid(value, `should be at least ${minLength} chars long`);
     } else if (pattern !== undefined && !pattern.test(value)) {
@@ -196,7 +199,7 @@ class Validation {
     }
     if (node.required === undefined) return;
     for (const name of node.required) {
-      if (value[name] !== undefined) continue;
+      if (ownField(value, name) !== undefined) continue;
       this.#path.push(name);
       this.#add(required(this.#field()), `${this.#name()} is required`);
       this.#path.pop();
@@ -214,19 +217,19 @@ class Validation {
     }
   }
 
-  #junctors({ anyOf, oneOf, allOf, not }: Junctors, value: JsonValue, old: JsonValue | undefined): void {
-    if (anyOf !== undefined) this.#anyOf(anyOf, value, old);
-    if (oneOf !== undefined) this.#oneOf(oneOf, value, old);
-    if (allOf !== undefined) this.#allOf(allOf, value, old);
-    if (not !== undefined && this.#trial(not, value, old).errors.length === 0) {
+  #junctors({ anyOf, oneOf, allOf, not }: Junctors, value: JsonValue): void {
+    if (anyOf !== undefined) this.#anyOf(anyOf, value);
+    if (oneOf !== undefined) this.#oneOf(oneOf, value);
+    if (allOf !== undefined) this.#allOf(allOf, value);
+    if (not !== undefined && this.#trial(not, value).errors.length === 0) {
       this.#plain(`"${this.#name()}" must not validate the schema (not)`);
     }
   }
 
-  #anyOf(nodes: readonly SchemaNode[], value: JsonValue, old: JsonValue | undefined): void {
+  #anyOf(nodes: readonly SchemaNode[], value: JsonValue): void {
     let best: Trial | undefined;
     for (const node of nodes) {
-      const trial = this.#trial(node, value, old);
+      const trial = this.#trial(node, value);
       if (trial.errors.length === 0) {
         this.#matches += trial.matches;
         return;
@@ -237,12 +240,12 @@ class Validation {
     this.#take(best);
   }
 
-  #oneOf(nodes: readonly SchemaNode[], value: JsonValue, old: JsonValue | undefined): void {
+  #oneOf(nodes: readonly SchemaNode[], value: JsonValue): void {
     let best: Trial | undefined;
     let first: Trial | undefined;
     let fitting = 0;
     for (const node of nodes) {
-      const trial = this.#trial(node, value, old);
+      const trial = this.#trial(node, value);
       if (trial.errors.length === 0) {
         fitting++;
         first ??= trial;
@@ -258,10 +261,10 @@ class Validation {
     this.#take(best);
   }
 
-  #allOf(nodes: readonly SchemaNode[], value: JsonValue, old: JsonValue | undefined): void {
+  #allOf(nodes: readonly SchemaNode[], value: JsonValue): void {
     let fitting = 0;
     for (const node of nodes) {
-      const trial = this.#trial(node, value, old);
+      const trial = this.#trial(node, value);
       if (trial.errors.length === 0) fitting++;
       this.#take(trial);
     }
@@ -270,13 +273,13 @@ class Validation {
     this.#plain(`"${this.#name()}" must validate all the schemas (allOf)${none}`);
   }
 
-  /** What a schema says to a value, apart from all else. */
-  #trial(node: SchemaNode, value: JsonValue, old: JsonValue | undefined): Trial {
+  /** What a schema says to a value, apart from all else. Never lenient: it may be one that must not fit. */
+  #trial(node: SchemaNode, value: JsonValue): Trial {
     const { errors } = this;
     const matches = this.#matches;
     this.errors = [];
     this.#matches = 0;
-    this.value(node, value, old);
+    this.value(node, value, undefined);
     const trial = { errors: this.errors, matches: this.#matches };
     this.errors = errors;
     this.#matches = matches;
@@ -316,8 +319,7 @@ class Validation {
   }
 
   #add(error: FieldError, text: string): void {
-    if (this.errors.some((other) => other.text === text)) return;
-    this.errors.push({ error, text });
+    if (this.errors.length < FINDINGS_MAX) this.errors.push({ error, text });
   }
 
   /** The value in messages: its path from where validation began. */
