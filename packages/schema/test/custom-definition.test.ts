@@ -115,6 +115,8 @@ test("a definition brings its resources into discovery and OpenAPI, and takes th
   t.is(spec!.description, "What it should be.");
   t.truthy(metadata);
   t.truthy(schemas["com.example.v1.WidgetList"]);
+  t.regex(JSON.stringify(document!.paths), /application\/merge-patch/);
+  t.notRegex(JSON.stringify(document!.paths), /application\/strategic/);
   schema.setDefinedResources("widgets.example.com", []);
   t.is(schema.findGroup("example.com"), undefined);
 });

@@ -23,12 +23,6 @@ const PRODUCED: Readonly<Record<Operation["media"], readonly string[]>> = {
   json: ["application/json"],
   keys: ["application/jwk-set+json"],
 };
-const PATCHES = [
-  "application/json-patch+json",
-  "application/merge-patch+json",
-  "application/strategic-merge-patch+json",
-  "application/apply-patch+yaml",
-];
 const ANSWERS: Readonly<Record<string, string>> = { 200: "OK", 201: "Created", 202: "Accepted" };
 const SECURITY = {
   BearerToken: {
@@ -112,9 +106,8 @@ class PathWriter {
   }
 
   #operation(operation: Operation, parameters: readonly JsonObject[]): JsonObject {
-    const isPatch = operation.method === "patch" && operation.body !== undefined;
     const out: JsonObject = { description: operation.description };
-    const consumes = isPatch ? PATCHES : operation.action === undefined ? OBJECT : ["*/*"];
+    const consumes = operation.body?.types ?? (operation.action === undefined ? OBJECT : ["*/*"]);
     if (operation.media !== "json" && operation.media !== "keys") out.consumes = [...consumes];
     else if (operation.media === "json" && operation.tag === "version") out.consumes = ["application/json"];
     out.produces = [...PRODUCED[operation.media]];

@@ -27,12 +27,6 @@ const MEDIA: Readonly<Record<Operation["media"], readonly string[]>> = {
   json: ["application/json"],
   keys: ["application/jwk-set+json"],
 };
-const PATCHES = [
-  "application/apply-patch+yaml",
-  "application/json-patch+json",
-  "application/merge-patch+json",
-  "application/strategic-merge-patch+json",
-];
 const SECURITY = {
   BearerToken: {
     type: "apiKey",
@@ -162,7 +156,7 @@ class PathWriter {
   }
 
   #body(body: NonNullable<Operation["body"]>): JsonObject {
-    const media = body.model.endsWith(".Patch") ? PATCHES : ["*/*"];
+    const media = body.types?.toSorted() ?? ["*/*"];
     const out: JsonObject = { content: this.#content(media, this.#collector.reference(body.model)) };
     if (body.required) out.required = true;
     return out;

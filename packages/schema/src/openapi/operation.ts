@@ -32,8 +32,12 @@ export interface Operation {
   readonly query: readonly QueryParameter[];
   readonly inPath: readonly PathParameter[];
   readonly isPretty: boolean;
-  /** Model of the body, or "patch"; absent: no body. */
-  readonly body?: { readonly model: TypeName; readonly required: boolean };
+  /** Absent: no body. `types` are the media types of a patch. */
+  readonly body?: {
+    readonly model: TypeName;
+    readonly required: boolean;
+    readonly types?: readonly string[];
+  };
   /** Status code to model; "string" is plain text. */
   readonly answers: Readonly<Record<string, TypeName>>;
   readonly media: "object" | "stream" | "log" | "any" | "json" | "keys";
@@ -42,6 +46,15 @@ export interface Operation {
 }
 
 const META = "io.k8s.apimachinery.pkg.apis.meta.v1.";
+const STRATEGIC_PATCH = "application/strategic-merge-patch+json";
+const PATCHES = [
+  "application/json-patch+json",
+  "application/merge-patch+json",
+  STRATEGIC_PATCH,
+  "application/apply-patch+yaml",
+];
+/** Compat: `kubectl apply` sends a strategic patch wherever one is listed. */
+const CUSTOM_PATCHES = PATCHES.filter((type) => type !== STRATEGIC_PATCH);
 const NAMESPACE: PathParameter = {
   name: "namespace",
   description: "object name and auth scope, such as for teams and projects",
@@ -337,7 +350,11 @@ class OperationBuilder {
     if (verbs.includes("patch")) {
       const description = `partially update ${subject}`;
       const query = this.#queryOf("PatchOptions");
-      const body = { model: `${META}Patch`, required: true };
+      const body = {
+        model: `${META}Patch`,
+        required: true,
+        types: this.#defined === "" ? PATCHES : CUSTOM_PATCHES,
+      };
       this.#add(place, {
         ...common,
         method: "patch",
