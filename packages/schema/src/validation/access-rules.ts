@@ -156,14 +156,16 @@ const USAGES = [
   "signing",
   "timestamping",
 ];
-const PEM = /^\s*-----BEGIN CERTIFICATE REQUEST-----[\s\S]+-----END CERTIFICATE REQUEST-----\s*$/;
+const PEM = /^[ \t]*-----BEGIN CERTIFICATE REQUEST-----[^-]+-----END CERTIFICATE REQUEST-----/m;
 const EXPIRATION_SECONDS_MIN = 600;
 
 export function validateCertificateRequest(object: KubernetesObject): FieldError[] {
   const findings = new Findings();
   const { spec } = object;
   const request = stringIn(spec, "request");
-  if (!PEM.test(Buffer.from(request, "base64").toString("latin1"))) {
+  const text = Buffer.from(request, "base64").toString("latin1");
+  // Safety: words may stand around it, but no second request: admission and signer must read the same.
+  if (text.match(/BEGIN (NEW )?CERTIFICATE REQUEST/g)?.length !== 1 || !PEM.test(text)) {
     findings.invalid("spec.request", request, "PEM block type must be CERTIFICATE REQUEST");
   }
   const usages = stringsIn(spec, "usages");
