@@ -105,5 +105,12 @@ test("groups without a user are refused, and requests without such headers left 
       /Groups:\[\]string\{"dev"\}, Extra:map\[string\]\[\]string\(nil\)\} without impersonating a user name/,
   });
   t.false(impersonates({ accept: "*/*" }));
+  t.false(impersonates({ "impersonate-user": "", "impersonate-reason": "none" }));
   t.true(impersonates({ "impersonate-uid": "1" }));
+});
+
+test("an extra with an empty value takes a permission too, by the general verb", async (t) => {
+  const wanted = readWantedUser({ "impersonate-user": "bob", "impersonate-extra-example.com%2fmfa": "" });
+  await t.throwsAsync(impersonate(allowing("impersonate users bob").authorizer, ann, wanted, getPod));
+  t.is((await impersonate(allowing("*").authorizer, ann, wanted, getPod)).constraint, "");
 });

@@ -107,6 +107,9 @@ function forbiddenParts({ groups, extra }: WantedUser): { resource: string; why:
   if (groups.includes(SUPERUSER_GROUP)) {
     return { resource: "groups", why: "impersonating the system:masters group is not allowed" };
   }
+  if (Object.values(extra).some((values) => values.includes(""))) {
+    return { resource: "userextras", why: "impersonating the empty string value in extra is not allowed" };
+  }
   const key = Object.keys(extra).find((name) => !EXTRA_KEY.test(name));
   if (key === undefined) return undefined;
   const why = `impersonating an invalid key in extra is not allowed: ${JSON.stringify(key)}`;

@@ -16,7 +16,11 @@ const EXTRA_PREFIX = "impersonate-extra-";
 
 /** Whether any of the headers is there: most requests have none. */
 export function impersonates(headers: IncomingHttpHeaders): boolean {
-  for (const name in headers) if (name.startsWith(PREFIX)) return true;
+  for (const name in headers) {
+    if (name.startsWith(EXTRA_PREFIX) || name === "impersonate-group") return true;
+    // Compat: an empty user or uid is none.
+    if ((name === "impersonate-user" || name === "impersonate-uid") && headers[name] !== "") return true;
+  }
   return false;
 }
 
@@ -33,7 +37,8 @@ export function readWantedUser(
     name: valuesOf(`${PREFIX}user`)[0] ?? "",
     uid: valuesOf(`${PREFIX}uid`)[0] ?? "",
     groups: valuesOf(`${PREFIX}group`),
-    extra: extraFromHeaders(headers, [EXTRA_PREFIX], valuesOf),
+    // Safety: permissions are asked for by value, so a key must not lose its empty one.
+    extra: extraFromHeaders(headers, [EXTRA_PREFIX], sentValues),
   };
   if (wanted.name !== "") return wanted;
   throw badRequest(`requested ${goText(wanted)} without impersonating a user name`);
