@@ -100,6 +100,12 @@ test("a node reads what its pods refer to, and nothing else", async (t) => {
       .store("", "pods")
       .delete("default", stored.metadata.name!, { gracePeriodSeconds: 0 }, deletion);
     t.false(await may(node("n1"), wanted("get", "/secrets", "pull")), "the pod is gone");
+
+    await fixture.add(webPod);
+    t.true(await may(node("n1"), wanted("get", "/secrets", "pull")));
+    const value = Buffer.from(JSON.stringify({ ...stored, spec: { ...stored.spec, nodeName: "" } }));
+    await fixture.kv.put({ key: Buffer.from("/registry/pods/default/p"), value });
+    t.false(await may(node("n1"), wanted("get", "/secrets", "pull")), "it was replaced by one on no node");
   } finally {
     references.stop();
     await fixture.close();

@@ -62,6 +62,11 @@ test("nobody grants more than they have, unless allowed to escalate or bind", as
     await fixture.add(bindingTo("binder"));
     await t.notThrowsAsync(() => write(bindingTo("wide", "default")));
     t.is((await refusalOf(t, () => write(clusterRole("more", ["delete"], "pods")))).code, 403);
+    await fixture.add(clusterRole("of-one", ["escalate"], "clusterroles", { resourceNames: ["more"] }));
+    await fixture.add(bindingTo("of-one"));
+    const named = fixture.request(clusterRole("more", ["delete"], "pods"), { user: ann });
+    await t.notThrowsAsync(escalation.mutate({ ...named, verb: "patch" }));
+    t.is((await refusalOf(t, () => escalation.mutate({ ...named, verb: "create" }))).code, 403);
     await fixture.add(clusterRole("escalator", ["escalate"], "clusterroles"));
     await fixture.add(bindingTo("escalator"));
     await t.notThrowsAsync(() => write(clusterRole("more", ["delete"], "pods")));

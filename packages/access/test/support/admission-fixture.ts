@@ -33,6 +33,7 @@ export function allowing(...verbs: string[]): Authorizer {
 }
 
 export interface AdmissionFixture {
+  readonly kv: LocalKv;
   readonly schema: SchemaRegistry;
   readonly stores: ObjectStores;
   /** Stores an object with its defaults, past admission. */
@@ -68,6 +69,7 @@ export async function openFixture(options: FixtureOptions = {}): Promise<Admissi
     return schema.findResourceOfKind(group, version, kind)!;
   };
   const fixture: AdmissionFixture = {
+    kv,
     schema,
     stores,
     warnings,

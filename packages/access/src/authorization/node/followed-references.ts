@@ -38,7 +38,8 @@ const PARTS: readonly Part[] = [
     resource: "pods",
     set: (references, key, pod) => {
       const node = stringIn(pod.spec, "nodeName");
-      if (node === "") return;
+      // It may have replaced a pod of its name while the watch was away.
+      if (node === "") return references.removeSource(key);
       // Safety: nodes make mirror pods themselves, and must not give themselves rights by them.
       const isMirror = pod.metadata.annotations?.[MIRROR] !== undefined;
       const inNamespace = (reference: string): string => {

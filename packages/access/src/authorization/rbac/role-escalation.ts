@@ -54,7 +54,9 @@ export class RoleEscalation implements AdmissionPlugin {
   }
 
   async #checkRole(request: AdmissionRequest, role: KubernetesObject): Promise<void> {
-    const { resource, user, namespace, name, oldObject } = request;
+    const { resource, user, namespace, oldObject } = request;
+    // The name is the path's, and that of a POST has none.
+    const name = request.verb === "create" ? "" : request.name;
     if (await this.#may(user, { verb: "escalate", resource: resource.resource, namespace, name })) return;
     this.#requireHeld(request, rulesOfRole(role));
     if (!aggregates(role) && !(oldObject !== undefined && aggregates(oldObject))) return;
