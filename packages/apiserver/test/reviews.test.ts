@@ -1,4 +1,6 @@
+import { readReviewSelector } from "../src/verbs/reviews/review-selector.ts";
 import { ApiClient } from "./support/api-client.ts";
+import { requestCertificate } from "./support/certificates.ts";
 import { testWithServer } from "./support/with-server.ts";
 
 const test = testWithServer();
@@ -18,6 +20,25 @@ test("a client learns who it is", async (t) => {
   t.is(answer.status, 201);
   t.is(answer.json.status.userInfo.username, "admin");
   t.deepEqual(answer.json.status.userInfo.groups, ["system:masters", "system:authenticated"]);
+});
+
+test("a certificate request names who made it in full, whomever it claims", async (t) => {
+  const request = Buffer.from(await requestCertificate("CN=jane")).toString("base64");
+  const claimed = { username: "root", uid: "0", groups: ["wheel"], extra: { forged: ["yes"] } };
+  const spec = { request, signerName: "example.com/signer", usages: ["client auth"] };
+  const apiVersion = "certificates.k8s.io/v1";
+  const { json } = await t.context.admin.post(
+    `/apis/${apiVersion}/certificatesigningrequests`,
+    { kind: "CertificateSigningRequest", apiVersion, metadata: { name: "a" }, spec: { ...spec, ...claimed } },
+    {
+      "impersonate-user": "jane",
+      "impersonate-uid": "7",
+      "impersonate-group": "system:masters",
+      "impersonate-extra-team": "blue",
+    },
+  );
+  const groups = ["system:masters", "system:authenticated"];
+  t.deepEqual(json.spec, { ...spec, username: "jane", uid: "7", groups, extra: { team: ["blue"] } });
 });
 
 test("access is reviewed for the caller and for others", async (t) => {
@@ -73,4 +94,23 @@ test("a token that nobody knows is not authenticated", async (t) => {
   t.is(answer.status, 201);
   t.is(answer.json.status.authenticated, undefined);
   t.is(answer.json.status.error, "invalid bearer token");
+});
+
+test("a review's selectors are checked, and no key or value becomes a term of its own", async (t) => {
+  const ask = async (resourceAttributes: object) => {
+    const body = review("SelfSubjectAccessReview", { resourceAttributes });
+    return (await t.context.admin.post(`/apis/${AUTHORIZATION}/selfsubjectaccessreviews`, body)).json;
+  };
+  const requirements = [
+    { key: "a", operator: "NotIn", values: ["b,spec.nodeName=n1"] },
+    { key: "spec.nodeName=n1,a", operator: "In", values: ["b"] },
+    { key: "c", operator: "Exists", values: [] },
+  ];
+  const fields = { fieldSelector: { requirements } };
+  t.is(readReviewSelector(fields, "fieldSelector").text, "a!=b\\,spec.nodeName\\=n1");
+  t.regex((await ask(fields)).status.evaluationError, /fieldSelector partially ignored/);
+  t.regex((await ask({ labelSelector: { rawSelector: "&" } })).status.evaluationError, /Selector ignored/);
+  t.is((await ask({ labelSelector: { requirements } })).code, 422);
+  t.is((await ask({ fieldSelector: { requirements, rawSelector: "a=b" } })).code, 422);
+  t.is((await ask({ fieldSelector: {} })).code, 422);
 });

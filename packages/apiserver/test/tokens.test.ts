@@ -36,6 +36,8 @@ test("a token is refused for too short a life, another account, or an absent obj
   const { admin } = t.context;
   const short = await admin.post(`${ACCOUNTS}/default/token`, tokenRequest({ expirationSeconds: 5 }));
   t.is(short.status, 422);
+  const attested = tokenRequest({ attestations: { admissionReviewAPIGroups: ["apps"] } });
+  t.is((await admin.post(`${ACCOUNTS}/default/token`, attested)).status, 422);
   t.is(short.json.details.causes[0].field, "spec.expirationSeconds");
   const named = { ...tokenRequest(), metadata: { name: "other" } };
   t.is((await admin.post(`${ACCOUNTS}/default/token`, named)).status, 422);

@@ -135,6 +135,11 @@ function requireValid({ spec }: KubernetesObject): void {
   if (seconds > SECONDS_MAX) {
     error = invalid(field, seconds, "may not specify a duration larger than 2^32 seconds");
   }
+  const attestations = objectIn(spec, "attestations");
+  if (Object.keys(attestations).length > 0) {
+    const why = "attestations may only be specified with a webhook bound object reference";
+    error = invalid("spec.attestations", attestations, why);
+  }
   if (error !== undefined) throw invalidObject(TOKEN_REQUEST, "", [error]);
 }
 

@@ -64,6 +64,12 @@ export async function issueAuthority(name: string, parent?: Issued): Promise<Iss
   return issued(certificate, keys);
 }
 
+/** PEM of a request to be certified as `name`. */
+export async function requestCertificate(name: string): Promise<string> {
+  const wish = { name, keys: await generateKeys(), signingAlgorithm: ALGORITHM };
+  return (await x509.Pkcs10CertificateRequestGenerator.create(wish)).toString("pem");
+}
+
 /** `subject` in the form `O=group, CN=name`; `host`: a name beside those of loopback. */
 export async function issueCertificate(
   authority: Issued,

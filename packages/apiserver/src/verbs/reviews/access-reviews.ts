@@ -9,12 +9,12 @@ import {
   type JsonObject,
   type KubernetesObject,
   objectIn,
-  objectsIn,
   stringIn,
   stringsIn,
 } from "@quorate/object";
 import type { ResourceRequest } from "../../resource-request.ts";
 import { answerReview } from "./answer-review.ts";
+import { readReviewSelector } from "./review-selector.ts";
 
 const ONE_OF = "exactly one of nonResourceAttributes or resourceAttributes must be specified";
 
@@ -70,15 +70,25 @@ async function decide(
   user: UserInfo,
   specProblems: readonly FieldError[],
 ): Promise<void> {
-  const errors = [...specProblems, ...metadataErrors(review, request.namespace !== "")];
+  const given = objectIn(review.spec, "resourceAttributes");
+  const fields = readReviewSelector(given, "fieldSelector");
+  const labels = readReviewSelector(given, "labelSelector");
+  const errors = [
+    ...specProblems,
+    ...fields.errors,
+    ...labels.errors,
+    ...metadataErrors(review, request.namespace !== ""),
+  ];
   // Compat: the reference's error names no kind here.
   if (errors.length > 0) throw invalidObject({ group: "authorization.k8s.io", kind: "" }, "", errors);
-  const answer = await request.api.authorizer.authorize(user, attributesOf(review));
+  const wanted = { ...attributesOf(review), fieldSelector: fields.text, labelSelector: labels.text };
+  const answer = await request.api.authorizer.authorize(user, wanted);
+  const evaluationError = [answer.evaluationError, fields.ignored, labels.ignored].filter(Boolean).join("; ");
   review.status = {
     allowed: answer.decision === "allow",
     ...(answer.decision === "deny" ? { denied: true } : {}),
     ...(answer.reason === "" ? {} : { reason: answer.reason }),
-    ...(answer.evaluationError === undefined ? {} : { evaluationError: answer.evaluationError }),
+    ...(evaluationError === "" ? {} : { evaluationError }),
   };
 }
 
@@ -127,27 +137,5 @@ function attributesOf({ spec }: KubernetesObject): AccessAttributes {
     namespace: stringIn(given, "namespace"),
     name: stringIn(given, "name"),
     path: stringIn(other, "path"),
-    fieldSelector: selectorText(objectIn(given, "fieldSelector")),
-    labelSelector: selectorText(objectIn(given, "labelSelector")),
   };
-}
-
-/** A selector as a request would carry it: given so, or put together from its requirements. */
-function selectorText(selector: JsonObject): string {
-  const raw = stringIn(selector, "rawSelector");
-  if (raw !== "") return raw;
-  const terms = objectsIn(selector, "requirements").flatMap((requirement) => {
-    const key = stringIn(requirement, "key");
-    const values = stringsIn(requirement, "values");
-    const operator = stringIn(requirement, "operator");
-    if (operator === "Exists") return [key];
-    if (operator === "DoesNotExist") return [`!${key}`];
-    if (operator === "In")
-      return [values.length === 1 ? `${key}=${values[0]}` : `${key} in (${values.join(",")})`];
-    if (operator === "NotIn") {
-      return [values.length === 1 ? `${key}!=${values[0]}` : `${key} notin (${values.join(",")})`];
-    }
-    return [];
-  });
-  return terms.join(",");
 }
