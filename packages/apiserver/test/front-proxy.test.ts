@@ -5,7 +5,7 @@ import {
   CertificateAuthenticator,
   RequestHeaderAuthenticator,
 } from "@quorate/access";
-import { SystemClock } from "@quorate/base";
+import { ManualClock, SystemClock } from "@quorate/base";
 import { ApiClient, type Json } from "./support/api-client.ts";
 import { issueAuthority, issueCertificate, type KeyPair } from "./support/certificates.ts";
 import { testWithServer } from "./support/with-server.ts";
@@ -117,4 +117,29 @@ test("an authority between a client and its bundle changes nobody's kind", async
     names.push((await overHttp2.post(WHO_AM_I, REVIEW, JANE as never)).json.status.userInfo?.username);
   }
   t.deepEqual(names, ["front-proxy-client", "front-proxy-client", "jane", "jane"]);
+});
+
+test.serial("an intermediate authority counts without its root, and its siblings do not", async (t) => {
+  const { server, ca, serving } = t.context.started;
+  const users = await issueAuthority("users", strangeAuthority);
+  const proxies = await issueAuthority("proxies", strangeAuthority);
+  server.renewTls({ cert: serving.cert, key: serving.key, clientCa: users.cert, proxyCa: proxies.cert });
+  const found: unknown[] = [];
+  for (const signer of [users, proxies, await issueAuthority("others", strangeAuthority)]) {
+    const { cert, key } = await issueCertificate(signer, "CN=front-proxy-client");
+    for (const sent of [cert, [cert, signer.cert, strangeAuthority.cert].join("\n")]) {
+      const { status, json } = await ask(server.url, ca, { cert: sent, key }, JANE);
+      found.push(json.status.userInfo?.username ?? status);
+    }
+  }
+  t.deepEqual(found, ["front-proxy-client", "front-proxy-client", "jane", "jane", 401, 401]);
+});
+
+test("a proxy's certificate ends for an open connection too", (t) => {
+  const subject = { commonName: "front-proxy-client", organizations: [], uid: "", sha256: "" };
+  const proxyCertificate = { ...subject, notBeforeMs: 0, notAfterMs: 1_000 };
+  const shown = { certificate: undefined, proxyCertificate, headers: { "x-remote-user": "jane" }, path: "/" };
+  const at = (ms: number) => new RequestHeaderAuthenticator(requestHeaders, new ManualClock(ms));
+  t.is(at(999).authenticate(shown)?.name, "jane");
+  t.throws(() => at(1_000).authenticate(shown), { message: /has expired/ });
 });

@@ -1,4 +1,7 @@
+import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { createServer } from "node:https";
+import { type AddressInfo, connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type AuthenticationSettings, openAuthentication, userInfoJson } from "@quorate/access";
@@ -7,6 +10,7 @@ import type { JsonObject } from "@quorate/object";
 import type { ObjectStores } from "@quorate/registry";
 import test, { type ExecutionContext } from "ava";
 import { Command } from "commander";
+import { issueAuthority, issueCertificate } from "../src/certificates/authority.ts";
 import { configurationSource } from "../src/configuration/configuration-source.ts";
 import { type AuthenticationFlags, readAuthenticationSettings } from "../src/flags/authentication-flags.ts";
 import { addServeFlags } from "../src/flags/serve-flags.ts";
@@ -32,10 +36,15 @@ const documentOf = (...jwt: JsonObject[]) =>
 async function opened(t: ExecutionContext, settings: AuthenticationSettings, clock = new SystemClock()) {
   const { path = "" } = settings.jwt?.file ?? {};
   const reloads: string[] = [];
+  const proxied: number[] = [];
   const { authenticator, close } = await openAuthentication(settings, {
     stores: {} as ObjectStores,
     clock,
     log: () => {},
+    connectInCluster: async (host, port) => {
+      proxied.push(port);
+      return connect(port, host);
+    },
     ...(path !== "" && { source: configurationSource("--authentication-config", path) }),
     reloads: {
       configured: () => reloads.push("configured"),
@@ -55,7 +64,7 @@ async function opened(t: ExecutionContext, settings: AuthenticationSettings, clo
       await new Promise((resolve) => setImmediate(resolve));
     }
   };
-  return { judge, first, reloads };
+  return { judge, first, reloads, proxied };
 }
 
 test("flags name one issuer, whose users have its name in front of theirs", async (t) => {
@@ -222,4 +231,47 @@ test("new keys count at once, and a changed file once its issuers answer", async
   await changed(documentOf(entry(two)), "success");
   t.deepEqual(await judge(await two.issue({ sub: "jane" })), jane);
   t.is(await judge(token), "");
+});
+
+test("an issuer in the cluster's network is asked through the proxy, and no other", async (t) => {
+  const issuer = await TokenIssuer.start(t);
+  const { url, authority: certificateAuthority } = issuer;
+  const port = Number(new URL(url).port);
+  for (const egressSelectorType of ["cluster", "controlplane"]) {
+    const document = documentOf({
+      issuer: { url, certificateAuthority, audiences: ["cluster"], egressSelectorType },
+      claimMappings: { username: { claim: "sub", prefix: "" } },
+    });
+    const file = await fileWith(t, "issuers.json", document);
+    const { first, proxied } = await opened(t, await settingsOf(`--authentication-config=${file}`));
+    t.like(await first(await issuer.issue({ sub: "jane" })), { username: "jane" });
+    t.deepEqual(proxied, egressSelectorType === "cluster" ? [port, port] : []);
+  }
+});
+
+test("the token for a claim's place does not follow a redirect to another host", async (t) => {
+  const authority = await issueAuthority("ca");
+  const { certificate: cert, key } = await issueCertificate(authority, {
+    commonName: "claims",
+    hosts: ["127.0.0.1", "localhost"],
+    usages: ["serverAuth"],
+  });
+  const shown: unknown[] = [];
+  const server = createServer({ cert, key }, ({ url, headers }, response) => {
+    if (url !== "/") response.writeHead(302, { location: `https:/${url}:${port}/` });
+    else shown.push(headers.authorization);
+    response.end();
+  }).listen(0, "127.0.0.1");
+  t.teardown(() => server.close());
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  const issuer = await TokenIssuer.start(t);
+  const file = await fileWith(t, "ca.crt", `${issuer.authority}\n${authority.certificate}`);
+  const flags = [`--oidc-issuer-url=${issuer.url}`, "--oidc-client-id=cluster", `--oidc-ca-file=${file}`];
+  const { first } = await opened(t, await settingsOf(...flags, "--oidc-groups-claim=roles"));
+  for (const host of ["127.0.0.1", "localhost"]) {
+    const far = { endpoint: `https://127.0.0.1:${port}/${host}`, access_token: "t" };
+    await first(await issuer.issue({ sub: "jane", _claim_names: { roles: "far" }, _claim_sources: { far } }));
+  }
+  t.deepEqual(shown, ["Bearer t", undefined]);
 });

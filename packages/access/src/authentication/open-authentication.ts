@@ -6,6 +6,7 @@ import type { Clock, Log } from "@quorate/base";
 import type { ObjectStores } from "@quorate/registry";
 import type { ConfigurationSource } from "../configuration/followed-file.ts";
 import type { ServiceAccountTokens } from "../tokens/service-account-tokens.ts";
+import type { Connect } from "../webhook/http/connection-pool.ts";
 import { AnonymousAuthenticator } from "./anonymous-authenticator.ts";
 import type { AuthenticationSettings } from "./authentication-settings.ts";
 import { type Authenticator, AuthenticatorList } from "./authenticator.ts";
@@ -34,6 +35,8 @@ export interface AuthenticationGround {
   readonly source?: ConfigurationSource | undefined;
   /** Told what becomes of its changes. */
   readonly reloads?: ReloadMeter;
+  /** The proxy into the cluster's network; absent where there is none. */
+  readonly connectInCluster?: Connect | undefined;
 }
 
 /** What becomes of the changes of a configuration file. */
@@ -69,7 +72,7 @@ export async function openAuthentication(
     ...(webhook ? [new TokenCache(webhook, clock, { successMs: webhookMs, unknownMs: webhookMs })] : []),
   ]);
   const authenticator = new AuthenticatorList([
-    ...(requestHeader ? [new RequestHeaderAuthenticator(requestHeader)] : []),
+    ...(requestHeader ? [new RequestHeaderAuthenticator(requestHeader, clock)] : []),
     new CertificateAuthenticator(clock),
     ...(basicUsers ? [new BasicAuthenticator(basicUsers)] : []),
     new BearerAuthenticator(bearers, tokens?.audiences ?? []),

@@ -3,7 +3,9 @@
  * its own, and says in headers who asks. An aggregated API server and the API server behind it know each
  * other in the same way.
  */
+
 import type { IncomingHttpHeaders } from "node:http";
+import { type Clock, SystemClock } from "@quorate/base";
 import { AuthenticationError, type Authenticator, type Credentials } from "./authenticator.ts";
 import { extraFromHeaders, type HeaderValues, joinedValues } from "./header-values.ts";
 import { type UserInfo, withAuthenticatedGroup } from "./user-info.ts";
@@ -37,17 +39,21 @@ type HeaderNames = Pick<
 export class RequestHeaderAuthenticator implements Authenticator {
   readonly #allowedNames: readonly string[];
   readonly #names: HeaderNames;
+  readonly #clock: Clock;
 
-  constructor(settings: Omit<RequestHeaderSettings, "caFile">) {
+  constructor(settings: Omit<RequestHeaderSettings, "caFile">, clock: Clock = new SystemClock()) {
+    this.#clock = clock;
     this.#allowedNames = settings.allowedNames;
     this.#names = lowerCase(settings);
   }
 
-  /** Throws where the certificate is a proxy's that is not among the allowed ones. */
+  /** Throws where the certificate is a proxy's that has expired, or is not among the allowed ones. */
   authenticate(credentials: Credentials): UserInfo | undefined {
     const { proxyCertificate, headers } = credentials;
     if (proxyCertificate === undefined) return undefined;
-    const { commonName } = proxyCertificate;
+    const { commonName, notAfterMs } = proxyCertificate;
+    // Safety: a connection may outlast the certificate that it was made with.
+    if (this.#clock.wallMs() >= notAfterMs) throw new AuthenticationError("x509: certificate has expired");
     if (this.#allowedNames.length > 0 && !this.#allowedNames.includes(commonName)) {
       throw new AuthenticationError(`x509: subject with cn=${commonName} is not in the allowed list`);
     }

@@ -28,6 +28,7 @@ import { keepChains } from "./keep-chains.ts";
 import { type NamedCertificate, NamedCertificates } from "./named-certificates.ts";
 import type { ServingRules } from "./serving-rules.ts";
 import { StalledClients } from "./stalled-clients.ts";
+import { trustIntermediates } from "./trust-intermediates.ts";
 
 /** Called for each request of either protocol. */
 type RequestHandler = (request: RequestStream) => void;
@@ -91,6 +92,7 @@ export class SecureListener {
     );
     this.#server = server;
     keepChains(server);
+    trustIntermediates(server);
     server.on("checkContinue", (request, response) => serveHttp1(request, response, true));
     server.on("connection", (socket: Socket) => {
       times?.accepted(socket);
@@ -135,6 +137,7 @@ export class SecureListener {
   renew(tls: TlsMaterial): void {
     this.#named = this.#namedOf(tls);
     this.#server.setSecureContext(secureOptions(tls, this.#rules));
+    trustIntermediates(this.#server);
   }
 
   #namedOf(tls: TlsMaterial): NamedCertificates | undefined {
@@ -203,7 +206,7 @@ export class SecureListener {
 
 function secureOptions({ cert, key, clientCa, proxyCa }: TlsMaterial, rules: ServingRules) {
   const { minVersion = "TLSv1.2", ciphers = CIPHERS, curves } = rules;
-  const common = { cert, key, minVersion, ciphers, ecdhCurve: curves };
+  const common = { cert, key, minVersion, ciphers, ecdhCurve: curves, allowPartialTrustChain: true };
   if (proxyCa === undefined) return { ...common, ca: clientCa };
   // A resumed session no longer has the certificates between a client's and its authority, which tell whether
   // it is a user's or a proxy's.

@@ -6,14 +6,14 @@ import {
   openAuthentication,
   type RunningAuthentication,
 } from "@quorate/access";
-import type { HostMetrics } from "@quorate/apiserver";
+import { egressConnect, type HostMetrics } from "@quorate/apiserver";
 import { configurationSource } from "../configuration/configuration-source.ts";
 import { AUTHENTICATION_CONFIG } from "../flags/oidc-flags.ts";
 import type { FrontDoorSettings } from "./front-door-settings.ts";
 
 /** Follows the file of --authentication-config, where there is one. */
 export function openAuthenticationOf(
-  { access, serverId }: FrontDoorSettings,
+  { access, egress, serverId }: FrontDoorSettings,
   ground: Pick<AuthenticationGround, "stores" | "clock" | "log" | "tokens">,
   metrics: HostMetrics,
 ): Promise<RunningAuthentication> {
@@ -22,6 +22,7 @@ export function openAuthenticationOf(
   return openAuthentication(settings, {
     ...ground,
     serverId,
+    connectInCluster: egressConnect(egress),
     source: file && configurationSource(AUTHENTICATION_CONFIG, file.path),
     reloads: file && new ConfigurationMetrics(metrics.meter, "authentication", hashText(serverId ?? "")),
   });

@@ -4,15 +4,13 @@
  */
 import { type JsonObject, objectIn, stringIn } from "@quorate/object";
 import { unverifiedIssuer } from "../../tokens/token-reader.ts";
-import { httpsGet } from "./https-get.ts";
+import { httpsGet, type IssuerRoute } from "./https-get.ts";
 
 const NAMES = "_claim_names";
 const SOURCES = "_claim_sources";
 
 /** How the answers are asked for and checked. */
-export interface DistributedClaimsOptions {
-  /** PEM of who vouches for the place. */
-  readonly authority: string | undefined;
+export interface DistributedClaimsOptions extends IssuerRoute {
   /** The claims of a token of any issuer that is meant for us; rejects where it can't be believed. */
   readonly read: (issuer: string, token: string) => Promise<JsonObject>;
 }
@@ -21,7 +19,7 @@ export interface DistributedClaimsOptions {
 export async function withDistributedClaim(
   claims: JsonObject,
   claim: string,
-  { authority, read }: DistributedClaimsOptions,
+  { read, ...route }: DistributedClaimsOptions,
 ): Promise<JsonObject> {
   if (claim === "" || Object.hasOwn(claims, claim) || !Object.hasOwn(claims, NAMES)) return claims;
   const source = stringIn(objectIn(claims, NAMES), claim);
@@ -34,7 +32,7 @@ export async function withDistributedClaim(
   const url = stringIn(place, "endpoint");
   if (url === "") return claims;
   if (!url.startsWith("https://")) throw new Error(`the endpoint ${url} of claim "${claim}" is no https URL`);
-  const token = (await httpsGet(url, { authority, token: stringIn(place, "access_token") })).trim();
+  const token = (await httpsGet(url, { ...route, token: stringIn(place, "access_token") })).trim();
   const found = await read(unverifiedIssuer(token) ?? "", token);
   if (Object.hasOwn(found, claim)) return { ...claims, [claim]: found[claim]! };
   throw new Error(`jwt returned by distributed claim endpoint "${url}" did not contain claim: ${claim}`);

@@ -21,10 +21,10 @@ export interface RunningIssuers {
 /** Begins to look for their keys. */
 export function followIssuers(
   { configuration, algorithms, file }: JwtSettings,
-  { clock, log, tokens, serverId = "", source, reloads }: AuthenticationGround,
+  { clock, log, tokens, serverId = "", source, reloads, connectInCluster }: AuthenticationGround,
 ): RunningIssuers {
   const metrics = new JwtMetrics(serverId);
-  const issuers = new JwtAuthenticators(configuration, { clock, log, algorithms, metrics });
+  const issuers = new JwtAuthenticators(configuration, { clock, log, algorithms, metrics, connectInCluster });
   const cache = new TokenCache(issuers, clock, { successMs: REMEMBERED_MS, unknownMs: 0 });
   if (file) reloads?.configured(file.hash);
   const followed =

@@ -1,13 +1,20 @@
 /** Asks an issuer of tokens for a document. An answer is bounded in time and size. */
 import { type RequestOptions, request } from "node:https";
 import type { ConnectionOptions } from "node:tls";
+import type { Connect } from "../../webhook/http/connection-pool.ts";
 import { contextOf, systemContext } from "../../webhook/system-authorities.ts";
 
-/** How an issuer is asked. */
-export interface HttpsGetOptions {
+/** How an issuer is reached. */
+export interface IssuerRoute {
   /** PEM of who vouches for it; Node's and the machine's authorities where absent. */
   readonly authority?: string | undefined;
-  /** Shown as a bearer token. */
+  /** Through a proxy; directly where absent. */
+  readonly connect?: Connect | undefined;
+}
+
+/** How an issuer is asked. */
+export interface HttpsGetOptions extends IssuerRoute {
+  /** Shown as a bearer token, to the host of the URL and those below it alone. */
   readonly token?: string;
 }
 
@@ -20,7 +27,9 @@ const REDIRECTS_MAX = 10;
 export async function httpsGet(url: string, options: HttpsGetOptions = {}): Promise<string> {
   let place = url;
   for (let redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
-    const { status, location, text } = await ask(place, options).catch((error: Error) => {
+    const isOwn = `.${new URL(place).hostname}`.endsWith(`.${new URL(url).hostname}`);
+    const token = isOwn ? options.token : undefined;
+    const { status, location, text } = await ask(place, { ...options, token }).catch((error: Error) => {
       throw new Error(`Get "${place}": ${error.message}`, { cause: error });
     });
     if (status === 200) return text;
@@ -38,15 +47,21 @@ interface Answer {
   readonly text: string;
 }
 
-async function ask(url: string, { authority, token }: HttpsGetOptions): Promise<Answer> {
-  const options: RequestOptions & Pick<ConnectionOptions, "secureContext"> = {
+async function ask(url: string, { authority, connect, token }: HttpsGetOptions): Promise<Answer> {
+  const { protocol, hostname, port } = new URL(url);
+  if (protocol !== "https:") throw new Error("it is no https URL");
+  const socket = await connect?.(hostname.replace(/^\[|\]$/g, ""), Number(port || 443));
+  // The TLS socket on it is told; an error without a listener would end the process.
+  socket?.on("error", () => {});
+  const options: RequestOptions & Pick<ConnectionOptions, "secureContext" | "socket"> = {
     headers: { accept: "application/json", ...(token && { authorization: `Bearer ${token}` }) },
     signal: AbortSignal.timeout(TIMEOUT_MS),
     // A connection of its own: documents are asked for every few minutes at most.
     agent: false,
+    socket,
     secureContext: authority ? contextOf({ ca: authority }) : systemContext(),
   };
-  return new Promise((resolve, reject) => {
+  return new Promise<Answer>((resolve, reject) => {
     const sent = request(url, options, (answer) => {
       const chunks: Buffer[] = [];
       let length = 0;
@@ -63,5 +78,5 @@ async function ask(url: string, { authority, token }: HttpsGetOptions): Promise<
     });
     sent.on("error", reject);
     sent.end();
-  });
+  }).finally(() => socket?.destroy());
 }

@@ -6,16 +6,14 @@
 import { type Clock, type Log, messageOf, type Timer } from "@quorate/base";
 import { goQuote } from "@quorate/object";
 import { compactVerify, createRemoteJWKSet, customFetch, decodeProtectedHeader, errors } from "jose";
-import { httpsGet } from "./https-get.ts";
+import { httpsGet, type IssuerRoute } from "./https-get.ts";
 
 /** Where an issuer is, and who vouches for it. */
-export interface IssuerPlace {
+export interface IssuerPlace extends IssuerRoute {
   /** As its tokens say it. */
   readonly url: string;
   /** Of the discovery document, where that lies elsewhere. */
   readonly discoveryUrl?: string;
-  /** PEM; Node's and the machine's authorities where absent. */
-  readonly authority?: string;
 }
 
 /** What the keys stand on. */
@@ -111,11 +109,8 @@ export class IssuerKeys {
   }
 
   async #discover(): Promise<KeySet> {
-    const { url, discoveryUrl = url.replace(/\/$/, "") + DISCOVERY, authority } = this.#place;
-    const document = JSON.parse(await httpsGet(discoveryUrl, { authority })) as Record<
-      string,
-      unknown
-    > | null;
+    const { url, discoveryUrl = url.replace(/\/$/, "") + DISCOVERY } = this.#place;
+    const document = JSON.parse(await httpsGet(discoveryUrl, this.#place)) as Record<string, unknown> | null;
     const { issuer, jwks_uri: keysUrl } = document ?? {};
     if (issuer !== url) {
       const what = "issuer did not match the issuer returned by provider";
@@ -135,7 +130,7 @@ export class IssuerKeys {
   async #fetch(url: string): Promise<Response> {
     const { fetched } = this.#options;
     try {
-      const text = await httpsGet(url, { authority: this.#place.authority });
+      const text = await httpsGet(url, this.#place);
       JSON.parse(text);
       fetched?.(text);
       return new Response(text);

@@ -15,6 +15,7 @@ import {
   stringsIn,
 } from "@quorate/object";
 import { unverifiedIssuer } from "../../tokens/token-reader.ts";
+import type { Connect } from "../../webhook/http/connection-pool.ts";
 import { audiencesOf } from "../fitting-audiences.ts";
 import {
   refusedToken,
@@ -28,6 +29,7 @@ import type { UserInfo } from "../user-info.ts";
 import { evaluate, forExpressions, programOf, userValue } from "./claim-expressions.ts";
 import { ClaimMapping, notOfType } from "./claim-mapping.ts";
 import { withDistributedClaim } from "./distributed-claims.ts";
+import type { IssuerRoute } from "./https-get.ts";
 import { IssuerKeys } from "./issuer-keys.ts";
 import type { JwtMetrics } from "./jwt-metrics.ts";
 
@@ -38,6 +40,8 @@ export interface JwtGround {
   /** By which tokens may be signed. */
   readonly algorithms: readonly string[];
   readonly metrics: JwtMetrics;
+  /** For issuers of `egressSelectorType: cluster`. */
+  readonly connectInCluster?: Connect | undefined;
 }
 
 interface Rule {
@@ -62,7 +66,7 @@ export function issuerOfToken(token: string): string | undefined {
 export class JwtAuthenticator implements TokenAuthenticator {
   readonly issuer: string;
   readonly #ground: JwtGround;
-  readonly #authority: string | undefined;
+  readonly #route: IssuerRoute;
   readonly #audiences: readonly string[];
   readonly #keys: IssuerKeys;
   /** Of issuers that claims are elsewhere at. */
@@ -77,7 +81,10 @@ export class JwtAuthenticator implements TokenAuthenticator {
     const issuer = objectIn(given, "issuer");
     this.issuer = stringIn(issuer, "url");
     this.#ground = ground;
-    this.#authority = stringIn(issuer, "certificateAuthority") || undefined;
+    this.#route = {
+      authority: stringIn(issuer, "certificateAuthority") || undefined,
+      connect: stringIn(issuer, "egressSelectorType") === "cluster" ? ground.connectInCluster : undefined,
+    };
     this.#audiences = stringsIn(issuer, "audiences");
     this.#keys = this.#keysOf(this.issuer, stringIn(issuer, "discoveryURL"));
     this.#mapping = new ClaimMapping(objectIn(given, "claimMappings"));
@@ -124,7 +131,7 @@ export class JwtAuthenticator implements TokenAuthenticator {
       throw new Error(`oidc: verify token: ${messageOf(error)}`, { cause: error });
     });
     const claims = await withDistributedClaim(own, this.#mapping.groupsClaim, {
-      authority: this.#authority,
+      ...this.#route,
       read: (issuer, other) => this.#readOther(issuer, other),
     }).catch((error: unknown) => {
       throw new Error(`oidc: could not expand distributed claims: ${messageOf(error)}`, { cause: error });
@@ -184,9 +191,8 @@ export class JwtAuthenticator implements TokenAuthenticator {
 
   #keysOf(url: string, discoveryUrl: string): IssuerKeys {
     const { clock, log, metrics } = this.#ground;
-    const authority = this.#authority;
     return new IssuerKeys(
-      { url, discoveryUrl: discoveryUrl || undefined, authority },
+      { url, discoveryUrl: discoveryUrl || undefined, ...this.#route },
       { clock, log, fetched: (keySet) => metrics.keysFetched(url, keySet) },
     );
   }
