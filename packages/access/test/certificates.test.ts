@@ -1,4 +1,6 @@
 import type { KubernetesObject } from "@quorate/object";
+import type { ResourceTable } from "@quorate/schema";
+import { CertificateSigning } from "../src/admission/certificates/certificate-signing.ts";
 import { allowing } from "./support/admission-fixture.ts";
 import { refusalOf, test, withFixture } from "./support/with-fixture.ts";
 
@@ -82,3 +84,10 @@ test(
     { authorizer: allowing() },
   ),
 );
+
+test("a custom resource of the same name has no signer", (t) => {
+  const resource = { group: "example.com", resource: "certificatesigningrequests" } as ResourceTable;
+  t.false(
+    new CertificateSigning(allowing()).concerns({ operation: "UPDATE", subresource: "status", resource }),
+  );
+});

@@ -16,7 +16,7 @@ export class CertificateSigning implements AdmissionPlugin {
 
   concerns({ operation, resource, subresource }: AdmissionTarget): boolean {
     if (operation !== "UPDATE" || subresource !== "status") return false;
-    return resource.resource === "certificatesigningrequests";
+    return resource.group === "certificates.k8s.io" && resource.resource === "certificatesigningrequests";
   }
 
   async validate(request: AdmissionRequest): Promise<void> {
