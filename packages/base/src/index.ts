@@ -10,3 +10,4 @@ export * from "./log.ts";
 export * from "./passing-map.ts";
 export * from "./random.ts";
 export * from "./safe-integer.ts";
+export * from "./trust-intermediates.ts";

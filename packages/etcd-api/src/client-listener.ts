@@ -12,7 +12,7 @@ import {
   type TLSSocket,
   type TlsOptions,
 } from "node:tls";
-import { CodedError } from "@quorate/base";
+import { CodedError, trustIntermediates } from "@quorate/base";
 import type { GrpcServer } from "./grpc/grpc-server.ts";
 
 const HELLO_MS = 10_000;
@@ -233,6 +233,7 @@ function tlsServer(tls: ClientTls, targets: ConnectionTargets): SecuredServer {
     if (targets.ready) void targets.ready.then(() => deliver(targets, socket, isHttp2));
     else deliver(targets, socket, isHttp2);
   });
+  trustIntermediates(server);
   server.on("tlsClientError", (error, socket) => {
     targets.rejected?.(`${socket.remoteAddress}:${socket.remotePort}`, error);
     socket.destroy();
@@ -243,6 +244,7 @@ function tlsServer(tls: ClientTls, targets: ConnectionTargets): SecuredServer {
     void renewTls().then((renewed) => {
       if (renewed) {
         server.setSecureContext(contextOf(renewed));
+        trustIntermediates(server);
         inUse = renewed;
       }
       if (!socket.destroyed) server.emit("connection", socket);

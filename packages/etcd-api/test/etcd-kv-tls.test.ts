@@ -8,7 +8,7 @@ const read = (name: string): Buffer => readFileSync(new URL(`fixtures/${name}`, 
 const ca = read("ca.pem");
 const client: EtcdTls = { ca, cert: read("client.pem"), key: read("client.key") };
 
-async function serve(t: ExecutionContext, name: "server" | "elsewhere", more: Partial<ClientTls> = {}) {
+async function serve(t: ExecutionContext, name: string, more: Partial<ClientTls> = {}) {
   const backend = await localBackend();
   const tls = { cert: read(`${name}.pem`), key: read(`${name}.key`), ...more };
   const api = await startEtcdApi({ backend, listenUrls: ["https://127.0.0.1:0"], tls });
@@ -59,4 +59,12 @@ test("renewed certificates are used at the next attempt", async (t) => {
   await t.throwsAsync(kv.put(writes, REFUSED), { code: "UNAVAILABLE" });
   isRenewed = true;
   t.is((await kv.put(writes)).header.revision, 2);
+});
+
+test("both ends believe an intermediate authority without its root", async (t) => {
+  const ca = read("intermediate.pem");
+  const url = await serve(t, "below-intermediate", { clientCa: ca, requireClientCertificate: true });
+  const below = { ca, cert: read("below-intermediate.pem"), key: read("below-intermediate.key") };
+  t.is((await open(t, url, below).put(writes)).header.revision, 2);
+  await t.throwsAsync(open(t, url, { ...client, ca }).put(writes, REFUSED), { code: "UNAVAILABLE" });
 });

@@ -6,7 +6,7 @@ import { SocketPeerTransport } from "../src/peers/socket-peer-transport.ts";
 import { Replica } from "../src/replica.ts";
 import { ReplicaKv } from "../src/replica-kv.ts";
 import { turnScheduler } from "../src/scheduler.ts";
-import { peerTls } from "./tls-fixture.ts";
+import { intermediateTls, peerTls } from "./tls-fixture.ts";
 
 const bytes = (text: string) => Buffer.from(text);
 const CLUSTER = 0xabcdn;
@@ -28,7 +28,11 @@ interface Member {
   readonly kv: ReplicaKv;
 }
 
-async function startMembers(t: { teardown(run: () => unknown): void }, size: number): Promise<Member[]> {
+async function startMembers(
+  t: { teardown(run: () => unknown): void },
+  size: number,
+  tls = peerTls,
+): Promise<Member[]> {
   const clock = new StoppableClock();
   const alive = setInterval(() => {}, 1000);
   t.teardown(() => clearInterval(alive));
@@ -39,7 +43,7 @@ async function startMembers(t: { teardown(run: () => unknown): void }, size: num
         self,
         clusterId: CLUSTER,
         listen: [{ host: "127.0.0.1", port: 0 }],
-        tls: peerTls,
+        tls,
         clock,
         random: systemRandom(),
       }),
@@ -95,4 +99,10 @@ test("three members over mutual TLS replicate, and a dead leader's connections s
   await leader.replica.stop({ transferLeadership: false });
   await Promise.all(others.map(({ kv }, i) => kv.put({ key: bytes(`a${i}`), value: bytes("v") })));
   t.true(others.some(({ replica }) => replica.status().role === "leader"));
+});
+
+test("members believe an intermediate authority without its root", async (t) => {
+  const [first, second] = await startMembers(t, 2, intermediateTls);
+  await first!.kv.put({ key: bytes("k"), value: bytes("v") });
+  t.is((await second!.kv.range({ key: bytes("k") })).count, 1);
 });

@@ -13,3 +13,9 @@ export const strangerTls: PeerTls = {
   key: read("stranger.key"),
   ca: read("ca.pem"),
 };
+/** Its authority has not signed itself. */
+export const intermediateTls: PeerTls = {
+  cert: read("below-intermediate.pem"),
+  key: read("below-intermediate.key"),
+  ca: read("intermediate.pem"),
+};

@@ -9,6 +9,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer, type Server } from "node:https";
 import type { AddressInfo, Socket } from "node:net";
 import { createSecureContext, DEFAULT_CIPHERS, type SecureContext, type TLSSocket } from "node:tls";
+import { trustIntermediates } from "@quorate/base";
 import {
   H2Connection,
   type H2ConnectionOptions,
@@ -28,7 +29,6 @@ import { keepChains } from "./keep-chains.ts";
 import { type NamedCertificate, NamedCertificates } from "./named-certificates.ts";
 import type { ServingRules } from "./serving-rules.ts";
 import { StalledClients } from "./stalled-clients.ts";
-import { trustIntermediates } from "./trust-intermediates.ts";
 
 /** Called for each request of either protocol. */
 type RequestHandler = (request: RequestStream) => void;

@@ -272,12 +272,12 @@ function credentialsFor(endpoint: EndpointAddress, tls: EtcdTls | undefined): Ch
   const known = isIP(host) ? { checkServerIdentity: byAddress(host) } : {};
   const any = { rejectUnauthorized: false, checkServerIdentity: () => undefined };
   const verify = tls?.takesAny ? any : known;
-  return ChannelCredentials.createSsl(
-    tls?.ca ?? systemAuthorities(),
-    tls?.key ?? null,
-    tls?.cert ?? null,
-    verify,
-  );
+  const { ca, cert, key } = tls ?? {};
+  if ((cert === undefined) !== (key === undefined))
+    throw new Error("a certificate and its key need each other");
+  if (!ca) return ChannelCredentials.createSsl(systemAuthorities(), key, cert, verify);
+  const context = nodeTls.createSecureContext({ ca, cert, key, allowPartialTrustChain: true });
+  return ChannelCredentials.createFromSecureContext(context, verify);
 }
 
 /**

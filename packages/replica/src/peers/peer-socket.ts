@@ -15,7 +15,7 @@ import {
   DEFAULT_CIPHERS,
   type PeerCertificate,
 } from "node:tls";
-import { CodedError } from "@quorate/base";
+import { CodedError, trustIntermediates } from "@quorate/base";
 
 /** PEM texts. */
 export interface PeerTls {
@@ -105,6 +105,7 @@ export function connectPeer(address: PeerAddress, tls: PeerTls | undefined, read
         cert,
         key,
         ca: tls.ca,
+        allowPartialTrustChain: true,
         rejectUnauthorized: tls.selfSigned !== true,
         checkServerIdentity: (name, certificate) => checkPeer(tls, name, certificate),
         ...versionsOf(tls),
@@ -186,6 +187,7 @@ function createPeerServer(tls: PeerTls | undefined, listener: PeerListener): Ser
       socket.destroy();
     },
   );
+  trustIntermediates(secured);
   // A reset during the handshake is how a port is probed: not worth a line.
   secured.on("tlsClientError", (error: NodeJS.ErrnoException, socket: Socket) => {
     if (error.code === "ECONNRESET") return;
@@ -197,6 +199,7 @@ function createPeerServer(tls: PeerTls | undefined, listener: PeerListener): Ser
     void renewTls().then((renewed) => {
       if (renewed) {
         secured.setSecureContext(contextOf(renewed));
+        trustIntermediates(secured);
         inUse = renewed;
       }
       if (!socket.destroyed) secured.emit("connection", socket);
