@@ -140,6 +140,7 @@ test("what connections carry and lose is counted by member", async (t) => {
 
 test("the time from a question to its answer is measured, not to what nobody asked for", async (t) => {
   const answers: Socket[] = [];
+  let isAnswered = false;
   const peer = createServer((socket) => {
     answers.push(socket);
     socket.on("error", () => {});
@@ -152,7 +153,10 @@ test("the time from a question to its answer is measured, not to what nobody ask
         // As a member of before, a sign of life, and an answer to another question.
         socket.write(encodeFrame(FRAME.pong));
         socket.write(encodeFrame(FRAME.pong, (w) => w.uint32(question - 1)));
-        if (question === 2) socket.write(encodeFrame(FRAME.pong, (w) => w.uint32(question)));
+        // On a busy machine the next question may overtake an answer, which then does not count.
+        if (question < 2 || count() > 0) return;
+        isAnswered = true;
+        socket.write(encodeFrame(FRAME.pong, (w) => w.uint32(question)));
       }),
     );
   });
@@ -165,7 +169,7 @@ test("the time from a question to its answer is measured, not to what nobody ask
   a.transport.setPeers([{ id: B, urls: [`http://127.0.0.1:${(peer.address() as { port: number }).port}`] }]);
   const count = () => a.transport.traffic()[0]!.roundTrips.count;
   while (count() === 0) await new Promise((resolve) => setTimeout(resolve, 20));
-  t.is(count(), 1);
+  t.deepEqual([isAnswered, count()], [true, 1]);
   t.true(a.transport.traffic()[0]!.roundTrips.sumMs >= 0);
 });
 
