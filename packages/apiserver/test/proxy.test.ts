@@ -276,3 +276,16 @@ test("a server may be reached by another way than TCP from here", async (t) => {
   tunnelled.close();
   t.true(server.listening);
 });
+
+test("an answer over HTTP/2 that has come whole before anybody reads it is read whole", async (t) => {
+  const { backend } = await proxied(t, "h2", (_request, response) => response.end("all of it"));
+  const ask = async () => {
+    const call = await backend.open({ method: "GET", path: "/", headers: { host: "a" }, hasBody: false });
+    return call.answer;
+  };
+  const first = await ask();
+  // On one connection, later answers come behind the end of the first.
+  for (let i = 0; i < 2; i++) (await ask()).body.resume();
+  t.is(await text(first.body), "all of it");
+  t.true(first.isWhole());
+});

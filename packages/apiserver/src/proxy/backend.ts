@@ -4,7 +4,7 @@
  */
 import type { IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import { constants } from "node:http2";
-import type { Duplex, Readable, Writable } from "node:stream";
+import { type Duplex, PassThrough, type Readable, type Writable } from "node:stream";
 import type { TLSSocket } from "node:tls";
 import { nodeHttp } from "@quorate/http2";
 import { type BackendAddress, Dialler, HEADER_BYTES_MAX, hostPort } from "./backend-address.ts";
@@ -60,6 +60,21 @@ function answerOf(message: IncomingMessage): BackendAnswer {
     body: message,
     isWhole: () => message.complete,
   };
+}
+
+/**
+ * An HTTP/2 stream calls itself `closed` once its last frame has come, read or not. Node's iterators and
+ * pipelines take that for a stream that broke off, so readers get an ordinary one.
+ */
+function bodyOf(stream: Readable): Readable {
+  const body = stream.pipe(new PassThrough());
+  const breakOff = (): void => {
+    if (stream.readableEnded) return;
+    stream.destroy();
+    body.destroy();
+  };
+  stream.on("close", breakOff);
+  return body.on("close", breakOff);
 }
 
 /** One server, for any number of requests. */
@@ -155,7 +170,7 @@ export class Backend {
     const answer = new Promise<BackendAnswer>((resolve, reject) => {
       stream.on("response", ({ ":status": status, ...answered }) => {
         const isWhole = () => stream.rstCode === constants.NGHTTP2_NO_ERROR;
-        resolve({ status: status!, headers: answered, body: stream, isWhole });
+        resolve({ status: status!, headers: answered, body: bodyOf(stream), isWhole });
       });
       stream.on("error", reject);
       stream.on("close", () => reject(new Error("the server ended the stream without an answer")));
