@@ -38,4 +38,5 @@ export { needsHealthPort, needsNodePort } from "./strategy/service-strategy.ts";
 export { nameClaimTemplates } from "./strategy/stateful-set-strategy.ts";
 export * from "./strategy/strategy-for.ts";
 export { type ExpressionWarning, policyWarnings } from "./type-check/policy-warnings.ts";
+export { valueCountErrors } from "./validation/label-selector-rules.ts";
 export * from "./validation/metadata.ts";

@@ -1,10 +1,13 @@
 /** Rules of meta/v1 LabelSelector, wherever one stands in a spec. */
 import {
   checkLabelValue,
+  type FieldError,
+  forbidden,
   hasField,
   type JsonObject,
   objectIn,
   objectsIn,
+  required,
   stringIn,
   stringMapIn,
   stringsIn,
@@ -26,18 +29,9 @@ export function validateLabelSelector(selector: JsonObject, field: string, findi
 function validateRequirement(expression: JsonObject, field: string, findings: Findings): void {
   const operator = stringIn(expression, "operator");
   const values = stringsIn(expression, "values");
-  if (operator === "In" || operator === "NotIn") {
-    if (values.length === 0) {
-      findings.required(`${field}.values`, "must be specified when `operator` is 'In' or 'NotIn'");
-    }
-  } else if (operator === "Exists" || operator === "DoesNotExist") {
-    if (values.length > 0) {
-      findings.forbidden(
-        `${field}.values`,
-        "may not be specified when `operator` is 'Exists' or 'DoesNotExist'",
-      );
-    }
-  } else findings.invalid(`${field}.operator`, operator, "not a valid selector operator");
+  const counted = valueCountErrors(operator, values.length, field);
+  if (counted !== undefined) findings.list.push(...counted);
+  else findings.invalid(`${field}.operator`, operator, "not a valid selector operator");
   findings.qualifiedName(`${field}.key`, stringIn(expression, "key"));
   values.forEach((value, index) => {
     findings.text(`${field}.values[${index}]`, value, checkLabelValue);
@@ -50,4 +44,16 @@ export function isEmptySelector(selector: JsonObject): boolean {
     Object.keys(objectIn(selector, "matchLabels")).length === 0 &&
     objectsIn(selector, "matchExpressions").length === 0
   );
+}
+
+/** Whether the requirement at `field` has the values that its operator asks; undefined for an unknown one. */
+export function valueCountErrors(operator: string, count: number, field: string): FieldError[] | undefined {
+  const at = `${field}.values`;
+  if (operator === "In" || operator === "NotIn") {
+    return count > 0 ? [] : [required(at, "must be specified when `operator` is 'In' or 'NotIn'")];
+  }
+  if (operator !== "Exists" && operator !== "DoesNotExist") return undefined;
+  return count === 0
+    ? []
+    : [forbidden(at, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'")];
 }

@@ -15,7 +15,7 @@ import {
   stringsIn,
 } from "@quorate/object";
 import { type Findings, POINTER } from "./findings.ts";
-import { validateSelectorIn } from "./label-selector-rules.ts";
+import { validateSelectorIn, valueCountErrors } from "./label-selector-rules.ts";
 
 const EFFECTS = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
 
@@ -162,18 +162,9 @@ function validateNodeTerm(
     const at = `${field}.matchExpressions[${index}]`;
     const operator = stringIn(item, "operator");
     const count = listIn(item, "values").length;
-    if (operator === "In" || operator === "NotIn") {
-      if (count === 0) {
-        findings.required(`${at}.values`, "must be specified when `operator` is 'In' or 'NotIn'");
-      }
-    } else if (operator === "Exists" || operator === "DoesNotExist") {
-      if (count > 0) {
-        findings.forbidden(
-          `${at}.values`,
-          "may not be specified when `operator` is 'Exists' or 'DoesNotExist'",
-        );
-      }
-    } else if (operator === "Gt" || operator === "Lt") {
+    const counted = valueCountErrors(operator, count, at);
+    if (counted !== undefined) findings.list.push(...counted);
+    else if (operator === "Gt" || operator === "Lt") {
       if (count !== 1) {
         findings.required(`${at}.values`, "must be specified single value when `operator` is 'Lt' or 'Gt'");
       }

@@ -9,7 +9,6 @@ import {
   checkQualifiedName,
   type FieldError,
   FieldSelector,
-  forbidden,
   hasField,
   invalid,
   type JsonObject,
@@ -21,6 +20,7 @@ import {
   stringIn,
   stringsIn,
 } from "@quorate/object";
+import { valueCountErrors } from "@quorate/schema";
 
 /** `text` counts only where there are no `errors`. */
 export interface ReviewSelector {
@@ -55,7 +55,9 @@ export function readReviewSelector(attributes: JsonObject, kind: keyof typeof KI
   }));
   const errors = requirements.flatMap((one, index) => {
     const field = `${at}.requirements[${index}]`;
-    return [...checkCount(one, `${field}.values`), ...check(one, field)];
+    // Compat: an unknown operator is no error, as a newer client may have more.
+    const counted = valueCountErrors(one.operator, one.values.length, field) ?? [];
+    return [...counted, ...check(one, field)];
   });
   if (raw !== "" && requirements.length > 0) {
     errors.push(invalid(`${at}.rawSelector`, raw, "may not specified at the same time as requirements"));
@@ -90,17 +92,6 @@ function labelTerm({ key, operator, values }: Requirement): string | undefined {
   if (operator === "DoesNotExist") return `!${key}`;
   if (operator !== "In" && operator !== "NotIn") return undefined;
   return `${key} ${operator.toLowerCase()} (${values.join(",")})`;
-}
-
-/** Compat: an unknown operator is no error, as a newer client may have more. */
-function checkCount({ operator, values }: Requirement, at: string): FieldError[] {
-  if ((operator === "In" || operator === "NotIn") && values.length === 0) {
-    return [required(at, "must be specified when `operator` is 'In' or 'NotIn'")];
-  }
-  if ((operator === "Exists" || operator === "DoesNotExist") && values.length > 0) {
-    return [forbidden(at, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'")];
-  }
-  return [];
 }
 
 function checkField({ key }: Requirement, at: string): FieldError[] {
