@@ -19,6 +19,12 @@ export const UNAUTHENTICATED_GROUP = "system:unauthenticated";
 /** Members may do everything; checked before any policy. */
 export const SUPERUSER_GROUP = "system:masters";
 
+/** The one node that the user's token is bound to; undefined where it names none, or several. */
+export function boundNodeOf({ extra }: UserInfo): string | undefined {
+  const nodes = extra["authentication.kubernetes.io/node-name"];
+  return nodes?.length === 1 ? nodes[0] : undefined;
+}
+
 /** The user as a member of `system:authenticated`, unless the groups say already which of the two it is. */
 export function withAuthenticatedGroup(user: UserInfo): UserInfo {
   const { name, groups } = user;

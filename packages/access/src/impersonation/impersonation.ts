@@ -15,6 +15,7 @@
 import type { StatusError } from "@quorate/object";
 import {
   AUTHENTICATED_GROUP,
+  boundNodeOf,
   SUPERUSER_GROUP,
   UNAUTHENTICATED_GROUP,
   type UserInfo,
@@ -39,7 +40,6 @@ const AUTHENTICATION = "authentication.k8s.io";
 const ANONYMOUS = "system:anonymous";
 const NODE = /^system:node:(.+)$/;
 const ACCOUNT = /^system:serviceaccount:([^:]+):([^:]+)$/;
-const ASSOCIATED_NODE = "authentication.kubernetes.io/node-name";
 const EXTRA_KEY = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?\/[^A-Z]+$/;
 
 const WAYS: readonly Way[] = [
@@ -48,8 +48,8 @@ const WAYS: readonly Way[] = [
     fits: (wanted, requester) =>
       isNameOnly(wanted) &&
       ACCOUNT.test(requester.name) &&
-      requester.extra[ASSOCIATED_NODE]?.length === 1 &&
-      NODE.exec(wanted.name)?.[1] === requester.extra[ASSOCIATED_NODE][0],
+      boundNodeOf(requester) !== undefined &&
+      NODE.exec(wanted.name)?.[1] === boundNodeOf(requester),
   },
   { name: "arbitrary-node", fits: (wanted) => isNameOnly(wanted) && NODE.test(wanted.name) },
   { name: "serviceaccount", fits: (wanted) => isNameOnly(wanted) && ACCOUNT.test(wanted.name) },

@@ -14,9 +14,8 @@ import {
   objectIn,
   objectsIn,
   stringIn,
-  stringsIn,
 } from "@quorate/object";
-import type { UserInfo } from "../../authentication/user-info.ts";
+import { boundNodeOf, type UserInfo } from "../../authentication/user-info.ts";
 import type { AccessAttributes, Authorizer } from "../../authorization/authorizer.ts";
 import { forbiddenRequest } from "../../authorization/forbidden.ts";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../admission.ts";
@@ -26,7 +25,6 @@ const GROUP = "resource.k8s.io";
 const CLAIMS = "resourceclaims";
 const TEMPLATES = "resourceclaimtemplates";
 const ADMIN_LABEL = "resource.kubernetes.io/admin-access";
-const NODE_OF_TOKEN = "authentication.kubernetes.io/node-name";
 
 /** Judges new claims and templates, and the status of claims. */
 export class ClaimAccess implements AdmissionPlugin {
@@ -137,9 +135,9 @@ function changedDrivers(status: JsonObject, former: JsonObject): string[] {
 }
 
 /** Whether a service account's token is bound to the one node that the allocation names. */
-function runsOnAllocatedNode({ name, extra }: UserInfo, status: JsonObject): boolean {
-  const values = stringsIn(extra, NODE_OF_TOKEN);
-  if (!name.startsWith("system:serviceaccount:") || values.length !== 1) return false;
-  const nodeSelectorTerms = [{ matchFields: [{ key: "metadata.name", operator: "In", values }] }];
+function runsOnAllocatedNode(user: UserInfo, status: JsonObject): boolean {
+  const node = boundNodeOf(user);
+  if (!user.name.startsWith("system:serviceaccount:") || node === undefined) return false;
+  const nodeSelectorTerms = [{ matchFields: [{ key: "metadata.name", operator: "In", values: [node] }] }];
   return jsonEqual(objectIn(status, "allocation").nodeSelector, { nodeSelectorTerms });
 }
