@@ -7,6 +7,7 @@ export * from "./distribution.ts";
 export * from "./etcd-defaults.ts";
 export * from "./key-search.ts";
 export * from "./log.ts";
+export * from "./parse-bool.ts";
 export * from "./passing-map.ts";
 export * from "./random.ts";
 export * from "./safe-integer.ts";

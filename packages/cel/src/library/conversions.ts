@@ -1,4 +1,5 @@
 /** `int(x)`, `string(x)` and the others: one type from another, or the reference's words where that fails. */
+import { parseBool } from "@quorate/base";
 import { Type } from "../type/type.ts";
 import { CelError } from "../value/cel-error.ts";
 import { shortestText } from "../value/decimal-text.ts";
@@ -52,11 +53,8 @@ function parseDouble(text: string): unknown {
   return Number.isFinite(value) ? doubleOf(value) : failed("string", "double");
 }
 
-const TRUE = new Set(["1", "t", "T", "TRUE", "true", "True"]);
-const FALSE = new Set(["0", "f", "F", "FALSE", "false", "False"]);
-
 function toBool(text: string): unknown {
-  return TRUE.has(text) || (FALSE.has(text) ? false : failed("string", "bool"));
+  return parseBool(text) ?? failed("string", "bool");
 }
 
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });

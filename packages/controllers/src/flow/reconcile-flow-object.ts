@@ -3,19 +3,15 @@
  * what they must be, suggested ones follow the server unless their annotation, or a change by somebody else,
  * says that the administrator keeps them.
  */
+import { parseBool } from "@quorate/base";
 import { type JsonObject, jsonEqual, type KubernetesObject, objectIn } from "@quorate/object";
 
 const AUTOUPDATE = "apf.kubernetes.io/autoupdate-spec";
 const MANDATORY: ReadonlySet<string> = new Set(["exempt", "catch-all"]);
-/** What Go reads as a boolean. */
-const BOOLEANS: ReadonlyMap<string, boolean> = new Map([
-  ...["1", "t", "T", "true", "TRUE", "True"].map((text) => [text, true] as const),
-  ...["0", "f", "F", "false", "FALSE", "False"].map((text) => [text, false] as const),
-]);
 
 /** What the annotation says; undefined where it says nothing. */
 export function autoUpdates({ metadata }: KubernetesObject): boolean | undefined {
-  return BOOLEANS.get(metadata.annotations?.[AUTOUPDATE] ?? "");
+  return parseBool(metadata.annotations?.[AUTOUPDATE] ?? "");
 }
 
 /** The seats of exempt requests are the administrator's in any case. */

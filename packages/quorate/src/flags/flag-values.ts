@@ -3,6 +3,7 @@
  * been.
  */
 import { isIP, isIPv4 } from "node:net";
+import { parseBool } from "@quorate/base";
 import { parseDuration } from "@quorate/object";
 import { InvalidArgumentError } from "commander";
 
@@ -38,8 +39,8 @@ export function ipAddress(text: string): string {
 
 /** `true` where the flag stands alone, as in `--flag` and `--flag=true`; Go's other spellings too. */
 export function boolean(text: string): boolean {
-  if (/^(1|[tT]|[tT]rue|TRUE)$/.test(text)) return true;
-  if (/^(0|[fF]|[fF]alse|FALSE)$/.test(text)) return false;
+  const value = parseBool(text);
+  if (value !== undefined) return value;
   throw new InvalidArgumentError("It must be true or false.");
 }
 

@@ -1,22 +1,21 @@
 /** The flag --runtime-config, with the reference's rules for its keys and values. */
-import { CodedError } from "@quorate/base";
+import { CodedError, parseBool } from "@quorate/base";
 import { isConvertible } from "@quorate/schema";
 import { isWanted, type RuntimeConfig, wholeSchema } from "../member/served-schema.ts";
 
 const MATCHERS: ReadonlySet<string> = new Set(["api/all", "api/ga", "api/beta", "api/alpha"]);
-/** As Go reads truth values; a key alone means yes. */
-const TRUE: ReadonlySet<string> = new Set(["", "1", "t", "T", "TRUE", "true", "True"]);
-const FALSE: ReadonlySet<string> = new Set(["0", "f", "F", "FALSE", "false", "False"]);
 
 function refuse(message: string): never {
   throw new CodedError("BAD_FLAGS", `--runtime-config: ${message}`);
 }
 
+/** A key alone means yes; a matcher takes only `true` and `false`, spelled so. */
 function truthOf(key: string, value: string): boolean {
-  const isTrue = MATCHERS.has(key) ? value === "true" : TRUE.has(value);
-  const isFalse = MATCHERS.has(key) ? value === "false" : FALSE.has(value);
-  if (!isTrue && !isFalse) refuse(`invalid value ${key}=${value}: it must be true or false`);
-  return isTrue;
+  const truth = parseBool(value || "true");
+  if (truth === undefined || (MATCHERS.has(key) && value !== String(truth))) {
+    refuse(`invalid value ${key}=${value}: it must be true or false`);
+  }
+  return truth;
 }
 
 /**

@@ -1,7 +1,6 @@
 /** etcd's feature gates, and the former flags that have become such. */
-import { CodedError } from "@quorate/base";
+import { CodedError, parseBool } from "@quorate/base";
 import type { GivenFlags } from "./given-flags.ts";
-import { parseBool } from "./go-flags.ts";
 import { EXPERIMENTAL_FEATURES, FEATURES } from "./store-flags.ts";
 
 function refuse(message: string): never {

@@ -1,7 +1,8 @@
 /**
  * The settings of a store by their flags' names, whichever way they came; what was not given has its default.
  */
-import { parseBool, parseDurationMs } from "./go-flags.ts";
+import { parseBool } from "@quorate/base";
+import { parseDurationMs } from "./go-flags.ts";
 import { currentName, STORE_FLAGS } from "./store-flags.ts";
 
 /** Typed looks at texts that were checked when they came in. */

@@ -4,7 +4,7 @@
  * that is no flag.
  */
 
-import { CodedError } from "@quorate/base";
+import { CodedError, parseBool } from "@quorate/base";
 import { parseDuration } from "@quorate/object/times";
 
 /** What a flag's value may be. */
@@ -31,13 +31,6 @@ export interface ParsedFlags {
 export function parseDurationMs(text: string): number | undefined {
   const ns = parseDuration(text);
   return Number.isNaN(ns) ? undefined : ns / 1e6;
-}
-
-/** As Go's ParseBool; undefined for what is none. */
-export function parseBool(text: string): boolean | undefined {
-  if (["1", "t", "T", "true", "TRUE", "True"].includes(text)) return true;
-  if (["0", "f", "F", "false", "FALSE", "False"].includes(text)) return false;
-  return undefined;
 }
 
 /** Why a value is not one of its kind; undefined where it is. */

@@ -2,7 +2,7 @@
  * ServiceAccount: every pod runs as an account of its namespace, which has to exist; where it is to talk to
  * the API, its token, the authority's certificate and the namespace are mounted into its containers.
  */
-import type { Clock, Random } from "@quorate/base";
+import { type Clock, parseBool, type Random } from "@quorate/base";
 import {
   fieldOf,
   type JsonObject,
@@ -23,7 +23,6 @@ const MOUNT_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
 const TOKEN_SECONDS = 3607;
 const READ_MODE = 0o644;
 const ENFORCE_ANNOTATION = "kubernetes.io/enforce-mountable-secrets";
-const TRUE_TEXTS: ReadonlySet<string> = new Set(["1", "t", "T", "true", "TRUE", "True"]);
 /** The default account is made by a controller a moment after its namespace: it is waited for. */
 const TRIES_MAX = 10;
 const RETRY_MS = 100;
@@ -80,7 +79,7 @@ export class ServiceAccount implements AdmissionPlugin {
     }
     const account = await this.#account(request, name);
     const enforced = account.metadata.annotations?.[ENFORCE_ANNOTATION] ?? "";
-    if (TRUE_TEXTS.has(enforced)) requireMountableSecrets(request, pod, account);
+    if (parseBool(enforced)) requireMountableSecrets(request, pod, account);
   }
 
   async #account(request: AdmissionRequest, name: string): Promise<KubernetesObject> {

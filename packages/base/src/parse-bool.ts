@@ -1,0 +1,8 @@
+/** Truth values in flags, annotations and expressions. */
+
+/** As Go's ParseBool; undefined for what is none. */
+export function parseBool(text: string): boolean | undefined {
+  if (["1", "t", "T", "true", "TRUE", "True"].includes(text)) return true;
+  if (["0", "f", "F", "false", "FALSE", "False"].includes(text)) return false;
+  return undefined;
+}
