@@ -149,6 +149,8 @@ async function kill(name: string): Promise<void> {
   const gone = died(name);
   cluster.local.getMember(name).kill("SIGKILL");
   await gone;
+  // Node's HTTP/2 client now and then misses the reset of a busy connection, and would wait on it for ever.
+  clients.find(({ member }) => member === name)!.close();
 }
 
 test.serial(
