@@ -247,7 +247,8 @@ export class Replica {
     this.#parts.silence.tick(Math.max(0, now - this.#lastTick - this.#heartbeatMs));
     // After a stall one tick is enough: the missed ones would only start needless elections.
     this.#lastTick = Math.max(this.#lastTick + this.#heartbeatMs, now - this.#heartbeatMs);
-    this.#parts.knownLeader.tick(this.#heartbeatMs, this.state.membership.list().length - 1);
+    const members = [...this.state.membership.ids()];
+    this.#parts.knownLeader.tick(this.#heartbeatMs, members.length - 1);
     this.#parts.raft.tick();
     const lagMs = this.#parts.diskLag.takeExcess();
     if (lagMs > 0) {
@@ -257,7 +258,7 @@ export class Replica {
     this.#parts.proposals.expire(now);
     this.#parts.reads.tick(now);
     this.#parts.calls.tick(now);
-    this.#parts.ages.tick(this.state.membership.ids(), now);
+    this.#parts.ages.tick(members, now);
     this.#parts.leases.tick();
     this.#parts.background.tick(now);
     this.#parts.upkeep.tick(now, this.leader !== 0n, this.#parts.knownLeader.leading);

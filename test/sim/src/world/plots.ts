@@ -201,8 +201,10 @@ export class Plots {
     { term, waitMs = LEADER_MS }: { readonly term: number; readonly waitMs?: number },
   ): Promise<SimMember | undefined> {
     const leads = ({ replica }: SimMember): boolean => {
-      const status = replica?.status();
-      return status !== undefined && status.role === "leader" && status.term > term;
+      // A status is dear, and this is asked with every look.
+      if (!replica || replica.leader !== replica.id) return false;
+      const status = replica.status();
+      return status.role === "leader" && status.term > term;
     };
     await this.#until(() => members.some(leads), waitMs);
     return this.#isOver ? undefined : members.find(leads);

@@ -90,6 +90,7 @@ export class SimCluster {
   get leader(): SimMember | undefined {
     let best: { readonly member: SimMember; readonly term: number } | undefined;
     for (const member of this.serving) {
+      if (member.replica!.leader !== member.id) continue;
       const { role, term } = member.replica!.status();
       if (role === "leader" && (!best || term > best.term)) best = { member, term };
     }

@@ -48,6 +48,11 @@ export type MessageObserver = (from: MemberId, to: MemberId, message: PeerMessag
 const NOTICE_MS_MAX = 3000;
 const LOOK_MS = 20;
 
+/** A number for one direction between two members, whose ids are small here. */
+function linkOf(from: MemberId, to: MemberId): number {
+  return (Number(from) << 15) | Number(to);
+}
+
 /** All wires. */
 export class SimNetwork {
   readonly loop: SimLoop;
@@ -56,10 +61,10 @@ export class SimNetwork {
   readonly #observe: MessageObserver;
   readonly #endpoints = new Map<MemberId, Endpoint>();
   readonly #writer = new ByteWriter();
-  readonly #cut = new Set<string>();
+  readonly #cut = new Set<number>();
   readonly #beliefs = new Map<MemberId, Map<MemberId, Belief>>();
   /** When the last frame of a link arrives, so that the next does not overtake it. */
-  readonly #arrivals = new Map<string, number>();
+  readonly #arrivals = new Map<number, number>();
 
   constructor(loop: SimLoop, random: Random, observe: MessageObserver) {
     this.loop = loop;
@@ -85,12 +90,12 @@ export class SimNetwork {
 
   /** Nothing passes from `from` to `to` any more. */
   cut(from: MemberId, to: MemberId): void {
-    this.#cut.add(`${from}-${to}`);
+    this.#cut.add(linkOf(from, to));
   }
 
   /** What `from` sends to `to` arrives in so long at the earliest, in order. */
   hold(from: MemberId, to: MemberId, ms: number): void {
-    const link = `${from}-${to}`;
+    const link = linkOf(from, to);
     this.#arrivals.set(link, Math.max(this.loop.now + ms, this.#arrivals.get(link) ?? 0));
   }
 
@@ -100,7 +105,7 @@ export class SimNetwork {
 
   /** Whether frames from `from` would reach `to` now. */
   passes(from: MemberId, to: MemberId): boolean {
-    const isCut = this.#cut.size > 0 && this.#cut.has(`${from}-${to}`);
+    const isCut = this.#cut.size > 0 && this.#cut.has(linkOf(from, to));
     return !isCut && this.#endpoints.has(from) && this.#endpoints.has(to);
   }
 
@@ -134,7 +139,7 @@ export class SimNetwork {
   }
 
   #carry(from: MemberId, to: MemberId, frame: Uint8Array): void {
-    const link = `${from}-${to}`;
+    const link = linkOf(from, to);
     let arrival = this.loop.now + this.delay();
     if (this.#random.next() >= this.faults.reordered) {
       arrival = Math.max(arrival, this.#arrivals.get(link) ?? 0);
