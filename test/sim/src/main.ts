@@ -11,6 +11,7 @@ const HELP = `node test/sim/src/main.ts [options]
   --seeds A..B      these seeds (default 1..50)
   --seed N          one seed, with the notes of its run
   --operations N    client calls in a run (default 1000)
+  --clients N       so many clients on as many keys (default: the seed draws a few of each)
   --faults a,b      only these: ${FAULTS.join(", ")}
   --keep-going      also after a seed that breaks a property
   --quiet           no line for each hundred seeds
@@ -20,6 +21,11 @@ function rangeOf(text: string): readonly [number, number] {
   const match = /^(\d+)\.\.(\d+)$/.exec(text);
   if (!match) throw new Error(`--seeds must be two numbers as in 1..50, not ${JSON.stringify(text)}`);
   return [Number(match[1]), Number(match[2])];
+}
+
+function countOf(text: string, flag: string): number {
+  if (/^[1-9]\d*$/.test(text)) return Number(text);
+  throw new Error(`--${flag} must be a whole number above 0, not ${JSON.stringify(text)}`);
 }
 
 function faultsOf(text: string | undefined): readonly Fault[] | undefined {
@@ -52,6 +58,7 @@ async function main(): Promise<void> {
       seeds: { type: "string", default: "1..50" },
       seed: { type: "string" },
       operations: { type: "string", default: "1000" },
+      clients: { type: "string" },
       faults: { type: "string" },
       "keep-going": { type: "boolean", default: false },
       quiet: { type: "boolean", default: false },
@@ -63,8 +70,10 @@ async function main(): Promise<void> {
     return;
   }
   const faults = faultsOf(values.faults);
+  const clients = values.clients === undefined ? undefined : countOf(values.clients, "clients");
   const overrides: ProfileOverrides = {
-    operations: Number(values.operations),
+    operations: countOf(values.operations, "operations"),
+    ...(clients ? { clients, keys: clients } : undefined),
     ...(faults ? { faults } : undefined),
   };
   const [first, last] =
