@@ -26,6 +26,8 @@ import type { RaftLogReader } from "./raft-log-reader.ts";
 import {
   broadcastAppend,
   broadcastHeartbeat,
+  isAlone,
+  isQuorumWith,
   maybeCommit,
   quorumIsActive,
   releasePostponedReads,
@@ -360,6 +362,21 @@ export class Raft {
   get isAppending(): boolean {
     const { role, log } = this.#core;
     return role === "leader" ? log.committed < log.lastIndex : log.hasUnstable;
+  }
+
+  /** Whether this member leads, and needs others for a commit. */
+  get isReplicating(): boolean {
+    return this.#core.role === "leader" && !isAlone(this.#core);
+  }
+
+  /** Whether this member and that other one are a quorum. */
+  isQuorumWith(other: MemberId): boolean {
+    return isQuorumWith(this.#core, other);
+  }
+
+  /** Of the newest entry, stable or not. */
+  get lastIndex(): number {
+    return this.#core.log.lastIndex;
   }
 
   status(): RaftStatus {

@@ -109,7 +109,8 @@ export function requestRead(core: Core, request: ReadRequest, askedIn?: number):
   broadcastHeartbeat(core);
 }
 
-function isQuorumWith(core: Core, other: MemberId): boolean {
+/** Whether this member and that other one are a quorum. */
+export function isQuorumWith(core: Core, other: MemberId): boolean {
   return quorumIndex(core.conf, (member) => (member === core.id || member === other ? 1 : 0)) >= 1;
 }
 

@@ -194,6 +194,7 @@ export class Replica {
     this.#stopping = true;
     if (options.transferLeadership && this.#parts.knownLeader.leading && !this.#stopped)
       await this.#handOver();
+    this.#guard(() => this.#parts.outbox.drain());
     this.#end(kvError("STOPPED"));
     await this.#parts.writer.drained();
     await this.options.transport.close();
@@ -231,6 +232,7 @@ export class Replica {
 
   #connectPeers(): void {
     const peers = this.state.membership.peers() ?? this.options.seeds ?? [];
+    this.#parts.outbox.drain();
     this.options.transport.setPeers(peers.filter((peer) => peer.id !== this.id));
   }
 
@@ -277,7 +279,6 @@ export class Replica {
       if (!this.#isInstalling) attempts.flush();
       reads.flush(this.#clock.now());
       const goesOn = this.#takeReadies();
-      // Followers write while this member does.
       outbox.flush();
       if (!goesOn) return;
       applier.run();
@@ -317,6 +318,8 @@ export class Replica {
       this.#parts.snapshots.install({ ...ready, snapshot });
       return;
     }
+    // Followers write while this member does, and have the longer way.
+    if (ready.entries.length > 0) this.#parts.outbox.flush();
     this.#parts.writer.write(ready);
     if (ready.committed.length > 0) this.#parts.applier.push(ready.committed);
     if (ready.readStates.length > 0) this.#parts.reads.applied(this.store.appliedIndex);

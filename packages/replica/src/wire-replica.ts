@@ -142,7 +142,7 @@ export function wireReplica(
     checkpoint: (remaining, onlyTerm) =>
       loop.propose({ op: "lease-checkpoint", leases: remaining }, onlyTerm),
   });
-  const outbox = new PeerOutbox(transport);
+  const outbox = new PeerOutbox(transport, clock, wake);
   const ages = new ConnectionAges(isConnected, clock.now());
   const changes = new MemberChanges({
     raft,
@@ -196,7 +196,8 @@ export function wireReplica(
     queue: proposals,
     raft: () => raft.head,
     append: (entries) => raft.propose(entries) === "accepted",
-    isDue: () => pace.lets(raft.isAppending),
+    appendedFor: (member) => outbox.awaits(member, raft.lastIndex, raft.isQuorumWith(member)),
+    isDue: (waiting) => pace.lets(waiting, raft.isAppending, raft.isReplicating),
     send: (to, message) => outbox.sendNow(to, message),
   });
   const calls = new LeaderCalls({

@@ -62,7 +62,7 @@ test("attempts of a broken connection are repeated in order, as they were, and o
       [second.sequence, ["d"]],
     ],
   );
-  t.false(queue.hasWaiting, "each once");
+  t.is(queue.waiting, 0, "each once");
   queue.doubt();
   t.true(repeat(5));
   t.is(repeated.length, 2, "not in another term");

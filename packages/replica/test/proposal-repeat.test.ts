@@ -20,6 +20,7 @@ function leaderOf(term: number) {
     queue: new ProposalQueue(1n, 1),
     raft: () => ({ term, leader: 1n, role: "leader" }),
     append: (entries) => appended.push(...entries) > 0,
+    appendedFor: () => {},
     isDue: () => true,
     isConnected: () => true,
     send: (_to, message) => answers.push(message) > 0,

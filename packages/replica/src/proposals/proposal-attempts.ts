@@ -24,8 +24,10 @@ export interface ProposalAttemptsOptions {
   readonly raft: () => { readonly term: number; readonly leader: MemberId; readonly role: string };
   /** Appends to raft's log as the leader; false where raft takes nothing: it does not lead, or hands over. */
   readonly append: (entries: readonly Uint8Array[]) => boolean;
-  /** Whether what waits is to go in this turn. */
-  readonly isDue: () => boolean;
+  /** The log ends with proposals of that other member. */
+  readonly appendedFor: (member: MemberId) => void;
+  /** Whether the commands that wait, so many, are to go in this turn. */
+  readonly isDue: (waiting: number) => boolean;
   readonly isConnected: (member: MemberId) => boolean;
   /** False where the message was certainly not sent. */
   readonly send: (to: MemberId, message: PeerMessage) => boolean;
@@ -57,7 +59,9 @@ export class ProposalAttempts {
   /** Attempts what waits, where there is a leader to take it. */
   flush(): void {
     const { queue, raft, self, isConnected, isDue } = this.#options;
-    if ((!queue.hasWaiting && this.#received.length === 0) || !isDue()) return;
+    let { waiting } = queue;
+    for (const { entries } of this.#received) waiting += entries.length;
+    if (!isDue(waiting)) return;
     for (const received of this.#received.splice(0)) this.#appendReceived(received);
     const { term, leader, role } = raft();
     if (role === "leader") this.#attemptHere(term);
@@ -80,6 +84,7 @@ export class ProposalAttempts {
     // Safety: an attempt is valid in its own term only; the sender counts on that when it tries again.
     const isOurs = role === "leader" && term === attempt.term;
     if (!isOurs || !append(entries)) send(from, { kind: "refused", session, sequence });
+    else this.#options.appendedFor(from);
   }
 
   /** The connection with a member broke: what was sent to it may not have arrived. */

@@ -1,9 +1,11 @@
 /**
  * Lets proposals gather while entries are on their way. A round of messages and syncs costs what dozens of
  * commands do, and a command that comes meanwhile would wait for the next sync anyway. A lone writer never
- * waits; behind a long way or a stalled disk rounds overlap, GATHER_MS apart.
+ * waits; behind a long way or a stalled disk rounds overlap, GATHER_MS apart. Within the same bound a leader
+ * waits for writers that are about to come back.
  */
 import type { Clock, Timer } from "@quorate/base";
+import { ReturningWriters } from "./returning-writers.ts";
 
 /** Bound: how long proposals wait for others at one member. */
 const GATHER_MS = 5;
@@ -12,7 +14,10 @@ const GATHER_MS = 5;
 export class ProposalPace {
   readonly #clock: Clock;
   readonly #wake: () => void;
-  #timer: Timer | undefined;
+  readonly #writers = new ReturningWriters();
+  /** Whichever of the two comes first ends the wait. */
+  #gathering: Timer | undefined;
+  #expecting: Timer | undefined;
   #isOverdue = false;
 
   /** `wake` is called when proposals have waited long enough. */
@@ -21,18 +26,36 @@ export class ProposalPace {
     this.#wake = wake;
   }
 
-  /** Asked in every turn in which proposals wait: whether they go now. */
-  lets(isAppending: boolean): boolean {
+  /**
+   * Asked in every turn: whether so many commands go now. `isReplicating`: this member leads, and its rounds
+   * take other members.
+   */
+  lets(waiting: number, isAppending: boolean, isReplicating: boolean): boolean {
+    const now = isReplicating ? this.#clock.now() : 0;
+    if (isReplicating && !isAppending) this.#writers.settled(waiting, now);
+    if (waiting === 0) return false;
     if (isAppending && !this.#isOverdue) {
-      this.#timer ??= this.#clock.setTimer(GATHER_MS, () => {
-        this.#isOverdue = true;
-        this.#wake();
-      });
+      this.#gathering ??= this.#endIn(GATHER_MS);
       return false;
     }
-    this.#timer?.cancel();
-    this.#timer = undefined;
+    const waitMs = isReplicating && !this.#isOverdue ? this.#writers.waitMs(waiting, now) : 0;
+    if (waitMs > 0) {
+      this.#expecting ??= this.#endIn(Math.min(GATHER_MS, Math.ceil(waitMs)));
+      return false;
+    }
+    if (isReplicating) this.#writers.begun(waiting, now);
+    this.#gathering?.cancel();
+    this.#expecting?.cancel();
+    this.#gathering = undefined;
+    this.#expecting = undefined;
     this.#isOverdue = false;
     return true;
+  }
+
+  #endIn(ms: number): Timer {
+    return this.#clock.setTimer(ms, () => {
+      this.#isOverdue = true;
+      this.#wake();
+    });
   }
 }

@@ -67,9 +67,9 @@ export class ProposalQueue {
     this.#nextCounter = firstCounter;
   }
 
-  /** Whether there is something to be handed to a leader. */
-  get hasWaiting(): boolean {
-    return this.#waiting.length > 0 || this.#doubtful.length > 0;
+  /** How much there is to be handed to a leader: proposals, and attempts to be repeated. */
+  get waiting(): number {
+    return this.#waiting.length + this.#doubtful.length;
   }
 
   get size(): number {

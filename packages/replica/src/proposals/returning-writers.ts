@@ -1,0 +1,60 @@
+/**
+ * Whether a leader waits for the writers that it has just answered. Writers who each send their
+ * next command upon an answer fall into groups that take turns: each waits for the others' rounds, and all
+ * pay for three rounds where one would do.
+ *
+ *   at once:  [a b c] [d e] [f g h] [a b c] ...        waiting:  [a b c] . [a b c d e f g h] . [a ... h]
+ *
+ * Bound: it waits for the time of a few rounds, and ever more seldom while that is in vain. A lone writer
+ * is all there is to wait for, and a crowd fills its rounds anyway.
+ */
+
+/** From so many writers on, a round's own cost hardly counts. */
+const CROWD = 128;
+/** In rounds: the way to a follower's client and back is longer than that to a quorum's disks. */
+const PATIENCE = 3;
+/** Bound: rounds without waiting, after waits in vain. */
+const SKIPPED_ROUNDS_MAX = 64;
+
+/** What one leader has seen of its rounds. */
+export class ReturningWriters {
+  /** Commands that are not committed yet, and since when there are any. */
+  #underWay = 0;
+  #begunAt = 0;
+  #expected = 0;
+  #expectedUntil = 0;
+  /** How many were there when the wait began; 0 where nobody has waited. */
+  #early = 0;
+  #skipped = 0;
+  #toSkip = 0;
+
+  /** All is committed, and `waiting` commands have come meanwhile. May be told again and again. */
+  settled(waiting: number, now: number): void {
+    if (this.#underWay === 0) return;
+    const writers = this.#underWay + waiting;
+    this.#underWay = 0;
+    if (this.#toSkip > 0) this.#toSkip--;
+    else if (writers < CROWD) this.#expected = writers;
+    this.#expectedUntil = now + (now - this.#begunAt) * PATIENCE;
+  }
+
+  /** How much longer so many commands wait for others; 0 where they go. */
+  waitMs(waiting: number, now: number): number {
+    if (waiting >= this.#expected || now >= this.#expectedUntil) return 0;
+    this.#early ||= waiting;
+    return this.#expectedUntil - now;
+  }
+
+  /** So many commands go into the log. */
+  begun(commands: number, now: number): void {
+    if (this.#early > 0) {
+      const hasPaid = 2 * (commands - this.#early) >= this.#expected - this.#early;
+      this.#skipped = hasPaid ? 0 : Math.min(SKIPPED_ROUNDS_MAX, 2 * this.#skipped + 1);
+      this.#toSkip = this.#skipped >> 1;
+    }
+    if (this.#underWay === 0) this.#begunAt = now;
+    this.#underWay += commands;
+    this.#expected = 0;
+    this.#early = 0;
+  }
+}
