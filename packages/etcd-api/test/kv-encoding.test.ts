@@ -1,9 +1,9 @@
-import { MemoryOrderedStore, type ResponseOp, Store } from "@quorate/mvcc";
+import { ProtoWriter, readKeyValueFields, writeKeyValueFields } from "@quorate/base";
+import { type Command, MemoryOrderedStore, type ResponseOp, Store } from "@quorate/mvcc";
 import test from "ava";
 import fc from "fast-check";
 import protobuf from "protobufjs/minimal.js";
 import { messageCodec } from "../src/codec/message-codec.ts";
-import { ProtoWriter } from "../src/codec/proto-writer.ts";
 import { encodeAnswer } from "../src/kv/kv-encoding.ts";
 import { headerMessage } from "../src/kv/kv-messages.ts";
 import { encodeRange } from "../src/kv/range-encoding.ts";
@@ -77,7 +77,7 @@ test("events have the same bytes as by the table", (t) => {
     fc.property(header, fc.integer(), fc.array(change), fc.boolean(), (head, watch_id, changes, fragment) => {
       const ours = watchBytes(head, watch_id, [encodeBatch({ revision: 1, changes }).events], fragment);
       const message = { header: headerMessage(head), watch_id, fragment, events: changes.map(eventMessage) };
-      t.true(ours.equals(messageCodec("etcdserverpb.WatchResponse").encode(message)));
+      t.true(Buffer.concat(ours.parts).equals(messageCodec("etcdserverpb.WatchResponse").encode(message)));
     }),
     RUNS,
   );
@@ -94,4 +94,48 @@ test("the parts of a large range are its whole answer, values larger than a part
   const message = rangeMessage(store.range(request), headerMessage(store.header()));
   const wanted = messageCodec("etcdserverpb.RangeResponse").encode(message);
   t.true(encoded instanceof MessageParts && Buffer.concat(encoded.parts).equals(wanted));
+});
+
+test("the fields of a key are read as they were written", (t) => {
+  fc.assert(
+    fc.property(kv, (one) => {
+      const { view } = writeKeyValueFields(new ProtoWriter(), one);
+      const among = Buffer.concat([Buffer.of(0xff), view, Buffer.of(0xff)]);
+      const wanted = { ...one, key: Buffer.from(one.key), value: Buffer.from(one.value) };
+      t.deepEqual(readKeyValueFields(among, 1, among.length - 1), wanted);
+    }),
+    RUNS,
+  );
+});
+
+test("watches that send different batches together get their own events", (t) => {
+  const head = { clusterId: 1n, memberId: 2n, revision: 3, raftTerm: 4 };
+  const [a, b, c, d] = [..."abcd"].map((text) => Buffer.from(text)) as [Buffer, Buffer, Buffer, Buffer];
+  const sent = [[a, b, c], [a, b, c], [a, d, c], [a, d], [a]].map((events) => watchBytes(head, 1, events));
+  t.deepEqual(
+    sent.map(({ parts }) => String(parts[1])),
+    ["abc", "abc", "adc", "ad", "a"],
+  );
+});
+
+test("a range is the same from the cache, from the disk, and from a cache that is too small", async (t) => {
+  const open = (cacheBytes: number) =>
+    Store.open(new MemoryOrderedStore(), { clusterId: 1n, memberId: 2n, cacheBytes });
+  const stores = await Promise.all([0, 2 ** 18, 2 ** 24].map(open));
+  for (let index = 1; index <= 600; index++) {
+    const key = Buffer.from(`k${(index * 7) % 250}`);
+    const value = Buffer.alloc(index % 50 === 0 ? 40_000 : (index % 5) * 900, index);
+    const command: Command =
+      index % 9 === 0 ? { op: "delete-range", request: { key } } : { op: "put", request: { key, value } };
+    for (const store of stores) store.apply(command, { index, term: 1 });
+  }
+  const ways = [{}, { revision: 300 }, { keysOnly: true }, { limit: 9, sortTarget: "mod" }] as const;
+  for (const way of ways) {
+    const request = { key: Buffer.from("k"), rangeEnd: Buffer.from("l"), ...way };
+    const wanted = encodeAnswer({ op: "range", response: stores[0]!.range(request) });
+    for (const store of stores) {
+      const encoded = encodeRange(store, request);
+      t.true(wanted.equals(encoded instanceof MessageParts ? Buffer.concat(encoded.parts) : encoded));
+    }
+  }
 });

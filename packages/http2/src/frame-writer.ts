@@ -5,6 +5,12 @@ import { DEFAULT_FRAME_BYTES_MAX, FLAG, FRAME, FRAME_HEAD_BYTES } from "./frame.
 /** The largest block that a turn's frames take: larger ones are for whole answers. */
 const TURN_BYTES = 128 * 1024;
 
+function writeLength(out: Buffer, at: number, length: number): void {
+  out[at] = length >>> 16;
+  out[at + 1] = length >>> 8;
+  out[at + 2] = length;
+}
+
 /** Frames on their way out, gathered until the turn's end. */
 export class FrameWriter {
   #block: Buffer | undefined;
@@ -13,6 +19,9 @@ export class FrameWriter {
   #length = 0;
   /** What the last turn gathered: the next one is likely to be alike. */
   #lastLength = 0;
+  /** The stream of the last frame where that is DATA that can go on, else 0; and where its payload begins. */
+  #openStream = 0;
+  #openAt = 0;
 
   get length(): number {
     return this.#length;
@@ -24,6 +33,7 @@ export class FrameWriter {
     if (this.#block !== undefined) blocks.push(this.#block.subarray(0, this.#at));
     this.#lastLength = this.#length;
     this.#block = undefined;
+    this.#openStream = 0;
     this.#full = [];
     this.#length = 0;
     return blocks;
@@ -76,12 +86,28 @@ export class FrameWriter {
     }
   }
 
+  /** Copies the bytes into a DATA frame: the last one, where that is the stream's and has room for them. */
+  data(stream: number, bytes: Uint8Array, flags: number, frameMax: number): void {
+    const out = this.#block;
+    const end = this.#at + bytes.length;
+    const length = end - this.#openAt;
+    if (out && stream === this.#openStream && flags === 0 && length <= frameMax && end <= out.length) {
+      writeLength(out, this.#openAt - FRAME_HEAD_BYTES, length);
+    } else {
+      // Head and payload in one block.
+      this.#room(FRAME_HEAD_BYTES + bytes.length);
+      this.head(bytes.length, FRAME.DATA, flags, stream);
+      if (flags === 0) this.#openStream = stream;
+      this.#openAt = this.#at;
+    }
+    this.bytes(bytes);
+  }
+
   head(length: number, type: number, flags: number, stream: number): void {
+    this.#openStream = 0;
     const out = this.#room(FRAME_HEAD_BYTES);
     const at = this.#at;
-    out[at] = length >>> 16;
-    out[at + 1] = length >>> 8;
-    out[at + 2] = length;
+    writeLength(out, at, length);
     out[at + 3] = type;
     out[at + 4] = flags;
     out[at + 5] = stream >>> 24;

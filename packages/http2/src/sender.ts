@@ -166,9 +166,7 @@ export class Sender {
 
   /** A DATA frame, for which the windows have room. Copies the bytes. */
   #write(stream: H2Stream, bytes: Buffer, flags: number): void {
-    const { frames } = this.#out;
-    frames.head(bytes.length, FRAME.DATA, flags, stream.id);
-    frames.bytes(bytes);
+    this.#out.frames.data(stream.id, bytes, flags, this.#frameMax);
     stream.sendWindow -= bytes.length;
     this.#window -= bytes.length;
     this.#out.dataWritten();

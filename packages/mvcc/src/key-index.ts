@@ -9,7 +9,7 @@
 import type { TextRange } from "./byte-text.ts";
 import { KeyHistory } from "./key-history.ts";
 import { headOf, KeyLeaf, sharedLength } from "./key-leaf.ts";
-import { KeyRows } from "./key-rows.ts";
+import { KeyRows, placeOf } from "./key-rows.ts";
 
 /** What a put leaves of a key. */
 interface KeyState {
@@ -114,6 +114,30 @@ export class KeyIndex {
       if (leaf.writtenAt < since) return true;
       for (let place = start; place < end; place++)
         if (!visit(this.historyOf(leaf.rowAt(place)))) return false;
+      return true;
+    });
+  }
+
+  /**
+   * As `visit`, for the keys that exist at `revision`, with the put that is current then. Makes no object for
+   * a key that was not written since.
+   */
+  visitLive(range: TextRange, revision: number, visit: (main: number, sub: number) => boolean): void {
+    if (range.single) {
+      const put = this.find(range.start)?.at(revision);
+      if (put) visit(put.main, put.sub);
+      return;
+    }
+    this.#visitLeaves(range, (leaf, start, end) => {
+      for (let place = start; place < end; place++) {
+        const row = leaf.rowAt(place);
+        const { mains, codes, versions } = this.#rows.pageOf(row);
+        const at = placeOf(row);
+        if (mains[at]! > revision) {
+          const put = this.historyOf(row).at(revision);
+          if (put && !visit(put.main, put.sub)) return false;
+        } else if (versions[at]! > 0 && !visit(mains[at]!, codes[at]! >> 1)) return false;
+      }
       return true;
     });
   }

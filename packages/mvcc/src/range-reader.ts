@@ -5,6 +5,8 @@ import { compareBytes } from "@quorate/base";
 import { textRange } from "./byte-text.ts";
 import type { KeyValue, RangeRequest, RangeResponse, ResponseHeader, SortTarget } from "./kv.ts";
 import { kvError } from "./kv-error.ts";
+import type { SpanTaker } from "./record-cache.ts";
+import { showKeyValue } from "./revision-records.ts";
 import type { Store } from "./store.ts";
 
 /**
@@ -24,46 +26,41 @@ export function checkRangeRevision(store: Store, request: RangeRequest): void {
 
 /**
  * The answer under `header`, whose revision is what "no revision" means (a transaction reads its own writes).
- * With `take`, its keys go there instead; where it answers false the walk ends, and the rest is not counted.
+ * With `take`, keys that need no sorting or filter are lent to it instead, as etcd encodes them; where it
+ * answers false the walk ends, and the rest is not counted.
  */
 export function readRange(
   store: Store,
   request: RangeRequest,
   header: ResponseHeader,
-  take?: (kv: KeyValue) => unknown,
+  take?: SpanTaker<boolean>,
 ): RangeResponse {
   checkRangeRevision(store, request);
   const revision = request.revision || header.revision;
   const range = textRange(request.key, request.rangeEnd);
   const kvs: KeyValue[] = [];
   if (request.countOnly) return { header, kvs, more: false, count: store.index.count(range, revision) };
+  const limit = (request.limit ?? 0) > 0 ? request.limit! : Number.POSITIVE_INFINITY;
+  const { records } = store;
+  const { keysOnly } = request;
+  const shown = (kv: KeyValue): KeyValue => (keysOnly ? withoutValue(kv) : kv);
+  if (!isDirect(request)) {
+    // With filters or an order of values everything is read first, as etcd does.
+    store.index.visitLive(range, revision, (main, sub) => kvs.push(records.read(main, sub)) > 0);
+    const kept = sorted(filtered(kvs, request), request);
+    return { header, kvs: kept.slice(0, limit).map(shown), more: kept.length > limit, count: kvs.length };
+  }
   let isEnough = false;
   let isCut = false;
-  const limit = (request.limit ?? 0) > 0 ? request.limit! : Number.POSITIVE_INFINITY;
-  const give = (kv: KeyValue): void => {
-    const shown = request.keysOnly ? withoutValue(kv) : kv;
-    if (take) isEnough = take(shown) === false;
-    else kvs.push(shown);
-  };
-  // With filters or an order of values everything is read first, as etcd does; else the walk stops at the
-  // limit.
-  const all: KeyValue[] | undefined = isDirect(request) ? undefined : [];
   let count = 0;
-  store.index.visit(range, (history) => {
-    const place = history.at(revision);
-    if (!place) return true;
+  store.index.visitLive(range, revision, (main, sub) => {
     isCut = isEnough;
-    if (isCut || (++count > limit && !all)) return false;
-    const kv = store.records.read(place.main, place.sub);
-    if (all) all.push(kv);
-    else give(kv);
+    if (isCut || ++count > limit) return false;
+    if (!take) kvs.push(shown(records.read(main, sub)));
+    else if (keysOnly) isEnough = !showKeyValue(shown(records.read(main, sub)), take);
+    else isEnough = !records.show(main, sub, take);
     return true;
   });
-  if (all) {
-    const kept = sorted(filtered(all, request), request);
-    for (const kv of kept.slice(0, limit)) give(kv);
-    return { header, kvs, more: kept.length > limit, count };
-  }
   if (isCut) return { header, kvs, more: true, count };
   const more = count > limit;
   return { header, kvs, more, count: more ? store.index.count(range, revision) : count };

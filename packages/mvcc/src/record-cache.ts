@@ -8,21 +8,22 @@
  * Safety: the record of a revision never changes, so nothing here goes stale; and a slab is written once, so
  * views of it stay right after it has gone.
  */
-import type { KeyValue } from "./kv.ts";
-import { decodeRecordAt, memoryOf, type RecordMemory } from "./record.ts";
 
 const SLAB_BYTES = 256 * 1024;
 /** Larger ones cost by their bytes wherever they come from, and would leave the ends of slabs empty. */
-const RECORD_BYTES_MAX = SLAB_BYTES / 8;
+export const RECORD_BYTES_MAX = SLAB_BYTES / 8;
 /** The table has a row for so many bytes of the cache. */
 const BYTES_A_ROW = 256;
 const ROW_NUMBERS = 4;
 /** Spreads the writes of one transaction over the table: an odd number of the golden ratio. */
 const SUB_STRIDE = 0x9e3779b1;
 
+/** Is shown the bytes at [start, end). */
+export type SpanTaker<Result> = (bytes: Buffer, start: number, end: number) => Result;
+
 /** The records of one store, by revision. */
 export class RecordCache {
-  readonly #slabs: (RecordMemory | undefined)[];
+  readonly #slabs: (Buffer | undefined)[];
   /** The slab that is being filled. */
   #newest = Buffer.alloc(0);
   readonly #table: Float64Array;
@@ -38,15 +39,15 @@ export class RecordCache {
     this.#table = new Float64Array(this.#rows * ROW_NUMBERS);
   }
 
-  /** Key and value are views that hold their whole slab: who keeps them for long copies them. */
-  find(main: number, sub: number): KeyValue | undefined {
+  /** What `take` makes of the record. Views hold their whole slab: who keeps them for long copies them. */
+  find<Result>(main: number, sub: number, take: SpanTaker<Result>): Result | undefined {
     const table = this.#table;
     const row = this.#rowOf(main, sub);
     const position = table[row + 2]!;
     if (table[row] !== main || table[row + 1] !== sub || position < this.#start) return undefined;
     const slab = Math.floor(position / SLAB_BYTES);
     const at = (position - slab * SLAB_BYTES) | 0;
-    return decodeRecordAt(this.#slabs[slab % this.#slabs.length]!, at, (at + table[row + 3]!) | 0, main);
+    return take(this.#slabs[slab % this.#slabs.length]!, at, (at + table[row + 3]!) | 0);
   }
 
   /** Copies the record in; another one may have to go for it. */
@@ -58,7 +59,7 @@ export class RecordCache {
     const slabStart = slab * SLAB_BYTES;
     if (this.#end <= slabStart) {
       this.#newest = Buffer.allocUnsafeSlow(SLAB_BYTES);
-      slabs[slab % slabs.length] = memoryOf(this.#newest.buffer);
+      slabs[slab % slabs.length] = this.#newest;
       this.#end = slabStart;
       this.#start = slabStart - (slabs.length - 1) * SLAB_BYTES;
     }

@@ -35,8 +35,15 @@ function writeUint32(into: Buffer, value: number, at: number): void {
   into[at + 3] = value;
 }
 
+function readUint32(from: Buffer, at: number): number {
+  return ((from[at]! << 24) | (from[at + 1]! << 16) | (from[at + 2]! << 8) | from[at + 3]!) >>> 0;
+}
+
+/** Throws a RangeError where the bytes end before. */
 export function readUint64(from: Buffer, at: number): number {
-  return from.readUInt32BE(at) * TWO_32 + from.readUInt32BE(at + 4);
+  if (at + 8 > from.length) throw new RangeError(`${from.length} bytes hold no number at ${at}`);
+  const high = readUint32(from, at);
+  return high === 0 ? readUint32(from, at + 4) : high * TWO_32 + readUint32(from, at + 4);
 }
 
 /** Nearly no key has one, and every bigint that is read is an object. */
@@ -140,43 +147,8 @@ export function decodeHeader(bytes: Uint8Array): RecordHeader {
 
 /** The record as etcd's KeyValue at its revision; key and value share the record's memory. */
 export function decodeRecord(bytes: Uint8Array, modRevision: number): KeyValue {
-  const { buffer, byteOffset, length } = bytes;
-  return decodeRecordAt(memoryOf(buffer), byteOffset, byteOffset + length, modRevision);
-}
-
-/** Memory that records lie in. Asking a view for it is a call into the engine, so both are kept. */
-export interface RecordMemory {
-  readonly buffer: ArrayBufferLike;
-  readonly view: DataView;
-}
-
-/** For `decodeRecordAt`. */
-export function memoryOf(buffer: ArrayBufferLike): RecordMemory {
-  return { buffer, view: new DataView(buffer) };
-}
-
-/** What `subarray` makes its Buffers by, after it has asked for their memory. */
-const BufferView: new (buffer: ArrayBufferLike, start: number, length: number) => Buffer = Reflect.get(
-  Buffer,
-  Symbol.species,
-);
-
-/** As `decodeRecord`, of the record at [start, end). */
-export function decodeRecordAt(
-  { buffer, view }: RecordMemory,
-  start: number,
-  end: number,
-  modRevision: number,
-): KeyValue {
-  const keyBytes = view.getUint32(start + 25);
-  const keyEnd = start + HEADER_BYTES + keyBytes;
-  const hasLease = (view.getInt32(start + 17) | view.getInt32(start + 21)) !== 0;
-  return {
-    key: new BufferView(buffer, start + HEADER_BYTES, keyBytes),
-    value: new BufferView(buffer, keyEnd, end - keyEnd),
-    createRevision: view.getUint32(start + 1) * TWO_32 + view.getUint32(start + 5),
-    modRevision,
-    version: view.getUint32(start + 9) * TWO_32 + view.getUint32(start + 13),
-    lease: hasLease ? view.getBigUint64(start + 17) : 0n,
-  };
+  const record = asBuffer(bytes);
+  const { key, createRevision, version, lease } = decodeHeader(record);
+  const value = record.subarray(HEADER_BYTES + key.length);
+  return { key, value, createRevision, modRevision, version, lease };
 }

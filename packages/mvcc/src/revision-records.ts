@@ -1,12 +1,12 @@
 /**
  * Where the record of a revision is found: in the batch that is still gathering, in the cache where there is
- * one, else in the ordered store.
+ * one, else in the ordered store. The cache has them as they are sent, so that a range is little but copying.
  */
-import { CodedError } from "@quorate/base";
+import { CodedError, ProtoWriter, readKeyValueFields, writeKeyValueFields } from "@quorate/base";
 import type { KeyValue } from "./kv.ts";
 import type { OrderedStore } from "./ordered-store.ts";
 import { decodeRecord, revisionKey } from "./record.ts";
-import { RecordCache } from "./record-cache.ts";
+import { RECORD_BYTES_MAX, RecordCache, type SpanTaker } from "./record-cache.ts";
 import type { LogVisitor } from "./revision-log.ts";
 
 /** Revisions that lie in another store: see SharedPast. */
@@ -15,6 +15,14 @@ export interface StorePast {
   recordAt(main: number, sub: number): Uint8Array;
   /** False where the visitor has ended the walk. */
   walk(from: number, visit: LogVisitor): boolean;
+}
+
+const scratch = new ProtoWriter();
+
+/** Lends `take` the encoded fields. */
+export function showKeyValue(kv: KeyValue, take: SpanTaker<boolean>): boolean {
+  const { view } = writeKeyValueFields(scratch.clear(), kv);
+  return take(view, 0, view.length);
 }
 
 /** The records of one store. */
@@ -34,11 +42,11 @@ export class RevisionRecords {
   }
 
   /** A record of the batch, the subs of a revision in order. */
-  add(main: number, sub: number, record: Uint8Array): void {
+  add(main: number, sub: number, record: Uint8Array, kv: KeyValue): void {
     const at = main - this.#unwrittenFrom;
     if (sub === 0) this.#unwritten[at] = [record];
     else this.#unwritten[at]!.push(record);
-    this.#cache?.keep(main, sub, record);
+    this.#keep(sub, kv);
   }
 
   /** The ordered store has all up to `revision`. */
@@ -49,11 +57,21 @@ export class RevisionRecords {
 
   /** What a client is shown of a revision. Throws as `stored` does. */
   read(main: number, sub: number): KeyValue {
-    const cached = this.#cache?.find(main, sub);
+    const cached = this.#cache?.find(main, sub, readKeyValueFields);
     if (cached) return cached;
-    const record = this.stored(main, sub);
-    this.#cache?.keep(main, sub, record);
-    return decodeRecord(record, main);
+    const kv = decodeRecord(this.stored(main, sub), main);
+    this.#keep(sub, kv);
+    return kv;
+  }
+
+  /** As `read`, encoded; the bytes are lent for the call. */
+  show(main: number, sub: number, take: SpanTaker<boolean>): boolean {
+    return this.#cache?.find(main, sub, take) ?? showKeyValue(this.read(main, sub), take);
+  }
+
+  #keep(sub: number, kv: KeyValue): void {
+    if (!this.#cache || kv.value.length > RECORD_BYTES_MAX) return;
+    this.#cache.keep(kv.modRevision, sub, writeKeyValueFields(scratch.clear(), kv).view);
   }
 
   /** Past the cache: for who checks the disk, or reads all once. Throws STATE_DAMAGED where there is none. */

@@ -30,6 +30,7 @@ import { loadState } from "./load-state.ts";
 import type { OrderedStore, StoreWrite } from "./ordered-store.ts";
 import { readRange } from "./range-reader.ts";
 import { authKey, leaseKey, metaKey, numberBytes, pairBytes, revisionKey } from "./record.ts";
+import type { SpanTaker } from "./record-cache.ts";
 import { type LogVisitor, RevisionLog } from "./revision-log.ts";
 import { RevisionRecords, type StorePast } from "./revision-records.ts";
 import { HashWalk, type KvHash } from "./state-hash.ts";
@@ -247,10 +248,10 @@ export class Store {
   }
 
   /**
-   * A range at the newest or a past revision. With `take`, keys are handed to it one by one and not kept for
-   * the answer. Throws COMPACTED, FUTURE_REVISION or INVALID_SORT_OPTION.
+   * A range at the newest or a past revision. For `take` see `readRange`.
+   * Throws COMPACTED, FUTURE_REVISION or INVALID_SORT_OPTION.
    */
-  range(request: RangeRequest, take?: (kv: KeyValue) => unknown): RangeResponse {
+  range(request: RangeRequest, take?: SpanTaker<boolean>): RangeResponse {
     return readRange(this, request, this.header(), take);
   }
 
@@ -469,8 +470,8 @@ export class Store {
   }
 
   /** Adds a revision's record to the batch, the subs of a revision in order; for Transaction. */
-  stageRecord(main: number, sub: number, record: Uint8Array): void {
-    this.records.add(main, sub, record);
+  stageRecord(main: number, sub: number, record: Uint8Array, kv: KeyValue): void {
+    this.records.add(main, sub, record, kv);
     this.#pending.push({ type: "put", key: revisionKey(main, sub), value: record });
   }
 

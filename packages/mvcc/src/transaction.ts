@@ -190,7 +190,7 @@ export class Transaction {
   /** Notes the record and the change of a write, before the key's history gets it. */
   #stage(history: KeyHistory, record: Uint8Array, change: AppliedChange["change"]): void {
     const { isLive } = history;
-    this.#store.stageRecord(this.main, this.changes.length, record);
+    this.#store.stageRecord(this.main, this.changes.length, record, change.kv);
     this.writtenBytes += record.length;
     this.changes.push({
       history,

@@ -6,11 +6,12 @@
  *
  * Byte strings of a decoded message are views of its bytes.
  */
+
+import { ProtoWriter } from "@quorate/base";
 import Long from "long";
 import protobuf from "protobufjs/minimal.js";
 import { ENUMS, type FieldEntry, MESSAGES } from "../generated/etcd-messages.ts";
 import type { MessageTypes } from "../generated/etcd-types.ts";
-import { ProtoWriter } from "./proto-writer.ts";
 
 // Without it 64-bit fields would be read as doubles, before anyone could look at their halves.
 protobuf.util.Long = Long;

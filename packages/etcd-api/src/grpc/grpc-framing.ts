@@ -44,7 +44,8 @@ export function sendMessage(stream: H2Stream, message: Buffer | MessageParts): b
   head.writeUInt32BE(message.length, 1);
   stream.send(head);
   if (isWhole) return stream.send(message);
-  for (const part of message.parts) stream.send(part, () => giveBlocks([part]));
+  for (const part of message.parts)
+    stream.send(part, message.isPooled ? () => giveBlocks([part]) : undefined);
   return !stream.isBlocked;
 }
 

@@ -2,6 +2,7 @@
 
 import type { H2Stream } from "@quorate/http2";
 import type { EtcdMetrics } from "../monitoring/etcd-metrics.ts";
+import { MessageParts } from "../rpc/message-parts.ts";
 import { MessageQueue } from "../rpc/message-queue.ts";
 import type { MessageStream } from "../rpc/rpc-call.ts";
 import { GRPC, type RpcError } from "../rpc/rpc-error.ts";
@@ -37,7 +38,8 @@ export class GrpcStream implements MessageStream<unknown, unknown> {
     if (this.#isClosed) return true;
     this.#answer();
     this.#metrics.sent(this.#method);
-    this.#isBlocked = !sendMessage(this.#stream, this.#method.response.encode(message as object));
+    const bytes = message instanceof MessageParts ? message : this.#method.response.encode(message as object);
+    this.#isBlocked = !sendMessage(this.#stream, bytes);
     return !this.#isBlocked;
   }
 

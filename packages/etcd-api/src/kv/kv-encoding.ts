@@ -2,6 +2,8 @@
  * The bytes of the KV service's answers, written straight from the responses of the Kv port: every request
  * pays for them. A test holds them against the generated table.
  */
+
+import { ProtoWriter, writeKeyValueFields } from "@quorate/base";
 import type {
   DeleteRangeResponse,
   KeyValue,
@@ -11,12 +13,10 @@ import type {
   ResponseOp,
   TxnResponse,
 } from "@quorate/mvcc";
-import { ProtoWriter } from "../codec/proto-writer.ts";
 
 /** Field numbers with their wire types, as they stand before the values. */
 const HEADER = { itself: 0x0a, cluster: 0x08, member: 0x10, revision: 0x18, term: 0x20 } as const;
-const KV = { key: 0x0a, create: 0x10, mod: 0x18, version: 0x20, value: 0x2a, lease: 0x30 } as const;
-const RANGE = { kvs: 0x12, more: 0x18, count: 0x20 } as const;
+export const RANGE = { kvs: 0x12, more: 0x18, count: 0x20 } as const;
 const PUT = { prevKv: 0x12 } as const;
 const DELETE = { deleted: 0x10, prevKvs: 0x1a } as const;
 const TXN = { succeeded: 0x10, responses: 0x1a } as const;
@@ -44,12 +44,7 @@ export function writeHeader(w: ProtoWriter, header: ResponseHeader): void {
 /** A key with its value, as a field with that tag; without one, as one of a range's. */
 export function writeKeyValue(w: ProtoWriter, kv: KeyValue, tag: number = RANGE.kvs): void {
   const start = w.begin(tag);
-  w.bytesField(KV.key, kv.key);
-  w.numberField(KV.create, kv.createRevision);
-  w.numberField(KV.mod, kv.modRevision);
-  w.numberField(KV.version, kv.version);
-  w.bytesField(KV.value, kv.value);
-  w.idField(KV.lease, kv.lease);
+  writeKeyValueFields(w, kv);
   w.end(start);
 }
 

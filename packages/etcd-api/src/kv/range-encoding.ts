@@ -2,14 +2,15 @@
  * The bytes of a range's answer, written key by key as the store reads them, into blocks that are used again:
  * a large range leaves the collector neither objects nor megabytes.
  */
+
+import { ProtoWriter } from "@quorate/base";
 import { BLOCK_BYTES_MAX, takeBlock } from "@quorate/http2";
 import type { RangeRequest, Store } from "@quorate/mvcc";
-import { ProtoWriter } from "../codec/proto-writer.ts";
 import { MessageParts } from "../rpc/message-parts.ts";
-import { writeHeader, writeKeyValue, writeRange } from "./kv-encoding.ts";
+import { RANGE, writeHeader, writeRange } from "./kv-encoding.ts";
 
-/** Bound: what a key's numbers, tags and lengths take. */
-const KEY_OVERHEAD_BYTES = 64;
+/** Bound: what a key's tag and length take. */
+const KEY_OVERHEAD_BYTES = 6;
 
 const scratch = new ProtoWriter();
 
@@ -17,13 +18,13 @@ const scratch = new ProtoWriter();
 export function encodeRange(store: Store, request: RangeRequest): Buffer | MessageParts {
   const parts: Buffer[] = [];
   writeHeader(scratch.clear(), store.header());
-  const rest = store.range(request, (kv) => {
-    const bytes = kv.key.length + kv.value.length + KEY_OVERHEAD_BYTES;
-    if (scratch.length + bytes > BLOCK_BYTES_MAX) parts.push(takePart());
-    writeKeyValue(scratch, kv);
+  const rest = store.range(request, (bytes, start, end) => {
+    if (scratch.length + end - start + KEY_OVERHEAD_BYTES > BLOCK_BYTES_MAX) parts.push(takePart());
+    scratch.spanField(RANGE.kvs, bytes, start, end);
+    return true;
   });
   writeRange(scratch, rest);
-  return parts.length === 0 ? scratch.take() : new MessageParts([...parts, takePart()]);
+  return parts.length === 0 ? scratch.take() : new MessageParts([...parts, takePart()], true);
 }
 
 function takePart(): Buffer {

@@ -1,10 +1,12 @@
 /**
  * KV.RangeStream: a range in pieces, all as of one revision. Only the last piece has a header and says what
  * there is. Bound: a piece ends with the key that fills it, and is read when it is asked for.
+ * Deviation: a range with filters or another order comes in one piece, where etcd refuses it.
  */
-import type { KeyValue, RangeRequest, RangeResponse, Store } from "@quorate/mvcc";
-import { ProtoWriter } from "../codec/proto-writer.ts";
-import { writeHeader, writeKeyValue, writeRange } from "./kv-encoding.ts";
+
+import { ProtoWriter, readKeyValueFields } from "@quorate/base";
+import type { RangeRequest, RangeResponse, Store } from "@quorate/mvcc";
+import { RANGE, writeHeader, writeRange } from "./kv-encoding.ts";
 
 const PIECE_BYTES = 256 * 1024;
 /** The tag of a RangeStreamResponse's only field. */
@@ -35,17 +37,17 @@ export class RangeStream {
     this.#revision ||= store.revision;
     const request = { ...this.#rest, revision: this.#rest.revision || this.#revision };
     const start = scratch.clear().begin(STREAMED);
-    const canCut = isInOrder(request);
     let keys = 0;
-    let cutAt: KeyValue | undefined;
-    const found = store.range(request, (kv) => {
-      writeKeyValue(scratch, kv);
-      if (++keys !== request.limit && canCut && scratch.length >= PIECE_BYTES) cutAt = kv;
-      return cutAt === undefined;
+    let nextKey: Buffer | undefined;
+    const found = store.range(request, (bytes, from, end) => {
+      scratch.spanField(RANGE.kvs, bytes, from, end);
+      if (++keys === request.limit || scratch.length < PIECE_BYTES) return true;
+      nextKey = Buffer.concat([readKeyValueFields(bytes, from, end).key, ZERO]);
+      return false;
     });
-    if (cutAt && found.more) {
+    if (nextKey && found.more) {
       const limit = request.limit ? request.limit - keys : 0;
-      this.#rest = { ...request, key: Buffer.concat([cutAt.key, ZERO]), limit };
+      this.#rest = { ...request, key: nextKey, limit };
       this.#sent += keys;
     } else this.#finish(store, found);
     scratch.end(start);
@@ -57,12 +59,4 @@ export class RangeStream {
     writeHeader(scratch, store.header(this.#revision));
     writeRange(scratch, { kvs, more, count: this.#sent + count });
   }
-}
-
-/** Whether the range can be read key by key. Deviation: others come in one piece, where etcd refuses them. */
-function isInOrder(request: RangeRequest): boolean {
-  const { sortOrder, sortTarget = "key" } = request;
-  const { minModRevision, maxModRevision, minCreateRevision, maxCreateRevision } = request;
-  const hasBounds = minModRevision || maxModRevision || minCreateRevision || maxCreateRevision;
-  return sortTarget === "key" && sortOrder !== "descend" && !hasBounds;
 }

@@ -1,9 +1,9 @@
 /** etcd's Lease service over the Kv port. */
 
+import { ProtoWriter } from "@quorate/base";
 import type { Kv, LeaseId } from "@quorate/mvcc";
 import { type AccessCheck, timeoutOf } from "../auth/access-check.ts";
 import type { Partially } from "../codec/message-codec.ts";
-import { ProtoWriter } from "../codec/proto-writer.ts";
 import type { EtcdBackend } from "../etcd-backend.ts";
 import type * as pb from "../generated/etcd-types.ts";
 import { writeHeader } from "../kv/kv-encoding.ts";

@@ -2,6 +2,7 @@
  * A call, whichever way it came in: gRPC and the JSON gateway run the same handlers. A handler rejects with
  * anything; `rpcErrorOf` finds what the client is told.
  */
+import type { MessageParts } from "./message-parts.ts";
 
 /** What a handler may know of its call. */
 export interface RpcCall {
@@ -28,7 +29,7 @@ export interface MessageStream<Request, Response> {
   /** Ends when the client has said all it will. */
   readonly requests: Requests<Request>;
   /** Sends a message, or its encoded bytes; false: better wait for `drained` before the next. */
-  send(message: Response | Uint8Array): boolean;
+  send(message: Response | Uint8Array | MessageParts): boolean;
   /** Resolves when there is room again, or when the client is gone. */
   drained(): Promise<void>;
 }

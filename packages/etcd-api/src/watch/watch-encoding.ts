@@ -2,9 +2,11 @@
  * The bytes of watch messages. Events are encoded once a batch and shared by all watches that are given it;
  * a message is those bytes behind a short head, since protobuf lets fields come in any order and number.
  */
+
+import { ProtoWriter } from "@quorate/base";
 import type { Change, ResponseHeader, WatchBatch } from "@quorate/mvcc";
-import { ProtoWriter } from "../codec/proto-writer.ts";
 import { writeHeader, writeKeyValue } from "../kv/kv-encoding.ts";
+import { MessageParts } from "../rpc/message-parts.ts";
 
 /** Field numbers with their wire types, as they stand before the values. */
 const RESPONSE = { watchId: 0x10, fragment: 0x38, events: 0x5a } as const;
@@ -15,6 +17,7 @@ const EVENT_OVERHEAD_BYTES = 64;
 const scratch = new ProtoWriter();
 /** The watches that share a batch are given it one right after the other. */
 let last: EncodedBatch | undefined;
+let lastJoined = { parts: [] as readonly Buffer[], whole: Buffer.alloc(0) };
 
 function writeEvent({ type, kv, prevKv }: Change): void {
   const start = scratch.begin(RESPONSE.events);
@@ -54,16 +57,24 @@ export function splitEvents(batch: WatchBatch, partBytes: number): Buffer[] {
   return [...parts, scratch.take()];
 }
 
+/** The events of several batches as one run of bytes, the same for all watches that send these together. */
+function joined(events: readonly Buffer[]): Buffer {
+  if (events.length === 1) return events[0]!;
+  const { parts } = lastJoined;
+  if (parts.length !== events.length || parts.some((part, at) => part !== events[at]))
+    lastJoined = { parts: events, whole: Buffer.concat(events) };
+  return lastJoined.whole;
+}
+
 /** A whole message. */
 export function watchBytes(
   header: ResponseHeader,
   watchId: number,
   events: readonly Buffer[],
   fragment = false,
-): Buffer {
+): MessageParts {
   writeHeader(scratch.clear(), header);
   scratch.numberField(RESPONSE.watchId, watchId);
   scratch.numberField(RESPONSE.fragment, fragment ? 1 : 0);
-  for (const part of events) scratch.raw(part);
-  return scratch.take();
+  return new MessageParts(events.length === 0 ? [scratch.take()] : [scratch.take(), joined(events)]);
 }

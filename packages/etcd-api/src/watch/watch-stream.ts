@@ -15,6 +15,7 @@ import type * as pb from "../generated/etcd-types.ts";
 import { headerMessage } from "../kv/kv-messages.ts";
 import { secondsSince } from "../monitoring/durations.ts";
 import type { ServiceTimes } from "../monitoring/service-times.ts";
+import type { MessageParts } from "../rpc/message-parts.ts";
 import type { MessageStream, RpcCall } from "../rpc/rpc-call.ts";
 import { findRpcError, GRPC, GRPC_NAMES, type RpcError, rpcErrorOf } from "../rpc/rpc-error.ts";
 import type { FanOutPace } from "./fan-out-pace.ts";
@@ -255,7 +256,7 @@ export class WatchStream {
     this.#options.times.watchControl.observe(secondsSince(start));
   }
 
-  #send(message: Partially<pb.WatchResponse> | Uint8Array): void {
+  #send(message: Partially<pb.WatchResponse> | MessageParts): void {
     if (this.#closed || this.#stream.send(message) || this.#blocked) return;
     this.#blocked = true;
     void this.#stream.drained().then(() => {

@@ -48,12 +48,18 @@ const REVISION_BYTES = 17;
 const UNDERSCORE = 0x5f;
 const TOMBSTONE_MARK = 0x74;
 
+/** Without a bigint: a backup writes four of them for every record. */
+function writeUint64(bytes: Buffer, value: number, at: number): void {
+  bytes.writeUInt32BE(Math.floor(value / 2 ** 32), at);
+  bytes.writeUInt32BE(value >>> 0, at + 4);
+}
+
 /** A position in the history as etcd writes it. */
 export function revisionBytes(main: number, sub: number, isTombstone = false): Buffer {
-  const bytes = Buffer.alloc(isTombstone ? REVISION_BYTES + 1 : REVISION_BYTES);
-  bytes.writeBigUInt64BE(BigInt(main), 0);
+  const bytes = Buffer.allocUnsafe(isTombstone ? REVISION_BYTES + 1 : REVISION_BYTES);
+  writeUint64(bytes, main, 0);
   bytes[8] = UNDERSCORE;
-  bytes.writeBigUInt64BE(BigInt(sub), 9);
+  writeUint64(bytes, sub, 9);
   if (isTombstone) bytes[REVISION_BYTES] = TOMBSTONE_MARK;
   return bytes;
 }

@@ -7,6 +7,7 @@
  * etcdutl does.
  */
 import { createHash } from "node:crypto";
+import { ProtoWriter, writeKeyValueFields } from "@quorate/base";
 import { type BoltBucket, type BoltEntry, measureBolt, writeBolt } from "@quorate/disk";
 import { messageCodec } from "@quorate/etcd-api";
 import {
@@ -35,6 +36,8 @@ type Pages = ReturnType<OrderedStore["pages"]>;
 
 /** What is walked once for each of the two passes. */
 interface Walk {
+  /** Only the lengths of its values count. */
+  readonly isMeasuring: boolean;
   readonly leases: Pages;
   readonly revisions: Pages;
 }
@@ -45,7 +48,7 @@ const DIGEST_BYTES = 32;
 const STORAGE_VERSION = "3.6.0";
 const NOTHING = Buffer.alloc(0);
 
-const keyValues = messageCodec("mvccpb.KeyValue");
+const scratch = new ProtoWriter();
 const leases = messageCodec("leasepb.Lease");
 const users = messageCodec("authpb.User");
 const roles = messageCodec("authpb.Role");
@@ -63,8 +66,9 @@ export async function etcdSnapshot(
   // Safety: all of it is asked for before anything else can run, so that it is the state of one moment.
   const auth = disk.pages(STATE_RANGES.auth);
   const meta = disk.pages(STATE_RANGES.meta);
-  const walks = [0, 1].map(
-    (): Walk => ({
+  const walks = [true, false].map(
+    (isMeasuring): Walk => ({
+      isMeasuring,
       leases: disk.pages(STATE_RANGES.leases, PAGE_SIZE),
       revisions:
         history?.pages(PAGE_SIZE, { transient: true }) ?? disk.pages(STATE_RANGES.revisions, PAGE_SIZE),
@@ -104,10 +108,11 @@ async function* withDigest(chunks: AsyncIterable<Buffer>, done: () => void): Asy
   }
 }
 
-function largeBuckets({ leases: granted, revisions }: Walk, marks: StateMarks): BoltBucket[] {
+function largeBuckets({ leases: granted, revisions, isMeasuring }: Walk, marks: StateMarks): BoltBucket[] {
+  const entries = mapPages(revisions, (record) => revisionEntry(record, isMeasuring));
   return [
     { name: BUCKET.lease, entries: mapPages(granted, leaseEntry) },
-    { name: BUCKET.key, entries: withMark(mapPages(revisions, revisionEntry), marks.revision) },
+    { name: BUCKET.key, entries: withMark(entries, marks.revision) },
   ];
 }
 
@@ -127,19 +132,11 @@ async function* withMark(pages: AsyncIterable<BoltEntry[]>, revision: number): A
   if (last.readBigUInt64BE(0) < BigInt(revision)) yield [[revisionBytes(revision, 0), NOTHING]];
 }
 
-function revisionEntry(record: RecordBytes): BoltEntry {
+function revisionEntry(record: RecordBytes, isMeasuring: boolean): BoltEntry {
   const { main, sub, isTombstone, kv } = readRevision(record);
-  const value = isTombstone
-    ? { key: kv.key }
-    : {
-        key: kv.key,
-        create_revision: kv.createRevision,
-        mod_revision: main,
-        version: kv.version,
-        value: kv.value,
-        lease: kv.lease,
-      };
-  return [revisionBytes(main, sub, isTombstone), keyValues.encode(value)];
+  // Compat: a deletion has its key and nothing else.
+  writeKeyValueFields(scratch.clear(), isTombstone ? { ...kv, modRevision: 0 } : kv);
+  return [revisionBytes(main, sub, isTombstone), isMeasuring ? scratch.view : scratch.take()];
 }
 
 function leaseEntry(record: RecordBytes): BoltEntry {

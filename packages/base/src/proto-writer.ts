@@ -91,6 +91,15 @@ export class ProtoWriter {
     this.raw(bytes);
   }
 
+  /** As `bytesField`, of [start, end), which is not empty. */
+  spanField(tag: number, bytes: Buffer, start: number, end: number): void {
+    this.#reserve(1 + VARINT_BYTES_MAX + end - start);
+    const out = this.#bytes;
+    out[this.#at] = tag;
+    const at = writeNumber(out, this.#at + 1, end - start);
+    this.#at = at + bytes.copy(out, at, start, end);
+  }
+
   /** Begins a field whose length is not known yet; `end` takes the answer. */
   begin(tag: number): number {
     this.number(tag);
