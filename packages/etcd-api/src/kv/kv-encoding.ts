@@ -16,6 +16,7 @@ import type {
 
 /** Field numbers with their wire types, as they stand before the values. */
 const HEADER = { itself: 0x0a, cluster: 0x08, member: 0x10, revision: 0x18, term: 0x20 } as const;
+/** Of a RangeResponse. */
 export const RANGE = { kvs: 0x12, more: 0x18, count: 0x20 } as const;
 const PUT = { prevKv: 0x12 } as const;
 const DELETE = { deleted: 0x10, prevKvs: 0x1a } as const;

@@ -7,10 +7,10 @@ import { ProtoWriter } from "@quorate/base";
 import { BLOCK_BYTES_MAX, takeBlock } from "@quorate/http2";
 import type { RangeRequest, Store } from "@quorate/mvcc";
 import { MessageParts } from "../rpc/message-parts.ts";
-import { RANGE, writeHeader, writeRange } from "./kv-encoding.ts";
+import { RANGE, writeHeader, writeKeyValue, writeRange } from "./kv-encoding.ts";
 
-/** Bound: what a key's tag and length take. */
-const KEY_OVERHEAD_BYTES = 6;
+/** Bound: what a key's numbers, tags and lengths take. */
+const KEY_OVERHEAD_BYTES = 64;
 
 const scratch = new ProtoWriter();
 
@@ -18,12 +18,19 @@ const scratch = new ProtoWriter();
 export function encodeRange(store: Store, request: RangeRequest): Buffer | MessageParts {
   const parts: Buffer[] = [];
   writeHeader(scratch.clear(), store.header());
-  const rest = store.range(request, (bytes, start, end) => {
-    if (scratch.length + end - start + KEY_OVERHEAD_BYTES > BLOCK_BYTES_MAX) parts.push(takePart());
+  const makeRoom = (bytes: number): void => {
+    if (scratch.length + bytes + KEY_OVERHEAD_BYTES > BLOCK_BYTES_MAX) parts.push(takePart());
+  };
+  const { kvs, more, count } = store.range(request, (bytes, start, end) => {
+    makeRoom(end - start);
     scratch.spanField(RANGE.kvs, bytes, start, end);
     return true;
   });
-  writeRange(scratch, rest);
+  for (const kv of kvs) {
+    makeRoom(kv.key.length + kv.value.length);
+    writeKeyValue(scratch, kv);
+  }
+  writeRange(scratch, { kvs: [], more, count });
   return parts.length === 0 ? scratch.take() : new MessageParts([...parts, takePart()], true);
 }
 
