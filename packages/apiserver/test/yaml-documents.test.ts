@@ -41,3 +41,28 @@ test("what would grow without end is refused with its place, and without the tex
     t.throws(() => read(text), { message });
   }
 });
+
+test("brackets and quotes go on at any indentation, as for Go", (t) => {
+  t.deepEqual(read("a: [\n  b, # it's ]\nit's\n]"), { a: ["b", "it's"] });
+  t.deepEqual(read('- a: &x {\r\n\t"b\\"": 1\r\n}\r\n  c: "d\r\ne"'), [{ a: { 'b"': 1 }, c: "d e" }]);
+  t.deepEqual(read("%YAML 1.1\n---\na:\n  b: 'c''\n\nd'"), { a: { b: "c'\nd" } });
+  t.throws(() => read("a: [\n]\nb: [\n---\n]"), { message: /at line 4/ });
+});
+
+test("brackets and quotes within texts stay as they are beside those", (t) => {
+  const text = 'a: |\n  b: [\n\n  ]\nc: d\n  "e\nf: [\n]\n';
+  t.deepEqual(read(text), { a: "b: [\n\n]\n", c: 'd "e', f: [] });
+});
+
+test("missing indentation is made up for many lists, but not without end", (t) => {
+  t.is((read("- a: [\n]\n".repeat(20_000)) as unknown[]).length, 20_000);
+  t.throws(() => read(`${" ".repeat(50_000)}a: [${"\nb,".repeat(50_000)}]`), { message: /indentation/ });
+});
+
+test("a block of text ends in a line break only where the file has one", (t) => {
+  const texts = ["|\n  b", ">\n  b", "|+\n  b", "|\n  b\n", "|\n  b\n  ", "|\n  b\n# c"];
+  t.deepEqual(
+    texts.flatMap((text) => read(`- ${text}`)),
+    ["b", "b", "b", "b\n", "b\n", "b\n"],
+  );
+});

@@ -2,6 +2,7 @@
  * YAML as the reference reads it: the booleans and numbers of YAML 1.1, merge keys, no timestamps or binary
  * tags. The library parses; values are built here, with a bound on what aliases make of them.
  */
+import { parseLooseYaml } from "@quorate/base";
 import { isObject, type JsonObject, type JsonValue, setOwn } from "@quorate/object";
 import {
   EVENT_ID,
@@ -34,7 +35,7 @@ export interface YamlDocument {
 /** The documents of a text that are not empty. Throws an error of one line, with the place of the fault. */
 export function yamlDocuments(text: string): YamlDocument[] {
   try {
-    return new DocumentReader(text).all();
+    return parseLooseYaml(text, (strict) => new DocumentReader(strict)).all();
   } catch (error) {
     if (!(error instanceof YAMLException) || error.mark === undefined) throw error;
     // Its own message shows the text around the place, which may be a secret's.
@@ -106,9 +107,18 @@ class DocumentReader {
   #scalar(node: ScalarEvent): JsonValue {
     const text = getScalarValue(this.#text, node);
     const { tagStart, tagEnd, style } = node;
+    if (this.#lacksLastBreak(node) && text.endsWith("\n")) return text.slice(0, -1);
     const isResolved =
       tagStart < 0 ? style === SCALAR_STYLE.PLAIN : RESOLVED_TAGS.has(this.#text.slice(tagStart, tagEnd));
     return isResolved ? yamlScalar(text) : text;
+  }
+
+  /** Compat: Go gives a block of text no line break that the file lacks at its end. */
+  #lacksLastBreak({ style, valueEnd }: ScalarEvent): boolean {
+    const isBlock = style === SCALAR_STYLE.LITERAL_BLOCK || style === SCALAR_STYLE.FOLDED_BLOCK;
+    if (!isBlock || valueEnd < this.#text.length) return false;
+    const lastBreak = Math.max(this.#text.lastIndexOf("\n"), this.#text.lastIndexOf("\r"));
+    return this.#text.slice(lastBreak + 1).trim() !== "";
   }
 
   #map(depth: number): JsonObject {

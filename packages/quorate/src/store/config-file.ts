@@ -4,8 +4,9 @@
  * count for nothing.
  */
 import { readFile } from "node:fs/promises";
-import { CodedError, messageOf } from "@quorate/base";
+import { CodedError, messageOf, parseLooseYaml } from "@quorate/base";
 import { loadAll } from "js-yaml";
+import { textOfFile } from "../configuration/read-text-file.ts";
 import { type FlagKind, valueProblem } from "./go-flags.ts";
 import { STORE_FLAGS } from "./store-flags.ts";
 
@@ -44,7 +45,7 @@ function textOf(value: unknown, kind: FlagKind): string | undefined {
 export async function readConfigFile(path: string): Promise<Map<string, string>> {
   let content: unknown;
   try {
-    content = loadAll(await readFile(path, "utf8"))[0];
+    content = parseLooseYaml(textOfFile(await readFile(path)), (text) => loadAll(text))[0];
   } catch (error) {
     throw refused(path, messageOf(error));
   }

@@ -1,0 +1,20 @@
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import test from "ava";
+import { readConfigFile } from "../src/store/config-file.ts";
+
+test("a list may close at the margin, however the file was saved", async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), "quorate-config-"));
+  t.teardown(() => rm(folder, { recursive: true }));
+  const file = join(folder, "store.yml");
+  const text = "log-outputs: [\n  stderr,\n  stdout\n]\nname: one\n";
+  const ofWindows = `\uFEFF${text.replaceAll("\n", "\r\n")}`;
+  for (const content of [text, ofWindows, Buffer.from(ofWindows, "utf16le")]) {
+    await writeFile(file, content);
+    t.deepEqual(Object.fromEntries(await readConfigFile(file)), {
+      "log-outputs": "stderr,stdout",
+      name: "one",
+    });
+  }
+});
