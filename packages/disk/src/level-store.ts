@@ -11,8 +11,8 @@
  * written, an iterator pins the newest state, which is what a compaction without readers goes by too. So a
  * page is read as a write is made: alone, from opening the iterator to closing it. See docs/adr/0024.
  *
- * Bound: memory is the write buffer (twice, while one is being written out) and the block cache; the overlay
- * is bounded by who applies, waiting for the promises.
+ * Bound: memory is the write buffer (twice, while one is being written out), the block cache and the
+ * indexes of open tables; the overlay is bounded by who applies, waiting for the promises.
  */
 import { CodedError } from "@quorate/base";
 import type { OrderedStore, PageOptions, StoreRange, StoreWrite } from "@quorate/mvcc";
@@ -44,6 +44,12 @@ export interface LevelStoreOptions {
 /** A key that never holds anything: deleting it gives a batch without content something to sync. */
 const SYNC_KEY = Buffer.from([0xff]);
 const FIRST_KEY = Buffer.alloc(1);
+
+/**
+ * Enough for 30 GB: opening a table for one record costs many times its reading. LevelDB maps the first
+ * thousand, and takes a fifth of the process's descriptors at most for the others.
+ */
+const OPEN_TABLES_MAX = 4000;
 
 /** The last write of each key, by the key's text. */
 type Overlay = Map<string, StoreWrite>;
@@ -124,7 +130,7 @@ export class LevelStore implements OrderedStore {
       writeBufferSize: options.writeBufferBytes ?? 8 * 1024 * 1024,
       cacheSize: options.cacheBytes ?? 8 * 1024 * 1024,
       maxFileSize: options.tableBytes ?? 8 * 1024 * 1024,
-      maxOpenFiles: 500,
+      maxOpenFiles: OPEN_TABLES_MAX,
     });
     try {
       await database.open();

@@ -8,7 +8,7 @@
  *
  *   compact 50, pin A, compact 80, pin B, compact 90; A lets go: all below 80 is dropped; B lets go: below 90
  */
-import type { KeyHistory } from "./key-history.ts";
+import type { DropRecord, KeyHistory } from "./key-history.ts";
 import type { KeyIndex } from "./key-index.ts";
 
 /** A reader, and the compaction that it was begun at. */
@@ -24,7 +24,7 @@ const DROPS_MAX = 500;
 /** One store's physical compaction; `pump` does a slice. */
 export class Compaction {
   readonly #index: KeyIndex;
-  readonly #drop: (main: number, sub: number) => void;
+  readonly #drop: DropRecord;
   /** What the log has compacted; the physical half follows as the pins allow. */
   #wanted = 0;
   #revision = 0;
@@ -35,7 +35,7 @@ export class Compaction {
   /** The key to go on from; undefined where nothing is to do. */
   #cursor: string | undefined;
 
-  constructor(index: KeyIndex, drop: (main: number, sub: number) => void) {
+  constructor(index: KeyIndex, drop: DropRecord) {
     this.#index = index;
     this.#drop = drop;
   }
@@ -98,9 +98,9 @@ export class Compaction {
     let visited = 0;
     let dropped = 0;
     let next: string | undefined;
-    const drop = (main: number, sub: number) => {
+    const drop: DropRecord = (main, sub, bytes) => {
       dropped++;
-      this.#drop(main, sub);
+      this.#drop(main, sub, bytes);
     };
     const visit = (history: KeyHistory): boolean => {
       if (visited++ >= keysMax || dropped >= DROPS_MAX) {

@@ -14,6 +14,13 @@ export interface RevisionPair {
   readonly sub: number;
 }
 
+/** Is told of a record that goes; `bytes` is its length, or 0 where the index does not know it. */
+export type DropRecord = (main: number, sub: number, bytes: number) => void;
+
+/** A code has its record's length above the 32 bits that bit operators see, as far as a number is exact. */
+const BYTES_UNIT = 2 ** 32;
+const BYTES_MAX = 2 ** 21 - 1;
+
 /**
  * One key's revisions, and what the next write of it builds on: a view of its row in the index, good until a
  * compaction takes the key out.
@@ -56,7 +63,7 @@ export class KeyHistory {
     return this.#page.mains[this.#place]!;
   }
 
-  /** Of the newest: sub * 2 + (1 for a tombstone). */
+  /** Of the newest: sub * 2 + (1 for a tombstone) + bytes * BYTES_UNIT. */
   get #newestCode(): number {
     return this.#page.codes[this.#place]!;
   }
@@ -82,6 +89,11 @@ export class KeyHistory {
   delete(main: number, sub: number): void {
     this.#push(main, sub * 2 + 1);
     this.#setState(0, 0, 0n);
+  }
+
+  /** The length of the record that was put or deleted last, so that a compaction need not read it. */
+  noteBytes(bytes: number): void {
+    if (bytes <= BYTES_MAX) this.#page.codes[this.#place] = (this.#newestCode >>> 0) + bytes * BYTES_UNIT;
   }
 
   get newestSub(): number {
@@ -134,21 +146,17 @@ export class KeyHistory {
    * Drops what nobody can read once `revision` is compacted, oldest first and `max` revisions at most; `drop`
    * gets each of them. True where more is left to be dropped.
    */
-  compact(
-    revision: number,
-    drop: (main: number, sub: number) => void,
-    max = Number.MAX_SAFE_INTEGER,
-  ): boolean {
+  compact(revision: number, drop: DropRecord, max = Number.MAX_SAFE_INTEGER): boolean {
     const all = this.#dropped(revision);
     if (all === 0) return false;
     const keep = Math.min(all, max * 2);
     const older = this.#older ?? [];
     for (let place = 0; place < keep && place < older.length; place += 2) {
-      drop(older[place]!, older[place + 1]! >> 1);
+      drop(older[place]!, older[place + 1]! >> 1, Math.floor(older[place + 1]! / BYTES_UNIT));
     }
     this.#page.setOlder(this.#place, keep < older.length ? older.slice(keep) : undefined);
     if (keep <= older.length) return keep < all;
-    drop(this.newestMain, this.#newestCode >> 1);
+    drop(this.newestMain, this.#newestCode >> 1, Math.floor(this.#newestCode / BYTES_UNIT));
     this.#setNewest(0, 0);
     return false;
   }

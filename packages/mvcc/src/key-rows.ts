@@ -17,7 +17,7 @@ export class RowPage {
   readonly createRevisions = new Float64Array(PAGE_ROWS);
   readonly versions = new Float64Array(PAGE_ROWS);
   readonly mains = new Float64Array(PAGE_ROWS);
-  readonly codes = new Uint32Array(PAGE_ROWS);
+  readonly codes = new Float64Array(PAGE_ROWS);
   /** The leaf that has the key's bytes; of a free row, the next free one. */
   readonly leaves = new Int32Array(PAGE_ROWS);
   /** These two are made when a row first needs them: most keys have one revision and no lease. */
@@ -44,7 +44,7 @@ export class RowPage {
   }
 }
 
-/** Gives rows out and takes them back. Bound: 32 bytes for each of the most keys there were at a time. */
+/** Gives rows out and takes them back. Bound: 36 bytes for each of the most keys there were at a time. */
 export class KeyRows {
   readonly #pages: RowPage[] = [];
   #made = 0;

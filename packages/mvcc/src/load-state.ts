@@ -113,6 +113,7 @@ function loadRecord(key: Buffer, value: Uint8Array, parts: StateParts, compactRe
   const history = parts.index.ensure(textOf(header.key));
   if (header.tombstone) parts.index.delete(history, main, sub);
   else parts.index.put(history, main, sub, header);
+  history.noteBytes(value.length);
   if (main >= compactRevision) parts.history.append(main, sub, header.tombstone, history);
   return main;
 }

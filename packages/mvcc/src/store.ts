@@ -123,8 +123,8 @@ export class Store {
       else this.#put(authKey(name), Buffer.from(record));
     });
     this.permission = new CommandPermission(this.auth, this.leases);
-    this.#compaction = new Compaction(this.index, (main, sub) => {
-      this.#valueBytes -= this.records.stored(main, sub).length;
+    this.#compaction = new Compaction(this.index, (main, sub, bytes) => {
+      this.#valueBytes -= bytes || this.records.stored(main, sub).length;
       this.#delete(revisionKey(main, sub));
       this.counts.compactedRecords++;
     });

@@ -143,7 +143,6 @@ export class Transaction {
     const exists = history.isLive;
     const previous = exists && (request.prevKv || request.ignoreValue) ? this.#current(history) : undefined;
     const lease = request.ignoreLease ? history.lease : (request.lease ?? 0n);
-    const sub = this.changes.length;
     const kv: KeyValue = {
       key: request.key,
       value: request.ignoreValue && previous ? previous.value : request.value,
@@ -154,7 +153,6 @@ export class Transaction {
     };
     leases.move(key, history.lease, lease);
     this.#stage(history, encodeRecord(kv), { type: "put", kv });
-    index.put(history, this.main, sub, kv);
     const header = this.#header();
     return request.prevKv && previous ? { header, prevKv: previous } : { header };
   }
@@ -172,7 +170,6 @@ export class Transaction {
 
   #deleteKey(history: KeyHistory): void {
     const { key } = history;
-    const sub = this.changes.length;
     const bytes = bytesOf(key);
     const kv: KeyValue = {
       key: bytes,
@@ -184,13 +181,13 @@ export class Transaction {
     };
     this.#store.leases.move(key, history.lease, 0n);
     this.#stage(history, encodeTombstone(bytes), { type: "delete", kv });
-    this.#store.index.delete(history, this.main, sub);
   }
 
-  /** Notes the record and the change of a write, before the key's history gets it. */
+  /** Notes the record and the change of a write, and gives it to the key's history. */
   #stage(history: KeyHistory, record: Uint8Array, change: AppliedChange["change"]): void {
     const { isLive } = history;
-    this.#store.stageRecord(this.main, this.changes.length, record, change.kv);
+    const sub = this.changes.length;
+    this.#store.stageRecord(this.main, sub, record, change.kv);
     this.writtenBytes += record.length;
     this.changes.push({
       history,
@@ -198,6 +195,9 @@ export class Transaction {
       beforeMain: isLive ? history.newestMain : 0,
       beforeSub: isLive ? history.newestSub : 0,
     });
+    if (change.type === "put") this.#store.index.put(history, this.main, sub, change.kv);
+    else this.#store.index.delete(history, this.main, sub);
+    history.noteBytes(record.length);
   }
 
   #current(history: KeyHistory): KeyValue {

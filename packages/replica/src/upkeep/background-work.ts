@@ -8,7 +8,7 @@ import { CompactionTimes } from "./compaction-times.ts";
 
 /** Compacted history is dropped so many keys at a time. */
 const COMPACTION_KEYS = 32;
-/** Bound: how long a slice of it may take. Each record that goes is read, perhaps from a cold disk. */
+/** Bound: how long a slice of it may take. */
 const COMPACTION_MS = 2;
 /** Bound: steps after which it waits until the ordered store has taken their deletions. */
 const UNWRITTEN_STEPS_MAX = 64;
