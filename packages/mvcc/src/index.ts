@@ -14,7 +14,7 @@ export * from "./local-membership.ts";
 export * from "./membership.ts";
 export * from "./memory-ordered-store.ts";
 export * from "./ordered-store.ts";
-export { decodeRecord, revisionKey } from "./record.ts";
+export { decodeRecord, revisionKey, writeUint64 } from "./record.ts";
 export type { KvHash } from "./state-hash.ts";
 export * from "./state-record.ts";
 export { RESTORE_REVISION_BUMP, StateRestore } from "./state-restore.ts";

@@ -22,7 +22,8 @@ export const REVISION_KEY_BYTES = 13;
 
 export const TOMBSTONE = 1;
 
-function writeUint64(into: Buffer, value: number, at: number): void {
+/** Big-endian, without a bigint; the caller sees to the room. */
+export function writeUint64(into: Buffer, value: number, at: number): void {
   writeUint32(into, Math.floor(value / TWO_32), at);
   writeUint32(into, value >>> 0, at + 4);
 }

@@ -10,7 +10,9 @@
  *   members…   ids in hexadecimal                                        -> the member as JSON; "removed"
  *   cluster    clusterVersion, downgrade
  */
+
 import { CodedError } from "@quorate/base";
+import { writeUint64 } from "@quorate/mvcc";
 
 /** Names of the buckets. */
 export const BUCKET = {
@@ -47,12 +49,6 @@ export const ALARM_TYPES = ["", "no-space", "corrupt"] as const;
 const REVISION_BYTES = 17;
 const UNDERSCORE = 0x5f;
 const TOMBSTONE_MARK = 0x74;
-
-/** Without a bigint: a backup writes four of them for every record. */
-function writeUint64(bytes: Buffer, value: number, at: number): void {
-  bytes.writeUInt32BE(Math.floor(value / 2 ** 32), at);
-  bytes.writeUInt32BE(value >>> 0, at + 4);
-}
 
 /** A position in the history as etcd writes it. */
 export function revisionBytes(main: number, sub: number, isTombstone = false): Buffer {
