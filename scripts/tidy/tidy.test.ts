@@ -5,6 +5,7 @@ import { findDeadFiles } from "./dead-files.ts";
 import { findLeaks } from "./leaks.ts";
 import { checkLinks } from "./links.ts";
 import { findMissingParts } from "./lock-file.ts";
+import { checkLookupTables, plainTablesIn } from "./lookup-tables.ts";
 import { checkNames } from "./names.ts";
 import { checkPackages } from "./packages.ts";
 import { readProject } from "./project.ts";
@@ -42,6 +43,12 @@ test("the purity rule sees uses and leaves names alone that only look like them"
     bannedNamesIn("interface Port { process(): void }; port.process({ fetch: 1 }); new Date(0);"),
     [],
   );
+});
+
+test("tables with string keys have no prototype", (t) => {
+  t.deepEqual(checkLookupTables(project), []);
+  const declared = (name: string, value: string) => `const ${name}: Readonly<Record<string, 1>> = ${value};`;
+  t.deepEqual(plainTablesIn(`export ${declared("A", "{ a: 1 }")}${declared("B", "lookupTable({})")}`), ["A"]);
 });
 
 test("every file is reached from an entry point", (t) => {

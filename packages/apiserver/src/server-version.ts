@@ -3,13 +3,14 @@
  * us, in the form that kubectl and helm parse (`v1.37.2+quorate.0.1.0`).
  */
 import { arch, platform } from "node:process";
+import { lookupTable } from "@quorate/base";
 import packageFile from "../package.json" with { type: "json" };
 
 const KUBERNETES = { major: "1", minor: "37", patch: "2" };
 /** The oldest API version that this one is compatible with. */
 const MIN_COMPATIBLE_MINOR = "36";
-const ARCHITECTURES: Readonly<Record<string, string>> = { x64: "amd64", ia32: "386" };
-const PLATFORMS: Readonly<Record<string, string>> = { win32: "windows" };
+const ARCHITECTURES: Readonly<Record<string, string>> = lookupTable({ x64: "amd64", ia32: "386" });
+const PLATFORMS: Readonly<Record<string, string>> = lookupTable({ win32: "windows" });
 
 /** version.Info of the reference. */
 export interface ServerVersion {

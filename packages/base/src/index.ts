@@ -8,6 +8,7 @@ export * from "./etcd-defaults.ts";
 export * from "./key-search.ts";
 export * from "./key-value-wire.ts";
 export * from "./log.ts";
+export * from "./lookup-table.ts";
 export * from "./loose-yaml.ts";
 export * from "./parse-bool.ts";
 export * from "./passing-map.ts";

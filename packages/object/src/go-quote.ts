@@ -2,10 +2,12 @@
  * Text as Go's `%q` and encoding/json print it: the reference's messages carry both, and clients (and tests
  * of controllers) compare whole messages.
  */
+
+import { lookupTable } from "@quorate/base";
 import { objectJson } from "./object-json.ts";
 
 /** Characters that have a short escape, with it. */
-export const SHORT_ESCAPES: Readonly<Record<string, string>> = {
+export const SHORT_ESCAPES: Readonly<Record<string, string>> = lookupTable({
   "\x07": "\\a",
   "\b": "\\b",
   "\f": "\\f",
@@ -15,7 +17,7 @@ export const SHORT_ESCAPES: Readonly<Record<string, string>> = {
   "\v": "\\v",
   "\\": "\\\\",
   '"': '\\"',
-};
+});
 
 const PLAIN = /^[ !#-[\]-~]*$/;
 const PRINTABLE = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]$/u;

@@ -4,6 +4,8 @@
  *
  *   a=b,c in (x,y),!d  ->  [a = (b)] [c in (x, y)] [d doesNotExist]
  */
+
+import { lookupTable } from "@quorate/base";
 import { type FieldError, invalid, notSupported, textOf } from "./field-error.ts";
 import { type Token, type TokenKind, tokenize } from "./label-selector-tokens.ts";
 import { checkLabelValue, checkQualifiedName } from "./names.ts";
@@ -59,7 +61,7 @@ function matchesRequirement(
   }
 }
 
-const NO_LABELS: Readonly<Record<string, string>> = {};
+const NO_LABELS: Readonly<Record<string, string>> = lookupTable();
 
 /** Requirements of which all must hold. */
 export class LabelSelector {
@@ -280,12 +282,12 @@ function requirementOf(key: string, operator: LabelOperator, values: readonly st
   return { key, operator, values };
 }
 
-const SPEC_OPERATORS: Readonly<Record<string, LabelOperator>> = {
+const SPEC_OPERATORS: Readonly<Record<string, LabelOperator>> = lookupTable({
   In: "in",
   NotIn: "notin",
   Exists: "exists",
   DoesNotExist: "!",
-};
+});
 
 /**
  * The selector of a meta/v1 LabelSelector: none selects nothing, an empty one everything. Throws an Error on

@@ -3,11 +3,11 @@
  * value is an exact decimal `unscaled * 10^-scale`; nothing finer than 1n exists (values are rounded away
  * from zero to it). Immutable.
  */
-import { CodedError } from "@quorate/base";
+import { CodedError, lookupTable } from "@quorate/base";
 
 export type QuantityFormat = "BinarySI" | "DecimalSI" | "DecimalExponent";
 
-const DECIMAL: Readonly<Record<string, number>> = {
+const DECIMAL: Readonly<Record<string, number>> = lookupTable({
   n: -9,
   u: -6,
   m: -3,
@@ -18,8 +18,15 @@ const DECIMAL: Readonly<Record<string, number>> = {
   T: 12,
   P: 15,
   E: 18,
-};
-const BINARY: Readonly<Record<string, number>> = { Ki: 10, Mi: 20, Gi: 30, Ti: 40, Pi: 50, Ei: 60 };
+});
+const BINARY: Readonly<Record<string, number>> = lookupTable({
+  Ki: 10,
+  Mi: 20,
+  Gi: 30,
+  Ti: 40,
+  Pi: 50,
+  Ei: 60,
+});
 const DECIMAL_SUFFIX = new Map(Object.entries(DECIMAL).map(([suffix, exponent]) => [exponent, suffix]));
 const BINARY_SUFFIX = new Map(Object.entries(BINARY).map(([suffix, exponent]) => [exponent, suffix]));
 

@@ -2,6 +2,7 @@
  * Times and durations as the API writes and kubectl prints them. Pure: "now" always comes from the caller, in
  * milliseconds since the epoch.
  */
+import { lookupTable } from "@quorate/base";
 
 const DAY_MS = 86_400_000;
 
@@ -141,7 +142,7 @@ export function ageOf(timestamp: string | null | undefined, nowMs: number): stri
   return Number.isNaN(at) ? "<unknown>" : humanDuration(nowMs - at);
 }
 
-const UNITS_NS: Readonly<Record<string, number>> = {
+const UNITS_NS: Readonly<Record<string, number>> = lookupTable({
   ns: 1,
   us: 1e3,
   µs: 1e3,
@@ -150,7 +151,7 @@ const UNITS_NS: Readonly<Record<string, number>> = {
   s: 1e9,
   m: 6e10,
   h: 3.6e12,
-};
+});
 
 /** Go's duration text (`1h30m`, `1.5s`) in nanoseconds, NaN where it is none. */
 export function parseDuration(text: string): number {

@@ -3,6 +3,7 @@
  * use.
  */
 
+import { lookupTable } from "@quorate/base";
 import resourceTables from "./generated/resources.json" with { type: "json" };
 import typeTables from "./generated/types.json" with { type: "json" };
 import type { GroupTable, ResourceTable, SubresourceTable, TypeTable, Verb, VersionTable } from "./kind.ts";
@@ -50,7 +51,7 @@ interface VersionRow {
   resources: ResourceRow[];
 }
 
-const VERBS: Readonly<Record<string, Verb>> = {
+const VERBS: Readonly<Record<string, Verb>> = lookupTable({
   C: "create",
   D: "delete",
   X: "deletecollection",
@@ -59,7 +60,7 @@ const VERBS: Readonly<Record<string, Verb>> = {
   P: "patch",
   U: "update",
   W: "watch",
-};
+});
 
 const structTexts = typeTables.types as Readonly<Record<string, string>>;
 const structs = new Map<string, TypeTable>();

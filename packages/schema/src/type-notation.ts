@@ -11,11 +11,13 @@
  * its Go name (inside the brackets of a list or map), `!` a list in a protobuf message of its own. Flags: r
  * required, o omitempty, z omitzero, p pointer.
  */
+
+import { lookupTable } from "@quorate/base";
 import type { FieldTable, ProtoSlot, TypeName, TypeTable, ValueTable, ValueType } from "./kind.ts";
 
 type Mutable<T> = { -readonly [key in keyof T]: T[key] };
 
-const GO_NAMES: Readonly<Record<string, string>> = {
+const GO_NAMES: Readonly<Record<string, string>> = lookupTable({
   double: "float64",
   bytes: "[]uint8",
   time: "v1.Time",
@@ -26,7 +28,7 @@ const GO_NAMES: Readonly<Record<string, string>> = {
   schemaOrBool: "v1.JSONSchemaPropsOrBool",
   schemaOrArray: "v1.JSONSchemaPropsOrArray",
   schemaOrStrings: "v1.JSONSchemaPropsOrStringArray",
-};
+});
 
 /** Reads the text of one type; `embedded` gives the table of a struct that it embeds. */
 export function parseType(name: TypeName, text: string, embedded: (name: TypeName) => TypeTable): TypeTable {

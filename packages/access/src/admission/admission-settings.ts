@@ -2,7 +2,7 @@
  * How the admission plugins are set up: plain data, read from flags and files once and handed on whole, to
  * other processes too.
  */
-import { CodedError } from "@quorate/base";
+import { CodedError, lookupTable } from "@quorate/base";
 import type { JsonObject } from "@quorate/object";
 import type { WebhookEndpoint } from "../webhook/webhook-client.ts";
 import type { WebhookUsers } from "../webhook/webhook-credentials.ts";
@@ -52,7 +52,7 @@ function readPolicyAdmission(plugin: ManifestPlugin): (given: JsonObject) => voi
   return (given) => requireShape(given, { plugin, ...shape, fields: ["staticManifestsDir"] });
 }
 
-const READERS: Readonly<Record<string, (given: JsonObject) => unknown>> = {
+const READERS: Readonly<Record<string, (given: JsonObject) => unknown>> = lookupTable({
   EventRateLimit: readEventLimits,
   ImagePolicyWebhook: readImagePolicy,
   MutatingAdmissionPolicy: readPolicyAdmission("MutatingAdmissionPolicy"),
@@ -63,7 +63,7 @@ const READERS: Readonly<Record<string, (given: JsonObject) => unknown>> = {
   ResourceQuota: readLimitedResources,
   ValidatingAdmissionPolicy: readPolicyAdmission("ValidatingAdmissionPolicy"),
   ValidatingAdmissionWebhook: readWebhookAdmission,
-};
+});
 
 /** Throws a CodedError that says what is wrong with a plugin's configuration, or that it takes none. */
 export function checkPluginConfiguration(plugin: string, given: JsonObject): void {

@@ -1,8 +1,8 @@
 /** The plugins by name: in which order they run, and which of them are on without a flag. */
-import { CodedError } from "@quorate/base";
+import { CodedError, lookupTable } from "@quorate/base";
 
 /** In the reference's fixed order; true: on by default. */
-export const ADMISSION_PLUGINS: Readonly<Record<string, boolean>> = {
+export const ADMISSION_PLUGINS: Readonly<Record<string, boolean>> = lookupTable({
   AlwaysAdmit: false,
   NamespaceAutoProvision: false,
   NamespaceLifecycle: true,
@@ -45,7 +45,7 @@ export const ADMISSION_PLUGINS: Readonly<Record<string, boolean>> = {
   AlwaysDeny: false,
   // Ours alone. It warned of kinds without effect; there are none any more, but flags may name it.
   StoredOnly: false,
-};
+});
 
 /** What flags say of plugins. */
 export interface PluginChoice {

@@ -3,16 +3,16 @@
  * as the reference names it, so that every member publishes the same key set.
  */
 import { createHash, createPrivateKey, createPublicKey, type KeyObject } from "node:crypto";
-import { CodedError, messageOf } from "@quorate/base";
+import { CodedError, lookupTable, messageOf } from "@quorate/base";
 
 /** JSON Web Algorithms that keys of ours can have. */
 export type TokenAlgorithm = "RS256" | "ES256" | "ES384" | "ES512";
 
-const CURVES: Readonly<Record<string, TokenAlgorithm>> = {
+const CURVES: Readonly<Record<string, TokenAlgorithm>> = lookupTable({
   prime256v1: "ES256",
   secp384r1: "ES384",
   secp521r1: "ES512",
-};
+});
 const PEM_BLOCK = /-----BEGIN ([A-Z0-9 ]+)-----[\s\S]*?-----END \1-----/g;
 /** What stands beside a key in files that OpenSSL writes. */
 const PARAMETERS = "EC PARAMETERS";

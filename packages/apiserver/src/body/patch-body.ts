@@ -2,6 +2,8 @@
  * The body of a PATCH: JSON patch, merge patch or strategic merge patch, applied to an object in the version
  * of the request. A write that has to be tried again applies it anew.
  */
+
+import { lookupTable } from "@quorate/base";
 import {
   applyJsonPatch,
   applyMergePatch,
@@ -34,12 +36,12 @@ import { requireShallow } from "./json-depth.ts";
 /** The patches that are applied here; server-side apply (`verbs/apply.ts`) is none of them. */
 export type PatchType = "json" | "merge" | "strategic";
 
-const PATCH_TYPES: Readonly<Record<string, PatchType | "apply">> = {
+const PATCH_TYPES: Readonly<Record<string, PatchType | "apply">> = lookupTable({
   "application/json-patch+json": "json",
   "application/merge-patch+json": "merge",
   "application/strategic-merge-patch+json": "strategic",
   "application/apply-patch+yaml": "apply",
-};
+});
 
 /** The patch type of a Content-Type; `takesStrategic` is false for custom resources. Throws a 415. */
 export function patchTypeOf(contentType: string | undefined, takesStrategic: boolean): PatchType | "apply" {

@@ -4,6 +4,7 @@
  * reference: a whole answer is held in memory while it is turned.
  */
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from "node:http";
+import { lookupTable } from "@quorate/base";
 import type { AnswerSink, BodyListener, RequestStream } from "@quorate/http2";
 import type { JsonValue } from "@quorate/object";
 import { parseAccept } from "../request/accept.ts";
@@ -11,10 +12,10 @@ import { decodeCbor, encodeCbor, SELF_DESCRIBED } from "./cbor.ts";
 
 const CBOR = "application/cbor";
 const SEQUENCE = "application/cbor-seq";
-const BODY_TYPES: Readonly<Record<string, string>> = {
+const BODY_TYPES: Readonly<Record<string, string>> = lookupTable({
   [CBOR]: "application/json",
   "application/apply-patch+cbor": "application/apply-patch+yaml",
-};
+});
 const RESOURCE_PATH = /^\/(?:api|apis\/[^/?]+)\/[^/?]+\/[^/?]/;
 const NEWLINE = 0x0a;
 

@@ -2,6 +2,8 @@
  * Which function serves which verb of which resource: the generic verbs, and a few by name for what no table
  * can say.
  */
+
+import { lookupTable } from "@quorate/base";
 import type { ResourceTable, SubresourceTable } from "@quorate/schema";
 import type { ResourceRequest } from "../resource-request.ts";
 import { forwardPort } from "../tunnel/forward-port.ts";
@@ -59,7 +61,7 @@ function anyVerb(connect: VerbHandler): VerbHandlers {
 }
 
 /** By `<group>/<resource>` and, after a second slash, the subresource; `*` for any resource. */
-const SPECIAL: Readonly<Record<string, VerbHandlers>> = {
+const SPECIAL: Readonly<Record<string, VerbHandlers>> = lookupTable({
   "*/scale": SCALE_VERBS,
   "/bindings": { create: bindPod },
   "/componentstatuses": { get: getComponentStatus, list: listComponentStatuses },
@@ -79,7 +81,7 @@ const SPECIAL: Readonly<Record<string, VerbHandlers>> = {
   "authorization.k8s.io/selfsubjectaccessreviews": { create: selfSubjectAccessReview },
   "authorization.k8s.io/selfsubjectrulesreviews": { create: selfSubjectRulesReview },
   "authorization.k8s.io/subjectaccessreviews": { create: subjectAccessReview },
-};
+});
 
 /** The function for a verb; undefined where the resource has no such verb. */
 export function findHandler(

@@ -3,6 +3,7 @@
  * long running. Label sets are found once for each kind of request and kept.
  */
 import type { Clock, Distribution } from "@quorate/base";
+import { lookupTable } from "@quorate/base";
 import type { Registry } from "prom-client";
 import { isLongRunning } from "../chain/deadline-filter.ts";
 import type { Exchange } from "../exchange.ts";
@@ -15,7 +16,7 @@ const DURATION_BOUNDS = [
 ];
 const SIZE_BOUNDS = [1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9];
 /** The verb labels of the reference. */
-const VERBS: Readonly<Record<string, string>> = {
+const VERBS: Readonly<Record<string, string>> = lookupTable({
   get: "GET",
   list: "LIST",
   watch: "WATCH",
@@ -24,7 +25,7 @@ const VERBS: Readonly<Record<string, string>> = {
   patch: "PATCH",
   delete: "DELETE",
   deletecollection: "DELETECOLLECTION",
-};
+});
 /** Bound: kinds of requests that are kept ready, of one resource. */
 const KINDS_MAX = 100;
 

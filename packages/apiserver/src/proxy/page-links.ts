@@ -8,6 +8,7 @@
  */
 import { pipeline, type Readable, Transform } from "node:stream";
 import { createGunzip } from "node:zlib";
+import { lookupTable } from "@quorate/base";
 import type { BackendAnswer } from "./backend.ts";
 
 /** From where a page comes. */
@@ -19,7 +20,7 @@ export interface PageSource {
 }
 
 /** Attributes that hold a URL (HTML 4 and the living standard), by element. */
-const URL_ATTRIBUTES: Readonly<Record<string, readonly string[]>> = {
+const URL_ATTRIBUTES: Readonly<Record<string, readonly string[]>> = lookupTable({
   a: ["href"],
   applet: ["codebase"],
   area: ["href"],
@@ -45,7 +46,7 @@ const URL_ATTRIBUTES: Readonly<Record<string, readonly string[]>> = {
   script: ["src"],
   source: ["src"],
   video: ["poster", "src"],
-};
+});
 /** Where a piece of a page stands; tags also say it of their attributes. */
 interface Place {
   readonly startOffset: number;

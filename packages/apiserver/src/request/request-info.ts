@@ -9,6 +9,7 @@
  *   GET    /healthz                                    not a resource request; verb get, path /healthz
  */
 import type { AccessAttributes } from "@quorate/access";
+import { lookupTable } from "@quorate/base";
 import { badRequest, parseFieldSelector } from "@quorate/object";
 import type { RequestQuery } from "./request-query.ts";
 
@@ -28,14 +29,14 @@ const READING_VERBS: ReadonlySet<string> = new Set(["get", "list", "watch"]);
 const SELECTING_VERBS: ReadonlySet<string> = new Set(["list", "watch", "deletecollection"]);
 const NO_SELECTORS = {};
 const NAMESPACE_SUBRESOURCES: ReadonlySet<string> = new Set(["status", "finalize"]);
-const VERBS: Readonly<Record<string, string>> = {
+const VERBS: Readonly<Record<string, string>> = lookupTable({
   POST: "create",
   GET: "get",
   HEAD: "get",
   PUT: "update",
   PATCH: "patch",
   DELETE: "delete",
-};
+});
 const NO_REST: readonly string[] = [];
 
 /** Requests that change nothing. */

@@ -1,24 +1,24 @@
 /** Why a kubelet can't be reached, in the words of the reference: clients and people look for them. */
-import { messageOf } from "@quorate/base";
+import { lookupTable, messageOf } from "@quorate/base";
 import { type StatusError, unclassified } from "@quorate/object";
 
-const CAUSES: Readonly<Record<string, string>> = {
+const CAUSES: Readonly<Record<string, string>> = lookupTable({
   ECONNREFUSED: "connect: connection refused",
   ECONNRESET: "read: connection reset by peer",
   EHOSTUNREACH: "connect: no route to host",
   ENETUNREACH: "connect: network is unreachable",
   ENOTFOUND: "no such host",
   ETIMEDOUT: "i/o timeout",
-};
+});
 const UNTRUSTED = "tls: failed to verify certificate: x509: ";
-const CERTIFICATE_CAUSES: Readonly<Record<string, string>> = {
+const CERTIFICATE_CAUSES: Readonly<Record<string, string>> = lookupTable({
   CERT_HAS_EXPIRED: "certificate has expired or is not yet valid",
   DEPTH_ZERO_SELF_SIGNED_CERT: "certificate signed by unknown authority",
   ERR_TLS_CERT_ALTNAME_INVALID: "certificate is not valid for this address",
   SELF_SIGNED_CERT_IN_CHAIN: "certificate signed by unknown authority",
   UNABLE_TO_GET_ISSUER_CERT_LOCALLY: "certificate signed by unknown authority",
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: "certificate signed by unknown authority",
-};
+});
 
 /** `where` is host and port. */
 export function dialFailureText(error: unknown, where: string): string {

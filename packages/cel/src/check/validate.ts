@@ -3,6 +3,7 @@
  * types.
  */
 
+import { lookupTable } from "@quorate/base";
 import { compileRegex } from "../regex/regex.ts";
 import type { Issues } from "../syntax/issues.ts";
 import type { Call, Node } from "../syntax/node.ts";
@@ -45,7 +46,7 @@ export function childrenOf(node: Node): readonly Node[] {
   }
 }
 
-const LITERAL_CHECKS: Readonly<Record<string, (value: unknown) => boolean>> = {
+const LITERAL_CHECKS: Readonly<Record<string, (value: unknown) => boolean>> = lookupTable({
   duration: (value) => typeof value !== "string" || Duration.parse(value) !== undefined,
   timestamp: (value) => {
     if (typeof value === "number") return !(Timestamp.of(value) instanceof CelError);
@@ -54,7 +55,7 @@ const LITERAL_CHECKS: Readonly<Record<string, (value: unknown) => boolean>> = {
     return time !== undefined && !(Timestamp.of(time.seconds) instanceof CelError);
   },
   matches: (value) => typeof value !== "string" || !(compileRegex(value) instanceof CelError),
-};
+});
 
 function checkLiterals(node: Call, issues: Issues): void {
   const isFine = Object.hasOwn(LITERAL_CHECKS, node.name) ? LITERAL_CHECKS[node.name] : undefined;

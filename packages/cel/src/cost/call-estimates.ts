@@ -2,6 +2,8 @@
  * What calls may cost, and how large what they give may be, by the sizes of their arguments: the figures of
  * the reference. They decide which rules a definition may hold, so they are part of the API.
  */
+
+import { lookupTable } from "@quorate/base";
 import type { Node } from "../syntax/node.ts";
 import type { Type } from "../type/type.ts";
 import { type CostRange, covering, exactly, product, scaled, sum, UNKNOWN } from "./range.ts";
@@ -172,7 +174,7 @@ const equality: Estimate = (target, args) => {
   return comparison(target, args);
 };
 
-const BY_OVERLOAD: Readonly<Record<string, Estimate>> = {
+const BY_OVERLOAD: Readonly<Record<string, Estimate>> = lookupTable({
   string_format: traversal(1),
   string_to_bytes: (_, [text]) => ({
     cost: scaled(text!.size, PER_CHARACTER),
@@ -220,9 +222,9 @@ const BY_OVERLOAD: Readonly<Record<string, Estimate>> = {
   cidr_contains_ip_string: containsAddress(false, true),
   cidr_contains_cidr: containsAddress(true, false),
   cidr_contains_cidr_string: containsAddress(true, true),
-};
+});
 
-const BY_FUNCTION: Readonly<Record<string, Estimate>> = {
+const BY_FUNCTION: Readonly<Record<string, Estimate>> = lookupTable({
   check: () => ({ cost: exactly(350_000) }),
   fieldSelector: selector,
   labelSelector: selector,
@@ -249,7 +251,7 @@ const BY_FUNCTION: Readonly<Record<string, Estimate>> = {
   validate: (_, [text]) => ({
     cost: scaled(scaled(text!.size, PER_CHARACTER), 128 * PER_PATTERN_CHARACTER),
   }),
-};
+});
 
 /** The estimate for one function that a call may mean. */
 export function estimateCall(

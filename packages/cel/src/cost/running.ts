@@ -2,6 +2,8 @@
  * What calls cost while an expression runs: the figures of the reference, by function and overload. They
  * decide which expressions end with "cost limit exceeded", so they are part of the API.
  */
+
+import { lookupTable } from "@quorate/base";
 import { entryOf, isMap, keysOf } from "../value/collection.ts";
 import { costSize } from "../value/size.ts";
 
@@ -77,7 +79,7 @@ const containsAddress =
 const AUTHORIZATION_CHECK = 350_000;
 
 /** By overload, which goes before the function. */
-const BY_OVERLOAD: Readonly<Record<string, CostOf | number>> = {
+const BY_OVERLOAD: Readonly<Record<string, CostOf | number>> = lookupTable({
   starts_with_string: bySecond,
   ends_with_string: bySecond,
   string_to_bytes: byFirst(1),
@@ -110,9 +112,9 @@ const BY_OVERLOAD: Readonly<Record<string, CostOf | number>> = {
   cidr_contains_ip_string: containsAddress(false, true),
   cidr_contains_cidr: containsAddress(true, false),
   cidr_contains_cidr_string: containsAddress(true, true),
-};
+});
 
-const BY_FUNCTION: Readonly<Record<string, CostOf | number>> = {
+const BY_FUNCTION: Readonly<Record<string, CostOf | number>> = lookupTable({
   check: AUTHORIZATION_CHECK,
   fieldSelector: selectorCost,
   labelSelector: selectorCost,
@@ -147,7 +149,7 @@ const BY_FUNCTION: Readonly<Record<string, CostOf | number>> = {
     const pattern = (format as { readonly patternSize?: number }).patternSize ?? 0;
     return traversal(1 + costSize(text)) * Math.ceil(pattern * PER_PATTERN_CHARACTER);
   },
-};
+});
 
 /**
  * The cost of a call, a number where it is always the same; `overload` is undefined where types don't tell.

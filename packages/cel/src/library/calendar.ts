@@ -2,6 +2,8 @@
  * Parts of timestamps and durations: `getHours('Europe/Berlin')`. Without a zone a timestamp is read in
  * UTC.
  */
+
+import { lookupTable } from "@quorate/base";
 import { CelError } from "../value/cel-error.ts";
 import { intOf } from "../value/number.ts";
 import type { Duration, Timestamp } from "../value/time.ts";
@@ -10,7 +12,7 @@ import { declare, type Implementation, type Overload } from "./declaration.ts";
 const DAY_MS = 86_400_000;
 
 /** Date parts by name; months, days of year and of month count from 0, except `getDate`. */
-const PARTS: Readonly<Record<string, readonly [id: string, part: (date: Date) => number]>> = {
+const PARTS: Readonly<Record<string, readonly [id: string, part: (date: Date) => number]>> = lookupTable({
   getFullYear: ["year", (date) => date.getUTCFullYear()],
   getMonth: ["month", (date) => date.getUTCMonth()],
   getDayOfYear: ["day_of_year", dayOfYear],
@@ -20,14 +22,14 @@ const PARTS: Readonly<Record<string, readonly [id: string, part: (date: Date) =>
   getHours: ["hours", (date) => date.getUTCHours()],
   getMinutes: ["minutes", (date) => date.getUTCMinutes()],
   getSeconds: ["seconds", (date) => date.getUTCSeconds()],
-};
+});
 
-const UNITS: Readonly<Record<string, readonly [id: string, nanos: bigint]>> = {
+const UNITS: Readonly<Record<string, readonly [id: string, nanos: bigint]>> = lookupTable({
   getHours: ["hours", 3_600_000_000_000n],
   getMinutes: ["minutes", 60_000_000_000n],
   getSeconds: ["seconds", 1_000_000_000n],
   getMilliseconds: ["milliseconds", 1_000_000n],
-};
+});
 
 function dayOfYear(date: Date): number {
   const newYear = new Date(date);

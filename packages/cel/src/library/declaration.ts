@@ -8,6 +8,8 @@
  * type, the same one at each place. Arguments arrive checked against their types, so a function can trust
  * them; an answer may be a CelError.
  */
+
+import { lookupTable } from "@quorate/base";
 import {
   BOOL,
   BYTES,
@@ -47,7 +49,7 @@ export interface Overload {
   readonly isGeneric: boolean;
 }
 
-const NAMED: Readonly<Record<string, Type>> = {
+const NAMED: Readonly<Record<string, Type>> = lookupTable({
   bool: BOOL,
   bytes: BYTES,
   double: DOUBLE,
@@ -58,7 +60,7 @@ const NAMED: Readonly<Record<string, Type>> = {
   string: STRING,
   timestamp: TIMESTAMP,
   uint: UINT,
-};
+});
 
 const SIGNATURE = /^([^:\s]+): (?:\((.+?)\)\.)?([^(\s]+)\((.*)\) -> (.+)$/;
 

@@ -1,4 +1,6 @@
 /** Functions of lists, sets and optional values. */
+
+import { lookupTable } from "@quorate/base";
 import { add } from "../value/arithmetic.ts";
 import { CelError, noOverload } from "../value/cel-error.ts";
 import { isMap, mapSize } from "../value/collection.ts";
@@ -15,12 +17,12 @@ type List = readonly unknown[];
 type Int = number | bigint;
 
 const ORDERED = ["int", "uint", "double", "bool", "duration", "timestamp", "string", "bytes"];
-const ZEROS: Readonly<Record<string, unknown>> = {
+const ZEROS: Readonly<Record<string, unknown>> = lookupTable({
   int: 0,
   uint: new Uint(0),
   double: new Double(0),
   duration: new Duration(0n),
-};
+});
 
 /** Bound: the longest list that a function makes from nothing. */
 const LENGTH_MAX = 1_000_000;

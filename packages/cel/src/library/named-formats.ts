@@ -1,4 +1,6 @@
 /** `format.dns1123Label().validate(name)`: the grammars of Kubernetes' names, and some common formats. */
+
+import { lookupTable } from "@quorate/base";
 import {
   checkDns1035Label,
   checkDns1123Label,
@@ -61,7 +63,7 @@ const isBase64 = (text: string) => text.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,
 const isDate = (text: string) => Timestamp.parse(`${text}T00:00:00Z`) !== undefined;
 const isTime = (text: string) => Timestamp.parse(text.toUpperCase()) !== undefined;
 
-const FORMATS: Readonly<Record<string, readonly [check: Check, patternSize: number]>> = {
+const FORMATS: Readonly<Record<string, readonly [check: Check, patternSize: number]>> = lookupTable({
   dns1123Label: [checkDns1123Label, 30],
   dns1123Subdomain: [checkDns1123Subdomain, 60],
   dns1035Label: [checkDns1035Label, 30],
@@ -75,7 +77,7 @@ const FORMATS: Readonly<Record<string, readonly [check: Check, patternSize: numb
   byte: [by(isBase64, "invalid base64"), 84],
   date: [by(isDate, "invalid date"), 71],
   datetime: [by(isTime, "invalid datetime"), 71],
-};
+});
 
 const formats = new Map(
   Object.entries(FORMATS).map(([name, [check, size]]) => [name, new NamedFormat(name, check, size)]),

@@ -2,6 +2,8 @@
  * `'%s is %d'.format([...])`: the clauses of a format, and how each writes a value. The reader is shared by
  * the compiler, which checks literal formats against the types of their arguments.
  */
+
+import { lookupTable } from "@quorate/base";
 import { goQuote } from "@quorate/object";
 import { CelError } from "../value/cel-error.ts";
 import { entryOf, isMap, type JsonObject, keysOf, type MapValue } from "../value/collection.ts";
@@ -111,7 +113,7 @@ function writeClause(value: unknown, { verb, precision }: Clause): string {
   return text;
 }
 
-const SPECIAL: Readonly<Record<string, number>> = { Infinity, "-Infinity": -Infinity, NaN };
+const SPECIAL: Readonly<Record<string, number>> = lookupTable({ Infinity, "-Infinity": -Infinity, NaN });
 
 /** A double, also as one of the three texts that stand for what has no digits. */
 function asDouble(value: unknown): number | undefined {

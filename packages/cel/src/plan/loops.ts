@@ -3,6 +3,7 @@
  * the result that is carried along, and the step.
  */
 
+import { lookupTable } from "@quorate/base";
 import { LIST_COST } from "../cost/running.ts";
 import type { Comprehension, Loop } from "../syntax/node.ts";
 import type { Shape } from "../type/shape.ts";
@@ -31,7 +32,7 @@ export function shapesOfLoop({ secondVariable }: Comprehension, range: Planned):
   return shape.type.kind === "list" ? [shape.element, undefined] : [undefined, undefined];
 }
 
-const TYPE_NAMES: Readonly<Record<string, string>> = {
+const TYPE_NAMES: Readonly<Record<string, string>> = lookupTable({
   bool: "Bool",
   bytes: "Bytes",
   double: "Double",
@@ -39,7 +40,7 @@ const TYPE_NAMES: Readonly<Record<string, string>> = {
   null_type: "Null",
   string: "String",
   uint: "Uint",
-};
+});
 
 function notIterable(range: unknown): CelError {
   const { name } = typeOf(range);

@@ -1,4 +1,6 @@
 /** Operators, with a short way for what rules mostly do: compare numbers and texts. */
+
+import { lookupTable } from "@quorate/base";
 import { type CostOf, callCost, comparisonCost } from "../cost/running.ts";
 import type { Call } from "../syntax/node.ts";
 import { add, divide, modulo, multiply, negate, subtract } from "../value/arithmetic.ts";
@@ -12,21 +14,21 @@ import { constant, type Evaluate, type JsonAccess, type Planned } from "./planne
 
 type Binary = (a: unknown, b: unknown) => unknown;
 
-const ARITHMETIC: Readonly<Record<string, Binary>> = {
+const ARITHMETIC: Readonly<Record<string, Binary>> = lookupTable({
   "_+_": add,
   "_-_": subtract,
   "_*_": multiply,
   "_/_": divide,
   "_%_": modulo,
-};
+});
 
 /** Whether an order of -1, 0 or 1 is what the operator asks for. */
-const ORDERS: Readonly<Record<string, (order: number) => boolean>> = {
+const ORDERS: Readonly<Record<string, (order: number) => boolean>> = lookupTable({
   "_<_": (order) => order < 0,
   "_<=_": (order) => order <= 0,
   "_>_": (order) => order > 0,
   "_>=_": (order) => order >= 0,
-};
+});
 
 /** An operator's plan, or undefined where the name is none. */
 export function planOperator(node: Call, args: readonly Planned[]): Planned | undefined {

@@ -3,6 +3,8 @@
  * `JSONPatch{op: "add", path: "/spec/replicas", value: 3}`. Nothing is known of an object's fields here:
  * whoever applies it checks them.
  */
+
+import { lookupTable } from "@quorate/base";
 import { goQuote } from "@quorate/object";
 import { DYN, STRING, struct, type Type } from "../type/type.ts";
 import { CelError } from "../value/cel-error.ts";
@@ -10,7 +12,12 @@ import { entryOf, isMap, keysOf } from "../value/collection.ts";
 import { StructValue } from "../value/struct-value.ts";
 import { toJson } from "../value/to-json.ts";
 
-const PATCH_FIELDS: Readonly<Record<string, Type>> = { op: STRING, path: STRING, from: STRING, value: DYN };
+const PATCH_FIELDS: Readonly<Record<string, Type>> = lookupTable({
+  op: STRING,
+  path: STRING,
+  from: STRING,
+  value: DYN,
+});
 
 /** `JSONPatch`, one operation. */
 export const JSON_PATCH = struct("JSONPatch", (name) =>

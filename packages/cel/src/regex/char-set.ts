@@ -2,6 +2,7 @@
  * Sets of code points as sorted, disjoint ranges `[low, high, low, high, ...]`, ends included: what classes
  * of regular expressions come down to.
  */
+import { lookupTable } from "@quorate/base";
 
 /** Ranges of code points, see above. */
 export type CharSet = readonly number[];
@@ -18,7 +19,7 @@ const BLANKS: CharSet = [9, 10, 12, 13, 32, 32];
 export const WORD: CharSet = [0x30, 0x39, 0x41, 0x5a, 0x5f, 0x5f, 0x61, 0x7a];
 
 /** `[[:name:]]`, ASCII only. */
-export const POSIX: Readonly<Record<string, CharSet>> = {
+export const POSIX: Readonly<Record<string, CharSet>> = lookupTable({
   alnum: [0x30, 0x39, 0x41, 0x5a, 0x61, 0x7a],
   alpha: [0x41, 0x5a, 0x61, 0x7a],
   ascii: [0, 0x7f],
@@ -33,10 +34,10 @@ export const POSIX: Readonly<Record<string, CharSet>> = {
   upper: [0x41, 0x5a],
   word: WORD,
   xdigit: [0x30, 0x39, 0x41, 0x46, 0x61, 0x66],
-};
+});
 
 /** `\d`, `\s`, `\w`, ASCII only. */
-export const PERL: Readonly<Record<string, CharSet>> = { d: DIGITS, s: BLANKS, w: WORD };
+export const PERL: Readonly<Record<string, CharSet>> = lookupTable({ d: DIGITS, s: BLANKS, w: WORD });
 
 /** Sorts ranges and joins those that touch. */
 export function union(...sets: readonly CharSet[]): CharSet {

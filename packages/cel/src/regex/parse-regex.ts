@@ -2,6 +2,8 @@
  * RE2's syntax, as Go's regexp package takes it, with its errors. No back-references and no look-around:
  * what is left can be matched in time that grows with the text alone.
  */
+
+import { lookupTable } from "@quorate/base";
 import {
   ANY,
   ANY_BUT_NEWLINE,
@@ -57,7 +59,7 @@ interface Flags {
 
 const NESTING_MAX = 1000;
 const REPEAT_MAX = 1000;
-const ESCAPES: Readonly<Record<string, number>> = { a: 7, f: 12, t: 9, n: 10, r: 13, v: 11 };
+const ESCAPES: Readonly<Record<string, number>> = lookupTable({ a: 7, f: 12, t: 9, n: 10, r: 13, v: 11 });
 const NO_CLASS_RANGE = "invalid character class range";
 
 /** The pattern of a text; throws RegexSyntaxError. */

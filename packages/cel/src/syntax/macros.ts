@@ -3,6 +3,7 @@
  * loop is the reference's, because types, errors and estimated costs follow from it.
  */
 
+import { lookupTable } from "@quorate/base";
 import { DYN } from "../type/type.ts";
 import { type Comprehension, call, identifier, type Loop, list, literal, type Node } from "./node.ts";
 
@@ -164,7 +165,7 @@ const sortBy: Macro = (at, args, target) => {
   return bind(at, SORTED, target, call(at, "@sortByAssociatedKeys", [keys], identifier(at, SORTED)));
 };
 
-const METHODS: Readonly<Record<string, Macro>> = {
+const METHODS: Readonly<Record<string, Macro>> = lookupTable({
   "all/2": quantifier("all", 1),
   "all/3": quantifier("all", 2),
   "exists/2": quantifier("exists", 1),
@@ -184,7 +185,7 @@ const METHODS: Readonly<Record<string, Macro>> = {
   "optMap/2": optionalMap("optMap"),
   "optFlatMap/2": optionalMap("optFlatMap"),
   "sortBy/2": sortBy,
-};
+});
 
 /** The macro that a call stands for, if it is one. */
 export function findMacro(name: string, argumentCount: number, hasTarget: boolean): Macro | undefined {

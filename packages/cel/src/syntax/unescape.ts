@@ -1,6 +1,7 @@
 /** The value of a string or bytes literal from its text, quotes included. */
+import { lookupTable } from "@quorate/base";
 
-const SHORT: Readonly<Record<string, string>> = {
+const SHORT: Readonly<Record<string, string>> = lookupTable({
   a: "\x07",
   b: "\b",
   f: "\f",
@@ -8,7 +9,7 @@ const SHORT: Readonly<Record<string, string>> = {
   r: "\r",
   t: "\t",
   v: "\v",
-};
+});
 
 const ESCAPE = /\\(?:[xX]([0-9a-fA-F]{2})|u([0-9a-fA-F]{4})|U([0-9a-fA-F]{8})|([0-3][0-7]{2})|(.))/gs;
 

@@ -2,6 +2,8 @@
  * What is said of a token that fits no rule. The reference's parser looks one token ahead for what would mend
  * the text: leaving the token out, or putting another before it.
  */
+
+import { lookupTable } from "@quorate/base";
 import type { Token } from "./tokens.ts";
 
 const NAMES = {
@@ -18,7 +20,7 @@ const NAMES = {
 
 /** What may follow the end of an operand wherever it stands. */
 const AFTER_OPERANDS = new Set("+ - * / % < <= > >= == != && || in . [ ?".split(" "));
-const CLOSING: Readonly<Record<string, string>> = { "(": ")", "[": "]", "{": "}" };
+const CLOSING: Readonly<Record<string, string>> = lookupTable({ "(": ")", "[": "]", "{": "}" });
 
 /** Where one of several tokens is `expected`, listed as the reference lists them. */
 export function unexpectedToken(tokens: readonly Token[], index: number, expected: string): string {

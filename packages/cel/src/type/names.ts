@@ -2,6 +2,7 @@
  * Field names as expressions write them: `a-b` is `a__dash__b`, `namespace` is `__namespace__`. Names that
  * can't be written so, as `$ref`, can't be reached.
  */
+import { lookupTable } from "@quorate/base";
 
 const KEYWORDS = new Set(
   (
@@ -10,12 +11,12 @@ const KEYWORDS = new Set(
   ).split(" "),
 );
 
-const WRITTEN: Readonly<Record<string, string>> = {
+const WRITTEN: Readonly<Record<string, string>> = lookupTable({
   __: "__underscores__",
   ".": "__dot__",
   "-": "__dash__",
   "/": "__slash__",
-};
+});
 
 /** The name in expressions, undefined where there is none. */
 export function escapeName(name: string): string | undefined {

@@ -2,6 +2,8 @@
  * Types and sizes from an OpenAPI v3 schema, as definitions of custom resources hold it. Sizes are what
  * fits into a request where the schema sets no limit.
  */
+
+import { lookupTable } from "@quorate/base";
 import { parseDuration } from "@quorate/object";
 import { CelError } from "../value/cel-error.ts";
 import { CelMap, isJsonObject } from "../value/collection.ts";
@@ -153,12 +155,12 @@ function decodeBase64(text: string): Uint8Array | CelError {
     : new CelError(`Invalid byte formatted string ${text}`);
 }
 
-const DURATION_UNITS: Readonly<Record<string, number>> = {
+const DURATION_UNITS: Readonly<Record<string, number>> = lookupTable({
   d: 86_400,
   day: 86_400,
   w: 604_800,
   week: 604_800,
-};
+});
 
 /** Go's durations, and days and weeks. */
 function parseOpenApiDuration(text: string): Duration | undefined {

@@ -1,18 +1,20 @@
 /** What the head of a gRPC request says. */
+
+import { lookupTable } from "@quorate/base";
 import type { HeaderField } from "@quorate/http2";
 import type { RpcCall } from "../rpc/rpc-call.ts";
 import { GRPC, RpcError, rpcErrorOf } from "../rpc/rpc-error.ts";
 
 const TIMEOUT = /^\d{1,8}[HMSmun]$/;
 /** Units of grpc-timeout in milliseconds. */
-const TIMEOUT_UNITS: Readonly<Record<string, number>> = {
+const TIMEOUT_UNITS: Readonly<Record<string, number>> = lookupTable({
   H: 3_600_000,
   M: 60_000,
   S: 1_000,
   m: 1,
   u: 1e-3,
   n: 1e-6,
-};
+});
 
 /** One call. */
 export class GrpcCall implements RpcCall {

@@ -2,7 +2,7 @@
  * etcd's gRPC errors: clients compare their texts, so both code and text are a contract. One table maps our
  * stable codes to them.
  */
-import { CodedError } from "@quorate/base";
+import { CodedError, lookupTable } from "@quorate/base";
 
 /** The codes of gRPC. */
 export const GRPC = {
@@ -48,7 +48,7 @@ export class RpcError extends Error {
 type Entry = readonly [code: number, text: string];
 
 /** By our codes; texts without their "etcdserver: ". */
-const ERRORS: Readonly<Record<string, Entry>> = {
+const ERRORS: Readonly<Record<string, Entry>> = lookupTable({
   EMPTY_KEY: [GRPC.INVALID_ARGUMENT, "key is not provided"],
   KEY_NOT_FOUND: [GRPC.INVALID_ARGUMENT, "key not found"],
   VALUE_PROVIDED: [GRPC.INVALID_ARGUMENT, "value is provided"],
@@ -111,7 +111,7 @@ const ERRORS: Readonly<Record<string, Entry>> = {
   CANCELLED: [GRPC.CANCELLED, "request canceled"],
   DEADLINE_EXCEEDED: [GRPC.DEADLINE_EXCEEDED, "context deadline exceeded"],
   INVALID_CLIENT_API_VERSION: [GRPC.INVALID_ARGUMENT, "invalid client api version"],
-};
+});
 
 /** The code and text of one of our codes; undefined for one that clients must not see. */
 export function findRpcError(code: string): RpcError | undefined {

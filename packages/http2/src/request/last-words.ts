@@ -7,12 +7,13 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
+import { lookupTable } from "@quorate/base";
 import { DISCARD_BYTES_MAX, LOOK_MS, QUIET_LOOKS_MAX } from "../unfinished-requests.ts";
 
-const STATUS_OF: Readonly<Record<string, string>> = {
+const STATUS_OF: Readonly<Record<string, string>> = lookupTable({
   HPE_HEADER_OVERFLOW: "431 Request Header Fields Too Large",
   ERR_HTTP_REQUEST_TIMEOUT: "408 Request Timeout",
-};
+});
 
 const ending = new WeakSet<Socket>();
 

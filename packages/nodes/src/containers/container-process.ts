@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { setTimeout as delay } from "node:timers/promises";
+import { lookupTable } from "@quorate/base";
 import type { TerminalSize } from "@quorate/streams";
 import type { ContainerRoot, Mount } from "./container-root.ts";
 
@@ -20,12 +21,12 @@ export interface ProcessOptions {
 
 const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 /** As shells tell the end by a signal. */
-const SIGNAL_CODES: Readonly<Record<string, number>> = {
+const SIGNAL_CODES: Readonly<Record<string, number>> = lookupTable({
   SIGHUP: 129,
   SIGINT: 130,
   SIGKILL: 137,
   SIGTERM: 143,
-};
+});
 const UNKNOWN_SIGNAL_CODE = 128;
 const NOT_STARTED_CODE = 126;
 /** A terminal is there a moment after its process. */

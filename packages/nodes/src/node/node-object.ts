@@ -1,5 +1,6 @@
 /** How a node describes itself: its Node object, and its status as of now. */
 import { arch, availableParallelism, hostname, release, totalmem } from "node:os";
+import { lookupTable } from "@quorate/base";
 import { formatTime, type JsonObject, type KubernetesObject, objectsIn, stringIn } from "@quorate/object";
 
 /** What a node is known by. */
@@ -14,7 +15,7 @@ export interface NodeIdentity {
 }
 
 const PODS_MAX = 110;
-const ARCHITECTURES: Readonly<Record<string, string>> = { x64: "amd64", ia32: "386" };
+const ARCHITECTURES: Readonly<Record<string, string>> = lookupTable({ x64: "amd64", ia32: "386" });
 /** Kept free for what is not a pod. */
 const STORAGE = "100Gi";
 const HEALTHY: readonly (readonly [type: string, reason: string, message: string])[] = [

@@ -1,11 +1,13 @@
 /** When a cron schedule was due last. Schedules are valid: the API has seen to that. */
+
+import { lookupTable } from "@quorate/base";
 import { parseDuration } from "@quorate/object";
 
 const MINUTE_MS = 60_000;
 /** Who has slept longer begins anew. */
 const LOOK_BACK_MINUTES = 24 * 60;
 const NANOS_PER_MS = 1e6;
-const DESCRIPTORS: Readonly<Record<string, string>> = {
+const DESCRIPTORS: Readonly<Record<string, string>> = lookupTable({
   "@yearly": "0 0 1 1 *",
   "@annually": "0 0 1 1 *",
   "@monthly": "0 0 1 * *",
@@ -13,7 +15,7 @@ const DESCRIPTORS: Readonly<Record<string, string>> = {
   "@daily": "0 0 * * *",
   "@midnight": "0 0 * * *",
   "@hourly": "0 * * * *",
-};
+});
 const MONTHS = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 const DAYS = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
 

@@ -4,10 +4,12 @@
  *
  *   { "f:name": {}, "f:image": {}, ".": {} }   ->   { ".": {}, "f:image": {}, "f:name": {} }
  */
+
+import { lookupTable } from "@quorate/base";
 import { type FieldSet, LEAF, type MutableFieldSet } from "./field-set.ts";
 
 /** The place of each kind of element, by its first letter. */
-const RANKS: Readonly<Record<string, number>> = { f: 1, k: 2, v: 3, i: 4 };
+const RANKS: Readonly<Record<string, number>> = lookupTable({ f: 1, k: 2, v: 3, i: 4 });
 
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;

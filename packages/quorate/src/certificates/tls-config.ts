@@ -1,6 +1,6 @@
 /** The TLS flags of one side (clients or peers), checked; the files are read when the side is opened. */
 import { getCiphers } from "node:tls";
-import { CodedError } from "@quorate/base";
+import { CodedError, lookupTable } from "@quorate/base";
 import type { GivenFlags } from "../store/given-flags.ts";
 
 /** A TLS version as Node names it. */
@@ -27,10 +27,13 @@ export interface TlsConfig {
   readonly ciphers: string | undefined;
 }
 
-const VERSIONS: Readonly<Record<string, TlsVersion>> = { "TLS1.2": "TLSv1.2", "TLS1.3": "TLSv1.3" };
+const VERSIONS: Readonly<Record<string, TlsVersion>> = lookupTable({
+  "TLS1.2": "TLSv1.2",
+  "TLS1.3": "TLSv1.3",
+});
 
 /** IANA names of the suites that etcd takes, and OpenSSL's. */
-const SUITES: Readonly<Record<string, string>> = {
+const SUITES: Readonly<Record<string, string>> = lookupTable({
   TLS_RSA_WITH_AES_128_CBC_SHA: "AES128-SHA",
   TLS_RSA_WITH_AES_256_CBC_SHA: "AES256-SHA",
   TLS_RSA_WITH_AES_128_CBC_SHA256: "AES128-SHA256",
@@ -53,7 +56,7 @@ const SUITES: Readonly<Record<string, string>> = {
   TLS_AES_128_GCM_SHA256: "TLS_AES_128_GCM_SHA256",
   TLS_AES_256_GCM_SHA384: "TLS_AES_256_GCM_SHA384",
   TLS_CHACHA20_POLY1305_SHA256: "TLS_CHACHA20_POLY1305_SHA256",
-};
+});
 
 function refuse(message: string): never {
   throw new CodedError("BAD_FLAGS", message);

@@ -1,8 +1,10 @@
 /** The commands of `quorate`, one file each. */
+
+import { lookupTable } from "@quorate/base";
 import { Command } from "commander";
 
 /** In the order of --help. Only what is asked for is read, which makes a member's start quicker. */
-const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
+const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = lookupTable({
   cluster: async () => (await import("./cluster-command.ts")).clusterCommand(),
   status: async () => (await import("./status-command.ts")).statusCommand(),
   logs: async () => (await import("./logs-command.ts")).logsCommand(),
@@ -28,7 +30,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   completion: async () =>
     (await import("./completion-command.ts")).completionCommand(() => makeProgram(undefined)),
   version: async () => (await import("./version-command.ts")).versionCommand(),
-};
+});
 
 /** With the command of that name, or with all of them where there is none. Parsing throws CommanderErrors. */
 export async function makeProgram(asked: string | undefined): Promise<Command> {

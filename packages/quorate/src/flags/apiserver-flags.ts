@@ -3,11 +3,11 @@
  * changes nothing that a user relies on are taken and named in the log; those that would be a promise (who
  * may do what, what is audited, how data is encrypted) are refused in one line. Documented in docs/compat.md.
  */
-import { CodedError } from "@quorate/base";
+import { CodedError, lookupTable } from "@quorate/base";
 import { type Command, Option } from "commander";
 
 /** Taken, and without effect: tuning of what is done in another way here, or the only value there is. */
-const IGNORED: Readonly<Record<string, string>> = {
+const IGNORED: Readonly<Record<string, string>> = lookupTable({
   "allow-metric-labels": "metrics have the labels that they have",
   "allow-metric-labels-manifest": "metrics have the labels that they have",
   "audit-log-batch-max-size": "events of one turn are one write",
@@ -53,17 +53,17 @@ const IGNORED: Readonly<Record<string, string>> = {
   vmodule: "verbosity is one for all",
   "watch-cache": "reads always come from the cache",
   "watch-cache-sizes": "the cache is bounded by bytes",
-};
+});
 
 /** Refused, with the reason. */
-const REFUSED: Readonly<Record<string, string>> = {
+const REFUSED: Readonly<Record<string, string>> = lookupTable({
   "debug-socket-path": "there is no debug socket",
   "emulated-version": "one Kubernetes release is served",
   "enable-logs-handler": "no files of the machine are served",
   "etcd-servers-overrides": "all resources lie in one store",
   "max-connection-bytes-per-sec": "tunnels are not slowed down",
   "min-compatibility-version": "one Kubernetes release is served",
-};
+});
 
 function camel(name: string): string {
   return name.replace(/-([a-z])/g, (_, letter: string) => letter.toUpperCase());

@@ -2,13 +2,13 @@
  * Checks the flags that `quorate cluster` hands to every member before any is started, so that a wrong one is
  * said once, and by the command that was typed.
  */
-import { CodedError } from "@quorate/base";
+import { CodedError, lookupTable } from "@quorate/base";
 import { Command, CommanderError } from "commander";
 import { checkApiserverFlags } from "./apiserver-flags.ts";
 import { addServeFlags } from "./serve-flags.ts";
 
 /** What differs from member to member, and the flag of `quorate cluster` that decides it; "" for none. */
-const OF_EACH_MEMBER: Readonly<Record<string, string>> = {
+const OF_EACH_MEMBER: Readonly<Record<string, string>> = lookupTable({
   "--name": "",
   "--data-dir": "--data-dir",
   "--secure-port": "--base-port",
@@ -16,7 +16,7 @@ const OF_EACH_MEMBER: Readonly<Record<string, string>> = {
   "--listen-peer-urls": "--base-port",
   "--initial-advertise-peer-urls": "--base-port",
   "--etcd-servers": "",
-};
+});
 
 /** Throws BAD_FLAGS with the reason, which names the flag. */
 export function checkServeArgs(args: readonly string[]): void {

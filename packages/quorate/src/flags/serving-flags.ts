@@ -6,7 +6,7 @@
 import { resolve } from "node:path";
 import { createSecureContext } from "node:tls";
 import type { ServingRules } from "@quorate/apiserver";
-import { CodedError } from "@quorate/base";
+import { CodedError, lookupTable } from "@quorate/base";
 import { STORE_DEFAULTS } from "@quorate/registry/store-defaults";
 import { InvalidArgumentError } from "commander";
 import type { NamedKeyPairFiles } from "../certificates/read-pem.ts";
@@ -32,12 +32,12 @@ export interface ServingFlags {
   readonly kubernetesServiceNodePort: number;
 }
 
-const VERSIONS: Readonly<Record<string, NonNullable<ServingRules["minVersion"]>>> = {
+const VERSIONS: Readonly<Record<string, NonNullable<ServingRules["minVersion"]>>> = lookupTable({
   VersionTLS10: "TLSv1",
   VersionTLS11: "TLSv1.1",
   VersionTLS12: "TLSv1.2",
   VersionTLS13: "TLSv1.3",
-};
+});
 /** Known to the reference; OpenSSL has let go of them. */
 const FORMER_SUITES: ReadonlySet<string> = new Set([
   "TLS_RSA_WITH_RC4_128_SHA",

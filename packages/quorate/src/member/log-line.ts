@@ -5,6 +5,7 @@
  *   10:20:30.456 m1 ready to serve  port=6443
  */
 import { styleText } from "node:util";
+import { lookupTable } from "@quorate/base";
 
 /** The fields that every line has. */
 export interface LogRecord {
@@ -15,12 +16,12 @@ export interface LogRecord {
   readonly [field: string]: unknown;
 }
 
-const COLORS: Readonly<Record<string, "gray" | "yellow" | "red">> = {
+const COLORS: Readonly<Record<string, "gray" | "yellow" | "red">> = lookupTable({
   debug: "gray",
   warn: "yellow",
   error: "red",
   fatal: "red",
-};
+});
 
 /** Undefined for what no member has written. */
 export function parseLogLine(line: string): LogRecord | undefined {

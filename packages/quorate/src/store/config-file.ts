@@ -4,14 +4,14 @@
  * count for nothing.
  */
 import { readFile } from "node:fs/promises";
-import { CodedError, messageOf, parseLooseYaml } from "@quorate/base";
+import { CodedError, lookupTable, messageOf, parseLooseYaml } from "@quorate/base";
 import { loadAll } from "js-yaml";
 import { textOfFile } from "../configuration/read-text-file.ts";
 import { type FlagKind, valueProblem } from "./go-flags.ts";
 import { STORE_FLAGS } from "./store-flags.ts";
 
 /** A section's names, and the flags they stand for behind the section's prefix. */
-const SECURITY: Readonly<Record<string, string>> = {
+const SECURITY: Readonly<Record<string, string>> = lookupTable({
   "cert-file": "cert-file",
   "key-file": "key-file",
   "client-cert-file": "client-cert-file",
@@ -22,12 +22,12 @@ const SECURITY: Readonly<Record<string, string>> = {
   "allowed-hostname": "cert-allowed-hostname",
   "allowed-cn": "cert-allowed-cn",
   "skip-client-san-verification": "skip-client-san-verification",
-};
+});
 
-const DISCOVERY: Readonly<Record<string, string>> = {
+const DISCOVERY: Readonly<Record<string, string>> = lookupTable({
   "discovery-endpoints": "discovery-endpoints",
   "discovery-token": "discovery-token",
-};
+});
 
 function refused(path: string, why: string): CodedError<"BAD_FLAGS"> {
   return new CodedError("BAD_FLAGS", `--config-file ${path}: ${why}`);

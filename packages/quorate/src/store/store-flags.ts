@@ -3,12 +3,12 @@
  * (bbolt's freelist, the v2 store) are taken and have no effect, so that scripts which set them go on
  * working; `EFFECTLESS` says which, and the member logs a line for each that was given.
  */
-import { ETCD_DEFAULTS } from "@quorate/base";
+import { ETCD_DEFAULTS, lookupTable } from "@quorate/base";
 import type { FlagKind, FlagSpec } from "./go-flags.ts";
 
 type Row = readonly [kind: FlagKind, initial: string, description: string, choices?: readonly string[]];
 
-const MEMBER: Readonly<Record<string, Row>> = {
+const MEMBER: Readonly<Record<string, Row>> = lookupTable({
   name: ["text", "default", "name of this member"],
   "data-dir": ["text", "", "folder of its log and state (default: <name>.etcd)"],
   "wal-dir": ["text", "", "folder of the log, where it is another"],
@@ -57,9 +57,9 @@ const MEMBER: Readonly<Record<string, Row>> = {
   "raft-write-timeout": ["duration", "5s", "write timeout between members"],
   "feature-gates": ["text", "", "Name=true,... of the features that are on or off"],
   "memory-mlock": ["bool", "false", "keep the state in memory"],
-};
+});
 
-const CLUSTERING: Readonly<Record<string, Row>> = {
+const CLUSTERING: Readonly<Record<string, Row>> = lookupTable({
   "initial-advertise-peer-urls": [
     "urls",
     "http://localhost:2380",
@@ -99,9 +99,9 @@ const CLUSTERING: Readonly<Record<string, Row>> = {
     ["write-only", "write-only-skip-check", "write-only-drop-data", "gone"],
   ],
   "max-learners": ["int", `${ETCD_DEFAULTS.learnersMax}`, "most learners at a time"],
-};
+});
 
-const SECURITY: Readonly<Record<string, Row>> = {
+const SECURITY: Readonly<Record<string, Row>> = lookupTable({
   "cert-file": ["text", "", "certificate of the client addresses"],
   "key-file": ["text", "", "its private key"],
   "client-cert-auth": ["bool", "false", "clients need a certificate; its common name is their user"],
@@ -139,9 +139,9 @@ const SECURITY: Readonly<Record<string, Row>> = {
   "auth-token": ["text", "simple", "simple, or jwt,sign-method=...,pub-key=...,priv-key=...,ttl=..."],
   "bcrypt-cost": ["uint", `${ETCD_DEFAULTS.bcryptCost}`, "cost of password hashes"],
   "auth-token-ttl": ["uint", `${ETCD_DEFAULTS.tokenTtlSeconds}`, "seconds that a token holds"],
-};
+});
 
-const OPERATION: Readonly<Record<string, Row>> = {
+const OPERATION: Readonly<Record<string, Row>> = lookupTable({
   version: ["bool", "false", "say the version and end"],
   "enable-pprof": ["bool", "false", "serve profiles"],
   metrics: ["text", "basic", "basic, or extensive for the times of all gRPC methods"],
@@ -179,20 +179,20 @@ const OPERATION: Readonly<Record<string, Row>> = {
     "make this member the only one of a new cluster that keeps its data",
   ],
   "unsafe-no-fsync": ["bool", "false", "acknowledged writes are on disk all the same"],
-};
+});
 
 /** Of the v2 discovery service, which is gone from etcd 3.7. */
 const V2_DISCOVERY = ["discovery", "discovery-fallback", "discovery-proxy"];
 
 /** Compat: etcd's warnings, which those who prepare an upgrade look for. */
-const DEPRECATED: Readonly<Record<string, string>> = {
+const DEPRECATED: Readonly<Record<string, string>> = lookupTable({
   "max-snapshots": "is deprecated in 3.6 and will be decommissioned in 3.8.",
   "v2-deprecation":
     "is deprecated and scheduled for removal in v3.8. The default value is enforced, ignoring user input.",
-};
+});
 
 /** Names that are gone from etcd 3.7; what they are called there. */
-const EXPERIMENTAL: Readonly<Record<string, string>> = {
+const EXPERIMENTAL: Readonly<Record<string, string>> = lookupTable({
   "experimental-compact-hash-check-time": "compact-hash-check-time",
   "experimental-corrupt-check-time": "corrupt-check-time",
   "experimental-compaction-batch-limit": "compaction-batch-limit",
@@ -210,20 +210,20 @@ const EXPERIMENTAL: Readonly<Record<string, string>> = {
   "experimental-distributed-tracing-service-name": "distributed-tracing-service-name",
   "experimental-distributed-tracing-instance-id": "distributed-tracing-instance-id",
   "experimental-distributed-tracing-sampling-rate": "distributed-tracing-sampling-rate",
-};
+});
 
 /** Booleans that are gone from etcd 3.7; the feature gates in their place. */
-export const EXPERIMENTAL_FEATURES: Readonly<Record<string, string>> = {
+export const EXPERIMENTAL_FEATURES: Readonly<Record<string, string>> = lookupTable({
   "experimental-stop-grpc-service-on-defrag": "StopGRPCServiceOnDefrag",
   "experimental-initial-corrupt-check": "InitialCorruptCheck",
   "experimental-compact-hash-check-enabled": "CompactHashCheck",
   "experimental-txn-mode-write-with-shared-buffer": "TxnModeWriteWithSharedBuffer",
   "experimental-enable-lease-checkpoint": "LeaseCheckpoint",
   "experimental-enable-lease-checkpoint-persist": "LeaseCheckpointPersist",
-};
+});
 
 /** Features by their defaults: those in beta are on, those in alpha off. */
-export const FEATURES: Readonly<Record<string, boolean>> = {
+export const FEATURES: Readonly<Record<string, boolean>> = lookupTable({
   StopGRPCServiceOnDefrag: false,
   InitialCorruptCheck: false,
   CompactHashCheck: false,
@@ -233,7 +233,7 @@ export const FEATURES: Readonly<Record<string, boolean>> = {
   SetMemberLocalAddr: false,
   FastLeaseKeepAlive: true,
   PriorityRequest: false,
-};
+});
 
 /** Taken without a word and without effect, as etcd does. */
 const IGNORED = [

@@ -2,6 +2,8 @@
  * The fields that managed fields say nothing of: what the server sets itself, and the parts of an object
  * that a write can't change, because they belong to another subresource.
  */
+
+import { lookupTable } from "@quorate/base";
 import type { IgnoredFields } from "@quorate/object";
 import type { ResourceTable } from "../kind.ts";
 
@@ -39,20 +41,20 @@ const METADATA_KEPT_BY_STATUS: ReadonlySet<string> = new Set([
 ]);
 
 /** By group, kind and subresource: what else than the rule says can't be changed there. */
-const SPECIAL: Readonly<Record<string, readonly string[]>> = {
+const SPECIAL: Readonly<Record<string, readonly string[]>> = lookupTable({
   "/Namespace finalize": ["status"],
   "/Pod status": ["spec", "metadata.deletionTimestamp", "metadata.ownerReferences"],
   "apps/Deployment status": ["spec", "metadata.labels"],
   "certificates.k8s.io/CertificateSigningRequest ": ["spec", "status"],
   "certificates.k8s.io/CertificateSigningRequest status": ["spec", "status.conditions"],
   "certificates.k8s.io/CertificateSigningRequest approval": ["spec", "status.certificate"],
-};
+});
 
 /** Subresources that change a few fields of the spec. */
-const PARTS_OF_SPEC: Readonly<Record<string, readonly string[]>> = {
+const PARTS_OF_SPEC: Readonly<Record<string, readonly string[]>> = lookupTable({
   ephemeralcontainers: ["ephemeralContainers"],
   resize: ["containers", "initContainers", "resources"],
-};
+});
 
 /** What the server sets itself, in objects of every kind. */
 export function systemFields(): IgnoredFields {

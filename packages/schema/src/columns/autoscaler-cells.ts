@@ -1,4 +1,6 @@
 /** The row of a HorizontalPodAutoscaler: its targets as `current/target`, at most two of them. */
+
+import { lookupTable } from "@quorate/base";
 import {
   fieldOf,
   hasField,
@@ -15,13 +17,13 @@ const METRICS_MAX = 2;
 const UNKNOWN = "<unknown>";
 
 /** The field of a metric in which its source lies. */
-const SOURCES: Readonly<Record<string, string>> = {
+const SOURCES: Readonly<Record<string, string>> = lookupTable({
   External: "external",
   Pods: "pods",
   Object: "object",
   Resource: "resource",
   ContainerResource: "containerResource",
-};
+});
 
 /** The cells of a HorizontalPodAutoscaler, in the order of its columns. */
 export function autoscalerCells(object: KubernetesObject, nowMs: number): unknown[] {

@@ -2,6 +2,8 @@
  * Which columns each kind has and which printer fills them, by `group/Kind`. A column is written
  * `Name[:type][/format][*]`; `*` marks those that only `-o wide` shows (priority 1).
  */
+
+import { lookupTable } from "@quorate/base";
 import type { ColumnDefinition } from "@quorate/object";
 import * as access from "./access-cells.ts";
 import { autoscalerCells } from "./autoscaler-cells.ts";
@@ -192,7 +194,7 @@ const ROWS: readonly (readonly [string, string, CellPrinter])[] = [
 ];
 
 /** Short facts about columns that many kinds share; others are described by their name. */
-const DESCRIPTIONS: Readonly<Record<string, string>> = {
+const DESCRIPTIONS: Readonly<Record<string, string>> = lookupTable({
   Name: "Name of the object, unique in its namespace.",
   Age: "Time since the object was created.",
   "Created At": "Time at which the object was created (RFC 3339).",
@@ -205,7 +207,7 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
   "First Seen": "Time since it was first observed.",
   Targets: "Current and wanted values of the metrics.",
   Data: "How many keys it holds.",
-};
+});
 
 function parseColumn(text: string): ColumnDefinition {
   const match = /^(.+?)(?::([a-z]+))?(?:\/([a-z]+))?(\*)?$/.exec(text)!;

@@ -2,7 +2,7 @@
  * Conversion of an object between the versions of its kind: by name changes (events), by rules (autoscalers),
  * and by label alone where two versions have the same shape.
  */
-import { CodedError } from "@quorate/base";
+import { CodedError, lookupTable } from "@quorate/base";
 import type { JsonObject } from "@quorate/object";
 import { checkObject } from "../decode/check-object.ts";
 import type { ResourceTable, TypeTable, ValueTable } from "../kind.ts";
@@ -13,12 +13,12 @@ import { coreToEvents, eventsToCore } from "./event-conversion.ts";
 type Conversion = (schema: SchemaRegistry, object: JsonObject) => JsonObject;
 
 /** By kind, apiVersion from and apiVersion to. */
-const CONVERSIONS: Readonly<Record<string, Conversion>> = {
+const CONVERSIONS: Readonly<Record<string, Conversion>> = lookupTable({
   "Event v1 events.k8s.io/v1": (_schema, object) => coreToEvents(object),
   "Event events.k8s.io/v1 v1": (_schema, object) => eventsToCore(object),
   "HorizontalPodAutoscaler autoscaling/v2 autoscaling/v1": autoscalerToV1,
   "HorizontalPodAutoscaler autoscaling/v1 autoscaling/v2": autoscalerToV2,
-};
+});
 
 /**
  * The object in another version; the same object where it is that version already. `object` is decoded and

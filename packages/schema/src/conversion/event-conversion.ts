@@ -1,7 +1,9 @@
 /** Events: core/v1 and events.k8s.io/v1 are one object under two sets of names. */
+
+import { lookupTable } from "@quorate/base";
 import type { JsonObject } from "@quorate/object";
 
-const CORE_TO_EVENTS: Readonly<Record<string, string>> = {
+const CORE_TO_EVENTS: Readonly<Record<string, string>> = lookupTable({
   involvedObject: "regarding",
   message: "note",
   source: "deprecatedSource",
@@ -9,7 +11,7 @@ const CORE_TO_EVENTS: Readonly<Record<string, string>> = {
   lastTimestamp: "deprecatedLastTimestamp",
   count: "deprecatedCount",
   reportingComponent: "reportingController",
-};
+});
 const EVENTS_TO_CORE = Object.fromEntries(
   Object.entries(CORE_TO_EVENTS).map(([core, events]) => [events, core]),
 );

@@ -2,6 +2,8 @@
  * What managed fields and server-side apply ask of a custom resource's schema: the MergeType port of package
  * object. Unknown fields, once they are preserved, are so in all that lies below.
  */
+
+import { lookupTable } from "@quorate/base";
 import {
   ATOMIC_JSON,
   FREE_JSON,
@@ -14,12 +16,12 @@ import {
 import type { SchemaNode } from "./schema-node.ts";
 
 const STRING: MergeType = { scalar: "string" };
-const SCALARS: Readonly<Record<string, MergeScalar>> = {
+const SCALARS: Readonly<Record<string, MergeScalar>> = lookupTable({
   integer: "numeric",
   number: "numeric",
   boolean: "boolean",
   string: "string",
-};
+});
 
 /** The merge type of whole objects; `metadata` is that of the metadata of every kind. */
 export function customMergeType(root: SchemaNode, metadata: MergeType): MergeType {

@@ -1,12 +1,14 @@
 /** What a definition may say, but not to the effect that its author will have in mind. */
+
+import { lookupTable } from "@quorate/base";
 import { type KubernetesObject, objectIn, objectsIn } from "@quorate/object";
 import { itemsOf, type SchemaProps, someSchema } from "./schema-props.ts";
 import { findFormat } from "./text-formats.ts";
 
-const NUMBER_FORMATS: Readonly<Record<string, readonly string[]>> = {
+const NUMBER_FORMATS: Readonly<Record<string, readonly string[]>> = lookupTable({
   integer: ["int32", "int64"],
   number: ["float", "double"],
-};
+});
 
 /** Texts for the Warning header; an update tells only of what it brings. */
 export function definitionWarnings(

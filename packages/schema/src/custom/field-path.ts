@@ -2,7 +2,7 @@
  * Paths to fields as definitions write them (`selectableFields`, `fieldPath` of rules): names after dots, or
  * in quotes and brackets. A path must lead to something that the schema has.
  */
-import { CodedError } from "@quorate/base";
+import { CodedError, lookupTable } from "@quorate/base";
 import { furtherOf, type SchemaProps } from "./schema-props.ts";
 
 /** Where a path leads. */
@@ -13,7 +13,7 @@ export interface FoundField {
 }
 
 const TOKEN = /'(?:[^'\\]|\\.)*'|[.[\]]|[^.[\]]+/gs;
-const ESCAPES: Readonly<Record<string, string>> = {
+const ESCAPES: Readonly<Record<string, string>> = lookupTable({
   a: "\x07",
   b: "\b",
   f: "\f",
@@ -21,7 +21,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   r: "\r",
   t: "\t",
   v: "\v",
-};
+});
 
 /** Follows a path in a schema. Throws CodedError `BadPath` with what is wrong. */
 export function findField(text: string, schema: SchemaProps, takesBrackets: boolean): FoundField {

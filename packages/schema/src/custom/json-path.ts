@@ -5,7 +5,7 @@
  *   .spec.replicas          .status.conditions[?(@.type=="Ready")].status
  *   .spec.hosts[0]          .metadata.annotations.example\.com/owner
  */
-import { CodedError } from "@quorate/base";
+import { CodedError, lookupTable } from "@quorate/base";
 import type { JsonObject, JsonValue } from "@quorate/object";
 
 /** The values that a path leads to, in order; none where there is nothing. */
@@ -142,14 +142,14 @@ class PathReader {
 
 type Compare = (a: JsonValue, b: JsonValue) => boolean;
 
-const COMPARISONS: Readonly<Record<string, Compare>> = {
+const COMPARISONS: Readonly<Record<string, Compare>> = lookupTable({
   "==": (a, b) => a === b,
   "!=": (a, b) => a !== b,
   "<": ordered((a, b) => a < b),
   ">": ordered((a, b) => a > b),
   "<=": ordered((a, b) => a <= b),
   ">=": ordered((a, b) => a >= b),
-};
+});
 
 /** Only values of one type have an order. */
 function ordered(test: (a: string | number, b: string | number) => boolean): Compare {

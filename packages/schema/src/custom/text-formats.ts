@@ -2,6 +2,8 @@
  * The formats that schemas of custom resources may name for texts, and what fits them. A format of another
  * name is documentation. Each check takes time in proportion to the text.
  */
+
+import { lookupTable } from "@quorate/base";
 import { isIpv6, parseCidr, parseDuration, parseIp } from "@quorate/object";
 
 /** Whether a text has a format. */
@@ -32,7 +34,7 @@ const LONG_UNITS = ["nano", "micro", "milli", "sec", "min", "hour", "day", "week
 const SHORT_UNITS = new Set(["ns", "us", "µs", "ms", "s", "m", "h", "hr", "d", "w", "wk"]);
 
 /** By name without dashes. */
-const CHECKS: Readonly<Record<string, FormatCheck>> = {
+const CHECKS: Readonly<Record<string, FormatCheck>> = lookupTable({
   bsonobjectid: (text) => /^[0-9a-f]{24}$/i.test(text),
   byte: (text) => text.length % 4 === 0 && BASE64.test(text),
   cidr: (text) => parseCidr(text) !== undefined,
@@ -59,7 +61,7 @@ const CHECKS: Readonly<Record<string, FormatCheck>> = {
   uuid3: (text) => UUID.exec(text)?.[1] === "3",
   uuid4: (text) => isVariant(text, "4"),
   uuid5: (text) => isVariant(text, "5"),
-};
+});
 
 /** The check of a format; undefined where the name says nothing. */
 export function findFormat(name: string): FormatCheck | undefined {

@@ -2,8 +2,10 @@
  * The order of version names: stable ones first, then beta, then alpha, the highest number first; all other
  * names after them, by alphabet.
  */
+import { lookupTable } from "@quorate/base";
+
 const VERSION = /^v(\d+)(?:(alpha|beta)(\d+))?$/;
-const RANKS: Readonly<Record<string, number>> = { alpha: 0, beta: 1 };
+const RANKS: Readonly<Record<string, number>> = lookupTable({ alpha: 0, beta: 1 });
 
 /** Below 0 where `a` is preferred. */
 export function compareVersions(a: string, b: string): number {

@@ -2,6 +2,7 @@
  * What Go's time parser says about a text that is no RFC 3339 time: which part of the layout did not match,
  * or which number is out of range. Only called when reading has failed.
  */
+import { lookupTable } from "@quorate/base";
 
 interface Part {
   readonly layout: string;
@@ -27,13 +28,13 @@ const DATE_AND_TIME: readonly Part[] = [
 const FRACTION: Part = { layout: ".000000", pattern: /^[.,]\d{6}/ };
 const OPTIONAL_FRACTION: Part = { layout: "", pattern: /^(?:[.,]\d+)?/ };
 const ZONE: Part = { layout: "Z07:00", pattern: /^(?:Z|[+-]\d\d:\d\d)/ };
-const RANGES: Readonly<Record<string, readonly [name: string, from: number, to: number]>> = {
+const RANGES: Readonly<Record<string, readonly [name: string, from: number, to: number]>> = lookupTable({
   "01": ["month", 1, 12],
   "02": ["day", 1, 31],
   "15": ["hour", 0, 23],
   "04": ["minute", 0, 59],
   "05": ["second", 0, 59],
-};
+});
 
 /** The message for `text`, read as a Time or as a MicroTime. */
 export function timeErrorText(text: string, isMicro: boolean): string {

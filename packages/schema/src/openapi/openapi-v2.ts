@@ -2,6 +2,8 @@
  * OpenAPI v2: one document for everything that is served, for clients older than v3. Parameters that occur
  * again and again are said once (`#/parameters/<name>-<hash of their text>`).
  */
+
+import { lookupTable } from "@quorate/base";
 import type { JsonObject } from "@quorate/object";
 import type { SchemaRegistry } from "../schema-registry.ts";
 import type { Descriptions } from "./descriptions.ts";
@@ -23,7 +25,7 @@ const PRODUCED: Readonly<Record<Operation["media"], readonly string[]>> = {
   json: ["application/json"],
   keys: ["application/jwk-set+json"],
 };
-const ANSWERS: Readonly<Record<string, string>> = { 200: "OK", 201: "Created", 202: "Accepted" };
+const ANSWERS: Readonly<Record<string, string>> = lookupTable({ 200: "OK", 201: "Created", 202: "Accepted" });
 const SECURITY = {
   BearerToken: {
     description: "Bearer Token authentication",

@@ -2,6 +2,8 @@
  * OpenAPI v3: one document for each group/version and a few for discovery, built from the tables when asked
  * for.
  */
+
+import { lookupTable } from "@quorate/base";
 import type { JsonObject } from "@quorate/object";
 import { parseApiVersion, type SchemaRegistry } from "../schema-registry.ts";
 import type { Descriptions } from "./descriptions.ts";
@@ -35,7 +37,7 @@ const SECURITY = {
     in: "header",
   },
 };
-const ANSWERS: Readonly<Record<string, string>> = { 200: "OK", 201: "Created", 202: "Accepted" };
+const ANSWERS: Readonly<Record<string, string>> = lookupTable({ 200: "OK", 201: "Created", 202: "Accepted" });
 
 /**
  * The paths under `/openapi/v3/`, sorted: `api`, `api/v1`, `apis`, `apis/apps`, `apis/apps/v1`, ...,

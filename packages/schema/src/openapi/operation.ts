@@ -2,6 +2,8 @@
  * The operations of one group/version as the reference publishes them, independent of the OpenAPI dialect: a
  * path, a method, its name, parameters, body and answers. Derived from the resource tables alone.
  */
+
+import { lookupTable } from "@quorate/base";
 import type { ResourceTable, SubresourceTable, TypeName, Verb } from "../kind.ts";
 import { apiVersionOf, type SchemaRegistry } from "../schema-registry.ts";
 import { definedModelName } from "./defined-models.ts";
@@ -112,7 +114,7 @@ export function groupOperations(group: string): Operation[] {
 type RootDocument = Pick<Operation, "id" | "tag" | "description" | "media"> & { readonly model: TypeName };
 
 /** Documents that belong to no group. */
-export const ROOT_DOCUMENTS: Readonly<Record<string, RootDocument>> = {
+export const ROOT_DOCUMENTS: Readonly<Record<string, RootDocument>> = lookupTable({
   ".well-known/openid-configuration": {
     id: "getServiceAccountIssuerOpenIDConfiguration",
     tag: "WellKnown",
@@ -142,7 +144,7 @@ export const ROOT_DOCUMENTS: Readonly<Record<string, RootDocument>> = {
     model: "io.k8s.apimachinery.pkg.version.Info",
     media: "json",
   },
-};
+});
 
 /** The one operation of a document that belongs to no group. */
 export function rootOperation(path: string): Operation {

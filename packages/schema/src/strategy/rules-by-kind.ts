@@ -1,6 +1,8 @@
 /**
  * The kinds with rules of their own, by `group/Kind`. What stands here without a file of its own is one line.
  */
+
+import { lookupTable } from "@quorate/base";
 import { addressName } from "../validation/address-rules.ts";
 import { anyName, labelName, pathSegmentName } from "../validation/metadata.ts";
 import { statusValidationOfKinds, validationOfKinds } from "../validation/rules-of-kinds.ts";
@@ -31,7 +33,7 @@ const RESETS_METADATA: KindRules = { statusResetsMetadata: true };
 const COUNTS_WEBHOOKS: KindRules = { generationOf: ["webhooks"] };
 const PATH_NAME: KindRules = { checkName: pathSegmentName };
 
-const preparation: Readonly<Record<string, KindRules>> = {
+const preparation: Readonly<Record<string, KindRules>> = lookupTable({
   "/Event": PATH_NAME,
   "/Namespace": namespaceStrategy,
   "/Node": nodeStrategy,
@@ -87,7 +89,7 @@ const preparation: Readonly<Record<string, KindRules>> = {
     statusResetsMetadata: true,
   },
   "storagemigration.k8s.io/StorageVersionMigration": RESETS_METADATA,
-};
+});
 
 /** Preparation, validation and warnings of each kind, joined. */
 export const rulesByKind: ReadonlyMap<string, KindRules> = new Map(

@@ -2,9 +2,11 @@
  * The status that a new object of each kind starts with: empty, with the zero values of the fields that Go always
  * writes. A test compares it with the kind tables.
  */
+
+import { lookupTable } from "@quorate/base";
 import type { JsonObject } from "@quorate/object";
 
-const ZERO: Readonly<Record<string, JsonObject>> = {
+const ZERO: Readonly<Record<string, JsonObject>> = lookupTable({
   "/ReplicationController": { replicas: 0 },
   "/Service": { loadBalancer: {} },
   "apps/DaemonSet": {
@@ -29,7 +31,7 @@ const ZERO: Readonly<Record<string, JsonObject>> = {
     acceptedNames: { plural: "", kind: "" },
     storedVersions: null,
   },
-};
+});
 
 /** A fresh zero status of a kind. */
 export function zeroStatus(group: string, kind: string): JsonObject {

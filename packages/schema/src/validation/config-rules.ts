@@ -1,4 +1,6 @@
 /** Rules of ConfigMaps, Secrets, Namespaces, ServiceAccounts, LimitRanges, ResourceQuotas and Nodes. */
+
+import { lookupTable } from "@quorate/base";
 import {
   checkCidr,
   checkConfigKey,
@@ -75,12 +77,12 @@ export function validateConfigMapUpdate(next: KubernetesObject, current: Kuberne
 const SERVICE_ACCOUNT_NAME = "kubernetes.io/service-account.name";
 
 /** The keys that a type of Secret must have. */
-const SECRET_KEYS: Readonly<Record<string, readonly string[]>> = {
+const SECRET_KEYS: Readonly<Record<string, readonly string[]>> = lookupTable({
   "kubernetes.io/dockercfg": [".dockercfg"],
   "kubernetes.io/dockerconfigjson": [".dockerconfigjson"],
   "kubernetes.io/ssh-auth": ["ssh-privatekey"],
   "kubernetes.io/tls": ["tls.crt", "tls.key"],
-};
+});
 
 export function validateSecret(object: KubernetesObject): FieldError[] {
   const findings = new Findings();

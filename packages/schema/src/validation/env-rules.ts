@@ -1,4 +1,6 @@
 /** Rules of environment variables and of the downward API's field and resource references. */
+
+import { lookupTable } from "@quorate/base";
 import {
   checkConfigKey,
   checkDns1123Subdomain,
@@ -71,10 +73,10 @@ class FieldReferences {
   }
 }
 
-const DIVISORS: Readonly<Record<string, readonly string[]>> = {
+const DIVISORS: Readonly<Record<string, readonly string[]>> = lookupTable({
   cpu: ["1m", "1"],
   memory: ["1", "1k", "1M", "1G", "1T", "1P", "1E", "1Ki", "1Mi", "1Gi", "1Ti", "1Pi", "1Ei"],
-};
+});
 const RESOURCES = [
   "limits.cpu",
   "limits.ephemeral-storage",

@@ -2,6 +2,8 @@
  * Rules of Events. Those of the core group are taken as they always were; those of events.k8s.io are checked
  * strictly, and once written only their series goes on. Both are seen in the form that is stored.
  */
+
+import { lookupTable } from "@quorate/base";
 import {
   type FieldError,
   fieldOf,
@@ -20,7 +22,7 @@ const TEXT_MAX = 128;
 const NOTE_MAX = 1024;
 
 /** The names of fields in the core group, and what events.k8s.io calls them. */
-const NEW_NAMES: Readonly<Record<string, string>> = {
+const NEW_NAMES: Readonly<Record<string, string>> = lookupTable({
   involvedObject: "regarding",
   message: "note",
   source: "deprecatedSource",
@@ -28,7 +30,7 @@ const NEW_NAMES: Readonly<Record<string, string>> = {
   lastTimestamp: "deprecatedLastTimestamp",
   count: "deprecatedCount",
   reportingComponent: "reportingController",
-};
+});
 
 function read(event: KubernetesObject, key: string): unknown {
   return fieldOf(event, key) ?? fieldOf(event, NEW_NAMES[key] ?? key);

@@ -1,4 +1,6 @@
 /** The flow schemas and priority levels that always are there, and that nobody may change but for a part. */
+
+import { lookupTable } from "@quorate/base";
 import { type FieldError, invalid, type JsonObject, jsonEqual, type KubernetesObject } from "@quorate/object";
 
 const EVERYTHING = {
@@ -10,7 +12,7 @@ const EVERYTHING = {
 
 const groups = (...names: string[]) => names.map((name) => ({ kind: "Group", group: { name } }));
 
-const SCHEMAS: Readonly<Record<string, JsonObject>> = {
+const SCHEMAS: Readonly<Record<string, JsonObject>> = lookupTable({
   exempt: {
     priorityLevelConfiguration: { name: "exempt" },
     matchingPrecedence: 1,
@@ -22,7 +24,7 @@ const SCHEMAS: Readonly<Record<string, JsonObject>> = {
     distinguisherMethod: { type: "ByUser" },
     rules: [{ subjects: groups("system:unauthenticated", "system:authenticated"), ...EVERYTHING }],
   },
-};
+});
 
 const CATCH_ALL_LEVEL: JsonObject = {
   type: "Limited",

@@ -1,4 +1,6 @@
 /** Rules of disruption budgets, autoscalers, priority and runtime classes, leases and events. */
+
+import { lookupTable } from "@quorate/base";
 import {
   checkDns1123Label,
   checkPathSegment,
@@ -41,13 +43,13 @@ export function validateDisruptionBudget(object: KubernetesObject): FieldError[]
   return findings.list;
 }
 
-const SOURCES: Readonly<Record<string, string>> = {
+const SOURCES: Readonly<Record<string, string>> = lookupTable({
   ContainerResource: "containerResource",
   External: "external",
   Object: "object",
   Pods: "pods",
   Resource: "resource",
-};
+});
 
 /** An update may leave what an older version took. */
 function keepsTarget(target: JsonObject, current: KubernetesObject | undefined): boolean {
@@ -215,10 +217,10 @@ function validateBehavior(behavior: JsonObject, findings: Findings): void {
 }
 
 const PRIORITY_MAX = 1_000_000_000;
-const SYSTEM_CLASSES: Readonly<Record<string, number>> = {
+const SYSTEM_CLASSES: Readonly<Record<string, number>> = lookupTable({
   "system-cluster-critical": 2_000_000_000,
   "system-node-critical": 2_000_001_000,
-};
+});
 
 export function validatePriorityClass(object: KubernetesObject): FieldError[] {
   const findings = new Findings();

@@ -1,5 +1,6 @@
 /** The validation of each kind, by `group/Kind`; kinds that are not here have their metadata checked only. */
 
+import { lookupTable } from "@quorate/base";
 import type { FieldError, KubernetesObject } from "@quorate/object";
 import { validateDefinitionStatus } from "../custom/definition-names.ts";
 import { validateDefinition } from "../custom/definition-rules.ts";
@@ -26,14 +27,14 @@ import * as trust from "./trust-bundle-rules.ts";
 import * as workload from "./workload-rules.ts";
 
 /** What is said of a new status, by `group/Kind`. */
-export const statusValidationOfKinds: Readonly<Record<string, StatusRule>> = {
+export const statusValidationOfKinds: Readonly<Record<string, StatusRule>> = lookupTable({
   ...statusRules,
   "/Node": config.validateNodeUpdate,
   "/Pod": validatePodStatus,
   "apiextensions.k8s.io/CustomResourceDefinition": validateDefinitionStatus,
   "batch/Job": validateJobStatus,
   "storage.k8s.io/VolumeAttachment": storage.validateVolumeAttachmentUpdate,
-};
+});
 
 type Validation = Pick<KindRules, "checkNameOf" | "validate" | "validateUpdate" | "validateSubresource">;
 
@@ -48,7 +49,7 @@ function podSubresource(
   return subresource === "ephemeralcontainers" ? pod.validateEphemeralUpdate(next, current) : [];
 }
 
-export const validationOfKinds: Readonly<Record<string, Validation>> = {
+export const validationOfKinds: Readonly<Record<string, Validation>> = lookupTable({
   "/ConfigMap": { validate: config.validateConfigMap, validateUpdate: config.validateConfigMapUpdate },
   "/Endpoints": { validate: network.validateEndpoints },
   "/Event": { validate: event.validateCoreEvent },
@@ -211,4 +212,4 @@ export const validationOfKinds: Readonly<Record<string, Validation>> = {
     validate: event.validateNewEvent,
     validateUpdate: event.validateNewEventUpdate,
   },
-};
+});

@@ -1,4 +1,6 @@
 /** What the status of an object may say, for kinds of which there is little to say. */
+
+import { lookupTable } from "@quorate/base";
 import {
   checkDns1123Subdomain,
   checkIp,
@@ -347,7 +349,7 @@ const resourceClaim: StatusRule = (next, current) => {
 };
 
 /** By `group/Kind`; those of jobs, pods and certificate requests stand in files of their own. */
-export const statusRules: Readonly<Record<string, StatusRule>> = {
+export const statusRules: Readonly<Record<string, StatusRule>> = lookupTable({
   "/PersistentVolumeClaim": claim,
   "/ReplicationController": REPLICA_SET,
   "/ResourceQuota": quota,
@@ -366,4 +368,4 @@ export const statusRules: Readonly<Record<string, StatusRule>> = {
   "flowcontrol.apiserver.k8s.io/FlowSchema": flow,
   "flowcontrol.apiserver.k8s.io/PriorityLevelConfiguration": flow,
   "storagemigration.k8s.io/StorageVersionMigration": migration,
-};
+});

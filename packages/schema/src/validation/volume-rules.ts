@@ -2,6 +2,8 @@
  * Rules of volumes: names, exactly one source each, and what each kind of source needs. `volumeSources` is shared by
  * pods and persistent volumes.
  */
+
+import { lookupTable } from "@quorate/base";
 import {
   checkDns1123Label,
   checkDns1123Subdomain,
@@ -194,11 +196,11 @@ const local: SourceCheck = (source, field, findings) => {
   else if (path.split("/").includes("..")) findings.invalid(`${field}.path`, path, "must not contain '..'");
 };
 
-const ISCSI_NAMES: Readonly<Record<string, RegExp>> = {
+const ISCSI_NAMES: Readonly<Record<string, RegExp>> = lookupTable({
   iqn: /^iqn\.\d{4}-\d{2}\.([a-zA-Z0-9\-.]+)(:[^,;*&$|\s]+)$/,
   eui: /^eui.[a-zA-Z0-9]{16}$/,
   naa: /^naa.[a-zA-Z0-9]{32}$/,
-};
+});
 
 function checkIscsiName(name: string): string[] {
   const form = ISCSI_NAMES[name.slice(0, 3)];

@@ -1,4 +1,6 @@
 /** Rules of the kinds that keep pods running: selectors that match their template, replicas, update strategies. */
+
+import { lookupTable } from "@quorate/base";
 import {
   checkDns1123Label,
   type FieldError,
@@ -52,10 +54,10 @@ function validateTemplate(spec: JsonObject, kind: string, findings: Findings): v
 }
 
 /** Compat: what is said of a selector that can't be read, beside what is wrong in it. */
-const UNREADABLE: Readonly<Record<string, string>> = {
+const UNREADABLE: Readonly<Record<string, string>> = lookupTable({
   ReplicaSet: "invalid label selector",
   StatefulSet: "",
-};
+});
 
 function isReadableSelector(selector: JsonObject): boolean {
   const findings = new Findings();

@@ -2,6 +2,8 @@
  * Warnings of a pod, and of the template of one: what is valid and still not what anybody wants. Texts and order are
  * the reference's.
  */
+
+import { lookupTable } from "@quorate/base";
 import {
   hasField,
   ipWarnings,
@@ -19,16 +21,16 @@ import { nodeLabelMessage, nodeSelectorTermWarnings } from "./deprecated-node-la
 
 const NULL_SELECTOR = "a null labelSelector results in matching no pod";
 
-const ANNOTATIONS: Readonly<Record<string, string>> = {
+const ANNOTATIONS: Readonly<Record<string, string>> = lookupTable({
   "scheduler.alpha.kubernetes.io/critical-pod":
     'non-functional in v1.16+; use the "priorityClassName" field instead',
   "security.alpha.kubernetes.io/sysctls": 'non-functional in v1.11+; use the "sysctls" field instead',
   "security.alpha.kubernetes.io/unsafe-sysctls": 'non-functional in v1.11+; use the "sysctls" field instead',
-};
+});
 const SECCOMP = "seccomp.security.alpha.kubernetes.io/pod";
 
 /** What is said of old kinds of volumes, of a pod's and of PersistentVolumes alike. */
-export const OLD_VOLUMES: Readonly<Record<string, string>> = {
+export const OLD_VOLUMES: Readonly<Record<string, string>> = lookupTable({
   photonPersistentDisk: "deprecated in v1.11, non-functional in v1.16+",
   gitRepo: "deprecated in v1.11, and disabled by default in v1.33+",
   scaleIO: "deprecated in v1.16, non-functional in v1.22+",
@@ -38,7 +40,7 @@ export const OLD_VOLUMES: Readonly<Record<string, string>> = {
   glusterfs: "deprecated in v1.25, non-functional in v1.26+",
   cephfs: "deprecated in v1.28, non-functional in v1.31+",
   rbd: "deprecated in v1.28, non-functional in v1.31+",
-};
+});
 
 /** A pod or a template of one. */
 export interface PodLike {

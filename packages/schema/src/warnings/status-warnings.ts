@@ -1,4 +1,6 @@
 /** What is odd about a status that was taken: addresses in a spelling that others may not read. */
+
+import { lookupTable } from "@quorate/base";
 import { ipWarnings, type KubernetesObject, objectIn, objectsIn, stringIn } from "@quorate/object";
 
 function balancerWarnings({ status }: KubernetesObject): string[] {
@@ -17,8 +19,9 @@ function podWarnings({ status }: KubernetesObject): string[] {
 }
 
 /** By `group/Kind`. */
-export const statusWarningsOfKinds: Readonly<Record<string, (object: KubernetesObject) => string[]>> = {
-  "/Pod": podWarnings,
-  "/Service": balancerWarnings,
-  "networking.k8s.io/Ingress": balancerWarnings,
-};
+export const statusWarningsOfKinds: Readonly<Record<string, (object: KubernetesObject) => string[]>> =
+  lookupTable({
+    "/Pod": podWarnings,
+    "/Service": balancerWarnings,
+    "networking.k8s.io/Ingress": balancerWarnings,
+  });

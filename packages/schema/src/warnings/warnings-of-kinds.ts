@@ -3,6 +3,7 @@
  * the generation tells.
  */
 
+import { lookupTable } from "@quorate/base";
 import {
   checkDns1123Label,
   cidrWarnings,
@@ -219,7 +220,7 @@ const serviceAccount: Warnings = (account, current) => {
 };
 
 /** Warnings by `group/Kind`; kinds that are not here have none. */
-export const warningsOfKinds: Readonly<Record<string, Pick<KindRules, "warnings">>> = {
+export const warningsOfKinds: Readonly<Record<string, Pick<KindRules, "warnings">>> = lookupTable({
   "/Endpoints": { warnings: endpointsWarnings },
   "/Node": { warnings: node },
   "/PersistentVolume": { warnings: persistentVolume },
@@ -243,4 +244,4 @@ export const warningsOfKinds: Readonly<Record<string, Pick<KindRules, "warnings"
   "networking.k8s.io/NetworkPolicy": { warnings: networkPolicyWarnings },
   "storage.k8s.io/CSIDriver": { warnings: csiDriver },
   "storage.k8s.io/StorageClass": { warnings: storageClass },
-};
+});

@@ -3,6 +3,8 @@
  * authorizer lets the request through; this looks at what it carries. Users that are no nodes are not
  * concerned.
  */
+
+import { lookupTable } from "@quorate/base";
 import { stringIn } from "@quorate/object";
 import type { Authorizer } from "../../authorization/authorizer.ts";
 import { nodeOf } from "../../authorization/node/node-identity.ts";
@@ -26,7 +28,7 @@ export type NodeCheck = (node: string, request: AdmissionRequest, ground: NodeGr
 const LEASE_NAMESPACE = "kube-node-lease";
 
 /** By `group/resource`, with `/subresource`, or `/*` for all others; `undefined` refuses nothing. */
-const CHECKS: Readonly<Record<string, NodeCheck>> = {
+const CHECKS: Readonly<Record<string, NodeCheck>> = lookupTable({
   "/pods": admitPod,
   "/pods/status": admitPodStatus,
   "/pods/eviction": admitEviction,
@@ -62,7 +64,7 @@ const CHECKS: Readonly<Record<string, NodeCheck>> = {
     if (stringIn(slice?.spec, "nodeName") === node) return;
     throw refuse(request, `can only ${verb} ResourceSlice with the same NodeName as the requesting node`);
   },
-};
+});
 
 /** The reference's plugin; here it is on by default, since the Node authorizer is. */
 export class NodeRestriction implements AdmissionPlugin {

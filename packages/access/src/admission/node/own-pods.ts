@@ -1,4 +1,6 @@
 /** A kubelet's writes to pods: mirrors of what it runs from files, the status of its pods, their eviction. */
+
+import { lookupTable } from "@quorate/base";
 import {
   hasField,
   isTrueIn,
@@ -16,7 +18,7 @@ import { refuse } from "../refusal.ts";
 import type { NodeGround } from "./node-restriction.ts";
 
 /** Volume types behind which stands an object of the API, with the reference's word for it. */
-const API_VOLUMES: Readonly<Record<string, string>> = {
+const API_VOLUMES: Readonly<Record<string, string>> = lookupTable({
   configMap: "configmaps (via configmap volumes)",
   secret: "secrets (via secret volumes)",
   csi: "csidrivers (via CSI volumes)",
@@ -24,14 +26,14 @@ const API_VOLUMES: Readonly<Record<string, string>> = {
   persistentVolumeClaim: "persistentvolumeclaims",
   ephemeral: "persistentvolumeclaims (via ephemeral volumes)",
   azureFile: "secrets (via azureFile volumes)",
-};
-const API_PROJECTIONS: Readonly<Record<string, string>> = {
+});
+const API_PROJECTIONS: Readonly<Record<string, string>> = lookupTable({
   configMap: "configmaps (via projected volumes)",
   secret: "secrets (via projected volumes)",
   serviceAccountToken: "serviceaccounts (via projected volumes)",
   clusterTrustBundle: "clustertrustbundles",
   podCertificate: "podcertificates",
-};
+});
 /** Parts of a pod's status that the scheduler and controllers write. */
 const CLAIM_STATUSES = [
   ["resourceClaimStatuses", "resource claim statues"],

@@ -2,7 +2,7 @@
  * How the plugin PodSecurity is set up: what namespaces without labels ask for, and who is exempt. Users
  * write it as a PodSecurityConfiguration.
  */
-import { CodedError } from "@quorate/base";
+import { CodedError, lookupTable } from "@quorate/base";
 import {
   checkDns1123Label,
   checkDns1123Subdomain,
@@ -47,11 +47,11 @@ export const DEFAULT_POD_SECURITY: PodSecurityConfiguration = {
 const VERSIONS = ["v1", "v1beta1", "v1alpha1"].map(
   (version) => `pod-security.admission.config.k8s.io/${version}`,
 );
-const FIELDS: Readonly<Record<string, readonly string[]>> = {
+const FIELDS: Readonly<Record<string, readonly string[]>> = lookupTable({
   "": ["kind", "apiVersion", "defaults", "exemptions"],
   defaults: ["enforce", "audit", "warn"].flatMap((mode) => [mode, `${mode}-version`]),
   exemptions: ["namespaces", "usernames", "runtimeClasses"],
-};
+});
 
 /** Throws CodedError `BadPodSecurity` that names every field in question. */
 export function readPodSecurity(given: JsonObject): PodSecurityConfiguration {

@@ -2,6 +2,8 @@
  * NodeDeclaredFeatureValidator: a running pod is not changed in a way that the kubelet of its node does not
  * know. Kubelets say in their node's status which of the newer features they have.
  */
+
+import { lookupTable } from "@quorate/base";
 import {
   fieldOf,
   type JsonObject,
@@ -19,7 +21,7 @@ import { refuse } from "../refusal.ts";
 type Spec = JsonObject | undefined;
 
 /** Whether a change needs the feature. */
-const NEEDS: Readonly<Record<string, (next: Spec, before: Spec) => boolean>> = {
+const NEEDS: Readonly<Record<string, (next: Spec, before: Spec) => boolean>> = lookupTable({
   InPlacePodLevelResourcesVerticalScaling: (next, before) =>
     !jsonEqual(fieldOf(next, "resources") ?? null, fieldOf(before, "resources") ?? null),
   InPlacePodVerticalScalingInitContainers: (next, before) => {
@@ -37,7 +39,7 @@ const NEEDS: Readonly<Record<string, (next: Spec, before: Spec) => boolean>> = {
       return was !== undefined && is !== undefined && was !== is;
     });
   },
-};
+});
 
 function memorySize(volume: JsonObject | undefined): string | undefined {
   const directory = objectIn(volume, "emptyDir");

@@ -1,5 +1,6 @@
 /** Where the template of a workload's pods is, by `group/resource`. */
-export const POD_TEMPLATES: Readonly<Record<string, readonly string[]>> = {
+import { lookupTable } from "@quorate/base";
+export const POD_TEMPLATES: Readonly<Record<string, readonly string[]>> = lookupTable({
   "/podtemplates": ["template"],
   "/replicationcontrollers": ["spec", "template"],
   "apps/daemonsets": ["spec", "template"],
@@ -8,4 +9,4 @@ export const POD_TEMPLATES: Readonly<Record<string, readonly string[]>> = {
   "apps/statefulsets": ["spec", "template"],
   "batch/cronjobs": ["spec", "jobTemplate", "spec", "template"],
   "batch/jobs": ["spec", "template"],
-};
+});

@@ -2,6 +2,8 @@
  * Who writes a policy must be allowed to read the objects that it takes its parameters from, and who writes a
  * binding those that it gives: else both would tell what is in them. No flag turns this off.
  */
+
+import { lookupTable } from "@quorate/base";
 import {
   type FieldError,
   forbidden,
@@ -21,10 +23,10 @@ import type { ObjectLookup } from "../object-lookup.ts";
 const GROUP = "admissionregistration.k8s.io";
 const POLICIES: ReadonlySet<string> = new Set(["validatingadmissionpolicies", "mutatingadmissionpolicies"]);
 /** Each with the resource of its policies. */
-const BINDINGS: Readonly<Record<string, string>> = {
+const BINDINGS: Readonly<Record<string, string>> = lookupTable({
   validatingadmissionpolicybindings: "validatingadmissionpolicies",
   mutatingadmissionpolicybindings: "mutatingadmissionpolicies",
-};
+});
 const ANYTHING = { group: "*", version: "*", resource: "*" };
 
 /** Throws a 422 that names the field. */

@@ -1,4 +1,6 @@
 /** How policies refuse: as `pods "x" is forbidden: ...`, with the reason of the rule or the policy. */
+
+import { lookupTable } from "@quorate/base";
 import { StatusError, type StatusReason } from "@quorate/object";
 import type { AdmissionRequest } from "../admission.ts";
 import { refuse } from "../refusal.ts";
@@ -13,12 +15,12 @@ export interface Denial {
   readonly reason: string;
 }
 
-const CODES: Readonly<Record<string, number>> = {
+const CODES: Readonly<Record<string, number>> = lookupTable({
   Forbidden: 403,
   Invalid: 422,
   RequestEntityTooLarge: 413,
   Unauthorized: 401,
-};
+});
 
 /** The answer to a request that a ValidatingAdmissionPolicy refuses. */
 export function refusalOf(

@@ -2,6 +2,8 @@
  * What a kubelet may do: read what the pods on its node refer to, write about itself. `NodeRestriction` looks
  * at the objects that it writes. Never denies: roles may give a node more.
  */
+
+import { lookupTable } from "@quorate/base";
 import { parseFieldSelector } from "@quorate/object";
 import type { UserInfo } from "../../authentication/user-info.ts";
 import {
@@ -33,7 +35,7 @@ const WRITING: ReadonlySet<string> = new Set(["create", "update", "patch"]);
 const SLICE_VERBS = "get, watch, list, create, update, patch, delete, deletecollection";
 
 /** By `group/resource`; what is not here follows `NODE_RULES`. */
-const JUDGES: Readonly<Record<string, Judge>> = {
+const JUDGES: Readonly<Record<string, Judge>> = lookupTable({
   "/secrets": readNamespaced,
   "/configmaps": readNamespaced,
   "/persistentvolumeclaims": (authorizer, node, wanted) => {
@@ -99,7 +101,7 @@ const JUDGES: Readonly<Record<string, Judge>> = {
     if (selects(wanted, "spec.nodeName", node)) return ALLOW;
     return because("can only list/watch podcertificaterequests with nodeName field selector");
   },
-};
+});
 
 /** The reference's authorization mode `Node`. */
 export class NodeAuthorizer implements Authorizer {

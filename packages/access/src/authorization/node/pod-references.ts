@@ -1,4 +1,6 @@
 /** Everything of the API that a pod refers to, and that its node therefore has to read. */
+
+import { lookupTable } from "@quorate/base";
 import {
   hasField,
   type JsonObject,
@@ -10,7 +12,7 @@ import {
 
 const CONTAINER_LISTS = ["initContainers", "containers", "ephemeralContainers"];
 /** Volume types that name a secret of the pod's namespace: where it stands. */
-const SECRET_OF_VOLUME: Readonly<Record<string, (source: JsonObject) => string>> = {
+const SECRET_OF_VOLUME: Readonly<Record<string, (source: JsonObject) => string>> = lookupTable({
   azureFile: (source) => stringIn(source, "secretName"),
   cephfs: (source) => stringIn(objectIn(source, "secretRef"), "name"),
   cinder: (source) => stringIn(objectIn(source, "secretRef"), "name"),
@@ -21,7 +23,7 @@ const SECRET_OF_VOLUME: Readonly<Record<string, (source: JsonObject) => string>>
   scaleIO: (source) => stringIn(objectIn(source, "secretRef"), "name"),
   secret: (source) => stringIn(source, "secretName"),
   storageos: (source) => stringIn(objectIn(source, "secretRef"), "name"),
-};
+});
 
 /** `configmaps/name`, `secrets/name`, ...: all in the pod's namespace, each once. */
 export function referencesOfPod(pod: KubernetesObject): string[] {

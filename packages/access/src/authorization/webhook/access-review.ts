@@ -1,6 +1,8 @@
 /**
  * A SubjectAccessReview (authorization.k8s.io) as the reference asks it of a webhook, and what is answered.
  */
+
+import { lookupTable } from "@quorate/base";
 import {
   type FieldRequirement,
   isTrueIn,
@@ -24,7 +26,7 @@ interface SelectorRequirement {
 /** SubjectAccessReviewSpec of version v1; empty parts are left out. */
 export type AccessReviewSpec = JsonObject;
 
-const LABEL_OPERATORS: Readonly<Record<string, string>> = {
+const LABEL_OPERATORS: Readonly<Record<string, string>> = lookupTable({
   in: "In",
   "=": "In",
   "==": "In",
@@ -32,7 +34,7 @@ const LABEL_OPERATORS: Readonly<Record<string, string>> = {
   "!=": "NotIn",
   exists: "Exists",
   "!": "DoesNotExist",
-};
+});
 
 /** In the order of the reference's fields, so that equal questions have equal texts. */
 export function accessReviewSpec(user: UserInfo, wanted: AccessAttributes): AccessReviewSpec {
