@@ -12,6 +12,7 @@ export { replayEntries } from "./log/replay-entries.ts";
 export * from "./members/cluster-membership.ts";
 export * from "./members/member-attributes.ts";
 export * from "./members/member-book.ts";
+export type { HostNetwork } from "./peers/host-network.ts";
 export * from "./peers/memory-peer-network.ts";
 export {
   readPeerMessages,

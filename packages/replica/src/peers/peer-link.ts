@@ -8,6 +8,7 @@ import type { Socket } from "node:net";
 import type { Clock, Random, Timer } from "@quorate/base";
 import { messageOf } from "@quorate/base";
 import type { ByteReader } from "../codec/byte-reader.ts";
+import type { HostNetwork } from "./host-network.ts";
 import { writePeerMessages } from "./peer-codec.ts";
 import { encodeFrame, encodeHello, FRAME, FrameParser, type Hello, readRefusal } from "./peer-frame.ts";
 import { PeerPulse } from "./peer-pulse.ts";
@@ -30,6 +31,7 @@ export interface PeerLinkOptions {
   readonly hello: Hello;
   /** Asked with each attempt. */
   readonly tls: () => PeerTls | undefined;
+  readonly network?: HostNetwork;
   readonly clock: Clock;
   readonly random: Random;
   /** After so long without an answer the connection is made anew. */
@@ -157,8 +159,11 @@ export class PeerLink {
     let socket: Socket;
     try {
       const address = parsePeerUrl(url);
-      socket = connectPeer(address, this.#options.tls(), () =>
-        socket.write(encodeHello(this.#options.hello)),
+      socket = connectPeer(
+        address,
+        this.#options.tls(),
+        () => socket.write(encodeHello(this.#options.hello)),
+        this.#options.network,
       );
     } catch (error) {
       this.#note(messageOf(error));

@@ -2,12 +2,7 @@
  * Sockets between members: mutual TLS where the cluster has certificates, plain TCP where the operator chose
  * `http://` peers (as etcd allows). Small frames go out at once, and dead peers are found by keepalive.
  */
-import {
-  connect as connectPlain,
-  createServer as createPlainServer,
-  type Server,
-  type Socket,
-} from "node:net";
+import { createServer as createPlainServer, type Server, type Socket } from "node:net";
 import {
   checkServerIdentity,
   connect as connectTls,
@@ -16,6 +11,7 @@ import {
   type PeerCertificate,
 } from "node:tls";
 import { CodedError, trustIntermediates } from "@quorate/base";
+import { type HostNetwork, NODE_NETWORK } from "./host-network.ts";
 
 /** PEM texts. */
 export interface PeerTls {
@@ -88,9 +84,14 @@ function tune(socket: Socket): void {
 }
 
 /** Connects; `ready` is called once the connection can be written to. Errors come as events of the socket. */
-export function connectPeer(address: PeerAddress, tls: PeerTls | undefined, ready: () => void): Socket {
+export function connectPeer(
+  address: PeerAddress,
+  tls: PeerTls | undefined,
+  ready: () => void,
+  network: HostNetwork = NODE_NETWORK,
+): Socket {
   const { host, port, path } = address;
-  const where = path === undefined ? { host, port } : { path };
+  const where = path === undefined ? { host, port, lookup: network.lookup } : { path };
   let socket: Socket;
   if (address.secure) {
     if (!tls)
@@ -113,7 +114,7 @@ export function connectPeer(address: PeerAddress, tls: PeerTls | undefined, read
       ready,
     );
   } else {
-    socket = connectPlain(where, ready);
+    socket = network.connect(where, ready);
   }
   tune(socket);
   return socket;
@@ -160,18 +161,19 @@ export interface PeerListen {
 /** Who is given the connections of an address. */
 export interface PeerListener {
   readonly accept: (socket: Socket) => void;
+  readonly network?: HostNetwork;
   readonly note?: (line: string) => void;
   /** Asked before each handshake: other certificates than those in use, if there are any. Never rejects. */
   readonly renewTls?: () => Promise<PeerTls | undefined>;
 }
 
 function createPeerServer(tls: PeerTls | undefined, listener: PeerListener): Server {
-  const { accept, note = () => {}, renewTls } = listener;
+  const { accept, note = () => {}, renewTls, network = NODE_NETWORK } = listener;
   const accepted = (socket: Socket): void => {
     tune(socket);
     accept(socket);
   };
-  if (!tls) return createPlainServer(accepted);
+  if (!tls) return network.createServer(accepted);
   let inUse = tls;
   const secured = createTlsServer(
     {

@@ -8,6 +8,7 @@ import { type Clock, CodedError, type Random } from "@quorate/base";
 import type { MemberId } from "@quorate/raft";
 import { IncomingSnapshot, snapshotBroken } from "../snapshots/incoming-snapshot.ts";
 import { OutgoingSnapshot } from "../snapshots/outgoing-snapshot.ts";
+import type { HostNetwork } from "./host-network.ts";
 import { type Hello, PEER_PROTOCOL_VERSION } from "./peer-frame.ts";
 import { PeerInbound } from "./peer-inbound.ts";
 import { PeerLink } from "./peer-link.ts";
@@ -26,6 +27,8 @@ export interface SocketPeerTransportOptions {
   readonly tls?: PeerTls;
   /** Asked before each handshake: other certificates than those in use, if there are any. Never rejects. */
   readonly renewTls?: () => Promise<PeerTls | undefined>;
+  /** Absent: the operating system's. */
+  readonly network?: HostNetwork;
   readonly clock: Clock;
   readonly random: Random;
   /** A connection whose other end has not answered for so long is made anew; default 2 s. */
@@ -61,6 +64,7 @@ export class SocketPeerTransport implements PeerTransport {
       for (const listen of options.listen) {
         const server = await listenForPeers(listen, options.tls, {
           accept: (socket) => transport.#accept(socket),
+          network: options.network,
           note: options.note,
           renewTls: options.renewTls && (() => transport.#renewed()),
         });
@@ -109,11 +113,11 @@ export class SocketPeerTransport implements PeerTransport {
     const url = this.#links.get(to)?.urls[0];
     if (url === undefined) throw new CodedError("UNAVAILABLE", `member ${to.toString(16)} is not known`);
     const hello = this.#hello(to, "snapshot");
-    const { clock, random } = this.#options;
+    const { network, clock, random } = this.#options;
     await this.#renewed();
     const tls = this.#tls;
     const transferId = (BigInt(random.int(2 ** 31)) << 32n) | BigInt(random.int(2 ** 32));
-    const target = { address: parsePeerUrl(url), tls, hello, clock, transferId };
+    const target = { address: parsePeerUrl(url), tls, network, hello, clock, transferId };
     await new OutgoingSnapshot(target, head, chunks).run();
   }
 
@@ -170,6 +174,7 @@ export class SocketPeerTransport implements PeerTransport {
         void this.#renewed();
         return this.#tls;
       },
+      network: this.#options.network,
       clock,
       random,
       silenceMs,

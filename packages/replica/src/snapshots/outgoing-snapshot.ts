@@ -8,6 +8,7 @@ import type { Socket } from "node:net";
 import { crc32 } from "node:zlib";
 import { type Clock, messageOf } from "@quorate/base";
 import type { ByteReader } from "../codec/byte-reader.ts";
+import type { HostNetwork } from "../peers/host-network.ts";
 import { writeSnapshotHead } from "../peers/peer-codec.ts";
 import {
   encodeFrame,
@@ -30,6 +31,7 @@ const RETRY_MS = 200;
 export interface SnapshotTarget {
   readonly address: PeerAddress;
   readonly tls: PeerTls | undefined;
+  readonly network?: HostNetwork;
   readonly hello: Hello;
   readonly clock: Clock;
   /** Tells this transfer from others of the same member. */
@@ -60,9 +62,9 @@ class Connection {
   readonly #heard: () => void;
 
   /** `heard` is called when the receiver says that it gets on. */
-  constructor({ address, tls, hello }: SnapshotTarget, heard: () => void) {
+  constructor({ address, tls, network, hello }: SnapshotTarget, heard: () => void) {
     this.#heard = heard;
-    this.socket = connectPeer(address, tls, () => this.socket.write(encodeHello(hello)));
+    this.socket = connectPeer(address, tls, () => this.socket.write(encodeHello(hello)), network);
     this.socket.setTimeout(STALL_MS, () => this.socket.destroy(snapshotBroken("no progress")));
     const parser = new FrameParser();
     this.socket.on("data", (chunk: Buffer) => {
