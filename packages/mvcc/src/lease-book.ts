@@ -19,6 +19,10 @@ export interface Lease {
   endsAt: number;
   checkpointAt: number;
   isCheckpointProposed: boolean;
+  /** The follower that passed its last renewal on; 0n for none. */
+  renewedThrough: bigint;
+  /** Renewals that came in time and wait for the majority or the log. */
+  waitingRenewals: number;
 }
 
 /** All leases by id. */
@@ -42,6 +46,8 @@ export class LeaseBook {
       endsAt: NEVER,
       checkpointAt: NEVER,
       isCheckpointProposed: false,
+      renewedThrough: 0n,
+      waitingRenewals: 0,
     };
     this.#leases.set(id, lease);
     return lease;

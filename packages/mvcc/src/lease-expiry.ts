@@ -13,12 +13,15 @@ const CHECKPOINT_MS = 300_000;
 /** When leases end, as the member that leads sees it. */
 export class LeaseExpiry {
   readonly #book: LeaseBook;
+  readonly #graceMs: (follower: bigint) => number;
   /** No lease ends, and none is due for a checkpoint, before these: until then none is looked at. */
   #firstEnd = NEVER;
   #firstCheckpoint = NEVER;
   #leading = false;
 
-  constructor(book: LeaseBook) {
+  /** `graceMs`: how long after its end a lease is kept that was last renewed through that follower. */
+  constructor(book: LeaseBook, graceMs: (follower: bigint) => number = () => 0) {
+    this.#graceMs = graceMs;
     this.#book = book;
   }
 
@@ -51,15 +54,24 @@ export class LeaseExpiry {
    * is up stays so, since its revocation may be on its way already; its owner must not be told that it lives
    * on.
    */
-  renew(id: LeaseId, now: number): number {
+  renew(id: LeaseId, now: number, through = 0n): number {
     const lease = this.#book.find(id);
-    return lease ? this.#renew(lease, now) : 0;
+    return lease ? this.#renew(lease, now, through) : 0;
   }
 
   /** As `renew`, but 0 also where a checkpoint stands against it. */
-  renewUnlessCheckpointed(id: LeaseId, now: number): number {
+  renewUnlessCheckpointed(id: LeaseId, now: number, through = 0n): number {
     const lease = this.#book.find(id);
-    return lease && !hasCheckpoint(lease) ? this.#renew(lease, now) : 0;
+    return lease && !hasCheckpoint(lease) ? this.#renew(lease, now, through) : 0;
+  }
+
+  /** Renewals came at `now` and have to wait: leases that live now do until the returned function is called. */
+  hold(ids: readonly LeaseId[], now: number): () => void {
+    const held = ids.flatMap((id) => this.#book.find(id) ?? []).filter((one) => !this.#hasEnded(one, now));
+    for (const lease of held) lease.waitingRenewals++;
+    return () => {
+      for (const lease of held) lease.waitingRenewals--;
+    };
   }
 
   /** Whether the log says, or is about to say, that less than its TTL is left of the lease. */
@@ -88,9 +100,9 @@ export class LeaseExpiry {
     const ids: LeaseId[] = [];
     if (now < this.#firstEnd) return ids;
     let first = NEVER;
-    for (const { id, endsAt } of this.#book.all()) {
-      first = Math.min(first, endsAt);
-      if (endsAt <= now && ids.length < max) ids.push(id);
+    for (const lease of this.#book.all()) {
+      first = Math.min(first, lease.endsAt);
+      if (ids.length < max && this.#hasEnded(lease, now)) ids.push(lease.id);
     }
     this.#firstEnd = first;
     return ids;
@@ -121,9 +133,18 @@ export class LeaseExpiry {
     return this.#firstEnd === NEVER ? undefined : this.#firstEnd;
   }
 
-  #renew(lease: Lease, now: number): number {
+  #hasEnded(lease: Lease, now: number): boolean {
+    if (now < lease.endsAt || lease.waitingRenewals > 0) return false;
+    if (now < lease.endsAt + this.#graceMs(lease.renewedThrough)) return false;
+    // Safety: a follower that falls silent later must not bring it back.
+    lease.renewedThrough = 0n;
+    return true;
+  }
+
+  #renew(lease: Lease, now: number, through: bigint): number {
     if (!this.#leading) return lease.ttlSeconds;
-    if (lease.endsAt <= now) return 0;
+    if (this.#hasEnded(lease, now)) return 0;
+    lease.renewedThrough = through;
     this.#set(lease, now, lease.ttlSeconds * 1000);
     return lease.ttlSeconds;
   }

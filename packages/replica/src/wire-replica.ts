@@ -135,6 +135,8 @@ export function wireReplica(
 
   const leases = new LeaseKeeper(recovered.state.store, {
     now,
+    heartbeatMs: times.heartbeatMs,
+    hasBacklog: (): boolean => applier.backlog > 0,
     extendMs: electionMs,
     isFast: options.fastLeaseRenewal ?? true,
     barrier: loop.barrier,
@@ -205,7 +207,7 @@ export function wireReplica(
     session,
     self,
     leader,
-    carryOut: (call) => duties.carryOut(call),
+    carryOut: (call, from) => duties.carryOut(call, from),
     send: (to, message) => outbox.add(to, message),
   });
   const inbox = new PeerInbox({
@@ -215,6 +217,7 @@ export function wireReplica(
     calls,
     note,
     silence,
+    followers: leases.followers,
     isRemoved: (member) => membership().isRemoved(member),
   });
   const snapshots = new SnapshotExchange({

@@ -7,9 +7,9 @@ import { LeaseRenewals } from "../src/leader/lease-renewals.ts";
 import { turnScheduler } from "../src/scheduler.ts";
 
 /** The leader of term 1 with lease 1; time, barriers and commits are the test's. */
-async function leading(ttlSeconds: number, isFast = true) {
+async function leading(ttlSeconds: number, isFast = true, heartbeatMs = Number.POSITIVE_INFINITY) {
   const store = await Store.open(new MemoryOrderedStore(), { clusterId: 1n, memberId: 1n });
-  const clock = { now: 0 };
+  const clock = { now: 0, hasBacklog: false };
   const barrier = Promise.withResolvers<void>();
   const commits: (() => void)[] = [];
   const apply = (command: PlainCommand, term = 1): void => {
@@ -20,6 +20,8 @@ async function leading(ttlSeconds: number, isFast = true) {
     new Promise<void>((resolve) => commits.push(() => resolve(apply(command))));
   const keeper: LeaseKeeper = new LeaseKeeper(store, {
     now: () => clock.now,
+    heartbeatMs,
+    hasBacklog: () => clock.hasBacklog,
     extendMs: 1000,
     isFast,
     barrier: () => barrier.promise,
@@ -28,7 +30,14 @@ async function leading(ttlSeconds: number, isFast = true) {
   });
   keeper.lead(1);
   apply({ op: "lease-grant", id: 1n, ttlSeconds });
-  return { keeper, store, clock, barrier, commits, apply };
+  /** Ticks every 100 ms. */
+  const run = (ms: number, each = () => {}): void => {
+    for (const end = clock.now + ms; clock.now < end; each()) {
+      clock.now += 100;
+      keeper.tick();
+    }
+  };
+  return { run, keeper, store, clock, barrier, commits, apply };
 }
 
 const soon = (answer: Promise<unknown>) => Promise.race([answer, nextTurn("waits")]);
@@ -94,6 +103,77 @@ test("a new leader honours grants and renewals that it applies after its electio
   apply({ op: "lease-checkpoint", leases: [{ id: 1n, remainingSeconds: 0 }] });
   apply({ op: "lease-grant", id: 2n, ttlSeconds: 10 });
   t.deepEqual([keeper.remainingSeconds(1n), keeper.remainingSeconds(2n)], [401, 11]);
+});
+
+test("a stall of the leader costs no lease, whether the tick or the renewal comes first", async (t) => {
+  for (const ticksFirst of [true, false]) {
+    const { keeper, clock, commits, run } = await leading(2, true, 100);
+    run(1000);
+    clock.now += 60_000;
+    if (ticksFirst) run(500);
+    keeper.confirmed(clock.now);
+    t.is(keeper.renewAtOnce(1n), 2);
+    run(1900);
+    t.is(commits.length, 0);
+    run(600);
+    t.is(commits.length, 1, "it ends on time once nobody renews it");
+  }
+});
+
+test("no lease ends while its renewal waits, and a renewal that is late saves none", async (t) => {
+  const { keeper, barrier, commits, run, apply } = await leading(4, false, 100);
+  apply({ op: "lease-grant", id: 2n, ttlSeconds: 2 });
+  run(3000);
+  const renewal = keeper.renew([1n, 2n]);
+  run(5000);
+  t.is(commits.length, 1);
+  barrier.resolve();
+  t.deepEqual(await renewal, [4, 0]);
+});
+
+test("leases do not age while renewals wait for one long entry to be applied", async (t) => {
+  const { keeper, clock, commits, run } = await leading(2, true, 100);
+  clock.hasBacklog = true;
+  run(1000);
+  t.is(keeper.remainingSeconds(1n), 1);
+  void keeper.renew([9n]);
+  run(10_000);
+  t.is(commits.length, 0);
+  clock.hasBacklog = false;
+  run(1500);
+  t.is(commits.length, 1);
+});
+
+test("a lease waits five seconds for a follower that stands still, and not for one that is down", async (t) => {
+  const renewedThroughFollower = async () => {
+    const leader = await leading(2, true, 100);
+    leader.keeper.confirmed(0);
+    await leader.keeper.renew([1n], 7n);
+    return leader;
+  };
+  const back = await renewedThroughFollower();
+  back.run(6000);
+  back.keeper.followers.heard(7n);
+  back.run(500, () => back.keeper.followers.heard(7n));
+  back.keeper.confirmed(back.clock.now);
+  t.deepEqual(await back.keeper.renew([1n], 7n), [2]);
+  t.is(back.commits.length, 0);
+
+  const silent = await renewedThroughFollower();
+  silent.run(7500);
+  t.is(silent.commits.length, 1);
+
+  const down = await renewedThroughFollower();
+  down.keeper.followers.lost(7n);
+  down.run(2500);
+  t.is(down.commits.length, 1);
+
+  const late = await renewedThroughFollower();
+  late.run(2500, () => late.keeper.followers.heard(7n));
+  t.is(late.commits.length, 1);
+  late.run(500);
+  late.keeper.confirmed(late.clock.now);
+  t.is(late.keeper.renewAtOnce(1n), 0, "a later silence does not bring it back");
 });
 
 test("renewals of a turn are one call, and one each for a leader that knows no more", async (t) => {

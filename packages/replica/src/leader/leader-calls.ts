@@ -53,8 +53,8 @@ interface Waiting {
 export interface LeaderCallsOptions {
   readonly clock: Clock;
   readonly session: number;
-  /** Carries a call out on this member, which leads. */
-  readonly carryOut: (call: LeaderCall) => Promise<unknown>;
+  /** Carries a call out on this member, which leads; `from` where another one asks. */
+  readonly carryOut: (call: LeaderCall, from?: MemberId) => Promise<unknown>;
   /** This member's id, and the leader's (0n: none). */
   readonly self: MemberId;
   readonly leader: () => MemberId;
@@ -96,7 +96,7 @@ export class LeaderCalls {
       answer({ code: "NOT_LEADER", message: "this member does not lead" });
       return;
     }
-    carryOut(call).then(
+    carryOut(call, from).then(
       (result) => answer({ result }),
       (error: Error) => answer({ code: (error as CodedError).code ?? "UNAVAILABLE", message: error.message }),
     );

@@ -33,13 +33,13 @@ export class LeaderDuties {
     this.#options = options;
   }
 
-  /** Throws NOT_LEADER where this member does not lead (any more). */
-  async carryOut(call: LeaderCall): Promise<unknown> {
+  /** `from`: the other member that asks. Throws NOT_LEADER where this member does not lead (any more). */
+  async carryOut(call: LeaderCall, from?: MemberId): Promise<unknown> {
     const { leases, changes, leader, self, barrier, hash } = this.#options;
     if (call.op === "move-leader") return this.moveLeader(call.member);
     if (call.op === "change-members" || call.op === "replace-member") return changes.carryOut(call);
     if (call.op === "lease-renew") {
-      const ttls = await leases.renew([call.lease, ...(call.more ?? [])]);
+      const ttls = await leases.renew([call.lease, ...(call.more ?? [])], from);
       return call.more ? ttls : ttls[0];
     }
     await barrier();

@@ -6,6 +6,9 @@
  * A renewal asks no other member. Safety: where a majority has confirmed this leader in a round begun at t,
  * any successor begins after t, and gives every lease its TTL and `extendMs`. So what is renewed here until
  * t + `extendMs` is kept by the successor without its knowing, however soon it is elected.
+ *
+ * A client that keeps renewing keeps its lease through a stall: leases run on a `LeaseClock`, none ends while
+ * its renewal waits here, and they wait for a follower that stands still (`StalledFollowers`).
  */
 
 import { CodedError } from "@quorate/base";
@@ -16,7 +19,10 @@ import {
   type PlainCommand,
   type Store,
 } from "@quorate/mvcc";
+import type { MemberId } from "@quorate/raft";
 import { DurationHistogram, type DurationSummary } from "../upkeep/duration-histogram.ts";
+import { LeaseClock } from "./lease-clock.ts";
+import { StalledFollowers } from "./stalled-followers.ts";
 
 /** Bound: revocations under way. */
 const REVOKES_MAX = 500;
@@ -29,6 +35,10 @@ const TTL_BUCKETS_MS = Array.from({ length: 24 }, (_, i) => 1000 * 2 ** i);
 /** The time, and how to propose. */
 export interface LeaseKeeperOptions {
   readonly now: () => number;
+  /** Time between two calls of `tick`. */
+  readonly heartbeatMs: number;
+  /** Whether committed entries wait to be applied. */
+  readonly hasBacklog: () => boolean;
   /** A new leader adds this to every lease: no lease may end early because of a change of leaders. */
   readonly extendMs: number;
   /** False: every renewal waits for a barrier of its own. */
@@ -54,7 +64,9 @@ export interface LeaseCounts {
 
 /** The leases of one store, as their leader sees them. */
 export class LeaseKeeper {
+  readonly followers = new StalledFollowers();
   readonly #options: LeaseKeeperOptions;
+  readonly #clock: LeaseClock;
   readonly #revoking = new Set<LeaseId>();
   readonly #ttls = new DurationHistogram(TTL_BUCKETS_MS);
   readonly #counts = { renewed: 0, revoked: 0, expired: 0 };
@@ -64,11 +76,15 @@ export class LeaseKeeper {
   #expiry: LeaseExpiry;
   #term = 0;
   #checkAt = 0;
+  #waitingCalls = 0;
+  /** The applied index at the last tick, where renewals waited for a backlog then. */
+  #blockedAt: number | undefined;
 
   constructor(store: Store, options: LeaseKeeperOptions) {
     this.#options = options;
+    this.#clock = new LeaseClock(options.now, options.heartbeatMs);
     this.#store = store;
-    this.#expiry = new LeaseExpiry(store.leases);
+    this.#expiry = this.#expiryOf(store);
   }
 
   get counts(): LeaseCounts {
@@ -79,16 +95,17 @@ export class LeaseKeeper {
   replace(store: Store): void {
     this.follow();
     this.#store = store;
-    this.#expiry = new LeaseExpiry(store.leases);
+    this.#expiry = this.#expiryOf(store);
   }
 
   lead(term: number): void {
     this.#term = term;
-    this.#expiry.promote(this.#options.now(), this.#options.extendMs);
+    this.#expiry.promote(this.#clock.now(), this.#options.extendMs);
   }
 
   follow(): void {
     this.#expiry.demote();
+    this.followers.clear();
     this.#trustedUntil = Number.NEGATIVE_INFINITY;
     this.#confirmation = undefined;
   }
@@ -115,36 +132,40 @@ export class LeaseKeeper {
   }
 
   /** Renews where nothing has to be waited for: the TTL in seconds. 0: only `renew` can tell. */
-  renewAtOnce(id: LeaseId): number {
+  renewAtOnce(id: LeaseId, through: MemberId = 0n): number {
     const now = this.#options.now();
     if (now >= this.#trustedUntil) return 0;
-    const ttl = this.#expiry.renewUnlessCheckpointed(id, now);
+    const ttl = this.#expiry.renewUnlessCheckpointed(id, this.#clock.at(now), through);
     if (ttl > 0) this.#counts.renewed++;
     return ttl;
   }
 
-  /** The TTL of each in seconds, 0 where there is none or it has ended. Rejects with NOT_LEADER. */
-  async renew(ids: readonly LeaseId[]): Promise<readonly number[]> {
-    let ttls = ids.map((id) => this.renewAtOnce(id));
+  /**
+   * The TTL of each in seconds, 0 where there is none or it has ended. `through`: the follower that passes
+   * them on. Rejects with NOT_LEADER.
+   */
+  async renew(ids: readonly LeaseId[], through: MemberId = 0n): Promise<readonly number[]> {
+    if (through !== 0n) this.followers.add(through);
+    const ttls = ids.map((id) => this.renewAtOnce(id, through));
     if (!ttls.includes(0)) return ttls;
-    const term = this.#term;
-    const barrier = this.#options.barrier();
-    // Leases that are known need the majority's word, and not what waits to be applied.
-    if (this.#options.isFast) this.#confirmation ??= Promise.withResolvers();
-    await Promise.race([barrier, this.#confirmation?.promise ?? barrier]);
-    ttls = ids.map((id, at) => ttls[at] || this.renewAtOnce(id));
-    if (!ttls.includes(0)) return ttls;
-    await barrier;
-    this.#checkLeading(term);
-    return Promise.all(ids.map((id, at) => ttls[at] || this.#renewBehindBarrier(id, term)));
+    const release = this.#expiry.hold(ids, this.#clock.now());
+    this.#waitingCalls++;
+    try {
+      return await this.#renewConfirmed(ids, ttls, through);
+    } finally {
+      this.#waitingCalls--;
+      release();
+    }
   }
 
   remainingSeconds(id: LeaseId): number {
-    return this.#expiry.remainingSeconds(id, this.#options.now());
+    return this.#expiry.remainingSeconds(id, this.#clock.now());
   }
 
+  /** With every heartbeat, also on a member that does not lead. */
   tick(): void {
-    const now = this.#options.now();
+    const now = this.#tickClock();
+    this.followers.tick(now);
     if (!this.#knowsAll || now < this.#checkAt) return;
     this.#checkAt = now + CHECK_MS;
     const notes = this.#expiry.checkpoints(now);
@@ -162,6 +183,36 @@ export class LeaseKeeper {
     }
   }
 
+  async #renewConfirmed(
+    ids: readonly LeaseId[],
+    known: readonly number[],
+    through: MemberId,
+  ): Promise<readonly number[]> {
+    const term = this.#term;
+    const barrier = this.#options.barrier();
+    // Leases that are known need the majority's word, and not what waits to be applied.
+    if (this.#options.isFast) this.#confirmation ??= Promise.withResolvers();
+    await Promise.race([barrier, this.#confirmation?.promise ?? barrier]);
+    const ttls = ids.map((id, at) => known[at] || this.renewAtOnce(id, through));
+    if (!ttls.includes(0)) return ttls;
+    await barrier;
+    this.#checkLeading(term);
+    return Promise.all(ids.map((id, at) => ttls[at] || this.#renewBehindBarrier(id, term, through)));
+  }
+
+  /** A renewal that waits for one long entry also holds back those behind it on its client's stream. */
+  #tickClock(): number {
+    const blockedAt =
+      this.#waitingCalls > 0 && this.#options.hasBacklog() ? this.#store.appliedIndex : undefined;
+    this.#clock.tick(blockedAt !== undefined && blockedAt === this.#blockedAt);
+    this.#blockedAt = blockedAt;
+    return this.#clock.now();
+  }
+
+  #expiryOf(store: Store): LeaseExpiry {
+    return new LeaseExpiry(store.leases, (follower) => this.followers.graceMs(follower));
+  }
+
   /** Whether this member leads, and has applied all that earlier leaders wrote. */
   get #knowsAll(): boolean {
     return this.#expiry.isLeading && this.#store.appliedTerm >= this.#term;
@@ -169,11 +220,11 @@ export class LeaseKeeper {
 
   /** Safety: what an earlier leader wrote is extended too, though it is applied after the election. */
   #timeOfEntry(): number {
-    return this.#options.now() + (this.#knowsAll ? 0 : this.#options.extendMs);
+    return this.#clock.now() + (this.#knowsAll ? 0 : this.#options.extendMs);
   }
 
-  async #renewBehindBarrier(id: LeaseId, term: number): Promise<number> {
-    const ttl = this.#expiry.renew(id, this.#options.now());
+  async #renewBehindBarrier(id: LeaseId, term: number, through: MemberId): Promise<number> {
+    const ttl = this.#expiry.renew(id, this.#clock.now(), through);
     if (ttl === 0) return 0;
     if (this.#expiry.isCheckpointed(id)) {
       // Safety: a successor gives a lease only what its checkpoint says, so that goes before the answer.

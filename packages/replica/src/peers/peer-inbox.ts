@@ -3,6 +3,7 @@ import { CodedError, hasCode } from "@quorate/base";
 import type { MemberId, Raft } from "@quorate/raft";
 import type { LeaderCalls } from "../leader/leader-calls.ts";
 import type { SilenceWatch } from "../leader/silence-watch.ts";
+import type { StalledFollowers } from "../leader/stalled-followers.ts";
 import type { ProposalAttempts } from "../proposals/proposal-attempts.ts";
 import type { PeerMessage, PeerRefusal } from "./peer-transport.ts";
 
@@ -13,6 +14,7 @@ export interface PeerInboxOptions {
   readonly attempts: ProposalAttempts;
   readonly calls: LeaderCalls;
   readonly silence: SilenceWatch;
+  readonly followers: StalledFollowers;
   readonly isRemoved: (member: MemberId) => boolean;
   readonly note: (line: string) => void;
 }
@@ -31,6 +33,7 @@ export class PeerInbox {
    */
   receive(from: MemberId, messages: readonly PeerMessage[]): void {
     if (this.#options.isRemoved(from)) return;
+    this.#options.followers.heard(from);
     for (const one of messages) {
       try {
         this.#receiveOne(from, one);
@@ -45,6 +48,7 @@ export class PeerInbox {
   lost(member: MemberId, leader: MemberId): void {
     const { raft, attempts } = this.#options;
     attempts.lost(member);
+    this.#options.followers.lost(member);
     raft.reportUnreachable(member);
     if (member === leader) raft.loseLeader(member);
   }
