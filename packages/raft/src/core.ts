@@ -41,6 +41,8 @@ export class Core {
   electionElapsed = 0;
   heartbeatElapsed = 0;
   electionTimeout = 0;
+  /** How long a vote request and its response travel, as the driver has measured it. */
+  roundTripTicks = 0;
   /** Campaigns that follow each other quickly, after the leader's connection broke. */
   hurriedCampaigns = 0;
   /**
@@ -103,7 +105,7 @@ export class Core {
   /**
    * Followers wait little longer than they must: pre-votes that cross are told apart (`answerVote`), and
    * whoever failed waits for a time that is spread as wide as it is long. A candidate in a hurry waits for
-   * two members' disks, a pre-candidate for an answer only.
+   * two members' disks, a pre-candidate for an answer only; both wait for the round trip as well.
    */
   resetElectionTimeout(): void {
     const { electionTicks } = this.config;
@@ -111,6 +113,7 @@ export class Core {
     const spread = this.role === "follower" ? Math.max(2, half >> 1) : electionTicks;
     if (this.hurriedCampaigns === 0) this.electionTimeout = electionTicks + this.random.int(spread);
     else this.electionTimeout = (this.role === "candidate" ? half : 2) + this.random.int(half);
+    if (this.role !== "follower") this.electionTimeout += this.roundTripTicks;
   }
 
   /**
@@ -118,7 +121,7 @@ export class Core {
    * campaigned against it before it can lead would only make both begin anew.
    */
   leaveTimeToCandidate(): void {
-    this.electionTimeout = Math.max(this.electionTimeout, this.config.electionTicks);
+    this.electionTimeout = Math.max(this.electionTimeout, this.config.electionTicks + this.roundTripTicks);
   }
 
   #reset(term: number, role: Role): void {

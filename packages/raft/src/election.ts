@@ -68,7 +68,7 @@ export function holdsLease(core: Core): boolean {
   return core.leader !== NO_MEMBER && core.electionElapsed < core.config.electionTicks;
 }
 
-/** How long a pre-candidate claims precedence: about as long as pre-votes can cross. */
+/** How long a pre-candidate claims precedence: about as long as pre-votes can cross, plus the round trip. */
 const CROSSING_TICKS = 2;
 
 /**
@@ -79,7 +79,7 @@ function crosses(core: Core, message: Message): boolean {
   return (
     message.type === "pre-vote" &&
     core.role === "pre-candidate" &&
-    core.electionElapsed < CROSSING_TICKS &&
+    core.electionElapsed < CROSSING_TICKS + core.roundTripTicks &&
     core.id < message.from &&
     core.log.lastIndex === message.index &&
     core.log.lastTerm === message.logTerm

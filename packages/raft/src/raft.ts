@@ -265,6 +265,11 @@ export class Raft {
     return rank;
   }
 
+  /** The longest round trip to another member: campaigns wait that much longer for their votes. */
+  reportRoundTrip(ticks: number): void {
+    this.#core.roundTripTicks = Math.min(ticks, this.#core.config.electionTicks);
+  }
+
   /** A message to the member could not be delivered: it is probed until it answers again. */
   reportUnreachable(member: MemberId): void {
     const progress = this.#core.progress.get(member);

@@ -1,7 +1,8 @@
 /**
  * Linearizable read points. Reads that arrive while a ReadIndex round is under way share the next one, so
  * that any number of reads costs a round after the other. A round is asked again when its answer does not
- * come: the leader may have changed, or the message was lost.
+ * come: the leader may have changed, or the message was lost. The response to any of these tries confirms the
+ * round, since all of them began after its reads, so a round may take longer than the time between tries.
  */
 import { kvError } from "@quorate/mvcc";
 import type { ReadState } from "@quorate/raft";
@@ -32,7 +33,8 @@ export class ReadBarrier {
   #waiting: Read[] = [];
   #asked: Read[] = [];
   #context: bigint;
-  #askedAt = 0;
+  /** When each try of the current round began; the last one has `#context`. Bound: the reads' deadlines. */
+  #tries: number[] = [];
   #confirmed: Confirmed[] = [];
   #count = 0;
   #closed: Error | undefined;
@@ -80,15 +82,18 @@ export class ReadBarrier {
     if (this.#asked.length > 0 || this.#waiting.length === 0) return;
     this.#asked = this.#waiting;
     this.#waiting = [];
+    this.#tries = [];
     this.#start(now);
   }
 
   /** The leader's answer to a round. */
   confirmed(state: ReadState): void {
-    if (state.context !== this.#context || this.#asked.length === 0) return;
+    const triesSince = Number(BigInt.asUintN(64, this.#context - state.context));
+    if (triesSince >= this.#tries.length || this.#asked.length === 0) return;
     this.#confirmed.push({ index: state.index, reads: this.#asked });
     this.#asked = [];
-    this.#answered(this.#askedAt);
+    // Safety: leases count from the start of the try that was confirmed, not from a later one.
+    this.#answered(this.#tries.at(-1 - triesSince)!);
   }
 
   /** Releases the reads whose point has been applied. */
@@ -102,6 +107,7 @@ export class ReadBarrier {
 
   /** Another leader, or none: what was asked of the old one won't be answered. */
   leaderChanged(now: number): void {
+    this.#tries = [];
     if (this.#asked.length > 0) this.#start(now);
   }
 
@@ -116,7 +122,7 @@ export class ReadBarrier {
     }
     this.#waiting = this.#waiting.filter((read) => !read.over);
     this.#asked = this.#asked.filter((read) => !read.over);
-    if (this.#asked.length > 0 && now - this.#askedAt >= RETRY_MS) {
+    if (this.#asked.length > 0 && now - this.#tries.at(-1)! >= RETRY_MS) {
       this.slowRounds++;
       this.#start(now);
     }
@@ -132,7 +138,7 @@ export class ReadBarrier {
   }
 
   #start(now: number): void {
-    this.#askedAt = now;
+    this.#tries.push(now);
     this.#context = BigInt.asUintN(64, this.#context + 1n);
     this.#ask(this.#context);
   }

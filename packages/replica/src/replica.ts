@@ -14,6 +14,7 @@ import { encodeCommand, type LogCommand } from "./codec/command-codec.ts";
 import type { LeaderCall } from "./leader/leader-calls.ts";
 import { type RecoveredReplica, recoverReplica } from "./log/recover-replica.ts";
 import { peerHandlers } from "./peers/peer-handlers.ts";
+import { longestRoundTripMs } from "./peers/peer-transport.ts";
 import type { ReplicaOptions, ReplicaStatus, RequestOptions } from "./replica-options.ts";
 import { progressOf, statusOf } from "./replica-status.ts";
 import { timesOf } from "./replica-times.ts";
@@ -251,6 +252,8 @@ export class Replica {
     this.#lastTick = Math.max(this.#lastTick + this.#heartbeatMs, now - this.#heartbeatMs);
     const members = [...this.state.membership.ids()];
     this.#parts.knownLeader.tick(this.#heartbeatMs, members.length - 1);
+    const roundTripMs = longestRoundTripMs(this.options.transport, this.state.membership.conf.voters);
+    this.#parts.raft.reportRoundTrip(Math.floor(roundTripMs / this.#heartbeatMs));
     this.#parts.raft.tick();
     const lagMs = this.#parts.diskLag.takeExcess();
     if (lagMs > 0) {

@@ -27,7 +27,7 @@ test("reads of a turn share a round, those that come meanwhile the next", async 
   await second;
 });
 
-test("a round that is not answered is asked again, and an old answer counts for nothing", async (t) => {
+test("a round that is not answered is asked again, and of a new leader at once", async (t) => {
   const { asked, reads } = barrier();
   const read = reads.add(open);
   reads.flush(0);
@@ -41,6 +41,30 @@ test("a round that is not answered is asked again, and an old answer counts for 
   reads.confirmed({ context: 103n, index: 3 });
   reads.applied(9);
   await read;
+});
+
+test("the response to any try confirms a round, as of that try, and never a later round", async (t) => {
+  const confirmedAt: number[] = [];
+  const reads = new ReadBarrier(
+    2n ** 64n - 2n,
+    () => {},
+    (at) => confirmedAt.push(at),
+  );
+  const first = reads.add(open);
+  reads.flush(10);
+  for (const now of [210, 410, 610]) reads.tick(now);
+  const second = reads.add(open);
+  reads.confirmed({ context: 2n ** 64n - 1n, index: 1 });
+  t.deepEqual(confirmedAt, [10]);
+  reads.applied(1);
+  await first;
+  reads.flush(710);
+  for (const context of [0n, 1n, 2n, 4n]) reads.confirmed({ context, index: 1 });
+  t.deepEqual(confirmedAt, [10]);
+  reads.confirmed({ context: 3n, index: 1 });
+  reads.applied(1);
+  await second;
+  t.deepEqual(confirmedAt, [10, 710]);
 });
 
 test("a read over its time fails with NO_LEADER, an aborted one with the reason, and no listener stays", async (t) => {

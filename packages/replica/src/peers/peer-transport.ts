@@ -112,3 +112,12 @@ export interface PeerTransport {
   traffic?(): readonly PeerTrafficCounts[];
   close(): Promise<void>;
 }
+
+/** The longest of the newest round trips to those of `members` that are connected; 0 where none is timed. */
+export function longestRoundTripMs(transport: PeerTransport, members: readonly MemberId[]): number {
+  let longestMs = 0;
+  for (const member of members) {
+    if (transport.isConnected(member)) longestMs = Math.max(longestMs, transport.roundTripMs?.(member) ?? 0);
+  }
+  return longestMs;
+}
