@@ -23,7 +23,7 @@ function serve(request: IncomingMessage, response: ServerResponse): void {
   const { url = "", method, headers } = request;
   if (url.startsWith("/page")) {
     const page = Buffer.from(
-      '<p title="é"><a class=x href="/about?a&amp;b">é</a><img src=logo.png></p>',
+      '<p title="é"><a class=x href="/about?a&amp;b">é</a><img src=logo.png><constructor name=x></p>',
       "latin1",
     );
     const isZipped = url.endsWith("zipped");
@@ -103,7 +103,7 @@ test.serial("who asks for no path is sent to the root, so that relative links wo
 test("links of pages and redirects lead back through the proxy", async (t) => {
   const { client } = t.context;
   const prefix = `${PODS}/web/proxy`;
-  const expected = `<p title="é"><a class=x href="${prefix}/about?a&amp;b">é</a><img src=logo.png></p>`;
+  const expected = `<p title="é"><a class=x href="${prefix}/about?a&amp;b">é</a><img src=logo.png><constructor name=x></p>`;
   const page = await client.get(`${prefix}/page`);
   t.is(page.bytes.toString("latin1"), expected);
   const zipped = await client.get(`${prefix}/page?zipped`);

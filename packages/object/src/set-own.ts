@@ -8,6 +8,9 @@ export function setOwn(object: JsonObject, key: string, value: JsonValue): void 
 }
 
 /** Reads by a key that a user has chosen: `constructor` and `__proto__` are absent unless they were set. */
-export function ownField(object: JsonObject, key: string): JsonValue | undefined {
-  return Object.hasOwn(object, key) ? object[key] : undefined;
+export function ownField<Value>(
+  object: Readonly<Record<string, Value>> | null | undefined,
+  key: string,
+): Value | undefined {
+  return object && Object.hasOwn(object, key) ? object[key] : undefined;
 }

@@ -4,7 +4,7 @@
  * preference).
  */
 import { CodedError } from "@quorate/base";
-import type { GroupVersionKind } from "@quorate/object";
+import { type GroupVersionKind, ownField } from "@quorate/object";
 import { withDefined } from "./defined-groups.ts";
 import type { GroupTable, KindTable, ResourceTable, TypeName, TypeTable, VersionTable } from "./kind.ts";
 import type { Kind } from "./kinds/kind.ts";
@@ -123,8 +123,8 @@ export class SchemaRegistry {
   /** The kind's struct; options and Status are found in every group/version, as clients send them. */
   findKind(group: string, version: string, kind: string): KindTable | undefined {
     const type =
-      this.#tables.kinds[apiVersionOf(group, version)]?.[kind] ??
-      this.#tables.kinds["meta.k8s.io/v1"]?.[kind];
+      ownField(ownField(this.#tables.kinds, apiVersionOf(group, version)), kind) ??
+      ownField(this.#tables.kinds["meta.k8s.io/v1"], kind);
     return type === undefined ? undefined : { group, version, kind, type };
   }
 

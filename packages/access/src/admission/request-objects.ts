@@ -3,7 +3,7 @@
  * storage version; a rule that speaks of another version of the resource sees it in that one, and what it
  * changes there is turned back.
  */
-import { type JsonObject, jsonEqual, type KubernetesObject } from "@quorate/object";
+import { type JsonObject, type JsonValue, jsonEqual, type KubernetesObject, setOwn } from "@quorate/object";
 import type { ConvertObjects } from "@quorate/registry";
 import { apiVersionOf, type SchemaRegistry } from "@quorate/schema";
 import type { AdmissionRequest } from "./admission.ts";
@@ -123,6 +123,6 @@ function isOwnedSince({ metadata }: KubernetesObject, now: string): boolean {
 
 /** Makes `object` what `next` is, in place: the caller of the plugins holds on to it. */
 function become(object: KubernetesObject, next: KubernetesObject): void {
-  for (const key of Object.keys(object)) if (!(key in next)) delete object[key];
-  Object.assign(object, next);
+  for (const key of Object.keys(object)) if (!Object.hasOwn(next, key)) delete object[key];
+  for (const key of Object.keys(next)) setOwn(object as JsonObject, key, next[key] as JsonValue);
 }

@@ -47,6 +47,7 @@ export function isSameJson(a: unknown, b: unknown): boolean {
   let count = 0;
   // Objects of JSON inherit nothing that can be enumerated; this is several times faster than Object.keys().
   for (const key in a) {
+    if (key === "__proto__" && !Object.hasOwn(b as JsonObject, key)) return false;
     if (!isSameJson((a as JsonObject)[key], (b as JsonObject)[key])) return false;
     count++;
   }

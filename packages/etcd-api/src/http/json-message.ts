@@ -124,7 +124,10 @@ function isBase64(text: string): boolean {
 }
 
 function enumOrNumber(field: FieldPlan, value: unknown, where: string): number {
-  const named = typeof value === "string" ? ENUMS[field.type]?.[value] : undefined;
+  const named =
+    typeof value === "string"
+      ? Object.entries(ENUMS[field.type] ?? {}).find(([name]) => name === value)?.[1]
+      : undefined;
   const number = named ?? Number(value);
   if (!Number.isInteger(number))
     throw invalid(where, `must be one of ${Object.keys(ENUMS[field.type] ?? {}).join(", ")}`);

@@ -1,4 +1,6 @@
 /** The environment of a container's processes, from its pod and the ConfigMaps and Secrets that it names. */
+
+import { lookupTable } from "@quorate/base";
 import {
   fieldOf,
   type JsonObject,
@@ -21,15 +23,15 @@ export async function environmentOf(
   const { namespace = "", name = "" } = pod.metadata;
   const read = async (kind: "configmaps" | "secrets", of: string): Promise<Texts> => {
     const data = await namedData(api, namespace, kind, of);
-    return Object.fromEntries([...data].map(([key, bytes]) => [key, bytes.toString("utf8")]));
+    return lookupTable(Object.fromEntries([...data].map(([key, bytes]) => [key, bytes.toString("utf8")])));
   };
   const { hostname, port } = api.url;
-  const environment: Texts = {
+  const environment: Texts = lookupTable({
     HOSTNAME: name,
     // The address of the kubernetes Service leads nowhere from here.
     KUBERNETES_SERVICE_HOST: hostname.replace(/^\[|\]$/g, ""),
     KUBERNETES_SERVICE_PORT: port || "443",
-  };
+  });
   for (const source of objectsIn(container, "envFrom")) {
     const prefix = stringIn(source, "prefix");
     const map = stringIn(objectIn(source, "configMapRef"), "name");

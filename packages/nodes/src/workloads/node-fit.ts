@@ -8,6 +8,7 @@ import {
   listIn,
   objectIn,
   objectsIn,
+  ownField,
   Quantity,
   stringIn,
   stringMapIn,
@@ -81,7 +82,7 @@ function matchesSelectors(pod: KubernetesObject, node: KubernetesObject): boolea
 }
 
 function holds(requirement: JsonObject, labels: Readonly<Record<string, string>>): boolean {
-  const value = labels[stringIn(requirement, "key")];
+  const value = ownField(labels, stringIn(requirement, "key"));
   const values = listIn(requirement, "values").map(String);
   switch (stringIn(requirement, "operator")) {
     case "In":

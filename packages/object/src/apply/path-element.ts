@@ -4,6 +4,7 @@
  */
 import { goJson, goQuote } from "../go-quote.ts";
 import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
+import { ownField } from "../set-own.ts";
 import type { MergeList } from "./merge-type.ts";
 
 /** Bound: elements that are kept ready, and the length of one. */
@@ -74,7 +75,8 @@ const namedItems = new Map<string, string>();
 function keyText(list: MergeList, item: JsonObject): string {
   let text = "";
   for (const { key, head } of keyHeads(list.keys)) {
-    const value = item[key] === undefined ? list.keyDefault(key) : item[key];
+    const given = ownField(item, key);
+    const value = given === undefined ? list.keyDefault(key) : given;
     if (value !== undefined) text += (text === "" ? "" : ",") + head + scalarText(value);
   }
   if (text === "") {

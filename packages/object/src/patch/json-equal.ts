@@ -1,5 +1,6 @@
 /** Structural equality of JSON values; an absent key and an undefined one are the same. */
 import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
+import { ownField } from "../set-own.ts";
 
 export function isObject(value: unknown): value is JsonObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
@@ -40,7 +41,7 @@ export function meansSame(a: unknown, b: unknown): boolean {
     if (!Array.isArray(a) || !Array.isArray(b) || a.length !== b.length) return false;
     return a.every((item, at) => meansSame(item, b[at]));
   }
-  for (const key in a) if (!meansSame((a as JsonObject)[key], (b as JsonObject)[key])) return false;
+  for (const key in a) if (!meansSame((a as JsonObject)[key], ownField(b as JsonObject, key))) return false;
   for (const key in b) if (!Object.hasOwn(a!, key) && !isNothing((b as JsonObject)[key])) return false;
   return true;
 }

@@ -3,6 +3,7 @@
  * changed and returned; the patch's parts become parts of it.
  */
 import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
+import { ownField, setOwn } from "../set-own.ts";
 import { badRequest } from "../statuses.ts";
 import { isObject } from "./json-equal.ts";
 
@@ -14,13 +15,11 @@ export function applyMergePatch(document: JsonObject, patch: unknown): JsonObjec
 
 function merge(document: JsonObject, patch: JsonObject): JsonObject {
   for (const key of Object.keys(patch)) {
-    // Safety: a key that would set a prototype is never a field of a kind.
-    if (key === "__proto__") continue;
     const value = patch[key];
-    const current = document[key];
+    const current = ownField(document, key);
     if (value === null || value === undefined) delete document[key];
-    else if (!isObject(current)) document[key] = withoutNulls(value);
-    else document[key] = isObject(value) ? merge(current, value) : value;
+    else if (!isObject(current)) setOwn(document, key, withoutNulls(value));
+    else setOwn(document, key, isObject(value) ? merge(current, value) : value);
   }
   return document;
 }

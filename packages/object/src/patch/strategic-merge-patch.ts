@@ -10,6 +10,7 @@
  * `element-order.ts`).
  */
 import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
+import { ownField, setOwn } from "../set-own.ts";
 import { badRequest, unclassified, unprocessable } from "../statuses.ts";
 import { checkSetOrder, orderElements, partition } from "./element-order.ts";
 import { isObject, jsonEqual } from "./json-equal.ts";
@@ -73,12 +74,11 @@ function mergeKey(
 ): void {
   const isDeleteList = patchKey.startsWith(DELETE_LIST);
   const key = isDeleteList ? listKey(patchKey, DELETE_LIST) : patchKey;
-  if (key === "__proto__") return;
   if (value === null || value === undefined) {
     delete original[key];
     return;
   }
-  const current = original[key];
+  const current = ownField(original, key);
   if (kindOf(current) !== kindOf(value)) {
     if (!isDeleteList) assign(original, key, withoutNulls(value));
   } else if (isObject(value)) {
@@ -103,7 +103,7 @@ function isReplaced(field: PatchField): boolean {
 function assign(original: JsonObject, key: string, value: JsonValue): void {
   const kept = withoutDirectives(value);
   if (kept === undefined) delete original[key];
-  else original[key] = kept;
+  else setOwn(original, key, kept);
 }
 
 function mergeField(
@@ -212,8 +212,8 @@ function applySetOrders(original: JsonObject, patch: JsonObject, schema: PatchSc
     delete patch[directive];
     if (!Array.isArray(order)) throw unclassified("expected a []interface {}, but received another type");
     const key = listKey(directive, SET_ORDER);
-    const current = listOrAbsent(original[key]);
-    const patched = listOrAbsent(patch[key]);
+    const current = listOrAbsent(ownField(original, key));
+    const patched = listOrAbsent(ownField(patch, key));
     const field = schema.field(key);
     checkSetOrder(patched ?? [], order, field.mergeKey);
     let merged: JsonValue[];

@@ -12,7 +12,7 @@ import {
   type WebhookEndpoint,
   type WebhookUsers,
 } from "@quorate/access";
-import { CodedError, messageOf } from "@quorate/base";
+import { CodedError, lookupTable, messageOf } from "@quorate/base";
 import { isObject, type JsonObject, objectIn, objectsIn, stringIn } from "@quorate/object";
 import type { AdmissionFlags } from "../flags/admission-flags.ts";
 import { readYamlFile } from "./read-yaml-file.ts";
@@ -85,7 +85,7 @@ async function readConfigurations(file: string, plugins: readonly string[]): Pro
     const found = `kind "${kind ?? ""}" of "${apiVersion ?? ""}"`;
     throw refused(file, `expected an AdmissionConfiguration of ${VERSIONS[0]}, got ${found}`);
   }
-  const configurations: Record<string, JsonObject> = {};
+  const configurations: Record<string, JsonObject> = lookupTable();
   for (const plugin of objectsIn(given, "plugins")) {
     const name = stringIn(plugin, "name");
     // As in the reference, the first of a name counts.

@@ -6,6 +6,7 @@ import {
   type JsonValue,
   jsonEqual,
   objectsIn,
+  ownField,
   stringIn,
 } from "@quorate/object";
 
@@ -68,7 +69,7 @@ function compare(
           ? key
           : `${path}.${key}`
         : `${path}[${JSON.stringify(key)}]`;
-      compare(name, before[key], after[key], out);
+      compare(name, ownField(before, key), ownField(after, key), out);
     }
     return;
   }

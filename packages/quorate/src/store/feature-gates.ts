@@ -1,5 +1,5 @@
 /** etcd's feature gates, and the former flags that have become such. */
-import { CodedError, parseBool } from "@quorate/base";
+import { CodedError, lookupTable, parseBool } from "@quorate/base";
 import type { GivenFlags } from "./given-flags.ts";
 import { EXPERIMENTAL_FEATURES, FEATURES } from "./store-flags.ts";
 
@@ -14,7 +14,7 @@ export function stageOf(feature: string): "ALPHA" | "BETA" {
 
 /** The features as they are. Throws BAD_FLAGS for unknown ones and for what contradicts itself. */
 export function readFeatures(values: GivenFlags): Readonly<Record<string, boolean>> {
-  const said: Record<string, boolean> = {};
+  const said: Record<string, boolean> = lookupTable();
   const given = values.list("feature-gates");
   for (const part of given) {
     const [name = "", value] = part.split("=").map((one) => one.trim());

@@ -284,7 +284,7 @@ function specOf([kind, initial, description, choices]: Row): FlagSpec {
 }
 
 function allFlags(): Record<string, FlagSpec> {
-  const specs: Record<string, FlagSpec> = {};
+  const specs: Record<string, FlagSpec> = lookupTable();
   for (const [, rows] of FLAG_GROUPS) for (const name of Object.keys(rows)) specs[name] = specOf(rows[name]!);
   for (const [old, name] of Object.entries(EXPERIMENTAL)) {
     specs[old] = { ...specs[name]!, description: `now --${name}` };

@@ -2,7 +2,7 @@
  * HorizontalPodAutoscaler: autoscaling/v1 knows CPU utilization only, so what else v2 says goes into
  * annotations of the v1 object and back.
  */
-import type { JsonObject, JsonValue } from "@quorate/object";
+import { type JsonObject, type JsonValue, setOwn } from "@quorate/object";
 import { checkObject } from "../decode/check-object.ts";
 import type { SchemaRegistry } from "../schema-registry.ts";
 import { metricSpecToV1, metricSpecToV2, metricStatusToV1, metricStatusToV2 } from "./autoscaler-metrics.ts";
@@ -161,7 +161,7 @@ function uncapitalized(value: JsonValue): JsonValue {
   if (typeof value !== "object" || value === null) return value;
   const out: JsonObject = {};
   for (const [key, item] of Object.entries(value)) {
-    out[key.slice(0, 1).toLowerCase() + key.slice(1)] = uncapitalized(item ?? null);
+    setOwn(out, key.slice(0, 1).toLowerCase() + key.slice(1), uncapitalized(item ?? null));
   }
   return out;
 }

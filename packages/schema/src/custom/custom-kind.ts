@@ -2,7 +2,15 @@
  * One version of a custom resource as a Kind. What its schema asks for is compiled when it is first needed.
  * Verbs work on objects of this version; the stores turn what is stored into it and back (`refit`).
  */
-import type { JsonObject, JsonValue, KubernetesObject, MergeType, PatchSchema } from "@quorate/object";
+import {
+  type JsonObject,
+  type JsonValue,
+  type KubernetesObject,
+  type MergeType,
+  ownField,
+  type PatchSchema,
+  setOwn,
+} from "@quorate/object";
 import type { CheckedObject } from "../decode/check-object.ts";
 import type { Kind, KindVersions, Printer, ScaleAccess } from "../kinds/kind.ts";
 import type { KindStrategy } from "../strategy/kind-strategy.ts";
@@ -98,7 +106,7 @@ export class CustomKind implements Kind, KindVersions {
     let value = object as unknown as JsonValue | undefined;
     for (const part of field.split(".")) {
       if (typeof value !== "object" || value === null || Array.isArray(value)) return "";
-      value = value[part];
+      value = ownField(value, part);
     }
     return value === undefined || value === null ? "" : String(value);
   }
@@ -154,7 +162,8 @@ export class CustomKind implements Kind, KindVersions {
     const isFilled = fillsDefaults && fillDefaults(rest, this.node);
     if (!reader.hasDropped && reader.unknown.length === 0 && !isFilled && !isMended) return false;
     for (const key of Object.keys(object)) delete object[key];
-    Object.assign(object, { kind, apiVersion, metadata }, rest);
+    Object.assign(object, { kind, apiVersion, metadata });
+    for (const key of Object.keys(rest)) setOwn(object, key, rest[key]!);
     return true;
   }
 

@@ -3,6 +3,7 @@
  * in quotes and brackets. A path must lead to something that the schema has.
  */
 import { CodedError, lookupTable } from "@quorate/base";
+import { ownField } from "@quorate/object";
 import { furtherOf, type SchemaProps } from "./schema-props.ts";
 
 /** Where a path leads. */
@@ -37,7 +38,8 @@ export function findField(text: string, schema: SchemaProps, takesBrackets: bool
     const name = token === "." ? next : unquoted(next);
     const isNamed: boolean = found?.properties !== undefined;
     if (!isNamed && found?.additionalProperties === undefined) throw bad("does not refer to a valid field");
-    if (isNamed && found?.properties?.[name] === undefined) throw bad("does not refer to a valid field");
+    if (isNamed && ownField(found?.properties, name) === undefined)
+      throw bad("does not refer to a valid field");
     path = isNamed ? (path === "" ? name : `${path}.${name}`) : `${path}[${name}]`;
     found = isNamed ? found!.properties![name] : furtherOf(found!);
     if (token === ".") continue;

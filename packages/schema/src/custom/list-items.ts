@@ -7,6 +7,8 @@ import {
   type JsonObject,
   type JsonValue,
   jsonEqual,
+  ownField,
+  setOwn,
 } from "@quorate/object";
 import { addFindings } from "./add-findings.ts";
 import type { SchemaNode } from "./schema-node.ts";
@@ -39,7 +41,7 @@ export function isUnchanged(node: SchemaNode | undefined, value?: JsonValue, old
   if (isObject(value) && isObject(old)) {
     const keys = Object.keys(value);
     const isKept = (key: string) =>
-      isUnchanged(node.properties?.get(key) ?? node.further, value[key], old[key]);
+      isUnchanged(node.properties?.get(key) ?? node.further, value[key], ownField(old, key));
     return keys.length === Object.keys(old).length && keys.every(isKept);
   }
   if (jsonEqual(value, old)) return true;
@@ -117,8 +119,8 @@ function inMap({ listMapKeys }: SchemaNode, list: readonly JsonValue[], path: st
 function keysOf(item: JsonObject | null, names: readonly string[]): JsonObject {
   const keys: JsonObject = {};
   for (const name of names) {
-    const value = item?.[name];
-    if (value !== undefined) keys[name] = value;
+    const value = ownField(item, name);
+    if (value !== undefined) setOwn(keys, name, value);
   }
   return keys;
 }

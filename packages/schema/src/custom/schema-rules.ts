@@ -5,6 +5,7 @@ import {
   internalFieldError,
   invalid,
   notSupported,
+  ownField,
   required,
 } from "@quorate/object";
 import { findField } from "./field-path.ts";
@@ -176,8 +177,8 @@ function checkMap(schema: SchemaProps, keys: readonly string[], path: string, er
   }
   const seen = new Set<string>();
   for (const key of keys) {
-    const type = items.properties?.[key]?.type;
-    if (items.properties?.[key] === undefined) {
+    const type = ownField(items.properties, key)?.type;
+    if (ownField(items.properties, key) === undefined) {
       errors.push(invalid(field, keys, "entries must all be names of item properties"));
     } else if (type === "array" || type === "object") {
       const text = `must be a scalar type if parent array's ${LIST_TYPE} is map`;
@@ -204,7 +205,7 @@ function checkKeys(
   if (listType !== "map") return;
   const needed = new Set(items.required);
   for (const key of keys) {
-    const property = items.properties?.[key];
+    const property = ownField(items.properties, key);
     if (property === undefined) continue;
     const field = `${path}.items.properties[${key}]`;
     const because = `this property is in ${MAP_KEYS}, so it`;

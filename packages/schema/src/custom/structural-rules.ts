@@ -2,7 +2,7 @@
  * Whether a schema is structural: the types of all values stand outside of `allOf`, `anyOf`, `oneOf` and
  * `not`, which may only narrow what is there. Pruning, defaults and merging need that.
  */
-import { type FieldError, forbidden, invalid, jsonEqual, required, textOf } from "@quorate/object";
+import { type FieldError, forbidden, invalid, jsonEqual, ownField, required, textOf } from "@quorate/object";
 import { FINDINGS_MAX } from "./add-findings.ts";
 import { patternError } from "./pattern.ts";
 import { furtherOf, itemsOf, type SchemaProps } from "./schema-props.ts";
@@ -170,7 +170,7 @@ class StructuralRules {
     const { properties = {} } = narrowing;
     for (const name in properties) {
       const part = `.properties[${name}]`;
-      this.#completePart(properties[name]!, schema.properties?.[name], at + part, from + part);
+      this.#completePart(properties[name]!, ownField(schema.properties, name), at + part, from + part);
     }
   }
 

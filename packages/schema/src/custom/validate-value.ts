@@ -194,7 +194,7 @@ class Validation {
       this.#path.push(key);
       // What an object says of its kind is never what it was: it comes in another version.
       const isTypeField = this.#path.length === 1 && (key === "kind" || key === "apiVersion");
-      this.value(child, value[key]!, isTypeField ? undefined : old?.[key]);
+      this.value(child, value[key]!, isTypeField ? undefined : ownField(old, key));
       this.#path.pop();
     }
     if (node.required === undefined) return;

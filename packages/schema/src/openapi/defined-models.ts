@@ -3,7 +3,7 @@
  * asked for, and are published as they are, with what every object has besides; v2 has no words for some of
  * it and is told less.
  */
-import type { GroupVersionKind, JsonObject, JsonValue } from "@quorate/object";
+import { type GroupVersionKind, type JsonObject, type JsonValue, setOwn } from "@quorate/object";
 import { CustomKind } from "../custom/custom-kind.ts";
 import { furtherOf, itemsOf, type SchemaProps } from "../custom/schema-props.ts";
 import type { TypeName } from "../kind.ts";
@@ -93,7 +93,7 @@ function published(props: SchemaProps, shared: SharedProperties, dialect: Dialec
   if (out.properties !== undefined) {
     const properties: JsonObject = {};
     for (const name in props.properties)
-      properties[name] = published(props.properties[name]!, shared, dialect);
+      setOwn(properties, name, published(props.properties[name]!, shared, dialect));
     out.properties = properties;
   }
   const isEmbedded = props["x-kubernetes-embedded-resource"] === true;

@@ -2,7 +2,15 @@
  * Parts of OpenAPI v2 documents that other servers serve, to be one document with ours. Models and
  * parameters of one name that differ get a new name, so that each path keeps what its server means.
  */
-import { isObject, type JsonObject, type JsonValue, jsonEqual, objectIn } from "@quorate/object";
+import {
+  isObject,
+  type JsonObject,
+  type JsonValue,
+  jsonEqual,
+  objectIn,
+  ownField,
+  setOwn,
+} from "@quorate/object";
 
 /** Paths, and what they refer to. */
 export interface ForeignSpec {
@@ -20,10 +28,10 @@ export function specOfPaths(document: JsonObject, prefix: string): ForeignSpec {
   const spec = { paths: Object.fromEntries(paths) as JsonObject, definitions: {}, parameters: {} };
   const collect = (value: JsonValue): void =>
     eachReference(value, (section, name) => {
-      const found = objectIn(document, section)[name];
+      const found = ownField(objectIn(document, section), name);
       const kept: JsonObject = spec[section];
       if (found === undefined || Object.hasOwn(kept, name)) return;
-      kept[name] = found;
+      setOwn(kept, name, found);
       collect(found);
     });
   collect(spec.paths);
@@ -41,7 +49,7 @@ export function joinForeignSpecs(
     for (const section of ["definitions", "parameters"] as const) {
       for (const [name, value] of Object.entries(spec[section])) {
         let free = name;
-        const taken = () => own[section][free] ?? joined[section][free];
+        const taken = () => ownField(own[section], free) ?? ownField(joined[section], free);
         for (let n = 2; taken() !== undefined && !jsonEqual(taken()!, value!); n++) free = `${name}_v${n}`;
         names[section].set(name, free);
       }
@@ -51,7 +59,7 @@ export function joinForeignSpecs(
     for (const section of ["definitions", "parameters"] as const) {
       for (const [name, value] of Object.entries(spec[section])) {
         const free = names[section].get(name)!;
-        if (own[section][free] === undefined) joined[section][free] = renamed(value);
+        if (!Object.hasOwn(own[section], free)) setOwn(joined[section], free, renamed(value) ?? null);
       }
     }
     Object.assign(joined.paths, renamed(spec.paths));

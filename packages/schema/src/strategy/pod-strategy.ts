@@ -12,6 +12,7 @@ import {
   numberIn,
   objectIn,
   objectsIn,
+  ownField,
   stringIn,
   stringsIn,
 } from "@quorate/object";
@@ -161,7 +162,7 @@ function mergeTerm(term: JsonObject, labels: Readonly<Record<string, string>>): 
     ["mismatchLabelKeys", "NotIn"],
   ] as const) {
     for (const key of stringsIn(term, list)) {
-      const value = labels[key];
+      const value = ownField(labels, key);
       if (value !== undefined) added.push({ key, operator, values: [value] });
     }
   }

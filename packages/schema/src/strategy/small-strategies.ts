@@ -1,7 +1,7 @@
 /** Kinds whose preparation is a line or two: workloads, secrets, slices, taint rules. */
 
 import type { KubernetesObject } from "@quorate/object";
-import { hasField, jsonEqual, objectIn, stringIn, stringMapIn } from "@quorate/object";
+import { hasField, jsonEqual, objectIn, setOwn, stringIn, stringMapIn } from "@quorate/object";
 import type { KindRules } from "./kind-rules.ts";
 
 /** Deployments count changes of their annotations too; a status write keeps the labels. */
@@ -59,7 +59,7 @@ function mergeStringData(secret: KubernetesObject): void {
   const texts = Object.entries(stringMapIn(secret, "stringData"));
   if (texts.length > 0) {
     const data = { ...stringMapIn(secret, "data") };
-    for (const [key, text] of texts) data[key] = Buffer.from(text, "utf8").toString("base64");
+    for (const [key, text] of texts) setOwn(data, key, Buffer.from(text, "utf8").toString("base64"));
     secret.data = data;
   }
   // Compat: a key that was given as null has no bytes.

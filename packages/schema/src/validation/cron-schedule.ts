@@ -1,5 +1,5 @@
 /** Cron schedules: five fields or a descriptor, with the texts of the parser that the reference uses. */
-import { goQuote, parseDuration } from "@quorate/object";
+import { goQuote, ownField, parseDuration } from "@quorate/object";
 
 interface Bounds {
   readonly min: number;
@@ -81,7 +81,7 @@ function checkRange(text: string, bounds: Bounds): string | undefined {
 }
 
 function parseValue(text: string, bounds: Bounds): number | string {
-  return bounds.names?.[text.toLowerCase()] ?? parseNumber(text);
+  return ownField(bounds.names, text.toLowerCase()) ?? parseNumber(text);
 }
 
 function parseNumber(text: string): number | string {

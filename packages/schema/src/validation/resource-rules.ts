@@ -6,6 +6,7 @@ import {
   listIn,
   objectIn,
   objectsIn,
+  ownField,
   Quantity,
   stringIn,
 } from "@quorate/object";
@@ -121,7 +122,7 @@ export function validateResources(
   }
   for (const [name, value] of Object.entries(requests)) {
     validateContainerAmount(name, value, `${field}.requests[${name}]`, findings);
-    const limit = limits[name];
+    const limit = ownField(limits, name);
     if (limit !== undefined) validatePair(name, value, limit, field, findings);
     else if (isHugePages(name) || isExtended(name)) {
       findings.required(`${field}.limits`, "Limit must be set for non overcommitable resources");

@@ -7,6 +7,7 @@ import {
   type KubernetesObject,
   objectIn,
   objectsIn,
+  ownField,
   stringIn,
   stringMapIn,
 } from "@quorate/object";
@@ -96,7 +97,7 @@ function fillIn(container: JsonObject, items: readonly JsonObject[], what: strin
       string
     >;
     for (const [name, value] of Object.entries(defaults)) {
-      if (own[name] !== undefined) continue;
+      if (ownField(own, name) !== undefined) continue;
       own[name] = value;
       set.push(name);
     }

@@ -2,7 +2,14 @@
  * PodNodeSelector: the pods of a namespace run on the nodes that its annotation selects, or a default for all
  * namespaces. The configuration says further which labels the pods of a namespace may select by at all.
  */
-import { checkLabelValue, checkQualifiedName, isObject, type JsonObject, stringMapIn } from "@quorate/object";
+import {
+  checkLabelValue,
+  checkQualifiedName,
+  isObject,
+  type JsonObject,
+  ownField,
+  stringMapIn,
+} from "@quorate/object";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../admission.ts";
 import { NamespaceLookup } from "../matching/namespace-lookup.ts";
 import type { ObjectLookup } from "../object-lookup.ts";
@@ -54,7 +61,7 @@ export class PodNodeSelector implements AdmissionPlugin {
 
   async validate(request: AdmissionRequest): Promise<void> {
     await this.#wantedBy(request);
-    const allowed = parseLabels(this.#selectors[request.namespace] ?? "") ?? {};
+    const allowed = parseLabels(ownField(this.#selectors, request.namespace) ?? "") ?? {};
     if (Object.keys(allowed).length === 0) return;
     const own = Object.entries(stringMapIn(request.object!.spec, "nodeSelector"));
     if (own.every(([key, value]) => allowed[key] === value)) return;
@@ -70,7 +77,8 @@ export class PodNodeSelector implements AdmissionPlugin {
       throw refuse(request, `invalid selector in ${ANNOTATION} of namespace ${request.namespace}: ${text}`);
     }
     const own = stringMapIn(request.object!.spec, "nodeSelector");
-    if (Object.entries(wanted).every(([key, value]) => (own[key] ?? value) === value)) return wanted;
+    if (Object.entries(wanted).every(([key, value]) => (ownField(own, key) ?? value) === value))
+      return wanted;
     throw refuse(request, "pod node label selector conflicts with its namespace node label selector");
   }
 }

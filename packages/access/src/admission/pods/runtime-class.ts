@@ -9,6 +9,7 @@ import {
   type KubernetesObject,
   objectIn,
   objectsIn,
+  ownField,
   stringIn,
   stringMapIn,
 } from "@quorate/object";
@@ -83,7 +84,7 @@ function classNameOf({ object }: AdmissionRequest): string {
 function schedule(request: AdmissionRequest, spec: JsonObject, scheduling: JsonObject): void {
   const selector = { ...stringMapIn(spec, "nodeSelector") };
   for (const [key, value] of Object.entries(stringMapIn(scheduling, "nodeSelector"))) {
-    const own = selector[key];
+    const own = ownField(selector, key);
     if (own !== undefined && own !== value) {
       const wanted = `runtimeClass.scheduling.nodeSelector[${key}] = ${value}`;
       throw refuse(request, `conflict: ${wanted}; pod.spec.nodeSelector[${key}] = ${own}`);
