@@ -15,7 +15,7 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
   schema: ["object", "base", "cel"],
   flow: ["base"],
   http2: ["base"],
-  streams: [],
+  streams: ["base"],
   page: [],
   nodes: ["base", "object", "streams", "controllers"],
   disk: ["base", "types:raft", "types:mvcc"],

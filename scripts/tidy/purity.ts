@@ -23,6 +23,8 @@ const ALLOWED_BUILTINS = new Set(["node:buffer", "node:util", "node:assert"]);
 const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   // The in-memory twin of the port delivers as real providers do: never within the call.
   "packages/mvcc/src/local-kv.ts": ["queueMicrotask"],
+  // Reports a bug, and decides nothing.
+  "packages/base/src/guard-stream.ts": ["process"],
   // Reads certificates: what it finds depends on their bytes alone.
   "packages/schema/src/validation/pem-blocks.ts": ["node:crypto"],
   // To read a certificate and a key and to compare them is computing.

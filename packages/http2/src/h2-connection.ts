@@ -8,7 +8,7 @@
  */
 
 import type { Socket } from "node:net";
-import { PassingMap } from "@quorate/base";
+import { guardStream, PassingMap } from "@quorate/base";
 import { FloodGuard, type FloodLimit } from "./flood-guard.ts";
 import {
   ConnectionError,
@@ -105,7 +105,7 @@ export class H2Connection implements FrameSink, WatchedConnection {
       () => this.#endIfIdle(),
     );
     this.#greet();
-    socket.on("data", (chunk: Buffer) => this.#received(chunk));
+    guardStream(socket).on("data", (chunk: Buffer) => this.#received(chunk));
     socket.on("end", () => socket.end());
     socket.on("close", () => this.#ended());
     socket.on("error", () => socket.destroy());
@@ -260,10 +260,7 @@ export class H2Connection implements FrameSink, WatchedConnection {
     try {
       this.#parser.push(chunk);
     } catch (error) {
-      if (!(error instanceof ConnectionError)) {
-        this.socket.destroy();
-        throw error;
-      }
+      if (!(error instanceof ConnectionError)) throw error;
       this.#break(error);
       return;
     }

@@ -4,7 +4,7 @@
  */
 
 import type { Clock, Log, Timer } from "@quorate/base";
-import { messageOf } from "@quorate/base";
+import { escapeControlCharacters, messageOf } from "@quorate/base";
 import type { Count } from "./audit-metrics.ts";
 import type { AuditSink } from "./audit-record.ts";
 import { legacyLine } from "./event-forms.ts";
@@ -70,7 +70,7 @@ export class AuditLogBackend implements AuditSink {
       this.#lost.value++;
       return false;
     }
-    this.#lines.add(format === "legacy" ? legacyLine(event) : event);
+    this.#lines.add(format === "legacy" ? legacyLine(event) : escapeControlCharacters(event, "json"));
     this.#waiting++;
     this.#start();
     return mode !== "blocking-strict" || new Promise((kept) => this.#kept.push(kept));

@@ -3,6 +3,7 @@
 import { connect as connectPlain, isIP, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect as connectSecure } from "node:tls";
+import { guardStream } from "@quorate/base";
 import { nodeHttp } from "@quorate/http2";
 import { hostPort } from "../proxy/backend-address.ts";
 import type { Connect } from "../proxy/backend-pool.ts";
@@ -34,7 +35,7 @@ export function connectByHttp(at: EgressSocket | EgressAddress): Connect {
       });
       asked.on("timeout", () => asked.destroy(new Error(`proxy ${proxy} does not answer`)));
       asked.on("error", reject);
-      asked.on("connect", ({ statusCode }, socket, head) => {
+      guardStream(asked).on("connect", ({ statusCode }, socket, head) => {
         if (statusCode !== 200) {
           socket.destroy();
           reject(new Error(`proxy error from ${proxy} while dialing ${target}, code ${statusCode}`));

@@ -6,6 +6,7 @@ import type { IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders } from "
 import { constants } from "node:http2";
 import { type Duplex, PassThrough, type Readable, type Writable } from "node:stream";
 import type { TLSSocket } from "node:tls";
+import { guardStream } from "@quorate/base";
 import { nodeHttp } from "@quorate/http2";
 import { type BackendAddress, Dialler, HEADER_BYTES_MAX, hostPort } from "./backend-address.ts";
 import { Http2Sessions } from "./http2-sessions.ts";
@@ -123,7 +124,9 @@ export class Backend {
         setHost: false,
         maxHeaderSize: HEADER_BYTES_MAX,
       });
-      request.on("upgrade", ({ rawHeaders }, _socket, head) => resolve({ socket, head, rawHeaders }));
+      guardStream(request).on("upgrade", ({ rawHeaders }, _socket, head) =>
+        resolve({ socket, head, rawHeaders }),
+      );
       request.on("response", (answer) => {
         resolve(answerOf(answer));
       });
@@ -168,7 +171,7 @@ export class Backend {
     const head = { ":method": method, ":path": path, ":scheme": "https", ":authority": String(host) };
     const stream = session.request({ ...head, ...others }, !hasBody);
     const answer = new Promise<BackendAnswer>((resolve, reject) => {
-      stream.on("response", ({ ":status": status, ...answered }) => {
+      guardStream(stream).on("response", ({ ":status": status, ...answered }) => {
         const isWhole = () => stream.rstCode === constants.NGHTTP2_NO_ERROR;
         resolve({ status: status!, headers: answered, body: bodyOf(stream), isWhole });
       });
@@ -189,7 +192,7 @@ export class Backend {
       maxHeaderSize: HEADER_BYTES_MAX,
     });
     const answer = new Promise<BackendAnswer>((resolve, reject) => {
-      request.on("response", (message) => {
+      guardStream(request).on("response", (message) => {
         resolve(answerOf(message));
       });
       request.on("error", reject);

@@ -8,7 +8,7 @@
  */
 import { pipeline, type Readable, Transform } from "node:stream";
 import { createGunzip } from "node:zlib";
-import { lookupTable } from "@quorate/base";
+import { guardStream, lookupTable } from "@quorate/base";
 import type { BackendAnswer } from "./backend.ts";
 
 /** From where a page comes. */
@@ -77,7 +77,7 @@ export async function rewriteLinks(answer: BackendAnswer, source: PageSource): P
 
 async function rewritten(body: Readable, isZipped: boolean, source: PageSource): Promise<Readable> {
   const { RewritingStream } = await import("parse5-html-rewriting-stream");
-  const rewriter = new RewritingStream();
+  const rewriter = guardStream(new RewritingStream());
   rewriter.on("startTag", ({ tagName, attrs, sourceCodeLocation }, raw) => {
     const whole: Place = sourceCodeLocation!;
     const names = URL_ATTRIBUTES[tagName];

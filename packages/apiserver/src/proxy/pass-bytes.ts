@@ -7,6 +7,7 @@
  */
 import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
+import { guardStream } from "@quorate/base";
 import { passBlocks } from "./pass-blocks.ts";
 
 const HELD_BYTES_MAX = 512 * 1024;
@@ -57,7 +58,7 @@ export function passBytes(from: Duplex, to: Duplex): void {
     to.uncork();
     hold();
   };
-  from.on("data", (piece: Buffer) => {
+  guardStream(from).on("data", (piece: Buffer) => {
     held.push(piece);
     bytes += piece.length;
     hold();

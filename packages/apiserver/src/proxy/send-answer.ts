@@ -1,4 +1,6 @@
 /** Sends what a server has answered on to the client, no faster than the client reads. */
+
+import { guardStream } from "@quorate/base";
 import type { AnswerSink } from "@quorate/http2";
 import type { Exchange } from "../exchange.ts";
 import type { BackendAnswer } from "./backend.ts";
@@ -37,7 +39,7 @@ function pump(exchange: Exchange, { body, isWhole }: BackendAnswer, sink: Answer
     };
     sink.on("drain", flow);
     sink.on("close", gone);
-    body.on("data", (chunk: Buffer) => {
+    guardStream(body).on("data", (chunk: Buffer) => {
       exchange.bytesSent += chunk.length;
       if (!sink.write(chunk)) body.pause();
     });

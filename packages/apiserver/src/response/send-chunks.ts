@@ -4,6 +4,7 @@
  */
 import type { OutgoingHttpHeaders } from "node:http";
 import { constants, createGzip, type Gzip } from "node:zlib";
+import { guardStream } from "@quorate/base";
 import { type AnswerSink, giveBlocks } from "@quorate/http2";
 import type { Exchange } from "../exchange.ts";
 import { BulkLane } from "./bulk-lane.ts";
@@ -70,7 +71,7 @@ async function pump(
 /** Compresses as the reference does: fast rather than small. */
 function gzipInto(sink: AnswerSink): Gzip {
   const gzip = createGzip({ level: constants.Z_BEST_SPEED });
-  gzip.on("data", (bytes: Buffer) => {
+  guardStream(gzip).on("data", (bytes: Buffer) => {
     if (!sink.write(bytes)) gzip.pause();
   });
   gzip.on("end", () => sink.end());

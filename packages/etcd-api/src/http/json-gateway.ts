@@ -4,6 +4,7 @@
  */
 
 import type { TLSSocket } from "node:tls";
+import { guardStream } from "@quorate/base";
 import { readableText } from "@quorate/http2";
 import type { EtcdMetrics } from "../monitoring/etcd-metrics.ts";
 import type { CallGate } from "../rpc/call-gate.ts";
@@ -85,7 +86,7 @@ export class JsonGateway {
     this.#gate.check(call, undefined);
     const requests = new MessageQueue<object>((paused) => (paused ? request.pause() : request.resume()));
     const splitter = new JsonSplitter(this.#bodyBytesMax);
-    request.on("data", (chunk: Buffer) => {
+    guardStream(request).on("data", (chunk: Buffer) => {
       try {
         for (const json of splitter.push(chunk)) requests.push(fromJson(method.entry.request, json));
       } catch (error) {
@@ -139,7 +140,7 @@ function readAll(request: HttpRequest, bytesMax: number): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   return new Promise((resolve, reject) => {
-    request.on("data", (chunk: Buffer) => {
+    guardStream(request).on("data", (chunk: Buffer) => {
       bytes += chunk.length;
       if (bytes <= bytesMax) chunks.push(chunk);
       else reject(new RpcError(GRPC.RESOURCE_EXHAUSTED, "the body is too large"));

@@ -1,6 +1,7 @@
 /** A request over HTTP/1.1: Node's. */
 import type { IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
+import { guardStream } from "@quorate/base";
 import { DISCARD_BYTES_MAX } from "../unfinished-requests.ts";
 import { readableText } from "../wire-text.ts";
 import { letArrive } from "./last-words.ts";
@@ -63,7 +64,7 @@ export class Http1Request implements RequestStream {
     this.#isWaiting = false;
     let isEnded = false;
     // Listeners that stay cost less than `once`.
-    request.on("data", (chunk: Buffer) => {
+    guardStream(request).on("data", (chunk: Buffer) => {
       if (!this.#isRefused) listener.data(chunk);
     });
     request.on("end", () => {

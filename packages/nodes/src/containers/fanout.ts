@@ -1,5 +1,6 @@
 /** One source for several readers, who come and go. Nothing is lost to any: the slowest sets the pace. */
 import type { Readable, Writable } from "node:stream";
+import { guardStream } from "@quorate/base";
 
 /** Reads the source from its making on, with readers or without. */
 export class Fanout {
@@ -10,7 +11,7 @@ export class Fanout {
 
   constructor(source: Readable) {
     this.#source = source;
-    source.on("data", (piece: Buffer) => {
+    guardStream(source).on("data", (piece: Buffer) => {
       for (const target of this.#targets) {
         if (target.write(piece)) continue;
         this.#full.add(target);

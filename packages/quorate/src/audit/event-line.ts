@@ -5,6 +5,7 @@
  *   12:04:11.902  403    1ms  admin as bob            get     secrets/token -n kube-system  not allowed
  */
 import { styleText } from "node:util";
+import { escapeControlCharacters } from "@quorate/base";
 import { formatDuration } from "@quorate/object";
 import { type AuditEvent, durationMs, resourceOf } from "./audit-event.ts";
 
@@ -30,15 +31,15 @@ export function eventLine(event: AuditEvent, hasColor: boolean): string {
   // Of what goes on, as a watch, the beginning is an event of its own.
   const isOpen = event.stage === "ResponseStarted";
   const taken = (isOpen ? "opened" : durationText(ms)).padStart(DURATION_WIDTH);
-  const verb = (event.verb === DELETE_ALL ? "delete" : event.verb).padEnd(VERB_WIDTH);
-  const problem = problemOf(event);
+  const verb = escapeControlCharacters(event.verb === DELETE_ALL ? "delete" : event.verb).padEnd(VERB_WIDTH);
+  const problem = escapeControlCharacters(problemOf(event));
   return [
     paint("gray", clock),
-    paint(colorOf(code), String(code ?? "-").padStart(3)),
+    paint(colorOf(code), escapeControlCharacters(String(code ?? "-")).padStart(3)),
     paint(!isOpen && ms > SLOW_MS && event.verb !== "watch" ? "yellow" : "gray", taken),
-    fitted(userOf(event), USER_WIDTH),
+    fitted(escapeControlCharacters(userOf(event)), USER_WIDTH),
     READING.has(event.verb) ? verb : paint("bold", verb),
-    objectOf(event) + (problem === "" ? "" : `  ${paint(colorOf(code), problem)}`),
+    escapeControlCharacters(objectOf(event)) + (problem === "" ? "" : `  ${paint(colorOf(code), problem)}`),
   ].join("  ");
 }
 

@@ -1,7 +1,7 @@
 /** `quorate audit`: reads audit logs, ours and kube-apiserver's. */
 import { access } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
-import { CodedError, messageOf } from "@quorate/base";
+import { CodedError, escapeControlCharacters, messageOf } from "@quorate/base";
 import { Command, InvalidArgumentError } from "commander";
 import type { AuditEvent } from "../audit/audit-event.ts";
 import type { EventFilterOptions } from "../audit/event-filter.ts";
@@ -44,7 +44,7 @@ function printer(isText: boolean, render: typeof import("../audit/event-line.ts"
   let day = new Date().toDateString();
   return (line: string, event: AuditEvent): void => {
     if (!isText) {
-      process.stdout.write(`${line}\n`);
+      process.stdout.write(`${escapeControlCharacters(line.trimEnd(), "json")}\n`);
       return;
     }
     // Requests are told once they have an answer.

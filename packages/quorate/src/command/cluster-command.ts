@@ -1,5 +1,5 @@
 /** `quorate cluster`: a whole control plane on this machine, until Ctrl-C. */
-import { hasCode } from "@quorate/base";
+import { escapeControlCharacters, hasCode } from "@quorate/base";
 import { Command } from "commander";
 import { MEMBERS_MAX } from "../cluster/cluster-layout.ts";
 import { renderCluster, renderLostMajority } from "../cluster/cluster-report.ts";
@@ -28,11 +28,11 @@ interface ClusterFlags {
 }
 
 function say(line: string): void {
-  process.stdout.write(`${line}\n`);
+  process.stdout.write(`${escapeControlCharacters(line, "lines")}\n`);
 }
 
 function sayTrouble(line: string): void {
-  process.stderr.write(`quorate: ${line}\n`);
+  process.stderr.write(`quorate: ${escapeControlCharacters(line, "lines")}\n`);
 }
 
 function reportTrouble(cluster: LocalCluster): void {

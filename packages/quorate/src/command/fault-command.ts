@@ -3,7 +3,7 @@
  *
  *   quorate fault conflict --resource deployments --times 2
  */
-import { CodedError } from "@quorate/base";
+import { CodedError, escapeControlCharacters } from "@quorate/base";
 import type { JsonObject } from "@quorate/object";
 import { Argument, Command } from "commander";
 import { fraction, integer, list } from "../flags/flag-values.ts";
@@ -27,7 +27,7 @@ async function fault(kind: string | undefined, flags: FaultFlags): Promise<void>
     throw new CodedError("BAD_FLAGS", `say which fault: ${FAULT_KINDS.join(", ")}`);
   } else if (!clear) {
     const given = (await askPlane(kubeconfig, PLANE_PATHS.faults)) as JsonObject & readonly GivenFault[];
-    for (const one of given) process.stdout.write(`${lineOf(one)}\n`);
+    for (const one of given) process.stdout.write(`${escapeControlCharacters(lineOf(one))}\n`);
   }
 }
 

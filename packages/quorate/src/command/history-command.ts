@@ -1,6 +1,6 @@
 /** `quorate history deploy/web`: how an object came to be as it is, and who did it. */
 import { join } from "node:path";
-import { CodedError } from "@quorate/base";
+import { CodedError, escapeControlCharacters } from "@quorate/base";
 import type { JsonObject, JsonValue } from "@quorate/object";
 import { Command } from "commander";
 import { integer } from "../flags/flag-values.ts";
@@ -81,7 +81,7 @@ function render(steps: readonly Step[], { isComplete }: HistoryEnd, isCut: boole
   if (isCut) lines.push("... (more with --limit)");
   else if (!isComplete)
     lines.push("What was before is compacted: --etcd-compaction-interval says how long history stays.");
-  return `${lines.join("\n")}\n`;
+  return `${lines.map((line) => escapeControlCharacters(line)).join("\n")}\n`;
 }
 
 function textOf({ manager, operation, subresource, time }: Writer): string {

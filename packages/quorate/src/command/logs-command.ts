@@ -1,7 +1,7 @@
 /** `quorate logs`: what the members of a local cluster have logged, in one stream, in the order of time. */
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { CodedError } from "@quorate/base";
+import { CodedError, escapeControlCharacters } from "@quorate/base";
 import { Command } from "commander";
 import { LogFollower } from "../cluster/log-follower.ts";
 import { integer, oneOf } from "../flags/flag-values.ts";
@@ -58,7 +58,9 @@ async function showLogs(members: readonly string[], flags: LogsFlags): Promise<v
   const isTerminal = process.stdout.isTTY;
   const isText = (flags.output ?? (isTerminal ? "text" : "json")) === "text";
   const print = (lines: readonly string[]) => {
-    const shown = isText ? lines.map((line) => readableLine(line, isTerminal)) : lines;
+    const shown = lines.map((line) =>
+      isText ? readableLine(line, isTerminal) : escapeControlCharacters(line, "json"),
+    );
     if (shown.length > 0) process.stdout.write(`${shown.join("\n")}\n`);
   };
   const lines = await readNew(followers);

@@ -1,6 +1,6 @@
 /** `quorate member`: who belongs to the cluster, and changing that while it runs. */
 import { setTimeout as delay } from "node:timers/promises";
-import { CodedError, hasCode } from "@quorate/base";
+import { CodedError, escapeControlCharacters, hasCode } from "@quorate/base";
 import { Command } from "commander";
 import { type AdminFlags, findLocalLayout, openAdmin, withAdminFlags } from "../admin/admin-flags.ts";
 import type { AdminMember, ClusterAdmin } from "../admin/cluster-admin.ts";
@@ -26,7 +26,7 @@ function print(text: string): void {
 }
 
 function say(line: string): void {
-  print(`${line}\n`);
+  print(`${escapeControlCharacters(line, "lines")}\n`);
 }
 
 /** Runs `work` with the cluster of the flags. */

@@ -1,7 +1,7 @@
 /** `quorate why AUDIT-ID`: where the time of a request went; without an id, which ones were slow. */
 import { join } from "node:path";
 import type { RequestRecord } from "@quorate/apiserver";
-import { CodedError } from "@quorate/base";
+import { CodedError, escapeControlCharacters } from "@quorate/base";
 import { Command } from "commander";
 import { integer } from "../flags/flag-values.ts";
 import { type OutputForm, outputOption, printOutput } from "../terminal/output.ts";
@@ -23,7 +23,7 @@ async function explain(auditId: string | undefined, { kubeconfig, limit, output 
   const members = await askMembers(kubeconfig, PATH + query, new AbortController().signal);
   const problems = members.flatMap(({ name, problem }) => (problem ? [`${name}: ${problem}`] : []));
   if (problems.length === members.length) throw new CodedError("API_REFUSED", problems.join("\n"));
-  for (const problem of problems) process.stderr.write(`quorate: ${problem}\n`);
+  for (const problem of problems) process.stderr.write(`quorate: ${escapeControlCharacters(problem)}\n`);
   const found = members
     .flatMap(({ name, answer = [] }) =>
       (answer as unknown as readonly RequestRecord[]).map((record) => ({ member: name, ...record })),

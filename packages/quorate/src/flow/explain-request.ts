@@ -1,6 +1,6 @@
 /** Which flow schema and priority level a request has, and what that means for it. */
 
-import { ManualClock } from "@quorate/base";
+import { escapeControlCharacters, ManualClock } from "@quorate/base";
 import {
   type Distinguisher,
   dealHand,
@@ -79,7 +79,10 @@ export function renderExplained(explained: ExplainedRequest): string {
   if (isExempt) return `${table}\nRequests at ${level} never wait.\n`;
   const { nominal, lower, upper } = seats;
   const of = distinguisher.method === "ByUser" ? "user" : "namespace";
-  const flow = distinguisher.method === "" ? "all of its requests" : `all of ${of} "${distinguisher.value}"`;
+  const flow =
+    distinguisher.method === ""
+      ? "all of its requests"
+      : `all of ${of} "${escapeControlCharacters(distinguisher.value)}"`;
   return [
     table,
     `Level ${level} has ${nominal} seats, keeps ${lower} in any case, and may borrow up to ${upper}.`,

@@ -5,7 +5,7 @@
  *   10:20:30.456 m1 ready to serve  port=6443
  */
 import { styleText } from "node:util";
-import { lookupTable } from "@quorate/base";
+import { escapeControlCharacters, lookupTable } from "@quorate/base";
 
 /** The fields that every line has. */
 export interface LogRecord {
@@ -44,7 +44,7 @@ function fieldText([name, value]: [string, unknown]): string {
 /** Without a line break at its end; `hasColor` marks warnings and errors. */
 export function readableLine(line: string, hasColor: boolean): string {
   const record = parseLogLine(line);
-  if (!record) return line;
+  if (!record) return escapeControlCharacters(line);
   const { level, ts, member, msg, part: _part, ...fields } = record;
   const time = new Date(ts);
   const clock = Number.isNaN(time.getTime())
@@ -52,7 +52,8 @@ export function readableLine(line: string, hasColor: boolean): string {
     : `${time.toTimeString().slice(0, 8)}.${ts.slice(20, 23).padEnd(3, "0")}`;
   const color = COLORS[level];
   const mark = level === "info" ? "" : `${level.toUpperCase()} `;
-  const said = color && hasColor ? styleText(color, mark + msg, { validateStream: false }) : mark + msg;
-  const more = Object.entries(fields).map(fieldText).join(" ");
-  return `${clock} ${member} ${said}${more === "" ? "" : `  ${more}`}`;
+  const text = escapeControlCharacters(mark + msg);
+  const said = color && hasColor ? styleText(color, text, { validateStream: false }) : text;
+  const more = escapeControlCharacters(Object.entries(fields).map(fieldText).join(" "));
+  return `${escapeControlCharacters(`${clock} ${member}`)} ${said}${more === "" ? "" : `  ${more}`}`;
 }

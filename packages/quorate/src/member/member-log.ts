@@ -1,5 +1,6 @@
 /** The log of a member on stdout, by pino: JSON lines for machines, readable ones at a terminal. */
 import { isatty } from "node:tty";
+import { escapeControlCharacters } from "@quorate/base";
 import { type Logger, pino } from "pino";
 import { LogDestination } from "../process/log-destination.ts";
 import { readableLine } from "./log-line.ts";
@@ -18,9 +19,10 @@ export function openLog(level: string, member: string, format?: LogFormat): Logg
   const destination = new LogDestination(STDOUT, (lines) =>
     log.warn({ lines }, "lines that could not be written were dropped"),
   );
-  const readable = {
-    write: (line: string) => destination.write(`${readableLine(line.trimEnd(), isTerminal)}\n`),
-  };
+  const write = (line: string) =>
+    destination.write(
+      isReadable ? `${readableLine(line.trimEnd(), isTerminal)}\n` : escapeControlCharacters(line, "json"),
+    );
   const log = pino(
     {
       level,
@@ -29,7 +31,7 @@ export function openLog(level: string, member: string, format?: LogFormat): Logg
       timestamp: () => `,"ts":"${new Date().toISOString()}"`,
       formatters: { level: (label) => ({ level: label }) },
     },
-    isReadable ? readable : destination,
+    { write },
   );
   return log;
 }

@@ -2,7 +2,7 @@
  * The log of a store, line by line as etcd's: JSON with level, ts, caller, msg and fields in that order, on
  * stderr unless told otherwise. Lines are written at once, so that the last ones before an end are there.
  */
-import { CodedError } from "@quorate/base";
+import { CodedError, escapeControlCharacters } from "@quorate/base";
 import { LogDestination } from "../process/log-destination.ts";
 
 /** As etcd names them, from the least. */
@@ -69,8 +69,8 @@ export class StoreLog {
     const line =
       this.#format === "json"
         ? JSON.stringify({ level, ts: now, caller, msg: message, ...rest }, plain)
-        : [now, level, caller, message, JSON.stringify(rest, plain)].join("\t");
-    for (const sink of this.#sinks) sink.write(`${line}\n`);
+        : [now, level, caller, escapeControlCharacters(message), JSON.stringify(rest, plain)].join("\t");
+    for (const sink of this.#sinks) sink.write(`${escapeControlCharacters(line, "json")}\n`);
   }
 }
 

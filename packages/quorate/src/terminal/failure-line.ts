@@ -2,7 +2,7 @@
  * Anything thrown as the one line that an operator reads. Errors of ours already name the thing and the fix;
  * the system's are given one here. What nobody foresaw keeps the place it came from.
  */
-import { CodedError, hasCode } from "@quorate/base";
+import { CodedError, escapeControlCharacters, hasCode } from "@quorate/base";
 
 interface SystemError extends Error {
   readonly code?: string;
@@ -50,5 +50,6 @@ export function exitCodeOf(error: unknown): number {
 }
 
 function oneLine(text: string): string {
-  return text.replace(/\s*\n\s*/g, " ").trim();
+  const lines = text.split("\n").map((line) => line.trim());
+  return escapeControlCharacters(lines.filter((line) => line !== "").join(" "));
 }

@@ -1,4 +1,6 @@
 /** The forms in which commands answer: for people, or as JSON or YAML with the same content. */
+
+import { escapeControlCharacters } from "@quorate/base";
 import { Option } from "commander";
 import { oneOf } from "../flags/flag-values.ts";
 
@@ -17,13 +19,18 @@ export function outputOption(plain: "table" | "text"): Option {
  * Writes the value in the form that was asked for; `render` makes the one for people. Ids are hexadecimal.
  */
 export async function printOutput(value: unknown, form: OutputForm, render: () => string): Promise<void> {
-  process.stdout.write(form === "plain" ? render() : await renderValue(value, form));
+  process.stdout.write(
+    form === "plain" ? escapeControlCharacters(render(), "lines") : await renderValue(value, form),
+  );
 }
 
 /** As JSON or YAML with ids in hexadecimal, as etcdctl shows them. */
 export async function renderValue(value: unknown, form: "json" | "yaml"): Promise<string> {
   const shown = (_key: string, part: unknown) => (typeof part === "bigint" ? part.toString(16) : part);
   const json = JSON.stringify(value, shown, 2);
-  if (form === "json") return `${json}\n`;
-  return (await import("js-yaml")).dump(JSON.parse(json));
+  const escaped = escapeControlCharacters(json, "json");
+  if (form === "json") return `${escaped}\n`;
+  // JSON's escapes are YAML's too, but only between double quotes.
+  const style = escaped === json ? {} : ({ forceQuotes: true, quoteStyle: "double" } as const);
+  return escapeControlCharacters((await import("js-yaml")).dump(JSON.parse(json), style), "json");
 }

@@ -3,6 +3,7 @@
  * elsewhere.
  */
 import type { WriteStream } from "node:tty";
+import { escapeControlCharacters } from "@quorate/base";
 
 const TERMINAL_MS = 100;
 const LINES_MS = 2_000;
@@ -23,11 +24,11 @@ export class ProgressLine {
     if (!isLast && now - this.#shownAt < (this.#out.isTTY ? TERMINAL_MS : LINES_MS)) return;
     this.#shownAt = now;
     if (this.#out.isTTY) {
-      this.#out.write(`\r\x1b[2K${text()}`);
+      this.#out.write(`\r\x1b[2K${escapeControlCharacters(text())}`);
       this.#isLineOpen = true;
       if (isLast) this.end();
     } else {
-      this.#out.write(`${text()}\n`);
+      this.#out.write(`${escapeControlCharacters(text())}\n`);
     }
   }
 

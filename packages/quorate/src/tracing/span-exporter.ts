@@ -4,7 +4,7 @@
  */
 import { type ClientHttp2Session, connect } from "node:http2";
 import { connect as connectSocket } from "node:net";
-import { messageOf, startTimer, type Timer } from "@quorate/base";
+import { guardStream, messageOf, startTimer, type Timer } from "@quorate/base";
 import type { Log } from "@quorate/controllers";
 import { lengthField } from "./protobuf.ts";
 
@@ -97,7 +97,7 @@ export class SpanExporter {
         text ??= headers["grpc-message"];
       };
       stream.setTimeout(CALL_MS, () => stream.destroy(new Error("the collector does not answer")));
-      stream.on("response", hear);
+      guardStream(stream).on("response", hear);
       stream.on("trailers", hear);
       stream.on("error", reject);
       stream.on("close", () => {

@@ -1,5 +1,6 @@
 /** Where a request's time went, for people: what it was, then each part of its time. */
 import type { RequestRecord } from "@quorate/apiserver";
+import { escapeControlCharacters } from "@quorate/base";
 import { renderTable } from "../terminal/render-table.ts";
 
 /** A request, and the member that has served it. */
@@ -26,12 +27,6 @@ const STAGES: Readonly<Record<StageName, string>> = {
 
 const BAR_MAX = 30;
 const URI_SHOWN = 60;
-/** What could move the cursor of who reads it. */
-const CONTROL = /\p{Cc}/gu;
-
-function plain(text: string): string {
-  return text.replace(CONTROL, (char) => `\\x${char.charCodeAt(0).toString(16).padStart(2, "0")}`);
-}
 
 function timeText(ms: number): string {
   return `${ms.toFixed(ms < 10 ? 2 : ms < 100 ? 1 : 0)} ms`;
@@ -54,8 +49,10 @@ function about(request: ServedRequest): string[] {
     ["audit id", request.auditId],
   ];
   return [
-    `${plain(`${method} ${uri}`)}: ${outcome} after ${timeText(tookMs)}`,
-    ...rows.flatMap(([name, text]) => (text === "" ? [] : [`  ${name.padEnd(11)} ${plain(text)}`])),
+    `${escapeControlCharacters(`${method} ${uri}`)}: ${outcome} after ${timeText(tookMs)}`,
+    ...rows.flatMap(([name, text]) =>
+      text === "" ? [] : [`  ${name.padEnd(11)} ${escapeControlCharacters(text)}`],
+    ),
   ];
 }
 
@@ -80,7 +77,7 @@ export function renderRequest(request: ServedRequest): string {
       line,
       ...named.map(
         (call) =>
-          `    ${call.kind} ${plain(call.name)}: ${timeText(call.ms)}, from ${timeText(call.startMs)} on`,
+          `    ${call.kind} ${escapeControlCharacters(call.name)}: ${timeText(call.ms)}, from ${timeText(call.startMs)} on`,
       ),
     ];
   });
@@ -93,16 +90,16 @@ export function renderRequests(requests: readonly ServedRequest[]): string {
     ["WHEN", "MEMBER", "TOOK", "MOST OF IT", "CODE", "USER", "REQUEST", "AUDIT ID"],
     ...requests.map((request) => {
       const [most] = [...request.stages].sort((a, b) => b.ms - a.ms);
-      const what = plain(`${request.method} ${request.uri}`);
+      const what = `${request.method} ${request.uri}`;
       return [
         new Date(request.receivedAt).toISOString(),
         request.member,
         timeText(request.tookMs),
         most ? `${STAGES[most.name]}, ${timeText(most.ms)}` : "",
         String(request.code),
-        plain(request.user),
+        request.user,
         what.length > URI_SHOWN ? `${what.slice(0, URI_SHOWN)}...` : what,
-        plain(request.auditId),
+        request.auditId,
       ];
     }),
   ]);

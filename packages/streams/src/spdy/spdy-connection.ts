@@ -8,6 +8,7 @@
  * Bound: STREAMS_MAX at a time, each with its own bound.
  */
 import type { Duplex } from "node:stream";
+import { guardStream } from "@quorate/base";
 import { COUNT_MAX, controlFrame, dataHead, FLAG_FIN, FRAME, INITIAL_WINDOW_SIZE, RESET } from "./frame.ts";
 import { type FrameListener, FrameReader } from "./frame-reader.ts";
 import { HeaderDecoder, HeaderEncoder, type SpdyHeaders } from "./header-codec.ts";
@@ -79,7 +80,7 @@ export class SpdyConnection implements SpdyLink, FrameListener {
     transport.on("error", () => transport.destroy());
     transport.on("end", () => this.close());
     transport.on("drain", this.#drained);
-    transport.on("data", this.#read);
+    guardStream(transport).on("data", this.#read);
     const window = [1, INITIAL_WINDOW_SIZE, STREAM_WINDOW_BYTES];
     this.#send(controlFrame(FRAME.SETTINGS, 0, window));
     this.grant(0, SESSION_GRANT_BYTES);

@@ -5,6 +5,7 @@
  * Bound: STREAM_WINDOW_BYTES of what nobody has read, and what comes in one piece with it.
  */
 import { Duplex } from "node:stream";
+import { guardStream } from "@quorate/base";
 import { RESET } from "./frame.ts";
 import type { SpdyHeaders } from "./header-codec.ts";
 
@@ -55,7 +56,7 @@ export class SpdyStream extends Duplex {
     this.#link = link;
     this.#window = window;
     // Who cares for what goes wrong listens, too; without a listener an error would end the process.
-    this.on("error", () => {});
+    guardStream(this).on("error", () => {});
   }
 
   /** The peer has said how much it takes unread, or that it has read some. */

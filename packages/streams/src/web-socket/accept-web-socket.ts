@@ -4,6 +4,7 @@
  * Bound: a client's message may have any length, and comes as pieces of PIECE_BYTES_MAX at most.
  */
 import type { IncomingMessage } from "node:http";
+import { guardStream } from "@quorate/base";
 import { type WebSocket, WebSocketServer } from "ws";
 import { listedIn, type UpgradeRequest } from "../upgrade.ts";
 import { MessageCutter, PIECE_BYTES_MAX } from "./message-cutter.ts";
@@ -47,7 +48,7 @@ export function acceptWebSocket(upgrade: UpgradeRequest, protocol: string): Prom
     cutter.once("close", () => resolve(undefined));
     server.handleUpgrade(request, cutter, Buffer.alloc(0), (webSocket) => {
       // A client that breaks the protocol has its connection closed by the library; there is no more to do.
-      webSocket.on("error", () => {});
+      guardStream(webSocket).on("error", () => {});
       webSocket.on("message", () => {
         if (cutter.takeEnd()) unfinished.delete(webSocket);
         else unfinished.add(webSocket);

@@ -6,6 +6,7 @@
  * from the connection, all channels together, as with the reference.
  */
 import { Duplex } from "node:stream";
+import { guardStream } from "@quorate/base";
 import type { WebSocket } from "ws";
 import { endsMessage } from "./accept-web-socket.ts";
 import {
@@ -41,7 +42,7 @@ class Channel extends Duplex {
     super({ allowHalfOpen: true });
     this.#owner = owner;
     this.number = number;
-    this.on("error", () => {});
+    guardStream(this).on("error", () => {});
   }
 
   /** False where the connection is to wait. */

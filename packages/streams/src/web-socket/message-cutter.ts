@@ -6,6 +6,7 @@
  *   a frame of 300 KiB  ->  messages of 128, 128 and 44 KiB; `takeEnd` says false, false, true
  */
 import { Duplex } from "node:stream";
+import { guardStream } from "@quorate/base";
 
 /** Bound: of a piece. A multiple of the mask's length, so that one mask fits all pieces of a frame. */
 export const PIECE_BYTES_MAX = 128 * 1024;
@@ -40,7 +41,7 @@ export class MessageCutter extends Duplex {
     super();
     this.#socket = socket;
     this.#cut(early);
-    socket.on("data", (bytes: Buffer) => this.#cut(bytes));
+    guardStream(socket).on("data", (bytes: Buffer) => this.#cut(bytes));
     socket.on("end", () => this.push(null));
     socket.on("error", () => this.destroy());
     socket.on("close", () => {

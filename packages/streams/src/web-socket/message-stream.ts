@@ -2,6 +2,7 @@
  * A WebSocket as a two-way stream of bytes: each write a message, each message a piece. Tunnels run on it.
  */
 import { Duplex } from "node:stream";
+import { guardStream } from "@quorate/base";
 import type { WebSocket } from "ws";
 
 /** Bound: what was written and has not reached the connection. */
@@ -16,6 +17,7 @@ export class MessageStream extends Duplex {
 
   constructor(webSocket: WebSocket) {
     super({ allowHalfOpen: false });
+    guardStream(this);
     this.#webSocket = webSocket;
     webSocket.on("message", (message: Buffer) => {
       if (message.length > 0 && !this.readableEnded && !this.push(message)) webSocket.pause();

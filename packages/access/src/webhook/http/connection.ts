@@ -1,5 +1,6 @@
 /** One HTTP/1.1 connection, which carries one request at a time. */
 import type { Socket } from "node:net";
+import { guardStream } from "@quorate/base";
 import { AnswerReader, type HttpAnswer } from "./answer-reader.ts";
 
 /** What becomes of a connection. */
@@ -42,7 +43,7 @@ export class Connection {
       this.#isSettled = true;
       watch.opened(this);
     });
-    socket.on("data", (piece: Buffer) => this.#take(piece));
+    guardStream(socket).on("data", (piece: Buffer) => this.#take(piece));
     socket.on("end", () => this.#end());
     socket.on("error", (error) => this.#fail(error));
     socket.on("timeout", () => {
