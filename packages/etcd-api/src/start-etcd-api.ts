@@ -10,6 +10,7 @@ import { isEnding, letArrive, nodeHttp, refuseClient } from "@quorate/http2";
 import { AccessCheck } from "./auth/access-check.ts";
 import { AuthService, TOKEN_SECRET } from "./auth/auth-service.ts";
 import { TokenKeeper, type TokenOptions } from "./auth/token-keeper.ts";
+import { withCredentials } from "./auth/with-credentials.ts";
 import { ClientListener, type ClientTls, type ConnectionTargets } from "./client-listener.ts";
 import { ClusterService } from "./cluster/cluster-service.ts";
 import { MaintenanceService } from "./cluster/maintenance-service.ts";
@@ -102,7 +103,7 @@ export async function startEtcdApi(options: EtcdApiOptions): Promise<EtcdApi> {
     fragmentBytes: maxRequestBytes + FRAGMENT_OVERHEAD,
     times,
   });
-  const methods = rpcTable({
+  const services = {
     "etcdserverpb.KV": new KvService(backend, access, times).handlers(),
     "etcdserverpb.Watch": watches.handlers(),
     "etcdserverpb.Lease": new LeaseService(backend, access).handlers(),
@@ -111,6 +112,11 @@ export async function startEtcdApi(options: EtcdApiOptions): Promise<EtcdApi> {
     "etcdserverpb.Auth": new AuthService(backend, access, tokens, options.bcryptCost).handlers(),
     "v3lockpb.Lock": new LockService(backend, access).handlers(),
     "v3electionpb.Election": new ElectionService(backend, access).handlers(),
+  };
+  const methods = rpcTable({
+    ...Object.fromEntries(
+      Object.entries(services).map(([name, handlers]) => [name, withCredentials(access, handlers)]),
+    ),
     "grpc.health.v1.Health": new HealthService(() => backend.hasLeader()).handlers(),
   });
   const metrics: EtcdMetrics = new EtcdMetrics(backend, methods, {

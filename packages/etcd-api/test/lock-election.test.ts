@@ -56,3 +56,25 @@ test("an election has one leader, who proclaims, is observed, and resigns for th
   t.is((await client.refusal("Election/Proclaim", { leader, value: b("x") })).text, "election: not leader");
   t.is((await client.refusal("Election/Resign", {})).text, '"leader" field must be provided');
 });
+
+test("an observer gets every value that the leader proclaims, from the first leader on", async (t) => {
+  const { client } = await openSurface(t);
+  const observed = client.open("Election/Observe");
+  observed.send({ name: b("boss") });
+  const { leader } = await client.call("Election/Campaign", { name: b("boss"), value: b("first") });
+  const next = async () => Buffer.from((await observed.next()).kv!.value).toString();
+  t.is(await next(), "first");
+  const values = Array.from({ length: 30 }, (_, at) => String(at));
+  await Promise.all(values.map((value) => client.call("Election/Proclaim", { leader, value: b(value) })));
+  for (const value of values) t.is(await next(), value);
+});
+
+test("a lock whose lease ends while it waits fails as in etcd", async (t) => {
+  const { client } = await openSurface(t);
+  for (const ID of [1n, 2n]) await client.call("Lease/LeaseGrant", { TTL: 60, ID });
+  await client.call("Lock/Lock", { name: b("job"), lease: 1n });
+  const waiting = client.refusal("Lock/Lock", { name: b("job"), lease: 2n });
+  while ((await client.call("KV/Range", { key: b("job/2") })).count === 0);
+  for (const ID of [2n, 1n]) await client.call("Lease/LeaseRevoke", { ID });
+  t.deepEqual(await waiting, { code: 2, text: "mutex: session is expired" });
+});

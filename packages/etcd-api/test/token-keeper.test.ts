@@ -2,7 +2,7 @@ import type { AuthStore } from "@quorate/mvcc";
 import test from "ava";
 import { TokenKeeper } from "../src/auth/token-keeper.ts";
 
-test("a simple token holds as long as it is used, and ends some time after", (t) => {
+test("a simple token holds as long as it is used, and ends some time after", async (t) => {
   const auth = { revision: 7, findUser: () => ({ tokensSince: 3 }) } as unknown as AuthStore;
   let nowMs = 1_000_000;
   const keeper = new TokenKeeper(
@@ -10,7 +10,8 @@ test("a simple token holds as long as it is used, and ends some time after", (t)
     () => Buffer.from("secret"),
     () => nowMs,
   );
-  const [used, idle] = [keeper.assign("root", auth)!, keeper.assign("jane", auth)!];
+  const claimsOf = async (user: string) => (await keeper.verify((await keeper.assign(user, auth))!))!;
+  const [used, idle] = [await claimsOf("root"), await claimsOf("jane")];
   for (let second = 0; second < 60; second += 6) {
     nowMs += 6_000;
     t.deepEqual(keeper.callerOf(used, auth), { user: "root", authRevision: 7 });

@@ -1,21 +1,32 @@
 /**
- * Who calls, and whether reads and administration are theirs to ask for. Writes are checked again where
- * they are applied, by the state machine, so they travel with their caller.
+ * Authentication and authorization of the etcd API on a member whose state may lag behind the cluster's.
+ *
+ * Safety: the local auth state alone authorizes nothing newer than itself.
+ *   - A write always carries its caller, the anonymous one too, and is authorized when it is applied.
+ *   - A read is authorized against the state that it reads: after its read barrier, if it has one.
+ *   - What the state machine does not authorize in full (administration, membership) waits for a barrier.
+ *   - A watch is authorized again before the first event that follows a change of auth.
+ *
+ * The API server's own writes carry no caller, so etcd's auth does not apply to them.
  */
-import type { Caller, CallOptions, Command, CommandResponse, LeaseId, PlainCommand } from "@quorate/mvcc";
+import type { Caller, CallOptions, CommandResponse, LeaseId, PlainCommand } from "@quorate/mvcc";
 import type { EtcdBackend } from "../etcd-backend.ts";
 import type { RpcCall } from "../rpc/rpc-call.ts";
 import { rpcError } from "../rpc/rpc-error.ts";
-import type { TokenKeeper } from "./token-keeper.ts";
+import type { TokenClaims, TokenKeeper } from "./token-keeper.ts";
 
-/** The caller of a call that said nothing of itself. */
-const NOBODY: Caller = { user: "", authRevision: 0 };
+/** The caller of a call without credentials, and of every call while auth is off here. */
+const ANONYMOUS: Caller = { user: "", authRevision: 0 };
+const NO_OPTIONS: CallOptions = {};
+const AS_ANONYMOUS = { caller: ANONYMOUS } as const;
 
-/** Auth as one surface asks for it. */
+/** The auth checks of one etcd API server. */
 export class AccessCheck {
   readonly #backend: EtcdBackend;
   readonly #tokens: TokenKeeper;
   readonly #trustCertificates: boolean;
+  /** Of the calls whose token has a valid signature. */
+  readonly #claims = new WeakMap<RpcCall, TokenClaims>();
 
   constructor(backend: EtcdBackend, tokens: TokenKeeper, trustCertificates: boolean) {
     this.#backend = backend;
@@ -27,73 +38,134 @@ export class AccessCheck {
     return this.#backend.store().auth.enabled;
   }
 
-  /** The caller; undefined while auth is off. Throws INVALID_AUTH_TOKEN. */
-  callerOf(call: RpcCall): Caller | undefined {
+  /** Grows with every change of auth. The auth revision alone does not: `auth enable` leaves it as it is. */
+  get generation(): number {
     const { auth } = this.#backend.store();
-    if (!auth.enabled) return undefined;
-    const token = call.header("token") ?? call.header("authorization");
+    return 2 * auth.revision + (auth.enabled ? 1 : 0);
+  }
+
+  /** Whether the call has a token or a certificate that names a user. */
+  hasCredentials(call: RpcCall): boolean {
+    return tokenOf(call) !== undefined || (this.#trustCertificates && Boolean(call.certificateName));
+  }
+
+  /**
+   * Verifies the signature of the call's token for `callerOf`. If another member issued the token from a
+   * newer auth state than this member has, it catches up first. A bad token is refused by `callerOf`.
+   */
+  async verifyToken(call: RpcCall): Promise<void> {
+    const token = tokenOf(call);
+    if (token === undefined) return;
+    if (this.isOn && !this.#tokens.canVerify) await this.#barrier(call);
+    const claims = await this.#tokens.verify(token);
+    if (!claims) return;
+    this.#claims.set(call, claims);
+    if (claims.revision > this.#backend.store().auth.revision) await this.#barrier(call);
+  }
+
+  /** The caller by the local auth state; anonymous while auth is off. Throws INVALID_AUTH_TOKEN. */
+  callerOf(call: RpcCall): Caller {
+    const { auth } = this.#backend.store();
+    if (!auth.enabled) return ANONYMOUS;
+    const token = tokenOf(call);
     if (token !== undefined) {
-      const caller = this.#tokens.callerOf(token, auth);
+      // The secret of simple tokens may have been applied only after the call began.
+      const claims = this.#claims.get(call) ?? this.#tokens.verifySimple(token);
+      const caller = claims && this.#tokens.callerOf(claims, auth);
       if (!caller) throw rpcError("INVALID_AUTH_TOKEN");
       return caller;
     }
     if (this.#trustCertificates && call.certificateName) {
       return { user: call.certificateName, authRevision: auth.revision };
     }
-    return NOBODY;
+    return ANONYMOUS;
   }
 
-  /** Throws unless auth is off or the call says whose it is. */
+  /** Throws unless auth is off or the call is authenticated. */
   checkKnown(call: RpcCall): void {
-    if (this.callerOf(call) === NOBODY) throw rpcError("USER_EMPTY");
+    if (this.isOn && this.callerOf(call) === ANONYMOUS) throw rpcError("USER_EMPTY");
   }
 
-  /** Throws unless the caller may read all of the range. */
-  checkRead(caller: Caller | undefined, key: Uint8Array, rangeEnd?: Uint8Array): void {
-    if (caller) this.#backend.store().auth.checkRange(caller, "read", key, rangeEnd);
-  }
-
-  /** Throws unless auth is off or the caller is root. */
-  checkAdmin(call: RpcCall): void {
+  /** Throws unless the caller may read all of the range. Call it in the same turn as the read. */
+  checkRead(call: RpcCall, key: Uint8Array, rangeEnd?: Uint8Array): void {
+    const { auth } = this.#backend.store();
+    if (!auth.enabled) return;
     const caller = this.callerOf(call);
-    if (caller) this.#backend.store().auth.checkAdmin(caller);
+    auth.checkRange(caller, "read", key, rangeEnd);
+    // Compat: etcd also refuses a JWT from an auth revision that the cluster has not reached.
+    if (caller.authRevision !== auth.revision) throw rpcError("AUTH_OLD_REVISION");
+  }
+
+  /**
+   * `checkRead` for a read that goes on: a watch, a streamed range, the wait for a lock. The returned
+   * function throws once the caller has lost the permission, was deleted or got another password; it is cheap
+   * while auth does not change. A token that merely expires does not end the read, as in etcd.
+   */
+  authorizeStream(call: RpcCall, key: Uint8Array, rangeEnd?: Uint8Array): () => void {
+    this.checkRead(call, key, rangeEnd);
+    let caller = this.callerOf(call);
+    let generation = this.generation;
+    return () => {
+      if (generation === this.generation) return;
+      const { auth } = this.#backend.store();
+      if (auth.enabled) {
+        if (caller === ANONYMOUS || tokenOf(call) === undefined) caller = this.callerOf(call);
+        else if ((auth.findUser(caller.user)?.tokensSince ?? Infinity) > caller.authRevision) {
+          throw rpcError("INVALID_AUTH_TOKEN");
+        } else caller = { user: caller.user, authRevision: auth.revision };
+        auth.checkRange(caller, "read", key, rangeEnd);
+      }
+      generation = this.generation;
+    };
+  }
+
+  /** Throws unless auth is off or the caller is root, by the local state: for what only reads that state. */
+  checkAdmin(call: RpcCall): void {
+    this.#backend.store().auth.checkAdmin(this.callerOf(call));
+  }
+
+  /** Rejects unless auth is off or the caller is root, by the cluster's current auth state. */
+  async authorizeAdmin(call: RpcCall): Promise<void> {
+    await this.#barrier(call);
+    this.checkAdmin(call);
   }
 
   /**
    * Throws unless the caller may read the keys of all the leases, or is root; as etcd, whose administrators
    * need no token of the newest revision for it.
    */
-  checkLeaseKeys(caller: Caller | undefined, ids: readonly LeaseId[]): void {
-    if (!caller) return;
+  checkLeaseKeys(call: RpcCall, ids: readonly LeaseId[]): void {
     const { auth, leases } = this.#backend.store();
+    if (!auth.enabled) return;
+    const caller = this.callerOf(call);
     if (auth.findUser(caller.user)?.roles.includes("root")) return;
     for (const id of ids) {
-      for (const key of leases.find(id)?.keys ?? []) this.checkRead(caller, Buffer.from(key, "latin1"));
+      for (const key of leases.find(id)?.keys ?? [])
+        auth.checkRange(caller, "read", Buffer.from(key, "latin1"));
     }
   }
 
-  /** Throws where auth has changed since the caller was found: what was read meanwhile must not be shown. */
-  checkUnchanged(caller: Caller | undefined): void {
-    if (caller && this.#backend.store().auth.revision !== caller.authRevision) {
-      throw rpcError("AUTH_OLD_REVISION");
-    }
-  }
-
-  /** What a Kv call takes of an rpc's call: how long it may last, and in whose name it is made. */
+  /** The options of a Kv write for a call: its timeout and its caller. */
   optionsOf(call: RpcCall): CallOptions {
     const caller = this.callerOf(call);
-    return caller ? { ...timeoutOf(call), caller } : timeoutOf(call);
+    const { timeoutMs } = call;
+    if (timeoutMs !== undefined) return { timeoutMs, caller };
+    return caller === ANONYMOUS ? AS_ANONYMOUS : { caller };
   }
 
-  /** Proposes in the caller's name where auth is on; for what only root may do. */
+  /** Proposes a command in the caller's name. */
   propose(command: PlainCommand, call: RpcCall): Promise<CommandResponse | undefined> {
-    const caller = this.callerOf(call);
-    const proposed: Command = caller ? { op: "as-user", caller, command } : command;
-    return this.#backend.propose(proposed, timeoutOf(call));
+    return this.#backend.propose({ op: "as-user", caller: this.callerOf(call), command }, timeoutOf(call));
+  }
+
+  #barrier(call: RpcCall): Promise<unknown> {
+    return this.#backend.kv.barrier(timeoutOf(call));
   }
 }
 
-const NO_OPTIONS: CallOptions = {};
+function tokenOf(call: RpcCall): string | undefined {
+  return call.header("token") ?? call.header("authorization");
+}
 
 /** How long the client of a call still waits. */
 export function timeoutOf(call: RpcCall): CallOptions {

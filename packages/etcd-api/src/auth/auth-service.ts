@@ -33,7 +33,11 @@ export class AuthService {
 
   handlers(): ServiceHandlers {
     const change = <Message>(requestOf: (message: Message) => AuthRequest | Promise<AuthRequest>) =>
-      unary(async (message: Message, call) => this.#change(await requestOf(message), call));
+      unary(async (message: Message, call) => {
+        // Safety: the state machine checks the role, but not whether a token has outlived its password.
+        await this.#access.authorizeAdmin(call);
+        return this.#change(await requestOf(message), call);
+      });
     return {
       AuthEnable: unary((_message: pb.AuthEnableRequest, call) => this.#enable(call)),
       AuthDisable: change(() => ({ type: "disable" })),
@@ -80,11 +84,15 @@ export class AuthService {
   }
 
   async #enable(call: RpcCall) {
+    await this.#access.authorizeAdmin(call);
     await this.#ensureSecret(call);
     return this.#change({ type: "enable" }, call);
   }
 
-  /** One secret for all members; whose proposal comes last stands, and only tokens of the moment suffer. */
+  /**
+   * One secret for all members; whose proposal comes last stands, and only tokens of the moment suffer.
+   * Safety: call it after a read barrier, or a member that lags would replace the secret that is in use.
+   */
   async #ensureSecret(call: RpcCall): Promise<void> {
     if (this.#backend.store().meta.has(TOKEN_SECRET)) return;
     const command = { op: "meta-put", key: TOKEN_SECRET, value: randomBytes(SECRET_BYTES) } as const;
@@ -110,7 +118,7 @@ export class AuthService {
     if (!(await isPassword(message.password, user.passwordHash))) throw rpcError("AUTH_FAILED");
     await this.#ensureSecret(call);
     const isSame = this.#auth.findUser(message.name)?.passwordHash === user.passwordHash;
-    const token = isSame ? this.#tokens.assign(message.name, this.#auth) : undefined;
+    const token = isSame ? await this.#tokens.assign(message.name, this.#auth) : undefined;
     if (token === undefined) throw rpcError("AUTH_FAILED");
     return { header: this.#header(), token };
   }
@@ -118,7 +126,8 @@ export class AuthService {
   async #userGet(message: pb.AuthUserGetRequest, call: RpcCall): Promise<Partially<pb.AuthUserGetResponse>> {
     await this.#backend.kv.barrier(timeoutOf(call));
     // Users may look at themselves.
-    if (this.#access.callerOf(call)?.user !== message.name) this.#access.checkAdmin(call);
+    const { user: caller } = this.#access.callerOf(call);
+    if (caller === "" || caller !== message.name) this.#access.checkAdmin(call);
     const user = this.#auth.findUser(message.name);
     if (!user) throw rpcError("USER_NOT_FOUND");
     return { header: this.#header(), roles: user.roles };
@@ -133,7 +142,7 @@ export class AuthService {
   async #roleGet(message: pb.AuthRoleGetRequest, call: RpcCall): Promise<Partially<pb.AuthRoleGetResponse>> {
     await this.#backend.kv.barrier(timeoutOf(call));
     const caller = this.#access.callerOf(call);
-    const own = caller && this.#auth.findUser(caller.user)?.roles.includes(message.role);
+    const own = this.#auth.findUser(caller.user)?.roles.includes(message.role);
     if (!own) this.#access.checkAdmin(call);
     const role = this.#auth.findRole(message.role);
     if (!role) throw rpcError("ROLE_NOT_FOUND");

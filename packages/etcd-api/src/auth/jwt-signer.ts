@@ -1,19 +1,10 @@
 /**
  * JSON Web Tokens as etcd's `--auth-token=jwt,...` makes them: claims `username`, `revision` and `exp`,
- * signed with the operator's key. A member with the public key only can check tokens but not give them.
+ * signed with the operator's key. A member with the public key only can verify tokens but not issue them.
+ * `jose` is loaded with the first token.
  */
-import {
-  constants,
-  createHmac,
-  createPrivateKey,
-  createPublicKey,
-  type KeyObject,
-  sign,
-  timingSafeEqual,
-  verify,
-} from "node:crypto";
+import { createPrivateKey, createPublicKey, createSecretKey, type KeyObject } from "node:crypto";
 import { CodedError } from "@quorate/base";
-import type { Caller } from "@quorate/mvcc";
 
 /** The key material, PEM (or the secret itself for HS methods). */
 export interface JwtOptions {
@@ -24,116 +15,89 @@ export interface JwtOptions {
   readonly ttlSeconds?: number;
 }
 
+/** What a verified JWT says. */
+export interface JwtClaims {
+  readonly user: string;
+  /** The auth revision at which it was issued. */
+  readonly revision: number;
+  /** In seconds since the epoch; infinite for a token without `exp`. */
+  readonly expires: number;
+}
+
 const TTL_SECONDS = 300;
-
-interface Header {
-  readonly alg?: string;
-}
-
-interface Claims {
-  readonly username?: unknown;
-  readonly revision?: unknown;
-  readonly exp?: unknown;
-}
+/** RFC 7518, sections 3.3 and 3.5. */
+const RSA_BITS_MIN = 2048;
+const CURVES: Readonly<Record<string, string>> = {
+  ES256: "prime256v1",
+  ES384: "secp384r1",
+  ES512: "secp521r1",
+};
 
 /** Signs and verifies. Throws BAD_JWT_OPTIONS where the key does not suit the method. */
 export class JwtSigner {
   readonly #method: string;
   readonly #ttlSeconds: number;
-  readonly #private: KeyObject | undefined;
-  readonly #public: KeyObject | undefined;
-  readonly #secret: Buffer | undefined;
+  readonly #signingKey: KeyObject | undefined;
+  readonly #verifyingKey: KeyObject;
 
-  constructor(options: JwtOptions) {
-    if (!/^((HS|RS|PS|ES)(256|384|512)|EdDSA)$/.test(options.signMethod)) {
-      throw badOptions(
-        `the sign-method ${options.signMethod} is unknown: use RS256, ES256, HS256, EdDSA, ...`,
-      );
+  constructor({ signMethod, privateKey, publicKey, ttlSeconds }: JwtOptions) {
+    if (!/^((HS|RS|PS|ES)(256|384|512)|EdDSA)$/.test(signMethod)) {
+      throw badOptions(`the sign-method ${signMethod} is unknown: use RS256, ES256, HS256, EdDSA, ...`);
     }
-    this.#method = options.signMethod;
-    this.#ttlSeconds = options.ttlSeconds ?? TTL_SECONDS;
-    const { privateKey, publicKey } = options;
-    if (this.#isHmac) {
+    this.#method = signMethod;
+    this.#ttlSeconds = ttlSeconds ?? TTL_SECONDS;
+    if (signMethod.startsWith("HS")) {
       const secret = privateKey ?? publicKey;
-      if (!secret) throw badOptions(`${options.signMethod} needs a priv-key`);
-      this.#secret = Buffer.from(secret);
+      if (!secret?.length) throw badOptions(`${signMethod} needs a priv-key`);
+      this.#verifyingKey = createSecretKey(Buffer.from(secret));
+      this.#signingKey = this.#verifyingKey;
       return;
     }
+    const verifyingPem = publicKey || privateKey;
+    if (!verifyingPem) throw badOptions(`${signMethod} needs a pub-key or a priv-key`);
     try {
-      this.#private = privateKey ? createPrivateKey(privateKey) : undefined;
-      this.#public = publicKey ? createPublicKey(publicKey) : this.#private && createPublicKey(this.#private);
+      this.#signingKey = privateKey ? createPrivateKey(privateKey) : undefined;
+      this.#verifyingKey = createPublicKey(verifyingPem);
     } catch (error) {
       throw badOptions(`the key can't be read as PEM: ${(error as Error).message}`);
     }
-    if (!this.#public) throw badOptions(`${options.signMethod} needs a pub-key or a priv-key`);
+    for (const key of [this.#signingKey, this.#verifyingKey]) if (key) checkKey(signMethod, key);
   }
 
   /** Undefined where only the public key is known. */
-  sign(user: string, authRevision: number, nowSeconds: number): string | undefined {
-    const claims = { username: user, revision: authRevision, exp: Math.floor(nowSeconds) + this.#ttlSeconds };
-    const body = `${encode({ alg: this.#method, typ: "JWT" })}.${encode(claims)}`;
-    const signature = this.#sign(body);
-    return signature && `${body}.${signature.toString("base64url")}`;
+  async sign(user: string, authRevision: number, nowSeconds: number): Promise<string | undefined> {
+    if (!this.#signingKey) return undefined;
+    const { SignJWT } = await import("jose/jwt/sign");
+    return new SignJWT({ username: user, revision: authRevision })
+      .setProtectedHeader({ alg: this.#method, typ: "JWT" })
+      .setExpirationTime(Math.floor(nowSeconds) + this.#ttlSeconds)
+      .sign(this.#signingKey);
   }
 
-  /** Whose token it is; undefined for one that is not good. */
-  verify(token: string, nowSeconds: number): Caller | undefined {
-    const [head, body, signature, more] = token.split(".");
-    if (!head || !body || !signature || more !== undefined) return undefined;
-    const header = decode<Header>(head);
-    const claims = decode<Claims>(body);
-    if (header?.alg !== this.#method || !claims) return undefined;
-    if (!this.#verify(`${head}.${body}`, Buffer.from(signature, "base64url"))) return undefined;
-    const { username, revision, exp } = claims;
-    if (typeof username !== "string" || typeof revision !== "number") return undefined;
-    if (typeof exp === "number" && exp < nowSeconds) return undefined;
-    return { user: username, authRevision: revision };
-  }
-
-  get #isHmac(): boolean {
-    return this.#method.startsWith("HS");
-  }
-
-  get #digest(): string | undefined {
-    return this.#method === "EdDSA" ? undefined : `sha${this.#method.slice(2)}`;
-  }
-
-  #keyOptions(key: KeyObject) {
-    if (this.#method.startsWith("PS")) {
-      return { key, padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: constants.RSA_PSS_SALTLEN_DIGEST };
-    }
-    return this.#method.startsWith("ES") ? { key, dsaEncoding: "ieee-p1363" as const } : { key };
-  }
-
-  #sign(text: string): Buffer | undefined {
-    if (this.#secret) return createHmac(this.#digest!, this.#secret).update(text).digest();
-    if (!this.#private) return undefined;
-    return sign(this.#digest, Buffer.from(text), this.#keyOptions(this.#private));
-  }
-
-  #verify(text: string, signature: Buffer): boolean {
-    if (this.#secret) {
-      const wanted = createHmac(this.#digest!, this.#secret).update(text).digest();
-      return wanted.length === signature.length && timingSafeEqual(wanted, signature);
-    }
-    try {
-      return verify(this.#digest, Buffer.from(text), this.#keyOptions(this.#public!), signature);
-    } catch {
-      // A key of another kind than the method's.
-      return false;
-    }
+  /** The claims of a token; undefined for one that is malformed, forged, expired or not valid yet. */
+  async verify(token: string, nowSeconds: number): Promise<JwtClaims | undefined> {
+    const { jwtVerify } = await import("jose/jwt/verify");
+    const options = { algorithms: [this.#method], currentDate: new Date(nowSeconds * 1000) };
+    const verified = await jwtVerify(token, this.#verifyingKey, options).catch(() => undefined);
+    if (!verified) return undefined;
+    const { username, revision, exp } = verified.payload;
+    if (typeof username !== "string" || !Number.isSafeInteger(revision)) return undefined;
+    return { user: username, revision: revision as number, expires: exp ?? Infinity };
   }
 }
 
-function encode(value: unknown): string {
-  return Buffer.from(JSON.stringify(value)).toString("base64url");
-}
-
-function decode<Value>(text: string): Value | undefined {
-  try {
-    return JSON.parse(Buffer.from(text, "base64url").toString()) as Value;
-  } catch {
-    return undefined;
+/** A key that `jose` would refuse with every token is refused at the start. */
+function checkKey(
+  method: string,
+  { asymmetricKeyType: type, asymmetricKeyDetails: details }: KeyObject,
+): void {
+  if (method === "EdDSA") {
+    if (type !== "ed25519") throw badOptions("EdDSA needs an Ed25519 key");
+  } else if (method.startsWith("ES")) {
+    if (details?.namedCurve !== CURVES[method])
+      throw badOptions(`${method} needs an EC key on ${CURVES[method]}`);
+  } else if (type !== "rsa" || (details?.modulusLength ?? 0) < RSA_BITS_MIN) {
+    throw badOptions(`${method} needs an RSA key of at least ${RSA_BITS_MIN} bits`);
   }
 }
 

@@ -10,7 +10,7 @@
 import { createHmac, timingSafeEqual } from "node:crypto";
 import { ETCD_DEFAULTS } from "@quorate/base";
 import type { AuthStore, Caller } from "@quorate/mvcc";
-import type { JwtSigner } from "./jwt-signer.ts";
+import type { JwtClaims, JwtSigner } from "./jwt-signer.ts";
 
 /** How tokens are made. */
 export interface TokenOptions {
@@ -20,23 +20,34 @@ export interface TokenOptions {
   readonly ttlSeconds?: number;
 }
 
-/** Bound: tokens whose use is remembered. */
-const USED_MAX = 100_000;
+/** Bound: simple tokens whose use is remembered, and JWTs whose verification is cached. */
+const REMEMBERED_MAX = 100_000;
 
-interface Claims {
+/** The signed part of a simple token. */
+interface SimpleClaims {
   readonly user: string;
   /** The auth revision since when the user's tokens hold: an older token of theirs is void. */
   readonly since: number;
   readonly expires: number;
+  /** The auth revision at which it was issued; earlier releases leave it out. */
+  readonly revision?: number;
 }
 
-/** Gives tokens and knows them again. */
+/** What a token with a valid signature says. Whether it still holds is for `callerOf` to tell. */
+export interface TokenClaims extends JwtClaims {
+  /** Of a simple token. */
+  readonly simple?: { readonly token: string; readonly since: number };
+}
+
+/** Issues and verifies tokens. */
 export class TokenKeeper {
   readonly #options: TokenOptions;
   readonly #secret: () => Uint8Array | undefined;
   readonly #wallMs: () => number;
   /** Until when tokens hold that were used here; those used last are at the end. */
   readonly #used = new Map<string, number>();
+  /** The oldest first. */
+  readonly #verifiedJwts = new Map<string, JwtClaims>();
 
   constructor(options: TokenOptions, secret: () => Uint8Array | undefined, wallMs: () => number) {
     this.#options = options;
@@ -44,31 +55,68 @@ export class TokenKeeper {
     this.#wallMs = wallMs;
   }
 
+  /** False until this member has applied the secret of simple tokens. */
+  get canVerify(): boolean {
+    return this.#options.jwt !== undefined || this.#secret() !== undefined;
+  }
+
   /** A token for a user whose password was right; undefined where the secret is not there yet. */
-  assign(user: string, auth: AuthStore): string | undefined {
+  async assign(user: string, auth: AuthStore): Promise<string | undefined> {
     const nowSeconds = this.#wallMs() / 1000;
     if (this.#options.jwt) return this.#options.jwt.sign(user, auth.revision, nowSeconds);
     const secret = this.#secret();
     const since = auth.findUser(user)?.tokensSince;
     if (!secret || since === undefined) return undefined;
     const expires = Math.floor(nowSeconds) + (this.#options.ttlSeconds ?? ETCD_DEFAULTS.tokenTtlSeconds);
-    const claims: Claims = { user, since, expires };
+    const claims: SimpleClaims = { user, since, expires, revision: auth.revision };
     const body = Buffer.from(JSON.stringify(claims)).toString("base64url");
     return `${body}.${signature(secret, body).toString("base64url")}`;
   }
 
-  /** Whose token it is; undefined for one that is not, or no longer, good. */
-  callerOf(token: string, auth: AuthStore): Caller | undefined {
-    const bare = token.replace(/^bearer /i, "");
+  /** The claims of a token, with or without "Bearer "; undefined where its signature is not valid. */
+  async verify(header: string): Promise<TokenClaims | undefined> {
+    const { jwt } = this.#options;
+    if (!jwt) return this.verifySimple(header);
+    const token = withoutScheme(header);
+    const cache = this.#verifiedJwts;
+    const cached = cache.get(token);
+    if (cached) return cached;
     const nowSeconds = this.#wallMs() / 1000;
-    if (this.#options.jwt) return this.#options.jwt.verify(bare, nowSeconds);
-    const claims = this.#claimsOf(bare);
-    if (!claims || Math.max(claims.expires, this.#used.get(bare) ?? 0) < nowSeconds) return undefined;
-    const user = auth.findUser(claims.user);
+    const claims = await jwt.verify(token, nowSeconds);
+    if (!claims) return undefined;
+    for (const [oldest, { expires }] of cache) {
+      if (expires >= nowSeconds && cache.size < REMEMBERED_MAX) break;
+      cache.delete(oldest);
+    }
+    cache.set(token, claims);
+    return claims;
+  }
+
+  /** `verify` for simple tokens, which needs no wait; undefined where JWTs are in use. */
+  verifySimple(header: string): TokenClaims | undefined {
+    const secret = this.#secret();
+    const token = withoutScheme(header);
+    const dot = token.indexOf(".");
+    if (this.#options.jwt || !secret || dot < 0) return undefined;
+    const body = token.slice(0, dot);
+    const given = Buffer.from(token.slice(dot + 1), "base64url");
+    const wanted = signature(secret, body);
+    if (given.length !== wanted.length || !timingSafeEqual(given, wanted)) return undefined;
+    const { user, since, expires, revision }: SimpleClaims = JSON.parse(
+      Buffer.from(body, "base64url").toString(),
+    );
+    return { user, expires, revision: revision ?? since, simple: { token, since } };
+  }
+
+  /** The caller that verified claims stand for now; undefined where the token no longer holds. */
+  callerOf({ user, revision, expires, simple }: TokenClaims, auth: AuthStore): Caller | undefined {
+    const nowSeconds = this.#wallMs() / 1000;
+    if (!simple) return expires < nowSeconds ? undefined : { user, authRevision: revision };
+    if (Math.max(expires, this.#used.get(simple.token) ?? 0) < nowSeconds) return undefined;
     // A changed password, or a user deleted and added again, ends the tokens from before.
-    if (!user || user.tokensSince !== claims.since) return undefined;
-    this.#noteUse(bare, nowSeconds);
-    return { user: claims.user, authRevision: auth.revision };
+    if (auth.findUser(user)?.tokensSince !== simple.since) return undefined;
+    this.#noteUse(simple.token, nowSeconds);
+    return { user, authRevision: auth.revision };
   }
 
   #noteUse(token: string, nowSeconds: number): void {
@@ -76,19 +124,13 @@ export class TokenKeeper {
     used.delete(token);
     used.set(token, nowSeconds + (this.#options.ttlSeconds ?? ETCD_DEFAULTS.tokenTtlSeconds));
     const [oldest] = used;
-    if (oldest !== undefined && (oldest[1] < nowSeconds || used.size > USED_MAX)) used.delete(oldest[0]);
+    if (oldest !== undefined && (oldest[1] < nowSeconds || used.size > REMEMBERED_MAX))
+      used.delete(oldest[0]);
   }
+}
 
-  #claimsOf(token: string): Claims | undefined {
-    const secret = this.#secret();
-    const dot = token.indexOf(".");
-    if (!secret || dot < 0) return undefined;
-    const body = token.slice(0, dot);
-    const given = Buffer.from(token.slice(dot + 1), "base64url");
-    const wanted = signature(secret, body);
-    if (given.length !== wanted.length || !timingSafeEqual(given, wanted)) return undefined;
-    return JSON.parse(Buffer.from(body, "base64url").toString()) as Claims;
-  }
+function withoutScheme(header: string): string {
+  return header.replace(/^bearer /i, "");
 }
 
 function signature(secret: Uint8Array, body: string): Buffer {

@@ -28,27 +28,27 @@ export class ClusterService {
   }
 
   async #add(message: pb.MemberAddRequest, call: RpcCall): Promise<Partially<pb.MemberAddResponse>> {
-    this.#access.checkAdmin(call);
+    await this.#access.authorizeAdmin(call);
     const { peerURLs: peerUrls, isLearner } = message;
     const member = await this.#backend.membership.add({ peerUrls, isLearner }, timeoutOf(call));
     return { header: this.#header(), member: memberMessage(member), members: await this.#members() };
   }
 
   async #remove(message: pb.MemberRemoveRequest, call: RpcCall): Promise<Partially<pb.MemberRemoveResponse>> {
-    this.#access.checkAdmin(call);
+    await this.#access.authorizeAdmin(call);
     await this.#backend.membership.remove(message.ID, timeoutOf(call));
     return { header: this.#header(), members: await this.#members() };
   }
 
   async #update(message: pb.MemberUpdateRequest, call: RpcCall): Promise<Partially<pb.MemberUpdateResponse>> {
-    this.#access.checkAdmin(call);
+    await this.#access.authorizeAdmin(call);
     await this.#backend.membership.update(message.ID, message.peerURLs, timeoutOf(call));
     return { header: this.#header(), members: await this.#members() };
   }
 
   async #list(message: pb.MemberListRequest, call: RpcCall): Promise<Partially<pb.MemberListResponse>> {
-    this.#access.checkKnown(call);
     const members = await this.#backend.membership.list(message.linearizable, timeoutOf(call));
+    this.#access.checkKnown(call);
     return { header: this.#header(), members: members.map(memberMessage) };
   }
 
@@ -56,7 +56,7 @@ export class ClusterService {
     message: pb.MemberPromoteRequest,
     call: RpcCall,
   ): Promise<Partially<pb.MemberPromoteResponse>> {
-    this.#access.checkAdmin(call);
+    await this.#access.authorizeAdmin(call);
     await this.#backend.membership.promote(message.ID, timeoutOf(call));
     return { header: this.#header(), members: await this.#members() };
   }

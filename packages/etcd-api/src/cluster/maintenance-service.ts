@@ -70,12 +70,12 @@ export class MaintenanceService {
   async #alarm(message: pb.AlarmRequest, call: RpcCall): Promise<Partially<pb.AlarmResponse>> {
     const type = ALARMS[message.alarm];
     if (message.action === ACTION.GET) {
-      this.#access.checkKnown(call);
       await this.#backend.kv.barrier(timeoutOf(call));
+      this.#access.checkKnown(call);
       const alarms = this.alarms().filter((one) => matches(one, message));
       return { header: this.#header(), alarms };
     }
-    this.#access.checkAdmin(call);
+    await this.#access.authorizeAdmin(call);
     const raised = message.action === ACTION.ACTIVATE;
     const member = message.memberID || (await this.#backend.kv.status()).header.memberId;
     if (raised ? !type : !this.alarms().some((one) => matches(one, message))) {
@@ -189,13 +189,13 @@ export class MaintenanceService {
   async #moveLeader(message: pb.MoveLeaderRequest, call: RpcCall): Promise<Partially<pb.MoveLeaderResponse>> {
     this.#access.checkAdmin(call);
     if (!this.#backend.isLeader()) throw rpcError("NOT_LEADER");
+    await this.#access.authorizeAdmin(call);
     await this.#backend.membership.moveLeader(message.targetID, timeoutOf(call));
     return {};
   }
 
   async #downgrade(message: pb.DowngradeRequest, call: RpcCall): Promise<Partially<pb.DowngradeResponse>> {
-    this.#access.checkAdmin(call);
-    await this.#backend.kv.barrier(timeoutOf(call));
+    await this.#access.authorizeAdmin(call);
     const store = this.#backend.store();
     const version = minorOf(clusterVersion(store));
     if (message.action === DOWNGRADE.CANCEL) {

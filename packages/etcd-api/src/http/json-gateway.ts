@@ -150,6 +150,9 @@ function readAll(request: HttpRequest, bytesMax: number): Promise<Buffer> {
   });
 }
 
+/** Parsing a certificate costs more than a put. */
+const certificateNames = new WeakMap<TLSSocket, string | undefined>();
+
 class HttpCall implements RpcCall {
   readonly method: string;
   readonly timeoutMs = undefined;
@@ -170,15 +173,19 @@ class HttpCall implements RpcCall {
   get certificateName(): string | undefined {
     const socket = this.#request.socket as TLSSocket;
     if (!socket.encrypted || !socket.authorized) return undefined;
-    const name = socket.getPeerCertificate().subject?.CN as string | string[] | undefined;
-    return Array.isArray(name) ? name[0] : name;
+    if (!certificateNames.has(socket)) {
+      const name = socket.getPeerCertificate().subject?.CN as string | string[] | undefined;
+      certificateNames.set(socket, Array.isArray(name) ? name[0] : name);
+    }
+    return certificateNames.get(socket);
   }
 
   get signal(): AbortSignal {
     if (!this.#controller) {
       const controller = new AbortController();
       this.#controller = controller;
-      this.#response.on("close", () => controller.abort());
+      if (this.#response.destroyed) controller.abort();
+      else this.#response.on("close", () => controller.abort());
     }
     return this.#controller.signal;
   }

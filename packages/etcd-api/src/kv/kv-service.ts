@@ -51,11 +51,9 @@ export class KvService {
 
   async #range(message: pb.RangeRequest, call: RpcCall) {
     const request = rangeRequest(message);
-    const caller = this.#access.callerOf(call);
-    this.#access.checkRead(caller, request.key, request.rangeEnd);
     if (!request.serializable) await this.#kv.barrier(timeoutOf(call));
     const read = () => {
-      this.#access.checkUnchanged(caller);
+      this.#access.checkRead(call, request.key, request.rangeEnd);
       return encodeRange(this.#backend.store(), request);
     };
     return request.rangeEnd ? this.#turns.spend(() => this.#timed(read)) : this.#timed(read);
@@ -78,13 +76,12 @@ export class KvService {
     call: RpcCall,
   ): Promise<void> {
     const request = rangeRequest(await onlyRequest(stream));
-    const caller = this.#access.callerOf(call);
-    this.#access.checkRead(caller, request.key, request.rangeEnd);
     if (!request.serializable) await this.#kv.barrier(timeoutOf(call));
+    const checkPermitted = this.#access.authorizeStream(call, request.key, request.rangeEnd);
     const pieces = new RangeStream(request);
     while (!pieces.isDone && !call.signal.aborted) {
       const piece = await this.#turns.spend(() => this.#timed(() => pieces.next(this.#backend.store())));
-      this.#access.checkUnchanged(caller);
+      checkPermitted();
       if (!stream.send(piece)) await stream.drained();
     }
   }
@@ -107,7 +104,11 @@ export class KvService {
   }
 
   async #compact(message: pb.CompactionRequest, call: RpcCall) {
-    this.#access.checkAdmin(call);
+    await this.#access.authorizeAdmin(call);
+    const store = this.#backend.store();
+    // Compat: etcd accepts revision 0 on a store that was never compacted. There is nothing to drop.
+    if (message.revision === 0 && store.compactRevision === 0)
+      return { header: headerMessage(store.header()) };
     const options = this.#access.optionsOf(call);
     const request = { revision: message.revision, physical: message.physical };
     return { header: headerMessage(await this.#kv.compact(request, options)) };

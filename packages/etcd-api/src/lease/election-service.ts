@@ -1,4 +1,5 @@
 /** etcd's Election service: of all who campaign for a name, who came first leads until its key goes. */
+import type { KeyValue, ResponseHeader, WatchRequest } from "@quorate/mvcc";
 import type { AccessCheck } from "../auth/access-check.ts";
 import type { Partially } from "../codec/message-codec.ts";
 import type { EtcdBackend } from "../etcd-backend.ts";
@@ -12,8 +13,8 @@ import {
   streaming,
   unary,
 } from "../rpc/rpc-call.ts";
-import { GRPC, RpcError } from "../rpc/rpc-error.ts";
-import { endOf, PrefixOrder } from "./prefix-order.ts";
+import { GRPC, RpcError, rpcError } from "../rpc/rpc-error.ts";
+import { endOf, PrefixOrder, prefixOf } from "./prefix-order.ts";
 
 /** The handlers of v3electionpb.Election. */
 export class ElectionService {
@@ -41,12 +42,10 @@ export class ElectionService {
 
   async #campaign(message: pb.CampaignRequest, call: RpcCall): Promise<Partially<pb.CampaignResponse>> {
     const { name } = message;
-    const {
-      key,
-      lease,
-      createRevision: rev,
-      header,
-    } = await this.#order.enter(name, message.lease, message.value, call);
+    const elected = await this.#order.enter(name, message.lease, message.value, call);
+    // Deviation: etcd tells a candidate whose lease has ended that it leads.
+    if (!elected) throw rpcError("LEASE_NOT_FOUND");
+    const { key, lease, createRevision: rev, header } = elected;
     return { header: headerMessage(header), leader: { name, key, rev, lease } };
   }
 
@@ -65,7 +64,9 @@ export class ElectionService {
   }
 
   async #leader(message: pb.LeaderRequest, call: RpcCall): Promise<Partially<pb.LeaderResponse>> {
-    const { kv, header } = await this.#order.first(message.name, call);
+    const prefix = prefixOf(message.name);
+    const { kv, header } = await this.#order.first(prefix, call);
+    this.#access.checkRead(call, prefix, endOf(prefix));
     if (!kv) throw new RpcError(GRPC.UNKNOWN, "election: no leader");
     return { header: headerMessage(header), kv: kvMessage(kv) };
   }
@@ -89,15 +90,31 @@ export class ElectionService {
     call: RpcCall,
   ): Promise<void> {
     const { name } = await onlyRequest(stream);
-    const prefix = Buffer.concat([name, Buffer.from("/")]);
+    const prefix = prefixOf(name);
+    const rangeEnd = endOf(prefix);
+    let checkPermitted: (() => void) | undefined;
     let sent = 0;
+    const send = async (kv: KeyValue, header: ResponseHeader) => {
+      checkPermitted?.();
+      if (kv.modRevision === sent) return;
+      sent = kv.modRevision;
+      if (!stream.send({ header: headerMessage(header), kv: kvMessage(kv) })) await stream.drained();
+    };
     while (!call.signal.aborted) {
-      const { kv, header } = await this.#order.first(name, call);
-      if (kv && kv.modRevision !== sent) {
-        sent = kv.modRevision;
-        if (!stream.send({ header: headerMessage(header), kv: kvMessage(kv) })) await stream.drained();
+      const { kv, header } = await this.#order.first(prefix, call);
+      checkPermitted ??= this.#access.authorizeStream(call, prefix, rangeEnd);
+      if (kv) await send(kv, header);
+      // Without a leader the first key that is put leads. Bound: values that a slow client has not read yet
+      // wait in the store's history.
+      let watched: WatchRequest = kv ? { key: kv.key } : { key: prefix, rangeEnd, noDelete: true };
+      for (let revision = header.revision; ; ) {
+        const batch = await this.#order.nextChanges({ ...watched, startRevision: revision + 1 }, call);
+        const change = batch?.changes[0];
+        if (!batch || change?.type !== "put") break;
+        revision = batch.revision;
+        watched = { key: change.kv.key };
+        await send(change.kv, this.#backend.store().header(revision));
       }
-      await this.#order.changed(prefix, endOf(prefix), header.revision + 1, call);
     }
   }
 }

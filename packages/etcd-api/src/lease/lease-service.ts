@@ -9,6 +9,7 @@ import type * as pb from "../generated/etcd-types.ts";
 import { writeHeader } from "../kv/kv-encoding.ts";
 import { headerMessage } from "../kv/kv-messages.ts";
 import { type MessageStream, type RpcCall, type ServiceHandlers, streaming, unary } from "../rpc/rpc-call.ts";
+import { grantLease } from "./grant-lease.ts";
 
 /** Bound: renewals of one stream that are under way. */
 const RENEWALS_MAX = 1_000;
@@ -43,13 +44,15 @@ export class LeaseService {
   }
 
   async #grant(message: pb.LeaseGrantRequest, call: RpcCall): Promise<Partially<pb.LeaseGrantResponse>> {
-    this.#access.checkKnown(call);
     const request = { id: message.ID, ttlSeconds: Math.max(0, message.TTL) };
-    const lease = await this.#kv.leaseGrant(request, this.#access.optionsOf(call));
+    const lease = await grantLease(this.#kv, this.#access, request, call);
     return { header: this.#header(), ID: lease.id, TTL: lease.grantedTtlSeconds };
   }
 
   async #revoke(message: pb.LeaseRevokeRequest, call: RpcCall): Promise<Partially<pb.LeaseRevokeResponse>> {
+    // Safety: the state machine refuses an anonymous caller only by the lease's keys, and root not at all.
+    const hasKeys = Boolean(this.#backend.store().leases.find(message.ID)?.keys.size);
+    if (this.#access.isOn || !hasKeys) await this.#kv.barrier(timeoutOf(call));
     this.#access.checkKnown(call);
     const header = await this.#kv.leaseRevoke(message.ID, this.#access.optionsOf(call));
     return { header: headerMessage(header) };
@@ -59,21 +62,19 @@ export class LeaseService {
     message: pb.LeaseTimeToLiveRequest,
     call: RpcCall,
   ): Promise<Partially<pb.LeaseTimeToLiveResponse>> {
-    this.#access.checkKnown(call);
-    const caller = this.#access.callerOf(call);
     const lease = await this.#kv.leaseTimeToLive(message.ID, message.keys, timeoutOf(call));
+    this.#access.checkKnown(call);
     // Compat: a lease without its keys is anyone's to ask for.
-    if (message.keys) this.#access.checkLeaseKeys(caller, [message.ID]);
+    if (message.keys) this.#access.checkLeaseKeys(call, [message.ID]);
     const { id: ID, ttlSeconds: TTL, grantedTtlSeconds: grantedTTL, keys } = lease;
     return { header: this.#header(), ID, TTL, grantedTTL, keys };
   }
 
   async #leases(call: RpcCall): Promise<Partially<pb.LeaseLeasesResponse>> {
-    this.#access.checkKnown(call);
-    const caller = this.#access.callerOf(call);
     const ids = await this.#kv.leases(timeoutOf(call));
+    this.#access.checkKnown(call);
     // As etcd: who may not read the keys of all leases is not told of any.
-    this.#access.checkLeaseKeys(caller, ids);
+    this.#access.checkLeaseKeys(call, ids);
     return { header: this.#header(), leases: ids.map((ID) => ({ ID })) };
   }
 
@@ -111,8 +112,7 @@ export class LeaseService {
   /** As etcd: who may not write a lease's keys must not keep it alive. */
   async #renewChecked(id: LeaseId, call: RpcCall): Promise<number> {
     this.#access.checkKnown(call);
-    const caller = this.#access.callerOf(call);
-    if (caller) this.#backend.store().permission.checkLease(caller, id);
+    this.#backend.store().permission.checkLease(this.#access.callerOf(call), id);
     return this.#kv.leaseKeepAlive(id);
   }
 

@@ -5,6 +5,7 @@ import type { EtcdBackend } from "../etcd-backend.ts";
 import type * as pb from "../generated/etcd-types.ts";
 import { headerMessage } from "../kv/kv-messages.ts";
 import { type RpcCall, type ServiceHandlers, unary } from "../rpc/rpc-call.ts";
+import { GRPC, RpcError } from "../rpc/rpc-error.ts";
 import { PrefixOrder } from "./prefix-order.ts";
 
 const NO_VALUE = Buffer.alloc(0);
@@ -29,8 +30,9 @@ export class LockService {
   }
 
   async #lock(message: pb.LockRequest, call: RpcCall): Promise<Partially<pb.LockResponse>> {
-    const { key, header } = await this.#order.enter(message.name, message.lease, NO_VALUE, call);
-    return { header: headerMessage(header), key };
+    const held = await this.#order.enter(message.name, message.lease, NO_VALUE, call);
+    if (!held) throw new RpcError(GRPC.UNKNOWN, "mutex: session is expired");
+    return { header: headerMessage(held.header), key: held.key };
   }
 
   async #unlock(message: pb.UnlockRequest, call: RpcCall): Promise<Partially<pb.UnlockResponse>> {

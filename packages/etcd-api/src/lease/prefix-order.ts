@@ -6,11 +6,13 @@
  * etcd client/v3/concurrency (key.go, mutex.go, election.go) for the scheme: clients of both kinds may meet
  * on one name.
  */
-import type { CallOptions, KeyValue, Kv, LeaseId, ResponseHeader } from "@quorate/mvcc";
-import type { AccessCheck } from "../auth/access-check.ts";
+import { hasCode } from "@quorate/base";
+import type { KeyValue, Kv, LeaseId, ResponseHeader, WatchBatch, WatchRequest } from "@quorate/mvcc";
+import { type AccessCheck, timeoutOf } from "../auth/access-check.ts";
 import type { EtcdBackend } from "../etcd-backend.ts";
 import type { RpcCall } from "../rpc/rpc-call.ts";
 import { rpcError } from "../rpc/rpc-error.ts";
+import { grantLease } from "./grant-lease.ts";
 
 /** The lease that is granted for who brings none, as in etcd's sessions. */
 const SESSION_TTL_SECONDS = 60;
@@ -34,12 +36,18 @@ export class PrefixOrder {
   }
 
   /**
-   * Takes a place under the name (the one it has already, where it has one) and resolves when it is first.
+   * Takes a place under the name (the one it has already, where it has one) and resolves when it is first;
+   * with undefined where its key has gone meanwhile, as it does with its lease.
    */
-  async enter(name: Uint8Array, lease: LeaseId, value: Uint8Array, call: RpcCall): Promise<OrderedKey> {
-    const own =
-      lease === 0n ? (await this.#kv.leaseGrant({ id: 0n, ttlSeconds: SESSION_TTL_SECONDS })).id : lease;
-    const prefix = Buffer.concat([name, Buffer.from("/")]);
+  async enter(
+    name: Uint8Array,
+    lease: LeaseId,
+    value: Uint8Array,
+    call: RpcCall,
+  ): Promise<OrderedKey | undefined> {
+    const session = { id: 0n, ttlSeconds: SESSION_TTL_SECONDS };
+    const own = lease === 0n ? (await grantLease(this.#kv, this.#access, session, call)).id : lease;
+    const prefix = prefixOf(name);
     const key = Buffer.concat([prefix, Buffer.from(own.toString(16))]);
     const { succeeded, responses, header } = await this.#kv.txn(
       {
@@ -56,39 +64,60 @@ export class PrefixOrder {
       await this.#kv.put({ key, value, lease: own }, this.#access.optionsOf(call));
     }
     try {
+      const checkPermitted = this.#access.authorizeStream(call, prefix, endOf(prefix));
       await this.#waitForTurn(prefix, createRevision, call);
+      const { kvs, header: now } = await this.#kv.range({ key }, timeoutOf(call));
+      checkPermitted();
+      if (kvs[0]?.createRevision !== createRevision) return undefined;
+      return { key, lease: own, createRevision, header: now };
     } catch (error) {
-      // Who no longer waits must not stand in the way of others.
+      // Who no longer waits must not stand in the way of others. The key is the one that it was permitted to put.
       await this.#kv.deleteRange({ key }).catch(() => undefined);
       throw error;
     }
-    const { kvs, header: now } = await this.#kv.range({ key }, callOptions(call));
-    if (kvs[0]?.createRevision !== createRevision) throw rpcError("LEASE_NOT_FOUND");
-    return { key, lease: own, createRevision, header: now };
   }
 
-  /** The key that is first, if any. */
+  /** The key that is first, if any. The caller authorizes the read of `prefix` afterwards. */
   async first(
-    name: Uint8Array,
+    prefix: Buffer,
     call: RpcCall,
   ): Promise<{ readonly kv: KeyValue | undefined; readonly header: ResponseHeader }> {
-    const prefix = Buffer.concat([name, Buffer.from("/")]);
-    this.#access.checkRead(this.#access.callerOf(call), prefix, endOf(prefix));
     const { kvs, header } = await this.#kv.range(
       { key: prefix, rangeEnd: endOf(prefix), sortTarget: "create", sortOrder: "ascend", limit: 1 },
-      callOptions(call),
+      timeoutOf(call),
     );
     return { kv: kvs[0], header };
   }
 
-  /** Resolves when the range has a change at `revision` or later, or the call is over. */
-  async changed(
-    key: Uint8Array,
-    rangeEnd: Uint8Array | undefined,
-    revision: number,
-    call: RpcCall,
-  ): Promise<void> {
-    await this.#watchUntil(key, rangeEnd, revision, () => true, call);
+  /**
+   * The changes of the first revision that a watch reports; undefined where the history has been compacted or
+   * replaced by a snapshot, so that the keys must be read again. Rejects when the call is over.
+   */
+  nextChanges(request: WatchRequest, call: RpcCall): Promise<WatchBatch | undefined> {
+    return new Promise((resolve, reject) => {
+      const stop = () => {
+        call.signal.removeEventListener("abort", aborted);
+        watch.cancel();
+      };
+      const aborted = () => {
+        stop();
+        reject(rpcError("CANCELLED"));
+      };
+      const watch = this.#kv.watch(request, {
+        batch: (batch) => {
+          if (batch.changes.length === 0) return;
+          stop();
+          resolve(batch);
+        },
+        closed: (error) => {
+          stop();
+          if (hasCode(error, "COMPACTED") || hasCode(error, "UNAVAILABLE")) resolve(undefined);
+          else reject(error ?? rpcError("STOPPED"));
+        },
+      });
+      call.signal.addEventListener("abort", aborted);
+      if (call.signal.aborted) aborted();
+    });
   }
 
   async #waitForTurn(prefix: Buffer, createRevision: number, call: RpcCall): Promise<void> {
@@ -102,47 +131,18 @@ export class PrefixOrder {
           limit: 1,
           maxCreateRevision: createRevision - 1,
         },
-        callOptions(call),
+        timeoutOf(call),
       );
       const [last] = before.kvs;
       if (!last) return;
-      const start = before.header.revision + 1;
-      await this.#watchUntil(last.key, undefined, start, (type) => type === "delete", call);
+      await this.nextChanges({ key: last.key, startRevision: before.header.revision + 1, noPut: true }, call);
     }
   }
+}
 
-  #watchUntil(
-    key: Uint8Array,
-    rangeEnd: Uint8Array | undefined,
-    startRevision: number,
-    isWanted: (type: "put" | "delete") => boolean,
-    call: RpcCall,
-  ): Promise<void> {
-    return new Promise((resolve, reject) => {
-      const done = (error?: Error) => {
-        call.signal.removeEventListener("abort", aborted);
-        watch.cancel();
-        if (error) reject(error);
-        else resolve();
-      };
-      const aborted = () => done(rpcError("CANCELLED"));
-      const watch = this.#kv.watch(
-        { key, rangeEnd, startRevision },
-        {
-          batch: ({ changes }) => {
-            if (changes.some((change) => isWanted(change.type))) done();
-          },
-          closed: (error) => {
-            // A range that was compacted meanwhile is looked at again.
-            if ((error as { code?: string } | undefined)?.code === "COMPACTED") done();
-            else done(error ?? rpcError("STOPPED"));
-          },
-        },
-      );
-      call.signal.addEventListener("abort", aborted);
-      if (call.signal.aborted) aborted();
-    });
-  }
+/** The prefix of the keys under a name. */
+export function prefixOf(name: Uint8Array): Buffer {
+  return Buffer.concat([name, Buffer.from("/")]);
 }
 
 /** The end of the keys with a prefix; ours end with a slash. */
@@ -150,8 +150,4 @@ export function endOf(prefix: Uint8Array): Buffer {
   const end = Buffer.from(prefix);
   end[end.length - 1]!++;
   return end;
-}
-
-function callOptions(call: RpcCall): CallOptions {
-  return call.timeoutMs === undefined ? {} : { timeoutMs: call.timeoutMs };
 }

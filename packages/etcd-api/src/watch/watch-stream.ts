@@ -48,6 +48,8 @@ const FIRST_KEY = Buffer.from([0]);
 interface StreamWatch {
   readonly id: number;
   readonly request: WatchRequest;
+  /** Throws once the caller may no longer read the range. */
+  readonly checkPermitted: () => void;
   readonly fragment: boolean;
   watch: Watch | undefined;
   pending: EncodedBatch[];
@@ -106,13 +108,22 @@ export class WatchStream {
   create(message: pb.WatchCreateRequest): void {
     const refusal = this.#refusalOf(message);
     if (refusal !== undefined) {
-      this.#control({ watch_id: INVALID_WATCH_ID, created: true, canceled: true, cancel_reason: refusal });
+      this.#refuse(refusal);
+      return;
+    }
+    const request = requestOf(message);
+    let checkPermitted: () => void;
+    try {
+      checkPermitted = this.#access.authorizeStream(this.#call, request.key, request.rangeEnd);
+    } catch (error) {
+      this.#refuse(authRefusal(rpcErrorOf(error)));
       return;
     }
     const id = message.watch_id !== 0 ? message.watch_id : this.#chooseId();
     const watch: StreamWatch = {
       id,
-      request: requestOf(message),
+      request,
+      checkPermitted,
       fragment: message.fragment,
       watch: undefined,
       pending: [],
@@ -159,13 +170,11 @@ export class WatchStream {
       return "mvcc: duplicate watch ID provided on the WatchStream";
     }
     if (this.#watches.size >= WATCHES_MAX) return findRpcError("TOO_MANY_REQUESTS")!.details;
-    try {
-      const { key, rangeEnd } = requestOf(message);
-      this.#access.checkRead(this.#access.callerOf(this.#call), key, rangeEnd);
-      return undefined;
-    } catch (error) {
-      return authRefusal(rpcErrorOf(error));
-    }
+    return undefined;
+  }
+
+  #refuse(reason: string): void {
+    this.#control({ watch_id: INVALID_WATCH_ID, created: true, canceled: true, cancel_reason: reason });
   }
 
   #chooseId(): number {
@@ -185,6 +194,13 @@ export class WatchStream {
 
   #batch(watch: StreamWatch, batch: WatchBatch): void {
     if (this.#closed || this.#watches.get(watch.id) !== watch) return;
+    try {
+      watch.checkPermitted();
+    } catch (error) {
+      // Deviation: etcd checks only when a watch is created, also if that member lags behind the change.
+      this.#ended(watch, rpcErrorOf(error));
+      return;
+    }
     const encoded = encodeBatch(batch);
     if (watch.pending.push(encoded) === 1) {
       this.#dirty.add(watch);
