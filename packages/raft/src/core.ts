@@ -4,11 +4,13 @@
  * Invariant: `term` never goes back, `vote` changes only with it or from none.
  */
 import type { Random } from "@quorate/base";
+import { CommitFloor } from "./commit-floor.ts";
 import { LogView } from "./log-view.ts";
 import {
   type ConfState,
   type Entry,
   type HardState,
+  type LostEntries,
   type MemberId,
   type Message,
   NO_MEMBER,
@@ -34,6 +36,15 @@ export class Core {
   vote: MemberId;
   role: Role = "follower";
   leader: MemberId = NO_MEMBER;
+  /** Who was heard to lead in this term, also after `leader` was given up. */
+  termLeader: MemberId = NO_MEMBER;
+  readonly floor = new CommitFloor();
+  /** The index that the last append was rejected at; 0 where it was taken. */
+  rejectedIndex = 0;
+  /** An entry that the leader's last heartbeat counted on and that is not in the log; else 0. */
+  lostIndex = 0;
+  /** Followers that this member, as the leader, has found to lack entries they had acknowledged. */
+  lostEntries: LostEntries[] = [];
   conf: ConfState;
   readonly progress = new Map<MemberId, Progress>();
   readonly votes = new Map<MemberId, boolean>();
@@ -129,7 +140,10 @@ export class Core {
     if (term !== this.term) {
       this.term = term;
       this.vote = NO_MEMBER;
+      this.termLeader = NO_MEMBER;
+      this.rejectedIndex = 0;
     }
+    this.lostIndex = 0;
     this.leader = NO_MEMBER;
     this.electionElapsed = 0;
     this.heartbeatElapsed = 0;

@@ -13,8 +13,13 @@ export type CampaignKind = "pre-vote" | "vote" | "transfer";
 /** Starts a campaign where this member may: with a pre-vote unless leadership was handed over. */
 export function hup(core: Core, kind: CampaignKind): void {
   if (core.role === "leader" || !core.isPromotable) return;
-  if (hasUnappliedConfChange(core)) return;
+  if (hasUnappliedConfChange(core) || isBelowFloor(core)) return;
   campaign(core, kind);
+}
+
+/** Whether this member knows of committed entries that it does not have. */
+function isBelowFloor({ floor, log }: Core): boolean {
+  return !floor.admits(log.lastIndex, log.lastTerm);
 }
 
 /** A configuration change that is committed and not applied yet: this member may not know who votes. */
@@ -86,15 +91,22 @@ function crosses(core: Core, message: Message): boolean {
   );
 }
 
+/** Whether the candidate's log holds all that this member has, or knows to be committed. */
+function mayLead(core: Core, message: Message): boolean {
+  if (isBelowFloor(core) && !core.floor.admits(message.index ?? 0, message.logTerm ?? 0)) return false;
+  return core.log.isUpToDate(message.index ?? 0, message.logTerm ?? 0);
+}
+
 /** Answers a vote or pre-vote request of our term or a later one. */
 export function answerVote(core: Core, message: Message): void {
   const pre = message.type === "pre-vote";
   const type = pre ? "pre-vote-resp" : "vote-resp";
+  // Safety: a term that has had a leader needs no vote, and this member may have forgotten that it gave one.
   const isFree =
     core.vote === message.from ||
-    (core.vote === NO_MEMBER && core.leader === NO_MEMBER) ||
+    (core.vote === NO_MEMBER && core.termLeader === NO_MEMBER) ||
     (pre && message.term > core.term);
-  if (isFree && core.log.isUpToDate(message.index ?? 0, message.logTerm ?? 0) && !crosses(core, message)) {
+  if (isFree && mayLead(core, message) && !crosses(core, message)) {
     // The answer to a pre-vote carries the term asked for: ours may be lower and would be ignored.
     core.send({ type, to: message.from, term: message.term });
     if (!pre) {

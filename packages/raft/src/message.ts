@@ -100,6 +100,7 @@ export interface Message {
   /** An `app` without any list tells the commit alone, and is answered only where it does not fit. */
   readonly entries?: readonly Entry[];
   readonly commit?: number;
+  /** `heartbeat-resp`: the follower lacks the entry at the heartbeat's `commit`. */
   readonly reject?: boolean;
   /** With `reject`: where the leader should look next. */
   readonly rejectHint?: number;
@@ -121,6 +122,12 @@ export interface SoftState {
   readonly role: Role;
   /** 0n where none is known. */
   readonly leader: MemberId;
+}
+
+/** A follower no longer has entries that it had acknowledged: its log was replaced by an older one. */
+export interface LostEntries {
+  readonly member: MemberId;
+  readonly acknowledgedIndex: number;
 }
 
 /** A read may be answered once the state machine has applied `index`. */

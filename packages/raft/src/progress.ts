@@ -133,6 +133,8 @@ export class Progress {
       return true;
     }
     if (this.next - 1 !== rejected) return false;
+    // It has lost what it had acknowledged. Safety: nothing is committed by counting it for those entries.
+    if (rejected === this.match) this.match = 0;
     this.next = Math.max(Math.min(rejected, hint + 1), this.match + 1);
     this.paused = false;
     return true;

@@ -12,6 +12,7 @@ import {
   type ConfChange,
   type ConfState,
   type HardState,
+  type LostEntries,
   type MemberId,
   type Message,
   NO_MEMBER,
@@ -141,6 +142,8 @@ export class Raft {
     core.electionElapsed = 0;
     // A leader that fell silent: what goes wrong with the first campaign is made good soon.
     if (core.leader !== NO_MEMBER) core.hurriedCampaigns = HURRIED_CAMPAIGNS;
+    // Also where this member may not campaign: a leader that it still believed in would hold its vote back.
+    core.leader = NO_MEMBER;
     hup(core, "pre-vote");
   }
 
@@ -377,6 +380,16 @@ export class Raft {
   /** Whether this member and that other one are a quorum. */
   isQuorumWith(other: MemberId): boolean {
     return isQuorumWith(this.#core, other);
+  }
+
+  /** An entry that this member has acknowledged to its leader and no longer has; else 0. */
+  get lostIndex(): number {
+    return this.#core.leader === NO_MEMBER ? 0 : this.#core.lostIndex;
+  }
+
+  /** The followers that were found, since the last call, to have lost entries; they are sent again. */
+  takeLostEntries(): readonly LostEntries[] {
+    return this.#core.lostEntries.splice(0);
   }
 
   /** Of the newest entry, stable or not. */

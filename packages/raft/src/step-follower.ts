@@ -1,4 +1,5 @@
 /** What a follower or a candidate does with a message. */
+import { CodedError } from "@quorate/base";
 import type { Core } from "./core.ts";
 import { countVote, hup } from "./election.ts";
 import { type Message, NO_MEMBER, type SnapshotMeta } from "./message.ts";
@@ -32,8 +33,7 @@ export function stepFollower(core: Core, message: Message): void {
       break;
     case "heartbeat":
       followLeader(core, message);
-      core.log.commitTo(Math.min(message.commit ?? 0, core.log.lastIndex));
-      core.send({ type: "heartbeat-resp", to: message.from, context: message.context });
+      heartbeat(core, message);
       break;
     case "snap":
       followLeader(core, message);
@@ -63,23 +63,61 @@ function forward(core: Core, message: Message): void {
 function followLeader(core: Core, message: Message): void {
   core.electionElapsed = 0;
   core.leader = message.from;
+  core.termLeader = message.from;
+  core.floor.raise(message);
   core.hurriedCampaigns = 0;
   // The short timeout of a hurry must not outlive it.
   if (core.electionTimeout < core.config.electionTicks) core.resetElectionTimeout();
   core.earlyPreVote = undefined;
 }
 
+/** A heartbeat's commit is at most what this member has acknowledged to its sender. */
+function heartbeat(core: Core, message: Message): void {
+  const { log } = core;
+  const commit = message.commit ?? 0;
+  core.lostIndex = 0;
+  if (commit > log.committed) {
+    // Safety: an older copy of the log may hold another entry there. Only one of the leader's own term is
+    // certainly the leader's; the commit of others comes with appends, which compare the logs.
+    if (log.matches(commit, message.term)) log.commitTo(commit);
+    else if (commit > log.lastIndex || commit === core.rejectedIndex) core.lostIndex = commit;
+  }
+  const reject = core.lostIndex > 0 || undefined;
+  core.send({ type: "heartbeat-resp", to: message.from, context: message.context, reject });
+}
+
+/**
+ * Throws LOG_DIVERGED where the leader has another entry than one that is committed here. That takes a
+ * majority without the entry, so members that lost what they had acknowledged.
+ */
+function checkCommitted({ log }: Core, message: Message): void {
+  const previous = { index: message.index ?? 0, term: message.logTerm ?? 0 };
+  for (const { index, term } of [previous, ...(message.entries ?? [])]) {
+    if (index > log.committed) return;
+    if ((log.term(index) ?? term) === term) continue;
+    throw new CodedError(
+      "LOG_DIVERGED",
+      `entry ${index} is committed here, but the leader ${message.from.toString(16)} has another: a member ` +
+        "that voted for it had lost acknowledged entries, as on an older copy of its data directory. Keep this " +
+        'directory, which has them ("quorate snapshot recover" saves it), and replace this member or restore',
+    );
+  }
+}
+
 function append(core: Core, message: Message): void {
   const index = message.index ?? 0;
   if (index < core.log.committed) {
+    checkCommitted(core, message);
     core.send({ type: "app-resp", to: message.from, index: core.log.committed });
     return;
   }
   const last = core.log.maybeAppend(index, message.logTerm ?? 0, message.commit ?? 0, message.entries ?? []);
+  core.rejectedIndex = last === undefined ? index : 0;
   if (last !== undefined) {
     if (message.entries) core.send({ type: "app-resp", to: message.from, index: last });
     return;
   }
+  checkCommitted(core, message);
   const hint = core.log.findConflictByTerm(Math.min(index, core.log.lastIndex), message.logTerm ?? 0);
   core.send({
     type: "app-resp",

@@ -70,12 +70,17 @@ function appended(core: Core, message: Message): void {
   if (message.reject) {
     let hint = message.rejectHint ?? 0;
     if ((message.logTerm ?? 0) > 0) hint = core.log.findConflictByTerm(hint, message.logTerm!).index;
+    const acknowledgedIndex = progress.match;
     if (progress.maybeDecrease(index, hint)) {
+      if (progress.match < acknowledgedIndex)
+        core.lostEntries.push({ member: message.from, acknowledgedIndex });
       if (progress.state === "replicate") progress.becomeProbe();
       sendAppend(core, message.from);
     }
     return;
   }
+  // Safety: it has committed entries that this log lacks, and stops at the first append that shows it.
+  if (index > core.log.lastIndex) return;
   const wasPaused = progress.isPaused;
   const isNew = progress.maybeUpdate(index);
   // An answer that only repeats what is known still ends the probe that it answers.
@@ -105,6 +110,7 @@ function heartbeatAnswered(core: Core, message: Message): void {
   const progress = core.progress.get(message.from);
   if (!progress) return;
   progress.recentActive = true;
+  if (message.reject && progress.state === "replicate") progress.becomeProbe();
   progress.paused = false;
   if (progress.match < core.log.lastIndex || progress.state === "probe") sendAppend(core, message.from);
   if (message.context === undefined) return;

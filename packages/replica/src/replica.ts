@@ -255,6 +255,7 @@ export class Replica {
     const roundTripMs = longestRoundTripMs(this.options.transport, this.state.membership.conf.voters);
     this.#parts.raft.reportRoundTrip(Math.floor(roundTripMs / this.#heartbeatMs));
     this.#parts.raft.tick();
+    this.#parts.rollback.tick();
     const lagMs = this.#parts.diskLag.takeExcess();
     if (lagMs > 0) {
       this.note(`the disk of this member has fallen ${Math.round(lagMs)} ms behind those of a majority`);

@@ -18,6 +18,7 @@ import { DEFAULT_TRIM, LogTrimmer } from "./log/log-trimmer.ts";
 import { LogWriter } from "./log/log-writer.ts";
 import { type RecoveredReplica, raftConfigOf } from "./log/recover-replica.ts";
 import { MemberChanges } from "./members/member-changes.ts";
+import { RollbackWatch } from "./members/rollback-watch.ts";
 import { ConnectionAges } from "./peers/connection-ages.ts";
 import { PeerInbox } from "./peers/peer-inbox.ts";
 import { PeerOutbox } from "./peers/peer-outbox.ts";
@@ -210,6 +211,7 @@ export function wireReplica(
     carryOut: (call, from) => duties.carryOut(call, from),
     send: (to, message) => outbox.add(to, message),
   });
+  const rollback = new RollbackWatch({ raft, heartbeatMs: times.heartbeatMs, isConnected, note });
   const inbox = new PeerInbox({
     self,
     raft,
@@ -217,6 +219,7 @@ export function wireReplica(
     calls,
     note,
     silence,
+    rollback,
     followers: leases.followers,
     isRemoved: (member) => membership().isRemoved(member),
   });
@@ -247,7 +250,7 @@ export function wireReplica(
   });
 
   const log = { raftLog, writer, trimmer, snapshots };
-  const peers = { outbox, inbox, ages };
+  const peers = { outbox, inbox, ages, rollback };
   const leading = { knownLeader, duties, leases, changes, calls, timeout, silence, diskLag };
   return {
     raft,

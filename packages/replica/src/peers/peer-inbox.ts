@@ -4,6 +4,7 @@ import type { MemberId, Raft } from "@quorate/raft";
 import type { LeaderCalls } from "../leader/leader-calls.ts";
 import type { SilenceWatch } from "../leader/silence-watch.ts";
 import type { StalledFollowers } from "../leader/stalled-followers.ts";
+import type { RollbackWatch } from "../members/rollback-watch.ts";
 import type { ProposalAttempts } from "../proposals/proposal-attempts.ts";
 import type { PeerMessage, PeerRefusal } from "./peer-transport.ts";
 
@@ -14,6 +15,7 @@ export interface PeerInboxOptions {
   readonly attempts: ProposalAttempts;
   readonly calls: LeaderCalls;
   readonly silence: SilenceWatch;
+  readonly rollback: RollbackWatch;
   readonly followers: StalledFollowers;
   readonly isRemoved: (member: MemberId) => boolean;
   readonly note: (line: string) => void;
@@ -69,13 +71,14 @@ export class PeerInbox {
   }
 
   #receiveOne(from: MemberId, one: PeerMessage): void {
-    const { self, raft, attempts, calls, silence } = this.#options;
+    const { self, raft, attempts, calls, silence, rollback } = this.#options;
     if (one.kind === "raft") {
       const { message } = one;
       if (message.to !== self || message.type === "snap") return;
       raft.step(message);
       const isOfLeader = message.type === "app" || message.type === "heartbeat";
       if (isOfLeader && message.term === raft.head.term) silence.heard();
+      if (message.type === "heartbeat") rollback.check();
     } else if (one.kind === "propose") attempts.received(from, one);
     else if (one.kind === "refused") attempts.refused(one);
     else if (one.kind === "ask") calls.asked(from, one);
