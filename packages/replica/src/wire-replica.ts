@@ -185,6 +185,7 @@ export function wireReplica(
     leader,
     barrier: loop.barrier,
     hash: (revision) => upkeep.hash(revision),
+    space: upkeep.spaceQuorum,
     transfer: (to) => {
       raft.transferLeadership(to);
       wake();

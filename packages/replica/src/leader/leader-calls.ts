@@ -29,10 +29,17 @@ export type LeaderCall =
       readonly asLearner: boolean;
     }
   | { readonly op: "move-leader"; readonly member: bigint }
+  /** The caller's disk is nearly full; the response is a `SpaceVerdict`. */
+  | { readonly op: "short-of-space" }
   /** For any member: the hash of its data at a revision. */
   | { readonly op: "hash-kv"; readonly revision: number };
 
-const REPEATABLE: ReadonlySet<LeaderCall["op"]> = new Set(["lease-renew", "lease-remaining", "hash-kv"]);
+const REPEATABLE: ReadonlySet<LeaderCall["op"]> = new Set([
+  "lease-renew",
+  "lease-remaining",
+  "hash-kv",
+  "short-of-space",
+]);
 /** Bound: calls that wait for the leader. */
 const CALLS_MAX = 10_000;
 const RETRY_MS = 500;

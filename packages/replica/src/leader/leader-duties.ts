@@ -4,6 +4,7 @@ import { type KvHash, kvError } from "@quorate/mvcc";
 import type { MemberId } from "@quorate/raft";
 import type { MemberBook } from "../members/member-book.ts";
 import type { MemberChanges } from "../members/member-changes.ts";
+import type { SpaceQuorum } from "../upkeep/space-quorum.ts";
 import type { LeaderCall } from "./leader-calls.ts";
 import type { LeaseKeeper } from "./lease-keeper.ts";
 
@@ -19,6 +20,7 @@ export interface LeaderDutiesOptions {
   readonly leader: () => MemberId;
   readonly barrier: () => Promise<void>;
   readonly hash: (revision: number) => Promise<KvHash>;
+  readonly space: Pick<SpaceQuorum, "reportShort">;
   /** Asks raft to hand over. */
   readonly transfer: (to: MemberId) => void;
 }
@@ -37,6 +39,7 @@ export class LeaderDuties {
   async carryOut(call: LeaderCall, from?: MemberId): Promise<unknown> {
     const { leases, changes, leader, self, barrier, hash } = this.#options;
     if (call.op === "move-leader") return this.moveLeader(call.member);
+    if (call.op === "short-of-space") return this.#options.space.reportShort(from ?? self);
     if (call.op === "change-members" || call.op === "replace-member") return changes.carryOut(call);
     if (call.op === "lease-renew") {
       const ttls = await leases.renew([call.lease, ...(call.more ?? [])], from);

@@ -1,6 +1,6 @@
 /**
  * What every member tells the cluster of itself, by proposals that are repeated until they show: its name and
- * client URLs, and the alarm that its state is over the quota, or not any more.
+ * client URLs, and the alarm that its state is over the quota or its disk too full, or not any more.
  */
 import type { MemberId } from "@quorate/raft";
 import type { LogCommand } from "../codec/command-codec.ts";
@@ -12,8 +12,8 @@ export interface MemberReportsOptions {
   readonly name: string;
   readonly clientUrls: readonly string[];
   readonly directoryId: bigint;
-  /** Whether the disk is nearly full. */
-  readonly isShort: () => boolean;
+  /** Whether the disk calls for the alarm; undefined while that is not decided. */
+  readonly diskNeedsAlarm: () => boolean | undefined;
   readonly state: () => AppliedState;
   readonly propose: (command: LogCommand) => Promise<unknown>;
 }
@@ -54,14 +54,15 @@ export class MemberReports {
   }
 
   #quotaAlarm(): LogCommand | undefined {
-    const { self, state, isShort } = this.#options;
+    const { self, state, diskNeedsAlarm } = this.#options;
     const { store } = state();
     const isRaised = store.alarms.has(`no-space/${self}`);
     if (isRaised) this.#raisedAt = store.revision;
-    const isDue = isShort() || (isRaised ? store.isNearQuota : store.isOverQuota);
+    const isShort = diskNeedsAlarm() ?? isRaised;
+    const isDue = isShort || (isRaised ? store.isNearQuota : store.isOverQuota);
     if (isDue === isRaised) return undefined;
     // Compat: an operator who ends the alarm is believed until something is written.
-    if (!isRaised && !isShort() && store.revision === this.#raisedAt) return undefined;
+    if (!isRaised && !isShort && store.revision === this.#raisedAt) return undefined;
     return { op: "alarm", alarm: "no-space", member: self, raised: !isRaised };
   }
 }

@@ -40,7 +40,7 @@ export class SpaceGuard {
     this.#look = look;
   }
 
-  /** Whether growth must be refused. */
+  /** Whether less than the reserve is free, or may be. */
   get isShort(): boolean {
     return this.#isShort || this.#mayBeShort;
   }

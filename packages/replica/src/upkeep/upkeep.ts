@@ -14,7 +14,9 @@ import type { AppliedState } from "../state/applier.ts";
 import { AutoCompactor } from "./auto-compactor.ts";
 import { CorruptionCheck, type MemberHash } from "./corruption-check.ts";
 import { SpaceGuard } from "./space-guard.ts";
+import { SpaceQuorum } from "./space-quorum.ts";
 import { SpaceReclaimer } from "./space-reclaimer.ts";
+import { SpaceReport } from "./space-report.ts";
 
 /** What the upkeep needs of the replica. */
 export interface UpkeepOptions {
@@ -31,7 +33,9 @@ export interface UpkeepOptions {
 
 /** The upkeep of one member. */
 export class Upkeep {
+  readonly spaceQuorum: SpaceQuorum;
   readonly #options: UpkeepOptions;
+  readonly #spaceReport: SpaceReport;
   readonly #reports: MemberReports;
   readonly #promotion: SelfPromotion | undefined;
   readonly #compactor: AutoCompactor | undefined;
@@ -45,12 +49,21 @@ export class Upkeep {
     const { id: self } = options;
     this.#space = options.diskSpace ? new SpaceGuard(options.diskSpace) : undefined;
     this.#reclaimer = new SpaceReclaimer({ state, isShort: () => this.isShortOfSpace, note });
+    this.spaceQuorum = new SpaceQuorum({
+      self,
+      now: () => options.clock.now(),
+      state,
+      isConnected: (member) => options.transport.isConnected(member),
+      propose,
+      note,
+    });
+    this.#spaceReport = new SpaceReport({ askLeader: ask, changed: () => this.#reports.tick(), note });
     this.#reports = new MemberReports({
       self,
       name: options.name,
       clientUrls: options.clientUrls,
       directoryId: options.directoryId ?? 0n,
-      isShort: () => this.isShortOfSpace,
+      diskNeedsAlarm: () => this.#spaceReport.needsAlarm,
       state,
       propose,
     });
@@ -90,7 +103,9 @@ export class Upkeep {
     this.#space?.tick(now, this.#options.writtenBytes());
     if (this.isShortOfSpace) this.#options.state().store.endCopies();
     this.#reclaimer.tick();
+    this.spaceQuorum.tick(isLeading);
     if (!hasLeader) return;
+    this.#spaceReport.tick(now, this.isShortOfSpace);
     this.#reports.tick();
     this.#promotion?.tick(now);
     this.#compactor?.tick(now, isLeading);
