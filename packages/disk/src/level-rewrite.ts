@@ -14,6 +14,8 @@ import type { LevelStore } from "./level-store.ts";
 import { keyText } from "./store-walk.ts";
 
 const REVISION_TAG = "r".charCodeAt(0);
+/** Its value loses the digest behind the index and the term, which may count what is left out. */
+const APPLIED_KEY = Buffer.from("mapplied");
 
 /** What a rewrite has found. */
 export interface LevelRewrite {
@@ -44,7 +46,7 @@ export async function rewriteLevel(
     const writes: StoreWrite[] = [];
     for (const [key, value] of page) {
       if (unwanted.has(keyText(key))) dropped.push([Buffer.from(key), Buffer.from(value)]);
-      else writes.push({ type: "put", key, value });
+      else writes.push({ type: "put", key, value: APPLIED_KEY.equals(key) ? value.subarray(0, 16) : value });
     }
     await into.write(writes);
     records += writes.length;

@@ -7,20 +7,45 @@
  * by its revision, what later compactions drop is pinned. What the present compaction has yet to drop is left
  * out, whether it is still there or not: a walk that saw a put and then missed the deletion behind it would
  * bring the key back.
+ *
+ * Safety: every walk ends by comparing what it has read with the state's digest, so a copy is whole or fails.
  */
 import { CodedError } from "@quorate/base";
 import { textOf } from "./byte-text.ts";
 import type { OrderedStore } from "./ordered-store.ts";
-import { asBuffer, decodeHeader, REVISION_RECORDS, readUint64, revisionKey } from "./record.ts";
+import {
+  asBuffer,
+  decodeHeader,
+  OTHER_RECORDS,
+  REVISION_RECORDS,
+  readUint64,
+  revisionKey,
+} from "./record.ts";
+import { stateDamage } from "./state-damage.ts";
+import {
+  APPLIED_KEY,
+  encodeApplied,
+  isAppliedKey,
+  RecordSum,
+  recordHash,
+  revisionHash,
+  revisionKeyHash,
+  type StateSums,
+  SUM_NAMES,
+} from "./state-digest.ts";
 import type { RecordBytes } from "./state-record.ts";
+import type { StatePoint } from "./state-storage.ts";
 import type { Store } from "./store.ts";
 
 const PAGE_SIZE = 1_000;
+/** Bound: keys of the index that are summed up between two pages. */
+const SUMMED_KEYS_MAX = 2_000;
 const NO_ROOM =
   "the disk is nearly full, and the history that was copied was needed back: free some space first";
 
-/** How far the compaction has come, and how it is held back. */
-interface CompactionState {
+/** The state's digest, how far the compaction has come, and how it is held back. */
+interface FrozenOptions {
+  readonly sums: StateSums;
   /** Whether all that is compacted is dropped. */
   readonly isSettled: boolean;
   readonly pin: (ended: () => void) => () => void;
@@ -35,9 +60,23 @@ export class FrozenHistory {
   readonly #unsettled: number;
   readonly #compactRevision: number;
   readonly #unpin: () => void;
+  readonly #point: StatePoint;
+  readonly #sums: StateSums;
+  /**
+   * While a compaction is under way the state's digest also covers what it has yet to drop, so that of the
+   * copy is summed up from the key index: the key to go on from, undefined when it is complete.
+   */
+  #unsummedFrom: string | undefined;
+  #filesChecked: Promise<void> | undefined;
   #isEnded = false;
 
-  constructor(store: Store, disk: OrderedStore, { isSettled, pin }: CompactionState) {
+  constructor(store: Store, disk: OrderedStore, { isSettled, pin, sums }: FrozenOptions) {
+    this.#point = { index: store.appliedIndex, term: store.appliedTerm };
+    this.#sums = {
+      revisions: new RecordSum(isSettled ? sums.revisions : undefined),
+      others: new RecordSum(sums.others),
+    };
+    this.#unsummedFrom = isSettled ? undefined : "";
     this.revision = store.revision;
     this.#store = store;
     this.#disk = disk;
@@ -50,28 +89,84 @@ export class FrozenHistory {
 
   /**
    * Pages in the order of revisions, none of them empty; `transient` as for `OrderedStore.pages`. Rejects
-   * with SNAPSHOT_BROKEN once it was ended.
+   * with SNAPSHOT_BROKEN once it was ended, and at the latest behind the last page with STATE_DAMAGED.
    */
   async *pages(pageSize = PAGE_SIZE, { transient = false } = {}): AsyncGenerator<readonly RecordBytes[]> {
     const end = revisionKey(this.revision + 1, 0);
     let start: Buffer = REVISION_RECORDS.start;
+    const read = new RecordSum();
+    await this.#checkFiles();
     for (;;) {
       let last: Uint8Array | undefined;
       for await (const page of this.#disk.pages({ start, end }, pageSize, { once: true, transient })) {
         if (this.#isEnded) throw new CodedError("SNAPSHOT_BROKEN", NO_ROOM);
         last = page.at(-1)![0];
         const kept = page.filter((record) => this.#isReadable(record));
+        for (const [key] of kept) read.add(revisionKeyHash(key));
         if (kept.length > 0) yield kept;
       }
       if (this.#isEnded) throw new CodedError("SNAPSHOT_BROKEN", NO_ROOM);
-      if (!last) return;
-      start = Buffer.concat([last, Buffer.of(0)]);
+      this.#sumNextKeys();
+      if (last) start = Buffer.concat([last, Buffer.of(0)]);
+      else if (this.#unsummedFrom === undefined) break;
     }
+    this.#compare(read, "revisions");
+  }
+
+  /**
+   * Pages of all other records, except that of the applied index. To be called in the turn in which the
+   * history was frozen. Rejects behind the last page with STATE_DAMAGED.
+   */
+  otherPages(): AsyncIterable<readonly RecordBytes[]> {
+    return this.#otherPages(OTHER_RECORDS.map((range) => this.#disk.pages(range, PAGE_SIZE)));
+  }
+
+  /** The record of the applied index with the digest of the copy, which is complete once `pages` has ended. */
+  appliedRecord(): RecordBytes {
+    return [APPLIED_KEY, encodeApplied(this.#point, this.#sums)];
   }
 
   /** Lets compactions drop the records. To be called once, whatever became of the walks. */
   release(): void {
     this.#unpin();
+  }
+
+  async *#otherPages(
+    parts: readonly AsyncIterable<readonly RecordBytes[]>[],
+  ): AsyncGenerator<readonly RecordBytes[]> {
+    const read = new RecordSum();
+    await this.#checkFiles();
+    for (const pages of parts) {
+      for await (const page of pages) {
+        const kept = page.filter(([key]) => !isAppliedKey(key));
+        for (const [key, value] of kept) read.add(recordHash(key, value));
+        yield kept;
+      }
+    }
+    this.#compare(read, "others");
+  }
+
+  async #checkFiles(): Promise<void> {
+    this.#filesChecked ??= this.#disk.checkFiles?.();
+    await this.#filesChecked;
+  }
+
+  #compare(read: RecordSum, half: keyof StateSums): void {
+    const difference = read.differenceFrom(this.#sums[half], SUM_NAMES[half]);
+    if (difference) throw stateDamage(this.#disk, difference);
+  }
+
+  #sumNextKeys(): void {
+    const start = this.#unsummedFrom;
+    if (start === undefined) return;
+    this.#unsummedFrom = undefined;
+    const add = (main: number, sub: number): void => this.#sums.revisions.add(revisionHash(main, sub));
+    let keys = 0;
+    this.#store.index.visit({ start, end: undefined, single: false }, (history) => {
+      if (keys++ < SUMMED_KEYS_MAX) history.readable(this.#compactRevision, this.revision, add);
+      else this.#unsummedFrom = history.key;
+      return this.#unsummedFrom === undefined;
+    });
   }
 
   #isReadable([key, value]: RecordBytes): boolean {

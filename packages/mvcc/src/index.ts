@@ -15,6 +15,8 @@ export * from "./membership.ts";
 export * from "./memory-ordered-store.ts";
 export * from "./ordered-store.ts";
 export { decodeRecord, revisionKey, writeUint64 } from "./record.ts";
+export { stateDamage } from "./state-damage.ts";
+export { StateDigest } from "./state-digest.ts";
 export type { KvHash } from "./state-hash.ts";
 export * from "./state-record.ts";
 export { RESTORE_REVISION_BUMP, StateRestore } from "./state-restore.ts";

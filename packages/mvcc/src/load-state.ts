@@ -1,4 +1,7 @@
-/** Rebuilds what a store keeps in memory from its records, in one pass over the revisions in their order. */
+/**
+ * Rebuilds what a store keeps in memory from its records, in one pass over the revisions in their order, and
+ * checks them against the state's count and digest.
+ */
 import type { AuthStore } from "./auth-store.ts";
 import { textOf } from "./byte-text.ts";
 import type { KeyIndex } from "./key-index.ts";
@@ -11,11 +14,14 @@ import {
   decodeHeader,
   LEASE_RECORDS,
   META_RECORDS,
+  OTHER_RECORDS,
   REVISION_KEY_BYTES,
   REVISION_RECORDS,
   readUint64,
 } from "./record.ts";
 import type { RevisionLog } from "./revision-log.ts";
+import { stateDamage } from "./state-damage.ts";
+import { decodeSums, type StateDigest, SUM_NAMES } from "./state-digest.ts";
 
 /** The numbers that a store goes on from. */
 export interface LoadedState {
@@ -35,33 +41,30 @@ export interface StateParts {
   readonly meta: Map<string, Uint8Array>;
   readonly auth: AuthStore;
   readonly history: RevisionLog;
+  readonly digest: StateDigest;
 }
 
-/** Fills the parts. Rejects with CORRUPT where a record can't be read. */
+/**
+ * Fills the parts. Rejects with STATE_DAMAGED where the records are not those that were written, with CORRUPT
+ * where one can't be read.
+ */
 export async function loadState(disk: OrderedStore, parts: StateParts): Promise<LoadedState> {
-  const { index, leases } = parts;
-  const own = await loadMeta(disk, parts.meta);
+  const { index, leases, digest } = parts;
+  const own = await loadOthers(disk, parts);
   const number = (name: string) => {
     const bytes = own.get(name);
     return bytes ? readUint64(bytes, 0) : 0;
   };
-  for await (const page of disk.pages(AUTH_RECORDS)) {
-    for (const [key, value] of page)
-      parts.auth.load(asBuffer(key).toString("utf8", 1), asBuffer(value).toString());
-  }
-  for await (const page of disk.pages(LEASE_RECORDS)) {
-    for (const [key, value] of page) {
-      const bytes = asBuffer(value);
-      const remaining = bytes.length >= 16 ? readUint64(bytes, 8) : 0;
-      leases.grant(asBuffer(key).readBigUInt64BE(1), readUint64(bytes, 0), remaining);
-    }
-  }
   const compactRevision = number("compaction");
   let valueBytes = 0;
   let lastRevision = 1;
+  let uncompacted = 0;
   for await (const page of disk.pages(REVISION_RECORDS, undefined, { transient: true })) {
     for (const [key, value] of page) {
-      lastRevision = loadRecord(asBuffer(key), value, parts, compactRevision);
+      const main = loadRecord(asBuffer(key), value, parts, compactRevision);
+      if (main > lastRevision && main > compactRevision) uncompacted++;
+      lastRevision = main;
+      digest.put(key, value);
       valueBytes += value.length;
     }
   }
@@ -73,6 +76,9 @@ export async function loadState(disk: OrderedStore, parts: StateParts): Promise<
     });
   }
   const applied = own.get("applied");
+  const expected = Math.max(number("revision"), lastRevision) - Math.max(1, compactRevision);
+  const damage = findDamage(applied, digest, expected - uncompacted);
+  if (damage) throw stateDamage(disk, damage);
   return {
     revision: Math.max(lastRevision, number("revision")),
     compactRevision,
@@ -86,16 +92,47 @@ export async function loadState(disk: OrderedStore, parts: StateParts): Promise<
   };
 }
 
-async function loadMeta(disk: OrderedStore, meta: Map<string, Uint8Array>): Promise<Map<string, Buffer>> {
+/**
+ * A state that has no digest yet is given one by the next batch, so it is held to what can be told without:
+ * every revision behind the compaction has a record.
+ */
+function findDamage(applied: Buffer | undefined, read: StateDigest, missing: number): string | undefined {
+  if (!applied) {
+    return read.revisions.count + read.others.count > 0 ? "it has records but no applied index" : undefined;
+  }
+  const written = decodeSums(applied);
+  if (!written) return missing > 0 ? `the records of ${missing} revisions are missing` : undefined;
+  return (
+    read.revisions.differenceFrom(written.revisions, SUM_NAMES.revisions) ??
+    read.others.differenceFrom(written.others, SUM_NAMES.others)
+  );
+}
+
+/** Loads all records but those of revisions; returns the store's own metadata by name. */
+async function loadOthers(disk: OrderedStore, parts: StateParts): Promise<Map<string, Buffer>> {
   const own = new Map<string, Buffer>();
-  for await (const page of disk.pages(META_RECORDS)) {
-    for (const [key, value] of page) {
-      const name = asBuffer(key).toString("utf8", 1);
-      if (name.startsWith("x/")) meta.set(name.slice(2), value);
-      else own.set(name, asBuffer(value));
+  for (const range of OTHER_RECORDS) {
+    for await (const page of disk.pages(range)) {
+      for (const [key, value] of page) {
+        parts.digest.put(key, value);
+        loadOther(asBuffer(key), asBuffer(value), parts, own);
+      }
     }
   }
   return own;
+}
+
+function loadOther(key: Buffer, value: Buffer, parts: StateParts, own: Map<string, Buffer>): void {
+  if (key[0] === LEASE_RECORDS.start[0]) {
+    const remaining = value.length >= 16 ? readUint64(value, 8) : 0;
+    parts.leases.grant(key.readBigUInt64BE(1), readUint64(value, 0), remaining);
+    return;
+  }
+  const name = key.toString("utf8", 1);
+  if (key[0] === AUTH_RECORDS.start[0]) parts.auth.load(name, value.toString());
+  else if (key[0] !== META_RECORDS.start[0]) return;
+  else if (name.startsWith("x/")) parts.meta.set(name.slice(2), value);
+  else own.set(name, value);
 }
 
 function loadRecord(key: Buffer, value: Uint8Array, parts: StateParts, compactRevision: number): number {

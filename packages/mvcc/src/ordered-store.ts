@@ -54,6 +54,13 @@ export interface OrderedStore {
    * themselves have none.
    */
   reclaim?(): Promise<void>;
+  /**
+   * Checks the checksums of its files, before all of it is read. Rejects with STATE_DAMAGED; stores without
+   * files have none.
+   */
+  checkFiles?(): Promise<void>;
+  /** A reader has found that records are missing or wrong; returns the STATE_DAMAGED that it is to throw. */
+  reportDamage?(reason: string): Error;
   /** Approximate bytes on disk (in memory for the twin). */
   sizeBytes(): Promise<number>;
   close(): Promise<void>;

@@ -71,7 +71,7 @@ export function leaseKey(id: bigint): Buffer {
   return key;
 }
 
-/** Two numbers: a lease's time to live and what remains of it, or the applied index and its term. */
+/** Two numbers: a lease's time to live and what remains of it. */
 export function pairBytes(first: number, second: number): Buffer {
   const bytes = Buffer.allocUnsafe(16);
   writeUint64(bytes, first, 0);
@@ -92,6 +92,8 @@ export const REVISION_RECORDS = { start: Buffer.from([REVISION_TAG]), end: Buffe
 export const LEASE_RECORDS = { start: Buffer.from([LEASE_TAG]), end: Buffer.from([LEASE_TAG + 1]) };
 export const META_RECORDS = { start: Buffer.from([META_TAG]), end: Buffer.from([META_TAG + 1]) };
 export const AUTH_RECORDS = { start: Buffer.from([AUTH_TAG]), end: Buffer.from([AUTH_TAG + 1]) };
+/** All that lies before and behind the records of revisions. */
+export const OTHER_RECORDS = [{ end: REVISION_RECORDS.start }, { start: REVISION_RECORDS.end }] as const;
 
 export function numberBytes(value: number): Buffer {
   const bytes = Buffer.allocUnsafe(8);

@@ -2,12 +2,13 @@
  * Where the record of a revision is found: in the batch that is still gathering, in the cache where there is
  * one, else in the ordered store. The cache has them as they are sent, so that a range is little but copying.
  */
-import { CodedError, ProtoWriter, readKeyValueFields, writeKeyValueFields } from "@quorate/base";
+import { ProtoWriter, readKeyValueFields, writeKeyValueFields } from "@quorate/base";
 import type { KeyValue } from "./kv.ts";
 import type { OrderedStore } from "./ordered-store.ts";
 import { decodeRecord, revisionKey } from "./record.ts";
 import { RECORD_BYTES_MAX, RecordCache, type SpanTaker } from "./record-cache.ts";
 import type { LogVisitor } from "./revision-log.ts";
+import { stateDamage } from "./state-damage.ts";
 
 /** Revisions that lie in another store: see SharedPast. */
 export interface StorePast {
@@ -82,7 +83,6 @@ export class RevisionRecords {
         : this.#disk.getSync(revisionKey(main, sub));
     if (record) return record;
     if (this.#past) return this.#past.recordAt(main, sub);
-    const message = `the state has no record of revision ${main}.${sub}, which its index names`;
-    throw new CodedError("STATE_DAMAGED", `${message}; replace this member's data`);
+    throw stateDamage(this.#disk, `the record of revision ${main}.${sub} is missing`);
   }
 }

@@ -55,12 +55,11 @@ export class StateRestore {
     }
   }
 
-  /** The records of where the new cluster's log begins; to be written with those that are kept. */
-  marks(start: { readonly index: number; readonly term: number }, bump: number): readonly StoreWrite[] {
+  /** The records of the new cluster's revision; to be written with those that are kept. */
+  marks(bump: number): readonly StoreWrite[] {
     const revision = this.#revision + bump;
     const put = (name: string, value: Uint8Array): StoreWrite => ({ type: "put", key: metaKey(name), value });
     return [
-      put("applied", Buffer.concat([numberBytes(start.index), numberBytes(start.term)])),
       put("revision", numberBytes(revision)),
       // The physical half is done by the first start: its mark is missing.
       put("compaction", numberBytes(revision)),

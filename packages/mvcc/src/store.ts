@@ -33,6 +33,7 @@ import { authKey, leaseKey, metaKey, numberBytes, pairBytes, revisionKey } from 
 import type { SpanTaker } from "./record-cache.ts";
 import { type LogVisitor, RevisionLog } from "./revision-log.ts";
 import { RevisionRecords, type StorePast } from "./revision-records.ts";
+import { StateDigest } from "./state-digest.ts";
 import { HashWalk, type KvHash } from "./state-hash.ts";
 import { StoreCounts } from "./store-counts.ts";
 import { Transaction } from "./transaction.ts";
@@ -75,7 +76,6 @@ const QUOTA_RELIEF = 0.95;
 const LEASE_TTL_SECONDS_MAX = 9_000_000_000;
 /** etcd's, with its default election timeout. */
 const LEASE_TTL_SECONDS_MIN = 2;
-const APPLIED_KEY = metaKey("applied");
 const REVISION_KEY = metaKey("revision");
 
 /** One member's copy of the key space. */
@@ -90,6 +90,7 @@ export class Store {
   readonly watches: WatchHub;
   readonly records: RevisionRecords;
   readonly #history = new RevisionLog(this.index);
+  readonly #digest = new StateDigest();
   readonly #disk: OrderedStore;
   readonly #options: StoreOptions;
   readonly #compaction: Compaction;
@@ -130,7 +131,7 @@ export class Store {
     });
   }
 
-  /** Rebuilds the key index from the ordered store. Rejects with CORRUPT where a record can't be read. */
+  /** Rebuilds the key index from the ordered store. Rejects with STATE_DAMAGED or CORRUPT. */
   static async open(disk: OrderedStore, options: StoreOptions): Promise<Store> {
     const store = new Store(disk, options);
     const state = await loadState(disk, {
@@ -139,6 +140,7 @@ export class Store {
       meta: store.meta,
       auth: store.auth,
       history: store.#history,
+      digest: store.#digest,
     });
     store.#revision = state.revision;
     store.records.handedOver(state.revision);
@@ -228,15 +230,14 @@ export class Store {
   }
 
   /**
-   * What has gathered since the last call, the applied index in it. To be handed to the ordered store at
-   * once.
+   * What has gathered since the last call, with the driver's `own` records, the applied index and the digest.
+   * To be handed to the ordered store at once. Safety: a write past this method is damage to the next start.
    */
-  takeBatch(): StoreBatch {
-    const writes = this.#pending;
-    writes.push(
-      { type: "put", key: APPLIED_KEY, value: pairBytes(this.#appliedIndex, this.#appliedTerm) },
-      { type: "put", key: REVISION_KEY, value: numberBytes(this.#revision) },
-    );
+  takeBatch(own: readonly StoreWrite[] = []): StoreBatch {
+    const writes = own.length > 0 ? this.#pending.concat(own) : this.#pending;
+    writes.push({ type: "put", key: REVISION_KEY, value: numberBytes(this.#revision) });
+    this.#digest.update(writes);
+    writes.push(this.#digest.appliedWrite({ index: this.#appliedIndex, term: this.#appliedTerm }));
     this.#pending = [];
     this.records.handedOver(this.#revision);
     return { writes, appliedIndex: this.#appliedIndex, appliedTerm: this.#appliedTerm };
@@ -295,9 +296,9 @@ export class Store {
 
   /** The history as it is now, to be read in pages while the store goes on. The caller releases it. */
   freeze(): FrozenHistory {
-    const { isDone } = this.#compaction;
     return new FrozenHistory(this, this.#disk, {
-      isSettled: isDone,
+      isSettled: this.#compaction.isDone,
+      sums: this.#digest,
       pin: (end) => this.#compaction.pin(end),
     });
   }

@@ -38,6 +38,10 @@ async function stateOf(commands: readonly Command[], back: readonly number[]) {
   while (store.pumpCompaction()) await disk.write(store.takeBatch().writes);
   await disk.write(store.takeBatch().writes);
   await disk.write(kept.map(([key, value]) => ({ type: "put", key, value })));
+  // The versions that had the fault wrote no digest.
+  await disk.write([
+    { type: "put", key: b("mapplied"), value: disk.getSync(b("mapplied"))!.subarray(0, 16) },
+  ]);
   const keys = async () => {
     const opened = await Store.open(disk, { clusterId: 1n, memberId: 1n });
     return opened.range({ key: b("\0"), rangeEnd: b("\0") }).kvs.map(({ key }) => String(key));

@@ -1,6 +1,6 @@
 /**
  * The applied state as the file that `etcdctl snapshot save` keeps: etcd's own database and a SHA-256 behind
- * it. The state is walked twice as of one moment, see `writeBolt`, so neither memory nor disk has to hold it
+ * it. The history is walked twice as of one moment, see `writeBolt`, so neither memory nor disk has to hold it
  * a second time.
  *
  * Compat: a revision that moved on without a write (a restored cluster's) is told by an empty record, as
@@ -14,7 +14,6 @@ import {
   type AuthRecord,
   type FrozenHistory,
   metaNameOf,
-  type OrderedStore,
   type RecordBytes,
   readAuth,
   readLease,
@@ -32,7 +31,7 @@ export interface StateFile {
   readonly chunks: AsyncIterable<Uint8Array>;
 }
 
-type Pages = ReturnType<OrderedStore["pages"]>;
+type Pages = AsyncIterable<readonly RecordBytes[]> | Iterable<readonly RecordBytes[]>;
 
 /** What is walked once for each of the two passes. */
 interface Walk {
@@ -55,29 +54,29 @@ const roles = messageCodec("authpb.Role");
 const alarms = messageCodec("etcdserverpb.AlarmMember");
 
 /**
- * The state as of the call. Of a store that is written to meanwhile `history` is to be given, frozen in the
- * same turn; it is released when the chunks have been read or left.
+ * The state that `history` has frozen, in this same turn; it is released when the chunks have been read or
+ * left. Rejects, or the chunks do before their checksum, with STATE_DAMAGED.
  */
-export async function etcdSnapshot(
-  disk: OrderedStore,
-  history?: FrozenHistory,
-  version = STORAGE_VERSION,
-): Promise<StateFile> {
-  // Safety: all of it is asked for before anything else can run, so that it is the state of one moment.
-  const auth = disk.pages(STATE_RANGES.auth);
-  const meta = disk.pages(STATE_RANGES.meta);
-  const walks = [true, false].map(
-    (isMeasuring): Walk => ({
-      isMeasuring,
-      leases: disk.pages(STATE_RANGES.leases, PAGE_SIZE),
-      revisions:
-        history?.pages(PAGE_SIZE, { transient: true }) ?? disk.pages(STATE_RANGES.revisions, PAGE_SIZE),
-    }),
-  );
-  const membership = MemberBook.read((key) => disk.getSync(key));
+export async function etcdSnapshot(history: FrozenHistory, version = STORAGE_VERSION): Promise<StateFile> {
   try {
-    const marks = new Map<string, Uint8Array>();
-    for await (const page of meta) for (const [key, value] of page) marks.set(metaNameOf(key), value);
+    const others: (readonly RecordBytes[])[] = [];
+    for await (const page of history.otherPages()) others.push(page);
+    const within = ({ start }: { readonly start: Buffer }): RecordBytes[][] =>
+      others.map((page) => page.filter(([key]) => key[0] === start[0])).filter((page) => page.length > 0);
+    const [auth, granted] = [within(STATE_RANGES.auth), within(STATE_RANGES.leases)];
+    const walks = [true, false].map(
+      (isMeasuring): Walk => ({
+        isMeasuring,
+        leases: granted,
+        revisions: history.pages(PAGE_SIZE, { transient: true }),
+      }),
+    );
+    const membership = MemberBook.read(
+      (wanted) =>
+        others.flat().find(([key]) => key[0] === wanted[0] && Buffer.compare(key, wanted) === 0)?.[1],
+    );
+    const meta = [...within(STATE_RANGES.meta).flat(), history.appliedRecord()];
+    const marks = new Map(meta.map(([key, value]) => [metaNameOf(key), value]));
     const small = [
       ...(await authBuckets(auth)),
       ...clusterBuckets(membership, version),
@@ -87,10 +86,10 @@ export async function etcdSnapshot(
     const layout = await measureBolt(bucketsOf(walks[0]!));
     return {
       bytes: layout.bytes + DIGEST_BYTES,
-      chunks: withDigest(writeBolt(bucketsOf(walks[1]!), layout), () => history?.release()),
+      chunks: withDigest(writeBolt(bucketsOf(walks[1]!), layout), () => history.release()),
     };
   } catch (error) {
-    history?.release();
+    history.release();
     throw error;
   }
 }

@@ -11,7 +11,7 @@ import { mkdir, readdir, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { CodedError } from "@quorate/base";
 import { DataDirectory } from "@quorate/disk";
-import { RESTORE_REVISION_BUMP, StateRestore, type StoreWrite } from "@quorate/mvcc";
+import { RESTORE_REVISION_BUMP, StateDigest, StateRestore, type StoreWrite } from "@quorate/mvcc";
 import {
   clusterIdOf,
   type MemberAttributes,
@@ -114,15 +114,17 @@ async function fillState(
   const state = await directory.openState();
   try {
     const restore = new StateRestore();
+    const digest = new StateDigest();
     for await (const records of readBackupFile(options.file, options)) {
       const writes: StoreWrite[] = [];
       for (const [key, value] of records) {
         if (restore.keeps(key, value)) writes.push({ type: "put", key, value });
       }
-      await state.store.write(writes);
+      await state.store.write(digest.update(writes));
     }
     const membership = MemberBook.initial(members).takeWrite()!;
-    await state.store.write([...restore.marks(START, bump), membership], { sync: true });
+    const last = digest.update([...restore.marks(bump), membership]);
+    await state.store.write([...last, digest.appliedWrite(START)], { sync: true });
     return restore.revision + bump;
   } finally {
     await state.close();

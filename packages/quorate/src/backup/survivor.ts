@@ -70,11 +70,12 @@ export async function backUpSurvivor(path: string, file: string): Promise<number
     const copy = await DataDirectory.open({ path: join(scratch, "copy") });
     const copied = await copy.openState();
     try {
-      await decodeState(encodeState(state.store), copied.store);
+      const found = await Store.open(state.store, { clusterId: 0n, memberId: 0n });
+      await decodeState(encodeState(found.freeze()), copied.store);
       const store = await Store.open(copied.store, { clusterId: 0n, memberId: 0n });
       replayEntries(store, recovered.entries);
       await copied.store.write(store.takeBatch().writes);
-      return await writeBackupFile(file, (await etcdSnapshot(copied.store)).chunks);
+      return await writeBackupFile(file, (await etcdSnapshot(store.freeze())).chunks);
     } finally {
       await copied.close();
       await copy.close();

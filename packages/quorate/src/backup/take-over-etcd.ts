@@ -15,6 +15,7 @@ import {
   metaNameOf,
   type OrderedStore,
   readMarks,
+  StateDigest,
   type StateMarks,
   type StoreWrite,
   writeMarks,
@@ -108,12 +109,13 @@ async function clear(path: string): Promise<void> {
 
 async function fill(store: OrderedStore, file: BoltFile, { log, start }: Plan): Promise<StateMarks> {
   const records = new EtcdRecords();
+  const digest = new StateDigest();
   for (const bucket of file.buckets) {
     for await (const entries of file.entries(bucket)) {
       const writes = records
         .take(bucket, entries)
         .map(([key, value]): StoreWrite => ({ type: "put", key, value }));
-      await store.write(writes);
+      await store.write(digest.update(writes));
     }
   }
   const membership = await readEtcdMembers(file);
@@ -125,7 +127,8 @@ async function fill(store: OrderedStore, file: BoltFile, { log, start }: Plan): 
   const marks = { ...marksOf(records), appliedTerm: start.term };
   const last = [...records.finish(), ...writeMarks(marks)];
   const writes = last.map(([key, value]): StoreWrite => ({ type: "put", key, value }));
-  await store.write([...writes, membership.takeWrite()!], { sync: true });
+  const counted = digest.update([...writes, membership.takeWrite()!]);
+  await store.write([...counted, digest.appliedWrite(start)], { sync: true });
   return marks;
 }
 

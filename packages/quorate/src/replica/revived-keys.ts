@@ -113,6 +113,6 @@ export async function dropRevivedKeys(
     history.readable(0, newestMain, (main, sub) => writes.push({ type: "del", key: revisionKey(main, sub) }));
     return true;
   });
-  if (writes.length > 0) await disk.write(writes, { sync: true });
+  if (writes.length > 0) await disk.write(store.takeBatch(writes).writes, { sync: true });
   return names;
 }

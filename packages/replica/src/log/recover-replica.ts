@@ -115,7 +115,7 @@ async function goOnAlone(
   const { term: lastTerm, index: lastIndex } = log.entries.at(-1) ?? log.start;
   const point = { index: lastIndex, term: lastTerm };
   // Safety: the state first. Where the log still has its entries, all of this is simply done again.
-  await disk.write([...store.takeBatch().writes, alone.takeWrite()!], { sync: true });
+  await disk.write(store.takeBatch([alone.takeWrite()!]).writes, { sync: true });
   const hardState = { term: log.hardState.term, vote: log.hardState.vote, commit: lastIndex };
   await options.log.append({ reset: point, entries: [], hardState });
   const raftLog = newRaftLog(options.log, point, alone);
@@ -168,6 +168,6 @@ async function bootstrap(
   const disk = options.state.store;
   const store = await Store.open(disk, storeOptions);
   store.skip(BOOTSTRAP_POINT);
-  await disk.write([...store.takeBatch().writes, membership.takeWrite()!], { sync: true });
+  await disk.write(store.takeBatch([membership.takeWrite()!]).writes, { sync: true });
   return { hardState, start: BOOTSTRAP_POINT, entries: [] };
 }

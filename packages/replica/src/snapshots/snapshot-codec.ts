@@ -1,6 +1,9 @@
-/** The applied state as a stream of chunks: key and value of every record, in key order. */
+/**
+ * The applied state as a stream of chunks: key and value of every record, and last that of the applied index
+ * with the digest of them all, which the receiver checks when it opens the state.
+ */
 import { CodedError } from "@quorate/base";
-import { type FrozenHistory, type OrderedStore, STATE_RANGES, type StoreWrite } from "@quorate/mvcc";
+import type { FrozenHistory, OrderedStore, StoreWrite } from "@quorate/mvcc";
 import { ByteReader } from "../codec/byte-reader.ts";
 import { ByteWriter } from "../codec/byte-writer.ts";
 
@@ -10,19 +13,14 @@ const PAGE_SIZE = 1_000;
 type Pages = ReturnType<OrderedStore["pages"]>;
 
 /**
- * The state as of the call, in chunks; a page of records is in memory at a time. Of a store that is
- * written to meanwhile `history` is to be given, frozen in the same turn and released by the caller: what is
- * replaced ahead of the copy would be kept in memory else.
+ * The state in chunks; a page of records is in memory at a time. To be called in the turn in which `history`
+ * was frozen; the caller releases it. Rejects with STATE_DAMAGED before the record of the applied index.
  */
-export function encodeState(disk: OrderedStore, history?: FrozenHistory): AsyncIterable<Uint8Array> {
-  if (!history) return chunksOf([disk.pages({}, PAGE_SIZE)]);
-  const { start, end } = STATE_RANGES.revisions;
-  // Called here and not in the generator, so that the rest is the one of this moment too.
-  const [before, behind] = [disk.pages({ end: start }, PAGE_SIZE), disk.pages({ start: end }, PAGE_SIZE)];
-  return chunksOf([before, history.pages(PAGE_SIZE, { transient: true }), behind]);
+export function encodeState(history: FrozenHistory): AsyncIterable<Uint8Array> {
+  return chunksOf([history.otherPages(), history.pages(PAGE_SIZE, { transient: true })], history);
 }
 
-async function* chunksOf(parts: readonly Pages[]): AsyncGenerator<Uint8Array> {
+async function* chunksOf(parts: readonly Pages[], history: FrozenHistory): AsyncGenerator<Uint8Array> {
   const w = new ByteWriter(CHUNK_BYTES + 4096);
   for (const pages of parts) {
     for await (const page of pages) {
@@ -33,7 +31,8 @@ async function* chunksOf(parts: readonly Pages[]): AsyncGenerator<Uint8Array> {
       }
     }
   }
-  if (w.length > 0) yield w.takeCopy();
+  for (const bytes of history.appliedRecord()) w.bytes(bytes);
+  yield w.takeCopy();
 }
 
 /** Fills an empty store from chunks; all of it is handed over when this resolves. */

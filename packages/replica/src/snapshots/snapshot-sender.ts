@@ -54,7 +54,7 @@ export class SnapshotSender {
     };
     const history = state.store.freeze();
     this.#transport
-      .sendSnapshot(to, head, encodeState(state.disk, history))
+      .sendSnapshot(to, head, encodeState(history))
       .finally(() => history.release())
       .then(
         () => finish(true, "arrived"),

@@ -5,7 +5,7 @@
  * watchers have their changes by then.
  */
 
-import type { ApplyResult, Command, OrderedStore, Store, StoreWrite } from "@quorate/mvcc";
+import type { ApplyResult, Command, OrderedStore, Store } from "@quorate/mvcc";
 import type { Entry, MemberId } from "@quorate/raft";
 import { decodeCommand, type LogCommand } from "../codec/command-codec.ts";
 import type { MemberBook } from "../members/member-book.ts";
@@ -149,9 +149,8 @@ export class Applier {
   /** Hands what the store has gathered to the ordered store, with the membership where that changed. */
   writeBatch(): void {
     const { store, membership, disk } = this.#state;
-    const { writes } = store.takeBatch();
     const member = membership.takeWrite();
-    const batch: readonly StoreWrite[] = member ? [...writes, member] : writes;
+    const { writes: batch } = store.takeBatch(member && [member]);
     disk.stage(batch);
     for (const write of batch) {
       this.#stagedBytes += write.key.length + (write.type === "put" ? write.value.length : 0);

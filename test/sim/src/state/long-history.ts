@@ -125,7 +125,7 @@ class Copies {
   }
 
   #begin(): AsyncIterator<Uint8Array> {
-    const { disk, store } = this.#side;
+    const { store } = this.#side;
     const { revision } = store;
     const expected = hashOf(store, revision);
     const history = store.freeze();
@@ -140,7 +140,7 @@ class Copies {
       this.violations.push(`a copy of revision ${revision} holds another state, of ${copied.revision}`);
     };
     return (async function* () {
-      for await (const chunk of encodeState(disk, history)) {
+      for await (const chunk of encodeState(history)) {
         chunks.push(chunk);
         yield chunk;
       }
