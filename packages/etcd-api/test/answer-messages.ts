@@ -45,7 +45,7 @@ export function txnMessage(response: TxnResponse, header: Header): Partially<pb.
   return { header, succeeded: response.succeeded, responses: response.responses.map(responseOp) };
 }
 
-/** As etcd: the header of an answer within a txn holds the revision only. */
+/** As etcd: the header of an answer within a txn holds the revision only, that of a nested txn nothing. */
 function responseOp(op: ResponseOp): Partially<pb.ResponseOp> {
   const header = { revision: op.response.header.revision };
   switch (op.op) {
@@ -56,6 +56,6 @@ function responseOp(op: ResponseOp): Partially<pb.ResponseOp> {
     case "delete-range":
       return { response_delete_range: deleteRangeMessage(op.response, header) };
     case "txn":
-      return { response_txn: txnMessage(op.response, header) };
+      return { response_txn: txnMessage(op.response, {}) };
   }
 }

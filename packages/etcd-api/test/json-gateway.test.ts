@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { request } from "node:http";
 import test from "ava";
+import { localBackend } from "./local-backend.ts";
 import { openSurface } from "./surface.ts";
 
 const base64 = (text: string) => Buffer.from(text).toString("base64");
@@ -43,7 +44,7 @@ test("errors are the gRPC code and text, with the status that goes with them", a
   const { url } = await openSurface(t);
   t.deepEqual(await post(url, "/v3/kv/put", {}), {
     status: 400,
-    json: { code: 3, message: "etcdserver: key is not provided", details: [] },
+    json: { code: 3, message: "etcdserver: key is not provided" },
   });
   t.is((await post(url, "/v3/lease/revoke", { ID: "5" })).status, 404);
   t.is((await post(url, "/v3/kv/put", "{")).status, 400);
@@ -102,4 +103,12 @@ test("bytes that are no base64 are refused, and nothing is stored", async (t) =>
     t.is((await post(url, "/v3/kv/range", { key })).status, key === "" ? 400 : 200, JSON.stringify(key));
   }
   t.is((await post(url, "/v3/kv/range", { key: "AA==", range_end: "AA==" })).json["count"], undefined);
+});
+
+test("a stream that fails before its first message has its error where later ones are", async (t) => {
+  const { url } = await openSurface(t, { backend: { ...(await localBackend()), hasLeader: () => false } });
+  const headers = { "grpc-metadata-hasleader": "true" };
+  const response = await fetch(`${url}/v3/lease/keepalive`, { method: "POST", body: '{"ID":1}', headers });
+  t.is(response.status, 503);
+  t.deepEqual(await response.json(), { error: { code: 14, message: "etcdserver: no leader" } });
 });

@@ -139,3 +139,10 @@ test("requests that can't be are refused with etcd's codes and texts", async (t)
     /^8 grpc: received message larger than max \(3000008 vs\. 2097152\)$/,
   );
 });
+
+test("a store that was never compacted accepts a compaction at revision 0", async (t) => {
+  const { client } = await openSurface(t);
+  t.is((await client.call("KV/Compact", { revision: 0 })).header?.revision, 1);
+  await client.call("KV/Compact", { revision: 1 });
+  t.regex((await client.refusal("KV/Compact", { revision: 0 })).text, /has been compacted/);
+});

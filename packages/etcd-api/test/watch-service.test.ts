@@ -175,3 +175,15 @@ for (const start_revision of [0, 2]) {
     t.deepEqual(events(await watch.next()), ["put a=2"]);
   });
 }
+
+test("there is no progress for a stream with a watch that starts at a future revision", async (t) => {
+  const surface = await openSurface(t);
+  const { watch } = await watching(t, surface, { start_revision: 3 });
+  watch.send({ progress_request: {} });
+  watch.send({ create_request: { key: b("other") } });
+  t.true((await watch.next()).created);
+  for (const value of ["1", "2"]) await put(surface, "a", value);
+  t.deepEqual(events(await watch.next()), ["put a=2"]);
+  watch.send({ progress_request: {} });
+  t.like(await watch.next(), { watch_id: -1, header: { revision: 3 } });
+});

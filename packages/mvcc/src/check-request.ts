@@ -3,8 +3,8 @@
  * errors.
  */
 import { ETCD_DEFAULTS } from "@quorate/base";
-import { textOf } from "./byte-text.ts";
-import type { DeleteRangeRequest, PutRequest, RangeRequest, RequestOp, TxnRequest } from "./kv.ts";
+import { checkDuplicates } from "./check-duplicates.ts";
+import type { DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest } from "./kv.ts";
 import { kvError } from "./kv-error.ts";
 
 /** etcd's --max-txn-ops and --max-request-bytes. */
@@ -61,52 +61,4 @@ function txnBytes(request: TxnRequest): number {
     else bytes += op.request.key.length + (op.op === "put" ? op.request.value.length : 0);
   }
   return bytes;
-}
-
-interface Writes {
-  readonly puts: Set<string>;
-  readonly deletes: { readonly start: string; readonly end: string | undefined }[];
-}
-
-/**
- * A key must not be put twice, nor put and deleted, on one path. The two branches of a nested txn may share
- * keys.
- */
-function checkDuplicates(ops: readonly RequestOp[]): Writes {
-  const puts = new Set<string>();
-  const deletes: Writes["deletes"] = [];
-  for (const op of ops) {
-    if (op.op !== "delete-range") continue;
-    const start = textOf(op.request.key);
-    const { rangeEnd } = op.request;
-    if (!rangeEnd || rangeEnd.length === 0) deletes.push({ start, end: `${start}\0` });
-    else
-      deletes.push({ start, end: rangeEnd.length === 1 && rangeEnd[0] === 0 ? undefined : textOf(rangeEnd) });
-  }
-  const covered = (key: string, by: Writes["deletes"]) =>
-    by.some((range) => key >= range.start && (range.end === undefined || key < range.end));
-  for (const op of ops) {
-    if (op.op !== "txn") continue;
-    const branches = [checkDuplicates(op.request.success), checkDuplicates(op.request.failure)];
-    for (const branch of branches) {
-      for (const key of branch.puts)
-        if (puts.has(key) || covered(key, deletes)) throw kvError("DUPLICATE_KEY");
-    }
-    for (const branch of branches) {
-      for (const range of branch.deletes) {
-        for (const key of puts) if (covered(key, [range])) throw kvError("DUPLICATE_KEY");
-      }
-    }
-    for (const branch of branches) {
-      for (const key of branch.puts) puts.add(key);
-      deletes.push(...branch.deletes);
-    }
-  }
-  for (const op of ops) {
-    if (op.op !== "put") continue;
-    const key = textOf(op.request.key);
-    if (puts.has(key) || covered(key, deletes)) throw kvError("DUPLICATE_KEY");
-    puts.add(key);
-  }
-  return { puts, deletes };
 }

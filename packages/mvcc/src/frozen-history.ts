@@ -173,6 +173,6 @@ export class FrozenHistory {
     const main = readUint64(asBuffer(key), 1);
     if (main > this.#unsettled) return true;
     const history = this.#store.index.find(textOf(decodeHeader(value).key));
-    return history?.isReadable(this.#compactRevision, main) ?? false;
+    return history?.isReadable(this.#compactRevision, main, asBuffer(key).readUInt32BE(9)) ?? false;
   }
 }

@@ -133,13 +133,18 @@ export class KeyHistory {
     if (keep <= older.length && this.newestMain <= revision) visit(this.newestMain, this.#newestCode >> 1);
   }
 
-  /** Whether the write at revision `main` is among those that `readable` visits, or to come. */
-  isReadable(compacted: number, main: number): boolean {
+  /**
+   * Whether a write is among those that `readable` visits, or to come. A transaction may write a key more
+   * than once: a compaction at its revision leaves the last of them.
+   */
+  isReadable(compacted: number, main: number, sub: number): boolean {
     const keep = this.#dropped(compacted);
     const older = this.#older ?? [];
-    if (main === this.newestMain) return keep <= older.length;
-    const place = this.#lastOlder(main);
-    return place >= keep && older[place] === main;
+    if (main === this.newestMain && sub === this.newestSub) return keep <= older.length;
+    for (let place = this.#lastOlder(main); place >= keep && older[place] === main; place -= 2) {
+      if (older[place + 1]! >> 1 === sub) return true;
+    }
+    return false;
   }
 
   /**

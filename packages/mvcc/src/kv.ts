@@ -194,7 +194,10 @@ export interface WatchSink {
 
 export interface Watch {
   cancel(): void;
-  /** Asks for a progress batch as soon as the watch is caught up. */
+  /**
+   * Asks for a progress batch as soon as the watch is caught up. None comes for a watch that starts beyond
+   * the next revision.
+   */
   requestProgress(): void;
 }
 

@@ -172,12 +172,18 @@ export class WatchHub {
     }
   }
 
-  #offer(group: Group, { change, beforeMain, beforeSub }: AppliedChange): void {
+  #offer(group: Group, { history, change, beforeMain, beforeSub }: AppliedChange): void {
     const { request, pending } = group;
     if (change.type === "put" ? request.noPut : request.noDelete) return;
     if (pending.length === 0) this.#touched.push(group);
     if (!request.prevKv || beforeMain === 0) pending.push(change);
-    else pending.push({ ...change, prevKv: this.#history.read(beforeMain, beforeSub) });
+    else if (beforeMain < change.kv.modRevision) {
+      pending.push({ ...change, prevKv: this.#history.read(beforeMain, beforeSub) });
+    } else {
+      // The second write of a key in one transaction: as in etcd, `prevKv` is from before the transaction.
+      const before = history.before(beforeMain);
+      pending.push(before ? { ...change, prevKv: this.#history.read(before.main, before.sub) } : change);
+    }
   }
 
   /** Gives a watcher its turn; true where it needs no other. */
@@ -196,14 +202,16 @@ export class WatchHub {
     if (!watcher.group) this.#join(watcher);
     if (watcher.progressAsked) {
       watcher.progressAsked = false;
-      watcher.sink.batch({ revision: this.#history.revision, changes: [] });
+      const { revision } = this.#history;
+      // A client that resumed from before its start revision would get events that it did not ask for.
+      if (revision >= watcher.next - 1) watcher.sink.batch({ revision, changes: [] });
     }
     return true;
   }
 
   /** Delivers whole revisions, one batch each, until the budget or the history ends. */
   #catchUp(watcher: Watcher, budget: Budget): void {
-    const upTo = this.#history.revision;
+    const { revision: upTo, compactRevision } = this.#history;
     let revision = watcher.next;
     let changes: Change[] = [];
     const deliver = () => {
@@ -224,8 +232,10 @@ export class WatchHub {
         revision = main;
       }
       budget.writes--;
-      if (isWanted(watcher, tombstone, history.key))
+      if (!isWanted(watcher, tombstone, history.key)) return true;
+      if (main > compactRevision || history.isReadable(compactRevision, main, sub)) {
         changes.push(this.#read(watcher, main, sub, tombstone, history, budget));
+      }
       return true;
     });
     if (isCut) return;
@@ -246,7 +256,7 @@ export class WatchHub {
     budget.bytes -= kv.value.length;
     const type = tombstone ? "delete" : "put";
     // As etcd: a state before that the compaction covers is not shown, whether or not it is still there.
-    const wantsBefore = watcher.request.prevKv && main > this.#history.compactRevision;
+    const wantsBefore = watcher.request.prevKv && main > this.#history.compactRevision && kv.version !== 1;
     const before = wantsBefore ? history.before(main) : undefined;
     if (!before) return { type, kv };
     const prevKv = this.#history.read(before.main, before.sub);

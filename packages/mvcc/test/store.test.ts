@@ -188,3 +188,14 @@ test("out of space, deletes and writes that do not grow a value are admitted, ot
   t.true(put("a", "z".repeat(100)).ok);
   t.true(store.apply({ op: "delete-range", request: { key: b("a") } }, { index: ++index, term: 1 }).ok);
 });
+
+test("a watch gets no progress from before the revision that it starts at", async (t) => {
+  const store = await Store.open(new MemoryOrderedStore(), { clusterId: 1n, memberId: 1n });
+  const progress: number[] = [];
+  for (const startRevision of [2, 100]) {
+    const sink = { batch: () => progress.push(startRevision), closed: () => {} };
+    store.watch({ key: Buffer.from("a"), startRevision }, sink).requestProgress();
+  }
+  store.watches.pump();
+  t.deepEqual(progress, [2]);
+});

@@ -1,6 +1,6 @@
 /**
  * etcd's JSON gateway: every method under its paths by POST. Streams answer with a JSON object a line,
- * `{"result":…}`, and take a JSON object after the other in the body.
+ * `{"result":…}` or `{"error":…}`, and take a JSON object after the other in the body.
  */
 
 import type { TLSSocket } from "node:tls";
@@ -58,8 +58,10 @@ export class JsonGateway {
     } catch (error) {
       const failure = rpcErrorOf(error);
       this.#metrics.handled(method, failure.code, performance.now() - startedAt);
-      if (!response.headersSent) sendError(response, failure);
-      else response.end(`${JSON.stringify({ error: errorBody(failure) })}\n`);
+      const line = { error: errorBody(failure) };
+      if (response.headersSent) response.end(`${JSON.stringify(line)}\n`);
+      else if (method.handler.kind === "unary") sendError(response, failure);
+      else sendJson(response, HTTP_STATUS[failure.code] ?? 500, line);
     }
   }
 
@@ -198,7 +200,7 @@ class HttpCall implements RpcCall {
 }
 
 function errorBody(error: RpcError): object {
-  return { code: error.code, message: error.details, details: [] };
+  return { code: error.code, message: error.details };
 }
 
 function sendError(response: HttpResponse, error: RpcError, status?: number): void {

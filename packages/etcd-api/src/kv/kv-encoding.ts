@@ -77,9 +77,9 @@ function writeTxn(w: ProtoWriter, { succeeded, responses }: TxnResponse): void {
   for (const answer of responses) {
     const item = w.begin(TXN.responses);
     const operation = w.begin(OPERATION[answer.op]);
-    // As etcd: the header of an answer within a txn holds the revision only.
+    // As etcd: the header of an answer within a txn holds the revision only, that of a nested txn nothing.
     const header = w.begin(HEADER.itself);
-    w.numberField(HEADER.revision, answer.response.header.revision);
+    if (answer.op !== "txn") w.numberField(HEADER.revision, answer.response.header.revision);
     w.end(header);
     writeAnswer(w, answer);
     w.end(operation);

@@ -71,7 +71,7 @@ export class PrefixOrder {
       if (kvs[0]?.createRevision !== createRevision) return undefined;
       return { key, lease: own, createRevision, header: now };
     } catch (error) {
-      // Who no longer waits must not stand in the way of others. The key is the one that it was permitted to put.
+      // Who no longer waits must not stand in the way of others. It was permitted to put this key.
       await this.#kv.deleteRange({ key }).catch(() => undefined);
       throw error;
     }

@@ -55,8 +55,8 @@ interface StreamWatch {
   pending: EncodedBatch[];
   /** The first revision that is neither sent nor pending: where the watch starts again. */
   next: number;
-  /** Whether the stream waits for its progress. */
-  progressAwaited: boolean;
+  /** The revision that the client asked to start at; 0 for "now". */
+  readonly startRevision: number;
 }
 
 /** One stream's watches. */
@@ -71,6 +71,8 @@ export class WatchStream {
   readonly #dirty = new Set<StreamWatch>();
   /** Watches that have let their place go, or lost it, and start again once the client has caught up. */
   readonly #resting = new Set<StreamWatch>();
+  /** Watches whose progress a manual request waits for. */
+  readonly #progressAwaited = new Set<StreamWatch>();
   #nextId = 0;
   #pendingBytes = 0;
   #flushing = false;
@@ -128,7 +130,7 @@ export class WatchStream {
       watch: undefined,
       pending: [],
       next: message.start_revision || this.#backend.store().revision + 1,
-      progressAwaited: false,
+      startRevision: message.start_revision,
     };
     this.#watches.set(id, watch);
     this.#control({ watch_id: id, created: true });
@@ -145,13 +147,13 @@ export class WatchStream {
 
   /**
    * Tells the client, with no watch's id, the revision that all its watches have reached; at once where they
-   * have.
+   * have. As in etcd, there is no response while a watch starts at a revision that is still to come.
    */
   requestProgress(): void {
-    if (this.#watches.size === 0) return;
+    if (this.#watches.size === 0 || this.#hasFutureWatch()) return;
     this.#progressAsked = true;
     for (const watch of this.#watches.values()) {
-      watch.progressAwaited = true;
+      this.#progressAwaited.add(watch);
       watch.watch?.requestProgress();
     }
   }
@@ -189,7 +191,7 @@ export class WatchStream {
       batch: (batch) => this.#batch(watch, batch),
       closed: (error) => this.#ended(watch, error),
     });
-    if (watch.progressAwaited) watch.watch.requestProgress();
+    if (this.#progressAwaited.has(watch)) watch.watch.requestProgress();
   }
 
   #batch(watch: StreamWatch, batch: WatchBatch): void {
@@ -261,6 +263,7 @@ export class WatchStream {
     this.#watches.delete(watch.id);
     this.#dirty.delete(watch);
     this.#resting.delete(watch);
+    this.#progressAwaited.delete(watch);
     for (const { events } of watch.pending) this.#pendingBytes -= events.length;
     watch.pending = [];
   }
@@ -356,10 +359,8 @@ export class WatchStream {
   }
 
   #progress(watch: StreamWatch, revision: number): void {
-    if (watch.progressAwaited) {
-      watch.progressAwaited = false;
-      this.#checkProgress();
-    } else if (watch.request.progressNotify) {
+    if (this.#progressAwaited.delete(watch)) this.#checkProgress();
+    else if (watch.request.progressNotify && revision >= watch.startRevision) {
       const start = performance.now();
       this.#send(watchBytes(this.#header(revision), watch.id, []));
       this.#options.times.watchProgress.observe(secondsSince(start));
@@ -369,10 +370,15 @@ export class WatchStream {
   /** Answers a manual request for progress once every watch has told its own. */
   #checkProgress(): void {
     if (!this.#progressAsked || this.#blocked) return;
-    for (const watch of this.#watches.values()) if (watch.progressAwaited) return;
-    if (this.#dirty.size > 0 || this.#resting.size > 0) return;
+    if (this.#progressAwaited.size > 0 || this.#dirty.size > 0 || this.#resting.size > 0) return;
     this.#progressAsked = false;
-    this.#control({ watch_id: INVALID_WATCH_ID });
+    if (!this.#hasFutureWatch()) this.#control({ watch_id: INVALID_WATCH_ID });
+  }
+
+  #hasFutureWatch(): boolean {
+    const { revision } = this.#backend.store();
+    for (const watch of this.#watches.values()) if (watch.startRevision > revision) return true;
+    return false;
   }
 
   #header(revision: number): ResponseHeader {
