@@ -135,6 +135,12 @@ export class Core {
     this.electionTimeout = Math.max(this.electionTimeout, this.config.electionTicks + this.roundTripTicks);
   }
 
+  /** After a pre-vote: a distant member's vote request is a round trip away, and a campaign would cross it. */
+  leaveTimeToPreCandidate(): void {
+    if (this.roundTripTicks === 0) return;
+    this.electionTimeout = Math.max(this.electionTimeout, this.electionElapsed + this.roundTripTicks + 2);
+  }
+
   #reset(term: number, role: Role): void {
     this.role = role;
     if (term !== this.term) {

@@ -113,7 +113,7 @@ export function answerVote(core: Core, message: Message): void {
       core.vote = message.from;
       core.electionElapsed = 0;
       core.leaveTimeToCandidate();
-    }
+    } else core.leaveTimeToPreCandidate();
     return;
   }
   core.send({ type, to: message.from, term: core.term, reject: true });

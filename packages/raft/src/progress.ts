@@ -9,6 +9,9 @@
 /** How a leader sends to a follower, see above. */
 export type ProgressState = "probe" | "replicate" | "snapshot";
 
+/** On a slow link a probe of this size, repeated with every heartbeat, would pile up. */
+const LARGE_PROBE_BYTES = 16 * 1024;
+
 /** How many appends, and how many bytes of them, may be on their way to one follower. */
 export interface InflightLimits {
   readonly messagesMax: number;
@@ -68,6 +71,8 @@ export class Progress {
   readonly inflights: Inflights;
   /** No append goes out until something is heard: after a probe, or while the window is full. */
   paused = false;
+  /** A probe with large entries is on its way: until its response, further probes carry none. */
+  hasLargeProbe = false;
 
   constructor(next: number, isLearner: boolean, limits: InflightLimits) {
     this.next = next;
@@ -78,6 +83,7 @@ export class Progress {
   #enter(state: ProgressState): void {
     this.state = state;
     this.paused = false;
+    this.hasLargeProbe = false;
     this.pendingSnapshot = 0;
     this.inflights.reset();
   }
@@ -111,8 +117,9 @@ export class Progress {
         this.inflights.add(this.next - 1, bytes);
       }
       this.paused = this.inflights.isFull;
-    } else if (this.state === "probe" && count > 0) {
+    } else if (this.state === "probe" && (count > 0 || this.hasLargeProbe)) {
       this.paused = true;
+      if (bytes >= LARGE_PROBE_BYTES) this.hasLargeProbe = true;
     }
   }
 
@@ -137,6 +144,7 @@ export class Progress {
     if (rejected === this.match) this.match = 0;
     this.next = Math.max(Math.min(rejected, hint + 1), this.match + 1);
     this.paused = false;
+    this.hasLargeProbe = false;
     return true;
   }
 }

@@ -273,6 +273,21 @@ export class Raft {
     this.#core.roundTripTicks = Math.min(ticks, this.#core.config.electionTicks);
   }
 
+  /**
+   * Part of a long message from the member has arrived, and its heartbeats or their responses wait behind
+   * that. True where the member is this term's leader, and counts as heard.
+   */
+  reportReceiving(member: MemberId): boolean {
+    const core = this.#core;
+    const progress = core.progress.get(member);
+    if (core.role === "leader" && progress) progress.recentActive = true;
+    if (member !== core.termLeader) return false;
+    // Safety: the same as a late copy of an earlier heartbeat. It commits nothing and confirms no read, and
+    // its response keeps the leader's check of its quorum content.
+    this.step({ type: "heartbeat", from: member, to: core.id, term: core.term, commit: 0 });
+    return true;
+  }
+
   /** A message to the member could not be delivered: it is probed until it answers again. */
   reportUnreachable(member: MemberId): void {
     const progress = this.#core.progress.get(member);

@@ -12,7 +12,7 @@ export function sendAppend(core: Core, to: MemberId, evenEmpty = true): boolean 
   const previous = progress.next - 1;
   const logTerm = core.log.term(previous);
   if (logTerm === undefined || progress.next < core.log.firstIndex) return sendSnapshot(core, to, progress);
-  const windowFull = progress.state === "replicate" && progress.inflights.isFull;
+  const windowFull = progress.state === "replicate" ? progress.inflights.isFull : progress.hasLargeProbe;
   const entries = windowFull
     ? []
     : core.log.entries(progress.next, core.log.lastIndex + 1, core.config.entryBytesMax);

@@ -4,6 +4,9 @@
  *
  * Time in which this process stood still is no silence: the leader's messages may wait in the socket, or
  * the whole machine stood still and the leader with it.
+ *
+ * In the middle of a frame only raft's own, longest timeout applies: the link is slow and full then, and its
+ * pauses say little of the leader.
  */
 import type { Clock, Timer } from "@quorate/base";
 import { type MemberId, NO_MEMBER, type Raft } from "@quorate/raft";
@@ -36,6 +39,7 @@ export class SilenceWatch {
   #heardAt = 0;
   /** How long this process has stood still since then. */
   #stalledMs = 0;
+  #isInFrame = false;
   #tickedAt = 0;
   #timer: Timer | undefined;
 
@@ -43,8 +47,14 @@ export class SilenceWatch {
     this.#options = options;
   }
 
-  /** Raft has taken an append or a heartbeat of its leader. */
-  heard(): void {
+  /** Whether the leader was heard so lately that part of a frame would add nothing. */
+  get wasJustHeard(): boolean {
+    const { clock, times } = this.#options;
+    return this.#isFollowing && clock.now() - this.#heardAt < times.heartbeatMs / 2;
+  }
+
+  /** Raft has taken an append or a heartbeat of its leader, or part of a frame as one. */
+  heard(isInFrame = false): void {
     const { clock, raft, times, timeout } = this.#options;
     const now = clock.now();
     // A stall of this process is told by its tick, before this message or after it.
@@ -52,6 +62,7 @@ export class SilenceWatch {
     if (raft.head.term === this.#term) timeout.delayed(now - this.#heardAt - stalledMs - times.heartbeatMs);
     this.#term = raft.head.term;
     this.#heardAt = now;
+    this.#isInFrame = isInFrame;
     this.#stalledMs = 0;
     this.#timer?.cancel();
     this.#timer = undefined;
@@ -70,7 +81,7 @@ export class SilenceWatch {
     const { ms } = timeout;
     const leftMs = this.#heardAt + this.#stalledMs + ms - clock.now();
     // The longest timeout is raft's own.
-    if (leftMs > times.heartbeatMs || ms >= times.electionMs) return;
+    if (leftMs > times.heartbeatMs || ms >= times.electionMs || this.#isInFrame) return;
     const waitMs = Math.max(1, leftMs);
     const dueAt = clock.now() + waitMs;
     this.#after(waitMs, () => {

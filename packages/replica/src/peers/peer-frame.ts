@@ -118,6 +118,11 @@ export class FrameParser {
   #chunks: Buffer[] = [];
   #bytes = 0;
 
+  /** Whether a frame has begun and is not complete. */
+  get isInFrame(): boolean {
+    return this.#bytes > 0;
+  }
+
   /** Calls `frame` for each frame that `chunk` completes. Throws MALFORMED_FRAME on one that is too large. */
   push(chunk: Buffer, frame: (kind: number, body: ByteReader, bodyBytes: Buffer) => void): void {
     this.#chunks.push(chunk);

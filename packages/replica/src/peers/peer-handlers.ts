@@ -28,6 +28,10 @@ export function peerHandlers(parts: PeerHandlersOptions): PeerHandlers {
         inbox.receive(from, messages);
         wake();
       }),
+    receiving: (from) =>
+      guard(() => {
+        if (inbox.receiving(from)) wake();
+      }),
     lost: (member) =>
       guard(() => {
         inbox.lost(member, leader());

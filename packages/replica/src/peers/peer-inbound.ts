@@ -86,6 +86,8 @@ export class PeerInbound {
     if (this.messagesFrom !== undefined) this.#showLife();
     try {
       this.#parser.push(chunk, (kind, body) => this.#frame(kind, body));
+      const from = this.messagesFrom;
+      if (from !== undefined && this.#parser.isInFrame) this.#options.handlers.receiving?.(from);
     } catch (error) {
       this.#options.note(
         `a peer connection from ${this.#socket.remoteAddress} was closed: ${messageOf(error)}`,

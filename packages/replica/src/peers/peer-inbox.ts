@@ -46,6 +46,18 @@ export class PeerInbox {
     }
   }
 
+  /**
+   * Part of a frame has arrived: on a slow link a large entry takes longer than an election timeout, and its
+   * sender is alive. True where raft has something to send.
+   */
+  receiving(from: MemberId): boolean {
+    const { raft, silence, followers } = this.#options;
+    followers.heard(from);
+    if (silence.wasJustHeard || !raft.reportReceiving(from)) return false;
+    silence.heard(true);
+    return true;
+  }
+
   /** The connection with a member broke: if it led, an election starts at once (decision 10). */
   lost(member: MemberId, leader: MemberId): void {
     const { raft, attempts } = this.#options;

@@ -83,11 +83,12 @@ export class PeerLink {
   #connected = false;
   #pulse: PeerPulse | undefined;
   #attemptedAt = 0;
+  #helloAt = 0;
   #backOffMs = BACK_OFF_MIN_MS;
   #retry: Timer | undefined;
   #closed = false;
   #question = 0;
-  #questionAt: number | undefined;
+  #timed: { readonly question: number; readonly at: number } | undefined;
   #lastReason = "";
 
   constructor(urls: readonly string[], options: PeerLinkOptions) {
@@ -162,7 +163,10 @@ export class PeerLink {
       socket = connectPeer(
         address,
         this.#options.tls(),
-        () => socket.write(encodeHello(this.#options.hello)),
+        () => {
+          this.#helloAt = this.#options.clock.now();
+          socket.write(encodeHello(this.#options.hello));
+        },
         this.#options.network,
       );
     } catch (error) {
@@ -215,12 +219,16 @@ export class PeerLink {
     this.#backOffMs = BACK_OFF_MIN_MS;
     this.#lastReason = "";
     const { clock, silenceMs } = this.#options;
+    const roundTripMs = clock.now() - this.#helloAt;
+    this.#timed = undefined;
     this.#pulse = new PeerPulse({
       clock,
       silenceMs,
+      roundTripMs,
       ask: () => {
-        this.#questionAt = clock.now();
         const question = ++this.#question;
+        // One at a time is timed, to its own response: a round trip may be longer than a beat.
+        this.#timed ??= { question, at: clock.now() };
         socket.write(encodeFrame(FRAME.ping, (w) => w.uint32(question)));
       },
       silent: () => socket.destroy(new Error(`it has not answered for ${silenceMs / 1000} s`)),
@@ -230,9 +238,9 @@ export class PeerLink {
   /** Of answers that the peer gives unasked, as a sign of life, the time says nothing. */
   #answered(body: ByteReader): void {
     this.#pulse?.answered();
-    if (body.done || body.uint32() !== this.#question || this.#questionAt === undefined) return;
-    this.#options.roundTrip(this.#options.clock.now() - this.#questionAt);
-    this.#questionAt = undefined;
+    if (body.done || body.uint32() !== this.#timed?.question) return;
+    this.#options.roundTrip(this.#options.clock.now() - this.#timed.at);
+    this.#timed = undefined;
   }
 
   #ended(socket: Socket): void {

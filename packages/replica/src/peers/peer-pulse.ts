@@ -16,6 +16,8 @@ export interface PeerPulseOptions {
   readonly clock: Clock;
   /** After so long without an answer the other end is given up, within a beat (a quarter of it). */
   readonly silenceMs: number;
+  /** How long a response takes at the least. */
+  readonly roundTripMs?: number;
   readonly ask: () => void;
   readonly silent: () => void;
 }
@@ -33,7 +35,8 @@ export class PeerPulse {
 
   /** Whether an answer is overdue. */
   get isDoubtful(): boolean {
-    return this.#missed > 1;
+    const { silenceMs, roundTripMs = 0 } = this.#options;
+    return this.#missed > 1 + Math.round(roundTripMs / (silenceMs / MISSED_MAX));
   }
 
   answered(): void {

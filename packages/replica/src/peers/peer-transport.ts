@@ -70,6 +70,8 @@ export interface ControlAnswer {
 /** What a transport calls; never within a call of its own user. */
 export interface PeerHandlers {
   receive(from: MemberId, messages: readonly PeerMessage[]): void;
+  /** Part of a frame of the member's messages has arrived, and the rest is on its way. */
+  receiving?(from: MemberId): void;
   /** The connection from or to the member was reset or closed: its process is likely gone. */
   lost(member: MemberId): void;
   /** Messages for the member were dropped. */
