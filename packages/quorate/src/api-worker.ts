@@ -9,6 +9,7 @@ import type { Log } from "@quorate/controllers";
 import { connectKvSocket } from "@quorate/replica/kv-socket";
 import { EventLoopDelay } from "./member/event-loop-delay.ts";
 import { type FrontDoor, openFrontDoor, openStores } from "./member/front-door.ts";
+import { ImportGuard } from "./member/import-guard.ts";
 import { openLog } from "./member/member-log.ts";
 import { openEncryptionOf } from "./member/open-encryption.ts";
 import { servedSchema } from "./member/served-schema.ts";
@@ -57,13 +58,16 @@ async function start(settings: WorkerSettings): Promise<void> {
   const [clock, random] = [new SystemClock(), systemRandom()];
   const metrics = new HostMetrics();
   const encryption = await openEncryptionOf(settings, { kv, schema, clock, log, metrics });
-  const stores = openStores(settings, { kv, schema, clock, random, encryption });
+  const imports = new ImportGuard({ kv, clock, log, keyPrefix: settings.keyPrefix });
+  const stores = openStores(settings, { kv, schema, clock, random, encryption, imports });
   closeStores = async () => {
+    imports.close();
     await stores.close();
     encryption?.close();
     await kv.close();
   };
   await stores.ready();
+  await imports.open();
   const collectMetrics = () => collect("metrics");
   const collectFlows = async () => JSON.parse(await collect("flows")) as FlowView[];
   const collectRequests = async () => JSON.parse(await collect("requests")) as RequestRecord[];

@@ -51,9 +51,11 @@ export class ObjectWriter {
   readonly #kv: Kv;
   readonly #cache: ResourceCache;
   readonly #leases: LeasePool | undefined;
+  readonly #requireWritable: (() => void) | undefined;
 
   /** `leases`: the objects expire; each write begins their lifetime anew. */
-  constructor(kv: Kv, cache: ResourceCache, leases?: LeasePool) {
+  constructor(kv: Kv, cache: ResourceCache, leases?: LeasePool, requireWritable?: () => void) {
+    this.#requireWritable = requireWritable;
     this.#kv = kv;
     this.#cache = cache;
     this.#leases = leases;
@@ -70,6 +72,7 @@ export class ObjectWriter {
     revision: number,
     companions: readonly CompanionWrite[] = [],
   ): Promise<WriteOutcome> {
+    this.#requireWritable?.();
     const tried = await this.#put(key, stored, revision, companions);
     const { response, isRepeated } = tried;
     if (response.succeeded) {
@@ -95,6 +98,7 @@ export class ObjectWriter {
     revision: number,
     companions: readonly CompanionWrite[] = [],
   ): Promise<RemoveOutcome> {
+    this.#requireWritable?.();
     const bytes = this.#bytesOf(key);
     const request = guarded(bytes, revision, { op: "delete-range", request: { key: bytes } }, companions);
     const { response, isRepeated } = await this.#try(request).catch((error) => {

@@ -48,6 +48,8 @@ export interface ObjectStoresOptions {
    * nothing writes it then.
    */
   readonly isStale?: (key: string) => Promise<boolean>;
+  /** Called before each write to the store; what it throws refuses that write. */
+  readonly requireWritable?: (() => void) | undefined;
 }
 
 /** Past states that nobody has asked for this long are forgotten: no page of a list comes so late. */
@@ -94,6 +96,7 @@ class KvObjectStores implements ObjectStores {
       started,
       convert,
       isStale,
+      requireWritable: options.requireWritable,
       eventLeases: new LeasePool(kv, clock, options.eventTtlSeconds ?? STORE_DEFAULTS.eventTtlSeconds),
       onChangeOf: (resource) => (isDefinitions(resource) ? (key) => definitions.changed(key) : undefined),
     });

@@ -53,6 +53,12 @@ export class BatchWriter {
     await this.#write([...ops, { op: "put", request: { key: MARK_KEY, value: encodeMark(this.#mark) } }]);
   }
 
+  /** Notes that nothing is left of what the target held before. */
+  async markDeleted(): Promise<void> {
+    this.#mark = { ...this.#mark, isDeleting: undefined };
+    await this.flush();
+  }
+
   /** The copy is done: nothing tells of it any more. */
   async removeMark(): Promise<void> {
     await this.#target.deleteRange({ key: MARK_KEY });

@@ -2,6 +2,7 @@
  * Copies a key space from one store to another: keys, values and leases of one revision, in the order of
  * keys. A copy that was broken off goes on where it was; the target is compared with the source at the end.
  */
+import { setTimeout as pause } from "node:timers/promises";
 import { type Clock, CodedError, compareBytes, hasCode, SystemClock } from "@quorate/base";
 import type { KeyValue, Kv, Revision } from "@quorate/mvcc";
 import { BatchWriter } from "./batch-writer.ts";
@@ -44,6 +45,8 @@ export interface CopyReport {
 }
 
 const DELETE_KEYS = 1_000;
+/** Time for API servers on the target to see the mark and finish their writes. Later ones fail the comparison. */
+const SETTLE_MS = 500;
 const NO_LEASE = { id: 0n, isNew: false };
 
 /**
@@ -55,14 +58,24 @@ export async function copyKeySpace(options: CopyOptions): Promise<CopyReport> {
   const { source, target, prefix, replace } = options;
   const { header } = await source.range({ ...rangeOf(prefix), limit: 1, countOnly: true });
   const sourceCluster = header.clusterId.toString(16);
-  let found: FoundMark = { mark: undefined, modRevision: 0 };
-  if (replace) await deleteAll(options);
-  else found = await findOwnMark(target, sourceCluster, prefix);
+  const found = replace ? await overrideMark(target) : await findOwnMark(target, sourceCluster, prefix);
   const isResumed = found.mark !== undefined;
-  const mark: CopyMark = found.mark ?? { sourceCluster, prefix, revision: header.revision, copiedTo: "" };
+  const mark: CopyMark = found.mark ?? {
+    sourceCluster,
+    prefix,
+    revision: header.revision,
+    copiedTo: "",
+    isDeleting: replace || undefined,
+  };
   const writer = new BatchWriter(target, mark, found.modRevision);
   const leases = new LeaseCopier({ source, target, isResumed, clock: options.clock ?? new SystemClock() });
   try {
+    // Written before anything else, so that a target in which a copy has begun tells so.
+    await writer.flush();
+    if (mark.isDeleting) {
+      await deleteAll(options);
+      await writer.markDeleted();
+    }
     const { copied, expiredKeys } = await copyAll(options, mark, writer, leases);
     const targetRevision = await verify(options, copied);
     leases.checkKept();
@@ -72,6 +85,12 @@ export async function copyKeySpace(options: CopyOptions): Promise<CopyReport> {
   } finally {
     leases.close();
   }
+}
+
+/** Safety: an earlier mark is overwritten, not deleted, or controllers would run on half a cluster. */
+async function overrideMark(target: Kv): Promise<FoundMark> {
+  const { kvs } = await target.range({ key: MARK_KEY, keysOnly: true });
+  return { mark: undefined, modRevision: kvs[0]?.modRevision ?? 0 };
 }
 
 /** The mark of this very copy, broken off; none in an empty target. Refuses any other target. */
@@ -95,15 +114,18 @@ async function findOwnMark(target: Kv, sourceCluster: string, prefix: string): P
 
 async function deleteAll({ target, prefix, signal, progress }: CopyOptions): Promise<void> {
   const range = rangeOf(prefix);
-  await target.deleteRange({ key: MARK_KEY });
+  await pause(SETTLE_MS);
   for (let deleted = 0; ; ) {
     signal?.throwIfAborted();
     const { kvs, count } = await target.range({ ...range, limit: DELETE_KEYS, keysOnly: true });
-    const [first, last] = [kvs[0], kvs.at(-1)];
+    const markAt = kvs.findIndex(isMark);
+    // A range that is deleted must not span the mark.
+    const doomed = markAt < 0 ? kvs : markAt === 0 ? kvs.slice(1) : kvs.slice(0, markAt);
+    const [first, last] = [doomed[0], doomed.at(-1)];
     if (!first || !last) return;
     await target.deleteRange({ key: first.key, rangeEnd: Buffer.concat([last.key, Buffer.from([0])]) });
-    deleted += kvs.length;
-    progress?.({ phase: "deleting", keys: deleted, total: deleted + count - kvs.length, bytes: 0 });
+    deleted += doomed.length;
+    progress?.({ phase: "deleting", keys: deleted, total: deleted + count - doomed.length, bytes: 0 });
   }
 }
 
@@ -129,8 +151,6 @@ async function copyAll(
       await writer.put({ key: pair.key, value: pair.value, lease: lease.id });
     }
   };
-  // Written before the first key, so that a target in which a copy has begun tells so.
-  await writer.flush();
   try {
     for await (const { kvs, total } of keyPages(source, { prefix, revision: mark.revision })) {
       for (const pair of kvs) {

@@ -1,6 +1,7 @@
 /**
  * The mark that a copy leaves in its target until it is done: from where, at which revision, and how far. It
  * is written in the same transaction as the keys that it speaks of, so that it is never ahead or behind.
+ * API servers on the target write nothing while it is there: see `ImportGuard`.
  */
 import { CodedError } from "@quorate/base";
 import type { Kv, Revision } from "@quorate/mvcc";
@@ -17,6 +18,8 @@ export interface CopyMark {
   readonly revision: Revision;
   /** All keys up to this one are in the target; in base64, "" for none yet. */
   readonly copiedTo: string;
+  /** What the target held before is still being deleted. */
+  readonly isDeleting?: boolean | undefined;
 }
 
 /** A mark as it was found: `modRevision` is 0 where there is none. */
@@ -38,11 +41,15 @@ export function encodeMark(mark: CopyMark): Buffer {
   return Buffer.from(JSON.stringify(mark));
 }
 
-function parseMark(value: Uint8Array): CopyMark {
+/** Throws COPY_MARK_DAMAGED. */
+export function parseMark(value: Uint8Array): CopyMark {
   try {
-    const { sourceCluster, prefix, revision, copiedTo } = JSON.parse(Buffer.from(value).toString());
+    const { sourceCluster, prefix, revision, copiedTo, isDeleting } = JSON.parse(
+      Buffer.from(value).toString(),
+    );
     const isMark = [sourceCluster, prefix, copiedTo].every((text) => typeof text === "string");
-    if (isMark && Number.isSafeInteger(revision)) return { sourceCluster, prefix, revision, copiedTo };
+    if (isMark && Number.isSafeInteger(revision))
+      return { sourceCluster, prefix, revision, copiedTo, isDeleting };
   } catch {
     // Said below.
   }

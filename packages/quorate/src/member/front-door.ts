@@ -36,6 +36,7 @@ import type { ServiceAccountKeys } from "../certificates/read-credentials.ts";
 import { authorizationSource } from "../flags/authorization-flags.ts";
 import type { FrontDoorSettings } from "./front-door-settings.ts";
 import { type DoorState, healthChecks } from "./health-checks.ts";
+import type { ImportGuard } from "./import-guard.ts";
 import { openAdmission, serviceRouteOf } from "./open-admission.ts";
 import { openAuthenticationOf } from "./open-authentication.ts";
 
@@ -83,7 +84,9 @@ export interface FrontDoor {
 /** The object stores that a front door of these settings serves. */
 export function openStores(
   settings: FrontDoorSettings,
-  ground: Pick<FrontDoorGround, "kv" | "schema" | "clock" | "random" | "encryption">,
+  ground: Pick<FrontDoorGround, "kv" | "schema" | "clock" | "random" | "encryption"> & {
+    readonly imports: ImportGuard;
+  },
   image?: CacheImage,
 ): ObjectStores {
   const { keyPrefix, eventTtlSeconds, serviceRanges, nodePorts } = settings;
@@ -100,6 +103,7 @@ export function openStores(
     nodePorts,
     convert: (request) => convertByWebhook(webhooks, request),
     isStale: encryption?.isStale,
+    requireWritable: ground.imports.requireWritable,
   });
   const webhooks = new ConfiguredWebhooks(new ObjectLookup(stores), serviceRouteOf(settings, stores, random));
   return stores;

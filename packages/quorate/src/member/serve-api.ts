@@ -29,6 +29,7 @@ import type { WorkersPlan } from "../workers/workers-plan.ts";
 import { storesOfControllers } from "./controller-accounts.ts";
 import { type FrontDoor, type FrontDoorGround, openFrontDoor, openStores } from "./front-door.ts";
 import type { FrontDoorSettings } from "./front-door-settings.ts";
+import { ImportGuard } from "./import-guard.ts";
 import { MasterLeases } from "./master-leases.ts";
 import { openAdmission } from "./open-admission.ts";
 import { openEncryptionOf } from "./open-encryption.ts";
@@ -178,9 +179,11 @@ export async function serveApi(options: ServeApiOptions): Promise<RunningApi> {
   const schema = servedSchema(options.runtimeConfig);
   const metrics = new HostMetrics();
   const encryption = await openEncryptionOf(options, { ...options, schema, metrics });
-  const stores = openStores(options, { ...options, schema, encryption }, options.image);
+  const imports = new ImportGuard(options);
+  const stores = openStores(options, { ...options, schema, encryption, imports }, options.image);
   try {
     await stores.ready();
+    await imports.open();
     const door = await openDoor(options, { stores, schema, encryption, metrics });
     let { tls } = options;
     // Tokens that lie in secrets never end: only keys of our own sign them.
@@ -213,10 +216,13 @@ export async function serveApi(options: ServeApiOptions): Promise<RunningApi> {
       remote,
       storesOf: admitted.of,
     };
-    const loops = startLoops(options, ground);
+    const loops = startLoops({ ...options, leadership: imports.suspend(options.leadership) }, ground);
     const bootstrapped = loops.bootstrapped().then(() => door.bootstrapDone());
     const intervalMs = options.compactionIntervalMs ?? 0;
-    const compactor = intervalMs > 0 ? new StoreCompactor({ kv, clock, log, intervalMs }) : undefined;
+    const compactor =
+      intervalMs > 0
+        ? new StoreCompactor({ kv, clock, log, intervalMs, isPaused: () => imports.isImporting })
+        : undefined;
     return {
       server,
       stores,
@@ -235,11 +241,13 @@ export async function serveApi(options: ServeApiOptions): Promise<RunningApi> {
         remote.close();
         await admitted.stop();
         await drained;
+        imports.close();
         await stores.close();
         encryption?.close();
       },
     };
   } catch (error) {
+    imports.close();
     await stores.close();
     encryption?.close();
     throw error;

@@ -17,6 +17,8 @@ export interface StoreCompactorOptions {
   readonly clock: Clock;
   readonly log: Log;
   readonly intervalMs: number;
+  /** While it says so, rounds are left out. */
+  readonly isPaused?: () => boolean;
 }
 
 /** Runs from its making until `stop`. */
@@ -45,7 +47,8 @@ export class StoreCompactor {
   }
 
   async #turn(): Promise<void> {
-    const { kv, log } = this.#options;
+    const { kv, log, isPaused } = this.#options;
+    if (isPaused?.()) return;
     const revision = this.#revision;
     try {
       const isOurs = await this.#agree(revision).catch((error) => this.#goOnWithoutNote(error));
