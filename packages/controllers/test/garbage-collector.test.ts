@@ -1,3 +1,4 @@
+import { setTimeout } from "node:timers/promises";
 import type { KubernetesObject, OwnerReference } from "@quorate/object";
 import type { DeleteOptions } from "@quorate/registry";
 import test from "ava";
@@ -146,4 +147,22 @@ test("a collector that starts late finds what was left behind before it", async 
   start(t, plane);
   await plane.until(at("child"), isGone);
   t.pass();
+});
+
+test("stored values that can't be read are logged, and hold up no collection", async (t) => {
+  const plane = await controlPlane(t);
+  const spoil = (name: string) =>
+    plane.kv.put({ key: Buffer.from(`/registry/configmaps/default/${name}`), value: Buffer.from("junk") });
+  await spoil("before");
+  const warnings: unknown[] = [];
+  start(t, { ...plane, log: (level, _message, fields) => level === "warn" && warnings.push(fields?.why) });
+  const [owner, spoilt] = [await create(plane, "owner"), await create(plane, "spoilt")];
+  await create(plane, "child", [ownerOf(owner)]);
+  await create(plane, "kept", [ownerOf(spoilt)]);
+  await spoil("spoilt");
+  await remove(plane, "owner", "Foreground");
+  while (await plane.find(...at("owner"))) await setTimeout(5);
+  t.is(await plane.find(...at("child")), undefined);
+  t.truthy(await plane.find(...at("kept")), "an owner that can't be read is not gone");
+  t.regex(warnings.join("\n"), /stored as default\/before: .*stored as default\/spoilt: /s);
 });

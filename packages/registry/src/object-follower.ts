@@ -23,11 +23,20 @@ export interface FollowerOptions {
   readonly clock: Clock;
   readonly log: Log;
   readonly fieldSelector?: FieldSelector;
+  /**
+   * Do without what can't be read: such an object is logged and counts as absent, and nobody waits for a
+   * resource whose watch keeps failing. Not for who must know every object, as authorization and admission.
+   */
+  readonly skipsUnreadable?: boolean;
 }
 
 /** Bound: events handled before others get their turn. */
 const BATCH_MAX = 200;
 const RETRY_MS = 500;
+const RETRY_MS_MAX = 5_000;
+/** One failure is usual: the cache was rebuilt. */
+const LASTING_FAILURES = 2;
+const FAILURES_FORGOTTEN_MS = 60_000;
 
 const running = new WeakMap<Clock, Set<ObjectFollower>>();
 
@@ -50,6 +59,9 @@ export class ObjectFollower {
   #stopped = true;
   #isOpening = false;
   #isCaughtUp = false;
+  /** Watches that have failed one soon after the other, and when the last one did. */
+  #failures = 0;
+  #failedAtMs = 0;
   /** Handlers are being called: a handler that pulls must not bring the next events before its own. */
   #isPulling = false;
   #waiting: (() => void)[] = [];
@@ -88,7 +100,7 @@ export class ObjectFollower {
    * stop.
    */
   untilCaughtUp(): Promise<void> {
-    if (this.#isCaughtUp || this.#stopped) return Promise.resolve();
+    if (this.#isCaughtUp || this.#stopped || this.#isSkipped) return Promise.resolve();
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
 
@@ -102,6 +114,11 @@ export class ObjectFollower {
     while (this.#drain(watch, this.#run) && !this.#isCaughtUp);
   }
 
+  get #isSkipped(): boolean {
+    const isFailing = this.#failures >= LASTING_FAILURES && this.#watch === undefined;
+    return isFailing && this.#options.skipsUnreadable === true;
+  }
+
   #release(): void {
     for (const resolve of this.#waiting.splice(0)) resolve();
   }
@@ -111,7 +128,10 @@ export class ObjectFollower {
   }
 
   async #open(run: number): Promise<void> {
-    const { store, fieldSelector } = this.#options;
+    const { store, fieldSelector, skipsUnreadable, log } = this.#options;
+    const { resource } = store.resource;
+    const onUnreadable = (error: unknown) =>
+      log("warn", "a controller skips an object that can't be read", { resource, why: messageOf(error) });
     this.#isOpening = true;
     try {
       const watch = await store.watch({
@@ -119,6 +139,7 @@ export class ObjectFollower {
         resourceVersion: "0",
         allowBookmarks: false,
         fieldSelector,
+        onUnreadable: skipsUnreadable ? onUnreadable : undefined,
       });
       if (this.#isOver(run)) {
         watch.close();
@@ -175,8 +196,13 @@ export class ObjectFollower {
     if (this.#isOver(run)) return;
     this.#isCaughtUp = false;
     const { resource } = this.#options.store.resource;
-    this.#options.log("debug", `following ${resource} begins anew`, { why });
-    this.#timer = this.#options.clock.setTimer(RETRY_MS, () => {
+    const nowMs = this.#options.clock.now();
+    if (nowMs - this.#failedAtMs > FAILURES_FORGOTTEN_MS) this.#failures = 0;
+    this.#failedAtMs = nowMs;
+    const level = ++this.#failures === LASTING_FAILURES ? "warn" : "debug";
+    this.#options.log(level, `the watch of ${resource} has failed and is started again`, { why });
+    if (this.#isSkipped) this.#release();
+    this.#timer = this.#options.clock.setTimer(Math.min(RETRY_MS * this.#failures, RETRY_MS_MAX), () => {
       if (!this.#isOver(run)) void this.#open(run);
     });
   }

@@ -83,7 +83,10 @@ export class ObjectWatcher {
       else if (asked !== "0") await base.freshness.notOlderThan(Number(asked));
       const { revision } = base.feed;
       const view = { tree: base.cache.tree, revision, start: selection.start, limit: 0 };
-      return { revision, initial: (await readPage(view, selection)).items };
+      return {
+        revision,
+        initial: (await readPage(view, { ...selection, onUnreadable: options.onUnreadable })).items,
+      };
     }
     if (!fromNow) return { revision: Number(asked) };
     if (asked === "") await base.freshness.latest();
@@ -102,6 +105,7 @@ export class ObjectWatcher {
       scope,
       selects,
       allowBookmarks: options.allowBookmarks,
+      onUnreadable: options.onUnreadable,
       feedRevision: () => feed.revision,
       bookmarkOf: (revision, initialEventsEnd) => this.#bookmarkOf(revision, initialEventsEnd),
       readHistory: (revision) => this.#readHistory(revision),

@@ -3,7 +3,7 @@
  * another order or of another version) as bytes of our own form. As in the reference, what they leave out is
  * filled in when they are read.
  */
-import type { JsonObject, KubernetesObject } from "@quorate/object";
+import { type JsonObject, type KubernetesObject, rememberSentRawExtensions } from "@quorate/object";
 import {
   apiVersionOf,
   applyDefaults,
@@ -33,6 +33,7 @@ export function foreignReader(schema: SchemaRegistry, resource: ResourceTable): 
     object.kind ??= resource.kind;
     object.apiVersion ??= apiVersion;
     object.metadata ??= {};
+    rememberSentRawExtensions(object, text);
     return object;
   };
   const read = (value: Uint8Array): Buffer => {

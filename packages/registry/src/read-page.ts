@@ -83,12 +83,13 @@ class Page {
 
   /** Looks at `max` objects from a key on; true where the page is complete. */
   read(tree: ObjectTree, start: string, max: number): boolean {
-    const { end, selects } = this.#selection;
+    const { end, selects, onUnreadable } = this.#selection;
     const items = this.#items;
     let left = max;
     tree.visit(start, end, (key, object) => {
-      object.requireReadable();
       this.position = key;
+      if (!onUnreadable) object.requireReadable();
+      else if (!object.isReadable(onUnreadable)) return --left > 0;
       if (!selects || selects(object)) items.push(object);
       this.#isFull = this.#limit > 0 && items.length === this.#limit;
       return !this.#isFull && --left > 0;

@@ -62,6 +62,11 @@ export interface WatchOptions extends ReadPoint {
   readonly fieldSelector?: FieldSelector;
   readonly allowBookmarks: boolean;
   readonly sendInitialEvents?: boolean;
+  /**
+   * Is told why a stored object can't be read, which then counts as absent. Without it such an object ends
+   * the watch with an ERROR event, as it does for clients.
+   */
+  readonly onUnreadable?: ((error: unknown) => void) | undefined;
 }
 
 /** The types of watch events on the wire. */

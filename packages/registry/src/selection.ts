@@ -27,6 +27,8 @@ export interface Selection {
   readonly selectsShown?: Selects;
   /** Whether the client gave a selector: such lists have no remainingItemCount. */
   readonly hasSelector: boolean;
+  /** See WatchOptions; absent: an object that can't be read fails the page. */
+  readonly onUnreadable?: ((error: unknown) => void) | undefined;
 }
 
 /** The part of ListOptions and WatchOptions that selects. */

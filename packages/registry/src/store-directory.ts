@@ -6,7 +6,7 @@
  */
 import type { Clock, Random } from "@quorate/base";
 import type { Kv } from "@quorate/mvcc";
-import { type KubernetesObject, resourceNotFound } from "@quorate/object";
+import { type KubernetesObject, rememberStoredRawExtensions, resourceNotFound } from "@quorate/object";
 import {
   fieldTracking,
   type Kind,
@@ -48,6 +48,7 @@ export interface StoreDirectoryOptions {
   readonly convert: ConvertObjects | undefined;
   /** See ObjectStoresOptions. */
   readonly isStale: ((key: string) => Promise<boolean>) | undefined;
+  readonly requireWritable: (() => void) | undefined;
   /** Resolves once the caches of the start have loaded. */
   readonly started: () => Promise<void>;
   /** Told of every change of a resource's cache, where there is one to be told. */
@@ -216,13 +217,14 @@ export class StoreDirectory {
       strategy: kind.strategy,
       hooks: kindHooks(resource, this.#serviceHooks),
       reader,
-      writer: new ObjectWriter(kv, cache, expires ? eventLeases : undefined),
+      writer: new ObjectWriter(kv, cache, expires ? eventLeases : undefined, this.#options.requireWritable),
       clock,
       random,
       trackFields: fieldTracker(schema, resource),
       dryObject: (key: string, object: KubernetesObject) => cache.dryObject(key, object),
       cached: (key: string) => cache.tree.get(key),
-      decode: (object: CachedObject) => fieldSets.parse(object.json.toString("utf8")),
+      decode: ({ json }: CachedObject) =>
+        rememberStoredRawExtensions(fieldSets.parse(json.toString("utf8")), json),
       encode: encodeStored,
       isStale: isStale && ((key: string) => isStale(cache.prefix + key)),
     };

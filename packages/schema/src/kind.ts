@@ -13,6 +13,9 @@ import type { Kind } from "./kinds/kind.ts";
 /** A reference to a struct: its OpenAPI model name, for example `io.k8s.api.core.v1.Pod`. */
 export type TypeName = string;
 
+/** The `ref` of those `raw` values whose bytes are kept. */
+export const RAW_EXTENSION: TypeName = "io.k8s.apimachinery.pkg.runtime.RawExtension";
+
 /**
  * The JSON shape of a value.
  * - `bytes` is base64 text, `time` whole seconds, `microTime` six digits, `duration` Go's text (`1h0m0s`).

@@ -10,14 +10,20 @@ import {
   type MergeMap,
   type MergeType,
 } from "@quorate/object";
-import type { FieldTable, TypeName, TypeTable, ValueTable, ValueType } from "./kind.ts";
+import {
+  type FieldTable,
+  RAW_EXTENSION,
+  type TypeName,
+  type TypeTable,
+  type ValueTable,
+  type ValueType,
+} from "./kind.ts";
 
 type Resolve = (ref: TypeName) => TypeTable;
 
 const STRING: MergeType = { scalar: "string" };
 const NUMERIC: MergeType = { scalar: "numeric" };
 const UNTYPED: MergeType = { scalar: "untyped" };
-const RAW_EXTENSION = "io.k8s.apimachinery.pkg.runtime.RawExtension";
 
 const SCALARS: Partial<Readonly<Record<ValueType, MergeType>>> = {
   string: STRING,

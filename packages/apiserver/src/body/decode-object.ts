@@ -14,6 +14,7 @@ import {
   isObject,
   type JsonObject,
   type KubernetesObject,
+  rememberSentRawExtensions,
   type StatusError,
   stringIn,
 } from "@quorate/object";
@@ -50,6 +51,8 @@ export interface AcceptedKind extends GroupVersionKind {
 /** A body as plain JSON, not yet checked against a type. */
 export interface ParsedBody {
   readonly value: JsonObject;
+  /** What it was parsed from, where that is JSON. */
+  readonly json?: string;
   /** Paths of keys that stand twice, where they were looked for. */
   readonly duplicates: readonly string[];
   /** The same of YAML, in the words that its reader has for it. */
@@ -78,7 +81,11 @@ export function parseBody(
     throw unrecognized(what, text, `json parse error: ${goJsonError(text)}`);
   }
   const object = requireObject(value, text, what);
-  return { value: object, duplicates: validation === "Ignore" ? [] : duplicateFields(text, object, members) };
+  return {
+    value: object,
+    json: text,
+    duplicates: validation === "Ignore" ? [] : duplicateFields(text, object, members),
+  };
 }
 
 function requireObject(value: unknown, text: string, what: string): JsonObject {
@@ -120,9 +127,10 @@ export function decodeObject(
   validation: FieldValidation,
 ): KubernetesObject {
   if (encoding === "protobuf") return withDefaults(api, decodeBinary(api, bytes, kind), kind);
-  const { value, duplicates, repeated } = parseBody(api, bytes, encoding, kind.kind, validation);
+  const { value, json, duplicates, repeated } = parseBody(api, bytes, encoding, kind.kind, validation);
   requireKind(api, value, kind);
   const { object, unknownFields } = check(api, value, kind, (message) => unhandled(kind, kind, message));
+  if (json !== undefined) rememberSentRawExtensions(object, json);
   const found = strictFindings(unknownFields, duplicates);
   const findings = repeated === undefined ? found : [repeated, ...found];
   if (findings.length > 0) {

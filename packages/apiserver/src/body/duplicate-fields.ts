@@ -5,7 +5,7 @@
  *
  *   {"data":{"a":1,"a":2}}  ->  ["data.a"]
  */
-import { stringEnd } from "./string-end.ts";
+import { stringEnd } from "@quorate/object";
 
 /** Bound: the reference reports no more than this. */
 const REPORTED_MAX = 100;

@@ -1,8 +1,7 @@
 /**
  * Refuses JSON that nests deeper than a bound, before it is parsed: what walks a value afterwards recurses.
  */
-import { badRequest } from "@quorate/object";
-import { stringEnd } from "./string-end.ts";
+import { badRequest, stringEnd } from "@quorate/object";
 
 /**
  * Throws a 400 where brackets nest deeper than `depthMax`. Gives the number of members of all its objects,

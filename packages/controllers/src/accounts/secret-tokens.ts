@@ -61,11 +61,17 @@ export class SecretTokens implements Controller {
     const add = ({ namespace, name }: StoredObject): void => queue.add(`${namespace}/${name}`);
     this.#followers = [
       new ObjectFollower(
-        { store: this.#secrets, clock, log, fieldSelector: parseFieldSelector(`type=${TYPE}`) },
+        {
+          store: this.#secrets,
+          clock,
+          log,
+          fieldSelector: parseFieldSelector(`type=${TYPE}`),
+          skipsUnreadable: true,
+        },
         { seen: add, gone: add },
       ),
       new ObjectFollower(
-        { store: this.#accounts, clock, log },
+        { store: this.#accounts, clock, log, skipsUnreadable: true },
         { seen: () => {}, gone: (account) => void this.#addSecretsOf(account, queue) },
       ),
     ];

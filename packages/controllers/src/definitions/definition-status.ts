@@ -55,7 +55,7 @@ export class DefinitionStatus implements Controller {
     });
     this.#queue = queue;
     this.#follower = new ObjectFollower(
-      { store: this.#definitions, clock, log },
+      { store: this.#definitions, clock, log, skipsUnreadable: true },
       {
         seen: (object) => {
           this.#learn(object.name, object.decode());

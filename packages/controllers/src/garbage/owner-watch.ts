@@ -74,7 +74,7 @@ export class OwnerWatch {
       if (this.#followers.has(key)) continue;
       let isFirst = true;
       const follower = new ObjectFollower(
-        { store: stores.store(group, resource), clock, log },
+        { store: stores.store(group, resource), clock, log, skipsUnreadable: true },
         {
           seen: (object) => this.#seen(key, object),
           gone: (object) => this.#gone(key, object),

@@ -60,7 +60,7 @@ export class NamespaceDeletion implements Controller {
     });
     this.#queue = queue;
     this.#follower = new ObjectFollower(
-      { store: this.#namespaces, clock, log },
+      { store: this.#namespaces, clock, log, skipsUnreadable: true },
       {
         seen: (object) => {
           if (object.json.includes(DELETION)) queue.addAfter(object.name, this.#options.settleMs);

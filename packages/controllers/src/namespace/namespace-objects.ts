@@ -55,11 +55,11 @@ export class NamespaceObjects implements Controller {
     const fieldSelector = parseFieldSelector(`metadata.name=${objectName}`);
     this.#followers = [
       new ObjectFollower(
-        { store: this.#namespaces, clock, log },
+        { store: this.#namespaces, clock, log, skipsUnreadable: true },
         { seen: (namespace) => queue.add(namespace.name) },
       ),
       new ObjectFollower(
-        { store: this.#objects, clock, log, fieldSelector },
+        { store: this.#objects, clock, log, fieldSelector, skipsUnreadable: true },
         {
           seen: (object) => this.#options.mend && queue.add(object.namespace),
           gone: (object) => queue.add(object.namespace),

@@ -42,7 +42,7 @@ export class PolicyStatus implements Controller {
     });
     this.#queue = queue;
     this.#follower = new ObjectFollower(
-      { store: this.#policies, clock, log },
+      { store: this.#policies, clock, log, skipsUnreadable: true },
       {
         seen: (object) => this.#seen(object, queue),
         gone: ({ name }) => void this.#changedAt.delete(name),

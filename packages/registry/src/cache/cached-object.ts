@@ -4,7 +4,13 @@
  */
 
 import { BytePool, messageOf } from "@quorate/base";
-import { internalError, type JsonObject, type KubernetesObject, objectJson } from "@quorate/object";
+import {
+  internalError,
+  type JsonObject,
+  type KubernetesObject,
+  objectJson,
+  rememberStoredRawExtensions,
+} from "@quorate/object";
 import type { KindVersions } from "@quorate/schema";
 import type { StoredObject } from "../resource-store.ts";
 import { readLabels } from "./read-labels.ts";
@@ -83,6 +89,17 @@ export class CachedObject implements StoredObject {
     if (this.#foreign) this.#readForeign(this.#foreign);
   }
 
+  /** Whether `json` will not throw; `onUnreadable` is told what it would. */
+  isReadable(onUnreadable: (error: unknown) => void): boolean {
+    try {
+      this.requireReadable();
+      return true;
+    } catch (error) {
+      onUnreadable(error);
+      return false;
+    }
+  }
+
   #readForeign(read: ForeignReader): void {
     let stored: Buffer;
     try {
@@ -97,7 +114,8 @@ export class CachedObject implements StoredObject {
   }
 
   decode(): KubernetesObject {
-    return JSON.parse(this.json.toString("utf8")) as KubernetesObject;
+    const { json } = this;
+    return rememberStoredRawExtensions(JSON.parse(json.toString("utf8")) as KubernetesObject, json);
   }
 
   /** The object's labels, read once. */

@@ -29,6 +29,8 @@ export interface CursorOptions {
   /** Whether an object is of the watcher's business; undefined: all of the scope are. */
   readonly selects: ((object: CachedObject) => boolean) | undefined;
   readonly allowBookmarks: boolean;
+  /** See WatchOptions. */
+  readonly onUnreadable: ((error: unknown) => void) | undefined;
   /** The revision that the caches have reached. */
   readonly feedRevision: () => number;
   readonly bookmarkOf: (revision: number, initialEventsEnd: boolean) => WatchEvent;
@@ -134,8 +136,8 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     if (!initial) return;
     while (this.#initialAt < initial.length && into.length < end) {
       const object = initial[this.#initialAt++]!;
-      if (!this.#isReadable(object)) return;
-      into.push(new TypedEvent("ADDED", object.revision, object));
+      if (this.#isReadable(object)) into.push(new TypedEvent("ADDED", object.revision, object));
+      else if (!this.#initial) return;
     }
     if (this.#initialAt < initial.length || into.length >= end) return;
     this.#initial = undefined;
@@ -198,24 +200,25 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     // A watch may start at a revision that is yet to come.
     if (event.revision <= this.#startRevision) return;
     this.#revision = Math.max(this.#revision, event.revision);
-    if (!this.#inScope(event.key) || !this.#isReadable(event.object) || !this.#isReadable(event.previous))
-      return;
-    const seen = seenThrough(event, this.#options.selects);
-    if (seen) into.push(seen);
+    if (!this.#inScope(event.key)) return;
+    const seen = event.seenBy(this.#shows(event.previous), this.#shows(event.object));
+    if (seen && !this.#failure) into.push(seen);
   }
 
-  /** An object that can't be read ends the watch. */
-  #isReadable(object: CachedObject | undefined): boolean {
-    try {
-      object?.requireReadable();
-      return true;
-    } catch (error) {
-      this.#initial = undefined;
-      this.#past = NO_EVENTS;
-      this.#failure = statusObject(error);
-      return false;
-    }
+  #shows(object: CachedObject | undefined): boolean {
+    return object !== undefined && this.#isReadable(object) && (this.#options.selects?.(object) ?? true);
   }
+
+  /** An object that can't be read ends the watch, unless the watcher does without it. */
+  #isReadable(object: CachedObject): boolean {
+    return object.isReadable(this.#options.onUnreadable ?? this.#failUnreadable);
+  }
+
+  readonly #failUnreadable = (error: unknown): void => {
+    this.#initial = undefined;
+    this.#past = NO_EVENTS;
+    this.#failure = statusObject(error);
+  };
 
   #inScope(key: string): boolean {
     const { key: only, namespace } = this.#options.scope;
@@ -277,16 +280,6 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     this.#ready = undefined;
     ready?.();
   }
-}
-
-/** What an event is to a watcher with a selector. */
-function seenThrough(
-  event: CacheEvent,
-  selects: ((object: CachedObject) => boolean) | undefined,
-): TypedEvent | undefined {
-  const { object, previous } = event;
-  if (!selects) return event.seenBy(previous !== undefined, object !== undefined);
-  return event.seenBy(previous !== undefined && selects(previous), object !== undefined && selects(object));
 }
 
 function statusObject(error: unknown): KubernetesObject {

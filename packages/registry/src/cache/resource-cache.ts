@@ -4,7 +4,7 @@
  * changes that led there.
  */
 import { BytePool, type Clock } from "@quorate/base";
-import { type KubernetesObject, objectJson } from "@quorate/object";
+import { type KubernetesObject, objectJson, withRawExtensions } from "@quorate/object";
 import { CacheEvent } from "./cache-event.ts";
 import { CachedObject, type ForeignReader } from "./cached-object.ts";
 import { EventRing } from "./event-ring.ts";
@@ -164,7 +164,7 @@ export class ResourceCache {
   /** What a dry run would have written: it has the version that the client has sent, or none. */
   dryObject(key: string, object: KubernetesObject): CachedObject {
     const slash = this.namespaced ? key.indexOf("/") : -1;
-    const json = Buffer.from(objectJson(object));
+    const json = Buffer.from(withRawExtensions(object, objectJson(object)));
     return new CachedObject(slash < 0 ? "" : key.slice(0, slash), key.slice(slash + 1), 0, json);
   }
 

@@ -4,7 +4,7 @@
  */
 
 import type { BytePool } from "@quorate/base";
-import { type KubernetesObject, objectJson } from "@quorate/object";
+import { type KubernetesObject, objectJson, withRawExtensions } from "@quorate/object";
 import { stringifyObject } from "./known-field-sets.ts";
 
 const KIND = Buffer.from('{"kind":"');
@@ -26,9 +26,13 @@ export function encodeStored(object: KubernetesObject): Buffer {
   let { metadata } = object;
   if (metadata.resourceVersion !== undefined) metadata = { ...metadata, resourceVersion: undefined };
   if (metadata.selfLink !== undefined) metadata = { ...metadata, selfLink: undefined };
-  if (beginsAsStored(object)) return Buffer.from(stringifyObject({ ...object, metadata }));
+  if (beginsAsStored(object)) return bytesOf(object, stringifyObject({ ...object, metadata }));
   const { kind, apiVersion, metadata: _given, ...rest } = object;
-  return Buffer.from(objectJson({ kind, apiVersion, metadata, ...rest }));
+  return bytesOf(object, objectJson({ kind, apiVersion, metadata, ...rest }));
+}
+
+function bytesOf(object: KubernetesObject, json: string): Buffer {
+  return Buffer.from(withRawExtensions(object, json));
 }
 
 /** Decoded objects do; taking one apart costs a good part of what writing it does. */

@@ -6,6 +6,7 @@ import {
   alreadyExists,
   bindNamespace,
   generateNameConflict,
+  inheritRawExtensions,
   invalidObject,
   type KubernetesObject,
   type StatusError,
@@ -36,6 +37,7 @@ export async function createObject(
   if (!metadata.generateName || metadata.name) return createOnce(environment, object, context);
   for (let tries = 1; ; tries++) {
     const attempt = tries < NAMES_MAX ? structuredClone(object) : object;
+    inheritRawExtensions(attempt, object);
     attempt.metadata.name = generatedName(metadata.generateName, environment.random);
     try {
       return await createOnce(environment, attempt, context);

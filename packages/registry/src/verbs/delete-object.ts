@@ -6,6 +6,7 @@
 import {
   conflict,
   formatTime,
+  inheritRawExtensions,
   type KubernetesObject,
   notFound,
   parseTime,
@@ -148,6 +149,7 @@ async function writeDying(
   } catch (error) {
     if (!(error instanceof StatusError) || error.status.code !== OUT_OF_SPACE) throw error;
     const lean = structuredClone(next);
+    inheritRawExtensions(lean, next);
     delete lean.metadata.managedFields;
     delete lean.metadata.annotations?.[LAST_APPLIED];
     return writer.replace(key, await encode(lean), revision);
@@ -190,6 +192,7 @@ function beginDeletion(
   const isGraceful = typeof grace === "object";
   if (finalizers.length === 0 && !isGraceful) return "now";
   const next = structuredClone(object);
+  inheritRawExtensions(next, object);
   const { metadata } = next;
   if (finalizers.length > 0) metadata.finalizers = finalizers;
   else delete metadata.finalizers;

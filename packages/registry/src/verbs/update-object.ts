@@ -9,6 +9,7 @@ import {
   bindNamespace,
   conflict,
   differOnlyInTime,
+  inheritRawExtensions,
   invalid,
   invalidObject,
   jsonEqual,
@@ -181,6 +182,7 @@ async function write(
   const { key, next, current, origin, companions } = update;
   const object = origin.object!;
   if (isSetFree(environment, next, current)) return remove(environment, request, update);
+  inheritRawExtensions(next, current);
   const stored = await environment.encode(next);
   if (isSameObject(object, stored, next, current)) {
     const fresh = origin.isNewest ? object : (await newest(environment, request)).object;

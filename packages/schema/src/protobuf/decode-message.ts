@@ -2,9 +2,15 @@
  * A protobuf message as JSON of its type: any order of fields, unknown ones ignored, the last of a repeated
  * scalar wins, lists of numbers packed or not. The result is not normalised yet: zero values are in it.
  */
-import { formatDuration, type JsonObject, type JsonValue, setOwn } from "@quorate/object";
+import {
+  formatDuration,
+  type JsonObject,
+  type JsonValue,
+  rememberRawExtension,
+  setOwn,
+} from "@quorate/object";
 import { formatMicroseconds, formatSeconds } from "../decode/time-text.ts";
-import type { TypeTable } from "../kind.ts";
+import { RAW_EXTENSION, type TypeTable } from "../kind.ts";
 import { badProtobuf, ForwardReader } from "./forward-reader.ts";
 import {
   BYTES,
@@ -138,7 +144,7 @@ function readMessage(reader: ForwardReader, end: number, of: ProtoValue, depth: 
     case "quantity":
       return lastOf(reader, end, 1)?.toString("utf8") || "0";
     case "raw":
-      return readRaw(lastOf(reader, end, 1));
+      return readRaw(lastOf(reader, end, 1), of.table.ref === RAW_EXTENSION);
     case "intOrString":
       return readIntOrString(reader, end);
     case "duration":
@@ -210,10 +216,13 @@ function readIntOrString(reader: ForwardReader, end: number): string | number {
   return isText ? text : number;
 }
 
-function readRaw(bytes: Buffer | undefined): JsonValue {
+function readRaw(bytes: Buffer | undefined, keepsBytes: boolean): JsonValue {
   if (bytes === undefined || bytes.length === 0) return null;
   try {
-    return JSON.parse(bytes.toString("utf8")) as JsonValue;
+    const text = bytes.toString("utf8");
+    const value = JSON.parse(text) as JsonValue;
+    if (keepsBytes) rememberRawExtension(value, text);
+    return value;
   } catch {
     throw badProtobuf("an embedded object is no JSON");
   }

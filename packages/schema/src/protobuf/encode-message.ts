@@ -3,9 +3,9 @@
  * texts and structs always (zero where absent), pointers, lists and maps only when they are there, fields
  * ascending, map entries by key.
  */
-import { type JsonObject, type JsonValue, parseDuration } from "@quorate/object";
+import { type JsonObject, type JsonValue, parseDuration, rawExtensionText } from "@quorate/object";
 import { parseInstant } from "../decode/time-text.ts";
-import type { TypeTable } from "../kind.ts";
+import { RAW_EXTENSION, type TypeTable } from "../kind.ts";
 import { BackwardWriter } from "./backward-writer.ts";
 import { type ProtoEntry, type ProtoPlan, type ProtoValue, protoPlanOf, type Resolve } from "./proto-plan.ts";
 
@@ -147,7 +147,7 @@ function writeMessage(writer: BackwardWriter, of: ProtoValue, value: JsonValue |
       return;
     case "raw":
       if (value === undefined) return;
-      writer.string(JSON.stringify(value));
+      writer.string(of.table.ref === RAW_EXTENSION ? rawExtensionText(value) : JSON.stringify(value));
       writer.byte(TAG_1_BYTES);
       return;
     case "list":

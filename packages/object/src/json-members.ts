@@ -1,0 +1,31 @@
+/** Where the members of an object, or the items of a list, stand in a JSON text. */
+import { stringEnd } from "./string-end.ts";
+
+/** A value with the white space around it is `text.slice(start, end)`. */
+export interface JsonMember {
+  /** Of a list, the index. */
+  readonly key: string | number;
+  readonly start: number;
+  readonly end: number;
+}
+
+/** In the order of the text, which must be valid JSON; none where it is neither an object nor a list. */
+export function jsonMembers(text: string): JsonMember[] {
+  const members: JsonMember[] = [];
+  let [depth, start] = [0, 0];
+  let key: string | undefined;
+  for (let at = 0; at < text.length; at++) {
+    const char = text[at];
+    if (char === '"') at = stringEnd(text, at);
+    else if (char === "{" || char === "[") {
+      if (++depth === 1) start = at + 1;
+    } else if (char === ":" && depth === 1) {
+      key = JSON.parse(text.slice(start, at)) as string;
+      start = at + 1;
+    } else if ((char === "," && depth === 1) || ((char === "}" || char === "]") && --depth === 0)) {
+      if (text.slice(start, at).trim() !== "") members.push({ key: key ?? members.length, start, end: at });
+      start = at + 1;
+    }
+  }
+  return members;
+}

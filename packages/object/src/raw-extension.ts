@@ -1,0 +1,157 @@
+/**
+ * The bytes of a RawExtension come back as they were sent. Compat: the DaemonSet and StatefulSet controllers
+ * compare a ControllerRevision's `data` byte by byte with what Go has written, which escapes `&`, `<` and `>`
+ * and sorts keys as strings.
+ *
+ * Validation, admission and patches see the parsed value. Its text is remembered beside it, and is what is
+ * stored and encoded as protobuf. A value without a text (patched, applied, sent as YAML) is written as Go
+ * writes it, which is what kube-apiserver stores then.
+ */
+import { compareBytes } from "@quorate/base";
+import { goJson } from "./go-quote.ts";
+import { jsonMembers } from "./json-members.ts";
+import { fieldOf } from "./json-read.ts";
+import { jsonEqual } from "./patch/json-equal.ts";
+
+type Path = readonly string[];
+
+const EACH = "[]";
+const PARAMETERS: Path = ["config", EACH, "opaque", "parameters"];
+
+/** The RawExtension fields of stored built-in kinds, by `group/Kind`. A test holds it to the kind tables. */
+export const RAW_EXTENSION_PATHS: ReadonlyMap<string, readonly Path[]> = new Map([
+  ["apps/ControllerRevision", [["data"]]],
+  ["resource.k8s.io/DeviceClass", [["spec", ...PARAMETERS]]],
+  [
+    "resource.k8s.io/ResourceClaim",
+    [
+      ["spec", "devices", ...PARAMETERS],
+      ["status", "allocation", "devices", ...PARAMETERS],
+      ["status", "devices", EACH, "data"],
+    ],
+  ],
+  ["resource.k8s.io/ResourceClaimTemplate", [["spec", "spec", "devices", ...PARAMETERS]]],
+]);
+
+const KINDS = new Set<unknown>([...RAW_EXTENSION_PATHS.keys()].map((name) => name.split("/")[1]));
+const NO_PATHS: readonly Path[] = [];
+
+/**
+ * A stored object is one line, since watch clients split at line breaks. Those of a RawExtension are stored
+ * as runs of other white space. Tabs and line breaks stand nowhere else in JSON: strings escape them.
+ */
+const STORED_SPACE = new Map([
+  ["\n", "\t "],
+  ["\r", "\t\t "],
+  ["\t", "\t\t\t"],
+]);
+const SENT_SPACE = new Map([...STORED_SPACE].map(([sent, stored]) => [stored, sent]));
+
+const texts = new WeakMap<object, string>();
+
+/** What names the kind of an object. */
+interface Typed {
+  readonly apiVersion?: unknown;
+  readonly kind?: unknown;
+}
+
+/** Notes the text that the value of a RawExtension was parsed from. */
+export function rememberRawExtension(value: unknown, text: string): void {
+  if (isComposite(value)) texts.set(value, text);
+}
+
+/** Notes the RawExtensions of an object that a client or kube-apiserver has written as `text`. */
+export function rememberSentRawExtensions(object: Typed, text: string): void {
+  for (const path of pathsOf(object)) rememberAlong(path, object, text, (raw) => raw.trim());
+}
+
+/** Notes the RawExtensions of an object that `withRawExtensions` has written as `json`; gives the object. */
+export function rememberStoredRawExtensions<Stored extends Typed>(object: Stored, json: Buffer): Stored {
+  const restore = (raw: string) => raw.replace(/\t\t\t|\t\t |\t /g, (space) => SENT_SPACE.get(space)!);
+  for (const path of pathsOf(object)) rememberAlong(path, object, json.toString("utf8"), restore);
+  return object;
+}
+
+/** The RawExtensions of `next` that are the same as in `former`, which it replaces or copies, keep their bytes. */
+export function inheritRawExtensions(next: Typed, former: Typed): void {
+  for (const path of pathsOf(next)) {
+    const formerValues = valuesAt(path, former);
+    for (const [at, value] of valuesAt(path, next).entries()) {
+      const was = formerValues[at];
+      if (was && texts.has(was) && jsonEqual(value, was)) texts.set(value, texts.get(was)!);
+    }
+  }
+}
+
+/** The bytes of a RawExtension, as text. */
+export function rawExtensionText(value: unknown): string {
+  const text = isComposite(value) ? texts.get(value) : undefined;
+  // Admission may have changed the value in place.
+  return text !== undefined && jsonEqual(JSON.parse(text), value) ? text : sortedGoJson(value);
+}
+
+/** `json`, which is `objectJson` of the object, with the bytes of its RawExtensions. */
+export function withRawExtensions(object: Typed, json: string): string {
+  return pathsOf(object).reduce((text, path) => replaceAlong(path, object, text), json);
+}
+
+function pathsOf({ apiVersion, kind }: Typed): readonly Path[] {
+  if (!KINDS.has(kind)) return NO_PATHS;
+  return RAW_EXTENSION_PATHS.get(`${String(apiVersion).split("/")[0]}/${kind}`) ?? NO_PATHS;
+}
+
+function isComposite(value: unknown): value is object {
+  return typeof value === "object" && value !== null;
+}
+
+function valuesAt([step, ...rest]: Path, value: unknown): object[] {
+  if (!isComposite(value)) return [];
+  if (step === undefined) return [value];
+  const inner = step === EACH ? Object.values(value) : [fieldOf(value, step)];
+  return inner.flatMap((one) => valuesAt(rest, one));
+}
+
+/** The members of `text` that a step of a path leads to, each with its value. */
+function membersAt(step: string, value: unknown, text: string) {
+  return jsonMembers(text)
+    .filter(({ key }) => (step === EACH ? typeof key === "number" : key === step))
+    .map((member) => ({ ...member, inner: fieldOf(value, String(member.key)) }));
+}
+
+function rememberAlong(
+  [step, ...rest]: Path,
+  value: unknown,
+  text: string,
+  read: (raw: string) => string,
+): void {
+  if (step === undefined) {
+    rememberRawExtension(value, read(text));
+    return;
+  }
+  for (const { start, end, inner } of membersAt(step, value, text)) {
+    rememberAlong(rest, inner, text.slice(start, end), read);
+  }
+}
+
+function replaceAlong([step, ...rest]: Path, value: unknown, text: string): string {
+  if (!isComposite(value)) return text;
+  if (step === undefined)
+    return rawExtensionText(value).replace(/[\n\r\t]/g, (space) => STORED_SPACE.get(space)!);
+  let [replaced, from] = ["", 0];
+  for (const { start, end, inner } of membersAt(step, value, text)) {
+    replaced += text.slice(from, start) + replaceAlong(rest, inner, text.slice(start, end));
+    from = end;
+  }
+  return replaced + text.slice(from);
+}
+
+/** As encoding/json writes a map. JavaScript's objects can't hold that order: "9" comes before "10" in them. */
+function sortedGoJson(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(sortedGoJson).join()}]`;
+  if (!isComposite(value)) return goJson(value);
+  const members = Object.entries(value)
+    .filter(([, inner]) => inner !== undefined)
+    .map(([key, inner]) => ({ bytes: Buffer.from(key), text: `${goJson(key)}:${sortedGoJson(inner)}` }))
+    .sort((a, b) => compareBytes(a.bytes, b.bytes));
+  return `{${members.map(({ text }) => text).join()}}`;
+}
