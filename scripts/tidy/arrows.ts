@@ -12,7 +12,8 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
   mvcc: ["base"],
   object: ["base"],
   cel: ["base", "object"],
-  schema: ["object", "base", "cel"],
+  pki: ["object"],
+  schema: ["object", "base", "cel", "pki"],
   flow: ["base"],
   http2: ["base"],
   streams: ["base"],
@@ -22,12 +23,12 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
   replica: ["base", "raft", "mvcc", "types:disk"],
   "etcd-api": ["base", "http2", "types:mvcc"],
   registry: ["base", "object", "schema", "types:mvcc"],
-  access: ["base", "object", "schema", "registry", "cel", "types:mvcc"],
+  access: ["base", "object", "schema", "registry", "cel", "pki", "types:mvcc"],
   controllers: ["base", "object", "schema", "registry"],
   apiserver: ["base", "http2", "streams", "object", "cel", "schema", "registry", "access", "flow"],
   quorate: [
     ...["base", "raft", "mvcc", "object", "schema", "flow", "disk", "replica", "etcd-api"],
-    ...["registry", "access", "controllers", "apiserver", "nodes", "page"],
+    ...["registry", "access", "controllers", "apiserver", "nodes", "page", "pki"],
   ],
 };
 
@@ -35,6 +36,7 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
 const THIRD_PARTY_HOMES: Readonly<Record<string, readonly string[]>> = {
   koa: ["apiserver"],
   "@koa/router": ["apiserver"],
+  asn1js: ["pki"],
   level: ["disk"],
   "classic-level": ["disk"],
   msgpackr: ["disk", "replica"],

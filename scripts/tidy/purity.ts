@@ -25,8 +25,6 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   "packages/mvcc/src/local-kv.ts": ["queueMicrotask"],
   // Reports a bug, and decides nothing.
   "packages/base/src/guard-stream.ts": ["process"],
-  // Reads certificates: what it finds depends on their bytes alone.
-  "packages/schema/src/validation/pem-blocks.ts": ["node:crypto"],
   // To read a certificate and a key and to compare them is computing.
   "packages/schema/src/warnings/key-pair.ts": ["node:crypto"],
   // Discovery names stored versions by a hash.

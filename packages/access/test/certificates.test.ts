@@ -1,4 +1,5 @@
 import type { KubernetesObject } from "@quorate/object";
+import { cn, name, o, request, requestPem } from "@quorate/pki/testing";
 import type { ResourceTable } from "@quorate/schema";
 import { CertificateSigning } from "../src/admission/certificates/certificate-signing.ts";
 import { allowing } from "./support/admission-fixture.ts";
@@ -8,33 +9,16 @@ import { refusalOf, test, withFixture } from "./support/with-fixture.ts";
 const MASTERS = csr("system:masters");
 const DEVELOPERS = csr("developers");
 
-/** As much of a PKCS #10 request as its subject takes; nobody checks its signature here. */
-function csr(organization: string): string {
-  const element = (tag: number, ...parts: Buffer[]) => {
-    const content = Buffer.concat(parts);
-    return Buffer.concat([Buffer.from([tag, content.length]), content]);
-  };
-  const attribute = (type: number, text: string) =>
-    element(
-      0x31,
-      element(0x30, element(0x06, Buffer.from([0x55, 0x04, type])), element(0x0c, Buffer.from(text))),
-    );
-  const subject = element(0x30, attribute(0x0a, organization), attribute(0x03, "x"));
-  const der = element(0x30, element(0x30, element(0x02, Buffer.from([0])), subject));
-  const lines = der
-    .toString("base64")
-    .match(/.{1,64}/g)!
-    .join("\n");
-  const pem = `-----BEGIN CERTIFICATE REQUEST-----\n${lines}\n-----END CERTIFICATE REQUEST-----\n`;
-  return Buffer.from(pem).toString("base64");
+function csr(organization: string, header = ""): string {
+  return btoa(requestPem(request(name(o(organization), cn("x"))), header));
 }
 
-function requestFor(request: string, signerName = "kubernetes.io/kube-apiserver-client"): KubernetesObject {
+function requestFor(pem: string, signerName = "kubernetes.io/kube-apiserver-client"): KubernetesObject {
   return {
     kind: "CertificateSigningRequest",
     apiVersion: "certificates.k8s.io/v1",
     metadata: { name: "r" },
-    spec: { request, signerName, usages: ["client auth"] },
+    spec: { request: pem, signerName, usages: ["client auth"] },
   };
 }
 
@@ -47,6 +31,8 @@ test(
     t.is(refusal.code, 403);
     const why = "use of kubernetes.io/kube-apiserver-client signer with system:masters group is not allowed";
     t.true(refusal.message.endsWith(why));
+    const hidden = csr("system:masters", `${request(name(o("developers"))).toString("base64")}: x\n\n`);
+    t.true((await refusalOf(t, () => fixture.admit(requestFor(hidden)))).message.endsWith(why));
     const broken = requestFor(Buffer.from("nonsense").toString("base64"));
     t.true((await refusalOf(t, () => fixture.admit(broken))).message.includes("failed to parse CSR"));
   }),
@@ -91,3 +77,26 @@ test("a custom resource of the same name has no signer", (t) => {
     new CertificateSigning(allowing()).concerns({ operation: "UPDATE", subresource: "status", resource }),
   );
 });
+
+test(
+  "the status of a PodCertificateRequest is for those who may sign for its signer",
+  withFixture(
+    async (t, fixture) => {
+      const write = (signerName: string, status: KubernetesObject["status"]) => {
+        const kind = { kind: "PodCertificateRequest", apiVersion: "certificates.k8s.io/v1" };
+        const oldObject = { ...kind, metadata: { name: "r", namespace: "default" }, spec: { signerName } };
+        return fixture.admit(
+          { ...oldObject, status },
+          { operation: "UPDATE", subresource: "status", oldObject },
+        );
+      };
+      const denied = { conditions: [{ type: "Denied", status: "True" }] };
+      await t.notThrowsAsync(() => write("example.com/a", denied));
+      await t.notThrowsAsync(() => write("example.org/a", {}));
+      const refusal = await refusalOf(t, () => write("example.org/a", denied));
+      t.is(refusal.code, 422);
+      t.regex(refusal.message, /spec.signerName: Forbidden: User .* is not permitted to "sign" for signer/);
+    },
+    { authorizer: allowing("sign signers example.com/*") },
+  ),
+);

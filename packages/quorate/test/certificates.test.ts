@@ -1,8 +1,8 @@
 /** Issued certificates as others see them: OpenSSL, through Node's TLS, and lists that it has made. */
 import { createPrivateKey, X509Certificate } from "node:crypto";
+import { revokedSerials } from "@quorate/pki";
 import test from "ava";
 import { issueAuthority, issueCertificate } from "../src/certificates/authority.ts";
-import { revokedSerials } from "../src/certificates/revocation-list.ts";
 import { issueSelfSigned } from "../src/certificates/self-signed-certificate.ts";
 
 /** Of OpenSSL, with P-384 and a key identifier that is no hash of the key. */

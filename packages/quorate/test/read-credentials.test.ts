@@ -2,6 +2,7 @@ import { generateKeyPairSync } from "node:crypto";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { signCertificate } from "@quorate/pki/sign";
 import test from "ava";
 import { issueAuthority, issueCertificate } from "../src/certificates/authority.ts";
 import {
@@ -9,14 +10,16 @@ import {
   readNamedKeyPair,
   readProxyAuthorities,
 } from "../src/certificates/read-credentials.ts";
-import { nameOf, signCertificate } from "../src/certificates/sign-certificate.ts";
 
 function authorityUntil(notAfter: string): string {
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
-  const name = nameOf([], `until ${notAfter}`);
-  const notBefore = new Date("2020-01-01");
-  const contents = { subject: name, issuer: name, notBefore, publicKey, extensions: [] };
-  return signCertificate({ ...contents, notAfter: new Date(notAfter) }, privateKey);
+  const template = {
+    commonName: `until ${notAfter}`,
+    isCa: true,
+    notBefore: new Date("2020-01-01"),
+    publicKey,
+  };
+  return signCertificate({ ...template, notAfter: new Date(notAfter) }, { key: privateKey });
 }
 
 test("a bundle of authorities is taken while one of them holds", async (t) => {

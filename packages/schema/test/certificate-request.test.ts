@@ -1,20 +1,24 @@
+import { cn, name, request, requestPem, withBadSignature } from "@quorate/pki/testing";
 import test from "ava";
-import { validateCertificateRequest } from "../src/validation/access-rules.ts";
+import { validateCertificateRequest } from "../src/validation/certificate-request-rules.ts";
 
-const BLOCK = "-----BEGIN CERTIFICATE REQUEST-----\nMAA=\n-----END CERTIFICATE REQUEST-----\n";
+const DER = request(name(cn("jane")));
+const BLOCK = requestPem(DER);
 
 function wrongFields(text: string): string[] {
   const spec = { request: btoa(text), signerName: "example.com/a", usages: ["client auth"] };
-  const request = {
+  const object = {
     kind: "CertificateSigningRequest",
     apiVersion: "certificates.k8s.io/v1",
     metadata: {},
     spec,
   };
-  return validateCertificateRequest(request).map(({ field }) => field);
+  return validateCertificateRequest(object).map(({ field }) => field);
 }
 
-test("a request may have words around it, as `openssl req -text` writes, and no second one", (t) => {
+test("a request may have words around it, as `openssl req -text` writes, and must be signed by its key", (t) => {
   t.deepEqual(wrongFields(`Subject: CN=jane\n${BLOCK}# the end\n`.replaceAll("\n", "\r\n")), []);
-  for (const text of ["", `# ${BLOCK}`, BLOCK + BLOCK]) t.deepEqual(wrongFields(text), ["spec.request"]);
+  for (const text of ["", `# ${BLOCK}`, requestPem(withBadSignature(DER)), requestPem(Buffer.from("abc"))]) {
+    t.deepEqual(wrongFields(text), ["spec.request"]);
+  }
 });

@@ -27,6 +27,7 @@ import { CertificateApproval } from "./certificates/certificate-approval.ts";
 import { CertificateSigning } from "./certificates/certificate-signing.ts";
 import { CertificateSubjectRestriction } from "./certificates/certificate-subject-restriction.ts";
 import { ClusterTrustBundleAttest } from "./certificates/cluster-trust-bundle-attest.ts";
+import { PodCertificateSigning } from "./certificates/pod-certificate-signing.ts";
 import { ClaimAccess } from "./devices/claim-access.ts";
 import { EventRateLimit, readEventLimits } from "./limits/event-rate-limit.ts";
 import { LimitRanger } from "./limits/limit-ranger.ts";
@@ -103,10 +104,11 @@ export function builtinAdmission(options: BuiltinAdmissionOptions): Admission {
   // No flag turns these off: they are part of what roles mean.
   const access = schema && new ParameterAccess(authorizer, schema, new ObjectLookup(stores));
   const claims = new ClaimAccess(authorizer, new ObjectLookup(stores));
+  const signing = new PodCertificateSigning(authorizer);
   const escalation = rbac && new RoleEscalation(rbac, authorizer);
   const privileges = options.allowsPrivileged === false ? new DenyPrivileged() : undefined;
   return new AdmissionChain(
-    [privileges, access, claims, ...plugins, escalation].filter((one) => one !== undefined),
+    [privileges, access, claims, signing, ...plugins, escalation].filter((one) => one !== undefined),
   );
 }
 

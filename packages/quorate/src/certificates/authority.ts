@@ -4,16 +4,8 @@
  */
 import { createPrivateKey, generateKeyPair, type KeyObject, X509Certificate } from "node:crypto";
 import { promisify } from "node:util";
-import {
-  authorityKeyIdentifier,
-  basicConstraints,
-  extendedKeyUsage,
-  keyUsage,
-  subjectAlternativeName,
-  subjectKeyIdentifier,
-} from "./certificate-extensions.ts";
+import { signCertificate } from "@quorate/pki/sign";
 import type { CertificateFiles, CertificateRequest } from "./certificate-request.ts";
-import { nameOf, partsOf, signCertificate } from "./sign-certificate.ts";
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -35,17 +27,8 @@ function pemOf(key: KeyObject): string {
 /** A new authority of its own, as PEM. */
 export async function issueAuthority(commonName: string): Promise<CertificateFiles> {
   const { publicKey, privateKey } = await generateKeys("ec", { namedCurve: "P-256" });
-  const name = nameOf([], commonName);
-  const certificate = signCertificate(
-    {
-      subject: name,
-      issuer: name,
-      ...validity(AUTHORITY_DAYS),
-      publicKey,
-      extensions: [basicConstraints(true), keyUsage(true), subjectKeyIdentifier(publicKey)],
-    },
-    privateKey,
-  );
+  const template = { commonName, isCa: true, ...validity(AUTHORITY_DAYS), publicKey };
+  const certificate = signCertificate(template, { key: privateKey });
   return { certificate, key: pemOf(privateKey) };
 }
 
@@ -54,24 +37,10 @@ export async function issueCertificate(
   authority: CertificateFiles,
   request: CertificateRequest,
 ): Promise<CertificateFiles> {
-  const issuer = partsOf(new X509Certificate(authority.certificate));
   const { publicKey, privateKey } = await generateKeys("ec", { namedCurve: "P-256" });
-  const signer = authorityKeyIdentifier(issuer.extensions);
   const certificate = signCertificate(
-    {
-      subject: nameOf(request.organizations ?? [], request.commonName),
-      issuer: issuer.subject,
-      ...validity(CERTIFICATE_DAYS),
-      publicKey,
-      extensions: [
-        basicConstraints(false),
-        keyUsage(false),
-        extendedKeyUsage(request.usages),
-        ...(signer ? [signer] : []),
-        ...(request.hosts.length > 0 ? [subjectAlternativeName(request.hosts)] : []),
-      ],
-    },
-    createPrivateKey(authority.key),
+    { ...request, isCa: false, ...validity(CERTIFICATE_DAYS), publicKey },
+    { key: createPrivateKey(authority.key), certificate: new X509Certificate(authority.certificate).raw },
   );
   return { certificate, key: pemOf(privateKey) };
 }

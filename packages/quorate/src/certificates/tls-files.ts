@@ -32,7 +32,7 @@ async function readPair(certFile: string, keyFile: string, prefix: string): Prom
 /** The serial numbers of a list of revocations, PEM or DER. */
 async function readRevoked(path: string, flag: string): Promise<string[]> {
   const bytes = await readPemBytes(path, flag);
-  const { revokedSerials } = await import("./revocation-list.ts");
+  const { revokedSerials } = await import("@quorate/pki");
   try {
     return revokedSerials(bytes);
   } catch (error) {

@@ -8,7 +8,7 @@ import {
   objectsIn,
   stringIn,
 } from "@quorate/object";
-import { isAuthority, pemBlocks } from "../validation/pem-blocks.ts";
+import { decodePem, maybeParseCertificate } from "@quorate/pki";
 
 const FIELD = "spec.conversion.webhookClientConfig.caBundle";
 
@@ -16,8 +16,9 @@ const FIELD = "spec.conversion.webhookClientConfig.caBundle";
 export function hasUsableBundle(definition: KubernetesObject): boolean {
   const bundle = bundleOf(definition.spec);
   if (bundle === "") return true;
-  return pemBlocks(Buffer.from(bundle, "base64").toString("latin1")).some(
-    (block) => block.type === "CERTIFICATE" && !block.hasHeaders && isAuthority(block) !== undefined,
+  return [...decodePem(Buffer.from(bundle, "base64").toString("latin1"))].some(
+    (block) =>
+      block.type === "CERTIFICATE" && !block.hasHeaders && maybeParseCertificate(block.bytes) !== undefined,
   );
 }
 

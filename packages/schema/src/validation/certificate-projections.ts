@@ -1,7 +1,6 @@
 /** Rules of certificates that are projected into a pod: trust bundles, and certificates of the pod's own. */
 import {
   checkDns1123Subdomain,
-  checkQualifiedName,
   fieldOf,
   hasField,
   type JsonObject,
@@ -10,13 +9,14 @@ import {
   stringIn,
 } from "@quorate/object";
 import type { Findings } from "./findings.ts";
+import {
+  LIFETIME_SECONDS_MIN,
+  lifetimeSecondsMax,
+  validateUserAnnotations,
+} from "./pod-certificate-rules.ts";
 import { validateSignerName } from "./signer-name-rules.ts";
 
 const KEY_TYPES = ["RSA3072", "RSA4096", "ECDSAP256", "ECDSAP384", "ECDSAP521", "ED25519"];
-const SECONDS_MIN = 3600;
-const SECONDS_MAX = 91 * 24 * 3600;
-/** Of Kubernetes' own signers. */
-const OWN_SECONDS_MAX = 24 * 3600;
 const PATHS = ["credentialBundlePath", "keyPath", "certificateChainPath"];
 
 /** Checks a path inside of the volume. */
@@ -60,12 +60,7 @@ export function validatePodCertificateProjection(
 ): void {
   const signer = stringIn(part, "signerName");
   validateSignerName(signer, `${field}.signerName`, findings);
-  for (const key of Object.keys(objectIn(part, "userAnnotations"))) {
-    const [why] = checkQualifiedName(key.toLowerCase());
-    const told =
-      why ?? (key.includes("/") ? undefined : 'must be a domain-prefixed key (such as "acme.io/foo")');
-    if (told !== undefined) findings.invalid(`${field}.userAnnotations`, key.toLowerCase(), told);
-  }
+  validateUserAnnotations(objectIn(part, "userAnnotations"), `${field}.userAnnotations`, findings);
   const keyType = stringIn(part, "keyType");
   if (!KEY_TYPES.includes(keyType)) findings.notSupported(`${field}.keyType`, keyType, KEY_TYPES);
   if (hasField(part, "maxExpirationSeconds"))
@@ -82,9 +77,9 @@ export function validatePodCertificateProjection(
 
 function validateLife(seconds: number, signer: string, field: string, findings: Findings): void {
   const path = `${field}.maxExpirationSeconds`;
-  const most = /^(.*\.)?kubernetes\.io\//.test(signer) ? OWN_SECONDS_MAX : SECONDS_MAX;
+  const most = lifetimeSecondsMax(signer);
   const told = (bound: string) =>
     findings.invalid(path, seconds, `if provided, maxExpirationSeconds must be ${bound}`);
-  if (seconds < SECONDS_MIN) told(`>= ${SECONDS_MIN}`);
+  if (seconds < LIFETIME_SECONDS_MIN) told(`>= ${LIFETIME_SECONDS_MIN}`);
   if (seconds > most) told(`<= ${most}`);
 }

@@ -9,6 +9,7 @@ import * as access from "./access-rules.ts";
 import * as address from "./address-rules.ts";
 import * as admission from "./admission-policy-rules.ts";
 import { validateWebhooks } from "./admission-webhook-rules.ts";
+import * as csr from "./certificate-request-rules.ts";
 import * as config from "./config-rules.ts";
 import * as event from "./event-rules.ts";
 import * as extension from "./extension-rules.ts";
@@ -16,6 +17,8 @@ import * as flow from "./flow-rules.ts";
 import * as job from "./job-rules.ts";
 import { validateJobStatus } from "./job-status-rules.ts";
 import * as network from "./network-rules.ts";
+import * as podCertificate from "./pod-certificate-rules.ts";
+import { validatePodCertificateStatus } from "./pod-certificate-status-rules.ts";
 import { validateResize } from "./pod-resize-rules.ts";
 import * as pod from "./pod-rules.ts";
 import { validatePodStatus } from "./pod-status-rules.ts";
@@ -106,15 +109,21 @@ export const validationOfKinds: Readonly<Record<string, Validation>> = lookupTab
   "batch/CronJob": { validate: job.validateCronJob, validateUpdate: job.validateCronJobUpdate },
   "batch/Job": { validate: job.validateJob, validateUpdate: job.validateJobUpdate },
   "certificates.k8s.io/CertificateSigningRequest": {
-    validate: access.validateCertificateRequest,
+    validate: csr.validateCertificateRequest,
     validateUpdate: nothing,
     validateSubresource: (next, current, context) =>
-      access.validateCertificateSubresource(next, current, context.subresource),
+      csr.validateCertificateSubresource(next, current, context.subresource),
   },
   "certificates.k8s.io/ClusterTrustBundle": {
     checkNameOf: trust.trustBundleName,
     validate: trust.validateTrustBundle,
     validateUpdate: trust.validateTrustBundleUpdate,
+  },
+  "certificates.k8s.io/PodCertificateRequest": {
+    validate: podCertificate.validatePodCertificateRequest,
+    validateUpdate: podCertificate.validatePodCertificateRequestUpdate,
+    validateSubresource: (next, current, { now }) =>
+      validatePodCertificateStatus(next, current, Date.parse(now)),
   },
   "networking.k8s.io/Ingress": {
     validate: network.validateIngress,

@@ -1,8 +1,8 @@
-/** Rules of ClusterTrustBundles: a bundle of a signer is named after it, and its entries are authorities. */
+/** Rules of ClusterTrustBundles: a bundle of a signer is named after it, and its entries are CAs. */
 import { type FieldError, type KubernetesObject, stringIn } from "@quorate/object";
+import { decodePem, maybeParseCertificate, type PemBlock } from "@quorate/pki";
 import { Findings } from "./findings.ts";
 import { type NameCheck, subdomainName } from "./metadata.ts";
-import { isAuthority, type PemBlock, pemBlocks } from "./pem-blocks.ts";
 import { validateSignerName } from "./signer-name-rules.ts";
 
 /** Bound: all certificates of a bundle together. */
@@ -57,11 +57,12 @@ function validateCertificates(bundle: string, findings: Findings): void {
   }
   const seen = new Map<string, number[]>();
   const before = findings.list.length;
-  pemBlocks(bundle).forEach((block, index) => {
+  [...decodePem(bundle)].forEach((block, index) => {
     const problem = problemOf(block);
     if (problem !== undefined) findings.invalid(FIELD, OMITTED, `entry ${index} ${problem}`);
-    const entry = block.body.replaceAll(/\s/g, "");
-    seen.set(entry, [...(seen.get(entry) ?? []), index]);
+    const entry = block.bytes.toString("latin1");
+    if (seen.has(entry)) seen.get(entry)!.push(index);
+    else seen.set(entry, [index]);
   });
   if (findings.list.length > before) return;
   if (seen.size === 0) findings.invalid(FIELD, OMITTED, "at least one trust anchor must be provided");
@@ -75,7 +76,7 @@ function problemOf(block: PemBlock): string | undefined {
   const { type, hasHeaders } = block;
   if (type !== "CERTIFICATE") return `has bad block type: ${type}`;
   if (hasHeaders) return "has PEM block headers";
-  const isTrusted = isAuthority(block);
-  if (isTrusted === undefined) return "does not parse as X.509";
-  return isTrusted ? undefined : "does not have the CA bit set";
+  const certificate = maybeParseCertificate(block.bytes);
+  if (certificate === undefined) return "does not parse as X.509";
+  return certificate.isCa ? undefined : "does not have the CA bit set";
 }

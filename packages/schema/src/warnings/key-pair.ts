@@ -3,32 +3,14 @@
  * TLS server does: the first certificate counts, whatever else stands between the blocks does not.
  */
 import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from "node:crypto";
-
-interface PemBlock {
-  readonly type: string;
-  readonly bytes: Buffer;
-}
-
-const BLOCK = /(?:^|\n)-----BEGIN ([^\n]*?)-----[ \t]*\r?\n([\s\S]*?)-----END \1-----[ \t]*(?=\r?\n|$)/g;
-const HEADERS = /^(?:[^\n:]+:[^\n]*\n)+\s*\n/;
-const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
-
-/** Blocks whose content is no base64 are passed over. */
-function pemBlocks(text: string): PemBlock[] {
-  const blocks: PemBlock[] = [];
-  for (const [, type = "", content = ""] of text.matchAll(BLOCK)) {
-    const base64 = content.replace(HEADERS, "").replace(/\s/g, "");
-    if (BASE64.test(base64)) blocks.push({ type, bytes: Buffer.from(base64, "base64") });
-  }
-  return blocks;
-}
+import { decodePem } from "@quorate/pki";
 
 /** The first finding; undefined where the key is that of the first certificate. */
 export function keyPairProblem(certificates: string, key: string): string | undefined {
-  const blocks = pemBlocks(certificates);
+  const blocks = [...decodePem(certificates)];
   const leaf = blocks.find(({ type }) => type === "CERTIFICATE");
   if (!leaf) return noCertificate(blocks.map(({ type }) => type));
-  const keyBlocks = pemBlocks(key);
+  const keyBlocks = [...decodePem(key)];
   const isKey = (type: string) => type === "PRIVATE KEY" || type.endsWith(" PRIVATE KEY");
   const keyBlock = keyBlocks.find(({ type }) => isKey(type));
   if (!keyBlock) return noKey(keyBlocks.map(({ type }) => type));

@@ -4,11 +4,11 @@
  */
 import { messageOf } from "@quorate/base";
 import { stringIn } from "@quorate/object";
+import { parsePemCertificateRequest } from "@quorate/pki";
 import { SUPERUSER_GROUP } from "../../authentication/user-info.ts";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../admission.ts";
 import { refuse } from "../refusal.ts";
 import { isObjectOf } from "../target.ts";
-import { organizationsOf } from "./certificate-request-subject.ts";
 
 const CLIENT_SIGNER = "kubernetes.io/kube-apiserver-client";
 
@@ -24,9 +24,10 @@ export class CertificateSubjectRestriction implements AdmissionPlugin {
   validate(request: AdmissionRequest): void {
     const { spec } = request.object!;
     if (stringIn(spec, "signerName") !== CLIENT_SIGNER) return;
-    let organizations: string[];
+    let organizations: readonly string[];
     try {
-      organizations = organizationsOf(Buffer.from(stringIn(spec, "request"), "base64").toString("latin1"));
+      const pem = Buffer.from(stringIn(spec, "request"), "base64");
+      organizations = parsePemCertificateRequest(pem).subject.organizations;
     } catch (error) {
       throw refuse(request, `failed to parse CSR: ${messageOf(error)}`);
     }

@@ -10,8 +10,8 @@ import {
   stringIn,
   stringsIn,
 } from "@quorate/object";
+import { parsePemCertificateRequest } from "@quorate/pki";
 import type { AdmissionRequest } from "../admission.ts";
-import { commonNameOf } from "../certificates/certificate-request-subject.ts";
 import type { ObjectLookup } from "../object-lookup.ts";
 import { isMirrorPod } from "../pods/mirror-pod.ts";
 import { refuse } from "../refusal.ts";
@@ -174,8 +174,8 @@ export function admitCertificateRequest(node: string, request: AdmissionRequest)
   if (operation !== "CREATE" || !KUBELET_SIGNERS.has(stringIn(object?.spec, "signerName"))) return;
   let commonName: string;
   try {
-    const pem = Buffer.from(stringIn(object?.spec, "request"), "base64").toString("latin1");
-    commonName = commonNameOf(pem);
+    const pem = Buffer.from(stringIn(object?.spec, "request"), "base64");
+    commonName = parsePemCertificateRequest(pem).subject.commonName;
   } catch (error) {
     throw refuse(request, `unable to parse csr: ${messageOf(error)}`);
   }
