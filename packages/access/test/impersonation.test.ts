@@ -114,3 +114,37 @@ test("an extra with an empty value takes a permission too, by the general verb",
   await t.throwsAsync(impersonate(allowing("impersonate users bob").authorizer, ann, wanted, getPod));
   t.is((await impersonate(allowing("*").authorizer, ann, wanted, getPod)).constraint, "");
 });
+
+test("a name that no service account or node can have is a user's", async (t) => {
+  for (const name of ["system:serviceaccount:ns:Not_Valid", "system:node:a:b"]) {
+    const { authorizer, asked } = allowing("*");
+    const { user } = await impersonate(authorizer, ann, readWantedUser({ "impersonate-user": name }), getPod);
+    t.is(asked.at(-1), `impersonate:user-info users ${name}`);
+    t.deepEqual(user.groups, ["system:authenticated"]);
+  }
+});
+
+test("an empty group needs a permission like any other, and no constrained verb gives it", async (t) => {
+  const wanted = readWantedUser({ "impersonate-user": "bob", "impersonate-group": "" });
+  const { authorizer, asked } = allowing("*");
+  t.is((await impersonate(authorizer, ann, wanted, getPod)).constraint, "");
+  t.is(asked.at(-1), "impersonate groups ");
+});
+
+test("from four groups on, a constrained right on the name * covers them all", async (t) => {
+  const { authorizer } = allowing(
+    "impersonate-on:user-info:get pods p",
+    "impersonate:user-info users bob",
+    "impersonate:user-info groups *",
+  );
+  const as = (groups: string) =>
+    impersonate(
+      authorizer,
+      ann,
+      readWantedUser({ "impersonate-user": "bob", "impersonate-group": groups }),
+      getPod,
+    );
+  t.deepEqual((await as("a, b, c, d")).user.groups, ["a", "b", "c", "d", "system:authenticated"]);
+  await t.throwsAsync(as("a, b, c"));
+  await t.throwsAsync(as("a, b, c, system:masters"));
+});

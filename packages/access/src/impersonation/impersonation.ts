@@ -12,7 +12,7 @@
  * Each way but the general one takes `impersonate-on:<way>:<verb>` on what is requested, too.
  * The narrow ways never lead to `system:masters`.
  */
-import type { StatusError } from "@quorate/object";
+import { checkDns1123Label, checkDns1123Subdomain, type StatusError } from "@quorate/object";
 import {
   AUTHENTICATED_GROUP,
   boundNodeOf,
@@ -40,6 +40,8 @@ const AUTHENTICATION = "authentication.k8s.io";
 const ANONYMOUS = "system:anonymous";
 const NODE = /^system:node:(.+)$/;
 const ACCOUNT = /^system:serviceaccount:([^:]+):([^:]+)$/;
+/** From so many groups or extra values on, a right on the name `*` stands for all of them. */
+const MANY = 4;
 const EXTRA_KEY = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?\/[^A-Z]+$/;
 
 const WAYS: readonly Way[] = [
@@ -47,13 +49,13 @@ const WAYS: readonly Way[] = [
     name: "associated-node",
     fits: (wanted, requester) =>
       isNameOnly(wanted) &&
-      ACCOUNT.test(requester.name) &&
+      accountOf(requester.name) !== undefined &&
       boundNodeOf(requester) !== undefined &&
-      NODE.exec(wanted.name)?.[1] === boundNodeOf(requester),
+      nodeOf(wanted.name) === boundNodeOf(requester),
   },
-  { name: "arbitrary-node", fits: (wanted) => isNameOnly(wanted) && NODE.test(wanted.name) },
-  { name: "serviceaccount", fits: (wanted) => isNameOnly(wanted) && ACCOUNT.test(wanted.name) },
-  { name: "user-info", fits: ({ name }) => !NODE.test(name) && !ACCOUNT.test(name) },
+  { name: "arbitrary-node", fits: (wanted) => isNameOnly(wanted) && nodeOf(wanted.name) !== undefined },
+  { name: "serviceaccount", fits: (wanted) => isNameOnly(wanted) && accountOf(wanted.name) !== undefined },
+  { name: "user-info", fits: ({ name }) => nodeOf(name) === undefined && accountOf(name) === undefined },
 ];
 
 /** Throws the first 403 where no way is open; `attributes` are those of the request itself. */
@@ -64,38 +66,82 @@ export async function impersonate(
   attributes: AccessAttributes,
 ): Promise<Impersonated> {
   let refusal: StatusError | undefined;
-  const may = async (needed: AccessAttributes): Promise<boolean> => {
-    const { decision, reason } = await authorizer.authorize(requester, needed);
-    if (decision !== "allow") refusal ??= forbiddenRequest(requester, needed, reason);
-    return decision === "allow";
+  const may = async (who: UserInfo, needed: readonly AccessAttributes[]): Promise<boolean> => {
+    for (const one of needed) {
+      const { decision, reason, evaluationError } = await authorizer.authorize(who, one);
+      if (decision === "allow") continue;
+      refusal ??= forbiddenRequest(who, one, [evaluationError, reason].filter(Boolean).join(": "));
+      return false;
+    }
+    return true;
   };
   for (const way of WAYS) {
     if (!way.fits(wanted, requester)) continue;
-    if (!(await may({ ...attributes, verb: `impersonate-on:${way.name}:${attributes.verb}` }))) continue;
     const constraint = `impersonate:${way.name}`;
+    const forAnyNode = way.name === "associated-node";
+    const who = forAnyNode ? withoutExtraValues(requester) : requester;
+    if (!(await may(who, [impersonatedOn(constraint, attributes)]))) continue;
     const denied = forbiddenParts(wanted);
     if (denied !== undefined) {
       refusal ??= forbiddenRequest(
-        requester,
+        who,
         permission(constraint, AUTHENTICATION, denied.resource, ""),
         denied.why,
       );
-    } else if (await mayAll(may, identityOf(wanted, constraint, way.name === "associated-node"))) {
-      return { user: userOf(wanted, true), constraint };
+      continue;
     }
+    const left = await withoutWildcarded(authorizer, who, wanted, constraint);
+    if (await may(who, identityOf(left, constraint, forAnyNode)))
+      return { user: userOf(wanted, true), constraint };
   }
-  if (await mayAll(may, identityOf(wanted, "impersonate", false))) {
+  if (await may(requester, identityOf(wanted, "impersonate", false))) {
     return { user: userOf(wanted, false), constraint: "" };
   }
   throw refusal;
 }
 
-async function mayAll(
-  may: (needed: AccessAttributes) => Promise<boolean>,
-  needed: readonly AccessAttributes[],
-): Promise<boolean> {
-  for (const one of needed) if (!(await may(one))) return false;
-  return true;
+/** What a requester needs to make a request under a constraint such as `impersonate:user-info`. */
+export function impersonatedOn(constraint: string, attributes: AccessAttributes): AccessAttributes {
+  return { ...attributes, verb: `${constraint.replace(":", "-on:")}:${attributes.verb}` };
+}
+
+/** Undefined unless the user is a node with a valid name; all others are impersonated as plain users. */
+function nodeOf(userName: string): string | undefined {
+  const name = NODE.exec(userName)?.[1];
+  return name !== undefined && checkDns1123Subdomain(name).length === 0 ? name : undefined;
+}
+
+/** Undefined unless the user is a service account with a valid namespace and name. */
+function accountOf(userName: string): { namespace: string; name: string } | undefined {
+  const [, namespace = "", name = ""] = ACCOUNT.exec(userName) ?? [];
+  const isValid = checkDns1123Label(namespace).length === 0 && checkDns1123Subdomain(name).length === 0;
+  return isValid ? { namespace, name } : undefined;
+}
+
+/** Compat: for `associated-node`, authorizers see the keys of the requester's extra and not its values. */
+function withoutExtraValues(requester: UserInfo): UserInfo {
+  const keys = Object.keys(requester.extra).sort();
+  return { ...requester, extra: { "authentication.kubernetes.io/associated-node-keys": keys } };
+}
+
+/** `wanted` without the groups or extras that the requester may impersonate all at once. */
+async function withoutWildcarded(
+  authorizer: Authorizer,
+  requester: UserInfo,
+  wanted: WantedUser,
+  verb: string,
+): Promise<WantedUser> {
+  const coversAll = async (count: number, resource: string, subresource: string): Promise<boolean> => {
+    if (count < MANY) return false;
+    const all = { ...permission(verb, AUTHENTICATION, resource, "*"), subresource };
+    return (await authorizer.authorize(requester, all)).decision === "allow";
+  };
+  const { groups, extra } = wanted;
+  return {
+    ...wanted,
+    groups: (await coversAll(groups.length, "groups", "")) ? [] : groups,
+    extra: (await coversAll(Object.values(extra).flat().length, "userextras", "*")) ? {} : extra,
+  };
 }
 
 function isNameOnly({ uid, groups, extra }: WantedUser): boolean {
@@ -104,6 +150,9 @@ function isNameOnly({ uid, groups, extra }: WantedUser): boolean {
 
 /** What the narrow ways never allow. */
 function forbiddenParts({ groups, extra }: WantedUser): { resource: string; why: string } | undefined {
+  if (groups.includes("")) {
+    return { resource: "groups", why: "impersonating the empty string group is not allowed" };
+  }
   if (groups.includes(SUPERUSER_GROUP)) {
     return { resource: "groups", why: "impersonating the system:masters group is not allowed" };
   }
@@ -120,11 +169,11 @@ function forbiddenParts({ groups, extra }: WantedUser): { resource: string; why:
 function identityOf(wanted: WantedUser, verb: string, forAnyNode: boolean): AccessAttributes[] {
   const isNarrow = verb !== "impersonate";
   const group = isNarrow ? AUTHENTICATION : "";
-  const node = isNarrow ? NODE.exec(wanted.name)?.[1] : undefined;
-  const account = ACCOUNT.exec(wanted.name);
+  const node = isNarrow ? nodeOf(wanted.name) : undefined;
+  const account = accountOf(wanted.name);
   const identity =
-    account !== null
-      ? { ...permission(verb, group, "serviceaccounts", account[2]!), namespace: account[1]! }
+    account !== undefined
+      ? { ...permission(verb, group, "serviceaccounts", account.name), namespace: account.namespace }
       : node !== undefined
         ? permission(verb, group, "nodes", forAnyNode ? "*" : node)
         : permission(verb, group, "users", wanted.name);
@@ -147,10 +196,10 @@ function permission(verb: string, group: string, resource: string, name: string)
 /** Groups that are named are the whole truth, but for the one that tells users from strangers. */
 function userOf({ name, uid, groups: named, extra }: WantedUser, isNarrow: boolean): UserInfo {
   const groups = [...named];
-  const account = ACCOUNT.exec(name);
-  if (isNarrow && NODE.test(name)) groups.push("system:nodes");
-  if (named.length === 0 && account !== null) {
-    groups.push("system:serviceaccounts", `system:serviceaccounts:${account[1]}`);
+  const account = accountOf(name);
+  if (isNarrow && nodeOf(name) !== undefined) groups.push("system:nodes");
+  if (named.length === 0 && account !== undefined) {
+    groups.push("system:serviceaccounts", `system:serviceaccounts:${account.namespace}`);
   }
   const isStranger = groups.includes(UNAUTHENTICATED_GROUP);
   if (name === ANONYMOUS) {

@@ -32,11 +32,10 @@ export function readWantedUser(
   headers: IncomingHttpHeaders,
   sentValues: HeaderValues = joinedValues(headers),
 ): WantedUser {
-  const valuesOf = (name: string): string[] => sentValues(name).filter((value) => value !== "");
   const wanted = {
-    name: valuesOf(`${PREFIX}user`)[0] ?? "",
-    uid: valuesOf(`${PREFIX}uid`)[0] ?? "",
-    groups: valuesOf(`${PREFIX}group`),
+    name: sentValues(`${PREFIX}user`)[0] ?? "",
+    uid: sentValues(`${PREFIX}uid`)[0] ?? "",
+    groups: sentValues(`${PREFIX}group`),
     // Safety: permissions are asked for by value, so a key must not lose its empty one.
     extra: extraFromHeaders(headers, [EXTRA_PREFIX], sentValues),
   };

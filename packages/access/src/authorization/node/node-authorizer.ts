@@ -170,7 +170,8 @@ function judgePod(authorizer: NodeAuthorizer, node: string, wanted: AccessAttrib
 function selects({ fieldSelector = "" }: AccessAttributes, field: string, value: string): boolean {
   if (fieldSelector === "") return false;
   try {
-    return parseFieldSelector(fieldSelector).exactValue(field) === value;
+    const { requirements } = parseFieldSelector(fieldSelector);
+    return requirements.some((one) => one.field === field && one.operator === "=" && one.value === value);
   } catch {
     // The list itself refuses it, with the reason.
     return false;
