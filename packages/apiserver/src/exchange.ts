@@ -36,10 +36,15 @@ export class Exchange extends StageTimes {
   readonly request: RequestStream;
   readonly method: string;
   readonly headers: IncomingHttpHeaders;
+  /** Percent-decoded. */
   path = "";
+  /** As the client sent it; only for forwarding. */
+  rawPath = "";
   query: RequestQuery = RequestQuery.empty;
   info!: RequestInfo;
   user: UserInfo | undefined;
+  /** Who impersonates `user`, and by which constrained verb ("" for `impersonate`); absent: nobody. */
+  impersonation: { readonly requester: UserInfo; readonly constraint: string } | undefined;
   /** Once the path is known to name a resource that is served. */
   resource: ResourceTable | undefined;
   /** Counted by the metrics as begun. */

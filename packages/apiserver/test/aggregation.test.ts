@@ -70,6 +70,18 @@ test.before(async (t) => {
 });
 test.after.always(() => close());
 
+test.serial("another server can only read path and query as they were authorized", async (t) => {
+  const { client } = t.context;
+  const forwarded = async (url: string) => (await client.get(url)).json.url;
+  const selected = `${TOYS}?fieldSelector=metadata.name=a,b!=`;
+  t.is(await forwarded(`${selected};%zz%20#`), `${selected}%3B%25zz%20%23`);
+  t.is(await forwarded(`${TOYS}%2Fa%2Fproxy/b%2Fc`), `${TOYS}/a/proxy/b%2Fc`);
+  t.is((await client.get(`${selected}${"&".repeat(10_000)}`)).status, 400);
+  t.is((await client.get(`${TOYS}/a/%2e%2e/../../other/toys`)).status, 404);
+  t.is((await client.get(`/${TOYS}`)).status, 404);
+  t.is((await client.delete(`/apis/${GROUP}/v1/watch/toys`)).status, 405);
+});
+
 test("a server is believed by its authority, and by the name of its service", async (t) => {
   const ca = await issueAuthority("toys-ca");
   const identity = await issueCertificate(ca, "CN=toys", "toys.default.svc");

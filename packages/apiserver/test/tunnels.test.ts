@@ -32,6 +32,7 @@ test.before(async (t) => {
   const client = await other.issue("CN=api-server");
   const started = await startTestServer({
     tls: { ...other.serving, clientCa: other.ca, kubelet: { ...client, ca: other.ca } },
+    proxying: { reachesLoopbackKubelets: true },
   });
   const admin = new ApiClient(started.server.url, started.ca, started.admin);
   const kubelets = {

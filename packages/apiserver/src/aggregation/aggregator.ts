@@ -3,13 +3,12 @@
  * else are not touched.
  */
 import { messageOf } from "@quorate/base";
-import { serviceUnavailable } from "@quorate/object";
+import { methodNotAllowed, resourceNotFound, serviceUnavailable } from "@quorate/object";
 import type { Exchange } from "../exchange.ts";
 import type { Backend } from "../proxy/backend.ts";
 import { hostPort } from "../proxy/backend-address.ts";
 import { forward } from "../proxy/forward.ts";
 import type { ProxySettings } from "../proxy/proxy-settings.ts";
-import { requestTarget } from "../proxy/request-target.ts";
 import type { RequestInfo } from "../request/request-info.ts";
 import type { WatchTracker } from "../verbs/watch-tracker.ts";
 import type { ApiServices } from "./api-services.ts";
@@ -30,6 +29,21 @@ export interface AggregatorOptions {
 const DISCOVERY_MS = 5_000;
 /** Documents about one version. */
 const DOCUMENT_PATH = /^(?:\/openapi\/v3)?\/apis\/([^/]+)\/([^/]+)\/?$/;
+
+const DOT_SEGMENT = /\/\.\.?(?:\/|$)/;
+
+/**
+ * Path and query in a form that the other server can only read as they were authorized here. Throws a 404
+ * for dot segments, which it may resolve, and a 405 for a write under `/watch/`, which is authorized as a read.
+ */
+function forwardedTarget({ info, method, rawPath, query }: Exchange): string {
+  if (DOT_SEGMENT.test(info.path)) throw resourceNotFound();
+  if (info.verbByPath && info.verb === "watch" && method !== "GET") throw methodNotAllowed();
+  // An escaped slash has separated segments here, so it must there, up to the subresource.
+  const segments = info.path.split("/");
+  let separators = segments.findLastIndex((segment) => segment !== "") - info.rest.length + 1;
+  return rawPath.replace(/\/|%2f/gi, (sent) => (separators-- > 0 ? "/" : sent)) + query.forwarded();
+}
 
 /** One for a server. */
 export class Aggregator {
@@ -58,13 +72,13 @@ export class Aggregator {
   /** Rejects with a 503 that says why where the server can't answer. */
   async forward(exchange: Exchange, remote: RemoteApi): Promise<void> {
     const { user, info, request } = exchange;
+    const target = forwardedTarget(exchange);
     if (!remote.isAvailable) {
       const why = remote.reason === "" ? "has not been looked at yet" : `says ${remote.reason}`;
       throw serviceUnavailable(`service unavailable: APIService "${remote.name}" ${why}`);
     }
     const backend = await this.#backendOf(remote);
     const { refusesRedirects = true } = this.#options.settings;
-    const target = requestTarget(request.url);
     const isWatch = info.verb === "watch";
     // What it costs to begin it is the other server's.
     if (isWatch) exchange.ticket?.end(true);
@@ -76,7 +90,7 @@ export class Aggregator {
           ...identityHeaders(user!),
           host: hostPort(backend.address),
           ...(request.upgradesTo === undefined && {
-            "x-forwarded-uri": target.replace(/\?.*/s, ""),
+            "x-forwarded-uri": exchange.rawPath,
             "x-forwarded-host": hostPort(backend.address),
             "x-forwarded-proto": "https",
           }),

@@ -8,6 +8,8 @@ import { lookupTable } from "@quorate/base";
 import type { AnswerSink, BodyListener, RequestStream } from "@quorate/http2";
 import type { JsonValue } from "@quorate/object";
 import { parseAccept } from "../request/accept.ts";
+import { parseRequestInfo, type RequestInfo } from "../request/request-info.ts";
+import { parseRequestTarget } from "../request/request-target.ts";
 import { decodeCbor, encodeCbor, SELF_DESCRIBED } from "./cbor.ts";
 
 const CBOR = "application/cbor";
@@ -16,7 +18,6 @@ const BODY_TYPES: Readonly<Record<string, string>> = lookupTable({
   [CBOR]: "application/json",
   "application/apply-patch+cbor": "application/apply-patch+yaml",
 });
-const RESOURCE_PATH = /^\/(?:api|apis\/[^/?]+)\/[^/?]+\/[^/?]/;
 const NEWLINE = 0x0a;
 
 /** The request as it is, unless something of it is in CBOR. `bodyBytesMax` holds for what was sent. */
@@ -24,7 +25,7 @@ export function translated(request: RequestStream, bodyBytesMax: number): Reques
   const { headers } = request;
   const given = mediaName(headers["content-type"]);
   const sends = BODY_TYPES[given];
-  const takes = prefersCbor(headers.accept, request.url);
+  const takes = prefersCbor(request);
   return sends === undefined && !takes ? request : new CborRequest(request, sends, takes, bodyBytesMax);
 }
 
@@ -33,11 +34,12 @@ function mediaName(contentType = ""): string {
 }
 
 /** For a resource the first of what the client takes decides; other paths give JSON where they may. */
-function prefersCbor(accept: string | undefined, url: string): boolean {
+function prefersCbor(request: RequestStream): boolean {
+  const { accept } = request.headers;
   if (accept === undefined || !accept.includes("cbor")) return false;
   const clauses = parseAccept(accept);
   // Compat: client-go reads `/version` and discovery as JSON, whatever it says that it prefers.
-  const deciding = RESOURCE_PATH.test(url) ? clauses.slice(0, 1) : clauses;
+  const deciding = infoOf(request)?.isResource ? clauses.slice(0, 1) : clauses;
   const isCbor = ({ type, subtype }: (typeof clauses)[number]) =>
     [CBOR, SEQUENCE].includes(`${type}/${subtype}`);
   return deciding.length > 0 && deciding.every(isCbor);
@@ -204,7 +206,8 @@ class CborAnswer implements AnswerSink {
   begin(status: number, headers: OutgoingHttpHeaders): boolean {
     if (this.destroyed || this.#begun !== undefined) return false;
     this.#begun = { status, headers };
-    this.#isWatch = status === 200 && headers["content-length"] === undefined && isWatch(this.#request.url);
+    this.#isWatch =
+      status === 200 && headers["content-length"] === undefined && infoOf(this.#request)?.verb === "watch";
     return !this.#isWatch || this.#request.respond(status, { ...headers, "content-type": SEQUENCE }, false);
   }
 
@@ -256,7 +259,12 @@ class CborAnswer implements AnswerSink {
   }
 }
 
-function isWatch(url: string): boolean {
-  const { pathname, searchParams } = new URL(url, "https://localhost");
-  return /^\/apis?\/(.*\/)?watch\//.test(pathname) || /^(1|true)?$/i.test(searchParams.get("watch") ?? "0");
+/** What the chain will make of the request; undefined where it refuses the URL. */
+function infoOf({ method, url }: RequestStream): RequestInfo | undefined {
+  try {
+    const { path, query } = parseRequestTarget(url);
+    return parseRequestInfo(method, path, query);
+  } catch {
+    return undefined;
+  }
 }

@@ -2,11 +2,12 @@
  * The end of the chain: groups of other servers to them, resource paths to their verb, all others to the
  * fixed routes.
  */
-import { methodNotAllowed } from "@quorate/object";
 import type { Aggregator } from "../aggregation/aggregator.ts";
 import type { ResourceDispatcher } from "../dispatch/resource-dispatcher.ts";
 import type { FixedRoutes } from "../endpoints/fixed-routes.ts";
 import type { Exchange } from "../exchange.ts";
+import { hasApiRoot } from "../request/request-info.ts";
+import { answerPageNotFound } from "../response/page-not-found.ts";
 import { STAGE } from "../timing/stage-times.ts";
 import type { Filter } from "./filter.ts";
 
@@ -27,16 +28,14 @@ export class DispatchFilter implements Filter {
   }
 
   apply(exchange: Exchange): void | Promise<void> {
-    const remote = this.#aggregator.find(exchange.info);
+    const { info } = exchange;
+    if (info.isResource && !hasApiRoot(info)) return answerPageNotFound(exchange);
+    const remote = this.#aggregator.find(info);
     if (remote !== undefined) {
       exchange.enter(STAGE.forwarding);
       return this.#aggregator.forward(exchange, remote);
     }
-    if (!exchange.info.isResource) return this.#serveRoute(exchange);
-    const { info, method } = exchange;
-    const isForwarded = method === "OPTIONS" && info.subresource === "proxy";
-    if (info.verb === "" && !isForwarded) throw methodNotAllowed();
-    return this.#resources.dispatch(exchange);
+    return info.isResource ? this.#resources.dispatch(exchange) : this.#serveRoute(exchange);
   }
 
   async #serveRoute(exchange: Exchange): Promise<void> {

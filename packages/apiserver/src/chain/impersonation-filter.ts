@@ -24,6 +24,7 @@ export class ImpersonationFilter implements Filter {
   async #impersonate(exchange: Exchange): Promise<void> {
     const wanted = readWantedUser(exchange.headers, (name) => exchange.request.valuesOf(name));
     const { user, constraint } = await impersonate(this.#authorizer, exchange.user!, wanted, exchange.info);
+    exchange.impersonation = { requester: exchange.user!, constraint };
     exchange.user = user;
     exchange.audit?.impersonated(user, constraint);
   }

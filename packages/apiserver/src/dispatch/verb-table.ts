@@ -11,7 +11,7 @@ import { proxyNode } from "../tunnel/proxy-node.ts";
 import { readLog } from "../tunnel/read-log.ts";
 import { attachContainer, execContainer } from "../tunnel/stream-container.ts";
 import { getComponentStatus, listComponentStatuses } from "../verbs/component-statuses.ts";
-import { connecting } from "../verbs/connect.ts";
+import { type ConnectHandler, connecting } from "../verbs/connect.ts";
 import { createObject } from "../verbs/create.ts";
 import { createToken } from "../verbs/create-token.ts";
 import { deleteObject } from "../verbs/delete.ts";
@@ -55,7 +55,7 @@ const PART_VERBS: VerbHandlers = { get: getObject, update: updateObject, patch: 
 const SCALE_VERBS: VerbHandlers = { get: getScale, update: updateScale, patch: patchScale };
 
 /** The same function for every verb: they all open a connection. */
-function anyVerb(connect: VerbHandler): VerbHandlers {
+function anyVerb(connect: ConnectHandler): VerbHandlers {
   const handler = connecting(connect);
   return { create: handler, get: handler, update: handler, patch: handler, delete: handler };
 }

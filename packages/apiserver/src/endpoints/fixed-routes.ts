@@ -23,6 +23,10 @@ export type Routes = Router<RouteState>;
 /** `ctx` of a route without a type of its own. */
 export type RouteContext = ParameterizedContext<RouteState>;
 
+/** Compat: the routes that kube-apiserver also serves with a trailing slash, as its default roles allow. */
+const TAKES_TRAILING_SLASH =
+  /^(\/apis?(?:\/[^/]+){0,2}|\/version|\/openid\/v1\/jwks|\/\.well-known\/openid-configuration)\/+$/;
+
 /** The request as koa reads it: the connections are ours, and have none of Node's. */
 class RoutedRequest extends nodeHttp.IncomingMessage {
   readonly exchange: Exchange;
@@ -38,15 +42,17 @@ class RoutedRequest extends nodeHttp.IncomingMessage {
   }
 }
 
-/** The path was decoded for the chain: whoever writes it with escapes means the same route. */
-function urlOf({ path, request: { url } }: Exchange): string {
-  const mark = url.indexOf("?");
-  return encodeURI(path).replace(/[?#]/g, encodeURIComponent) + (mark < 0 ? "" : url.slice(mark));
+/**
+ * Safety: koa gets the path that was authorized, escaped so that its own URL parser finds nothing else in it,
+ * and no query: routes read `exchange.query`.
+ */
+function urlOf({ path }: Exchange): string {
+  return encodeURI(TAKES_TRAILING_SLASH.exec(path)?.[1] ?? path).replace(/[?#]/g, encodeURIComponent);
 }
 
 /** Answers all of them. */
 export class FixedRoutes {
-  readonly #router: Routes = new Router<RouteState>({ sensitive: true });
+  readonly #router: Routes = new Router<RouteState>({ sensitive: true, strict: true });
   readonly #handle: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
 
   constructor(add: (router: Routes) => void) {

@@ -12,7 +12,7 @@ export function addFlows(router: Routes, collect: () => Promise<readonly FlowVie
     router.get(path, async (ctx) => {
       const views = await collect();
       ctx.set("content-type", type);
-      ctx.body = show(views, Boolean(ctx.query["includeRequestDetails"]));
+      ctx.body = show(views, ctx.state.exchange.query.text1("includeRequestDetails") !== "");
     });
   add(DUMP_LEVELS_PATH, TEXT, dumpLevels);
   add(DUMP_QUEUES_PATH, TEXT, dumpQueues);

@@ -48,7 +48,8 @@ export class HealthRoutes {
   }
 
   async #serveAll(ctx: RouteContext, probe: HealthProbe): Promise<void> {
-    const excluded = new Set([ctx.query["exclude"] ?? []].flat());
+    const { query } = ctx.state.exchange;
+    const excluded = new Set(query.all("exclude"));
     const checks = this.#checksOf(probe);
     const failures: string[] = [];
     const texts = await Promise.all(
@@ -70,7 +71,7 @@ export class HealthRoutes {
       send(ctx, 500, `${texts.join("\n")}\n${probe} check failed\n`);
       return;
     }
-    const isVerbose = ctx.query["verbose"] !== undefined;
+    const isVerbose = query.has("verbose");
     send(ctx, 200, isVerbose ? `${texts.join("\n")}\n${probe} check passed\n` : "ok");
   }
 

@@ -100,7 +100,7 @@ export class OpenApiRoutes {
     if (!openApiV3Paths(this.#schema).includes(path)) throw resourceNotFound();
     const json = await this.#document(`v3/${path}`);
     const document = form === "json" ? json : await this.#document(`v3.protobuf/${path}`);
-    const [asked = ""] = [ctx.query["hash"]].flat();
+    const asked = ctx.state.exchange.query.text1("hash");
     if (asked === "") return document.send(ctx);
     // The hash in the index is that of the JSON document, and stands for both.
     if (asked.toUpperCase() !== json.hash) {

@@ -11,7 +11,7 @@ const PATH = "/debug/slow_requests";
 export function addRequests(router: Routes, collect: () => Promise<readonly RequestRecord[]>): void {
   router.get(PATH, async (ctx) => {
     const records = await collect();
-    const { auditID: id } = ctx.query;
+    const [id] = ctx.state.exchange.query.all("auditID");
     ctx.set("content-type", "application/json");
     ctx.body = JSON.stringify(id === undefined ? records : records.filter(({ auditId }) => auditId === id));
   });

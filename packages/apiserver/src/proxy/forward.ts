@@ -134,7 +134,13 @@ class Forwarded {
   }
 }
 
-/** A request line takes ASCII alone; what a client has sent beyond it is escaped. */
+/**
+ * A request line takes ASCII alone; what a client has sent beyond it is escaped. So are `#` and, in the path,
+ * `\`: they are plain characters here, but some backends end the URL at the one and split it at the other.
+ */
 function escapedPath(path: string): string {
-  return path.toWellFormed().replace(/[^\x21-\x7e]+/g, encodeURIComponent);
+  return path
+    .toWellFormed()
+    .replace(/[^\x21-\x7e]+|#/g, encodeURIComponent)
+    .replace(/^[^?]*/, (head) => head.replaceAll("\\", "%5C"));
 }

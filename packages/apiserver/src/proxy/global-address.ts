@@ -22,15 +22,28 @@ for (const [network, bits] of [
   LOCAL.addSubnet(network, bits, "ipv6");
 }
 
+const LOOPBACK = new BlockList();
+LOOPBACK.addSubnet("127.0.0.0", 8, "ipv4");
+LOOPBACK.addAddress("::1", "ipv6");
+
 /** Whether requests may be forwarded to the address: `reachesLoopback` lets all through. */
 export function mayReach(address: string, { reachesLoopback }: ProxySettings): boolean {
   const family = isIP(address);
-  if (family === 0) return false;
+  // An address with a zone is one of a link.
+  if (family === 0 || address.includes("%")) return false;
   return reachesLoopback === true || !LOCAL.check(address, family === 4 ? "ipv4" : "ipv6");
 }
 
-/** The same for a name, which may have several addresses. Rejects where it has none. */
-export async function mayReachHost(host: string, settings: ProxySettings): Promise<boolean> {
-  const addresses = isIP(host) === 0 ? await lookup(host, { all: true }) : [{ address: host }];
-  return addresses.every(({ address }) => mayReach(address, settings));
+/** Whether an IP address is in 127.0.0.0/8 or is ::1. */
+export function isLoopback(address: string): boolean {
+  return LOOPBACK.check(address, isIP(address) === 4 ? "ipv4" : "ipv6");
+}
+
+/** The IP addresses of a name or address, the preferred one first. Rejects where it has none. */
+export async function resolveHost(host: string): Promise<readonly string[]> {
+  if (isIP(host) !== 0) return [host];
+  // Safety: Node takes an empty host for localhost when it connects.
+  const found = host === "" ? [] : await lookup(host, { all: true });
+  if (found.length === 0) throw new Error("no addresses for hostname");
+  return found.map(({ address }) => address);
 }

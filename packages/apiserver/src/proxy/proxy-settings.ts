@@ -4,8 +4,10 @@ export interface ProxySettings {
   readonly toEndpoints?: boolean;
   /** API servers behind this one may not send clients elsewhere; absent: so. */
   readonly refusesRedirects?: boolean;
-  /** Pods may be reached at addresses of this machine: for tests, and for nodes that are processes here. */
+  /** The proxy subresources may reach loopback and link-local addresses: for tests. */
   readonly reachesLoopback?: boolean;
+  /** nodes/proxy may reach the kubelet port at a loopback address: the nodes are processes here. */
+  readonly reachesLoopbackKubelets?: boolean;
   /** Pods are reached through their kubelets: this server is not in their network. */
   readonly throughKubelets?: boolean;
 }

@@ -6,7 +6,7 @@
 import {
   badRequest,
   type FieldError,
-  type FieldSelector,
+  FieldSelector,
   forbidden,
   goQuote,
   invalidObject,
@@ -146,7 +146,7 @@ export function parseReadPoint(query: RequestQuery): ReadPoint | undefined {
 }
 
 /**
- * Beyond the reference: `asOf=<revision>` of a get or a list asks for the state of that very revision, for
+ * Beyond kube-apiserver: `asOf=<revision>` of a get or a list asks for the state of that very revision, for
  * people who look back; "" where it is not given.
  */
 function parseAsOf(query: RequestQuery): string {
@@ -162,9 +162,9 @@ function parseAsOf(query: RequestQuery): string {
 
 function parseSelection(query: RequestQuery, resource: ResourceTable, name = ""): Selection {
   const labels = parseLabelSelector(query.text1("labelSelector"));
-  const fieldText = query.text1("fieldSelector");
-  const fields = parseFieldSelector(name === "" ? fieldText : joinName(fieldText, name));
-  const known = fields.isEverything ? fields : requireKnownFields(fields, resource);
+  const fields = parseFieldSelector(query.text1("fieldSelector"));
+  const given = fields.isEverything ? fields : requireKnownFields(fields, resource);
+  const known = name === "" ? given : restrictToName(given, name);
   const resourceVersion = query.text1("resourceVersion");
   const match = query.text1("resourceVersionMatch") as Match;
   if (resourceVersion !== "") checkResourceVersion(resourceVersion);
@@ -176,8 +176,12 @@ function parseSelection(query: RequestQuery, resource: ResourceTable, name = "")
   };
 }
 
-function joinName(selector: string, name: string): string {
-  return selector === "" ? `metadata.name=${name}` : `${selector},metadata.name=${name}`;
+/** Safety: the name never passes through selector syntax, where a comma in it would change its meaning. */
+function restrictToName(selector: FieldSelector, name: string): FieldSelector {
+  if (selector.isEverything)
+    return new FieldSelector([{ field: "metadata.name", operator: "=", value: name }]);
+  if (selector.exactValue("metadata.name") === name) return selector;
+  throw badRequest("fieldSelector metadata.name doesn't match requested name");
 }
 
 /** A field that the kind does not offer: the reference lists what it does offer. */

@@ -1,6 +1,6 @@
 /**
  * What a request is about, parsed once from method, path and query, and read by every filter after that: the
- * same rules as the reference's RequestInfo. It has the shape of AccessAttributes, so that authorization
+ * same rules as kube-apiserver's RequestInfo. It has the shape of AccessAttributes, so that authorization
  * allocates nothing.
  *
  *   GET    /api/v1/namespaces/a/pods?watch=1           watch pods in a
@@ -9,34 +9,35 @@
  *   GET    /healthz                                    not a resource request; verb get, path /healthz
  */
 import type { AccessAttributes } from "@quorate/access";
-import { lookupTable } from "@quorate/base";
-import { badRequest, parseFieldSelector } from "@quorate/object";
+import { badRequest, checkPathSegment, parseFieldSelector } from "@quorate/object";
 import type { RequestQuery } from "./request-query.ts";
 
 /** What the path and method of a request say. Immutable. */
 export interface RequestInfo extends AccessAttributes {
   /** `api` or `apis`; "" for other paths. */
   readonly apiPrefix: string;
-  /** Path segments after resource, name and subresource; only proxies have some. */
+  /** Path segments after resource, name and subresource; only the routes of proxies have some. */
   readonly rest: readonly string[];
   /** The legacy prefix /watch/ or /proxy/ names the verb. */
   readonly verbByPath: boolean;
   /** Whether the path has a name segment; `name` may also come from a field selector. */
   readonly hasName: boolean;
+  /** Whether `namespaces/NS/` precedes the resource, even with an empty NS. */
+  readonly hasNamespacePrefix: boolean;
 }
 
 const READING_VERBS: ReadonlySet<string> = new Set(["get", "list", "watch"]);
 const SELECTING_VERBS: ReadonlySet<string> = new Set(["list", "watch", "deletecollection"]);
 const NO_SELECTORS = {};
 const NAMESPACE_SUBRESOURCES: ReadonlySet<string> = new Set(["status", "finalize"]);
-const VERBS: Readonly<Record<string, string>> = lookupTable({
-  POST: "create",
-  GET: "get",
-  HEAD: "get",
-  PUT: "update",
-  PATCH: "patch",
-  DELETE: "delete",
-});
+const VERBS: ReadonlyMap<string, string> = new Map([
+  ["POST", "create"],
+  ["GET", "get"],
+  ["HEAD", "get"],
+  ["PUT", "update"],
+  ["PATCH", "patch"],
+  ["DELETE", "delete"],
+]);
 const NO_REST: readonly string[] = [];
 
 /** Requests that change nothing. */
@@ -44,14 +45,12 @@ export function isReading({ isResource, verb }: RequestInfo): boolean {
   return READING_VERBS.has(verb) || (!isResource && verb === "head");
 }
 
-/** The path of a URL, percent-decoded; throws a 400 where an escape is broken. */
-export function decodePath(path: string): string {
-  if (!path.includes("%")) return path;
-  try {
-    return decodeURIComponent(path);
-  } catch {
-    throw badRequest(`invalid URL escape in the path ${JSON.stringify(path)}`);
-  }
+/**
+ * Whether a resource request begins with the root of a group version. Attributes are also parsed from
+ * `//api/v1/...` and `/apis//v1/...`, but no route has such a path.
+ */
+export function hasApiRoot({ path, apiPrefix, group, version }: RequestInfo): boolean {
+  return !path.startsWith("//") && version !== "" && (apiPrefix === "api" || group !== "");
 }
 
 /** `path` is decoded, `method` upper case. */
@@ -66,7 +65,7 @@ export function parseRequestInfo(method: string, path: string, query: RequestQue
   let at = isGrouped ? 2 : 1;
   const version = parts[at++]!;
 
-  let verb = VERBS[method] ?? "";
+  let verb = VERBS.get(method) ?? "";
   let verbByPath = false;
   if (parts[at] === "watch" || parts[at] === "proxy") {
     if (parts.length - at < 2) throw badRequest(`unable to determine kind and namespace from url, ${path}`);
@@ -75,14 +74,16 @@ export function parseRequestInfo(method: string, path: string, query: RequestQue
   }
 
   let namespace = "";
+  let hasNamespacePrefix = false;
   if (parts[at] === "namespaces" && parts.length > at + 1) {
     namespace = parts[at + 1]!;
-    if (parts.length > at + 2 && !NAMESPACE_SUBRESOURCES.has(parts[at + 2]!)) at += 2;
+    hasNamespacePrefix = parts.length > at + 2 && !NAMESPACE_SUBRESOURCES.has(parts[at + 2]!);
+    if (hasNamespacePrefix) at += 2;
   }
   const resource = parts[at]!;
   let name = parts[at + 1] ?? "";
   const hasName = name !== "";
-  const subresource = verb === "proxy" || (verbByPath && verb === "watch") ? "" : (parts[at + 2] ?? "");
+  const subresource = verb === "proxy" ? "" : (parts[at + 2] ?? "");
   const rest = parts.length > at + 3 ? parts.slice(at + 3) : NO_REST;
 
   if (name === "" && verb === "get") {
@@ -104,7 +105,8 @@ export function parseRequestInfo(method: string, path: string, query: RequestQue
     rest,
     verbByPath,
     hasName,
-    ...(SELECTING_VERBS.has(verb) && selectorsOf(query)),
+    hasNamespacePrefix,
+    ...(!verbByPath && SELECTING_VERBS.has(verb) && selectorsOf(query)),
   };
 }
 
@@ -120,7 +122,8 @@ function selectedName(query: RequestQuery): string {
   const selector = query.text1("fieldSelector");
   if (selector === "") return "";
   try {
-    return parseFieldSelector(selector).exactValue("metadata.name") ?? "";
+    const name = parseFieldSelector(selector).exactValue("metadata.name") ?? "";
+    return checkPathSegment(name).length === 0 ? name : "";
   } catch {
     return "";
   }
@@ -149,5 +152,6 @@ function nonResource(method: string, path: string): RequestInfo {
     rest: NO_REST,
     verbByPath: false,
     hasName: false,
+    hasNamespacePrefix: false,
   };
 }

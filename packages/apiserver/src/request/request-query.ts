@@ -7,6 +7,8 @@ import { badRequest } from "@quorate/object";
 
 const INT64_MAX = 2n ** 63n - 1n;
 const INT64_MIN = -(2n ** 63n);
+/** Bound: what Go's net/url reads. */
+const PARAMETERS_MAX = 10_000;
 
 /** Parsed once a request; an empty query costs nothing. */
 export class RequestQuery {
@@ -18,7 +20,20 @@ export class RequestQuery {
   /** `text` is what follows the question mark. */
   constructor(text: string) {
     this.text = text;
-    this.#values = text === "" ? undefined : new URLSearchParams(text);
+    this.#values = text === "" ? undefined : new URLSearchParams(`?${text}`);
+  }
+
+  /**
+   * The query for another API server, with its question mark, or "". Safety: Go's parser drops a parameter
+   * with a semicolon or a broken escape, and all of them where there are too many; a selector that was
+   * authorized here must not get lost there. Throws a 400 for too many parameters.
+   */
+  forwarded(): string {
+    if (this.text === "") return "";
+    if (this.text.split("&", PARAMETERS_MAX + 1).length > PARAMETERS_MAX) {
+      throw badRequest(`the query has more than ${PARAMETERS_MAX} parameters`);
+    }
+    return `?${this.text.replace(/[;#]|%(?![0-9a-f]{2})/gi, encodeURIComponent)}`;
   }
 
   has(name: string): boolean {

@@ -1,4 +1,5 @@
 /** pods/portforward: connections to ports of a pod, between the client and the kubelet. */
+import { type JsonObject, listIn } from "@quorate/object";
 import { acceptWebSocket, MessageStream, offeredProtocols, tunnelledProtocol } from "@quorate/streams";
 import { joinConnections } from "../proxy/join-connections.ts";
 import type { ResourceRequest } from "../resource-request.ts";
@@ -8,13 +9,13 @@ import { askForSpdy, joinKubelet, requireCreation, requireUpgrade } from "./open
 import { podOf, requireNode } from "./pod-target.ts";
 
 /** Resolves when the client has done with all its connections. */
-export async function forwardPort(request: ResourceRequest): Promise<void> {
-  const { api, exchange, query } = request;
+export async function forwardPort(request: ResourceRequest, admitted: JsonObject): Promise<void> {
+  const { api, exchange } = request;
   await requireCreation(request);
   const pod = await podOf(request);
   const kubelet = await api.kubelets.find(requireNode(pod));
   requireUpgrade(request);
-  const ports = query.all("ports");
+  const ports = listIn(admitted, "ports");
   const asked = ports.length === 0 ? "" : `?${new URLSearchParams({ port: ports.join(",") })}`;
   const path = `/portForward/${request.namespace}/${pod.metadata.name}${asked}`;
   const isWebSocket = wantsWebSocket(exchange);

@@ -34,6 +34,8 @@ export interface Kubelet {
   readonly speaksWebSockets: boolean;
   /** `skipsVerification`: whoever answers is believed to be the kubelet. */
   backend(skipsVerification?: boolean): Backend;
+  /** The same at one IP address of `host`; its certificate is still verified for `host`. */
+  backendAt(address: string): Backend;
 }
 
 /** All of a cluster. */
@@ -63,16 +65,8 @@ export class Kubelets {
       scheme: this.#settings.isPlain ? "http" : "https",
       authority: hostPort({ host, port }),
       speaksWebSockets: stringsIn(node.status, "declaredFeatures").includes(SPEAKS_WEB_SOCKETS),
-      backend: (skipsVerification = false) => {
-        if (this.#settings.isPlain) return this.#backends.of({ host, port });
-        const { ca, ...own } = this.#tls;
-        const isTrusted = skipsVerification || ca === undefined;
-        return this.#backends.of({
-          host,
-          port,
-          tls: { ...own, ...(isTrusted ? { skipsVerification: true } : { ca }) },
-        });
-      },
+      backend: (skipsVerification = false) => this.#backend({ host, port }, host, skipsVerification),
+      backendAt: (address) => this.#backend({ host: address, port }, host, false),
     };
   }
 
@@ -83,6 +77,14 @@ export class Kubelets {
 
   close(): void {
     this.#backends.close();
+  }
+
+  #backend(address: { host: string; port: number }, serverName: string, skipsVerification: boolean): Backend {
+    if (this.#settings.isPlain) return this.#backends.of(address);
+    const { ca, ...own } = this.#tls;
+    const trust = skipsVerification || ca === undefined ? { skipsVerification: true } : { ca };
+    const name = serverName !== address.host && { serverName };
+    return this.#backends.of({ ...address, tls: { ...own, ...trust, ...name } });
   }
 
   #addressOf(node: KubernetesObject): string {

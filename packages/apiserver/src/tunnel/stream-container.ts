@@ -1,5 +1,5 @@
 /** pods/exec and pods/attach: a command's streams, between the client and the kubelet of the pod. */
-import { badRequest } from "@quorate/object";
+import { badRequest, isTrueIn, type JsonObject, stringIn, stringsIn } from "@quorate/object";
 import { type CommandOptions, offeredProtocols } from "@quorate/streams";
 import type { ResourceRequest } from "../resource-request.ts";
 import { wantsWebSocket } from "../response/web-socket-sink.ts";
@@ -11,32 +11,33 @@ import { translateCommand } from "./translate-command.ts";
 const TRANSLATED_PROTOCOL = "v5.channel.k8s.io";
 
 /** Runs a command in a container, with the client at its streams. */
-export function execContainer(request: ResourceRequest): Promise<void> {
-  return streamContainer(request, "exec", request.query.all("command"));
+export function execContainer(request: ResourceRequest, admitted: JsonObject): Promise<void> {
+  return streamContainer(request, "exec", admitted);
 }
 
 /** Puts the client at the streams of what runs in a container. */
-export function attachContainer(request: ResourceRequest): Promise<void> {
-  return streamContainer(request, "attach", []);
+export function attachContainer(request: ResourceRequest, admitted: JsonObject): Promise<void> {
+  return streamContainer(request, "attach", admitted);
 }
 
 async function streamContainer(
   request: ResourceRequest,
   action: "exec" | "attach",
-  command: readonly string[],
+  admitted: JsonObject,
 ): Promise<void> {
-  const { api, exchange, query } = request;
+  const { api, exchange } = request;
   await requireCreation(request);
   const pod = await podOf(request);
-  const container = containerOf(pod, query.text1("container"));
+  const container = containerOf(pod, stringIn(admitted, "container"));
   const kubelet = await api.kubelets.find(requireNode(pod));
   requireUpgrade(request);
   const options: CommandOptions = {
-    stdin: query.isTrue("stdin"),
-    stdout: query.isTrue("stdout"),
-    stderr: query.isTrue("stderr"),
-    tty: query.isTrue("tty"),
+    stdin: isTrueIn(admitted, "stdin"),
+    stdout: isTrueIn(admitted, "stdout"),
+    stderr: isTrueIn(admitted, "stderr"),
+    tty: isTrueIn(admitted, "tty"),
   };
+  const command = stringsIn(admitted, "command");
   const wanted = new URLSearchParams(command.map((word): [string, string] => ["command", word]));
   const names = { stdin: "input", stdout: "output", stderr: "error", tty: "tty" } as const;
   for (const [name, told] of Object.entries(names)) {

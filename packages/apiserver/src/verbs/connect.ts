@@ -1,62 +1,55 @@
 /**
- * Requests that open a connection (exec, attach, portforward, the proxies): admission looks at their options
- * before anything is connected.
+ * Requests that open a connection (exec, attach, portforward, the proxies). Their options are decoded once
+ * from the URL and pass admission; the handler works from the admitted options, never from the URL.
  */
-import { badRequest, type JsonObject, type JsonValue, type KubernetesObject } from "@quorate/object";
+import { badRequest, goQuote, type JsonObject, type JsonValue, type KubernetesObject } from "@quorate/object";
 import { apiVersionOf, type ValueTable } from "@quorate/schema";
 import type { RequestQuery } from "../request/request-query.ts";
 import type { ResourceRequest } from "../resource-request.ts";
 import { admissionRequest, type WriteKind } from "./admit.ts";
+import { subpathOf } from "./proxy/proxied-path.ts";
 
-type Handler = (request: ResourceRequest) => void | Promise<void>;
+/** `options` is a PodExecOptions, ServiceProxyOptions, ..., as admission has left it. */
+export type ConnectHandler = (request: ResourceRequest, options: JsonObject) => Promise<void>;
 
-const WRITE: Omit<WriteKind, "kind"> = { operation: "CONNECT", dryRun: false };
+const PORT_MAX = 65_535;
 
-/**
- * `handler`, once admission has let the request through. Throws a 400 for a dry run: nothing connects dry.
- */
-export function connecting(handler: Handler): Handler {
-  return (request) => {
+/** `handler`, once admission has let the request through. Throws a 400 for a dry run or bad options. */
+export function connecting(handler: ConnectHandler): (request: ResourceRequest) => Promise<void> {
+  return async (request) => {
     if (request.query.has("dryRun")) throw badRequest("dryRun is not supported");
-    const pending = admitConnection(request);
-    return pending === undefined ? handler(request) : pending.then(() => handler(request));
+    const options = connectOptions(request);
+    const { admission } = request.api;
+    const write: WriteKind = { operation: "CONNECT", dryRun: false, kind: request.subresource! };
+    const admitted = admissionRequest(request, write, options as unknown as KubernetesObject, undefined);
+    if (admission.mutates(admitted)) await admission.mutate(admitted);
+    if (admission.validates(admitted)) await admission.validate(admitted);
+    await handler(request, options);
   };
 }
 
-function admitConnection(request: ResourceRequest): void | Promise<void> {
-  const { api, resource, subresource } = request;
-  const { admission } = api;
-  const target = { operation: "CONNECT", resource, subresource: subresource?.name ?? "" } as const;
-  const isValidated = admission.validates(target);
-  if (!admission.mutates(target) && !isValidated) return undefined;
-  const write = { ...WRITE, kind: subresource! };
-  const admitted = admissionRequest(request, write, connectOptions(request), undefined);
-  const pending = admission.mutate(admitted);
-  if (pending !== undefined) return pending.then(() => admission.validate(admitted));
-  return admission.validate(admitted);
-}
-
-/** The options as an object of the subresource's kind: PodExecOptions, ServiceProxyOptions, ... */
-function connectOptions({ api, subresource, query, info }: ResourceRequest): KubernetesObject {
+function connectOptions({ api, subresource, query, info }: ResourceRequest): JsonObject {
   const { group, version, kind } = subresource!;
   const options: JsonObject = {};
   for (const { name, value } of api.schema.typeOf({ group, version, kind }).fields) {
     if (query.has(name)) options[name] = optionOf(query, name, value);
   }
-  if (info.subresource === "proxy") options.path = proxiedPath(info.path, info.rest);
+  if (info.subresource === "proxy") options.path = subpathOf(info);
   const given = { ...options, kind, apiVersion: apiVersionOf(group, version) };
-  return api.schema.kindOf({ group, version, kind }).check(given).object as unknown as KubernetesObject;
+  return api.schema.kindOf({ group, version, kind }).check(given).object;
 }
 
 function optionOf(query: RequestQuery, name: string, { type, elem }: ValueTable): JsonValue {
   if (type === "bool") return query.isTrue(name);
-  if (type === "int32" || type === "int64") return query.integer(name) ?? 0;
   if (type !== "list") return query.text1(name);
   const texts = query.all(name);
-  return elem?.type === "string" ? texts : texts.map(Number);
+  // The only list of numbers is `ports`: `ports=80,81&ports=82`.
+  return elem?.type === "string" ? texts : texts.flatMap((text) => text.split(",")).map(parsePort);
 }
 
-function proxiedPath(path: string, rest: readonly string[]): string {
-  const joined = rest.length === 0 ? "" : `/${rest.join("/")}`;
-  return path.endsWith("/") && !joined.endsWith("/") ? `${joined}/` : joined;
+function parsePort(text: string): number {
+  const isNumber = /^[0-9]+$/.test(text);
+  if (isNumber && Number(text) <= PORT_MAX) return Number(text);
+  const why = isNumber ? "value out of range" : "invalid syntax";
+  throw badRequest(`cannot convert to []int32: strconv.ParseUint: parsing ${goQuote(text)}: ${why}`);
 }

@@ -22,11 +22,11 @@ import { readConfiguration, requireConfigurationOf } from "../body/apply-body.ts
 import { check } from "../body/decode-object.ts";
 import { PatchBody, patchTypeOf } from "../body/patch-body.ts";
 import { readBody } from "../body/read-body.ts";
-import { parseReadPoint } from "../request/list-options.ts";
 import { parseWriteOptions, type WriteOptions } from "../request/write-options.ts";
 import type { ResourceRequest } from "../resource-request.ts";
 import { type MediaType, OBJECT_OFFER, type Offer } from "../response/media-type.ts";
 import { admissionRequest, type WriteKind, writeContext } from "./admit.ts";
+import { readPointOf } from "./read-point.ts";
 import { readSent } from "./read-sent.ts";
 import { otherUid } from "./update.ts";
 
@@ -38,7 +38,8 @@ const SCALE_OFFER: Offer = { ...OBJECT_OFFER, forms: ["", "Table"] };
 /** Answers with the Scale of an object. */
 export async function getScale(request: ResourceRequest): Promise<void> {
   const media = negotiate(request);
-  const stored = await request.store.get(request.namespace, request.name, parseReadPoint(request.query));
+  const point = await readPointOf(request);
+  const stored = await request.store.get(request.namespace, request.name, point);
   send(request, scaleOf(request, stored.decode()), media);
 }
 

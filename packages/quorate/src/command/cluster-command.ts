@@ -80,7 +80,7 @@ async function runUntilAsked(
     serveArgs: [
       ...(flags.apiWorkers > 1 ? [`--api-workers=${flags.apiWorkers}`] : []),
       // Pods of these nodes have no network but their kubelets'.
-      ...(flags.nodes ? ["--proxy-through-kubelets"] : []),
+      ...(flags.nodes ? ["--proxy-through-kubelets", "--proxy-to-loopback-kubelets"] : []),
       ...serveArgs,
     ],
   });

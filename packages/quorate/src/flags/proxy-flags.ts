@@ -15,6 +15,7 @@ export interface ProxyFlags {
   readonly enableAggregatorRouting: boolean;
   readonly aggregatorRejectForwardingRedirect: boolean;
   readonly proxyToLoopback: boolean;
+  readonly proxyToLoopbackKubelets: boolean;
   readonly proxyThroughKubelets: boolean;
 }
 
@@ -39,7 +40,13 @@ export const PROXY_FLAGS: readonly FlagRow[] = [
   ],
   [
     "--proxy-to-loopback [boolean]",
-    "let the proxy subresource reach pods at addresses of this machine, for tests",
+    "let the proxy subresource reach pods and nodes at addresses of this machine, for tests",
+    boolean,
+    false,
+  ],
+  [
+    "--proxy-to-loopback-kubelets [boolean]",
+    "let nodes/proxy reach kubelets at loopback addresses, as those of `quorate node` are",
     boolean,
     false,
   ],
@@ -68,6 +75,7 @@ export function proxySettingsOf(flags: ProxyFlags): ProxySettings {
     toEndpoints: flags.enableAggregatorRouting,
     refusesRedirects: flags.aggregatorRejectForwardingRedirect,
     reachesLoopback: flags.proxyToLoopback,
+    reachesLoopbackKubelets: flags.proxyToLoopbackKubelets,
     throughKubelets: flags.proxyThroughKubelets,
   };
 }

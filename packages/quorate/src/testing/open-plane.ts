@@ -111,6 +111,7 @@ function settingsOf({ options, keys, kv, clock, image, leadership }: PlaneGround
     listen: { host, port },
     proxying: {
       reachesLoopback: options.proxyToLoopback ?? false,
+      reachesLoopbackKubelets: options.nodes !== undefined,
       throughKubelets: options.nodes !== undefined,
     },
     controllers: selectControllers(controllers),

@@ -1,10 +1,11 @@
 /** Forwards a request for a proxy subresource to the server that it means. */
-
+import type { JsonObject } from "@quorate/object";
+import type { Exchange } from "../../exchange.ts";
 import { hostPort } from "../../proxy/backend-address.ts";
 import { forward } from "../../proxy/forward.ts";
 import { rewriteLinks } from "../../proxy/page-links.ts";
 import type { ResourceRequest } from "../../resource-request.ts";
-import { proxiedPath } from "./proxied-name.ts";
+import { type ProxiedPath, proxiedPath } from "./proxied-path.ts";
 
 /** Where a request goes. */
 export interface ProxyTarget {
@@ -15,20 +16,24 @@ export interface ProxyTarget {
 
 const ROOT_METHODS: ReadonlySet<string> = new Set(["GET", "HEAD"]);
 
-/**
- * Compat: certificates are not checked, as a pod can't have one for its address. Who asks for no path is sent
- * to `/`, so that relative links work.
- */
+/** Redirects a GET without a path to `/`, so that relative links work; false for all other requests. */
+export function redirectToRoot(exchange: Exchange, { prefix, path, query }: ProxiedPath): boolean {
+  if (path !== "" || !ROOT_METHODS.has(exchange.method) || exchange.request.upgradesTo !== undefined)
+    return false;
+  exchange.answerEmpty(301, { location: `${prefix}/${query}` });
+  return true;
+}
+
+/** `options` are the admitted ones. Compat: certificates are not checked, as a pod has none for its address. */
 export async function forwardTo(
   request: ResourceRequest,
+  options: JsonObject,
   { scheme, ...address }: ProxyTarget,
 ): Promise<void> {
   const { exchange, api } = request;
-  const { prefix, path, query } = proxiedPath(request);
-  if (path === "" && ROOT_METHODS.has(exchange.method) && exchange.request.upgradesTo === undefined) {
-    exchange.answerEmpty(301, { location: `${prefix}/${query}` });
-    return;
-  }
+  const url = proxiedPath(request, options);
+  if (redirectToRoot(exchange, url)) return;
+  const { prefix, path, query } = url;
   const tls = { skipsVerification: true };
   const backend = api.backends.of({ ...address, tls: scheme === "https" ? tls : undefined });
   const source = { prefix, hosts: [hostPort(address), exchange.headers.host] };

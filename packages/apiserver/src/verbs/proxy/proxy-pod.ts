@@ -1,6 +1,7 @@
 /** pods/proxy: a request to a port of a pod, at its own address. */
 import {
   badRequest,
+  type JsonObject,
   type KubernetesObject,
   numberIn,
   objectsIn,
@@ -16,13 +17,13 @@ import { proxiedName } from "./proxied-name.ts";
 const PORTS = { "": 80, http: 80, https: 443 } as const;
 
 /** Throws a 400 where the pod has no address that may be reached. */
-export async function proxyPod(request: ResourceRequest): Promise<void> {
+export async function proxyPod(request: ResourceRequest, options: JsonObject): Promise<void> {
   const { api, namespace } = request;
   const { scheme, name, port } = proxiedName(request.name, "pod");
   const pod = (await api.stores.store("", "pods").get(namespace, name)).decode();
   const [host = ""] = addressesOf(pod);
   if (!mayReach(host, api.proxying)) throw badRequest("address not allowed");
-  await forwardTo(request, { scheme, host, port: portOf(pod, port) ?? PORTS[scheme] });
+  await forwardTo(request, options, { scheme, host, port: portOf(pod, port) ?? PORTS[scheme] });
 }
 
 /** The port that was asked for by number or name, or the first that a container has. */

@@ -1,6 +1,14 @@
 /** services/proxy: a request to one of the pods behind a service. */
 import { ObjectLookup } from "@quorate/access";
-import { type KubernetesObject, numberIn, objectsIn, serviceUnavailable, stringIn } from "@quorate/object";
+import {
+  type JsonObject,
+  type KubernetesObject,
+  numberIn,
+  objectsIn,
+  serviceUnavailable,
+  stringIn,
+} from "@quorate/object";
+import { mayReach } from "../../proxy/global-address.ts";
 import { readyEndpoints, type ServiceEndpoint } from "../../proxy/service-endpoints.ts";
 import type { ResourceRequest } from "../../resource-request.ts";
 import { forwardTo } from "./forward-to.ts";
@@ -8,13 +16,13 @@ import { addressesOf } from "./pod-addresses.ts";
 import { proxiedName } from "./proxied-name.ts";
 
 /** Throws a 503 where the service has no such port, or nobody ready behind it. */
-export async function proxyService(request: ResourceRequest): Promise<void> {
+export async function proxyService(request: ResourceRequest, options: JsonObject): Promise<void> {
   const { api, namespace } = request;
   const { scheme, name, port } = proxiedName(request.name, "service");
   const service = (await api.stores.store("", "services").get(namespace, name)).decode();
   const endpoints = await readyEndpoints(api.stores, api.random, service, portName(service, port));
   for (const endpoint of endpoints) {
-    if (await isPods(request, endpoint)) return forwardTo(request, { scheme, ...endpoint });
+    if (await isPods(request, endpoint)) return forwardTo(request, options, { scheme, ...endpoint });
   }
   throw serviceUnavailable(`no endpoints available for service "${name}"`);
 }
@@ -33,7 +41,7 @@ async function isPods(
   { api, namespace }: ResourceRequest,
   { host, target }: ServiceEndpoint,
 ): Promise<boolean> {
-  if (stringIn(target, "namespace") !== namespace) return false;
+  if (stringIn(target, "namespace") !== namespace || !mayReach(host, api.proxying)) return false;
   const pod = await new ObjectLookup(api.stores).find("", "pods", namespace, stringIn(target, "name"));
   return pod !== undefined && addressesOf(pod.decode()).includes(host);
 }
