@@ -8,8 +8,10 @@ import type { Project, SourceFile } from "./project.ts";
 
 const PURE = ["base", "raft", "mvcc", "object", "cel", "schema", "flow"];
 
-/** The real clock and the real random source stand here and nowhere else. */
-const PORT_FILES = new Set(["packages/base/src/clock.ts", "packages/base/src/random.ts"]);
+/** The real clock, the real random source and the budget of file descriptors stand here and nowhere else. */
+const PORT_FILES = new Set(
+  ["clock", "random", "file-descriptors", "connection-budget"].map((name) => `packages/base/src/${name}.ts`),
+);
 
 const BANNED_GLOBALS = new Set([
   ...["setTimeout", "setInterval", "setImmediate", "queueMicrotask", "performance", "crypto", "process"],

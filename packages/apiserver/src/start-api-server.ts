@@ -1,6 +1,7 @@
 /** Starts the front door: one HTTPS port, one chain, every resource of the tables behind it. */
 
 import { type Log, silent } from "@quorate/base";
+import { logConnectionLimits } from "@quorate/base/connection-budget";
 import type { RequestStream } from "@quorate/http2";
 import type { Registry } from "prom-client";
 import { Aggregator } from "./aggregation/aggregator.ts";
@@ -126,6 +127,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   const read = options.servesCbor ? await cborReader(limits) : (request: RequestStream) => request;
   const serve = (request: RequestStream) => void chain.run(new Exchange(read(request), clock));
   const { rules = {} } = options;
+  logConnectionLimits((message) => log("warn", message));
   const listener = new SecureListener(options.tls, limits, serve, { times: connections, rules });
   await services.ready();
   const port = await listener.listen(options.listen.host, options.listen.port).catch((error: unknown) => {

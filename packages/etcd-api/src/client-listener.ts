@@ -2,8 +2,9 @@
  * One client address for gRPC and HTTP, as etcd's: HTTP/2 goes to gRPC, HTTP/1.1 to the gateway and the
  * endpoints, which HTTP/2 reaches too. Without TLS the first bytes tell; with TLS the negotiation does.
  *
- * Bound: a connection that says nothing is closed after HELLO_MS.
+ * Bound: a connection that says nothing is closed after HELLO_MS; all count against the process's budget.
  */
+
 import type { Server as HttpServer } from "node:http";
 import { createServer as createTcpServer, type Socket, type Server as TcpServer } from "node:net";
 import {
@@ -13,6 +14,7 @@ import {
   type TlsOptions,
 } from "node:tls";
 import { CodedError, trustIntermediates } from "@quorate/base";
+import { clientConnections } from "@quorate/base/connection-budget";
 import type { GrpcServer } from "./grpc/grpc-server.ts";
 
 const HELLO_MS = 10_000;
@@ -81,6 +83,7 @@ export class ClientListener {
       sockets.add(socket);
       socket.on("close", () => sockets.delete(socket));
       socket.on("error", () => socket.destroy());
+      clientConnections.admit(socket);
     };
     const secured = tls && isSecure ? tlsServer(tls, targets) : undefined;
     const server = secured && !isPlain ? secured.server : plainServer(targets, secured?.accept);

@@ -6,7 +6,7 @@
 import type { Server as HttpServer } from "node:http";
 import type { Socket } from "node:net";
 import { ETCD_DEFAULTS } from "@quorate/base";
-import { isEnding, letArrive, nodeHttp, refuseClient } from "@quorate/http2";
+import { isEnding, letArrive, nodeHttp, noteHttp1Request, refuseClient } from "@quorate/http2";
 import { AccessCheck } from "./auth/access-check.ts";
 import { AuthService, TOKEN_SECRET } from "./auth/auth-service.ts";
 import { TokenKeeper, type TokenOptions } from "./auth/token-keeper.ts";
@@ -224,6 +224,7 @@ function httpHandler(
 function httpServer(handler: HttpHandler): HttpServer {
   const server = nodeHttp.createServer({ requestTimeout: 0 }, (request, response) => {
     if (isEnding(request.socket)) return;
+    noteHttp1Request(request.socket);
     if (!request.complete && request.method === "POST") letArrive(request, response);
     handler(request, response);
   });

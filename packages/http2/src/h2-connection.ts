@@ -9,6 +9,7 @@
 
 import type { Socket } from "node:net";
 import { guardStream, PassingMap } from "@quorate/base";
+import { clientConnections } from "@quorate/base/connection-budget";
 import { FloodGuard, type FloodLimit } from "./flood-guard.ts";
 import {
   ConnectionError,
@@ -111,6 +112,8 @@ export class H2Connection implements FrameSink, WatchedConnection {
     socket.on("error", () => socket.destroy());
     this.#silence = new SilenceWatch(this, options);
   }
+
+  readonly #isIdle = (): boolean => this.#streams.size === 0 && this.socket.writableLength === 0;
 
   get streamCount(): number {
     return this.#streams.size;
@@ -297,6 +300,7 @@ export class H2Connection implements FrameSink, WatchedConnection {
   }
 
   #begin(id: number, fields: readonly HeaderField[], isLast: boolean, isBad: boolean): void {
+    if (this.#lastStream === 0) clientConnections.established(this.socket, this.#isIdle);
     this.#lastStream = id;
     const { concurrentStreamsMax, queuedBytesMax } = this.#options;
     const isFull = this.#streams.size >= concurrentStreamsMax || this.#sender.queuedBytes > queuedBytesMax;

@@ -11,6 +11,7 @@ export * from "./request/http1-upgrade.ts";
 export * from "./request/http2-request.ts";
 export * from "./request/last-words.ts";
 export { nodeHttp } from "./request/node-http.ts";
+export { noteHttp1Request } from "./request/note-http1-request.ts";
 export { type RequestHead, readHead } from "./request/request-head.ts";
 export * from "./request/request-stream.ts";
 export { readableText, wireText } from "./wire-text.ts";

@@ -3,6 +3,7 @@
  * are other credentials, and who is refused gets a Status, not a broken handshake), every connection known
  * and bounded.
  */
+
 import { constants } from "node:crypto";
 import { once } from "node:events";
 import type { IncomingMessage, ServerResponse } from "node:http";
@@ -10,6 +11,7 @@ import { createServer, type Server } from "node:https";
 import type { AddressInfo, Socket } from "node:net";
 import { createSecureContext, DEFAULT_CIPHERS, type SecureContext, type TLSSocket } from "node:tls";
 import { trustIntermediates } from "@quorate/base";
+import { clientConnections } from "@quorate/base/connection-budget";
 import {
   H2Connection,
   type H2ConnectionOptions,
@@ -18,6 +20,7 @@ import {
   Http2Request,
   isEnding,
   isUpgrade,
+  noteHttp1Request,
   type RequestStream,
   refuseClient,
 } from "@quorate/http2";
@@ -70,6 +73,7 @@ export class SecureListener {
     this.#named = this.#namedOf(tls);
     this.#http2 = this.#http2Options(limits, gatherRequests(handler));
     const serveHttp1 = (request: IncomingMessage, response: ServerResponse, isWaiting: boolean): void => {
+      noteHttp1Request(request.socket);
       if (!isEnding(request.socket)) handler(new Http1Request(request, response, isWaiting));
     };
     const server = createServer(
@@ -97,8 +101,12 @@ export class SecureListener {
     server.on("connection", (socket: Socket) => {
       times?.accepted(socket);
       this.#track(socket);
+      clientConnections.admit(socket);
     });
-    server.on("upgrade", (request, _socket, head) => handler(new Http1Upgrade(request, head)));
+    server.on("upgrade", (request, _socket, head) => {
+      noteHttp1Request(request.socket);
+      handler(new Http1Upgrade(request, head));
+    });
     const stalled = new StalledClients(limits.clientStallMs);
     const acceptHttp1 = server.listeners("secureConnection") as ((socket: TLSSocket) => void)[];
     server.removeAllListeners("secureConnection");

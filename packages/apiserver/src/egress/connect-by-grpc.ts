@@ -2,11 +2,13 @@
  * Connections through konnectivity's proxy, as its clients speak with it: a gRPC call on a connection of
  * its own for each (sigs.k8s.io/apiserver-network-proxy).
  */
+
 import { randomInt } from "node:crypto";
 import { type ClientHttp2Session, type ClientHttp2Stream, connect as connectHttp2 } from "node:http2";
 import { connect } from "node:net";
 import { Duplex } from "node:stream";
 import { startTimer } from "@quorate/base";
+import { clientConnections } from "@quorate/base/connection-budget";
 import { hostPort } from "../proxy/backend-address.ts";
 import type { Connect } from "../proxy/backend-pool.ts";
 import type { EgressSocket } from "./egress-settings.ts";
@@ -29,7 +31,7 @@ class ProxiedConnection extends Duplex {
   constructor({ path }: EgressSocket, target: string) {
     super({ allowHalfOpen: false });
     this.#session = connectHttp2("http://localhost", {
-      createConnection: () => connect({ path }),
+      createConnection: () => clientConnections.connect(() => connect({ path })),
       settings: { initialWindowSize: WINDOW_BYTES },
     });
     this.#call = this.#session.request({

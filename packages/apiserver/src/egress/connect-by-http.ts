@@ -4,6 +4,7 @@ import { connect as connectPlain, isIP, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect as connectSecure } from "node:tls";
 import { guardStream } from "@quorate/base";
+import { clientConnections } from "@quorate/base/connection-budget";
 import { nodeHttp } from "@quorate/http2";
 import { hostPort } from "../proxy/backend-address.ts";
 import type { Connect } from "../proxy/backend-pool.ts";
@@ -27,7 +28,7 @@ export function connectByHttp(at: EgressSocket | EgressAddress): Connect {
       const target = hostPort({ host, port });
       const proxy = "path" in at ? at.path : hostPort(at);
       const asked = nodeHttp.request({
-        createConnection: () => openProxy(at),
+        createConnection: () => clientConnections.connect(() => openProxy(at)),
         method: "CONNECT",
         path: target,
         headers: { host: "127.0.0.1" },

@@ -1,8 +1,10 @@
 /** Where a server is that requests are forwarded to, and how a connection to it is made. */
+
 import { connect as connectPlain, isIP, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect as connectSecure, createSecureContext, type SecureContext } from "node:tls";
 import { startTimer } from "@quorate/base";
+import { clientConnections } from "@quorate/base/connection-budget";
 
 /** PEM texts; the server's certificate is checked unless it says otherwise. */
 export interface BackendTls {
@@ -63,8 +65,8 @@ export class Dialler {
     // Whoever uses it is told; once nobody does, an error without a listener would end the process.
     ground?.on("error", () => {});
     if (ground !== undefined && this.#context === undefined) return withTimeout(ground);
-    const socket = this.#context ? this.#secure(protocols, ground) : connectPlain({ host, port });
-    return this.#opened(socket);
+    const open = () => (this.#context ? this.#secure(protocols, ground) : connectPlain({ host, port }));
+    return this.#opened(ground ? open() : clientConnections.connect(open));
   }
 
   #secure(protocols: readonly string[], ground: Duplex | undefined): Socket {

@@ -2,9 +2,11 @@
  * Finds the kubelet of a node by what the node's status says of it, and keeps the connections to it.
  * Nothing of the status is kept: each request looks at the node as it is now.
  */
+
 import { connect as connectTcp, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { startTimer } from "@quorate/base";
+import { clientConnections } from "@quorate/base/connection-budget";
 import {
   fieldOf,
   type KubernetesObject,
@@ -101,7 +103,7 @@ export class Kubelets {
 /** A plain connection, or an error in time. */
 export function dial(host: string, port: number, timeoutMs: number): Promise<Duplex> {
   return new Promise((resolve, reject) => {
-    const socket: Socket = connectTcp({ host, port, noDelay: true });
+    const socket: Socket = clientConnections.connect(() => connectTcp({ host, port, noDelay: true }));
     const late = Object.assign(new Error("i/o timeout"), { code: "ETIMEDOUT" });
     const timer = startTimer(timeoutMs, () => socket.destroy(late));
     const failed = (error: Error): void => {

@@ -2,8 +2,10 @@
  * The worker thread in which a member's replica lives (decision 13): opens it, serves its Kv over the port
  * that it was given, and tells the parent what happens.
  */
+
 import { parentPort, workerData } from "node:worker_threads";
 import { CodedError, messageOf } from "@quorate/base";
+import { logConnectionLimits } from "@quorate/base/connection-budget";
 import {
   listenKvSocket,
   MessagePortCarrier,
@@ -100,5 +102,7 @@ process.on("uncaughtException", (error) => {
   // The parent ends the process: a state that is half changed must not go on.
   tell({ type: "failed", ...failure(error) });
 });
+
+logConnectionLimits((line) => tell({ type: "note", line }));
 
 void main();

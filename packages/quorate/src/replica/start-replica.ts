@@ -2,8 +2,10 @@
  * Starts a member's replica in a worker thread of its own and gives the application its Kv, membership and
  * status. The replica's heartbeats and writes are never behind the application's work on this thread.
  */
+
 import { MessageChannel, type MessagePort, Worker } from "node:worker_threads";
 import { CodedError } from "@quorate/base";
+import { processDescriptors } from "@quorate/base/file-descriptors";
 import type { Kv } from "@quorate/mvcc";
 import type { KvSocketAddress, MemberView, ReplicaStatus } from "@quorate/replica";
 import type { EtcdSurfaceSettings } from "../store/surface-settings.ts";
@@ -74,6 +76,8 @@ export interface StartReplicaOptions extends ReplicaSettings {
 }
 
 function startWorker(data: ReplicaWorkerData): Worker {
+  // Safety: only a thread that is started after this shares the budget of connections.
+  processDescriptors();
   return new Worker(new URL("./replica-worker.ts", import.meta.url), {
     workerData: data,
     transferList: [data.port],

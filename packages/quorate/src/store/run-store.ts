@@ -8,6 +8,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { CodedError, hasCode } from "@quorate/base";
+import { logConnectionLimits } from "@quorate/base/connection-budget";
 import type { EtcdApi } from "@quorate/etcd-api";
 import { databaseOf } from "../backup/etcd-traces.ts";
 import { keepCompiledCode } from "../process/keep-compiled-code.ts";
@@ -46,6 +47,7 @@ export async function runStore(args: readonly string[]): Promise<void> {
     return;
   }
   const { config, log } = found;
+  logConnectionLimits((message) => log.warn(message));
   // A state that is half changed must not go on.
   process.on("uncaughtException", (error) => {
     log.fatal("unexpected failure", { error: failureLine(error), stacktrace: error.stack });

@@ -6,15 +6,18 @@
  *
  * Bound: seats, limits of requests in flight and memory for them are shared out among the workers.
  */
+
 import cluster from "node:cluster";
 import { fileURLToPath } from "node:url";
 import { type MetricsSnapshot, processMetrics, type RunningApiServer } from "@quorate/apiserver";
 import { CodedError, messageOf } from "@quorate/base";
+import { logConnectionLimits } from "@quorate/base/connection-budget";
 import type { Log } from "@quorate/controllers";
 import type { ServiceAccountKeys } from "../certificates/read-credentials.ts";
 import type { FrontDoor } from "../member/front-door.ts";
 import { type FrontDoorSettings, frontDoorSettings } from "../member/front-door-settings.ts";
 import { ApiWorkerProcess } from "./api-worker-process.ts";
+import { boundHandovers } from "./bound-handovers.ts";
 import { collectedMetrics } from "./collected-metrics.ts";
 import { shareOut } from "./share-out.ts";
 import type { Collected } from "./worker-messages.ts";
@@ -79,6 +82,8 @@ export class ApiWorkers implements FrontDoor {
   /** Resolves once all workers serve; rejects with the reason of one that can't, and leaves none behind. */
   static async start(settings: FrontDoorSettings, plan: WorkersPlan, host: WorkersHost): Promise<ApiWorkers> {
     prepareCluster();
+    boundHandovers();
+    logConnectionLimits((message) => host.log("warn", message));
     const workers = new ApiWorkers(settings, plan, host);
     try {
       await workers.#open(plan.signal);

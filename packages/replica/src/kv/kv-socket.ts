@@ -3,9 +3,11 @@
  * Windows. Who connects says the secret of this start in its first frame, since a pipe has no owner that
  * Node could set; every frame after it is as on a message port.
  */
+
 import { timingSafeEqual } from "node:crypto";
 import { chmod, rm } from "node:fs/promises";
 import { connect, createServer, type Socket } from "node:net";
+import { peerConnections } from "@quorate/base/connection-budget";
 import type { Kv } from "@quorate/mvcc";
 import { pausedScheduler } from "../scheduler.ts";
 import type { FrameCarrier } from "./frame-carrier.ts";
@@ -97,7 +99,9 @@ export async function listenKvSocket(
   const server = createServer((socket) => {
     sockets.add(socket);
     socket.once("close", () => sockets.delete(socket));
+    peerConnections.admit(socket);
     new GuardedCarrier(socket, secret, (carrier) => {
+      peerConnections.established(socket);
       serveKvPort(kv, carrier, { sharesBatches: true, later: pausedScheduler, ...options });
     });
   });

@@ -2,8 +2,10 @@
  * One accepted connection of a peer: checks its `hello`, then hands on its messages or its snapshot. Whatever
  * is malformed or out of place closes the connection.
  */
+
 import type { Socket } from "node:net";
 import { type Clock, CodedError, messageOf } from "@quorate/base";
+import { peerConnections } from "@quorate/base/connection-budget";
 import type { MemberId } from "@quorate/raft";
 import type { ByteReader } from "../codec/byte-reader.ts";
 import { writeDescription } from "../control/cluster-description.ts";
@@ -145,6 +147,7 @@ export class PeerInbound {
       return;
     }
     this.#hello = hello;
+    peerConnections.established(this.#socket);
     this.#socket.setTimeout(0);
     this.#socket.write(encodeFrame(FRAME.welcome));
     const { handlers, greeted } = this.#options;

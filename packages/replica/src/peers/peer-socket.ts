@@ -2,6 +2,7 @@
  * Sockets between members: mutual TLS where the cluster has certificates, plain TCP where the operator chose
  * `http://` peers (as etcd allows). Small frames go out at once, and dead peers are found by keepalive.
  */
+
 import { createServer as createPlainServer, type Server, type Socket } from "node:net";
 import {
   checkServerIdentity,
@@ -11,6 +12,7 @@ import {
   type PeerCertificate,
 } from "node:tls";
 import { CodedError, trustIntermediates } from "@quorate/base";
+import { peerConnections } from "@quorate/base/connection-budget";
 import { type HostNetwork, NODE_NETWORK } from "./host-network.ts";
 
 /** PEM texts. */
@@ -223,6 +225,8 @@ export async function listenForPeers(
 ): Promise<Server> {
   const { note = () => {} } = listener;
   const server = createPeerServer(listen.secure === false ? undefined : tls, listener);
+  // A simulated network has no file descriptors.
+  if (!listener.network) server.on("connection", (socket) => peerConnections.admit(socket));
   await new Promise<void>((resolve, reject) => {
     const where = listen.path ?? `${listen.host}:${listen.port}`;
     server.once("error", (error: NodeJS.ErrnoException) => {

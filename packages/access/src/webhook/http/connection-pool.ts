@@ -10,6 +10,7 @@
 import { connect as connectPlain, isIP, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect as connectSecure, type SecureContext } from "node:tls";
+import { clientConnections } from "@quorate/base/connection-budget";
 import Bottleneck from "bottleneck";
 import { contextOf, systemContext } from "../system-authorities.ts";
 import type { HttpAnswer } from "./answer-reader.ts";
@@ -238,7 +239,8 @@ export class ConnectionPool {
       ground = await connect?.(host, port);
       // The TLS socket on it is told; an error without a listener would end the process.
       ground?.on("error", () => {});
-      const socket = tls === undefined ? connectPlain({ host, port }) : this.#secure(tls, ground);
+      const open = () => (tls === undefined ? connectPlain({ host, port }) : this.#secure(tls, ground));
+      const socket = ground ? open() : clientConnections.connect(open);
       this.#open.add(new Connection(socket, tls === undefined ? "connect" : "secureConnect", watch));
     } catch (error) {
       ground?.destroy();
