@@ -38,6 +38,11 @@ export class Periodic implements Controller {
     this.#running = this.#running.then(() => this.#once());
   }
 
+  /** Resolves once the run under way, if any, has succeeded or failed. */
+  settled(): Promise<void> {
+    return this.#running;
+  }
+
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#timer?.cancel();

@@ -8,6 +8,7 @@ import { SecretTokens, type SecretTokensOptions } from "./accounts/secret-tokens
 import { ApiServiceStatus } from "./api-services/api-service-status.ts";
 import { DefinedApiServices } from "./api-services/defined-api-services.ts";
 import { Bootstrap, type BootstrapOptions } from "./bootstrap/bootstrap.ts";
+import { kubeletClientBinding } from "./bootstrap/kubelet-client-binding.ts";
 import { KUBERNETES_SERVICE } from "./bootstrap/kubernetes-service.ts";
 import type { Controller, ControllerContext } from "./controller.ts";
 import { CONTROLLER_NAMES, type ControllerName } from "./controller-selection.ts";
@@ -39,6 +40,8 @@ export interface ControllersOptions extends ControllerContext {
   readonly rootCertificate: string;
   /** Makes the tokens that lie in secrets; absent: nobody does. */
   readonly signSecretToken?: SecretTokensOptions["sign"];
+  /** The group of the generated kubelet client certificate; absent: the operator grants those rights. */
+  readonly kubeletClientGroup?: string;
   /** Absent: no identity lease. */
   readonly identity?: IdentityLeaseOptions;
   /** Absent: the `kubernetes` service has no endpoints of this member (it is bound to loopback). */
@@ -120,7 +123,11 @@ export function startControllers(options: ControllersOptions): RunningController
     ...(identity ? [new IdentityLease(options, identity)] : []),
     ...(endpoints ? [new ServiceEndpoints(options, endpoints)] : []),
   ];
+  const binding = options.kubeletClientGroup
+    ? kubeletClientBinding(options, options.kubeletClientGroup)
+    : undefined;
   leaderLoops.start();
+  binding?.start();
   let isStopped = false;
   const untilBootstrapped = async (): Promise<void> => {
     const services = stores.store("", "services");
@@ -128,6 +135,8 @@ export function startControllers(options: ControllersOptions): RunningController
     while (!isStopped && !(await findObject(services, namespace, name, true))) {
       await new Promise<void>((resolve) => clock.setTimer(BOOTSTRAP_POLL_MS, resolve));
     }
+    // Kubelets cache a refusal, so the binding comes before this member is ready.
+    await binding?.settled();
   };
   // A member's own objects live in system namespaces.
   const bootstrapped = untilBootstrapped().then(() => {
@@ -138,7 +147,7 @@ export function startControllers(options: ControllersOptions): RunningController
     stop: async () => {
       isStopped = true;
       await bootstrapped;
-      await Promise.all([leaderLoops.stop(), ...ownLoops.map((loop) => loop.stop())]);
+      await Promise.all([leaderLoops.stop(), binding?.stop(), ...ownLoops.map((loop) => loop.stop())]);
     },
   };
 }

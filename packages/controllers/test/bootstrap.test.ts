@@ -64,3 +64,30 @@ test("APIServices are those of the versions that are served", async (t) => {
   t.true(names.includes("v1beta1.certificates.k8s.io") && names.includes("v1.apps"));
   t.false(names.includes("v1.batch"));
 });
+
+test("a member that does not lead binds its kubelet client before it is ready", async (t) => {
+  const plane = await controlPlane(t);
+  await start(t, plane).bootstrapped();
+  const find = () =>
+    plane.find("rbac.authorization.k8s.io", "clusterrolebindings", "", "quorate:kubelet-clients");
+  t.is(await find(), undefined);
+  const follower = startControllers({
+    ...plane,
+    leadership: { isLeader: false, onChange: () => () => {} },
+    bootstrap: {
+      authentication: { clientAuthority: AUTHORITY },
+      serviceRanges: "10.0.0.0/24",
+      serviceAddress: "10.0.0.1",
+      securePort: 6443,
+    },
+    rootCertificate: AUTHORITY,
+    kubeletClientGroup: "members",
+    namespaceSettleMs: 0,
+  });
+  t.teardown(() => follower.stop());
+  await follower.bootstrapped();
+  t.like(await find(), {
+    subjects: [{ kind: "Group", name: "members" }],
+    roleRef: { name: "system:kubelet-api-admin" },
+  });
+});

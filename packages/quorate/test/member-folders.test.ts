@@ -1,7 +1,10 @@
+import { X509Certificate } from "node:crypto";
 import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { kubeletClientKind } from "@quorate/access/kubelet-client";
 import test from "ava";
+import { CertificateStore } from "../src/certificates/certificate-store.ts";
 import { ensureClusterCertificates } from "../src/certificates/cluster-certificates.ts";
 import { makeMemberFolders } from "../src/certificates/member-folders.ts";
 
@@ -39,4 +42,28 @@ test("members on machines of their own get all that they need, and no key of an 
   await writeFile(join(pki, "m2-peer.crt"), "cut off");
   await make();
   t.is((await start()).authority, authority);
+});
+
+test("a kubelet client certificate in system:masters is replaced where the CA key is, and kept elsewhere", async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), "quorate-certs-"));
+  t.teardown(() => rm(folder, { recursive: true, force: true }));
+  const store = new CertificateStore(folder);
+  const start = async () => {
+    const made = await ensureClusterCertificates({ folder, members: [], serviceAddress: "10.0.0.1" });
+    return readFile(made.kubeletClient!.certFile, "utf8");
+  };
+  t.notRegex(new X509Certificate(await start()).subject, /masters/);
+  const ca = await store.authority("ca", "quorate-ca");
+  const commonName = "kube-apiserver-kubelet-client";
+  const legacy = {
+    commonName,
+    organizations: ["system:masters"],
+    hosts: [],
+    usages: ["clientAuth"],
+  } as const;
+  await store.certificate(commonName, ca, legacy);
+  await rm(join(folder, "ca.key"));
+  t.is(kubeletClientKind(await start()), "legacy");
+  await writeFile(join(folder, "ca.key"), ca.key);
+  t.is(new X509Certificate(await start()).subject, `O=quorate:kubelet-clients\nCN=${commonName}`);
 });

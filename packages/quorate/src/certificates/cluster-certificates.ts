@@ -6,6 +6,7 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { KUBELET_CLIENT } from "@quorate/access/kubelet-client";
 import type { WriteFile } from "../files/locked-writer.ts";
 import { writeFileAtomically } from "../files/write-file-atomically.ts";
 import { CertificateStore } from "./certificate-store.ts";
@@ -20,8 +21,6 @@ const SERVICE_HOSTS = [
 ];
 /** The common name by which the API server is known to aggregated ones. */
 const FRONT_PROXY = "front-proxy-client";
-/** The common name by which the API server is known to kubelets. */
-const KUBELET_CLIENT = "kube-apiserver-kubelet-client";
 const LOOPBACK_HOSTS = ["localhost", "127.0.0.1", "::1"];
 
 /** Where they lie, and for whom they are. */
@@ -96,10 +95,9 @@ export async function ensureClusterCertificates(
     hosts: [],
     usages: ["clientAuth"],
   });
-  const kubeletClient = await store.certificateIfPossible(KUBELET_CLIENT, authority, {
-    commonName: KUBELET_CLIENT,
-    // Kubelets ask the API who may use them: as the administrator it needs no role for that.
-    organizations: ["system:masters"],
+  const kubeletClient = await store.certificateIfPossible(KUBELET_CLIENT.user, authority, {
+    commonName: KUBELET_CLIENT.user,
+    organizations: [KUBELET_CLIENT.group],
     hosts: [],
     usages: ["clientAuth"],
   });
@@ -131,7 +129,7 @@ export async function ensureClusterCertificates(
       caFile: store.paths("front-proxy-ca").certFile,
       commonName: FRONT_PROXY,
     },
-    kubeletClient: kubeletClient && store.paths(KUBELET_CLIENT),
+    kubeletClient: kubeletClient && store.paths(KUBELET_CLIENT.user),
     serviceAccountKeyFile,
     serviceAccountPublicKeyFile,
     admin,

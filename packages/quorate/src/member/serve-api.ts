@@ -30,6 +30,7 @@ import { storesOfControllers } from "./controller-accounts.ts";
 import { type FrontDoor, type FrontDoorGround, openFrontDoor, openStores } from "./front-door.ts";
 import type { FrontDoorSettings } from "./front-door-settings.ts";
 import { ImportGuard } from "./import-guard.ts";
+import { kubeletClientGroup } from "./kubelet-client-group.ts";
 import { MasterLeases } from "./master-leases.ts";
 import { openAdmission } from "./open-admission.ts";
 import { openEncryptionOf } from "./open-encryption.ts";
@@ -149,6 +150,7 @@ function startLoops(options: ServeApiOptions, ground: LoopGround): RunningContro
       nodePort: options.kubernetesNodePort,
     },
     rootCertificate: options.rootCertificate,
+    kubeletClientGroup: kubeletClientGroup(options),
     signSecretToken: tokens && ((token) => tokens.issueForSecret(token)),
     identity: identity && { ...identity, address: `${endpointAddress ?? options.listen.host}:${port}` },
     endpoints: endpointAddress

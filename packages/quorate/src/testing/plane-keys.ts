@@ -1,6 +1,7 @@
 /** The certificates and keys of a control plane for tests. Its forks have the same, so credentials hold. */
 import { generateKeyPairSync } from "node:crypto";
 import { STANDARD_REQUEST_HEADERS } from "@quorate/access";
+import { KUBELET_CLIENT } from "@quorate/access/kubelet-client";
 import { issueAuthority, issueCertificate } from "../certificates/authority.ts";
 import type { CertificateFiles } from "../certificates/certificate-request.ts";
 import type { ServeApiOptions } from "../member/serve-api.ts";
@@ -51,7 +52,7 @@ export async function issuePlaneKeys(
     issueServer(authority, "kube-apiserver", hosts),
     issueClient(authority, { user: "quorate-admin", groups: MASTERS }),
     issueClient(proxyAuthority, { user: FRONT_PROXY }),
-    issueClient(authority, { user: "kube-apiserver-kubelet-client", groups: MASTERS }),
+    issueClient(authority, { user: KUBELET_CLIENT.user, groups: [KUBELET_CLIENT.group] }),
     Promise.all(identities.map(async (one) => [one.user, await issueClient(authority, one)] as const)),
   ]);
   const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });

@@ -1,0 +1,40 @@
+/**
+ * The ClusterRoleBinding that lets members use the kubelet API: kubelets ask the API server whether their
+ * client may. Every member ensures it for itself, because during a rolling upgrade the leader may be of a
+ * version that does not know it.
+ */
+import type { KubernetesObject } from "@quorate/object";
+import type { ControllerContext } from "../controller.ts";
+import { Periodic } from "../periodic.ts";
+import { changeObject, createIfAbsent, findObject } from "../write-as-server.ts";
+import { reconcileBootstrap } from "./reconcile-bootstrap.ts";
+
+const RBAC = "rbac.authorization.k8s.io";
+const NAME = "quorate:kubelet-clients";
+const INTERVAL_MS = 60_000;
+
+function bindingOf(group: string): KubernetesObject {
+  return {
+    kind: "ClusterRoleBinding",
+    apiVersion: `${RBAC}/v1`,
+    metadata: { name: NAME, annotations: { "rbac.authorization.kubernetes.io/autoupdate": "true" } },
+    subjects: [{ kind: "Group", apiGroup: RBAC, name: group }],
+    roleRef: { apiGroup: RBAC, kind: "ClusterRole", name: "system:kubelet-api-admin" },
+  };
+}
+
+async function ensureBinding({ stores, schema, clock }: ControllerContext, group: string): Promise<void> {
+  if (!schema.findResource(RBAC, "v1", "clusterrolebindings")) return;
+  const store = stores.store(RBAC, "clusterrolebindings");
+  const found = await findObject(store, "", NAME, true);
+  const change = (current: KubernetesObject) => reconcileBootstrap(current, bindingOf(group));
+  if (!found) await createIfAbsent(store, clock, bindingOf(group));
+  else if (change(found.decode())) await changeObject(store, clock, { namespace: "", name: NAME, change });
+}
+
+/** Binds `group` to `system:kubelet-api-admin` at its start, and restores the binding every minute. */
+export function kubeletClientBinding(context: ControllerContext, group: string): Periodic {
+  const { clock, log } = context;
+  const run = () => ensureBinding(context, group);
+  return new Periodic({ name: "kubelet-client-binding", clock, log, intervalMs: INTERVAL_MS, run });
+}
