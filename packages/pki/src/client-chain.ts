@@ -3,7 +3,7 @@
  * Netscape type of "client", and RSA keys of 2048 bits; kube-apiserver does not, and its signers issue
  * certificates without them.
  */
-import { type Certificate, maybeParseCertificate } from "./certificate.ts";
+import { type Certificate, parseCertificate } from "./certificate.ts";
 import { Oid } from "./oid.ts";
 import { isUsableKey } from "./signature.ts";
 
@@ -41,7 +41,10 @@ function isGoodAt(certificate: Certificate, index: number, isLast: boolean, nowM
  */
 export function isValidClientChain(chain: readonly Buffer[], nowMs: number): boolean {
   return chain.every((der, index) => {
-    const certificate = maybeParseCertificate(der);
-    return certificate !== undefined && isGoodAt(certificate, index, index === chain.length - 1, nowMs);
+    try {
+      return isGoodAt(parseCertificate(der), index, index === chain.length - 1, nowMs);
+    } catch {
+      return false;
+    }
   });
 }

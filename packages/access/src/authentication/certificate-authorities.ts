@@ -1,44 +1,50 @@
 /**
- * Whose word a client certificate stands on. TLS checks certificates with all authorities that a port knows
- * at once; here they are told apart: those of users, and those of front proxies, who may speak for any
- * user.
- *
- * Safety: only certificates that TLS has verified are looked at; this adds a condition and replaces none.
+ * A CA bundle, and whether a client's chain leads to it. TLS verifies with all CAs of a port at once; here
+ * the CAs of users are told apart from those of front proxies, who may speak for any user.
  */
-import { X509Certificate } from "node:crypto";
+import type { X509Certificate } from "node:crypto";
+import { decodePem, nodeCertificateOf } from "@quorate/pki";
 
-const CERTIFICATE =
-  /-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----[\s\S]*?-----END [A-Z0-9 ]*CERTIFICATE-----/g;
-
-/** A bundle of authorities. */
+/** A bundle of CAs. */
 export class CertificateAuthorities {
   readonly #authorities: readonly X509Certificate[];
 
-  /** `pem` may have several; what is no certificate counts for nothing. */
+  /** `pem` may have several; blocks that are not certificates are ignored. */
   constructor(pem: string) {
-    this.#authorities = [...pem.matchAll(CERTIFICATE)].flatMap(([one]) => {
+    this.#authorities = [...decodePem(pem.replaceAll("\ufeff", ""))].flatMap(({ bytes }) => {
       try {
-        return [new X509Certificate(one)];
+        return [nodeCertificateOf(bytes)];
       } catch {
         return [];
       }
     });
   }
 
-  /** Whether one of them has signed `leaf`, or one of the `others` that lead from it to them. */
-  vouchFor(leaf: X509Certificate, others: readonly X509Certificate[]): boolean {
-    const path = [leaf];
-    // Bound: each certificate is looked at once.
-    for (const certificate of path) {
-      if (this.#authorities.some((one) => certificate.raw.equals(one.raw) || hasSigned(one, certificate))) {
-        return true;
-      }
-      for (const one of others) if (!path.includes(one) && hasSigned(one, certificate)) path.push(one);
+  /**
+   * Whether signatures lead from `chain[0]` through the following certificates to one of the CAs. `isValid`
+   * judges each such path, from the leaf to the CA, as DER; only signatures and names are checked here.
+   */
+  verifies(chain: readonly X509Certificate[], isValid: (path: readonly Buffer[]) => boolean): boolean {
+    const path: Buffer[] = [];
+    for (const [index, certificate] of chain.entries()) {
+      if (index > 0 && !(certificate.ca && hasSigned(certificate, chain[index - 1]!))) return false;
+      path.push(certificate.raw);
+      const isTrusted = this.#authorities.some((ca) =>
+        ca.raw.equals(certificate.raw)
+          ? isValid(path)
+          : hasSigned(ca, certificate) && isValid([...path, ca.raw]),
+      );
+      if (isTrusted) return true;
     }
     return false;
   }
 }
 
 function hasSigned(issuer: X509Certificate, certificate: X509Certificate): boolean {
-  return certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
+  try {
+    return certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
+  } catch {
+    // A client may send a key that OpenSSL can't load.
+    return false;
+  }
 }

@@ -1,22 +1,29 @@
 /**
- * Reads what the client of a TLS connection has shown of itself. Node has verified it against all authorities
- * of the port (`requestCert`, not `rejectUnauthorized`): a certificate that does not verify gets a 401 Status
- * and not a broken handshake.
+ * Reads the client certificate of a TLS connection. OpenSSL has verified it against all CAs of the port
+ * (`requestCert`, not `rejectUnauthorized`), so a bad certificate gets a 401 Status and not a broken
+ * handshake. OpenSSL refuses some certificates that kube-apiserver accepts: those are verified again here, by
+ * Go's rules.
  */
-import { X509Certificate } from "node:crypto";
+import type { X509Certificate } from "node:crypto";
 import type { DetailedPeerCertificate, TLSSocket } from "node:tls";
+import { isValidClientChain, nodeCertificateOf } from "@quorate/pki";
 import type { ClientCertificate } from "./authenticator.ts";
 import type { CertificateAuthorities } from "./certificate-authorities.ts";
+import { groupsOfCertificate } from "./kubelet-client.ts";
 
 const UID_ATTRIBUTE = "1.3.6.1.4.1.57683.2";
+/** Bound: signatures that a stranger can have verified. */
+const CHAIN_LENGTH_MAX = 16;
 
 /** The part of a TLS socket that is read here; a socket behind an HTTP/2 session offers it too. */
 export type CertifiedSocket = Pick<TLSSocket, "authorized" | "getPeerCertificate">;
 
-/** Who vouches for whom, where a port knows more than the authorities of users. */
+/** The CAs of a port. */
 export interface TrustedAuthorities {
   readonly users: CertificateAuthorities;
   readonly proxies: CertificateAuthorities;
+  /** The handshake trusted exactly `users`, so what it accepted needs no second look. */
+  readonly isHandshakeEnough: boolean;
 }
 
 /** What a connection's client has shown. */
@@ -36,19 +43,21 @@ const NONE: ShownCertificate = {
 };
 const UNKNOWN: ShownCertificate = { ...NONE, isCertificateUnknown: true };
 
-/** `authorities` are absent where all that the port trusts are authorities of users. */
+/** Whose CA has signed the client's certificate, and what it says. */
 export function readShownCertificate(
   socket: CertifiedSocket,
-  authorities?: TrustedAuthorities,
+  authorities: TrustedAuthorities,
 ): ShownCertificate {
-  const shown = socket.getPeerCertificate(authorities !== undefined) as DetailedPeerCertificate | undefined;
+  const isSettled = socket.authorized && authorities.isHandshakeEnough;
+  const shown = socket.getPeerCertificate(!isSettled) as DetailedPeerCertificate | undefined;
   if (shown?.subject === undefined) return NONE;
-  const certificate = socket.authorized ? describe(shown) : undefined;
+  const certificate = describe(shown);
   if (certificate === undefined) return UNKNOWN;
-  if (authorities === undefined) return { ...NONE, certificate };
-  const [leaf, ...others] = chainOf(shown);
-  const isUser = authorities.users.vouchFor(leaf!, others);
-  const isProxy = authorities.proxies.vouchFor(leaf!, others);
+  if (isSettled) return { ...NONE, certificate };
+  const chain = chainOf(shown);
+  const isValid = (path: readonly Buffer[]) => socket.authorized || isValidClientChain(path, Date.now());
+  const isUser = authorities.users.verifies(chain, isValid);
+  const isProxy = authorities.proxies.verifies(chain, isValid);
   return {
     certificate: isUser ? certificate : undefined,
     proxyCertificate: isProxy ? certificate : undefined,
@@ -61,9 +70,10 @@ function describe(shown: DetailedPeerCertificate): ClientCertificate | undefined
   const subject = shown.subject as unknown as Record<string, string | string[]>;
   const uids = listOf(subject[UID_ATTRIBUTE]);
   if (uids.length > 1 || uids[0] === "") return undefined;
+  const commonName = listOf(subject["CN"]).at(-1) ?? "";
   return {
-    commonName: listOf(subject["CN"]).at(-1) ?? "",
-    organizations: listOf(subject["O"]),
+    commonName,
+    organizations: groupsOfCertificate(commonName, listOf(subject["O"]), shown.issuer?.CN),
     uid: uids[0] ?? "",
     sha256: shown.fingerprint256.replaceAll(":", "").toLowerCase(),
     notBeforeMs: Date.parse(shown.valid_from),
@@ -79,7 +89,7 @@ function chainOf(shown: DetailedPeerCertificate): X509Certificate[] {
     seen.add(one);
     one = one.issuerCertificate;
   }
-  return [...seen].map(({ raw }) => new X509Certificate(raw));
+  return [...seen].slice(0, CHAIN_LENGTH_MAX).map(({ raw }) => nodeCertificateOf(raw));
 }
 
 function listOf(value: string | string[] | undefined): string[] {

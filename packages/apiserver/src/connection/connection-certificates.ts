@@ -22,11 +22,10 @@ const NONE: ShownCertificate = {
 /** Reads the certificate of a connection once; forgotten with the connection. */
 export class ConnectionCertificates {
   #known = new WeakMap<object, ShownCertificate>();
-  #authorities: TrustedAuthorities | undefined;
+  #authorities: TrustedAuthorities;
 
   constructor(tls: Pick<TlsMaterial, "clientCa" | "proxyCa">) {
-    // With one kind of authority alone the handshake has said it all.
-    if (tls.proxyCa !== undefined) this.#authorities = readAuthorities(tls);
+    this.#authorities = readAuthorities(tls, tls.proxyCa === undefined);
   }
 
   of(exchange: Exchange): ShownCertificate {
@@ -43,11 +42,15 @@ export class ConnectionCertificates {
 
   /** Who is connected stays so only where the new authorities vouch for him, too. */
   renew(tls: Pick<TlsMaterial, "clientCa" | "proxyCa">): void {
-    this.#authorities = readAuthorities(tls);
+    this.#authorities = readAuthorities(tls, false);
     this.#known = new WeakMap();
   }
 }
 
-function readAuthorities({ clientCa, proxyCa = "" }: Pick<TlsMaterial, "clientCa" | "proxyCa">) {
-  return { users: new CertificateAuthorities(clientCa), proxies: new CertificateAuthorities(proxyCa) };
+function readAuthorities(
+  { clientCa, proxyCa = "" }: Pick<TlsMaterial, "clientCa" | "proxyCa">,
+  isHandshakeEnough: boolean,
+): TrustedAuthorities {
+  const [users, proxies] = [new CertificateAuthorities(clientCa), new CertificateAuthorities(proxyCa)];
+  return { users, proxies, isHandshakeEnough };
 }

@@ -215,8 +215,10 @@ export class SecureListener {
 function secureOptions({ cert, key, clientCa, proxyCa }: TlsMaterial, rules: ServingRules) {
   const { minVersion = "TLSv1.2", ciphers = CIPHERS, curves } = rules;
   const common = { cert, key, minVersion, ciphers, ecdhCurve: curves, allowPartialTrustChain: true };
-  if (proxyCa === undefined) return { ...common, ca: clientCa };
+  // Safety: a socket stays `authorized` when a renegotiation brings another certificate. Go allows none.
+  const flags = constants.SSL_OP_NO_RENEGOTIATION;
+  if (proxyCa === undefined) return { ...common, ca: clientCa, secureOptions: flags };
   // A resumed session no longer has the certificates between a client's and its authority, which tell whether
   // it is a user's or a proxy's.
-  return { ...common, ca: [clientCa, proxyCa], secureOptions: constants.SSL_OP_NO_TICKET };
+  return { ...common, ca: [clientCa, proxyCa], secureOptions: flags | constants.SSL_OP_NO_TICKET };
 }

@@ -32,7 +32,7 @@ export class ClientRights {
   async refusalOf(socket: TLSSocket, method: string): Promise<Refusal | undefined> {
     const { subject } = socket.getPeerCertificate();
     if (!socket.authorized || subject === undefined) return { status: 401, text: "Unauthorized" };
-    const user = String(subject.CN);
+    const user = [subject.CN ?? ""].flat().at(-1)!;
     const groups = [subject.O ?? []].flat();
     const verb = method === "GET" ? "get" : "create";
     const key = JSON.stringify([user, groups, verb]);

@@ -5,6 +5,7 @@
  *   /containerLogs/NAMESPACE/POD/CONTAINER      /exec/NAMESPACE/POD[/UID]/CONTAINER
  *   /portForward/NAMESPACE/POD[/UID]            /attach/NAMESPACE/POD[/UID]/CONTAINER
  */
+import { constants } from "node:crypto";
 import { once } from "node:events";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer, type Server } from "node:https";
@@ -73,6 +74,8 @@ export class KubeletServer {
       ca: clientCa,
       requestCert: true,
       rejectUnauthorized: false,
+      // Safety: a socket stays `authorized` when a renegotiation brings another certificate.
+      secureOptions: constants.SSL_OP_NO_RENEGOTIATION,
       noDelay: true,
       maxHeaderSize: HEAD_BYTES_MAX,
     };

@@ -2,8 +2,8 @@
  * What is wrong with a certificate and its private key, in the words of the reference, which reads them as a
  * TLS server does: the first certificate counts, whatever else stands between the blocks does not.
  */
-import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from "node:crypto";
-import { decodePem } from "@quorate/pki";
+import { createPrivateKey, createPublicKey, type KeyObject } from "node:crypto";
+import { decodePem, nodeCertificateOf } from "@quorate/pki";
 
 /** The first finding; undefined where the key is that of the first certificate. */
 export function keyPairProblem(certificates: string, key: string): string | undefined {
@@ -52,7 +52,7 @@ function isKnownCurve(key: KeyObject): boolean {
 
 function publicKeyOf(certificate: Buffer): KeyObject | string {
   try {
-    const key = new X509Certificate(certificate).publicKey;
+    const key = nodeCertificateOf(certificate).publicKey;
     if (!isKnownCurve(key)) return "x509: unsupported elliptic curve";
     return KEY_TYPES.includes(key.asymmetricKeyType) ? key : "tls: unknown public key algorithm";
   } catch {
