@@ -13,11 +13,18 @@ export interface FieldRequirement {
 /** Reads the value of a selectable field; absent fields are "". */
 export type FieldReader = (field: string) => string;
 
+/** Selectors with more requirements than this are matched field by field. */
+const SHORT = 16;
+
+/** The values that one field must equal, and those that it must differ from. */
+type FieldValues = Readonly<Record<FieldRequirement["operator"], Set<string>>>;
+
 /** Requirements of which all must hold. Immutable. */
 export class FieldSelector {
   static readonly everything: FieldSelector = new FieldSelector([]);
 
   readonly requirements: readonly FieldRequirement[];
+  #byField: ReadonlyMap<string, FieldValues> | undefined;
 
   constructor(requirements: readonly FieldRequirement[]) {
     this.requirements = requirements;
@@ -27,7 +34,17 @@ export class FieldSelector {
     return this.requirements.length === 0;
   }
 
+  #matchesByField(read: FieldReader): boolean {
+    this.#byField ??= valuesByField(this.requirements);
+    for (const [field, { "=": equal, "!=": different }] of this.#byField) {
+      const value = read(field);
+      if (different.has(value) || equal.size !== (equal.has(value) ? 1 : 0)) return false;
+    }
+    return true;
+  }
+
   matches(read: FieldReader): boolean {
+    if (this.requirements.length > SHORT) return this.#matchesByField(read);
     for (const { field, operator, value } of this.requirements) {
       if ((read(field) === value) !== (operator === "=")) return false;
     }
@@ -44,6 +61,16 @@ export class FieldSelector {
       .map(({ field, operator, value }) => `${field}${operator}${escapeFieldValue(value)}`)
       .join(",");
   }
+}
+
+function valuesByField(requirements: readonly FieldRequirement[]): Map<string, FieldValues> {
+  const byField = new Map<string, FieldValues>();
+  for (const { field, operator, value } of requirements) {
+    const values = byField.get(field) ?? { "=": new Set(), "!=": new Set() };
+    byField.set(field, values);
+    values[operator].add(value);
+  }
+  return byField;
 }
 
 function escapeFieldValue(value: string): string {

@@ -20,19 +20,15 @@ export const SHORT_ESCAPES: Readonly<Record<string, string>> = lookupTable({
 });
 
 const PLAIN = /^[ !#-[\]-~]*$/;
-const PRINTABLE = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]$/u;
+const ASCII = /^[ -~\b\f\n\r\t]*$/;
+const ESCAPED = /["\\]|[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/gu;
 
 /** A string in double quotes, escaped as Go's strconv.Quote does. */
 export function goQuote(text: string): string {
   if (PLAIN.test(text)) return `"${text}"`;
-  let quoted = '"';
-  for (const char of text) {
-    const short = SHORT_ESCAPES[char];
-    if (short) quoted += short;
-    else if (PRINTABLE.test(char)) quoted += char;
-    else quoted += escapeRune(char.codePointAt(0)!);
-  }
-  return `${quoted}"`;
+  // JSON escapes these as Go does.
+  if (ASCII.test(text)) return JSON.stringify(text);
+  return `"${text.replace(ESCAPED, (char) => SHORT_ESCAPES[char] ?? escapeRune(char.codePointAt(0)!))}"`;
 }
 
 function escapeRune(code: number): string {

@@ -6,18 +6,14 @@
  */
 
 import { lookupTable } from "@quorate/base";
+import { errorTexts } from "./error-limit.ts";
 import { type FieldError, invalid, notSupported, textOf } from "./field-error.ts";
+import { int64Of, LabelIndex, type LabelOperator, type LabelRequirement } from "./label-index.ts";
 import { type Token, type TokenKind, tokenize } from "./label-selector-tokens.ts";
 import { checkLabelValue, checkQualifiedName } from "./names.ts";
 import { badRequest } from "./statuses.ts";
 
-export type LabelOperator = "in" | "notin" | "=" | "==" | "!=" | "exists" | "!" | "gt" | "lt";
-
-export interface LabelRequirement {
-  readonly key: string;
-  readonly operator: LabelOperator;
-  readonly values: readonly string[];
-}
+export type { LabelOperator, LabelRequirement };
 
 /** meta/v1 LabelSelector as it stands in specs. */
 export interface LabelSelectorSpec {
@@ -25,15 +21,8 @@ export interface LabelSelectorSpec {
   matchExpressions?: readonly { key: string; operator: string; values?: readonly string[] }[];
 }
 
-const INTEGER = /^[+-]?[0-9]+$/;
-const INT64_MAX = 2n ** 63n - 1n;
-const INT64_MIN = -(2n ** 63n);
-
-function int64Of(text: string): bigint | undefined {
-  if (!INTEGER.test(text)) return undefined;
-  const value = BigInt(text.replace(/^\+/, ""));
-  return value >= INT64_MIN && value <= INT64_MAX ? value : undefined;
-}
+/** Selectors with more requirements and values than this are matched through an index. */
+const SHORT = 64;
 
 function matchesRequirement(
   requirement: LabelRequirement,
@@ -71,10 +60,13 @@ export class LabelSelector {
   readonly requirements: readonly LabelRequirement[];
   /** A null LabelSelector in a spec selects nothing. */
   readonly isNothing: boolean;
+  readonly #isLong: boolean;
+  #index: LabelIndex | undefined;
 
   constructor(requirements: readonly LabelRequirement[], isNothing = false) {
     this.requirements = requirements;
     this.isNothing = isNothing;
+    this.#isLong = requirements.reduce((size, { values }) => size + 1 + values.length, 0) > SHORT;
   }
 
   get isEverything(): boolean {
@@ -84,6 +76,10 @@ export class LabelSelector {
   matches(labels: Readonly<Record<string, string>> | undefined): boolean {
     if (this.isNothing) return false;
     const given = labels ?? NO_LABELS;
+    if (this.#isLong) {
+      this.#index ??= new LabelIndex(this.requirements);
+      return this.#index.matches(given);
+    }
     for (const requirement of this.requirements) if (!matchesRequirement(requirement, given)) return false;
     return true;
   }
@@ -276,7 +272,7 @@ function requirementOf(key: string, operator: LabelOperator, values: readonly st
     if (bad.length > 0) errors.push(invalid(`values[${index}][${key}]`, value, bad.join("; ")));
   });
   if (errors.length > 0) {
-    const texts = errors.map(textOf);
+    const texts = errorTexts(errors, textOf);
     throw new SelectorSyntaxError(texts.length === 1 ? texts[0]! : `[${texts.join(", ")}]`);
   }
   return { key, operator, values };

@@ -33,10 +33,17 @@ const SUBDOMAIN_BYTES_MAX = 253;
  * them.
  */
 function regexText(text: string, regex: string, ...examples: string[]): string {
-  if (examples.length === 0) return `${text} (regex used for validation is '${regex}')`;
-  const list = examples.map((example) => `'${example}', `).join(" or ");
-  return `${text} (e.g. ${list}regex used for validation is '${regex}')`;
+  let whole = regexTexts.get(text);
+  if (whole === undefined) {
+    const list = examples.map((example) => `'${example}', `).join(" or ");
+    whole = `${text} (e.g. ${list}regex used for validation is '${regex}')`;
+    regexTexts.set(text, whole);
+  }
+  return whole;
 }
+
+/** Each grammar has one text, which a request may need a hundred thousand times. */
+const regexTexts = new Map<string, string>();
 
 /** `must be no more than N bytes` (older checks say characters). */
 function maxBytesText(max: number): string {

@@ -34,6 +34,8 @@ const NANO_SCALE = 9;
 const INT64_MAX = 2n ** 63n - 1n;
 /** Bound: an exponent beyond this can't be a quantity anybody means, and would cost memory to expand. */
 const EXPONENT_MAX = 1000;
+/** Bound: characters of a quantity; arithmetic on longer numbers takes more than linear time. */
+const LENGTH_MAX = 4096;
 
 const WRONG_FORMAT =
   "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
@@ -77,6 +79,9 @@ export class Quantity {
   /** Parses text, or a JSON number (as the reference's decoder takes it). Throws QuantityError. */
   static parse(input: string | number): Quantity {
     const text = String(input);
+    if (text.length > LENGTH_MAX) {
+      throw new QuantityError(`a quantity may not be longer than ${LENGTH_MAX} characters`);
+    }
     const match = text === "" ? null : GRAMMAR.exec(text);
     if (!match) throw new QuantityError(WRONG_FORMAT);
     const [, sign, whole = "", fraction = "", suffix = ""] = match;
@@ -144,17 +149,16 @@ export class Quantity {
   toString(): string {
     if (this.unscaled === 0n) return "0";
     if (this.format === "BinarySI" && this.#isWhole() && !this.#isBelow1024()) return this.#binaryText();
-    let amount = this.unscaled;
-    let exponent = -this.scale;
-    while (amount % 10n === 0n) {
-      amount /= 10n;
-      exponent++;
-    }
+    const digits = String(this.unscaled);
+    let end = digits.length;
+    while (digits[end - 1] === "0") end--;
+    let amount = digits.slice(0, end);
+    let exponent = digits.length - end - this.scale;
     while (exponent % 3 !== 0) {
-      amount *= 10n;
+      amount += "0";
       exponent--;
     }
-    if (this.format === "DecimalExponent") return exponent === 0 ? `${amount}` : `${amount}e${exponent}`;
+    if (this.format === "DecimalExponent") return exponent === 0 ? amount : `${amount}e${exponent}`;
     return `${amount}${DECIMAL_SUFFIX.get(exponent) ?? ""}`;
   }
 

@@ -2,7 +2,9 @@
  * Every failure that the API answers with, in the reference's words: one constructor a reason. Each returns a
  * `StatusError` to throw; `success` and `deleted` make the Status bodies that are no failure.
  */
-import { bodyOf, causeOf, type FieldError, textOf } from "./field-error.ts";
+
+import { formatErrors, MORE_ERRORS } from "./error-limit.ts";
+import { bodyOf, causeOf, type FieldError } from "./field-error.ts";
 import { goQuote } from "./go-quote.ts";
 import {
   type Status,
@@ -105,12 +107,13 @@ export function applyConflict(causes: StatusCause[], message: string): StatusErr
 
 /** 422: one cause for each finding. Equal messages are said once, as the reference does. */
 export function invalidObject(kind: KindRef, name: string, errors: readonly FieldError[]): StatusError {
-  const causes = errors.map((error) => ({
-    reason: causeOf(error),
-    message: bodyOf(error),
-    field: error.field,
-  }));
-  const texts = [...new Set(errors.map(textOf))];
+  const causes = formatErrors(
+    errors,
+    (error) => ({ reason: causeOf(error), message: bodyOf(error), field: error.field }),
+    ({ message, field }) => message.length + field.length,
+  );
+  const texts = [...new Set(causes.map(({ field, message }) => `${field}: ${message}`))];
+  if (causes.length < errors.length) texts.push(MORE_ERRORS);
   const list = texts.length === 1 ? texts[0] : `[${texts.join(", ")}]`;
   const head = `${refText(kind.kind, kind.group)} ${goQuote(name)} is invalid`;
   const message = texts.length === 0 ? head : `${head}: ${list}`;

@@ -6,6 +6,7 @@
 import { hasCode } from "@quorate/base";
 import {
   badRequest,
+  errorTexts,
   formatTime,
   type GroupVersionKind,
   goJson,
@@ -173,8 +174,8 @@ export function strictFindings(
 ): readonly string[] {
   if (unknownFields.length === 0 && duplicates.length === 0) return unknownFields;
   return [
-    ...unknownFields.map((field) => `unknown field ${goJson(field)}`),
-    ...duplicates.map((field) => `duplicate field ${goJson(field)}`),
+    ...errorTexts(unknownFields, (field) => `unknown field ${goJson(field)}`),
+    ...errorTexts(duplicates, (field) => `duplicate field ${goJson(field)}`),
   ];
 }
 

@@ -1,5 +1,5 @@
 /** An object names each of its owners once: the collector would count one that is named twice for two. */
-import { jsonEqual, type KubernetesObject } from "@quorate/object";
+import { JsonSet, type KubernetesObject } from "@quorate/object";
 import type { Exchange } from "../exchange.ts";
 
 const WHAT = "API server dedups owner references in 1.20+, and may reject such requests as early as 1.24";
@@ -13,8 +13,11 @@ export function dropRepeatedOwners(exchange: Exchange, { metadata }: KubernetesO
   if (given === undefined || given.length < 2) return;
   const kept: typeof given = [];
   const repeated: string[] = [];
+  const uidCounts = new Map<string, number>();
+  for (const { uid } of given) uidCounts.set(uid, (uidCounts.get(uid) ?? 0) + 1);
+  const seen = new JsonSet();
   for (const owner of given) {
-    if (kept.some((other) => other.uid === owner.uid && jsonEqual(other, owner))) repeated.push(owner.uid);
+    if (uidCounts.get(owner.uid) !== 1 && !seen.add(owner)) repeated.push(owner.uid);
     else kept.push(owner);
   }
   if (repeated.length === 0) return;

@@ -34,13 +34,16 @@ export class Warnings {
 }
 
 function lengthOf(text: string): number {
-  // Most texts are short: counting their characters one by one is never needed.
-  return text.length <= CUT_CHARACTERS ? text.length : Array.from(text).length;
+  // Most texts are short, and a very long one is too long however it is counted.
+  const isClear = text.length <= CUT_CHARACTERS || text.length > 2 * CHARACTERS_MAX;
+  return isClear ? text.length : Array.from(text).length;
 }
 
 function cut(text: string): string {
   if (text.length <= CUT_CHARACTERS) return text;
-  return Array.from(text).slice(0, CUT_CHARACTERS).join("");
+  return Array.from(text.slice(0, 2 * CUT_CHARACTERS))
+    .slice(0, CUT_CHARACTERS)
+    .join("");
 }
 
 /** RFC 7234 warn-code 299 with a quoted text; control characters, which no header carries, as escapes. */

@@ -2,9 +2,11 @@
  * Server-side apply: a configuration is merged into an object, what its manager said before and says no more
  * is taken out unless somebody else owns it, and what others own can only be changed by force.
  */
+
+import { formatErrors, MORE_ERRORS } from "../error-limit.ts";
 import { goQuote } from "../go-quote.ts";
+import { addToGroup } from "../groups.ts";
 import type { JsonObject } from "../kubernetes-object.ts";
-import type { StatusCause } from "../status.ts";
 import { applyConflict } from "../statuses.ts";
 import {
   areSameFields,
@@ -12,9 +14,11 @@ import {
   differenceOf,
   type FieldSet,
   intersectionOf,
+  isBare,
   isSubset,
   SELF,
   unionOf,
+  unionOfAll,
 } from "./field-set.ts";
 import { type MergeVersion, remainingOf, VersionedChanges, versionOf } from "./field-tracker.ts";
 import { appliedFields } from "./fields-of.ts";
@@ -97,12 +101,13 @@ function conflictsWith(
 }
 
 /** The paths of a set: of each node first its own fields, then what is below them. */
-function pathsOf(fields: FieldSet, above: readonly string[] = []): (readonly string[])[] {
+function pathsOf(fields: FieldSet, above: readonly string[] = [], paths: string[][] = []): string[][] {
   const elements = Object.keys(fields).filter((element) => element !== SELF);
   elements.sort(compareElements);
-  const paths: (readonly string[])[] = [];
+
   for (const element of elements) if (containsField(fields, [element])) paths.push([...above, element]);
-  for (const element of elements) paths.push(...pathsOf(fields[element]!, [...above, element]));
+  for (const element of elements)
+    if (!isBare(fields[element]!)) pathsOf(fields[element]!, [...above, element], paths);
   return paths;
 }
 
@@ -127,10 +132,9 @@ function prune(
   const object = then.convert(merged);
   const said = withNamedFields(former.fieldsV1, type);
   let pruned = removeFields(object, said, type);
-  const owned = new Map<string, FieldSet | undefined>([[version.apiVersion, unionOf(fields, IDENTITY)]]);
+  const owned = new Map([[version.apiVersion, [fields, IDENTITY]]]);
   for (const entry of ownership) {
-    if (isOwnedBy(entry, owner)) continue;
-    owned.set(entry.apiVersion!, unionOf(owned.get(entry.apiVersion!), entry.fieldsV1));
+    if (!isOwnedBy(entry, owner)) addToGroup(owned, entry.apiVersion!, entry.fieldsV1);
   }
   // What is owned in the same version comes first: others may need it to be converted at all.
   const versions = [...owned.keys()].sort(
@@ -139,7 +143,7 @@ function prune(
   for (const apiVersion of versions) {
     const view = apiVersion === then.apiVersion ? then : then.other(apiVersion);
     if (view === undefined) continue;
-    pruned = bringBack(view.convert(object), view.convert(pruned), owned.get(apiVersion), view);
+    pruned = bringBack(view.convert(object), view.convert(pruned), unionOfAll(owned.get(apiVersion)!), view);
   }
   const left = namedFieldsOf(then.convert(pruned), then);
   const gone = differenceOf(namedFieldsOf(object, then) ?? IDENTITY, left);
@@ -170,22 +174,28 @@ function namedFieldsOf(object: JsonObject, { type }: Pick<MergeVersion, "type">)
 
 /** The 409 that names every field in the way, and its owner. */
 export function conflictError(conflicts: readonly ApplyConflict[]): Error {
-  const causes: StatusCause[] = conflicts.map(({ owner, path }) => ({
-    reason: "FieldManagerConflict",
-    message: `conflict with ${ownerText(owner)}`,
-    field: pathText(path),
-  }));
+  const causes = formatErrors(
+    conflicts,
+    ({ owner, path }) => ({
+      reason: "FieldManagerConflict",
+      message: `conflict with ${ownerText(owner)}`,
+      field: pathText(path),
+    }),
+    ({ message, field }) => message.length + field.length,
+  );
   if (conflicts.length === 1) {
     const { field, message } = causes[0]!;
     return applyConflict(causes, `Apply failed with 1 conflict: ${message}: ${field}`);
   }
   const lines: string[] = [];
   let last: OwnedFields | undefined;
-  for (const { owner, path } of conflicts) {
+  for (const [index, { field }] of causes.entries()) {
+    const { owner } = conflicts[index]!;
     if (owner !== last) lines.push(`conflicts with ${ownerText(owner)}:`);
-    lines.push(`- ${pathText(path)}`);
+    lines.push(`- ${field}`);
     last = owner;
   }
+  if (causes.length < conflicts.length) lines.push(MORE_ERRORS);
   return applyConflict(causes, `Apply failed with ${conflicts.length} conflicts: ${lines.join("\n")}`);
 }
 

@@ -2,6 +2,8 @@
  * Whether an applied configuration fits the schema of its kind, in the words of the reference. Unlike a
  * created object it may not have unknown fields: nobody could say who owns them.
  */
+
+import { ERRORS_MAX, errorTexts } from "../error-limit.ts";
 import { goValueText } from "../go-value-text.ts";
 import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
 import { isObject } from "../patch/json-equal.ts";
@@ -14,7 +16,9 @@ export function configurationError(config: JsonObject, type: MergeType): string 
   const errors: string[] = [];
   check(config, type, "", errors);
   if (errors.length === 0) return undefined;
-  return errors.length === 1 ? errors[0] : ["errors:", ...errors.map((error) => `  ${error}`)].join("\n");
+  return errors.length === 1
+    ? errors[0]
+    : ["errors:", ...errorTexts(errors, (error) => `  ${error}`)].join("\n");
 }
 
 /** The same without words: almost every configuration fits. */
@@ -47,6 +51,7 @@ function areItemsFitting(items: readonly JsonValue[], list: MergeList): boolean 
 }
 
 function check(value: JsonValue, type: MergeType, path: string, errors: string[]): void {
+  if (errors.length > ERRORS_MAX) return;
   const { map, list, scalar } = type;
   if (isObject(value) && map !== undefined) checkMap(value, map, path, errors);
   else if (Array.isArray(value) && list !== undefined) checkList(value, list, path, errors);
@@ -70,6 +75,7 @@ function checkMap(object: JsonObject, map: MergeMap, path: string, errors: strin
 function checkList(items: readonly JsonValue[], list: MergeList, path: string, errors: string[]): void {
   const known = new Set<string>();
   for (const [index, item] of items.entries()) {
+    if (errors.length > ERRORS_MAX) return;
     let text = `[${index}]`;
     if (list.relation !== "atomic") {
       try {

@@ -26,6 +26,7 @@ export const SELF = ".";
 
 /** Whether the node has no keys: a field without others below it, or an empty set. */
 export function isBare(node: FieldSet): boolean {
+  if (node === LEAF) return true;
   for (const _ in node) return false;
   return true;
 }
@@ -33,6 +34,27 @@ export function isBare(node: FieldSet): boolean {
 /** Whether the field of a node belongs to its set. */
 export function holdsSelf(node: FieldSet): boolean {
   return node[SELF] !== undefined || isBare(node);
+}
+
+const withoutSelf = new WeakSet<FieldSet>();
+
+/**
+ * `holdsSelf` of a node that every manager's set is compared with. V8 collects all keys of a large object
+ * before it gives the first, so asking each time would take quadratic time.
+ */
+function sharedHoldsSelf(node: FieldSet): boolean {
+  if (node === LEAF || node[SELF] !== undefined) return true;
+  if (withoutSelf.has(node)) return false;
+  if (isBare(node)) return true;
+  withoutSelf.add(node);
+  return false;
+}
+
+/** What is in any of the sets. They are joined by halves: one after the other takes quadratic time. */
+export function unionOfAll(sets: readonly (FieldSet | undefined)[]): FieldSet | undefined {
+  if (sets.length <= 2) return unionOf(sets[0], sets[1]);
+  const half = sets.length >> 1;
+  return unionOf(unionOfAll(sets.slice(0, half)), unionOfAll(sets.slice(half)));
 }
 
 /** What is in either set. */
@@ -51,20 +73,30 @@ export function unionOf(a: FieldSet | undefined, b: FieldSet | undefined): Field
 /** What is in `a` and not in `b`; a field of `a` below one of `b` stays. */
 export function differenceOf(a: FieldSet, b: FieldSet | undefined): FieldSet | undefined {
   if (b === undefined) return a;
-  return combine(a, b, holdsSelf(a) && !holdsSelf(b), differenceOf);
+  return combine(a, b, false, differenceOf);
 }
 
 /** What is in both sets. */
 export function intersectionOf(a: FieldSet, b: FieldSet | undefined): FieldSet | undefined {
   if (b === undefined) return undefined;
-  return combine(a, b, holdsSelf(a) && holdsSelf(b), intersectionOf);
+  return combine(a, b, true, intersectionOf);
 }
 
 type Combination = (a: FieldSet, b: FieldSet | undefined) => FieldSet | undefined;
 
-/** `a` with each node below it combined with its like in `b`; `a` itself where nothing changes. */
-function combine(a: FieldSet, b: FieldSet, isSelf: boolean, combination: Combination): FieldSet | undefined {
-  if (isBare(a)) return isSelf ? a : undefined;
+/**
+ * `a` with each node below it combined with its like in `b`; `a` itself where nothing changes. Its own field
+ * stays where `staysIfInB` says whether `b` holds it.
+ */
+function combine(
+  a: FieldSet,
+  b: FieldSet,
+  staysIfInB: boolean,
+  combination: Combination,
+): FieldSet | undefined {
+  const isLeaf = a[SELF] === undefined && isBare(a);
+  const isSelf = (isLeaf || a[SELF] !== undefined) && sharedHoldsSelf(b) === staysIfInB;
+  if (isLeaf) return isSelf ? a : undefined;
   const out: MutableFieldSet = {};
   let isSame = true;
   let isEmpty = true;

@@ -2,10 +2,12 @@
  * The entries of metadata.managedFields: who has set which fields, by which way of writing, in which version.
  * Entries are immutable; one that did not change is stored again as it was.
  */
+
+import { addToGroup } from "../groups.ts";
 import type { JsonObject, JsonValue, ManagedFieldsEntry } from "../kubernetes-object.ts";
 import { isObject, jsonEqual } from "../patch/json-equal.ts";
 import { inFieldOrder } from "./field-order.ts";
-import { type FieldSet, isBare, LEAF, type MutableFieldSet, SELF, unionOf } from "./field-set.ts";
+import { type FieldSet, isBare, LEAF, type MutableFieldSet, SELF, unionOf, unionOfAll } from "./field-set.ts";
 import { canonicalElement } from "./path-element.ts";
 
 /** The identity of an entry. Who applies keeps one entry over all versions. */
@@ -137,6 +139,8 @@ function readFields(node: JsonValue | undefined): FieldSet | undefined {
   if (!isObject(node)) return undefined;
   let out: MutableFieldSet | undefined;
   let keys = 0;
+  /** Elements that are spelled in several ways. */
+  let repeated: Map<string, FieldSet[]> | undefined;
   for (const key in node) {
     keys++;
     const child = key === SELF ? LEAF : readFields(node[key]);
@@ -151,7 +155,15 @@ function readFields(node: JsonValue | undefined): FieldSet | undefined {
       }
     }
     // Compat: elements of a kind that nobody knows are dropped.
-    if (element !== "") out[element] = unionOf(out[element], child)!;
+    if (element === "") continue;
+    if (out[element] === undefined) out[element] = child;
+    else {
+      repeated ??= new Map();
+      addToGroup(repeated, element, child);
+    }
+  }
+  if (out && repeated) {
+    for (const [element, sets] of repeated) out[element] = unionOf(out[element], unionOfAll(sets))!;
   }
   const fields = out ?? (node as FieldSet);
   if (keys === 1 && fields[SELF] !== undefined) return LEAF;
@@ -174,31 +186,37 @@ export function sortedOwnership(entries: OwnedFields[]): OwnedFields[] {
 
 /** The same, the oldest updates joined where there are too many. */
 export function tidyOwnership(entries: OwnedFields[]): OwnedFields[] {
-  if (entries.length > UPDATERS_MAX) joinOldest(entries);
-  return sortedOwnership(entries);
+  return sortedOwnership(entries.length > UPDATERS_MAX ? joinOldest(entries) : entries);
 }
 
-function joinOldest(entries: OwnedFields[]): void {
+function joinOldest(entries: OwnedFields[]): OwnedFields[] {
   const updaters = entries.filter((entry) => entry.operation === "Update").sort(compareAges);
   let excess = updaters.length - UPDATERS_MAX;
-  const first = new Map<string, OwnedFields>();
+  const isAncient = (entry: OwnedFields) => isOwnedBy(entry, ancientOwner(entry.apiVersion!));
+  const ancient = new Map(updaters.filter(isAncient).map((entry) => [entry.apiVersion!, entry]));
+  const oldest = new Map<string, OwnedFields>();
+  const joined = new Map<string, OwnedFields[]>();
   for (const entry of updaters) {
-    if (excess <= 0) return;
+    if (excess <= 0) break;
     const apiVersion = entry.apiVersion!;
-    const oldest = first.get(apiVersion);
-    if (oldest === undefined) {
-      first.set(apiVersion, entry);
-      continue;
+    if (!oldest.has(apiVersion)) oldest.set(apiVersion, entry);
+    else if (!isAncient(entry)) {
+      addToGroup(joined, apiVersion, entry);
+      excess--;
     }
-    const owner: FieldOwner = { manager: ANCIENT, operation: "Update", apiVersion, subresource: "" };
-    if (isOwnedBy(entry, owner)) continue;
-    let at = entries.findIndex((other) => isOwnedBy(other, owner));
-    if (at < 0) at = entries.indexOf(oldest);
-    const fields = unionOf(entries[at]!.fieldsV1, entry.fieldsV1)!;
-    entries[at] = ownedBy(owner, fields, entry.time);
-    entries.splice(entries.indexOf(entry), 1);
-    excess--;
   }
+  const kept = new Set(entries);
+  for (const [apiVersion, younger] of joined) {
+    const group = [ancient.get(apiVersion) ?? oldest.get(apiVersion)!, ...younger];
+    for (const entry of group) kept.delete(entry);
+    const fields = unionOfAll(group.map(({ fieldsV1 }) => fieldsV1))!;
+    kept.add(ownedBy(ancientOwner(apiVersion), fields, younger.at(-1)!.time));
+  }
+  return [...kept];
+}
+
+function ancientOwner(apiVersion: string): FieldOwner {
+  return { manager: ANCIENT, operation: "Update", apiVersion, subresource: "" };
 }
 
 function compareEntries(a: OwnedFields, b: OwnedFields): number {

@@ -2,6 +2,8 @@
  * The managed fields of an object as its Scale shows them, and back: the one field that both have lies at
  * `spec.replicas` of the Scale, and wherever the kind keeps it in the object.
  */
+
+import { addToGroup } from "../groups.ts";
 import type { ManagedFieldsEntry } from "../kubernetes-object.ts";
 import { containsField, differenceOf, type FieldSet, fieldSetOf, unionOf } from "./field-set.ts";
 import {
@@ -47,11 +49,19 @@ export function ownershipAfterScale(
   const kept: OwnedFields[] = [];
   // A Scale has other fields too, which nobody owns in the object.
   const left = new Set(scale.filter(({ fieldsV1 }) => containsField(fieldsV1, REPLICAS)));
+  const byManager = new Map<string, OwnedFields[]>();
+  for (const entry of left) addToGroup(byManager, managerKey(entry), entry);
   for (const entry of readOwnership(entries) ?? UNOWNED) {
-    const owner = { ...(entry as Required<OwnedFields>), apiVersion: SCALE_VERSION } as FieldOwner;
-    const same = [...left].find((other) =>
-      isOwnedBy(other, { ...owner, subresource: entry.subresource ?? "" }),
-    );
+    const owner = {
+      manager: entry.manager!,
+      operation: entry.operation,
+      subresource: entry.subresource ?? "",
+    };
+    const same = byManager
+      .get(managerKey(entry))
+      ?.find(
+        (other) => left.has(other) && isOwnedBy(other, { ...owner, apiVersion: SCALE_VERSION } as FieldOwner),
+      );
     if (same !== undefined) left.delete(same);
     const fields = same === undefined ? differenceOf(entry.fieldsV1, field) : unionOf(entry.fieldsV1, field);
     if (fields === undefined) continue;
@@ -60,4 +70,8 @@ export function ownershipAfterScale(
   }
   for (const entry of left) kept.push({ ...withFields(entry, field), apiVersion });
   return sortedOwnership(kept);
+}
+
+function managerKey({ manager = "", subresource = "" }: OwnedFields): string {
+  return JSON.stringify([manager, subresource]);
 }

@@ -41,7 +41,8 @@ export function partition(
   return { named, serverOnly };
 }
 
-function positions(order: readonly JsonValue[], mergeKey: string): Map<JsonValue | undefined, number> {
+/** Where the first item of each identity stands. */
+export function positions(order: readonly JsonValue[], mergeKey: string): Map<JsonValue | undefined, number> {
   const map = new Map<JsonValue | undefined, number>();
   order.forEach((item, index) => {
     const id = identity(item, mergeKey);

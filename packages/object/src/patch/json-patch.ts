@@ -14,6 +14,9 @@ export const JSON_PATCH_OPERATIONS_MAX = 10_000;
 /** Bound: bytes that all `copy` operations of one patch may add. */
 export const JSON_PATCH_COPY_BYTES_MAX = 3 * 1024 * 1024;
 
+/** Bound: list items that all insertions and removals of one patch may shift. */
+const SHIFTED_ITEMS_MAX = 200_000_000;
+
 export interface JsonPatchOperation {
   readonly op: string;
   readonly path: string;
@@ -76,6 +79,7 @@ export function runJsonPatch(document: JsonValue, operations: readonly JsonPatch
 class Application {
   #document: JsonValue;
   #copiedBytes = 0;
+  #shiftedItems = 0;
 
   constructor(document: JsonValue) {
     this.#document = document;
@@ -94,7 +98,7 @@ class Application {
     else if (op === "test") this.#test(path, value ?? null);
     else if (op === "remove") {
       const { container, key } = this.#find(op, path);
-      removeFrom(container, key, op, path);
+      this.#remove(container, key, op, path);
     } else if (op === "move" || op === "copy") {
       if (typeof from !== "string") {
         throw new PatchFailure(`${op} operation failed to decode from: missing value`);
@@ -107,7 +111,26 @@ class Application {
     const { container, key } = this.#find(op, path);
     if (!Array.isArray(container)) setOwn(container, key, value);
     else if (key === "-") container.push(value);
-    else container.splice(arrayIndex(key, container.length + 1, op, path), 0, value);
+    else
+      container.splice(this.#shiftFrom(container, arrayIndex(key, container.length + 1, op, path)), 0, value);
+  }
+
+  #remove(container: Container, key: string, op: string, path: string): void {
+    if (Array.isArray(container)) {
+      container.splice(this.#shiftFrom(container, arrayIndex(key, container.length, op, path)), 1);
+    } else if (Object.hasOwn(container, key)) delete container[key];
+    else {
+      const why = `Unable to remove nonexistent key: ${key}: missing value`;
+      throw new PatchFailure(`error in ${op} for path: '${path}': ${why}`);
+    }
+  }
+
+  /** Counts the items behind `index`, and returns it. */
+  #shiftFrom(list: readonly JsonValue[], index: number): number {
+    this.#shiftedItems += list.length - index;
+    if (this.#shiftedItems <= SHIFTED_ITEMS_MAX) return index;
+    const fix = "replace the list as a whole";
+    throw new PatchFailure(`the operations shift more than ${SHIFTED_ITEMS_MAX} list items: ${fix}`);
   }
 
   #replace(path: string, value: JsonValue): void {
@@ -144,7 +167,7 @@ class Application {
       return;
     }
     const { container, key } = this.#find(op, from, "from");
-    removeFrom(container, key, op, from);
+    this.#remove(container, key, op, from);
     this.#add(op, path, value);
   }
 
@@ -181,15 +204,6 @@ function child(container: Container, key: string): JsonValue | undefined {
   if (!Array.isArray(container)) return Object.hasOwn(container, key) ? container[key] : undefined;
   const index = Number(key);
   return Number.isInteger(index) ? container.at(index) : undefined;
-}
-
-function removeFrom(container: Container, key: string, op: string, path: string): void {
-  if (Array.isArray(container)) container.splice(arrayIndex(key, container.length, op, path), 1);
-  else if (Object.hasOwn(container, key)) delete container[key];
-  else
-    throw new PatchFailure(
-      `error in ${op} for path: '${path}': Unable to remove nonexistent key: ${key}: missing value`,
-    );
 }
 
 function arrayIndex(key: string, length: number, op: string, path: string): number {

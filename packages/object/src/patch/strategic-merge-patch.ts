@@ -9,11 +9,15 @@
  * The order of a merged list: $setElementOrder, then the patch's, then the current one (see
  * `element-order.ts`).
  */
+
+import { JsonSet } from "../json-set.ts";
 import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
+
 import { ownField, setOwn } from "../set-own.ts";
-import { badRequest, unclassified, unprocessable } from "../statuses.ts";
-import { checkSetOrder, orderElements, partition } from "./element-order.ts";
-import { isObject, jsonEqual } from "./json-equal.ts";
+
+import { badRequest, entityTooLarge, unclassified, unprocessable } from "../statuses.ts";
+import { checkSetOrder, orderElements, partition, positions } from "./element-order.ts";
+import { isObject } from "./json-equal.ts";
 
 /** What the patch has to know of one field. */
 export interface PatchField {
@@ -40,6 +44,8 @@ const DELETE_LIST = "$deleteFromPrimitiveList";
 const SET_ORDER = "$setElementOrder";
 const RETAIN_KEYS = "$retainKeys";
 const DIRECTIVE = "$patch";
+/** Bound: values of the list items that a patch merges into again, each time going through all of the item. */
+const REMERGED_VALUES_MAX = 250_000;
 
 /** Applies `patch` to `document`; both are changed. Bad directives are the reference's 400, 422 or 500. */
 export function applyStrategicMergePatch(
@@ -125,7 +131,10 @@ function mergeList(
 ): JsonValue[] {
   if (current.length === 0 && patch.length === 0) return current;
   if (!holdsMaps(current, patch)) {
-    if (isDeleteList) return current.filter((item) => !patch.includes(item));
+    if (isDeleteList) {
+      const deleted = new Set(patch);
+      return current.filter((item) => !deleted.has(item));
+    }
     const merged = dedupe([...current, ...patch]);
     return orderElements(partition(merged, patch, ""), patch, current, "");
   }
@@ -162,7 +171,7 @@ function applyItemDirectives(
   patch: JsonObject[],
   key: string,
 ): { base: JsonObject[]; items: JsonObject[] } {
-  let base = current;
+  let deleted: JsonSet | undefined;
   let replace = false;
   const items: JsonObject[] = [];
   for (const item of patch) {
@@ -170,25 +179,45 @@ function applyItemDirectives(
     if (directive === undefined) items.push(item);
     else if (directive === "delete") {
       if (item[key] === undefined) throw noMergeKey(key);
-      base = base.filter((other) => !jsonEqual(other[key], item[key]));
+      deleted ??= new JsonSet();
+      deleted.add(item[key]);
     } else if (directive === "replace") replace = true;
     else if (directive === "merge") throw unclassified("merging lists cannot yet be specified in the patch");
     else throw badDirective(directive);
   }
-  return replace ? { base: items, items: [] } : { base, items };
+  if (replace) return { base: items, items: [] };
+  return { base: deleted ? current.filter((item) => !deleted.has(item[key])) : current, items };
 }
 
 function mergeItems(base: JsonObject[], items: JsonObject[], field: PatchField): JsonObject[] {
   const key = field.mergeKey;
   const merged = [...base];
+  const places = positions(base, key);
+  const patched = new Set<number>();
+  let remergedValues = 0;
   for (const item of items) {
     const value = item[key];
     if (value === undefined) throw noMergeKey(key);
-    const index = merged.findIndex((other) => other[key] === value);
-    if (index < 0) merged.push(item);
-    else merged[index] = mergeMap(merged[index]!, item, field.schema);
+    const index = places.get(value) ?? merged.length;
+    const current = merged[index];
+    if (patched.has(index)) {
+      remergedValues += countValues(current);
+      if (remergedValues > REMERGED_VALUES_MAX) throw repeatedTooOften(key);
+    }
+    patched.add(index);
+    merged[index] = current === undefined ? item : mergeMap(current, item, field.schema);
+    places.set(value, index);
   }
   return merged;
+}
+
+function countValues(value: JsonValue | undefined): number {
+  if (typeof value !== "object" || value === null) return 1;
+  return Object.values(value).reduce<number>((sum, inner) => sum + countValues(inner), 1);
+}
+
+function repeatedTooOften(key: string): Error {
+  return entityTooLarge(`the patch repeats list items with the same "${key}" too often: name each item once`);
 }
 
 function applyRetainKeys(original: JsonObject, patch: JsonObject): void {

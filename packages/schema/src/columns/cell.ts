@@ -34,10 +34,15 @@ export function containerCells(podSpec: JsonObject): [string, string] {
 }
 
 /** `a,b,c + 4 more...`; what is beyond `max` is only counted. */
-export function listWithMore(items: readonly string[], max: number, empty: string): string {
+export function listWithMore(
+  items: readonly string[],
+  max: number,
+  empty: string,
+  count = items.length,
+): string {
   if (items.length === 0) return empty;
   const text = items.slice(0, max).join(",");
-  return items.length > max ? `${text} + ${items.length - max} more...` : text;
+  return count > max ? `${text} + ${count - max} more...` : text;
 }
 
 /** The condition of a type, undefined where there is none. */

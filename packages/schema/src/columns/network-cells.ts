@@ -112,17 +112,20 @@ export const endpointsCells: CellPrinter = (object, nowMs) => [
 /** A subset without ports counts its addresses, one with ports each address once a port. */
 function endpointsText(subsets: readonly JsonObject[]): string {
   if (subsets.length === 0) return "<none>";
-  const all: string[] = [];
+  const shown: string[] = [];
+  let count = 0;
   for (const subset of subsets) {
-    const ips = objectsIn(subset, "addresses").map((address) => stringIn(address, "ip"));
+    const addresses = objectsIn(subset, "addresses");
+    const ips = addresses.slice(0, SHOWN_MAX).map((address) => stringIn(address, "ip"));
     const ports = objectsIn(subset, "ports");
-    if (ports.length === 0) all.push(...ips);
-    for (const port of ports) {
+    count += addresses.length * Math.max(1, ports.length);
+    if (ports.length === 0) shown.push(...ips);
+    for (const port of ports.slice(0, SHOWN_MAX)) {
       const number = numberIn(port, "port");
-      all.push(...ips.map((ip) => (ip.includes(":") ? `[${ip}]:${number}` : `${ip}:${number}`)));
+      shown.push(...ips.map((ip) => (ip.includes(":") ? `[${ip}]:${number}` : `${ip}:${number}`)));
     }
   }
-  return listWithMore(all, SHOWN_MAX, "");
+  return listWithMore(shown, SHOWN_MAX, "", count);
 }
 
 /** The cells of an EndpointSlice, in the order of its columns. */

@@ -210,7 +210,7 @@ const descend: Step = (values) => {
     const children = childrenOf(value);
     if (children.length === 0) continue;
     found.push(value);
-    waiting.push(...[...children].reverse());
+    for (let i = children.length - 1; i >= 0; i--) waiting.push(children[i]!);
   }
   return found;
 };

@@ -1,5 +1,6 @@
 /** Items of lists that are told apart: by their keys (`map`), or as they are (`set`). */
 import {
+  canonicalJson,
   duplicate,
   type FieldError,
   invalid,
@@ -10,7 +11,7 @@ import {
   ownField,
   setOwn,
 } from "@quorate/object";
-import { addFindings } from "./add-findings.ts";
+import { addFindings, FINDINGS_MAX } from "./add-findings.ts";
 import type { SchemaNode } from "./schema-node.ts";
 
 /** Lists up to this length are searched item by item. */
@@ -29,10 +30,10 @@ export function itemFinder(
   const byKeys = new Map<string, JsonValue>();
   for (const item of list) {
     if (!isObject(item)) continue;
-    const text = canonicalText(keysOf(item, keys));
+    const text = canonicalJson(keysOf(item, keys));
     if (!byKeys.has(text)) byKeys.set(text, item);
   }
-  return (item) => (isObject(item) ? byKeys.get(canonicalText(keysOf(item, keys))) : undefined);
+  return (item) => (isObject(item) ? byKeys.get(canonicalJson(keysOf(item, keys))) : undefined);
 }
 
 /** Whether an update has left a value as it was: items that are told apart by keys may have moved. */
@@ -91,7 +92,11 @@ function duplicatesIn(
   if (Array.isArray(value)) {
     const own =
       node.listType === "set" ? inSet(value, path) : node.listType === "map" ? inMap(node, value, path) : [];
-    return own.concat(value.flatMap((item, i) => duplicatesIn(node.items, item, `${path}[${i}]`)));
+    const errors = own.slice(0, FINDINGS_MAX);
+    for (let i = 0; i < value.length && errors.length < FINDINGS_MAX && node.items?.hasKeyedLists; i++) {
+      addFindings(errors, duplicatesIn(node.items, value[i], `${path}[${i}]`));
+    }
+    return errors;
   }
   const errors: FieldError[] = [];
   for (const key in value) {
@@ -131,18 +136,10 @@ function repeated(values: readonly JsonValue[]): number[] {
   const times = new Map<string, number>();
   const places: number[] = [];
   values.forEach((value, i) => {
-    const text = canonicalText(value);
+    const text = canonicalJson(value);
     const count = (times.get(text) ?? 0) + 1;
     times.set(text, count);
     if (count === 2) places.push(i);
   });
   return places;
-}
-
-/** JSON with sorted keys. */
-function canonicalText(value: JsonValue): string {
-  if (typeof value !== "object" || value === null) return JSON.stringify(value);
-  if (Array.isArray(value)) return `[${value.map(canonicalText).join()}]`;
-  const fields = Object.keys(value).sort();
-  return `{${fields.map((key) => `${JSON.stringify(key)}:${canonicalText(value[key]!)}`).join()}}`;
 }

@@ -3,7 +3,7 @@
  * null where it is neither allowed nor replaced by a default. Whole objects inside an object
  * (`x-kubernetes-embedded-resource`) keep their kind and apiVersion, and their metadata is read as such.
  */
-import type { JsonObject, JsonValue } from "@quorate/object";
+import { ERRORS_MAX, type JsonObject, type JsonValue } from "@quorate/object";
 import type { SchemaNode } from "./schema-node.ts";
 
 /**
@@ -68,7 +68,8 @@ export class ValueReader {
       const child = node?.properties?.get(key);
       if (child === undefined && !node?.takesFurther) {
         if (keeps || this.#keepsAll) continue;
-        if (!(isRoot && TYPE_FIELDS.has(key))) this.unknown.push(this.#pathOf(key));
+        const isReported = this.unknown.length <= ERRORS_MAX && !(isRoot && TYPE_FIELDS.has(key));
+        if (isReported) this.unknown.push(this.#pathOf(key));
         this.hasDropped = true;
         delete object[key];
         continue;

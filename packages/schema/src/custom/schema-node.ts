@@ -4,7 +4,7 @@
  *
  * Flags say what a node or anything below it has, so that whole branches are passed over.
  */
-import { type JsonValue, jsonEqual } from "@quorate/object";
+import { JsonSet, type JsonValue } from "@quorate/object";
 import { compilePattern, type Pattern } from "./pattern.ts";
 import { furtherOf, itemsOf, type RuleProps, type SchemaProps } from "./schema-props.ts";
 import { type FormatCheck, findFormat } from "./text-formats.ts";
@@ -72,6 +72,7 @@ export class SchemaNode {
   /** The properties with a default, or with one below them. */
   readonly defaulted: readonly { readonly name: string; readonly node: SchemaNode }[] | undefined;
   #enumSet: ReadonlySet<JsonValue> | undefined;
+  #enumObjects: JsonSet | undefined;
 
   constructor(props: SchemaProps) {
     this.types = typesOf(props);
@@ -117,7 +118,10 @@ export class SchemaNode {
 
   /** Whether `enum` names the value. */
   isInEnum(value: JsonValue): boolean {
-    if (typeof value === "object") return this.enum?.some((one) => jsonEqual(one, value)) ?? false;
+    if (typeof value === "object") {
+      this.#enumObjects ??= new JsonSet(this.enum);
+      return this.#enumObjects.has(value);
+    }
     this.#enumSet ??= new Set(this.enum);
     return this.#enumSet.has(value);
   }

@@ -162,7 +162,7 @@ class Validation {
     this.#matches += 2;
     if (items !== undefined) {
       const find = listType === "map" && Array.isArray(old) ? itemFinder(old, listMapKeys) : undefined;
-      for (let i = 0; i < value.length; i++) {
+      for (let i = 0; i < value.length && this.errors.length < FINDINGS_MAX; i++) {
         const item = value[i]!;
         this.#path.push(i);
         this.value(items, item, find?.(item));
@@ -293,8 +293,9 @@ class Validation {
   }
 
   #notInEnum(values: readonly JsonValue[], value: JsonValue): void {
-    const texts = values.map((one) => (typeof one === "string" ? one : JSON.stringify(one)));
-    this.#add(notSupported(this.#field(), value, texts), `${this.#name()} should be one of ${texts}`);
+    const detail = enumDetail(values);
+    const error: FieldError = { type: "NotSupported", field: this.#field(), value, detail };
+    this.#add(error, `${this.#name()} ${detail}`);
   }
 
   /** `given` is the type that the value has, or the text that has not the format. */
@@ -338,6 +339,19 @@ class Validation {
     if (name === "") return this.#prefix;
     return name.startsWith("[") ? this.#prefix + name : `${this.#prefix}.${name}`;
   }
+}
+
+/** Made once for a schema: every item of a list may need it, for an error that is dropped again. */
+const enumDetails = new WeakMap<readonly JsonValue[], string>();
+
+function enumDetail(values: readonly JsonValue[]): string {
+  let detail = enumDetails.get(values);
+  if (detail === undefined) {
+    const texts = values.map((one) => (typeof one === "string" ? one : JSON.stringify(one)));
+    detail = notSupported("", "", texts).detail;
+    enumDetails.set(values, detail);
+  }
+  return detail;
 }
 
 interface Trial {

@@ -8,7 +8,7 @@
 import { canonicalQuantity as canonical } from "@quorate/object";
 
 const USUAL = /^[1-9]\d{0,11}[numkMGTPE]?$/;
-const DECIMAL = /^[+-]?0*(\d*)(?:\.(\d*))?(?:[numkMGTPE]?|[eE]([+-]?\d+))$/;
+const DECIMAL = /^[+-]?0*(?!0)(\d*)(?:\.(\d*))?(?:[numkMGTPE]?|[eE]([+-]?\d+))$/;
 const BINARY = /^[+-]?0*(\d{1,9})(?:Ki|Mi|Gi)$/;
 const INT64_DIGITS = 18;
 

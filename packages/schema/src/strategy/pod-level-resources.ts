@@ -1,5 +1,5 @@
 /** Resources that a pod names for all its containers together (KEP-2837): gaps are filled in. */
-import { type JsonObject, objectIn, objectsIn } from "@quorate/object";
+import { hasField, type JsonObject, objectIn, objectsIn } from "@quorate/object";
 import { containerResources, isPodLevel, type Resources, resourcesIn } from "./resource-lists.ts";
 
 const isHuge = (name: string) => name.startsWith("hugepages-");
@@ -24,7 +24,10 @@ export function completePodResources(spec: JsonObject): void {
     const sum = summedLimits.get(name);
     if (sum === undefined || limits.has(name) || !isPodLevel(name)) continue;
     // One container without a limit leaves the pod without one.
-    if (!containers.every((container) => resourcesIn(container, "limits").has(name))) continue;
+    if (
+      !containers.every((container) => hasField(objectIn(objectIn(container, "resources"), "limits"), name))
+    )
+      continue;
     limits.set(name, request.compare(sum) > 0 ? request : sum);
   }
   const resources = objectIn(spec, "resources");

@@ -54,14 +54,17 @@ export function containerResources(spec: JsonObject | undefined, half: Half): Re
   const most: Resources = new Map();
   for (const container of objectsIn(spec, "initContainers")) {
     const own = resourcesIn(container, half);
-    if (stringIn(container, "restartPolicy") === "Always") {
+    const isSidecar = stringIn(container, "restartPolicy") === "Always";
+    if (isSidecar) {
       addAll(total, own);
       addAll(sidecars, own);
-      raiseTo(most, sidecars);
-    } else {
-      addAll(own, sidecars);
-      raiseTo(most, own);
     }
+    // Of the resources that it does not name, `most` has what the sidecars need already.
+    for (const [name, quantity] of own) {
+      const running = sidecars.get(name);
+      if (running !== undefined) own.set(name, isSidecar ? running : quantity.add(running));
+    }
+    raiseTo(most, own);
   }
   raiseTo(total, most);
   return total;

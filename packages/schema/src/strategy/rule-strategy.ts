@@ -1,7 +1,8 @@
 /** The generic rules of all kinds, steered by those of one: of a built-in kind or `customRules`. */
 import type { FieldError, KubernetesObject, ObjectMeta } from "@quorate/object";
-import { jsonEqual, meansSame } from "@quorate/object";
+import { ERROR_CHARACTERS_MAX, ERRORS_MAX, JsonSet, meansSame } from "@quorate/object";
 import type { ResourceTable } from "../kind.ts";
+import { collectErrors } from "../validation/findings.ts";
 import {
   pathSegmentName,
   subdomainName,
@@ -114,43 +115,47 @@ export class RuleStrategy implements KindStrategy {
   validateCreate(object: KubernetesObject, context: StrategyContext): FieldError[] {
     const { checkNameOf, checkName = subdomainName, validate } = this.#rules;
     const check = checkNameOf?.(object) ?? checkName;
-    const errors = validateMetadata(object.metadata, this.#resource.namespaced, check);
-    if (!this.#takesAnyFinalizer) {
-      errors.push(...validateFinalizerNames(object.metadata.finalizers, "metadata.finalizers"));
+    let errors = validateMetadata(object.metadata, this.#resource.namespaced, check);
+    if (!this.#takesAnyFinalizer && object.metadata.finalizers) {
+      errors = errors.concat(validateFinalizerNames(object.metadata.finalizers, "metadata.finalizers"));
     }
-    return validate ? errors.concat(validate(object, context)) : errors;
+    return validate ? errors.concat(collectErrors(() => validate(object, context))) : errors;
   }
 
   validateUpdate(next: KubernetesObject, current: KubernetesObject, context: StrategyContext): FieldError[] {
-    const { validate, validateUpdate, validateStatus, validateSubresource } = this.#rules;
     const errors = dedupe([
       ...validateMetadata(next.metadata, this.#resource.namespaced, pathSegmentName),
       ...validateMetadataUpdate(next.metadata, current.metadata),
     ]);
-    if (context.subresource === "status" && validateStatus) {
-      return errors.concat(validateStatus(next, current));
-    }
+    return errors.concat(collectErrors(() => this.#validateByKind(next, current, context)));
+  }
+
+  #validateByKind(next: KubernetesObject, current: KubernetesObject, context: StrategyContext): FieldError[] {
+    const { validate, validateUpdate, validateStatus, validateSubresource } = this.#rules;
+    if (context.subresource === "status" && validateStatus) return validateStatus(next, current);
     if (context.subresource !== "" && context.subresource !== "scale") {
-      return validateSubresource ? errors.concat(validateSubresource(next, current, context)) : errors;
+      return validateSubresource?.(next, current, context) ?? [];
     }
-    if (validateUpdate) return errors.concat(validateUpdate(next, current, context));
-    return validate ? errors.concat(validate(next, context)) : errors;
+    return validateUpdate?.(next, current, context) ?? validate?.(next, context) ?? [];
   }
 }
 
-/** The same finding of two passes is said once. */
+/** The same error of two passes is listed once. Bound: those that no response would list stay as they are. */
 function dedupe(errors: FieldError[]): FieldError[] {
   if (errors.length < 2) return errors;
-  return errors.filter(
-    (error, index) =>
-      errors.findIndex(
-        (other) =>
-          other.type === error.type &&
-          other.field === error.field &&
-          other.detail === error.detail &&
-          jsonEqual(other.value, error.value),
-      ) === index,
-  );
+  const valuesByText = new Map<string, JsonSet>();
+  let kept = 0;
+  let characters = 0;
+  return errors.filter(({ type, field, detail, value }) => {
+    if (kept > ERRORS_MAX || characters > 4 * ERROR_CHARACTERS_MAX) return true;
+    const text = `${type} ${field} ${detail}`;
+    characters += text.length;
+    const values = valuesByText.get(text) ?? new JsonSet();
+    valuesByText.set(text, values);
+    const isNew = values.add(value);
+    if (isNew) kept++;
+    return isNew;
+  });
 }
 
 function changed(next: KubernetesObject, current: KubernetesObject, fields: readonly string[]): boolean {

@@ -6,6 +6,7 @@ import {
   checkPathSegment,
   hasField,
   type JsonObject,
+  JsonSet,
   objectIn,
   objectsIn,
   stringIn,
@@ -96,9 +97,10 @@ export function validateMatchResources(resources: JsonObject, field: string, fin
     objectsIn(resources, key).forEach((rule, index) => {
       const at = `${field}.${key}[${index}]`;
       const names = stringsIn(rule, "resourceNames");
+      const seen = new JsonSet();
       names.forEach((name, i) => {
         findings.text(`${at}.resourceNames[${i}]`, name, checkPathSegment);
-        if (names.indexOf(name) < i) findings.duplicate(`${at}.resourceNames[${i}]`, name);
+        if (!seen.add(name)) findings.duplicate(`${at}.resourceNames[${i}]`, name);
       });
       validateRuleWithOperations(rule, at, findings);
     });

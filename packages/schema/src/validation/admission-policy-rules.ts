@@ -9,6 +9,7 @@ import {
   type FieldError,
   hasField,
   type JsonObject,
+  JsonSet,
   jsonEqual,
   type KubernetesObject,
   objectIn,
@@ -90,9 +91,10 @@ export function validateValidatingBinding(
   const findings = validateBinding(binding, current);
   const actions = stringsIn(spec, "validationActions");
   const at = "spec.validationActions";
+  const seen = new JsonSet();
   actions.forEach((action, index) => {
     if (!ACTIONS.includes(action)) findings.notSupported(`${at}[${index}]`, action, ACTIONS);
-    if (actions.indexOf(action) < index) findings.duplicate(`${at}[${index}]`, action);
+    if (!seen.add(action)) findings.duplicate(`${at}[${index}]`, action);
   });
   if (actions.includes("Deny") && actions.includes("Warn")) {
     const why = "repeating the same validation failure information in the API response and headers";

@@ -82,13 +82,13 @@ function validateWebhook(hook: JsonObject, field: string, accepted: Accepted, fi
   validateSelectorIn(hook, "namespaceSelector", field, findings);
   validateSelectorIn(hook, "objectSelector", field, findings);
   findings.oneOf(hook, "reinvocationPolicy", field, ["IfNeeded", "Never"], pointer);
-  findings.list.push(...validateWebhookTarget(objectIn(hook, "clientConfig"), `${field}.clientConfig`));
+  findings.addAll(validateWebhookTarget(objectIn(hook, "clientConfig"), `${field}.clientConfig`));
   if (!accepted.hasSameConditions) {
     validateMatchConditions(hook, field, findings, { stored: accepted.expressions });
   }
   const options = { isLenient: accepted.hasOddVersions, isNamed: true };
   const versions = stringsIn(hook, "admissionReviewVersions");
-  findings.list.push(...validateReviewVersions(versions, `${field}.admissionReviewVersions`, options));
+  findings.addAll(validateReviewVersions(versions, `${field}.admissionReviewVersions`, options));
 }
 
 function validateName(name: string, field: string, findings: Findings): void {

@@ -11,6 +11,7 @@ import type { Findings } from "./findings.ts";
 
 const STATUSES = ["False", "True", "Unknown"];
 const REASON = "[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?";
+const REASON_PATTERN = new RegExp(`^${REASON}$`);
 const REASON_BYTES_MAX = 1024;
 const MESSAGE_BYTES_MAX = 32 * 1024;
 
@@ -41,7 +42,7 @@ export function validateConditions(holder: JsonObject, field: string, findings: 
 }
 
 function checkReason(reason: string): string[] {
-  if (new RegExp(`^${REASON}$`).test(reason)) return [];
+  if (REASON_PATTERN.test(reason)) return [];
   const examples = ["MY_NAME", "MyName", "ReasonA,ReasonB", "ReasonA:ReasonB"];
   const shown = ["e.g. 'my_name'", ...examples.map((text) => `or '${text}'`)].join(",  ");
   return [

@@ -11,6 +11,7 @@ import {
   hasField,
   isTrueIn,
   type JsonObject,
+  JsonSet,
   jsonEqual,
   type KubernetesObject,
   objectIn,
@@ -312,7 +313,7 @@ export function validateQuotaName(name: string, field: string, findings: Finding
   if (name.includes("/") || /^(requests\.|limits\.|hugepages-|count\/)/.test(name)) return true;
   const errors = new Findings();
   if (validateResourceName(name, field, errors)) return true;
-  findings.list.push(...errors.list);
+  findings.addAll(errors.list);
   findings.invalid(field, name, "must be a standard resource for quota");
   return false;
 }
@@ -383,10 +384,9 @@ function validateNodeStatus(status: JsonObject, findings: Findings): void {
     }
   }
   validateDeclaredFeatures(stringsIn(status, "declaredFeatures"), findings);
-  const addresses = objectsIn(status, "addresses");
-  addresses.forEach((address, index) => {
-    const isTwice = addresses.slice(0, index).some((other) => jsonEqual(other, address));
-    if (isTwice) findings.duplicate(`status.addresses[${index}]`, address);
+  const seen = new JsonSet();
+  objectsIn(status, "addresses").forEach((address, index) => {
+    if (!seen.add(address)) findings.duplicate(`status.addresses[${index}]`, address);
   });
 }
 

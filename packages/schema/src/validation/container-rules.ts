@@ -4,6 +4,7 @@ import {
   hasField,
   isTrueIn,
   type JsonObject,
+  JsonSet,
   numberIn,
   objectIn,
   objectsIn,
@@ -211,6 +212,8 @@ function validateMounts(
 ): void {
   const paths = new Set<string>();
   const devices = objectsIn(container, "volumeDevices");
+  const deviceNames = new JsonSet(devices.map((device) => device.name));
+  const devicePaths = new JsonSet(devices.map((device) => device.devicePath));
   objectsIn(container, "volumeMounts").forEach((mount, index) => {
     const at = `${field}[${index}]`;
     const name = stringIn(mount, "name");
@@ -220,10 +223,10 @@ function validateMounts(
     if (path === "") findings.required(`${at}.mountPath`);
     if (paths.has(path)) findings.invalid(`${at}.mountPath`, path, "must be unique");
     paths.add(path);
-    if (devices.some((device) => device.name === name)) {
+    if (deviceNames.has(name)) {
       findings.invalid(`${at}.name`, name, "must not already exist in volumeDevices");
     }
-    if (devices.some((device) => device.devicePath === path)) {
+    if (devicePaths.has(path)) {
       findings.invalid(`${at}.mountPath`, path, "must not already exist as a path in volumeDevices");
     }
     validatePropagation(mount, container, `${field}.mountPropagation`, findings);

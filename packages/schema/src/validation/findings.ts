@@ -10,6 +10,7 @@ import {
   checkPortNumber,
   checkQualifiedName,
   duplicate,
+  ERRORS_MAX,
   type FieldError,
   fieldNotFound,
   forbidden,
@@ -39,39 +40,69 @@ export const POINTER: EnumOptions = { optional: true, pointer: true };
 
 const DRIVER_NAME_MAX = 63;
 
+/** Ends the validation of an object that has more errors than a response lists. */
+class TooManyErrors extends Error {
+  readonly errors: FieldError[];
+
+  constructor(errors: FieldError[]) {
+    super("the object has too many errors");
+    this.errors = errors;
+  }
+}
+
+/** What `validate` returns, or the errors that it had found when it was stopped for their number. */
+export function collectErrors(validate: () => FieldError[]): FieldError[] {
+  try {
+    return validate();
+  } catch (error) {
+    if (error instanceof TooManyErrors) return error.errors;
+    throw error;
+  }
+}
+
+/** To be used within `collectErrors`. */
 export class Findings {
   readonly list: FieldError[] = [];
 
+  /** Safety: it throws rather than drops errors, for callers filter the list and may be left with none. */
+  #add(error: FieldError): void {
+    if (this.list.push(error) > ERRORS_MAX) throw new TooManyErrors(this.list);
+  }
+
+  addAll(errors: readonly FieldError[]): void {
+    for (const error of errors) this.#add(error);
+  }
+
   required(field: string, detail = ""): void {
-    this.list.push(required(field, detail));
+    this.#add(required(field, detail));
   }
 
   invalid(field: string, value: unknown, detail: string): void {
-    this.list.push(invalid(field, value, detail));
+    this.#add(invalid(field, value, detail));
   }
 
   forbidden(field: string, detail: string): void {
-    this.list.push(forbidden(field, detail));
+    this.#add(forbidden(field, detail));
   }
 
   duplicate(field: string, value: unknown, detail = ""): void {
-    this.list.push({ ...duplicate(field, value), detail });
+    this.#add({ ...duplicate(field, value), detail });
   }
 
   notFound(field: string, value: unknown, detail = ""): void {
-    this.list.push({ ...fieldNotFound(field, value), detail });
+    this.#add({ ...fieldNotFound(field, value), detail });
   }
 
   notSupported(field: string, value: unknown, supported: readonly string[]): void {
-    this.list.push(notSupported(field, value, supported));
+    this.#add(notSupported(field, value, supported));
   }
 
   tooLong(field: string, bytesMax: number): void {
-    this.list.push(tooLong(field, bytesMax));
+    this.#add(tooLong(field, bytesMax));
   }
 
   tooMany(field: string, actual: number, max: number): void {
-    this.list.push(tooMany(field, actual, max));
+    this.#add(tooMany(field, actual, max));
   }
 
   /** Every text that `check` has about the value. */

@@ -4,6 +4,7 @@ import {
   fieldOf,
   hasField,
   type JsonObject,
+  JsonSet,
   listIn,
   numberIn,
   objectIn,
@@ -85,10 +86,11 @@ function validateExitCodes(
   if (codes.length === 0) {
     findings.invalid(path, fieldOf(requirement, "values") ?? null, "at least one value is required");
   } else if (codes.length > EXIT_CODES_MAX) findings.tooMany(path, codes.length, EXIT_CODES_MAX);
+  const seen = new JsonSet();
   codes.forEach((code, index) => {
     const at = `${path}[${index}]`;
     if (operator === "In" && code === 0) findings.invalid(at, code, "must not be 0 for the In operator");
-    if (codes.indexOf(code) < index) findings.duplicate(at, code);
+    if (!seen.add(code)) findings.duplicate(at, code);
   });
   const isOrdered = codes.every((code, index) => index === 0 || codes[index - 1]! <= code);
   if (!isOrdered) findings.invalid(path, codes, "must be ordered");

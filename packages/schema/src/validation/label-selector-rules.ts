@@ -30,7 +30,7 @@ function validateRequirement(expression: JsonObject, field: string, findings: Fi
   const operator = stringIn(expression, "operator");
   const values = stringsIn(expression, "values");
   const counted = valueCountErrors(operator, values.length, field);
-  if (counted !== undefined) findings.list.push(...counted);
+  if (counted !== undefined) findings.addAll(counted);
   else findings.invalid(`${field}.operator`, operator, "not a valid selector operator");
   findings.qualifiedName(`${field}.key`, stringIn(expression, "key"));
   values.forEach((value, index) => {

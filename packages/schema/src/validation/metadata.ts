@@ -8,6 +8,7 @@ import {
   checkLabelValue,
   checkPathSegment,
   checkQualifiedName,
+  ERRORS_MAX,
   type FieldError,
   forbidden,
   invalid,
@@ -123,6 +124,7 @@ export function validateLabels(
 ): void {
   if (!labels) return;
   for (const key of Object.keys(labels)) {
+    if (errors.length > ERRORS_MAX) return;
     for (const text of checkQualifiedName(key)) errors.push(invalid(field, key, text));
     const value = labels[key]!;
     for (const text of checkLabelValue(value)) errors.push(invalid(field, value, text));
@@ -137,6 +139,7 @@ export function validateAnnotations(
   if (!annotations) return;
   let bytes = 0;
   for (const key of Object.keys(annotations)) {
+    if (errors.length > ERRORS_MAX) return;
     for (const text of checkQualifiedName(key.toLowerCase())) errors.push(invalid(field, key, text));
     bytes += Buffer.byteLength(key) + Buffer.byteLength(annotations[key]!);
   }
@@ -147,6 +150,7 @@ function validateOwners(owners: readonly OwnerReference[] | undefined, errors: F
   if (!owners) return;
   let controller = "";
   owners.forEach((owner, index) => {
+    if (errors.length > ERRORS_MAX) return;
     const field = `metadata.ownerReferences[${index}]`;
     const parts = (owner.apiVersion ?? "").split("/");
     if (!owner.apiVersion) errors.push(required(`${field}.apiVersion`, "must not be empty"));
@@ -174,6 +178,7 @@ function validateFinalizers(finalizers: readonly string[] | undefined, errors: F
   if (!finalizers) return;
   const field = "metadata.finalizers";
   for (const name of finalizers) {
+    if (errors.length > ERRORS_MAX) return;
     for (const text of checkQualifiedName(name)) errors.push(invalid(field, name, text));
   }
   if (finalizers.includes("orphan") && finalizers.includes("foregroundDeletion")) {
@@ -191,7 +196,7 @@ export function validateFinalizerNames(
 ): FieldError[] {
   const errors: FieldError[] = [];
   finalizers?.forEach((name, index) => {
-    if (name.includes("/") || STANDARD_FINALIZERS.has(name)) return;
+    if (name.includes("/") || STANDARD_FINALIZERS.has(name) || errors.length > ERRORS_MAX) return;
     const text = "name is neither a standard finalizer name nor is it fully qualified";
     errors.push(invalid(`${field}[${index}]`, name, text));
   });
@@ -224,6 +229,7 @@ export function validateManager(manager: string, field: string, errors: FieldErr
   if (!UNPRINTABLE.test(manager)) return;
   let position = 0;
   for (const char of manager) {
+    if (errors.length > ERRORS_MAX) return;
     if (UNPRINTABLE.test(char)) {
       const code = char.codePointAt(0)!.toString(16).toUpperCase().padStart(4, "0");
       errors.push(invalid(field, manager, `invalid character U+${code} (at position ${position})`));

@@ -8,10 +8,12 @@ import {
   cloneJson,
   type FieldError,
   fieldOf,
+  firstByName,
   goQuote,
   hasField,
   isTrueIn,
   type JsonObject,
+  JsonSet,
   jsonEqual,
   type KubernetesObject,
   listIn,
@@ -318,16 +320,14 @@ function withoutSeconds(toleration: JsonObject): JsonObject {
 }
 
 function validateTolerationUpdates(spec: JsonObject, old: JsonObject, findings: Findings): void {
-  const tolerations = objectsIn(spec, "tolerations");
-  for (const toleration of objectsIn(old, "tolerations")) {
-    const kept = tolerations.some((item) => jsonEqual(withoutSeconds(item), withoutSeconds(toleration)));
-    if (kept) continue;
-    findings.forbidden(
-      "spec.tolerations",
-      "existing toleration can not be modified except its tolerationSeconds",
-    );
-    return;
-  }
+  const [tolerations, before] = [objectsIn(spec, "tolerations"), objectsIn(old, "tolerations")];
+  if (jsonEqual(tolerations, before)) return;
+  const kept = new JsonSet(tolerations.map(withoutSeconds));
+  if (before.every((toleration) => kept.has(withoutSeconds(toleration)))) return;
+  findings.forbidden(
+    "spec.tolerations",
+    "existing toleration can not be modified except its tolerationSeconds",
+  );
 }
 
 function validateGateUpdates(spec: JsonObject, old: JsonObject, findings: Findings): void {
@@ -364,9 +364,9 @@ export function validateEphemeralUpdate(next: KubernetesObject, current: Kuberne
   const findings = new Findings();
   validatePodSpec(next.spec ?? {}, "spec", findings, true);
   const path = "spec.ephemeralContainers";
-  const containers = objectsIn(next.spec, "ephemeralContainers");
+  const containers = firstByName(objectsIn(next.spec, "ephemeralContainers"));
   for (const old of objectsIn(current.spec, "ephemeralContainers")) {
-    const same = containers.find((item) => item.name === old.name);
+    const same = containers.get(stringIn(old, "name"));
     const name = JSON.stringify(stringIn(old, "name"));
     if (!same) findings.forbidden(path, `existing ephemeral containers ${name} may not be removed\n`);
     else if (!jsonEqual(same, old)) {

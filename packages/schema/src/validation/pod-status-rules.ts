@@ -4,8 +4,10 @@ import {
   checkQualifiedName,
   type FieldError,
   fieldOf,
+  firstByName,
   hasField,
   type JsonObject,
+  JsonSet,
   type KubernetesObject,
   listIn,
   numberIn,
@@ -83,13 +85,17 @@ function validateRestarts(
   for (const [list, containers] of Object.entries(STATUS_LISTS)) {
     const isEphemeral = containers === "ephemeralContainers";
     if (restartsAll && !isEphemeral) continue;
+    let statuses: Map<string, JsonObject> | undefined;
+    let specs: Map<string, JsonObject> | undefined;
     objectsIn(before, list).forEach((old, index) => {
       const ended = objectIn(old, "state");
       if (!hasField(ended, "terminated")) return;
       const name = stringIn(old, "name");
-      const now = objectsIn(status, list).find((item) => stringIn(item, "name") === name);
+      statuses ??= firstByName(objectsIn(status, list));
+      const now = statuses.get(name);
       if (now === undefined || hasField(objectIn(now, "state"), "terminated")) return;
-      const container = objectsIn(spec, containers).find((item) => stringIn(item, "name") === name);
+      specs ??= firstByName(objectsIn(spec, containers));
+      const container = specs.get(name);
       const exitCode = numberIn(objectIn(ended, "terminated"), "exitCode");
       if (!isEphemeral && container !== undefined && mayRestart(container, spec, exitCode)) return;
       const why = "may not be transitioned to non-terminated state";
@@ -113,12 +119,12 @@ function mayRestart(container: JsonObject, spec: JsonObject, exitCode: number): 
 }
 
 function validateClaims(status: JsonObject, spec: JsonObject, findings: Findings): void {
-  const known = objectsIn(spec, "resourceClaims").map((claim) => stringIn(claim, "name"));
+  const known = firstByName(objectsIn(spec, "resourceClaims"));
   const seen = new Set<string>();
   objectsIn(status, "resourceClaimStatuses").forEach((claim, index) => {
     const at = `status.resourceClaimStatuses[${index}]`;
     const name = stringIn(claim, "name");
-    if (!known.includes(name)) {
+    if (!known.has(name)) {
       findings.invalid(`${at}.name`, name, "must match the name of an entry in `spec.resourceClaims`");
     }
     if (seen.has(name)) findings.duplicate(`${at}.name`, name);
@@ -148,7 +154,7 @@ function validateIps(
   if (!isPod) checkFirst();
   validateNewIps(
     ips.map((ip, index) => [`${at}[${index}]`, ip]),
-    ipsOf(before),
+    new JsonSet(ipsOf(before)),
     findings,
   );
   const families = new Set(ips.map((ip) => parseIp(ip)?.length));
@@ -188,14 +194,17 @@ function validateId(field: string, id: number, max: number, findings: Findings):
 /** Devices that a container has, with their health. */
 function validateAllocated(status: JsonObject, spec: JsonObject, findings: Findings): void {
   for (const [list, containers] of Object.entries(STATUS_LISTS)) {
+    let specs: Map<string, JsonObject> | undefined;
     objectsIn(status, list).forEach((item, index) => {
-      const at = `status.${list}[${index}].allocatedResourcesStatus`;
       const allocated = objectsIn(item, "allocatedResourcesStatus");
+      if (allocated.length === 0) return;
+      const at = `status.${list}[${index}].allocatedResourcesStatus`;
       if (containers === "ephemeralContainers") {
-        if (allocated.length > 0) findings.forbidden(at, "must not be specified in container status");
+        findings.forbidden(at, "must not be specified in container status");
         return;
       }
-      const container = objectsIn(spec, containers).find((other) => other.name === item.name);
+      specs ??= firstByName(objectsIn(spec, containers));
+      const container = specs.get(stringIn(item, "name"));
       allocated.forEach((resource, place) => {
         const name = stringIn(resource, "name");
         const isKnown = name.startsWith("claim:") || hasField(requestsOf(container), name);

@@ -8,7 +8,7 @@ import {
   fieldOf,
   hasField,
   type JsonObject,
-  jsonEqual,
+  JsonSet,
   type KubernetesObject,
   numberIn,
   objectIn,
@@ -269,8 +269,9 @@ export function validateRuntimeClass(object: KubernetesObject): FieldError[] {
     findings.labels(stringMapIn(scheduling, "nodeSelector"), "scheduling.nodeSelector");
     const tolerations = objectsIn(scheduling, "tolerations");
     validateTolerations(scheduling, "scheduling", findings);
+    const seen = new JsonSet();
     tolerations.forEach((toleration, index) => {
-      if (tolerations.findIndex((other) => jsonEqual(other, toleration)) < index) {
+      if (!seen.add(toleration)) {
         findings.duplicate(`scheduling.tolerations[${index}]`, toleration);
       }
     });

@@ -183,7 +183,19 @@ function validateClaims(
     if (seen.has(key)) findings.duplicate(path, key);
     seen.add(key);
     if (claims.has(name)) return;
-    const known = claims.size === 0 ? " which is empty" : `: ${[...claims].sort().join(", ")}`;
-    findings.notFound(path, name, `must be one of the names in pod.spec.resourceClaims${known}`);
+    findings.notFound(path, name, unknownClaimText(claims));
   });
+}
+
+/** Made once for a pod, all of whose containers may need it. */
+const unknownClaimTexts = new WeakMap<ReadonlySet<string>, string>();
+
+function unknownClaimText(claims: ReadonlySet<string>): string {
+  let text = unknownClaimTexts.get(claims);
+  if (text === undefined) {
+    const known = claims.size === 0 ? " which is empty" : `: ${[...claims].sort().join(", ")}`;
+    text = `must be one of the names in pod.spec.resourceClaims${known}`;
+    unknownClaimTexts.set(claims, text);
+  }
+  return text;
 }

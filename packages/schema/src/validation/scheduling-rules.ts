@@ -48,6 +48,11 @@ export function validateTolerations(spec: JsonObject, field: string, findings: F
 
 export function validateTopologySpread(spec: JsonObject, field: string, findings: Findings): void {
   const constraints = objectsIn(spec, "topologySpreadConstraints");
+  if (constraints.length === 0) return;
+  const pairs = constraints.map((one) =>
+    JSON.stringify([stringIn(one, "topologyKey"), stringIn(one, "whenUnsatisfiable")]),
+  );
+  const lastIndexes = new Map(pairs.map((pair, index) => [pair, index]));
   constraints.forEach((constraint, index) => {
     const at = `${field}.topologySpreadConstraints[${index}]`;
     const key = stringIn(constraint, "topologyKey");
@@ -58,10 +63,8 @@ export function validateTopologySpread(spec: JsonObject, field: string, findings
     if (action !== "DoNotSchedule" && action !== "ScheduleAnyway") {
       findings.notSupported(`${at}.whenUnsatisfiable`, action, ["DoNotSchedule", "ScheduleAnyway"]);
     }
-    for (const other of constraints.slice(index + 1)) {
-      if (stringIn(other, "topologyKey") !== key || stringIn(other, "whenUnsatisfiable") !== action) continue;
+    if (lastIndexes.get(pairs[index]!) !== index) {
       findings.duplicate(`${at}.{topologyKey, whenUnsatisfiable}`, `{${key}, ${action}}`);
-      break;
     }
     if (hasField(constraint, "minDomains")) {
       const domains = numberIn(constraint, "minDomains");
@@ -163,7 +166,7 @@ function validateNodeTerm(
     const operator = stringIn(item, "operator");
     const count = listIn(item, "values").length;
     const counted = valueCountErrors(operator, count, at);
-    if (counted !== undefined) findings.list.push(...counted);
+    if (counted !== undefined) findings.addAll(counted);
     else if (operator === "Gt" || operator === "Lt") {
       if (count !== 1) {
         findings.required(`${at}.values`, "must be specified single value when `operator` is 'Lt' or 'Gt'");

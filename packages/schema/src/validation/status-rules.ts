@@ -8,7 +8,7 @@ import {
   type FieldError,
   hasField,
   type JsonObject,
-  jsonEqual,
+  JsonSet,
   type KubernetesObject,
   numberIn,
   objectIn,
@@ -108,17 +108,17 @@ const REPLICA_SET = countsOf(
 /** Addresses that were there before are not looked at again. */
 export function validateNewIps(
   ips: readonly (readonly [field: string, ip: string])[],
-  before: readonly string[],
+  before: JsonSet,
   findings: Findings,
 ): void {
-  for (const [field, ip] of ips) if (!before.includes(ip)) findings.text(field, ip, checkIp);
+  for (const [field, ip] of ips) if (!before.has(ip)) findings.text(field, ip, checkIp);
 }
 
 const BALANCED = "status.loadBalancer.ingress";
 
 function validateBalancer(next: KubernetesObject, current: KubernetesObject, findings: Findings): void {
   const ingressOf = ({ status }: KubernetesObject) => objectsIn(objectIn(status, "loadBalancer"), "ingress");
-  const before = ingressOf(current).map((ingress) => stringIn(ingress, "ip"));
+  const before = new JsonSet(ingressOf(current).map((ingress) => stringIn(ingress, "ip")));
   ingressOf(next).forEach((ingress, index) => {
     const at = `${BALANCED}[${index}]`;
     const ip = stringIn(ingress, "ip");
@@ -302,14 +302,15 @@ const migration: StatusRule = (next, current) => {
 function validateDevices(status: JsonObject, findings: Findings): void {
   const idOf = (device: JsonObject) =>
     ["driver", "pool", "device", "shareID"].map((key) => stringIn(device, key));
-  const allocated = objectsIn(objectIn(objectIn(status, "allocation"), "devices"), "results").map(idOf);
+  const results = objectsIn(objectIn(objectIn(status, "allocation"), "devices"), "results");
+  const allocated = new JsonSet(results.map(idOf));
   const seen = new Set<string>();
   objectsIn(status, "devices").forEach((device, index) => {
     const at = `status.devices[${index}]`;
     const id = idOf(device);
     const [Driver, Pool, Device, ShareID] = id;
     const shown = { Driver, Pool, Device, ShareID };
-    if (!allocated.some((other) => jsonEqual(other, id))) {
+    if (!allocated.has(id)) {
       findings.invalid(at, shown, "must be an allocated device in the claim");
     }
     if (seen.has(id.join("/"))) findings.duplicate(at, shown);
@@ -334,8 +335,8 @@ const resourceClaim: StatusRule = (next, current) => {
     seen.add(uid);
   });
   validateDevices(status ?? {}, findings);
-  const before = objectsIn(current.status, "reservedFor");
-  const isNew = consumers.some((consumer) => !before.some((other) => jsonEqual(other, consumer)));
+  const before = new JsonSet(objectsIn(current.status, "reservedFor"));
+  const isNew = consumers.some((consumer) => !before.has(consumer));
   if (consumers.length > 0 && !hasField(status, "allocation")) {
     findings.forbidden(at, "may not be specified when `allocated` is not set");
   } else if (isNew && next.metadata.deletionTimestamp) {

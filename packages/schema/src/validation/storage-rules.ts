@@ -195,7 +195,7 @@ export function validateStorageClass(object: KubernetesObject): FieldError[] {
 
 /** No two topologies say the same, and each has keys of its own. */
 function validateTopologies(topologies: readonly JsonObject[], findings: Findings): void {
-  const seen: string[] = [JSON.stringify([])];
+  const seen = new Set([JSON.stringify([])]);
   topologies.forEach((topology, index) => {
     const path = `allowedTopologies[${index}].matchLabelExpressions`;
     const byKey = new Map<string, string[]>();
@@ -204,16 +204,18 @@ function validateTopologies(topologies: readonly JsonObject[], findings: Finding
       const key = stringIn(expression, "key");
       const values = stringsIn(expression, "values");
       if (values.length === 0) findings.required(`${at}.values`);
+      const distinct = new Set<string>();
       values.forEach((value, valueIndex) => {
-        if (values.indexOf(value) < valueIndex) findings.duplicate(`${at}.values[${valueIndex}]`, value);
+        if (distinct.has(value)) findings.duplicate(`${at}.values[${valueIndex}]`, value);
+        distinct.add(value);
       });
       findings.text(`${at}.key`, key, checkQualifiedName);
       if (byKey.has(key)) findings.duplicate(`${at}.key`, key);
-      byKey.set(key, [...new Set(values)].sort());
+      byKey.set(key, [...distinct].sort());
     });
     const text = JSON.stringify([...byKey].sort(([a], [b]) => (a < b ? -1 : 1)));
-    if (seen.includes(text)) findings.duplicate(path, "");
-    seen.push(text);
+    if (seen.has(text)) findings.duplicate(path, "");
+    seen.add(text);
   });
 }
 

@@ -3,12 +3,14 @@ import {
   checkDns1035Label,
   checkDns1123Subdomain,
   checkPortNumber,
+  ERRORS_MAX,
   type FieldError,
   fieldOf,
   goQuote,
   hasField,
   invalid,
   type JsonObject,
+  JsonSet,
   numberIn,
   objectIn,
   required,
@@ -79,6 +81,7 @@ function validateService(service: JsonObject, field: string): FieldError[] {
   // Compat: the first character is taken for the slash, whatever it is.
   const segments = path.slice(1).replace(/\/$/, "").split("/");
   segments.forEach((segment, index) => {
+    if (errors.length > ERRORS_MAX) return;
     if (segment === "") add(`segment[${index}] may not be empty`);
     else for (const why of checkDns1123Subdomain(segment)) add(`segment[${index}]: ${why}`);
   });
@@ -94,9 +97,11 @@ export function validateReviewVersions(
   const known = REVIEW_VERSIONS.join(", ");
   if (versions.length === 0) return [required(field, isNamed ? `must specify one of ${known}` : "")];
   const errors: FieldError[] = [];
+  const seen = new JsonSet();
   versions.forEach((version, i) => {
+    if (errors.length > ERRORS_MAX) return;
     const at = `${field}[${i}]`;
-    if (versions.indexOf(version) < i) errors.push(invalid(at, version, "duplicate version"));
+    if (!seen.add(version)) errors.push(invalid(at, version, "duplicate version"));
     else for (const why of checkDns1035Label(version)) errors.push(invalid(at, version, why));
   });
   if (!isLenient && !versions.some((version) => REVIEW_VERSIONS.includes(version))) {

@@ -286,9 +286,10 @@ function withClaimVolumes(spec: JsonObject): JsonObject {
   );
   const template = objectIn(spec, "template");
   const podSpec = objectIn(template, "spec");
+  const claimed = new Set(claims);
   const volumes = [
     ...claims.map((name) => ({ name, persistentVolumeClaim: { claimName: name } })),
-    ...objectsIn(podSpec, "volumes").filter((volume) => !claims.includes(stringIn(volume, "name"))),
+    ...objectsIn(podSpec, "volumes").filter((volume) => !claimed.has(stringIn(volume, "name"))),
   ];
   if (volumes.length === 0) return spec;
   return { ...spec, template: { ...template, spec: { ...podSpec, volumes } } };

@@ -14,13 +14,16 @@ const MANAGED_BY = "endpoints.kubernetes.io/managed-by";
 const SLICE_MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
 const SLICE_CONTROLLERS = ["endpointslice-controller.k8s.io", "endpointslicemirroring-controller.k8s.io"];
 
+/** Bound: warnings about one list, of which a response has room for some dozens. */
+const LIST_WARNINGS_MAX = 200;
+
 /** Warnings of each text of the list at `field`. */
 export function listWarnings(
   texts: readonly string[],
   field: string,
   warningsOf: (field: string, text: string) => string[],
 ): string[] {
-  return texts.flatMap((text, index) => warningsOf(`${field}[${index}]`, text));
+  return texts.flatMap((text, index) => warningsOf(`${field}[${index}]`, text)).slice(0, LIST_WARNINGS_MAX);
 }
 
 /** What the controllers write is canonical already. */

@@ -1,5 +1,6 @@
 /** Warnings of the containers of a pod: names that hide others, ports that meet, fractions of a byte. */
 import {
+  addToGroup,
   hasField,
   type JsonObject,
   numberIn,
@@ -79,27 +80,38 @@ function placedPorts(placed: readonly Placed[]): readonly PlacedPort[] {
   );
 }
 
+/** Bound: n equal ports make n² warnings, of which a response has room for some dozens. */
+const PORT_WARNINGS_MAX = 200;
+
 function portWarnings(placed: readonly Placed[]): string[] {
-  const byNumber = new Map<string, PlacedPort[]>();
-  return placedPorts(placed).flatMap((one) => {
-    const key = `${numberIn(one.port, "containerPort")}/${stringIn(one.port, "protocol")}`;
-    const others = byNumber.get(key) ?? [];
-    byNumber.set(key, [...others, one]);
-    return others.flatMap((other) => {
-      const relation = portRelation(one.port, other.port);
-      return relation === undefined ? [] : [`${one.field}: ${relation} port definition with ${other.field}`];
-    });
-  });
+  const ports = placedPorts(placed);
+  if (ports.length < 2) return [];
+  const warnings: string[] = [];
+  // Indexes of earlier ports by number and protocol, by those and hostPort, and by those and hostIP.
+  const earlier = new Map<string, number[]>();
+  for (const [index, { port, field }] of ports.entries()) {
+    const number = JSON.stringify([numberIn(port, "containerPort"), stringIn(port, "protocol")]);
+    const [hostPort, hostIp] = [numberIn(port, "hostPort"), stringIn(port, "hostIP")];
+    const onHost = `${number}${hostPort}`;
+    const onAddress = `${onHost}/${hostIp}`;
+    const sameHostPort = hostIp === "" ? [onHost] : [onAddress, `${onHost}/`];
+    const related = hostPort === 0 ? [number] : [`${number}0`, ...sameHostPort];
+    for (const at of related.flatMap((key) => earlier.get(key) ?? []).sort((a, b) => a - b)) {
+      const other = ports[at]!;
+      warnings.push(`${field}: ${portRelation(port, other.port)} port definition with ${other.field}`);
+      if (warnings.length === PORT_WARNINGS_MAX) return warnings;
+    }
+    for (const key of [number, onHost, onAddress]) addToGroup(earlier, key, index);
+  }
+  return warnings;
 }
 
 /** How two entries of one port and protocol get into each other's way. */
-function portRelation(port: JsonObject, other: JsonObject): string | undefined {
+function portRelation(port: JsonObject, other: JsonObject): string {
   const [ip, otherIp] = [stringIn(port, "hostIP"), stringIn(other, "hostIP")];
   const [host, otherHost] = [numberIn(port, "hostPort"), numberIn(other, "hostPort")];
   if (ip === otherIp && host === otherHost) return "duplicate";
-  if (host === 0 || otherHost === 0) return "overlapping";
-  if (host === otherHost && (ip === "") !== (otherIp === "")) return "dangerously ambiguous";
-  return undefined;
+  return host === 0 || otherHost === 0 ? "overlapping" : "dangerously ambiguous";
 }
 
 function portNameWarnings(placed: readonly Placed[]): string[] {

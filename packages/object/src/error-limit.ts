@@ -1,0 +1,35 @@
+/**
+ * How many errors one response lists. A body can hold a million of them, and each may repeat a large value:
+ * all of them together would take gigabytes. Deviation: kube-apiserver lists them all.
+ */
+
+/** Bound: errors of one response. */
+export const ERRORS_MAX = 10_000;
+/** Bound: characters of their texts, after which no further one is added. */
+export const ERROR_CHARACTERS_MAX = 4 << 20;
+/** Ends a list of errors that is incomplete. */
+export const MORE_ERRORS = "further errors are omitted";
+
+/** Formats the first errors, as many as the limits allow; `lengthOf` gives the characters of a result. */
+export function formatErrors<Given, Shown>(
+  errors: readonly Given[],
+  format: (error: Given) => Shown,
+  lengthOf: (shown: Shown) => number,
+): Shown[] {
+  const shown: Shown[] = [];
+  let characters = 0;
+  for (const error of errors) {
+    if (shown.length === ERRORS_MAX || characters > ERROR_CHARACTERS_MAX) break;
+    const one = format(error);
+    characters += lengthOf(one);
+    shown.push(one);
+  }
+  return shown;
+}
+
+/** The texts of the first errors, and MORE_ERRORS where there are more. */
+export function errorTexts<Given>(errors: readonly Given[], format: (error: Given) => string): string[] {
+  const texts = formatErrors(errors, format, (text) => text.length);
+  if (texts.length < errors.length) texts.push(MORE_ERRORS);
+  return texts;
+}
