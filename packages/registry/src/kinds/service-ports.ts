@@ -125,11 +125,12 @@ class PortTaker {
       this.#taken.add(asked);
     });
     if (!isAuto) return;
-    for (const port of ports) {
-      // The same port of another protocol shares the node port.
-      if (numberIn(port, "nodePort") === 0)
-        port.nodePort = sharedPort(ports, port) ?? this.#free("a nodePort");
-    }
+    const assigned = new AssignedPorts(ports);
+    ports.forEach((port, index) => {
+      if (numberIn(port, "nodePort") !== 0) return;
+      port.nodePort = assigned.findShared(port) ?? this.#free("a nodePort");
+      assigned.add(port, index);
+    });
   }
 
   #refusal(port: number): string | undefined {
@@ -150,20 +151,37 @@ class PortTaker {
   }
 }
 
-/** The node port of another entry with the same port and another protocol. */
-function sharedPort(ports: readonly JsonObject[], port: JsonObject): number | undefined {
-  const number = numberIn(port, "port");
-  const protocol = stringIn(port, "protocol");
-  const used = new Set(
-    ports.filter((item) => stringIn(item, "protocol") === protocol).map((item) => numberIn(item, "nodePort")),
-  );
-  const other = ports.find(
-    (item) =>
-      numberIn(item, "port") === number &&
-      numberIn(item, "nodePort") !== 0 &&
-      !used.has(numberIn(item, "nodePort")),
-  );
-  return other && numberIn(other, "nodePort");
+/** The entries of a service that have a node port: the same port of another protocol shares it. */
+class AssignedPorts {
+  /** Node ports by port, each with the first entry that has both. */
+  readonly #byPort = new Map<number, Map<number, number>>();
+  readonly #byProtocol = new Map<string, Set<number>>();
+
+  constructor(ports: readonly JsonObject[]) {
+    for (const [index, port] of ports.entries()) if (numberIn(port, "nodePort") !== 0) this.add(port, index);
+  }
+
+  add(port: JsonObject, index: number): void {
+    const [number, nodePort, protocol] = [
+      numberIn(port, "port"),
+      numberIn(port, "nodePort"),
+      stringIn(port, "protocol"),
+    ];
+    const indexes = this.#byPort.get(number) ?? new Map<number, number>();
+    this.#byPort.set(number, indexes.set(nodePort, Math.min(index, indexes.get(nodePort) ?? index)));
+    this.#byProtocol.set(protocol, (this.#byProtocol.get(protocol) ?? new Set<number>()).add(nodePort));
+  }
+
+  /** The node port of the first entry with the same port that the protocol does not use yet. */
+  findShared(port: JsonObject): number | undefined {
+    const used = this.#byProtocol.get(stringIn(port, "protocol"));
+    let shared: number | undefined;
+    let first = Number.POSITIVE_INFINITY;
+    for (const [nodePort, index] of this.#byPort.get(numberIn(port, "port")) ?? []) {
+      if (index < first && !used?.has(nodePort)) [shared, first] = [nodePort, index];
+    }
+    return shared;
+  }
 }
 
 function portsOf(spec: JsonObject | undefined): Set<number> {

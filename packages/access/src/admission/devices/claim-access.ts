@@ -9,6 +9,7 @@ import {
   hasField,
   invalidObject,
   type JsonObject,
+  JsonSet,
   jsonEqual,
   type KubernetesObject,
   objectIn,
@@ -124,12 +125,11 @@ function newAdminAccess({ object, oldObject, resource }: AdmissionRequest): stri
     : `status.allocation.devices.results[${at}].adminAccess`;
 }
 
-/** Bound: validation has held the devices to those of the allocation, 32 at most. */
 function changedDrivers(status: JsonObject, former: JsonObject): string[] {
-  const onlyIn = (one: JsonObject, other: JsonObject) =>
-    objectsIn(one, "devices").filter(
-      (device) => !objectsIn(other, "devices").some((twin) => jsonEqual(twin, device)),
-    );
+  const onlyIn = (one: JsonObject, other: JsonObject) => {
+    const others = new JsonSet(objectsIn(other, "devices"));
+    return objectsIn(one, "devices").filter((device) => !others.has(device));
+  };
   const changed = [...onlyIn(status, former), ...onlyIn(former, status)];
   return [...new Set(changed.map((device) => stringIn(device, "driver")))].sort();
 }

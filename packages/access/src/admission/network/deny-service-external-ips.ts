@@ -14,8 +14,8 @@ export class DenyServiceExternalIPs implements AdmissionPlugin {
   }
 
   validate(request: AdmissionRequest): void {
-    const before = stringsIn(request.oldObject?.spec, "externalIPs");
-    if (stringsIn(request.object!.spec, "externalIPs").every((address) => before.includes(address))) return;
+    const before = new Set(stringsIn(request.oldObject?.spec, "externalIPs"));
+    if (stringsIn(request.object!.spec, "externalIPs").every((address) => before.has(address))) return;
     throw refuse(request, "Use of external IPs is denied by admission control");
   }
 }

@@ -2,7 +2,7 @@
  * ExtendedResourceToleration: pods that ask for an extended resource (GPUs, ...) tolerate the taint that
  * keeps its nodes free for them.
  */
-import { checkQualifiedName, jsonEqual, objectIn, objectsIn, stringIn } from "@quorate/object";
+import { checkQualifiedName, type JsonObject, JsonSet, objectIn, objectsIn, stringIn } from "@quorate/object";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../admission.ts";
 import { isObjectOf } from "../target.ts";
 import { containersOf } from "./pod-containers.ts";
@@ -20,17 +20,18 @@ export class ExtendedResourceToleration implements AdmissionPlugin {
     const names = containersOf(spec, ["initContainers", "containers"]).flatMap(({ container }) =>
       Object.keys(objectIn(objectIn(container, "resources"), "requests")).filter(isExtended),
     );
-    for (const key of [...new Set(names)].sort()) {
-      const toleration = { key, operator: "Exists", effect: "NoSchedule" };
-      const own = objectsIn(spec, "tolerations");
-      if (own.some((one) => jsonEqual(one, toleration))) continue;
-      const isReplaced = (one: (typeof own)[number]) =>
-        stringIn(one, "key") === key &&
-        ["operator", "effect"].every((name) => {
-          return stringIn(one, name) === toleration[name as "operator"];
-        });
-      spec!["tolerations"] = [...own.filter((one) => !isReplaced(one)), toleration];
-    }
+    if (names.length === 0) return;
+    const own = objectsIn(spec, "tolerations");
+    const present = new JsonSet(own);
+    const added = [...new Set(names)]
+      .sort()
+      .map(tolerationOf)
+      .filter((one) => !present.has(one));
+    if (added.length === 0) return;
+    const keys = new Set(added.map(({ key }) => key));
+    const isReplaced = (one: JsonObject) =>
+      keys.has(stringIn(one, "key")) && one.operator === "Exists" && one.effect === "NoSchedule";
+    spec!["tolerations"] = [...own.filter((one) => !isReplaced(one)), ...added];
   }
 }
 
@@ -38,4 +39,8 @@ export class ExtendedResourceToleration implements AdmissionPlugin {
 function isExtended(name: string): boolean {
   if (!name.includes("/") || name.includes("kubernetes.io/") || name.startsWith("requests.")) return false;
   return checkQualifiedName(`requests.${name}`).length === 0;
+}
+
+function tolerationOf(key: string) {
+  return { key, operator: "Exists", effect: "NoSchedule" };
 }

@@ -2,7 +2,7 @@
  * PodTolerationRestriction: the pods of a namespace get its default tolerations, and may have no others
  * than it allows. Both stand in annotations of the namespace, or for all namespaces in the configuration.
  */
-import { isObject, type JsonObject, objectsIn, stringIn } from "@quorate/object";
+import { isObject, type JsonObject, JsonSet, objectsIn, stringIn } from "@quorate/object";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../admission.ts";
 import { isBestEffort } from "../limits/quota-scopes.ts";
 import { NamespaceLookup } from "../matching/namespace-lookup.ts";
@@ -10,7 +10,7 @@ import type { ObjectLookup } from "../object-lookup.ts";
 import { badConfiguration, requireShape } from "../plugin-configuration.ts";
 import { refuse } from "../refusal.ts";
 import { isObjectOf } from "../target.ts";
-import { covers, mergeTolerations } from "./tolerations.ts";
+import { mergeTolerations, TolerationIndex } from "./tolerations.ts";
 
 /** For namespaces that say nothing. */
 export interface TolerationRestriction {
@@ -81,7 +81,9 @@ export class PodTolerationRestriction implements AdmissionPlugin {
     if (own.length === 0) return;
     const given = await this.#listOf(request, "tolerationsWhitelist");
     const allowed = given ?? this.#fallback.whitelist;
-    if (allowed.length === 0 || own.every((one) => allowed.some((all) => covers(all, one)))) return;
+    if (allowed.length === 0) return;
+    const [equal, wider] = [new JsonSet(allowed), new TolerationIndex(allowed)];
+    if (own.every((one) => equal.has(one) || wider.hasWider(one))) return;
     const scope = given === undefined ? "cluster" : "namespace";
     const what = "pod tolerations (possibly merged with namespace default tolerations)";
     throw refuse(request, `${what} conflict with its ${scope} whitelist`);

@@ -1,5 +1,5 @@
 /** Which tolerations say all that others say. */
-import { hasField, type JsonObject, jsonEqual, numberIn, stringIn } from "@quorate/object";
+import { hasField, type JsonObject, JsonSet, jsonEqual, numberIn, stringIn } from "@quorate/object";
 
 /** Whether whatever `one` tolerates is tolerated by `all`. */
 export function covers(all: JsonObject, one: JsonObject): boolean {
@@ -17,14 +17,64 @@ export function covers(all: JsonObject, one: JsonObject): boolean {
   return stringIn(one, "operator") === "Equal" && stringIn(one, "value") === stringIn(all, "value");
 }
 
+/** Tolerations, arranged so that the few that may cover another one are found without a search. */
+export class TolerationIndex {
+  /**
+   * Of tolerations that differ in their seconds alone, the two longest that are not equal: the second is for
+   * who asks for another one than the first.
+   */
+  readonly #longest = new Map<string, JsonObject[]>();
+
+  constructor(tolerations: readonly JsonObject[] = []) {
+    for (const toleration of tolerations) this.add(toleration);
+  }
+
+  add(toleration: JsonObject): void {
+    const [key, effect] = [stringIn(toleration, "key"), stringIn(toleration, "effect")];
+    const operator = stringIn(toleration, "operator") || "Equal";
+    if (operator !== "Exists" && operator !== "Equal") return;
+    const group = groupOf(key, effect, operator, operator === "Equal" ? stringIn(toleration, "value") : "");
+    const others = this.#longest.get(group) ?? [];
+    if (others.some((other) => jsonEqual(other, toleration))) return;
+    const longestFirst = [...others, toleration].sort((a, b) => secondsOf(b) - secondsOf(a));
+    this.#longest.set(group, longestFirst.slice(0, 2));
+  }
+
+  /** Whether one of them covers `one` without being equal to it. */
+  hasWider(one: JsonObject): boolean {
+    const [key, effect, value] = [stringIn(one, "key"), stringIn(one, "effect"), stringIn(one, "value")];
+    const groups = [effect, ""].flatMap((covered) => [
+      groupOf("", covered, "Exists"),
+      groupOf(key, covered, "Exists"),
+      groupOf(key, covered, "Equal", value),
+    ]);
+    const candidates = groups.flatMap((group) => this.#longest.get(group) ?? []);
+    return candidates.some((other) => !jsonEqual(other, one) && covers(other, one));
+  }
+}
+
+function groupOf(key: string, effect: string, operator: string, value = ""): string {
+  return `${key.length} ${effect.length} ${operator} ${key}${effect}${value}`;
+}
+
+function secondsOf(toleration: JsonObject): number {
+  const isLimited = toleration.effect === "NoExecute" && hasField(toleration, "tolerationSeconds");
+  return isLimited ? numberIn(toleration, "tolerationSeconds") : Number.MAX_VALUE;
+}
+
 /** Both lists without what another toleration says as well. */
 export function mergeTolerations(first: readonly JsonObject[], second: readonly JsonObject[]): JsonObject[] {
-  const all = [...first, ...second];
-  const merged: JsonObject[] = [];
-  all.forEach((one, index) => {
-    if (merged.some((other) => covers(other, one))) return;
-    if (all.slice(index + 1).some((other) => !jsonEqual(one, other) && covers(other, one))) return;
-    merged.push(one);
+  const later = new TolerationIndex();
+  const uncovered = [...first, ...second].reverse().filter((one) => {
+    const isCovered = later.hasWider(one);
+    later.add(one);
+    return !isCovered;
   });
-  return merged;
+  const earlier = new TolerationIndex();
+  const seen = new JsonSet();
+  return uncovered.reverse().filter((one) => {
+    if (!seen.add(one) || earlier.hasWider(one)) return false;
+    earlier.add(one);
+    return true;
+  });
 }

@@ -37,14 +37,17 @@ export function ruleAllows(rule: PolicyRule, wanted: AccessAttributes): boolean 
 }
 
 /** Whether a list names the value, or everything. */
-export function hasOrAll(list: readonly string[], value: string): boolean {
+function hasOrAll(list: readonly string[], value: string): boolean {
   for (const one of list) if (one === value || one === "*") return true;
   return false;
 }
 
 /** Whether a path of a rule takes in another: `/logs/*` covers `/logs/a` and `/logs/b/*`. */
 export function urlCovers(url: string, path: string): boolean {
-  return url === path || (url.endsWith("*") && path.startsWith(url.replace(/\*+$/, "")));
+  if (!url.endsWith("*")) return url === path;
+  let end = url.length;
+  while (url[end - 1] === "*") end--;
+  return path.startsWith(url.slice(0, end));
 }
 
 function matchesResource(listed: readonly string[], resource: string, subresource: string): boolean {

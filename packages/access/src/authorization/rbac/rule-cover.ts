@@ -4,10 +4,13 @@
  * or of all), and each has to be held by one rule.
  */
 import { goQuote } from "@quorate/object";
-import { hasOrAll, type PolicyRule, urlCovers } from "./policy-rule.ts";
+import { HeldRules } from "./held-rules.ts";
+import type { PolicyRule } from "./policy-rule.ts";
 
 /** Bound: rights that one role may fall apart into before it is refused unlooked at. */
 const RIGHTS_MAX = 100_000;
+/** Bound: comparisons with the entries of held rules, likewise. */
+const COMPARISONS_MAX = 2_000_000;
 /** Bound: missing rights that are told. */
 const TOLD_MAX = 1_000;
 
@@ -17,13 +20,16 @@ const NONE: readonly string[] = [];
 export function missingRights(held: readonly PolicyRule[], wanted: readonly PolicyRule[]): string[] {
   const names = new Map<string, { readonly right: PolicyRule; readonly verbs: string[] }>();
   const others: string[] = [];
+  const own = new HeldRules(held);
   let rights = 0;
   for (const rule of wanted) {
-    if (held.some((own) => covers(own, rule))) continue;
+    if (own.covers(rule, COMPARISONS_MAX)) continue;
     rights += countRights(rule);
     if (rights > RIGHTS_MAX) return [`{more than ${RIGHTS_MAX} single rights: grant them by several roles}`];
     for (const right of takeApart(rule)) {
-      if (held.some((own) => covers(own, right))) continue;
+      if (own.covers(right, COMPARISONS_MAX)) continue;
+      if (own.comparisons > COMPARISONS_MAX)
+        return ["{too many rules to compare: grant them by several roles}"];
       if (right.nonResourceURLs.length > 0) {
         others.push(rightText(right));
         continue;
@@ -37,28 +43,6 @@ export function missingRights(held: readonly PolicyRule[], wanted: readonly Poli
   const texts = [...names.values()].map(({ right, verbs }) => rightText({ ...right, verbs }));
   const all = [...new Set([...texts, ...others])].sort();
   return all.length <= TOLD_MAX ? all : [...all.slice(0, TOLD_MAX), `and ${all.length - TOLD_MAX} more`];
-}
-
-/** Whether one rule holds all of another: a quick yes for whole rules, and the test of a single right. */
-function covers(own: PolicyRule, rule: PolicyRule): boolean {
-  return (
-    rule.verbs.every((verb) => hasOrAll(own.verbs, verb)) &&
-    rule.apiGroups.every((group) => hasOrAll(own.apiGroups, group)) &&
-    rule.resources.every((resource) => coversResource(own.resources, resource)) &&
-    rule.nonResourceURLs.every((path) => own.nonResourceURLs.some((url) => urlCovers(url, path))) &&
-    coversNames(own.resourceNames, rule.resourceNames)
-  );
-}
-
-function coversResource(own: readonly string[], resource: string): boolean {
-  if (hasOrAll(own, resource)) return true;
-  const slash = resource.indexOf("/");
-  return slash >= 0 && own.includes(`*${resource.slice(slash)}`);
-}
-
-function coversNames(own: readonly string[], names: readonly string[]): boolean {
-  if (own.length === 0) return true;
-  return names.length > 0 && names.every((name) => own.includes(name));
 }
 
 function countRights({ verbs, apiGroups, resources, resourceNames, nonResourceURLs }: PolicyRule): number {
