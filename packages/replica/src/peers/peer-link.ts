@@ -8,21 +8,17 @@ import type { Socket } from "node:net";
 import type { Clock, Random, Timer } from "@quorate/base";
 import { messageOf } from "@quorate/base";
 import type { ByteReader } from "../codec/byte-reader.ts";
+import { ConnectDeadline } from "./connect-deadline.ts";
 import type { HostNetwork } from "./host-network.ts";
 import { writePeerMessages } from "./peer-codec.ts";
 import { encodeFrame, encodeHello, FRAME, FrameParser, type Hello, readRefusal } from "./peer-frame.ts";
 import { PeerPulse } from "./peer-pulse.ts";
-import { CONNECT_TIMEOUT_MS, connectPeer, type PeerTls, parsePeerUrl } from "./peer-socket.ts";
+import { connectPeer, type PeerTls, parsePeerUrl } from "./peer-socket.ts";
 import type { PeerMessage, PeerRefusal } from "./peer-transport.ts";
 
 const BACKLOG_BYTES_MAX = 64 * 1024 * 1024;
 const BACK_OFF_MIN_MS = 20;
 const BACK_OFF_MAX_MS = 1000;
-/**
- * Bound: the wait for the first answer of the peer's machine. The system would ask again after a second, then
- * after ever longer times: a way that is free again meanwhile is found sooner by asking anew.
- */
-const ANSWER_TIMEOUT_MS = 1000;
 /** A connection attempt this old is made again when the peer shows that it can be reached. */
 const OLD_ATTEMPT_MS = 100;
 
@@ -31,7 +27,7 @@ export interface PeerLinkOptions {
   readonly hello: Hello;
   /** Asked with each attempt. */
   readonly tls: () => PeerTls | undefined;
-  readonly network?: HostNetwork;
+  readonly network: HostNetwork;
   readonly clock: Clock;
   readonly random: Random;
   /** After so long without an answer the connection is made anew. */
@@ -105,6 +101,11 @@ export class PeerLink {
     return this.#urls;
   }
 
+  /** The one that the last attempt was made at. */
+  get url(): string | undefined {
+    return this.#urls.at((this.#nextUrl - 1) % this.#urls.length);
+  }
+
   setUrls(urls: readonly string[]): void {
     if (urls.join() === this.#urls.join()) return;
     this.#urls = urls;
@@ -157,45 +158,36 @@ export class PeerLink {
     this.#retry = undefined;
     const url = this.#urls[this.#nextUrl++ % Math.max(1, this.#urls.length)];
     if (url === undefined) return;
+    const { clock, network, silenceMs } = this.#options;
     let socket: Socket;
+    const deadline = new ConnectDeadline({ clock, url, silenceMs, socket: () => socket });
     try {
       const address = parsePeerUrl(url);
       socket = connectPeer(
         address,
         this.#options.tls(),
         () => {
-          this.#helloAt = this.#options.clock.now();
+          this.#helloAt = clock.now();
           socket.write(encodeHello(this.#options.hello));
         },
-        this.#options.network,
+        { ...network, lookup: deadline.timed(network.lookup) },
       );
     } catch (error) {
+      deadline.cancel();
       this.#note(messageOf(error));
       this.#retryLater();
       return;
     }
-    const { clock } = this.#options;
     this.#socket = socket;
     this.#attemptedAt = clock.now();
     const parser = new FrameParser();
-    const giveUp = (isDone: () => boolean) => (): void => {
-      if (this.#socket === socket && !isDone()) socket.destroy(new Error(`no answer from ${url}`));
-    };
-    const timeouts = [
-      clock.setTimer(
-        ANSWER_TIMEOUT_MS,
-        giveUp(() => !socket.connecting),
-      ),
-      clock.setTimer(
-        CONNECT_TIMEOUT_MS,
-        giveUp(() => this.#connected),
-      ),
-    ];
     socket.on("data", (chunk: Buffer) => {
       try {
         parser.push(chunk, (kind, body) => {
-          if (kind === FRAME.welcome) this.#welcomed(socket);
-          else if (kind === FRAME.pong) this.#answered(body);
+          if (kind === FRAME.welcome) {
+            deadline.cancel();
+            this.#welcomed(socket);
+          } else if (kind === FRAME.pong) this.#answered(body);
           else if (kind === FRAME.refuse) {
             const { refusal, reason } = readRefusal(body);
             this.#note(reason);
@@ -208,7 +200,7 @@ export class PeerLink {
     });
     socket.on("error", (error) => this.#note(messageOf(error)));
     socket.on("close", () => {
-      for (const timeout of timeouts) timeout.cancel();
+      deadline.cancel();
       this.#ended(socket);
     });
   }

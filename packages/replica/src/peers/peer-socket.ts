@@ -43,6 +43,11 @@ export interface PeerTls {
 const KEEP_ALIVE_MS = 5000;
 /** Bound: how long making a connection may take. */
 export const CONNECT_TIMEOUT_MS = 3000;
+/**
+ * Bound: the wait for the first response from one address of a peer. Node's own 250 ms, for a name with
+ * several addresses, are less than a long round trip.
+ */
+export const ADDRESS_TIMEOUT_MS = 1000;
 
 /** A peer URL in parts. */
 export interface PeerAddress {
@@ -93,7 +98,10 @@ export function connectPeer(
   network: HostNetwork = NODE_NETWORK,
 ): Socket {
   const { host, port, path } = address;
-  const where = path === undefined ? { host, port, lookup: network.lookup } : { path };
+  const where =
+    path === undefined
+      ? { host, port, lookup: network.lookup, autoSelectFamilyAttemptTimeout: ADDRESS_TIMEOUT_MS }
+      : { path };
   let socket: Socket;
   if (address.secure) {
     if (!tls)

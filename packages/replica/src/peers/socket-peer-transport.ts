@@ -8,7 +8,8 @@ import { type Clock, CodedError, type Random } from "@quorate/base";
 import type { MemberId } from "@quorate/raft";
 import { IncomingSnapshot, snapshotBroken } from "../snapshots/incoming-snapshot.ts";
 import { OutgoingSnapshot } from "../snapshots/outgoing-snapshot.ts";
-import type { HostNetwork } from "./host-network.ts";
+import { type HostNetwork, NODE_NETWORK } from "./host-network.ts";
+import { HostResolver } from "./host-resolver.ts";
 import { type Hello, PEER_PROTOCOL_VERSION } from "./peer-frame.ts";
 import { PeerInbound } from "./peer-inbound.ts";
 import { PeerLink } from "./peer-link.ts";
@@ -47,6 +48,7 @@ export class SocketPeerTransport implements PeerTransport {
   /** Transfers to this member, by sender and id. */
   readonly #snapshots = new Map<string, IncomingSnapshot>();
   readonly #traffic = new PeerTraffic();
+  readonly #network: HostNetwork;
   #servers: Server[] = [];
   #tls: PeerTls | undefined;
   #handlers: PeerHandlers | undefined;
@@ -55,6 +57,8 @@ export class SocketPeerTransport implements PeerTransport {
   private constructor(options: SocketPeerTransportOptions) {
     this.#options = options;
     this.#tls = options.tls;
+    const { network = NODE_NETWORK, clock } = options;
+    this.#network = { ...network, lookup: new HostResolver(network, clock).lookup };
   }
 
   /** Listens; throws PORT_IN_USE and the like. Connections are served from `start` on. */
@@ -110,14 +114,14 @@ export class SocketPeerTransport implements PeerTransport {
   }
 
   async sendSnapshot(to: MemberId, head: SnapshotHead, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    const url = this.#links.get(to)?.urls[0];
+    const url = this.#links.get(to)?.url;
     if (url === undefined) throw new CodedError("UNAVAILABLE", `member ${to.toString(16)} is not known`);
     const hello = this.#hello(to, "snapshot");
-    const { network, clock, random } = this.#options;
+    const { clock, random } = this.#options;
     await this.#renewed();
     const tls = this.#tls;
     const transferId = (BigInt(random.int(2 ** 31)) << 32n) | BigInt(random.int(2 ** 32));
-    const target = { address: parsePeerUrl(url), tls, network, hello, clock, transferId };
+    const target = { address: parsePeerUrl(url), tls, network: this.#network, hello, clock, transferId };
     await new OutgoingSnapshot(target, head, chunks).run();
   }
 
@@ -174,7 +178,7 @@ export class SocketPeerTransport implements PeerTransport {
         void this.#renewed();
         return this.#tls;
       },
-      network: this.#options.network,
+      network: this.#network,
       clock,
       random,
       silenceMs,
