@@ -2,6 +2,7 @@ import test from "ava";
 import { Command, InvalidArgumentError } from "commander";
 import { addApiserverFlags, checkApiserverFlags } from "../src/flags/apiserver-flags.ts";
 import { checkServeArgs } from "../src/flags/check-serve-args.ts";
+import { readDoorSettings } from "../src/flags/door-settings.ts";
 import { addressRanges, boolean, duration, integer, list, urlList } from "../src/flags/flag-values.ts";
 import { kubeletSettingsOf } from "../src/flags/kubelet-flags.ts";
 import { requestLimits } from "../src/flags/request-limits.ts";
@@ -125,4 +126,12 @@ test("the system's errors become one line that names the thing and the fix", (t)
   t.regex(system("EACCES", { path: "/data" }), /not permitted: \/data \(EACCES\)/);
   t.regex(system("ENOSPC", { path: "/data" }), /no space left for \/data: free some space/);
   t.false(failureLine(new Error("two\nlines")).includes("\n"));
+});
+
+test("a feature gate without effect is named in a warning", async (t) => {
+  const warnings: string[] = [];
+  const flags = parseServe("--feature-gates=NoSuchGate=true,CBORServingAndStorage=true");
+  const settings = await readDoorSettings(flags as unknown as ServeFlags, (text) => warnings.push(text));
+  t.true(settings.servesCbor);
+  t.regex(warnings.join(), /^--feature-gates: NoSuchGate=true has no effect[^,]*$/);
 });

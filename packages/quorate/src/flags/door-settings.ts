@@ -41,7 +41,7 @@ export async function readDoorSettings(
     keyPrefix: flags.etcdPrefix.replace(/^\/?/, "/").replace(/\/+$/, ""),
     limits: requestLimits(flags),
     servesPage: flags.ui,
-    servesCbor: isFeatureOn(flags.featureGates, "CBORServingAndStorage"),
+    servesCbor: isCborOn(flags.featureGates, warn),
   };
 }
 
@@ -52,8 +52,8 @@ async function admissionOf(flags: ServeFlags): Promise<AdmissionSettings> {
     : (await import("../configuration/admission-configuration.ts")).readAdmissionSettings(flags);
 }
 
-/** Of `Name=true` and `Name=false` the last counts; what is not named is off. */
-function isFeatureOn(gates: readonly string[], feature: string): boolean {
+/** The one feature gate that has an effect; its last value counts. Any other gets a warning. */
+function isCborOn(gates: readonly string[], warn: (text: string) => void): boolean {
   let isOn = false;
   for (const gate of gates) {
     const [, name, value] = /^\s*(\w+)\s*=\s*(true|false)\s*$/i.exec(gate) ?? [];
@@ -63,7 +63,8 @@ function isFeatureOn(gates: readonly string[], feature: string): boolean {
         `--feature-gates must be like Name=true,Other=false, not ${JSON.stringify(gate)}`,
       );
     }
-    if (name === feature) isOn = value!.toLowerCase() === "true";
+    if (name === "CBORServingAndStorage") isOn = value!.toLowerCase() === "true";
+    else warn(`--feature-gates: ${name}=${value} has no effect: only CBORServingAndStorage can be set`);
   }
   return isOn;
 }
