@@ -7,29 +7,19 @@ import type { Server as HttpServer } from "node:http";
 import type { Socket } from "node:net";
 import { ETCD_DEFAULTS } from "@quorate/base";
 import { isEnding, letArrive, nodeHttp, noteHttp1Request, refuseClient } from "@quorate/http2";
-import { AccessCheck } from "./auth/access-check.ts";
-import { AuthService, TOKEN_SECRET } from "./auth/auth-service.ts";
-import { TokenKeeper, type TokenOptions } from "./auth/token-keeper.ts";
-import { withCredentials } from "./auth/with-credentials.ts";
+import { bcryptPasswords } from "./auth/password-hash.ts";
+import type { TokenOptions } from "./auth/token-keeper.ts";
 import { ClientListener, type ClientTls, type ConnectionTargets } from "./client-listener.ts";
-import { ClusterService } from "./cluster/cluster-service.ts";
-import { MaintenanceService } from "./cluster/maintenance-service.ts";
 import type { EtcdBackend } from "./etcd-backend.ts";
+import { etcdServices } from "./etcd-services.ts";
 import { GrpcServer, type SlowCalls } from "./grpc/grpc-server.ts";
 import { answerAccess, type HttpAccess } from "./http/http-access.ts";
 import type { HttpHandler, HttpRequest, HttpResponse } from "./http/http-exchange.ts";
 import { JsonGateway } from "./http/json-gateway.ts";
-import { KvService } from "./kv/kv-service.ts";
-import { ElectionService } from "./lease/election-service.ts";
-import { LeaseService } from "./lease/lease-service.ts";
-import { LockService } from "./lease/lock-service.ts";
 import { EtcdMetrics, type FeatureGate } from "./monitoring/etcd-metrics.ts";
 import { HealthEndpoints } from "./monitoring/health-endpoints.ts";
-import { HealthService } from "./monitoring/health-service.ts";
-import { ServiceTimes } from "./monitoring/service-times.ts";
-import { CallGate } from "./rpc/call-gate.ts";
-import { type RpcMethod, rpcTable } from "./rpc/rpc-table.ts";
-import { WatchService } from "./watch/watch-service.ts";
+import type { CallGate } from "./rpc/call-gate.ts";
+import type { RpcMethod } from "./rpc/rpc-table.ts";
 
 /** What the surface is to be; defaults are etcd's. */
 export interface EtcdApiOptions {
@@ -91,33 +81,11 @@ const FRAGMENT_OVERHEAD = 512 * 1024;
 export async function startEtcdApi(options: EtcdApiOptions): Promise<EtcdApi> {
   const { backend } = options;
   const maxRequestBytes = options.maxRequestBytes ?? ETCD_DEFAULTS.requestBytesMax;
-  const tokens = new TokenKeeper(
-    options.tokens ?? {},
-    () => backend.store().meta.get(TOKEN_SECRET),
-    Date.now,
-  );
-  const access = new AccessCheck(backend, tokens, options.certificateNamesAreUsers === true);
-  const gate = new CallGate(backend, 3 * (options.electionTimeoutMs ?? ETCD_DEFAULTS.electionMs));
-  const times = new ServiceTimes();
-  const watches = new WatchService(backend, access, {
+  const { methods, gate, watches, times } = etcdServices({
+    ...options,
     fragmentBytes: maxRequestBytes + FRAGMENT_OVERHEAD,
-    times,
-  });
-  const services = {
-    "etcdserverpb.KV": new KvService(backend, access, times).handlers(),
-    "etcdserverpb.Watch": watches.handlers(),
-    "etcdserverpb.Lease": new LeaseService(backend, access).handlers(),
-    "etcdserverpb.Cluster": new ClusterService(backend, access).handlers(),
-    "etcdserverpb.Maintenance": new MaintenanceService(backend, access, times).handlers(),
-    "etcdserverpb.Auth": new AuthService(backend, access, tokens, options.bcryptCost).handlers(),
-    "v3lockpb.Lock": new LockService(backend, access).handlers(),
-    "v3electionpb.Election": new ElectionService(backend, access).handlers(),
-  };
-  const methods = rpcTable({
-    ...Object.fromEntries(
-      Object.entries(services).map(([name, handlers]) => [name, withCredentials(access, handlers)]),
-    ),
-    "grpc.health.v1.Health": new HealthService(() => backend.hasLeader()).handlers(),
+    passwords: bcryptPasswords(options.bcryptCost),
+    wallMs: Date.now,
   });
   const metrics: EtcdMetrics = new EtcdMetrics(backend, methods, {
     times,

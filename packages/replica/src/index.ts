@@ -30,6 +30,7 @@ export * from "./replica-kv.ts";
 export type * from "./replica-options.ts";
 export * from "./scheduler.ts";
 export * from "./snapshots/snapshot-codec.ts";
+export { untilPublished } from "./until-published.ts";
 export type { AutoCompaction } from "./upkeep/auto-compactor.ts";
 export { type MemberHash, oddOnes } from "./upkeep/corruption-check.ts";
 export * from "./upkeep/duration-histogram.ts";

@@ -8,7 +8,7 @@ import { headerMessage } from "../kv/kv-messages.ts";
 import { type RpcCall, type ServiceHandlers, unary } from "../rpc/rpc-call.ts";
 import { rpcError } from "../rpc/rpc-error.ts";
 import { type AccessCheck, timeoutOf } from "./access-check.ts";
-import { hashPassword, isPassword } from "./password-hash.ts";
+import type { PasswordHasher } from "./password-hash.ts";
 import type { TokenKeeper } from "./token-keeper.ts";
 
 /** Where the members keep the secret of simple tokens. */
@@ -22,13 +22,13 @@ export class AuthService {
   readonly #backend: EtcdBackend;
   readonly #access: AccessCheck;
   readonly #tokens: TokenKeeper;
-  readonly #bcryptCost: number | undefined;
+  readonly #passwords: PasswordHasher;
 
-  constructor(backend: EtcdBackend, access: AccessCheck, tokens: TokenKeeper, bcryptCost?: number) {
+  constructor(backend: EtcdBackend, access: AccessCheck, tokens: TokenKeeper, passwords: PasswordHasher) {
     this.#backend = backend;
     this.#access = access;
     this.#tokens = tokens;
-    this.#bcryptCost = bcryptCost;
+    this.#passwords = passwords;
   }
 
   handlers(): ServiceHandlers {
@@ -43,12 +43,12 @@ export class AuthService {
       AuthDisable: change(() => ({ type: "disable" })),
       AuthStatus: unary((_message: pb.AuthStatusRequest, call) => this.#status(call)),
       Authenticate: unary((message: pb.AuthenticateRequest, call) => this.#authenticate(message, call)),
-      UserAdd: change((message: pb.AuthUserAddRequest) => userAdd(message, this.#bcryptCost)),
+      UserAdd: change((message: pb.AuthUserAddRequest) => userAdd(message, this.#passwords)),
       UserGet: unary((message: pb.AuthUserGetRequest, call) => this.#userGet(message, call)),
       UserList: unary((_message: pb.AuthUserListRequest, call) => this.#userList(call)),
       UserDelete: change(({ name }: pb.AuthUserDeleteRequest) => ({ type: "user-delete", name })),
       UserChangePassword: change((message: pb.AuthUserChangePasswordRequest) =>
-        changePassword(message, this.#bcryptCost),
+        changePassword(message, this.#passwords),
       ),
       UserGrantRole: change(({ user, role }: pb.AuthUserGrantRoleRequest) => ({
         type: "user-grant-role",
@@ -115,7 +115,7 @@ export class AuthService {
     const user = this.#auth.findUser(message.name);
     if (!user) throw rpcError("AUTH_FAILED");
     if (user.noPassword) throw rpcError("NO_PASSWORD_USER");
-    if (!(await isPassword(message.password, user.passwordHash))) throw rpcError("AUTH_FAILED");
+    if (!(await this.#passwords.verify(message.password, user.passwordHash))) throw rpcError("AUTH_FAILED");
     await this.#ensureSecret(call);
     const isSame = this.#auth.findUser(message.name)?.passwordHash === user.passwordHash;
     const token = isSame ? await this.#tokens.assign(message.name, this.#auth) : undefined;
@@ -160,23 +160,23 @@ export class AuthService {
   }
 }
 
-async function userAdd(message: pb.AuthUserAddRequest, bcryptCost?: number): Promise<AuthRequest> {
+async function userAdd(message: pb.AuthUserAddRequest, passwords: PasswordHasher): Promise<AuthRequest> {
   const noPassword = message.options?.no_password === true;
   const { name, password } = message;
   // Compat: the hash that the message has room for is what etcd's members tell each other, not for clients.
-  const passwordHash = noPassword ? "" : await hashPassword(password, bcryptCost);
+  const passwordHash = noPassword ? "" : await passwords.hash(password);
   return { type: "user-add", name, noPassword, passwordHash };
 }
 
 async function changePassword(
   { name, password, hashedPassword }: pb.AuthUserChangePasswordRequest,
-  bcryptCost?: number,
+  passwords: PasswordHasher,
 ): Promise<AuthRequest> {
   // Compat: of a changed password etcd takes a hash as well, in base64, where there is no text.
   const isHash = password === "" && hashedPassword !== "";
   const passwordHash = isHash
     ? Buffer.from(hashedPassword, "base64").toString()
-    : await hashPassword(password, bcryptCost);
+    : await passwords.hash(password);
   return { type: "user-change-password", name, passwordHash };
 }
 

@@ -22,6 +22,17 @@ function bcrypt(): Promise<typeof import("@node-rs/bcrypt")> {
   return import("@node-rs/bcrypt");
 }
 
+/** Hashes and verifies passwords. A port, because the simulator can't wait for the thread pool. */
+export interface PasswordHasher {
+  hash(password: string): Promise<string>;
+  verify(password: string, hash: string): Promise<boolean>;
+}
+
+/** `hashPassword` at this cost, and `isPassword`. */
+export function bcryptPasswords(cost?: number): PasswordHasher {
+  return { hash: (password) => hashPassword(password, cost), verify: isPassword };
+}
+
 /** The text to keep. Throws PASSWORD_TOO_LONG, as etcd refuses it. */
 export async function hashPassword(password: string, cost = BCRYPT_COST): Promise<string> {
   if (Buffer.byteLength(password) > PASSWORD_BYTES_MAX) {

@@ -12,6 +12,7 @@ import {
   pausedScheduler,
   ReplicaKv,
   serveKvPort,
+  untilPublished,
 } from "@quorate/replica";
 import { giveBackMemory } from "../process/give-back-memory.ts";
 import { keepCompiledCode } from "../process/keep-compiled-code.ts";
@@ -43,7 +44,6 @@ async function openMember(): Promise<OpenReplica> {
   if (!surface) return open;
   try {
     const { openEtcdSurface } = await import("../store/etcd-surface.ts");
-    const { untilPublished } = await import("../store/until-published.ts");
     const api = await openEtcdSurface(open.replica, surface, untilPublished(open.replica), {
       note: (line) => tell({ type: "note", line }),
     });

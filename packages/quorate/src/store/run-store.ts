@@ -10,6 +10,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { CodedError, hasCode } from "@quorate/base";
 import { logConnectionLimits } from "@quorate/base/connection-budget";
 import type { EtcdApi } from "@quorate/etcd-api";
+import { untilPublished } from "@quorate/replica";
 import { databaseOf } from "../backup/etcd-traces.ts";
 import { keepCompiledCode } from "../process/keep-compiled-code.ts";
 import { tellServiceManager } from "../process/service-manager.ts";
@@ -23,7 +24,6 @@ import { logSlowCall, logStart } from "./start-lines.ts";
 import { refuse, type StoreConfig } from "./store-config.ts";
 import type { StoreLog } from "./store-log.ts";
 import { readStoreSettings, type StoreSettings } from "./store-settings.ts";
-import { untilPublished } from "./until-published.ts";
 
 /** Calls under way get so long at the end. */
 const GRACE_MS = 1_000;

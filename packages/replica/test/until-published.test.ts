@@ -1,6 +1,6 @@
 import test from "ava";
-import { TestCluster } from "../../replica/test/cluster-fixture.ts";
-import { untilPublished } from "../src/store/until-published.ts";
+import { untilPublished } from "../src/until-published.ts";
+import { TestCluster } from "./cluster-fixture.ts";
 
 test("a restarted member is ready only when it has what was written before its start", async (t) => {
   const cluster = await TestCluster.start(3);
