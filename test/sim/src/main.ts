@@ -3,7 +3,7 @@
  * One seed is run again, with what happened in it, by `--seed N`. A signal ends it after the present seed.
  */
 import { parseArgs } from "node:util";
-import { FAULTS, type Fault, type ProfileOverrides } from "./profile.ts";
+import { FAULTS, type ProfileOverrides, SCENARIOS } from "./profile.ts";
 import { type RunResult, simulate } from "./simulate.ts";
 
 const HELP = `node test/sim/src/main.ts [options]
@@ -12,7 +12,8 @@ const HELP = `node test/sim/src/main.ts [options]
   --seed N          one seed, with the notes of its run
   --operations N    client calls in a run (default 1000)
   --clients N       so many clients on as many keys (default: the seed draws a few of each)
-  --faults a,b      only these: ${FAULTS.join(", ")}
+  --faults a,b      only these, or none: ${FAULTS.join(", ")}
+  --scenarios a,b   run these, or all: ${SCENARIOS.join(", ")}
   --keep-going      also after a seed that breaks a property
   --quiet           no line for each hundred seeds
 `;
@@ -28,15 +29,20 @@ function countOf(text: string, flag: string): number {
   throw new Error(`--${flag} must be a whole number above 0, not ${JSON.stringify(text)}`);
 }
 
-function faultsOf(text: string | undefined): readonly Fault[] | undefined {
+function namesOf<Name>(
+  text: string | undefined,
+  flag: string,
+  known: readonly Name[],
+): readonly Name[] | undefined {
   if (text === undefined) return undefined;
+  if (text === "all" || text === "none") return text === "all" ? known : [];
   return text
     .split(",")
     .filter(Boolean)
     .map((name) => {
-      const fault = FAULTS.find((one) => one === name);
-      if (!fault) throw new Error(`--faults: there is no "${name}"; there are: ${FAULTS.join(", ")}`);
-      return fault;
+      const found = known.find((one) => one === name);
+      if (!found) throw new Error(`--${flag}: there is no "${name}"; there are: ${known.join(", ")}`);
+      return found;
     });
 }
 
@@ -60,6 +66,7 @@ async function main(): Promise<void> {
       operations: { type: "string", default: "1000" },
       clients: { type: "string" },
       faults: { type: "string" },
+      scenarios: { type: "string" },
       "keep-going": { type: "boolean", default: false },
       quiet: { type: "boolean", default: false },
       help: { type: "boolean", short: "h", default: false },
@@ -69,12 +76,14 @@ async function main(): Promise<void> {
     process.stdout.write(HELP);
     return;
   }
-  const faults = faultsOf(values.faults);
+  const faults = namesOf(values.faults, "faults", FAULTS);
+  const scenarios = namesOf(values.scenarios, "scenarios", SCENARIOS);
   const clients = values.clients === undefined ? undefined : countOf(values.clients, "clients");
   const overrides: ProfileOverrides = {
     operations: countOf(values.operations, "operations"),
     ...(clients ? { clients, keys: clients } : undefined),
     ...(faults ? { faults } : undefined),
+    ...(scenarios ? { scenarios } : undefined),
   };
   const [first, last] =
     values.seed === undefined ? rangeOf(values.seeds) : [Number(values.seed), Number(values.seed)];

@@ -58,7 +58,7 @@ function median(values: readonly number[]): number {
 function line({ mutant, checkers, seeds }: Row): string {
   const found = seeds.filter((one) => one !== undefined);
   const isAlways = found.length === seeds.length;
-  const faults = mutant.faults?.join(", ") ?? "drawn";
+  const faults = mutant.scenario ?? mutant.faults?.join(", ") ?? "drawn";
   const caughtBy = checkers.join(", ") || "not found";
   const numbers = isAlways ? `${median(found)} | ${Math.max(...found)}` : `found from ${found.length} |`;
   return `| ${mutant.name} | ${mutant.about} | ${faults} | ${caughtBy} | ${seeds.length} | ${numbers} |`;

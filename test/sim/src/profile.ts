@@ -3,6 +3,7 @@
  * that every combination comes up, the quiet ones too.
  */
 import type { Random } from "@quorate/base";
+import { RAFT_DEFAULTS } from "@quorate/raft";
 
 /** The kinds of faults; each is on or off for a whole run. */
 export const FAULTS = [
@@ -32,6 +33,25 @@ export const FAULTS = [
 /** One kind of fault. */
 export type Fault = (typeof FAULTS)[number];
 
+/** Faults of several steps with expectations of their own; `scenario/scenarios.ts` has their steps. */
+export const SCENARIOS = [
+  "high-latency",
+  "low-bandwidth",
+  "slow-dns",
+  "failing-dns",
+  "auth-changes",
+  "low-disk-space",
+  "lagging-restart",
+  "older-copy",
+  "stalled-apply",
+] as const;
+
+/** One scenario. */
+export type Scenario = (typeof SCENARIOS)[number];
+
+/** Copied, because each run writes its own limits over the product's. */
+const PRODUCT_RAFT_LIMITS = { ...RAFT_DEFAULTS };
+
 /** The sizes and faults of one run. */
 export interface Profile {
   readonly members: number;
@@ -40,6 +60,10 @@ export interface Profile {
   readonly keys: number;
   readonly watchers: number;
   readonly faults: ReadonlySet<Fault>;
+  /** Never drawn. With any of them the members run the real peer transport and the etcd API. */
+  readonly scenarios: readonly Scenario[];
+  /** Of `high-latency`; absent: it draws one. */
+  readonly roundTripMs?: number;
   /** Mean simulated milliseconds between faults. */
   readonly faultEveryMs: number;
   /** Simulated milliseconds that a client rests between calls, at most. */
@@ -107,6 +131,13 @@ export function profileOf(random: Random, overrides: ProfileOverrides = {}): Pro
       committedBytesMax: choose(random, [1, 1000, 8 << 20]),
     },
   };
-  const { faults, ...rest } = overrides;
-  return { ...profile, ...rest, faults: faults ? new Set(faults) : drawn };
+  const { faults, scenarios = [], ...rest } = overrides;
+  if (scenarios.length === 0)
+    return { ...profile, ...rest, scenarios, faults: faults ? new Set(faults) : drawn };
+  // Half of the seeds have no other fault, so that the scenarios' expectations of availability are checked.
+  const others = new Set(faults ?? (random.int(2) === 0 ? [] : drawn));
+  // Scenarios last minutes, so calls and other faults are further apart.
+  const paced = { restMs: choose(random, [500, 2000]), faultEveryMs: choose(random, [2000, 5000]) };
+  const defaultFlags = others.size === 0 ? { raft: PRODUCT_RAFT_LIMITS, fixedTimeouts: 0 } : undefined;
+  return { ...profile, ...paced, ...defaultFlags, ...rest, scenarios, faults: others };
 }

@@ -13,6 +13,8 @@ import { Recorder } from "./client/recorder.ts";
 import { SimClient } from "./client/sim-client.ts";
 import { SimWatchers } from "./client/sim-watchers.ts";
 import { type Profile, type ProfileOverrides, profileOf } from "./profile.ts";
+import { Operator } from "./scenario/operator.ts";
+import { runScenarios } from "./scenario/scenarios.ts";
 import { observeApplies } from "./world/apply-probe.ts";
 import { Nemesis } from "./world/nemesis.ts";
 import { SimCluster, type Violation } from "./world/sim-cluster.ts";
@@ -42,6 +44,8 @@ const HEALED_MS_MAX = 90_000;
 const QUIET_MS = 4000;
 /** Share of the calls that are made while things go wrong. */
 const FAULTY_SHARE = 0.85;
+/** Calls of each client after the last scenario. */
+const HEALED_CALLS = 3;
 
 class Run {
   readonly seed: number;
@@ -53,6 +57,8 @@ class Run {
   #turns = 0;
   #phaseTurns: number;
   #clientsOver = 0;
+  /** Scenarios take as long as they take: the calls made meanwhile are not counted. */
+  #isInScenarios = false;
 
   constructor(seed: number, overrides: ProfileOverrides) {
     const random = seededRandom(seed);
@@ -77,12 +83,24 @@ class Run {
     this.nemesis.start();
     this.watchers.start();
     const { loop } = cluster;
-    await loop.run(() => this.#isBroken || this.#turns >= this.#phaseTurns || loop.now > FAULTS_MS_MAX);
+    if (profile.scenarios.length > 0) await this.#runScenarios();
+    else await loop.run(() => this.#isBroken || this.#turns >= this.#phaseTurns || loop.now > FAULTS_MS_MAX);
     if (!this.#isBroken) await this.#heal();
     observeApplies(undefined);
     const operations = this.recorder.end();
     if (!this.#isBroken) this.#check(operations);
     return this.#result(operations);
+  }
+
+  async #runScenarios(): Promise<void> {
+    const { cluster, nemesis, profile } = this;
+    this.#isInScenarios = true;
+    runScenarios(new Operator(cluster, nemesis.plan)).then(
+      () => (this.#isInScenarios = false),
+      (error: Error) => cluster.report("the scenario runs to its end", error.stack ?? error.message),
+    );
+    await cluster.loop.run(() => this.#isBroken || !this.#isInScenarios);
+    this.#turns = profile.operations - profile.clients * HEALED_CALLS;
   }
 
   #startClient(number: number): void {
@@ -95,6 +113,7 @@ class Run {
   }
 
   #takeTurn(): boolean {
+    if (this.#isInScenarios) return !this.#isBroken;
     if (this.#turns >= this.profile.operations || this.#isBroken) return false;
     this.#turns++;
     return true;

@@ -23,9 +23,15 @@ export class LogPromises {
   #hardState: HardState = { term: 0, vote: 0n, commit: 0 };
   /** The batch whose write is under way: it may survive or not. */
   #pending: LogBatch | undefined;
+  #isForgotten = false;
 
   constructor(member: bigint, report: Report) {
     this.#report = (message) => report(CHECKER, `member ${member}: ${message}`);
+  }
+
+  /** The disk was replaced from outside: whatever the next process finds stands. */
+  forget(): void {
+    this.#isForgotten = true;
   }
 
   begun(batch: LogBatch): void {
@@ -59,7 +65,7 @@ export class LogPromises {
     const isPending = (entry: Entry): boolean =>
       pending?.entries.some(({ index, term }) => index === entry.index && term === entry.term) ?? false;
     const wasReset = pending?.reset !== undefined && start.index === pending.reset.index;
-    if (!wasReset) {
+    if (!wasReset && !this.#isForgotten) {
       // A pending batch that replaced entries may have survived and made those behind it void.
       const replacedFrom = pending?.entries[0]?.index ?? Number.POSITIVE_INFINITY;
       const survived = entries.some(isPending);
@@ -76,7 +82,8 @@ export class LogPromises {
         break;
       }
     }
-    this.#checkHardState(hardState, pending?.hardState);
+    if (!this.#isForgotten) this.#checkHardState(hardState, pending?.hardState);
+    this.#isForgotten = false;
     this.#entries.clear();
     for (const { index, term, data } of entries) this.#entries.set(index, { term, data });
     this.#last = last;

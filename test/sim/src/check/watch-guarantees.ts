@@ -81,8 +81,10 @@ class WatchCheck {
       // begins with what it has.
       if (isUncertain) this.#next = Math.min(this.#next, isProgress ? batch.revision + 1 : batch.revision);
       isUncertain = false;
-      if (isProgress) this.#progress(batch.revision);
-      else this.#batch(batch.revision, batch.changes);
+      if (!isProgress) this.#batch(batch.revision, batch.changes);
+      else if (from !== undefined && batch.revision < from - 1)
+        this.#report(`resumable: progress ${batch.revision} came although it began at revision ${from}`);
+      else this.#progress(batch.revision);
     }
   }
 

@@ -1,6 +1,7 @@
 /** The bugs that replicated stores have had, each of which the simulator must find. */
 import { FIELD_MUTANTS } from "./field-mutants.ts";
 import { edit, type Mutant } from "./mutant.ts";
+import { SCENARIO_MUTANTS } from "./scenario-mutants.ts";
 
 const CONSENSUS: readonly Mutant[] = [
   {
@@ -393,4 +394,5 @@ export const CLASSIC_MUTANTS: readonly Mutant[] = [
   ...DISK,
   ...STATE,
   ...FIELD_MUTANTS,
+  ...SCENARIO_MUTANTS,
 ];

@@ -88,4 +88,11 @@ export const FIELD_MUTANTS: readonly Mutant[] = [
       ),
     ],
   },
+  {
+    name: "progress-before-start",
+    faults: ["partition"],
+    sizes: { watchers: 3 },
+    about: "a member that lags sends a watch a progress notification from before its start revision",
+    edits: [edit("mvcc/src/watch-hub.ts", "if (revision >= watcher.next - 1) watcher.sink", "watcher.sink")],
+  },
 ];

@@ -8,7 +8,8 @@ import type { MutantFinding, MutantRun } from "./mutant-worker.ts";
 const FAULT_EVERY_MS = 250;
 
 /** The faults and sizes that a mutant is hunted with. */
-export function hurtBy({ faults, sizes }: Mutant): ProfileOverrides {
+export function hurtBy({ faults, scenario, sizes }: Mutant): ProfileOverrides {
+  if (scenario) return { scenarios: [scenario], faults: [], members: 3, ...sizes };
   return { ...(faults && { faults, faultEveryMs: FAULT_EVERY_MS }), ...sizes };
 }
 

@@ -3,7 +3,7 @@
  * for it.
  */
 
-import type { Fault, ProfileOverrides } from "../profile.ts";
+import type { Fault, ProfileOverrides, Scenario } from "../profile.ts";
 
 /** A fragment of a file and what stands there instead. */
 export interface Edit {
@@ -27,6 +27,8 @@ export interface Mutant {
   readonly edits: readonly Edit[];
   /** The faults that it takes: it is hunted with just these, and often; absent: with what each seed draws. */
   readonly faults?: readonly Fault[];
+  /** The scenario that it takes: it is hunted with that alone, by three members. */
+  readonly scenario?: Scenario;
   /** The sizes that it takes, where few seeds draw them. */
   readonly sizes?: ProfileOverrides;
 }

@@ -2,6 +2,7 @@
 import type { Random } from "@quorate/base";
 import { MemoryFileSystem } from "@quorate/disk";
 import type { MemberId } from "@quorate/raft";
+import type { DiskSpace } from "@quorate/replica";
 import type { Report } from "../check/history.ts";
 import { LogPromises } from "../check/log-promises.ts";
 import type { ClockFaults } from "./sim-clock.ts";
@@ -10,6 +11,13 @@ import type { StateImage } from "./state-image.ts";
 
 /** About a record. */
 const TAIL_BYTES = 1000;
+const DISK_BYTES = 400 * 1024 * 1024;
+
+/** All that a machine's disk held at one moment. */
+export interface DiskCopy {
+  readonly files: ReadonlyMap<string, Uint8Array>;
+  readonly states: ReadonlyMap<number, StateImage>;
+}
 
 /** The disk and the clock of one member. */
 export class Machine {
@@ -21,11 +29,41 @@ export class Machine {
   readonly promises: LogPromises;
   /** A bit has rotted: the member may refuse to start, for good. */
   hasRotted = false;
+  /** What statfs(2) says; writes fail by `disk.isFull` alone. */
+  freeBytes = DISK_BYTES;
 
   constructor(id: MemberId, clock: ClockFaults, report: Report) {
     this.id = id;
     this.clock = clock;
     this.promises = new LogPromises(id, report);
+  }
+
+  get diskSpace(): DiskSpace {
+    return { freeBytes: this.freeBytes, totalBytes: DISK_BYTES };
+  }
+
+  freeDisk(): void {
+    this.freeBytes = DISK_BYTES;
+    this.disk.isFull = false;
+  }
+
+  /** A snapshot of the disk, while no process runs. */
+  async copy(): Promise<DiskCopy> {
+    const files = new Map(this.fs.paths().map((path) => [path, this.fs.peek(path)!]));
+    const states = new Map<number, StateImage>();
+    for (const [number, state] of [...this.states]) states.set(number, await state.copy());
+    return { files, states };
+  }
+
+  /** Puts a snapshot back, while no process runs. The member may refuse to run on it, for good. */
+  restore({ files, states }: DiskCopy): void {
+    // The memory file system does its work before it returns the promise.
+    for (const folder of ["/log", "/state"]) void this.fs.remove(folder);
+    for (const [path, bytes] of files) this.fs.poke(path, bytes);
+    this.states.clear();
+    for (const [number, state] of states) this.states.set(number, state);
+    this.promises.forget();
+    this.hasRotted = true;
   }
 
   /** The process is gone; with `isPowerLost` so is what was only in memory. */

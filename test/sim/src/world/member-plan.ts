@@ -7,7 +7,7 @@ import type { Membership } from "@quorate/mvcc";
 import type { MemberId } from "@quorate/raft";
 import { ClusterMembership } from "@quorate/replica";
 import type { SimCluster } from "./sim-cluster.ts";
-import type { SimMember } from "./sim-member.ts";
+import { peerUrlOf, type SimMember } from "./sim-member.ts";
 
 /** Bound: machines of a run. */
 const MACHINES_MAX = 12;
@@ -121,7 +121,7 @@ export class MemberPlan {
   #add(isLearner: boolean): void {
     const member = this.#cluster.addMachine();
     this.#change(
-      (membership) => membership.add({ peerUrls: [urlOf(member.id)], isLearner }),
+      (membership) => membership.add({ peerUrls: [peerUrlOf(member.id, this.#cluster.profile)], isLearner }),
       () => member.start(),
     );
   }
@@ -130,7 +130,8 @@ export class MemberPlan {
     const member = this.#cluster.addMachine();
     const isLearner = this.#cluster.random.int(2) === 0;
     this.#change(
-      (membership) => membership.replace(leaving, { peerUrls: [urlOf(member.id)], isLearner }),
+      (membership) =>
+        membership.replace(leaving, { peerUrls: [peerUrlOf(member.id, this.#cluster.profile)], isLearner }),
       () => member.start(),
     );
   }
@@ -152,11 +153,6 @@ export class MemberPlan {
       () => {},
     );
   }
-}
-
-/** Where a machine is reached; the number of it is the id of its member. */
-function urlOf(id: MemberId): string {
-  return `https://m${id}:1`;
 }
 
 function idOf(peerUrl: string): MemberId {

@@ -3,8 +3,10 @@
  * wrong is gathered in `violations`; the first one ends the run.
  */
 import { CodedError, type Random } from "@quorate/base";
+import { type Command, textOf } from "@quorate/mvcc";
 import type { MemberId } from "@quorate/raft";
 import { clusterIdOf, type MemberAttributes } from "@quorate/replica";
+import { AuthorizedCalls } from "../check/authorized-calls.ts";
 import { LeaseNotEarly } from "../check/lease-not-early.ts";
 import { RaftSafety } from "../check/raft-safety.ts";
 import { TrueHistory } from "../check/true-history.ts";
@@ -12,8 +14,9 @@ import type { Profile } from "../profile.ts";
 import { describeState, observeApplies } from "./apply-probe.ts";
 import { Machine } from "./machine.ts";
 import { SimLoop } from "./sim-loop.ts";
-import { SimMember } from "./sim-member.ts";
+import { peerUrlOf, SimMember } from "./sim-member.ts";
 import { SimNetwork } from "./sim-network.ts";
+import { SimTcp } from "./sim-tcp.ts";
 
 /** A property that did not hold. */
 export interface Violation {
@@ -37,10 +40,14 @@ export class SimCluster {
   readonly random: Random;
   readonly profile: Profile;
   readonly network: SimNetwork;
+  readonly tcp: SimTcp;
   readonly members = new Map<MemberId, SimMember>();
   readonly history: TrueHistory;
   readonly safety: RaftSafety;
   readonly leases: LeaseNotEarly;
+  readonly auth: AuthorizedCalls;
+  /** Keys whose put stalls each member that applies it, and for how many milliseconds. */
+  readonly stalls = new Map<string, number>();
   readonly violations: Violation[] = [];
   readonly notes: string[] = [];
   /** How often each thing happened. */
@@ -55,13 +62,15 @@ export class SimCluster {
     const ids = Array.from({ length: profile.members }, (_, i) => BigInt(i + 1));
     this.#nextId = BigInt(profile.members + 1);
     this.#clusterId = clusterIdOf(ids);
-    this.#bootstrap = ids.map((id) => ({ id, name: "", peerUrls: [`https://m${id}:1`], clientUrls: [] }));
+    this.#bootstrap = ids.map((id) => ({ id, name: "", peerUrls: [peerUrlOf(id, profile)], clientUrls: [] }));
     this.history = new TrueHistory(this.report);
     this.safety = new RaftSafety(this.report, this.history);
     this.leases = new LeaseNotEarly(this.report, profile.drift ** 2);
     this.network = new SimNetwork(this.loop, random, (from, to, message) =>
       this.safety.sent(from, to, message),
     );
+    this.tcp = new SimTcp(this.network, random);
+    this.auth = new AuthorizedCalls(this.report);
     this.#observe();
     for (const id of ids) this.#make(id, this.#bootstrap);
     for (const member of this.members.values()) member.start();
@@ -110,6 +119,8 @@ export class SimCluster {
       machine: new Machine(id, clock, this.report),
       clusterId: this.#clusterId,
       network: this.network,
+      tcp: this.tcp,
+      sent: (to, message) => this.safety.sent(id, to, message),
       random,
       profile,
       bootstrap,
@@ -133,6 +144,12 @@ export class SimCluster {
     this.report("a member never fails by itself", `member ${member.id}: ${error.stack ?? error.message}`);
   }
 
+  #maybeStall(member: MemberId, command: Command): void {
+    const plain = command.op === "as-user" ? command.command : command;
+    const ms = plain.op === "put" ? this.stalls.get(textOf(plain.request.key)) : undefined;
+    if (ms !== undefined) this.members.get(member)?.life?.pause(ms);
+  }
+
   #observe(): void {
     observeApplies({
       applied: (member, { index, term }, command, result, store) => {
@@ -142,6 +159,8 @@ export class SimCluster {
         if (command.op === "alarm" && command.alarm === "corrupt" && command.raised)
           this.report("no false alarm", `member ${command.member} was said to hold other data`);
         if (command.op === "lease-revoke" && result.ok) this.leases.revoked(command.id, this.loop.now);
+        if (result.ok) this.auth.carriedOut(index, command);
+        if (this.stalls.size > 0) this.#maybeStall(member, command);
         if (index % HASH_EVERY === 0) this.history.hashed(member, index, describeState(store));
       },
       committed: (member, revision, changes) => this.history.committed(member, revision, changes),

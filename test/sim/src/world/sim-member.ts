@@ -1,15 +1,26 @@
 /** One member of the simulated cluster: its machine, and the life of its process while there is one. */
-import { CodedError, type Random } from "@quorate/base";
+import { type Clock, CodedError, type Random } from "@quorate/base";
 import { WriteAheadLog } from "@quorate/disk";
 import type { DurableLog, MemberId, RecoveredLog } from "@quorate/raft";
-import { type MemberAttributes, type Peer, Replica, ReplicaKv } from "@quorate/replica";
+import {
+  type MemberAttributes,
+  type Peer,
+  type PeerMessage,
+  type PeerTransport,
+  Replica,
+  ReplicaKv,
+  SocketPeerTransport,
+  untilPublished,
+} from "@quorate/replica";
 import type { Profile } from "../profile.ts";
 import { Life } from "./life.ts";
 import type { Machine } from "./machine.ts";
 import { SimClock } from "./sim-clock.ts";
+import { SimEtcdApi } from "./sim-etcd-api.ts";
 import { SimFileSystem } from "./sim-file-system.ts";
 import type { SimNetwork } from "./sim-network.ts";
 import { SimStateStorage } from "./sim-state-storage.ts";
+import type { SimTcp } from "./sim-tcp.ts";
 import { SimTransport } from "./sim-transport.ts";
 
 /** Simulated milliseconds of a heartbeat and of an election. */
@@ -19,11 +30,19 @@ export const ELECTION_MS = 1000;
 /** How long a client's call may take. */
 export const REQUEST_MS = 3000;
 
+/** Where a member is reached. The real transport runs without TLS here. */
+export function peerUrlOf(id: MemberId, { scenarios }: Profile): string {
+  return `${scenarios.length > 0 ? "http" : "https"}://m${id}:1`;
+}
+
 /** What a member needs of its cluster. */
 export interface SimMemberOptions {
   readonly machine: Machine;
   readonly clusterId: bigint;
   readonly network: SimNetwork;
+  readonly tcp: SimTcp;
+  /** Sees what the real transport is given to send. */
+  readonly sent: (to: MemberId, message: PeerMessage) => void;
   readonly random: Random;
   readonly profile: Profile;
   /** The first members; absent for one that joins. */
@@ -39,6 +58,7 @@ interface Running {
   readonly fs: SimFileSystem;
   replica: Replica | undefined;
   kv: ReplicaKv | undefined;
+  api?: SimEtcdApi;
 }
 
 /** A member; runs or does not. */
@@ -49,6 +69,8 @@ export class SimMember {
   #running: Running | undefined;
   /** It was removed from the cluster, or its data can't be used any more. */
   isGone = false;
+  /** The operator has stopped it: nobody starts it before `resume`. */
+  isStopped = false;
   /** How often its process was started. */
   starts = 0;
 
@@ -73,13 +95,18 @@ export class SimMember {
     return this.#running?.kv;
   }
 
+  /** Its etcd API, in runs with scenarios. */
+  get api(): SimEtcdApi | undefined {
+    return this.#running?.api;
+  }
+
   get life(): Life | undefined {
     return this.#running?.life;
   }
 
   /** Starts the process on what the machine holds; it serves some time later. */
   start(): void {
-    if (this.#running) return;
+    if (this.#running || this.isStopped) return;
     this.starts++;
     const { network, random, machine } = this.#options;
     const life = new Life(network.loop);
@@ -98,21 +125,35 @@ export class SimMember {
     });
   }
 
+  /** As `kill`, and it stays down. */
+  stop(isPowerLost: boolean): void {
+    this.isStopped = true;
+    this.kill(isPowerLost);
+  }
+
+  /** Starts it where it was stopped. */
+  resume(): void {
+    if (!this.isStopped) return;
+    this.isStopped = false;
+    if (!this.isGone) this.start();
+  }
+
   /** kill -9, or with `isPowerLost` the end of the machine. */
   kill(isPowerLost: boolean): void {
     const running = this.#running;
     if (!running) return;
-    const { network, random, machine, note } = this.#options;
+    const { network, tcp, random, machine, note } = this.#options;
     this.#running = undefined;
     running.life.end();
     running.fs.abandon();
     network.detach(this.id, isPowerLost);
+    tcp.detach(this.id, isPowerLost);
     machine.crash(random, isPowerLost);
     note(`m${this.id} ${isPowerLost ? "lost its power" : "was killed"}`);
   }
 
   async #open(running: Running): Promise<void> {
-    const { machine, clusterId, network, random, profile, note } = this.#options;
+    const { machine, clusterId, random, profile, note } = this.#options;
     const { life, fs } = running;
     const { log, recovered } = await WriteAheadLog.open({
       fs,
@@ -124,26 +165,28 @@ export class SimMember {
     });
     machine.promises.recovered(recovered);
     const state = await SimStateStorage.open(machine.states, life, fs);
-    const spoiled = profile.faults.has("spoiled-snapshot") ? 0.3 : 0;
+    const clock = new SimClock(life, machine.clock);
+    const hasScenarios = profile.scenarios.length > 0;
+    const transport = hasScenarios ? await this.#socketTransport(life, clock) : this.#frameTransport(life);
     const { bootstrap, seeds } = this.#options;
     const replica = await Replica.open({
       id: this.id,
       clusterId,
       name: `m${this.id}`,
-      peerUrls: [`https://m${this.id}:1`],
+      peerUrls: [peerUrlOf(this.id, profile)],
       clientUrls: [`https://m${this.id}:2`],
       ...(bootstrap ? { bootstrap } : undefined),
       seeds,
       log: this.#observed(log),
       recovered: recovered satisfies RecoveredLog,
       state,
-      transport: new SimTransport(network, { id: this.id, life, random, spoiled }),
-      clock: new SimClock(life, machine.clock),
+      transport,
+      clock,
       random,
       scheduler: { soon: (run) => void life.after(0, run) },
       heartbeatMs: HEARTBEAT_MS,
       ...(this.id <= profile.fixedTimeouts ? { electionMs: ELECTION_MS } : undefined),
-      requestTimeoutMs: REQUEST_MS,
+      ...(hasScenarios ? { diskSpace: async () => machine.diskSpace } : { requestTimeoutMs: REQUEST_MS }),
       trim: {
         entriesMax: profile.trimEntries,
         entriesKept: profile.keptEntries,
@@ -163,6 +206,35 @@ export class SimMember {
     });
     running.replica = replica;
     running.kv = new ReplicaKv(replica);
+    if (!hasScenarios) return;
+    const ready = untilPublished(replica, (ms) => life.sleep(ms));
+    running.api = new SimEtcdApi(replica, life, clock, ready);
+  }
+
+  #frameTransport(life: Life): PeerTransport {
+    const { network, random, profile } = this.#options;
+    const spoiled = profile.faults.has("spoiled-snapshot") ? 0.3 : 0;
+    return new SimTransport(network, { id: this.id, life, random, spoiled });
+  }
+
+  async #socketTransport(life: Life, clock: Clock): Promise<PeerTransport> {
+    const { clusterId, tcp, random, note, sent } = this.#options;
+    const transport = await SocketPeerTransport.listen({
+      self: this.id,
+      clusterId,
+      listen: [{ host: "0.0.0.0", port: 1 }],
+      network: tcp.attach(this.id, life),
+      clock,
+      random,
+      note: (line) => note(`m${this.id} ${line}`),
+    });
+    const send = transport.send.bind(transport);
+    transport.send = (to, messages) => {
+      if (!life.alive) return true;
+      for (const message of messages) sent(to, message);
+      return send(to, messages);
+    };
+    return transport;
   }
 
   #observed(log: DurableLog): DurableLog {

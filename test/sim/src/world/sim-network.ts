@@ -99,14 +99,22 @@ export class SimNetwork {
     this.#arrivals.set(link, Math.max(this.loop.now + ms, this.#arrivals.get(link) ?? 0));
   }
 
+  isCut(from: MemberId, to: MemberId): boolean {
+    return this.#cut.size > 0 && this.#cut.has(linkOf(from, to));
+  }
+
+  /** How long what `from` sends to `to` is still held. */
+  heldMs(from: MemberId, to: MemberId): number {
+    return Math.max(0, (this.#arrivals.get(linkOf(from, to)) ?? 0) - this.loop.now);
+  }
+
   heal(): void {
     this.#cut.clear();
   }
 
   /** Whether frames from `from` would reach `to` now. */
   passes(from: MemberId, to: MemberId): boolean {
-    const isCut = this.#cut.size > 0 && this.#cut.has(linkOf(from, to));
-    return !isCut && this.#endpoints.has(from) && this.#endpoints.has(to);
+    return !this.isCut(from, to) && this.#endpoints.has(from) && this.#endpoints.has(to);
   }
 
   isConnected(from: MemberId, to: MemberId): boolean {

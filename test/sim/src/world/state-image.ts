@@ -46,6 +46,15 @@ export class StateImage {
     this.#batches.splice(0, count);
   }
 
+  /** All that it holds, as a state that is durable. */
+  async copy(): Promise<StateImage> {
+    const copy = new StateImage();
+    copy.isDamaged = this.isDamaged;
+    for await (const page of this.values.pages({}))
+      await copy.values.write(page.map(([key, value]) => ({ type: "put", key, value })));
+    return copy;
+  }
+
   /** Forgets a tail of batches that may be lost. */
   crash(random: Random, isPowerLost: boolean): void {
     const certain = isPowerLost
