@@ -4,7 +4,7 @@
  * `jose` is loaded with the first token.
  */
 import { createPrivateKey, createPublicKey, createSecretKey, type KeyObject } from "node:crypto";
-import { CodedError } from "@quorate/base";
+import { CodedError, lookupTable } from "@quorate/base";
 
 /** The key material, PEM (or the secret itself for HS methods). */
 export interface JwtOptions {
@@ -27,11 +27,11 @@ export interface JwtClaims {
 const TTL_SECONDS = 300;
 /** RFC 7518, sections 3.3 and 3.5. */
 const RSA_BITS_MIN = 2048;
-const CURVES: Readonly<Record<string, string>> = {
+const CURVES: Readonly<Record<string, string>> = lookupTable({
   ES256: "prime256v1",
   ES384: "secp384r1",
   ES512: "secp521r1",
-};
+});
 
 /** Signs and verifies. Throws BAD_JWT_OPTIONS where the key does not suit the method. */
 export class JwtSigner {
