@@ -60,8 +60,8 @@ export class ConnectionBudget {
   }
 
   /**
-   * Notes that an admitted socket, or the TLS socket on it, has sent a request; cheap to repeat. With `isIdle`
-   * it may be closed for a new connection while that returns true.
+   * Notes that an admitted socket, or the TLS socket on it, has sent a request; cheap to repeat. With
+   * `isIdle` it may be closed for a new connection while that returns true.
    */
   established(socket: Socket, isIdle?: () => boolean): void {
     if (this.#pending.size === 0) return;

@@ -1,7 +1,7 @@
 /**
  * Bounds the connections that wait in the member's process for an API worker. `node:cluster` accepts every
- * connection there and queues it without a limit, so a burst, or a worker that is busy, would take the store's
- * file descriptors. It has no option for that: its listening handle is found as it begins to listen.
+ * connection there and queues it without a limit, so a burst, or a worker that is busy, would take the
+ * store's file descriptors. It has no option for that: its listening handle is found as it begins to listen.
  */
 import { subscribe } from "node:diagnostics_channel";
 import type { Server } from "node:net";
