@@ -9,29 +9,20 @@
  */
 import { randomBytes } from "node:crypto";
 import { resolve } from "node:path";
-import { CodedError, hasCode } from "@quorate/base";
-import { type DiskErrorCode, diskError, REPLACE_MEMBER } from "./disk-error.ts";
-import { type FileSystem, writeFileAtomically } from "./file-system.ts";
-import { LevelStore, type LevelStoreOptions } from "./level-store.ts";
+import type { StatePoint } from "@quorate/mvcc";
+import { DirectoryLock } from "./directory-lock.ts";
+import { diskError } from "./disk-error.ts";
+import type { FileSystem } from "./file-system.ts";
+import type { LevelStore, LevelStoreOptions } from "./level-store.ts";
+import {
+  DIRECTORY_FORMAT_VERSION,
+  type DirectoryIdentity,
+  readMemberFile,
+  writeMemberFile,
+} from "./member-file.ts";
 import { NodeFileSystem } from "./node-file-system.ts";
 import { StateFolder } from "./state-folder.ts";
 import { WriteAheadLog, type WriteAheadLogOptions } from "./write-ahead-log.ts";
-
-/** The format that this version writes; later ones are refused. */
-const DIRECTORY_FORMAT_VERSION = 1;
-
-/** Whose directory it is: fixed when it is made. */
-export interface DirectoryIdentity {
-  readonly formatVersion: number;
-  readonly clusterId: bigint;
-  readonly memberId: bigint;
-  readonly name: string;
-  /**
-   * Drawn when the directory is made. The cluster knows it, so that a member that comes back under its id
-   * without its data is told from the one that it was. 0n in a directory that has none.
-   */
-  readonly directoryId: bigint;
-}
 
 /** Which directory, on what, and with how much memory. */
 export interface DataDirectoryOptions {
@@ -40,43 +31,15 @@ export interface DataDirectoryOptions {
   readonly level?: LevelStoreOptions;
 }
 
-function parseIdentity(bytes: Uint8Array, path: string): DirectoryIdentity {
-  let parsed: {
-    formatVersion: number;
-    clusterId: string;
-    memberId: string;
-    name: string;
-    directoryId?: string;
-  };
-  try {
-    parsed = JSON.parse(Buffer.from(bytes).toString("utf8"));
-    const { formatVersion, name } = parsed;
-    if (!Number.isSafeInteger(formatVersion) || typeof name !== "string")
-      throw new Error("a field is missing");
-    const [clusterId, memberId] = [BigInt(`0x${parsed.clusterId}`), BigInt(`0x${parsed.memberId}`)];
-    const directoryId = BigInt(`0x${parsed.directoryId ?? "0"}`);
-    if (formatVersion <= DIRECTORY_FORMAT_VERSION)
-      return { formatVersion, clusterId, memberId, name, directoryId };
-  } catch (error) {
-    const message = `${path} is damaged: ${REPLACE_MEMBER}`;
-    throw new CodedError<DiskErrorCode>("STATE_DAMAGED", message, { cause: error, details: { path } });
-  }
-  throw new CodedError<DiskErrorCode>(
-    "DIRECTORY_MISMATCH",
-    `${path} has format ${parsed.formatVersion}, this version reads up to ${DIRECTORY_FORMAT_VERSION}: use a newer one`,
-    { details: { path } },
-  );
-}
-
 /** An open and locked data directory. */
 export class DataDirectory {
   readonly path: string;
   readonly #fs: FileSystem;
   readonly #level: LevelStoreOptions;
-  readonly #lock: LevelStore;
+  readonly #lock: DirectoryLock;
   #identity: DirectoryIdentity | undefined;
 
-  private constructor(path: string, fs: FileSystem, level: LevelStoreOptions, lock: LevelStore) {
+  private constructor(path: string, fs: FileSystem, level: LevelStoreOptions, lock: DirectoryLock) {
     this.path = path;
     this.#fs = fs;
     this.#level = level;
@@ -87,31 +50,16 @@ export class DataDirectory {
   static async open(options: DataDirectoryOptions): Promise<DataDirectory> {
     const path = resolve(options.path);
     const fs = options.fs ?? new NodeFileSystem();
-    let lock: LevelStore | undefined;
+    let lock: DirectoryLock | undefined;
     try {
       await fs.makeFolder(path);
-      lock = await DataDirectory.#takeLock(fs, path);
+      lock = await DirectoryLock.take(fs, path);
       const directory = new DataDirectory(path, fs, options.level ?? {}, lock);
-      const bytes = await fs.readFile(`${path}/member.json`);
-      if (bytes) directory.#identity = parseIdentity(bytes, `${path}/member.json`);
+      directory.#identity = await readMemberFile(fs, path);
       return directory;
     } catch (error) {
-      await lock?.close();
+      await lock?.release(true);
       throw diskError(error, "opening the data directory", path);
-    }
-  }
-
-  static async #takeLock(fs: FileSystem, path: string): Promise<LevelStore> {
-    try {
-      const lock = await LevelStore.open(`${path}/lock`, { writeBufferBytes: 65_536, cacheBytes: 65_536 });
-      await writeFileAtomically(fs, path, "member.pid", Buffer.from(`${process.pid}\n`));
-      return lock;
-    } catch (error) {
-      if (!hasCode(error, "DIRECTORY_LOCKED")) throw error;
-      const pid = await fs.readFile(`${path}/member.pid`).catch(() => undefined);
-      const who = pid ? `process ${Buffer.from(pid).toString("utf8").trim()}` : "another process";
-      const message = `the data directory ${path} is in use by ${who}: stop it, or choose another directory`;
-      throw new CodedError<DiskErrorCode>("DIRECTORY_LOCKED", message, { cause: error, details: { path } });
     }
   }
 
@@ -123,18 +71,9 @@ export class DataDirectory {
   /** Marks a fresh directory as a member's. */
   async writeIdentity(identity: Omit<DirectoryIdentity, "formatVersion" | "directoryId">): Promise<void> {
     const directoryId = randomBytes(8).readBigUInt64BE() | 1n;
-    const content = {
-      formatVersion: DIRECTORY_FORMAT_VERSION,
-      clusterId: identity.clusterId.toString(16),
-      memberId: identity.memberId.toString(16),
-      name: identity.name,
-      directoryId: directoryId.toString(16),
-    };
-    const bytes = Buffer.from(`${JSON.stringify(content, undefined, 2)}\n`);
-    await writeFileAtomically(this.#fs, this.path, "member.json", bytes).catch((error: unknown) => {
-      throw diskError(error, "writing", `${this.path}/member.json`);
-    });
-    this.#identity = { ...identity, directoryId, formatVersion: DIRECTORY_FORMAT_VERSION };
+    const whole = { ...identity, directoryId, formatVersion: DIRECTORY_FORMAT_VERSION };
+    await writeMemberFile(this.#fs, this.path, whole);
+    this.#identity = whole;
   }
 
   /** Opens the log of the directory's member, or of the one that it is to become. */
@@ -150,9 +89,21 @@ export class DataDirectory {
     return StateFolder.open(this.#fs, `${this.path}/state`, this.#level);
   }
 
-  /** Gives the lock back; log and state are closed by their owners before. */
-  async close(): Promise<void> {
-    await this.#fs.remove(`${this.path}/member.pid`).catch(() => {});
-    await this.#lock.close();
+  /** See `StateFolder.openToCheck`. */
+  openStateToCheck(): Promise<StateFolder> {
+    return StateFolder.openToCheck(this.#fs, `${this.path}/state`, this.#level);
+  }
+
+  /** See `StateFolder.rebuild`. */
+  rebuildState(fill: (store: LevelStore) => Promise<StatePoint>): Promise<StateFolder> {
+    return StateFolder.rebuild(this.#fs, `${this.path}/state`, this.#level, fill);
+  }
+
+  /**
+   * Gives the lock back; log and state are closed by their owners before. With `asFound`, for a start that is
+   * refused, the lock's own files are put back as they were.
+   */
+  close({ asFound = false } = {}): Promise<void> {
+    return this.#lock.release(asFound);
   }
 }

@@ -30,6 +30,15 @@ export const REPLACE_MEMBER =
   "move this data directory away, remove the member from the cluster and add it again as a new one; " +
   "a cluster of one member is restored from its last snapshot";
 
+/** STATE_DAMAGED for a file or folder. `details.problem` is the message without the way out. */
+export function fileDamaged(path: string, reason: string, cause?: unknown): CodedError<DiskErrorCode> {
+  const problem = `${path} is damaged: ${reason}`;
+  return new CodedError("STATE_DAMAGED", `${problem}; ${REPLACE_MEMBER}`, {
+    cause,
+    details: { path, problem },
+  });
+}
+
 /** The system's error code (`ENOSPC`, ...) of anything thrown, or undefined. */
 export function errnoOf(error: unknown): string | undefined {
   const code = (error as { code?: unknown } | undefined)?.code;

@@ -14,7 +14,7 @@ export async function isLocked(path: string): Promise<boolean> {
   const place = await realpath(path).catch(() => undefined);
   if (place === undefined) return false;
   if (process.platform === "win32") return isUnreadable(place);
-  return (await isListed(place)) || (await isRefused(place));
+  return (await isListedAsLocked(place)) || (await isRefused(place));
 }
 
 /** A locked file can't be read on Windows. */
@@ -31,13 +31,26 @@ async function isUnreadable(path: string): Promise<boolean> {
 /**
  * Linux tells of all locks: `1: FLOCK  ADVISORY  WRITE 4711 08:01:1234 0 EOF`, with the device and the inode.
  */
-async function isListed(path: string): Promise<boolean> {
+export async function isListedAsLocked(path: string): Promise<boolean> {
+  const file = await stat(path, { bigint: true }).catch(() => undefined);
+  if (!file) return false;
+  const { dev, ino } = file;
   const locks = await readFile("/proc/locks", "latin1").catch(() => "");
-  const { dev, ino } = await stat(path, { bigint: true });
   const major = ((dev >> 8n) & 0xfffn) | ((dev >> 32n) & ~0xfffn);
   const minor = (dev & 0xffn) | ((dev >> 12n) & ~0xffn);
   const hex = (number: bigint): string => number.toString(16).padStart(2, "0");
   return locks.includes(` ${hex(major)}:${hex(minor)}:${ino} `);
+}
+
+/** A LevelDB that is opened for its lock alone. Throws DIRECTORY_LOCKED. */
+export function openLockStore(folder: string): Promise<LevelStore> {
+  return LevelStore.open(folder, { writeBufferBytes: 65_536, cacheBytes: 65_536 });
+}
+
+/** Locks the file at `path`, which must exist, until the store in the empty `folder` is closed. */
+export async function lockThroughLink(path: string, folder: string): Promise<LevelStore> {
+  await symlink(await realpath(path), join(folder, "LOCK"));
+  return openLockStore(folder);
 }
 
 /** Has LevelDB try to lock it, under another name. */
@@ -46,9 +59,7 @@ async function isRefused(path: string): Promise<boolean> {
   // A container without a place for temporary files: the system's list has to do.
   if (folder === undefined) return false;
   try {
-    await symlink(path, join(folder, "LOCK"));
-    const store = await LevelStore.open(folder, { writeBufferBytes: 65_536, cacheBytes: 65_536 });
-    await store.close();
+    await (await lockThroughLink(path, folder)).close();
     return false;
   } catch (error) {
     // Who may not write the file can't lock it, and can't tell.

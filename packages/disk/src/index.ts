@@ -1,14 +1,16 @@
 export { BoltFile } from "./bolt-file.ts";
 export { type BoltEntry, isBoltFile } from "./bolt-format.ts";
 export * from "./bolt-writer.ts";
+export * from "./checked-json.ts";
 export * from "./data-directory.ts";
 export * from "./disk-error.ts";
 export * from "./disk-space.ts";
 export { isLocked } from "./file-lock.ts";
 export * from "./file-system.ts";
 export * from "./level-store.ts";
+export type { DirectoryIdentity } from "./member-file.ts";
 export * from "./memory-file-system.ts";
 export * from "./node-file-system.ts";
 export * from "./state-folder.ts";
-export * from "./verify-directory.ts";
+export * from "./stopped-directory.ts";
 export * from "./write-ahead-log.ts";

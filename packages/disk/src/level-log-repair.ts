@@ -5,14 +5,14 @@
  *
  * The logs are cut at the hole instead. Safety: the applied index lies in every batch and so goes back with
  * the cut, and the write-ahead log has the rest: it is trimmed only below what `syncLevelLogs` has made
- * durable. Where it does not reach back so far, this was no lost power but damage, and `recoverReplica`
- * refuses the state.
+ * durable. Where it does not reach back so far, this was no lost power but damage, and the state is
+ * rebuilt or refused.
  */
 import { open, readdir, readFile, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { errnoOf } from "./disk-error.ts";
 import { scanLevelLog } from "./level-log.ts";
-import { oldestNeededLog, readManifest } from "./level-manifest.ts";
+import { readManifest, versionOf } from "./level-manifest.ts";
 
 /** Where the logs must be cut: `path` at `offset`, the later ones at their start. */
 export interface LevelLogCut {
@@ -27,7 +27,7 @@ async function logsOf(folder: string): Promise<readonly string[]> {
   const logs = names
     .filter((name) => /^\d+\.log$/.test(name))
     .sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10));
-  const needed = oldestNeededLog(await readManifest(folder));
+  const needed = versionOf(await readManifest(folder)).logNumber ?? 0;
   return logs.filter((name) => Number.parseInt(name, 10) >= needed).map((name) => join(folder, name));
 }
 
@@ -54,11 +54,15 @@ async function nonEmpty(paths: readonly string[]): Promise<readonly string[]> {
 /** Cuts the logs where they have a hole; answers with where that was. */
 export async function repairLevelLogs(folder: string): Promise<LevelLogCut | undefined> {
   const cut = await findLevelLogCut(folder);
-  if (!cut) return undefined;
+  if (cut) await cutLevelLogs(cut);
+  return cut;
+}
+
+/** Carries a cut out, durably. */
+export async function cutLevelLogs(cut: LevelLogCut): Promise<void> {
   // The newest first: a crash in between leaves the hole to be found again.
   for (const path of [...cut.later].reverse()) await cutFile(path, 0);
   await cutFile(cut.path, cut.offset);
-  return cut;
 }
 
 async function cutFile(path: string, size: number): Promise<void> {

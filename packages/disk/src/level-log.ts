@@ -6,6 +6,7 @@
  * a fragment does not cross blocks. A record of a write log is a batch: sequence (8), count (4), operations;
  * the next one's sequence is the sum of both.
  */
+import { CRC32C_START, crc32c, crc32cOf } from "@quorate/base";
 
 const BLOCK_BYTES = 32_768;
 const HEADER_BYTES = 7;
@@ -14,17 +15,11 @@ const FIRST = 2;
 const LAST = 4;
 const BATCH_HEADER_BYTES = 12;
 
-const TABLE = Uint32Array.from({ length: 256 }, (_, byte) => {
-  let crc = byte;
-  for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ 0x82f6_3b78 : crc >>> 1;
-  return crc >>> 0;
-});
-
 /** LevelDB's masked crc32c of [start, end). */
-function maskedCrc(bytes: Buffer, start: number, end: number): number {
-  let crc = 0xffff_ffff;
-  for (let i = start; i < end; i++) crc = TABLE[(crc ^ bytes[i]!) & 0xff]! ^ (crc >>> 8);
-  crc = ~crc >>> 0;
+export function maskedCrc(bytes: Buffer, start: number, end: number): number {
+  const crc = crc32cOf(
+    crc32c(CRC32C_START, new Uint8Array(bytes.buffer, bytes.byteOffset + start, end - start)),
+  );
   return (((crc >>> 15) | (crc << 17)) + 0xa282_ead8) >>> 0;
 }
 
@@ -98,6 +93,11 @@ export function scanLevelLog(bytes: Buffer, expected: bigint | undefined): Level
     goodBytes = end;
   }
   return { goodBytes, nextSequence, hasLater: hasLaterFragment(bytes, goodBytes) };
+}
+
+/** Whether whole fragments follow one that is not: more than the log's tail is lost. */
+export function hasHole(bytes: Buffer): boolean {
+  return hasLaterFragment(bytes, 0);
 }
 
 /**

@@ -8,10 +8,12 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { levelLogRecords } from "./level-log.ts";
+import { VarintReader } from "./varint-reader.ts";
 
 const TRAILER_BYTES = 8;
 const DELETION = 0;
 const LOG_NUMBER = 2;
+const DELETED_TABLE = 6;
 const NEW_TABLE = 7;
 /** The fields of an edit by their tags: `n` a number, `t` a text. */
 const EDIT_FIELDS: Readonly<Record<number, string>> = {
@@ -20,39 +22,10 @@ const EDIT_FIELDS: Readonly<Record<number, string>> = {
   3: "n",
   4: "n",
   5: "nt",
-  6: "nn",
+  [DELETED_TABLE]: "nn",
   [NEW_TABLE]: "nnntt",
   9: "n",
 };
-
-class VarintReader {
-  readonly #bytes: Buffer;
-  #at = 0;
-
-  constructor(bytes: Buffer) {
-    this.#bytes = bytes;
-  }
-
-  get done(): boolean {
-    return this.#at >= this.#bytes.length;
-  }
-
-  number(): number {
-    let value = 0;
-    for (let scale = 1; ; scale *= 128) {
-      const byte = this.#bytes[this.#at++];
-      if (byte === undefined) throw new RangeError("cut short");
-      value += (byte & 127) * scale;
-      if (byte < 128) return value;
-    }
-  }
-
-  text(): Buffer {
-    const length = this.number();
-    this.#at += length;
-    return this.#bytes.subarray(this.#at - length, this.#at);
-  }
-}
 
 interface EditField {
   readonly tag: number;
@@ -77,11 +50,26 @@ export async function readManifest(folder: string): Promise<Buffer> {
   return readFile(join(folder, current.trim() || "MANIFEST")).catch(() => Buffer.alloc(0));
 }
 
-/** The oldest write log that a manifest still needs; 0 where it does not say. */
-export function oldestNeededLog(manifest: Buffer): number {
-  let needed = 0;
-  for (const { tag, values } of fieldsOf(manifest)) if (tag === LOG_NUMBER) needed = values[0] as number;
-  return needed;
+/** The files that the edits of a manifest come to. */
+export interface LevelVersion {
+  /** The oldest write log that is still needed; undefined where the manifest does not say. */
+  readonly logNumber: number | undefined;
+  /** Bytes of each table, by its number. */
+  readonly tables: ReadonlyMap<number, number>;
+}
+
+/** As far as its records are whole. */
+export function versionOf(manifest: Buffer): LevelVersion {
+  let logNumber: number | undefined;
+  const tables = new Map<number, number>();
+  for (const { tag, values } of fieldsOf(manifest)) {
+    const [first, number, size] = values as [number, number, number];
+    // An edit that moves a table to another level deletes it first.
+    if (tag === DELETED_TABLE) tables.delete(number);
+    else if (tag === NEW_TABLE) tables.set(number, size);
+    else if (tag === LOG_NUMBER) logNumber = first;
+  }
+  return { logNumber, tables };
 }
 
 /** Keys of whose deletion a manifest tells: those that a table began or ended with. */

@@ -16,6 +16,7 @@ import { keyText } from "./store-walk.ts";
 const REVISION_TAG = "r".charCodeAt(0);
 /** Its value loses the digest behind the index and the term, which may count what is left out. */
 const APPLIED_KEY = Buffer.from("mapplied");
+const POINT_BYTES = 16;
 
 /** What a rewrite has found. */
 export interface LevelRewrite {
@@ -33,6 +34,18 @@ export async function deletedRecordsOf(folder: string): Promise<readonly string[
   return [...new Set(keys.filter((key) => key[0] === REVISION_TAG).map((key) => key.toString("hex")))];
 }
 
+/** Leaves in `store` what a rewrite would; resolves with how many of the `deleted` records were back. */
+export async function dropRecords(store: LevelStore, deleted: readonly string[]): Promise<number> {
+  const back = [...new Set(deleted)]
+    .map((hex) => Buffer.from(hex, "hex"))
+    .filter((key) => store.getSync(key));
+  const point = store.getSync(APPLIED_KEY)?.subarray(0, POINT_BYTES);
+  const writes = back.map((key): StoreWrite => ({ type: "del", key }));
+  if (back.length > 0 && point) writes.push({ type: "put", key: APPLIED_KEY, value: point });
+  await store.write(writes);
+  return back.length;
+}
+
 /** Copies all but the `deleted` into an empty store, which is not synced yet. */
 export async function rewriteLevel(
   from: LevelStore,
@@ -46,7 +59,12 @@ export async function rewriteLevel(
     const writes: StoreWrite[] = [];
     for (const [key, value] of page) {
       if (unwanted.has(keyText(key))) dropped.push([Buffer.from(key), Buffer.from(value)]);
-      else writes.push({ type: "put", key, value: APPLIED_KEY.equals(key) ? value.subarray(0, 16) : value });
+      else
+        writes.push({
+          type: "put",
+          key,
+          value: APPLIED_KEY.equals(key) ? value.subarray(0, POINT_BYTES) : value,
+        });
     }
     await into.write(writes);
     records += writes.length;

@@ -14,11 +14,12 @@
  * Bound: memory is the write buffer (twice, while one is being written out), the block cache and the
  * indexes of open tables; the overlay is bounded by who applies, waiting for the promises.
  */
-import { CodedError } from "@quorate/base";
+import { CodedError, hasCode } from "@quorate/base";
 import type { OrderedStore, PageOptions, StoreRange, StoreWrite } from "@quorate/mvcc";
 import { Level } from "level";
-import { type DiskErrorCode, diskError, errnoOf, REPLACE_MEMBER } from "./disk-error.ts";
+import { type DiskErrorCode, diskError, errnoOf, fileDamaged } from "./disk-error.ts";
 import { folderBytes } from "./folder-bytes.ts";
+import { checkOpenTables } from "./level-check.ts";
 import { syncLevelLogs } from "./level-log-repair.ts";
 import { readPage } from "./level-page.ts";
 import { openValue, sealValue } from "./sealed-value.ts";
@@ -39,6 +40,8 @@ export interface LevelStoreOptions {
   readonly tableBytes?: number;
   /** Told of each file and folder that a synced write has made durable. */
   readonly onSync?: (path: string) => void;
+  /** The folder that messages name, where this one is a copy of it. */
+  readonly shownAs?: string;
 }
 
 /** A key that never holds anything: deleting it gives a batch without content something to sync. */
@@ -82,8 +85,7 @@ function levelError(error: unknown, doing: string, path: string): CodedError<Dis
     });
   }
   if (errnoOf(cause) === "LEVEL_CORRUPTION" || /corruption/i.test(text)) {
-    const message = `the state in ${path} is damaged: ${text}; ${REPLACE_MEMBER}`;
-    return new CodedError("STATE_DAMAGED", message, { cause: error, details });
+    return fileDamaged(path, text, error);
   }
   if (/no space left|quota exceeded/i.test(text)) {
     return diskError(Object.assign(new Error(text), { code: "ENOSPC" }), doing, path);
@@ -96,8 +98,11 @@ function levelError(error: unknown, doing: string, path: string): CodedError<Dis
 
 /** Applied state on disk; one process and one instance a folder. */
 export class LevelStore implements OrderedStore {
+  /** Told of all damage that is found, besides whoever was reading or writing. */
+  onDamage: ((error: Error) => void) | undefined;
   readonly #database: Database;
   readonly #folder: string;
+  readonly #shownAs: string;
   readonly #onSync: LevelStoreOptions["onSync"];
   /** What goes with the next batch, and the batch under way. */
   #staged: Overlay = new Map();
@@ -113,7 +118,8 @@ export class LevelStore implements OrderedStore {
   #closed = false;
   #idle: (() => void)[] = [];
 
-  private constructor(database: Database, folder: string, onSync: LevelStoreOptions["onSync"]) {
+  private constructor(database: Database, folder: string, { onSync, shownAs }: LevelStoreOptions) {
+    this.#shownAs = shownAs ?? folder;
     this.#database = database;
     this.#folder = folder;
     this.#onSync = onSync;
@@ -134,9 +140,9 @@ export class LevelStore implements OrderedStore {
     });
     try {
       await database.open();
-      return new LevelStore(database, folder, options.onSync);
+      return new LevelStore(database, folder, options);
     } catch (error) {
-      throw levelError(error, "opening the state in", folder);
+      throw levelError(error, "opening the state in", options.shownAs ?? folder);
     }
   }
 
@@ -146,8 +152,12 @@ export class LevelStore implements OrderedStore {
       const pending = this.#staged.get(text) ?? this.#underWay?.get(text);
       if (pending) return pending.type === "put" ? pending.value : undefined;
     }
-    const sealed = this.#database.getSync(asBuffer(key));
-    return sealed && this.#unseal(key, sealed);
+    try {
+      const sealed = this.#database.getSync(asBuffer(key));
+      return sealed && this.#unseal(key, sealed);
+    } catch (error) {
+      throw this.#errorOf(error, "reading the state in");
+    }
   }
 
   stage(batch: readonly StoreWrite[]): void {
@@ -181,14 +191,26 @@ export class LevelStore implements OrderedStore {
   async reclaim(): Promise<void> {
     // Behind what is still on its way.
     await this.write([]);
+    // Safety: a compaction does not verify what it reads, and gives what it writes new checksums.
+    await this.checkFiles();
     try {
       // The first only writes out what was in memory, the deletions: they meet the files below in the second.
       for (let time = 0; time < 2; time++) {
         await (this.#database as Database & Compactable).compactRange(FIRST_KEY, SYNC_KEY);
       }
     } catch (error) {
-      if (!this.#closed) throw levelError(error, "reclaiming space of the state in", this.#folder);
+      if (!this.#closed) throw this.#errorOf(error, "reclaiming space of the state in");
     }
+  }
+
+  async checkFiles(): Promise<void> {
+    await checkOpenTables(this.#folder).catch((error: unknown) => {
+      throw this.#errorOf(error, "checking the state in");
+    });
+  }
+
+  reportDamage(reason: string): Error {
+    return this.#errorOf(fileDamaged(this.#shownAs, reason), "reading the state in");
   }
 
   async sizeBytes(): Promise<number> {
@@ -216,10 +238,13 @@ export class LevelStore implements OrderedStore {
     const value = openValue(key, sealed);
     if (value) return value;
     const name = asBuffer(key).toString("hex");
-    const message = `the state in ${this.#folder} is damaged: the value of ${name} does not match its checksum`;
-    throw new CodedError<DiskErrorCode>("STATE_DAMAGED", `${message}; ${REPLACE_MEMBER}`, {
-      details: { path: this.#folder },
-    });
+    throw fileDamaged(this.#shownAs, `the value of ${name} does not match its checksum`);
+  }
+
+  #errorOf(error: unknown, doing: string): Error {
+    const coded = levelError(error, doing, this.#shownAs);
+    if (hasCode(coded, "STATE_DAMAGED")) this.onDamage?.(coded);
+    return coded;
   }
 
   #closedError(): Error {
@@ -243,7 +268,7 @@ export class LevelStore implements OrderedStore {
         if (part.length === 0 || once) return;
       }
     } catch (error) {
-      throw levelError(error, "reading the state in", this.#folder);
+      throw this.#errorOf(error, "reading the state in");
     } finally {
       walk.isOver = true;
     }
@@ -288,7 +313,7 @@ export class LevelStore implements OrderedStore {
       if (sync) await syncLevelLogs(this.#folder, this.#onSync);
       this.#underWay = undefined;
     } catch (error) {
-      this.#failed = levelError(error, "writing the state in", this.#folder);
+      this.#failed = this.#errorOf(error, "writing the state in");
     }
   }
 }

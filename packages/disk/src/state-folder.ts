@@ -2,173 +2,107 @@
  * Where the applied state lies: numbered LevelDB folders of which `state.json` names the one in use. A
  * snapshot from the leader is filled into a new folder and taken over by replacing that one file, so that a
  * crash at any point leaves the old state or the new, whole.
+ *
+ * Invariant: nothing is removed before the state in use has been accepted, and a state that is closed without
+ * that is left as it was found.
  */
-import { rm } from "node:fs/promises";
-import { join } from "node:path";
+import { rmdir } from "node:fs/promises";
+import { basename, join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { CodedError, hasCode } from "@quorate/base";
+import { hasCode } from "@quorate/base";
 import type { StagedState, StatePoint } from "@quorate/mvcc";
-import { type DiskErrorCode, diskError, REPLACE_MEMBER } from "./disk-error.ts";
+import { diskError } from "./disk-error.ts";
 import { diskSpaceOf } from "./disk-space.ts";
 import { type FileSystem, writeFileAtomically } from "./file-system.ts";
-import { type LevelLogCut, repairLevelLogs } from "./level-log-repair.ts";
+import { checkLevelFiles } from "./level-check.ts";
+import { CHECKPOINT_SUFFIX, LevelCheckpoint } from "./level-checkpoint.ts";
+import { cutLevelLogs, findLevelLogCut, type LevelLogCut } from "./level-log-repair.ts";
 import { deletedRecordsOf, type LevelRewrite, rewriteLevel } from "./level-rewrite.ts";
 import { LevelStore, type LevelStoreOptions } from "./level-store.ts";
-
-interface StateFile {
-  readonly folder: number;
-  readonly snapshot: StatePoint | null;
-  /** Whether no reader was ever held while it was written; what 0.1.0 wrote at first does not say so. */
-  readonly unheld?: boolean;
-  /** Records that were deleted, found before a rewrite that is still to be done. */
-  readonly deleted?: readonly string[];
-}
+import {
+  FIRST_STATE,
+  readStateFile,
+  STATE_FILE,
+  type StateFile,
+  stateFoldersIn,
+  writeStateFile,
+} from "./state-file.ts";
 
 /** A rewrite leaves others on the disk some room, and LevelDB needs some of its own. */
 const ROOM_FACTOR = 2;
 
-/** A state in use, and what opening it has found. */
-interface OpenedState {
-  readonly file: StateFile;
-  readonly store: LevelStore;
-  readonly cut: LevelLogCut | undefined;
-  readonly rewrite: LevelRewrite | undefined;
-}
-
-function parseStateFile(bytes: Uint8Array, path: string): StateFile {
-  try {
-    const parsed = JSON.parse(Buffer.from(bytes).toString("utf8")) as StateFile;
-    if (Number.isSafeInteger(parsed.folder) && parsed.folder > 0) return parsed;
-  } catch {
-    // Said below.
-  }
-  throw new CodedError<DiskErrorCode>("STATE_DAMAGED", `${path} is damaged: ${REPLACE_MEMBER}`, {
-    details: { path },
-  });
-}
-
-async function writeStateFile(fs: FileSystem, path: string, file: StateFile): Promise<void> {
-  const bytes = Buffer.from(JSON.stringify(file));
-  await writeFileAtomically(fs, path, "state.json", bytes).catch((error: unknown) => {
-    throw diskError(error, "writing", `${path}/state.json`);
-  });
-}
-
-/**
- * Changes over to a copy of the state in the next folder, without the deleted records. Where there is no room
- * for it the state stays as it is, and the next start tries again.
- */
-async function rewritten(
-  fs: FileSystem,
-  path: string,
-  options: LevelStoreOptions,
-  opened: OpenedState,
-): Promise<OpenedState> {
-  const { file: before, store } = opened;
-  const { freeBytes } = await diskSpaceOf(path).catch(() => ({ freeBytes: Number.POSITIVE_INFINITY }));
-  if (freeBytes < ROOM_FACTOR * (await store.sizeBytes())) return opened;
-  const file: StateFile = { folder: before.folder + 1, snapshot: before.snapshot, unheld: true };
-  const folder = join(path, String(file.folder));
-  let copy: LevelStore | undefined;
-  try {
-    copy = await LevelStore.open(folder, options);
-    const rewrite = await rewriteLevel(store, copy, before.deleted ?? []);
-    // Safety: the content must be durable before the file that names it is.
-    await copy.write([], { sync: true });
-    await writeStateFile(fs, path, file);
-    await store.close();
-    await fs.remove(join(path, String(before.folder)));
-    return { ...opened, file, store: copy, rewrite };
-  } catch (error) {
-    await copy?.close();
-    if (hasCode(error, "DISK_FULL")) {
-      await fs.remove(folder);
-      return opened;
-    }
-    await store.close();
-    throw error;
-  }
-}
-
-/** The state folders of one data directory. */
+/** The state folders of one data directory. The caller holds that directory's lock. */
 export class StateFolder {
   readonly #fs: FileSystem;
   readonly #path: string;
   readonly #options: LevelStoreOptions;
-  #folder: number;
-  #store: LevelStore;
-  /** The snapshot that the state in use began as, if it did. */
-  installedAt: StatePoint | undefined;
-  /** Where opening has cut the state's logs behind a hole that a power failure left. */
-  readonly cut: LevelLogCut | undefined;
-  /** What was found where opening has rewritten a state that may have hidden dropped records. */
-  readonly rewrite: LevelRewrite | undefined;
-  /** Whether it should have been rewritten, and the disk had no room for it: the next start tries again. */
-  readonly isRewriteDue: boolean;
+  #file: StateFile = FIRST_STATE;
+  #isFileWritten = false;
+  #store!: LevelStore;
+  #checkpoint: LevelCheckpoint | undefined;
+  /** What takes back the changes of opening, the last one first; empty once the state is accepted. */
+  #undo: (() => Promise<void>)[] = [];
   #staged = 0;
   /** Resolves when the state before the present one is gone. */
   #retired: Promise<void> = Promise.resolve();
+  /** Where opening has cut the state's logs behind a hole that a power failure left. */
+  cut: LevelLogCut | undefined;
+  /** What was found where accepting has rewritten a state that may have hidden dropped records. */
+  rewrite: LevelRewrite | undefined;
+  /** Told of damage that is found in the state in use. */
+  onDamage: ((error: Error) => void) | undefined;
 
-  private constructor(
-    fs: FileSystem,
-    path: string,
-    options: LevelStoreOptions,
-    { file, store, cut, rewrite }: OpenedState,
-  ) {
+  private constructor(fs: FileSystem, path: string, options: LevelStoreOptions) {
     this.#fs = fs;
     this.#path = path;
     this.#options = options;
-    this.#folder = file.folder;
-    this.#staged = file.folder;
-    this.installedAt = file.snapshot ?? undefined;
-    this.#store = store;
-    this.cut = cut;
-    this.rewrite = rewrite;
-    this.isRewriteDue = file.unheld !== true;
   }
 
-  /** The folder in use under `path`, without opening it. Throws STATE_DAMAGED where that can't be told. */
-  static async inUse(fs: FileSystem, path: string): Promise<string> {
-    const bytes = await fs.readFile(`${path}/state.json`);
-    return join(path, String(bytes ? parseStateFile(bytes, `${path}/state.json`).folder : 1));
+  /** Opens the state in use under `path`, and accepts it. */
+  static async open(fs: FileSystem, path: string, options: LevelStoreOptions = {}): Promise<StateFolder> {
+    const state = await StateFolder.openToCheck(fs, path, options);
+    await state.#orClose(() => state.accept());
+    return state;
   }
 
   /**
-   * Opens the state in use under `path` and removes what an interrupted installation left. The caller holds
-   * the data directory's lock.
+   * Checks the files of the state in use and opens it, to be read and not written until `accept`. Rejects with
+   * STATE_DAMAGED.
    */
-  static async open(fs: FileSystem, path: string, options: LevelStoreOptions = {}): Promise<StateFolder> {
-    try {
-      await fs.makeFolder(path);
-      const bytes = await fs.readFile(`${path}/state.json`);
-      let file: StateFile = { folder: 1, snapshot: null, unheld: true };
-      if (bytes) file = parseStateFile(bytes, `${path}/state.json`);
-      for (const name of await fs.list(path)) {
-        if (/^\d+$/.test(name) && Number(name) !== file.folder) await fs.remove(`${path}/${name}`);
-      }
-      const folder = join(path, String(file.folder));
-      if (bytes && !(await fs.readFile(`${folder}/CURRENT`))) {
-        throw new CodedError<DiskErrorCode>(
-          "STATE_DAMAGED",
-          `the state in ${folder} is missing: ${REPLACE_MEMBER}`,
-        );
-      }
-      const cut = await repairLevelLogs(folder);
-      if (!file.unheld) {
-        file = { ...file, deleted: [...(file.deleted ?? []), ...(await deletedRecordsOf(folder))] };
-        // Before LevelDB is opened, which forgets them.
-        await writeStateFile(fs, path, file);
-      }
-      const store = await LevelStore.open(folder, options);
-      if (!bytes) await writeStateFile(fs, path, file);
-      // Safety: a killed process may have renamed the file without making that durable; the log relies on it.
-      else await fs.syncFolder(path);
-      let opened: OpenedState = { file, store, cut, rewrite: undefined };
-      if (!file.unheld) opened = await rewritten(fs, path, options, opened);
-      return new StateFolder(fs, path, options, opened);
-    } catch (error) {
-      throw diskError(error, "opening the state in", path);
-    }
+  static async openToCheck(
+    fs: FileSystem,
+    path: string,
+    options: LevelStoreOptions = {},
+  ): Promise<StateFolder> {
+    const state = new StateFolder(fs, path, options);
+    await state.#orClose(() => state.#open());
+    return state;
+  }
+
+  /**
+   * Replaces a state that can't be opened by one that `fill` writes and checks; `fill` resolves with the entry
+   * that it stands at. The damaged one stays until the new one is durable, and where `fill` rejects.
+   */
+  static async rebuild(
+    fs: FileSystem,
+    path: string,
+    options: LevelStoreOptions,
+    fill: (store: LevelStore) => Promise<StatePoint>,
+  ): Promise<StateFolder> {
+    const state = new StateFolder(fs, path, options);
+    await state.#orClose(async () => {
+      await state.#makePath();
+      const folder = Math.max(FIRST_STATE.folder, ...(await stateFoldersIn(fs, path))) + 1;
+      state.#staged = folder;
+      state.#undo.push(() => fs.remove(state.#folderOf(folder)));
+      state.#store = await state.#openStore(folder);
+      const { index, term } = await fill(state.#store);
+      await state.#store.write([], { sync: true });
+      // Safety: where the write of the file fails, it may name the new folder all the same.
+      state.#undo = [];
+      await state.#name({ folder, snapshot: { index, term }, unheld: true });
+    });
+    return state;
   }
 
   /** The state in use. */
@@ -176,47 +110,176 @@ export class StateFolder {
     return this.#store;
   }
 
+  /** Its folder. */
+  get path(): string {
+    return this.#folderOf(this.#file.folder);
+  }
+
+  /** The snapshot that the state in use began as, if it did. */
+  get installedAt(): StatePoint | undefined {
+    return this.#file.snapshot ?? undefined;
+  }
+
+  /** Whether it should have been rewritten, and the disk had no room for it: the next start tries again. */
+  get isRewriteDue(): boolean {
+    return this.#file.unheld !== true;
+  }
+
+  /**
+   * The state is sound: removes what an interrupted installation left, and rewrites a state of early 0.1.0,
+   * after which `store` is another.
+   */
+  async accept(): Promise<void> {
+    this.#undo = [];
+    try {
+      this.#checkpoint?.drop();
+      // Safety: a killed process may have renamed the file without making that durable; the log relies on it.
+      await (this.#isFileWritten ? this.#fs.syncFolder(this.#path) : this.#name(this.#file));
+      for (const name of await this.#fs.list(this.#path)) {
+        const isLeft = /^\d+$/.test(name)
+          ? Number(name) !== this.#file.folder
+          : name.endsWith(CHECKPOINT_SUFFIX);
+        if (isLeft) await this.#fs.remove(join(this.#path, name));
+      }
+      if (this.isRewriteDue) await this.#rewrite();
+    } catch (error) {
+      throw diskError(error, "opening the state in", this.#path);
+    }
+  }
+
   /** An empty state beside the one in use. */
   async stage(): Promise<StagedState> {
     await this.#retired;
-    const number = ++this.#staged;
-    const folder = join(this.#path, String(number));
-    await rm(folder, { recursive: true, force: true });
-    const store = await LevelStore.open(folder, this.#options);
+    const folder = ++this.#staged;
+    await this.#fs.remove(this.#folderOf(folder));
+    const store = await this.#openStore(folder);
     return {
       store,
-      commit: (point) => this.#commit(number, store, point),
+      commit: ({ index, term }) => this.#commit(store, { folder, snapshot: { index, term }, unheld: true }),
       discard: async () => {
         await store.close();
-        await rm(folder, { recursive: true, force: true });
+        await this.#fs.remove(this.#folderOf(folder));
       },
     };
   }
 
   async close(): Promise<void> {
-    await this.#store.close();
+    await this.#store?.close();
     await this.#retired;
+    for (const undo of this.#undo.splice(0).reverse()) await undo();
   }
 
-  async #commit(number: number, store: LevelStore, point: StatePoint): Promise<void> {
+  #folderOf(number: number): string {
+    return join(this.#path, String(number));
+  }
+
+  async #orClose(run: () => Promise<void>): Promise<void> {
+    try {
+      await run();
+    } catch (error) {
+      await this.close().catch(() => {});
+      throw diskError(error, "opening the state in", this.#path);
+    }
+  }
+
+  async #makePath(): Promise<void> {
+    if ((await this.#fs.list(this.#path)).length > 0) return;
+    await this.#fs.makeFolder(this.#path);
+    this.#undo.push(() => rmdir(this.#path));
+  }
+
+  async #openStore(folder: number): Promise<LevelStore> {
+    const store: LevelStore = await LevelStore.open(this.#folderOf(folder), this.#options);
+    store.onDamage = (error) => {
+      if (store === this.#store) this.onDamage?.(error);
+    };
+    return store;
+  }
+
+  async #open(): Promise<void> {
+    const found = await readStateFile(this.#fs, this.#path);
+    this.#file = found ?? FIRST_STATE;
+    this.#isFileWritten = found !== undefined;
+    this.#staged = this.#file.folder;
+    const names = await this.#fs.list(this.path);
+    if (found || names.includes("CURRENT")) await this.#prepareFiles();
+    else {
+      await this.#makePath();
+      if (names.length === 0) this.#undo.push(() => this.#fs.remove(this.path));
+    }
+    this.#store = await this.#openStore(this.#file.folder);
+  }
+
+  async #prepareFiles(): Promise<void> {
+    const { manifest, tables } = await checkLevelFiles(this.path);
+    const cut = await findLevelLogCut(this.path);
+    const needed = new Set([manifest, ...tables]);
+    const toCut = cut ? [cut.path, ...cut.later].map((path) => basename(path)) : [];
+    // LevelDB may use the number of a table or manifest again that a crash left unfinished.
+    const isUnfinished = (name: string): boolean =>
+      /^MANIFEST|\.(ldb|dbtmp)$/.test(name) && !needed.has(name);
+    const checkpoint = LevelCheckpoint.take(this.path, (name) => toCut.includes(name) || isUnfinished(name));
+    if (checkpoint) this.#undo.push(() => checkpoint.restore(this.#fs));
+    this.#checkpoint = checkpoint;
+    if (cut) await cutLevelLogs(cut);
+    this.cut = cut;
+    if (this.isRewriteDue) await this.#noteDeletedRecords();
+  }
+
+  /** Before LevelDB is opened, which forgets them. */
+  async #noteDeletedRecords(): Promise<void> {
+    const before = (await this.#fs.readFile(join(this.#path, STATE_FILE)))!;
+    const deleted = [...(this.#file.deleted ?? []), ...(await deletedRecordsOf(this.path))];
+    await this.#name({ ...this.#file, deleted });
+    // Only once the manifest that tells of them is back.
+    if (this.#checkpoint)
+      this.#undo.unshift(() => writeFileAtomically(this.#fs, this.#path, STATE_FILE, before));
+  }
+
+  async #name(file: StateFile): Promise<void> {
+    await writeStateFile(this.#fs, this.#path, file);
+    this.#file = file;
+    this.#isFileWritten = true;
+  }
+
+  /**
+   * Changes over to a copy of the state in the next folder, without the deleted records. Where there is no
+   * room for it the state stays as it is, and the next start tries again.
+   */
+  async #rewrite(): Promise<void> {
+    const space = await diskSpaceOf(this.#path).catch(() => ({ freeBytes: Number.POSITIVE_INFINITY }));
+    if (space.freeBytes < ROOM_FACTOR * (await this.#store.sizeBytes())) return;
+    const { snapshot, deleted = [] } = this.#file;
+    const folder = ++this.#staged;
+    let copy: LevelStore | undefined;
+    try {
+      copy = await this.#openStore(folder);
+      const rewrite = await rewriteLevel(this.#store, copy, deleted);
+      await this.#commit(copy, { folder, snapshot, unheld: true });
+      this.rewrite = rewrite;
+      await this.#retired;
+    } catch (error) {
+      await copy?.close();
+      if (!hasCode(error, "DISK_FULL")) throw error;
+      await this.#fs.remove(this.#folderOf(folder));
+    }
+  }
+
+  async #commit(store: LevelStore, file: StateFile): Promise<void> {
     // Safety: the content must be durable before the file that names it is.
     await store.write([], { sync: true });
-    const snapshot = { index: point.index, term: point.term };
-    const file: StateFile = { folder: number, snapshot, unheld: true };
-    await writeStateFile(this.#fs, this.#path, file);
-    const [before, folderBefore] = [this.#store, this.#folder];
+    const [before, folderBefore] = [this.#store, this.path];
+    await this.#name(file);
     this.#store = store;
-    this.#folder = number;
-    this.installedAt = file.snapshot ?? undefined;
     this.#retired = this.#retire(before, folderBefore);
   }
 
   /** What is left behind where this fails is removed at the next start. */
-  async #retire(store: LevelStore, folder: number): Promise<void> {
+  async #retire(store: LevelStore, folder: string): Promise<void> {
     await nextTurn();
     try {
       await store.close();
-      await this.#fs.remove(join(this.#path, String(folder)));
+      await this.#fs.remove(folder);
     } catch {
       // See above.
     }

@@ -32,7 +32,7 @@ export interface WriteAheadLogOptions {
   readonly segmentBytes?: number;
   /** How far ahead of the writes the file is filled with zeros. */
   readonly preallocateBytes?: number;
-  /** Look, but change nothing: for `verify`. Appending is refused. */
+  /** Look, but change nothing; appending is refused until `beginWriting`. */
   readonly readOnly?: boolean;
 }
 
@@ -80,6 +80,8 @@ export class WriteAheadLog {
   #replay = new LogReplay();
   #failed: unknown;
   #tornBytes = 0;
+  /** The last segment as it was read, until it is continued. */
+  #last: { readonly path: string; readonly bytes: Buffer } | undefined;
 
   private constructor(options: WriteAheadLogOptions) {
     this.#fs = options.fs;
@@ -92,12 +94,35 @@ export class WriteAheadLog {
   /** Opens the log in `folder`, or starts an empty one; `recovered` is what it holds. */
   static async open(options: WriteAheadLogOptions): Promise<{ log: WriteAheadLog; recovered: RecoveredLog }> {
     const log = new WriteAheadLog(options);
-    try {
-      return { log, recovered: await log.#open() };
-    } catch (error) {
-      await log.#file?.close().catch(() => {});
+    const recovered = await log.#read().catch((error: unknown) => {
       throw diskError(error, "opening the log in", options.folder);
+    });
+    if (!options.readOnly) await log.beginWriting();
+    return { log, recovered };
+  }
+
+  /** Cuts a torn tail and makes what was read durable; once, for a log that was opened `readOnly`. */
+  async beginWriting(): Promise<void> {
+    const { folder } = this.#options;
+    const last = this.#last;
+    this.#last = undefined;
+    try {
+      await this.#fs.makeFolder(folder);
+      for (const name of await this.#fs.list(folder)) {
+        if (name.endsWith(".tmp")) await this.#fs.remove(`${folder}/${name}`);
+      }
+      await (last ? this.#continueSegment(last.path, last.bytes) : this.#startSegment(1));
+    } catch (error) {
+      await this.#file?.close().catch(() => {});
+      this.#file = undefined;
+      throw diskError(error, "opening the log in", folder);
     }
+  }
+
+  /** The segment that the log ends in; its folder while it has none. */
+  get lastPath(): string {
+    const last = this.#segments.at(-1);
+    return last ? `${this.#options.folder}/${segmentName(last.number)}` : this.#options.folder;
   }
 
   /** Bytes of a torn tail that opening has cut: a write that a crash interrupted, never acknowledged. */
@@ -144,13 +169,10 @@ export class WriteAheadLog {
     this.#file = undefined;
   }
 
-  async #open(): Promise<RecoveredLog> {
-    const { folder, readOnly } = this.#options;
-    if (!readOnly) await this.#fs.makeFolder(folder);
+  async #read(): Promise<RecoveredLog> {
     const numbers: number[] = [];
-    for (const name of await this.#fs.list(folder)) {
+    for (const name of await this.#fs.list(this.#options.folder)) {
       if (/^\d{16}\.wal$/.test(name)) numbers.push(Number(name.slice(0, 16)));
-      else if (name.endsWith(".tmp") && !readOnly) await this.#fs.remove(`${folder}/${name}`);
     }
     for (const [i, number] of numbers.entries()) {
       const before = numbers[i - 1];
@@ -159,9 +181,6 @@ export class WriteAheadLog {
       }
       await this.#replaySegment(number, i === numbers.length - 1);
     }
-    if (numbers.length === 0 && !readOnly) await this.#startSegment(1);
-    // Safety: as with the content of the last segment, a name may be there that is not durable yet.
-    else if (!readOnly) await this.#fs.syncFolder(folder);
     return this.#recovered(numbers.at(-1) ?? 1);
   }
 
@@ -208,7 +227,9 @@ export class WriteAheadLog {
       if (read.torn && !isLast)
         throw this.#damage("LOG_DAMAGED", name, position, "the rest of the file is missing");
       if (link.sequence === 1) throw this.#damage("LOG_DAMAGED", name, 0, "the segment has no header");
-      if (isLast) await this.#continueSegment(path, position, bytes, read.torn);
+      this.#position = position;
+      this.#tornBytes = read.torn ? bytes.length - position : 0;
+      this.#last = { path, bytes };
       break;
     }
     this.#link = link;
@@ -244,15 +265,14 @@ export class WriteAheadLog {
     if (header.clusterId !== clusterId || header.memberId !== memberId) {
       const theirs = `member ${header.memberId.toString(16)} of cluster ${header.clusterId.toString(16)}`;
       refuse(
-        `belongs to ${theirs}, not to member ${memberId.toString(16)} of cluster ${clusterId.toString(16)}`,
+        `belongs to ${theirs}, not to member ${memberId.toString(16)} of cluster ${clusterId.toString(16)} ` +
+          `as member.json says: ${REPLACE_MEMBER}`,
       );
     }
   }
 
-  async #continueSegment(path: string, position: number, bytes: Buffer, torn: boolean): Promise<void> {
-    this.#position = position;
-    this.#tornBytes = torn ? bytes.length - position : 0;
-    if (this.#options.readOnly) return;
+  async #continueSegment(path: string, bytes: Buffer): Promise<void> {
+    const [position, torn] = [this.#position, this.#tornBytes > 0];
     this.#file = await this.#fs.open(path);
     this.#allocated = torn ? position : bytes.length;
     if (torn) await this.#file.truncate(position);
@@ -261,6 +281,8 @@ export class WriteAheadLog {
     // So they are written again. From here on they count as logged.
     await this.#file.write(0, bytes.subarray(0, position));
     await this.#file.datasync();
+    // Safety: likewise, a name may be there that is not durable yet.
+    await this.#fs.syncFolder(this.#options.folder);
   }
 
   async #startSegment(number: number): Promise<void> {

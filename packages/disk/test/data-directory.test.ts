@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "ava";
 import { DataDirectory } from "../src/data-directory.ts";
-import { verifyDirectory } from "../src/verify-directory.ts";
+import { StoppedDirectory } from "../src/stopped-directory.ts";
 
 const IDENTITY = { clusterId: 0xabcn, memberId: 0xf000_0000_0000_0001n, name: "m1" };
 const bytes = (text: string) => Buffer.from(text);
@@ -39,10 +39,10 @@ test("a directory keeps its identity, log and state over a restart", async (t) =
   await Promise.all([log2.close(), state2.close()]);
   await again.close();
 
-  const report = await verifyDirectory(path);
-  t.deepEqual(report.problems, []);
-  t.is(report.log.lastIndex, 1);
-  t.is(report.state.entries, 1);
+  const stopped = await StoppedDirectory.open(path);
+  t.is((await stopped.readLog()).recovered.entries.length, 1);
+  t.deepEqual((await stopped.openState()).store.getSync(bytes("k")), bytes("v"));
+  await stopped.close();
 });
 
 test("a second process is refused by name, and a killed one leaves no lock", async (t) => {
