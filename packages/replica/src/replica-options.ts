@@ -3,6 +3,7 @@
 import type { Clock, Random } from "@quorate/base";
 import type { StateStorage } from "@quorate/mvcc";
 import type { DurableLog, MemberId, RecoveredLog } from "@quorate/raft";
+import type { LoadedState } from "./log/load-applied-state.ts";
 import type { LogTrimmerOptions } from "./log/log-trimmer.ts";
 import type { MemberAttributes } from "./members/member-attributes.ts";
 import type { MemberView } from "./members/member-book.ts";
@@ -33,6 +34,8 @@ export interface ReplicaOptions {
   /** What the log held; its entries don't stay in memory with the options. */
   readonly recovered: RecoveredLog;
   readonly state: StateStorage;
+  /** What `loadAppliedState` has made of it, where the caller has checked it already. */
+  readonly loaded?: LoadedState;
   readonly transport: PeerTransport;
   readonly clock: Clock;
   readonly random: Random;
@@ -69,6 +72,8 @@ export interface ReplicaOptions {
   readonly note?: (line: string) => void;
   /** Who leads, told with every change; 0n where nobody is known to. */
   readonly leaderChanged?: (leader: MemberId) => void;
+  /** The other members, told at the start and whenever they may have changed. */
+  readonly peersChanged?: (peers: readonly Peer[]) => void;
   /** The member can't go on: the process must end with this error. Called once. */
   readonly failed: (error: Error) => void;
 }

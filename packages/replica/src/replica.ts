@@ -69,7 +69,8 @@ export class Replica {
   /** Rebuilds the member from its log and state, connects to the peers and starts to tick. */
   static async open(options: ReplicaOptions): Promise<Replica> {
     const recovered = await recoverReplica(options, storeOptionsOf(options));
-    const replica = new Replica({ ...options, recovered: { ...options.recovered, entries: [] } }, recovered);
+    const kept = { ...options, recovered: { ...options.recovered, entries: [] }, loaded: undefined };
+    const replica = new Replica(kept, recovered);
     replica.#start();
     return replica;
   }
@@ -182,6 +183,11 @@ export class Replica {
     this.options.scheduler.soon(() => this.#pump());
   }
 
+  /** Ends this member for a reason that its owner has found, as it ends for one of its own. */
+  fail(error: Error): void {
+    this.#fail(error);
+  }
+
   note(line: string): void {
     this.options.note?.(line);
   }
@@ -234,7 +240,9 @@ export class Replica {
   #connectPeers(): void {
     const peers = this.state.membership.peers() ?? this.options.seeds ?? [];
     this.#parts.outbox.drain();
-    this.options.transport.setPeers(peers.filter((peer) => peer.id !== this.id));
+    const others = peers.filter((peer) => peer.id !== this.id);
+    this.options.transport.setPeers(others);
+    this.options.peersChanged?.(others);
   }
 
   #scheduleTick(): void {

@@ -158,7 +158,10 @@ export class MemberProcess extends EventEmitter<MemberProcessEvents> {
       const message = `it ${how}, ${often}: see ${this.#options.logFile}`;
       this.#failure ??= { message, code: "INTERNAL" };
     }
-    if (this.#failure !== undefined) {
+    // Damage that it has found while it served: the next start rebuilds the state, or says why it can't.
+    const canRebuild =
+      this.#state === "ready" && this.#failure?.code === "STATE_DAMAGED" && this.#options.restart;
+    if (this.#failure !== undefined && !canRebuild) {
       this.#state = "failed";
       this.#failedStarts = 0;
       this.emit("failed", this.#failure.message, this.#failure.code);

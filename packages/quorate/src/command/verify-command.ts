@@ -12,8 +12,8 @@ function renderReport(report: DirectoryFindings): string {
   const { log, state, content, problems } = report;
   const torn = log.tornBytes ? `, ${log.tornBytes} bytes of an interrupted write will be cut` : "";
   const lines = [
-    `${report.path}: member ${report.name ?? "?"} (${report.memberId?.toString(16) ?? "?"}) of cluster ` +
-      `${report.clusterId?.toString(16) ?? "?"}`,
+    `${report.path}: member ${report.name} (${report.memberId.toString(16)}) of cluster ` +
+      `${report.clusterId.toString(16)}`,
     `log: entries ${log.firstIndex} to ${log.lastIndex} in ${log.segments} segments, term ${log.term}, ` +
       `committed up to ${log.commit}${torn}`,
     `state: ${state.entries} records, ${renderBytes(state.bytes)}`,
@@ -29,12 +29,14 @@ function renderReport(report: DirectoryFindings): string {
   }
   if (state.dropped > 0) {
     lines.push(
-      `mended: ${state.dropped} records that a compaction had dropped were back, and are gone again`,
+      `${state.dropped} records that a compaction had dropped are back: the next start drops them again`,
     );
   }
   if (report.revived.length > 0) {
     const keys = report.revived.map((key) => JSON.stringify(key)).join(", ");
-    lines.push(`mended: deleted keys had come back, and are gone again: ${keys}`);
+    lines.push(
+      `deleted keys have come back${problems.length > 0 ? "" : ", and the next start drops them again"}: ${keys}`,
+    );
   }
   lines.push(...problems.map((problem) => `PROBLEM: ${problem}`));
   lines.push(problems.length > 0 ? "The directory is damaged." : "The directory is sound.");
@@ -44,7 +46,7 @@ function renderReport(report: DirectoryFindings): string {
 /** The command. */
 export function verifyCommand(): Command {
   return new Command("verify")
-    .description("check a stopped member's data directory from end to end")
+    .description("check a stopped member's data directory from end to end, without changing it")
     .argument("<dir>", "the member's data directory, for example .quorate/m1")
     .addOption(outputOption("text"))
     .action(async (path: string, { output }: { readonly output: OutputForm }) => {

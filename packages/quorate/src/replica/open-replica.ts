@@ -2,9 +2,9 @@
  * Puts a member together from its parts: data directory, peers, replica. The only place that knows both the
  * disk and the replica package; runs in the replica's worker thread, or in process for tests.
  */
+import { existsSync } from "node:fs";
 import { CodedError, SystemClock, systemRandom } from "@quorate/base";
-import { diskSpaceOf, type StateFolder } from "@quorate/disk";
-import { readRevision } from "@quorate/mvcc";
+import { diskSpaceOf, fileDamaged } from "@quorate/disk";
 import {
   type AutoCompaction,
   fetchClusterDescription,
@@ -16,6 +16,7 @@ import {
   parsePeerUrl,
   Replica,
   SocketPeerTransport,
+  storeOptionsOf,
   turnScheduler,
 } from "@quorate/replica";
 import { readTls, type TlsFiles } from "../certificates/read-pem.ts";
@@ -24,7 +25,8 @@ import { writeFileAtomically } from "../files/write-file-atomically.ts";
 import { answerOperator } from "./answer-operator.ts";
 import { identifyMember, type MemberIdentity } from "./member-identity.ts";
 import { openDirectory } from "./open-directory.ts";
-import { dropRevivedKeys } from "./revived-keys.ts";
+import { openState, withRestartAdvice } from "./open-state.ts";
+import { PeersFile } from "./peers-file.ts";
 
 /** Plain data, so that it can be handed to a worker thread. Names and meanings are those of etcd's flags. */
 export interface ReplicaSettings {
@@ -74,6 +76,8 @@ export interface ReplicaSettings {
   readonly initialCorruptCheck?: boolean;
   /** The other members are gone for good: this one goes on alone with what it has. */
   readonly forceNewCluster?: boolean;
+  /** How long a member with a damaged state waits for another one to send it theirs; absent: 30 s. */
+  readonly rebuildWaitMs?: number;
   /** A learner asks to be promoted as soon as it has caught up. */
   readonly promoteWhenReady?: boolean;
 }
@@ -107,25 +111,29 @@ const SNAPSHOT_COUNT = 10_000;
 const RECORD_CACHE_BYTES = 64 * 1024 * 1024;
 const LOG_BYTES_MAX = 32 * 1024 * 1024;
 
-async function planOf(settings: ReplicaSettings, isKnown: boolean): Promise<Plan> {
+/** Those of --initial-cluster, with the ids that they have in a new cluster. Throws INVALID_INITIAL_CLUSTER. */
+function initialMembersOf(settings: ReplicaSettings): readonly MemberAttributes[] {
   const token = settings.initialClusterToken ?? TOKEN;
-  const { peerCertificates, peerTls } = settings;
-  const tls = peerCertificates ?? (peerTls && (await readTls(peerTls, "peer-")));
-  const { advertisePeerUrls } = settings;
-  // Compat: the flags that make a cluster count for nothing once its data is there.
-  if (isKnown && advertisePeerUrls) return { peerUrls: advertisePeerUrls, initial: [], tls };
-  const members = parseInitialCluster(settings.initialCluster);
-  const own = members.find((member) => member.name === settings.name);
-  if (!own) {
-    const message = `--initial-cluster ${settings.initialCluster} does not name this member, ${settings.name}`;
-    throw new CodedError("INVALID_INITIAL_CLUSTER", message);
-  }
-  const initial = members.map(({ name, peerUrls }) => ({
+  return parseInitialCluster(settings.initialCluster).map(({ name, peerUrls }) => ({
     id: memberIdOf(peerUrls, token),
     name,
     peerUrls,
     clientUrls: [],
   }));
+}
+
+async function planOf(settings: ReplicaSettings, isKnown: boolean): Promise<Plan> {
+  const { peerCertificates, peerTls } = settings;
+  const tls = peerCertificates ?? (peerTls && (await readTls(peerTls, "peer-")));
+  const { advertisePeerUrls } = settings;
+  // Compat: the flags that make a cluster count for nothing once its data is there.
+  if (isKnown && advertisePeerUrls) return { peerUrls: advertisePeerUrls, initial: [], tls };
+  const initial = initialMembersOf(settings);
+  const own = initial.find((member) => member.name === settings.name);
+  if (!own) {
+    const message = `--initial-cluster ${settings.initialCluster} does not name this member, ${settings.name}`;
+    throw new CodedError("INVALID_INITIAL_CLUSTER", message);
+  }
   return { peerUrls: own.peerUrls, initial, tls };
 }
 
@@ -163,27 +171,44 @@ function openTransport(settings: ReplicaSettings, plan: Plan, identity: MemberId
  */
 export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks): Promise<OpenReplica> {
   const directory = await openDirectory(settings, hooks.note);
-  const closers: (() => Promise<unknown>)[] = [() => directory.close()];
+  const closers: (() => Promise<unknown>)[] = [() => directory.close({ asFound: true })];
   try {
-    const plan = await planOf(settings, directory.identity !== undefined);
+    const isKnown = directory.identity !== undefined;
+    const plan = await planOf(settings, isKnown);
     const isToBeNew = settings.initialClusterState !== "existing";
     const identity = await identifyMember(directory, { ...plan, name: settings.name, isNew: isToBeNew });
-    const { log, recovered } = await directory.openLog();
+    const { log, recovered } = await directory.openLog({ readOnly: true });
+    closers.unshift(() => log.close());
+    const urlsFile = `${directory.path}/peer-urls.json`;
+    // Safety: that file is written after the log. Without its log a member has forgotten its vote.
+    if (isKnown && log.segmentCount === 0 && existsSync(urlsFile))
+      throw fileDamaged(log.lastPath, "it has no log files");
     // One that came into the place of a first member is none of those that the cluster was made of.
     const hasData = recovered.entries.length > 0 || recovered.start.index > 1;
     const isNew = isToBeNew && (hasData || plan.initial.some(({ id }) => id === identity.id));
-    closers.unshift(() => log.close());
-    const state = await directory.openState();
-    closers.unshift(() => state.close());
-    const revived = state.rewrite ? await dropRevivedKeys(state.store, recovered.entries) : [];
+    const bootstrap = isNew ? plan.initial : undefined;
     const transport = await openTransport(settings, plan, identity, hooks);
-    // For the operator's commands: where a member of this directory is spoken to.
-    await writeFileAtomically(
-      `${directory.path}/peer-urls.json`,
-      `${JSON.stringify(plan.peerUrls)}\n`,
-      0o600,
-    );
     closers.unshift(() => transport.close());
+    const peersFile = await PeersFile.read(directory.path, hooks.note);
+    closers.unshift(() => peersFile.written());
+    const cacheBytes = settings.cachesRecords ? RECORD_CACHE_BYTES : 0;
+    const { state, loaded } = await openState({
+      directory,
+      identity,
+      log,
+      recovered,
+      bootstrap,
+      storeOptions: storeOptionsOf({ ...identity, quotaBytes: settings.quotaBytes, cacheBytes }),
+      firstMembers: () => initialMembersOf(settings),
+      knownPeerUrls: settings.forceNewCluster ? [] : peersFile.urls,
+      ownUrls: plan.peerUrls,
+      tls: plan.tls,
+      waitMs: settings.rebuildWaitMs,
+      note: hooks.note,
+    });
+    closers.unshift(() => state.close());
+    // For the operator's commands: where a member of this directory is spoken to.
+    await writeFileAtomically(urlsFile, `${JSON.stringify(plan.peerUrls)}\n`, 0o600);
     const seeds: readonly Peer[] = isNew ? [] : await seedsOf(plan);
     const snapshotCount = settings.snapshotCount ?? SNAPSHOT_COUNT;
     // More than etcd keeps: a member that was away for some seconds of a busy cluster should not need a
@@ -195,17 +220,18 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
       name: settings.name,
       peerUrls: plan.peerUrls,
       clientUrls: settings.advertiseClientUrls ?? [],
-      bootstrap: isNew ? plan.initial : undefined,
+      bootstrap,
       seeds,
       log,
       recovered,
       state,
+      loaded,
       transport,
       clock: new SystemClock(),
       random: systemRandom(),
       scheduler: turnScheduler,
       ...pick(settings),
-      cacheBytes: settings.cachesRecords ? RECORD_CACHE_BYTES : 0,
+      cacheBytes,
       trim: { entriesMax: snapshotCount + entriesKept, entriesKept, bytesMax: LOG_BYTES_MAX },
       control: async (request) => {
         if (!opened) throw new CodedError("UNAVAILABLE", "the member is starting");
@@ -213,21 +239,17 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
       },
       note: hooks.note,
       leaderChanged: hooks.leaderChanged,
-      failed: hooks.failed,
+      peersChanged: (peers) => peersFile.update(peers),
+      failed: (error) => hooks.failed(withRestartAdvice(error)),
     });
+    // Not within the read that has found it.
+    state.onDamage = (error) => setImmediate(() => replica.fail(error));
     if (settings.initialCorruptCheck) await checkInitially(replica, hooks);
-    if (state.cut)
-      hooks.note(
-        `the state's last writes were lost with the machine's power: the log has them, from ${state.cut.path} at ` +
-          `offset ${state.cut.offset} on`,
-      );
-    if (state.rewrite) hooks.note(rewriteLine(state.rewrite, revived));
-    if (state.isRewriteDue) hooks.note(REWRITE_DUE);
-    if (log.tornBytes > 0) hooks.note("the log's last write was cut short by a crash and has been dropped");
     opened = {
       replica,
       stop: async (options) => {
         await replica.stop(options);
+        await peersFile.written();
         await directory.close();
       },
     };
@@ -236,26 +258,6 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
     for (const close of closers) await close().catch(() => {});
     throw error;
   }
-}
-
-const REWRITE_DUE =
-  "the state of an earlier version could not be rewritten, since the disk lacks room for it twice: deleted " +
-  "keys may come back; the next start tries again";
-
-/** Bound: keys that one line names. */
-const KEYS_NAMED = 10;
-
-function rewriteLine(
-  { records, dropped }: NonNullable<StateFolder["rewrite"]>,
-  revived: readonly string[],
-): string {
-  const line = `the state was rewritten, once, as this version needs it: ${records} records`;
-  const keys = [...dropped.map((record) => `${readRevision(record).kv.key}`), ...revived];
-  if (keys.length === 0) return line;
-  const more = keys.length > KEYS_NAMED ? ", ..." : "";
-  const named = keys.slice(0, KEYS_NAMED).map((key) => JSON.stringify(key));
-  const back = `${keys.length} keys had come back after their deletion, and are gone again`;
-  return `${line}; ${back}: ${named}${more}`;
 }
 
 /**

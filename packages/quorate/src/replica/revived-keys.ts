@@ -91,12 +91,16 @@ class KeyLog {
   }
 }
 
-/** Drops such keys from a state that no member runs on, durably; answers with their names. */
+/**
+ * Drops such keys from a state that no member runs on, durably, and resolves with their names. `opened` is its
+ * store where the caller has one; it is out of date where there were any.
+ */
 export async function dropRevivedKeys(
   disk: OrderedStore,
   entries: readonly LogEntry[],
+  opened?: Store,
 ): Promise<readonly string[]> {
-  const store = await Store.open(disk, { clusterId: 0n, memberId: 0n });
+  const store = opened ?? (await Store.open(disk, { clusterId: 0n, memberId: 0n }));
   const log = new KeyLog();
   for (const { index, type, data } of entries) {
     if (index > store.appliedIndex || type === "conf" || data.length === 0) continue;

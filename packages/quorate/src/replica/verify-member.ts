@@ -1,13 +1,13 @@
 /**
  * All that can be checked of a stopped member's directory: every record of the log and its chained checksums,
- * every value of the state and its checksum (`verifyDirectory`), and then whether they make sense together:
- * the state's records, the key index and leases they give, the membership, and where log and state stand.
- * Nothing that counts is changed.
+ * every block of the state's files, every value and the state's digest, and whether log and state fit together.
+ * Nothing is written to the directory.
  */
-import { CodedError, messageOf } from "@quorate/base";
-import { DataDirectory, type DirectoryReport, verifyDirectory } from "@quorate/disk";
+import { hasCode, messageOf } from "@quorate/base";
+import { REPLACE_MEMBER, type StateCopy, StoppedDirectory } from "@quorate/disk";
 import { type KvHash, Store } from "@quorate/mvcc";
-import { MemberBook } from "@quorate/replica";
+import { type LoadedState, loadAppliedState } from "@quorate/replica";
+import { logCutShort } from "./open-state.ts";
 import { dropRevivedKeys } from "./revived-keys.ts";
 
 /** What the state holds, where it can be read. */
@@ -24,41 +24,129 @@ export interface StateSummary {
 }
 
 /** What was found; sound where `problems` is empty. */
-export interface DirectoryFindings extends DirectoryReport {
-  /** Keys that had come back after their deletion, and that this check has dropped again. */
+export interface DirectoryFindings {
+  readonly path: string;
+  readonly clusterId: bigint;
+  readonly memberId: bigint;
+  readonly name: string;
+  readonly log: {
+    readonly segments: number;
+    readonly firstIndex: number;
+    readonly lastIndex: number;
+    readonly term: number;
+    readonly commit: number;
+    /** Bytes of a write that a crash interrupted and that was never acknowledged; the next start cuts them. */
+    readonly tornBytes: number;
+  };
+  readonly state: {
+    readonly entries: number;
+    readonly bytes: number;
+    /** Records that had been deleted and are back; the next start drops them again. */
+    readonly dropped: number;
+  };
+  /** Keys that have come back after their deletion. */
   readonly revived: readonly string[];
   readonly content: StateSummary | undefined;
+  readonly problems: readonly string[];
 }
+
+type OpenLog = Awaited<ReturnType<StoppedDirectory["readLog"]>>;
+type StateFindings = Pick<DirectoryFindings, "state" | "revived" | "content">;
+
+const NO_LOG = { segments: 0, firstIndex: 0, lastIndex: 0, term: 0, commit: 0, tornBytes: 0 };
+const NO_STATE: StateFindings = {
+  state: { entries: 0, bytes: 0, dropped: 0 },
+  revived: [],
+  content: undefined,
+};
 
 /**
  * Checks a directory. Throws DIRECTORY_LOCKED while a member runs on it, DIRECTORY_MISMATCH where it is none.
  */
-export async function verifyMember(path: string): Promise<DirectoryFindings> {
-  const report = await verifyDirectory(path);
-  const problems = [...report.problems];
-  let content: StateSummary | undefined;
-  let revived: readonly string[] = [];
-  if (problems.length === 0) {
-    try {
-      revived = await dropRevived(path);
-      content = await summarize(path, report, problems);
-    } catch (error) {
-      problems.push(messageOf(error));
-    }
-  }
-  return { ...report, problems, content, revived };
-}
-
-async function dropRevived(path: string): Promise<readonly string[]> {
-  const directory = await DataDirectory.open({ path });
+export async function verifyMember(given: string): Promise<DirectoryFindings> {
+  const directory = await StoppedDirectory.open(given);
   try {
-    const { log, recovered } = await directory.openLog({ readOnly: true });
-    await log.close();
-    const state = await directory.openState();
-    return await dropRevivedKeys(state.store, recovered.entries).finally(() => state.close());
+    const problems: string[] = [];
+    const opened = await directory.readLog().catch((error: unknown) => void problems.push(messageOf(error)));
+    const state = await verifyState(directory, opened, problems).catch((error: unknown) => {
+      problems.push(problemOf(error, opened));
+      return NO_STATE;
+    });
+    const { clusterId, memberId, name } = directory.identity;
+    return {
+      path: directory.path,
+      clusterId,
+      memberId,
+      name,
+      log: opened ? summarizeLog(opened) : NO_LOG,
+      ...state,
+      problems,
+    };
   } finally {
     await directory.close();
   }
+}
+
+function problemOf(error: unknown, opened: OpenLog | undefined): string {
+  if (!opened || !hasCode(error, "STATE_DAMAGED")) return messageOf(error);
+  if (error.details.isLogShort) return logCutShort(opened.log, error).message;
+  if (!error.details.problem || opened.log.segmentCount === 0) return error.message;
+  return (
+    `${error.details.problem}; the log is sound, so start the member: it rebuilds its state from its log or ` +
+    "from the other members; a cluster of one member whose log does not suffice is restored from its last snapshot"
+  );
+}
+
+function summarizeLog({ log, recovered: { entries, start, hardState } }: OpenLog): DirectoryFindings["log"] {
+  return {
+    segments: log.segmentCount,
+    firstIndex: start.index + 1,
+    lastIndex: entries.at(-1)?.index ?? start.index,
+    term: hardState.term,
+    commit: hardState.commit,
+    tornBytes: log.tornBytes,
+  };
+}
+
+async function verifyState(
+  directory: StoppedDirectory,
+  opened: OpenLog | undefined,
+  problems: string[],
+): Promise<StateFindings> {
+  const copy = await directory.openState();
+  const { clusterId, memberId } = directory.identity;
+  if (copy.cut) {
+    problems.push(
+      `the state file ${copy.cut.path} has a hole at offset ${copy.cut.offset}: the next start cuts it there and ` +
+        "takes what is missing from the log, or from the other members where the log does not reach back so far",
+    );
+  }
+  if (!opened) {
+    await Store.open(copy.store, { clusterId, memberId });
+    return { ...NO_STATE, state: await countRecords(copy) };
+  }
+  const { recovered } = opened;
+  const load = (): Promise<LoadedState> =>
+    loadAppliedState({ recovered, state: copy }, { clusterId, memberId });
+  let loaded = await load();
+  const revived = await dropRevivedKeys(copy.store, recovered.entries, loaded.store);
+  if (revived.length > 0) loaded = await load();
+  if (revived.length > 0 && !copy.isRewriteDue) {
+    problems.push(`${copy.path} holds ${revived.length} keys that were deleted; ${REPLACE_MEMBER}`);
+  }
+  if (loaded.membership?.isRemoved(memberId)) {
+    problems.push("this member was removed from the cluster: it can't be started again");
+  }
+  return { state: await countRecords(copy), revived, content: summarize(loaded) };
+}
+
+async function countRecords({ store, dropped }: StateCopy): Promise<DirectoryFindings["state"]> {
+  let [entries, bytes] = [0, 0];
+  for await (const page of store.pages({}, undefined, { transient: true })) {
+    entries += page.length;
+    for (const [key, value] of page) bytes += key.length + value.length;
+  }
+  return { entries, bytes, dropped };
 }
 
 function hashOf(store: Store): KvHash {
@@ -69,51 +157,15 @@ function hashOf(store: Store): KvHash {
   }
 }
 
-async function summarize(path: string, report: DirectoryReport, problems: string[]): Promise<StateSummary> {
-  const directory = await DataDirectory.open({ path });
-  try {
-    const state = await directory.openState();
-    try {
-      const { clusterId = 0n, memberId = 0n } = report;
-      const store = await Store.open(state.store, { clusterId, memberId });
-      const membership = MemberBook.read((key) => state.store.getSync(key));
-      checkTogether(store, membership, report, problems);
-      return {
-        revision: store.revision,
-        compactRevision: store.compactRevision,
-        appliedIndex: store.appliedIndex,
-        keys: store.keyCount,
-        leases: store.leases.size,
-        alarms: [...store.alarms],
-        hash: hashOf(store).hash,
-        members: membership?.list().map(({ id, name }) => name || id.toString(16)) ?? [],
-      };
-    } finally {
-      await state.close();
-    }
-  } finally {
-    await directory.close();
-  }
-}
-
-function checkTogether(
-  { appliedIndex }: Store,
-  membership: MemberBook | undefined,
-  { log, memberId }: DirectoryReport,
-  problems: string[],
-): void {
-  if (appliedIndex > log.lastIndex) {
-    problems.push(`the log ends at entry ${log.lastIndex} but the state has applied entry ${appliedIndex}`);
-  }
-  if (appliedIndex < log.firstIndex - 1) {
-    problems.push(
-      `the log begins at entry ${log.firstIndex} but the state has applied only entry ${appliedIndex}`,
-    );
-  }
-  if (membership && memberId !== undefined && membership.isRemoved(memberId)) {
-    problems.push("this member was removed from the cluster: it can't be started again");
-  }
-  if (!membership && log.lastIndex > 1) {
-    problems.push(new CodedError("STATE_DAMAGED", "the state does not say who the members are").message);
-  }
+function summarize({ store, membership }: LoadedState): StateSummary {
+  return {
+    revision: store.revision,
+    compactRevision: store.compactRevision,
+    appliedIndex: store.appliedIndex,
+    keys: store.keyCount,
+    leases: store.leases.size,
+    alarms: [...store.alarms],
+    hash: hashOf(store).hash,
+    members: membership?.list().map(({ id, name }) => name || id.toString(16)) ?? [],
+  };
 }

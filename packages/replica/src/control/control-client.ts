@@ -34,8 +34,8 @@ export class ControlClient {
     this.#socket = socket;
   }
 
-  /** Connects. Rejects with UNAVAILABLE naming the URL and the reason. */
-  static open(url: string, tls: PeerTls | undefined): Promise<ControlClient> {
+  /** Connects. Rejects with UNAVAILABLE naming the URL and the reason; so do calls after `silenceMs`. */
+  static open(url: string, tls: PeerTls | undefined, silenceMs = 0): Promise<ControlClient> {
     return new Promise((resolve, reject) => {
       const hello = { clusterId: 0n, from: 0n, to: 0n, directoryId: 0n } as const;
       const socket = connectPeer(parsePeerUrl(url), tls, () =>
@@ -55,7 +55,7 @@ export class ControlClient {
         try {
           parser.push(bytes, (kind, body) => {
             if (kind === FRAME.welcome) {
-              socket.setTimeout(0);
+              socket.setTimeout(silenceMs);
               resolve(client);
             } else if (kind === FRAME.refuse) failed(readRefusal(body).reason);
             else client.#frame(kind, body);

@@ -3,8 +3,7 @@
  * crash has interrupted: the first start, or the installation of a snapshot; refuses what does not fit
  * together.
  */
-import { CodedError } from "@quorate/base";
-import { type StateStorage, Store, type StoreOptions } from "@quorate/mvcc";
+import type { StateStorage, Store, StoreOptions } from "@quorate/mvcc";
 import {
   type DurableLog,
   type HardState,
@@ -17,6 +16,7 @@ import {
 import type { MemberAttributes } from "../members/member-attributes.ts";
 import { MemberBook } from "../members/member-book.ts";
 import type { AppliedState } from "../state/applier.ts";
+import { BOOTSTRAP_POINT, type LoadedState, loadAppliedState } from "./load-applied-state.ts";
 import { LOG_MEMORY_BYTES, type LogTrimmerOptions } from "./log-trimmer.ts";
 import { replayEntries } from "./replay-entries.ts";
 
@@ -26,6 +26,7 @@ export interface RecoverOptions {
   readonly log: DurableLog;
   readonly recovered: RecoveredLog;
   readonly state: StateStorage;
+  readonly loaded?: LoadedState;
   readonly id: MemberId;
   /** The other members are gone for good: go on alone, with all that the log holds. */
   readonly forceNewCluster?: boolean;
@@ -39,39 +40,20 @@ export interface RecoveredReplica {
   readonly state: AppliedState;
 }
 
-/**
- * Where a new cluster's log begins on each of its first members: they all have the first configuration
- * applied. A member that joins later has nothing at this point, so that it can't be brought along by entries
- * alone, which lack it.
- */
-const BOOTSTRAP_POINT: LogPoint = { index: 1, term: 1 };
-
-const WAY_OUT =
-  "move this data directory away, remove the member from the cluster and add it again as a new one; " +
-  "a cluster of one member is restored from its last snapshot";
-
-function misfit(message: string): CodedError {
-  return new CodedError("STATE_DAMAGED", `${message}: ${WAY_OUT}`);
-}
-
 /** Throws STATE_DAMAGED where log and state do not fit together. */
 export async function recoverReplica(
   options: RecoverOptions,
   storeOptions: StoreOptions,
 ): Promise<RecoveredReplica> {
-  const recovered = await finishInstall(options, options.recovered);
+  const loaded = options.loaded ?? (await loadAppliedState(options, storeOptions));
+  const { store, installing } = loaded;
   const disk = options.state.store;
-  let membership = MemberBook.read((key) => disk.getSync(key));
-  let log = recovered;
+  let log = installing ? await finishInstall(options, installing) : options.recovered;
+  let { membership } = loaded;
   if (!membership) {
-    const isFresh = recovered.entries.length === 0 && recovered.start.index <= BOOTSTRAP_POINT.index;
-    if (!isFresh)
-      throw misfit(`the log begins at entry ${recovered.start.index + 1} but there is no applied state`);
     membership = options.bootstrap ? MemberBook.initial(options.bootstrap) : new MemberBook();
-    if (options.bootstrap) log = await bootstrap(options, membership, storeOptions);
+    if (options.bootstrap) log = await bootstrap(options, membership, store);
   }
-  const store = await Store.open(disk, storeOptions);
-  checkFit(log, store);
   if (options.forceNewCluster) return goOnAlone(options, log, { store, membership, disk });
   const lastIndex = log.entries.at(-1)?.index ?? log.start.index;
   const raftLog = newRaftLog(options.log, log.start, membership);
@@ -85,17 +67,6 @@ export async function recoverReplica(
 
 function newRaftLog(log: DurableLog, start: LogPoint, { conf }: MemberBook): MemoryRaftLog {
   return new MemoryRaftLog({ ...start, conf }, log.readEntries && ((from, to) => log.readEntries!(from, to)));
-}
-
-function checkFit(log: RecoveredLog, { appliedIndex }: Store): void {
-  const lastIndex = log.entries.at(-1)?.index ?? log.start.index;
-  if (appliedIndex > lastIndex) {
-    throw misfit(`the log ends at entry ${lastIndex} but the state has applied entry ${appliedIndex}`);
-  }
-  if (appliedIndex < log.start.index) {
-    const { index } = log.start;
-    throw misfit(`the log begins behind entry ${index} but the state has applied only entry ${appliedIndex}`);
-  }
 }
 
 /**
@@ -137,12 +108,8 @@ export function raftConfigOf(id: MemberId, recovered: RecoveredReplica, election
 }
 
 /** The state was replaced by a snapshot, and the log does not know it yet. */
-async function finishInstall(options: RecoverOptions, found: RecoveredLog): Promise<RecoveredLog> {
-  const point = options.state.installedAt;
-  if (!point || found.start.index >= point.index) return found;
-  const entry = found.entries.find(({ index }) => index === point.index);
-  if (entry?.term === point.term) return found;
-  const { term, vote } = found.hardState;
+async function finishInstall(options: RecoverOptions, point: LogPoint): Promise<RecoveredLog> {
+  const { term, vote } = options.recovered.hardState;
   const hardState = {
     term: Math.max(term, point.term),
     vote: term >= point.term ? vote : 0n,
@@ -155,7 +122,7 @@ async function finishInstall(options: RecoverOptions, found: RecoveredLog): Prom
 async function bootstrap(
   options: RecoverOptions,
   membership: MemberBook,
-  storeOptions: StoreOptions,
+  store: Store,
 ): Promise<RecoveredLog> {
   const { hardState: found } = options.recovered;
   // Safety: a vote that was given is never forgotten, whatever became of the state.
@@ -166,7 +133,6 @@ async function bootstrap(
   // damage.
   await options.log.append({ reset: BOOTSTRAP_POINT, entries: [], hardState });
   const disk = options.state.store;
-  const store = await Store.open(disk, storeOptions);
   store.skip(BOOTSTRAP_POINT);
   await disk.write(store.takeBatch([membership.takeWrite()!]).writes, { sync: true });
   return { hardState, start: BOOTSTRAP_POINT, entries: [] };
