@@ -8,6 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { startControlPlane } from "../packages/quorate/src/index.ts";
+import { READ_ONLY_ROLE } from "../packages/quorate/src/page/default-role.ts";
 import { loginLinkBy } from "../packages/quorate/src/page/make-login-link.ts";
 import { Browser } from "./pictures/browser.ts";
 
@@ -93,7 +94,7 @@ async function checkObjects(): Promise<void> {
   await write(OBJECTS, Number.POSITIVE_INFINITY, (at) =>
     client.create({ ...MAP, metadata: { name: name(at) } }),
   );
-  await browser.open(`${await linkFor("cluster-admin")}/Objects`);
+  await browser.open(`${await linkFor(READ_ONLY_ROLE)}/Objects`);
   await choose("configmaps");
   await browser.untilShown(name(1));
   await Promise.all([write(500, WRITES_A_SECOND, (at) => change(at, "first")), browser.click(".row")]);

@@ -91,3 +91,34 @@ test("a member that does not lead binds its kubelet client before it is ready", 
     roleRef: { name: "system:kubelet-api-admin" },
   });
 });
+
+test("a start removes the live page's expired and former accounts, and nothing else", async (t) => {
+  const plane = await controlPlane(t);
+  const bindings = plane.store("rbac.authorization.k8s.io", "clusterrolebindings");
+  const accounts = plane.store("", "serviceaccounts");
+  const add = async (name: string, role: string, expires?: string) => {
+    const namespace = "kube-system";
+    const account = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name } };
+    await accounts.create(account, serverContext(plane.clock, namespace));
+    const binding = {
+      apiVersion: "rbac.authorization.k8s.io/v1",
+      kind: "ClusterRoleBinding",
+      metadata: { name, ...(expires && { annotations: { "quorate.io/expires": expires } }) },
+      roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: role },
+      subjects: [{ kind: "ServiceAccount", name, namespace }],
+    };
+    await bindings.create(binding, serverContext(plane.clock, ""));
+  };
+  await add("quorate-ui-cluster-admin", "cluster-admin");
+  await add("quorate-ui-edit", "edit", "1970-01-01T00:00:00Z");
+  await add("quorate-ui-view", "view", "2999-01-01T00:00:00Z");
+  await add("quorate-ui-of-ours", "cluster-admin");
+  await start(t, plane).bootstrapped();
+  for (const store of [bindings, accounts]) {
+    const names = (await store.list({ namespace: "" })).items.map(({ name }) => name);
+    t.deepEqual(
+      names.filter((name) => name.startsWith("quorate-ui-")),
+      ["quorate-ui-of-ours", "quorate-ui-view"],
+    );
+  }
+});

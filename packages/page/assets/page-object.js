@@ -64,7 +64,8 @@ async function showHistory(path, body) {
       before = await yaml(`${path}?asOf=${revision - 1}`);
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
-      if (error.code !== 404) why = "as it was: what came before is compacted";
+      if (error.code === 403) why = "as it is: earlier revisions need list or watch";
+      else if (error.code !== 404) why = "as it was: what came before is compacted";
     }
     const step = stepOf(revision, state, before, why);
     if (count === 0) body.replaceChildren(step);

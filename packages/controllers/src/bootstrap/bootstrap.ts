@@ -18,6 +18,7 @@ import {
 import { type BootstrapObject, readBootstrapObjects } from "./bootstrap-data.ts";
 import { bootstrapStatus } from "./bootstrap-status.ts";
 import { kubernetesService } from "./kubernetes-service.ts";
+import { removeExpiredPageAccounts } from "./page-accounts.ts";
 import { reconcileBootstrap } from "./reconcile-bootstrap.ts";
 import { removeUnservedVersions } from "./served-versions.ts";
 import { serviceRangeObject } from "./service-range.ts";
@@ -59,6 +60,7 @@ export class Bootstrap extends Periodic {
       this.#ensureServiceRange(),
       this.#ensureAuthenticationInfo(),
       this.#ensureTokenTracking(),
+      removeExpiredPageAccounts(stores, clock),
     ]);
     await this.#removeFormerFlows(objects);
     await removeUnservedVersions(stores, clock, schema);

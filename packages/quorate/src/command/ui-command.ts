@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { Command } from "commander";
 import { duration } from "../flags/flag-values.ts";
+import { READ_ONLY_ROLE } from "../page/default-role.ts";
 
-const ROLE = "cluster-admin";
 const LASTS_MS = 8 * 3_600_000;
 /** Bound: the member of the kubeconfig may be down. */
 const LINK_WAIT_MS = 10_000;
@@ -19,7 +19,7 @@ async function printLink({ kubeconfig, role, lasts }: UiFlags): Promise<void> {
   const { loginLinkBy } = await import("../page/make-login-link.ts");
   const link = await loginLinkBy(kubeconfig, role, lasts);
   process.stdout.write(
-    `${link}\n\nIt works once, within ten minutes. Browsers warn of the cluster's own authority:\n` +
+    `${link}\n\nIt works once, within ten minutes. Browsers warn of the cluster's own CA:\n` +
       "its certificate is the certificate-authority-data of the kubeconfig.\n",
   );
 }
@@ -28,7 +28,7 @@ async function printLink({ kubeconfig, role, lasts }: UiFlags): Promise<void> {
 export async function linkForTerminal(kubeconfig: string): Promise<string | undefined> {
   if (!process.stdout.isTTY) return undefined;
   const { loginLinkBy } = await import("../page/make-login-link.ts");
-  const link = loginLinkBy(kubeconfig, ROLE, LASTS_MS).catch(() => undefined);
+  const link = loginLinkBy(kubeconfig, READ_ONLY_ROLE, LASTS_MS).catch(() => undefined);
   return Promise.race([link, pause(LINK_WAIT_MS, undefined, { ref: false })]);
 }
 
@@ -37,7 +37,11 @@ export function uiCommand(): Command {
   return new Command("ui")
     .description("print a link that opens the live page of the cluster in a browser, once")
     .option("--kubeconfig <file>", "the administrator's", join(".quorate", "kubeconfig"))
-    .option("--role <name>", "cluster role that says what the page may see, like view", ROLE)
+    .option(
+      "--role <name>",
+      "cluster role of the page's token; the default reads all but Secrets",
+      READ_ONLY_ROLE,
+    )
     .option("--lasts <duration>", "how long the browser stays logged in, at least 10m", duration, LASTS_MS)
     .action(printLink);
 }

@@ -12,7 +12,8 @@ export interface FoundResource {
   readonly isNamespaced: boolean;
 }
 
-const ACCEPT = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
+/** The Accept header for discovery of all groups in one response. */
+export const AGGREGATED_DISCOVERY = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 
 /**
  * Rejects with NO_SUCH_RESOURCE. Of several groups the first that is served counts, the core group above
@@ -26,7 +27,7 @@ export async function findResource(
   const [name = "", ...rest] = word.toLowerCase().split(".");
   const wantedGroup = rest.join(".");
   for (const place of ["/api", "/apis"]) {
-    for (const group of objectsIn(await client.get(place, signal, ACCEPT), "items")) {
+    for (const group of objectsIn(await client.get(place, signal, AGGREGATED_DISCOVERY), "items")) {
       const groupName = stringIn(fieldOf(group, "metadata"), "name");
       if (wantedGroup !== "" && wantedGroup !== groupName) continue;
       for (const version of objectsIn(group, "versions")) {
