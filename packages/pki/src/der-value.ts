@@ -31,6 +31,8 @@ export const Tag = {
 
 /** Bound: one certificate or CSR, which is decoded in one piece. A thousand DNS names take half of it. */
 const DER_BYTES_MAX = 64 * 1024;
+/** Bound: a value costs far more to decode than its two bytes cost to send. */
+const BYTES_PER_VALUE_MIN = 8;
 const UNIVERSAL = 1;
 
 function syntaxError(detail: string): Error {
@@ -58,7 +60,11 @@ export class DerValue {
   /** Decodes exactly one value; throws an Error for anything else. The result shares `bytes`. */
   static decode(bytes: Buffer, bytesMax = DER_BYTES_MAX): DerValue {
     if (bytes.length > bytesMax) throw structureError(`longer than ${bytesMax} bytes`);
-    const limits = { maxNodes: bytesMax, maxContentLength: bytesMax, parseEmbedded: false };
+    const limits = {
+      maxNodes: bytesMax / BYTES_PER_VALUE_MIN,
+      maxContentLength: bytesMax,
+      parseEmbedded: false,
+    };
     const { offset, result } = loadAsn1js().fromBER(bytes, limits);
     if (offset < 0) throw syntaxError(result.error || "data truncated");
     const value = new DerValue(result, bytes);

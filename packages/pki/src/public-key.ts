@@ -62,11 +62,6 @@ export function readPublicKey(info: DerValue): PublicKey {
   }
 }
 
-/** As `readPublicKey`, from DER. */
-export function parsePublicKey(der: Buffer): PublicKey {
-  return readPublicKey(DerValue.decode(der));
-}
-
 /** The key for `node:crypto`. Throws an Error if OpenSSL refuses it. */
 export function keyObjectOf({ der }: PublicKey): KeyObject {
   try {

@@ -4,7 +4,7 @@ import { decodePem, PEM_BEGIN } from "./pem.ts";
 import { readSigned } from "./signature.ts";
 
 function serialsOf(der: Buffer): string[] {
-  const fields = readSigned(DerValue.decode(der, der.length)).contents.items();
+  const fields = readSigned(DerValue.decode(der, Number.MAX_SAFE_INTEGER)).contents.items();
   // The entries follow thisUpdate and the optional nextUpdate, and are absent from an empty list.
   const lastTime = fields.findLastIndex(({ tag }) => tag === Tag.utcTime || tag === Tag.generalizedTime);
   if (lastTime < 0) throw new Error("it has no thisUpdate time");

@@ -10,7 +10,7 @@ export interface SignatureAlgorithm {
   /** Null for Ed25519. */
   readonly hash: "sha1" | "sha256" | "sha384" | "sha512" | null;
   /** Set for RSASSA-PSS. */
-  readonly saltBytes?: number | "any";
+  readonly saltBytes?: number;
 }
 
 /** Bytes with their signature. */
@@ -94,7 +94,7 @@ export function verifySignature({ algorithm, data, signature }: Signed, key: Pub
   const { hash, saltBytes } = algorithm;
   const pss = saltBytes !== undefined && {
     padding: constants.RSA_PKCS1_PSS_PADDING,
-    saltLength: saltBytes === "any" ? constants.RSA_PSS_SALTLEN_AUTO : saltBytes,
+    saltLength: saltBytes,
   };
   const isWhole = key.type !== "rsa" || signature.length === Math.ceil(key.bits / 8);
   if (isWhole && verify(hash, data, { key: keyObjectOf(key), ...pss }, signature)) return;

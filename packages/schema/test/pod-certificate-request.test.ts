@@ -1,5 +1,5 @@
 /** PodCertificateRequests: the proof of possession, and what a signer may write. */
-import { generateKeyPairSync, sign } from "node:crypto";
+import { generateKeyPairSync } from "node:crypto";
 import type { JsonObject, KubernetesObject } from "@quorate/object";
 import {
   type CertificateOptions,
@@ -79,13 +79,6 @@ test("a new request proves that its sender holds a key of a supported type", (t)
   t.regex(created(stub(request(name(), ecKeys("secp224r1")))), /must use curve/);
   t.regex(created({}), /^spec: exactly one of/);
   t.regex(created({ ...STUB, podUID: "", maxExpirationSeconds: 60 }), /podUID.*\[3600, 7862400\]/);
-});
-
-test("the proof of v1beta1 is a signature over the pod's UID", (t) => {
-  const pkixPublicKey = KEYS.publicKey.export({ type: "spki", format: "der" }).toString("base64");
-  const proof = (uid: string) => sign("sha256", Buffer.from(uid), KEYS.privateKey).toString("base64");
-  t.is(created({ pkixPublicKey, proofOfPossession: proof("1") }), "");
-  t.regex(created({ pkixPublicKey, proofOfPossession: proof("2") }), /^spec.proofOfPossession/);
 });
 
 test("an issued certificate is for the requested key and lifetime", (t) => {

@@ -10,7 +10,7 @@ import {
   stringIn,
   stringsIn,
 } from "@quorate/object";
-import { decodePem, parseCertificate, parsePemCertificateRequest, verifySignature } from "@quorate/pki";
+import { decodePem, isCaEntry, parsePemCertificateRequest, verifySignature } from "@quorate/pki";
 import { Findings } from "./findings.ts";
 import { validateSignerName } from "./signer-name-rules.ts";
 
@@ -111,14 +111,15 @@ export function validateCertificateSubresource(
 function validateIssued(certificate: string, findings: Findings): void {
   if (certificate === "") return;
   try {
-    const blocks = [...decodePem(Buffer.from(certificate, "base64").toString("latin1"))];
+    const pem = Buffer.from(certificate, "base64").toString("latin1");
+    const blocks = [...decodePem(pem)];
     if (blocks.length === 0) throw new Error("must contain at least one CERTIFICATE PEM block");
     for (const { type, hasHeaders, bytes } of blocks) {
       if (type !== "CERTIFICATE")
         throw new Error(`only CERTIFICATE PEM blocks are allowed, found ${goQuote(type)}`);
       if (hasHeaders) throw new Error("no PEM block headers are permitted");
       if (bytes.length === 0) throw new Error("found CERTIFICATE PEM block containing 0 certificates");
-      parseCertificate(bytes);
+      isCaEntry(bytes, pem.length);
     }
   } catch (error) {
     findings.invalid("status.certificate", "<certificate data>", messageOf(error));

@@ -10,7 +10,12 @@ import {
   omitted,
   stringIn,
 } from "@quorate/object";
-import { type PublicKey, parseCertificateRequest, parsePublicKey, verifySignature } from "@quorate/pki";
+import {
+  type CertificateRequest,
+  type PublicKey,
+  parseCertificateRequest,
+  verifySignature,
+} from "@quorate/pki";
 import { Findings } from "./findings.ts";
 import { ANNOTATIONS_BYTES_MAX } from "./metadata.ts";
 import { validateSignerName } from "./signer-name-rules.ts";
@@ -19,10 +24,8 @@ import { validateSignerName } from "./signer-name-rules.ts";
 export const LIFETIME_SECONDS_MIN = 3600;
 const DAY_SECONDS = 24 * 3600;
 const UID_BYTES_MAX = 128;
-const PROOF_BYTES_MAX = 10 * 1024;
+const STUB_BYTES_MAX = 10 * 1024;
 const STUB = "spec.stubPKCS10Request";
-const PKIX = "spec.pkixPublicKey";
-const PROOF = "spec.proofOfPossession";
 const IDENTITIES = [
   ["podName", "podUID"],
   ["serviceAccountName", "serviceAccountUID"],
@@ -69,7 +72,7 @@ export function validatePodCertificateRequest({ spec = {} }: KubernetesObject): 
     const detail = `must be in the range [${LIFETIME_SECONDS_MIN}, ${max}]`;
     findings.invalid("spec.maxExpirationSeconds", seconds, detail);
   }
-  validateProof(spec, findings);
+  validateStub(spec, findings);
   return findings.list;
 }
 
@@ -83,70 +86,44 @@ export function validatePodCertificateRequestUpdate(
   return findings.list;
 }
 
-/** The key that a request is for; undefined, with a finding, if it can't be parsed. */
-export function requestedKey(spec: JsonObject, findings: Findings): PublicKey | undefined {
-  const isStub = stringIn(spec, "pkixPublicKey") === "";
+/** The stub CSR of a request; undefined, with a finding, if it can't be parsed. */
+export function stubRequestOf(spec: JsonObject, findings: Findings): CertificateRequest | undefined {
   try {
-    if (isStub) return parseCertificateRequest(bytesIn(spec, "stubPKCS10Request")).publicKey;
-    return parsePublicKey(bytesIn(spec, "pkixPublicKey"));
+    return parseCertificateRequest(Buffer.from(stringIn(spec, "stubPKCS10Request"), "base64"));
   } catch {
-    if (isStub) findings.invalid(STUB, omitted, "must be a valid PKCS#10 CSR");
-    else
-      findings.invalid(PKIX, stringIn(spec, "pkixPublicKey"), "must be a valid PKIX-serialized public key");
+    findings.invalid(STUB, omitted, "must be a valid PKCS#10 CSR");
     return undefined;
   }
 }
 
-function bytesIn(spec: JsonObject, key: string): Buffer {
-  return Buffer.from(stringIn(spec, key), "base64");
-}
-
-function validateProof(spec: JsonObject, findings: Findings): void {
-  const given = ["stubPKCS10Request", "pkixPublicKey", "proofOfPossession"].filter(
-    (key) => stringIn(spec, key) !== "",
-  );
-  const isStub = given[0] === "stubPKCS10Request";
-  if (given.length !== (isStub ? 1 : 2)) {
+function validateStub(spec: JsonObject, findings: Findings): void {
+  const bytes = Buffer.byteLength(stringIn(spec, "stubPKCS10Request"), "base64");
+  if (bytes === 0) {
     const detail = "exactly one of (stubPKCS10Request) or (pkixPublicKey, proofOfPossession) must be set";
     findings.invalid("spec", omitted, detail);
     return;
   }
-  const tooLong = given.find((key) => bytesIn(spec, key).length > PROOF_BYTES_MAX);
-  if (tooLong) {
-    findings.tooLong(`spec.${tooLong}`, PROOF_BYTES_MAX);
+  if (bytes > STUB_BYTES_MAX) {
+    findings.tooLong(STUB, STUB_BYTES_MAX);
     return;
   }
-  const key = requestedKey(spec, findings);
-  if (!key || !validateKeyType(key, isStub ? STUB : PKIX, findings)) return;
+  const request = stubRequestOf(spec, findings);
+  if (!request || !validateKeyType(request.publicKey, findings)) return;
   try {
-    verifySignature(
-      isStub ? parseCertificateRequest(bytesIn(spec, "stubPKCS10Request")) : signedUid(spec, key),
-      key,
-    );
+    verifySignature(request, request.publicKey);
   } catch {
-    if (isStub) findings.invalid(STUB, omitted, "invalid signature");
-    else findings.invalid(PROOF, omitted, "could not verify proof-of-possession signature");
+    findings.invalid(STUB, omitted, "invalid signature");
   }
 }
 
-/** The proof of v1beta1: a signature over the pod's UID. */
-function signedUid(spec: JsonObject, { type }: PublicKey): Parameters<typeof verifySignature>[0] {
-  const hash = type === "ed25519" ? null : "sha256";
-  return {
-    algorithm: { keyType: type, hash, saltBytes: type === "rsa" ? "any" : undefined },
-    data: Buffer.from(stringIn(spec, "podUID")),
-    signature: bytesIn(spec, "proofOfPossession"),
-  };
-}
-
-function validateKeyType({ type, bits }: PublicKey, field: string, findings: Findings): boolean {
+function validateKeyType({ type, bits }: PublicKey, findings: Findings): boolean {
   const modulusBits = Math.ceil(bits / 8) * 8;
   if (type === "unknown") {
-    findings.invalid(field, omitted, "unknown public key type; supported types are Ed25519, ECDSA, and RSA");
+    findings.invalid(STUB, omitted, "unknown public key type; supported types are Ed25519, ECDSA, and RSA");
   } else if (type === "ecdsa" && bits < 256) {
-    findings.invalid(field, `curve P-${bits}`, "elliptic public keys must use curve P256, P384, or P521");
+    findings.invalid(STUB, `curve P-${bits}`, "elliptic public keys must use curve P256, P384, or P521");
   } else if (type === "rsa" && modulusBits !== 3072 && modulusBits !== 4096) {
-    findings.invalid(field, `${modulusBits}-bit modulus`, "RSA keys must have modulus size 3072 or 4096");
+    findings.invalid(STUB, `${modulusBits}-bit modulus`, "RSA keys must have modulus size 3072 or 4096");
   } else return true;
   return false;
 }

@@ -16,7 +16,7 @@ import {
 import { type Certificate, decodePem, maybeParseCertificate } from "@quorate/pki";
 import { validateConditions } from "./condition-rules.ts";
 import { Findings } from "./findings.ts";
-import { LIFETIME_SECONDS_MIN, requestedKey } from "./pod-certificate-rules.ts";
+import { LIFETIME_SECONDS_MIN, stubRequestOf } from "./pod-certificate-rules.ts";
 
 const OUTCOMES = ["Issued", "Denied", "Failed"];
 const CHAIN = "status.certificateChain";
@@ -86,7 +86,7 @@ function validateIssued(spec: JsonObject, status: JsonObject, nowMs: number, fin
     return;
   }
   validateNames(leaf, findings);
-  const key = requestedKey(spec, findings);
+  const key = stubRequestOf(spec, findings)?.publicKey;
   if (!key) return;
   if (!key.der.equals(leaf.publicKey.der)) {
     findings.invalid(CHAIN, chain, "leaf certificate was not issued to the requested public key");

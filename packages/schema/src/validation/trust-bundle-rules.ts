@@ -1,12 +1,14 @@
 /** Rules of ClusterTrustBundles: a bundle of a signer is named after it, and its entries are CAs. */
 import { type FieldError, type KubernetesObject, stringIn } from "@quorate/object";
-import { decodePem, maybeParseCertificate, type PemBlock } from "@quorate/pki";
+import { decodePem, isCaEntry, type PemBlock } from "@quorate/pki";
 import { Findings } from "./findings.ts";
 import { type NameCheck, subdomainName } from "./metadata.ts";
 import { validateSignerName } from "./signer-name-rules.ts";
 
 /** Bound: all certificates of a bundle together. */
 const BUNDLE_BYTES_MAX = 1024 * 1024;
+/** Bound: entries that are reported. */
+const BAD_ENTRIES_MAX = 100;
 const FIELD = "spec.trustBundle";
 const OMITTED = "<value omitted>";
 
@@ -58,7 +60,8 @@ function validateCertificates(bundle: string, findings: Findings): void {
   const seen = new Map<string, number[]>();
   const before = findings.list.length;
   [...decodePem(bundle)].forEach((block, index) => {
-    const problem = problemOf(block);
+    if (findings.list.length - before >= BAD_ENTRIES_MAX) return;
+    const problem = problemOf(block, bundle.length);
     if (problem !== undefined) findings.invalid(FIELD, OMITTED, `entry ${index} ${problem}`);
     const entry = block.bytes.toString("latin1");
     if (seen.has(entry)) seen.get(entry)!.push(index);
@@ -72,11 +75,13 @@ function validateCertificates(bundle: string, findings: Findings): void {
   }
 }
 
-function problemOf(block: PemBlock): string | undefined {
+function problemOf(block: PemBlock, bundleBytes: number): string | undefined {
   const { type, hasHeaders } = block;
   if (type !== "CERTIFICATE") return `has bad block type: ${type}`;
   if (hasHeaders) return "has PEM block headers";
-  const certificate = maybeParseCertificate(block.bytes);
-  if (certificate === undefined) return "does not parse as X.509";
-  return certificate.isCa ? undefined : "does not have the CA bit set";
+  try {
+    return isCaEntry(block.bytes, bundleBytes) ? undefined : "does not have the CA bit set";
+  } catch {
+    return "does not parse as X.509";
+  }
 }
