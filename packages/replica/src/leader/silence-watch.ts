@@ -39,7 +39,8 @@ export class SilenceWatch {
   #heardAt = 0;
   /** How long this process has stood still since then. */
   #stalledMs = 0;
-  #isInFrame = false;
+  /** When part of a frame came last, unless an append has been completed since. */
+  #partAt = Number.NEGATIVE_INFINITY;
   #tickedAt = 0;
   #timer: Timer | undefined;
 
@@ -54,7 +55,7 @@ export class SilenceWatch {
   }
 
   /** Raft has taken an append or a heartbeat of its leader, or part of a frame as one. */
-  heard(isInFrame = false): void {
+  heard(what: "app" | "heartbeat" | "part"): void {
     const { clock, raft, times, timeout } = this.#options;
     const now = clock.now();
     // A stall of this process is told by its tick, before this message or after it.
@@ -62,7 +63,8 @@ export class SilenceWatch {
     if (raft.head.term === this.#term) timeout.delayed(now - this.#heardAt - stalledMs - times.heartbeatMs);
     this.#term = raft.head.term;
     this.#heardAt = now;
-    this.#isInFrame = isInFrame;
+    // A heartbeat may have come by the second connection, with the frame still on its way.
+    if (what !== "heartbeat") this.#partAt = what === "part" ? now : Number.NEGATIVE_INFINITY;
     this.#stalledMs = 0;
     this.#timer?.cancel();
     this.#timer = undefined;
@@ -80,8 +82,9 @@ export class SilenceWatch {
     this.#timer?.cancel();
     const { ms } = timeout;
     const leftMs = this.#heardAt + this.#stalledMs + ms - clock.now();
+    const isInFrame = this.#heardAt - this.#partAt < times.electionMs;
     // The longest timeout is raft's own.
-    if (leftMs > times.heartbeatMs || ms >= times.electionMs || this.#isInFrame) return;
+    if (leftMs > times.heartbeatMs || ms >= times.electionMs || isInFrame) return;
     const waitMs = Math.max(1, leftMs);
     const dueAt = clock.now() + waitMs;
     this.#after(waitMs, () => {

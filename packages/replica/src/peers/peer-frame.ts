@@ -48,13 +48,16 @@ export interface Hello {
   readonly clusterId: bigint;
   readonly from: MemberId;
   readonly to: MemberId;
-  /** `control` is an operator, who is no member: cluster and ids count for nothing. */
-  readonly purpose: "messages" | "snapshot" | "control";
+  /**
+   * `control` is an operator, who is no member: cluster and ids count for nothing. `priority` carries
+   * messages beside a congested connection, to a member whose `welcome` offers that.
+   */
+  readonly purpose: "messages" | "snapshot" | "control" | "priority";
   /** Of the data directory of `from`; 0n where it has none. */
   readonly directoryId: bigint;
 }
 
-const PURPOSES: readonly Hello["purpose"][] = ["messages", "snapshot", "control"];
+const PURPOSES: readonly Hello["purpose"][] = ["messages", "snapshot", "control", "priority"];
 const REFUSALS: readonly PeerRefusal[] = [
   "CLUSTER_MISMATCH",
   "MEMBER_MISMATCH",
@@ -98,6 +101,18 @@ export function encodeHello(hello: Hello): Buffer {
 export function readHello(r: ByteReader): Hello {
   const [protocol, clusterId, from, to] = [r.uint32(), r.id(), r.id(), r.id()];
   return { protocol, clusterId, from, to, purpose: r.name(PURPOSES), directoryId: r.id() };
+}
+
+const OFFERS_PRIORITY = 1;
+
+/** The frame of a welcome, with what this member offers. Compat: earlier releases send and read no body. */
+export function encodeWelcome(): Buffer {
+  return encodeFrame(FRAME.welcome, (w) => w.byte(OFFERS_PRIORITY));
+}
+
+/** Reads a welcome. */
+export function readWelcome(r: ByteReader): { readonly offersPriority: boolean } {
+  return { offersPriority: !r.done && (r.byte() & OFFERS_PRIORITY) !== 0 };
 }
 
 /** The frame of a refusal. */

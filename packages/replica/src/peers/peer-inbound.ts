@@ -15,6 +15,7 @@ import { readPeerMessages, readSnapshotHead } from "./peer-codec.ts";
 import {
   encodeFrame,
   encodeRefusal,
+  encodeWelcome,
   FRAME,
   FrameParser,
   type Hello,
@@ -112,7 +113,7 @@ export class PeerInbound {
       this.#greet(readHello(body));
     } else if (kind === FRAME.ping) this.#answer(body.done ? undefined : body.uint32());
     else if (kind === FRAME.controlAsk && this.#control) this.#control.ask(body);
-    else if (kind === FRAME.messages && hello.purpose === "messages") {
+    else if (kind === FRAME.messages && (hello.purpose === "messages" || hello.purpose === "priority")) {
       this.#options.handlers.receive(hello.from, readPeerMessages(body));
     } else if (kind === FRAME.snapshotHead && hello.purpose === "snapshot" && !this.#snapshot) {
       const transferId = body.id();
@@ -149,11 +150,11 @@ export class PeerInbound {
     this.#hello = hello;
     peerConnections.established(this.#socket);
     this.#socket.setTimeout(0);
-    this.#socket.write(encodeFrame(FRAME.welcome));
+    this.#socket.write(encodeWelcome());
     const { handlers, greeted } = this.#options;
     if (hello.purpose === "control") {
       this.#control = new ControlServer(this.#socket, (request) => handlers.control!(request));
-    } else greeted(hello);
+    } else if (hello.purpose !== "priority") greeted(hello);
   }
 
   #refusalOf(hello: Hello): readonly [PeerRefusal, string] | undefined {

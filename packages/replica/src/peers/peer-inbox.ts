@@ -54,7 +54,7 @@ export class PeerInbox {
     const { raft, silence, followers } = this.#options;
     followers.heard(from);
     if (silence.wasJustHeard || !raft.reportReceiving(from)) return false;
-    silence.heard(true);
+    silence.heard("part");
     return true;
   }
 
@@ -89,7 +89,7 @@ export class PeerInbox {
       if (message.to !== self || message.type === "snap") return;
       raft.step(message);
       const isOfLeader = message.type === "app" || message.type === "heartbeat";
-      if (isOfLeader && message.term === raft.head.term) silence.heard();
+      if (isOfLeader && message.term === raft.head.term) silence.heard(message.type);
       if (message.type === "heartbeat") rollback.check();
     } else if (one.kind === "propose") attempts.received(from, one);
     else if (one.kind === "refused") attempts.refused(one);

@@ -1,5 +1,5 @@
 /**
- * The outgoing connection to one peer for small messages: kept open, opened again with back-off and jitter,
+ * The outgoing connection to one peer for messages: kept open, opened again with back-off and jitter,
  * also where the peer falls silent. While it is down messages are dropped, as raft expects of a network.
  *
  * Bound: bytes that the socket has not taken yet; beyond `BACKLOG_BYTES_MAX` messages are dropped.
@@ -11,7 +11,15 @@ import type { ByteReader } from "../codec/byte-reader.ts";
 import { ConnectDeadline } from "./connect-deadline.ts";
 import type { HostNetwork } from "./host-network.ts";
 import { writePeerMessages } from "./peer-codec.ts";
-import { encodeFrame, encodeHello, FRAME, FrameParser, type Hello, readRefusal } from "./peer-frame.ts";
+import {
+  encodeFrame,
+  encodeHello,
+  FRAME,
+  FrameParser,
+  type Hello,
+  readRefusal,
+  readWelcome,
+} from "./peer-frame.ts";
 import { PeerPulse } from "./peer-pulse.ts";
 import { connectPeer, type PeerTls, parsePeerUrl } from "./peer-socket.ts";
 import type { PeerMessage, PeerRefusal } from "./peer-transport.ts";
@@ -21,6 +29,14 @@ const BACK_OFF_MIN_MS = 20;
 const BACK_OFF_MAX_MS = 1000;
 /** A connection attempt this old is made again when the peer shows that it can be reached. */
 const OLD_ATTEMPT_MS = 100;
+/** A connection is congested where a ping takes so much longer than its handshake's round trip, */
+const QUEUED_MS = 50;
+/** with so many bytes sent since the ping before: behind fewer, it is the peer that is slow. */
+const QUEUED_BYTES = 64 * 1024;
+/** A frame of this size is followed by a ping at once, and not only with the next beat. */
+const PING_BEHIND_BYTES = 512 * 1024;
+/** A connection counts as congested for so long after a late ping, since the next one has yet to show it. */
+const CONGESTED_MS = 2000;
 
 /** How the connection is made and who hears of it. */
 export interface PeerLinkOptions {
@@ -84,7 +100,12 @@ export class PeerLink {
   #retry: Timer | undefined;
   #closed = false;
   #question = 0;
-  #timed: { readonly question: number; readonly at: number } | undefined;
+  /** The ping that is timed, and whether much was sent ahead of it. */
+  #timed: { readonly question: number; readonly at: number; readonly isBehindMuch: boolean } | undefined;
+  #bytesSinceTimed = 0;
+  #handshakeMs = 0;
+  #congestedUntil = 0;
+  #offersPriority = false;
   #lastReason = "";
 
   constructor(urls: readonly string[], options: PeerLinkOptions) {
@@ -97,8 +118,18 @@ export class PeerLink {
     return this.#connected;
   }
 
-  get urls(): readonly string[] {
-    return this.#urls;
+  /** Whether the peer takes a second connection for messages that must not wait. */
+  get offersPriority(): boolean {
+    return this.#connected && this.#offersPriority;
+  }
+
+  /** Whether messages wait behind large ones. The queue may be in the kernel or further on, so pings tell. */
+  get isCongested(): boolean {
+    if (!this.#timed?.isBehindMuch && this.#congestedUntil === 0) return false;
+    const now = this.#options.clock.now();
+    this.#judgePing(now);
+    if (now >= this.#congestedUntil) this.#congestedUntil = 0;
+    return this.#congestedUntil > 0;
   }
 
   /** The one that the last attempt was made at. */
@@ -138,7 +169,9 @@ export class PeerLink {
     for (const part of inFrames(messages)) {
       const frame = encodeFrame(FRAME.messages, (w) => writePeerMessages(w, part));
       socket.write(frame);
+      this.#bytesSinceTimed += frame.length;
       this.#options.sent(frame.length);
+      if (frame.length >= PING_BEHIND_BYTES && !this.#timed) this.#ping(socket);
     }
     return true;
   }
@@ -186,6 +219,7 @@ export class PeerLink {
         parser.push(chunk, (kind, body) => {
           if (kind === FRAME.welcome) {
             deadline.cancel();
+            this.#offersPriority = readWelcome(body).offersPriority;
             this.#welcomed(socket);
           } else if (kind === FRAME.pong) this.#answered(body);
           else if (kind === FRAME.refuse) {
@@ -211,28 +245,42 @@ export class PeerLink {
     this.#backOffMs = BACK_OFF_MIN_MS;
     this.#lastReason = "";
     const { clock, silenceMs } = this.#options;
-    const roundTripMs = clock.now() - this.#helloAt;
+    this.#handshakeMs = clock.now() - this.#helloAt;
     this.#timed = undefined;
     this.#pulse = new PeerPulse({
       clock,
       silenceMs,
-      roundTripMs,
-      ask: () => {
-        const question = ++this.#question;
-        // One at a time is timed, to its own response: a round trip may be longer than a beat.
-        this.#timed ??= { question, at: clock.now() };
-        socket.write(encodeFrame(FRAME.ping, (w) => w.uint32(question)));
-      },
+      roundTripMs: this.#handshakeMs,
+      ask: () => this.#ping(socket),
       silent: () => socket.destroy(new Error(`it has not answered for ${silenceMs / 1000} s`)),
     });
+  }
+
+  #ping(socket: Socket): void {
+    const question = ++this.#question;
+    // One at a time is timed, to its own response: a round trip may be longer than a beat.
+    if (!this.#timed) {
+      const isBehindMuch = this.#bytesSinceTimed >= QUEUED_BYTES;
+      this.#timed = { question, at: this.#options.clock.now(), isBehindMuch };
+      this.#bytesSinceTimed = 0;
+    }
+    socket.write(encodeFrame(FRAME.ping, (w) => w.uint32(question)));
   }
 
   /** Of answers that the peer gives unasked, as a sign of life, the time says nothing. */
   #answered(body: ByteReader): void {
     this.#pulse?.answered();
     if (body.done || body.uint32() !== this.#timed?.question) return;
-    this.#options.roundTrip(this.#options.clock.now() - this.#timed.at);
+    const now = this.#options.clock.now();
+    this.#options.roundTrip(now - this.#timed.at);
+    this.#judgePing(now);
     this.#timed = undefined;
+  }
+
+  #judgePing(now: number): void {
+    const timed = this.#timed;
+    if (timed?.isBehindMuch && now - timed.at > this.#handshakeMs + QUEUED_MS)
+      this.#congestedUntil = now + CONGESTED_MS;
   }
 
   #ended(socket: Socket): void {

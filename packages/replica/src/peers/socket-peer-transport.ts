@@ -1,7 +1,7 @@
 /**
  * The PeerTransport over mutual TLS (or plain TCP where the operator chose it): one outgoing connection to
- * each peer for messages, one more for each snapshot. A connection of either direction that breaks is
- * reported at once (decision 10).
+ * each peer for messages (two on a slow link, see `peer-channel.ts`), one more for each snapshot. A connection
+ * of either direction that breaks is reported at once (decision 10).
  */
 import type { Server, Socket } from "node:net";
 import { type Clock, CodedError, type Random } from "@quorate/base";
@@ -10,9 +10,9 @@ import { IncomingSnapshot, snapshotBroken } from "../snapshots/incoming-snapshot
 import { OutgoingSnapshot } from "../snapshots/outgoing-snapshot.ts";
 import { type HostNetwork, NODE_NETWORK } from "./host-network.ts";
 import { HostResolver } from "./host-resolver.ts";
+import { PeerChannel } from "./peer-channel.ts";
 import { type Hello, PEER_PROTOCOL_VERSION } from "./peer-frame.ts";
 import { PeerInbound } from "./peer-inbound.ts";
-import { PeerLink } from "./peer-link.ts";
 import { listenForPeers, type PeerListen, type PeerTls, parsePeerUrl } from "./peer-socket.ts";
 import { PeerTraffic, type PeerTrafficCounts } from "./peer-traffic.ts";
 import type { Peer, PeerHandlers, PeerMessage, PeerTransport, SnapshotHead } from "./peer-transport.ts";
@@ -43,7 +43,7 @@ const SILENCE_MS = 2000;
 /** Members connected by sockets. */
 export class SocketPeerTransport implements PeerTransport {
   readonly #options: SocketPeerTransportOptions;
-  readonly #links = new Map<MemberId, PeerLink>();
+  readonly #links = new Map<MemberId, PeerChannel>();
   readonly #inbound = new Set<PeerInbound>();
   /** Transfers to this member, by sender and id. */
   readonly #snapshots = new Map<string, IncomingSnapshot>();
@@ -99,7 +99,7 @@ export class SocketPeerTransport implements PeerTransport {
     }
     for (const peer of peers) {
       const link = this.#links.get(peer.id);
-      if (link) link.setUrls(peer.urls);
+      if (link) link.main.setUrls(peer.urls);
       else this.#links.set(peer.id, this.#openLink(peer));
     }
   }
@@ -114,7 +114,7 @@ export class SocketPeerTransport implements PeerTransport {
   }
 
   async sendSnapshot(to: MemberId, head: SnapshotHead, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    const url = this.#links.get(to)?.url;
+    const url = this.#links.get(to)?.main.url;
     if (url === undefined) throw new CodedError("UNAVAILABLE", `member ${to.toString(16)} is not known`);
     const hello = this.#hello(to, "snapshot");
     const { clock, random } = this.#options;
@@ -126,7 +126,7 @@ export class SocketPeerTransport implements PeerTransport {
   }
 
   isConnected(member: MemberId): boolean {
-    return this.#links.get(member)?.connected === true;
+    return this.#links.get(member)?.main.connected === true;
   }
 
   roundTripMs(member: MemberId): number {
@@ -134,7 +134,7 @@ export class SocketPeerTransport implements PeerTransport {
   }
 
   traffic(): readonly PeerTrafficCounts[] {
-    return [...this.#links].map(([id, { connected }]) => this.#traffic.counts(id, connected));
+    return [...this.#links].map(([id, { main }]) => this.#traffic.counts(id, main.connected));
   }
 
   async close(): Promise<void> {
@@ -169,9 +169,9 @@ export class SocketPeerTransport implements PeerTransport {
     return renewed;
   }
 
-  #openLink(peer: Peer): PeerLink {
+  #openLink(peer: Peer): PeerChannel {
     const { clock, random, silenceMs = SILENCE_MS } = this.#options;
-    return new PeerLink(peer.urls, {
+    return new PeerChannel(peer.urls, {
       hello: this.#hello(peer.id, "messages"),
       tls: () => {
         // Where they are others by now, the next attempt has them.
@@ -250,6 +250,6 @@ export class SocketPeerTransport implements PeerTransport {
       for (const other of this.#inbound)
         if (other !== inbound && other.messagesFrom === from) other.destroy();
     }
-    this.#links.get(from)?.wake();
+    this.#links.get(from)?.main.wake();
   }
 }
