@@ -11,13 +11,16 @@ import { intermediateTls, peerTls } from "./tls-fixture.ts";
 const bytes = (text: string) => Buffer.from(text);
 const CLUSTER = 0xabcdn;
 
-/** A clock whose timers can be made to fire never again. */
+/** Proposals gather for so long, and would wait for ever without that timer. */
+const GATHER_MS = 5;
+
+/** A clock whose longer timers, the ticks among them, can be made to fire never again. */
 class StoppableClock extends SystemClock {
   isStopped = false;
 
   override setTimer(delayMs: number, run: () => void): Timer {
     return super.setTimer(delayMs, () => {
-      if (!this.isStopped) run();
+      if (!this.isStopped || delayMs <= GATHER_MS) run();
     });
   }
 }
