@@ -13,6 +13,7 @@ export * from "./log.ts";
 export * from "./lookup-table.ts";
 export * from "./loose-yaml.ts";
 export * from "./parse-bool.ts";
+export * from "./parse-json-int64.ts";
 export * from "./passing-map.ts";
 export * from "./proto-writer.ts";
 export * from "./random.ts";

@@ -1,10 +1,11 @@
 /** The members that an etcd database names. */
+import { parseJsonInt64 } from "@quorate/base";
 import type { BoltFile } from "@quorate/disk";
 import { EMPTY_CONF, type MemberAttributes, MemberBook } from "@quorate/replica";
 import { BUCKET, backupDamaged } from "./etcd-schema.ts";
 
 interface MemberJson {
-  readonly id: bigint;
+  readonly id: number | string;
   readonly peerURLs: readonly string[];
   readonly isLearner?: boolean;
   readonly name?: string;
@@ -31,13 +32,10 @@ export async function readEtcdMembers(file: BoltFile): Promise<MemberBook> {
 
 function memberOf(text: string): MemberAttributes & { readonly isLearner: boolean } {
   try {
-    // Ids have 64 bits, more than a number holds.
-    const reviver = (_key: string, value: unknown, context?: { readonly source?: string }): unknown =>
-      typeof value === "number" && context?.source ? BigInt(context.source) : value;
-    const { id, name, peerURLs, clientURLs, isLearner } = JSON.parse(text, reviver) as MemberJson;
-    if (typeof id === "bigint" && Array.isArray(peerURLs)) {
+    const { id, name, peerURLs, clientURLs, isLearner } = parseJsonInt64(text) as MemberJson;
+    if (/^\d+$/.test(String(id)) && Array.isArray(peerURLs)) {
       const urls = { peerUrls: peerURLs as string[], clientUrls: clientURLs ?? [] };
-      return { id, name: name ?? "", ...urls, isLearner: isLearner === true };
+      return { id: BigInt(id), name: name ?? "", ...urls, isLearner: isLearner === true };
     }
   } catch {
     // Said below.
