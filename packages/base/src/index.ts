@@ -18,4 +18,6 @@ export * from "./passing-map.ts";
 export * from "./proto-writer.ts";
 export * from "./random.ts";
 export * from "./safe-integer.ts";
+export * from "./step-scheduler.ts";
+export * from "./steps.ts";
 export * from "./trust-intermediates.ts";

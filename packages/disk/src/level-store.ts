@@ -15,8 +15,8 @@
  * indexes of open tables; the overlay is bounded by who applies, waiting for the promises.
  */
 import { CodedError, hasCode } from "@quorate/base";
-import type { OrderedStore, PageOptions, StoreRange, StoreWrite } from "@quorate/mvcc";
-import { Level } from "level";
+import type { OpenBatch, OrderedStore, PageOptions, StoreRange, StoreWrite } from "@quorate/mvcc";
+import { type ChainedBatch, Level } from "level";
 import { type DiskErrorCode, diskError, errnoOf, fileDamaged } from "./disk-error.ts";
 import { folderBytes } from "./folder-bytes.ts";
 import { checkOpenTables } from "./level-check.ts";
@@ -27,6 +27,7 @@ import { keyText, StoreWalk } from "./store-walk.ts";
 
 type Pair = readonly [Uint8Array, Uint8Array];
 type Database = Level<Buffer, Buffer>;
+type Batch = ChainedBatch<Database, Buffer, Buffer>;
 /** What LevelDB has and other stores of the family don't. */
 interface Compactable {
   compactRange(start: Buffer, end: Buffer): Promise<void>;
@@ -110,6 +111,8 @@ export class LevelStore implements OrderedStore {
   /** The outcome of the next batch, once somebody has asked for one. */
   #next: PromiseWithResolvers<void> | undefined;
   #isNextSynced = false;
+  /** What an `OpenBatch` has gathered for the next batch. */
+  #opened: Batch | undefined;
   /** Walks under way, which show what was there when they began. Weak, since some are left halfway. */
   readonly #walks = new Set<WeakRef<StoreWalk>>();
   readonly #reads: WaitingRead[] = [];
@@ -176,6 +179,18 @@ export class LevelStore implements OrderedStore {
     const { promise } = this.#next;
     void this.#run();
     return promise;
+  }
+
+  /** A chained batch is memory outside the heap and pins no state; closing the database drops it. */
+  openBatch(): OpenBatch {
+    const batch = this.#database.batch();
+    return {
+      add: (puts) => void fill(batch, puts),
+      write: (last) => {
+        this.#opened = batch;
+        return this.write(last);
+      },
+    };
   }
 
   pages(
@@ -306,10 +321,14 @@ export class LevelStore implements OrderedStore {
   async #writeStaged(): Promise<void> {
     const sync = this.#isNextSynced;
     this.#isNextSynced = false;
+    const opened = this.#opened;
+    this.#opened = undefined;
     this.#underWay = this.#staged;
     this.#staged = new Map();
     try {
-      await batchOf(this.#database, this.#underWay, sync).write({ sync });
+      const batch = fill(opened ?? this.#database.batch(), this.#underWay.values());
+      if (sync && batch.length === 0) batch.del(SYNC_KEY);
+      await batch.write({ sync });
       if (sync) await syncLevelLogs(this.#folder, this.#onSync);
       this.#underWay = undefined;
     } catch (error) {
@@ -321,12 +340,10 @@ export class LevelStore implements OrderedStore {
 /** Safety: a chained batch has copied a value by the time `put` returns. */
 const sealRoom = Buffer.allocUnsafeSlow(64 * 1024);
 
-function batchOf(database: Database, writes: Overlay, isSynced: boolean) {
-  const batch = database.batch();
-  for (const write of writes.values()) {
+function fill(batch: Batch, writes: Iterable<StoreWrite>): Batch {
+  for (const write of writes) {
     if (write.type === "put") batch.put(asBuffer(write.key), sealValue(write.key, write.value, sealRoom));
     else batch.del(asBuffer(write.key));
   }
-  if (isSynced && writes.size === 0) batch.del(SYNC_KEY);
   return batch;
 }

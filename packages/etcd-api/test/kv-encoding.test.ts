@@ -8,7 +8,7 @@ import { encodeAnswer } from "../src/kv/kv-encoding.ts";
 import { headerMessage } from "../src/kv/kv-messages.ts";
 import { encodeRange } from "../src/kv/range-encoding.ts";
 import { MessageParts } from "../src/rpc/message-parts.ts";
-import { encodeBatch, watchBytes } from "../src/watch/watch-encoding.ts";
+import { encodeBatch, joined, watchBytes } from "../src/watch/watch-encoding.ts";
 import { eventMessage, rangeMessage, txnMessage } from "./answer-messages.ts";
 
 const RUNS = { numRuns: 200, seed: 1 };
@@ -111,7 +111,9 @@ test("the fields of a key are read as they were written", (t) => {
 test("watches that send different batches together get their own events", (t) => {
   const head = { clusterId: 1n, memberId: 2n, revision: 3, raftTerm: 4 };
   const [a, b, c, d] = [..."abcd"].map((text) => Buffer.from(text)) as [Buffer, Buffer, Buffer, Buffer];
-  const sent = [[a, b, c], [a, b, c], [a, d, c], [a, d], [a]].map((events) => watchBytes(head, 1, events));
+  const sent = [[a, b, c], [a, b, c], [a, d, c], [a, d], [a]].map((events) =>
+    watchBytes(head, 1, [joined(events)]),
+  );
   t.deepEqual(
     sent.map(({ parts }) => String(parts[1])),
     ["abc", "abc", "adc", "ad", "a"],

@@ -1,3 +1,4 @@
+import { finishSteps } from "@quorate/base";
 import test from "ava";
 import { messageCodec } from "../src/codec/message-codec.ts";
 import type * as pb from "../src/generated/etcd-types.ts";
@@ -70,7 +71,9 @@ test("pieces stay small where values grow, and show one revision whatever is wri
   const pieces: pb.RangeResponse[] = [];
   while (!stream.isDone) {
     pieces.push(
-      messageCodec("etcdserverpb.RangeStreamResponse").decode(stream.next(kv.store)).range_response!,
+      messageCodec("etcdserverpb.RangeStreamResponse").decode(
+        Buffer.concat(finishSteps(stream.next(kv.store)).parts),
+      ).range_response!,
     );
     await kv.deleteRange({ key: b("k"), rangeEnd: b("l") });
   }

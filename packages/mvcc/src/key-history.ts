@@ -14,6 +14,15 @@ export interface RevisionPair {
   readonly sub: number;
 }
 
+/** A state of all keys: that after `revision`, or within it before the write `subEnd`. */
+export interface ReadPoint {
+  readonly revision: number;
+  readonly subEnd: number;
+}
+
+/** The `subEnd` of a whole revision. */
+export const ALL_SUBS = 2 ** 30 - 1;
+
 /** Is told of a record that goes; `bytes` is its length, or 0 where the index does not know it. */
 export type DropRecord = (main: number, sub: number, bytes: number) => void;
 
@@ -100,6 +109,15 @@ export class KeyHistory {
     return this.#newestCode >> 1;
   }
 
+  /** The length of the newest record; 0 where the index does not know it. */
+  get newestBytes(): number {
+    return Math.floor(this.#newestCode / BYTES_UNIT);
+  }
+
+  isNewest(main: number, sub: number): boolean {
+    return this.newestMain === main && this.newestSub === sub;
+  }
+
   /** Whether the key exists at `revision`. */
   isLiveAt(revision: number): boolean {
     if (this.newestMain <= revision) return this.version > 0;
@@ -107,12 +125,16 @@ export class KeyHistory {
     return place >= 0 && (this.#older![place + 1]! & 1) === 0;
   }
 
-  /** The put that is current at `revision`, undefined where the key does not exist then. */
-  at(revision: number): RevisionPair | undefined {
-    if (this.newestMain <= revision) {
-      return this.version > 0 ? { main: this.newestMain, sub: this.#newestCode >> 1 } : undefined;
+  /** The put that is current at a `ReadPoint`, undefined where the key does not exist then. */
+  at(revision: number, subEnd: number = ALL_SUBS): RevisionPair | undefined {
+    const main = this.newestMain;
+    if (main < revision || (main === revision && this.newestSub < subEnd)) {
+      return this.version > 0 ? { main, sub: this.newestSub } : undefined;
     }
-    return this.#liveAt(this.#lastOlder(revision));
+    const older = this.#older;
+    let place = this.#lastOlder(revision);
+    while (place >= 0 && older![place] === revision && older![place + 1]! >> 1 >= subEnd) place -= 2;
+    return this.#liveAt(place);
   }
 
   /** The state before the write at revision `main`: the put it replaced or deleted, if any. */
@@ -161,7 +183,7 @@ export class KeyHistory {
     }
     this.#page.setOlder(this.#place, keep < older.length ? older.slice(keep) : undefined);
     if (keep <= older.length) return keep < all;
-    drop(this.newestMain, this.#newestCode >> 1, Math.floor(this.#newestCode / BYTES_UNIT));
+    drop(this.newestMain, this.newestSub, this.newestBytes);
     this.#setNewest(0, 0);
     return false;
   }

@@ -6,16 +6,27 @@
  *   bounds  ""        "c"       "g"         a leaf has the keys from its bound up to the next
  *   leaves  [a, b]    [ca, f]   [go]
  */
+
+import type { Steps } from "@quorate/base";
 import type { TextRange } from "./byte-text.ts";
-import { KeyHistory } from "./key-history.ts";
+import { ALL_SUBS, KeyHistory, type ReadPoint } from "./key-history.ts";
 import { headOf, KeyLeaf, sharedLength } from "./key-leaf.ts";
 import { KeyRows, placeOf } from "./key-rows.ts";
+import type { StepBudget } from "./step-budget.ts";
 
 /** What a put leaves of a key. */
 interface KeyState {
   readonly createRevision: number;
   readonly version: number;
   readonly lease: bigint;
+}
+
+/** A visitor wants no more. */
+const DONE = -1;
+
+/** The last revision that the point covers wholly. */
+function settledAt({ revision, subEnd }: ReadPoint): number {
+  return subEnd === ALL_SUBS ? revision : revision - 1;
 }
 
 /** Keys with their histories; a key is here from its first write until a compaction drops its last record. */
@@ -73,14 +84,15 @@ export class KeyIndex {
     history.delete(main, sub);
   }
 
-  /** How many keys of the range exist at `revision`. Leaves with the same keys since count as a whole. */
-  count(range: TextRange, revision: number): number {
-    if (range.single) return this.find(range.start)?.isLiveAt(revision) ? 1 : 0;
+  /** How many keys of the range exist at the point. Leaves with the same keys since count as a whole. */
+  *count(range: TextRange, point: ReadPoint, budget: StepBudget): Steps<number> {
+    const settled = settledAt(point);
     let count = 0;
-    this.#visitLeaves(range, (leaf, start, end) => {
-      const isKnown = end - start === leaf.size && leaf.liveSince <= revision;
-      count += isKnown ? leaf.live : this.#countLive(leaf, start, end, revision);
-      return true;
+    yield* this.#walk(range, budget, (leaf, start, end) => {
+      const isKnown = end - start === leaf.size && leaf.liveSince <= settled;
+      count += isKnown ? leaf.live : this.#countLive(leaf, start, end, point);
+      if (!isKnown) budget.spend(end - start);
+      return end;
     });
     return count;
   }
@@ -118,28 +130,67 @@ export class KeyIndex {
     });
   }
 
+  /** As `visit`, in steps, between which keys may come and go. */
+  visitInSteps(
+    range: TextRange,
+    budget: StepBudget,
+    visit: (history: KeyHistory, keyLength: number) => boolean,
+  ): Steps<void> {
+    return this.#walk(range, budget, (leaf, start, end) => {
+      let place = start;
+      for (; place < end && !budget.isSpent; place++) {
+        budget.spend(1);
+        const history = this.historyOf(leaf.rowAt(place), range.single ? range.start : undefined);
+        if (!visit(history, leaf.keyLengthAt(place))) return DONE;
+      }
+      return place;
+    });
+  }
+
   /**
-   * As `visit`, for the keys that exist at `revision`, with the put that is current then. Makes no object for
-   * a key that was not written since.
+   * As `visitInSteps`, for the keys that exist at the point, with the put that is current then. Makes no object
+   * for a key that was not written since.
    */
-  visitLive(range: TextRange, revision: number, visit: (main: number, sub: number) => boolean): void {
-    if (range.single) {
-      const put = this.find(range.start)?.at(revision);
-      if (put) visit(put.main, put.sub);
-      return;
-    }
-    this.#visitLeaves(range, (leaf, start, end) => {
-      for (let place = start; place < end; place++) {
+  visitLive(
+    range: TextRange,
+    point: ReadPoint,
+    budget: StepBudget,
+    visit: (main: number, sub: number, row: number) => boolean,
+  ): Steps<void> {
+    const settled = settledAt(point);
+    return this.#walk(range, budget, (leaf, start, end) => {
+      let place = start;
+      for (; place < end && !budget.isSpent; place++) {
+        budget.spend(1);
         const row = leaf.rowAt(place);
         const { mains, codes, versions } = this.#rows.pageOf(row);
         const at = placeOf(row);
-        if (mains[at]! > revision) {
-          const put = this.historyOf(row).at(revision);
-          if (put && !visit(put.main, put.sub)) return false;
-        } else if (versions[at]! > 0 && !visit(mains[at]!, codes[at]! >> 1)) return false;
+        if (mains[at]! > settled) {
+          const put = this.historyOf(row).at(point.revision, point.subEnd);
+          if (put && !visit(put.main, put.sub, row)) return DONE;
+        } else if (versions[at]! > 0 && !visit(mains[at]!, codes[at]! >> 1, row)) return DONE;
       }
-      return true;
+      return place;
     });
+  }
+
+  /** `visit` returns the place that it came to, or DONE. A step begins by finding its key: leaves change. */
+  *#walk(
+    range: TextRange,
+    budget: StepBudget,
+    visit: (leaf: KeyLeaf, start: number, end: number) => number,
+  ): Steps<void> {
+    for (let rest: TextRange | undefined = range; rest; ) {
+      if (budget.endsStep()) yield;
+      const from: TextRange = rest;
+      rest = undefined;
+      this.#visitLeaves(from, (leaf, start, end) => {
+        if (start >= end) return true;
+        const place = budget.isSpent ? start : visit(leaf, start, end);
+        if (place !== DONE && place < end) rest = { start: leaf.keyAt(place), end: range.end, single: false };
+        return place === end;
+      });
+    }
   }
 
   #visitLeaves({ start, end }: TextRange, visit: (leaf: KeyLeaf, start: number, end: number) => boolean) {
@@ -152,10 +203,12 @@ export class KeyIndex {
     }
   }
 
-  #countLive(leaf: KeyLeaf, start: number, end: number, revision: number): number {
+  #countLive(leaf: KeyLeaf, start: number, end: number, { revision, subEnd }: ReadPoint): number {
     let count = 0;
-    for (let place = start; place < end; place++)
-      if (this.historyOf(leaf.rowAt(place)).isLiveAt(revision)) count++;
+    for (let place = start; place < end; place++) {
+      const history = this.historyOf(leaf.rowAt(place));
+      if (subEnd === ALL_SUBS ? history.isLiveAt(revision) : history.at(revision, subEnd)) count++;
+    }
     return count;
   }
 
@@ -193,7 +246,7 @@ export class KeyIndex {
     for (let place = 0; place < next.size; place++) this.#rows.setLeaf(next.rowAt(place), next.id);
     next.writtenAt = leaf.writtenAt;
     next.liveSince = leaf.liveSince;
-    next.live = this.#countLive(next, 0, next.size, leaf.writtenAt);
+    next.live = this.#countLive(next, 0, next.size, { revision: leaf.writtenAt, subEnd: ALL_SUBS });
     leaf.live -= next.live;
     const first = next.keyAt(0);
     this.#leavesById[next.id] = next;

@@ -71,6 +71,10 @@ export class KeyLeaf {
     return this.#prefix + this.#bytes.toString("latin1", this.#starts[place], this.#starts[place + 1]);
   }
 
+  keyLengthAt(place: number): number {
+    return this.#prefix.length + this.#starts[place + 1]! - this.#starts[place]!;
+  }
+
   /** The key's place; where it is absent, `~place` of where it would be. */
   search(key: string): number {
     const skipped = this.#prefix.length;

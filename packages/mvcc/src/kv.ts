@@ -185,6 +185,11 @@ export interface WatchBatch {
 export interface WatchSink {
   batch(batch: WatchBatch): void;
   /**
+   * Takes the first changes of a large revision, part by part; the next `batch` has the rest. Parts that
+   * `closed` follows are void. A sink that has this may get a large revision after the response to its write.
+   */
+  part?(part: WatchBatch): void;
+  /**
    * The watch is over and delivers nothing more. COMPACTED carries details.compactRevision; a provider that
    * lost its connection says UNAVAILABLE and the owner starts again from its last revision + 1; a slow sink
    * is told SLOW_WATCHER.
@@ -199,6 +204,8 @@ export interface Watch {
    * the next revision.
    */
   requestProgress(): void;
+  /** Whether changes that are applied have yet to reach it; absent where a watch that caught up stays so. */
+  isBehind?(): boolean;
 }
 
 export interface LeaseGrantRequest {
@@ -254,7 +261,15 @@ export interface CallOptions {
    * In whose name a write is asked for, where etcd's auth is on: refused at apply where they may not do it.
    */
   readonly caller?: Caller;
+  /** For who encodes the response of a txn or a delete anyway; providers may leave it unused. */
+  readonly takeKvs?: KvTaker;
 }
+
+/**
+ * Is asked for each large list of keys in a response. What it returns is lent the keys one by one, as etcd
+ * encodes them, and returns true; that `kvs` or `prevKvs` stays empty.
+ */
+export type KvTaker = (of: ResponseOp) => (bytes: Buffer, start: number, end: number) => boolean;
 
 /** Some keys of a range, in order. */
 export interface RangePiece {

@@ -22,6 +22,25 @@ export interface PageOptions {
   readonly once?: boolean;
 }
 
+/** An atomic batch that is filled over many turns. Nothing of it is visible or durable before `write`. */
+export interface OpenBatch {
+  /** Puts of keys that the store does not have. */
+  add(puts: readonly StoreWrite[]): void;
+  /** As `OrderedStore.write`, but what was added is visible only once it has resolved. One at a time. */
+  write(last: readonly StoreWrite[]): Promise<void>;
+}
+
+/** Begins a batch that is too large for one turn; one that is never written is dropped with the store. */
+export function openBatch(store: OrderedStore): OpenBatch {
+  const pieces: (readonly StoreWrite[])[] = [];
+  return (
+    store.openBatch?.() ?? {
+      add: (puts) => void pieces.push(puts),
+      write: (last) => store.write([...pieces, last].flat()),
+    }
+  );
+}
+
 export interface OrderedStore {
   /**
    * The newest written value, also of a write whose promise is still pending. The caller must not change the
@@ -49,6 +68,8 @@ export interface OrderedStore {
    * a process that ends before loses it. The bytes must stay as they are.
    */
   stage(batch: readonly StoreWrite[]): void;
+  /** For the function `openBatch`: of stores that can do their share of the work piece by piece. */
+  openBatch?(): OpenBatch;
   /**
    * Gives the space of what was deleted back to the disk, by rewriting what is left; stores that do so by
    * themselves have none.

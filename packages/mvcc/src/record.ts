@@ -10,6 +10,7 @@
  * A record with flag 1 is the tombstone of a delete. The format is versioned by the data directory, see
  * docs/on-disk.md.
  */
+import { bytesOf } from "./byte-text.ts";
 import type { KeyValue } from "./kv.ts";
 
 const TWO_32 = 0x1_0000_0000;
@@ -116,13 +117,26 @@ export function encodeRecord(kv: KeyValue): Buffer {
   return record;
 }
 
+/** The length of a delete's record. */
+export function tombstoneBytes(keyLength: number): number {
+  return HEADER_BYTES + keyLength;
+}
+
 /** A delete's record. */
 export function encodeTombstone(key: Uint8Array): Buffer {
-  const record = Buffer.alloc(HEADER_BYTES + key.length);
+  const record = Buffer.allocUnsafe(tombstoneBytes(key.length));
+  for (let at = 1; at < HEADER_BYTES; at++) record[at] = 0;
   record[0] = TOMBSTONE;
   record.writeUInt32BE(key.length, 25);
   record.set(key, HEADER_BYTES);
   return record;
+}
+
+const NO_VALUE = Buffer.alloc(0);
+
+/** What a watcher is shown of a delete; the key as latin1 text. */
+export function deletedKey(key: string, modRevision: number): KeyValue {
+  return { key: bytesOf(key), value: NO_VALUE, createRevision: 0, modRevision, version: 0, lease: 0n };
 }
 
 export interface RecordHeader {

@@ -50,13 +50,13 @@ export class RevisionLog {
     last.rows[last.size++] = history.row;
   }
 
-  /** Visits writes from revision `from` on, in order, until the visitor answers false. */
-  walk(from: number, visit: LogVisitor): void {
-    const first = this.#chunkOf(from);
+  /** Visits writes from `fromSub` of revision `from` on, in order, until the visitor answers false. */
+  walk(from: number, visit: LogVisitor, fromSub = 0): void {
+    const first = this.#chunkOf(from, fromSub);
     for (let at = first; at < this.#chunks.length; at++) {
       const chunk = this.#chunks[at]!;
       const { mains, codes, rows } = chunk;
-      for (let place = at === first ? lowerBound(chunk, from) : 0; place < chunk.size; place++) {
+      for (let place = at === first ? lowerBound(chunk, from, fromSub) : 0; place < chunk.size; place++) {
         const code = codes[place]!;
         if (!visit(mains[place]!, code >> 1, (code & 1) === 1, this.#index.historyOf(rows[place]!))) return;
       }
@@ -70,25 +70,30 @@ export class RevisionLog {
     if (drop > 0) this.#chunks = this.#chunks.slice(drop);
   }
 
-  /** The first chunk that ends at `from` or later. */
-  #chunkOf(from: number): number {
+  /** The first chunk that ends at that write or later. */
+  #chunkOf(from: number, sub: number): number {
     let low = 0;
     let high = this.#chunks.length;
     while (low < high) {
       const middle = (low + high) >> 1;
-      if (lastMain(this.#chunks[middle]!) < from) low = middle + 1;
+      const chunk = this.#chunks[middle]!;
+      if (isBefore(chunk, chunk.size - 1, from, sub)) low = middle + 1;
       else high = middle;
     }
     return low;
   }
 }
 
-function lowerBound({ mains, size }: Chunk, from: number): number {
+function isBefore({ mains, codes }: Chunk, place: number, main: number, sub: number): boolean {
+  return mains[place]! < main || (mains[place] === main && codes[place]! >>> 1 < sub);
+}
+
+function lowerBound(chunk: Chunk, from: number, sub: number): number {
   let low = 0;
-  let high = size;
+  let high = chunk.size;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (mains[middle]! < from) low = middle + 1;
+    if (isBefore(chunk, middle, from, sub)) low = middle + 1;
     else high = middle;
   }
   return low;

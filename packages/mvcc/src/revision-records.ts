@@ -3,6 +3,7 @@
  * one, else in the ordered store. The cache has them as they are sent, so that a range is little but copying.
  */
 import { ProtoWriter, readKeyValueFields, writeKeyValueFields } from "@quorate/base";
+import type { DeferredTombstones } from "./deferred-tombstones.ts";
 import type { KeyValue } from "./kv.ts";
 import type { OrderedStore } from "./ordered-store.ts";
 import { decodeRecord, revisionKey } from "./record.ts";
@@ -15,7 +16,7 @@ export interface StorePast {
   readonly revision: number;
   recordAt(main: number, sub: number): Uint8Array;
   /** False where the visitor has ended the walk. */
-  walk(from: number, visit: LogVisitor): boolean;
+  walk(from: number, visit: LogVisitor, fromSub: number): boolean;
 }
 
 const scratch = new ProtoWriter();
@@ -29,6 +30,7 @@ export function showKeyValue(kv: KeyValue, take: SpanTaker<boolean>): boolean {
 /** The records of one store. */
 export class RevisionRecords {
   readonly #disk: OrderedStore;
+  readonly #deferred: DeferredTombstones;
   readonly #past: StorePast | undefined;
   readonly #cache: RecordCache | undefined;
   /** Records of revisions from #unwrittenFrom on by their sub, for reads before the batch is handed over. */
@@ -36,17 +38,18 @@ export class RevisionRecords {
   #unwrittenFrom = 2;
 
   /** `cacheBytes`: 0 for no cache. */
-  constructor(disk: OrderedStore, cacheBytes: number, past?: StorePast) {
+  constructor(disk: OrderedStore, deferred: DeferredTombstones, cacheBytes: number, past?: StorePast) {
+    this.#deferred = deferred;
     this.#past = past;
     this.#disk = disk;
     if (cacheBytes > 0) this.#cache = new RecordCache(cacheBytes);
   }
 
-  /** A record of the batch, the subs of a revision in order. */
+  /** A record of the batch, the subs of a revision in order; deferred tombstones are left out. */
   add(main: number, sub: number, record: Uint8Array, kv: KeyValue): void {
     const at = main - this.#unwrittenFrom;
     if (sub === 0) this.#unwritten[at] = [record];
-    else this.#unwritten[at]!.push(record);
+    else this.#unwritten[at]![sub] = record;
     this.#keep(sub, kv);
   }
 
@@ -78,9 +81,10 @@ export class RevisionRecords {
   /** Past the cache: for who checks the disk, or reads all once. Throws STATE_DAMAGED where there is none. */
   stored(main: number, sub: number): Uint8Array {
     const record =
-      main >= this.#unwrittenFrom
+      (this.#deferred.isEmpty ? undefined : this.#deferred.find(main, sub)) ??
+      (main >= this.#unwrittenFrom
         ? this.#unwritten[main - this.#unwrittenFrom]?.[sub]
-        : this.#disk.getSync(revisionKey(main, sub));
+        : this.#disk.getSync(revisionKey(main, sub)));
     if (record) return record;
     if (this.#past) return this.#past.recordAt(main, sub);
     throw stateDamage(this.#disk, `the record of revision ${main}.${sub} is missing`);

@@ -32,13 +32,17 @@ export class SharedPast implements StorePast {
     return this.#origin.records.stored(main, sub);
   }
 
-  walk(from: Revision, visit: LogVisitor): boolean {
+  walk(from: Revision, visit: LogVisitor, fromSub: number): boolean {
     let goesOn = true;
-    this.#origin.walk(from, (main, ...write) => {
-      if (main > this.revision) return false;
-      goesOn = visit(main, ...write);
-      return goesOn;
-    });
+    this.#origin.walk(
+      from,
+      (main, ...write) => {
+        if (main > this.revision) return false;
+        goesOn = visit(main, ...write);
+        return goesOn;
+      },
+      fromSub,
+    );
     return goesOn;
   }
 

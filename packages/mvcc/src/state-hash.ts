@@ -3,7 +3,8 @@
  * keys, whatever each member's physical compaction has dropped so far. CRC-32C (Castagnoli), as etcd's is,
  * though over our records.
  */
-import { CRC32C_START, crc32c, crc32cOf } from "@quorate/base";
+import { CRC32C_START, crc32c, crc32cOf, type Steps } from "@quorate/base";
+import { checkRangeRevision } from "./range-reader.ts";
 import type { Store } from "./store.ts";
 
 /** The hash, and what it covers: equal only where both revisions are. */
@@ -21,17 +22,29 @@ const STEP_BYTES = 2 ** 20;
 const BUCKET = Uint8Array.of(0x6b, 0x65, 0x79);
 const NUMBER = Buffer.alloc(8);
 
+/** The steps of `Store.hashKv`. */
+export function* hashState(store: Store, revision: number): Steps<KvHash> {
+  checkRangeRevision(store, { revision });
+  const walk = new HashWalk(store, revision || store.revision, store.compactRevision);
+  while (!walk.step()) yield;
+  return walk.result;
+}
+
 /**
  * One walk over all keys; `step` until it answers true. Keys written meanwhile are left out by their
  * revision.
  */
-export class HashWalk {
+class HashWalk {
   readonly #store: Store;
   readonly #revision: number;
   readonly #compactRevision: number;
   // Compat: etcd hashes the name of its bucket first, so that nothing at all has a hash too.
   #crc = crc32c(CRC32C_START, BUCKET);
-  #cursor = "";
+  /** The first key that is not in #positions yet; undefined at the end. */
+  #cursor: string | undefined = "";
+  /** Pairs of main and sub, hashed up to #at: one key may have more revisions than a step takes. */
+  #positions: number[] = [];
+  #at = 0;
 
   constructor(store: Store, revision: number, compactRevision: number) {
     this.#store = store;
@@ -47,29 +60,36 @@ export class HashWalk {
     };
   }
 
-  /** Hashes the next slice of keys; true where it was the last. */
+  /** Hashes the next slice of records; true where it was the last. */
   step(): boolean {
-    let records = 0;
-    let bytes = 0;
-    let isDone = true;
-    this.#store.index.visit({ start: this.#cursor, end: undefined, single: false }, (history) => {
-      if (records >= STEP_RECORDS || bytes >= STEP_BYTES) {
+    if (this.#at === this.#positions.length) this.#findNext();
+    const positions = this.#positions;
+    const end = Math.min(positions.length, this.#at + 2 * STEP_RECORDS);
+    for (let bytes = 0; this.#at < end && bytes < STEP_BYTES; this.#at += 2) {
+      const record = this.#store.records.stored(positions[this.#at]!, positions[this.#at + 1]!);
+      bytes += record.length;
+      this.#number(positions[this.#at]!);
+      this.#number(positions[this.#at + 1]!);
+      this.#crc = crc32c(this.#crc, record);
+    }
+    return this.#cursor === undefined && this.#at === positions.length;
+  }
+
+  #findNext(): void {
+    const start = this.#cursor!;
+    const positions: number[] = [];
+    let keys = 0;
+    this.#cursor = undefined;
+    this.#store.index.visit({ start, end: undefined, single: false }, (history) => {
+      if (keys++ >= STEP_RECORDS || positions.length >= 2 * STEP_RECORDS) {
         this.#cursor = history.key;
-        isDone = false;
         return false;
       }
-      records++;
-      history.readable(this.#compactRevision, this.#revision, (main, sub) => {
-        const record = this.#store.records.stored(main, sub);
-        records++;
-        bytes += record.length;
-        this.#number(main);
-        this.#number(sub);
-        this.#crc = crc32c(this.#crc, record);
-      });
+      history.readable(this.#compactRevision, this.#revision, (main, sub) => positions.push(main, sub));
       return true;
     });
-    return isDone;
+    this.#positions = positions;
+    this.#at = 0;
   }
 
   #number(value: number): void {

@@ -1,18 +1,20 @@
 /**
- * The etcd state machine: applies commands in log order, synchronously and atomically, and answers ranges at
+ * The etcd state machine: applies commands in log order, atomically, large ones in steps, and answers ranges at
  * any revision that is not compacted. Writes gather in a batch that the driver hands to the ordered store
  * together with the applied index, so that a restart neither loses a command nor applies one twice.
  * Deterministic: no clock, no random.
  *
  * etcd server/storage/mvcc and server/etcdserver/apply for the semantics.
  */
-import { CodedError, ETCD_DEFAULTS } from "@quorate/base";
-import { isAuthErrorCode } from "./auth-request.ts";
+import { ETCD_DEFAULTS, finishSteps, type Steps } from "@quorate/base";
+import { type ApplyContext, type ApplyResult, refusalOf } from "./apply-result.ts";
 import { AuthStore } from "./auth-store.ts";
 import type { Command, CommandResponse, PlainCommand } from "./command.ts";
 import { CommandPermission } from "./command-permission.ts";
 import { Compaction } from "./compaction.ts";
+import { DeferredTombstones } from "./deferred-tombstones.ts";
 import { FrozenHistory } from "./frozen-history.ts";
+import { KeyCommands } from "./key-commands.ts";
 import { KeyIndex } from "./key-index.ts";
 import type {
   KeyValue,
@@ -24,45 +26,22 @@ import type {
   WatchRequest,
   WatchSink,
 } from "./kv.ts";
-import { isKvErrorCode, kvError } from "./kv-error.ts";
+import { kvError } from "./kv-error.ts";
 import { LeaseBook } from "./lease-book.ts";
 import { loadState } from "./load-state.ts";
 import type { OrderedStore, StoreWrite } from "./ordered-store.ts";
-import { readRange } from "./range-reader.ts";
-import { authKey, leaseKey, metaKey, numberBytes, pairBytes, revisionKey } from "./record.ts";
+import { authKey, metaKey, numberBytes, revisionKey } from "./record.ts";
 import type { SpanTaker } from "./record-cache.ts";
 import { type LogVisitor, RevisionLog } from "./revision-log.ts";
 import { RevisionRecords, type StorePast } from "./revision-records.ts";
+import type { RevisionWriter } from "./revision-writer.ts";
 import { StateDigest } from "./state-digest.ts";
-import { HashWalk, type KvHash } from "./state-hash.ts";
+import { hashState, type KvHash } from "./state-hash.ts";
+import { StepBudget } from "./step-budget.ts";
 import { StoreCounts } from "./store-counts.ts";
-import { Transaction } from "./transaction.ts";
+import type { StoreOptions } from "./store-options.ts";
+import { StoreReads } from "./store-reads.ts";
 import { WatchHub } from "./watch-hub.ts";
-
-/** What a store is told of its member. */
-export interface StoreOptions {
-  readonly clusterId: bigint;
-  readonly memberId: bigint;
-  /**
-   * Bytes of the applied state above which `isOverQuota` is true; 0: etcd's default of 2 GiB; below 0: no
-   * quota.
-   */
-  readonly quotaBytes?: number;
-  /** Memory for records that were written or read lately; none where absent. */
-  readonly cacheBytes?: number;
-}
-
-/** The log entry a command came in. */
-export interface ApplyContext {
-  /** Index of the log entry; one at or below `appliedIndex` changes nothing. */
-  readonly index: number;
-  readonly term: number;
-}
-
-/** What became of a command. */
-export type ApplyResult =
-  | { readonly ok: true; readonly response: CommandResponse }
-  | { readonly ok: false; readonly error: CodedError };
 
 /** What the driver writes to the ordered store, in the order of the calls, after every round of applies. */
 export interface StoreBatch {
@@ -73,9 +52,14 @@ export interface StoreBatch {
 
 /** The share of the quota below which its alarm ends. */
 const QUOTA_RELIEF = 0.95;
-const LEASE_TTL_SECONDS_MAX = 9_000_000_000;
-/** etcd's, with its default election timeout. */
-const LEASE_TTL_SECONDS_MIN = 2;
+const REFUSED_WHEN_CORRUPT = new Set([
+  "put",
+  "delete-range",
+  "txn",
+  "compact",
+  "lease-grant",
+  "lease-revoke",
+]);
 const REVISION_KEY = metaKey("revision");
 
 /** One member's copy of the key space. */
@@ -89,8 +73,15 @@ export class Store {
   readonly permission: CommandPermission;
   readonly watches: WatchHub;
   readonly records: RevisionRecords;
+  readonly reads = new StoreReads(this);
   readonly #history = new RevisionLog(this.index);
   readonly #digest = new StateDigest();
+  readonly #tombstones = new DeferredTombstones(this.#history);
+  readonly #keys = new KeyCommands(this, {
+    log: this.#history,
+    stage: (write) => this.#pending.push(write),
+    commit: (writer) => this.#commit(writer),
+  });
   readonly #disk: OrderedStore;
   readonly #options: StoreOptions;
   readonly #compaction: Compaction;
@@ -102,12 +93,13 @@ export class Store {
   #valueBytes = 0;
   #pending: StoreWrite[] = [];
   #outOfSpace = false;
+  #unfinished: { readonly steps: Steps<ApplyResult>; readonly context: ApplyContext } | undefined;
 
   private constructor(disk: OrderedStore, options: StoreOptions, past?: StorePast) {
     this.#past = past;
     this.#disk = disk;
     this.#options = options;
-    this.records = new RevisionRecords(disk, options.cacheBytes ?? 0, past);
+    this.records = new RevisionRecords(disk, this.#tombstones, options.cacheBytes ?? 0, past);
     const self = this;
     this.watches = new WatchHub({
       get revision() {
@@ -116,7 +108,8 @@ export class Store {
       get compactRevision() {
         return self.#compactRevision;
       },
-      walk: (from, visit) => this.walk(from, visit),
+      walk: (from, visit, fromSub) => this.walk(from, visit, fromSub),
+      newBudget: () => this.newBudget(),
       read: (main, sub) => this.records.read(main, sub),
     });
     this.auth = new AuthStore((name, record) => {
@@ -164,9 +157,15 @@ export class Store {
     return store;
   }
 
-  /** Visits the writes from revision `from` on, in order, until the visitor answers false. */
-  walk(from: Revision, visit: LogVisitor): void {
-    if (this.#past?.walk(from, visit) !== false) this.#history.walk(from, visit);
+  /** Visits the writes from `fromSub` of revision `from` on, in order, until the visitor answers false. */
+  walk(from: Revision, visit: LogVisitor, fromSub = 0): void {
+    const applied: LogVisitor = (main, ...write) => main <= this.#revision && visit(main, ...write);
+    if (this.#past?.walk(from, visit, fromSub) === false) return;
+    this.#history.walk(from, this.isApplying ? applied : visit, fromSub);
+  }
+
+  newBudget(): StepBudget {
+    return new StepBudget(this.#options.stepCost);
   }
 
   /** The newest revision; 1 for an empty store, as in etcd. */
@@ -205,18 +204,56 @@ export class Store {
    * before this returns. Throws only where the ordered store fails: the member must stop then.
    */
   apply(command: Command, context: ApplyContext): ApplyResult {
+    let result = this.begin(command, context, true);
+    while (!result) result = this.resume();
+    return result.ok && result.deferred
+      ? { ok: true, response: finishSteps(result.deferred.read()) }
+      : result;
+  }
+
+  /**
+   * As `apply`, but does one step: without a result `resume` does the next. Until the last the store shows
+   * the state before, and takes no other entry. Without `isAwaited` the response lacks what it would read.
+   */
+  begin(command: Command, context: ApplyContext, isAwaited: boolean): ApplyResult | undefined {
     if (context.index <= this.#appliedIndex) {
       return { ok: false, error: kvError("STOPPED", { message: "the entry was applied before" }) };
     }
-    this.#appliedIndex = context.index;
-    this.#appliedTerm = context.term;
-    try {
-      return { ok: true, response: this.#carryOut(command) };
-    } catch (error) {
-      // Safety: only what every member finds alike is an answer; a state that can't be read stops the member.
-      if (error instanceof CodedError && isRefusal(error.code)) return { ok: false, error };
-      throw error;
-    }
+    return this.#step(context, () => {
+      const outcome = this.#carryOut(command, isAwaited);
+      return "op" in outcome ? { ok: true, response: outcome } : this.#next(outcome, context);
+    });
+  }
+
+  resume(): ApplyResult | undefined {
+    const { steps, context } = this.#unfinished!;
+    this.#unfinished = undefined;
+    return this.#step(context, () => this.#next(steps, context));
+  }
+
+  /** Whether a command is begun and not finished. */
+  get isApplying(): boolean {
+    return this.#unfinished !== undefined;
+  }
+
+  /** Whether the ordered store lacks what `takeBatch` can't give at once: see `takeDeferred`. */
+  get isAheadOfDisk(): boolean {
+    return this.isApplying || !this.#tombstones.isEmpty;
+  }
+
+  /**
+   * A step's worth of the records of large deletes; none where all are taken. They belong to the next batch,
+   * and `deferredWritten` is due once the ordered store shows that.
+   */
+  takeDeferred(): readonly StoreWrite[] | undefined {
+    if (!this.#tombstones.hasUntaken) return undefined;
+    return this.#digest.update(this.#tombstones.take(this.newBudget()));
+  }
+
+  /** The ordered store shows the batch that was taken at `revision`. */
+  deferredWritten(revision: Revision): void {
+    this.#tombstones.written(revision);
+    if (this.#tombstones.isEmpty) this.#history.trim(this.#compactRevision);
   }
 
   /**
@@ -234,6 +271,11 @@ export class Store {
    * To be handed to the ordered store at once. Safety: a write past this method is damage to the next start.
    */
   takeBatch(own: readonly StoreWrite[] = []): StoreBatch {
+    if (this.isApplying) throw new Error("a batch was taken in the middle of a command");
+    if (this.#tombstones.hasUntaken) {
+      this.#pending = this.#pending.concat(this.#tombstones.take(new StepBudget(Number.POSITIVE_INFINITY)));
+      this.deferredWritten(this.#revision);
+    }
     const writes = own.length > 0 ? this.#pending.concat(own) : this.#pending;
     writes.push({ type: "put", key: REVISION_KEY, value: numberBytes(this.#revision) });
     this.#digest.update(writes);
@@ -249,11 +291,11 @@ export class Store {
   }
 
   /**
-   * A range at the newest or a past revision. For `take` see `readRange`.
+   * A range at the newest or a past revision. In one piece; for `take` see `RangeContext`.
    * Throws COMPACTED, FUTURE_REVISION or INVALID_SORT_OPTION.
    */
   range(request: RangeRequest, take?: SpanTaker<boolean>): RangeResponse {
-    return readRange(this, request, this.header(), take);
+    return this.reads.rangeAtOnce(request, take);
   }
 
   watch(request: WatchRequest, sink: WatchSink): Watch {
@@ -262,7 +304,7 @@ export class Store {
 
   /** Removes up to `keysMax` keys' worth of compacted history; true where work is left. */
   pumpCompaction(keysMax = 1_000): boolean {
-    if (!this.#compaction.isRunning) return false;
+    if (!this.#compaction.isRunning || this.isAheadOfDisk) return this.#compaction.isRunning;
     const more = this.#compaction.pump(keysMax);
     if (!more) this.#put(metaKey("compaction-done"), numberBytes(this.#compaction.revision));
     return more;
@@ -296,6 +338,7 @@ export class Store {
 
   /** The history as it is now, to be read in pages while the store goes on. The caller releases it. */
   freeze(): FrozenHistory {
+    if (this.isAheadOfDisk) throw kvError("UNAVAILABLE", { message: "a large write is under way" });
     return new FrozenHistory(this, this.#disk, {
       isSettled: this.#compaction.isDone,
       sums: this.#digest,
@@ -307,43 +350,55 @@ export class Store {
    * The hash of what is readable at `revision` (0: the newest), equal on every member that has applied it, in
    * slices of a few milliseconds between which the caller yields. Throws COMPACTED or FUTURE_REVISION.
    */
-  *hashKv(revision = 0): Generator<void, KvHash> {
-    if (revision > this.#revision) throw kvError("FUTURE_REVISION");
-    if (revision > 0 && revision < this.#compactRevision) {
-      throw kvError("COMPACTED", { details: { compactRevision: this.#compactRevision } });
-    }
-    const unpin = this.pin();
+  hashKv(revision = 0): Steps<KvHash> {
+    return this.reads.keepReadable(hashState(this, revision));
+  }
+
+  /** The applied index is the entry's during a step, for the headers, and stays so after the last. */
+  #step(context: ApplyContext, run: () => ApplyResult | undefined): ApplyResult | undefined {
+    const index = this.#appliedIndex;
+    const term = this.#appliedTerm;
+    this.skip(context);
     try {
-      const walk = new HashWalk(this, revision || this.#revision, this.#compactRevision);
-      while (!walk.step()) yield;
-      return walk.result;
-    } finally {
-      unpin();
+      const result = run();
+      if (!result) [this.#appliedIndex, this.#appliedTerm] = [index, term];
+      return result;
+    } catch (error) {
+      return refusalOf(error);
     }
   }
 
-  #carryOut(command: Command): CommandResponse {
-    if (command.op !== "as-user") return this.#carryOutPlain(command);
-    this.permission.check(command.caller, command.command);
-    return this.#carryOutPlain(command.command);
+  #next(steps: Steps<ApplyResult>, context: ApplyContext): ApplyResult | undefined {
+    const step = steps.next();
+    if (step.done) return step.value;
+    this.#unfinished = { steps, context };
+    return undefined;
   }
 
-  #carryOutPlain(command: PlainCommand): CommandResponse {
+  #carryOut(command: Command, isAwaited: boolean): CommandResponse | Steps<ApplyResult> {
+    if (command.op !== "as-user") return this.#carryOutPlain(command, isAwaited);
+    this.permission.check(command.caller, command.command);
+    return this.#carryOutPlain(command.command, isAwaited);
+  }
+
+  #carryOutPlain(command: PlainCommand, isAwaited: boolean): CommandResponse | Steps<ApplyResult> {
+    if (this.alarms.size > 0 && REFUSED_WHEN_CORRUPT.has(command.op)) this.#checkCorrupt();
     switch (command.op) {
       case "noop":
         return { op: "noop", header: this.header() };
       case "put":
+        return this.#keys.put(command.request, isAwaited);
       case "delete-range":
       case "txn":
-        return this.#transact(command);
+        return this.#keys.transact(command, isAwaited);
       case "compact":
         return this.#compact(command.revision);
       case "lease-grant":
-        return this.#grant(command.id, command.ttlSeconds);
+        return this.#keys.grant(command);
       case "lease-revoke":
-        return this.#revoke(command.id);
+        return this.#keys.revoke(command.id);
       case "lease-checkpoint":
-        return this.#checkpoint(command.leases);
+        return this.#keys.checkpoint(command);
       case "auth":
         this.auth.apply(command.request);
         return { op: "auth", header: this.header() };
@@ -360,73 +415,23 @@ export class Store {
     }
   }
 
-  #transact(command: Extract<PlainCommand, { op: "put" | "delete-range" | "txn" }>): CommandResponse {
-    this.#checkCorrupt();
-    const transaction = new Transaction(this, this.#revision + 1);
-    const response = transaction.run(command);
-    this.#commit(transaction);
-    return response;
-  }
-
-  /** Makes a transaction's writes the newest revision and tells the watchers. */
-  #commit(transaction: Transaction): void {
-    const { changes, main } = transaction;
-    if (changes.length === 0) return;
+  #commit({ main, writtenBytes, largeFrom }: RevisionWriter): void {
     this.#revision = main;
-    this.#valueBytes += transaction.writtenBytes;
-    for (let sub = 0; sub < changes.length; sub++) {
-      const { change, history } = changes[sub]!;
-      this.#history.append(main, sub, change.type === "delete", history);
-      this.counts.add(change);
-    }
-    this.watches.applied(main, changes);
+    this.#valueBytes += writtenBytes;
+    if (largeFrom !== undefined) this.#tombstones.add(main, largeFrom);
   }
 
-  #compact(revision: Revision): CommandResponse {
-    this.#checkCorrupt();
+  *#compact(revision: Revision): Steps<ApplyResult> {
     if (revision <= this.#compactRevision) {
       throw kvError("COMPACTED", { details: { compactRevision: this.#compactRevision } });
     }
     if (revision > this.#revision) throw kvError("FUTURE_REVISION");
+    while (this.watches.isLagging && this.watches.pump()) yield;
     this.#compactRevision = revision;
     this.#put(metaKey("compaction"), numberBytes(revision));
-    this.#history.trim(revision);
+    if (this.#tombstones.isEmpty) this.#history.trim(revision);
     this.#compaction.start(revision);
-    return { op: "compact", header: this.header() };
-  }
-
-  #grant(id: bigint, ttlSeconds: number): CommandResponse {
-    this.#checkCorrupt();
-    if (this.#outOfSpace) throw kvError("NO_SPACE");
-    if (id === 0n) throw kvError("LEASE_NOT_FOUND", { message: "a lease needs an id that is not 0" });
-    if (ttlSeconds > LEASE_TTL_SECONDS_MAX) throw kvError("LEASE_TTL_TOO_LARGE");
-    if (this.leases.find(id)) throw kvError("LEASE_EXISTS");
-    const granted = Math.max(LEASE_TTL_SECONDS_MIN, ttlSeconds);
-    this.leases.grant(id, granted);
-    this.#put(leaseKey(id), pairBytes(granted, 0));
-    return { op: "lease-grant", header: this.header(), id, ttlSeconds: granted };
-  }
-
-  #checkpoint(notes: readonly { readonly id: bigint; readonly remainingSeconds: number }[]): CommandResponse {
-    for (const { id, remainingSeconds } of notes) {
-      const lease = this.leases.find(id);
-      if (!lease) continue;
-      lease.remainingSeconds = remainingSeconds;
-      this.#put(leaseKey(id), pairBytes(lease.ttlSeconds, remainingSeconds));
-    }
-    return { op: "lease-checkpoint", header: this.header() };
-  }
-
-  #revoke(id: bigint): CommandResponse {
-    this.#checkCorrupt();
-    const lease = this.leases.find(id);
-    if (!lease) throw kvError("LEASE_NOT_FOUND");
-    const transaction = new Transaction(this, this.#revision + 1);
-    transaction.deleteKeys([...lease.keys].sort());
-    this.leases.remove(id);
-    this.#delete(leaseKey(id));
-    this.#commit(transaction);
-    return { op: "lease-revoke", header: this.header() };
+    return { ok: true, response: { op: "compact", header: this.header() } };
   }
 
   #alarm(name: string, raised: boolean): CommandResponse {
@@ -470,7 +475,7 @@ export class Store {
     return quotaBytes > 0 && this.#valueBytes > quotaBytes * share;
   }
 
-  /** Adds a revision's record to the batch, the subs of a revision in order; for Transaction. */
+  /** Adds a revision's record to the batch, the subs of a revision in order; for RevisionWriter. */
   stageRecord(main: number, sub: number, record: Uint8Array, kv: KeyValue): void {
     this.records.add(main, sub, record, kv);
     this.#pending.push({ type: "put", key: revisionKey(main, sub), value: record });
@@ -482,7 +487,6 @@ export class Store {
   }
 
   #checkCorrupt(): void {
-    if (this.alarms.size === 0) return;
     for (const alarm of this.alarms) if (alarm.startsWith("corrupt/")) throw kvError("CORRUPT");
   }
 
@@ -493,8 +497,4 @@ export class Store {
   #delete(key: Uint8Array): void {
     this.#pending.push({ type: "del", key });
   }
-}
-
-function isRefusal(code: string): boolean {
-  return isKvErrorCode(code) || isAuthErrorCode(code);
 }

@@ -1,19 +1,21 @@
 /**
- * One atomic step of writes at one new revision. The path through nested txns and everything that can be
- * refused is found against the state before; after that nothing fails. Writes within a step see each other in
- * their order.
+ * One command that writes keys, at one new revision. The path through nested txns and everything that can be
+ * refused is found against the state before; after that nothing fails. Writes within it see each other in
+ * their order. Compares and deletes of ranges run in steps; reads beyond one step are deferred.
  */
-import { compareBytes } from "@quorate/base";
-import { bytesOf, textOf, textRange } from "./byte-text.ts";
-import type { CommandResponse } from "./command.ts";
-import type { KeyHistory } from "./key-history.ts";
+
+import type { Steps } from "@quorate/base";
+import { textOf, textRange } from "./byte-text.ts";
+import { compareKey, compareRange } from "./compare-keys.ts";
+import type { DeferredRead } from "./deferred-reads.ts";
+import { ALL_SUBS, type KeyHistory } from "./key-history.ts";
 import type {
-  Compare,
   DeleteRangeRequest,
-  DeleteRangeResponse,
   KeyValue,
   PutRequest,
   PutResponse,
+  RangeRequest,
+  RangeResponse,
   RequestOp,
   ResponseHeader,
   ResponseOp,
@@ -21,10 +23,10 @@ import type {
   TxnResponse,
 } from "./kv.ts";
 import { kvError } from "./kv-error.ts";
-import { checkRangeRevision, readRange } from "./range-reader.ts";
-import { encodeRecord, encodeTombstone } from "./record.ts";
+import { checkRangeRevision, RangeReader } from "./range-reader.ts";
+import type { RevisionWriter } from "./revision-writer.ts";
+import { bytesCost, RECORD_COST, type StepBudget } from "./step-budget.ts";
 import type { Store } from "./store.ts";
-import type { AppliedChange } from "./watch-hub.ts";
 
 interface Path {
   readonly succeeded: boolean;
@@ -32,60 +34,57 @@ interface Path {
   readonly nested: readonly (Path | undefined)[];
 }
 
-const EMPTY = Buffer.alloc(0);
-
+/** A put, a delete or a txn; the store commits its writer afterwards. */
 export class Transaction {
-  readonly main: number;
-  readonly changes: AppliedChange[] = [];
-  writtenBytes = 0;
+  /** Reads whose responses lack their keys. */
+  readonly deferred: DeferredRead[] = [];
   readonly #store: Store;
+  readonly #writer: RevisionWriter;
+  readonly #budget: StepBudget;
+  /** What its reads may cost together before they are deferred; undefined where nobody wants them. */
+  readonly #reads: StepBudget | undefined;
 
-  constructor(store: Store, main: number) {
+  /** Without `isAwaited` nothing is read that only the response would hold. */
+  constructor(store: Store, writer: RevisionWriter, isAwaited: boolean) {
     this.#store = store;
-    this.main = main;
+    this.#writer = writer;
+    this.#budget = store.newBudget();
+    this.#reads = isAwaited ? store.newBudget() : undefined;
   }
 
-  run(
-    command:
-      | { op: "put"; request: PutRequest }
-      | { op: "delete-range"; request: DeleteRangeRequest }
-      | { op: "txn"; request: TxnRequest },
-  ): CommandResponse {
-    switch (command.op) {
-      case "put":
-        this.#checkPut(command.request);
-        return { op: "put", response: this.#put(command.request) };
-      case "delete-range":
-        return { op: "delete-range", response: this.#deleteRange(command.request) };
-      case "txn": {
-        const path = this.#pathOf(command.request);
-        this.#checkPath(path);
-        return { op: "txn", response: this.#follow(path) };
-      }
-    }
+  put(request: PutRequest): PutResponse {
+    this.#checkPut(request);
+    return this.#put(request);
   }
 
-  /** Deletes keys that exist, in the order given. */
-  deleteKeys(keys: readonly string[]): void {
-    for (const key of keys) {
-      const history = this.#store.index.find(key);
-      if (history?.isLive) this.#deleteKey(history);
-    }
+  *run(
+    command: Extract<RequestOp, { op: "delete-range" | "txn" }>,
+  ): Steps<Exclude<ResponseOp, { op: "range" }>> {
+    if (command.op === "delete-range") return yield* this.#deleteRange(command.request);
+    const path = yield* this.#pathOf(command.request);
+    this.#checkPath(path);
+    return { op: "txn", response: yield* this.#follow(path) };
   }
 
-  /** The revision that reads within the step see, and the answer's header says. */
+  /** The revision that reads within it see, and the response's header says. */
   #header(): ResponseHeader {
-    return this.#store.header(this.changes.length ? this.main : this.#store.revision);
+    return this.#store.header(this.#writer.size > 0 ? this.#writer.main : this.#store.revision);
   }
 
-  #pathOf(request: TxnRequest): Path {
-    const succeeded = request.compare.every((compare) => this.#holds(compare));
+  *#pathOf(request: TxnRequest): Steps<Path> {
+    const budget = this.#budget;
+    let succeeded = true;
+    for (const compare of request.compare) {
+      succeeded = compare.rangeEnd?.length
+        ? yield* compareRange(this.#store, compare, textRange(compare.key, compare.rangeEnd), budget)
+        : compareKey(this.#store, compare, this.#findLive(compare.key), budget);
+      if (budget.endsStep(RECORD_COST)) yield;
+      if (!succeeded) break;
+    }
     const ops = succeeded ? request.success : request.failure;
-    return {
-      succeeded,
-      ops,
-      nested: ops.map((op) => (op.op === "txn" ? this.#pathOf(op.request) : undefined)),
-    };
+    const nested: (Path | undefined)[] = [];
+    for (const op of ops) nested.push(op.op === "txn" ? yield* this.#pathOf(op.request) : undefined);
+    return { succeeded, ops, nested };
   }
 
   #checkPath(path: Path): void {
@@ -118,136 +117,73 @@ export class Transaction {
     if (request.value.length > held) throw kvError("NO_SPACE");
   }
 
-  #follow(path: Path): TxnResponse {
-    const responses = path.ops.map((op, at) => this.#answer(op, path.nested[at]));
+  *#follow(path: Path): Steps<TxnResponse> {
+    const responses: ResponseOp[] = [];
+    for (let at = 0; at < path.ops.length; at++) {
+      const op = path.ops[at]!;
+      if (op.op === "put") responses.push({ op: "put", response: this.#put(op.request) });
+      else if (op.op === "range") responses.push(this.#range(op.request));
+      else if (op.op === "delete-range") responses.push(yield* this.#deleteRange(op.request));
+      else responses.push({ op: "txn", response: yield* this.#follow(path.nested[at]!) });
+      if (this.#budget.endsStep(RECORD_COST)) yield;
+    }
     return { header: this.#header(), succeeded: path.succeeded, responses };
   }
 
-  #answer(op: RequestOp, nested: Path | undefined): ResponseOp {
-    switch (op.op) {
-      case "range":
-        return { op: "range", response: readRange(this.#store, op.request, this.#header()) };
-      case "put":
-        return { op: "put", response: this.#put(op.request) };
-      case "delete-range":
-        return { op: "delete-range", response: this.#deleteRange(op.request) };
-      case "txn":
-        return { op: "txn", response: this.#follow(nested!) };
-    }
-  }
-
   #put(request: PutRequest): PutResponse {
-    const { index, leases } = this.#store;
-    const key = textOf(request.key);
-    const history = index.ensure(key);
+    const { main } = this.#writer;
+    const history = this.#store.index.ensure(textOf(request.key));
     const exists = history.isLive;
-    const previous = exists && (request.prevKv || request.ignoreValue) ? this.#current(history) : undefined;
-    const lease = request.ignoreLease ? history.lease : (request.lease ?? 0n);
-    const kv: KeyValue = {
+    const wantsPrevious = request.ignoreValue || (request.prevKv && this.#reads);
+    const previous = exists && wantsPrevious ? this.#current(history) : undefined;
+    this.#writer.put(history, {
       key: request.key,
       value: request.ignoreValue && previous ? previous.value : request.value,
-      createRevision: exists ? history.createRevision : this.main,
-      modRevision: this.main,
+      createRevision: exists ? history.createRevision : main,
+      modRevision: main,
       version: exists ? history.version + 1 : 1,
-      lease,
-    };
-    leases.move(key, history.lease, lease);
-    this.#stage(history, encodeRecord(kv), { type: "put", kv });
+      lease: request.ignoreLease ? history.lease : (request.lease ?? 0n),
+    });
     const header = this.#header();
     return request.prevKv && previous ? { header, prevKv: previous } : { header };
   }
 
-  #deleteRange(request: DeleteRangeRequest): DeleteRangeResponse {
-    const doomed: KeyHistory[] = [];
-    this.#store.index.visit(textRange(request.key, request.rangeEnd), (history) => {
-      if (history.isLive) doomed.push(history);
-      return true;
-    });
-    const prevKvs = request.prevKv ? doomed.map((history) => this.#current(history)) : [];
-    for (const history of doomed) this.#deleteKey(history);
-    return { header: this.#header(), deleted: doomed.length, prevKvs };
+  #range(request: RangeRequest): ResponseOp {
+    const header = this.#header();
+    const found = this.#readNow(request, header);
+    const into = { op: "range", response: found ?? { header, kvs: [], more: false, count: 0 } } as const;
+    if (!found && this.#reads) this.deferred.push({ request, header, subEnd: this.#subEnd, into });
+    return into;
   }
 
-  #deleteKey(history: KeyHistory): void {
-    const { key } = history;
-    const bytes = bytesOf(key);
-    const kv: KeyValue = {
-      key: bytes,
-      value: EMPTY,
-      createRevision: 0,
-      modRevision: this.main,
-      version: 0,
-      lease: 0n,
-    };
-    this.#store.leases.move(key, history.lease, 0n);
-    this.#stage(history, encodeTombstone(bytes), { type: "delete", kv });
+  *#deleteRange({ key, rangeEnd, prevKv }: DeleteRangeRequest): Steps<ResponseOp & { op: "delete-range" }> {
+    const before = prevKv
+      ? { request: { key, rangeEnd }, header: this.#header(), subEnd: this.#subEnd }
+      : undefined;
+    const found = before && this.#readNow(before.request, before.header);
+    const deleted = yield* this.#writer.deleteRange(textRange(key, rangeEnd), this.#budget);
+    const response = { header: this.#header(), deleted, prevKvs: found?.kvs ?? [] };
+    const into = { op: "delete-range", response } as const;
+    if (before && !found && this.#reads) this.deferred.push({ ...before, into });
+    return into;
   }
 
-  /** Notes the record and the change of a write, and gives it to the key's history. */
-  #stage(history: KeyHistory, record: Uint8Array, change: AppliedChange["change"]): void {
-    const { isLive } = history;
-    const sub = this.changes.length;
-    this.#store.stageRecord(this.main, sub, record, change.kv);
-    this.writtenBytes += record.length;
-    this.changes.push({
-      history,
-      change,
-      beforeMain: isLive ? history.newestMain : 0,
-      beforeSub: isLive ? history.newestSub : 0,
-    });
-    if (change.type === "put") this.#store.index.put(history, this.main, sub, change.kv);
-    else this.#store.index.delete(history, this.main, sub);
-    history.noteBytes(record.length);
+  /** How much of the header's revision a read sees now. */
+  get #subEnd(): number {
+    return this.#writer.size || ALL_SUBS;
+  }
+
+  /** Undefined where nobody wants the range, or where it is to be deferred. */
+  #readNow(request: RangeRequest, header: ResponseHeader): RangeResponse | undefined {
+    const budget = this.#reads;
+    if (!budget || budget.isSpent || this.deferred.length > 0) return undefined;
+    const reader = new RangeReader(this.#store, request, { header, budget });
+    return reader.readSingle() ?? (reader.read().next().value as RangeResponse | undefined);
   }
 
   #current(history: KeyHistory): KeyValue {
-    return this.#store.records.read(history.newestMain, history.newestSub);
-  }
-
-  /** Every key of the compare's range must hold; a range without keys compares as one that does not exist. */
-  #holds(compare: Compare): boolean {
-    const range = textRange(compare.key, compare.rangeEnd);
-    let found = false;
-    let holds = true;
-    this.#store.index.visit(range, (history) => {
-      if (!history.isLive) return true;
-      found = true;
-      holds = this.#keyHolds(compare, history);
-      return holds;
-    });
-    if (found) return holds;
-    // As etcd: a value can't be compared with one that is not there, other targets compare as 0.
-    return compare.target === "value" ? false : this.#keyHolds(compare, undefined);
-  }
-
-  #keyHolds(compare: Compare, history: KeyHistory | undefined): boolean {
-    const order = this.#order(compare, history);
-    switch (compare.result) {
-      case "equal":
-        return order === 0;
-      case "not-equal":
-        return order !== 0;
-      case "greater":
-        return order > 0;
-      case "less":
-        return order < 0;
-    }
-  }
-
-  #order(compare: Compare, history: KeyHistory | undefined): number {
-    switch (compare.target) {
-      case "version":
-        return (history?.version ?? 0) - compare.version;
-      case "create":
-        return (history?.createRevision ?? 0) - compare.createRevision;
-      case "mod":
-        return (history?.newestMain ?? 0) - compare.modRevision;
-      case "lease": {
-        const lease = history?.lease ?? 0n;
-        return lease === compare.lease ? 0 : lease > compare.lease ? 1 : -1;
-      }
-      case "value":
-        return history ? compareBytes(this.#current(history).value, compare.value) : -1;
-    }
+    const kv = this.#store.records.read(history.newestMain, history.newestSub);
+    this.#budget.spend(bytesCost(kv.value.length));
+    return kv;
   }
 }

@@ -4,62 +4,30 @@
  * Invariant: a watcher's `next` is the first revision it has not been given; batches carry whole revisions
  * and ascend.
  *
- * Synced watchers of the same range and options are one group, which makes one batch that they share.
+ * A large revision takes the watchers that it concerns out of the synced ones, into a `RevisionReplay`; they
+ * catch up from there. The others go on undisturbed.
  */
-import { type TextRange, textRange } from "./byte-text.ts";
-import type { KeyHistory } from "./key-history.ts";
+import { inRange, type TextRange, textRange } from "./byte-text.ts";
 import type { Change, KeyValue, Revision, Watch, WatchBatch, WatchRequest, WatchSink } from "./kv.ts";
 import { kvError } from "./kv-error.ts";
-import { RangeIndex } from "./range-index.ts";
+import { deletedKey } from "./record.ts";
 import type { LogVisitor } from "./revision-log.ts";
-
-/** A change with the history of its key, whose text finds the watchers without decoding it again. */
-export interface AppliedChange {
-  readonly history: KeyHistory;
-  readonly change: Change;
-  /** The revision of the key's state before, 0 where there was none. */
-  readonly beforeMain: number;
-  readonly beforeSub: number;
-}
+import { RevisionReplay, type WantedWrite } from "./revision-replay.ts";
+import { bytesCost, RECORD_COST, type StepBudget } from "./step-budget.ts";
+import { type AppliedChange, type Group, leaveGroup, type Watcher, WatchGroups } from "./watch-groups.ts";
 
 /** What the hub reads of the store: the writes since the compaction. */
 export interface WatchHistory {
   readonly revision: Revision;
   readonly compactRevision: Revision;
-  /** Writes from revision `from` on. */
-  walk(from: Revision, visit: LogVisitor): void;
+  /** Writes from `fromSub` of revision `from` on. */
+  walk(from: Revision, visit: LogVisitor, fromSub: number): void;
   read(main: number, sub: number): KeyValue;
+  newBudget(): StepBudget;
 }
 
-interface Watcher {
-  readonly request: WatchRequest;
-  readonly sink: WatchSink;
-  readonly range: TextRange;
-  next: Revision;
-  progressAsked: boolean;
-  /** The group it is synced in. */
-  group: Group | undefined;
-  closed: boolean;
-}
-
-interface Group {
-  readonly id: string;
-  readonly range: TextRange;
-  readonly request: WatchRequest;
-  readonly watchers: Set<Watcher>;
-  pending: Change[];
-}
-
-/** Bound: one pump looks at so many writes and reads so many records and bytes; a revision is never cut. */
-const PUMP_WRITES = 20_000;
-const PUMP_READS = 600;
-const PUMP_BYTES = 4 * 2 ** 20;
-
-interface Budget {
-  writes: number;
-  reads: number;
-  bytes: number;
-}
+/** Bound: ranges of a large revision that each group is held against; with more it concerns all groups. */
+const RANGES_MAX = 256;
 
 /** All watches of one store. */
 export class WatchHub {
@@ -67,10 +35,13 @@ export class WatchHub {
   readonly #all = new Set<Watcher>();
   /** In the order of their turns. */
   readonly #behind = new Set<Watcher>();
-  readonly #groups = new Map<string, Group>();
-  /** Groups of single keys by key, and of ranges. */
-  readonly #byKey = new Map<string, Group[]>();
-  readonly #ranges = new RangeIndex<Group>();
+  readonly #synced = new WatchGroups();
+  /** In the order of their turns. */
+  readonly #replays = new Set<RevisionReplay>();
+  /** Watchers that were synced until a large revision came, and are not again yet. */
+  readonly #lagging = new Set<Watcher>();
+  /** The large revisions since the compaction, as far as this process has met them. */
+  readonly #large = new Set<Revision>();
   readonly #touched: Group[] = [];
 
   constructor(history: WatchHistory) {
@@ -88,7 +59,12 @@ export class WatchHub {
 
   /** Whether `pump` has work. */
   get hasBacklog(): boolean {
-    return this.#behind.size > 0;
+    return this.#behind.size > 0 || this.#replays.size > 0;
+  }
+
+  /** Whether a large revision has left watchers behind, which a compaction must not end for that. */
+  get isLagging(): boolean {
+    return this.#lagging.size > 0;
   }
 
   /**
@@ -111,6 +87,7 @@ export class WatchHub {
     else this.#behind.add(watcher);
     return {
       cancel: () => this.#remove(watcher),
+      isBehind: () => !this.#isSynced(watcher),
       requestProgress: () => {
         if (watcher.closed) return;
         watcher.progressAsked = true;
@@ -123,12 +100,9 @@ export class WatchHub {
 
   /** Hands the changes of one revision to the synced watchers. */
   applied(revision: Revision, changes: readonly AppliedChange[]): void {
-    if (this.#groups.size === 0) return;
+    if (this.#synced.size === 0) return;
     for (const applied of changes) {
-      const { key } = applied.history;
-      const groups = this.#byKey.get(key);
-      if (groups) for (const group of groups) this.#offer(group, applied);
-      if (this.#ranges.size > 0) this.#ranges.stab(key, (group) => this.#offer(group, applied));
+      this.#synced.visit(applied.history.key, (group) => this.#offer(group, applied));
     }
     if (this.#touched.length === 0) return;
     for (const group of this.#touched.splice(0)) {
@@ -143,23 +117,47 @@ export class WatchHub {
     }
   }
 
+  /** As `applied`, of a large revision whose keys all lie in `written`, as ranges or single keys. */
+  appliedLarge(revision: Revision, written: readonly (TextRange | string)[]): void {
+    for (const old of this.#large) if (old < this.#history.compactRevision) this.#large.delete(old);
+    this.#large.add(revision);
+    // Safety: a sink that takes no parts is promised the changes of a write before its response.
+    const atOnce = this.#newReplay(revision);
+    for (const { range, watchers } of this.#synced.all()) {
+      if (written.length <= RANGES_MAX && !written.some((one) => overlaps(range, one))) continue;
+      for (const watcher of watchers) {
+        if (revision < watcher.next) continue;
+        watcher.next = revision;
+        if (watcher.sink.part) {
+          this.#lagging.add(watcher);
+          this.#replayOf(revision).groups.join(watcher);
+        } else atOnce.groups.join(watcher);
+      }
+    }
+    while (!atOnce.step(this.#history.newBudget()));
+    atOnce.finish((watcher) => this.#join(watcher));
+  }
+
   /** Lets watchers that are behind catch up, in turns and in bounded slices; true where work is left. */
   pump(): boolean {
-    const budget = { writes: PUMP_WRITES, reads: PUMP_READS, bytes: PUMP_BYTES };
+    const budget = this.#history.newBudget();
     let turns = this.#behind.size;
     for (const watcher of this.#behind) {
-      if (turns-- <= 0 || budget.writes <= 0 || budget.reads <= 0 || budget.bytes <= 0) break;
+      if (turns-- <= 0 || budget.isSpent) break;
       this.#behind.delete(watcher);
       if (!this.#advance(watcher, budget) && !watcher.closed) this.#behind.add(watcher);
     }
-    return this.#behind.size > 0;
+    const [replay] = this.#replays;
+    if (replay) this.#replay(replay);
+    return this.hasBacklog;
   }
 
   /** Sends every synced watcher that asked for it at its start the revision it has reached. */
   notifyProgress(): void {
     const { revision } = this.#history;
     for (const watcher of this.#all) {
-      if (!watcher.request.progressNotify || !watcher.group || revision < watcher.next - 1) continue;
+      if (!watcher.request.progressNotify || !this.#isSynced(watcher) || revision < watcher.next - 1)
+        continue;
       watcher.sink.batch({ revision, changes: [] });
     }
   }
@@ -187,16 +185,13 @@ export class WatchHub {
   }
 
   /** Gives a watcher its turn; true where it needs no other. */
-  #advance(watcher: Watcher, budget: Budget): boolean {
+  #advance(watcher: Watcher, budget: StepBudget): boolean {
+    // It gets another turn when its replay ends.
+    if (watcher.group && !this.#isSynced(watcher)) return true;
     if (watcher.next <= this.#history.revision && !watcher.group) {
-      const { compactRevision } = this.#history;
-      if (watcher.next < compactRevision) {
-        this.#remove(watcher);
-        watcher.sink.closed(kvError("COMPACTED", { details: { compactRevision } }));
-        return true;
-      }
+      if (this.#endIfCompacted(watcher)) return true;
       this.#catchUp(watcher, budget);
-      if (watcher.closed) return true;
+      if (watcher.closed || watcher.group) return true;
       if (watcher.next <= this.#history.revision) return false;
     }
     if (!watcher.group) this.#join(watcher);
@@ -209,9 +204,10 @@ export class WatchHub {
     return true;
   }
 
-  /** Delivers whole revisions, one batch each, until the budget or the history ends. */
-  #catchUp(watcher: Watcher, budget: Budget): void {
-    const { revision: upTo, compactRevision } = this.#history;
+  /** Delivers whole revisions, one batch each, until the budget or the history ends, or a large one comes. */
+  #catchUp(watcher: Watcher, budget: StepBudget): void {
+    const upTo = this.#history.revision;
+    const { prevKv } = watcher.request;
     let revision = watcher.next;
     let changes: Change[] = [];
     const deliver = () => {
@@ -222,81 +218,104 @@ export class WatchHub {
       watcher.sink.batch(batch);
     };
     let isCut = false;
-    this.#history.walk(watcher.next, (main, sub, tombstone, history) => {
+    const visit: LogVisitor = (main, sub, tombstone, history) => {
       if (main !== revision) {
         deliver();
-        if (watcher.closed || budget.writes <= 0 || budget.reads <= 0 || budget.bytes <= 0) {
-          isCut = true;
-          return false;
-        }
+        isCut = watcher.closed || budget.isSpent;
+        if (isCut) return false;
         revision = main;
       }
-      budget.writes--;
-      if (!isWanted(watcher, tombstone, history.key)) return true;
-      if (main > compactRevision || history.isReadable(compactRevision, main, sub)) {
-        changes.push(this.#read(watcher, main, sub, tombstone, history, budget));
+      if (budget.isOverdrawn) this.#large.add(main);
+      isCut = this.#large.has(main);
+      if (isCut) {
+        watcher.next = main;
+        this.#replayOf(main).groups.join(watcher);
+        return false;
       }
+      budget.spend(1);
+      if (!isWanted(watcher, tombstone, history.key)) return true;
+      const change = this.#read({ main, sub, tombstone, history, prevKv }, budget);
+      if (change) changes.push(change);
       return true;
-    });
+    };
+    this.#history.walk(watcher.next, visit, 0);
     if (isCut) return;
     deliver();
     watcher.next = Math.max(watcher.next, upTo + 1);
   }
 
-  #read(
-    watcher: Watcher,
-    main: number,
-    sub: number,
-    tombstone: boolean,
-    history: KeyHistory,
-    budget: Budget,
-  ): Change {
-    const kv = this.#history.read(main, sub);
-    budget.reads--;
-    budget.bytes -= kv.value.length;
+  /** Undefined for a write that its own transaction replaced and a compaction has dropped. */
+  #read(write: WantedWrite, budget: StepBudget): Change | undefined {
+    const { main, sub, tombstone, history } = write;
+    const { compactRevision } = this.#history;
+    if (main <= compactRevision && !history.isReadable(compactRevision, main, sub)) return undefined;
+    const kv = tombstone ? deletedKey(history.key, main) : this.#history.read(main, sub);
+    budget.spend(RECORD_COST + bytesCost(kv.key.length + kv.value.length));
     const type = tombstone ? "delete" : "put";
     // As etcd: a state before that the compaction covers is not shown, whether or not it is still there.
-    const wantsBefore = watcher.request.prevKv && main > this.#history.compactRevision && kv.version !== 1;
+    const wantsBefore = write.prevKv && main > compactRevision && kv.version !== 1;
     const before = wantsBefore ? history.before(main) : undefined;
     if (!before) return { type, kv };
     const prevKv = this.#history.read(before.main, before.sub);
-    budget.reads--;
-    budget.bytes -= prevKv.value.length;
+    budget.spend(RECORD_COST + bytesCost(prevKv.value.length));
     return { type, kv, prevKv };
   }
 
+  #newReplay(revision: Revision): RevisionReplay {
+    return new RevisionReplay(revision, {
+      walk: (from, visit, fromSub) => this.#history.walk(from, visit, fromSub),
+      read: (write, budget) => this.#read(write, budget),
+    });
+  }
+
+  /** A replay of the revision that can still be joined. */
+  #replayOf(revision: Revision): RevisionReplay {
+    for (const replay of this.#replays) if (replay.revision === revision && !replay.hasBegun) return replay;
+    const replay = this.#newReplay(revision);
+    this.#replays.add(replay);
+    return replay;
+  }
+
+  #replay(replay: RevisionReplay): void {
+    this.#replays.delete(replay);
+    if (replay.revision < this.#history.compactRevision) {
+      for (const { watchers } of replay.groups.all()) for (const one of watchers) this.#endIfCompacted(one);
+    } else if (replay.step(this.#history.newBudget())) replay.finish((watcher) => this.#behind.add(watcher));
+    else this.#replays.add(replay);
+  }
+
+  #endIfCompacted(watcher: Watcher): boolean {
+    const { compactRevision } = this.#history;
+    if (watcher.next >= compactRevision) return false;
+    this.#remove(watcher);
+    watcher.sink.closed(kvError("COMPACTED", { details: { compactRevision } }));
+    return true;
+  }
+
+  #isSynced(watcher: Watcher): boolean {
+    return watcher.group?.owner === this.#synced;
+  }
+
   #join(watcher: Watcher): void {
-    const { request, range } = watcher;
-    const flags = (request.prevKv ? 1 : 0) + (request.noPut ? 2 : 0) + (request.noDelete ? 4 : 0);
-    const id = `${flags}${range.start.length}:${range.start}${range.end ?? "\u{ffff}"}`;
-    let group = this.#groups.get(id);
-    if (!group) {
-      group = { id, range, request, watchers: new Set(), pending: [] };
-      this.#groups.set(id, group);
-      if (range.single) this.#byKey.set(range.start, [...(this.#byKey.get(range.start) ?? []), group]);
-      else this.#ranges.add(group);
-    }
-    group.watchers.add(watcher);
-    watcher.group = group;
+    this.#lagging.delete(watcher);
+    this.#synced.join(watcher);
   }
 
   #remove(watcher: Watcher): void {
     watcher.closed = true;
     this.#all.delete(watcher);
     this.#behind.delete(watcher);
-    const { group } = watcher;
-    watcher.group = undefined;
-    if (!group?.watchers.delete(watcher) || group.watchers.size > 0) return;
-    this.#groups.delete(group.id);
-    this.#ranges.delete(group);
-    const left = this.#byKey.get(group.range.start)?.filter((other) => other !== group);
-    if (!left || !group.range.single) return;
-    if (left.length > 0) this.#byKey.set(group.range.start, left);
-    else this.#byKey.delete(group.range.start);
+    this.#lagging.delete(watcher);
+    leaveGroup(watcher);
   }
+}
+
+function overlaps(range: TextRange, other: TextRange | string): boolean {
+  if (typeof other === "string") return inRange(range, other);
+  return inRange(range, other.start) || inRange(other, range.start);
 }
 
 function isWanted({ request, range }: Watcher, tombstone: boolean, key: string): boolean {
   if (tombstone ? request.noDelete : request.noPut) return false;
-  return key >= range.start && (range.end === undefined || key < range.end);
+  return inRange(range, key);
 }

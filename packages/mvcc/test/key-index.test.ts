@@ -1,8 +1,10 @@
-import { type Random, seededRandom } from "@quorate/base";
+import { finishSteps, type Random, seededRandom } from "@quorate/base";
 import test from "ava";
 import { inRange, type TextRange } from "../src/byte-text.ts";
 import { Compaction } from "../src/compaction.ts";
+import { ALL_SUBS } from "../src/key-history.ts";
 import { KeyIndex } from "../src/key-index.ts";
+import { StepBudget } from "../src/step-budget.ts";
 
 const ALL: TextRange = { start: "", end: undefined, single: false };
 const PREFIXES = ["", "/pods/", "/pods/kube-system/", "\xff\xff", "p".repeat(300)];
@@ -18,6 +20,10 @@ function listed(index: KeyIndex, range: TextRange): string[] {
   const found: string[] = [];
   index.visit(range, ({ key, newestMain, lease }) => found.push(`${key} ${newestMain} ${lease}`) > 0);
   return found;
+}
+
+function count(index: KeyIndex, range: TextRange, revision: number): number {
+  return finishSteps(index.count(range, { revision, subEnd: ALL_SUBS }, new StepBudget(300)));
 }
 
 function compact(compaction: Compaction, revision: number): number {
@@ -50,7 +56,7 @@ test("the index agrees with a sorted list while leaves split, thin out and go", 
       index.delete(index.find(key)!, ++main, 0);
       model.delete(key);
     }
-    t.is(index.count(ALL, before.revision), before.keys.length);
+    t.is(count(index, ALL, before.revision), before.keys.length);
     compact(compaction, ++main);
     t.is(index.size, model.size);
     t.true(before.keys.every((key) => model.has(key) === (index.find(key) !== undefined)));
@@ -59,7 +65,7 @@ test("the index agrees with a sorted list while leaves split, thin out and go", 
         .filter((key) => inRange(range, key))
         .flatMap((key) => model.get(key) ?? []);
       t.true(listed(index, range).join() === expected.join(), `round ${round}`);
-      t.is(index.count(range, main), expected.length);
+      t.is(count(index, range, main), expected.length);
     }
   }
 });

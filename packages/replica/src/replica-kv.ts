@@ -15,6 +15,7 @@ import {
   type DeleteRangeResponse,
   type Kv,
   type KvStatus,
+  kvError,
   type LeaseGrantRequest,
   type LeaseId,
   type LeaseStatus,
@@ -26,6 +27,7 @@ import {
   type RequestLimits,
   type ResponseHeader,
   type Revision,
+  sortedKeyBytes,
   type TxnRequest,
   type TxnResponse,
   type Watch,
@@ -33,6 +35,7 @@ import {
   type WatchSink,
 } from "@quorate/mvcc";
 import type { Replica } from "./replica.ts";
+import type { AppliedState } from "./state/applied-state.ts";
 
 type ResponseTo<Op extends CommandResponse["op"]> = Extract<CommandResponse, { op: Op }>;
 
@@ -50,7 +53,8 @@ export class ReplicaKv implements Kv {
   async range(request: RangeRequest, options: CallOptions = {}): Promise<RangeResponse> {
     checkRange(request);
     if (!request.serializable) await this.#replica.barrier(options);
-    return this.#replica.store.range(request);
+    const { store, steps } = this.#replica;
+    return request.rangeEnd ? steps.run(store.reads.range(request)) : store.range(request);
   }
 
   async put(request: PutRequest, options: CallOptions = {}): Promise<PutResponse> {
@@ -82,6 +86,7 @@ export class ReplicaKv implements Kv {
     const { store } = replica;
     const inner = store.watch(request, {
       batch: (batch) => sink.batch(batch),
+      part: sink.part?.bind(sink),
       closed: (error) => {
         this.#watches.delete(watch);
         sink.closed(error);
@@ -96,6 +101,7 @@ export class ReplicaKv implements Kv {
         inner.requestProgress();
         replica.wake();
       },
+      isBehind: inner.isBehind,
     };
     this.#watches.add(watch);
     if (store.watches.hasBacklog) replica.wake();
@@ -126,9 +132,15 @@ export class ReplicaKv implements Kv {
     const ttlSeconds = Number(await this.#replica.askLeader({ op: "lease-remaining", lease: id }, options));
     // The keys are those of a point at least as new as the leader's answer.
     await this.#replica.barrier(options);
-    const lease = this.#replica.store.leases.find(id);
-    const keys = withKeys && lease ? [...lease.keys].sort().map((key) => Buffer.from(key, "latin1")) : [];
-    return { id, ttlSeconds: lease ? ttlSeconds : -1, grantedTtlSeconds: lease?.ttlSeconds ?? 0, keys };
+    const read = async ({ store }: AppliedState): Promise<LeaseStatus> => {
+      if (withKeys && store.isApplying) throw kvError("UNAVAILABLE");
+      const lease = store.leases.find(id);
+      const keys = withKeys && lease ? await this.#replica.steps.run(sortedKeyBytes(lease)) : [];
+      return { id, ttlSeconds: lease ? ttlSeconds : -1, grantedTtlSeconds: lease?.ttlSeconds ?? 0, keys };
+    };
+    // Safety: a command that is half done has taken some of its keys from their leases.
+    const isHalfDone = withKeys && this.#replica.store.isApplying;
+    return isHalfDone ? this.#replica.withWrittenState(read) : read(this.#replica.state);
   }
 
   async leases(options: CallOptions = {}): Promise<readonly LeaseId[]> {

@@ -7,8 +7,15 @@
  * Safety: messages that promise durability leave only after the log's write; answers only after the apply;
  * the log is trimmed only below what a synced write of the state covers.
  */
-import { type Clock, CodedError, hasCode, type Timer } from "@quorate/base";
-import { type CommandResponse, type CommitTimes, kvError, type Store } from "@quorate/mvcc";
+import { type Clock, CodedError, hasCode, StepScheduler, type Timer } from "@quorate/base";
+import {
+  type CommandResponse,
+  type CommitTimes,
+  DeferredReads,
+  type KvTaker,
+  kvError,
+  type Store,
+} from "@quorate/mvcc";
 import type { Entry, MemberId, Message, Ready } from "@quorate/raft";
 import { encodeCommand, type LogCommand } from "./codec/command-codec.ts";
 import type { LeaderCall } from "./leader/leader-calls.ts";
@@ -28,6 +35,8 @@ import { type ReplicaParts, wireReplica } from "./wire-replica.ts";
 export class Replica {
   readonly id: MemberId;
   readonly options: ReplicaOptions;
+  /** Runs reads that may take long. */
+  readonly steps: StepScheduler;
   readonly #clock: Clock;
   readonly #parts: ReplicaParts;
   readonly #heartbeatMs: number;
@@ -44,6 +53,10 @@ export class Replica {
     this.id = options.id;
     this.options = options;
     this.#clock = options.clock;
+    this.steps = new StepScheduler(
+      () => options.clock.now(),
+      (run) => options.scheduler.soon(run),
+    );
     this.#heartbeatMs = times.heartbeatMs;
     this.requestTimeoutMs = times.requestTimeoutMs;
     this.#parts = wireReplica(options, recovered, times, {
@@ -108,7 +121,7 @@ export class Replica {
    */
   async propose(
     command: LogCommand,
-    options: RequestOptions & { readonly onlyTerm?: number } = {},
+    options: RequestOptions & { readonly onlyTerm?: number; readonly takeKvs?: KvTaker } = {},
   ): Promise<CommandResponse | undefined> {
     const answer = this.#parts.proposals.add(encodeCommand(command), command, {
       deadline: this.deadline(options),
@@ -116,7 +129,16 @@ export class Replica {
       onlyTerm: options.onlyTerm,
     });
     this.wake();
-    return (await answer) as CommandResponse | undefined;
+    const response = (await answer) as CommandResponse | DeferredReads | undefined;
+    return response instanceof DeferredReads ? this.steps.run(response.read(options.takeKvs)) : response;
+  }
+
+  /** Calls `read` when no large write is under way: the ordered store then shows all that is applied. */
+  withWrittenState<Result>(read: (state: AppliedState) => Result | Promise<Result>): Promise<Result> {
+    return new Promise((resolve) => {
+      const { state } = this;
+      this.#parts.applier.writer.whenWritten(() => resolve((async () => read(state))()));
+    });
   }
 
   /** Resolves when this member has applied every write that any member acknowledged before the call. */
@@ -278,7 +300,7 @@ export class Replica {
     this.#parts.upkeep.tick(now, this.leader !== 0n, this.#parts.knownLeader.leading);
     const { membership, disk } = this.state;
     this.#parts.trimmer
-      .check(this.store.appliedIndex, membership.conf, disk)
+      .check(this.#parts.applier.writer.index, membership.conf, disk)
       .catch((error: Error) => this.#fail(error));
     this.#scheduleTick();
     this.wake();
@@ -339,8 +361,15 @@ export class Replica {
 
   #send(message: Message): void {
     if (message.to === this.id) this.#parts.raft.step(message);
-    else if (message.type === "snap") this.#parts.snapshots.send(message, this.state);
+    else if (message.type === "snap") this.#sendSnapshot(message);
     else this.#parts.outbox.add(message.to, { kind: "raft", message });
+  }
+
+  #sendSnapshot(message: Message): void {
+    const { state } = this;
+    this.#parts.applier.writer.whenWritten(() => {
+      if (!state.store.isAheadOfDisk) this.#parts.snapshots.send(message, state);
+    });
   }
 
   #persisted(entries: readonly Entry[], messages: readonly Message[]): void {

@@ -8,13 +8,13 @@ import { guardStream } from "@quorate/base";
 import { readableText } from "@quorate/http2";
 import type { EtcdMetrics } from "../monitoring/etcd-metrics.ts";
 import type { CallGate } from "../rpc/call-gate.ts";
-import { MessageParts } from "../rpc/message-parts.ts";
 import { MessageQueue } from "../rpc/message-queue.ts";
 import type { MessageStream, RpcCall } from "../rpc/rpc-call.ts";
 import { GRPC, RpcError, rpcErrorOf } from "../rpc/rpc-error.ts";
 import type { RpcMethod } from "../rpc/rpc-table.ts";
 import type { HttpRequest, HttpResponse } from "./http-exchange.ts";
-import { fromJson, toJson } from "./json-message.ts";
+import { fromJson } from "./json-message.ts";
+import { isLarge, JsonResponses, jsonOf } from "./json-responses.ts";
 import { JsonSplitter } from "./json-splitter.ts";
 import { parseJson } from "./json-text.ts";
 
@@ -74,8 +74,12 @@ export class JsonGateway {
     const message = fromJson(method.entry.request, await this.#body(request));
     this.#gate.check(call, message);
     if (method.handler.kind !== "unary") return;
-    const answer = await method.handler.handle(message as never, call);
-    sendJson(response, 200, this.#jsonOf(method, answer as object));
+    const answer = (await method.handler.handle(message as never, call)) as object;
+    if (!isLarge(answer)) return sendJson(response, 200, jsonOf(method, answer));
+    const body = new JsonResponses(method, response);
+    body.send(answer);
+    await body.written();
+    response.end();
   }
 
   async #stream(
@@ -100,34 +104,20 @@ export class JsonGateway {
       if (!method.entry.requestStream || method.name === "LeaseKeepAlive") requests.end();
     });
     response.on("close", () => requests.end());
+    const body = new JsonResponses(method, response);
     const stream: MessageStream<object, object> = {
       requests,
-      send: (message) => {
-        if (!response.headersSent) response.writeHead(200, { "content-type": "application/json" });
-        return response.write(`${JSON.stringify({ result: this.#jsonOf(method, message) })}\n`);
-      },
-      drained: () =>
-        new Promise((resolve) => {
-          if (response.destroyed || !response.writableNeedDrain) resolve();
-          else {
-            response.once("drain", resolve);
-            response.once("close", resolve);
-          }
-        }),
+      send: (message) => body.send(message, '{"result":', "}\n"),
+      drained: () => body.drained(),
     };
     const cut = this.#gate.guard(call, (error) => requests.end(error));
     try {
       await method.handler.handle(stream, call);
     } finally {
       cut();
+      await body.written();
     }
     response.end();
-  }
-
-  #jsonOf(method: RpcMethod, answer: object): object {
-    const whole = answer instanceof MessageParts ? Buffer.concat(answer.parts) : answer;
-    const message = whole instanceof Uint8Array ? method.response.decode(whole) : whole;
-    return toJson(method.entry.response, message);
   }
 
   async #body(request: HttpRequest): Promise<unknown> {

@@ -19,9 +19,12 @@ const HEADER = { itself: 0x0a, cluster: 0x08, member: 0x10, revision: 0x18, term
 /** Of a RangeResponse. */
 export const RANGE = { kvs: 0x12, more: 0x18, count: 0x20 } as const;
 const PUT = { prevKv: 0x12 } as const;
-const DELETE = { deleted: 0x10, prevKvs: 0x1a } as const;
-const TXN = { succeeded: 0x10, responses: 0x1a } as const;
-const OPERATION = { range: 0x0a, put: 0x12, "delete-range": 0x1a, txn: 0x22 } as const;
+/** Of a DeleteRangeResponse. */
+export const DELETE = { deleted: 0x10, prevKvs: 0x1a } as const;
+/** Of a TxnResponse. */
+export const TXN = { succeeded: 0x10, responses: 0x1a } as const;
+/** Of a ResponseOp. */
+export const OPERATION = { range: 0x0a, put: 0x12, "delete-range": 0x1a, txn: 0x22 } as const;
 
 const scratch = new ProtoWriter();
 
@@ -29,6 +32,15 @@ const scratch = new ProtoWriter();
 export function encodeAnswer(answer: ResponseOp): Buffer {
   writeHeader(scratch.clear(), answer.response.header);
   writeAnswer(scratch, answer);
+  return scratch.take();
+}
+
+/** As `encodeAnswer`, also of one within a txn, but without the responses of a txn. */
+export function encodeWithoutOps(answer: ResponseOp, isOutermost: boolean): Buffer {
+  if (isOutermost) writeHeader(scratch.clear(), answer.response.header);
+  else writeInnerHeader(scratch.clear(), answer);
+  if (answer.op === "txn") writeTxn(scratch, { ...answer.response, responses: [] });
+  else writeAnswer(scratch, answer);
   return scratch.take();
 }
 
@@ -77,12 +89,16 @@ function writeTxn(w: ProtoWriter, { succeeded, responses }: TxnResponse): void {
   for (const answer of responses) {
     const item = w.begin(TXN.responses);
     const operation = w.begin(OPERATION[answer.op]);
-    // As etcd: the header of an answer within a txn holds the revision only, that of a nested txn nothing.
-    const header = w.begin(HEADER.itself);
-    if (answer.op !== "txn") w.numberField(HEADER.revision, answer.response.header.revision);
-    w.end(header);
+    writeInnerHeader(w, answer);
     writeAnswer(w, answer);
     w.end(operation);
     w.end(item);
   }
+}
+
+/** As etcd: the header of an answer within a txn holds the revision only, that of a nested txn nothing. */
+function writeInnerHeader(w: ProtoWriter, answer: ResponseOp): void {
+  const header = w.begin(HEADER.itself);
+  if (answer.op !== "txn") w.numberField(HEADER.revision, answer.response.header.revision);
+  w.end(header);
 }

@@ -1,12 +1,15 @@
 /** etcd's KV service over the Kv port. */
 
-import type { Kv } from "@quorate/mvcc";
+import type { Steps } from "@quorate/base";
+import type { CallOptions, Kv, RangeRequest } from "@quorate/mvcc";
 import { type AccessCheck, timeoutOf } from "../auth/access-check.ts";
 import type { EtcdBackend } from "../etcd-backend.ts";
 import type * as pb from "../generated/etcd-types.ts";
 import { secondsSince } from "../monitoring/durations.ts";
 import type { ServiceTimes } from "../monitoring/service-times.ts";
+import { inTurns } from "../rpc/in-turns.ts";
 import {
+  checkNotCancelled,
   type MessageStream,
   onlyRequest,
   type RpcCall,
@@ -17,9 +20,9 @@ import {
 import { rpcError } from "../rpc/rpc-error.ts";
 import { encodeAnswer } from "./kv-encoding.ts";
 import { deleteRangeRequest, headerMessage, putRequest, rangeRequest, txnRequest } from "./kv-messages.ts";
-import { encodeRange } from "./range-encoding.ts";
+import { encodeRange, encodeRangeInSteps } from "./range-encoding.ts";
 import { RangeStream } from "./range-stream.ts";
-import { TurnBudget } from "./turn-budget.ts";
+import { WriteEncoding } from "./write-encoding.ts";
 
 /** The handlers of etcdserverpb.KV. */
 export class KvService {
@@ -27,7 +30,6 @@ export class KvService {
   readonly #kv: Kv;
   readonly #access: AccessCheck;
   readonly #times: ServiceTimes;
-  readonly #turns = new TurnBudget();
 
   constructor(backend: EtcdBackend, access: AccessCheck, times: ServiceTimes) {
     this.#times = times;
@@ -52,19 +54,31 @@ export class KvService {
   async #range(message: pb.RangeRequest, call: RpcCall) {
     const request = rangeRequest(message);
     if (!request.serializable) await this.#kv.barrier(timeoutOf(call));
-    const read = () => {
-      this.#access.checkRead(call, request.key, request.rangeEnd);
-      return encodeRange(this.#backend.store(), request);
-    };
-    return request.rangeEnd ? this.#turns.spend(() => this.#timed(read)) : this.#timed(read);
-  }
-
-  #timed<Answer>(read: () => Answer): Answer {
+    if (request.rangeEnd) return inTurns(this.#timed(this.#readInSteps(request, call)));
     const start = performance.now();
     try {
-      const answer = read();
+      this.#access.checkRead(call, request.key);
+      const response = encodeRange(this.#backend.store(), request);
       this.#times.range.observe(secondsSince(start));
-      return answer;
+      return response;
+    } catch (error) {
+      this.#times.failedRange.observe(secondsSince(start));
+      throw error;
+    }
+  }
+
+  /** Safety: the permission is that of the revision that is read. */
+  *#readInSteps(request: RangeRequest, call: RpcCall) {
+    this.#access.checkRead(call, request.key, request.rangeEnd);
+    return yield* encodeRangeInSteps(this.#backend.store(), request, () => checkNotCancelled(call));
+  }
+
+  *#timed<Response>(steps: Steps<Response>): Steps<Response> {
+    const start = performance.now();
+    try {
+      const response = yield* steps;
+      this.#times.range.observe(secondsSince(start));
+      return response;
     } catch (error) {
       this.#times.failedRange.observe(secondsSince(start));
       throw error;
@@ -80,7 +94,7 @@ export class KvService {
     const checkPermitted = this.#access.authorizeStream(call, request.key, request.rangeEnd);
     const pieces = new RangeStream(request);
     while (!pieces.isDone && !call.signal.aborted) {
-      const piece = await this.#turns.spend(() => this.#timed(() => pieces.next(this.#backend.store())));
+      const piece = await inTurns(this.#timed(pieces.next(this.#backend.store())));
       checkPermitted();
       if (!stream.send(piece)) await stream.drained();
     }
@@ -94,13 +108,20 @@ export class KvService {
   }
 
   async #deleteRange(message: pb.DeleteRangeRequest, call: RpcCall) {
-    const response = await this.#kv.deleteRange(deleteRangeRequest(message), this.#access.optionsOf(call));
-    return encodeAnswer({ op: "delete-range", response });
+    const encoding = new WriteEncoding(call);
+    const response = await this.#kv.deleteRange(deleteRangeRequest(message), this.#optionsOf(call, encoding));
+    return encoding.encode({ op: "delete-range", response });
   }
 
   async #txn(message: pb.TxnRequest, call: RpcCall) {
-    const response = await this.#kv.txn(txnRequest(message), this.#access.optionsOf(call));
-    return encodeAnswer({ op: "txn", response });
+    const encoding = new WriteEncoding(call);
+    const response = await this.#kv.txn(txnRequest(message), this.#optionsOf(call, encoding));
+    return encoding.encode({ op: "txn", response });
+  }
+
+  #optionsOf(call: RpcCall, { takeKvs }: WriteEncoding): CallOptions {
+    const { timeoutMs, caller } = this.#access.optionsOf(call);
+    return { timeoutMs, caller, takeKvs };
   }
 
   async #compact(message: pb.CompactionRequest, call: RpcCall) {

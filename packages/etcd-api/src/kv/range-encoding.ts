@@ -1,43 +1,42 @@
-/**
- * The bytes of a range's answer, written key by key as the store reads them, into blocks that are used again:
- * a large range leaves the collector neither objects nor megabytes.
- */
+/** The bytes of a range's response, written key by key as the store reads them. */
 
-import { ProtoWriter } from "@quorate/base";
-import { BLOCK_BYTES_MAX, takeBlock } from "@quorate/http2";
-import type { RangeRequest, Store } from "@quorate/mvcc";
-import { MessageParts } from "../rpc/message-parts.ts";
-import { RANGE, writeHeader, writeKeyValue, writeRange } from "./kv-encoding.ts";
+import type { Steps } from "@quorate/base";
+import type { RangeRequest, RangeResponse, Store } from "@quorate/mvcc";
+import { MessageBuilder } from "../rpc/message-builder.ts";
+import type { MessageParts } from "../rpc/message-parts.ts";
+import { RANGE, writeHeader, writeRange } from "./kv-encoding.ts";
 
-/** Bound: what a key's numbers, tags and lengths take. */
-const KEY_OVERHEAD_BYTES = 64;
-
-const scratch = new ProtoWriter();
-
-/** Reads and encodes a range; throws what the store does. */
+/** Reads and encodes a range in one piece, as one key is; throws what the store does. */
 export function encodeRange(store: Store, request: RangeRequest): Buffer | MessageParts {
-  const parts: Buffer[] = [];
-  writeHeader(scratch.clear(), store.header());
-  const makeRoom = (bytes: number): void => {
-    if (scratch.length + bytes + KEY_OVERHEAD_BYTES > BLOCK_BYTES_MAX) parts.push(takePart());
-  };
-  const { kvs, more, count } = store.range(request, (bytes, start, end) => {
-    makeRoom(end - start);
-    scratch.spanField(RANGE.kvs, bytes, start, end);
-    return true;
-  });
-  for (const kv of kvs) {
-    makeRoom(kv.key.length + kv.value.length);
-    writeKeyValue(scratch, kv);
-  }
-  writeRange(scratch, { kvs: [], more, count });
-  return parts.length === 0 ? scratch.take() : new MessageParts([...parts, takePart()], true);
+  const message = beginRange(store);
+  return finishRange(message, store.range(request, keysInto(message, RANGE.kvs)));
 }
 
-function takePart(): Buffer {
-  if (scratch.length > BLOCK_BYTES_MAX) return scratch.take();
-  const part = takeBlock(scratch.length).subarray(0, scratch.length);
-  part.set(scratch.view);
-  scratch.clear();
-  return part;
+/** As `encodeRange`, in steps; `grown` as for a `MessageBuilder`. */
+export function* encodeRangeInSteps(
+  store: Store,
+  request: RangeRequest,
+  grown?: () => void,
+): Steps<Buffer | MessageParts> {
+  const message = beginRange(store, grown);
+  return finishRange(message, yield* store.reads.range(request, keysInto(message, RANGE.kvs)));
+}
+
+/** Writes the keys that the store lends it as fields with that tag. */
+export function keysInto(message: MessageBuilder, tag: number) {
+  return (bytes: Buffer, start: number, end: number): boolean => {
+    message.item(end - start).spanField(tag, bytes, start, end);
+    return true;
+  };
+}
+
+function beginRange(store: Store, grown?: () => void): MessageBuilder {
+  const message = new MessageBuilder(grown);
+  writeHeader(message.item(), store.header());
+  return message;
+}
+
+function finishRange(message: MessageBuilder, response: RangeResponse): Buffer | MessageParts {
+  writeRange(message.item(), response);
+  return message.finish();
 }

@@ -4,8 +4,10 @@
  * Deviation: a range with filters or another order comes in one piece, where etcd refuses it.
  */
 
-import { ProtoWriter, readKeyValueFields } from "@quorate/base";
-import type { RangeRequest, RangeResponse, Store } from "@quorate/mvcc";
+import { readKeyValueFields, type Steps } from "@quorate/base";
+import type { RangeRequest, Store } from "@quorate/mvcc";
+import { asField, MessageBuilder } from "../rpc/message-builder.ts";
+import type { MessageParts } from "../rpc/message-parts.ts";
 import { RANGE, writeHeader, writeRange } from "./kv-encoding.ts";
 
 const PIECE_BYTES = 256 * 1024;
@@ -13,8 +15,6 @@ const PIECE_BYTES = 256 * 1024;
 const STREAMED = 0x0a;
 /** Added to a key it is the next one that can be. */
 const ZERO = Buffer.alloc(1);
-
-const scratch = new ProtoWriter();
 
 /** Where one streamed range stands. */
 export class RangeStream {
@@ -33,30 +33,28 @@ export class RangeStream {
   }
 
   /** Reads and encodes the next piece. Throws what the store does: COMPACTED also half way. */
-  next(store: Store): Buffer {
+  *next(store: Store): Steps<MessageParts> {
     this.#revision ||= store.revision;
     const request = { ...this.#rest, revision: this.#rest.revision || this.#revision };
-    const start = scratch.clear().begin(STREAMED);
+    const piece = new MessageBuilder();
     let keys = 0;
     let nextKey: Buffer | undefined;
-    const found = store.range(request, (bytes, from, end) => {
-      scratch.spanField(RANGE.kvs, bytes, from, end);
-      if (++keys === request.limit || scratch.length < PIECE_BYTES) return true;
-      nextKey = Buffer.concat([readKeyValueFields(bytes, from, end).key, ZERO]);
-      return false;
+    // With filters or another order the store goes on to the end, whatever this returns.
+    const found = yield* store.reads.range(request, (bytes, from, end) => {
+      piece.item(end - from).spanField(RANGE.kvs, bytes, from, end);
+      const isFull = ++keys !== request.limit && piece.length >= PIECE_BYTES;
+      nextKey = isFull ? Buffer.concat([readKeyValueFields(bytes, from, end).key, ZERO]) : undefined;
+      return !isFull;
     });
     if (nextKey && found.more) {
       const limit = request.limit ? request.limit - keys : 0;
       this.#rest = { ...request, key: nextKey, limit };
       this.#sent += keys;
-    } else this.#finish(store, found);
-    scratch.end(start);
-    return scratch.take();
-  }
-
-  #finish(store: Store, { kvs, more, count }: RangeResponse): void {
-    this.#isDone = true;
-    writeHeader(scratch, store.header(this.#revision));
-    writeRange(scratch, { kvs, more, count: this.#sent + count });
+    } else {
+      this.#isDone = true;
+      writeHeader(piece.item(), store.header(this.#revision));
+      writeRange(piece.item(), { ...found, count: this.#sent + found.count });
+    }
+    return asField(STREAMED, piece.finishInParts());
   }
 }

@@ -8,8 +8,10 @@ import type { EtcdBackend } from "../etcd-backend.ts";
 import type * as pb from "../generated/etcd-types.ts";
 import { writeHeader } from "../kv/kv-encoding.ts";
 import { headerMessage } from "../kv/kv-messages.ts";
+import { inTurns } from "../rpc/in-turns.ts";
 import { type MessageStream, type RpcCall, type ServiceHandlers, streaming, unary } from "../rpc/rpc-call.ts";
 import { grantLease } from "./grant-lease.ts";
+import { encodeLeaseStatus, encodeLeases } from "./lease-encoding.ts";
 
 /** Bound: renewals of one stream that are under way. */
 const RENEWALS_MAX = 1_000;
@@ -58,24 +60,20 @@ export class LeaseService {
     return { header: headerMessage(header) };
   }
 
-  async #timeToLive(
-    message: pb.LeaseTimeToLiveRequest,
-    call: RpcCall,
-  ): Promise<Partially<pb.LeaseTimeToLiveResponse>> {
+  async #timeToLive(message: pb.LeaseTimeToLiveRequest, call: RpcCall) {
     const lease = await this.#kv.leaseTimeToLive(message.ID, message.keys, timeoutOf(call));
     this.#access.checkKnown(call);
     // Compat: a lease without its keys is anyone's to ask for.
     if (message.keys) this.#access.checkLeaseKeys(call, [message.ID]);
-    const { id: ID, ttlSeconds: TTL, grantedTtlSeconds: grantedTTL, keys } = lease;
-    return { header: this.#header(), ID, TTL, grantedTTL, keys };
+    return inTurns(encodeLeaseStatus(this.#backend.store().header(), lease));
   }
 
-  async #leases(call: RpcCall): Promise<Partially<pb.LeaseLeasesResponse>> {
+  async #leases(call: RpcCall) {
     const ids = await this.#kv.leases(timeoutOf(call));
     this.#access.checkKnown(call);
     // As etcd: who may not read the keys of all leases is not told of any.
     this.#access.checkLeaseKeys(call, ids);
-    return { header: this.#header(), leases: ids.map((ID) => ({ ID })) };
+    return inTurns(encodeLeases(this.#backend.store().header(), ids));
   }
 
   async #keepAlive(

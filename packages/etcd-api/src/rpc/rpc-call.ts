@@ -3,6 +3,7 @@
  * anything; `rpcErrorOf` finds what the client is told.
  */
 import type { MessageParts } from "./message-parts.ts";
+import { rpcError } from "./rpc-error.ts";
 
 /** What a handler may know of its call. */
 export interface RpcCall {
@@ -16,6 +17,11 @@ export interface RpcCall {
   readonly signal: AbortSignal;
   /** The first value of a header of the request. */
   header(name: string): string | undefined;
+}
+
+/** Throws CANCELLED where the client has gone: for long work. */
+export function checkNotCancelled(call: RpcCall): void {
+  if (call.signal.aborted) throw rpcError("CANCELLED");
 }
 
 /** What a client sends on a stream, one by one or as it has come. */

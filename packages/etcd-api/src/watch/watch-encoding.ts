@@ -17,6 +17,7 @@ const EVENT_OVERHEAD_BYTES = 64;
 const scratch = new ProtoWriter();
 /** The watches that share a batch are given it one right after the other. */
 let last: EncodedBatch | undefined;
+let lastSplit: { batch: WatchBatch; partBytes: number; parts: readonly Buffer[] } | undefined;
 let lastJoined = { parts: [] as readonly Buffer[], whole: Buffer.alloc(0) };
 
 function writeEvent({ type, kv, prevKv }: Change): void {
@@ -31,6 +32,20 @@ function writeEvent({ type, kv, prevKv }: Change): void {
 export interface EncodedBatch {
   readonly batch: WatchBatch;
   readonly events: Buffer;
+  /** Of a large revision: the events before these, and how many they are. */
+  readonly earlier?: EarlierEvents;
+}
+
+/** The parts of a large revision that have come so far. */
+export interface EarlierEvents {
+  readonly parts: Buffer[];
+  count: number;
+  bytes: number;
+}
+
+/** The bytes of all events of a batch. */
+export function sizeOf({ events, earlier }: EncodedBatch): number {
+  return events.length + (earlier?.bytes ?? 0);
 }
 
 /** The same for all watches that share the batch. */
@@ -43,7 +58,8 @@ export function encodeBatch(batch: WatchBatch): EncodedBatch {
 }
 
 /** The events of a batch in parts of about `partBytes`, at least one event each. */
-export function splitEvents(batch: WatchBatch, partBytes: number): Buffer[] {
+export function splitEvents(batch: WatchBatch, partBytes: number): readonly Buffer[] {
+  if (lastSplit?.batch === batch && lastSplit.partBytes === partBytes) return lastSplit.parts;
   const parts: Buffer[] = [];
   scratch.clear();
   for (const change of batch.changes) {
@@ -54,11 +70,12 @@ export function splitEvents(batch: WatchBatch, partBytes: number): Buffer[] {
     }
     writeEvent(change);
   }
-  return [...parts, scratch.take()];
+  lastSplit = { batch, partBytes, parts: [...parts, scratch.take()] };
+  return lastSplit.parts;
 }
 
 /** The events of several batches as one run of bytes, the same for all watches that send these together. */
-function joined(events: readonly Buffer[]): Buffer {
+export function joined(events: readonly Buffer[]): Buffer {
   if (events.length === 1) return events[0]!;
   const { parts } = lastJoined;
   if (parts.length !== events.length || parts.some((part, at) => part !== events[at]))
@@ -66,7 +83,7 @@ function joined(events: readonly Buffer[]): Buffer {
   return lastJoined.whole;
 }
 
-/** A whole message. */
+/** A whole message, of which `events` stay parts.  */
 export function watchBytes(
   header: ResponseHeader,
   watchId: number,
@@ -76,5 +93,5 @@ export function watchBytes(
   writeHeader(scratch.clear(), header);
   scratch.numberField(RESPONSE.watchId, watchId);
   scratch.numberField(RESPONSE.fragment, fragment ? 1 : 0);
-  return new MessageParts(events.length === 0 ? [scratch.take()] : [scratch.take(), joined(events)]);
+  return new MessageParts([scratch.take(), ...events]);
 }

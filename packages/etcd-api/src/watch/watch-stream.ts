@@ -15,11 +15,20 @@ import type * as pb from "../generated/etcd-types.ts";
 import { headerMessage } from "../kv/kv-messages.ts";
 import { secondsSince } from "../monitoring/durations.ts";
 import type { ServiceTimes } from "../monitoring/service-times.ts";
+import { MESSAGE_BYTES_MAX, responseTooLarge } from "../rpc/message-builder.ts";
 import type { MessageParts } from "../rpc/message-parts.ts";
 import type { MessageStream, RpcCall } from "../rpc/rpc-call.ts";
 import { findRpcError, GRPC, GRPC_NAMES, type RpcError, rpcErrorOf } from "../rpc/rpc-error.ts";
 import type { FanOutPace } from "./fan-out-pace.ts";
-import { type EncodedBatch, encodeBatch, splitEvents, watchBytes } from "./watch-encoding.ts";
+import {
+  type EarlierEvents,
+  type EncodedBatch,
+  encodeBatch,
+  joined,
+  sizeOf,
+  splitEvents,
+  watchBytes,
+} from "./watch-encoding.ts";
 
 /** Sizes that a stream keeps to, and where it notes its work. */
 export interface WatchStreamOptions {
@@ -53,6 +62,8 @@ interface StreamWatch {
   readonly fragment: boolean;
   watch: Watch | undefined;
   pending: EncodedBatch[];
+  /** Safety: nothing of a large revision is sent before all of it has come. */
+  earlier: EarlierEvents | undefined;
   /** The first revision that is neither sent nor pending: where the watch starts again. */
   next: number;
   /** The revision that the client asked to start at; 0 for "now". */
@@ -129,6 +140,7 @@ export class WatchStream {
       fragment: message.fragment,
       watch: undefined,
       pending: [],
+      earlier: undefined,
       next: message.start_revision || this.#backend.store().revision + 1,
       startRevision: message.start_revision,
     };
@@ -186,12 +198,26 @@ export class WatchStream {
 
   #start(watch: StreamWatch): void {
     this.#resting.delete(watch);
+    watch.earlier = undefined;
     const request = { ...watch.request, startRevision: watch.next };
     watch.watch = this.#kv.watch(request, {
       batch: (batch) => this.#batch(watch, batch),
+      part: (part) => this.#part(watch, part),
       closed: (error) => this.#ended(watch, error),
     });
     if (this.#progressAwaited.has(watch)) watch.watch.requestProgress();
+  }
+
+  #part(watch: StreamWatch, part: WatchBatch): void {
+    watch.earlier ??= { parts: [], count: 0, bytes: 0 };
+    const { earlier } = watch;
+    const { fragmentBytes } = this.#options;
+    for (const events of watch.fragment ? splitEvents(part, fragmentBytes) : [encodeBatch(part).events]) {
+      earlier.parts.push(events);
+      earlier.bytes += events.length;
+    }
+    earlier.count += part.changes.length;
+    if (!watch.fragment && earlier.bytes > MESSAGE_BYTES_MAX) this.#ended(watch, responseTooLarge());
   }
 
   #batch(watch: StreamWatch, batch: WatchBatch): void {
@@ -203,13 +229,15 @@ export class WatchStream {
       this.#ended(watch, rpcErrorOf(error));
       return;
     }
-    const encoded = encodeBatch(batch);
+    const { earlier } = watch;
+    const encoded = earlier ? { ...encodeBatch(batch), earlier } : encodeBatch(batch);
+    watch.earlier = undefined;
     if (watch.pending.push(encoded) === 1) {
       this.#dirty.add(watch);
       this.#options.pace.add(this.#flushInRound);
     }
     watch.next = Math.max(watch.next, batch.revision + 1);
-    this.#pendingBytes += encoded.events.length;
+    this.#pendingBytes += sizeOf(encoded);
     if (this.#pendingBytes > PENDING_BYTES_MAX && this.#blocked) this.#letGo(watch);
     // Compat: kube-apiserver's consistent lists wait for progress.
     else if (batch.changes.length === 0 || this.#pendingBytes > ROUND_BYTES_MAX) this.#flushSoon();
@@ -225,7 +253,7 @@ export class WatchStream {
   #letGo(watch: StreamWatch): void {
     const first = watch.pending.find((pending) => pending.batch.changes.length > 0);
     if (!first) return;
-    for (const { events } of watch.pending) this.#pendingBytes -= events.length;
+    for (const pending of watch.pending) this.#pendingBytes -= sizeOf(pending);
     watch.pending = [];
     watch.watch?.cancel();
     watch.next = first.batch.revision;
@@ -264,7 +292,7 @@ export class WatchStream {
     this.#dirty.delete(watch);
     this.#resting.delete(watch);
     this.#progressAwaited.delete(watch);
-    for (const { events } of watch.pending) this.#pendingBytes -= events.length;
+    for (const pending of watch.pending) this.#pendingBytes -= sizeOf(pending);
     watch.pending = [];
   }
 
@@ -310,14 +338,24 @@ export class WatchStream {
     watch.pending = [];
     for (let at = 0; at < pending.length; ) {
       const first = pending[at]!;
-      this.#pendingBytes -= first.events.length;
+      this.#pendingBytes -= sizeOf(first);
       at++;
       if (first.batch.changes.length === 0) {
         this.#progress(watch, first.batch.revision);
         continue;
       }
-      if (watch.fragment && first.events.length > this.#options.fragmentBytes) {
+      if (watch.fragment && sizeOf(first) > this.#options.fragmentBytes) {
         this.#sendFragments(watch, first);
+        continue;
+      }
+      if (first.earlier) {
+        const { parts, count } = first.earlier;
+        this.#sendEvents(
+          watch,
+          first.batch.revision,
+          [...parts, first.events],
+          count + first.batch.changes.length,
+        );
         continue;
       }
       const events = [first.events];
@@ -326,7 +364,7 @@ export class WatchStream {
       let revision = first.batch.revision;
       while (at < pending.length && pending[at]!.batch.changes.length > 0) {
         const next = pending[at]!;
-        if (bytes + next.events.length > MESSAGE_BYTES) break;
+        if (next.earlier || bytes + next.events.length > MESSAGE_BYTES) break;
         at++;
         count += next.batch.changes.length;
         bytes += next.events.length;
@@ -334,7 +372,7 @@ export class WatchStream {
         events.push(next.events);
         revision = next.batch.revision;
       }
-      this.#sendEvents(watch, revision, events, count);
+      this.#sendEvents(watch, revision, [joined(events)], count);
     }
   }
 
@@ -349,9 +387,9 @@ export class WatchStream {
     times.watchEvent.observe(seconds / count, TIMED_EVERY);
   }
 
-  #sendFragments(watch: StreamWatch, { batch }: EncodedBatch): void {
-    this.#options.times.eventsSent += batch.changes.length;
-    const parts = splitEvents(batch, this.#options.fragmentBytes);
+  #sendFragments(watch: StreamWatch, { batch, earlier }: EncodedBatch): void {
+    this.#options.times.eventsSent += batch.changes.length + (earlier?.count ?? 0);
+    const parts = [...(earlier?.parts ?? []), ...splitEvents(batch, this.#options.fragmentBytes)];
     for (const [at, events] of parts.entries()) {
       const fragment = at < parts.length - 1;
       this.#send(watchBytes(this.#header(batch.revision), watch.id, [events], fragment));
@@ -371,6 +409,11 @@ export class WatchStream {
   #checkProgress(): void {
     if (!this.#progressAsked || this.#blocked) return;
     if (this.#progressAwaited.size > 0 || this.#dirty.size > 0 || this.#resting.size > 0) return;
+    // Safety: a large revision may have left a watch behind since it told its own.
+    if ([...this.#watches.values()].some(({ watch }) => watch?.isBehind?.())) {
+      this.requestProgress();
+      return;
+    }
     this.#progressAsked = false;
     if (!this.#hasFutureWatch()) this.#control({ watch_id: INVALID_WATCH_ID });
   }

@@ -1,7 +1,7 @@
 /** What every OrderedStore does: run by the memory twin here and by the real adapters where they live. */
 
 import { b, type ContractTest, text } from "@quorate/base/contract-test";
-import type { OrderedStore, StoreWrite } from "../ordered-store.ts";
+import { type OrderedStore, openBatch, type StoreWrite } from "../ordered-store.ts";
 
 /** How a suite gets a store. */
 export interface OrderedStoreContractOptions {
@@ -138,7 +138,29 @@ export function orderedStoreContract({ test, factory, reopen }: OrderedStoreCont
     await store.close();
   });
 
+  test("an open batch shows nothing before it is written, and then all of it", async (t) => {
+    const store = await factory();
+    const batch = openBatch(store);
+    batch.add([put("b", "1")]);
+    await store.write([put("a", "1"), put("d", "1")], { sync: true });
+    batch.add([put("c", "1")]);
+    t.deepEqual((await entries(store)).pairs, ["a=1", "d=1"]);
+    await batch.write([put("a", "2"), del("d")]);
+    t.deepEqual((await entries(store)).pairs, ["a=2", "b=1", "c=1"]);
+    await store.close();
+  });
+
   if (!reopen) return;
+  test("closing drops a batch that is open", async (t) => {
+    const store = await factory();
+    openBatch(store).add([put("b", "1")]);
+    store.stage([put("a", "1")]);
+    await store.close();
+    const again = await reopen(store);
+    t.deepEqual((await entries(again)).pairs, ["a=1"]);
+    await again.close();
+  });
+
   test("closing writes what is staged", async (t) => {
     const store = await factory();
     store.stage([put("a", "1")]);

@@ -41,6 +41,6 @@ export async function answerOperator(open: OpenReplica, request: unknown): Promi
   // Everything that was acknowledged before the call is in the backup.
   await replica.barrier();
   const { etcdSnapshot } = await import("../backup/etcd-snapshot.ts");
-  const { chunks } = await etcdSnapshot(replica.store.freeze());
+  const { chunks } = await replica.withWrittenState(({ store }) => etcdSnapshot(store.freeze()));
   return { result: null, chunks };
 }

@@ -35,11 +35,12 @@ function refusalOf(replica: Replica, request: StateRequest): CodedError | undefi
 export async function* sendState(replica: Replica, request: StateRequest): AsyncGenerator<Uint8Array> {
   const refusal = refusalOf(replica, request);
   if (refusal) throw refusal;
-  const { store } = replica;
-  replica.note(
-    `sending the state at index ${store.appliedIndex} to member ${request.id.toString(16)}, which rebuilds its own`,
-  );
-  const history = store.freeze();
+  const history = await replica.withWrittenState(({ store }) => {
+    replica.note(
+      `sending the state at index ${store.appliedIndex} to member ${request.id.toString(16)}, which rebuilds its own`,
+    );
+    return store.freeze();
+  });
   try {
     for await (const chunk of encodeState(history)) {
       const checked = Buffer.allocUnsafe(CHECKSUM_BYTES + chunk.length);

@@ -1,36 +1,25 @@
 /**
  * Applies committed entries in order: to the store, to the membership, and to those who wait for an answer. A
- * slice is a few milliseconds long, so that heartbeats are never behind it; it ends by handing the store's
- * batch, with the applied index in it, to the ordered store, and only then are its requests answered:
- * watchers have their changes by then.
+ * slice is a few milliseconds long, so that heartbeats are never behind it; a large command takes as many as
+ * it needs. A slice ends by handing the store's batch to the `StateWriter`, and only then are its requests
+ * answered: watchers have their changes by then.
  */
 
-import type { ApplyResult, Command, OrderedStore, Store } from "@quorate/mvcc";
+import type { ApplyResult, Command } from "@quorate/mvcc";
 import type { Entry, MemberId } from "@quorate/raft";
 import { decodeCommand, type LogCommand } from "../codec/command-codec.ts";
-import type { MemberBook } from "../members/member-book.ts";
 import { decodeProposal } from "../proposals/proposal-codec.ts";
 import type { ProposalQueue } from "../proposals/proposal-queue.ts";
+import type { AppliedState } from "./applied-state.ts";
 import { ApplyTimes } from "./apply-times.ts";
+import { StateWriter } from "./state-writer.ts";
+
+export type { AppliedState };
 
 /** Bound: how long a slice may take. */
 const SLICE_MS = 8;
-/** Bound: bytes handed to the ordered store that it has not taken yet; applying waits beyond it. */
-const UNWRITTEN_BYTES_MAX = 32 * 1024 * 1024;
-/**
- * Batches gather in the ordered store up to this size, or until the next tick: a write costs two threads a
- * turn, however small it is, and the log has what a crash loses of them.
- */
-const STAGED_BYTES_MAX = 128 * 1024;
 /** Bound: how long answers wait for watchers that catch up with the history. */
 const CATCH_UP_MS = 20;
-
-/** What is applied to; replaced as a whole by a snapshot. */
-export interface AppliedState {
-  readonly store: Store;
-  readonly membership: MemberBook;
-  readonly disk: OrderedStore;
-}
 
 /** What applying an entry means outside the state. */
 export interface ApplierHandlers {
@@ -51,6 +40,14 @@ export interface ApplierHandlers {
 interface Answer {
   readonly counter: number;
   readonly result: ApplyResult | undefined;
+}
+
+/** A command that takes more than one step. */
+interface Unfinished {
+  readonly command: Command;
+  /** Of its proposal, where that is this member's. */
+  readonly counter: number | undefined;
+  readonly begunAt: number;
 }
 
 /** Whose entries these are, and what is measured. */
@@ -74,8 +71,8 @@ export class Applier {
   #queue: Entry[] = [];
   #at = 0;
   #lastTerm: number;
-  #stagedBytes = 0;
-  #unwrittenBytes = 0;
+  #writer: StateWriter;
+  #unfinished: Unfinished | undefined;
   #stopped = false;
   /** When the last command was done: one look at the clock ends it and begins the next. */
   #doneAt = 0;
@@ -89,6 +86,7 @@ export class Applier {
     this.#now = options.now;
     this.#written = options.written;
     this.#handlers = handlers;
+    this.#writer = this.#writerOf(state);
     this.#lastTerm = state.store.appliedTerm;
   }
 
@@ -98,11 +96,16 @@ export class Applier {
 
   /** Entries that wait to be applied. */
   get backlog(): number {
-    return this.#queue.length - this.#at;
+    return this.#queue.length - this.#at + (this.#unfinished ? 1 : 0);
   }
 
   get canRun(): boolean {
-    return this.backlog > 0 && !this.#stopped && this.#unwrittenBytes < UNWRITTEN_BYTES_MAX;
+    return !this.#stopped && (this.#canApply || this.#writer.hasWork);
+  }
+
+  /** What hands the state to the ordered store; replaced with it. */
+  get writer(): StateWriter {
+    return this.#writer;
   }
 
   push(entries: readonly Entry[]): void {
@@ -115,7 +118,9 @@ export class Applier {
 
   /** The state was replaced by a snapshot: entries that it covers are dropped. */
   replace(state: AppliedState): void {
+    this.#close();
     this.#state = state;
+    this.#writer = this.#writerOf(state);
     this.#lastTerm = state.store.appliedTerm;
     this.#queue = this.#queue.slice(this.#at).filter((entry) => entry.index > state.store.appliedIndex);
     this.#at = 0;
@@ -123,67 +128,65 @@ export class Applier {
 
   stop(): void {
     this.#stopped = true;
+    this.#close();
   }
 
   /** Applies a slice of what waits. */
   run(): void {
     if (!this.canRun) return;
     const answers: Answer[] = [];
+    const { store } = this.#state;
+    const before = store.appliedIndex;
     try {
-      this.#applySlice(answers);
-      this.writeBatch();
+      if (this.#canApply) this.#applySlice(answers);
+      this.#writer.write();
+      if (store.appliedIndex === before) return;
       this.#pumpWatches();
     } catch (error) {
-      this.#stopped = true;
-      this.#handlers.failed(error as Error);
+      this.#fail(error as Error);
       return;
     }
-    for (const { counter, result } of answers) {
-      if (!result) this.#proposals.resolve(counter, undefined);
-      else if (result.ok) this.#proposals.resolve(counter, result.response);
-      else this.#proposals.reject(counter, result.error);
-    }
-    this.#handlers.applied(this.#state.store.appliedIndex);
+    for (const answer of answers) this.#answer(answer);
+    this.#handlers.applied(store.appliedIndex);
   }
 
-  /** Hands what the store has gathered to the ordered store, with the membership where that changed. */
-  writeBatch(): void {
-    const { store, membership, disk } = this.#state;
-    const member = membership.takeWrite();
-    const { writes: batch } = store.takeBatch(member && [member]);
-    disk.stage(batch);
-    for (const write of batch) {
-      this.#stagedBytes += write.key.length + (write.type === "put" ? write.value.length : 0);
-    }
-    if (member || this.#stagedBytes >= STAGED_BYTES_MAX) this.writeStaged();
+  get #canApply(): boolean {
+    return this.#unfinished !== undefined || (this.#at < this.#queue.length && this.#writer.hasRoom);
   }
 
-  /** Has the ordered store write the batches that have gathered in it. */
-  writeStaged(): void {
-    const bytes = this.#stagedBytes;
-    if (bytes === 0) return;
-    const { disk } = this.#state;
-    this.#stagedBytes = 0;
-    this.#unwrittenBytes += bytes;
-    const begun = this.#now();
-    disk.write([]).then(
-      () => {
-        this.#written(this.#now() - begun);
-        const wasFull = this.#unwrittenBytes >= UNWRITTEN_BYTES_MAX;
-        this.#unwrittenBytes -= bytes;
-        if (wasFull) this.#handlers.wake();
-      },
-      (error: Error) => {
-        if (this.#stopped || disk !== this.#state.disk) return;
-        this.#stopped = true;
-        this.#handlers.failed(error);
-      },
-    );
+  #writerOf(state: AppliedState): StateWriter {
+    const wake = () => this.#handlers.wake();
+    const failed = (error: Error) => this.#fail(error);
+    return new StateWriter(state, { now: this.#now, written: this.#written, wake, failed });
+  }
+
+  #fail(error: Error): void {
+    this.#stopped = true;
+    this.#handlers.failed(error);
+  }
+
+  /** A command that is half done is dropped with its store, which has shown and written none of it. */
+  #close(): void {
+    this.#unfinished = undefined;
+    this.#state.store.reads.close();
+    this.#writer.close();
+  }
+
+  #answer({ counter, result }: Answer): void {
+    if (!result) this.#proposals.resolve(counter, undefined);
+    else if (!result.ok) this.#proposals.reject(counter, result.error);
+    else if (result.deferred && !this.#proposals.find(counter)) result.deferred.release();
+    else this.#proposals.resolve(counter, result.deferred ?? result.response);
   }
 
   #applySlice(answers: Answer[]): void {
     this.#doneAt = this.#now();
     const end = this.#doneAt + SLICE_MS;
+    // A long command ends its slice, so that a row of them keeps nothing from being written.
+    if (this.#unfinished) {
+      this.#resume(this.#unfinished, end, answers);
+      return;
+    }
     while (this.#at < this.#queue.length) {
       const entry = this.#queue[this.#at++]!;
       if (entry.term > this.#lastTerm) {
@@ -193,7 +196,7 @@ export class Applier {
         this.#handlers.wake();
       }
       if (entry.index > this.#state.store.appliedIndex) this.#apply(entry, answers);
-      if (this.#doneAt >= end) break;
+      if (this.#unfinished || this.#doneAt >= end) break;
     }
     if (this.#at === this.#queue.length) {
       this.#queue = [];
@@ -223,12 +226,27 @@ export class Applier {
       if (own) answers.push({ counter: proposal.counter, result: undefined });
       return;
     }
-    const result = store.apply(command, entry);
-    const now = this.#now();
-    this.times.add(command, result.ok, now - this.#doneAt);
-    this.#doneAt = now;
+    const counter = own && proposal.counter;
+    this.#writer.applying(entry.data.length);
+    const result = store.begin(command, entry, own !== undefined);
+    if (result) this.#finish({ command, counter, begunAt: this.#doneAt }, result, answers);
+    else this.#unfinished = { command, counter, begunAt: this.#doneAt };
+  }
+
+  #resume(unfinished: Unfinished, end: number, answers: Answer[]): void {
+    const { store } = this.#state;
+    let result = store.resume();
+    while (!result && this.#now() < end) result = store.resume();
+    if (!result) return;
+    this.#unfinished = undefined;
+    this.#finish(unfinished, result, answers);
+  }
+
+  #finish({ command, counter, begunAt }: Unfinished, result: ApplyResult, answers: Answer[]): void {
+    this.#doneAt = this.#now();
+    this.times.add(command, result.ok, this.#doneAt - begunAt);
     this.#handlers.command(command, result);
-    if (own) answers.push({ counter: proposal.counter, result });
+    if (counter !== undefined) answers.push({ counter, result });
   }
 
   #pumpWatches(): void {

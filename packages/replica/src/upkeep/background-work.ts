@@ -52,7 +52,7 @@ export class BackgroundWork {
 
   /** Writes what was applied, and tells watches that asked for it, from time to time, how far they are. */
   tick(now: number): void {
-    this.#applier.writeStaged();
+    this.#applier.writer.writeStaged();
     if (now < this.#notifyAt) return;
     this.#notifyAt = Math.max(this.#notifyAt + this.#notifyMs, now);
     this.#applier.state.store.watches.notifyProgress();
@@ -71,7 +71,8 @@ export class BackgroundWork {
   }
 
   get #canCompact(): boolean {
-    return this.#applier.state.store.isCompacting && this.#unwrittenSteps < UNWRITTEN_STEPS_MAX;
+    const { store } = this.#applier.state;
+    return store.isCompacting && !store.isAheadOfDisk && this.#unwrittenSteps < UNWRITTEN_STEPS_MAX;
   }
 
   #compact(): void {
@@ -84,14 +85,14 @@ export class BackgroundWork {
       } while (this.#canCompact && this.#clock.now() < end);
       return store.isCompacting;
     });
-    this.#applier.writeBatch();
+    this.#applier.writer.write();
     if (this.#unwrittenSteps < UNWRITTEN_STEPS_MAX) return;
     const goOn = (): void => {
       this.#unwrittenSteps = 0;
       this.#wake();
     };
     // A write that fails stops the member through the applier.
-    this.#applier.writeStaged();
+    this.#applier.writer.writeStaged();
     disk.write([]).then(goOn, goOn);
   }
 }

@@ -104,8 +104,8 @@ const READS: readonly Mutant[] = [
     edits: [
       edit(
         "replica/src/replica-kv.ts",
-        "if (!request.serializable) await this.#replica.barrier(options);\n    return",
-        "return",
+        "if (!request.serializable) await this.#replica.barrier(options);\n    const { store",
+        "const { store",
       ),
     ],
   },

@@ -33,9 +33,10 @@ export const SCENARIO_MUTANTS: readonly Mutant[] = [
       ),
       edit(
         "etcd-api/src/kv/kv-service.ts",
-        "this.#access.checkRead(call, request.key, request.rangeEnd);\n      return encodeRange",
-        "return encodeRange",
+        "this.#access.checkRead(call, request.key, request.rangeEnd);\n    return yield* encodeRange",
+        "return yield* encodeRange",
       ),
+      edit("etcd-api/src/kv/kv-service.ts", "this.#access.checkRead(call, request.key);\n", ""),
     ],
   },
   {

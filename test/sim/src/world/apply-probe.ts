@@ -19,15 +19,27 @@ export function observeApplies(next: ApplyObserver | undefined): void {
   observer = next;
 }
 
-const { apply } = Store.prototype;
-Store.prototype.apply = function (this: Store, command, context) {
-  const member = this.header().memberId;
+/** What each store is in the middle of. */
+const begun = new WeakMap<Store, { readonly command: Command; readonly context: ApplyContext }>();
+
+function observed(store: Store, step: () => ApplyResult | undefined): ApplyResult | undefined {
+  const member = store.header().memberId;
+  const { command, context } = begun.get(store)!;
   applying = member;
-  const before = this.appliedIndex;
-  const result = apply.call(this, command, context);
+  const before = store.appliedIndex;
+  const result = step();
   applying = undefined;
-  if (context.index > before) observer?.applied(member, context, command, result, this);
+  if (result && context.index > before) observer?.applied(member, context, command, result, store);
   return result;
+}
+
+const { begin, resume } = Store.prototype;
+Store.prototype.begin = function (this: Store, command, context, isAwaited) {
+  begun.set(this, { command, context });
+  return observed(this, () => begin.call(this, command, context, isAwaited));
+};
+Store.prototype.resume = function (this: Store) {
+  return observed(this, () => resume.call(this));
 };
 
 const { applied } = WatchHub.prototype;

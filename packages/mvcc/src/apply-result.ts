@@ -1,0 +1,28 @@
+/** What goes into applying a command to a store, and what comes of it. */
+import { CodedError } from "@quorate/base";
+import { isAuthErrorCode } from "./auth-request.ts";
+import type { CommandResponse } from "./command.ts";
+import type { DeferredReads } from "./deferred-reads.ts";
+import { isKvErrorCode } from "./kv-error.ts";
+
+/** The log entry a command came in. */
+export interface ApplyContext {
+  /** Index of the log entry; one at or below `appliedIndex` changes nothing. */
+  readonly index: number;
+  readonly term: number;
+}
+
+/** What became of a command. With `deferred` the response is whole only once that has been read. */
+export type ApplyResult =
+  | { readonly ok: true; readonly response: CommandResponse; readonly deferred?: DeferredReads }
+  | { readonly ok: false; readonly error: CodedError };
+
+/**
+ * The result of a command that threw. Safety: only what every member finds alike is a result; a state that
+ * can't be read stops the member, so any other error is thrown on.
+ */
+export function refusalOf(error: unknown): ApplyResult {
+  const isRefusal = error instanceof CodedError && (isKvErrorCode(error.code) || isAuthErrorCode(error.code));
+  if (isRefusal) return { ok: false, error };
+  throw error;
+}

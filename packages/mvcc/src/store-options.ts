@@ -1,0 +1,16 @@
+/** The settings of one store. */
+
+/** What a store is told of its member. */
+export interface StoreOptions {
+  readonly clusterId: bigint;
+  readonly memberId: bigint;
+  /**
+   * Bytes of the applied state above which `isOverQuota` is true; 0: etcd's default of 2 GiB; below 0: no
+   * quota.
+   */
+  readonly quotaBytes?: number;
+  /** Memory for records that were written or read lately; none where absent. */
+  readonly cacheBytes?: number;
+  /** What one step of a large request may cost; `STEP_COST` where absent. No result depends on it. */
+  readonly stepCost?: number;
+}
