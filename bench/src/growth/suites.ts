@@ -1,5 +1,11 @@
 /** The suites of the growth benchmark by name, in the order in which they run. */
+
+import { kindsSuite, largestSuite, requestsSuite } from "./api/api-suites.ts";
 import type { GrowthSuite } from "./growth-case.ts";
 
 /** Making a suite starts nothing. */
-export const SUITES: Readonly<Record<string, () => GrowthSuite>> = {};
+export const SUITES: Readonly<Record<string, () => GrowthSuite>> = {
+  kinds: kindsSuite,
+  requests: requestsSuite,
+  largest: largestSuite,
+};
