@@ -7,7 +7,7 @@ import type { IncomingHttpHeaders, OutgoingHttpHeaders } from "node:http";
 import type { AuditRecord, UserInfo } from "@quorate/access";
 import type { Clock } from "@quorate/base";
 import { type AnswerSink, type RequestStream, type SwitchedConnection, wireText } from "@quorate/http2";
-import type { CommitTimes } from "@quorate/registry";
+import { type CommitTimes, Pacer } from "@quorate/registry";
 import type { ResourceTable } from "@quorate/schema";
 import type { RequestFaults } from "./faults/fault-source.ts";
 import { loseAnswer } from "./faults/lose-answer.ts";
@@ -85,6 +85,7 @@ export class Exchange extends StageTimes {
   /** 0 until answered. */
   statusCode = 0;
   bytesSent = 0;
+  readonly pacer = new Pacer();
   #warnings: Warnings | undefined;
 
   constructor(request: RequestStream, clock: Clock) {

@@ -45,6 +45,11 @@ export interface Limits {
    * JSON nesting of a body. Deviation: the reference takes 10,000 levels; no kind has more than a few dozen.
    */
   readonly jsonDepthMax: number;
+  /**
+   * Objects in the lists of a body; more is a 413. Deviation: 3 MiB hold a million empty ones, each of which
+   * gets its defaults, managed fields and errors.
+   */
+  readonly listedObjectsMax: number;
   /** Answers above this are compressed for clients that take gzip. */
   readonly gzipThresholdBytes: number;
   /** Requests that take as long are kept with where their time went; 0: all of them. */
@@ -72,6 +77,7 @@ export const DEFAULT_LIMITS: Limits = {
   connectionQueueMb: 64,
   minRequestTimeoutSeconds: 1800,
   jsonDepthMax: 1000,
+  listedObjectsMax: 100_000,
   gzipThresholdBytes: 128 * 1024,
   slowRequestMs: 500,
 };

@@ -98,6 +98,7 @@ export class ResourceRequest {
       userExtra: this.user.extra,
       dryRun,
       admit,
+      pacer: exchange.pacer,
       warn: (text) => exchange.warn(text),
       committed: (took) => exchange.committed(took),
     };

@@ -1,6 +1,6 @@
 import test from "ava";
 import { yamlDocuments } from "../src/body/yaml-documents.ts";
-import { yamlText } from "../src/response/object-body.ts";
+import { yamlText } from "../src/response/yaml-text.ts";
 
 const read = (text: string) => yamlDocuments(text)[0]?.value;
 

@@ -4,9 +4,9 @@
  */
 
 /** Bound: errors of one response. */
-export const ERRORS_MAX = 10_000;
+export const ERRORS_MAX = 2_000;
 /** Bound: characters of their texts, after which no further one is added. */
-export const ERROR_CHARACTERS_MAX = 4 << 20;
+export const ERROR_CHARACTERS_MAX = 1 << 20;
 /** Ends a list of errors that is incomplete. */
 export const MORE_ERRORS = "further errors are omitted";
 

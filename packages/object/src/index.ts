@@ -23,6 +23,7 @@ export * from "./raw-extension.ts";
 export * from "./set-own.ts";
 export * from "./status.ts";
 export * from "./statuses.ts";
+export * from "./steps.ts";
 export * from "./string-end.ts";
 export * from "./table.ts";
 export * from "./times.ts";

@@ -187,6 +187,13 @@ export function entityTooLarge(message: string): StatusError {
   return fail(413, "RequestEntityTooLarge", `Request entity too large: ${message}`);
 }
 
+/** 413 of a body whose lists hold more than `max` objects together. */
+export function tooManyObjects(max: number): StatusError {
+  return entityTooLarge(
+    `the lists of the body hold more than ${max} objects: split it into several resources`,
+  );
+}
+
 export function gone(message: string): StatusError {
   return fail(410, "Gone", message);
 }

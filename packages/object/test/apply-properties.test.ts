@@ -10,6 +10,7 @@ import {
   type JsonObject,
   type JsonValue,
   type Ownership,
+  runSteps,
   SELF,
   UNOWNED,
 } from "../src/index.ts";
@@ -98,15 +99,17 @@ class Model {
 
 function apply(live: JsonObject, ownership: Ownership, manager: string, config: JsonObject) {
   const owner = applier(manager);
-  const done: Applied = applyConfiguration({
-    live,
-    config: objectOf(config),
-    ownership,
-    version: VERSION,
-    owner,
-    now: "2026-01-01T00:00:00Z",
-    force: true,
-  });
+  const done: Applied = runSteps(
+    applyConfiguration({
+      live,
+      config: objectOf(config),
+      ownership,
+      version: VERSION,
+      owner,
+      now: "2026-01-01T00:00:00Z",
+      force: true,
+    }),
+  );
   if ("conflicts" in done) throw new Error("an apply by force has no conflicts");
   return done;
 }

@@ -7,6 +7,7 @@ import {
   type FieldOwner,
   type JsonObject,
   type Ownership,
+  runSteps,
   StatusError,
   trackUpdate,
   UNOWNED,
@@ -27,7 +28,7 @@ function update(
   ownership = UNOWNED,
   now = NOW,
 ): Ownership {
-  return trackUpdate(objectOf(before), objectOf(after), ownership, VERSION, by, now);
+  return runSteps(trackUpdate(objectOf(before), objectOf(after), ownership, VERSION, by, now));
 }
 
 function apply(
@@ -38,14 +39,16 @@ function apply(
   force = false,
 ): Applied {
   const objects = { live: objectOf(live), config: objectOf(config) };
-  return applyConfiguration({
-    ...objects,
-    ownership,
-    version: VERSION,
-    owner: applier(by),
-    now: LATER,
-    force,
-  });
+  return runSteps(
+    applyConfiguration({
+      ...objects,
+      ownership,
+      version: VERSION,
+      owner: applier(by),
+      now: LATER,
+      force,
+    }),
+  );
 }
 
 function done(applied: Applied) {

@@ -8,6 +8,7 @@ import type { CommitTimes } from "@quorate/mvcc";
 import type { FieldSelector, KubernetesObject, LabelSelector } from "@quorate/object";
 import type { ResourceTable, StrategyContext, SubresourceName } from "@quorate/schema";
 import type { CacheImage } from "./cache/cache-image.ts";
+import type { Pacer } from "./pacer.ts";
 
 export type { CommitTimes };
 
@@ -118,6 +119,8 @@ export interface WriteContext extends StrategyContext {
   readonly manager?: string;
   /** Told of each write where its time went, as far as the store knows. */
   readonly committed?: (took: CommitTimes | undefined) => void;
+  /** Spreads a large write over several turns of the event loop; absent: it runs in one go. */
+  readonly pacer?: Pacer;
   /** Collects texts for the Warning header. */
   readonly warn?: (text: string) => void;
 }

@@ -8,24 +8,25 @@ import { apiVersionOf, parseApiVersion } from "@quorate/schema";
 import type { Api } from "../api.ts";
 import type { Exchange } from "../exchange.ts";
 import type { FieldValidation } from "../request/write-options.ts";
+import { LARGE_YAML_BYTES, yamlToJson } from "../yaml/yaml-thread.ts";
 import { yamlText } from "./body-text.ts";
-import { report } from "./decode-object.ts";
+import { parseConverted, report } from "./decode-object.ts";
 import { duplicateFields } from "./duplicate-fields.ts";
 import { requireShallow } from "./json-depth.ts";
 import { type ParsedYaml, parseYaml } from "./parse-yaml.ts";
 
-/** Throws a 400 where the body is no object. Repeated keys are reported as the client wants it. */
-export function readConfiguration(
+/** Rejects with a 400 where the body is no object. Repeated keys are reported as the client wants it. */
+export async function readConfiguration(
   api: Api,
   exchange: Exchange,
   bytes: Buffer,
   validation: FieldValidation,
-): JsonObject {
+): Promise<JsonObject> {
   const text = yamlText(bytes);
   const mayBeJson = /^\s*\{/.test(text);
-  const members = mayBeJson ? requireShallow(text, api.limits.jsonDepthMax) : 0;
+  const members = mayBeJson ? requireShallow(text, api.limits) : 0;
   const json = mayBeJson ? parseJson(text) : undefined;
-  const yaml = json === undefined ? parse(text) : undefined;
+  const yaml = json === undefined ? await parse(api, text) : undefined;
   const value = json ?? yaml?.value;
   if (value === null || value === undefined) return {};
   if (!isObject(value)) {
@@ -33,10 +34,11 @@ export function readConfiguration(
     const why = `json: cannot unmarshal ${given} into Go value of type map[string]interface {}`;
     throw badRequest(`error decoding patch: error unmarshaling JSON: while decoding JSON: ${why}`);
   }
+  if (exchange.pacer.isLarge) await exchange.pacer.pause();
   exchange.audit?.sentValue(value);
   if (validation === "Ignore" || (json !== undefined && duplicateFields(text, json, members).length === 0))
     return value;
-  const repeated = (yaml ?? parse(text)).repeated;
+  const repeated = (yaml ?? (await parse(api, text))).repeated;
   if (repeated === undefined) return value;
   const refuse = (all: string) =>
     badRequest(`error strict decoding patch: error converting YAML to JSON: ${all}`);
@@ -53,11 +55,12 @@ function parseJson(text: string): unknown {
   }
 }
 
-function parse(text: string): ParsedYaml {
+async function parse(api: Api, text: string): Promise<ParsedYaml> {
   try {
-    return parseYaml(text);
+    return text.length < LARGE_YAML_BYTES ? parseYaml(text) : parseConverted(api, await yamlToJson(text));
   } catch (error) {
-    if (error instanceof StatusError) throw badRequest(`error decoding patch: ${error.message}`);
+    if (error instanceof StatusError && error.status.code === 400)
+      throw badRequest(`error decoding patch: ${error.message}`);
     throw error;
   }
 }

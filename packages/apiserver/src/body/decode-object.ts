@@ -33,11 +33,12 @@ import type { Api } from "../api.ts";
 import type { Exchange } from "../exchange.ts";
 import type { FieldValidation } from "../request/write-options.ts";
 import type { Encoding } from "../response/media-type.ts";
+import { type ConvertedYaml, LARGE_YAML_BYTES, yamlToJson } from "../yaml/yaml-thread.ts";
 import { jsonText, yamlText } from "./body-text.ts";
 import { duplicateFields } from "./duplicate-fields.ts";
 import { goJsonError } from "./go-json-error.ts";
 import { requireShallow } from "./json-depth.ts";
-import { parseYaml } from "./parse-yaml.ts";
+import { type ParsedYaml, parseYaml } from "./parse-yaml.ts";
 
 /** Bound: characters of a body that an error message shows. */
 const SHOWN_CHARACTERS_MAX = 30;
@@ -60,21 +61,34 @@ export interface ParsedBody {
   readonly repeated?: string | undefined;
 }
 
+/** A request body that is ready to be parsed without holding up other requests. */
+export interface Body {
+  readonly bytes: Buffer;
+  readonly encoding: Encoding;
+  /** Of large YAML. */
+  readonly converted?: ConvertedYaml;
+}
+
+/** Has large YAML converted in another thread; rejects with a 400 where it is none. */
+export function prepareBody(bytes: Buffer, encoding: Encoding): Body | Promise<Body> {
+  if (encoding !== "yaml" || bytes.length < LARGE_YAML_BYTES) return { bytes, encoding };
+  return yamlToJson(yamlText(bytes)).then((converted) => ({ bytes, encoding, converted }));
+}
+
 /** Parses JSON or YAML to an object; `what` is the kind in messages. */
 export function parseBody(
   api: Api,
-  bytes: Buffer,
-  encoding: Encoding,
+  { bytes, encoding, converted }: Body,
   what: string,
   validation: FieldValidation,
 ): ParsedBody {
   const text = encoding === "yaml" ? yamlText(bytes) : jsonText(bytes);
   if (encoding === "yaml") {
-    const yaml = parseYaml(text);
+    const yaml = converted ? parseConverted(api, converted) : parseYaml(text);
     const value = requireObject(yaml.value, text, what);
     return { value, duplicates: [], repeated: validation === "Ignore" ? undefined : yaml.repeated };
   }
-  const members = requireShallow(text, api.limits.jsonDepthMax);
+  const members = requireShallow(text, api.limits);
   let value: unknown;
   try {
     value = JSON.parse(text);
@@ -87,6 +101,12 @@ export function parseBody(
     json: text,
     duplicates: validation === "Ignore" ? [] : duplicateFields(text, object, members),
   };
+}
+
+/** The value of large YAML. Throws a 400 or 413 as for the same in JSON. */
+export function parseConverted(api: Api, { text, repeated }: ConvertedYaml): ParsedYaml {
+  requireShallow(text, api.limits);
+  return { value: JSON.parse(text), repeated };
 }
 
 function requireObject(value: unknown, text: string, what: string): JsonObject {
@@ -119,17 +139,22 @@ function summary(text: string): string {
  * The object in the version of the request, checked and with defaults; `kind` is what the endpoint takes.
  * Findings of field validation become warnings, or a 400 where the client wants it strict.
  */
-export function decodeObject(
+export async function decodeObject(
   api: Api,
   exchange: Exchange,
-  bytes: Buffer,
-  encoding: Encoding,
+  body: Body,
   kind: AcceptedKind,
   validation: FieldValidation,
-): KubernetesObject {
-  if (encoding === "protobuf") return withDefaults(api, decodeBinary(api, bytes, kind), kind);
-  const { value, json, duplicates, repeated } = parseBody(api, bytes, encoding, kind.kind, validation);
+): Promise<KubernetesObject> {
+  const { pacer } = exchange;
+  if (body.encoding === "protobuf") {
+    const object = decodeBinary(api, body.bytes, kind);
+    if (pacer.isLarge) await pacer.pause();
+    return withDefaults(api, object, kind);
+  }
+  const { value, json, duplicates, repeated } = parseBody(api, body, kind.kind, validation);
   requireKind(api, value, kind);
+  if (pacer.isLarge) await pacer.pause();
   const { object, unknownFields } = check(api, value, kind, (message) => unhandled(kind, kind, message));
   if (json !== undefined) rememberSentRawExtensions(object, json);
   const found = strictFindings(unknownFields, duplicates);
@@ -137,6 +162,7 @@ export function decodeObject(
   if (findings.length > 0) {
     report(exchange, findings, validation, (all) => unhandled(kind, kind, `strict decoding error: ${all}`));
   }
+  if (pacer.isLarge) await pacer.pause();
   return withDefaults(api, object, kind);
 }
 
@@ -277,7 +303,12 @@ function decodeBinary(api: Api, bytes: Buffer, kind: AcceptedKind): JsonObject {
       throw wrongKind(api, given, kind);
     }
     const isOld = isOlder(head.apiVersion, kind);
-    return decodeProtobuf(api.schema, isOld ? wrapProtobuf(kind, head.message) : bytes, kind);
+    return decodeProtobuf(
+      api.schema,
+      isOld ? wrapProtobuf(kind, head.message) : bytes,
+      kind,
+      api.limits.listedObjectsMax,
+    );
   } catch (error) {
     if (hasCode(error, "BadProtobuf", "BadValue")) throw unhandled(kind, kind, error.message);
     throw error;

@@ -123,7 +123,7 @@ class Scanner {
       this.#at++;
       this.#digits("after decimal point in numeric literal");
     }
-    if (/[eE]/.test(this.#text[this.#at] ?? "")) {
+    if (this.#text[this.#at] === "e" || this.#text[this.#at] === "E") {
       this.#at++;
       if (/[+-]/.test(this.#text[this.#at] ?? "")) this.#at++;
       this.#digits("in exponent of numeric literal");
@@ -131,8 +131,8 @@ class Scanner {
   }
 
   #digits(where: string): void {
-    if (!/[0-9]/.test(this.#text[this.#at] ?? "")) this.#fault(where);
-    while (/[0-9]/.test(this.#text[this.#at] ?? "")) this.#at++;
+    if (!isDigit(this.#text[this.#at])) this.#fault(where);
+    while (isDigit(this.#text[this.#at])) this.#at++;
   }
 
   #literal(word: string): void {
@@ -143,7 +143,7 @@ class Scanner {
   }
 
   #space(): void {
-    while (/[ \t\r\n]/.test(this.#text[this.#at] ?? "")) this.#at++;
+    while (isSpace(this.#text[this.#at])) this.#at++;
   }
 
   #fault(where: string): never {
@@ -152,4 +152,12 @@ class Scanner {
     const shown = char === "'" ? "\\'" : JSON.stringify(char).slice(1, -1).replace('\\"', '"');
     throw new JsonFault(`invalid character '${shown}' ${where}`);
   }
+}
+
+function isSpace(char: string | undefined): boolean {
+  return char === " " || char === "\n" || char === "\t" || char === "\r";
+}
+
+function isDigit(char = ""): boolean {
+  return char >= "0" && char <= "9";
 }

@@ -1,13 +1,17 @@
 /**
- * Refuses JSON that nests deeper than a bound, before it is parsed: what walks a value afterwards recurses.
+ * Refuses JSON before it is parsed where it nests too deep, since what walks a value afterwards recurses, or
+ * where its lists hold too many objects.
  */
-import { badRequest, stringEnd } from "@quorate/object";
+import { badRequest, stringEnd, tooManyObjects } from "@quorate/object";
+import type { Limits } from "../limits.ts";
 
 /**
- * Throws a 400 where brackets nest deeper than `depthMax`. Gives the number of members of all its objects,
- * which `duplicateFields` needs and which costs nothing on this way.
+ * Throws a 400 or 413 beyond the limits. Gives the number of members of all its objects, which
+ * `duplicateFields` needs and which costs nothing on this way.
  */
-export function requireShallow(text: string, depthMax: number): number {
+export function requireShallow(text: string, { jsonDepthMax: depthMax, listedObjectsMax }: Limits): number {
+  let listedObjects = 0;
+  let isAfterColon = true;
   let members = 0;
   let depth = 0;
   for (let i = 0; i < text.length; i++) {
@@ -18,8 +22,15 @@ export function requireShallow(text: string, depthMax: number): number {
       if (i < 0) break;
     } else if (code === 0x7b || code === 0x5b) {
       if (++depth > depthMax) throw badRequest(`json: exceeded max depth of ${depthMax}`);
+      if (code === 0x7b && !isAfterColon && ++listedObjects > listedObjectsMax)
+        throw tooManyObjects(listedObjectsMax);
+      isAfterColon = false;
     } else if (code === 0x7d || code === 0x5d) depth--;
-    else if (code === 0x3a) members++;
+    else if (code === 0x2c) isAfterColon = false;
+    else if (code === 0x3a) {
+      members++;
+      isAfterColon = true;
+    }
   }
   return members;
 }

@@ -77,7 +77,7 @@ export class PatchBody {
     this.#type = patch.type;
     this.#text = jsonText(patch.bytes);
     this.#validation = patch.validation;
-    const members = requireShallow(this.#text, api.limits.jsonDepthMax);
+    const members = requireShallow(this.#text, api.limits);
     this.#unused = this.#parse();
     requireShape(patch.type, this.#unused);
     if (patch.type === "json") decodeJsonPatch(this.#unused);
@@ -102,8 +102,17 @@ export class PatchBody {
    * changed.
    */
   apply(base: KubernetesObject): KubernetesObject {
+    return this.decode(this.merge(base));
+  }
+
+  /** The first half of `apply`: the patched value, whatever it is. */
+  merge(base: KubernetesObject): JsonValue {
+    return this.#patched(base as unknown as JsonObject);
+  }
+
+  /** The second half of `apply`. */
+  decode(patched: JsonValue): KubernetesObject {
     const { kind } = this.#kind;
-    const patched = this.#patched(base as unknown as JsonObject);
     if (typeof patched !== "object" || patched === null || Array.isArray(patched)) {
       throw this.#refuse(patched, `the patched value is no ${kind}`);
     }

@@ -59,6 +59,7 @@ class BodyCollector implements BodyListener {
 
   end(): void {
     this.#exchange.enter(STAGE.work);
+    this.#exchange.pacer.weigh(this.#length);
     const chunks = this.#chunks;
     if (this.#exchange.headers["content-length"] === undefined) {
       this.#exchange.ticket?.holds(bodyMemory(this.#length));

@@ -25,54 +25,69 @@ const DEPTH_MAX = 64;
 
 /** The document without the tag that begins it. */
 export function encodeCbor(value: JsonValue): Buffer {
-  const parts: Buffer[] = [];
-  write(value, parts);
-  return Buffer.concat(parts);
+  const writer = new Writer();
+  writer.value(value);
+  return writer.written;
 }
 
-function write(value: JsonValue, parts: Buffer[]): void {
-  if (typeof value === "string") writeText(value, parts);
-  else if (typeof value === "number") writeNumber(value, parts);
-  else if (typeof value === "boolean") parts.push(Buffer.from([value ? 0xf5 : 0xf4]));
-  else if (Array.isArray(value)) {
-    parts.push(headOf(LIST, value.length));
-    for (const item of value) write(item, parts);
-  } else if (isObject(value)) {
-    const keys = Object.keys(value).filter((key) => value[key] !== undefined);
-    parts.push(headOf(MAP, keys.length));
-    for (const key of keys) {
-      writeText(key, parts);
-      write(value[key]!, parts);
-    }
-  } else parts.push(Buffer.from([NULL]));
-}
+/** A head, or a float with its head. */
+const HEAD_BYTES_MAX = 9;
 
-function writeText(text: string, parts: Buffer[]): void {
-  const bytes = Buffer.from(text);
-  parts.push(headOf(BYTES, bytes.length), bytes);
-}
+class Writer {
+  #bytes = Buffer.allocUnsafe(1024);
+  #at = 0;
 
-function writeNumber(value: number, parts: Buffer[]): void {
-  if (Number.isInteger(value) && Math.abs(value) < 2 ** 63) {
-    parts.push(value < 0 ? headOf(NEGATIVE, -1 - value) : headOf(UNSIGNED, value));
-    return;
+  get written(): Buffer {
+    return this.#bytes.subarray(0, this.#at);
   }
-  const bytes = Buffer.allocUnsafe(9);
-  bytes[0] = 0xfb;
-  bytes.writeDoubleBE(value, 1);
-  parts.push(bytes);
-}
 
-function headOf(major: number, count: number): Buffer {
-  const type = major << 5;
-  if (count < 24) return Buffer.from([type | count]);
-  if (count < 2 ** 8) return Buffer.from([type | 24, count]);
-  if (count < 2 ** 16) return Buffer.from([type | 25, count >> 8, count & 0xff]);
-  const head = Buffer.allocUnsafe(count < 2 ** 32 ? 5 : 9);
-  head[0] = type | (head.length === 5 ? 26 : 27);
-  if (head.length === 5) head.writeUInt32BE(count, 1);
-  else head.writeBigUInt64BE(BigInt(count), 1);
-  return head;
+  value(value: JsonValue): void {
+    this.#reserve(HEAD_BYTES_MAX);
+    if (typeof value === "string") this.#text(value);
+    else if (typeof value === "number") this.#number(value);
+    else if (typeof value === "boolean") this.#bytes[this.#at++] = value ? 0xf5 : 0xf4;
+    else if (Array.isArray(value)) {
+      this.#head(LIST, value.length);
+      for (const item of value) this.value(item);
+    } else if (isObject(value)) {
+      const keys = Object.keys(value).filter((key) => value[key] !== undefined);
+      this.#head(MAP, keys.length);
+      for (const key of keys) {
+        this.#text(key);
+        this.value(value[key]!);
+      }
+    } else this.#bytes[this.#at++] = NULL;
+  }
+
+  #text(text: string): void {
+    const length = Buffer.byteLength(text);
+    this.#reserve(HEAD_BYTES_MAX + length);
+    this.#head(BYTES, length);
+    this.#at += this.#bytes.write(text, this.#at);
+  }
+
+  #number(value: number): void {
+    if (!Number.isInteger(value) || Math.abs(value) >= 2 ** 63) {
+      this.#bytes[this.#at] = 0xfb;
+      this.#at = this.#bytes.writeDoubleBE(value, this.#at + 1);
+    } else if (value < 0) this.#head(NEGATIVE, -1 - value);
+    else this.#head(UNSIGNED, value);
+  }
+
+  #head(major: number, count: number): void {
+    const width = count < 24 ? 0 : count < 2 ** 8 ? 1 : count < 2 ** 16 ? 2 : count < 2 ** 32 ? 4 : 8;
+    this.#bytes[this.#at++] = (major << 5) | (width === 0 ? count : 24 + Math.log2(width));
+    if (width === 8) this.#bytes.writeBigUInt64BE(BigInt(count), this.#at);
+    else if (width > 0) this.#bytes.writeUIntBE(count, this.#at, width);
+    this.#at += width;
+  }
+
+  #reserve(count: number): void {
+    if (this.#at + count <= this.#bytes.length) return;
+    const larger = Buffer.allocUnsafe(2 * (this.#at + count));
+    this.#bytes.copy(larger, 0, 0, this.#at);
+    this.#bytes = larger;
+  }
 }
 
 /** The value of a whole document; throws an Error that says what is wrong with it. */
@@ -101,7 +116,7 @@ class Reader {
     const count = this.#count(info);
     if (major === UNSIGNED) return count;
     if (major === NEGATIVE) return -1 - count;
-    if (major === BYTES || major === TEXT) return this.#take(count).toString("utf8");
+    if (major === BYTES || major === TEXT) return this.#bytes.toString("utf8", this.#skip(count), this.at);
     if (major === LIST) return this.#list(depth, count);
     if (major === MAP) return this.#map(depth, count);
     return this.#tagged(count, depth);
@@ -176,15 +191,18 @@ class Reader {
   }
 
   #byte(): number {
-    return this.#take(1)[0]!;
+    return this.#bytes[this.#skip(1)]!;
   }
 
   #take(count: number): Buffer {
-    const end = this.at + count;
-    if (end > this.#bytes.length) throw new Error("cbor: unexpected end of data");
-    const part = this.#bytes.subarray(this.at, end);
-    this.at = end;
-    return part;
+    return this.#bytes.subarray(this.#skip(count), this.at);
+  }
+
+  /** Passes `count` bytes, and returns where they begin. */
+  #skip(count: number): number {
+    if (this.at + count > this.#bytes.length) throw new Error("cbor: unexpected end of data");
+    this.at += count;
+    return this.at - count;
   }
 }
 

@@ -25,11 +25,11 @@ import type { Exchange } from "../exchange.ts";
 import { STAGE } from "../timing/stage-times.ts";
 import { jsonListBody, listMetadata, partialListChunks } from "./list-chunks.ts";
 import { CONTENT_TYPES, type MediaType, negotiate, type Offer, wantsPretty } from "./media-type.ts";
-import { objectBody } from "./object-body.ts";
+import { isLargeYaml, largeYamlBody, objectBody } from "./object-body.ts";
 import { protobufListChunks } from "./protobuf-list-chunks.ts";
 import { type ListBody, RepeatedLists } from "./repeated-lists.ts";
 import { PARTIAL, partialJson, ResourceCodec } from "./resource-codec.ts";
-import { sendChunks, takesGzip } from "./send-chunks.ts";
+import { type Chunk, sendChunks, takesGzip } from "./send-chunks.ts";
 import { parseIncludeObject, rowTable, type TableOptions, tableChunks } from "./table-chunks.ts";
 import { prettyListChunks, yamlListChunks } from "./text-list-chunks.ts";
 
@@ -39,7 +39,7 @@ const ENCODED_AT_ONCE = 64;
 /** A body in pieces, with its length where that is known. */
 interface Chunks {
   readonly length?: number;
-  readonly chunks: Iterable<Buffer>;
+  readonly chunks: Iterable<Chunk>;
   readonly isShared?: boolean;
 }
 
@@ -77,23 +77,33 @@ export class Representation {
     return pretty ? { ...media, pretty } : media;
   }
 
-  /** Answers with one stored object. */
+  /** Responds with one stored object; where it returns a promise, when that resolves. */
   sendObject(
     exchange: Exchange,
     status: number,
     stored: StoredObject,
     codec: ResourceCodec,
     media: MediaType,
-  ) {
+  ): void | Promise<void> {
     exchange.audit?.answeredWith(() => codec.decode(stored));
-    exchange.answer(status, CONTENT_TYPES[media.encoding], this.#objectBytes(exchange, stored, codec, media));
+    const contentType = CONTENT_TYPES[media.encoding];
+    const bytes = this.#objectBytes(exchange, stored, codec, media);
+    if (isLargeYaml(bytes, media)) {
+      return largeYamlBody(bytes).then((body) => exchange.answer(status, contentType, body));
+    }
+    return exchange.answer(
+      status,
+      contentType,
+      media.encoding === "protobuf" ? bytes : objectBody(bytes, media),
+    );
   }
 
+  /** Protobuf, or compact JSON for all other encodings. */
   #objectBytes(exchange: Exchange, stored: StoredObject, codec: ResourceCodec, media: MediaType): Buffer {
     const { form, encoding } = media;
     if (form === "") {
       if (encoding === "protobuf") return wrapProtobuf(codec.resource, codec.message(stored));
-      return objectBody(codec.json(stored), media);
+      return codec.json(stored);
     }
     if (form === "Table") {
       const object = codec.decode(stored);
@@ -103,12 +113,12 @@ export class Representation {
         goJson(codec.kind.printer.columns),
         this.tableOptions(exchange, media),
       );
-      return objectBody(Buffer.from(json), media);
+      return Buffer.from(json);
     }
     if (encoding === "protobuf") {
       return wrapProtobuf({ ...PARTIAL, version: media.metaVersion }, codec.partialMessage(stored));
     }
-    return objectBody(Buffer.from(partialJson(stored.decode(), media.metaVersion)), media);
+    return Buffer.from(partialJson(stored.decode(), media.metaVersion));
   }
 
   tableOptions(exchange: Exchange, media: MediaType): TableOptions {
@@ -161,8 +171,13 @@ export class Representation {
     const text = textList(result, codec, media);
     if (text !== undefined) return this.#sendChunks(exchange, media, joined(text));
     if (media.encoding === "yaml" || media.pretty) {
-      const json = Buffer.concat([...this.#listChunks(exchange, result, codec, media).chunks]);
-      return this.#sendWhole(exchange, media, objectBody(json.subarray(0, -1), media));
+      const chunks = await Promise.all(this.#listChunks(exchange, result, codec, media).chunks);
+      const json = Buffer.concat(chunks).subarray(0, -1);
+      return this.#sendWhole(
+        exchange,
+        media,
+        isLargeYaml(json, media) ? await largeYamlBody(json) : objectBody(json, media),
+      );
     }
     if (media.encoding === "protobuf" || media.form === "")
       return this.#sendItems(exchange, result, codec, media);
@@ -266,22 +281,23 @@ function textList(
   result: ListResult,
   codec: ResourceCodec,
   { form, encoding, pretty }: MediaType,
-): Generator<Buffer> | undefined {
+): Generator<Chunk> | undefined {
   if (form !== "") return undefined;
   if (encoding === "yaml") return yamlListChunks(codec, result);
   return encoding === "json" && pretty ? prettyListChunks(codec, result) : undefined;
 }
 
 /** The length of pieces that are but one is known; of more it is not worth keeping them all. */
-function joined(chunks: Generator<Buffer>): Chunks {
+function joined(chunks: Generator<Chunk>): Chunks {
   const first = chunks.next();
   if (first.done) return { length: 0, chunks: [] };
   const second = chunks.next();
-  if (second.done) return { length: first.value.length, chunks: [first.value] };
+  if (second.done)
+    return { length: Buffer.isBuffer(first.value) ? first.value.length : undefined, chunks: [first.value] };
   return { chunks: following(first.value, second.value, chunks) };
 }
 
-function* following(first: Buffer, second: Buffer, rest: Iterable<Buffer>): Generator<Buffer> {
+function* following(first: Chunk, second: Chunk, rest: Iterable<Chunk>): Generator<Chunk> {
   yield first;
   yield second;
   yield* rest;

@@ -14,14 +14,17 @@ import { untilReady } from "./slow-client.ts";
 /** One for all answers of this thread. */
 const lane = new BulkLane();
 
+/** A piece of a body, or the promise of one that is made in another thread. */
+export type Chunk = Buffer | Promise<Buffer>;
+
 /** What a body is made of and how it may be sent. */
 export interface ChunkedBody {
   readonly contentType: string;
-  readonly chunks: Iterable<Buffer>;
+  readonly chunks: Iterable<Chunk>;
   /** Bytes of all chunks, where known. */
   readonly length?: number;
   readonly gzip: boolean;
-  /** Other answers have the same chunks, which never change. */
+  /** Other answers have the same chunks, which never change and are no promises. */
   readonly isShared?: boolean;
 }
 
@@ -38,7 +41,8 @@ export async function sendChunks(exchange: Exchange, status: number, body: Chunk
     sink.end();
     return;
   }
-  if (body.gzip && body.isShared && canGzipShared) return pump(exchange, gzipShared(body.chunks), sink, sink);
+  if (body.gzip && body.isShared && canGzipShared)
+    return pump(exchange, gzipShared(body.chunks as Iterable<Buffer>), sink, sink);
   const target = body.gzip ? gzipInto(sink) : sink;
   await pump(exchange, body.chunks, target, sink);
 }
@@ -52,7 +56,7 @@ export function takesGzip(exchange: Exchange, bytes: number, thresholdBytes: num
 
 async function pump(
   exchange: Exchange,
-  chunks: Iterable<Buffer | Promise<Buffer>>,
+  chunks: Iterable<Chunk>,
   target: AnswerSink | Gzip,
   sink: AnswerSink,
 ): Promise<void> {

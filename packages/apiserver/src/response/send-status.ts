@@ -13,7 +13,7 @@ import {
   PLAIN_OFFER,
   wantsPretty,
 } from "./media-type.ts";
-import { objectBody } from "./object-body.ts";
+import { isLargeYaml, objectBody } from "./object-body.ts";
 
 /** `status.code` is the HTTP status; `details.retryAfterSeconds` becomes a Retry-After header. */
 export function sendStatus(exchange: Exchange, error: StatusError): void {
@@ -31,7 +31,8 @@ export function sendStatus(exchange: Exchange, error: StatusError): void {
   exchange.answer(
     status.code,
     CONTENT_TYPES[media.encoding],
-    objectBody(json, pretty ? { ...media, pretty } : media),
+    // JSON is YAML too, and thousands of causes would take the YAML writer seconds.
+    isLargeYaml(json, media) ? json : objectBody(json, pretty ? { ...media, pretty } : media),
     extra,
   );
 }

@@ -4,16 +4,18 @@
  */
 import { goJson, type KubernetesObject } from "@quorate/object";
 import type { ListResult, StoredObject } from "@quorate/registry";
+import { jsonToYaml, LARGE_YAML_BYTES } from "../yaml/yaml-thread.ts";
 import { listMetadata } from "./list-chunks.ts";
-import { yamlText } from "./object-body.ts";
 import type { ResourceCodec } from "./resource-codec.ts";
+import type { Chunk } from "./send-chunks.ts";
+import { yamlText } from "./yaml-text.ts";
 
 /** Bound: characters of one piece, a single larger item aside. */
 const CHUNK_CHARACTERS = 32 * 1024;
 const EMPTY_TAIL = "[]\n}";
 
 /** Indented JSON, without a newline at its end as the reference's. */
-export function* prettyListChunks(codec: ResourceCodec, result: ListResult): Generator<Buffer> {
+export function* prettyListChunks(codec: ResourceCodec, result: ListResult): Generator<Chunk> {
   const { kind } = codec.listKind;
   const whole = goJson({ kind, apiVersion: codec.apiVersion, metadata: listMetadata(result), items: [] }, 2);
   if (result.items.length === 0) {
@@ -25,35 +27,51 @@ export function* prettyListChunks(codec: ResourceCodec, result: ListResult): Gen
 }
 
 /** YAML with sorted keys. */
-export function* yamlListChunks(codec: ResourceCodec, result: ListResult): Generator<Buffer> {
+export function* yamlListChunks(codec: ResourceCodec, result: ListResult): Generator<Chunk> {
   const tail = yamlText({ kind: codec.listKind.kind, metadata: listMetadata(result) });
   const head = yamlText({ apiVersion: codec.apiVersion });
   if (result.items.length === 0) {
     yield Buffer.from(`${head}items: []\n${tail}`);
     return;
   }
-  const items = joinTexts(codec, result.items, (item) => `- ${indented(yamlText(item), "  ")}`, "");
+  const entry = (text: string) => `- ${indented(text, "  ")}`;
+  const write: WriteItem = (item, { json }) =>
+    json.length < LARGE_YAML_BYTES ? entry(yamlText(item)) : jsonToYaml(JSON.stringify(item)).then(entry);
+  const items = joinTexts(codec, result.items, write, "");
   yield* pieces(`${head}items:\n`, items, tail);
 }
+
+type Text = string | Promise<string>;
+type WriteItem = (item: Partial<KubernetesObject>, stored: StoredObject) => Text;
 
 function* joinTexts(
   codec: ResourceCodec,
   items: readonly StoredObject[],
-  write: (item: Partial<KubernetesObject>) => string,
+  write: WriteItem,
   separator: string,
-): Generator<string> {
+): Generator<Text> {
   let isFirst = true;
   for (const stored of items) {
     const object = codec.decode(stored);
     const item = codec.itemsNameKind ? object : { ...object, kind: undefined, apiVersion: undefined };
-    yield isFirst ? write(item) : separator + write(item);
+    if (!isFirst) yield separator;
+    yield write(item, stored);
     isFirst = false;
   }
 }
 
-function* pieces(head: string, texts: Iterable<string>, tail: string): Generator<Buffer> {
+function* pieces(head: string, texts: Iterable<Text>, tail: string): Generator<Chunk> {
   let piece = head;
   for (const text of texts) {
+    if (typeof text !== "string") {
+      const before = piece;
+      piece = "";
+      const chunk = text.then((written) => Buffer.from(before + written));
+      // Who sends the chunks hears of a failure, unless the client has gone by then.
+      chunk.catch(() => undefined);
+      yield chunk;
+      continue;
+    }
     piece += text;
     if (piece.length < CHUNK_CHARACTERS) continue;
     yield Buffer.from(piece);

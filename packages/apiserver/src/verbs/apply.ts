@@ -13,6 +13,7 @@ import type { ResourceRequest } from "../resource-request.ts";
 import { OBJECT_OFFER } from "../response/media-type.ts";
 import { mutate, type WriteKind, writeContext } from "./admit.ts";
 import { requireCreate } from "./require-create.ts";
+import { trackApply } from "./track-fields.ts";
 
 /** Answers with the object as it is stored: a 201 where it was created, a 200 else. */
 export async function applyObject(request: ResourceRequest): Promise<void> {
@@ -20,22 +21,24 @@ export async function applyObject(request: ResourceRequest): Promise<void> {
   const media = api.representation.negotiate(exchange, OBJECT_OFFER, codec);
   const bytes = await readBody(exchange, api.limits.bodyBytesMax);
   const options = parseWriteOptions(request.query, "PatchOptions", true);
-  const config = readConfiguration(api, exchange, bytes, options.fieldValidation);
+  const config = await readConfiguration(api, exchange, bytes, options.fieldValidation);
   requireConfigurationOf(kind, config);
   const write: WriteKind = { operation: "UPDATE", dryRun: options.dryRun, options: options.given };
   const context = writeContext(request, write);
-  const writer = { manager: options.fieldManager, now: context.now };
+  const writer = { manager: options.fieldManager, now: context.now, force: options.force };
   const { object, created } = await request.store.update(
     request.namespace,
     request.name,
     async (current) => {
       if (current === undefined) await requireCreate(request);
       const live = current && codec.versioned(current);
-      const applied = await request.fields.apply(live, config, writer, options.force);
+      const { pacer } = exchange;
+      const applied = await trackApply(request, live, config, writer);
       const next = applied === live ? structuredClone(live) : completed(request, applied);
       if (next.metadata.uid && current === undefined) throw noSuchObject(request, next.metadata.uid);
       bindNamespace(next, request.namespace);
       requireName(next, request.name);
+      if (pacer.isLarge) await pacer.pause();
       const stored = toStorage(api, next, resource);
       const operation = current === undefined ? "CREATE" : "UPDATE";
       await mutate(request, { ...write, operation }, stored, current);
@@ -44,7 +47,7 @@ export async function applyObject(request: ResourceRequest): Promise<void> {
     context,
     { createIfAbsent: request.subresource === undefined, sharesCurrent: true, keepsFields: true },
   );
-  api.representation.sendObject(exchange, created ? 201 : 200, object, codec, media);
+  return api.representation.sendObject(exchange, created ? 201 : 200, object, codec, media);
 }
 
 /** What was applied as a whole object again, as if a client had sent it. */

@@ -19,7 +19,7 @@ export async function getComponentStatus(request: ResourceRequest): Promise<void
   const { api, exchange, codec } = request;
   const media = api.representation.negotiate(exchange, OBJECT_OFFER);
   if (request.name !== STORE) throw notFound({ group: "", resource: "componentstatus" }, request.name);
-  api.representation.sendObject(exchange, 200, await storeStatus(request), codec, media);
+  return api.representation.sendObject(exchange, 200, await storeStatus(request), codec, media);
 }
 
 /** Answers with the list of components that the selectors choose. */

@@ -6,6 +6,7 @@ import type { ResourceRequest } from "../resource-request.ts";
 import { OBJECT_OFFER } from "../response/media-type.ts";
 import { mutate, type WriteKind, writeContext } from "./admit.ts";
 import { readSent } from "./read-sent.ts";
+import { trackUpdate } from "./track-fields.ts";
 
 /** Safety: mutating rules must not take a client's word for these; many leave out what is being deleted. */
 const SERVER_FIELDS = [
@@ -29,11 +30,13 @@ export async function createObject(request: ResourceRequest): Promise<void> {
   const write: WriteKind = { operation: "CREATE", dryRun, options: given, name };
   const context = writeContext(request, write);
   const writer = { manager: request.managerOf(sent.options), now: context.now };
-  const tracking = request.fields.update(undefined, sent.object, writer);
+  const { pacer } = exchange;
+  if (pacer.isLarge) await pacer.pause();
+  const tracking = trackUpdate(request, undefined, sent.object, writer);
   if (tracking !== undefined) await tracking;
   const object = toStorage(api, sent.object, request.resource);
   const pending = mutate(request, write, object, undefined);
   if (pending !== undefined) await pending;
   const created = await request.store.create(object, context);
-  api.representation.sendObject(exchange, 201, created, codec, media);
+  return api.representation.sendObject(exchange, 201, created, codec, media);
 }

@@ -10,7 +10,7 @@ import {
 } from "@quorate/object";
 import { decodeProtobuf, parseApiVersion, unwrapProtobuf, wrapProtobuf } from "@quorate/schema";
 import { bodyEncoding } from "../body/body-format.ts";
-import { check, parseBody } from "../body/decode-object.ts";
+import { type Body, check, parseBody, prepareBody } from "../body/decode-object.ts";
 import { goJsonError } from "../body/go-json-error.ts";
 import { readBody } from "../body/read-body.ts";
 import {
@@ -19,7 +19,7 @@ import {
   type ParsedDelete,
 } from "../request/delete-options.ts";
 import type { ResourceRequest } from "../resource-request.ts";
-import { type Encoding, OBJECT_OFFER } from "../response/media-type.ts";
+import { OBJECT_OFFER } from "../response/media-type.ts";
 import { type WriteKind, writeContext } from "./admit.ts";
 import { STATUS_KIND } from "./send-success.ts";
 
@@ -37,8 +37,7 @@ export async function deleteObject(request: ResourceRequest): Promise<void> {
   // Compat: 202 only for clients that said they would not wait for the dependents.
   const status = !deleted && options.orphanDependents === false ? 202 : 200;
   if (resource.flags.deleteReturnsObject || !deleted) {
-    api.representation.sendObject(exchange, status, object, codec, media);
-    return;
+    return api.representation.sendObject(exchange, status, object, codec, media);
   }
   const uid = result.uid ?? object.decode().metadata.uid ?? "";
   const body = success(request.ref, request.name, uid) as unknown as JsonObject;
@@ -69,16 +68,17 @@ async function parseDeleteOptions(request: ResourceRequest): Promise<ParsedDelet
   const body =
     encoding === "protobuf"
       ? decodeBinaryOptions(request, bytes)
-      : check(api, parseOptions(request, bytes, encoding), DELETE_OPTIONS, refuse).object;
+      : check(api, parseOptions(request, await prepareBody(bytes, encoding)), DELETE_OPTIONS, refuse).object;
   exchange.audit?.sentValue({ kind: DELETE_OPTIONS.kind, apiVersion: "meta.k8s.io/v1", ...body });
   return deleteOptionsFromBody(body);
 }
 
 /** Compat: a kind and version of any group are taken, as clients send those of the resource's own group. */
-function parseOptions({ api }: ResourceRequest, bytes: Buffer, encoding: Encoding): JsonObject {
+function parseOptions({ api }: ResourceRequest, body: Body): JsonObject {
+  const { bytes, encoding } = body;
   let value: JsonObject;
   try {
-    value = parseBody(api, bytes, encoding, "DeleteOptions", "Ignore").value;
+    value = parseBody(api, body, "DeleteOptions", "Ignore").value;
   } catch (error) {
     if (encoding !== "json" || !(error instanceof StatusError)) throw error;
     const why = goJsonError(bytes.toString("utf8"));

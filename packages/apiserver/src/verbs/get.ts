@@ -11,5 +11,5 @@ export async function getObject(request: ResourceRequest): Promise<void> {
   const pending = readPointOf(request);
   const point = pending instanceof Promise ? await pending : pending;
   const stored = await request.store.get(request.namespace, request.name, point);
-  representation.sendObject(exchange, 200, stored, codec, media);
+  return representation.sendObject(exchange, 200, stored, codec, media);
 }

@@ -11,6 +11,7 @@ import type { ResourceRequest } from "../resource-request.ts";
 import { OBJECT_OFFER } from "../response/media-type.ts";
 import { mutate, type WriteKind, writeContext } from "./admit.ts";
 import { applyObject } from "./apply.ts";
+import { trackUpdate } from "./track-fields.ts";
 
 /** Answers with the patched object; tries again where somebody else was faster. */
 export async function patchObject(request: ResourceRequest): Promise<void> {
@@ -31,10 +32,16 @@ export async function patchObject(request: ResourceRequest): Promise<void> {
     request.name,
     async (current) => {
       const live = codec.versioned(current as KubernetesObject);
-      const patched = patch.apply(patch.copyOf(live));
+      const { pacer } = exchange;
+      const base = patch.copyOf(live);
+      if (pacer.isLarge) await pacer.pause();
+      const merged = patch.merge(base);
+      if (pacer.isLarge) await pacer.pause();
+      const patched = patch.decode(merged);
+      if (pacer.isLarge) await pacer.pause();
       bindNamespace(patched, request.namespace);
       requireName(patched, request.name);
-      const tracking = request.fields.update(live, patched, writer);
+      const tracking = trackUpdate(request, live, patched, writer);
       if (tracking !== undefined) await tracking;
       const next = toStorage(api, patched, resource);
       const pending = mutate(request, write, next, current);
@@ -44,5 +51,5 @@ export async function patchObject(request: ResourceRequest): Promise<void> {
     context,
     { sharesCurrent: true },
   );
-  api.representation.sendObject(exchange, 200, object, codec, media);
+  return api.representation.sendObject(exchange, 200, object, codec, media);
 }

@@ -3,7 +3,7 @@
  */
 import type { KubernetesObject } from "@quorate/object";
 import { bodyEncoding } from "../body/body-format.ts";
-import { type AcceptedKind, decodeObject } from "../body/decode-object.ts";
+import { type AcceptedKind, decodeObject, prepareBody } from "../body/decode-object.ts";
 import { readBody } from "../body/read-body.ts";
 import { type OptionsKind, parseWriteOptions, type WriteOptions } from "../request/write-options.ts";
 import type { ResourceRequest } from "../resource-request.ts";
@@ -13,7 +13,7 @@ export interface SentObject {
   readonly object: KubernetesObject;
   readonly options: WriteOptions;
   /** Decodes the same body once more: a write that is tried again must not start from a changed object. */
-  again(): KubernetesObject;
+  again(): Promise<KubernetesObject>;
 }
 
 /** `kind` is what the endpoint takes. */
@@ -26,8 +26,10 @@ export async function readSent(
   const encoding = bodyEncoding(exchange.headers["content-type"]);
   const bytes = await readBody(exchange, api.limits.bodyBytesMax);
   const options = parseWriteOptions(request.query, optionsKind);
-  const again = () => decodeObject(api, exchange, bytes, encoding, kind, options.fieldValidation);
-  const object = again();
+  const body = await prepareBody(bytes, encoding);
+  const again = () => decodeObject(api, exchange, body, kind, options.fieldValidation);
+  const object = await again();
+  if (exchange.pacer.isLarge) await exchange.pacer.pause();
   exchange.audit?.sent(object);
   return { object, options, again };
 }

@@ -63,7 +63,7 @@ export async function patchScale(request: ResourceRequest): Promise<void> {
   const options = parseWriteOptions(request.query, "PatchOptions", type === "apply");
   const { fieldValidation: validation, fieldManager: manager, force } = options;
   if (type === "apply") {
-    const config = readConfiguration(api, exchange, bytes, validation);
+    const config = await readConfiguration(api, exchange, bytes, validation);
     requireConfigurationOf(SCALE, config);
     return write(request, media, options, (_scale, before, now) => {
       const applied = scaleTracking(api.schema).apply(before, config, { manager, now }, force);

@@ -8,6 +8,7 @@ import { OBJECT_OFFER } from "../response/media-type.ts";
 import { mutate, type WriteKind, writeContext } from "./admit.ts";
 import { readSent } from "./read-sent.ts";
 import { requireCreate } from "./require-create.ts";
+import { trackUpdate } from "./track-fields.ts";
 
 /** Answers with the object as it is stored: a 201 where it was created, a 200 else. */
 export async function updateObject(request: ResourceRequest): Promise<void> {
@@ -30,10 +31,10 @@ export async function updateObject(request: ResourceRequest): Promise<void> {
     request.name,
     async (current) => {
       if (current === undefined) await requireCreate(request);
-      const wanted = unused ?? bind(sent.again());
+      const wanted = unused ?? bind(await sent.again());
       unused = undefined;
       requireSameUid(request, wanted, current);
-      const tracking = request.fields.update(current && codec.versioned(current), wanted, writer);
+      const tracking = trackUpdate(request, current && codec.versioned(current), wanted, writer);
       if (tracking !== undefined) await tracking;
       const next = toStorage(api, wanted, resource);
       const operation = current === undefined ? "CREATE" : "UPDATE";
@@ -47,7 +48,7 @@ export async function updateObject(request: ResourceRequest): Promise<void> {
       sharesCurrent: true,
     },
   );
-  api.representation.sendObject(exchange, created ? 201 : 200, object, codec, media);
+  return api.representation.sendObject(exchange, created ? 201 : 200, object, codec, media);
 }
 
 /** An update that names a uid is meant for that object and for no later one of the same name. */

@@ -8,6 +8,7 @@ import { goQuote } from "../go-quote.ts";
 import { addToGroup } from "../groups.ts";
 import type { JsonObject } from "../kubernetes-object.ts";
 import { applyConflict } from "../statuses.ts";
+import type { Steps } from "../steps.ts";
 import {
   areSameFields,
   containsField,
@@ -59,20 +60,24 @@ export type Applied =
   | { readonly object: JsonObject; readonly ownership: Ownership }
   | { readonly conflicts: readonly ApplyConflict[] };
 
-/** Neither of the application's objects is changed. Throws ItemError. */
-export function applyConfiguration(application: Application): Applied {
+/** A step for each pass over the object. Neither of the application's objects is changed. Throws ItemError. */
+export function* applyConfiguration(application: Application): Steps<Applied> {
   const { live, config, ownership, version, owner, now, force } = application;
   const fields = appliedFields(config, version.type, version.ignored);
   const former = ownership.find((entry) => isOwnedBy(entry, owner));
+  yield;
   const merged = mergeValues(live, config, version.type);
-  const object = former === undefined ? merged : prune(merged, fields, former, application);
+  yield;
+  const object = former === undefined ? merged : yield* prune(merged, fields, former, application);
   if (object === live && former !== undefined && fields !== undefined) {
     // Nothing is written: that was said before, and it is so.
     if (former.apiVersion === owner.apiVersion && areSameFields(former.fieldsV1, fields)) {
       return { object, ownership };
     }
   }
+  yield;
   const changes = new VersionedChanges(live, object, version);
+  yield;
   const others = ownership.filter((entry) => entry !== former);
   if (!force) {
     const conflicts = [...others]
@@ -85,6 +90,7 @@ export function applyConfiguration(application: Application): Applied {
     const remaining = remainingOf(entry, changes, version);
     if (remaining !== undefined) kept.push(remaining);
   }
+  yield;
   if (fields !== undefined) kept.push(ownedBy(owner, fields, object === live ? former?.time : now));
   return { object, ownership: sortedOwnership(kept) };
 }
@@ -118,12 +124,12 @@ function pathsOf(fields: FieldSet, above: readonly string[] = [], paths: string[
  * So first everything goes that was said before, then what somebody owns comes back, then what never was
  * said.
  */
-function prune(
+function* prune(
   merged: JsonObject,
   fields: FieldSet | undefined,
   former: OwnedFields,
   { ownership, version, owner }: Application,
-): JsonObject {
+): Steps<JsonObject> {
   // The usual case: what was said before is said again, each item of a list and key of a map included.
   if (former.apiVersion === version.apiVersion && isSubset(former.fieldsV1, fields)) return merged;
   const then = versionOf(former, version);
@@ -131,6 +137,7 @@ function prune(
   const { type } = then;
   const object = then.convert(merged);
   const said = withNamedFields(former.fieldsV1, type);
+  yield;
   let pruned = removeFields(object, said, type);
   const owned = new Map([[version.apiVersion, [fields, IDENTITY]]]);
   for (const entry of ownership) {
@@ -143,12 +150,19 @@ function prune(
   for (const apiVersion of versions) {
     const view = apiVersion === then.apiVersion ? then : then.other(apiVersion);
     if (view === undefined) continue;
-    pruned = bringBack(view.convert(object), view.convert(pruned), unionOfAll(owned.get(apiVersion)!), view);
+    pruned = yield* bringBack(
+      view.convert(object),
+      view.convert(pruned),
+      unionOfAll(owned.get(apiVersion)!),
+      view,
+    );
   }
-  const left = namedFieldsOf(then.convert(pruned), then);
-  const gone = differenceOf(namedFieldsOf(object, then) ?? IDENTITY, left);
+  const left = yield* namedFieldsOf(then.convert(pruned), then);
+  const gone = differenceOf((yield* namedFieldsOf(object, then)) ?? IDENTITY, left);
+  yield;
   const taken = gone && intersectionOf(gone, said);
   if (taken === undefined) return merged;
+  yield;
   return version.convert(removeFields(object, taken, type));
 }
 
@@ -156,20 +170,33 @@ function prune(
 const IDENTITY: FieldSet = { "f:apiVersion": {}, "f:kind": {}, "f:metadata": { "f:name": {} } };
 
 /** The merged object without what is neither left in the pruned one nor owned. */
-function bringBack(
+function* bringBack(
   merged: JsonObject,
   pruned: JsonObject,
   owned: FieldSet | undefined,
   { type }: MergeVersion,
-): JsonObject {
-  const all = namedFieldsOf(merged, { type });
-  const stays = unionOf(namedFieldsOf(pruned, { type }), owned && withNamedFields(owned, type));
-  return removeFields(merged, all && differenceOf(all, stays), type);
+): Steps<JsonObject> {
+  const all = yield* namedFieldsOf(merged, { type });
+  const left = yield* namedFieldsOf(pruned, { type });
+  const kept = owned && withNamedFields(owned, type);
+  yield;
+  const stays = unionOf(left, kept);
+  yield;
+  const gone = all && differenceOf(all, stays);
+  yield;
+  return removeFields(merged, gone, type);
 }
 
-function namedFieldsOf(object: JsonObject, { type }: Pick<MergeVersion, "type">): FieldSet | undefined {
+function* namedFieldsOf(
+  object: JsonObject,
+  { type }: Pick<MergeVersion, "type">,
+): Steps<FieldSet | undefined> {
+  yield;
   const fields = appliedFields(object, type);
-  return fields && withNamedFields(fields, type);
+  yield;
+  const named = fields && withNamedFields(fields, type);
+  yield;
+  return named;
 }
 
 /** The 409 that names every field in the way, and its owner. */

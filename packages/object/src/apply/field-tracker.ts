@@ -3,6 +3,7 @@
  * owned by nobody. Each entry is kept in the version in which its owner writes.
  */
 import type { JsonObject } from "../kubernetes-object.ts";
+import type { Steps } from "../steps.ts";
 import { compareFields, type FieldChanges } from "./compare-fields.ts";
 import { areSameFields, differenceOf, type FieldSet, isSubset, unionOf } from "./field-set.ts";
 import type { IgnoredFields } from "./fields-of.ts";
@@ -74,15 +75,16 @@ export function versionOf(entry: OwnedFields, version: MergeVersion): MergeVersi
  * Who owns what after `owner` has made `after` of `before`, both in `version`. The same list where nothing
  * has changed. Entries in a version that is gone are dropped. Throws ItemError.
  */
-export function trackUpdate(
+export function* trackUpdate(
   before: JsonObject,
   after: JsonObject,
   ownership: Ownership,
   version: MergeVersion,
   owner: FieldOwner,
   now: string,
-): Ownership {
+): Steps<Ownership> {
   const changes = new VersionedChanges(before, after, version);
+  yield;
   const own = changes.own?.changed;
   const whole = changes.own && ownerOfAll(changes.own, ownership, owner, version);
   const kept: OwnedFields[] = [];
@@ -96,6 +98,7 @@ export function trackUpdate(
   }
   if (isSame) return ownership;
   if (own === undefined) return kept;
+  yield;
   const at = kept.findIndex((entry) => isOwnedBy(entry, owner));
   const entry = whole ? renewed(whole, now) : entryOf(owner, former, at < 0 ? undefined : kept[at], own, now);
   if (at < 0) kept.push(entry);

@@ -76,12 +76,18 @@ async function prepareNew(
   object: KubernetesObject,
   context: WriteContext,
 ): Promise<readonly CompanionWrite[]> {
+  const { pacer } = context;
+  if (pacer?.isLarge) await pacer.pause();
   strategy.prepareForCreate(object, context);
   const companions = hooks.companions ? await hooks.companions(object, undefined, context) : [];
+  if (pacer?.isLarge) await pacer.pause();
   const errors = strategy.validateCreate(object, context);
+  if (pacer?.isLarge) await pacer.pause();
   if (errors.length > 0) throw invalidObject(resource, object.metadata.name ?? "", errors);
   for (const text of strategy.warnings?.(object, undefined) ?? []) context.warn?.(text);
+  if (pacer?.isLarge) await pacer.pause();
   if (context.admit) await context.admit(object, undefined);
+  if (pacer?.isLarge) await pacer.pause();
   return companions;
 }
 
@@ -99,6 +105,7 @@ async function writeNew(
   const key = objectKey(resource, namespace, name);
   if (!context.dryRun) {
     const stored = await encode(object);
+    if (context.pacer?.isLarge) await context.pacer.pause();
     return writeLean(object, { stored, encode }, (bytes) => writer.create(key, bytes, companions));
   }
   const current = cached(key);

@@ -73,7 +73,10 @@ async function attempt(
   current: CachedObject,
 ): Promise<Attempt> {
   const { hooks, dryObject, writer, encode } = environment;
+  const { pacer } = context;
+  pacer?.weigh(current.json.length);
   const object = await environment.decode(current);
+  if (pacer?.isLarge) await pacer.pause();
   if (hooks.checkDeletion) hooks.checkDeletion(object, options);
   else checkPreconditions(environment, object, name, options);
   const begun = hooks.beginDeletion?.(object, options, context);

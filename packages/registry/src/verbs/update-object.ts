@@ -100,9 +100,14 @@ async function attempt(
 ): Promise<UpdateResult | { readonly current: CachedObject | undefined }> {
   if (!origin.object) return createAbsent(environment, request, key);
   const { decode } = environment;
+  const { pacer } = request.context;
+  pacer?.weigh(origin.object.json.length);
+  if (pacer?.isLarge) await pacer.pause();
   const current = await decode(origin.object);
   const given = request.options.sharesCurrent ? current : await decode(origin.object);
+  if (pacer?.isLarge) await pacer.pause();
   const next = await request.change(given);
+  if (pacer?.isLarge) await pacer.pause();
   environment.trackFields(current, next, request.context);
   checkVersion(environment, next, current, request.name);
   const companions = await prepare(environment, next, current, request.context);
@@ -157,12 +162,17 @@ async function prepare(
   context: WriteContext,
 ): Promise<readonly CompanionWrite[]> {
   bindNamespace(next, resource.namespaced ? context.namespace : "");
+  const { pacer } = context;
   strategy.prepareForUpdate(next, current, context);
   const companions = hooks.companions ? await hooks.companions(next, current, context) : [];
+  if (pacer?.isLarge) await pacer.pause();
   const errors = strategy.validateUpdate(next, current, context);
+  if (pacer?.isLarge) await pacer.pause();
   if (errors.length > 0) throw invalidObject(resource, next.metadata.name ?? "", errors);
   for (const text of strategy.warnings?.(next, current, context.subresource) ?? []) context.warn?.(text);
+  if (pacer?.isLarge) await pacer.pause();
   if (context.admit) await context.admit(next, current);
+  if (pacer?.isLarge) await pacer.pause();
   return companions;
 }
 
@@ -184,6 +194,8 @@ async function write(
   if (isSetFree(environment, next, current)) return remove(environment, request, update);
   inheritRawExtensions(next, current);
   const stored = await environment.encode(next);
+  const { pacer } = request.context;
+  if (pacer?.isLarge) await pacer.pause();
   if (isSameObject(object, stored, next, current)) {
     const fresh = origin.isNewest ? object : (await newest(environment, request)).object;
     if (fresh?.revision !== object.revision) return { written: false, current: fresh };

@@ -25,6 +25,8 @@ import {
   type MergeVersion,
   type Ownership,
   readOwnership,
+  runSteps,
+  type Steps,
   trackUpdate,
   UNOWNED,
   withLastApplied,
@@ -116,7 +118,16 @@ export class FieldTracking {
    * Sets the managed fields of `next`, which the writer has made of `live` (undefined: it is new). `live` is
    * not changed, and nothing else of `next` is.
    */
-  update(live: KubernetesObject | undefined, next: KubernetesObject, { manager, now }: FieldWriter): void {
+  update(live: KubernetesObject | undefined, next: KubernetesObject, writer: FieldWriter): void {
+    runSteps(this.updateSteps(live, next, writer));
+  }
+
+  /** `update`, for an object that is too large for one turn of the event loop. */
+  *updateSteps(
+    live: KubernetesObject | undefined,
+    next: KubernetesObject,
+    { manager, now }: FieldWriter,
+  ): Steps<void> {
     this.#version.settle?.(next);
     const stored = live?.metadata.managedFields;
     const ownership = this.#ownershipBefore(stored, next.metadata.managedFields);
@@ -129,7 +140,8 @@ export class FieldTracking {
     const owner = this.#owner(manager, "Update");
     try {
       const after = next as unknown as JsonObject;
-      setManagedFields(next, trackUpdate(before, after, ownership, this.#version, owner, now));
+      yield;
+      setManagedFields(next, yield* trackUpdate(before, after, ownership, this.#version, owner, now));
     } catch (error) {
       if (!(error instanceof ItemError)) throw error;
       setManagedFields(next, stored);
@@ -144,11 +156,22 @@ export class FieldTracking {
   apply(
     live: KubernetesObject | undefined,
     config: JsonObject,
-    { manager, now }: FieldWriter,
+    writer: FieldWriter,
     force: boolean,
   ): KubernetesObject {
+    return runSteps(this.applySteps(live, config, writer, force));
+  }
+
+  /** `apply`, likewise. */
+  *applySteps(
+    live: KubernetesObject | undefined,
+    config: JsonObject,
+    { manager, now }: FieldWriter,
+    force: boolean,
+  ): Steps<KubernetesObject> {
     const version = this.#version;
     this.#requireFitting(config);
+    yield;
     const object = (live as JsonObject | undefined) ?? this.#blankObject;
     const owner = this.#owner(manager, "Apply");
     let ownership = readOwnership(live?.metadata.managedFields);
@@ -157,24 +180,29 @@ export class FieldTracking {
     try {
       if (ownership.length === 0 && live !== undefined) {
         const before = this.#owner(BEFORE_FIRST_APPLY, "Update");
-        ownership = trackUpdate(this.#blankObject, object, ownership, version, before, now);
+        ownership = yield* trackUpdate(this.#blankObject, object, ownership, version, before, now);
       }
       const application = { live: object, config, ownership, version, owner, now, force };
-      return this.#applied(application, manager === KUBECTL);
+      yield;
+      return yield* this.#applied(application, manager === KUBECTL);
     } catch (error) {
       if (error instanceof ItemError) throw badRequest(`failed to merge config: ${error.message}`);
       throw error;
     }
   }
 
-  #applied(application: Application, isKubectl: boolean): KubernetesObject {
+  *#applied(application: Application, isKubectl: boolean): Steps<KubernetesObject> {
     const { live, config, version } = application;
-    let done = applyConfiguration(application);
+    let done = yield* applyConfiguration(application);
+    yield;
     if ("conflicts" in done && isKubectl) {
       const former = lastAppliedFields(live, version);
       const { conflicts } = done;
       const others = former ? conflicts.filter(({ path }) => !containsField(former, path)) : conflicts;
-      done = others.length > 0 ? { conflicts: others } : applyConfiguration({ ...application, force: true });
+      done =
+        others.length > 0
+          ? { conflicts: others }
+          : yield* applyConfiguration({ ...application, force: true });
     }
     if ("conflicts" in done) throw conflictError(done.conflicts);
     const object = isKubectl ? withLastApplied(done.object, config) : done.object;

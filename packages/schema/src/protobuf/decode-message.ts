@@ -27,11 +27,12 @@ const DEPTH_MAX = 1000;
 /** Reads a whole message, into `object` where one is given. Throws CodedError `BadProtobuf`. */
 export function decodeMessage(
   type: TypeTable,
-  bytes: Buffer,
+  bytes: Buffer | ForwardReader,
   resolve: Resolve,
   object: JsonObject = {},
 ): JsonObject {
-  readStruct(new ForwardReader(bytes), bytes.length, protoPlanOf(type, resolve), object, 0);
+  const reader = bytes instanceof ForwardReader ? bytes : new ForwardReader(bytes);
+  readStruct(reader, reader.size, protoPlanOf(type, resolve), object, 0);
   return object;
 }
 
@@ -78,6 +79,7 @@ function readField(
     const list = (into[entry.name] as JsonValue[] | undefined) ?? [];
     into[entry.name] = list;
     if (!isPacked) {
+      if (elem!.table.type === "struct") reader.countListedObject();
       list.push(readValue(reader, end, elem!, depth));
       return;
     }

@@ -113,12 +113,14 @@ export function unwrapProtobuf(bytes: Uint8Array): { apiVersion: string; kind: s
 
 /**
  * Reads a whole object. `fallback` names the kind where the envelope does not. Throws CodedError:
- * `BadProtobuf` for what is no such encoding, `UnknownKind` for a kind that is not known.
+ * `BadProtobuf` for what is no such encoding, `UnknownKind` for a kind that is not known. Throws a 413 where
+ * its lists hold more than `listedObjectsMax` objects.
  */
 export function decodeProtobuf(
   schema: SchemaRegistry,
   bytes: Uint8Array,
   fallback?: GroupVersionKind,
+  listedObjectsMax?: number,
 ): JsonObject {
   const { apiVersion, kind, message } = unwrapProtobuf(bytes);
   const named = parseApiVersion(apiVersion);
@@ -129,7 +131,7 @@ export function decodeProtobuf(
   const type = schema.typeOf(gvk);
   const resolve = (ref: string) => schema.resolve(ref);
   const object = { kind: gvk.kind, apiVersion: apiVersionOf(gvk.group, gvk.version) };
-  decodeMessage(type, message, resolve, object);
+  decodeMessage(type, new ForwardReader(message, 0, listedObjectsMax), resolve, object);
   return checkObject(type, object, resolve).object;
 }
 

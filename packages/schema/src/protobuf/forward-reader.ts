@@ -3,6 +3,7 @@
  * CodedError `BadProtobuf`, never a read beyond the buffer.
  */
 import { CodedError } from "@quorate/base";
+import { tooManyObjects } from "@quorate/object";
 import { BYTES, FIXED32, FIXED64, VARINT } from "./proto-plan.ts";
 
 const TWO_28 = 0x1000_0000;
@@ -15,15 +16,23 @@ export function badProtobuf(message: string): CodedError {
 /** A position in a buffer; each read takes the end it must not pass. */
 export class ForwardReader {
   readonly #buffer: Buffer;
+  readonly #listedObjectsMax: number;
+  #listedObjects = 0;
   at: number;
 
-  constructor(buffer: Buffer, at = 0) {
+  constructor(buffer: Buffer, at = 0, listedObjectsMax = Number.POSITIVE_INFINITY) {
+    this.#listedObjectsMax = listedObjectsMax;
     this.#buffer = buffer;
     this.at = at;
   }
 
   get size(): number {
     return this.#buffer.length;
+  }
+
+  /** Counts a message in a list; throws a 413 where there are too many. */
+  countListedObject(): void {
+    if (++this.#listedObjects > this.#listedObjectsMax) throw tooManyObjects(this.#listedObjectsMax);
   }
 
   /** A tag or a length. */

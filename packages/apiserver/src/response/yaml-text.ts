@@ -1,0 +1,25 @@
+import { DEFAULT_SCALAR_STYLE_RULES, dump, SCALAR_STYLE, type ScalarLayout, strTag } from "js-yaml";
+import { yamlScalar } from "../body/yaml-scalar.ts";
+
+const END_MARK = "...\n";
+const YAML_STYLE = {
+  sortKeys: true,
+  lineWidth: -1,
+  seqNoIndent: true,
+  noRefs: true,
+  quoteStyle: "double",
+  scalarStyleRules: [quoteForGo, ...Object.values(DEFAULT_SCALAR_STYLE_RULES)],
+} as const;
+
+/** Go takes more texts for numbers than any version of YAML does: `0X1F`, `-_1`. */
+function quoteForGo(layout: ScalarLayout): void {
+  const { tag, value } = layout.node;
+  if (tag === strTag.tagName && yamlScalar(value) !== value) layout.style = SCALAR_STYLE.DOUBLE_QUOTED;
+}
+
+/** With a newline at its end. */
+export function yamlText(value: unknown): string {
+  const text = dump(value, YAML_STYLE);
+  // The mark of a document's end follows a last text with empty lines; in a list it would stand inside.
+  return text.endsWith(`\n${END_MARK}`) ? text.slice(0, -END_MARK.length) : text;
+}

@@ -1,0 +1,12 @@
+/** Synchronous work that may be interrupted: a generator that yields wherever others may have their turn. */
+
+/** Work that ends with a `Result`. */
+export type Steps<Result> = Generator<void, Result, void>;
+
+/** Runs all steps in one go. */
+export function runSteps<Result>(steps: Steps<Result>): Result {
+  for (;;) {
+    const step = steps.next();
+    if (step.done) return step.value;
+  }
+}
