@@ -43,6 +43,7 @@ export const SCENARIOS = [
   "low-disk-space",
   "lagging-restart",
   "older-copy",
+  "damaged-state",
   "stalled-apply",
 ] as const;
 

@@ -22,6 +22,7 @@ const CLAIMS: readonly (readonly [string, Scenario, ProfileOverrides, string])[]
   ["puts of 1.4 MB at 20 Mbit/s cause no election", "low-bandwidth", {}, "no needless election"],
   ["a member comes back although lookups are slow", "slow-dns", {}, WRITES],
   ["a member comes back although other names time out", "failing-dns", {}, WRITES],
+  ["a damaged state is rebuilt at the next start", "damaged-state", {}, "a damaged state is rebuilt"],
   ["one full disk does not stop the others", "low-disk-space", {}, WRITES],
   ["a restarted member serves nothing stale", "lagging-restart", {}, "a member catches up or stops"],
 ];

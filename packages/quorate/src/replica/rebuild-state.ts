@@ -8,8 +8,7 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
-import { CodedError, hasCode, messageOf } from "@quorate/base";
+import { type Clock, CodedError, hasCode, messageOf, SystemClock } from "@quorate/base";
 import { REPLACE_MEMBER } from "@quorate/disk";
 import { metaNameOf, type OrderedStore, readMarks, STATE_RANGES, type StatePoint } from "@quorate/mvcc";
 import {
@@ -17,6 +16,7 @@ import {
   ControlClient,
   clusterIdOf,
   decodeState,
+  type HostNetwork,
   type LoadedState,
   loadAppliedState,
   type MemberAttributes,
@@ -24,8 +24,25 @@ import {
   type ReplicaStatus,
   replayFromBootstrap,
 } from "@quorate/replica";
-import type { CheckedState, StateOptions } from "./open-state.ts";
+import type { StateOptions } from "./open-state.ts";
 import { receiveState } from "./state-transfer.ts";
+
+/** The member that starts, with ports in the place of its data directory, clock and network. */
+export interface RebuildOptions<State> extends Omit<StateOptions, "directory" | "log"> {
+  readonly directory: {
+    readonly path: string;
+    /** Makes a new state the one in use, once `fill` has written it. */
+    rebuildState(fill: (store: OrderedStore) => Promise<StatePoint>): Promise<State>;
+  };
+  /** Absent: the process's own, as the network. */
+  readonly clock?: Clock;
+  readonly network?: HostNetwork;
+}
+
+interface Rebuilt<State> {
+  readonly state: State;
+  readonly loaded: LoadedState;
+}
 
 /** Bound: how long the others are waited for, as when all members are started at the same time. */
 const WAIT_MS = 30_000;
@@ -36,8 +53,11 @@ const STATUS_MS = 2_000;
 const TRANSFER_SILENCE_MS = 120_000;
 
 /** `problem` says what is damaged. Rejects with a CodedError that names it and the way out. */
-export async function rebuildState(options: StateOptions, problem: string): Promise<CheckedState> {
-  const { note, recovered } = options;
+export async function rebuildState<State>(
+  options: RebuildOptions<State>,
+  problem: string,
+): Promise<Rebuilt<State>> {
+  const { note, recovered, clock = new SystemClock() } = options;
   const first = firstMembersOf(options);
   if (reachesBootstrap(options, first)) {
     note(`${problem}; rebuilding the state from this member's log`);
@@ -47,14 +67,15 @@ export async function rebuildState(options: StateOptions, problem: string): Prom
   if (urls.length === 0) throw new CodedError("STATE_DAMAGED", `${problem}; ${REPLACE_MEMBER}`);
   note(`${problem}; rebuilding the state from the leader or another member: ${urls.join(", ")}`);
   const failures = new Map<string, unknown>();
-  for (const end = performance.now() + (options.waitMs ?? WAIT_MS); ; await delay(RETRY_MS)) {
+  const pause = () => new Promise<void>((resolve) => clock.setTimer(RETRY_MS, resolve));
+  for (const end = clock.now() + (options.waitMs ?? WAIT_MS); ; await pause()) {
     const rebuilt = await fromPeers(options, urls, failures);
     if (rebuilt) return rebuilt;
     const errors = [...failures.values()];
     const isFinal =
       errors.some((error) => hasCode(error, "MEMBER_REMOVED", "DIRECTORY_REPLACED")) ||
       errors.every((error) => hasCode(error, "UNKNOWN_REQUEST"));
-    if (!isFinal && performance.now() < end) continue;
+    if (!isFinal && clock.now() < end) continue;
     const reasons = [...failures].map(([url, error]) => reasonOf(url, error)).join(", ");
     const wayOut = isFinal
       ? REPLACE_MEMBER
@@ -73,7 +94,7 @@ function reasonOf(url: string, error: unknown): string {
 }
 
 /** Compat: --initial-cluster counts for nothing once the data is there, so it need not be valid. */
-function firstMembersOf(options: StateOptions): readonly MemberAttributes[] {
+function firstMembersOf(options: RebuildOptions<unknown>): readonly MemberAttributes[] {
   try {
     return options.firstMembers();
   } catch {
@@ -86,7 +107,7 @@ function firstMembersOf(options: StateOptions): readonly MemberAttributes[] {
  * the first is not that which its flags give.
  */
 function reachesBootstrap(
-  { recovered, identity, directory }: StateOptions,
+  { recovered, identity, directory }: RebuildOptions<unknown>,
   first: readonly MemberAttributes[],
 ): boolean {
   const ids = first.map(({ id }) => id);
@@ -100,7 +121,7 @@ function reachesBootstrap(
 
 /** A directory of an earlier version has no file of them: its flags and its log have to do. */
 function peerUrlsOf(
-  { knownPeerUrls, recovered, ownUrls }: StateOptions,
+  { knownPeerUrls, recovered, ownUrls }: RebuildOptions<unknown>,
   first: readonly MemberAttributes[],
 ): readonly string[] {
   const urls = knownPeerUrls ?? [
@@ -111,11 +132,11 @@ function peerUrlsOf(
 }
 
 /** Tries each member once, and notes why it failed. */
-async function fromPeers(
-  options: StateOptions,
+async function fromPeers<State>(
+  options: RebuildOptions<State>,
   urls: readonly string[],
   failures: Map<string, unknown>,
-): Promise<CheckedState | undefined> {
+): Promise<Rebuilt<State> | undefined> {
   const asked = await Promise.all(
     urls.map((url) =>
       connected(url, options, STATUS_MS, (client) => client.ask({ op: "status" })).then(
@@ -149,11 +170,11 @@ async function fromPeers(
 
 async function connected<Result>(
   url: string,
-  { tls }: StateOptions,
+  { tls, network }: RebuildOptions<unknown>,
   silenceMs: number,
   use: (client: ControlClient) => Promise<Result>,
 ): Promise<Result> {
-  const client = await ControlClient.open(url, tls, silenceMs);
+  const client = await ControlClient.open(url, tls, silenceMs, network);
   return use(client).finally(() => client.close());
 }
 
@@ -166,11 +187,11 @@ async function appliedPointOf(disk: OrderedStore): Promise<StatePoint> {
   return { index, term };
 }
 
-async function filled(
-  { directory, recovered, storeOptions, note }: StateOptions,
+async function filled<State>(
+  { directory, recovered, storeOptions, note }: RebuildOptions<State>,
   source: string,
   fill: (disk: OrderedStore) => Promise<StatePoint>,
-): Promise<CheckedState> {
+): Promise<Rebuilt<State>> {
   let loaded: LoadedState | undefined;
   const state = await directory.rebuildState(async (store) => {
     const installedAt = await fill(store);

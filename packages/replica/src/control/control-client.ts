@@ -2,6 +2,7 @@
 import type { Socket } from "node:net";
 import { CodedError } from "@quorate/base";
 import type { ByteReader } from "../codec/byte-reader.ts";
+import type { HostNetwork } from "../peers/host-network.ts";
 import {
   encodeFrame,
   encodeHello,
@@ -35,11 +36,19 @@ export class ControlClient {
   }
 
   /** Connects. Rejects with UNAVAILABLE naming the URL and the reason; so do calls after `silenceMs`. */
-  static open(url: string, tls: PeerTls | undefined, silenceMs = 0): Promise<ControlClient> {
+  static open(
+    url: string,
+    tls: PeerTls | undefined,
+    silenceMs = 0,
+    network?: HostNetwork,
+  ): Promise<ControlClient> {
     return new Promise((resolve, reject) => {
       const hello = { clusterId: 0n, from: 0n, to: 0n, directoryId: 0n } as const;
-      const socket = connectPeer(parsePeerUrl(url), tls, () =>
-        socket.write(encodeHello({ ...hello, protocol: PEER_PROTOCOL_VERSION, purpose: "control" })),
+      const socket = connectPeer(
+        parsePeerUrl(url),
+        tls,
+        () => socket.write(encodeHello({ ...hello, protocol: PEER_PROTOCOL_VERSION, purpose: "control" })),
+        network,
       );
       const client = new ControlClient(url, socket);
       const failed = (reason: string): void => {

@@ -123,7 +123,10 @@ export const SCENARIO_MUTANTS: readonly Mutant[] = [
     name: "part-of-frame-is-silence",
     scenario: "low-bandwidth",
     about: "heartbeats wait behind a large entry, and part of a frame does not count as hearing the leader",
-    edits: [edit("replica/src/peers/peer-inbound.ts", "this.#options.handlers.receiving?.(from);", ";")],
+    edits: [
+      edit("replica/src/peers/peer-inbound.ts", "this.#options.handlers.receiving?.(from);", ";"),
+      edit("replica/src/peers/peer-channel.ts", "!main.isCongested", "true"),
+    ],
   },
   {
     name: "lookup-within-connect-timeout",
@@ -139,5 +142,11 @@ export const SCENARIO_MUTANTS: readonly Mutant[] = [
     scenario: "failing-dns",
     about: "each attempt to reach a dead name begins a new lookup, and those of live names wait behind them",
     edits: [WITHOUT_RESOLVER],
+  },
+  {
+    name: "digest-unchecked",
+    scenario: "damaged-state",
+    about: "a start takes the records that it can read for the whole state",
+    edits: [edit("mvcc/src/load-state.ts", "if (damage) throw stateDamage(disk, damage);", "")],
   },
 ];

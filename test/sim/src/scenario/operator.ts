@@ -78,8 +78,8 @@ export class Operator {
   }
 
   /** Puts a key that was never used. */
-  put(member: SimMember, value: Uint8Array = Buffer.from("v")): Promise<CallResult> {
-    return this.call(member, "KV/Put", { key: Buffer.from(`new/${++this.#keys}`), value });
+  put(member: SimMember): Promise<CallResult> {
+    return this.call(member, "KV/Put", { key: Buffer.from(`new/${++this.#keys}`), value: Buffer.from("v") });
   }
 
   /** A read of one key, for its header. */

@@ -16,8 +16,16 @@ async function write(operator: Operator, member: SimMember, count: number): Prom
   );
 }
 
-/** Starts the member, and expects that it catches up or stops with an error; its first read is not stale. */
-async function expectRecovery(operator: Operator, member: SimMember, when: string): Promise<void> {
+/**
+ * Starts the member, and expects that it catches up or stops with an error; its first read is not stale. With
+ * `isRepairable` its data counts as sound again once it has caught up.
+ */
+async function expectRecovery(
+  operator: Operator,
+  member: SimMember,
+  when: string,
+  isRepairable = false,
+): Promise<void> {
   const { cluster } = operator;
   const { lastRevision } = cluster.history;
   member.resume();
@@ -31,6 +39,7 @@ async function expectRecovery(operator: Operator, member: SimMember, when: strin
   if (revision === undefined) return;
   if (revision >= lastRevision) {
     const { error } = await operator.get(member);
+    if (!error && isRepairable) member.machine.hasRotted = false;
     operator.expect(
       "linearizable reads are served",
       !error,
@@ -68,10 +77,37 @@ export async function olderCopy(operator: Operator): Promise<void> {
   await write(operator, roles.leader, 20);
   member.stop(false);
   // Safety: Raft survives forgotten votes and acknowledgements only once all others are past them.
-  if ((await write(operator, roles.leader, 1)) && operator.plan.canLose(member)) {
+  const isRestored = (await write(operator, roles.leader, 1)) && operator.plan.canLose(member);
+  if (isRestored) {
     member.machine.restore(copy);
     operator.cluster.count("older copies restored");
   }
-  await expectRecovery(operator, member, "on an older copy of its disk");
+  await expectRecovery(operator, member, "on an older copy of its disk", isRestored);
   await operator.expectWrites([roles.leader], 10_000, "beside a member on an older copy of its disk");
+}
+
+/**
+ * A stopped member's state loses records or becomes unreadable. Its next start finds that
+ * and rebuilds the state: from its log where that is complete, else from the leader.
+ */
+export async function damagedState(operator: Operator): Promise<void> {
+  const { cluster, random, plan } = operator;
+  for (let round = 0; round < 3; round++) {
+    const roles = await operator.roles();
+    if (!roles) return;
+    await write(operator, roles.leader, random.int(60));
+    const member = operator.choose([roles.leader, ...roles.followers]);
+    if (!plan.canLose(member)) return;
+    const { machine, rebuilds } = member;
+    member.stop(random.int(2) === 0);
+    machine.hasRotted = true;
+    let damage = "no readable state";
+    if (random.int(4) === 0) machine.rotState();
+    else for (const state of [...machine.states.values()]) damage = await state.loseRecords(random);
+    cluster.note(`m${member.id} has ${damage}`);
+    await operator.sleep(random.int(2000));
+    await expectRecovery(operator, member, `with ${damage}`, true);
+    const isRebuilt = member.rebuilds > rebuilds && !member.isGone;
+    operator.expect("a damaged state is rebuilt", isRebuilt, `member ${member.id} with ${damage} was not`);
+  }
 }

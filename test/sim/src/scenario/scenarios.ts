@@ -3,7 +3,7 @@ import type { Scenario } from "../profile.ts";
 import { authChanges } from "./auth-changes.ts";
 import { lowDiskSpace } from "./low-disk-space.ts";
 import type { Operator } from "./operator.ts";
-import { laggingRestart, olderCopy } from "./restarts.ts";
+import { damagedState, laggingRestart, olderCopy } from "./restarts.ts";
 import { failingDns, highLatency, lowBandwidth, slowDns } from "./slow-network.ts";
 import { stalledApply } from "./stalled-apply.ts";
 
@@ -16,6 +16,7 @@ const STEPS: Readonly<Record<Scenario, (operator: Operator) => Promise<void>>> =
   "low-disk-space": lowDiskSpace,
   "lagging-restart": laggingRestart,
   "older-copy": olderCopy,
+  "damaged-state": damagedState,
   "stalled-apply": stalledApply,
 };
 

@@ -44,14 +44,20 @@ export async function lowBandwidth(operator: Operator): Promise<void> {
   if (!roles) return;
   const { leader, followers } = roles;
   const { term } = operator;
+  const key = Buffer.from("large");
   operator.cluster.tcp.bitsPerSecond = 20e6;
   for (const member of [leader, followers[0]!, leader]) {
-    const { error } = await operator.put(member, Buffer.alloc(LARGE_VALUE_BYTES, "x"));
+    const { error } = await operator.call(member, "KV/Put", {
+      key,
+      value: Buffer.alloc(LARGE_VALUE_BYTES, "x"),
+    });
     await operator.sleep(operator.random.int(2000));
     const message = `a put of 1.4 MB at 20 Mbit/s through member ${member.id}`;
     operator.expect("no needless election", operator.term === term, `${message} ended term ${term}`);
     operator.expect("a healthy majority takes writes", !error, `${message}: ${error}`);
   }
+  // So that clients' compactions drop the values, and later hashes and snapshots cost the simulator little.
+  await operator.call(leader, "KV/DeleteRange", { key });
 }
 
 /** Stops as many followers as the cluster can lose, and returns them and one more, which it needs. */

@@ -125,6 +125,7 @@ export class SimCluster {
       profile,
       bootstrap,
       seeds: this.#bootstrap.map(({ id: seed, peerUrls }) => ({ id: seed, urls: peerUrls })),
+      memberIds: () => [...this.members.values()].filter(({ isGone }) => !isGone).map((one) => one.id),
       note: this.note,
       failed: (failed, error) => this.#failed(failed, error),
     });

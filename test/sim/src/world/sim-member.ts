@@ -3,6 +3,7 @@ import { type Clock, CodedError, type Random } from "@quorate/base";
 import { WriteAheadLog } from "@quorate/disk";
 import type { DurableLog, MemberId, RecoveredLog } from "@quorate/raft";
 import {
+  type HostNetwork,
   type MemberAttributes,
   type Peer,
   type PeerMessage,
@@ -10,11 +11,13 @@ import {
   Replica,
   ReplicaKv,
   SocketPeerTransport,
+  storeOptionsOf,
   untilPublished,
 } from "@quorate/replica";
 import type { Profile } from "../profile.ts";
 import { Life } from "./life.ts";
 import type { Machine } from "./machine.ts";
+import { answerControl, rebuildIfDamaged } from "./open-state.ts";
 import { SimClock } from "./sim-clock.ts";
 import { SimEtcdApi } from "./sim-etcd-api.ts";
 import { SimFileSystem } from "./sim-file-system.ts";
@@ -48,6 +51,8 @@ export interface SimMemberOptions {
   /** The first members; absent for one that joins. */
   readonly bootstrap: readonly MemberAttributes[] | undefined;
   readonly seeds: readonly Peer[];
+  /** The ids of all machines that hold a member now. */
+  readonly memberIds: () => readonly MemberId[];
   readonly note: (line: string) => void;
   /** The process has ended by itself. */
   readonly failed: (member: SimMember, error: Error) => void;
@@ -73,6 +78,8 @@ export class SimMember {
   isStopped = false;
   /** How often its process was started. */
   starts = 0;
+  /** How often a start has rebuilt its state. */
+  rebuilds = 0;
 
   constructor(options: SimMemberOptions) {
     this.#options = options;
@@ -167,9 +174,14 @@ export class SimMember {
     const state = await SimStateStorage.open(machine.states, life, fs);
     const clock = new SimClock(life, machine.clock);
     const hasScenarios = profile.scenarios.length > 0;
-    const transport = hasScenarios ? await this.#socketTransport(life, clock) : this.#frameTransport(life);
+    const network = hasScenarios ? this.#options.tcp.attach(this.id, life) : undefined;
+    const transport = network
+      ? await this.#socketTransport(life, clock, network)
+      : this.#frameTransport(life);
+    // Only after a fault: a rebuild must not hide a state that the product has broken by itself.
+    if (network && machine.hasRotted) await this.#rebuildIfDamaged(state, recovered, clock, network);
     const { bootstrap, seeds } = this.#options;
-    const replica = await Replica.open({
+    const replica: Replica = await Replica.open({
       id: this.id,
       clusterId,
       name: `m${this.id}`,
@@ -194,6 +206,7 @@ export class SimMember {
         // So little that followers are often served from the disk.
         memoryBytesMax: 512,
       },
+      control: async (request) => answerControl(replica, request),
       corruptCheckMs: profile.corruptCheckMs,
       strictReconfigCheck: profile.strictReconfigCheck,
       ...(profile.keptRevisions > 0
@@ -211,19 +224,43 @@ export class SimMember {
     running.api = new SimEtcdApi(replica, life, clock, ready);
   }
 
+  async #rebuildIfDamaged(
+    state: SimStateStorage,
+    recovered: RecoveredLog,
+    clock: Clock,
+    network: HostNetwork,
+  ): Promise<void> {
+    const { clusterId, bootstrap, profile, memberIds, note } = this.#options;
+    const identity = { id: this.id, clusterId, directoryId: 0n };
+    const isRebuilt = await rebuildIfDamaged(state, {
+      identity,
+      recovered,
+      bootstrap,
+      storeOptions: storeOptionsOf(identity),
+      firstMembers: () => bootstrap ?? [],
+      knownPeerUrls: memberIds().map((id) => peerUrlOf(id, profile)),
+      ownUrls: [peerUrlOf(this.id, profile)],
+      tls: undefined,
+      clock,
+      network,
+      note: (line) => note(`m${this.id} ${line}`),
+    });
+    if (isRebuilt) this.rebuilds++;
+  }
+
   #frameTransport(life: Life): PeerTransport {
     const { network, random, profile } = this.#options;
     const spoiled = profile.faults.has("spoiled-snapshot") ? 0.3 : 0;
     return new SimTransport(network, { id: this.id, life, random, spoiled });
   }
 
-  async #socketTransport(life: Life, clock: Clock): Promise<PeerTransport> {
-    const { clusterId, tcp, random, note, sent } = this.#options;
+  async #socketTransport(life: Life, clock: Clock, network: HostNetwork): Promise<PeerTransport> {
+    const { clusterId, random, note, sent } = this.#options;
     const transport = await SocketPeerTransport.listen({
       self: this.id,
       clusterId,
       listen: [{ host: "0.0.0.0", port: 1 }],
-      network: tcp.attach(this.id, life),
+      network,
       clock,
       random,
       note: (line) => note(`m${this.id} ${line}`),

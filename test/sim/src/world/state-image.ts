@@ -55,6 +55,20 @@ export class StateImage {
     return copy;
   }
 
+  /**
+   * Loses one record or a run of them without an error, as LevelDB's iterator skips what it can't read. A
+   * changed value fails its checksum instead, which is `isDamaged`. Resolves with the loss in words.
+   */
+  async loseRecords(random: Random): Promise<string> {
+    const keys: Uint8Array[] = [];
+    for await (const page of this.values.pages({})) keys.push(...page.map(([key]) => key));
+    const first = random.int(Math.max(1, keys.length));
+    const lost = keys.slice(first, first + (random.int(2) === 0 ? 1 : 1 + random.int(30)));
+    this.synced(this.#sequence);
+    await this.values.write(lost.map((key) => ({ type: "del", key })));
+    return `${lost.length} of ${keys.length} records lost, from number ${first} on`;
+  }
+
   /** Forgets a tail of batches that may be lost. */
   crash(random: Random, isPowerLost: boolean): void {
     const certain = isPowerLost
