@@ -1,5 +1,5 @@
 /** Issues X.509 certificates (RFC 5280): encoded by asn1js, signed by `node:crypto`. */
-import { createHash, type KeyObject, randomBytes, sign } from "node:crypto";
+import { createHash, type KeyObject, randomBytes, sign, X509Certificate } from "node:crypto";
 import { parseIp } from "@quorate/object";
 import type { BaseBlock } from "asn1js";
 import { fieldsOf } from "./certificate.ts";
@@ -25,8 +25,14 @@ export interface CertificateTemplate {
 /** Who signs. */
 export interface CertificateSigner {
   readonly key: KeyObject;
-  /** The CA's certificate as DER; absent for a self-signed certificate. */
-  readonly certificate?: Buffer;
+  /** From `issuerOf`; absent for a self-signed certificate. */
+  readonly issuer?: Issuer;
+}
+
+/** A CA's name and key identifier, byte for byte: clients find the CA by them. */
+export interface Issuer {
+  readonly name: BaseBlock;
+  readonly keyId?: Buffer;
 }
 
 const CONTEXT_SPECIFIC = 3;
@@ -90,8 +96,9 @@ function extensionsOf(template: CertificateTemplate, key: Buffer, issuerKeyId?: 
   return explicit(3, sequence(...list));
 }
 
-/** The CA's name and key identifier, byte for byte: clients find the CA by them. */
-function issuerOf(certificate: Buffer): { readonly name: BaseBlock; readonly keyId?: Buffer } {
+/** From the first certificate of a PEM text. Throws an Error if there is none. */
+export function issuerOf(pem: string): Issuer {
+  const certificate = new X509Certificate(pem).raw;
   const { subject, extensions } = fieldsOf(DerValue.decode(certificate).fields(3)[0]!);
   const keyId = readExtensions(extensions).get(Oid.subjectKeyIdentifier);
   return { name: decode(subject.raw), keyId: keyId && DerValue.decode(keyId.value).octets() };
@@ -119,7 +126,7 @@ function serialNumber(): BaseBlock {
 export function signCertificate(template: CertificateTemplate, signer: CertificateSigner): string {
   const { identifier, hash } = algorithmOf(signer.key);
   const subject = nameOf(template);
-  const issuer = signer.certificate && issuerOf(signer.certificate);
+  const { issuer } = signer;
   const key = template.publicKey.export({ type: "spki", format: "der" });
   const contents = sequence(
     explicit(0, new asn1.Integer({ value: VERSION_3 })),

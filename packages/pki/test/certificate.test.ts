@@ -2,7 +2,7 @@ import { generateKeyPairSync } from "node:crypto";
 import test from "ava";
 import { decodePem, isCaEntry, nodeCertificateOf, revokedSerials } from "../src/index.ts";
 import { encodePem } from "../src/pem.ts";
-import { signCertificate } from "../src/sign-certificate.ts";
+import { issuerOf, signCertificate } from "../src/sign-certificate.ts";
 import {
   certificate,
   cn,
@@ -58,7 +58,7 @@ test("what is issued verifies under a CA of any key type and name encoding, also
     const [block] = decodePem(
       signCertificate(
         { ...template, publicKey: KEYS.publicKey },
-        { key: ca.privateKey, certificate: ca.der },
+        { key: ca.privateKey, issuer: issuerOf(ca.pem) },
       ),
     );
     const issued = nodeCertificateOf(block!.bytes);

@@ -2,9 +2,9 @@
  * Issues certificates: ECDSA P-256 keys, valid from an hour ago (clocks differ) for a year, an authority for
  * ten.
  */
-import { createPrivateKey, generateKeyPair, type KeyObject, X509Certificate } from "node:crypto";
+import { createPrivateKey, generateKeyPair, type KeyObject } from "node:crypto";
 import { promisify } from "node:util";
-import { signCertificate } from "@quorate/pki/sign";
+import { type CertificateSigner, issuerOf, signCertificate } from "@quorate/pki/sign";
 import type { CertificateFiles, CertificateRequest } from "./certificate-request.ts";
 
 const HOUR_MS = 3_600_000;
@@ -13,6 +13,15 @@ const AUTHORITY_DAYS = 3_650;
 const CERTIFICATE_DAYS = 365;
 
 const generateKeys = promisify(generateKeyPair);
+
+/** A start issues several certificates from one CA, and parsing it costs more than signing. */
+const signers = new WeakMap<CertificateFiles, CertificateSigner>();
+
+function signerOf(ca: CertificateFiles): CertificateSigner {
+  const signer = signers.get(ca) ?? { key: createPrivateKey(ca.key), issuer: issuerOf(ca.certificate) };
+  signers.set(ca, signer);
+  return signer;
+}
 
 function validity(days: number): { readonly notBefore: Date; readonly notAfter: Date } {
   const now = Date.now();
@@ -40,7 +49,7 @@ export async function issueCertificate(
   const { publicKey, privateKey } = await generateKeys("ec", { namedCurve: "P-256" });
   const certificate = signCertificate(
     { ...request, isCa: false, ...validity(CERTIFICATE_DAYS), publicKey },
-    { key: createPrivateKey(authority.key), certificate: new X509Certificate(authority.certificate).raw },
+    signerOf(authority),
   );
   return { certificate, key: pemOf(privateKey) };
 }
