@@ -8,6 +8,9 @@ import { bodyOf, type Call, type Plan, patch, type Scenario } from "./scenario.t
 const BODY_BYTES_MAX = 3_100_000;
 const STORED_BYTES_MAX = 1_450_000;
 const HEAD_BYTES_MAX = 1_000_000;
+/** A little below the limit on the objects in the lists of a body. */
+const LISTED_OBJECTS_MAX = 99_000;
+const TOO_LARGE = 413;
 /** The size from which the largest one that fits is estimated. */
 const TRIAL_ITEMS = 1000;
 /** A resource is served a moment after its CRD is created. */
@@ -41,8 +44,8 @@ export class ApiSuite implements GrowthSuite {
   #server: Promise<ProbedServer> | undefined;
   #group = "";
   #groups = 0;
-  /** Of the current group: by size, whether the server has accepted all of its set-up. */
-  readonly #setUps = new Map<number, boolean>();
+  /** Of the current group: by size, the status of the first refusal in its set-up; 0: none. */
+  readonly #setUps = new Map<number, number>();
   #created: string[] = [];
 
   constructor(options: ApiSuiteOptions) {
@@ -71,8 +74,13 @@ export class ApiSuite implements GrowthSuite {
     const { items, plan } = this.#fit(scenario, Math.min(wanted, scenario.itemsMax ?? wanted));
     if (plan.setUp && !this.#setUps.has(items))
       this.#setUps.set(items, await this.#setUp(server, plan.setUp));
+    const refusal = plan.setUp ? this.#setUps.get(items) : 0;
+    // Defaults make an object larger than its body.
+    if (refusal === TOO_LARGE && items > 1) return this.#measure(scenario, Math.floor(items / 2));
     const sample = await server.measure(plan.call, plan.meanwhile);
-    const note = plan.setUp && !this.#setUps.get(items) ? ", set-up refused" : "";
+    if (sample.outcome === String(TOO_LARGE) && items > LISTED_OBJECTS_MAX)
+      return this.#measure(scenario, LISTED_OBJECTS_MAX);
+    const note = refusal ? ", set-up refused" : "";
     return { ...sample, items, outcome: sample.outcome + note };
   }
 
@@ -90,24 +98,24 @@ export class ApiSuite implements GrowthSuite {
     }
   }
 
-  async #setUp(server: ProbedServer, calls: readonly Call[]): Promise<boolean> {
-    let isAccepted = true;
+  async #setUp(server: ProbedServer, calls: readonly Call[]): Promise<number> {
+    let refusal = 0;
     for (const call of calls) {
-      if (call.isFallback && isAccepted) continue;
+      if (call.isFallback && refusal === 0) continue;
       let response = await server.send(call);
-      for (let tries = 1; response.status === 404 && isAccepted && tries < NOT_FOUND_TRIES; tries++) {
+      for (let tries = 1; response.status === 404 && refusal === 0 && tries < NOT_FOUND_TRIES; tries++) {
         await pause(NOT_FOUND_PAUSE_MS);
         response = await server.send(call);
       }
       if (response.status >= 500) throw new Error(`set-up: ${response.status} ${response.start}`);
-      if (response.status >= 300) isAccepted = false;
+      if (response.status >= 300) refusal ||= response.status;
 
       const name = (call.body as { metadata?: { name?: string } } | undefined)?.metadata?.name;
       if (response.status === 201 && call.method === "POST" && !call.path.includes("?")) {
         this.#created.push(`${call.path}/${name}`);
       }
     }
-    return isAccepted;
+    return refusal;
   }
 
   async #enterGroup(server: ProbedServer, group: string): Promise<void> {
