@@ -33,6 +33,7 @@ class GrowthRun {
   readonly #options: RunOptions;
   readonly #rows: GrowthRow[] = [];
   #failures = 0;
+  #isInterrupted = false;
   #running: GrowthSuite | undefined;
 
   constructor(options: RunOptions) {
@@ -42,11 +43,7 @@ class GrowthRun {
   /** Resolves with the exit code. */
   async run(): Promise<number> {
     const { list, only } = this.#options;
-    for (const signal of ["SIGINT", "SIGTERM"] as const)
-      process.once(
-        signal,
-        () => void Promise.resolve(this.#running?.close()).finally(() => process.exit(130)),
-      );
+    for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => this.#interrupt());
     if (!list) process.stdout.write(TABLE_HEAD);
     for (const [name, make] of Object.entries(SUITES)) {
       this.#running = make();
@@ -60,6 +57,11 @@ class GrowthRun {
     if (this.#rows.length + this.#failures === 0) throw new Error(`no case matches ${only}: see --list`);
     process.stdout.write(summaryText(this.#rows, this.#failures));
     return this.#failures === 0 ? 0 : 1;
+  }
+
+  #interrupt(): void {
+    this.#isInterrupted = true;
+    void Promise.resolve(this.#running?.close()).finally(() => process.exit(130));
   }
 
   async #runSuite(suiteName: string, suite: GrowthSuite): Promise<void> {
@@ -78,6 +80,8 @@ class GrowthRun {
         if (all || growsTooFast(row) || delaysOthers(row)) process.stdout.write(rowText(row));
         else unprinted.push(row);
       } catch (error) {
+        // The process ends as soon as the servers have stopped.
+        if (this.#isInterrupted) await new Promise(() => {});
         this.#failures++;
         process.stdout.write(`| ${name} | ${items} | FAILED: ${(error as Error).message} |\n`);
       }

@@ -10,7 +10,8 @@ import {
 
 /** What stands above the rows. */
 export const TABLE_HEAD =
-  "| case | items | response | CPU ms, 1x | CPU ms, 10x | growth | longest stall, CPU ms | longest wait, ms | |\n" +
+  "| case | items | response | CPU ms, 1x | CPU ms, 10x | growth | " +
+  "longest stall, CPU ms | longest wait, ms | |\n" +
   "|---|---|---|---|---|---|---|---|---|\n";
 
 /** One line of the table. */

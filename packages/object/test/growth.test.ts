@@ -27,7 +27,7 @@ const SEEDED = { seed: 1, numRuns: 300 };
 const times = <T>(count: number, make: (index: number) => T): T[] =>
   Array.from({ length: count }, (_, i) => make(i));
 
-/** How much more often `run` reads the objects that it has passed through `counted`, at ten times the size. */
+/** How much more often `run` reads the objects that it passes to `counted`, at ten times the size. */
 function growthOfReads(run: (size: number, counted: <T extends object>(value: T) => T) => void): number {
   const [small, large] = [100, 1000].map((size) => {
     let reads = 0;

@@ -11,7 +11,7 @@ import type { Steps } from "@quorate/object";
 const LARGE_BYTES = 32 * 1024;
 /** Stages that took less than this together run on without a pause. */
 const SLICE_MS = 10;
-/** Another request needs several turns of the event loop: its TLS handshake, its body, the store's response. */
+/** Another request needs several turns of the event loop: TLS handshake, body, the store's response. */
 const PAUSE_MS_MAX = 25;
 
 /** Resolves when the stage that was queued last may begin. Large writes of one thread take turns. */

@@ -1,4 +1,4 @@
-/** Runs scenarios against one member: fits their sizes to the limits, stores what they need, and cleans up. */
+/** Runs scenarios against one member: fits them to the limits, stores what they need, and cleans up. */
 import { pause } from "../../pause.ts";
 import type { GrowthCase, GrowthSuite, Sample } from "../growth-case.ts";
 import { ProbedServer } from "./probed-server.ts";

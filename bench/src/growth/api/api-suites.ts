@@ -12,7 +12,7 @@ const ITEMS = 10_000;
 const KIND_ITEMS = 4000;
 /** More than any body has room for. */
 const LARGEST_ITEMS = 2_000_000;
-/** What is sent at the largest size: a map and the costliest list of the built-in kinds, and some of the rest. */
+/** Sent at the largest size: a map and the costliest list of the built-in kinds, and some of the rest. */
 const LARGEST_PARTS = /^(configmaps data|pods spec\.containers) (write|merge-patch|update|apply)/;
 const LARGEST_OTHERS =
   /^(body|head|selector .* list|managedFields apply|custom (map list|CEL rule on each item)|crd .* create)/;

@@ -1,4 +1,4 @@
-/** Scenarios in which two long lists meet: managedFields, RBAC escalation, admission, warnings, subresources. */
+/** Scenarios in which two long lists meet: managedFields, escalation, admission, warnings, subresources. */
 import { CORE, dryRun, mapOf, NAMESPACE, type Plan, patch, post, type Scenario, times } from "./scenario.ts";
 
 const MAPS = `${CORE}/configmaps`;

@@ -40,7 +40,8 @@ const BODIES: Plans = {
   "YAML unindented brackets": (n) => yaml(`other: [\n${lines(n, () => "a,\n")}]`),
   "YAML broken at its end": (n) => yaml(`data:\n${lines(n, (i) => `  k${i}: a\n`)} [`),
   "YAML apply": (n) => {
-    const body = `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: new\ndata:\n${lines(n, (i) => `  k${i}: a\n`)}`;
+    const head = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: new\n";
+    const body = `${head}data:\n${lines(n, (i) => `  k${i}: a\n`)}`;
     return { call: dryRun(patch("apply", `${MAPS}/new?fieldManager=a`, body)) };
   },
   "CBOR map": (n) =>

@@ -1,4 +1,4 @@
-/** An input of the API's growth suites, as data: the objects that it needs, and the request that is measured. */
+/** An input of the API's growth suites: the objects that it needs, and the request that is measured. */
 import type { JsonObject } from "@quorate/object";
 
 /** A request; a body that is no Buffer or string is sent as JSON. */

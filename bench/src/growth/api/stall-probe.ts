@@ -1,5 +1,5 @@
 /**
- * Loaded into the server with `--import`. For each line that comes on the socket GROWTH_PROBE it responds with
+ * Loaded into the server with `--import`. To each line on the socket GROWTH_PROBE it responds with
  * the CPU time of the process, and with the most CPU time that the main thread has spent between two turns of
  * its event loop since the line before. CPU time, unlike the wall clock, does not depend on other processes.
  */

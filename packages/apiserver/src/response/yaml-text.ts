@@ -1,3 +1,4 @@
+/** Writes YAML as kube-apiserver does: with sorted keys, and quoted where Go would read another type. */
 import { DEFAULT_SCALAR_STYLE_RULES, dump, SCALAR_STYLE, type ScalarLayout, strTag } from "js-yaml";
 import { yamlScalar } from "../body/yaml-scalar.ts";
 

@@ -60,7 +60,7 @@ export type Applied =
   | { readonly object: JsonObject; readonly ownership: Ownership }
   | { readonly conflicts: readonly ApplyConflict[] };
 
-/** A step for each pass over the object. Neither of the application's objects is changed. Throws ItemError. */
+/** A step for each pass over the object. Neither `live` nor `config` is changed. Throws ItemError. */
 export function* applyConfiguration(application: Application): Steps<Applied> {
   const { live, config, ownership, version, owner, now, force } = application;
   const fields = appliedFields(config, version.type, version.ignored);

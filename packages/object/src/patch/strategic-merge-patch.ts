@@ -44,7 +44,7 @@ const DELETE_LIST = "$deleteFromPrimitiveList";
 const SET_ORDER = "$setElementOrder";
 const RETAIN_KEYS = "$retainKeys";
 const DIRECTIVE = "$patch";
-/** Bound: values of the list items that a patch merges into again, each time going through all of the item. */
+/** Bound: values of the list items that a patch merges into again, going through all of them each time. */
 const REMERGED_VALUES_MAX = 250_000;
 
 /** Applies `patch` to `document`; both are changed. Bad directives are the reference's 400, 422 or 500. */

@@ -43,7 +43,7 @@ export class HeldRules {
     }
   }
 
-  /** Whether one rule holds all of `rule`; false too once there were more than `comparisonsMax` comparisons. */
+  /** Whether one rule holds all of `rule`; false too beyond `comparisonsMax` comparisons. */
   covers(rule: PolicyRule, comparisonsMax: number): boolean {
     const mayGoOn = () => ++this.comparisons <= comparisonsMax;
     const holds = (own: HeldRule) =>
@@ -55,7 +55,7 @@ export class HeldRules {
     return this.comparisons <= comparisonsMax && this.#candidates(rule).some((rules) => rules.some(holds));
   }
 
-  /** The rules that cover the first entry of one of the rule's lists: of that list, for which they are fewest. */
+  /** The rules that cover the first entry of a list of `rule`: of the list for which they are fewest. */
   #candidates(rule: PolicyRule): readonly HeldRule[][] {
     let fewest: HeldRule[][] = [];
     let fewestCount = Number.POSITIVE_INFINITY;
