@@ -80,7 +80,7 @@ const CASES: readonly (readonly [string, Issued[], string])[] = [
 ];
 
 for (const proxyCa of [undefined, proxies.pem]) {
-  test(`client certificates are judged by Go's rules, ${proxyCa ? "with" : "without"} a front proxy CA`, async (t) => {
+  test(`Go's rules apply, ${proxyCa ? "with" : "without"} a front proxy CA`, async (t) => {
     const tls = { cert: serving.pem, key: keyOf(serving), clientCa: root.pem, proxyCa };
     const certificates = new ConnectionCertificates(tls);
     let user = "";
@@ -107,7 +107,7 @@ for (const proxyCa of [undefined, proxies.pem]) {
   });
 }
 
-test("a client can't renegotiate, which would let it swap its certificate after it was verified", async (t) => {
+test("a client can't swap its verified certificate by renegotiating", async (t) => {
   const tls = { cert: serving.pem, key: keyOf(serving), clientCa: root.pem };
   const listener = new SecureListener(tls, DEFAULT_LIMITS, () => t.fail());
   const port = await listener.listen("127.0.0.1", 0);

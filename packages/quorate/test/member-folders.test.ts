@@ -44,7 +44,7 @@ test("members on machines of their own get all that they need, and no key of an 
   t.is((await start()).authority, authority);
 });
 
-test("a kubelet client certificate in system:masters is replaced where the CA key is, and kept elsewhere", async (t) => {
+test("a kubelet client in system:masters is replaced only where the CA key is", async (t) => {
   const folder = await mkdtemp(join(tmpdir(), "quorate-certs-"));
   t.teardown(() => rm(folder, { recursive: true, force: true }));
   const store = new CertificateStore(folder);

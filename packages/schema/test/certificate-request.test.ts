@@ -16,7 +16,7 @@ function wrongFields(text: string): string[] {
   return validateCertificateRequest(object).map(({ field }) => field);
 }
 
-test("a request may have words around it, as `openssl req -text` writes, and must be signed by its key", (t) => {
+test("a request may have words around it, and must be signed by its key", (t) => {
   t.deepEqual(wrongFields(`Subject: CN=jane\n${BLOCK}# the end\n`.replaceAll("\n", "\r\n")), []);
   for (const text of ["", `# ${BLOCK}`, requestPem(withBadSignature(DER)), requestPem(Buffer.from("abc"))]) {
     t.deepEqual(wrongFields(text), ["spec.request"]);
