@@ -95,8 +95,9 @@ export class KeyHistory {
     this.#setState(createRevision, version, lease);
   }
 
-  delete(main: number, sub: number): void {
-    this.#push(main, sub * 2 + 1);
+  /** `isOfMany` as for `RowPage.pushOlder`. */
+  delete(main: number, sub: number, isOfMany = false): void {
+    this.#push(main, sub * 2 + 1, isOfMany);
     this.#setState(0, 0, 0n);
   }
 
@@ -198,12 +199,8 @@ export class KeyHistory {
     return (code & 1) === 1 && main < compacted ? last + 2 : last;
   }
 
-  #push(main: number, code: number): void {
-    if (this.newestMain > 0) {
-      const older = this.#older;
-      if (older) older.push(this.newestMain, this.#newestCode);
-      else this.#page.setOlder(this.#place, [this.newestMain, this.#newestCode]);
-    }
+  #push(main: number, code: number, isOfMany = false): void {
+    if (this.newestMain > 0) this.#page.pushOlder(this.#place, this.newestMain, this.#newestCode, isOfMany);
     this.#setNewest(main, code);
   }
 

@@ -77,11 +77,11 @@ export class KeyIndex {
     history.put(main, sub, kv.createRevision, kv.version, kv.lease);
   }
 
-  delete(history: KeyHistory, main: number, sub: number): void {
+  delete(history: KeyHistory, main: number, sub: number, isOfMany = false): void {
     const leaf = this.#leafOf(history.row);
     if (history.isLive) leaf.changeLive(-1, main);
     leaf.writtenAt = Math.max(leaf.writtenAt, main);
-    history.delete(main, sub);
+    history.delete(main, sub, isOfMany);
   }
 
   /** How many keys of the range exist at the point. Leaves with the same keys since count as a whole. */

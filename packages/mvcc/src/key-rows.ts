@@ -23,6 +23,9 @@ export class RowPage {
   /** These two are made when a row first needs them: most keys have one revision and no lease. */
   #leases: BigUint64Array | undefined;
   #older: Map<number, number[]> | undefined;
+  /** The one older revision of rows that a large delete has hit, until they are compacted or written again. */
+  #onlyOlder: Float64Array | undefined;
+  #onlyOlderRows = 0;
 
   lease(place: number): bigint {
     return this.#leases ? this.#leases[place]! : 0n;
@@ -33,14 +36,36 @@ export class RowPage {
     if (this.#leases) this.#leases[place] = lease;
   }
 
+  /** A row's older revisions; only `pushOlder` and `setOlder` change them. */
   older(place: number): number[] | undefined {
+    const only = this.#onlyOlder;
+    if (only && only[2 * place] !== 0) return [only[2 * place]!, only[2 * place + 1]!];
     return this.#older?.get(place);
   }
 
   setOlder(place: number, older: number[] | undefined): void {
+    if (this.#onlyOlder && this.#onlyOlder[2 * place] !== 0) {
+      this.#onlyOlder[2 * place] = 0;
+      if (--this.#onlyOlderRows === 0) this.#onlyOlder = undefined;
+    }
     this.#older ??= new Map();
     if (older) this.#older.set(place, older);
     else this.#older.delete(place);
+  }
+
+  /** `isOfMany`: the same happens to very many rows at once, so that a column costs less than their arrays. */
+  pushOlder(place: number, main: number, code: number, isOfMany: boolean): void {
+    const kept = this.#older?.get(place);
+    const older = kept ?? this.older(place);
+    if (kept) kept.push(main, code);
+    else if (older) this.setOlder(place, [...older, main, code]);
+    else if (!isOfMany) this.setOlder(place, [main, code]);
+    else {
+      this.#onlyOlder ??= new Float64Array(2 * PAGE_ROWS);
+      this.#onlyOlder[2 * place] = main;
+      this.#onlyOlder[2 * place + 1] = code;
+      this.#onlyOlderRows++;
+    }
   }
 }
 

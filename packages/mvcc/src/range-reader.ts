@@ -70,6 +70,13 @@ function isFiltered(request: RangeRequest): boolean {
   return Boolean(minModRevision || maxModRevision || minCreateRevision || maxCreateRevision);
 }
 
+/** The first bytes of a value as a number, which decides most comparisons without a look at the values. */
+function rankOf(value: Uint8Array): number {
+  let rank = 0;
+  for (let at = 0; at < 6; at++) rank = rank * 256 + (value[at] ?? 0);
+  return rank;
+}
+
 /** One range, whose revision has been checked and is kept from compactions until it is read. */
 export class RangeReader {
   readonly #store: Store;
@@ -153,6 +160,7 @@ export class RangeReader {
     // As etcd: an order of something other than keys is ascending where none is given.
     const sign = sortOrder === "descend" ? -1 : 1;
     const byValue = (a: Candidate, b: Candidate): number => {
+      if (a.rank !== b.rank) return sign * (a.rank - b.rank);
       budget.spend(2 + bytesCost(Math.min(a.value.length, b.value.length)));
       return sign * Buffer.compare(a.value, b.value) || a.place - b.place;
     };
@@ -169,6 +177,7 @@ export class RangeReader {
       if (sortTarget === "create") rank = this.#stateOf(main, sub, row).createRevision;
       else if (sortTarget === "version") rank = this.#stateOf(main, sub, row).version;
       const value = sortTarget === "value" ? this.#record(main, sub).value : NOTHING;
+      if (sortTarget === "value") rank = rankOf(value);
       first.offer({ main, sub, row, place, rank, value });
       return true;
     });

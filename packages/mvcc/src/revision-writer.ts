@@ -9,7 +9,7 @@
 import type { Steps } from "@quorate/base";
 import type { TextRange } from "./byte-text.ts";
 import type { KeyHistory } from "./key-history.ts";
-import type { Change, KeyValue } from "./kv.ts";
+import type { Change, KeyValue, LeaseId } from "./kv.ts";
 import type { Lease } from "./lease-book.ts";
 import { deletedKey, encodeRecord, encodeTombstone, tombstoneBytes } from "./record.ts";
 import type { RevisionLog } from "./revision-log.ts";
@@ -57,18 +57,38 @@ export class RevisionWriter {
 
   /** Deletes the keys of the range; returns how many there were. */
   *deleteRange(range: TextRange, budget: StepBudget): Steps<number> {
-    const { index, leases } = this.#store;
     const before = this.size;
-    yield* index.visitInSteps(range, budget, (history, keyLength) => {
+    /** Rows by lease, of a large revision. */
+    let leased: Map<LeaseId, number[]> | undefined;
+    yield* this.#store.index.visitInSteps(range, budget, (history, keyLength) => {
       if (!history.isLive) return true;
       const { lease } = history;
-      if (lease !== 0n) leases.move(history.key, lease, 0n);
-      budget.spend(lease === 0n ? DELETE_COST : 4 * DELETE_COST);
+      if (lease !== 0n && this.largeFrom === undefined) this.#store.leases.move(history.key, lease, 0n);
+      else if (lease !== 0n) {
+        leased ??= new Map();
+        (leased.get(lease) ?? leased.set(lease, []).get(lease)!).push(history.row);
+      }
+      budget.spend(DELETE_COST);
       this.#delete(history, keyLength);
       return true;
     });
+    if (leased) yield* this.#detach(leased, budget);
     if (this.size > before) this.ranges.push(range);
     return this.size - before;
+  }
+
+  /** Takes keys from their leases. Finding a key's text costs several deletes, so a lease that loses all skips it. */
+  *#detach(leased: ReadonlyMap<LeaseId, readonly number[]>, budget: StepBudget): Steps<void> {
+    const { index, leases } = this.#store;
+    for (const [id, rows] of leased) {
+      const keys = leases.find(id)?.keys;
+      if (keys?.size === rows.length) keys.clear();
+      for (const row of keys?.size ? rows : []) {
+        keys!.delete(index.historyOf(row).key);
+        if (budget.endsStep(RECORD_COST)) yield;
+      }
+      if (budget.endsStep(DELETE_COST)) yield;
+    }
   }
 
   /** Deletes the keys of a lease in their order. Its own list of them stays, to go with it. */
@@ -104,7 +124,7 @@ export class RevisionWriter {
   #delete(history: KeyHistory, keyLength: number): void {
     this.#noteSize();
     if (this.largeFrom !== undefined) {
-      this.#store.index.delete(history, this.main, this.size);
+      this.#store.index.delete(history, this.main, this.size, true);
       this.#store.counts.deletes++;
       this.#append(history, true, tombstoneBytes(keyLength));
       return;

@@ -43,7 +43,12 @@ function drawing(random: Random, store: Store) {
   });
   const put = (at: Buffer, id: bigint): RequestOp => ({
     op: "put",
-    request: { key: at, value: Buffer.from(`${random.int(9)}`), lease: id, prevKv: true },
+    request: {
+      key: at,
+      value: Buffer.from(`${pick("", "prefix")}${random.int(9)}`),
+      lease: id,
+      prevKv: true,
+    },
   });
   const remove = () => ({ op: "delete-range", request: { ...span(), prevKv: pick(true, false) } }) as const;
   const compare = (): Compare =>
@@ -181,6 +186,8 @@ async function compareStores(t: ExecutionContext, seed: number, met: Record<stri
       watches[3]![0].batches.length,
       "a sink without parts is never behind",
     );
+    const leasesOf = ({ leases }: Store) => plain(leases.all().map(({ id, keys }) => [id, [...keys].sort()]));
+    t.is(leasesOf(store), leasesOf(whole));
     hashes.push(plain(finishSteps(whole.hashKv())));
     if (index % 7 === 0) read(store.hashKv(), finishSteps(whole.hashKv()));
     if (index % 20 === 0) {

@@ -176,6 +176,20 @@ test("a lease waits five seconds for a follower that stands still, and not for o
   t.is(late.keeper.renewAtOnce(1n), 0, "a later silence does not bring it back");
 });
 
+test("leases with many keys that end together enter the log a few at a time", async (t) => {
+  const { store, commits, run, apply } = await leading(600, true, 100);
+  for (let id = 2n; id < 7n; id++) {
+    apply({ op: "lease-grant", id, ttlSeconds: 2 });
+    for (let at = 0; at < 4000; at++) store.leases.move(`${id}/${at}`, 0n, id);
+  }
+  run(3000);
+  t.is(commits.length, 3);
+  for (const commit of commits.splice(0)) commit();
+  await nextTurn();
+  run(100);
+  t.is(commits.length, 2);
+});
+
 test("renewals of a turn are one call, and one each for a leader that knows no more", async (t) => {
   for (const knowsMore of [true, false]) {
     let calls = 0;

@@ -26,6 +26,8 @@ import { StalledFollowers } from "./stalled-followers.ts";
 
 /** Bound: revocations under way. */
 const REVOKES_MAX = 500;
+/** Bound: their keys, beyond those of the last lease. Other clients' writes wait behind them in the log. */
+const REVOKED_KEYS_MAX = 10_000;
 const CHECK_MS = 500;
 /** Of `extendMs` only so much is relied on: other members may have other clocks and a shorter timeout. */
 const TRUSTED_SHARE = 0.25;
@@ -76,6 +78,7 @@ export class LeaseKeeper {
   #expiry: LeaseExpiry;
   #term = 0;
   #checkAt = 0;
+  #revokingKeys = 0;
   #waitingCalls = 0;
   /** The applied index at the last tick, where renewals waited for a backlog then. */
   #blockedAt: number | undefined;
@@ -174,12 +177,22 @@ export class LeaseKeeper {
     for (const id of this.#expiry.expired(now, REVOKES_MAX)) {
       if (this.#revoking.size >= REVOKES_MAX) return;
       if (this.#revoking.has(id)) continue;
+      if (this.#revokingKeys >= REVOKED_KEYS_MAX) {
+        // The others follow from the next tick on.
+        this.#checkAt = now;
+        return;
+      }
+      const keys = this.#store.leases.find(id)!.keys.size;
+      this.#revokingKeys += keys;
       this.#revoking.add(id);
       this.#options
         .revoke(id, this.#term)
         .then(() => this.#counts.expired++)
         .catch(() => {})
-        .finally(() => this.#revoking.delete(id));
+        .finally(() => {
+          this.#revoking.delete(id);
+          this.#revokingKeys -= keys;
+        });
     }
   }
 
