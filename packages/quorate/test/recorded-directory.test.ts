@@ -21,7 +21,9 @@ async function unpack(t: ExecutionContext, recording: string): Promise<string> {
 }
 
 async function recordings(): Promise<readonly string[]> {
-  return (await readdir(FIXTURES)).filter((name) => /^data-directory-\d+\.\d+\.\d+\.json$/.test(name));
+  return (await readdir(FIXTURES))
+    .filter((name) => /^data-directory-.+\.json$/.test(name))
+    .sort((a, b) => a.length - b.length);
 }
 
 test("a directory of every released format is sound, opens, and holds what was written to it", async (t) => {

@@ -1,6 +1,7 @@
 /** Moves the directory of a member that does not run out of the way: nothing that holds data is deleted. */
 import { readdir, rename, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
+import { hasCode } from "@quorate/base";
 import { DataDirectory } from "@quorate/disk";
 
 /**
@@ -10,7 +11,11 @@ import { DataDirectory } from "@quorate/disk";
 export async function setAside(path: string, why: string): Promise<string | undefined> {
   const names = await readdir(path).catch(() => []);
   if (names.length === 0) return undefined;
-  await (await DataDirectory.open({ path })).close();
+  const directory = await DataDirectory.open({ path }).catch((error: unknown) => {
+    // A damaged member.json is found only once the lock was taken.
+    if (!hasCode(error, "STATE_DAMAGED")) throw error;
+  });
+  await directory?.close();
   const hasData = await Promise.all(["member.json", "log", "state"].map((name) => exists(join(path, name))));
   if (!hasData.includes(true)) {
     await rm(path, { recursive: true });

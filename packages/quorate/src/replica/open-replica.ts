@@ -90,6 +90,8 @@ export interface ReplicaHooks {
   readonly leaderChanged?: (leader: bigint) => void;
   /** Of certificates that are given as texts: others than those in use, if there are any. Never rejects. */
   readonly renewPeerTls?: () => Promise<PeerTls | undefined>;
+  /** The process is asked to end: a start that waits for other members gives up. */
+  readonly stopping?: AbortSignal;
   /** The member can't go on. */
   readonly failed: (error: Error) => void;
 }
@@ -204,6 +206,7 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
       ownUrls: plan.peerUrls,
       tls: plan.tls,
       waitMs: settings.rebuildWaitMs,
+      signal: hooks.stopping,
       note: hooks.note,
     });
     closers.unshift(() => state.close());

@@ -29,6 +29,8 @@ export interface StateOptions extends Omit<FoundData, "state"> {
   readonly tls: PeerTls | undefined;
   /** How long the other members are waited for; absent: 30 s. */
   readonly waitMs?: number;
+  /** Ends that wait. */
+  readonly signal?: AbortSignal;
   readonly note: (line: string) => void;
 }
 

@@ -75,7 +75,7 @@ export async function rebuildState<State>(
     const isFinal =
       errors.some((error) => hasCode(error, "MEMBER_REMOVED", "DIRECTORY_REPLACED")) ||
       errors.every((error) => hasCode(error, "UNKNOWN_REQUEST"));
-    if (!isFinal && clock.now() < end) continue;
+    if (!isFinal && clock.now() < end && !options.signal?.aborted) continue;
     const reasons = [...failures].map(([url, error]) => reasonOf(url, error)).join(", ");
     const wayOut = isFinal
       ? REPLACE_MEMBER

@@ -15,7 +15,7 @@ import { databaseOf } from "../backup/etcd-traces.ts";
 import { keepCompiledCode } from "../process/keep-compiled-code.ts";
 import { tellServiceManager } from "../process/service-manager.ts";
 import { tuneEngine } from "../process/tune-engine.ts";
-import { type OpenReplica, openReplica } from "../replica/open-replica.ts";
+import { type OpenReplica, openReplica, type ReplicaHooks } from "../replica/open-replica.ts";
 import { failureLine } from "../terminal/failure-line.ts";
 import { isAtTerminal } from "../terminal/terminal.ts";
 import { openEtcdSurface } from "./etcd-surface.ts";
@@ -55,9 +55,11 @@ export async function runStore(args: readonly string[]): Promise<void> {
   });
   const failed = Promise.withResolvers<Error>();
   const stopping = untilSignal();
+  const asked = new AbortController();
+  void stopping.then(() => asked.abort());
   let store: RunningStore;
   try {
-    store = await start(config, found, log, failed.resolve);
+    store = await start(config, found, log, { failed: failed.resolve, stopping: asked.signal });
   } catch (error) {
     log.fatal("discovery failed", { error: failureLine(error) });
     process.exit(FAILED);
@@ -74,7 +76,7 @@ async function start(
   config: StoreConfig,
   { peerTls, clientTls, renewPeerTls, renewClientTls, jwt }: StoreSettings,
   log: StoreLog,
-  failed: (error: Error) => void,
+  hooks: Pick<ReplicaHooks, "failed" | "stopping">,
 ): Promise<RunningStore> {
   const { initialCluster, initialClusterToken } = await clusterOf(config, log);
   const open = await openReplica(
@@ -104,7 +106,7 @@ async function start(
       cachesRecords: true,
       quotaBytes: config.quotaBytes < 0 ? Number.MAX_SAFE_INTEGER : config.quotaBytes,
     },
-    { note: (line) => logNote(line, log), renewPeerTls, failed },
+    { note: (line) => logNote(line, log), renewPeerTls, ...hooks },
   );
   const ready = untilPublished(open.replica);
   try {

@@ -3,7 +3,7 @@
  * raft hears of it. So by the time that raft wants it installed, what is left is a rename (a crash before it
  * leaves the old state).
  */
-import { CodedError } from "@quorate/base";
+import { CodedError, hasCode } from "@quorate/base";
 import {
   type OrderedStore,
   type StagedState,
@@ -91,7 +91,13 @@ export class SnapshotReceiver {
     // Safety: everything must be durable before raft may say that it is.
     await disk.write([], { sync: true });
     const membership = MemberBook.read((key) => disk.getSync(key));
-    const store = await Store.open(disk, this.#options);
+    const store = await Store.open(disk, this.#options).catch((error: unknown) => {
+      if (!hasCode(error, "STATE_DAMAGED")) throw error;
+      const line = `the snapshot at index ${meta.index} is not whole, run "quorate verify" on its sender`;
+      const problem = `${line}: ${error.details.problem ?? error.message}`;
+      this.#handlers.note(problem);
+      throw new CodedError("SNAPSHOT_BROKEN", problem);
+    });
     if (!membership || store.appliedIndex !== meta.index || store.appliedTerm !== meta.term) {
       const found = `index ${store.appliedIndex} of term ${store.appliedTerm}`;
       throw new CodedError("SNAPSHOT_BROKEN", `the snapshot says index ${meta.index} but holds ${found}`);
