@@ -1,7 +1,9 @@
-/** CRC-32C (Castagnoli), which etcd's hashes are made of. */
+/** CRC-32C (Castagnoli), which etcd's hashes and LevelDB's checksums are made of. */
 
 /** Bytes taken in one step: part n of the table has the effect of a byte with n more behind it. */
-const SLICES = 8;
+const SLICES = 16;
+/** Below it a view costs more than it saves. */
+const WORDS_BYTES_MIN = 32;
 const TABLE = makeTable();
 /** The register before the first byte. */
 export const CRC32C_START = -1;
@@ -10,19 +12,35 @@ export const CRC32C_START = -1;
 export function crc32c(register: number, bytes: Uint8Array): number {
   let crc = register;
   let i = 0;
-  for (const last = bytes.length - SLICES; i <= last; i += SLICES) {
-    crc =
-      TABLE[0x700 + ((crc & 0xff) ^ bytes[i]!)]! ^
-      TABLE[0x600 + (((crc >>> 8) & 0xff) ^ bytes[i + 1]!)]! ^
-      TABLE[0x500 + (((crc >>> 16) & 0xff) ^ bytes[i + 2]!)]! ^
-      TABLE[0x400 + ((crc >>> 24) ^ bytes[i + 3]!)]! ^
-      TABLE[0x300 + bytes[i + 4]!]! ^
-      TABLE[0x200 + bytes[i + 5]!]! ^
-      TABLE[0x100 + bytes[i + 6]!]! ^
-      TABLE[bytes[i + 7]!]!;
+  if (bytes.length >= WORDS_BYTES_MIN) {
+    i = bytes.length - (bytes.length % SLICES);
+    crc = crc32cOfWords(crc, new DataView(bytes.buffer, bytes.byteOffset, i));
   }
   for (; i < bytes.length; i++) crc = TABLE[(crc ^ bytes[i]!) & 0xff]! ^ (crc >>> 8);
   return crc;
+}
+
+function crc32cOfWords(register: number, words: DataView): number {
+  const table = TABLE;
+  let crc = register;
+  for (let i = 0, end = words.byteLength; i < end; i += SLICES) {
+    crc =
+      effectOf(table, 0xc00, words.getInt32(i, true) ^ crc) ^
+      effectOf(table, 0x800, words.getInt32(i + 4, true)) ^
+      effectOf(table, 0x400, words.getInt32(i + 8, true)) ^
+      effectOf(table, 0, words.getInt32(i + 12, true));
+  }
+  return crc;
+}
+
+/** Of four bytes, by the four parts of the table from `at` on. */
+function effectOf(table: Int32Array, at: number, word: number): number {
+  return (
+    table[at + 0x300 + (word & 0xff)]! ^
+    table[at + 0x200 + ((word >>> 8) & 0xff)]! ^
+    table[at + 0x100 + ((word >>> 16) & 0xff)]! ^
+    table[at + (word >>> 24)]!
+  );
 }
 
 /** The checksum that a register stands for. */

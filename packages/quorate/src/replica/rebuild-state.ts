@@ -49,8 +49,8 @@ const WAIT_MS = 30_000;
 const RETRY_MS = 500;
 /** Bound: silence of a member that is asked for its status. */
 const STATUS_MS = 2_000;
-/** Bound: silence of one that sends; it checks its own files first, at about a second a gigabyte. */
-const TRANSFER_SILENCE_MS = 120_000;
+/** Bound: silence of one that sends; it checks its own files first, at two or three seconds a gigabyte. */
+const TRANSFER_SILENCE_MS = 300_000;
 
 /** `problem` says what is damaged. Rejects with a CodedError that names it and the way out. */
 export async function rebuildState<State>(
