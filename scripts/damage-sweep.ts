@@ -1,7 +1,8 @@
 /**
  * `npm run damage -- [--cases N] [--seed N]`: damages one file of a real data directory after the other, and
  * checks what `verify`, a start and a backup make of it. The cases run in a child process, which is started
- * again behind one that has killed it. The last line is a summary in JSON; the exit code is 1 where any failed.
+ * again behind one that has killed it. The last line is a summary in JSON; the exit code is 1 where any
+ * failed.
  */
 import { fork } from "node:child_process";
 import { once } from "node:events";

@@ -30,7 +30,9 @@ export function kindOf(path: string): string {
   return path === basename(path) ? name : `${path.split(/[/\\]/)[0]}/${name}`;
 }
 
-/** Near either end as often as anywhere: headers, indexes and footers are small. Zeros at the end don't count. */
+/**
+ * Near either end as often as anywhere: headers, indexes and footers are small. Zeros at the end don't count.
+ */
 function offsetIn(bytes: Buffer, random: Random): number {
   const used = Math.max(1, bytes.findLastIndex((byte) => byte !== 0) + 1);
   const near = random.int(Math.min(used, 2 ** (4 + random.int(9))));

@@ -2,7 +2,7 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { freePorts } from "@quorate/base/free-ports";
+import { freePorts } from "../../packages/base/src/contract/free-ports.ts";
 import { type Random, seededRandom } from "../../packages/base/src/index.ts";
 import { DataDirectory } from "../../packages/disk/src/index.ts";
 import {

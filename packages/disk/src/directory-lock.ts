@@ -1,6 +1,6 @@
 /**
- * The lock that keeps a second process out of a data directory: an empty LevelDB in `lock/`, whose lock on the
- * file LOCK dies with the process, and `member.pid`, which names the process to whoever is refused.
+ * The lock that keeps a second process out of a data directory: an empty LevelDB in `lock/`, whose lock on
+ * the file LOCK dies with the process, and `member.pid`, which names the process to whoever is refused.
  *
  * Safety: LOCK is never removed, and never opened here: a process loses its lock when it closes any
  * descriptor of the file.
@@ -93,7 +93,9 @@ export class DirectoryLock {
   }
 }
 
-/** The database holds nothing. LevelDB reads it only once it has the lock, so nobody uses one that is damaged. */
+/**
+ * The database holds nothing. LevelDB reads it only once it has the lock, so nobody uses one that is damaged.
+ */
 async function openOrRemake(directory: string): Promise<LevelStore> {
   const folder = join(directory, "lock");
   try {

@@ -60,7 +60,9 @@ export async function checkLevelFiles(folder: string): Promise<LevelFiles> {
   return { manifest, tables };
 }
 
-/** Checks the tables of a store that is open, and so may delete some meanwhile. Rejects with STATE_DAMAGED. */
+/**
+ * Checks the tables of a store that is open, and so may delete some meanwhile. Rejects with STATE_DAMAGED.
+ */
 export async function checkOpenTables(folder: string): Promise<void> {
   await checkTables(folder, versionOf(await readManifest(folder)), (error) => errnoOf(error) !== "ENOENT");
 }

@@ -1,7 +1,7 @@
 /**
- * The files of a LevelDB as they were before it was opened, so that a start which is refused can put them back.
- * LevelDB can't be opened without writing, but it changes no file that it needs: it writes new ones and deletes
- * the old. A hard link therefore keeps a file at no cost.
+ * The files of a LevelDB as they were before it was opened, so that a start which is refused can put them
+ * back. LevelDB can't be opened without writing, but it changes no file that it needs: it writes new ones and
+ * deletes the old. A hard link therefore keeps a file at no cost.
  *
  * Nothing here is synced or needed after a crash: the folder itself is a valid store at every moment.
  */

@@ -39,7 +39,8 @@ export async function readMemberFile(
   if (typeof formatVersion === "number" && formatVersion > DIRECTORY_FORMAT_VERSION) {
     throw new CodedError<DiskErrorCode>(
       "DIRECTORY_MISMATCH",
-      `${path} has format ${formatVersion}, this version reads up to ${DIRECTORY_FORMAT_VERSION}: use a newer one`,
+      `${path} has format ${formatVersion}, ` +
+        `this version reads up to ${DIRECTORY_FORMAT_VERSION}: use a newer one`,
       { details: { path } },
     );
   }

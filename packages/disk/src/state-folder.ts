@@ -66,8 +66,8 @@ export class StateFolder {
   }
 
   /**
-   * Checks the files of the state in use and opens it, to be read and not written until `accept`. Rejects with
-   * STATE_DAMAGED.
+   * Checks the files of the state in use and opens it, to be read and not written until `accept`. Rejects
+   * with STATE_DAMAGED.
    */
   static async openToCheck(
     fs: FileSystem,
@@ -80,8 +80,8 @@ export class StateFolder {
   }
 
   /**
-   * Replaces a state that can't be opened by one that `fill` writes and checks; `fill` resolves with the entry
-   * that it stands at. The damaged one stays until the new one is durable, and where `fill` rejects.
+   * Replaces a state that can't be opened by one that `fill` writes and checks; `fill` resolves with the
+   * entry that it stands at. The damaged one stays until the new one is durable, and where `fill` rejects.
    */
   static async rebuild(
     fs: FileSystem,

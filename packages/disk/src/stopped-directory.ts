@@ -1,7 +1,7 @@
 /**
- * The data directory of a member that does not run, read without writing a byte to it: for `quorate verify` and
- * `quorate snapshot recover`. LevelDB can't be opened without writing, so it is opened in a temporary folder
- * that has copies of its manifest and write logs, and links to its tables.
+ * The data directory of a member that does not run, read without writing a byte to it: for `quorate verify`
+ * and `quorate snapshot recover`. LevelDB can't be opened without writing, so it is opened in a temporary
+ * folder that has copies of its manifest and write logs, and links to its tables.
  *
  * Bound: that folder holds the write logs (some 16 MiB) and what LevelDB compacts while it is read.
  */

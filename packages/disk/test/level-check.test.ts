@@ -63,7 +63,7 @@ test("a changed byte is found wherever it lies in a table", async (t) => {
   t.deepEqual(missed, []);
 });
 
-test("zeros in a table with a compressed index are refused with its name, also while it is open", async (t) => {
+test("zeros in a table with a compressed index are refused by name, also while open", async (t) => {
   const { path, table } = await filled(t, 500, 4000);
   const directory = await DataDirectory.open({ path });
   const state = await directory.openState();
@@ -116,7 +116,7 @@ test("a state.json without a checksum that names another folder costs no state",
   t.deepEqual(treeOf(path), before);
 });
 
-test("a state that is opened and not accepted, or read in a copy, stays as it was byte by byte", async (t) => {
+test("a state that is not accepted, or read in a copy, stays as it was byte by byte", async (t) => {
   const { path } = await filled(t, 50);
   for (const content of ['{"folder":1,"snapshot":null,"unheld":true}', '{"folder":1,"snapshot":null}']) {
     writeFileSync(join(path, "state", "state.json"), content);

@@ -121,7 +121,9 @@ export class FrozenHistory {
     return this.#otherPages(OTHER_RECORDS.map((range) => this.#disk.pages(range, PAGE_SIZE)));
   }
 
-  /** The record of the applied index with the digest of the copy, which is complete once `pages` has ended. */
+  /**
+   * The record of the applied index with the digest of the copy, which is complete once `pages` has ended.
+   */
   appliedRecord(): RecordBytes {
     return [APPLIED_KEY, encodeApplied(this.#point, this.#sums)];
   }

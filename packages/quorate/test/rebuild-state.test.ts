@@ -89,7 +89,7 @@ test("a member that finds damage while it runs stops, and rebuilds its state fro
   t.deepEqual(readdirSync(join(dataDir, "state")), ["2", "state.json"]);
 });
 
-test("without a quorum it takes the state of any member, and keeps the entries that only it has", async (t) => {
+test("without a quorum it takes any member's state, and keeps the entries that only it has", async (t) => {
   const { settings, members } = await filled(t, 3);
   const at = members.findIndex(({ replica }) => replica.leader === replica.id);
   const [leader, other] = [members[at]!, (at + 1) % 3];

@@ -6,7 +6,7 @@
 import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { CodedError } from "@quorate/base";
-import { BoltFile, isIntact, isLocked, parseJsonObject, withChecksum } from "@quorate/disk";
+import { BoltFile, isIntact, isLocked, parseJsonObject } from "@quorate/disk";
 import { writeFileAtomically } from "../files/write-file-atomically.ts";
 
 /** Whether a file's name is one that etcd gives to its log. */
@@ -55,7 +55,7 @@ export async function refuseWhileInUse(dataDir: string, logFolder: string): Prom
 
 /** Notes durably how far both reached. */
 export async function writeTakeOver(dataDir: string, takeOver: TakeOver): Promise<void> {
-  await writeFileAtomically(join(dataDir, NOTE), `${JSON.stringify(withChecksum(takeOver))}\n`, 0o600);
+  await writeFileAtomically(join(dataDir, NOTE), `${JSON.stringify(takeOver)}\n`, 0o600);
 }
 
 /**
@@ -68,7 +68,7 @@ export async function findEtcdGoneOn(dataDir: string): Promise<TakeOver | undefi
   if (bytes === undefined || !(await hasEtcdDatabase(dataDir))) return undefined;
   const fields = parseJsonObject(bytes);
   if (!fields || !isIntact(fields, ["transaction", "lastIndex"])) {
-    const wayOut = `unless etcd was started on ${join(dataDir, "member")} since the take-over, delete the file`;
+    const wayOut = `unless etcd was started on ${join(dataDir, "member")} again, delete the file`;
     throw new CodedError("STATE_DAMAGED", `${path} is damaged: ${wayOut}`, { details: { path } });
   }
   const takeOver = fields as unknown as TakeOver;

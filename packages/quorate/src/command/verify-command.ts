@@ -34,9 +34,8 @@ function renderReport(report: DirectoryFindings): string {
   }
   if (report.revived.length > 0) {
     const keys = report.revived.map((key) => JSON.stringify(key)).join(", ");
-    lines.push(
-      `deleted keys have come back${problems.length > 0 ? "" : ", and the next start drops them again"}: ${keys}`,
-    );
+    const outlook = problems.length > 0 ? "" : ", and the next start drops them again";
+    lines.push(`deleted keys have come back${outlook}: ${keys}`);
   }
   lines.push(...problems.map((problem) => `PROBLEM: ${problem}`));
   lines.push(problems.length > 0 ? "The directory is damaged." : "The directory is sound.");

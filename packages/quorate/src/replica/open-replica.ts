@@ -113,7 +113,9 @@ const SNAPSHOT_COUNT = 10_000;
 const RECORD_CACHE_BYTES = 64 * 1024 * 1024;
 const LOG_BYTES_MAX = 32 * 1024 * 1024;
 
-/** Those of --initial-cluster, with the ids that they have in a new cluster. Throws INVALID_INITIAL_CLUSTER. */
+/**
+ * Those of --initial-cluster, with the ids that they have in a new cluster. Throws INVALID_INITIAL_CLUSTER.
+ */
 function initialMembersOf(settings: ReplicaSettings): readonly MemberAttributes[] {
   const token = settings.initialClusterToken ?? TOKEN;
   return parseInitialCluster(settings.initialCluster).map(({ name, peerUrls }) => ({

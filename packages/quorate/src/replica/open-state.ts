@@ -1,6 +1,6 @@
 /**
- * Opens the applied state at a start: checks its files, its digest and that it fits the log, and has it rebuilt
- * where it is damaged. Nothing is left changed where that fails.
+ * Opens the applied state at a start: checks its files, its digest and that it fits the log, and has it
+ * rebuilt where it is damaged. Nothing is left changed where that fails.
  */
 import { CodedError, hasCode } from "@quorate/base";
 import { type DataDirectory, REPLACE_MEMBER, type StateFolder, type WriteAheadLog } from "@quorate/disk";
@@ -55,7 +55,8 @@ export async function openState(
     const { cut, rewrite } = state;
     if (cut)
       note(
-        `the state file ${cut.path} was cut at a hole at offset ${cut.offset}, as a power failure leaves one: the log has the rest`,
+        `the state file ${cut.path} was cut at a hole at offset ${cut.offset}, ` +
+          "as a power failure leaves one: the log has the rest",
       );
     if (rewrite) note(rewriteLine(rewrite, await dropRevivedKeys(state.store, recovered.entries)));
     if (state.isRewriteDue) note(REWRITE_DUE);

@@ -1,6 +1,7 @@
 /**
  * `peers.json`: the peer URLs of the other members. The membership is part of the applied state, so a member
- * whose state is damaged needs them from elsewhere to rebuild it; its flags may name members that are long gone.
+ * whose state is damaged needs them from elsewhere to rebuild it; its flags may name members that are long
+ * gone.
  */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -92,8 +92,8 @@ class KeyLog {
 }
 
 /**
- * Drops such keys from a state that no member runs on, durably, and resolves with their names. `opened` is its
- * store where the caller has one; it is out of date where there were any.
+ * Drops such keys from a state that no member runs on, durably, and resolves with their names. `opened` is
+ * its store where the caller has one; it is out of date where there were any.
  */
 export async function dropRevivedKeys(
   disk: OrderedStore,

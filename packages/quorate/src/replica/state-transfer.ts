@@ -1,7 +1,7 @@
 /**
  * A copy of the applied state for a member that rebuilds its own: both ends of the call `state` at the peer
- * port. The member that asks takes no part in raft meanwhile. Any member can answer, leader or not and with or
- * without a quorum, since all that it has applied is committed.
+ * port. The member that asks takes no part in raft meanwhile. Any member can answer, leader or not and with
+ * or without a quorum, since all that it has applied is committed.
  */
 import { crc32 } from "node:zlib";
 import { CodedError } from "@quorate/base";
@@ -36,9 +36,8 @@ export async function* sendState(replica: Replica, request: StateRequest): Async
   const refusal = refusalOf(replica, request);
   if (refusal) throw refusal;
   const history = await replica.withWrittenState(({ store }) => {
-    replica.note(
-      `sending the state at index ${store.appliedIndex} to member ${request.id.toString(16)}, which rebuilds its own`,
-    );
+    const to = `member ${request.id.toString(16)}, which rebuilds its own`;
+    replica.note(`sending the state at index ${store.appliedIndex} to ${to}`);
     return store.freeze();
   });
   try {

@@ -1,7 +1,7 @@
 /**
  * All that can be checked of a stopped member's directory: every record of the log and its chained checksums,
- * every block of the state's files, every value and the state's digest, and whether log and state fit together.
- * Nothing is written to the directory.
+ * every block of the state's files, every value and the state's digest, and whether log and state fit
+ * together. Nothing is written to the directory.
  */
 import { hasCode, messageOf } from "@quorate/base";
 import { REPLACE_MEMBER, type StateCopy, StoppedDirectory } from "@quorate/disk";
@@ -35,7 +35,9 @@ export interface DirectoryFindings {
     readonly lastIndex: number;
     readonly term: number;
     readonly commit: number;
-    /** Bytes of a write that a crash interrupted and that was never acknowledged; the next start cuts them. */
+    /**
+     * Bytes of a write that a crash interrupted and that was never acknowledged; the next start cuts them.
+     */
     readonly tornBytes: number;
   };
   readonly state: {
@@ -92,8 +94,9 @@ function problemOf(error: unknown, opened: OpenLog | undefined): string {
   if (error.details.isLogShort) return logCutShort(opened.log, error).message;
   if (!error.details.problem || opened.log.segmentCount === 0) return error.message;
   return (
-    `${error.details.problem}; the log is sound, so start the member: it rebuilds its state from its log or ` +
-    "from the other members; a cluster of one member whose log does not suffice is restored from its last snapshot"
+    `${error.details.problem}; the log is sound, so start the member: it rebuilds its state ` +
+    "from its log or from the other members; a cluster of one member whose log does not suffice " +
+    "is restored from its last snapshot"
   );
 }
 
@@ -117,8 +120,9 @@ async function verifyState(
   const { clusterId, memberId } = directory.identity;
   if (copy.cut) {
     problems.push(
-      `the state file ${copy.cut.path} has a hole at offset ${copy.cut.offset}: the next start cuts it there and ` +
-        "takes what is missing from the log, or from the other members where the log does not reach back so far",
+      `the state file ${copy.cut.path} has a hole at offset ${copy.cut.offset}: ` +
+        "the next start cuts it there and takes what is missing from the log, " +
+        "or from the other members where the log does not reach back so far",
     );
   }
   if (!opened) {

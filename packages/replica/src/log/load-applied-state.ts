@@ -64,7 +64,7 @@ export async function loadAppliedState(found: FoundData, storeOptions: StoreOpti
 function findInstalling({ recovered, state }: FoundData, store: Store): LogPoint | undefined {
   const point = state.installedAt;
   if (!point || recovered.start.index >= point.index) return undefined;
-  // Safety: the log is thrown away for it. Nothing is applied before that, so the state must confirm the point.
+  // Safety: the log is thrown away for it. Nothing is applied before that, so the state must agree.
   if (store.appliedIndex !== point.index || store.appliedTerm !== point.term) return undefined;
   const entry = recovered.entries.find(({ index }) => index === point.index);
   return entry?.term === point.term ? undefined : point;

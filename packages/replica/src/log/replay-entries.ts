@@ -13,8 +13,9 @@ export function replayEntries(store: Store, entries: readonly Entry[]): void {
 }
 
 /**
- * Fills an empty store from a log that begins where the cluster of `members` began, with its committed entries
- * up to the first change of the members; raft applies the rest. Resolves with the entry that it stands at.
+ * Fills an empty store from a log that begins where the cluster of `members` began, with its committed
+ * entries up to the first change of the members; raft applies the rest. Resolves with the entry that it
+ * stands at.
  */
 export async function replayFromBootstrap(
   disk: OrderedStore,
