@@ -62,6 +62,8 @@ export class FrozenHistory {
   readonly #unpin: () => void;
   readonly #point: StatePoint;
   readonly #sums: StateSums;
+  /** Safety: asked for in the turn of the digest, since these records are overwritten. */
+  readonly #others: readonly AsyncIterable<readonly RecordBytes[]>[];
   /**
    * While a compaction is under way the state's digest also covers what it has yet to drop, so that of the
    * copy is summed up from the key index: the key to go on from, undefined when it is complete.
@@ -76,6 +78,7 @@ export class FrozenHistory {
       revisions: new RecordSum(isSettled ? sums.revisions : undefined),
       others: new RecordSum(sums.others),
     };
+    this.#others = OTHER_RECORDS.map((range) => disk.pages(range, PAGE_SIZE));
     this.#unsummedFrom = isSettled ? undefined : "";
     this.revision = store.revision;
     this.#store = store;
@@ -114,11 +117,20 @@ export class FrozenHistory {
   }
 
   /**
-   * Pages of all other records, except that of the applied index. To be called in the turn in which the
-   * history was frozen. Rejects behind the last page with STATE_DAMAGED.
+   * Pages of all other records, except that of the applied index; to be walked once. Rejects behind the last
+   * page with STATE_DAMAGED.
    */
-  otherPages(): AsyncIterable<readonly RecordBytes[]> {
-    return this.#otherPages(OTHER_RECORDS.map((range) => this.#disk.pages(range, PAGE_SIZE)));
+  async *otherPages(): AsyncGenerator<readonly RecordBytes[]> {
+    const read = new RecordSum();
+    await this.#checkFiles();
+    for (const pages of this.#others) {
+      for await (const page of pages) {
+        const kept = page.filter(([key]) => !isAppliedKey(key));
+        for (const [key, value] of kept) read.add(recordHash(key, value));
+        yield kept;
+      }
+    }
+    this.#compare(read, "others");
   }
 
   /**
@@ -131,21 +143,6 @@ export class FrozenHistory {
   /** Lets compactions drop the records. To be called once, whatever became of the walks. */
   release(): void {
     this.#unpin();
-  }
-
-  async *#otherPages(
-    parts: readonly AsyncIterable<readonly RecordBytes[]>[],
-  ): AsyncGenerator<readonly RecordBytes[]> {
-    const read = new RecordSum();
-    await this.#checkFiles();
-    for (const pages of parts) {
-      for await (const page of pages) {
-        const kept = page.filter(([key]) => !isAppliedKey(key));
-        for (const [key, value] of kept) read.add(recordHash(key, value));
-        yield kept;
-      }
-    }
-    this.#compare(read, "others");
   }
 
   async #checkFiles(): Promise<void> {

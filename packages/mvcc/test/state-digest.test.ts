@@ -95,6 +95,16 @@ test("a copy that is made during a compaction has its own digest, and is checked
   t.truthy(await Store.open(disk, IDS));
 });
 
+test("what is written after the history was frozen is not taken for damage", async (t) => {
+  const { disk, store } = await filled();
+  const history = store.freeze();
+  store.apply({ op: "lease-revoke", id: 7n }, { index: 100, term: 1 });
+  await disk.write(store.takeBatch().writes);
+  const records: RecordBytes[] = [];
+  for await (const page of history.otherPages()) records.push(...page);
+  t.true(records.some(([key]) => leaseKey(7n).equals(key)));
+});
+
 test("a state without a digest gets one, unless revisions are missing from it", async (t) => {
   const { disk } = await filled();
   const withDigest = Buffer.from(disk.getSync(APPLIED_KEY)!);

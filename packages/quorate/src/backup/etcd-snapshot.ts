@@ -54,8 +54,8 @@ const roles = messageCodec("authpb.Role");
 const alarms = messageCodec("etcdserverpb.AlarmMember");
 
 /**
- * The state that `history` has frozen, in this same turn; it is released when the chunks have been read or
- * left. Rejects, or the chunks do before their checksum, with STATE_DAMAGED.
+ * The state that `history` has frozen; it is released when the chunks have been read or left. Rejects,
+ * or the chunks do before their checksum, with STATE_DAMAGED.
  */
 export async function etcdSnapshot(history: FrozenHistory, version = STORAGE_VERSION): Promise<StateFile> {
   try {

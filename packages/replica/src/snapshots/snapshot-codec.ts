@@ -13,8 +13,8 @@ const PAGE_SIZE = 1_000;
 type Pages = ReturnType<OrderedStore["pages"]>;
 
 /**
- * The state in chunks; a page of records is in memory at a time. To be called in the turn in which `history`
- * was frozen; the caller releases it. Rejects with STATE_DAMAGED before the record of the applied index.
+ * The state in chunks; a page of records is in memory at a time. The caller releases `history`. Rejects
+ * with STATE_DAMAGED before the record of the applied index.
  */
 export function encodeState(history: FrozenHistory): AsyncIterable<Uint8Array> {
   return chunksOf([history.otherPages(), history.pages(PAGE_SIZE, { transient: true })], history);
