@@ -23,7 +23,7 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
   replica: ["base", "raft", "mvcc", "types:disk"],
   "etcd-api": ["base", "http2", "types:mvcc"],
   registry: ["base", "object", "schema", "types:mvcc"],
-  access: ["base", "object", "schema", "registry", "cel", "pki", "types:mvcc"],
+  access: ["base", "http2", "object", "schema", "registry", "cel", "pki", "types:mvcc"],
   controllers: ["base", "object", "schema", "registry"],
   apiserver: ["base", "http2", "streams", "object", "cel", "schema", "registry", "access", "flow"],
   quorate: [

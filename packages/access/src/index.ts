@@ -71,5 +71,9 @@ export * from "./tokens/service-account-tokens.ts";
 export type * from "./tokens/token-key-ring.ts";
 export * from "./webhook/client-config.ts";
 export * from "./webhook/conversion-webhooks.ts";
+
+export type * from "./webhook/exec-plugin.ts";
+export { connectByHttp, hostPort } from "./webhook/http/http-proxy.ts";
+export * from "./webhook/server-identity.ts";
 export * from "./webhook/webhook-client.ts";
 export * from "./webhook/webhook-credentials.ts";

@@ -1,7 +1,9 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
+import { gzipSync } from "node:zlib";
 import test, { type ExecutionContext } from "ava";
 import { WebhookClient } from "../src/index.ts";
+import { findProxy } from "../src/webhook/http/find-proxy.ts";
 
 interface Peer {
   readonly client: WebhookClient;
@@ -107,4 +109,55 @@ test("a server that can't be reached is tried for all who wait, and asked once i
   const again = await Promise.all(Array.from({ length: 20 }, () => ask(given)));
   t.true(again.every(({ status }) => status === 200));
   t.false(given.client.isSparing);
+});
+
+test("responses are accepted and refused as Go's client does", async (t) => {
+  const chunked = `${head}transfer-encoding: chunked\r\n\r\n`;
+  const zipped = (text: string) => {
+    const body = gzipSync(text);
+    return Buffer.concat([
+      Buffer.from(`${head}content-encoding: gzip\r\ncontent-length: ${body.length}\r\n\r\n`),
+      body,
+    ]);
+  };
+  const outcomes: [string | Buffer, string | RegExp][] = [
+    ['HTTP/1.1 200 OK\nx: a\n b\ncontent-length: 7\n\n{"a":1}', '{"a":1}'],
+    [`${head}content-length: 2\r\ncontent-length: 2\r\n\r\n{}`, "{}"],
+    [`${chunked}0000000000000002\r\n{}\r\n0\r\n\r\n`, "{}"],
+    [zipped('{"a":1}'), '{"a":1}'],
+    ["HTTP/1.1 200 OK\r\ncontent-type: application/yaml\r\ncontent-length: 5\r\n\r\na: 1\n", '{"a":1}'],
+    [`${head}content-length: 2\r\ncontent-length: 3\r\n\r\n{} `, /multiple Content-Length/],
+    [`${chunked}2\r\n{}xx0\r\n\r\n`, /malformed chunked encoding/],
+    [`${head}transfer-encoding: gzip, chunked\r\n\r\n0\r\n\r\n`, /unsupported transfer encoding/],
+    [zipped(" ".repeat(4 << 20)), /can't be decoded/],
+  ];
+  for (const [response, outcome] of outcomes) {
+    const asked = ask(await peer(t, (socket) => socket.write(response)));
+    if (typeof outcome === "string") t.is((await asked).body.toString(), outcome);
+    else await t.throwsAsync(asked, { message: outcome });
+  }
+});
+
+test("a 307 of the same server is followed with the body, one to another server is refused", async (t) => {
+  const redirect = (to: string) => `HTTP/1.1 307 X\r\nlocation: ${to}\r\ncontent-length: 0\r\n\r\n`;
+  const { client } = await peer(t, (socket, request) => {
+    if (request.endsWith("far")) socket.write(redirect("http://127.0.0.1:1/new"));
+    else if (request.startsWith("POST /new "))
+      socket.write(`${head}content-length: 3\r\n\r\n${request.slice(-3)}`);
+    else socket.write(redirect("/new"));
+  });
+  t.deepEqual(await client.post("[1]", 10_000), [1]);
+  await t.throwsAsync(client.post("far", 10_000), { message: /redirects to another server/ });
+});
+
+test("HTTPS_PROXY counts for all but loopback and what NO_PROXY names", (t) => {
+  const NO_PROXY = "Example.com, .below.org,10.0.0.0/8,port.net:8443,[fd00::1]:443,1.2.3.4/99";
+  const environment = { https_proxy: "jane:a%40b@proxy:3128", NO_PROXY };
+  const find = (host: string) => findProxy(new URL(`https://${host}`), environment);
+  const direct = ["localhost", "127.0.0.2", "[::1]", "example.com", "a.example.com", "a.below.org"];
+  for (const host of [...direct, "10.1.2.3", "port.net:8443", "[fd00::1]"]) t.is(find(host), undefined, host);
+  const proxy = { host: "proxy", port: 3128, tls: undefined, authorization: `Basic ${btoa("jane:a@b")}` };
+  for (const host of ["badexample.com", "below.org", "11.0.0.1", "port.net", "1.2.3.4"])
+    t.deepEqual(find(host), proxy, host);
+  t.is(findProxy(new URL("http://a.org"), environment), undefined);
 });

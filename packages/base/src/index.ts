@@ -20,4 +20,5 @@ export * from "./random.ts";
 export * from "./safe-integer.ts";
 export * from "./step-scheduler.ts";
 export * from "./steps.ts";
+export * from "./text-of-file.ts";
 export * from "./trust-intermediates.ts";

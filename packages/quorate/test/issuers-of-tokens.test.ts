@@ -1,3 +1,4 @@
+import { generateKeyPairSync, randomUUID, sign } from "node:crypto";
 import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:https";
@@ -274,4 +275,66 @@ test("the token for a claim's place does not follow a redirect to another host",
     await first(await issuer.issue({ sub: "jane", _claim_names: { roles: "far" }, _claim_sources: { far } }));
   }
   t.deepEqual(shown, ["Bearer t", undefined]);
+});
+
+/** An issuer with RSA keys that a test describes as it likes. */
+async function withOwnKeys(t: ExecutionContext) {
+  const issuer = await TokenIssuer.start(t);
+  const publish = (about: JsonObject = {}, modulusLength = 2048) => {
+    const { publicKey, privateKey } = generateKeyPairSync("rsa", { modulusLength });
+    issuer.documents.set("/keys", () =>
+      JSON.stringify({ keys: [{ ...publicKey.export({ format: "jwk" }), ...about }] }),
+    );
+    return (claims: JsonObject = {}) => {
+      const payload = {
+        iss: issuer.url,
+        aud: "cluster",
+        sub: "jane",
+        exp: 4e9,
+        jti: randomUUID(),
+        ...claims,
+      };
+      const signed = [{ alg: "RS256", kid: about.kid }, payload]
+        .map((part) => Buffer.from(JSON.stringify(part)).toString("base64url"))
+        .join(".");
+      return `${signed}.${sign("sha256", Buffer.from(signed), privateKey).toString("base64url")}`;
+    };
+  };
+  const issue = publish();
+  const ca = await fileWith(t, "ca.crt", issuer.authority);
+  const flags = [`--oidc-issuer-url=${issuer.url}`, "--oidc-client-id=cluster", `--oidc-ca-file=${ca}`];
+  const { first } = await opened(t, await settingsOf(...flags, "--oidc-groups-claim=groups"));
+  return { issue, publish, isAccepted: async (token: string) => typeof (await first(token)) === "object" };
+}
+
+test("a new key counts at once and ends the old one, however it is described", async (t) => {
+  const { issue, publish, isAccepted } = await withOwnKeys(t);
+  let former = issue;
+  t.true(await isAccepted(former()));
+  for (const about of [
+    {},
+    { kid: "a", use: "enc", alg: "RS512" },
+    { kid: "a", key_ops: ["sign", "verify"] },
+  ]) {
+    const next = publish(about, about.use ? 2048 : 1024);
+    t.true(await isAccepted(next()));
+    t.false(await isAccepted(former()));
+    former = next;
+  }
+});
+
+test("a claim of a wrong type refuses a token, and a time may be a string", async (t) => {
+  const { issue, isAccepted } = await withOwnKeys(t);
+  for (const claims of [{ exp: "4000000000" }, { groups: ["a", null] }, { nbf: null }, { nbf: "1" }]) {
+    t.true(await isAccepted(issue(claims)), JSON.stringify(claims));
+  }
+  const wrong = [
+    { nbf: "4000000000" },
+    { NBF: 4e9 },
+    { nbf: [1] },
+    { aud: ["cluster", 1] },
+    { iat: "yesterday" },
+  ];
+  for (const claims of [...wrong, { exp: null }, { nonce: 1 }])
+    t.false(await isAccepted(issue(claims)), JSON.stringify(claims));
 });

@@ -6,7 +6,7 @@ import type { Clock, Log } from "@quorate/base";
 import type { ObjectStores } from "@quorate/registry";
 import type { ConfigurationSource } from "../configuration/followed-file.ts";
 import type { ServiceAccountTokens } from "../tokens/service-account-tokens.ts";
-import type { Connect } from "../webhook/http/connection-pool.ts";
+import type { Connect } from "../webhook/http/http-proxy.ts";
 import { AnonymousAuthenticator } from "./anonymous-authenticator.ts";
 import type { AuthenticationSettings } from "./authentication-settings.ts";
 import { type Authenticator, AuthenticatorList } from "./authenticator.ts";

@@ -71,7 +71,9 @@ export class TokenReader {
         // Safety: the algorithm is the key's; what the token says of it only has to agree.
         const { payload } = await compactVerify(token, key.public, { algorithms: [key.algorithm] });
         const claims = parseObject(Buffer.from(payload).toString("utf8"));
-        return claims === undefined ? { error: "the claims are no JSON object" } : { claims };
+        if (claims === undefined) return { error: "the claims are no JSON object" };
+        const malformed = findMalformedClaim(claims);
+        return malformed === undefined ? { claims } : { error: `the claim ${malformed} is of a wrong type` };
       } catch (refusal) {
         if (!(refusal instanceof errors.JOSEError)) throw refusal;
         error = refusal.message;
@@ -84,6 +86,12 @@ export class TokenReader {
 /** Whose a token says it is, before anybody has looked at its signature; undefined where it is no JWT. */
 export function unverifiedIssuer(token: string): string | undefined {
   return issuerIn(unverifiedClaims(token) ?? {});
+}
+
+/** Safety: a claim that can't be read must not count as absent. */
+function findMalformedClaim(claims: JsonObject): string | undefined {
+  if (![claims.aud ?? []].flat().every((audience) => typeof audience === "string")) return "aud";
+  return ["exp", "nbf", "iat"].find((name) => typeof (claims[name] ?? 0) !== "number");
 }
 
 function issuerIn({ iss: issuer }: JsonObject): string | undefined {

@@ -1,5 +1,5 @@
 /**
- * Asks a webhook as kube-apiserver's client does: tells it the time that it has, follows redirects, waits
+ * Asks a webhook as kube-apiserver's client does: tells it the time that it has, waits
  * where the server asks for it, and says what went wrong in the same words.
  */
 import { setTimeout as pause } from "node:timers/promises";
@@ -20,7 +20,6 @@ export class WebhookCallError extends Error {
 
 /** Bound: bytes of an answer. A patch of the largest object fits several times. */
 const ANSWER_BYTES_MAX = 16 << 20;
-const REDIRECTS_MAX = 10;
 const TRIES_MAX = 10;
 const SHOWN_BYTES_MAX = 2048;
 const NO_ANSWER = 503;
@@ -49,24 +48,14 @@ export async function askWebhook(
 ): Promise<string> {
   const endsAt = performance.now() + timeoutMs;
   const query = `timeout=${Math.ceil(timeoutMs / 1000)}s`;
-  let path = `${client.path}${client.path.includes("?") ? "&" : "?"}${query}`;
-  let method: "GET" | "POST" = "POST";
-  let redirects = 0;
+  const path = `${client.path}${client.path.includes("?") ? "&" : "?"}${query}`;
   for (let tries = 1; ; ) {
-    const answer = await exchange(client, body, {
-      path,
-      method,
-      leftMs: endsAt - performance.now(),
-      traceparent,
-    });
-    const next = redirectOf(client, answer);
-    if (next !== undefined) {
-      if (++redirects > REDIRECTS_MAX) throw failed(client, path, "stopped after 10 redirects");
-      // Compat: what a redirect names is read, not asked, unless it says otherwise.
-      if (answer.status < 307) method = "GET";
-      path = next;
-      continue;
-    }
+    const timeoutMs = Math.max(1, endsAt - performance.now());
+    const answer = await client
+      .exchange(body, { path, timeoutMs, traceparent, answerBytesMax: ANSWER_BYTES_MAX })
+      .catch((error: Error) => {
+        throw failed(client, path, error.message, error);
+      });
     const waitMs = waitOf(answer);
     if (waitMs === undefined || tries++ > TRIES_MAX) return textOf(answer);
     const leftMs = endsAt - performance.now();
@@ -75,43 +64,9 @@ export async function askWebhook(
   }
 }
 
-async function exchange(
-  client: WebhookClient,
-  body: string,
-  {
-    leftMs,
-    ...how
-  }: {
-    readonly path: string;
-    readonly method: "GET" | "POST";
-    readonly leftMs: number;
-    readonly traceparent?: string;
-  },
-): Promise<HttpAnswer> {
-  try {
-    const timeoutMs = Math.max(1, leftMs);
-    return await client.exchange(body, { ...how, timeoutMs, answerBytesMax: ANSWER_BYTES_MAX });
-  } catch (error) {
-    throw failed(client, how.path, (error as Error).message, error);
-  }
-}
-
 function failed(client: WebhookClient, path: string, why: string, cause?: unknown): WebhookCallError {
   const message = `Post ${goQuote(client.origin + path)}: ${why}`;
   return new WebhookCallError(NO_ANSWER, message, { cause });
-}
-
-/** The path that the answer sends us to; throws where that is another server's. */
-function redirectOf(client: WebhookClient, { status, headers }: HttpAnswer): string | undefined {
-  const location = headers.get("location");
-  if (location === undefined || ![301, 302, 303, 307, 308].includes(status)) return undefined;
-  const base = client.origin + client.path;
-  const url = URL.parse(location, base);
-  // Deviation: who is trusted to judge is not trusted to name another judge.
-  if (url === null || url.origin !== new URL(base).origin) {
-    throw failed(client, client.path, `it redirects to another server: ${goQuote(location)}`);
-  }
-  return url.pathname + url.search;
 }
 
 /** Milliseconds after which the server wants to be asked again. */

@@ -7,7 +7,7 @@ import { CodedError, messageOf } from "@quorate/base";
 import { numberIn, objectIn, objectsIn, stringIn } from "@quorate/object";
 import type { StoredObject } from "@quorate/registry";
 import type { ObjectLookup } from "../admission/object-lookup.ts";
-import type { Connect } from "./http/connection-pool.ts";
+import type { Connect } from "./http/http-proxy.ts";
 import { WebhookClient, type WebhookEndpoint } from "./webhook-client.ts";
 import type { WebhookCredentials } from "./webhook-credentials.ts";
 

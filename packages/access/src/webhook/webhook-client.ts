@@ -2,18 +2,23 @@
  * Posts JSON to a server that others run: token and access reviews, audit events, admission. Connections are
  * kept and reused; an answer is bounded in time and size.
  */
-import { CodedError } from "@quorate/base";
+import { CodedError, messageOf } from "@quorate/base";
+import { goQuote } from "@quorate/object";
+import { type CredentialSettings, CredentialSource, type Credentials } from "./credential-source.ts";
+import { decodeBody, isEncoded } from "./decode-body.ts";
 import type { HttpAnswer } from "./http/answer-reader.ts";
-import { type Connect, ConnectionPool } from "./http/connection-pool.ts";
+import { ConnectionPool } from "./http/connection-pool.ts";
+import { addressOf, findProxy, type ProxyAddress, parseProxy } from "./http/find-proxy.ts";
+import { type Connect, connectByHttp } from "./http/http-proxy.ts";
+import { TransportError } from "./http/transport-error.ts";
 
 /** Where a webhook is and how we show who we are: a cluster and user of a kubeconfig, files read. */
-export interface WebhookEndpoint {
+export interface WebhookEndpoint extends CredentialSettings {
   readonly url: string;
-  /** PEM; the system's authorities where absent. */
-  readonly ca?: string;
-  readonly cert?: string;
-  readonly key?: string;
-  readonly token?: string;
+  /** Where absent, HTTPS_PROXY and its like decide, but not for a service. */
+  readonly proxyUrl?: string;
+  /** Impersonate-User and its like, as name and value. */
+  readonly impersonation?: readonly (readonly [string, string])[];
   readonly username?: string;
   readonly password?: string;
   readonly serverName?: string;
@@ -29,21 +34,23 @@ export interface ExchangeOptions {
   readonly answerBytesMax?: number;
   /** Another path of the same server, with its query. */
   readonly path?: string;
-  readonly method?: "GET" | "POST";
   /** Which trace it is part of. */
   readonly traceparent?: string;
 }
 
 /** Bound: bytes of an answer, unless the caller expects more. */
 const ANSWER_BYTES_MAX = 3 << 20;
-const HTTPS_PORT = 443;
-const HTTP_PORT = 80;
+const REDIRECTS_MAX = 10;
+const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 const LINE_BREAKS = /[\r\n]/;
 
 /** One endpoint; shared by all requests to it. */
 export class WebhookClient {
   readonly #endpoint: WebhookEndpoint;
   readonly #pool: ConnectionPool;
+  readonly #credentials: CredentialSource;
+  /** The request line holds the whole URL: a proxy forwards it. */
+  readonly #isForwarded: boolean;
   readonly #headers: string;
   /** `https://host:port`, as messages name the server. */
   readonly origin: string;
@@ -53,19 +60,31 @@ export class WebhookClient {
   /** `shares`: a client of the same server, whose connections it uses. `connect`: see PoolTarget. */
   constructor(endpoint: WebhookEndpoint, shares?: WebhookClient, connect?: Connect) {
     this.#endpoint = endpoint;
-    const { protocol, hostname, port, host, pathname, search } = new URL(endpoint.url);
-    const isSecure = protocol === "https:";
-    const { ca, cert, key, serverName, skipsVerification } = endpoint;
-    const target = {
-      host: hostname.replace(/^\[|\]$/g, ""),
-      port: port === "" ? (isSecure ? HTTPS_PORT : HTTP_PORT) : Number(port),
-      connect,
-      tls: isSecure ? { ca, cert, key, serverName, skipsVerification } : undefined,
+    const url = new URL(endpoint.url);
+    const { ca, cert, key, serverName, skipsVerification, knownAs = url.host } = endpoint;
+    const proxy = proxyOf(endpoint, url);
+    const tls = url.protocol === "https:" ? { ca, cert, key, serverName, skipsVerification } : undefined;
+    const forwarder = tls === undefined ? proxy : undefined;
+    const target = forwarder ?? {
+      ...addressOf(url),
+      connect: connect ?? (proxy && connectByHttp(proxy)),
+      tls,
     };
     this.#pool = shares === undefined ? new ConnectionPool(target) : shares.#pool;
-    this.origin = `${protocol}//${endpoint.knownAs ?? host}`;
-    this.path = pathname + search;
-    this.#headers = headersOf(endpoint, endpoint.knownAs ?? host);
+    this.#credentials = shares === undefined ? new CredentialSource(endpoint) : shares.#credentials;
+    this.#isForwarded = forwarder !== undefined;
+    this.origin = `${url.protocol}//${knownAs}`;
+    this.path = url.pathname + url.search;
+    this.#headers = headerLines([
+      ["host", knownAs],
+      ["user-agent", "kube-apiserver-admission"],
+      ["accept", "application/json, */*"],
+      ["accept-encoding", "gzip"],
+      ["proxy-authorization", forwarder?.authorization],
+      ...(endpoint.impersonation ?? []),
+    ]);
+    // A token that no header can carry is refused now, not with each call.
+    this.#authorization(endpoint);
   }
 
   /** Connections that are open now. */
@@ -110,13 +129,45 @@ export class WebhookClient {
     }
   }
 
-  /** The answer as it is, whatever its status. Rejects with a TransportError where there is none. */
-  exchange(body: string, options: ExchangeOptions): Promise<HttpAnswer> {
-    const { timeoutMs, answerBytesMax = ANSWER_BYTES_MAX, path = this.path, method = "POST" } = options;
-    const trace = options.traceparent === undefined ? "" : `traceparent: ${options.traceparent}\r\n`;
-    const head = `${method} ${path} HTTP/1.1\r\n${this.#headers}${trace}`;
-    const request = method === "GET" ? `${head}\r\n` : `${head}${contentHeaders(body)}\r\n${body}`;
-    return this.#pool.exchange(request, { timeoutMs, bodyBytesMax: answerBytesMax });
+  /**
+   * The response, whatever its status: redirects within the server are followed, gzip and YAML are decoded.
+   * Rejects with a TransportError where there is none.
+   */
+  async exchange(body: string, options: ExchangeOptions): Promise<HttpAnswer> {
+    const { timeoutMs, answerBytesMax: bodyBytesMax = ANSWER_BYTES_MAX, traceparent } = options;
+    const endsAt = performance.now() + timeoutMs;
+    const pending = this.#credentials.get();
+    const credentials = pending instanceof Promise ? await inTime(pending, timeoutMs) : pending;
+    if (!this.#isForwarded) this.#pool.useCertificates(credentials);
+    const trace = traceparent === undefined ? "" : `traceparent: ${traceparent}\r\n`;
+    const headers = this.#headers + this.#authorization(credentials) + trace;
+    let [path, isPost] = [options.path ?? this.path, true];
+    for (let redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
+      const head = `${this.#isForwarded ? this.origin : ""}${path} HTTP/1.1\r\n${headers}`;
+      const request = isPost ? `POST ${head}${contentHeaders(body)}\r\n${body}` : `GET ${head}\r\n`;
+      const leftMs = Math.max(1, endsAt - performance.now());
+      const response = await this.#pool.exchange(request, { timeoutMs: leftMs, bodyBytesMax });
+      if (response.status === 401) this.#credentials.refused();
+      const location = REDIRECTS.has(response.status) ? response.headers.get("location") : undefined;
+      if (location === undefined) return isEncoded(response) ? decodeBody(response, bodyBytesMax) : response;
+      path = this.#pathOf(location, path);
+      isPost &&= response.status >= 307;
+    }
+    throw new TransportError("exchange", `stopped after ${REDIRECTS_MAX} redirects`);
+  }
+
+  #pathOf(location: string, from: string): string {
+    const base = new URL(this.origin + from);
+    const url = URL.parse(location, base.href);
+    // Deviation: who is trusted to judge is not trusted to name another judge.
+    if (url?.origin === base.origin) return url.pathname + url.search;
+    throw new TransportError("exchange", `it redirects to another server: ${goQuote(location)}`);
+  }
+
+  #authorization({ token }: Credentials): string {
+    const { username, password = "" } = this.#endpoint;
+    const basic = username && `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}`;
+    return headerLines([["authorization", token ? `Bearer ${token}` : basic]]);
   }
 
   close(): void {
@@ -128,15 +179,38 @@ function contentHeaders(body: string): string {
   return `content-type: application/json\r\ncontent-length: ${Buffer.byteLength(body)}\r\n`;
 }
 
-/** What every request says. Throws CodedError `WEBHOOK_FAILED` for a credential that no header can carry. */
-function headersOf({ token, username, password = "" }: WebhookEndpoint, host: string): string {
-  const lines = [`host: ${host}`, "user-agent: kube-apiserver-admission", "accept: application/json, */*"];
-  if (token) lines.push(`authorization: Bearer ${token}`);
-  else if (username) {
-    lines.push(`authorization: Basic ${Buffer.from(`${username}:${password}`).toString("base64")}`);
+/** Leaves out those without a value. Throws CodedError `WEBHOOK_FAILED` for what no header can carry. */
+function headerLines(headers: readonly (readonly [string, string | undefined])[]): string {
+  let lines = "";
+  for (const [name, value] of headers) {
+    if (!value) continue;
+    if (LINE_BREAKS.test(value)) {
+      const what = name === "authorization" ? "the token" : name;
+      throw new CodedError("WEBHOOK_FAILED", `${what} has a line break in it: no header can carry it`);
+    }
+    lines += `${name}: ${value}\r\n`;
   }
-  if (lines.some((line) => LINE_BREAKS.test(line))) {
-    throw new CodedError("WEBHOOK_FAILED", "the token has a line break in it: no header can carry it");
+  return lines;
+}
+
+/** Throws CodedError `WEBHOOK_FAILED` for a proxy that can't be used. */
+function proxyOf({ proxyUrl, knownAs }: WebhookEndpoint, url: URL): ProxyAddress | undefined {
+  try {
+    if (proxyUrl !== undefined) return parseProxy(proxyUrl);
+    // Deviation: a service is in the cluster's network, which the egress selector alone leads to.
+    return knownAs === undefined ? findProxy(url) : undefined;
+  } catch (error) {
+    throw new CodedError("WEBHOOK_FAILED", `${url.origin} can't be reached: ${messageOf(error)}`);
   }
-  return `${lines.join("\r\n")}\r\n`;
+}
+
+function inTime(credentials: Promise<Credentials>, timeoutMs: number): Promise<Credentials> {
+  return new Promise((resolve, reject) => {
+    const late = () =>
+      reject(new TransportError("timeout", "getting credentials: context deadline exceeded"));
+    const timer = setTimeout(late, timeoutMs);
+    credentials
+      .then(resolve, (error: unknown) => reject(new TransportError("connect", messageOf(error))))
+      .finally(() => clearTimeout(timer));
+  });
 }

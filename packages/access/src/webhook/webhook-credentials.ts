@@ -9,7 +9,19 @@
 import type { WebhookEndpoint } from "./webhook-client.ts";
 
 /** What a user shows. */
-export type WebhookCredential = Pick<WebhookEndpoint, "cert" | "key" | "token" | "username" | "password">;
+export type WebhookCredential = Pick<
+  WebhookEndpoint,
+  | "cert"
+  | "key"
+  | "token"
+  | "username"
+  | "password"
+  | "tokenFile"
+  | "certFile"
+  | "keyFile"
+  | "exec"
+  | "impersonation"
+>;
 
 /** Plain data, files read. */
 export interface WebhookUsers {

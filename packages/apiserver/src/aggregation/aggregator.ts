@@ -2,11 +2,12 @@
  * Hands requests for groups that other servers serve to them, on behalf of who asks. Requests for anything
  * else are not touched.
  */
+
+import { hostPort } from "@quorate/access";
 import { messageOf } from "@quorate/base";
 import { methodNotAllowed, resourceNotFound, serviceUnavailable } from "@quorate/object";
 import type { Exchange } from "../exchange.ts";
 import type { Backend } from "../proxy/backend.ts";
-import { hostPort } from "../proxy/backend-address.ts";
 import { forward } from "../proxy/forward.ts";
 import type { ProxySettings } from "../proxy/proxy-settings.ts";
 import type { RequestInfo } from "../request/request-info.ts";

@@ -1,9 +1,8 @@
 /** Reaches the servers behind APIServices, and asks them questions of our own. */
-import type { UserInfo } from "@quorate/access";
+import { hostPort, type UserInfo } from "@quorate/access";
 import type { Random } from "@quorate/base";
 import type { ObjectStores } from "@quorate/registry";
 import type { Backend } from "../proxy/backend.ts";
-import { hostPort } from "../proxy/backend-address.ts";
 import type { BackendPool } from "../proxy/backend-pool.ts";
 import type { ProxySettings } from "../proxy/proxy-settings.ts";
 import { type ReadAnswer, readAnswer } from "../proxy/read-answer.ts";

@@ -3,6 +3,7 @@
 import { connect as connectPlain, isIP, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect as connectSecure, createSecureContext, type SecureContext } from "node:tls";
+import { checkSubjectAltNames, hostPort } from "@quorate/access";
 import { startTimer } from "@quorate/base";
 import { clientConnections } from "@quorate/base/connection-budget";
 
@@ -33,11 +34,6 @@ export interface BackendAddress {
 export const HEADER_BYTES_MAX = 1024 * 1024;
 /** Bound: how long a connection may take to be there, its handshake included. */
 const DIAL_MS = 30_000;
-
-/** `host:port` as URLs and headers have it. */
-export function hostPort({ host, port }: Pick<BackendAddress, "host" | "port">): string {
-  return `${host.includes(":") ? `[${host}]` : host}:${port}`;
-}
 
 /** Node's client asks for this of every connection, also of one that is no socket. */
 function withTimeout(ground: Duplex): Duplex {
@@ -73,6 +69,7 @@ export class Dialler {
     const { host, port, tls = {} } = this.#address;
     const { serverName } = tls;
     return connectSecure({
+      checkServerIdentity: checkSubjectAltNames,
       host,
       port,
       socket: ground,

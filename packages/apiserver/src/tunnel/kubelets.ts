@@ -5,6 +5,7 @@
 
 import { connect as connectTcp, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
+import { hostPort } from "@quorate/access";
 import { startTimer } from "@quorate/base";
 import { clientConnections } from "@quorate/base/connection-budget";
 import {
@@ -19,7 +20,6 @@ import {
 } from "@quorate/object";
 import type { ObjectStores } from "@quorate/registry";
 import type { Backend } from "../proxy/backend.ts";
-import { hostPort } from "../proxy/backend-address.ts";
 import { BackendPool, type Connect } from "../proxy/backend-pool.ts";
 import type { KubeletSettings, KubeletTls } from "./kubelet-settings.ts";
 

@@ -2,8 +2,7 @@
 
 import { readFile } from "node:fs/promises";
 import { createSecureContext } from "node:tls";
-import { CodedError, messageOf } from "@quorate/base";
-import { textOfFile } from "../configuration/read-text-file.ts";
+import { CodedError, messageOf, textOfFile } from "@quorate/base";
 
 /** A certificate (with its chain) and its key, as PEM. */
 export interface KeyPairPem {

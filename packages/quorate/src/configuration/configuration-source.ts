@@ -2,8 +2,7 @@
 import { createHash } from "node:crypto";
 import { readFile, stat } from "node:fs/promises";
 import type { ConfigurationSource } from "@quorate/access";
-import { CodedError, messageOf } from "@quorate/base";
-import { textOfFile } from "./read-text-file.ts";
+import { CodedError, messageOf, textOfFile } from "@quorate/base";
 import { parseYamlText } from "./read-yaml-file.ts";
 
 /** Reads reject with BAD_FLAGS naming flag and file. */

@@ -1,6 +1,6 @@
 /** Reads the text files that flags name as people save them. */
 import { readFile } from "node:fs/promises";
-import { CodedError, messageOf } from "@quorate/base";
+import { CodedError, messageOf, textOfFile } from "@quorate/base";
 
 /**
  * UTF-8, or UTF-16 with a byte-order mark, which is taken away. Throws BAD_FLAGS that names flag and file.
@@ -13,14 +13,4 @@ export async function readTextFile(flag: string, file: string): Promise<string> 
     throw new CodedError("BAD_FLAGS", `${flag} ${file} can't be read: ${messageOf(error)}`);
   }
   return textOfFile(bytes);
-}
-
-/** The text of a file that was read already. */
-export function textOfFile(bytes: Buffer): string {
-  return new TextDecoder(encodingOf(bytes)).decode(bytes);
-}
-
-function encodingOf(bytes: Buffer): string {
-  if (bytes[0] === 0xff && bytes[1] === 0xfe) return "utf-16le";
-  return bytes[0] === 0xfe && bytes[1] === 0xff ? "utf-16be" : "utf-8";
 }

@@ -7,8 +7,7 @@ import { createHash } from "node:crypto";
 import { readdir, readFile, stat } from "node:fs/promises";
 import { extname, join } from "node:path";
 import type { ConfigurationSource, ManifestDocument } from "@quorate/access";
-import { CodedError, messageOf } from "@quorate/base";
-import { textOfFile } from "../configuration/read-text-file.ts";
+import { CodedError, messageOf, textOfFile } from "@quorate/base";
 import { yamlContents } from "../configuration/read-yaml-file.ts";
 
 const EXTENSIONS: ReadonlySet<string> = new Set([".yaml", ".yml", ".json"]);

@@ -4,9 +4,8 @@
  * count for nothing.
  */
 import { readFile } from "node:fs/promises";
-import { CodedError, lookupTable, messageOf, parseLooseYaml } from "@quorate/base";
+import { CodedError, lookupTable, messageOf, parseLooseYaml, textOfFile } from "@quorate/base";
 import { loadAll } from "js-yaml";
-import { textOfFile } from "../configuration/read-text-file.ts";
 import { type FlagKind, valueProblem } from "./go-flags.ts";
 import { STORE_FLAGS } from "./store-flags.ts";
 

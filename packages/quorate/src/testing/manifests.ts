@@ -1,7 +1,6 @@
 /** Reads the objects that a test begins with: from files as people save them, charts, or as they are. */
-import { messageOf } from "@quorate/base";
+import { messageOf, textOfFile } from "@quorate/base";
 import { fieldOf } from "@quorate/object";
-import { textOfFile } from "../configuration/read-text-file.ts";
 import { manifestFiles, refuseManifest as refuse } from "./manifest-files.ts";
 import type { PlainObject } from "./plane-client.ts";
 

@@ -80,8 +80,8 @@ export class ClaimMapping {
     const value = token.claims[claim];
     // Compat: some use a claim like `role`, which is one text.
     const groups = typeof value === "string" ? [value] : (value ?? []);
-    if (Array.isArray(groups) && groups.every((group) => typeof group === "string")) {
-      return groups.map((group) => prefix + group);
+    if (Array.isArray(groups) && groups.every((group) => typeof group === "string" || group === null)) {
+      return groups.map((group) => prefix + (group ?? ""));
     }
     throw new Error(`oidc: parse groups claim "${claim}": ${notOfType(value, "string")}`);
   }

@@ -1,14 +1,16 @@
 /** Asks an issuer of tokens for a document. An answer is bounded in time and size. */
 import { type RequestOptions, request } from "node:https";
 import type { ConnectionOptions } from "node:tls";
-import type { Connect } from "../../webhook/http/connection-pool.ts";
+import { addressOf, findProxy } from "../../webhook/http/find-proxy.ts";
+import { type Connect, connectByHttp } from "../../webhook/http/http-proxy.ts";
+import { checkSubjectAltNames } from "../../webhook/server-identity.ts";
 import { contextOf, systemContext } from "../../webhook/system-authorities.ts";
 
 /** How an issuer is reached. */
 export interface IssuerRoute {
   /** PEM of who vouches for it; Node's and the machine's authorities where absent. */
   readonly authority?: string | undefined;
-  /** Through a proxy; directly where absent. */
+  /** Through the egress proxy; where absent, directly or through HTTPS_PROXY. */
   readonly connect?: Connect | undefined;
 }
 
@@ -48,9 +50,11 @@ interface Answer {
 }
 
 async function ask(url: string, { authority, connect, token }: HttpsGetOptions): Promise<Answer> {
-  const { protocol, hostname, port } = new URL(url);
-  if (protocol !== "https:") throw new Error("it is no https URL");
-  const socket = await connect?.(hostname.replace(/^\[|\]$/g, ""), Number(port || 443));
+  const parsed = new URL(url);
+  if (parsed.protocol !== "https:") throw new Error("it is no https URL");
+  const { host, port } = addressOf(parsed);
+  const proxy = connect ? undefined : findProxy(parsed);
+  const socket = await (proxy ? connectByHttp(proxy) : connect)?.(host, port);
   // The TLS socket on it is told; an error without a listener would end the process.
   socket?.on("error", () => {});
   const options: RequestOptions & Pick<ConnectionOptions, "secureContext" | "socket"> = {
@@ -58,6 +62,7 @@ async function ask(url: string, { authority, connect, token }: HttpsGetOptions):
     signal: AbortSignal.timeout(TIMEOUT_MS),
     // A connection of its own: documents are asked for every few minutes at most.
     agent: false,
+    checkServerIdentity: checkSubjectAltNames,
     socket,
     secureContext: authority ? contextOf({ ca: authority }) : systemContext(),
   };

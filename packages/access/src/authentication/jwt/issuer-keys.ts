@@ -1,12 +1,15 @@
 /**
  * The public keys of an issuer of tokens, found by OpenID discovery. It may come up later than this server,
  * and may run on this very cluster: it is asked until it answers. Keys are read again for a token that
- * names one that is not known, and now and then, so that keys which have gone are forgotten.
+ * no known key verifies, and now and then, so that keys which have gone are forgotten.
  */
+
+import { setTimeout as pause } from "node:timers/promises";
 import { type Clock, type Log, messageOf, type Timer } from "@quorate/base";
 import { goQuote } from "@quorate/object";
-import { compactVerify, createRemoteJWKSet, customFetch, decodeProtectedHeader, errors } from "jose";
+import { decodeProtectedHeader } from "jose";
 import { httpsGet, type IssuerRoute } from "./https-get.ts";
+import { findPayload, type IssuerKey, parseKeySet } from "./key-set.ts";
 
 /** Where an issuer is, and who vouches for it. */
 export interface IssuerPlace extends IssuerRoute {
@@ -27,21 +30,18 @@ export interface IssuerKeysOptions {
 const DISCOVERY = "/.well-known/openid-configuration";
 const AGAIN_MS = 10_000;
 const REFRESH_MS = 10 * 60_000;
-/** Bound: who invents names of keys makes the issuer be asked no more often than this. */
+/** Bound: wrong tokens make the issuer be asked no more often than this. */
 const COOLDOWN_MS = 200;
-const SIGNATURE_ERRORS = [
-  errors.JWKSMultipleMatchingKeys,
-  errors.JWKSNoMatchingKey,
-  errors.JWSSignatureVerificationFailed,
-];
-
-type KeySet = ReturnType<typeof createRemoteJWKSet>;
 
 /** Looks for the keys from `start` on, until `stop`. */
 export class IssuerKeys {
   readonly #place: IssuerPlace;
   readonly #options: IssuerKeysOptions;
-  #keySet: KeySet | undefined;
+  #keysUrl: string | undefined;
+  #keys: readonly IssuerKey[] = [];
+  /** The fetch that has not begun yet, and the end of the cooldown behind the last one. */
+  #nextFetch: Promise<void> | undefined;
+  #cooledDown: Promise<unknown> = Promise.resolve();
   #problem = "not initialized";
   #timer: Timer | undefined;
   #looking: Promise<void> | undefined;
@@ -54,7 +54,7 @@ export class IssuerKeys {
 
   /** Why tokens can't be checked yet; undefined once they can. */
   get problem(): string | undefined {
-    return this.#keySet === undefined ? this.#problem : undefined;
+    return this.#keysUrl === undefined ? this.#problem : undefined;
   }
 
   /** Resolves after the first try, whatever came of it. */
@@ -70,26 +70,40 @@ export class IssuerKeys {
 
   /** The payload of a token that one of the keys has signed; rejects with an Error that says why not. */
   async verify(token: string, algorithms: readonly string[]): Promise<Buffer> {
-    const keySet = this.#keySet;
-    if (keySet === undefined) throw new Error(this.#problem);
-    const options = { algorithms: [...algorithms] };
-    try {
-      return Buffer.from((await compactVerify(token, keySet, options)).payload);
-    } catch (error) {
-      // Where the token does not say which of several it is.
-      if (error instanceof errors.JWKSMultipleMatchingKeys) {
-        for await (const key of error) {
-          const verified = await compactVerify(token, key, options).catch(() => undefined);
-          if (verified !== undefined) return Buffer.from(verified.payload);
-        }
-      }
-      throw new Error(refusalOf(error, token, algorithms), { cause: error });
+    if (this.#keysUrl === undefined) throw new Error(this.#problem);
+    const header = decodeProtectedHeader(token);
+    if (!algorithms.includes(header.alg!)) {
+      const expected = `expected [${algorithms.join(" ")}] got ${goQuote(String(header.alg ?? ""))}`;
+      throw new Error(`oidc: id token signed with unsupported algorithm, ${expected}`);
     }
+    let payload = await findPayload(token, header, this.#keys);
+    if (payload === undefined) {
+      await this.#reload().catch((error: unknown) => {
+        throw new Error(`failed to verify signature: fetching keys ${messageOf(error)}`, { cause: error });
+      });
+      payload = await findPayload(token, header, this.#keys);
+    }
+    if (payload !== undefined) return payload;
+    throw new Error("failed to verify signature: failed to verify id token signature");
+  }
+
+  /** Safety: resolves after a fetch that began after the call. An earlier one may have missed a new key. */
+  #reload(): Promise<void> {
+    this.#nextFetch ??= this.#cooledDown.then(() => {
+      this.#nextFetch = undefined;
+      const fetching = this.#fetch(this.#keysUrl!);
+      this.#cooledDown = Promise.allSettled([fetching, pause(COOLDOWN_MS)]);
+      return fetching;
+    });
+    return this.#nextFetch;
   }
 
   async #look(): Promise<void> {
     try {
-      this.#keySet = await this.#discover();
+      const keysUrl = await this.#discover();
+      // Where that fails the first token asks again.
+      await this.#fetch(keysUrl).catch(() => {});
+      this.#keysUrl = keysUrl;
       this.#schedule(REFRESH_MS, () => this.#refresh());
     } catch (error) {
       const problem = messageOf(error);
@@ -108,7 +122,7 @@ export class IssuerKeys {
     if (!this.#isStopped) this.#timer = this.#options.clock.setTimer(delayMs, () => void run());
   }
 
-  async #discover(): Promise<KeySet> {
+  async #discover(): Promise<string> {
     const { url, discoveryUrl = url.replace(/\/$/, "") + DISCOVERY } = this.#place;
     const document = JSON.parse(await httpsGet(discoveryUrl, this.#place)) as Record<string, unknown> | null;
     const { issuer, jwks_uri: keysUrl } = document ?? {};
@@ -117,23 +131,15 @@ export class IssuerKeys {
       throw new Error(`oidc: ${what}, expected ${JSON.stringify(url)} got ${JSON.stringify(issuer ?? "")}`);
     }
     if (typeof keysUrl !== "string" || keysUrl === "") throw new Error("provider did not return JWKS URL");
-    const keySet = createRemoteJWKSet(new URL(keysUrl), {
-      cooldownDuration: COOLDOWN_MS,
-      cacheMaxAge: Number.POSITIVE_INFINITY,
-      [customFetch]: (place: string) => this.#fetch(place),
-    });
-    // Where that fails the first token asks again.
-    await keySet.reload().catch(() => {});
-    return keySet;
+    return keysUrl;
   }
 
-  async #fetch(url: string): Promise<Response> {
+  async #fetch(url: string): Promise<void> {
     const { fetched } = this.#options;
     try {
       const text = await httpsGet(url, this.#place);
-      JSON.parse(text);
+      this.#keys = parseKeySet(text);
       fetched?.(text);
-      return new Response(text);
     } catch (error) {
       fetched?.(undefined);
       throw error;
@@ -142,18 +148,7 @@ export class IssuerKeys {
 
   async #refresh(): Promise<void> {
     // What is known stays in use while the issuer is away.
-    await this.#keySet?.reload().catch(() => {});
+    await this.#reload().catch(() => {});
     this.#schedule(REFRESH_MS, () => this.#refresh());
   }
-}
-
-/** Why a token is not the issuer's, in the words of the reference. */
-function refusalOf(error: unknown, token: string, algorithms: readonly string[]): string {
-  if (error instanceof errors.JOSEAlgNotAllowed) {
-    const { alg } = decodeProtectedHeader(token);
-    const expected = `[${algorithms.join(" ")}]`;
-    return `oidc: id token signed with unsupported algorithm, expected ${expected} got ${goQuote(alg ?? "")}`;
-  }
-  const isUnsigned = SIGNATURE_ERRORS.some((kind) => error instanceof kind);
-  return isUnsigned ? "failed to verify signature: failed to verify id token signature" : messageOf(error);
 }

@@ -4,19 +4,9 @@
  */
 import { type Clock, type Log, messageOf } from "@quorate/base";
 import type { Program } from "@quorate/cel";
-import {
-  goQuote,
-  hasField,
-  type JsonObject,
-  numberIn,
-  objectIn,
-  objectsIn,
-  stringIn,
-  stringsIn,
-} from "@quorate/object";
+import { goQuote, type JsonObject, objectIn, objectsIn, stringIn, stringsIn } from "@quorate/object";
 import { unverifiedIssuer } from "../../tokens/token-reader.ts";
-import type { Connect } from "../../webhook/http/connection-pool.ts";
-import { audiencesOf } from "../fitting-audiences.ts";
+import type { Connect } from "../../webhook/http/http-proxy.ts";
 import {
   refusedToken,
   type TokenAudiences,
@@ -32,6 +22,7 @@ import { withDistributedClaim } from "./distributed-claims.ts";
 import type { IssuerRoute } from "./https-get.ts";
 import { IssuerKeys } from "./issuer-keys.ts";
 import type { JwtMetrics } from "./jwt-metrics.ts";
+import { readRegisteredClaims } from "./registered-claims.ts";
 
 /** What issuers' authenticators share. */
 export interface JwtGround {
@@ -58,7 +49,10 @@ const GOOGLE = "https://accounts.google.com";
 
 /** The issuer that a token names, as configurations do, before anybody has looked at its signature. */
 export function issuerOfToken(token: string): string | undefined {
-  const issuer = unverifiedIssuer(token);
+  return withScheme(unverifiedIssuer(token));
+}
+
+function withScheme(issuer: string | undefined): string | undefined {
   return `https://${issuer}` === GOOGLE ? GOOGLE : issuer;
 }
 
@@ -150,25 +144,23 @@ export class JwtAuthenticator implements TokenAuthenticator {
   async #read(keys: IssuerKeys, issuer: string, token: string): Promise<JsonObject> {
     const payload = await keys.verify(token, this.#ground.algorithms);
     const claims = JSON.parse(payload.toString("utf8")) as JsonObject;
-    const named = issuerOfToken(token);
+    const { audiences, expiresAtMs, notBeforeMs, ...registered } = readRegisteredClaims(claims);
+    const named = withScheme(registered.issuer);
     if (named !== issuer) {
       const what = "oidc: id token issued by a different provider";
       throw new Error(`${what}, expected ${goQuote(issuer)} got ${goQuote(named ?? "")}`);
     }
-    const audiences = audiencesOf(claims);
     if (!audiences.some((audience) => this.#audiences.includes(audience))) {
       const [wanted, got] = [this.#audiences, audiences].map((all) => `[${all.map(goQuote).join(" ")}]`);
       const expected = this.#audiences.length === 1 ? goQuote(this.#audiences[0]!) : `in ${wanted}`;
       throw new Error(`oidc: expected audience ${expected} got ${got}`);
     }
     const now = this.#ground.clock.wallMs();
-    const expiresAt = numberIn(claims, "exp") * 1000;
-    if (expiresAt < now) {
-      throw new Error(`oidc: token is expired (Token Expiry: ${timeText(expiresAt)})`);
+    if (expiresAtMs < now) {
+      throw new Error(`oidc: token is expired (Token Expiry: ${timeText(expiresAtMs)})`);
     }
-    const startsAt = numberIn(claims, "nbf") * 1000;
-    if (hasField(claims, "nbf") && startsAt > now + NBF_LEEWAY_MS) {
-      const when = `before the nbf (not before) time: ${timeText(startsAt)}`;
+    if (notBeforeMs > now + NBF_LEEWAY_MS) {
+      const when = `before the nbf (not before) time: ${timeText(notBeforeMs)}`;
       throw new Error(`oidc: current time ${timeText(now)} ${when}`);
     }
     return claims;

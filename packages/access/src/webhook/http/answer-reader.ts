@@ -17,9 +17,11 @@ export interface HttpAnswer {
 const HEAD_BYTES_MAX = 64 << 10;
 /** Bound: characters that an error message shows of what is no answer. */
 const SHOWN_MAX = 60;
-const HEAD_END = "\r\n\r\n";
+/** Bound: bytes of the line that holds a chunk's size. */
+const CHUNK_LINE_BYTES_MAX = 4096;
 const LINE_END = "\r\n";
-const CHUNK_SIZE = /^[0-9a-f]{1,12}$/i;
+const [CR, LF] = [0x0d, 0x0a];
+const CHUNK_SIZE = /^[0-9a-f]{1,16}$/i;
 
 interface Head {
   readonly status: number;
@@ -31,6 +33,9 @@ interface Head {
 export class AnswerReader {
   readonly #bodyBytesMax: number;
   #held: Buffer | undefined;
+  /** Pieces behind `#held`, and the bytes that must still come before it is worth joining them. */
+  #pieces: Buffer[] = [];
+  #missingBytes = 0;
   #head: Head | undefined;
   /** Of a body in chunks: what was read of it. */
   #chunks: Buffer[] = [];
@@ -47,21 +52,28 @@ export class AnswerReader {
 
   /** The answer once it is whole. */
   push(piece: Buffer): HttpAnswer | undefined {
-    this.#held = this.#held === undefined ? piece : Buffer.concat([this.#held, piece]);
+    this.#pieces.push(piece);
+    this.#missingBytes -= piece.length;
+    if (this.#missingBytes > 0) return undefined;
+    this.#join();
     while (this.#head === undefined) {
       if (!this.#readHead()) return undefined;
     }
     const { status, headers } = this.#head;
     if (status === 204 || status === 304) return this.#whole(0);
-    if (/(?:^|,)\s*chunked\s*$/i.test(headers.get("transfer-encoding") ?? "")) return this.#readChunks();
+    const coding = headers.get("transfer-encoding");
+    if (coding?.toLowerCase() === "chunked") return this.#readChunks();
+    if (coding !== undefined) throw new Error(`unsupported transfer encoding: ${JSON.stringify(coding)}`);
     const length = headers.get("content-length");
     if (length === undefined) {
       this.#checkLength(this.#held!.length);
+      this.#missingBytes = this.#bodyBytesMax + 1 - this.#held!.length;
       return undefined;
     }
     if (!/^\d{1,15}$/.test(length)) throw new Error(`bad Content-Length ${JSON.stringify(length)}`);
     this.#checkLength(Number(length));
-    return this.#held!.length < Number(length) ? undefined : this.#whole(Number(length));
+    this.#missingBytes = Number(length) - this.#held!.length;
+    return this.#missingBytes > 0 ? undefined : this.#whole(Number(length));
   }
 
   /** The connection has ended: the answer, where that is what ends it. */
@@ -70,29 +82,46 @@ export class AnswerReader {
     if (!headers || headers.has("content-length") || headers.has("transfer-encoding")) {
       throw new Error(this.hasBegun ? "unexpected EOF" : "EOF");
     }
+    this.#join();
     return { ...this.#head!, body: this.#held!, isKept: false };
+  }
+
+  #join(): void {
+    const pieces = this.#pieces.splice(0);
+    if (this.#held?.length) pieces.unshift(this.#held);
+    this.#held = pieces.length === 1 ? pieces[0] : Buffer.concat(pieces);
   }
 
   /** False where more of it has to come. */
   #readHead(): boolean {
     const held = this.#held!;
-    const end = held.indexOf(HEAD_END);
+    const end = endOfLines(held, 0);
     if (end < 0) {
       if (held.length > HEAD_BYTES_MAX) throw new Error("the headers of the answer are too long");
       if (!isBegun(held)) throw malformed(held);
       return false;
     }
-    const lines = held.toString("latin1", 0, end).split(LINE_END);
+    const lines = held
+      .toString("latin1", 0, end)
+      .trimEnd()
+      .replace(/\r?\n[ \t]+/g, " ")
+      .split(/\r?\n/);
     const [, minor, code] = /^HTTP\/1\.([01]) (\d{3})(?: |$)/.exec(lines[0]!) ?? [];
     if (code === undefined) throw malformed(held);
-    this.#held = held.subarray(end + HEAD_END.length);
+    this.#held = held.subarray(end);
     // 100 and its like come before the answer.
     if (code.startsWith("1")) return this.#held.length > 0;
     const headers = new Map<string, string>();
     for (const line of lines.slice(1)) {
       const colon = line.indexOf(":");
       if (colon <= 0) throw new Error(`malformed header ${JSON.stringify(line.slice(0, SHOWN_MAX))}`);
-      headers.set(line.slice(0, colon).toLowerCase(), line.slice(colon + 1).trim());
+      const [name, value] = [line.slice(0, colon).toLowerCase(), line.slice(colon + 1).trim()];
+      // Safety: with two lengths or codings it is unknown where the next response begins (RFC 9112, 6.3).
+      if (name === "content-length" && (headers.get(name) ?? value) !== value) {
+        throw new Error("http: message cannot contain multiple Content-Length headers");
+      }
+      if (name === "transfer-encoding" && headers.has(name)) throw new Error("too many transfer encodings");
+      headers.set(name, value);
     }
     this.#head = { status: Number(code), headers, isOld: minor === "0" };
     return true;
@@ -102,7 +131,8 @@ export class AnswerReader {
     for (;;) {
       const held = this.#held!;
       const lineEnd = held.indexOf(LINE_END);
-      if (lineEnd < 0) return undefined;
+      if (lineEnd < 0 && held.length <= CHUNK_LINE_BYTES_MAX) return undefined;
+      if (lineEnd < 0) throw new Error("malformed chunked encoding");
       const size = held.toString("latin1", 0, lineEnd).split(";")[0]!.trim();
       if (!CHUNK_SIZE.test(size)) throw new Error("malformed chunked encoding");
       const length = Number.parseInt(size, 16);
@@ -110,7 +140,10 @@ export class AnswerReader {
       if (length === 0) return this.#endChunks(begin);
       this.#checkLength(this.#chunkBytes + length);
       const end = begin + length + LINE_END.length;
-      if (held.length < end) return undefined;
+      this.#missingBytes = end - held.length;
+      if (this.#missingBytes > 0) return undefined;
+      if (held.toString("latin1", begin + length, end) !== LINE_END)
+        throw new Error("malformed chunked encoding");
       this.#chunks.push(held.subarray(begin, begin + length));
       this.#chunkBytes += length;
       this.#held = held.subarray(end);
@@ -120,9 +153,9 @@ export class AnswerReader {
   /** Trailers say nothing that anybody asked for. */
   #endChunks(begin: number): HttpAnswer | undefined {
     const held = this.#held!;
-    const isBare = held.toString("latin1", begin, begin + LINE_END.length) === LINE_END;
-    const end = isBare ? begin + LINE_END.length : held.indexOf(HEAD_END, begin) + HEAD_END.length;
-    if (end < begin + LINE_END.length || held.length < end) return undefined;
+    const end = endOfLines(held, begin);
+    if (end < 0 && held.length > HEAD_BYTES_MAX) throw new Error("the trailers of the response are too long");
+    if (end < 0) return undefined;
     this.#held = Buffer.concat([...this.#chunks, held.subarray(end)]);
     return this.#whole(this.#chunkBytes);
   }
@@ -140,6 +173,14 @@ export class AnswerReader {
     if (length <= this.#bodyBytesMax) return;
     throw new Error(`the answer is larger than ${this.#bodyBytesMax} bytes`);
   }
+}
+
+/** Behind the first empty line from `start` on, or -1. Lines may end in a bare LF (RFC 9112, 2.2). */
+function endOfLines(bytes: Buffer, start: number): number {
+  for (let at = start, end = bytes.indexOf(LF, at); end >= 0; at = end + 1, end = bytes.indexOf(LF, at)) {
+    if (end === at || (end === at + 1 && bytes[at] === CR)) return end + 1;
+  }
+  return -1;
 }
 
 function isBegun(held: Buffer): boolean {

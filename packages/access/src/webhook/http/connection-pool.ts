@@ -12,13 +12,12 @@ import type { Duplex } from "node:stream";
 import { connect as connectSecure, type SecureContext } from "node:tls";
 import { clientConnections } from "@quorate/base/connection-budget";
 import Bottleneck from "bottleneck";
+import { checkSubjectAltNames } from "../server-identity.ts";
 import { contextOf, systemContext } from "../system-authorities.ts";
 import type { HttpAnswer } from "./answer-reader.ts";
 import { Connection, type ConnectionWatch } from "./connection.ts";
+import { type Connect, hostPort } from "./http-proxy.ts";
 import { TransportError, transportError } from "./transport-error.ts";
-
-/** Another way to a server than TCP from here. */
-export type Connect = (host: string, port: number) => Promise<Duplex>;
 
 /** Who is at the other end. PEM texts; the system's authorities where `ca` is absent. */
 export interface PoolTarget {
@@ -69,11 +68,13 @@ interface Exchange {
 
 /** All connections to one server. */
 export class ConnectionPool {
-  readonly #target: PoolTarget;
+  #target: PoolTarget;
   readonly #address: string;
   readonly #idle: Connection[] = [];
   readonly #open = new Set<Connection>();
   readonly #waiting = new Set<Exchange>();
+  /** Busy connections that were opened with former certificates. */
+  #outdated = new WeakSet<Connection>();
   #dials = 0;
   #failures = 0;
   #pace: Bottleneck | undefined;
@@ -85,7 +86,7 @@ export class ConnectionPool {
 
   constructor(target: PoolTarget) {
     this.#target = target;
-    this.#address = `${target.host.includes(":") ? `[${target.host}]` : target.host}:${target.port}`;
+    this.#address = hostPort(target);
   }
 
   /** Connections that are open now, busy or not. */
@@ -129,6 +130,17 @@ export class ConnectionPool {
     });
   }
 
+  /** Later requests use these certificates. Costs nothing where they are the same. */
+  useCertificates({ ca, cert, key }: NonNullable<PoolTarget["tls"]>): void {
+    const { tls } = this.#target;
+    if (!tls || (ca === tls.ca && cert === tls.cert && key === tls.key)) return;
+    this.#target = { ...this.#target, tls: { ...tls, ca, cert, key } };
+    this.#context = undefined;
+    this.#session = undefined;
+    this.#outdated = new WeakSet(this.#open);
+    for (const connection of this.#idle.splice(0)) connection.destroy();
+  }
+
   /** Ends all connections; whatever waits fails. */
   close(): void {
     this.isClosed = true;
@@ -168,6 +180,11 @@ export class ConnectionPool {
 
   /** For who waits, or for who comes. */
   #release(connection: Connection, idleMs: number): void {
+    if (this.#outdated.has(connection)) {
+      connection.destroy();
+      this.#dialMore();
+      return;
+    }
     if (idleMs > 0 && !this.isClosed) {
       for (const exchange of this.#waiting) {
         this.#waiting.delete(exchange);
@@ -271,12 +288,14 @@ export class ConnectionPool {
       socket: ground,
       secureContext: this.#context,
       ...(isIP(serverName) === 0 && { servername: serverName }),
+      checkServerIdentity: checkSubjectAltNames,
       session: this.#session,
       rejectUnauthorized: !skipsVerification,
       ALPNProtocols: ["http/1.1"],
     });
+    const context = this.#context;
     socket.on("session", (session) => {
-      this.#session = session;
+      if (context === this.#context) this.#session = session;
     });
     return socket;
   }

@@ -1,7 +1,8 @@
 /** Forwards a request for a proxy subresource to the server that it means. */
+
+import { hostPort } from "@quorate/access";
 import type { JsonObject } from "@quorate/object";
 import type { Exchange } from "../../exchange.ts";
-import { hostPort } from "../../proxy/backend-address.ts";
 import { forward } from "../../proxy/forward.ts";
 import { rewriteLinks } from "../../proxy/page-links.ts";
 import type { ResourceRequest } from "../../resource-request.ts";

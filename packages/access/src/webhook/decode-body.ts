@@ -1,0 +1,32 @@
+/** The body of a webhook's response as JSON, where it came compressed or as YAML, which client-go accepts. */
+import { promisify } from "node:util";
+import { messageOf } from "@quorate/base";
+import type { HttpAnswer } from "./http/answer-reader.ts";
+import { TransportError } from "./http/transport-error.ts";
+
+const YAML = /^application\/yaml\s*(;|$)/i;
+
+/** Whether `decodeBody` has anything to do. */
+export function isEncoded({ headers }: HttpAnswer): boolean {
+  return headers.has("content-encoding") || YAML.test(headers.get("content-type") ?? "");
+}
+
+/** Rejects with a TransportError where it can't be decoded, or would be larger than `bytesMax`. */
+export async function decodeBody(response: HttpAnswer, bytesMax: number): Promise<HttpAnswer> {
+  let { body } = response;
+  try {
+    if (body.length > 0 && response.headers.get("content-encoding")?.toLowerCase() === "gzip") {
+      body = await promisify((await import("node:zlib")).gunzip)(body, { maxOutputLength: bytesMax });
+    }
+    if (body.length > 0 && YAML.test(response.headers.get("content-type") ?? "")) {
+      // Bound: aliases could make a small text a large value.
+      const value = (await import("js-yaml")).load(body.toString("utf8"), { maxAliases: 0 });
+      body = Buffer.from(JSON.stringify(value));
+    }
+  } catch (error) {
+    throw new TransportError("exchange", `the response can't be decoded: ${messageOf(error)}`, {
+      cause: error,
+    });
+  }
+  return { ...response, body };
+}
