@@ -26,7 +26,7 @@ const ATTEMPT_BYTES = 512 * 1024;
 interface PendingProposal extends Proposal {
   /** The decoded command, so that it need not be read again when it is applied. */
   readonly decoded: unknown;
-  readonly deadline: number;
+  deadline: number;
   /** Fails instead of being attempted in any other term; 0: any. */
   readonly onlyTerm: number;
   readonly resolve: (result: unknown) => void;
@@ -214,6 +214,12 @@ export class ProposalQueue {
   /** This member's own proposal, when it is about to be applied; undefined for one nobody waits for. */
   find(counter: number): { readonly decoded: unknown } | undefined {
     return this.#pending.get(counter);
+  }
+
+  /** The proposal is committed and being applied: it waits for its result, however long that takes. */
+  applying(counter: number): void {
+    const proposal = this.#pending.get(counter);
+    if (proposal) proposal.deadline = Number.POSITIVE_INFINITY;
   }
 
   resolve(counter: number, result: unknown): void {

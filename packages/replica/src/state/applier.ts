@@ -230,7 +230,10 @@ export class Applier {
     this.#writer.applying(entry.data.length);
     const result = store.begin(command, entry, own !== undefined);
     if (result) this.#finish({ command, counter, begunAt: this.#doneAt }, result, answers);
-    else this.#unfinished = { command, counter, begunAt: this.#doneAt };
+    else {
+      this.#unfinished = { command, counter, begunAt: this.#doneAt };
+      if (own) this.#proposals.applying(proposal.counter);
+    }
   }
 
   #resume(unfinished: Unfinished, end: number, answers: Answer[]): void {
