@@ -135,7 +135,7 @@ export class Core {
     this.electionTimeout = Math.max(this.electionTimeout, this.config.electionTicks + this.roundTripTicks);
   }
 
-  /** After a pre-vote: a distant member's vote request is a round trip away, and a campaign would cross it. */
+  /** After a pre-vote: the vote request is a round trip away, and a campaign would cross it. */
   leaveTimeToPreCandidate(): void {
     if (this.roundTripTicks === 0) return;
     this.electionTimeout = Math.max(this.electionTimeout, this.electionElapsed + this.roundTripTicks + 2);

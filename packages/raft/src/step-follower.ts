@@ -98,8 +98,8 @@ function checkCommitted({ log }: Core, message: Message): void {
     throw new CodedError(
       "LOG_DIVERGED",
       `entry ${index} is committed here, but the leader ${message.from.toString(16)} has another: a member ` +
-        "that voted for it had lost acknowledged entries, as on an older copy of its data directory. Keep this " +
-        'directory, which has them ("quorate snapshot recover" saves it), and replace this member or restore',
+        "that voted for it had lost acknowledged entries, as on an older copy of its data directory. " +
+        'Save what this member holds with "quorate snapshot recover", then restore that or replace it',
     );
   }
 }

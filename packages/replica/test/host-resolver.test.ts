@@ -48,7 +48,7 @@ test("attempts share one lookup of a name, however long it takes", async (t) => 
   t.deepEqual(results, ["10.0.0.1", "10.0.0.1", "10.0.0.1"]);
 });
 
-test("the last address serves while lookups are late or fail, until the name has another or none", async (t) => {
+test("the last address serves while lookups are late or fail, until the name changes", async (t) => {
   const { ask, found, fail, pass, results } = openResolver();
   ask("a");
   found("a", "10.0.0.1");

@@ -101,7 +101,7 @@ test("a round trip that is longer than the time between pings is measured", asyn
   t.is(transport.roundTripMs(2n), 700);
 });
 
-test("heartbeats and calls pass a congested connection, and appends and their responses stay in it", async (t) => {
+test("heartbeats and calls pass a congested connection, appends and responses stay in it", async (t) => {
   const { transport, arrived, pings, congest } = await openLink(t, encodeWelcome());
   await congest();
   await until(() => pings.some(({ purpose }) => purpose === "priority"));
@@ -125,7 +125,7 @@ test("a peer of an earlier release gets everything by one connection", async (t)
   t.true(pings.every(({ purpose }) => purpose === "messages"));
 });
 
-test("part of a frame is reported, and a second connection neither replaces the first nor is missed", async (t) => {
+test("part of a frame is reported, and a second connection leaves the first one alone", async (t) => {
   const { transport, events } = await openTransport(t);
   const open = (purpose: "messages" | "priority"): Socket => {
     const socket = NODE_NETWORK.connect({ host: "127.0.0.1", port: transport.ports()[0]! }, () => {});

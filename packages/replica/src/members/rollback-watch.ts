@@ -52,13 +52,13 @@ export class RollbackWatch {
     if (this.#waitedMs < RESEND_MS) return;
     throw new CodedError(
       "LOG_ROLLED_BACK",
-      `${this.#loss()}, and the leader ${leader.toString(16)} does not send it again: upgrade or restart ` +
+      `${this.#loss()}, and the leader ${leader.toString(16)} does not resend it: upgrade or restart ` +
         'the leader and start this member again, or replace it with "quorate member replace"',
     );
   }
 
   #loss(): string {
     const { lostIndex } = this.#options.raft;
-    return `this member had acknowledged entry ${lostIndex}, but its data directory is an older copy without it`;
+    return `this member had acknowledged entry ${lostIndex}, but its data directory is an older copy`;
   }
 }
