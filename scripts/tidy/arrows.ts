@@ -21,7 +21,7 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
   nodes: ["base", "object", "streams", "controllers"],
   disk: ["base", "types:raft", "types:mvcc"],
   replica: ["base", "raft", "mvcc", "types:disk"],
-  "etcd-api": ["base", "http2", "types:mvcc"],
+  "etcd-api": ["base", "http2", "pki", "types:mvcc"],
   registry: ["base", "object", "schema", "types:mvcc"],
   access: ["base", "http2", "object", "schema", "registry", "cel", "pki", "types:mvcc"],
   controllers: ["base", "object", "schema", "registry"],

@@ -55,6 +55,15 @@ test("a key that does not suit the method is refused at the start", (t) => {
   t.throws(() => new JwtSigner({ signMethod: "ES384", privateKey: pem(ec("P-256")) }), {
     message: "--auth-token: ES384 needs an EC key on secp384r1",
   });
-  const short = generateKeyPairSync("rsa", { modulusLength: 1024 }).privateKey;
-  t.throws(() => new JwtSigner({ signMethod: "RS256", privateKey: pem(short) }), { message: /2048 bits/ });
+});
+
+test("an RSA key of 1024 bits works, as in etcd", async (t) => {
+  const short = () => pem(generateKeyPairSync("rsa", { modulusLength: 1024 }).privateKey);
+  for (const signMethod of ["RS256", "PS256"]) {
+    const signer = new JwtSigner({ signMethod, privateKey: short() });
+    const token = (await signer.sign("jane", 3, 1000))!;
+    t.deepEqual(await signer.verify(token, 1001), { user: "jane", revision: 3, expires: 1300 });
+    t.is(await signer.verify(token, 1301), undefined);
+    t.is(await new JwtSigner({ signMethod, privateKey: short() }).verify(token, 1001), undefined);
+  }
 });

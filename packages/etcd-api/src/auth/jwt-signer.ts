@@ -5,6 +5,13 @@
  */
 import { createPrivateKey, createPublicKey, createSecretKey, type KeyObject } from "node:crypto";
 import { CodedError, lookupTable } from "@quorate/base";
+import {
+  isShortRsaKey,
+  RSA_BITS_MIN,
+  signWithShortRsaKey,
+  verifyWithShortRsaKey,
+} from "@quorate/pki/short-rsa-jws";
+import type { JWTPayload } from "jose";
 
 /** The key material, PEM (or the secret itself for HS methods). */
 export interface JwtOptions {
@@ -25,8 +32,7 @@ export interface JwtClaims {
 }
 
 const TTL_SECONDS = 300;
-/** RFC 7518, sections 3.3 and 3.5. */
-const RSA_BITS_MIN = 2048;
+const UNSECURED = Buffer.from('{"alg":"none"}').toString("base64url");
 const CURVES: Readonly<Record<string, string>> = lookupTable({
   ES256: "prime256v1",
   ES384: "secp384r1",
@@ -67,26 +73,37 @@ export class JwtSigner {
   /** Undefined where only the public key is known. */
   async sign(user: string, authRevision: number, nowSeconds: number): Promise<string | undefined> {
     if (!this.#signingKey) return undefined;
+    const claims = { username: user, revision: authRevision, exp: Math.floor(nowSeconds) + this.#ttlSeconds };
+    if (isShortRsaKey(this.#signingKey)) return signWithShortRsaKey(claims, this.#method, this.#signingKey);
     const { SignJWT } = await import("jose/jwt/sign");
-    return new SignJWT({ username: user, revision: authRevision })
-      .setProtectedHeader({ alg: this.#method, typ: "JWT" })
-      .setExpirationTime(Math.floor(nowSeconds) + this.#ttlSeconds)
-      .sign(this.#signingKey);
+    return new SignJWT(claims).setProtectedHeader({ alg: this.#method, typ: "JWT" }).sign(this.#signingKey);
   }
 
   /** The claims of a token; undefined for one that is malformed, forged, expired or not valid yet. */
   async verify(token: string, nowSeconds: number): Promise<JwtClaims | undefined> {
-    const { jwtVerify } = await import("jose/jwt/verify");
-    const options = { algorithms: [this.#method], currentDate: new Date(nowSeconds * 1000) };
-    const verified = await jwtVerify(token, this.#verifyingKey, options).catch(() => undefined);
-    if (!verified) return undefined;
-    const { username, revision, exp } = verified.payload;
+    const claims = await this.#claimsOf(token, new Date(nowSeconds * 1000)).catch(() => undefined);
+    const { username, revision, exp } = claims ?? {};
     if (typeof username !== "string" || !Number.isSafeInteger(revision)) return undefined;
     return { user: username, revision: revision as number, expires: exp ?? Infinity };
   }
+
+  async #claimsOf(token: string, currentDate: Date): Promise<JWTPayload | undefined> {
+    const key = this.#verifyingKey;
+    if (!isShortRsaKey(key)) {
+      const { jwtVerify } = await import("jose/jwt/verify");
+      return (await jwtVerify(token, key, { algorithms: [this.#method], currentDate })).payload;
+    }
+    const payload = verifyWithShortRsaKey(token, this.#method, key);
+    // The signature is verified; this is how `jose` checks the claims alone.
+    const { UnsecuredJWT } = await import("jose/jwt/unsecured");
+    return (
+      payload &&
+      UnsecuredJWT.decode(`${UNSECURED}.${payload.toString("base64url")}.`, { currentDate }).payload
+    );
+  }
 }
 
-/** A key that `jose` would refuse with every token is refused at the start. */
+/** A key with which every token would fail is refused at the start. */
 function checkKey(
   method: string,
   { asymmetricKeyType: type, asymmetricKeyDetails: details }: KeyObject,

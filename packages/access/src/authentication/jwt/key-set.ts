@@ -2,8 +2,9 @@
  * An issuer's JSON Web Key Set, used as go-oidc uses it: every key with the token's `kid` is tried, or all
  * where it names none. A key's `use`, `key_ops` and `alg` are not looked at.
  */
-import { constants, createPublicKey, type JsonWebKey, type KeyObject, verify } from "node:crypto";
+import { createPublicKey, type JsonWebKey, type KeyObject } from "node:crypto";
 import { fieldOf, objectsIn, stringIn } from "@quorate/object";
+import { isShortRsaKey, verifyWithShortRsaKey } from "@quorate/pki/short-rsa-jws";
 import { compactVerify, type ProtectedHeaderParameters } from "jose";
 
 /** A public key and its name, "" for none. */
@@ -11,9 +12,6 @@ export interface IssuerKey {
   readonly id: string;
   readonly key: KeyObject;
 }
-
-const RSA_BITS_MIN = 1024;
-const JOSE_RSA_BITS_MIN = 2048;
 
 /** The public keys that can be used; throws where the text is no key set. */
 export function parseKeySet(text: string): IssuerKey[] {
@@ -37,31 +35,10 @@ export async function findPayload(
 ): Promise<Buffer | undefined> {
   for (const { id, key } of keys) {
     if (header.kid && header.kid !== id) continue;
-    const bits = key.asymmetricKeyDetails?.modulusLength ?? JOSE_RSA_BITS_MIN;
-    if (bits >= JOSE_RSA_BITS_MIN) {
-      const verified = await compactVerify(token, key, { algorithms: [header.alg!] }).catch(() => undefined);
-      if (verified) return Buffer.from(verified.payload);
-    } else if (bits >= RSA_BITS_MIN && isSignedByShortKey(token, header, key)) {
-      return Buffer.from(token.split(".")[1]!, "base64url");
-    }
+    const payload = isShortRsaKey(key)
+      ? verifyWithShortRsaKey(token, header.alg!, key)
+      : (await compactVerify(token, key, { algorithms: [header.alg!] }).catch(() => undefined))?.payload;
+    if (payload !== undefined) return Buffer.from(payload);
   }
   return undefined;
-}
-
-/** Compat: Go accepts RSA keys from 1024 bits on, jose only from 2048. */
-function isSignedByShortKey(
-  token: string,
-  { alg = "", crit }: ProtectedHeaderParameters,
-  key: KeyObject,
-): boolean {
-  const [, signed, signature] = /^([\w-]+\.[\w-]+)\.([\w-]+)$/.exec(token) ?? [];
-  const [, scheme, hashBits] = /^([RP])S(256|384|512)$/.exec(alg) ?? [];
-  if (signed === undefined || scheme === undefined || crit !== undefined) return false;
-  const padding = scheme === "P" ? constants.RSA_PKCS1_PSS_PADDING : constants.RSA_PKCS1_PADDING;
-  return verify(
-    `sha${hashBits}`,
-    Buffer.from(signed),
-    { key, padding },
-    Buffer.from(signature!, "base64url"),
-  );
 }
