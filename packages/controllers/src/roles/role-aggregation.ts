@@ -4,6 +4,7 @@
  * are made so.
  */
 import {
+  JsonSet,
   jsonEqual,
   type KubernetesObject,
   type LabelSelectorSpec,
@@ -20,13 +21,14 @@ import { changeObject } from "../write-as-server.ts";
 /** The rules that an aggregating role should have. */
 function aggregate(role: KubernetesObject, roles: readonly KubernetesObject[]): unknown[] {
   const rules: unknown[] = [];
+  const known = new JsonSet();
+  const untaken = new Set(roles.filter((other) => other.metadata.name !== role.metadata.name));
   for (const spec of objectsIn(objectIn(role, "aggregationRule"), "clusterRoleSelectors")) {
     const selector = labelSelectorFrom(spec as LabelSelectorSpec);
-    for (const other of roles) {
-      if (other.metadata.name === role.metadata.name || !selector.matches(other.metadata.labels)) continue;
-      for (const rule of listIn(other, "rules")) {
-        if (!rules.some((known) => jsonEqual(known, rule))) rules.push(rule);
-      }
+    for (const other of untaken) {
+      if (!selector.matches(other.metadata.labels)) continue;
+      untaken.delete(other);
+      for (const rule of listIn(other, "rules")) if (known.add(rule)) rules.push(rule);
     }
   }
   return rules;
