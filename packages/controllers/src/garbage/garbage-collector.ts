@@ -159,7 +159,8 @@ export class GarbageCollector implements Controller {
   async #removeOwners(name: ObjectName, uids: readonly string[], uid?: string): Promise<void> {
     await this.#change(name, uid, (object) => {
       const owners = object.metadata.ownerReferences ?? [];
-      const kept = owners.filter((owner) => !uids.includes(owner.uid));
+      const gone = new Set(uids);
+      const kept = owners.filter((owner) => !gone.has(owner.uid));
       if (kept.length === owners.length) return false;
       object.metadata.ownerReferences = kept;
       if (kept.length === 0) delete object.metadata.ownerReferences;
