@@ -10,6 +10,14 @@ export const ERROR_CHARACTERS_MAX = 1 << 20;
 /** Ends a list of errors that is incomplete. */
 export const MORE_ERRORS = "further errors are omitted";
 
+/** Bound: characters of a string that an error quotes. */
+const QUOTED_CHARACTERS_MAX = 256 * 1024;
+
+/** A string as an error quotes it: a very long one is cut, for each of its characters may need an escape. */
+export function quotedPart(text: string): string {
+  return text.length > QUOTED_CHARACTERS_MAX ? `${text.slice(0, QUOTED_CHARACTERS_MAX)}...` : text;
+}
+
 /** Formats the first errors, as many as the limits allow; `lengthOf` gives the characters of a result. */
 export function formatErrors<Given, Shown>(
   errors: readonly Given[],

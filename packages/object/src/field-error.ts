@@ -3,6 +3,8 @@
  * Paths are plain text (`spec.containers[0].name`, `data[key]`); the constructors below give each type its
  * form.
  */
+
+import { quotedPart } from "./error-limit.ts";
 import { goJson, goQuote } from "./go-quote.ts";
 
 export type FieldErrorType =
@@ -72,7 +74,7 @@ export function textOf(error: FieldError): string {
 function valueText(value: unknown): string {
   switch (typeof value) {
     case "string":
-      return goQuote(value);
+      return goQuote(quotedPart(value));
     case "number":
     case "boolean":
     case "bigint":

@@ -3,7 +3,7 @@
  * `StatusError` to throw; `success` and `deleted` make the Status bodies that are no failure.
  */
 
-import { formatErrors, MORE_ERRORS } from "./error-limit.ts";
+import { formatErrors, MORE_ERRORS, quotedPart } from "./error-limit.ts";
 import { bodyOf, causeOf, type FieldError } from "./field-error.ts";
 import { goQuote } from "./go-quote.ts";
 import {
@@ -115,7 +115,7 @@ export function invalidObject(kind: KindRef, name: string, errors: readonly Fiel
   const texts = [...new Set(causes.map(({ field, message }) => `${field}: ${message}`))];
   if (causes.length < errors.length) texts.push(MORE_ERRORS);
   const list = texts.length === 1 ? texts[0] : `[${texts.join(", ")}]`;
-  const head = `${refText(kind.kind, kind.group)} ${goQuote(name)} is invalid`;
+  const head = `${refText(kind.kind, kind.group)} ${goQuote(quotedPart(name))} is invalid`;
   const message = texts.length === 0 ? head : `${head}: ${list}`;
   return fail(
     422,

@@ -13,7 +13,7 @@ export interface AcceptClause {
 
 /** Bound: distinct Accept headers that are remembered; beyond it, all are forgotten at once. */
 const REMEMBERED_MAX = 512;
-/** Bound: clauses of one header that are looked at. */
+/** Bound: clauses of one header, and parameters of one clause, that are looked at. */
 const CLAUSES_MAX = 64;
 
 const remembered = new Map<string, readonly AcceptClause[]>();
@@ -33,7 +33,7 @@ export function parseAccept(header: string): readonly AcceptClause[] {
 }
 
 function parseClause(text: string): AcceptClause | undefined {
-  const [media = "", ...pairs] = text.split(";");
+  const [media = "", ...pairs] = text.split(";", CLAUSES_MAX);
   let [type = "", subtype = ""] = media.trim().toLowerCase().split("/");
   if (type === "") return undefined;
   if (type === "*" && subtype === "") subtype = "*";

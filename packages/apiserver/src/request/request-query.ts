@@ -62,7 +62,8 @@ export class RequestQuery {
     if (value === null || value === undefined) return undefined;
     // Compat: the reference refuses an empty value too, as Go's strconv does.
     if (!/^[+-]?[0-9]+$/.test(value)) throw badRequest(integerError(value, "invalid syntax"));
-    const parsed = BigInt(value.replace(/^\+/, ""));
+    // Converting a million digits takes a long time, and no int64 has twenty.
+    const parsed = BigInt(value.replace(/^(?:\+|(-))?0*(?=\d)/, "$1").slice(0, 21));
     if (parsed > INT64_MAX || parsed < INT64_MIN) throw badRequest(integerError(value, "value out of range"));
     if (parsed > BigInt(Number.MAX_SAFE_INTEGER)) return Number.MAX_SAFE_INTEGER;
     if (parsed < BigInt(Number.MIN_SAFE_INTEGER)) return Number.MIN_SAFE_INTEGER;

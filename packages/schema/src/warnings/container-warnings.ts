@@ -84,8 +84,10 @@ function placedPorts(placed: readonly Placed[]): readonly PlacedPort[] {
 const PORT_WARNINGS_MAX = 200;
 
 function portWarnings(placed: readonly Placed[]): string[] {
+  const numbers = new Set<number>();
+  const isRepeated = (port: JsonObject) => numbers.size === numbers.add(numberIn(port, "containerPort")).size;
+  if (!placed.some(({ container }) => objectsIn(container, "ports").some(isRepeated))) return [];
   const ports = placedPorts(placed);
-  if (ports.length < 2) return [];
   const warnings: string[] = [];
   // Indexes of earlier ports by number and protocol, by those and hostPort, and by those and hostIP.
   const earlier = new Map<string, number[]>();
