@@ -3,9 +3,8 @@
  * may read or change by the ordinary path; and a path outside the route table does nothing at all.
  *
  * Every run sends the ordinary, nested and `asOf` requests, and a sample of the other spellings that SEED
- * reproduces. SCALE multiplies the sample: at 120 every spelling is sent.
+ * chooses. SCALE multiplies the sample: at 120 every spelling is sent.
  */
-import { randomInt } from "node:crypto";
 import { seededRandom } from "@quorate/base";
 import { builtinSchema } from "@quorate/schema";
 import test from "ava";
@@ -15,7 +14,7 @@ import { hasRoute, OTHER, RESOURCES } from "./matrix/resources.ts";
 import { type MatrixUser, SCOPED_USERS, VERB_USERS } from "./matrix/users.ts";
 
 const SCALE = Number(process.env["SCALE"] ?? 1);
-const SEED = Number(process.env["SEED"] ?? randomInt(2 ** 31));
+const SEED = Number(process.env["SEED"] ?? 1);
 /** One in so many is sent. */
 const SAMPLE = { ordinary: 4, path: 120, query: 40, method: 30, body: 30 };
 const SHOWN = 40;

@@ -59,7 +59,7 @@ function isInScope(resource: ResourceTable, info: RequestInfo): boolean {
     return info.namespace === "" || resource.group === "";
   }
   if (info.namespace !== "") return info.hasNamespacePrefix;
-  if (info.subresource !== "") return false;
+  if (info.subresource !== "" || !resource.verbs.includes("list")) return false;
   // Compat: only custom resources can be watched by name across namespaces.
   return !info.hasName || (info.verbByPath && resource.definedBy !== undefined);
 }

@@ -2,7 +2,7 @@
  * `/api`, `/apis` and what is below them down to the group version: legacy documents, and the aggregated one
  * where the client asks for it. Documents are made once for each generation of the schema.
  */
-import { type GroupVersionKind, goJson, type JsonObject } from "@quorate/object";
+import { type GroupVersionKind, goJson, type JsonObject, methodNotAllowed } from "@quorate/object";
 import {
   aggregatedDiscovery,
   apiGroup,
@@ -47,9 +47,10 @@ export class DiscoveryRoutes {
   add(router: Routes): void {
     router.get("/api", (ctx) => this.#serveRoot(ctx, "/api"));
     router.get("/apis", (ctx) => this.#serveRoot(ctx, "/apis"));
-    router.get("/api/:version", (ctx) => this.#serveVersion(ctx, "", ctx.params["version"]!));
-    router.get("/apis/:group", (ctx) => this.#serveGroup(ctx, ctx.params["group"]!));
-    router.get("/apis/:group/:version", (ctx) =>
+    // For any method: where there is no such group or version, a 404 comes before a 405.
+    router.all("/api/:version", (ctx) => this.#serveVersion(ctx, "", ctx.params["version"]!));
+    router.all("/apis/:group", (ctx) => this.#serveGroup(ctx, ctx.params["group"]!));
+    router.all("/apis/:group/:version", (ctx) =>
       this.#serveVersion(ctx, ctx.params["group"]!, ctx.params["version"]!),
     );
   }
@@ -113,6 +114,7 @@ export class DiscoveryRoutes {
 
   #send(ctx: RouteContext, kind: string, document: JsonObject, offer: Offer): void {
     const { exchange } = ctx.state;
+    if (exchange.method !== "GET" && exchange.method !== "HEAD") throw methodNotAllowed();
     const gvk: GroupVersionKind = { group: "", version: "v1", kind };
     const media = this.#representation.negotiate(exchange, offer);
     ctx.set("content-type", CONTENT_TYPES[media.encoding]);
