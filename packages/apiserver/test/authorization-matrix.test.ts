@@ -59,7 +59,8 @@ test("no spelling of a request does more than its user may do by the ordinary pa
       sent++;
       for (const { did } of effects) seen.add(`${user.name} ${did}`);
       const beyond = effects.find((effect) => !user.may(effect));
-      const what = `${user.name}: ${request.method} ${request.url} ${JSON.stringify(request.body)}: ${status}`;
+      const { method, url, body } = request;
+      const what = `${user.name}: ${method} ${url} ${JSON.stringify(body)}: ${status}`;
       if (beyond) violations.push(`${what}, beyond its rights: ${Object.values(beyond).join(" ")}`);
       else if (effects.length > 0 && !hasRoute(request.url))
         violations.push(`${what}, outside the route table`);

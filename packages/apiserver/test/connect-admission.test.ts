@@ -1,4 +1,4 @@
-/** What admission has allowed of a connection is what pods and kubelets get; and whom nodes/proxy may reach. */
+/** Pods and kubelets get the options that admission has allowed; and whom nodes/proxy may reach. */
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { request as httpsRequest } from "node:https";

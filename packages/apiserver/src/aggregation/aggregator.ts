@@ -35,7 +35,7 @@ const DOT_SEGMENT = /\/\.\.?(?:\/|$)/;
 
 /**
  * Path and query in a form that the other server can only read as they were authorized here. Throws a 404
- * for dot segments, which it may resolve, and a 405 for a write under `/watch/`, which is authorized as a read.
+ * for dot segments, which it may resolve, and a 405 for a write under `/watch/`, authorized as a read.
  */
 function forwardedTarget({ info, method, rawPath, query }: Exchange): string {
   if (DOT_SEGMENT.test(info.path)) throw resourceNotFound();

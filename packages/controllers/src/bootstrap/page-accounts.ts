@@ -1,7 +1,7 @@
 /**
  * The service accounts that `quorate ui` makes for the live page, one for each role, and their removal. An
- * account and its ClusterRoleBinding last until the binding's expiry annotation. A binding without one is from
- * a release whose default role was cluster-admin, and goes at once.
+ * account and its ClusterRoleBinding last until the binding's expiry annotation. A binding without one is
+ * from a release whose default role was cluster-admin, and goes at once.
  */
 import type { Clock } from "@quorate/base";
 import { type KubernetesObject, objectIn, objectsIn, stringIn } from "@quorate/object";

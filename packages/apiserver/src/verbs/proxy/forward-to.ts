@@ -25,7 +25,7 @@ export function redirectToRoot(exchange: Exchange, { prefix, path, query }: Prox
   return true;
 }
 
-/** `options` are the admitted ones. Compat: certificates are not checked, as a pod has none for its address. */
+/** `options` are the admitted ones. Compat: certificates are not checked, as no pod has one for its IP. */
 export async function forwardTo(
   request: ResourceRequest,
   options: JsonObject,
