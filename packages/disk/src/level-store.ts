@@ -99,8 +99,8 @@ function levelError(error: unknown, doing: string, path: string): CodedError<Dis
 
 /** Applied state on disk; one process and one instance a folder. */
 export class LevelStore implements OrderedStore {
-  /** Told of all damage that is found, besides whoever was reading or writing. */
-  onDamage: ((error: Error) => void) | undefined;
+  /** Told of all damage that is found; returns the error for whoever was reading or writing. */
+  onDamage: ((error: Error) => Error) | undefined;
   readonly #database: Database;
   readonly #folder: string;
   readonly #shownAs: string;
@@ -258,8 +258,7 @@ export class LevelStore implements OrderedStore {
 
   #errorOf(error: unknown, doing: string): Error {
     const coded = levelError(error, doing, this.#shownAs);
-    if (hasCode(coded, "STATE_DAMAGED")) this.onDamage?.(coded);
-    return coded;
+    return this.onDamage && hasCode(coded, "STATE_DAMAGED") ? this.onDamage(coded) : coded;
   }
 
   #closedError(): Error {

@@ -49,8 +49,8 @@ export class StateFolder {
   cut: LevelLogCut | undefined;
   /** What was found where accepting has rewritten a state that may have hidden dropped records. */
   rewrite: LevelRewrite | undefined;
-  /** Told of damage that is found in the state in use. */
-  onDamage: ((error: Error) => void) | undefined;
+  /** As `LevelStore.onDamage`, for the state in use. */
+  onDamage: LevelStore["onDamage"];
 
   private constructor(fs: FileSystem, path: string, options: LevelStoreOptions) {
     this.#fs = fs;
@@ -190,9 +190,7 @@ export class StateFolder {
 
   async #openStore(folder: number): Promise<LevelStore> {
     const store: LevelStore = await LevelStore.open(this.#folderOf(folder), this.#options);
-    store.onDamage = (error) => {
-      if (store === this.#store) this.onDamage?.(error);
-    };
+    store.onDamage = (error) => (store === this.#store && this.onDamage ? this.onDamage(error) : error);
     return store;
   }
 

@@ -68,7 +68,10 @@ test("zeros in a table with a compressed index are refused by name, also while o
   const directory = await DataDirectory.open({ path });
   const state = await directory.openState();
   const found: Error[] = [];
-  state.onDamage = (error) => found.push(error);
+  state.onDamage = (error) => {
+    found.push(error);
+    return error;
+  };
   await state.store.checkFiles();
   writeFileSync(table, readFileSync(table).fill(0, 1_003_520, 1_007_616), { flag: "r+" });
   const named = { ...DAMAGED, message: /\d+\.ldb is damaged: the block at offset \d+ does not match/ };

@@ -62,7 +62,10 @@ test("a member that finds damage while it runs stops, and rebuilds its state fro
   const { replica, failure, stop } = members[2]!;
   // As a compaction of LevelDB leaves it, which has lost a record: all checksums match.
   await replica.state.disk.write([{ type: "del", key: revisionKey(7, 0) }]);
-  await t.throwsAsync(etcdSnapshot(replica.store.freeze()), { code: "STATE_DAMAGED" });
+  await t.throwsAsync(etcdSnapshot(replica.store.freeze()), {
+    code: "STATE_DAMAGED",
+    message: /start the member again/,
+  });
   t.regex(
     (await failure).message,
     /state.1 is damaged: 39 records .* 40 were written; start the member again/,

@@ -245,10 +245,14 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
       note: hooks.note,
       leaderChanged: hooks.leaderChanged,
       peersChanged: (peers) => peersFile.update(peers),
-      failed: (error) => hooks.failed(withRestartAdvice(error)),
+      failed: hooks.failed,
     });
-    // Not within the read that has found it.
-    state.onDamage = (error) => setImmediate(() => replica.fail(error));
+    state.onDamage = (found) => {
+      const error = withRestartAdvice(found);
+      // Not within the read that has found it.
+      setImmediate(() => replica.fail(error));
+      return error;
+    };
     if (settings.initialCorruptCheck) await checkInitially(replica, hooks);
     opened = {
       replica,
