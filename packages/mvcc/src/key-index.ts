@@ -148,8 +148,8 @@ export class KeyIndex {
   }
 
   /**
-   * As `visitInSteps`, for the keys that exist at the point, with the put that is current then. Makes no object
-   * for a key that was not written since.
+   * As `visitInSteps`, for the keys that exist at the point, with the put that is current then. Makes no
+   * object for a key that was not written since.
    */
   visitLive(
     range: TextRange,

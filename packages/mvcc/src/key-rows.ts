@@ -23,7 +23,7 @@ export class RowPage {
   /** These two are made when a row first needs them: most keys have one revision and no lease. */
   #leases: BigUint64Array | undefined;
   #older: Map<number, number[]> | undefined;
-  /** The one older revision of rows that a large delete has hit, until they are compacted or written again. */
+  /** The one older revision of rows that a large delete has hit, until a compaction or a write. */
   #onlyOlder: Float64Array | undefined;
   #onlyOlderRows = 0;
 
@@ -53,7 +53,7 @@ export class RowPage {
     else this.#older.delete(place);
   }
 
-  /** `isOfMany`: the same happens to very many rows at once, so that a column costs less than their arrays. */
+  /** `isOfMany`: this happens to very many rows at once, so a column costs less than their arrays. */
   pushOlder(place: number, main: number, code: number, isOfMany: boolean): void {
     const kept = this.#older?.get(place);
     const older = kept ?? this.older(place);

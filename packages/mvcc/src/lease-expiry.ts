@@ -65,7 +65,7 @@ export class LeaseExpiry {
     return lease && !hasCheckpoint(lease) ? this.#renew(lease, now, through) : 0;
   }
 
-  /** Renewals came at `now` and have to wait: leases that live now do until the returned function is called. */
+  /** Renewals came at `now` and must wait: leases that live do so until the returned function is called. */
   hold(ids: readonly LeaseId[], now: number): () => void {
     const held = ids.flatMap((id) => this.#book.find(id) ?? []).filter((one) => !this.#hasEnded(one, now));
     for (const lease of held) lease.waitingRenewals++;

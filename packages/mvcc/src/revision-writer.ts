@@ -77,7 +77,7 @@ export class RevisionWriter {
     return this.size - before;
   }
 
-  /** Takes keys from their leases. Finding a key's text costs several deletes, so a lease that loses all skips it. */
+  /** Takes keys from their leases. A lease that loses all is cleared: finding each key's text is slow. */
   *#detach(leased: ReadonlyMap<LeaseId, readonly number[]>, budget: StepBudget): Steps<void> {
     const { index, leases } = this.#store;
     for (const [id, rows] of leased) {

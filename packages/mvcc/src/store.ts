@@ -1,6 +1,6 @@
 /**
- * The etcd state machine: applies commands in log order, atomically, large ones in steps, and answers ranges at
- * any revision that is not compacted. Writes gather in a batch that the driver hands to the ordered store
+ * The etcd state machine: applies commands in log order, atomically, large ones in steps, and serves ranges
+ * at any revision that is not compacted. Writes gather in a batch that the driver hands to the ordered store
  * together with the applied index, so that a restart neither loses a command nor applies one twice.
  * Deterministic: no clock, no random.
  *
@@ -283,11 +283,6 @@ export class Store {
     this.#pending = [];
     this.records.handedOver(this.#revision);
     return { writes, appliedIndex: this.#appliedIndex, appliedTerm: this.#appliedTerm };
-  }
-
-  /** Whether takeBatch has more than the applied index to say. */
-  get hasPendingWrites(): boolean {
-    return this.#pending.length > 0;
   }
 
   /**

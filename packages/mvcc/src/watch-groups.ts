@@ -66,7 +66,8 @@ export class WatchGroups {
     leaveGroup(watcher);
     const { request, range } = watcher;
     const filters = (request.prevKv ? 1 : 0) + (request.noPut ? 2 : 0) + (request.noDelete ? 4 : 0);
-    const id = `${filters}${watcher.sink.part ? "p" : "w"}${range.start.length}:${range.start}${range.end ?? "\u{ffff}"}`;
+    const delivery = watcher.sink.part ? "parts" : "whole";
+    const id = `${filters}${delivery}${range.start.length}:${range.start}${range.end ?? "\u{ffff}"}`;
     let group = this.#groups.get(id);
     if (!group) {
       group = { id, owner: this, range, request, watchers: new Set(), pending: [] };

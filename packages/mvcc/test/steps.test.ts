@@ -218,7 +218,7 @@ async function compareStores(t: ExecutionContext, seed: number, met: Record<stri
   t.is(store.valueBytes, whole.valueBytes);
 }
 
-test("steps change no response, event, hash or record, and a crash between them leaves one index", async (t) => {
+test("steps change no response, event, hash or record, and a crash leaves one index", async (t) => {
   const met = { pauses: 0, deferred: 0, parts: 0, openBatches: 0 };
   for (let seed = 1; seed <= Number(process.env.SEEDS ?? 8); seed++) await compareStores(t, seed, met);
   for (const [what, times] of Object.entries(met)) t.true(times > 10, what);

@@ -144,7 +144,7 @@ test("leases do not age while renewals wait for one long entry to be applied", a
   t.is(commits.length, 1);
 });
 
-test("a lease waits five seconds for a follower that stands still, and not for one that is down", async (t) => {
+test("a lease waits 5 s for a follower that stands still, not for one that is down", async (t) => {
   const renewedThroughFollower = async () => {
     const leader = await leading(2, true, 100);
     leader.keeper.confirmed(0);

@@ -104,7 +104,7 @@ export class ProbedStore {
   }
 
   /**
-   * Runs `request` while a second client puts, reads linearizably and renews a lease of 2 s, each every 10 ms.
+   * Runs `request` while a second client puts, reads linearizably and renews a lease of 2 s.
    * Rejects where that lease is lost.
    */
   async measure(request: () => Promise<void>): Promise<Sample> {

@@ -1,6 +1,6 @@
 /**
- * Builds a message that may be large, field by field, into blocks that are used again: it leaves the collector
- * neither objects nor megabytes, and nothing is copied as a whole. Several may be under way at a time.
+ * Builds a message that may be large, field by field, into blocks that are used again: it leaves the
+ * collector neither objects nor megabytes, and is never copied as a whole. Several may be under way at once.
  */
 import { ProtoWriter } from "@quorate/base";
 import { BLOCK_BYTES_MAX, takeBlock } from "@quorate/http2";

@@ -60,7 +60,7 @@ export class StateWriter {
     this.#heldBytes += bytes;
   }
 
-  /** Hands over what has gathered, with the membership where that changed; of a large batch the next piece. */
+  /** Hands over what has gathered, with the membership if it changed; of a large batch the next piece. */
   write(): void {
     const { store, disk } = this.#state;
     if (store.isAheadOfDisk) {
