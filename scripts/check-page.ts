@@ -129,7 +129,7 @@ try {
   await browser.press("4");
   await browser.untilShown("workload-low");
   await plane.stop();
-  await browser.untilShown("No answer from this member");
+  await browser.untilShown("No response from this member");
   process.stdout.write("login, rights, keyboard, mouse and text are as they should be\n");
 } finally {
   await Promise.all([browser.stop(), plane.stop()]);

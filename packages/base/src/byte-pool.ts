@@ -1,8 +1,8 @@
 /**
- * Memory for small pieces of bytes that live long: slices of slabs, three times cheaper than an allocation
- * each. A slab lives as long as any piece of it, so pieces that live alike have a pool of their own: Node's
- * own pool, which `Buffer.allocUnsafe` and `Buffer.from` share, would be held by them as a whole, with all
- * the short-lived pieces between.
+ * A slab allocator for small, long-lived buffers, three times cheaper than an allocation each. A slab lives
+ * as long as any slice of it, so buffers with similar lifetimes get their own pool: they would otherwise
+ * retain the slabs of Node's pool, which `Buffer.allocUnsafe` and `Buffer.from` share, with all the
+ * short-lived buffers in them.
  */
 const SLAB_BYTES = 16 << 10;
 /** Larger pieces get memory of their own. */

@@ -32,11 +32,11 @@ export class SystemClock implements Clock {
   }
 }
 
-/** Node takes a longer time for 1 ms. */
+/** Node treats a longer delay as 1 ms. */
 const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 
 /**
- * Calls `run` once, `delayMs` from now, however long that is. What people set goes through this and not to
+ * Calls `run` once, `delayMs` from now, however long that is. User-configured durations use this instead of
  * `setTimeout`. `keepsAlive`: whether the process waits for it.
  */
 export function startTimer(delayMs: number, run: () => void, keepsAlive = true): Timer {
@@ -81,12 +81,12 @@ export class ManualClock implements Clock {
     return { cancel: () => void this.#timers.delete(timer) };
   }
 
-  /** How many timers wait: what a test looks at instead of sleeping. */
+  /** The number of pending timers: a test checks this instead of sleeping. */
   pendingTimers(): number {
     return this.#timers.size;
   }
 
-  /** The time of the next timer, or undefined where none waits. */
+  /** The time of the next timer, or undefined if none waits. */
   nextTimerAt(): number | undefined {
     let next: number | undefined;
     for (const timer of this.#timers) if (next === undefined || timer.at < next) next = timer.at;

@@ -2,9 +2,9 @@
  * Bounds connections, so that the store and the peers always find a file descriptor. All listeners and
  * outbound connections of a process count against one budget, across its threads; peers have their own.
  *
- * Where a budget is used up, a new connection takes the place of one that does nothing: of the oldest that
- * has sent no request yet, or of one that has none in flight. Only if there is neither is it refused. A
- * thread can close only its own sockets, so it starts to do so while an eighth is still free for the others.
+ * When a budget is exhausted, a new connection evicts an idle one: the oldest that has sent no request yet,
+ * or one with no request in flight. Only if there is neither is it rejected. A thread can close only its own
+ * sockets, so it starts evicting while an eighth is still free for the others.
  */
 import type { Socket } from "node:net";
 import { CodedError } from "./coded-error.ts";
@@ -14,7 +14,7 @@ import { type FileDescriptors, processDescriptors } from "./file-descriptors.ts"
 const FIRST_REQUEST_MS = 60_000;
 /** Bound: log lines about the limit. */
 const WARN_EVERY_MS = 10_000;
-/** Bound: connections that are asked whether they are idle, for one that is to be admitted. */
+/** Bound: connections that are checked for idleness to admit one new connection. */
 const IDLE_PROBES_MAX = 64;
 
 /** One thread's part in one budget. */
@@ -26,7 +26,7 @@ export class ConnectionBudget {
   readonly #firstRequestMs: number;
   /** Accepted, and without a request so far: since when. The oldest first. */
   readonly #pending = new Map<Socket, number>();
-  /** The other accepted ones, and how to ask whether one has no request in flight. */
+  /** The other accepted ones, each with its idleness check. */
   readonly #established = new Map<Socket, (() => boolean) | undefined>();
   #outbound = 0;
   #sweep: NodeJS.Timeout | undefined;
@@ -95,14 +95,14 @@ export class ConnectionBudget {
     }
   }
 
-  /** Takes the place of one descriptor, until `release`; false where there is none. */
+  /** Reserves one descriptor until `release`; false if none is free. */
   acquire(): boolean {
     const open = Atomics.add(this.#descriptors.open, this.#counter, 1) + 1;
     const share = this.#max / 8;
     const holdsMany = this.#pending.size + this.#established.size >= share;
     if (open <= (holdsMany ? this.#max - share : this.#max)) return true;
     const [oldest] = this.#pending.keys();
-    // A few without a request are clients in their handshake: they go last.
+    // A few without a request are clients in their handshake: they are evicted last.
     const unused = this.#pending.size >= share ? oldest : this.#findIdle();
     if (!unused && open <= this.#max) return true;
     this.#noteDropped();
@@ -121,7 +121,7 @@ export class ConnectionBudget {
     for (const [socket, isIdle] of this.#established) {
       if (probes-- === 0) break;
       if (isIdle?.()) return socket;
-      // To the end of the line: the next search asks others.
+      // Moved to the end, so that the next search checks others.
       this.#established.delete(socket);
       this.#established.set(socket, isIdle);
     }

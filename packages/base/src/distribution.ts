@@ -1,6 +1,6 @@
-/** Observations by bucket, as Prometheus' histograms have them. */
+/** The buckets of a Prometheus histogram. */
 
-/** Counts what it is told; the children of histograms, and whatever else wants to know how values lie. */
+/** Counts observations by bucket; used by histograms and other summaries of values. */
 export class Distribution {
   readonly #bounds: readonly number[];
   /** By bucket, not yet cumulated; the last is for what is above all bounds. */

@@ -1,4 +1,4 @@
-/** Those of etcd's defaults that flags show and that the parts of the store fall back on. */
+/** The etcd defaults that are shared by the flags and the store's components. */
 
 /** By the names that settings have. */
 export const ETCD_DEFAULTS = {

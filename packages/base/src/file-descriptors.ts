@@ -18,7 +18,7 @@ const SHARED_KEY = "quorate.file-descriptors";
 
 /** What threads share; it survives a structured clone. */
 export interface FileDescriptors {
-  /** Infinity where the system has none. */
+  /** Infinity if the system has none. */
   readonly limit: number;
   /** Connections of clients, and those that their requests cause. */
   readonly clientsMax: number;

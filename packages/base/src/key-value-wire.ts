@@ -1,7 +1,7 @@
-/** A key with its value as etcd's `mvccpb.KeyValue`: in answers, in backups and in the store's cache. */
+/** A key with its value as etcd's `mvccpb.KeyValue`: in responses, in backups and in the store's cache. */
 import type { ProtoWriter } from "./proto-writer.ts";
 
-/** Field numbers with their wire types, as they stand before the values. */
+/** The protobuf tags: field numbers with their wire types. */
 const TAG = { key: 0x0a, create: 0x10, mod: 0x18, version: 0x20, value: 0x2a, lease: 0x30 } as const;
 const NOTHING: Uint8Array = Buffer.alloc(0);
 

@@ -1,9 +1,9 @@
-/** The Log port: where a part says what it did, what it could not do, and what it can't say to a client. */
+/** The Log port: components report here what they did, what failed, and what no client can be sent. */
 
 export type LogLevel = "debug" | "info" | "warn" | "error";
 
-/** Takes one line and never throws; `fields` hold what a machine may want to look for. */
+/** Logs one line and never throws; `fields` are for structured search. */
 export type Log = (level: LogLevel, message: string, fields?: Readonly<Record<string, unknown>>) => void;
 
-/** Says nothing. */
+/** Discards all lines. */
 export const silent: Log = () => {};

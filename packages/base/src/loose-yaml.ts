@@ -1,14 +1,15 @@
 /**
- * Compat: YAML wants the further lines of brackets and quotes to be indented beyond their key. Go's parser
- * does not, and people write them so, as etcd's own sample does. Blanks at the start of such lines mean
- * nothing, so those that are missing are put in for a strict parser. Lines keep their numbers.
+ * Compat: YAML requires the continuation lines of flow collections and quoted scalars to be indented beyond
+ * their key. Go's parser does not, and people write them that way, as etcd's own sample does. Leading spaces
+ * on such lines are insignificant, so the missing ones are inserted for a strict parser. Line numbers are
+ * preserved.
  *
  *   args: [         args: [
  *     a        ->     a
  *   ]                ]
  */
 
-/** Bound: blanks that are put in; behind them the parser's error stands. */
+/** Bound: inserted spaces; above it the parser's error is reported. */
 const BLANKS_MAX = 8 << 20;
 
 const NOT_BLANK = /[^ \t\uFEFF]/g;
@@ -21,7 +22,7 @@ const FLOW_PLAIN_END = /:[ \t\r\n]|[ \t\r\n]#|[,[\]{}]/g;
 /** The start of a line with content, and its spaces. The mark of a document stays one. */
 const FURTHER_LINE = /[\r\n](?!(?:---|\.\.\.)\s)( *)(?=[^ \r\n])/g;
 
-/** What `parse` of js-yaml makes of the text; where that misses blanks, of the text with them. */
+/** Parses with js-yaml's `parse`; if indentation is missing, adds it and parses again. */
 export function parseLooseYaml<Result>(text: string, parse: (text: string) => Result): Result {
   try {
     return parse(text);
@@ -83,7 +84,7 @@ function* flowNodes(text: string): Generator<{ start: number; end: number; inden
   }
 }
 
-/** Behind the bracket or quote that closes the one at `start`. */
+/** After the bracket or quote that closes the one at `start`. */
 function flowEnd(text: string, start: number): number {
   let at = start;
   let depth = 0;

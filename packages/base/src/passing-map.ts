@@ -1,8 +1,8 @@
 /**
- * A map for values that come and go by the thousand: requests under way. A `Map` that is added to and deleted
- * from replaces its table every few dozen entries, and a table that it has left behind in the old generation
- * holds its values until the next full collection: each request would be promoted, with its buffers. Here
- * such a table holds emptied boxes.
+ * A map for high-churn entries such as requests in flight. A `Map` with constant inserts and deletes replaces
+ * its table every few dozen entries, and a discarded table in the old generation retains its values until the
+ * next full collection: each request would be promoted, with its buffers. Here such a table retains only
+ * emptied boxes.
  */
 export class PassingMap<Value> {
   readonly #boxes = new Map<number, { value: Value | undefined }>();
@@ -23,7 +23,7 @@ export class PassingMap<Value> {
     this.#boxes.set(id, { value });
   }
 
-  /** False where there was none. */
+  /** False if there was none. */
   delete(id: number): boolean {
     const box = this.#boxes.get(id);
     if (box === undefined) return false;

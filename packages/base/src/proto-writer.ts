@@ -58,7 +58,7 @@ export class ProtoWriter {
     this.#at = writeHalves(this.#bytes, this.#at, halves.getInt32(4), halves.getInt32(0));
   }
 
-  /** Behind their length. */
+  /** Writes length-prefixed bytes. */
   bytes(bytes: Uint8Array): void {
     this.number(bytes.length);
     this.raw(bytes);
@@ -100,7 +100,7 @@ export class ProtoWriter {
     this.#at = at + bytes.copy(out, at, start, end);
   }
 
-  /** Begins a field whose length is not known yet; `end` takes the answer. */
+  /** Begins a field whose length is not known yet; pass the result to `end`. */
   begin(tag: number): number {
     this.number(tag);
     // A tag leaves that much of the room for a number.
@@ -127,7 +127,7 @@ export class ProtoWriter {
   }
 }
 
-/** Answers with where the next byte goes. */
+/** Returns the offset of the next byte. */
 function writeNumber(bytes: Buffer, start: number, value: number): number {
   if (value < 0 || value >= TWO_31)
     return writeHalves(bytes, start, value | 0, Math.floor(value / TWO_32) | 0);

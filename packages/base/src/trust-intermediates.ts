@@ -1,6 +1,6 @@
 /**
- * Go believes every authority of a bundle, OpenSSL only those that have signed themselves. Node has the
- * option `allowPartialTrustChain` for that (since 20.18), but its servers do not pass it on to their context.
+ * Go trusts every CA in a bundle, OpenSSL only the self-signed ones. Node has the option
+ * `allowPartialTrustChain` for that (since 20.18), but its servers do not pass it on to their context.
  */
 
 interface ServerInside {

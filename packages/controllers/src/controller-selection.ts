@@ -1,10 +1,10 @@
 /**
- * `--controllers` as kube-controller-manager reads it: `*` for all that are on by default, `name` to turn one
- * on, `-name` to turn it off. The first word for a controller counts.
+ * `--controllers` as kube-controller-manager parses it: `*` for all that are enabled by default, `name` to
+ * enable one, `-name` to disable it. The first entry for a controller wins.
  */
 import { CodedError } from "@quorate/base";
 
-/** The loops that a kube-controller-manager beside us would run too, by its names. */
+/** The controllers that kube-controller-manager also has, by its names. */
 export const CONTROLLER_NAMES = [
   "namespace-controller",
   "garbage-collector-controller",

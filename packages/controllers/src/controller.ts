@@ -1,13 +1,12 @@
 /**
- * What every loop has in common. A controller may be started and stopped many times, as leadership comes and
- * goes; it never assumes to be the only one of its kind: each write names what it saw, so that two of them do
- * no harm.
+ * The controller interface. A controller may be started and stopped many times as leadership changes. It
+ * never assumes that it is the only instance: each write has preconditions, so two instances do no harm.
  */
 import type { Clock, Log, Random } from "@quorate/base";
 import type { ObjectStores } from "@quorate/registry";
 import type { SchemaRegistry } from "@quorate/schema";
 
-/** What controllers work on. */
+/** The dependencies of controllers. */
 export interface ControllerContext {
   readonly stores: ObjectStores;
   readonly schema: SchemaRegistry;
@@ -16,11 +15,11 @@ export interface ControllerContext {
   readonly log: Log;
 }
 
-/** A loop that brings the cluster's objects to where they should be. */
+/** Reconciles objects to their desired state. */
 export interface Controller {
   /** As `--controllers` of kube-controller-manager names it. */
   readonly name: string;
   start(): void;
-  /** Resolves once nothing of it is under way any more. */
+  /** Resolves once no work is in flight. */
   stop(): Promise<void>;
 }

@@ -1,9 +1,9 @@
 /**
- * The port to whoever knows which member runs the loops that should run once in a cluster: the store's own
- * leadership where the store is ours, a Lease otherwise.
+ * The leader election port: decides which member runs the controllers that run once per cluster. With the
+ * built-in store it is the Raft leader, otherwise the holder of a Lease.
  */
 export interface Leadership {
   readonly isLeader: boolean;
-  /** Calls back with every change; the result ends that. */
+  /** Calls back on every change; returns a function that unsubscribes. */
   onChange(changed: () => void): () => void;
 }

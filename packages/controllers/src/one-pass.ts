@@ -1,26 +1,26 @@
 /**
- * For loops whose objects are few and all of which may concern each other: any change of the resources that
- * are followed starts one pass over everything, and a burst of changes only one.
+ * For controllers with few, interdependent objects: any change to the watched resources starts one pass over
+ * all of them, and a burst of changes starts only one.
  */
 import { ObjectFollower, type ResourceStore } from "@quorate/registry";
 import type { ControllerContext } from "./controller.ts";
 import { WorkQueue } from "./work-queue.ts";
 
-/** One key stands for all. */
+/** The only work queue key. */
 const ALL = "all";
-/** Changes come in bursts, at a start above all. */
+/** Changes come in bursts, especially at start. */
 const BURST_MS = 50;
 
-/** What is followed, and what a pass does. */
+/** What is watched, and what a pass does. */
 export interface OnePassOptions {
   readonly stores: readonly ResourceStore[];
-  /** Where it rejects it is tried again. */
+  /** Retried if it rejects. */
   readonly sync: () => Promise<undefined>;
   /** Logged where a pass fails. */
   readonly failure: string;
 }
 
-/** Follows while it runs. */
+/** Watches the resources and runs the passes. */
 export class OnePass {
   readonly #queue: WorkQueue;
   readonly #followers: readonly ObjectFollower[];

@@ -1,6 +1,6 @@
 /**
- * A loop that does its work at once and then again and again: after `intervalMs` where it went well, sooner
- * where it failed. One run at a time.
+ * A periodic controller: runs at start, then `intervalMs` after a success and sooner after a failure. Runs
+ * never overlap.
  */
 import { type Clock, type Log, messageOf, type Timer } from "@quorate/base";
 import type { Controller } from "./controller.ts";
@@ -17,7 +17,7 @@ export interface PeriodicOptions {
 const FIRST_PAUSE_MS = 50;
 const LONGEST_PAUSE_MS = 5_000;
 
-/** Runs at its start and every `intervalMs` after; `stop` resolves once a run under way has ended. */
+/** Runs at its start and every `intervalMs` after; `stop` resolves once a run in flight has ended. */
 export class Periodic implements Controller {
   readonly name: string;
   readonly #options: PeriodicOptions;
@@ -38,7 +38,7 @@ export class Periodic implements Controller {
     this.#running = this.#running.then(() => this.#once());
   }
 
-  /** Resolves once the run under way, if any, has succeeded or failed. */
+  /** Resolves once the run in flight, if any, has succeeded or failed. */
   settled(): Promise<void> {
     return this.#running;
   }
@@ -59,7 +59,7 @@ export class Periodic implements Controller {
     } catch (error) {
       nextMs = Math.min(this.#pauseMs, intervalMs);
       this.#pauseMs = Math.min(this.#pauseMs * 2, LONGEST_PAUSE_MS);
-      if (!this.#isStopped) log("warn", `${name} could not do its work yet`, { why: messageOf(error) });
+      if (!this.#isStopped) log("warn", `${name} failed, retrying`, { why: messageOf(error) });
     }
     if (this.#isStopped) return;
     this.#timer = clock.setTimer(nextMs, () => {

@@ -1,18 +1,18 @@
-/** API servers behind this one, as controllers know them: what serves a group is somebody else's program. */
+/** The port through which controllers reach aggregated API servers. */
 import type { KubernetesObject } from "@quorate/object";
 
-/** Objects with namespaces that another server keeps. */
+/** A namespaced resource of an aggregated API server. */
 export interface RemoteResource {
   readonly group: string;
   readonly version: string;
   readonly resource: string;
 }
 
-/** Every method takes as long as the server does, within limits. */
+/** Every method waits for the aggregated API server, up to a timeout. */
 export interface RemoteServers {
-  /** Rejects with the reason where the server that the APIService names does not answer. */
+  /** Rejects with the reason if the APIService's server does not respond. */
   probe(apiService: KubernetesObject): Promise<void>;
-  /** What can be deleted with a namespace; `unknown`: versions whose server does not say what it keeps. */
+  /** The deletable namespaced resources; `unknown`: group versions whose discovery failed. */
   namespaced(): Promise<{
     readonly known: readonly RemoteResource[];
     readonly unknown: readonly string[];

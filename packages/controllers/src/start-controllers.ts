@@ -1,26 +1,25 @@
 /**
- * The loops of one member: its own leases and endpoints always, those that a cluster needs once only while it
- * leads.
+ * Starts the controllers of one member: those for its own leases and endpoints always, the cluster-wide ones
+ * only while it is the leader.
  */
 
 import type { ObjectStores } from "@quorate/registry";
-import { SecretTokens, type SecretTokensOptions } from "./accounts/secret-tokens.ts";
 import { ApiServiceStatus } from "./api-services/api-service-status.ts";
-import { DefinedApiServices } from "./api-services/defined-api-services.ts";
+import { CrdRegistration } from "./api-services/crd-registration.ts";
 import { Bootstrap, type BootstrapOptions } from "./bootstrap/bootstrap.ts";
 import { kubeletClientBinding } from "./bootstrap/kubelet-client-binding.ts";
 import { KUBERNETES_SERVICE } from "./bootstrap/kubernetes-service.ts";
 import type { Controller, ControllerContext } from "./controller.ts";
 import { CONTROLLER_NAMES, type ControllerName } from "./controller-selection.ts";
-import { DefinitionStatus } from "./definitions/definition-status.ts";
+import { CrdController } from "./crd/crd-controller.ts";
 import { FlowSchemaStatus } from "./flow/flow-schema-status.ts";
 import { GarbageCollector } from "./garbage/garbage-collector.ts";
 import { IdentityLease, type IdentityLeaseOptions, identityLeaseSweep } from "./identity/identity-lease.ts";
-import { LeaderLoops } from "./leader-loops.ts";
+import { LeaderControllers } from "./leader-controllers.ts";
 import type { Leadership } from "./leadership.ts";
 import { defaultServiceAccount } from "./namespace/default-service-account.ts";
 import { NamespaceDeletion } from "./namespace/namespace-deletion.ts";
-import { rootCertificate } from "./namespace/root-certificate.ts";
+import { rootCertificate } from "./namespace/root-ca-publisher.ts";
 import { PolicyStatus } from "./policies/policy-status.ts";
 import {
   attributesClassProtection,
@@ -30,43 +29,43 @@ import {
 import type { RemoteServers } from "./remote-servers.ts";
 import { RoleAggregation } from "./roles/role-aggregation.ts";
 import { ServiceEndpoints, type ServiceEndpointsOptions } from "./service/service-endpoints.ts";
+import { SecretTokens, type SecretTokensOptions } from "./service-accounts/secret-tokens.ts";
 import { findObject } from "./write-as-server.ts";
 
-/** What the loops work on, and which of them run. */
+/** The controllers' dependencies, and which of them are enabled. */
 export interface ControllersOptions extends ControllerContext {
   readonly leadership: Leadership;
   readonly bootstrap: BootstrapOptions;
-  /** PEM of the authority of the serving certificates, published to every namespace. */
+  /** The PEM CA bundle of the serving certificates, published to every namespace. */
   readonly rootCertificate: string;
-  /** Makes the tokens that lie in secrets; absent: nobody does. */
+  /** Issues the tokens for service account token Secrets; absent: they are not filled. */
   readonly signSecretToken?: SecretTokensOptions["sign"];
-  /** The group of the generated kubelet client certificate; absent: the operator grants those rights. */
+  /** The group of the generated kubelet client certificate; absent: the operator grants the permissions. */
   readonly kubeletClientGroup?: string;
   /** Absent: no identity lease. */
   readonly identity?: IdentityLeaseOptions;
   /** Absent: the `kubernetes` service has no endpoints of this member (it is bound to loopback). */
   readonly endpoints?: ServiceEndpointsOptions;
-  /** Which of the switchable loops run; absent: all. */
+  /** The controllers that --controllers enables; absent: all. */
   readonly enabled?: ReadonlySet<ControllerName>;
   /**
-   * The stores that a switchable loop writes to: elsewhere such loops are clients, whose writes are looked
-   * at. Absent: those of all.
+   * The stores that a controller of --controllers writes to: in Kubernetes these controllers are API clients,
+   * whose writes pass admission. Absent: the common stores.
    */
   readonly storesOf?: (controller: ControllerName) => ObjectStores;
-  /** API servers behind this one; absent: nobody looks after them. */
+  /** The aggregated API servers; absent: they are neither probed nor cleaned up. */
   readonly remote?: RemoteServers;
   /** See NamespaceDeletion. */
   readonly namespaceSettleMs: number;
 }
 
-/** The loops of one member. */
+/** The controllers of one member. */
 export interface RunningControllers {
   /**
-   * Resolves once the system namespaces and all that belongs to a fresh cluster are there, on this member's
-   * cache too.
+   * Resolves once the system namespaces and all bootstrap objects exist, also in this member's watch cache.
    */
   bootstrapped(): Promise<void>;
-  /** Resolves once no loop writes any more; this member's leases and endpoints are gone then. */
+  /** Resolves once no controller writes any more and this member's leases and endpoints are removed. */
   stop(): Promise<void>;
 }
 
@@ -106,27 +105,27 @@ export function startControllers(options: ControllersOptions): RunningController
   const { leadership, log, stores, clock, identity, endpoints } = options;
   const enabled = new Set(options.enabled ?? CONTROLLER_NAMES);
   if (!options.signSecretToken) enabled.delete("serviceaccount-token-controller");
-  const leaderLoops = new LeaderLoops(
+  const leaderControllers = new LeaderControllers(
     leadership,
     [
       new Bootstrap(options, options.bootstrap),
       identityLeaseSweep(options),
-      new DefinitionStatus(options),
+      new CrdController(options),
       new FlowSchemaStatus(options),
-      new DefinedApiServices(options),
+      new CrdRegistration(options),
       ...(options.remote ? [new ApiServiceStatus(options, options.remote)] : []),
       ...[...enabled].map((name) => loopNamed(name, options)),
     ],
     log,
   );
-  const ownLoops: Controller[] = [
+  const ownControllers: Controller[] = [
     ...(identity ? [new IdentityLease(options, identity)] : []),
     ...(endpoints ? [new ServiceEndpoints(options, endpoints)] : []),
   ];
   const binding = options.kubeletClientGroup
     ? kubeletClientBinding(options, options.kubeletClientGroup)
     : undefined;
-  leaderLoops.start();
+  leaderControllers.start();
   binding?.start();
   let isStopped = false;
   const untilBootstrapped = async (): Promise<void> => {
@@ -135,19 +134,23 @@ export function startControllers(options: ControllersOptions): RunningController
     while (!isStopped && !(await findObject(services, namespace, name, true))) {
       await new Promise<void>((resolve) => clock.setTimer(BOOTSTRAP_POLL_MS, resolve));
     }
-    // Kubelets cache a refusal, so the binding comes before this member is ready.
+    // Kubelets cache a denial, so the binding is created before this member is ready.
     await binding?.settled();
   };
   // A member's own objects live in system namespaces.
   const bootstrapped = untilBootstrapped().then(() => {
-    if (!isStopped) for (const loop of ownLoops) loop.start();
+    if (!isStopped) for (const one of ownControllers) one.start();
   });
   return {
     bootstrapped: () => bootstrapped,
     stop: async () => {
       isStopped = true;
       await bootstrapped;
-      await Promise.all([leaderLoops.stop(), binding?.stop(), ...ownLoops.map((loop) => loop.stop())]);
+      await Promise.all([
+        leaderControllers.stop(),
+        binding?.stop(),
+        ...ownControllers.map((one) => one.stop()),
+      ]);
     },
   };
 }

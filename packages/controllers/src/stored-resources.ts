@@ -1,7 +1,4 @@
-/**
- * The resources whose objects are stored, each once: what a loop over "everything" means, custom ones
- * included.
- */
+/** All stored resources, each once, including custom resources: for controllers that process everything. */
 import type { ResourceTable, SchemaRegistry, Verb } from "@quorate/schema";
 
 /** Resources with all of `verbs`; of several versions and groups that share their objects, the first. */

@@ -1,20 +1,20 @@
 /**
- * Keys that wait for work, each once however often it was added: a key that is added while it is worked on is
- * worked on again afterwards. What fails comes back after a pause that grows with every failure in a row.
- * Bound: `concurrency` keys at a time; the queue holds no key twice.
+ * A deduplicating work queue, like client-go's: a key that is added while it is processed is processed again
+ * afterwards. A failed key is retried with exponential backoff. Bound: `concurrency` keys at a time; the
+ * queue holds no key twice.
  *
  *   add(a) add(b) add(a)   ->  run(a) run(b)
  *   run(a) ... add(a) ...  ->  run(a) again once the first has ended
  */
 import { type Clock, messageOf, type Timer } from "@quorate/base";
 
-/** The work, and how failures are paced. */
+/** The worker function and the retry backoff. */
 export interface WorkQueueOptions {
   readonly clock: Clock;
   readonly concurrency: number;
-  /** The work. A number asks to be called again after so many milliseconds. */
+  /** Processes a key. Returning a number requeues it after that many milliseconds. */
   readonly run: (key: string) => Promise<number | undefined>;
-  /** Told of every failure; the key comes back by itself. */
+  /** Called on every failure; the key is retried automatically. */
   readonly failed: (key: string, message: string) => void;
   readonly firstPauseMs?: number;
   readonly longestPauseMs?: number;
@@ -22,23 +22,23 @@ export interface WorkQueueOptions {
 
 const FIRST_PAUSE_MS = 100;
 const LONGEST_PAUSE_MS = 60_000;
-/** Bound: work that is done at once (from a cache) would otherwise keep everything else waiting. */
+/** Bound: work that completes synchronously (from a cache) would otherwise starve the event loop. */
 const STARTS_A_TURN = 50;
 
-/** Keys that come back within this are part of what is being done, not of what is waited for. */
+/** Keys that are requeued within this delay count as pending work. */
 const SOON_MS = 100;
 
 const queues = new WeakMap<Clock, Set<WorkQueue>>();
 
 /**
- * What the queues of a clock have to do now. A control plane has a clock of its own, so that this is what its
- * loops are at; empty: they have nothing to do until something changes.
+ * The pending keys of all queues that use a clock. Each control plane has its own clock, so this is the
+ * pending work of its controllers; empty: they are idle until something changes.
  */
 export function keysAtWork(clock: Clock): readonly string[] {
   return [...(queues.get(clock) ?? [])].flatMap((queue) => queue.atWork());
 }
 
-/** One run a key at a time; `stop` resolves once none is under way. */
+/** Never processes a key twice concurrently; `stop` resolves once no work is in flight. */
 export class WorkQueue {
   readonly #options: WorkQueueOptions;
   readonly #waiting = new Set<string>();
@@ -59,7 +59,7 @@ export class WorkQueue {
     else known.add(this);
   }
 
-  /** Asks for work on the key as soon as there is room. */
+  /** Enqueues the key. */
   add(key: string): void {
     if (this.#stopped) return;
     this.#timers.get(key)?.cancel();
@@ -70,7 +70,7 @@ export class WorkQueue {
     this.#fill();
   }
 
-  /** Asks for work after `delayMs`; an earlier request for the same key stands. */
+  /** Enqueues the key after `delayMs`; an earlier request for the same key wins. */
   addAfter(key: string, delayMs: number): void {
     if (this.#stopped || this.#timers.has(key) || this.#waiting.has(key)) return;
     if (delayMs <= SOON_MS) this.#soon.add(key);
@@ -90,7 +90,7 @@ export class WorkQueue {
     return [...this.#waiting, ...this.#running.keys(), ...this.#soon];
   }
 
-  /** Begins nothing more and resolves once what runs has ended. */
+  /** Starts no more work and resolves once the work in flight has ended. */
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#waiting.clear();

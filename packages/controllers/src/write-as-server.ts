@@ -1,7 +1,4 @@
-/**
- * How controllers write: as the server itself, with the ways of a get-or-create and of a change to one known
- * object.
- */
+/** Reads and writes of controllers, as the API server's own user: get, create if absent, and update. */
 import type { Clock } from "@quorate/base";
 import { formatTime, type KubernetesObject, StatusError } from "@quorate/object";
 import type { ResourceStore, StoredObject, WriteContext } from "@quorate/registry";
@@ -10,9 +7,7 @@ import type { SubresourceName } from "@quorate/schema";
 /** The user in whose name the server writes. */
 const SERVER_USER = "system:apiserver";
 
-/**
- * Who owns what the server makes for itself; loops that others may run in its place have names of their own.
- */
+/** The field manager of the server's own objects; controllers that can run elsewhere use their own names. */
 const SERVER_MANAGER = "kube-apiserver";
 
 /** The context of a write by the server; managed fields name `manager`. */
@@ -38,7 +33,7 @@ export function hasStatus(error: unknown, code: number): boolean {
   return error instanceof StatusError && error.status.code === code;
 }
 
-/** The object, or undefined where there is none. `cached`: what this member's cache knows, at once. */
+/** The object, or undefined if not found. `cached`: read from this member's watch cache, without waiting. */
 export async function findObject(
   store: ResourceStore,
   namespace: string,
@@ -53,7 +48,7 @@ export async function findObject(
   }
 }
 
-/** Creates the object; undefined where one of its name is there already. */
+/** Creates the object; undefined if it already exists. */
 export async function createIfAbsent(
   store: ResourceStore,
   clock: Clock,
@@ -72,20 +67,20 @@ export async function createIfAbsent(
 
 class Untouched extends Error {}
 
-/** One object and what becomes of it. */
+/** An update of one object. */
 export interface ObjectChange {
   readonly namespace: string;
   readonly name: string;
   /** Absent: whatever object has this name. */
   readonly uid?: string;
   readonly subresource?: SubresourceName;
-  /** Whom managed fields name; absent: the server itself. */
+  /** The field manager; absent: the server itself. */
   readonly manager?: string;
-  /** Changes the object in place; false where there is nothing to change. */
+  /** Changes the object in place; false if there is nothing to change. */
   readonly change: (object: KubernetesObject) => boolean;
 }
 
-/** Changes one object, and answers it; undefined where it is gone, is another one, or needs no change. */
+/** Updates an object and returns it; undefined if it is gone, has another uid, or needs no change. */
 export async function changeObject(
   store: ResourceStore,
   clock: Clock,

@@ -1,7 +1,7 @@
 import { stringMapIn } from "@quorate/object";
 import test from "ava";
 import { defaultServiceAccount } from "../src/namespace/default-service-account.ts";
-import { rootCertificate } from "../src/namespace/root-certificate.ts";
+import { rootCertificate } from "../src/namespace/root-ca-publisher.ts";
 import { serverContext } from "../src/write-as-server.ts";
 import { controlPlane } from "./support/control-plane.ts";
 

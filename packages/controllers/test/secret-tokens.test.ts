@@ -1,6 +1,6 @@
 import { type KubernetesObject, objectsIn, stringMapIn } from "@quorate/object";
 import test from "ava";
-import { SecretTokens } from "../src/accounts/secret-tokens.ts";
+import { SecretTokens } from "../src/service-accounts/secret-tokens.ts";
 import { serverContext } from "../src/write-as-server.ts";
 import { controlPlane } from "./support/control-plane.ts";
 

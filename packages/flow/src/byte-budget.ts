@@ -1,12 +1,12 @@
 /**
- * How much memory requests may hold at a time: answers that are kept whole, bodies, what is decoded of them.
- * Seats bound how many requests run, not how large they are.
+ * The memory budget of requests in flight: buffered responses, request bodies and their decoded objects.
+ * Seats bound how many requests execute, not how large they are.
  *
- * Bound: one level takes half of it at most, so that a flood there leaves room for the others; small requests
- * are counted and never held up, as their seats bound them.
+ * Bound: one priority level uses half of it at most, so that a flood there leaves room for the others; small
+ * requests are counted but never delayed, as their seats bound them.
  */
 
-/** Requests up to this size run whatever the budget says. */
+/** Requests up to this size execute even if the budget is exhausted. */
 export const SMALL_BYTES = 64 * 1024;
 
 /** One for all levels of a process. */
@@ -23,7 +23,7 @@ export class ByteBudget {
     return this.#used;
   }
 
-  /** What a request is counted with: one that is larger than a level's part still gets its turn. */
+  /** The bytes charged for a request; capped, so that one larger than a level's share can still execute. */
   countedBytes(bytes: number): number {
     return Math.min(bytes, this.bytesMax / 2);
   }

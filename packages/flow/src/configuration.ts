@@ -1,15 +1,15 @@
 /**
- * What flow control is told to do: flow schemas say which requests belong together and to which priority
- * level, levels say how many seats they have and who waits where. Plain data, in the meaning of
- * flowcontrol.apiserver.k8s.io/v1 with its defaults filled in.
+ * The API Priority and Fairness (APF) configuration: FlowSchemas group requests into flows and assign them to
+ * priority levels, which define seats and queuing. Plain data, with the semantics and defaults of
+ * flowcontrol.apiserver.k8s.io/v1.
  */
 
-/** Whose requests a rule is about; `*` stands for every name. */
+/** A subject of a rule; `*` matches every name. */
 export type FlowSubject =
   | { readonly kind: "User" | "Group"; readonly name: string }
   | { readonly kind: "ServiceAccount"; readonly namespace: string; readonly name: string };
 
-/** Requests for resources; a list that holds `*` alone means everything. */
+/** Matches resource requests; a list of `*` alone matches everything. */
 export interface ResourceRule {
   readonly verbs: readonly string[];
   readonly apiGroups: readonly string[];
@@ -20,27 +20,27 @@ export interface ResourceRule {
   readonly namespaces: readonly string[];
 }
 
-/** Requests for other paths; one that ends with `*` stands for all below it. */
+/** Matches non-resource URLs; a trailing `*` matches everything below the path. */
 export interface PathRule {
   readonly verbs: readonly string[];
   readonly paths: readonly string[];
 }
 
-/** A request is meant where one of the subjects made it and one of the rules is about it. */
+/** Matches a request if one of the subjects and one of the resource or non-resource rules match. */
 export interface FlowRule {
   readonly subjects: readonly FlowSubject[];
   readonly resourceRules: readonly ResourceRule[];
   readonly pathRules: readonly PathRule[];
 }
 
-/** What tells the flows of one schema apart; "" where all its requests are one flow. */
+/** The distinguisher method; "" if all requests of the FlowSchema are one flow. */
 export type Distinguisher = "" | "ByUser" | "ByNamespace";
 
 /** A FlowSchema. */
 export interface FlowSchema {
   readonly name: string;
   readonly uid: string;
-  /** The lowest counts, of equal ones the first by name. */
+  /** The lowest wins; ties go to the first by name. */
   readonly precedence: number;
   /** Name of its priority level. */
   readonly level: string;
@@ -48,7 +48,7 @@ export interface FlowSchema {
   readonly rules: readonly FlowRule[];
 }
 
-/** Where requests wait; each flow is dealt a hand of the queues. */
+/** The queuing configuration; shuffle sharding deals each flow a hand of the queues. */
 export interface Queuing {
   readonly queues: number;
   readonly handSize: number;
@@ -61,25 +61,25 @@ export interface PriorityLevel {
   readonly uid: string;
   /** Its requests never wait. */
   readonly isExempt: boolean;
-  /** Its part of the server's seats, beside the shares of the other levels. */
+  /** nominalConcurrencyShares: its share of the server's seats, relative to the other levels. */
   readonly shares: number;
-  /** Of its seats, what others may use while it does not. */
+  /** The percentage of its seats that other levels may borrow while it does not use them. */
   readonly lendablePercent: number;
-  /** What it may use of others' seats, in percent of its own; undefined: any number. */
+  /** The borrowing limit, in percent of its own seats; undefined: unlimited. */
   readonly borrowingPercentMax: number | undefined;
-  /** Absent: what can't run at once is refused. */
+  /** Absent: a request that can't execute at once is rejected. */
   readonly queuing: Queuing | undefined;
 }
 
-/** Schemas and levels, as many as there are. */
+/** All FlowSchemas and priority levels. */
 export interface FlowConfiguration {
   readonly schemas: readonly FlowSchema[];
   readonly levels: readonly PriorityLevel[];
 }
 
-/** The name of the level, and of its schema, that never waits. */
+/** The name of the mandatory priority level and FlowSchema whose requests never wait. */
 export const EXEMPT = "exempt";
-/** The name of the level, and of its schema, for whatever no other schema is about. */
+/** The name of the mandatory priority level and FlowSchema for requests that nothing else matches. */
 export const CATCH_ALL = "catch-all";
 
 const EVERY = ["*"];
@@ -94,7 +94,7 @@ function forEverything(...groups: string[]): FlowRule {
   };
 }
 
-/** Stands in where there is no such object, so that every request has its place. */
+/** The default if the object is missing, so that every request can be classified. */
 export const EXEMPT_LEVEL: PriorityLevel = {
   name: EXEMPT,
   uid: "",
@@ -105,7 +105,7 @@ export const EXEMPT_LEVEL: PriorityLevel = {
   queuing: undefined,
 };
 
-/** Stands in where there is no such object. */
+/** The default if the object is missing. */
 export const CATCH_ALL_LEVEL: PriorityLevel = {
   name: CATCH_ALL,
   uid: "",
@@ -116,7 +116,7 @@ export const CATCH_ALL_LEVEL: PriorityLevel = {
   queuing: undefined,
 };
 
-/** Stands in where there is no such object. */
+/** The default if the object is missing. */
 export const EXEMPT_SCHEMA: FlowSchema = {
   name: EXEMPT,
   uid: "",
@@ -126,7 +126,7 @@ export const EXEMPT_SCHEMA: FlowSchema = {
   rules: [forEverything("system:masters")],
 };
 
-/** Stands in where there is no such object. */
+/** The default if the object is missing. */
 export const CATCH_ALL_SCHEMA: FlowSchema = {
   name: CATCH_ALL,
   uid: "",

@@ -1,24 +1,24 @@
-/** One queue of a priority level: who waits there, who runs from there, where it is in virtual time. */
+/** One queue of a priority level: its waiting and executing requests, and its virtual time. */
 import { RequestList, type SeatRequest } from "./seat-request.ts";
 
-/** Seats times milliseconds that a request is expected to take, by what is known of its client by now. */
+/** A request's expected work in seat-milliseconds, from its client's history so far. */
 export function workOf({ initialSeats, finalSeats, extraMs, client }: SeatRequest): number {
   return initialSeats * client.guessMs(initialSeats) + finalSeats * extraMs;
 }
 
-/** Its fields are its level's to change. */
+/** Only its priority level modifies its fields. */
 export class FairQueue {
   readonly index: number;
   readonly waiting = new RequestList();
   seatsWaiting = 0;
   initialSeatsWaiting = 0;
-  /** By what was known when they came. */
+  /** As estimated on arrival. */
   workWaiting = 0;
   running = 0;
   seatsInUse = 0;
   /** Virtual time at which its next request would begin, were seats shared out continuously. */
   nextR = 0;
-  /** Its place among the queues in which somebody waits; -1: nobody does. */
+  /** Its index among the non-empty queues; -1: it is empty. */
   place = -1;
 
   constructor(index: number) {
@@ -41,13 +41,13 @@ export class FairQueue {
     this.waiting.remove(request);
     this.seatsWaiting -= request.seats;
     this.initialSeatsWaiting -= request.initialSeats;
-    // An empty queue has no work, whatever rounding says.
+    // An empty queue has no work, despite rounding errors.
     this.workWaiting = this.waiting.length === 0 ? 0 : this.workWaiting - request.work;
   }
 
   /**
-   * No request begins before it has come: a queue that could not use its part does not save it up. Without
-   * this, one that is rarely busy could later shut all others out.
+   * No request starts before its arrival in virtual time: an idle queue accumulates no credit. Otherwise a
+   * queue that is rarely busy could later starve all others.
    */
   bound(): void {
     const { first } = this.waiting;

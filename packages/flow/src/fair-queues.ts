@@ -1,5 +1,5 @@
 /**
- * The queues of one priority level: who of those that wait runs next, so that flows get equal parts of the
+ * The queue set of one APF priority level: dispatches waiting requests so that flows get equal shares of the
  * level's seats as long as they can use them (fair queuing by virtual time, KEP-1040).
  *
  *   R, the level's virtual time, runs as fast as one busy queue gets seats: min(demand, limit) / busy queues.
@@ -7,7 +7,7 @@
  *   Next is the head that would end first there. How long it runs is guessed by its client's requests so far,
  *   and `nextR` is put right when it is done.
  *
- * Invariant: whatever may run does, whenever a method returns. Time comes in with each call, in milliseconds.
+ * Invariant: when a method returns, every dispatchable request executes. Callers pass the time, in ms.
  */
 import { type ByteBudget, SMALL_BYTES } from "./byte-budget.ts";
 import type { Queuing } from "./configuration.ts";
@@ -15,49 +15,49 @@ import { FairQueue, workOf } from "./fair-queue.ts";
 import { RequestList, type SeatRequest } from "./seat-request.ts";
 import type { Occupancy, RefusalReason } from "./usage.ts";
 
-/** Bound: idle queues that are kept for their next request; more are made anew. */
+/** Bound: idle queues that are retained for reuse; others are recreated on demand. */
 const IDLE_KEPT_MAX = 1_024;
-/** Virtual time goes back to 0 here, long before numbers get too coarse for it. */
+/** Virtual time is reset to 0 here, long before floating-point precision runs out. */
 const EPOCH_R = 2 ** 40;
 
 /**
- * Of a level's seats, what a client that has more than half of them already leaves to others: whoever comes
- * with a small request beside a flood finds a free seat, and need not wait until a large one ends.
+ * The fraction of a level's seats that a client with more than half of them must leave free. A small request
+ * that arrives during a flood then finds a free seat and need not wait for a large one to finish.
  */
-const KEPT_PART = 1 / 16;
+const RESERVED_FRACTION = 1 / 16;
 
-/** `seats`: too few are free. `kept`: those that are free are not for this client. */
+/** `seats`: too few are free. `kept`: the free ones are reserved for other clients. */
 type Lack = "seats" | "kept" | "memory";
 
-/** Told how long a state has lasted; of states that change more often than MEASURED_MS, one for all. */
+/** Called with the duration of a state; changes within MEASURED_MS are reported as one. */
 export type OnPassed = (ms: number) => void;
 
 const MEASURED_MS = 1;
 
-/** What a level's queues go by; changed while they run. */
+/** The limits of a level's queues; they change at run time. */
 export interface SeatLimits {
   /** Seats at the moment. */
   limit: number;
-  /** Seats that it may ever have; 0 shuts it. */
+  /** The most seats that it may ever have; 0 disables the level. */
   upper: number;
 }
 
-/** The queues, and everything that runs. */
+/** The queues and the executing requests. */
 export class FairQueues {
   readonly limits: SeatLimits = { limit: 0, upper: 0 };
   readonly running = new RequestList();
   waiting = 0;
   seatsWaiting = 0;
   seatsInUse = 0;
-  /** Most seats in use and asked for, since its owner has set it back. */
+  /** Peak seats in use and in demand since the owner last reset them. */
   peak = 0;
-  /** Of requests that have given theirs back and are not at their end. */
+  /** Seats that requests released early and that have not finished yet. */
   seatsYielded = 0;
-  /** Memory of what runs. */
+  /** Memory of the executing requests. */
   bytesInUse = 0;
-  /** How often virtual time was set back. */
+  /** How often virtual time was reset. */
   epochs = 0;
-  /** Of the newest dispatch: virtual time then, and where its queue stood. */
+  /** The virtual time of the last dispatch, and that of its queue. */
   dispatchedR = 0;
   dispatchedNextR = 0;
   readonly isExempt: boolean;
@@ -65,14 +65,14 @@ export class FairQueues {
   readonly #budget: ByteBudget;
   readonly #onPassed: OnPassed;
   readonly #queues = new Map<number, FairQueue>();
-  /** In no order; those in which somebody waits. */
+  /** The non-empty queues, unordered. */
   readonly #lines: FairQueue[] = [];
   #busy = 0;
   #r = 0;
   #at: number;
   #unmeasuredMs = 0;
   #arrivals = 0;
-  /** The queue that was served last: of equals, those behind it come first. */
+  /** The queue that was served last: ties go round-robin from here. */
   #lastServed = 0;
 
   constructor(isExempt: boolean, budget: ByteBudget, onPassed: OnPassed, nowMs: number) {
@@ -91,17 +91,17 @@ export class FairQueues {
     return this.#r;
   }
 
-  /** Queues that were used and not forgotten, by index. */
+  /** The allocated queues, by index. */
   get queues(): ReadonlyMap<number, FairQueue> {
     return this.#queues;
   }
 
-  /** Queues in which somebody waits. */
+  /** The non-empty queues. */
   get lines(): readonly FairQueue[] {
     return this.#lines;
   }
 
-  /** Lets the request run, wait, or refuses it: its state says which. */
+  /** Dispatches, enqueues or rejects the request: its state shows which. */
   admit(request: SeatRequest, hand: readonly number[] | undefined, nowMs: number): void {
     this.passTo(nowMs);
     request.arrivedR = this.#r;
@@ -126,7 +126,7 @@ export class FairQueues {
     this.dispatch(nowMs);
   }
 
-  /** Lets run what may. Called where limits have changed or memory has become free. */
+  /** Dispatches what can execute. Called when limits have changed or memory was freed. */
   dispatch(nowMs: number): void {
     this.passTo(nowMs);
     while (this.waiting > 0) {
@@ -143,7 +143,7 @@ export class FairQueues {
     }
   }
 
-  /** Takes out a request that waits: its time is over, or its client has gone. */
+  /** Removes a waiting request that timed out or whose client disconnected. */
   withdraw(request: SeatRequest, reason: RefusalReason, nowMs: number): void {
     this.passTo(nowMs);
     const queue = request.queue!;
@@ -155,7 +155,7 @@ export class FairQueues {
     this.dispatch(nowMs);
   }
 
-  /** The request is answered. True: its seats are held for `extraMs` more, and `release` has to follow. */
+  /** The response was sent. True: its seats are held for another `extraMs`, then call `release`. */
   finish(request: SeatRequest, nowMs: number): boolean {
     this.passTo(nowMs);
     const { queue } = request;
@@ -175,7 +175,7 @@ export class FairQueues {
     return false;
   }
 
-  /** Nothing of the request is left to do. */
+  /** Releases the seats of a finished request. */
   release(request: SeatRequest, nowMs: number): void {
     this.passTo(nowMs);
     const { seats, queue, usage, client } = request;
@@ -186,14 +186,14 @@ export class FairQueues {
     if (this.waiting > 0) this.dispatch(nowMs);
   }
 
-  /** The memory of a request that runs has turned out to be another. */
+  /** Corrects the memory estimate of an executing request. */
   resize(request: SeatRequest, bytes: number): void {
     this.bytesInUse += bytes - request.bytes;
     this.#budget.take(bytes - request.bytes);
     request.bytes = bytes;
   }
 
-  /** Brings virtual time, and whoever measures, to the present; before anything is changed. */
+  /** Advances virtual time and the metrics to now; call it before any change. */
   passTo(nowMs: number): void {
     const ms = nowMs - this.#at;
     if (ms <= 0) return;
@@ -218,7 +218,7 @@ export class FairQueues {
     }
   }
 
-  /** The queue of a hand with the least work that waits. */
+  /** The queue of a hand with the least waiting work. */
   #choose(hand: readonly number[]): FairQueue {
     const { length } = hand;
     const start = this.#arrivals++ % length;
@@ -258,24 +258,28 @@ export class FairQueues {
     if (this.queuing === undefined || queue.index >= this.queuing.queues) this.#queues.delete(queue.index);
   }
 
-  /** What the level lacks for a request; undefined where it may run now. */
+  /** What the level lacks for a request; undefined if it may run now. */
   #lackOf(request: SeatRequest): Lack | undefined {
     if (this.isExempt) return undefined;
     const { seats, bytes, client } = request;
     const { limit, upper } = this.limits;
     const free = limit - this.seatsInUse;
-    // A request wider than the level runs alone, and a level that has lent all it has can run one.
+    // A request wider than the level runs alone, and a level that has lent all its seats can run one.
     const isAlone = upper > 0 && this.running.length === 0 && (free > 0 || this.seatsInUse === 0);
     if (seats > free && !(seats > limit && isAlone)) return "seats";
-    if (request.queue && client.seatsInUse * 2 > limit && seats > free - Math.floor(limit * KEPT_PART)) {
+    if (
+      request.queue &&
+      client.seatsInUse * 2 > limit &&
+      seats > free - Math.floor(limit * RESERVED_FRACTION)
+    ) {
       return "kept";
     }
     return this.#budget.hasRoom(bytes, this.bytesInUse) ? undefined : "memory";
   }
 
   /**
-   * The queue whose head is next, where that may run. Seats are kept free for a wide one; but where a head is
-   * held up for what it or its client alone takes too much of, others pass it.
+   * The queue whose head is dispatched next, if it can execute. Seats are reserved for a wide request; but a
+   * head that is blocked only by its own or its client's usage is overtaken.
    */
   #next(): FairQueue | undefined {
     const best = this.#first(() => true);
@@ -293,7 +297,7 @@ export class FairQueues {
     });
   }
 
-  #first(isMeant: (head: SeatRequest) => boolean): FairQueue | undefined {
+  #first(matchesSubject: (head: SeatRequest) => boolean): FairQueue | undefined {
     const count = this.queuing?.queues ?? this.#queues.size;
     let best: FairQueue | undefined;
     let bestEnd = Number.POSITIVE_INFINITY;
@@ -301,7 +305,7 @@ export class FairQueues {
     for (const queue of this.#lines) {
       const head = queue.waiting.first!;
       const end = queue.nextR + workOf(head);
-      if (end > bestEnd || !isMeant(head)) continue;
+      if (end > bestEnd || !matchesSubject(head)) continue;
       const turn = (queue.index - this.#lastServed - 1 + count) % count;
       if (end === bestEnd && turn > bestTurn) continue;
       best = queue;

@@ -1,12 +1,12 @@
 /**
- * Priority and fairness as a whole: finds the flow schema of each request, has its priority level run it, let
- * it wait or refuse it, and moves seats between levels as they are needed. The rules and numbers are the
- * reference's (KEP-1040).
+ * API Priority and Fairness (APF): classifies each request by FlowSchema, has its priority level execute,
+ * queue or reject it, and lets levels borrow seats from each other. The rules and constants are
+ * kube-apiserver's (KEP-1040).
  *
  *   const flow = control.classify(user, wanted);
- *   const request = control.enter(flow, { ... });      running, waiting or refused
+ *   const request = control.enter(flow, { ... });      running, waiting or rejected
  *   await control.decision(request);                    where it waits
- *   control.leave(flow, request);                       once it is answered
+ *   control.leave(flow, request);                       after the response
  */
 import type { Clock, Timer } from "@quorate/base";
 import { ByteBudget, SMALL_BYTES } from "./byte-budget.ts";
@@ -22,50 +22,56 @@ import {
   type FlowSchema,
 } from "./configuration.ts";
 import { Level, type SeatPart } from "./level.ts";
-import { byPrecedence, type FlowAttributes, type FlowUser, isAnyMeant, rulesFor } from "./schema-matcher.ts";
+import {
+  byPrecedence,
+  type FlowAttributes,
+  type FlowUser,
+  matchesAnyRule,
+  rulesFor,
+} from "./schema-matcher.ts";
 import { SeatRequest, type WorkEstimate } from "./seat-request.ts";
 import { type SeatClaim, shareSeats } from "./share-seats.ts";
 import { dealHand, hashFlow } from "./shuffle-shard.ts";
 import { SchemaUsage } from "./usage.ts";
 
-/** Between two movings of seats from level to level. */
+/** The interval at which seat borrowing is adjusted. */
 const PERIOD_MS = 10_000;
-/** How far behind its time a request may be given up that waits. */
+/** How late after its deadline a waiting request may be timed out. */
 const SWEEP_MS = 100;
-/** Bound: hands of a schema's flows that are remembered. */
+/** Bound: cached shuffle sharding hands per FlowSchema. */
 const HANDS_MAX = 10_000;
-/** Bound: users whose rules are remembered. */
+/** Bound: users whose matching rules are cached. */
 const USERS_MAX = 10_000;
-/** Bound: counters of schemas that are no more. */
+/** Bound: counters of deleted FlowSchemas. */
 const USAGES_MAX = 2_000;
 
-/** Requests that belong together: a schema with the level that it is for. */
+/** A FlowSchema with its priority level. */
 export interface FlowClass {
   readonly schema: FlowSchema;
   readonly level: Level;
   readonly usage: SchemaUsage;
-  /** The queues of its flows, by what tells them apart. */
+  /** The hands of its flows, by distinguisher. */
   readonly hands: Map<string, readonly number[]>;
 }
 
-/** A class that may be a user's, with the rules that decide. */
+/** A class whose subjects match a user, with the rules that apply to that user. */
 interface Candidate {
   readonly flow: FlowClass;
   readonly rules: readonly FlowRule[];
 }
 
-/** What is known of a request when it comes. */
+/** The attributes of a request on arrival. */
 export interface Arrival {
   readonly user: FlowUser;
   readonly namespace: string;
   readonly work: WorkEstimate;
   /** How long it may wait. */
   readonly waitMsMax: number;
-  /** Shown in views for people. */
+  /** Shown in dumps and on the live page. */
   readonly subject: unknown;
 }
 
-/** What it works with. */
+/** The options and dependencies of FlowControl. */
 export interface FlowControlOptions {
   readonly clock: Clock;
   /** Of all levels together, in all processes of the server. */
@@ -76,7 +82,7 @@ export interface FlowControlOptions {
   readonly bytesMax?: number;
 }
 
-/** Works from its making on, with the two mandatory levels; `start` lets it move seats. */
+/** Usable from construction on, with the two mandatory levels; `start` enables borrowing. */
 export class FlowControl {
   readonly budget: ByteBudget;
   readonly seats: number;
@@ -86,7 +92,7 @@ export class FlowControl {
   readonly #usages = new Map<string, SchemaUsage>();
   #configuration: FlowConfiguration = { schemas: [], levels: [] };
   #classes: readonly FlowClass[] = [];
-  /** By user, as connections and tokens have them again and again, and by what a user is called. */
+  /** Cached by user object, which connections and tokens reuse, and by the user's names. */
   #candidates = new WeakMap<FlowUser, readonly Candidate[]>();
   #candidatesByName = new Map<string, readonly Candidate[]>();
   #fraction = 0;
@@ -114,12 +120,12 @@ export class FlowControl {
     return this.#classes;
   }
 
-  /** Of what levels ask for, the part that they get. */
+  /** The fraction of their target seats that levels get. */
   get fairFraction(): number {
     return this.#fraction;
   }
 
-  /** Goes by another configuration from now on; what runs or waits is not disturbed. */
+  /** Applies a new configuration; executing and waiting requests are not disturbed. */
   configure(configuration: FlowConfiguration): void {
     this.#configuration = configuration;
     const now = this.#clock.now();
@@ -144,7 +150,7 @@ export class FlowControl {
     this.#shareOut();
   }
 
-  /** Begins to move seats between levels. */
+  /** Starts the periodic adjustment of borrowing. */
   start(): void {
     this.#periods ??= this.#clock.setTimer(PERIOD_MS, () => {
       this.#periods = undefined;
@@ -160,14 +166,14 @@ export class FlowControl {
     this.#sweep = undefined;
   }
 
-  /** The first schema that is about the request; there always is one. */
+  /** The first FlowSchema that matches the request; there always is one. */
   classify(user: FlowUser, wanted: FlowAttributes): FlowClass {
     const candidates = this.#candidates.get(user) ?? this.#candidatesOf(user);
-    for (const { flow, rules } of candidates) if (isAnyMeant(rules, wanted)) return flow;
+    for (const { flow, rules } of candidates) if (matchesAnyRule(rules, wanted)) return flow;
     return this.#classes.find(({ schema }) => schema.name === CATCH_ALL)!;
   }
 
-  /** Users that are made anew for each request are told by their names. */
+  /** User objects that are created per request are looked up by their names. */
   #candidatesOf(user: FlowUser): readonly Candidate[] {
     const names = this.#candidatesByName;
     const key = `${user.name}\0${user.groups.join("\0")}`;
@@ -182,7 +188,7 @@ export class FlowControl {
     return candidates;
   }
 
-  /** Brings a request to its level, which answers in its state. */
+  /** Submits a request to its priority level; its state holds the decision. */
   enter(flow: FlowClass, { user, namespace, work, waitMsMax, subject }: Arrival): SeatRequest {
     const { schema, level, usage } = flow;
     const now = this.#clock.now();
@@ -201,7 +207,7 @@ export class FlowControl {
     return request;
   }
 
-  /** Resolves once a request that waits runs or is refused. */
+  /** Resolves once a waiting request is dispatched or rejected. */
   decision(request: SeatRequest): Promise<void> {
     return request.state === "waiting"
       ? new Promise((resolve) => {
@@ -210,12 +216,12 @@ export class FlowControl {
       : Promise.resolve();
   }
 
-  /** The client of a request that waits has gone. */
+  /** The client of a waiting request has disconnected. */
   withdraw({ level }: FlowClass, request: SeatRequest): void {
     if (request.state === "waiting") level.queues.withdraw(request, "cancelled", this.#clock.now());
   }
 
-  /** A request is answered, or a watch has started: others get its seats. A second call is nothing. */
+  /** Releases the seats of a finished request or an initialized watch. Idempotent. */
   leave({ level, usage }: FlowClass, request: SeatRequest, isWatch = false): void {
     if (request.state !== "running") {
       if (request.keepsBytes) this.#forgetMemory(level, request);
@@ -238,9 +244,9 @@ export class FlowControl {
   }
 
   /**
-   * Nothing is done for a request that runs but to wait for its client: others get its seats, not the memory
-   * that it holds until `leave`. False where it keeps its seats: it does not run, or (Bound) as many as the
-   * level has were given back so already.
+   * Releases the seats of an executing request that only waits for its client; its memory stays charged until
+   * `leave`. False if it keeps its seats: it is not executing, or (Bound) the level's own seat count has been
+   * released early already.
    */
   yieldSeats(flow: FlowClass, request: SeatRequest): boolean {
     const { queues } = flow.level;
@@ -259,7 +265,7 @@ export class FlowControl {
     this.#dispatchAll(this.#clock.now());
   }
 
-  /** What a request that runs holds in memory, now that it is known. */
+  /** Sets the actual memory of an executing request. */
   resize({ level }: FlowClass, request: SeatRequest, bytes: number): void {
     if (request.state !== "running" || bytes === request.bytes) return;
     const isLess = bytes < request.bytes;
@@ -267,7 +273,7 @@ export class FlowControl {
     if (isLess) this.#dispatchAll(this.#clock.now());
   }
 
-  /** Memory has become free, which may be what others wait for. */
+  /** Memory was freed: waiting requests may now be dispatched. */
   #dispatchAll(now: number): void {
     for (const { queues } of this.#levels.values()) if (queues.waiting > 0) queues.dispatch(now);
   }
@@ -297,7 +303,7 @@ export class FlowControl {
       const late = [...queues.lines].flatMap(({ waiting }) =>
         [...waiting].filter(({ waitUntil }) => now >= waitUntil),
       );
-      // Whoever leaves may let another in that is late itself.
+      // Removing one request may dispatch another that is overdue itself.
       for (const request of late) {
         if (request.state === "waiting") queues.withdraw(request, "time-out", now);
       }
@@ -318,7 +324,7 @@ export class FlowControl {
     return hand;
   }
 
-  /** Schemas for levels that there are, in the order of precedence. */
+  /** The FlowSchemas whose priority level exists, in order of precedence. */
   #classesOf(schemas: readonly FlowSchema[], levels: ReadonlyMap<string, unknown>): readonly FlowClass[] {
     const valid = schemas.filter(({ level }) => levels.has(level)).sort(byPrecedence);
     if (!valid.some(({ name }) => name === EXEMPT)) valid.unshift(EXEMPT_SCHEMA);
@@ -347,7 +353,7 @@ export class FlowControl {
     }
   }
 
-  /** Gives each level the seats that it needs of those that there are, between its bounds. */
+  /** Borrowing: distributes the seats among the levels by demand, within their bounds. */
   #shareOut(): void {
     const now = this.#clock.now();
     const levels = [...this.#levels.values()];
@@ -383,14 +389,14 @@ export class FlowControl {
       const part = (left - kept) / (needed - kept);
       return levels.map(({ bounds }, i) => bounds.lower + (claims[i]!.lower - bounds.lower) * part);
     }
-    // Compat: what exempt requests use does not lessen what the others share, as in the reference.
+    // Compat: seats in use by exempt requests do not reduce what the others share, as in kube-apiserver.
     const { fraction, seats } = shareSeats(total, claims);
     this.#fraction = fraction;
     return seats;
   }
 }
 
-/** What a level asks for: what it has used up to its own part is its in any case. */
+/** A level's target; its recent demand is guaranteed up to its nominal seats. */
 function claimOf({ bounds, demand }: Level): SeatClaim {
   const lower = Math.max(bounds.lower, Math.min(bounds.nominal, Math.round(demand.peak)));
   return { lower, upper: bounds.upper, target: Math.max(lower, demand.smoothed) };

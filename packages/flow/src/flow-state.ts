@@ -1,4 +1,4 @@
-/** What flow control looks like at one moment, as plain data: for dumps, live views, and other processes. */
+/** A snapshot of the APF state as plain data: for debug dumps, the live page, and other processes. */
 import type { FlowControl } from "./flow-control.ts";
 import type { Level } from "./level.ts";
 import type { SeatRequest } from "./seat-request.ts";
@@ -8,9 +8,9 @@ export interface RequestState<Subject = unknown> {
   readonly schema: string;
   readonly distinguisher: string;
   readonly user: string;
-  /** -1: it came without a queue. */
+  /** -1: it was never queued. */
   readonly queue: number;
-  /** Its place there; -1: it runs. */
+  /** Its index in the queue; -1: it is executing. */
   readonly place: number;
   readonly arrivedAt: number;
   /** Undefined while it waits. */
@@ -29,12 +29,12 @@ export interface QueueState {
   readonly seatsInUse: number;
   readonly initialSeatsWaiting: number;
   readonly seatsWaiting: number;
-  /** Seats times milliseconds, as `nextR`. */
+  /** In seat-milliseconds, like `nextR`. */
   readonly workWaiting: number;
   readonly nextR: number;
 }
 
-/** What one user takes up at a level; work is that of the last ten to twenty seconds. */
+/** One user's usage of a level; work covers the last ten to twenty seconds. */
 export interface ClientState {
   readonly name: string;
   readonly waiting: number;
@@ -54,7 +54,7 @@ export interface LevelState {
     readonly nominal: number;
     readonly lower: number;
     readonly upper: number;
-    /** What it may use now. */
+    /** Its current limit. */
     readonly limit: number;
     readonly inUse: number;
     readonly waiting: number;
@@ -70,7 +70,7 @@ export interface LevelState {
   readonly clients: readonly ClientState[];
 }
 
-/** All of one process. */
+/** The state of one process. */
 export interface FlowState {
   readonly seats: number;
   readonly bytesInUse: number;
@@ -137,7 +137,7 @@ export function stateOf(control: FlowControl): FlowState {
   };
 }
 
-/** Everything that waits or runs at a level: queue by queue those that wait, then those that run. */
+/** All requests of a level: the waiting ones queue by queue, then the executing ones. */
 export function* requestsOf(level: Level): Generator<RequestState> {
   for (const { waiting } of level.queues.lines) {
     let place = 0;

@@ -1,6 +1,6 @@
 /**
- * A priority level as it runs: its queues, its clients, what it measures of itself, and the seats that it has
- * at the moment. It outlives changes of its configuration, and its configuration as long as it is busy.
+ * The run-time state of an APF priority level: queues, clients, metrics and current seats. It survives
+ * configuration changes, and after its object is deleted it lasts until it is idle (quiescing).
  */
 import type { ByteBudget } from "./byte-budget.ts";
 import type { PriorityLevel } from "./configuration.ts";
@@ -13,9 +13,9 @@ import { ClientUsage } from "./usage.ts";
 const SEAT_BOUNDS = [0, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9, 0.95, 0.99, 1];
 const REQUEST_BOUNDS = [0, 0.001, 0.003, 0.01, 0.03, 0.1, 0.25, 0.5, 0.75, 1];
 const DEMAND_BOUNDS = [0.2, 0.4, 0.6, 0.8, 1, 1.2, 1.4, 1.7, 2, 2.8, 4, 6];
-/** Of a level's own seats, what one request may take up. */
+/** The fraction of a level's nominal seats that one request may use. */
 const WIDEST_PART = 0.15;
-/** Bound: clients that are remembered by name; the others share an entry. */
+/** Bound: clients that are tracked by name; the others share an entry. */
 const CLIENTS_MAX = 4_096;
 const OTHERS = "(others)";
 
@@ -26,13 +26,13 @@ export interface SeatPart {
   readonly count: number;
 }
 
-/** What a level may have. */
+/** The seat limits of a level. */
 export interface SeatBounds {
-  /** What its shares give. */
+  /** Its seats according to its shares. */
   nominal: number;
-  /** What it keeps whatever the others need. */
+  /** The seats that it never lends. */
   lower: number;
-  /** What it may have with all that it borrows. */
+  /** Its seats with the maximum of borrowing. */
   upper: number;
 }
 
@@ -48,11 +48,11 @@ export class Level {
   readonly demandRatio = new TimedRatio(DEMAND_BOUNDS);
   readonly bounds: SeatBounds = { nominal: 0, lower: 0, upper: 0 };
   readonly clients = new Map<string, ClientUsage>();
-  /** No object names it any more: it goes with its last request. */
+  /** Quiescing: its object was deleted, and it is removed after its last request. */
   isLeaving = false;
-  /** Of the newest sharing out. */
+  /** From the last borrowing adjustment. */
   target = 0;
-  /** What all ratios are measured by. */
+  /** The denominator of the utilization ratios. */
   #whole = 1;
   #room = 1;
   #widest = 1;
@@ -76,12 +76,12 @@ export class Level {
     return this.#room;
   }
 
-  /** The most seats that one request is counted with here; Infinity where the level says nothing. */
+  /** The most seats that one request is charged here; Infinity if the level sets no limit. */
   get widest(): number {
     return this.#widest;
   }
 
-  /** Its part of `total` seats, by shares; of these the part of one process. True where it has changed. */
+  /** Computes this process's part of the level's share of `total` seats. True if it changed. */
   size(total: number, shareSum: number, part: SeatPart): boolean {
     const { shares, lendablePercent, borrowingPercentMax, queuing } = this.configuration;
     const nominal = shareSum > 0 ? Math.ceil((total * shares) / shareSum) : 0;
@@ -106,7 +106,7 @@ export class Level {
     return before !== `${bounds.nominal} ${bounds.lower} ${bounds.upper}`;
   }
 
-  /** Gives it so many seats from now on. `total` is the server's. */
+  /** Sets its current limit. `total` is the server's. */
   limit(seats: number, total: number, nowMs: number): void {
     this.queues.passTo(nowMs);
     this.queues.limits.limit = seats;
@@ -114,7 +114,7 @@ export class Level {
     this.queues.dispatch(nowMs);
   }
 
-  /** What is known of a user's requests here. */
+  /** A user's usage of this level. */
   clientOf(name: string): ClientUsage {
     const known = this.clients.get(name);
     if (known) return known;
@@ -125,7 +125,7 @@ export class Level {
     return client;
   }
 
-  /** Whoever takes up the most seats now, waiting ones included; undefined where nobody does. */
+  /** The client with the most seats, waiting ones included; undefined if there is none. */
   heaviestClient(): ClientUsage | undefined {
     let heaviest: ClientUsage | undefined;
     let most = 0;

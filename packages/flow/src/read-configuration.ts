@@ -1,6 +1,6 @@
 /**
- * Reads FlowSchema and PriorityLevelConfiguration objects as the API stores them, validated and with their
- * defaults. What contradicts itself all the same is left out, as the reference does, and not guessed at.
+ * Parses stored FlowSchema and PriorityLevelConfiguration objects, which are validated and defaulted. An
+ * object that is inconsistent nevertheless is skipped, as in kube-apiserver.
  */
 import type {
   Distinguisher,
@@ -16,7 +16,7 @@ import { ENTROPY_BITS_MAX, entropyBits } from "./shuffle-shard.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** An object of the API, as far as it is looked at. */
+/** The fields of an API object that are read here. */
 export interface ConfigurationObject {
   readonly metadata: { readonly name?: string; readonly uid?: string };
   readonly spec?: Fields;
@@ -100,7 +100,7 @@ export function readFlowSchema({ metadata, spec }: ConfigurationObject): FlowSch
   };
 }
 
-/** A PriorityLevelConfiguration as it is stored; undefined where it can't be carried out. */
+/** Parses a stored PriorityLevelConfiguration; undefined if it is unusable. */
 export function readPriorityLevel({ metadata, spec }: ConfigurationObject): PriorityLevel | undefined {
   const { name = "", uid = "" } = metadata;
   const isExempt = textIn(spec, "type") === "Exempt";

@@ -1,6 +1,6 @@
 /**
- * What a configuration would have done with requests that were recorded: they come at their times and run as
- * long as they did, in made-up time. Who was refused does not come again, though clients would.
+ * Replays recorded requests against an APF configuration in simulated time, with their recorded arrival times
+ * and durations. Rejected requests are not retried, although real clients would retry.
  */
 import { ManualClock } from "@quorate/base";
 import type { FlowConfiguration } from "./configuration.ts";
@@ -8,7 +8,7 @@ import { type FlowClass, FlowControl } from "./flow-control.ts";
 import type { FlowAttributes, FlowUser } from "./schema-matcher.ts";
 import { ONE_SEAT, type SeatRequest } from "./seat-request.ts";
 
-/** A request as it was. */
+/** A recorded request. */
 export interface RecordedRequest {
   readonly atMs: number;
   /** Without the time that it waited. */
@@ -18,7 +18,7 @@ export interface RecordedRequest {
   readonly seats: number;
 }
 
-/** What became of the requests of one schema. */
+/** The outcome for the requests of one FlowSchema. */
 export interface RehearsedFlow {
   readonly schema: string;
   readonly level: string;
@@ -30,9 +30,9 @@ export interface RehearsedFlow {
   readonly longestWaitMs: number;
 }
 
-/** How a request may wait where its own time limit is not known: a quarter of a minute. */
+/** The queue wait limit of a request whose own timeout is unknown: 15 s. */
 const WAIT_MS_MAX = 15_000;
-/** Nothing waits or runs so long behind the last request. */
+/** No request waits or executes this long after the last arrival. */
 const REST_MS = 3_600_000;
 
 interface Count {

@@ -1,10 +1,10 @@
 /**
- * How long a refused client is told to stay away: longer while many are refused, back again second by second
- * once that is over. The reference's rule, after TCP's.
+ * The Retry-After of a 429 response: it grows while many requests are rejected, and shrinks second by second
+ * afterwards. This is kube-apiserver's rule, modelled on TCP congestion control.
  */
 
 const SECONDS_MAX = 32;
-/** So many refusals for each second of the pause make it twice as long. */
+/** This many rejections per second of the delay double it. */
 const MANY = 3;
 
 /** Of one level. */
@@ -20,7 +20,7 @@ export class RetryAfter {
     return this.#seconds;
   }
 
-  /** Somebody was refused at this time. */
+  /** Records a rejection at this time. */
   refused(nowMs: number): void {
     const second = Math.floor(nowMs / 1000);
     if (second === this.#current) {

@@ -1,16 +1,16 @@
 /**
- * Which requests a flow schema is about, with the reference's rules. Every request passes here, so that what
- * can be known of a schema beforehand is.
+ * Matches requests against FlowSchemas, by kube-apiserver's rules. This is on the path of every request, so
+ * as much as possible is precomputed.
  */
 import type { FlowRule, FlowSchema, FlowSubject, PathRule, ResourceRule } from "./configuration.ts";
 
-/** Who makes a request. */
+/** The user of a request. */
 export interface FlowUser {
   readonly name: string;
   readonly groups: readonly string[];
 }
 
-/** What a request is about. */
+/** The attributes of a request. */
 export interface FlowAttributes {
   readonly isResource: boolean;
   readonly verb: string;
@@ -23,7 +23,7 @@ export interface FlowAttributes {
 
 const ACCOUNT_PREFIX = "system:serviceaccount:";
 
-/** `*` counts only where it stands alone, as validation wants it. */
+/** `*` is a wildcard only as the sole item, as validation requires. */
 function isEvery(names: readonly string[]): boolean {
   return names.length === 1 && names[0] === "*";
 }
@@ -32,7 +32,7 @@ function holds(names: readonly string[], name: string): boolean {
   return isEvery(names) || names.includes(name);
 }
 
-/** Whether the user is one of those meant. */
+/** Whether the subject matches the user. */
 function isSubject(subject: FlowSubject, user: FlowUser): boolean {
   const { name } = subject;
   if (subject.kind !== "ServiceAccount") {
@@ -42,8 +42,8 @@ function isSubject(subject: FlowSubject, user: FlowUser): boolean {
   return name === "*" ? user.name.startsWith(prefix) : user.name === prefix + name;
 }
 
-/** Whether a rule is about a request for a resource. */
-function isResourceMeant(rule: ResourceRule, wanted: FlowAttributes): boolean {
+/** Whether a rule matches a resource request. */
+function matchesResource(rule: ResourceRule, wanted: FlowAttributes): boolean {
   const { resource, subresource, namespace } = wanted;
   return (
     holds(rule.verbs, wanted.verb) &&
@@ -54,8 +54,8 @@ function isResourceMeant(rule: ResourceRule, wanted: FlowAttributes): boolean {
   );
 }
 
-/** Whether a rule is about a request for another path. */
-function isPathMeant({ verbs, paths }: PathRule, { verb, path }: FlowAttributes): boolean {
+/** Whether a rule matches a non-resource request. */
+function matchesPath({ verbs, paths }: PathRule, { verb, path }: FlowAttributes): boolean {
   return holds(verbs, verb) && paths.some((one) => one === "*" || one === path || isBelow(path, one));
 }
 
@@ -64,24 +64,24 @@ function isBelow(path: string, pattern: string): boolean {
   return path.startsWith(prefix.endsWith("/") ? prefix : `${prefix}/`);
 }
 
-/** Those of a schema's rules that are about a user's requests. */
+/** The rules of a FlowSchema whose subjects match a user. */
 export function rulesFor({ rules }: FlowSchema, user: FlowUser): readonly FlowRule[] {
   return rules.filter(({ subjects }) => subjects.some((subject) => isSubject(subject, user)));
 }
 
-/** Whether one of the rules, all for the request's user, is about what it wants. */
-export function isAnyMeant(rules: readonly FlowRule[], wanted: FlowAttributes): boolean {
+/** Whether one of the rules, whose subjects already match, matches the request. */
+export function matchesAnyRule(rules: readonly FlowRule[], wanted: FlowAttributes): boolean {
   for (const { resourceRules, pathRules } of rules) {
     if (wanted.isResource) {
-      for (const rule of resourceRules) if (isResourceMeant(rule, wanted)) return true;
-    } else for (const rule of pathRules) if (isPathMeant(rule, wanted)) return true;
+      for (const rule of resourceRules) if (matchesResource(rule, wanted)) return true;
+    } else for (const rule of pathRules) if (matchesPath(rule, wanted)) return true;
   }
   return false;
 }
 
-/** Whether a schema is about a request. */
+/** Whether a FlowSchema matches a request. */
 export function matchesSchema(schema: FlowSchema, user: FlowUser, wanted: FlowAttributes): boolean {
-  return isAnyMeant(rulesFor(schema, user), wanted);
+  return matchesAnyRule(rulesFor(schema, user), wanted);
 }
 
 /** The order in which schemas are tried. */
@@ -90,15 +90,15 @@ export function byPrecedence(a: FlowSchema, b: FlowSchema): number {
   return a.name < b.name ? -1 : a.name > b.name ? 1 : 0;
 }
 
-/** Why a schema is not about a request, for people; "" where it is. */
+/** Explains why a FlowSchema does not match a request; "" if it matches. */
 export function whyNotMatched(schema: FlowSchema, user: FlowUser, wanted: FlowAttributes): string {
   if (matchesSchema(schema, user, wanted)) return "";
   const ofUser = rulesFor(schema, user);
-  if (ofUser.length === 0) return "is not about this user";
+  if (ofUser.length === 0) return "does not match this user";
   const rules = ofUser.flatMap((rule): readonly { readonly verbs: readonly string[] }[] =>
     wanted.isResource ? rule.resourceRules : rule.pathRules,
   );
-  if (rules.length === 0) return wanted.isResource ? "is not about resources" : "is about resources only";
-  if (!rules.some(({ verbs }) => holds(verbs, wanted.verb))) return `is not about ${wanted.verb}`;
-  return wanted.isResource ? "is not about this resource there" : "is not about this path";
+  if (rules.length === 0) return wanted.isResource ? "does not match resources" : "matches resources only";
+  if (!rules.some(({ verbs }) => holds(verbs, wanted.verb))) return `does not match ${wanted.verb}`;
+  return wanted.isResource ? "does not match this resource there" : "does not match this path";
 }

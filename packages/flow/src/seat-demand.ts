@@ -1,9 +1,9 @@
 /**
- * How many seats a level could have used: average, deviation and peak of a period, and a smoothed value that
- * follows a rise at once and a fall slowly. What borrowing goes by.
+ * The seat demand of a priority level: mean, standard deviation and peak of a period, and a smoothed value
+ * that rises at once and decays slowly. Borrowing is based on it.
  */
 
-/** Of the smoothed value, what is left after a period: half of it after five minutes. */
+/** The decay of the smoothed value per period: a half-life of five minutes. */
 const KEPT = 0.977;
 
 /** The demand of one level. */
@@ -16,14 +16,14 @@ export class SeatDemand {
   #sum = 0;
   #squares = 0;
 
-  /** The level could have used `seats` for so long. */
+  /** Records a demand of `seats` for this duration. */
   lasted(ms: number, seats: number): void {
     this.#ms += ms;
     this.#sum += ms * seats;
     this.#squares += ms * seats * seats;
   }
 
-  /** Ends a period in which `peak` seats were asked for at most. */
+  /** Ends a period whose highest demand was `peak`. */
   turn(peak: number): void {
     this.peak = peak;
     if (this.#ms > 0) {

@@ -1,4 +1,4 @@
-/** One request on its way through a priority level, and the lists in which such requests stand. */
+/** A request in a priority level, and the linked lists that hold such requests. */
 import type { FairQueue } from "./fair-queue.ts";
 import type { ClientUsage, RefusalReason, SchemaUsage } from "./usage.ts";
 
@@ -6,26 +6,26 @@ import type { ClientUsage, RefusalReason, SchemaUsage } from "./usage.ts";
 export interface WorkEstimate {
   /** Seats while it runs. */
   readonly initialSeats: number;
-  /** Seats for `extraMs` behind its answer, for what it leaves to do: watchers that hear of it. */
+  /** Final seats, held for `extraMs` after the response, for the work of notifying watchers. */
   readonly finalSeats: number;
   readonly extraMs: number;
   /** Memory that it holds while it runs. */
   readonly bytes: number;
 }
 
-/** The request of one object. */
+/** The estimate for a single-object request. */
 export const ONE_SEAT: WorkEstimate = Object.freeze({ initialSeats: 1, finalSeats: 0, extraMs: 0, bytes: 0 });
 
-/** `ended`: it has run, and its seats may still be held for what it leaves to do. */
+/** `ended`: it has executed, and its final seats may still be held. */
 export type SeatState = "waiting" | "running" | "refused" | "ended";
 
-/** Made for each request; its level changes it. Times are monotonic milliseconds. */
+/** Created for each request; its level changes it. Times are monotonic milliseconds. */
 export class SeatRequest {
   readonly usage: SchemaUsage;
   readonly client: ClientUsage;
-  /** What tells its flow from others of the schema. */
+  /** Its flow distinguisher. */
   readonly distinguisher: string;
-  /** What it is about, for views; the queues don't look at it. */
+  /** A description for dumps; the queues do not read it. */
   readonly subject: unknown;
   readonly arrivedAt: number;
   readonly initialSeats: number;
@@ -35,25 +35,25 @@ export class SeatRequest {
   state: SeatState = "waiting";
   startedAt = 0;
   endedAt = 0;
-  /** How long it was thought to run when it began. */
+  /** Its estimated duration at dispatch. */
   guessedMs = 0;
   reason: RefusalReason | undefined;
-  /** It is given up then, where it has not begun. */
+  /** It times out then, unless it was dispatched. */
   waitUntil = Number.POSITIVE_INFINITY;
-  /** Requests that stood in its queue when it came. */
+  /** The length of its queue on arrival. */
   ahead = 0;
   /** Requests of its client that waited at its level then. */
   ownWaiting = 0;
   /** Virtual time of its arrival. */
   arrivedR = 0;
   queue: FairQueue | undefined;
-  /** It has given its seats back before its end, and still holds its memory. */
+  /** It has released its seats early, and still holds its memory. */
   keepsBytes = false;
   /** What it adds to the work that waits in its queue. */
   work = 0;
-  /** Called by its level where it had to wait: it runs now, or is refused. */
+  /** Called by its level when a queued request is dispatched or rejected. */
   decided: (() => void) | undefined;
-  /** Called behind `decided`, for who waits for the decision. */
+  /** Called after `decided`, for the caller that awaits the decision. */
   onDecided: (() => void) | undefined;
   next: SeatRequest | undefined;
   previous: SeatRequest | undefined;
@@ -80,19 +80,19 @@ export class SeatRequest {
     this.bytes = countedBytes;
   }
 
-  /** What it takes up from its beginning until all is done. */
+  /** The seats that it occupies from dispatch to release. */
   get seats(): number {
     return Math.max(this.initialSeats, this.finalSeats);
   }
 
-  /** How long it has stood in line. */
+  /** How long it has been queued. */
   waitedMs(nowMs: number): number {
     if (this.reason === "queue-full" || this.reason === "concurrency-limit") return 0;
     return (this.state === "waiting" || this.state === "refused" ? nowMs : this.startedAt) - this.arrivedAt;
   }
 }
 
-/** Requests in the order of their coming; each is in one list at most, and leaves from anywhere at once. */
+/** A FIFO list with O(1) removal; a request is in at most one list. */
 export class RequestList {
   first: SeatRequest | undefined;
   #last: SeatRequest | undefined;
@@ -117,7 +117,7 @@ export class RequestList {
     this.length--;
   }
 
-  /** The list may lose the request that was given last, and no other, meanwhile. */
+  /** During iteration, only the request that was yielded last may be removed. */
   *[Symbol.iterator](): IterableIterator<SeatRequest> {
     let request = this.first;
     while (request) {

@@ -1,11 +1,11 @@
 /**
- * Shares seats out in proportion to what each asks for, between bounds: everybody gets the same fraction of
- * their target, but for those whom a bound keeps above or below it.
+ * Distributes seats in proportion to targets, within bounds: every level gets the same fraction of its
+ * target, unless a bound holds it above or below that.
  *
  *   10 seats, targets 8 and 4, the second no more than 3:  fraction 7/8 -> 7 and 3
  */
 
-/** Who takes part; `lower <= upper`. */
+/** One level's claim; `lower <= upper`. */
 export interface SeatClaim {
   readonly target: number;
   readonly lower: number;
@@ -18,7 +18,7 @@ export interface SeatShares {
   readonly seats: readonly number[];
 }
 
-/** Who asks for nothing still has a part, where there is more than enough. */
+/** A level with a target of 0 still gets a share of any surplus. */
 const TARGET_MIN = 0.001;
 
 /** The shares sum up to `total`, as far as the bounds allow. */

@@ -1,7 +1,7 @@
 /**
- * Deals each flow a hand of a level's queues, by a hash of its name: two flows rarely share all of their
- * queues, so one that fills its own leaves a way past for nearly every other. The hash and the way it is used
- * are the reference's, so that the same flows meet in the same queues.
+ * Shuffle sharding: deals each flow a hand of a level's queues by a hash of its name. Two flows rarely share
+ * all their queues, so a flow that fills its own blocks almost no other. The hash and the dealing are
+ * kube-apiserver's, so that the same flows share the same queues.
  *
  *   deck of 128, hand of 6:  flow a -> 14 73 119 26 8 90   flow b -> 2 73 54 111 30 7
  */
@@ -15,7 +15,7 @@ export function entropyBits(queues: number, handSize: number): number {
   return Math.ceil(Math.log2(queues) * handSize);
 }
 
-/** The hash of a flow: of its schema's name and of what tells it from the others there. */
+/** The hash of a flow: of its FlowSchema's name and its distinguisher. */
 export function hashFlow(schema: string, distinguisher: string): bigint {
   return createHash("sha256").update(`${schema}\0${distinguisher}`).digest().readBigUInt64LE(0);
 }

@@ -1,12 +1,12 @@
 /**
- * How a ratio lies over time: a histogram in which each nanosecond is an observation, so that short peaks
- * count as long as they last. What the reference calls a timing ratio histogram.
+ * kube-apiserver's timing ratio histogram: each nanosecond is an observation of a ratio, so that short peaks
+ * are weighted by their duration.
  */
 import { Distribution } from "@quorate/base";
 
 const NS_PER_MS = 1e6;
 
-/** Told for each stretch of time what the ratio was. */
+/** Records the ratio for each interval of time. */
 export class TimedRatio {
   readonly times: Distribution;
 

@@ -1,6 +1,6 @@
 /**
- * What a flow schema's requests at one priority level, and what a client's, take up at the moment and have
- * done so far. Plain numbers, changed with each step of a request, that metrics and live views read.
+ * Current and cumulative usage of a priority level, per FlowSchema and per client. Plain counters, updated at
+ * each step of a request and read by metrics and the live page.
  */
 import { Distribution } from "@quorate/base";
 
@@ -9,11 +9,11 @@ export class Occupancy {
   waiting = 0;
   seatsWaiting = 0;
   running = 0;
-  /** Also those that are held for a moment behind the answer. */
+  /** Includes final seats, which are held briefly after the response. */
   seatsInUse = 0;
 }
 
-/** Why a request was not run. */
+/** Why a request was rejected. */
 export type RefusalReason = "queue-full" | "concurrency-limit" | "memory" | "time-out" | "cancelled";
 
 const SECONDS = [0, 0.005, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30];
@@ -26,7 +26,7 @@ export class SchemaUsage extends Occupancy {
   readonly schema: string;
   readonly level: string;
   dispatched = 0;
-  /** How often the next in line found too few free seats. */
+  /** How often the head of a queue found too few free seats. */
   unaccommodated = 0;
   readonly refused = new Map<RefusalReason, number>();
   readonly queueLengths = new Distribution(LENGTHS);
@@ -50,9 +50,9 @@ export class SchemaUsage extends Occupancy {
   }
 }
 
-/** How long a request runs of whose client nothing is known, in milliseconds. */
+/** The estimated duration of a request from a client without history, in milliseconds. */
 const GUESSED_MS = 3;
-/** Of a new time, the part that changes the guess. */
+/** The weight of a new sample in the moving average. */
 const NEWS = 1 / 8;
 
 /** A user's requests at one level. */
@@ -72,7 +72,7 @@ export class ClientUsage extends Occupancy {
     this.name = name;
   }
 
-  /** Nothing is known of it that somebody would want to know. */
+  /** It has no usage worth reporting. */
   get isForgettable(): boolean {
     return this.waiting + this.seatsInUse + this.work + this.workBefore + this.refused === 0;
   }
@@ -81,7 +81,7 @@ export class ClientUsage extends Occupancy {
     return seats > 1 ? this.#wideMs : this.#oneSeatMs;
   }
 
-  /** One of its requests has run for so long. */
+  /** Records the duration of one of its requests. */
   ran(ms: number, seats: number): void {
     if (seats > 1) this.#wideMs += (ms - this.#wideMs) * NEWS;
     else this.#oneSeatMs += (ms - this.#oneSeatMs) * NEWS;

@@ -80,8 +80,8 @@ test("paths mean what is below them", (t) => {
 
 test("who is left out is told why", (t) => {
   const schema = schemaFor({ subjects: [group("dev")], resourceRules: [podsIn("default")] });
-  t.is(whyNotMatched(schema, userOf("jane"), LIST_PODS), "is not about this user");
-  t.is(whyNotMatched(schema, userOf("jane", "dev"), { ...LIST_PODS, verb: "watch" }), "is not about watch");
+  t.is(whyNotMatched(schema, userOf("jane"), LIST_PODS), "does not match this user");
+  t.is(whyNotMatched(schema, userOf("jane", "dev"), { ...LIST_PODS, verb: "watch" }), "does not match watch");
   t.is(whyNotMatched(schema, userOf("jane", "dev"), LIST_PODS), "");
 });
 

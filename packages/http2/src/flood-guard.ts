@@ -1,16 +1,16 @@
 /**
- * Counts what costs a client nothing and the server something: control frames, and streams that are opened
- * and reset at once. So many at once, then so many a second.
+ * Rate limits what is free for a client and costly for the server: control frames, and streams that are
+ * opened and reset at once (rapid reset). A burst is allowed, then a rate per second.
  */
 
-/** How much is borne. */
+/** The burst and the rate. */
 export interface FloodLimit {
   readonly burst: number;
-  /** A second. */
+  /** Per second. */
   readonly rate: number;
 }
 
-/** One count of one connection. */
+/** One rate limiter of one connection. */
 export class FloodGuard {
   readonly #limit: FloodLimit;
   #left: number;
@@ -21,13 +21,13 @@ export class FloodGuard {
     this.#left = limit.burst;
   }
 
-  /** Counts one; false where it is too much. */
+  /** Counts one event; false if it exceeds the limit. */
   take(): boolean {
     if (--this.#left < 0) this.#refill();
     return this.#left >= 0;
   }
 
-  /** How long it takes until what has been counted is borne. */
+  /** The time until the counted events are within the limit again. */
   debtMs(): number {
     if (this.#left < 0) this.#refill();
     return this.#left < 0 ? (-this.#left / this.#limit.rate) * 1000 : 0;

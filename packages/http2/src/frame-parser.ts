@@ -1,5 +1,5 @@
 /**
- * Cuts a connection's bytes into frames and checks their form; what they mean is the connection's business.
+ * Parses a connection's bytes into HTTP/2 frames and validates their form; the connection interprets them.
  */
 import {
   ConnectionError,
@@ -11,25 +11,25 @@ import {
   PREFACE,
 } from "./frame.ts";
 
-/** Who takes the frames. Payloads are views that hold until the call returns, but for `data`'s. */
+/** Receives the frames. Payloads are views that are valid until the call returns, except `data`'s. */
 export interface FrameSink {
   settings(payload: Buffer, isAck: boolean): void;
   ping(payload: Buffer, isAck: boolean): void;
   windowUpdate(stream: number, increment: number): void;
   resetStream(stream: number): void;
-  /** A whole header block; `isMalformed`: the frame was wrong, which concerns that stream alone. */
+  /** A whole header block; `isMalformed`: the frame was invalid, which is a stream error. */
   headers(stream: number, block: Buffer, isLast: boolean, isMalformed: boolean): void;
   /** A part of a DATA frame. */
   data(stream: number, chunk: Buffer, paddingBytes: number, isLast: boolean): void;
-  /** A frame that is wrong, which concerns that stream alone. */
+  /** An invalid frame that is a stream error. */
   badFrame(stream: number): void;
   /** Anything else. */
   other(): void;
 }
 
 /**
- * Bound: a header block over all its frames. Headers that are too large for a request are still read, since
- * later ones build on them, and that stream alone is refused.
+ * Bound: a header block over all its frames. Headers that are too large for a request are still decoded,
+ * since later blocks depend on them, and only that stream is rejected.
  */
 const BLOCK_BYTES_MIN = 128 * 1024;
 const PRIORITY_BYTES = 5;
@@ -42,7 +42,7 @@ export class FrameParser {
   #held: Buffer = NOTHING;
   #isGreeted = false;
   #hasSettings = false;
-  /** Left of a DATA frame whose parts are handed on as they come. */
+  /** What remains of a DATA frame whose parts are passed on as they arrive. */
   #dataLeft = 0;
   #dataStream = 0;
   #isDataLast = false;
@@ -53,19 +53,19 @@ export class FrameParser {
   #isBlockLast = false;
   #isBlockMalformed = false;
 
-  /** `headerBytesMax`: what a request's headers may be, of which a block is a coded form. */
+  /** `headerBytesMax`: the limit of a request's headers after decoding. */
   constructor(sink: FrameSink, headerBytesMax: number) {
     this.#sink = sink;
     this.#blockBytesMax = Math.max(BLOCK_BYTES_MIN, 2 * headerBytesMax);
   }
 
-  /** Throws ConnectionError for what is no HTTP/2. */
+  /** Throws ConnectionError for invalid HTTP/2. */
   push(chunk: Buffer): void {
     const bytes = this.#held.length === 0 ? chunk : Buffer.concat([this.#held, chunk]);
     let at = 0;
     if (!this.#isGreeted) {
       if (!PREFACE.subarray(0, bytes.length).equals(bytes.subarray(0, PREFACE.length))) {
-        throw new ConnectionError(H2_ERROR.PROTOCOL_ERROR, "the connection does not begin as HTTP/2 does");
+        throw new ConnectionError(H2_ERROR.PROTOCOL_ERROR, "invalid connection preface");
       }
       if (bytes.length < PREFACE.length) {
         this.#held = bytes;
@@ -111,7 +111,7 @@ export class FrameParser {
   }
 
   #beginData(length: number, stream: number, flags: number): void {
-    if (stream === 0) throw new ConnectionError(H2_ERROR.PROTOCOL_ERROR, "data of no stream");
+    if (stream === 0) throw new ConnectionError(H2_ERROR.PROTOCOL_ERROR, "DATA frame on stream 0");
     const isLast = (flags & FLAG.END_STREAM) !== 0;
     if (length === 0) {
       this.#sink.data(stream, NOTHING, 0, isLast);
@@ -213,9 +213,8 @@ export class FrameParser {
   }
 
   #continuation(flags: number, payload: Buffer): void {
-    if (!this.#block)
-      throw new ConnectionError(H2_ERROR.PROTOCOL_ERROR, "a header block goes on that is none");
-    // Tiny parts are no help to anybody.
+    if (!this.#block) throw new ConnectionError(H2_ERROR.PROTOCOL_ERROR, "unexpected CONTINUATION frame");
+    // Tiny fragments have no legitimate use.
     this.#sink.other();
     const length = this.#blockBytes + payload.length;
     if (length > this.#blockBytesMax) {
@@ -235,7 +234,7 @@ export class FrameParser {
   }
 }
 
-/** The stream on which one depends, by its priority; all else of priorities means nothing here. */
+/** The stream dependency of a priority; the rest of it is ignored. */
 function dependencyOf(payload: Buffer): number {
   return payload.readUInt32BE(0) & 0x7fffffff;
 }
@@ -254,5 +253,5 @@ function checkSize(isGood: boolean): void {
 }
 
 function checkStream(isGood: boolean): void {
-  if (!isGood) throw new ConnectionError(H2_ERROR.PROTOCOL_ERROR, "a frame is of the wrong stream");
+  if (!isGood) throw new ConnectionError(H2_ERROR.PROTOCOL_ERROR, "a frame has an invalid stream id");
 }

@@ -2,7 +2,7 @@
 import { takeBlock } from "./block-pool.ts";
 import { DEFAULT_FRAME_BYTES_MAX, FLAG, FRAME, FRAME_HEAD_BYTES } from "./frame.ts";
 
-/** The largest block that a turn's frames take: larger ones are for whole answers. */
+/** The largest block for the frames of an event loop turn: larger ones are for whole responses. */
 const TURN_BYTES = 128 * 1024;
 
 function writeLength(out: Buffer, at: number, length: number): void {
@@ -11,7 +11,7 @@ function writeLength(out: Buffer, at: number, length: number): void {
   out[at + 2] = length;
 }
 
-/** Frames on their way out, gathered until the turn's end. */
+/** Outgoing frames, buffered until the end of the event loop turn. */
 export class FrameWriter {
   #block: Buffer | undefined;
   #at = 0;
@@ -27,7 +27,7 @@ export class FrameWriter {
     return this.#length;
   }
 
-  /** What has gathered, in order; to be given back (`giveBlocks`) once it is out. */
+  /** The buffered blocks, in order; return them with `giveBlocks` once they are written. */
   take(): Buffer[] {
     const blocks = this.#full;
     if (this.#block !== undefined) blocks.push(this.#block.subarray(0, this.#at));
@@ -70,7 +70,7 @@ export class FrameWriter {
     this.bytes(text);
   }
 
-  /** A header block of any length behind `prefix`, which is short. */
+  /** A header block of any length after `prefix`, which is short. */
   headers(stream: number, prefix: Buffer, block: Buffer, isLast: boolean): void {
     const isWhole = prefix.length + block.length <= DEFAULT_FRAME_BYTES_MAX;
     const first = isWhole ? block : block.subarray(0, DEFAULT_FRAME_BYTES_MAX - prefix.length);
@@ -138,7 +138,7 @@ export class FrameWriter {
     this.#length += bytes;
   }
 
-  /** A block with room for so many bytes more behind #at. */
+  /** A block with room for this many bytes more after #at. */
   #room(bytes: number): Buffer {
     if (this.#block !== undefined) {
       if (this.#at + bytes <= this.#block.length) return this.#block;

@@ -14,10 +14,10 @@ export const FRAME = {
   CONTINUATION: 9,
 } as const;
 
-/** What a frame may say of itself. */
+/** Frame flags. */
 export const FLAG = { END_STREAM: 0x1, ACK: 0x1, END_HEADERS: 0x4, PADDED: 0x8, PRIORITY: 0x20 } as const;
 
-/** What one end tells the other in SETTINGS. */
+/** SETTINGS parameters. */
 export const SETTING = {
   HEADER_TABLE_SIZE: 1,
   ENABLE_PUSH: 2,
@@ -27,7 +27,7 @@ export const SETTING = {
   MAX_HEADER_LIST_SIZE: 6,
 } as const;
 
-/** Why a stream or a connection ends. */
+/** Error codes. */
 export const H2_ERROR = {
   NO_ERROR: 0,
   PROTOCOL_ERROR: 1,
@@ -41,18 +41,18 @@ export const H2_ERROR = {
   ENHANCE_YOUR_CALM: 11,
 } as const;
 
-/** What every connection begins with. */
+/** The client connection preface. */
 export const PREFACE = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
 /** Length, kind, flags and stream. */
 export const FRAME_HEAD_BYTES = 9;
-/** The window where nothing else is agreed. */
+/** The default flow-control window. */
 export const DEFAULT_WINDOW = 65_535;
-/** The largest frame where nothing else is agreed. */
+/** The default maximum frame size. */
 export const DEFAULT_FRAME_BYTES_MAX = 16_384;
 /** No window may grow beyond it. */
 export const WINDOW_MAX = 2 ** 31 - 1;
 
-/** What makes the whole connection useless; it ends with a GOAWAY of this code. */
+/** A connection error: the connection ends with a GOAWAY of this code. */
 export class ConnectionError extends Error {
   override readonly name: string = "ConnectionError";
   readonly code: number;

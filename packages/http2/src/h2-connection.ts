@@ -1,10 +1,10 @@
 /**
- * The server's end of one HTTP/2 connection (RFC 9113), without push and priorities. It is here and not
- * Node's own because it is on the path of every request: a stream there costs several times what the work
- * behind it does. Frames of a turn leave in one write.
+ * The server side of one HTTP/2 connection (RFC 9113), without push and priorities. It replaces node:http2
+ * because it is on the path of every request: a stream there costs several times as much as handling the
+ * request. The frames of an event loop turn are sent in one write.
  *
- * Bound: what the client sends ahead (windows), headers, streams at a time, control frames a time, and
- * bytes that wait for a client that does not read.
+ * Bound: flow-control windows, header size, concurrent streams, the rate of control frames, and the bytes
+ * queued for a client that does not read.
  */
 
 import type { Socket } from "node:net";
@@ -25,41 +25,38 @@ import { FrameParser, type FrameSink } from "./frame-parser.ts";
 import { H2Stream } from "./h2-stream.ts";
 import { HeaderBlock } from "./header-block.ts";
 import { CompressionError, type HeaderField, HpackDecoder } from "./hpack-decoder.ts";
+import { KeepAlive, type KeepAliveOptions, type WatchedConnection } from "./keep-alive.ts";
 import { Outbox } from "./outbox.ts";
-import { PingAnswers } from "./ping-answers.ts";
+import { PingAcks } from "./ping-acks.ts";
 import { ReceiveWindow } from "./receive-window.ts";
 import { Sender } from "./sender.ts";
-import { type SilenceOptions, SilenceWatch, type WatchedConnection } from "./silence-watch.ts";
 import { UnfinishedRequests } from "./unfinished-requests.ts";
 
-/** Who takes the requests of a connection. */
-export interface H2ConnectionOptions extends SilenceOptions {
-  /**
-   * The head of a request has come; its body goes to the stream's listener, which must be set before it
-   * returns.
-   */
+/** The request handler and the limits of a connection. */
+export interface H2ConnectionOptions extends KeepAliveOptions {
+  /** Called with a request's headers; the body goes to the stream's listener, which it must set. */
   readonly request: (stream: H2Stream, fields: readonly HeaderField[]) => void;
   readonly closed: (connection: H2Connection) => void;
   readonly concurrentStreamsMax: number;
-  /** What a client may send ahead on a stream, and on all of a connection together. */
+  /** The receive windows of a stream and of the connection. */
   readonly streamWindowBytes: number;
   readonly connectionWindowBytes: number;
-  /** Bound: names and values of a request's headers, and 32 bytes for each; more are answered with 431. */
+  /** Bound: names and values of a request's headers, plus 32 bytes each; above it the response is 431. */
   readonly headerBytesMax: number;
-  /** Bound: answers that wait for the client, all streams together; beyond it new streams are refused. */
+  /** Bound: response bytes queued for the client on all streams; above it new streams are rejected. */
   readonly queuedBytesMax: number;
   /** Bound: streams that the client resets; beyond it the connection is read more slowly. */
   readonly resets: FloodLimit;
 }
 /** Bound: frames that cost the client nothing. */
 const CONTROL_FRAMES: FloodLimit = { burst: 20_000, rate: 2_000 };
-/** Compat: grpc-go measures the way with a ping for each answer; what comes that slowly is no flood. */
+/** Compat: grpc-go sends a BDP ping for each response; that rate is not a flood. */
 const FREE_PINGS = 4;
-/** How long a client has to read that its connection ends. */
-const LAST_WORDS_MS = 1_000;
-/** What has been dealt with of a connection's window is given back in parts of this size. */
+/** How long a client has to read the GOAWAY. */
+const LINGER_MS = 1_000;
+/** Connection window updates are sent in increments of this size. */
 const RETURN_BYTES = 32 * 1024;
-/** A number of streams that is no bound; it isn't announced. */
+/** The stream limit that means unlimited; it is not announced. */
 const STREAMS_UNBOUND = 2 ** 31 - 1;
 const NOTHING = Buffer.alloc(0);
 const HEADERS_TOO_LARGE = new HeaderBlock().begin(431).copy();
@@ -70,23 +67,23 @@ export class H2Connection implements FrameSink, WatchedConnection {
   readonly #options: H2ConnectionOptions;
   readonly #parser: FrameParser;
   readonly #decoder: HpackDecoder;
-  readonly #silence: SilenceWatch;
+  readonly #silence: KeepAlive;
   readonly #control = new FloodGuard(CONTROL_FRAMES);
   /** Pings that have come at once. */
   #pings = 0;
   readonly #resets: FloodGuard;
   readonly #out: Outbox;
-  readonly #pingAnswers: PingAnswers;
+  readonly #pingAcks: PingAcks;
   readonly #sender: Sender;
   readonly #window: ReceiveWindow;
   readonly #streams = new PassingMap<H2Stream>();
   readonly #unfinished: UnfinishedRequests;
   /** The last stream that the client has begun. */
   #lastStream = 0;
-  /** The last one that was looked at. */
+  /** The last stream that was processed. */
   #lastTaken = 0;
   #isClosed = false;
-  /** An error has ended the connection: nothing that still comes is carried out. */
+  /** An error has ended the connection: further input is not processed. */
   #isBroken = false;
   #isGoingAway = false;
   #end: NodeJS.Timeout | undefined;
@@ -99,8 +96,8 @@ export class H2Connection implements FrameSink, WatchedConnection {
     this.#resets = new FloodGuard(options.resets);
     this.#window = new ReceiveWindow(options.connectionWindowBytes, RETURN_BYTES);
     this.#out = new Outbox(socket, () => this.#sender.drainAll());
-    this.#pingAnswers = new PingAnswers(this.#out);
-    this.#sender = new Sender(this.#out, (stream) => this.#answered(stream));
+    this.#pingAcks = new PingAcks(this.#out);
+    this.#sender = new Sender(this.#out, (stream) => this.#responded(stream));
     this.#unfinished = new UnfinishedRequests(
       (id, code) => this.#writeReset(id, code),
       () => this.#endIfIdle(),
@@ -110,7 +107,7 @@ export class H2Connection implements FrameSink, WatchedConnection {
     socket.on("end", () => socket.end());
     socket.on("close", () => this.#ended());
     socket.on("error", () => socket.destroy());
-    this.#silence = new SilenceWatch(this, options);
+    this.#silence = new KeepAlive(this, options);
   }
 
   readonly #isIdle = (): boolean => this.#streams.size === 0 && this.socket.writableLength === 0;
@@ -119,12 +116,12 @@ export class H2Connection implements FrameSink, WatchedConnection {
     return this.#streams.size;
   }
 
-  /** Bytes of answers that wait for the client, besides those that the socket has. */
+  /** Response bytes queued for the client, excluding the socket's buffer. */
   get queuedBytes(): number {
     return this.#sender.queuedBytes;
   }
 
-  /** Takes no more requests; the connection ends when the last answer is out. */
+  /** Graceful shutdown: accepts no more requests and closes after the last response. */
   goAway(): void {
     if (this.#isGoingAway || this.#isClosed || this.#isBroken) return;
     this.#isGoingAway = true;
@@ -155,13 +152,13 @@ export class H2Connection implements FrameSink, WatchedConnection {
   ping(payload: Buffer, isAck: boolean): void {
     if (isAck) return;
     if (++this.#pings > FREE_PINGS) this.#countControl();
-    this.#pingAnswers.answer(payload, this.#sender.queuedBytes > 0);
+    this.#pingAcks.acknowledge(payload, this.#sender.queuedBytes > 0);
   }
 
   windowUpdate(id: number, increment: number): void {
-    if (this.#sender.queuedBytes > 0) this.#pingAnswers.release();
+    if (this.#sender.queuedBytes > 0) this.#pingAcks.release();
     if (id === 0) {
-      if (increment === 0) throw new ConnectionError(H2_ERROR.PROTOCOL_ERROR, "a window update of nothing");
+      if (increment === 0) throw new ConnectionError(H2_ERROR.PROTOCOL_ERROR, "WINDOW_UPDATE of 0 bytes");
       this.#sender.widen(increment);
       return;
     }
@@ -186,7 +183,7 @@ export class H2Connection implements FrameSink, WatchedConnection {
   }
 
   headers(id: number, block: Buffer, isLast: boolean, isMalformed: boolean): void {
-    // Also of a stream that is refused: the table must follow.
+    // Also for a rejected stream: the HPACK table must stay in sync.
     const fields = this.#decode(block);
     const isBad = isMalformed || this.#decoder.fault === "malformed";
     if (id <= this.#lastStream || id % 2 === 0) this.#trailers(id, fields, isLast, isBad);
@@ -212,12 +209,12 @@ export class H2Connection implements FrameSink, WatchedConnection {
     this.#deliver(stream, chunk, isLast);
   }
 
-  /** Answers to the frame parser: a frame that means nothing here. */
+  /** Called by the frame parser for a frame that is ignored. */
   other(): void {
     this.#countControl();
   }
 
-  /** Answers to the frame parser: a frame that concerns one stream alone, and is wrong. */
+  /** Called by the frame parser for a stream error. */
   badFrame(id: number): void {
     this.#countControl();
     const stream = this.#streams.get(id);
@@ -234,7 +231,7 @@ export class H2Connection implements FrameSink, WatchedConnection {
   }
 
   consumed(stream: H2Stream, bytes: number): void {
-    // What a stream leaves behind is given back when it is dropped.
+    // A stream's unconsumed window is returned when it is dropped.
     if (stream.isClosed) return;
     this.#returnWindow(bytes);
     this.#returnStreamWindow(stream, bytes);
@@ -272,10 +269,10 @@ export class H2Connection implements FrameSink, WatchedConnection {
   }
 
   /**
-   * Tells the client why and how far it got, and ends the connection.
+   * Sends a GOAWAY with the error code and the last processed stream, and ends the connection.
    *
-   * Safety: a client repeats on another connection what comes after the last stream named, so none of that
-   * may be carried out, and a request whose body is not whole yet must not be either.
+   * Safety: a client retries all later streams on another connection, so none of them may be processed, and
+   * neither may a request whose body is incomplete.
    */
   #break({ code, message }: ConnectionError): void {
     this.#isBroken = true;
@@ -284,7 +281,7 @@ export class H2Connection implements FrameSink, WatchedConnection {
     this.#unfinished.clear();
     for (const stream of [...this.#streams.values()]) this.#drop(stream, true);
     this.socket.end();
-    // What still comes is read and thrown away: closing over unread bytes would take the GOAWAY with it.
+    // Further input is read and discarded: closing with unread bytes resets TCP and loses the GOAWAY.
     this.#endSoon(() => this.socket.destroy());
   }
 
@@ -318,7 +315,7 @@ export class H2Connection implements FrameSink, WatchedConnection {
     if (isLast && !stream.isClosed) stream.listener?.data(NOTHING, true);
   }
 
-  /** Headers of a stream that the client has begun before: the trailers of a request say nothing here. */
+  /** Headers on an existing stream: request trailers are ignored. */
   #trailers(id: number, fields: readonly HeaderField[], isLast: boolean, isBad: boolean): void {
     if (id % 2 === 0) {
       throw new ConnectionError(H2_ERROR.PROTOCOL_ERROR, "a stream of a client has an even id");
@@ -348,10 +345,10 @@ export class H2Connection implements FrameSink, WatchedConnection {
       this.#writeReset(id, H2_ERROR.STREAM_CLOSED);
       return;
     }
-    const answered = this.#unfinished.find(id);
-    if (answered === undefined) return;
-    this.#windowOf(answered).take(bytes);
-    this.#returnStreamWindow(answered, bytes);
+    const responded = this.#unfinished.find(id);
+    if (responded === undefined) return;
+    this.#windowOf(responded).take(bytes);
+    this.#returnStreamWindow(responded, bytes);
   }
 
   #checkBegun(id: number): void {
@@ -383,23 +380,23 @@ export class H2Connection implements FrameSink, WatchedConnection {
     stream.listener?.data(chunk, isLast);
   }
 
-  /** The answer is out to its end. */
-  #answered(stream: H2Stream): void {
+  /** The response was sent completely. */
+  #responded(stream: H2Stream): void {
     if (stream.isRemoteClosed) {
       this.#drop(stream, false);
       return;
     }
-    // Compat: trailers are gRPC's, whose clients are told at once that nothing more is wanted, as by grpc-go.
+    // Compat: trailers mean gRPC, whose clients get RST_STREAM at once, as from grpc-go.
     const isToldToStop = stream.ending !== undefined && stream.ending.length > 0;
     if (isToldToStop) {
       this.#writeReset(stream.id, H2_ERROR.NO_ERROR);
       this.#unfinished.addReset(stream.id);
       stream.isRemoteClosed = true;
-    } else this.#unfinished.addAnswered(stream);
+    } else this.#unfinished.addResponded(stream);
     this.#drop(stream, false);
   }
 
-  /** Resets a stream that may have its answer already. */
+  /** Resets a stream whose response may have been sent already. */
   #refuse(stream: H2Stream, code: number): void {
     if (this.#streams.has(stream.id)) {
       this.reset(stream, code);
@@ -425,13 +422,13 @@ export class H2Connection implements FrameSink, WatchedConnection {
 
   /** Compat: as Go, which leaves a client a moment to read the GOAWAY and to end the connection itself. */
   #endIfIdle(): void {
-    if (!this.#isGoingAway || this.#streams.size > 0 || this.#unfinished.hasAnswered) return;
+    if (!this.#isGoingAway || this.#streams.size > 0 || this.#unfinished.hasResponded) return;
     if (!this.#isClosed && !this.#isBroken) this.#endSoon(() => this.socket.destroySoon());
   }
 
   #endSoon(end: () => void): void {
     clearTimeout(this.#end);
-    this.#end = setTimeout(end, LAST_WORDS_MS).unref();
+    this.#end = setTimeout(end, LINGER_MS).unref();
   }
 
   #returnWindow(bytes: number): void {

@@ -1,4 +1,4 @@
-/** One request and its answer on an HTTP/2 connection. */
+/** One request and its response on an HTTP/2 connection. */
 
 import { H2_ERROR } from "./frame.ts";
 import type { H2Connection } from "./h2-connection.ts";
@@ -6,16 +6,15 @@ import type { ReceiveWindow } from "./receive-window.ts";
 import type { SendQueue } from "./send-queue.ts";
 import type { Sender } from "./sender.ts";
 
-/** Who hears of a stream. */
+/** Receives the events of a stream. */
 export interface H2StreamListener {
   /**
-   * A part of the body, a view of the socket's bytes; `isLast`: there is no more. Say `consumed` when it is
-   * dealt with.
+   * A chunk of the body, a view of the socket's bytes; `isLast`: the final one. Call `consumed` once it is
+   * processed.
    */
   data(chunk: Buffer, isLast: boolean): void;
   /**
-   * The stream is over; `isAborted`: the client gave it up, or its connection ended, before the answer was
-   * complete.
+   * The stream has closed; `isAborted`: the client reset it or disconnected before the response was complete.
    */
   closed(isAborted: boolean): void;
   /** What was sent has left the queue. */
@@ -32,15 +31,15 @@ export class H2Stream {
   readonly connection: H2Connection;
   readonly #sender: Sender;
   listener: H2StreamListener | undefined;
-  /** What the client still takes. */
+  /** The send window. */
   sendWindow: number;
   /** What waits to be sent, once something had to. */
   queue: SendQueue | undefined;
-  /** What the client may still send, once it has sent something. */
+  /** The receive window, created with the first data. */
   received: ReceiveWindow | undefined;
   isRemoteClosed = false;
   isLocalClosed = false;
-  /** Closes the stream behind the queue: NO_TRAILERS, or a header block. */
+  /** Closes the stream after the queue: NO_TRAILERS, or a header block. */
   ending: Buffer | undefined;
 
   constructor(connection: H2Connection, id: number, sender: Sender) {
@@ -55,7 +54,7 @@ export class H2Stream {
     return this.isLocalClosed && this.isRemoteClosed;
   }
 
-  /** Whoever sends is to wait for `drained`. */
+  /** Backpressure: the sender should wait for `drained`. */
   get isBlocked(): boolean {
     return this.queue?.isBlocked === true;
   }
@@ -65,19 +64,19 @@ export class H2Stream {
     return this.queue === undefined ? 0 : this.queue.length;
   }
 
-  /** Sends a head before the answer's (1xx). */
+  /** Sends an informational (1xx) response. */
   inform(block: Buffer): void {
     if (!this.isLocalClosed && !this.ending) this.#sender.headers(this, block, false);
   }
 
-  /** Sends the head of the answer; `block` is encoded, and copied. `isWhole`: there is no body. */
+  /** Sends the response headers; `block` is encoded, and is copied. `isWhole`: there is no body. */
   respond(block: Buffer, isWhole = false): void {
     if (!this.isLocalClosed && !this.ending) this.#sender.headers(this, block, isWhole);
   }
 
   /**
-   * Sends a part of the answer, whose bytes are the stream's until `release` is called, which does not happen
-   * where they can't be sent any more. False: better wait for `drained`.
+   * Sends a chunk of the response. The stream owns the bytes until it calls `release`, which it does not if
+   * they can no longer be sent. False: wait for `drained`.
    */
   send(bytes: Buffer, release?: () => void): boolean {
     if (this.isLocalClosed || this.ending) return true;
@@ -85,19 +84,19 @@ export class H2Stream {
     return this.#sender.send(this, bytes, release);
   }
 
-  /** Ends the answer: with a last part, or with trailers (a header block of its own). */
+  /** Ends the response: with a last part, or with trailers (a header block of its own). */
   end({ bytes, trailers = NO_TRAILERS }: { readonly bytes?: Buffer; readonly trailers?: Buffer } = {}): void {
     if (this.isLocalClosed || this.ending) return;
     this.ending = trailers;
     this.#sender.end(this, bytes ?? NOTHING);
   }
 
-  /** Gives the stream up. */
+  /** Resets the stream. */
   reset(code: number = H2_ERROR.CANCEL): void {
     this.connection.reset(this, code);
   }
 
-  /** So many bytes of the body have been dealt with: the client may send as many more. */
+  /** Returns this many processed body bytes to the client's window. */
   consumed(bytes: number): void {
     this.connection.consumed(this, bytes);
   }

@@ -5,7 +5,7 @@
  */
 import { STATIC_TABLE } from "./static-table.ts";
 
-/** Of a literal that no table gets: the index has four bits of the first byte. */
+/** A literal without indexing: the name index has four bits of the first byte. */
 const LITERAL_PREFIX_BITS = 4;
 const LENGTH_PREFIX_BITS = 7;
 /** An indexed field has the first bit set. */
@@ -13,7 +13,7 @@ const INDEXED = 0x80;
 /** Of a number of any length. */
 const NUMBER_BYTES_MAX = 5;
 const FIRST_BYTES = 1024;
-/** Bound: names whose first bytes are kept. */
+/** Bound: names whose encoding is cached. */
 const NAMES_MAX = 256;
 
 const staticNames = new Map<string, number>();
@@ -31,7 +31,7 @@ export class HeaderBlock {
   #bytes: Buffer = Buffer.allocUnsafe(FIRST_BYTES);
   #length = 0;
 
-  /** Begins a block with the answer's status. */
+  /** Begins a block with the response's status. */
   begin(status: number): this {
     this.clear();
     const index = staticStatus.get(status);
@@ -96,7 +96,7 @@ function nameBytes(name: string): Buffer {
   return made;
 }
 
-/** A number behind the bits of `first` (RFC 7541, section 5.1); where the next byte goes. */
+/** A number after the bits of `first` (RFC 7541, section 5.1); where the next byte goes. */
 function writeNumber(bytes: Buffer, at: number, first: number, prefixBits: number, value: number): number {
   const mask = (1 << prefixBits) - 1;
   let next = at;

@@ -1,6 +1,6 @@
 /**
- * Reads header blocks (HPACK, RFC 7541). A connection has one decoder, since blocks refer to fields of
- * earlier ones: a block is read to its end also where its request is refused.
+ * Decodes header blocks (HPACK, RFC 7541). A connection has one decoder, since blocks refer to fields of
+ * earlier ones: a block is decoded to its end even if its request is rejected.
  *
  * Bound: the dynamic table holds what we announce (4 KiB), a block's fields together what the reader is made
  * with.
@@ -12,16 +12,16 @@ import { readableText } from "./wire-text.ts";
 /** A header field; names are lower case. */
 export type HeaderField = readonly [name: string, value: string];
 
-/** Why the request of a block can't be taken; the connection goes on. */
+/** Why a block's request is rejected; the connection continues. */
 export type HeaderFault = "malformed" | "too large";
 
 /** The table size that we announce, which is the protocol's default. */
 const TABLE_BYTES_MAX = 4096;
 const NAME = /^:?[!#$%&'*+\-.^_`|~0-9a-z]+$/;
-/** What is no character of a value (RFC 9110, section 5.5), and what is more than ASCII. */
+/** Characters that are invalid in a value (RFC 9110, section 5.5), and non-ASCII ones. */
 const UNUSUAL = /[^\t\x20-\x7e]/;
 const FORBIDDEN = /[^\t\x20-\x7e\x80-\xff]/;
-/** What a field counts beside its text. */
+/** The size overhead of a field. */
 const FIELD_OVERHEAD = 32;
 const STATIC_SIZE = STATIC_TABLE.length;
 
@@ -124,7 +124,7 @@ export class HpackDecoder {
     const text = isCoded
       ? decodeHuffman(this.#block, start, end)
       : this.#block.toString("latin1", start, end);
-    if (text === undefined) throw new CompressionError("a header's text is no code");
+    if (text === undefined) throw new CompressionError("invalid Huffman code in a header");
     return text;
   }
 
@@ -135,8 +135,7 @@ export class HpackDecoder {
     let shift = 0;
     for (;;) {
       const byte = this.#block[this.#at++];
-      if (byte === undefined || shift > 21)
-        throw new CompressionError("a number of a header block is no number");
+      if (byte === undefined || shift > 21) throw new CompressionError("invalid integer in a header block");
       value += (byte & 0x7f) << shift;
       if (byte < 0x80) return value;
       shift += 7;

@@ -1,7 +1,7 @@
 /**
- * The code of HPACK's strings (RFC 7541, appendix B). It is canonical, so the symbols of each length in
- * order say it all. Decoding goes a byte at a time through a table of states, one state for each inner node
- * of the code's tree.
+ * HPACK's Huffman code (RFC 7541, appendix B). It is canonical, so the ordered symbols of each code length
+ * define it. Decoding goes a byte at a time through a state table, with one state for each inner node of the
+ * code's tree.
  */
 
 /** Symbols by the bits of their codes, in the order of the codes. */
@@ -130,7 +130,7 @@ function fillTables({ next, first, second, nodes }: Tables, at: number): void {
 let tables: Tables | undefined;
 let scratch = Buffer.allocUnsafe(1024);
 
-/** The text (latin1) of coded bytes; undefined where they are no code. */
+/** Decodes to a latin1 string; undefined if the encoding is invalid. */
 export function decodeHuffman(bytes: Uint8Array, start: number, end: number): string | undefined {
   tables ??= buildTables();
   const { next, first, second, nodes } = tables;

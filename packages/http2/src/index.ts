@@ -9,7 +9,7 @@ export { readInto } from "./read-into.ts";
 export * from "./request/http1-request.ts";
 export * from "./request/http1-upgrade.ts";
 export * from "./request/http2-request.ts";
-export * from "./request/last-words.ts";
+export * from "./request/lingering-close.ts";
 export { nodeHttp } from "./request/node-http.ts";
 export { noteHttp1Request } from "./request/note-http1-request.ts";
 export { type RequestHead, readHead } from "./request/request-head.ts";

@@ -1,9 +1,9 @@
 /**
- * What goes out on a connection: frames gather until the turn's end and leave in one write.
+ * The output buffer of a connection: the frames of an event loop turn are sent in one write.
  *
- * Bound: data waits in its streams once the socket holds SOCKET_BYTES_MAX; answers without data, resets and
- * acknowledgements can't wait there, so a client that lets CLOGGED_BYTES of them lie is read no more until it
- * reads.
+ * Bound: data stays queued in its streams once the socket buffers SOCKET_BYTES_MAX. Responses without data,
+ * resets and acknowledgements can't be queued there, so a client that leaves CLOGGED_BYTES of them unread is
+ * paused until it reads.
  */
 import type { Socket } from "node:net";
 import { giveBlocks } from "./block-pool.ts";
@@ -12,7 +12,7 @@ import { FrameWriter } from "./frame-writer.ts";
 const SOCKET_BYTES_MAX = 1024 * 1024;
 const CLOGGED_BYTES = 4 * 1024 * 1024;
 
-/** The way out of one connection. */
+/** The output buffer of one connection. */
 export class Outbox {
   /** Write frames here, then call `flushSoon`. */
   readonly frames = new FrameWriter();
@@ -20,7 +20,7 @@ export class Outbox {
   #isScheduled = false;
   #isFull = false;
   #isClogged = false;
-  /** Why the client is not read now: each reason counts one. */
+  /** The number of reasons for which reading from the client is paused. */
   #pauses = 0;
 
   /** `drained` is called once the socket has taken all. */
@@ -39,20 +39,20 @@ export class Outbox {
     return this.#isFull;
   }
 
-  /** Sends what has gathered behind the answers that are ready in this turn. */
+  /** Flushes after the responses that become ready in this event loop turn. */
   flushSoon(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
     setImmediate(this.#onTurnEnd);
   }
 
-  /** Called behind each piece of data. */
+  /** Called after each piece of data. */
   dataWritten(): void {
     if (this.frames.length >= SOCKET_BYTES_MAX) this.flush();
     else this.flushSoon();
   }
 
-  /** Sends what has gathered. */
+  /** Sends the buffered frames. */
   flush(): void {
     const socket = this.#socket;
     if (this.frames.length === 0) return;
@@ -76,7 +76,7 @@ export class Outbox {
     this.#readNoMore();
   }
 
-  /** Takes nothing of the client for so long. */
+  /** Pauses reading from the client for this long. */
   readLater(ms: number): void {
     this.#readNoMore();
     setTimeout(() => this.#readOn(), ms).unref();

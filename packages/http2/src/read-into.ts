@@ -8,9 +8,9 @@ import type { Duplex } from "node:stream";
 
 /** Takes the place of a socket's `data` events. */
 export interface SocketReader {
-  /** Where the next bytes go; never empty. Asked at the start and behind each `filled`. */
+  /** The buffer for the next bytes; never empty. Called at the start and after each `filled`. */
   room(): Buffer;
-  /** So many bytes stand at the beginning of the room. Of TLS a few records may come behind a `pause()`. */
+  /** This many bytes were read into the buffer. With TLS a few records may follow a `pause()`. */
   filled(bytes: number): void;
 }
 
@@ -19,7 +19,7 @@ interface Inside {
   [slot: symbol]: unknown;
 }
 
-/** False where nothing was changed and `data` events go on: not such a socket, or one with unread bytes. */
+/** False if nothing was changed and `data` events go on: not such a socket, or one with unread bytes. */
 export function readInto(socket: Duplex, reader: SocketReader): boolean {
   if (!(socket instanceof Socket) || socket.readableLength > 0) return false;
   const inside = socket as unknown as Inside;

@@ -1,36 +1,36 @@
 /**
- * What a client may still send, on a stream or on the whole connection, and what it is given back: bytes that
- * have been dealt with, in one go for many of them.
+ * The receive window of a stream or a connection (HTTP/2 flow control). Processed bytes are returned to the
+ * client in batches.
  */
 
 /** One window. */
 export class ReceiveWindow {
   readonly #returnBytes: number;
   #left: number;
-  /** Taken, and not dealt with. */
+  /** Received, not yet processed. */
   #held = 0;
-  /** Dealt with, and not given back. */
+  /** Processed, not yet returned. */
   #unreturned = 0;
 
-  /** Room is given back once `returnBytes` have been dealt with. */
+  /** A window update is due once `returnBytes` have been processed. */
   constructor(bytes: number, returnBytes: number) {
     this.#left = bytes;
     this.#returnBytes = returnBytes;
   }
 
-  /** Bytes that somebody still has to deal with. */
+  /** Bytes that are not yet processed. */
   get held(): number {
     return this.#held;
   }
 
-  /** The client has sent so much; false where that is more than it may. */
+  /** Records received bytes; false if they exceed the window. */
   take(bytes: number): boolean {
     this.#left -= bytes;
     this.#held += bytes;
     return this.#left >= 0;
   }
 
-  /** So much has been dealt with; what the client is to be given back now. */
+  /** Records processed bytes; returns the window increment to send now. */
   give(bytes: number): number {
     this.#held -= bytes;
     this.#unreturned += bytes;

@@ -1,6 +1,6 @@
 /** Bytes of one stream that wait for the client's window or for the socket. */
 
-/** Bound: what waits before the stream's owner is asked to wait too. */
+/** Bound: queued bytes above which the stream's owner gets backpressure. */
 const HIGH_BYTES = 64 * 1024;
 
 /** The queue of one stream; made once something has to wait. */
@@ -10,7 +10,7 @@ export class SendQueue {
   /** Where in the first part the next byte is. */
   #at = 0;
   #length = 0;
-  /** The owner has been told to wait and not yet to go on. */
+  /** The owner got backpressure and has not been resumed yet. */
   isBlocked = false;
 
   /** Bytes that wait. */
@@ -38,13 +38,13 @@ export class SendQueue {
     return true;
   }
 
-  /** The next bytes, of one part and at most so many. */
+  /** The next bytes, of one part and at most this many. */
   next(bytesMax: number): Buffer {
     const first = this.#parts[0]!;
     return this.#at === 0 && first.length <= bytesMax ? first : first.subarray(this.#at, this.#at + bytesMax);
   }
 
-  /** So many of them have been copied. */
+  /** This many of them have been copied. */
   taken(bytes: number): void {
     this.#at += bytes;
     this.#length -= bytes;
@@ -54,7 +54,7 @@ export class SendQueue {
     this.#releases.shift()?.();
   }
 
-  /** Nothing of it can be sent any more; how much that was. */
+  /** Drops the queued bytes; returns how many there were. */
   clear(): number {
     const length = this.#length;
     this.#parts.length = 0;

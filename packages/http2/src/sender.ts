@@ -31,7 +31,7 @@ export class Sender {
   #queuedBytes = 0;
   #needsTableUpdate = false;
 
-  /** `finished` is told of each stream whose answer is out to its end. */
+  /** `finished` is called for each stream whose response was sent completely. */
   constructor(out: Outbox, finished: (stream: H2Stream) => void) {
     this.#out = out;
     this.#finished = finished;
@@ -56,7 +56,7 @@ export class Sender {
     if (isLast) this.#finished(stream);
   }
 
-  /** False where the owner had better wait. */
+  /** False if the owner had better wait. */
   send(stream: H2Stream, bytes: Buffer, release: (() => void) | undefined): boolean {
     if (this.#fits(stream, bytes)) {
       this.#write(stream, bytes, 0);
@@ -68,7 +68,7 @@ export class Sender {
     return !queue.block();
   }
 
-  /** Sends a last part and ends the answer behind it, with `stream.ending`. */
+  /** Sends a last part and ends the response after it, with `stream.ending`. */
   end(stream: H2Stream, bytes: Buffer): void {
     if (stream.ending === NO_TRAILERS && this.#fits(stream, bytes)) {
       this.#write(stream, bytes, FLAG.END_STREAM);
@@ -85,7 +85,7 @@ export class Sender {
     this.#settle(stream);
   }
 
-  /** A frame of each in turn, so that a large answer does not hold up the others. */
+  /** A frame of each in turn, so that a large response does not hold up the others. */
   drainAll(): void {
     while (this.#waiting.size > 0 && this.#window > 0 && !this.#out.isFull) {
       let isStuck = true;
@@ -97,14 +97,14 @@ export class Sender {
     }
   }
 
-  /** The client takes so much more of all streams together. */
+  /** Handles a WINDOW_UPDATE for the connection. */
   widen(bytes: number): void {
     this.#window += bytes;
     if (this.#window > WINDOW_MAX) throw tooWide();
     this.drainAll();
   }
 
-  /** The client has another window for streams: also for those there are. */
+  /** Handles a new initial window size, which also applies to open streams. */
   resizeStreams(bytes: number, streams: Iterable<H2Stream>): void {
     if (bytes > WINDOW_MAX) throw tooWide();
     const difference = bytes - this.#streamWindow;
@@ -115,7 +115,7 @@ export class Sender {
     }
   }
 
-  /** The client takes larger or smaller frames. */
+  /** Handles a new maximum frame size. */
   resizeFrames(bytes: number): void {
     this.#frameMax = Math.min(bytes, FRAME_BYTES_MAX);
   }
@@ -150,7 +150,7 @@ export class Sender {
     return stream.queue;
   }
 
-  /** One frame of a stream's queue; false where nothing may go out now. */
+  /** One frame of a stream's queue; false if nothing may go out now. */
   #sendPart(stream: H2Stream): boolean {
     const room = Math.min(stream.sendWindow, this.#window, this.#frameMax);
     if (room <= 0 || this.#out.isFull) return false;

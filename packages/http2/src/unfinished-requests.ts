@@ -1,60 +1,61 @@
 /**
- * Requests that are over for us while the client may still be sending them. One that has its answer goes on
- * being taken, and thrown away, for a while: a client told to stop at once gives up before it has read why
- * (curl). What comes of one that was reset was under way and means nothing.
+ * Requests that we have finished while the client may still be sending them. After an early response the body
+ * is read and discarded for a while: a client that is reset at once (curl) gives up before it has read the
+ * response. Data for a stream that was reset was in flight and is ignored.
  *
- * Bound: KNOWN_MAX requests, and of each that has its answer DISCARD_BYTES_MAX, as long as it keeps coming.
+ * Bound: KNOWN_MAX requests, and DISCARD_BYTES_MAX after each early response, while data keeps arriving.
  */
 import { H2_ERROR } from "./frame.ts";
 import type { H2Stream } from "./h2-stream.ts";
 
-/** How much of a body that nobody wants is taken all the same, so that the client gets to its answer. */
+/** How much of an unwanted body is read and discarded, so that the client gets to read its response. */
 export const DISCARD_BYTES_MAX = 32 * 1024 * 1024;
 const KNOWN_MAX = 1_000;
-/** How often is looked whether a client goes on sending. */
-export const LOOK_MS = 1_000;
+/** The interval of checks whether a client is still sending. */
+export const CHECK_MS = 1_000;
 /**
- * A client that has sent nothing between so many looks waits to be told to stop. More than one, since this
+ * A client that has sent nothing for this many checks is waiting for a reset. More than one, since this
  * thread may have been busy.
  */
-export const QUIET_LOOKS_MAX = 3;
+export const QUIET_CHECKS_MAX = 3;
 
-interface Answered {
+interface Responded {
   readonly stream: H2Stream;
   bytes: number;
-  quietLooks: number;
+  quietChecks: number;
 }
 
 /** Those of one connection. */
 export class UnfinishedRequests {
-  readonly #answered = new Map<number, Answered>();
+  readonly #responded = new Map<number, Responded>();
   readonly #reset = new Set<number>();
   /** Streams up to this one may have been forgotten. */
   #forgotten = 0;
-  readonly #tellToStop: (id: number, code: number) => void;
+  readonly #resetStream: (id: number, code: number) => void;
   readonly #emptied: () => void;
   #timer: NodeJS.Timeout | undefined;
 
-  /** `tellToStop` resets a stream; `emptied` is told when the last answered request is over. */
-  constructor(tellToStop: (id: number, code: number) => void, emptied: () => void) {
-    this.#tellToStop = tellToStop;
+  /** `resetStream` resets a stream; `emptied` is called when the last of these requests has ended. */
+  constructor(resetStream: (id: number, code: number) => void, emptied: () => void) {
+    this.#resetStream = resetStream;
     this.#emptied = emptied;
   }
 
-  /** Clients are still sending requests that have their answer. */
-  get hasAnswered(): boolean {
-    return this.#answered.size > 0;
+  /** Whether clients are still sending requests that already have a response. */
+  get hasResponded(): boolean {
+    return this.#responded.size > 0;
   }
 
-  /** The stream of an answered request. */
+  /** Tracks the stream of a request that got an early response. */
   find(id: number): H2Stream | undefined {
-    return this.#answered.get(id)?.stream;
+    return this.#responded.get(id)?.stream;
   }
 
-  addAnswered(stream: H2Stream): void {
-    if (this.#answered.size >= KNOWN_MAX) this.#stop(this.#answered.keys().next().value!, H2_ERROR.NO_ERROR);
-    this.#answered.set(stream.id, { stream, bytes: 0, quietLooks: 0 });
-    this.#timer ??= setInterval(this.#look, LOOK_MS).unref();
+  addResponded(stream: H2Stream): void {
+    if (this.#responded.size >= KNOWN_MAX)
+      this.#stop(this.#responded.keys().next().value!, H2_ERROR.NO_ERROR);
+    this.#responded.set(stream.id, { stream, bytes: 0, quietChecks: 0 });
+    this.#timer ??= setInterval(this.#check, CHECK_MS).unref();
   }
 
   addReset(id: number): void {
@@ -66,24 +67,24 @@ export class UnfinishedRequests {
     this.#reset.add(id);
   }
 
-  /** More of a request has come; false where the client had ended it itself. */
+  /** Handles more data of a request; false if the client had already ended it. */
   more(id: number, bytes: number, isLast: boolean): boolean {
-    const answered = this.#answered.get(id);
-    if (answered === undefined) {
+    const responded = this.#responded.get(id);
+    if (responded === undefined) {
       if (!this.#reset.has(id)) return id <= this.#forgotten;
       if (isLast) this.#reset.delete(id);
       return true;
     }
-    answered.quietLooks = 0;
-    answered.bytes += bytes;
+    responded.quietChecks = 0;
+    responded.bytes += bytes;
     if (isLast) this.ended(id);
-    else if (answered.bytes > DISCARD_BYTES_MAX) this.#stop(id, H2_ERROR.NO_ERROR);
+    else if (responded.bytes > DISCARD_BYTES_MAX) this.#stop(id, H2_ERROR.NO_ERROR);
     return true;
   }
 
-  /** The client has given the request up, or sent its end. */
+  /** The client has reset or ended the request. */
   ended(id: number): void {
-    if (this.#reset.delete(id) || !this.#answered.delete(id) || this.#answered.size > 0) return;
+    if (this.#reset.delete(id) || !this.#responded.delete(id) || this.#responded.size > 0) return;
     this.clear();
     this.#emptied();
   }
@@ -92,18 +93,18 @@ export class UnfinishedRequests {
   clear(): void {
     clearInterval(this.#timer);
     this.#timer = undefined;
-    this.#answered.clear();
+    this.#responded.clear();
   }
 
   #stop(id: number, code: number): void {
-    this.#tellToStop(id, code);
+    this.#resetStream(id, code);
     this.ended(id);
     this.addReset(id);
   }
 
-  readonly #look = (): void => {
-    for (const [id, answered] of this.#answered) {
-      if (++answered.quietLooks > QUIET_LOOKS_MAX) this.#stop(id, H2_ERROR.NO_ERROR);
+  readonly #check = (): void => {
+    for (const [id, responded] of this.#responded) {
+      if (++responded.quietChecks > QUIET_CHECKS_MAX) this.#stop(id, H2_ERROR.NO_ERROR);
     }
   };
 }

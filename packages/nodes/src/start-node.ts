@@ -1,43 +1,42 @@
 /**
- * A node without a machine: it registers itself, runs the pods that are bound to it as if, and answers on
- * loopback like a kubelet. What is real of it are the protocols, and the processes behind exec, attach and
- * logs.
+ * A simulated node: it registers itself, simulates the pods that are bound to it, and serves the kubelet API
+ * on loopback. The protocols are real, and so are the processes behind exec, attach and logs.
  */
 import { mkdir } from "node:fs/promises";
 import type { Log } from "@quorate/base";
 import { type KubernetesObject, stringIn } from "@quorate/object";
 import { type ApiAccess, ApiConnection } from "./api/api-connection.ts";
-import { FollowedObjects } from "./api/followed-objects.ts";
+import { Reflector } from "./api/reflector.ts";
 import { findIsolation } from "./containers/container-root.ts";
-import { NodeKeeper } from "./node/node-keeper.ts";
+import { NodeHeartbeat } from "./node/node-heartbeat.ts";
 import { PodAddresses } from "./node/pod-addresses.ts";
 import type { PodContext } from "./pods/pod-context.ts";
 import { PodRunner } from "./pods/pod-runner.ts";
-import { ClientRights } from "./server/client-rights.ts";
+import { KubeletAuthorizer } from "./server/kubelet-authorizer.ts";
 import { KubeletServer } from "./server/kubelet-server.ts";
 import { closePorts } from "./server/pod-ports.ts";
 
 /** One node. */
 export interface NodeOptions {
   readonly name: string;
-  /** As `system:node:NAME` of the group `system:nodes`, or as somebody who may do as much. */
+  /** As `system:node:NAME` in the group `system:nodes`, or as a user with at least those permissions. */
   readonly api: ApiAccess;
-  /** What the node shows to API servers, and who vouches for theirs; PEM texts. */
+  /** The node's serving certificate, and the CA that verifies API servers' client certificates; PEM. */
   readonly tls: { readonly cert: string; readonly key: string; readonly clientCa: string };
-  /** For logs and scratch folders of containers. */
+  /** For logs and scratch directories of containers. */
   readonly folder: string;
   /** Where it listens; loopback where absent. */
   readonly host?: string;
   /** A free one where absent. */
   readonly port?: number;
-  /** Containers run the command that their pod names, as processes of this machine. */
+  /** Containers run the command that their pod names, as processes of the host. */
   readonly runsCommands?: boolean;
   readonly labels?: Readonly<Record<string, string>>;
   readonly version: string;
   readonly log: Log;
 }
 
-/** A node that the API knows. */
+/** A registered node. */
 export interface RunningNode {
   readonly name: string;
   readonly port: number;
@@ -69,11 +68,11 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     nodeName: name,
     runsCommands,
     log,
-    rights: new ClientRights(api, name),
+    authorizer: new KubeletAuthorizer(api, name),
     find: (namespace, pod) => pods.find(namespace, pod),
   });
   const port = await server.listen();
-  const keeper = new NodeKeeper(api, { name, host, port, labels, version }, log);
+  const keeper = new NodeHeartbeat(api, { name, host, port, labels, version }, log);
   try {
     await keeper.start();
   } catch (error) {
@@ -82,7 +81,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     throw error;
   }
   const path = `/api/v1/pods?fieldSelector=${encodeURIComponent(`spec.nodeName=${name}`)}`;
-  const followed = new FollowedObjects(
+  const followed = new Reflector(
     { api, path, log },
     { seen: (pod) => pods.seen(pod), gone: (uid) => pods.gone(uid) },
   );

@@ -2,7 +2,7 @@ import { type KubernetesObject, objectsIn, stringIn } from "@quorate/object";
 import test from "ava";
 import type { ContainerKind, ContainerRecord, ContainerState } from "../src/pods/container-record.ts";
 import { containerScript } from "../src/pods/pod-script.ts";
-import { phaseOf, podStatus, withTold } from "../src/pods/pod-status.ts";
+import { phaseOf, podStatus, withWrittenTimes } from "../src/pods/pod-status.ts";
 
 const WAITING: ContainerState = { is: "waiting", reason: "ContainerCreating" };
 const RUNNING: ContainerState = { is: "running", startedMs: 0 };
@@ -86,5 +86,5 @@ test("times stay as they were told, however old the pod is that a watch shows", 
   const unwritten = { kind: "Pod", apiVersion: "v1", metadata: {}, spec: {} };
   const place = { hostIp: "127.0.0.1", podIp: "10.0.0.2" };
   const told = podStatus(unwritten, [], place, 0);
-  t.deepEqual(podStatus(withTold(unwritten, told), [], place, 5_000), told);
+  t.deepEqual(podStatus(withWrittenTimes(unwritten, told), [], place, 5_000), told);
 });

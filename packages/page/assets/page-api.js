@@ -1,9 +1,9 @@
-/** Requests to the server that this page came from, as whoever has logged in. */
+/** Requests to the API server that served this page, as the logged-in user. */
 
 const KEY = "quorate-token";
 
-/** An answer that is no success. */
-export class Refusal extends Error {
+/** An error response. */
+export class ApiError extends Error {
   /**
    * @param {number} code
    * @param {string} message
@@ -14,7 +14,7 @@ export class Refusal extends Error {
   }
 }
 
-/** Kept for this tab alone. @param {string} token */
+/** Stored for this tab only. @param {string} token */
 export function keepToken(token) {
   if (token === "") sessionStorage.removeItem(KEY);
   else sessionStorage.setItem(KEY, token);
@@ -28,7 +28,7 @@ export async function ask(path, { accept = "application/json", method = "GET", b
   const token = sessionStorage.getItem(KEY);
   /** @type {Record<string, string>} */
   const headers = { accept };
-  // Without a token the browser's certificate counts, where it has one.
+  // Without a token the browser's client certificate is used, if it has one.
   if (token) headers.authorization = `Bearer ${token}`;
   if (body !== undefined) headers["content-type"] = "application/json";
   const response = await fetch(path, {
@@ -48,9 +48,9 @@ export async function ask(path, { accept = "application/json", method = "GET", b
   try {
     status = JSON.parse(text);
   } catch {
-    // No Status: the text says it.
+    // Not a Status: the body is the message.
   }
-  throw new Refusal(response.status, status.message ?? (text || `code ${response.status}`));
+  throw new ApiError(response.status, status.message ?? (text || `code ${response.status}`));
 }
 
 /**
@@ -63,7 +63,7 @@ export async function json(path, options) {
 }
 
 /**
- * Hands over the events of a watch, line by line, until it ends or the signal says so.
+ * Passes on the events of a watch, line by line, until it ends or the signal aborts.
  *
  * @param {string} path
  * @param {{ accept?: string, signal: AbortSignal }} options
@@ -84,7 +84,7 @@ export async function watch(path, options, seen) {
 }
 
 /**
- * Calls `act` again and again, a pause after each, until the signal says so; what fails is tried again.
+ * Calls `act` repeatedly, with a pause after each call, until the signal aborts; failures are retried.
  *
  * @param {AbortSignal} signal
  * @param {number} pauseMs
@@ -96,7 +96,7 @@ export async function repeat(signal, pauseMs, act) {
       await act();
     } catch (error) {
       if (signal.aborted) return;
-      if (error instanceof Refusal && error.code < 500 && ![410, 429].includes(error.code)) throw error;
+      if (error instanceof ApiError && error.code < 500 && ![410, 429].includes(error.code)) throw error;
     }
     await new Promise((resolve) => setTimeout(resolve, pauseMs));
   }

@@ -8,13 +8,13 @@ const EVERY_MS = 2000;
 const SHOWN_MAX = 10;
 
 /**
- * Keeps both tables up to date until the signal says so.
+ * Keeps both tables up to date until the signal aborts.
  *
  * @param {HTMLElement} writers
  * @param {HTMLElement} watchers
  * @param {AbortSignal} signal
  */
-export function followClients(writers, watchers, signal) {
+export function pollClients(writers, watchers, signal) {
   /** @type {{ at: number, rows: Row[] } | undefined} */
   let before;
   return repeat(signal, EVERY_MS, async () => {

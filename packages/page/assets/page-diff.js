@@ -1,7 +1,7 @@
-/** Lines that differ between two texts, with some that stand around them. */
+/** A line diff of two strings, with context lines. */
 
 const AROUND = 2;
-/** Beyond this many cells all of a changed part is shown as gone and come. */
+/** Above this many cells, a changed part is shown as removed and added in full. */
 const CELLS_MAX = 4_000_000;
 
 /**
@@ -28,7 +28,7 @@ export function lineDiff(before, after) {
 }
 
 /**
- * By the longest common sequence of lines.
+ * By the longest common subsequence of lines.
  *
  * @param {string[]} a
  * @param {string[]} b

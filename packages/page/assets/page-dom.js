@@ -1,4 +1,4 @@
-/** Elements without markup: whatever an object says stays text. */
+/** Builds DOM elements without parsing HTML, so that an object's content can't inject markup. */
 
 /**
  * An element with attributes (`onclick` and other functions are listeners) and children.
@@ -47,7 +47,7 @@ export function size(bytes) {
 }
 
 /**
- * How long ago, as kubectl says it.
+ * An age in kubectl's format.
  *
  * @param {string | undefined} time
  */

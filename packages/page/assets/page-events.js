@@ -1,5 +1,5 @@
-/** What happens, as it happens: the newest first. */
-import { json, Refusal, repeat, watch } from "./page-api.js";
+/** The live view of Events, the newest first. */
+import { ApiError, json, repeat, watch } from "./page-api.js";
 import { h } from "./page-dom.js";
 import { RowList } from "./page-table.js";
 
@@ -24,7 +24,7 @@ function rowOf(event) {
   };
 }
 
-/** Lists come by name: all pages are read for those that were written last. @param {AbortSignal} signal */
+/** Lists are ordered by name, so all pages are read to find the newest. @param {AbortSignal} signal */
 async function newest(signal) {
   /** @type {any[]} */
   let items = [];
@@ -67,7 +67,7 @@ export async function showEvents(main, signal) {
   filter.addEventListener("input", draw);
   /** @param {any} event */
   const keep = (event) => {
-    // Set anew, so that the latest stands last.
+    // Reinserted, so that the latest is last.
     events.delete(event.metadata.uid);
     events.set(event.metadata.uid, rowOf(event));
     if (events.size > KEPT_MAX) events.delete(/** @type {string} */ (events.keys().next().value));
@@ -89,6 +89,6 @@ export async function showEvents(main, signal) {
       );
     });
   } catch (error) {
-    if (error instanceof Refusal) main.replaceChildren(h("p", { class: "bad" }, error.message));
+    if (error instanceof ApiError) main.replaceChildren(h("p", { class: "bad" }, error.message));
   }
 }

@@ -1,5 +1,5 @@
-/** Who is served, who waits: priority levels, their seats, and the clients that take most. */
-import { json, Refusal, repeat } from "./page-api.js";
+/** The API Priority and Fairness view: priority levels, their seats, and the busiest clients. */
+import { ApiError, json, repeat } from "./page-api.js";
 import { h, table } from "./page-dom.js";
 
 const STATE = "/debug/api_priority_and_fairness/state";
@@ -24,7 +24,7 @@ export async function showFlow(main, signal) {
       main.replaceChildren(
         h("h2", {}, "Priority levels"),
         table(
-          ["Level", "Seats in use", "", "Running", "Waiting", "Served", "Refused"],
+          ["Level", "Seats in use", "", "Running", "Waiting", "Served", "Rejected"],
           levels.map(({ name, inUse, limit, running, waiting, dispatched, refused }) => [
             name,
             `${inUse} of ${limit}`,
@@ -35,9 +35,9 @@ export async function showFlow(main, signal) {
             refused,
           ]),
         ),
-        h("h2", {}, "Who takes most, in the last seconds"),
+        h("h2", {}, "Busiest clients, last few seconds"),
         table(
-          ["Client", "Level", "Running", "Waiting", "Refused", "Seat seconds"],
+          ["Client", "Level", "Running", "Waiting", "Rejected", "Seat seconds"],
           clients
             .slice(0, CLIENTS_MAX)
             .map(({ name, level, running, waiting, refused, seatMs }) => [
@@ -53,21 +53,21 @@ export async function showFlow(main, signal) {
       );
     });
   } catch (error) {
-    if (error instanceof Refusal) main.replaceChildren(h("p", { class: "bad" }, error.message));
+    if (error instanceof ApiError) main.replaceChildren(h("p", { class: "bad" }, error.message));
   }
 }
 
-/** Who may see the rest need not see these. @param {AbortSignal} signal @returns {Promise<any[]>} */
+/** These need a separate permission. @param {AbortSignal} signal @returns {Promise<any[]>} */
 async function slowRequests(signal) {
   try {
     return (await json(SLOW, { signal })).slice(0, SLOW_MAX);
   } catch (error) {
-    if (error instanceof Refusal) return [];
+    if (error instanceof ApiError) return [];
     throw error;
   }
 }
 
-/** Each with the part that took most; `quorate why` has all of them. @param {any[]} requests */
+/** Each with its slowest phase; `quorate why` shows all phases. @param {any[]} requests */
 function slowTable(requests) {
   return table(
     ["When", "Took", "Most of it", "Code", "User", "Request", "Audit id"],

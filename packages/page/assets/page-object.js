@@ -1,5 +1,5 @@
-/** One object: as YAML, and how it came to be so. */
-import { ask, Refusal } from "./page-api.js";
+/** One object: its YAML and its revision history. */
+import { ApiError, ask } from "./page-api.js";
 import { lineDiff } from "./page-diff.js";
 import { ago, h } from "./page-dom.js";
 
@@ -42,7 +42,7 @@ async function yaml(path) {
   return (await ask(path, { accept: "application/yaml" })).text();
 }
 
-/** Managed fields are told by the history. @param {string} text */
+/** Managed fields are shown in the history instead. @param {string} text */
 function tidy(text) {
   return text.replace(/^ {2}managedFields:\n(?: {2}- .*\n| {4}.*\n)*/m, "");
 }
@@ -63,13 +63,13 @@ async function showHistory(path, body) {
     try {
       before = await yaml(`${path}?asOf=${revision - 1}`);
     } catch (error) {
-      if (!(error instanceof Refusal)) throw error;
+      if (!(error instanceof ApiError)) throw error;
       if (error.code === 403) why = "as it is: earlier revisions need list or watch";
       else if (error.code !== 404) why = "as it was: what came before is compacted";
     }
     const step = stepOf(revision, state, before, why);
     if (count === 0) body.replaceChildren(step);
-    // Somebody has turned to something else.
+    // The user has navigated away.
     else if (body.firstElementChild?.tagName !== "SECTION") return;
     else body.append(step);
     if (before === undefined) return;

@@ -1,5 +1,5 @@
-/** All objects: resources at the left, theirs in a table that lives, one in full. */
-import { json, Refusal, repeat, watch } from "./page-api.js";
+/** The object browser: resources on the left, their objects in a live table, and one in full. */
+import { ApiError, json, repeat, watch } from "./page-api.js";
 import { h } from "./page-dom.js";
 import { showObject } from "./page-object.js";
 import { RowList } from "./page-table.js";
@@ -166,11 +166,11 @@ async function follow(resource, pane, signal) {
       });
     });
   } catch (error) {
-    if (error instanceof Refusal) pane.replaceChildren(tools, h("p", { class: "bad" }, error.message));
+    if (error instanceof ApiError) pane.replaceChildren(tools, h("p", { class: "bad" }, error.message));
   }
 }
 
-/** Those that kubectl shows without being asked for more. @param {any} table */
+/** The columns that kubectl shows without `-o wide`. @param {any} table */
 function columnsOf(table) {
   return /** @type {{ name: string, priority: number }[]} */ (table.columnDefinitions)
     .map(({ name, priority }, at) => ({ name, priority, at }))

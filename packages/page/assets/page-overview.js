@@ -1,6 +1,6 @@
-/** The members, and what they are asked for. */
-import { ask, json, Refusal, repeat } from "./page-api.js";
-import { followClients } from "./page-clients.js";
+/** The overview: members and request rates. */
+import { ApiError, ask, json, repeat } from "./page-api.js";
+import { pollClients } from "./page-clients.js";
 import { h, size, table } from "./page-dom.js";
 
 const EVERY_MS = 2000;
@@ -23,22 +23,22 @@ export async function showOverview(main, signal) {
   const rate = card("Requests a second, to this member");
   const writers = card("Who writes");
   const watchers = card("Who watches");
-  const busiest = card("What is asked for");
+  const busiest = card("Requests by verb and resource");
   /** @type {Map<string, number>} */
   let before = new Map();
   let beforeAt = 0;
   /** @type {number[]} */
   const points = [];
   /** @param {HTMLElement} place @param {unknown} error */
-  const tell = (place, error) => {
+  const showError = (place, error) => {
     if (!signal.aborted)
       place.replaceChildren(h("p", { class: "faint" }, String(/** @type {Error} */ (error).message)));
   };
   void repeat(signal, EVERY_MS, async () => {
     members.replaceChildren(memberTable(await json("/ui/members", { signal })));
-  }).catch((error) => tell(members, error));
-  followClients(writers, watchers, signal).catch((error) => {
-    for (const place of [writers, watchers]) tell(place, error);
+  }).catch((error) => showError(members, error));
+  pollClients(writers, watchers, signal).catch((error) => {
+    for (const place of [writers, watchers]) showError(place, error);
   });
   await repeat(signal, EVERY_MS, async () => {
     const now = requestCounts(await (await ask("/metrics", { accept: "text/plain", signal })).text());
@@ -63,7 +63,7 @@ export async function showOverview(main, signal) {
     before = now;
     beforeAt = at;
   }).catch((error) => {
-    if (error instanceof Refusal) for (const place of [rate, busiest]) tell(place, error);
+    if (error instanceof ApiError) for (const place of [rate, busiest]) showError(place, error);
   });
 }
 

@@ -1,6 +1,6 @@
 /**
- * A list of any length, of which only what is seen has elements: ten thousand rows cost what forty do.
- * Changes are drawn ten times a second, however many come. Elements stay, so that a click outlasts a drawing.
+ * A virtualized list: only visible rows have elements, so ten thousand rows cost what forty do. It renders at
+ * most ten times a second. Elements are reused, so that a click survives a render.
  */
 import { ago, h } from "./page-dom.js";
 
@@ -14,7 +14,7 @@ const SPARE_ROWS = 8;
  */
 
 /**
- * Gives an element so many children.
+ * Gives an element this many children.
  *
  * @param {HTMLElement} parent
  * @param {number} count
@@ -67,7 +67,7 @@ export class RowList {
     this.element.style.setProperty("--columns", widths.join(" "));
   }
 
-  /** The rows have changed; they are asked for when they are drawn. @param {() => readonly Row[]} rows */
+  /** The rows have changed; they are read at the next render. @param {() => readonly Row[]} rows */
   show(rows) {
     if (!this.#due) {
       setTimeout(() => {
@@ -79,7 +79,7 @@ export class RowList {
     this.#due = rows;
   }
 
-  /** Takes the keyboard, at the row that was chosen last. */
+  /** Takes the keyboard focus, at the last selected row. */
   focus() {
     this.element.focus();
     this.#reveal(this.#rows.findIndex(({ key }) => key === this.#selected));

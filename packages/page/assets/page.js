@@ -1,5 +1,5 @@
 /** The live page: logs in, and shows one view at a time. */
-import { json, keepToken, Refusal } from "./page-api.js";
+import { ApiError, json, keepToken } from "./page-api.js";
 import { h } from "./page-dom.js";
 import { showEvents } from "./page-events.js";
 import { showFlow } from "./page-flow.js";
@@ -11,7 +11,7 @@ const VIEWS = { Overview: showOverview, Objects: showObjects, Events: showEvents
 const names = Object.keys(VIEWS);
 const main = h("main");
 
-/** Who asks; undefined where nobody has logged in. @returns {Promise<string | undefined>} */
+/** The user's name; undefined if not logged in. @returns {Promise<string | undefined>} */
 async function whoAmI() {
   const review = { apiVersion: "authentication.k8s.io/v1", kind: "SelfSubjectReview" };
   try {
@@ -22,7 +22,7 @@ async function whoAmI() {
     const { username } = status.userInfo;
     return username === "system:anonymous" ? undefined : username;
   } catch (error) {
-    if (error instanceof Refusal && error.code < 500) return undefined;
+    if (error instanceof ApiError && error.code < 500) return undefined;
     throw error;
   }
 }
@@ -114,7 +114,7 @@ function showViews(user) {
       h(
         "span",
         { class: "bad away-note", role: "alert" },
-        "No answer from this member: what you see is old.",
+        "No response from this member: the data is stale.",
       ),
       h("span", { class: "who", title: user }, user.slice(user.lastIndexOf(":") + 1), " ", out),
     ),
@@ -141,14 +141,14 @@ async function start() {
   try {
     const user = await whoAmI();
     if (user === undefined)
-      showLogin(problem || (sessionStorage.length > 0 ? "That token lets nobody in." : ""));
+      showLogin(problem || (sessionStorage.length > 0 ? "That token is not valid." : ""));
     else showViews(user);
   } catch (error) {
     document.body.replaceChildren(
       h(
         "main",
         {},
-        h("p", { class: "bad" }, `The server does not answer: ${/** @type {Error} */ (error).message}`),
+        h("p", { class: "bad" }, `The server does not respond: ${/** @type {Error} */ (error).message}`),
       ),
     );
     await new Promise((resolve) => setTimeout(resolve, 2000));

@@ -1,7 +1,4 @@
-/**
- * The files of the live page, as they go to the browser. Each is named here, so that nothing else of the disk
- * can be asked for.
- */
+/** The static files of the live page. Each is listed here, so that no other file can be requested. */
 import { readFile } from "node:fs/promises";
 
 /** One file, and what it is. */

@@ -1,21 +1,21 @@
-/** From HTTP/1.1 to another protocol on the same connection, seen from the client. */
+/** The client side of an HTTP/1.1 protocol upgrade. */
 import { type ClientRequest, type IncomingMessage, request as requestPlain } from "node:http";
 import { type RequestOptions, request as requestSecure } from "node:https";
 import type { Socket } from "node:net";
 
-/** What a server answered to who wanted another protocol. */
-export type UpgradeAnswer =
+/** A server's response to an upgrade request. */
+export type UpgradeResponse =
   | { readonly isAgreed: true; readonly answer: IncomingMessage; readonly socket: Socket }
   /** The body is the caller's to read. */
   | { readonly isAgreed: false; readonly answer: IncomingMessage };
 
 /**
- * Resolves with the server's answer, whatever it is; rejects where there is none. `options.signal` ends the
- * attempt. On agreement the connection is the caller's.
+ * Resolves with the server's response of any status; rejects if there is none. `options.signal` aborts the
+ * attempt. After an upgrade the caller owns the connection.
  */
 export function requestUpgrade(
   options: RequestOptions & { readonly isPlain?: boolean },
-): Promise<UpgradeAnswer> {
+): Promise<UpgradeResponse> {
   return new Promise((resolve, reject) => {
     const asked: ClientRequest = options.isPlain ? requestPlain(options) : requestSecure(options);
     asked.on("error", reject);

@@ -1,6 +1,6 @@
 /**
- * From HTTP/1.1 to another protocol on the same connection (RFC 9110, section 7.8), seen from the server. The
- * answer is written here, as Node has let go of the connection by then.
+ * The server side of an HTTP/1.1 protocol upgrade (RFC 9110, section 7.8). The response is written here,
+ * since Node has released the connection by then.
  */
 import { type IncomingHttpHeaders, type IncomingMessage, STATUS_CODES } from "node:http";
 import type { Socket } from "node:net";
@@ -10,18 +10,18 @@ import { SPDY_PROTOCOL } from "./spdy/frame.ts";
 export interface UpgradeRequest {
   readonly request: IncomingMessage;
   readonly socket: Socket;
-  /** Bytes that the client has sent behind the request. */
+  /** Bytes that the client has sent after the request. */
   readonly head: Buffer;
 }
 
 /** The protocols that may run on SPDY streams, as the client lists them. */
 export const PROTOCOL_VERSION_HEADER = "x-stream-protocol-version";
 const ACCEPTED_VERSIONS_HEADER = "X-Accepted-Stream-Protocol-Versions";
-/** A client that does not read its refusal loses the connection. */
-const LAST_WORDS_MS = 10_000;
+/** A client that does not read its error response is disconnected. */
+const LINGER_MS = 10_000;
 
-/** Whether the client wants to go on with a WebSocket. */
-export function asksForWebSocket(headers: IncomingHttpHeaders): boolean {
+/** Whether the client requests a WebSocket upgrade. */
+export function isWebSocketUpgrade(headers: IncomingHttpHeaders): boolean {
   return (headers.upgrade ?? "").toLowerCase() === "websocket";
 }
 
@@ -34,7 +34,7 @@ export function listedIn(header: string | readonly string[] | undefined): string
     .filter((item) => item !== "");
 }
 
-/** Answers with plain text and ends the connection. */
+/** Responds with a plain text error and ends the connection. */
 export function refuseUpgrade(
   { socket }: UpgradeRequest,
   status: number,
@@ -51,13 +51,13 @@ export function refuseUpgrade(
   socket.on("error", () => socket.destroy());
   socket.end(`${lines.join("\r\n")}\r\n\r\n${text}`);
   socket.resume();
-  const timer = setTimeout(() => socket.destroy(), LAST_WORDS_MS).unref();
+  const timer = setTimeout(() => socket.destroy(), LINGER_MS).unref();
   socket.once("close", () => clearTimeout(timer));
 }
 
 /**
- * Agrees on SPDY and on the first protocol on top of it that both know. Returns that protocol; the connection
- * is a SPDY server's then. Undefined where the client was refused.
+ * Upgrades to SPDY and negotiates the first subprotocol that both sides support. Returns that subprotocol;
+ * the connection then belongs to a SPDY server. Undefined if the client was rejected.
  */
 export function acceptSpdy(upgrade: UpgradeRequest, known: readonly string[]): string | undefined {
   const { request, socket, head } = upgrade;

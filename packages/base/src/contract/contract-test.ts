@@ -23,12 +23,12 @@ export async function codeOf(t: ContractAssertions, promise: Promise<unknown>): 
   return undefined;
 }
 
-/** Text as bytes. */
+/** A string as bytes. */
 export function b(text: string): Uint8Array {
   return Buffer.from(text);
 }
 
-/** Bytes as text. */
+/** Bytes as a string. */
 export function text(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString();
 }

@@ -1,8 +1,8 @@
-/** Ports for processes that tests start and can't ask which one they got. */
+/** Free ports for test processes that can't report which port they bound. */
 import { randomInt } from "node:crypto";
 import { createServer } from "node:net";
 
-/** Below those that systems hand out by themselves: any connection could take one of these meanwhile. */
+/** Below the ephemeral port range, from which any outbound connection could take one meanwhile. */
 const PORTS = { start: 16_000, end: 32_000 };
 const TRIES_MAX = 100;
 /** Those that this process has handed out: their users may not listen yet. */

@@ -1,7 +1,7 @@
 /**
- * Keeps the `Available` condition of every APIService: of another server's whether its service is there,
- * has somebody ready behind it and answers. Services and their endpoints are followed, and each server is
- * asked anew every half minute, as much can break that nobody tells us of.
+ * API aggregation: maintains the `Available` condition of every APIService. An aggregated API server is
+ * available if its Service exists, has a ready endpoint and responds. Services and endpoints are watched, and
+ * each server is probed every 30 s, since many failures cause no event.
  */
 import { messageOf } from "@quorate/base";
 import { hasField, type KubernetesObject, objectIn, stringIn } from "@quorate/object";
@@ -16,13 +16,13 @@ import { checkService, SERVICE_LABEL } from "./check-service.ts";
 const CONCURRENCY = 5;
 const CHECK_EVERY_MS = 30_000;
 
-/** Follows while it runs. */
+/** The APIService availability controller. */
 export class ApiServiceStatus implements Controller {
   readonly name = "apiservice-status";
   readonly #context: ControllerContext;
   readonly #apiServices: ResourceStore;
   readonly #remote: Pick<RemoteServers, "probe">;
-  /** `namespace/name` of the service behind each APIService that has one. */
+  /** `namespace/name` of the service after each APIService that has one. */
   readonly #behind = new Map<string, string>();
   #queue: WorkQueue | undefined;
   #followers: readonly ObjectFollower[] = [];
@@ -39,7 +39,7 @@ export class ApiServiceStatus implements Controller {
       clock,
       concurrency: CONCURRENCY,
       run: (name) => this.#sync(name),
-      failed: (name, why) => log("debug", "an API service does not answer", { name, why }),
+      failed: (name, why) => log("debug", "an APIService is unavailable", { name, why }),
       longestPauseMs: CHECK_EVERY_MS,
     });
     this.#queue = queue;
@@ -96,7 +96,7 @@ export class ApiServiceStatus implements Controller {
         change: (current) => setAvailability(current, availability, clock.wallMs()),
       });
     }
-    // Comes back sooner than one that answers.
+    // Retried sooner than an available one.
     if (availability.reason === "FailedDiscoveryCheck") throw new Error(availability.message);
     return isLocal ? undefined : CHECK_EVERY_MS;
   }

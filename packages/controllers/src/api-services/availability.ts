@@ -1,14 +1,14 @@
-/** The `Available` condition of an APIService, in the reference's words. */
+/** The `Available` condition of an APIService, with kube-apiserver's reasons and messages. */
 import { formatTime, type JsonObject, type KubernetesObject, objectsIn } from "@quorate/object";
 
-/** What the condition says. */
+/** The content of the condition. */
 export interface Availability {
   readonly status: "True" | "False" | "Unknown";
   readonly reason: string;
   readonly message: string;
 }
 
-/** Of what this server serves itself. */
+/** The condition of local APIServices. */
 export const LOCAL: Availability = {
   status: "True",
   reason: "Local",
@@ -17,10 +17,7 @@ export const LOCAL: Availability = {
 
 const TYPE = "Available";
 
-/**
- * Changes the status in place; false where it says so already. Its time is that of the last change of
- * status.
- */
+/** Updates the status in place; false if unchanged. `lastTransitionTime` changes only with the status. */
 export function setAvailability(apiService: KubernetesObject, wanted: Availability, nowMs: number): boolean {
   const conditions = objectsIn(apiService.status, "conditions");
   const at = conditions.findIndex(({ type }) => type === TYPE);

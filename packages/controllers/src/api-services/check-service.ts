@@ -1,4 +1,4 @@
-/** Whether the service that an APIService names can have a server behind it. */
+/** Checks that the Service of an APIService exists, has the port and has ready endpoints. */
 import {
   hasField,
   type KubernetesObject,
@@ -12,12 +12,12 @@ import type { ObjectStores } from "@quorate/registry";
 import { findObject } from "../write-as-server.ts";
 import type { Availability } from "./availability.ts";
 
-/** On endpoint slices: the service that they are of. */
+/** The label that links an EndpointSlice to its Service. */
 export const SERVICE_LABEL = "kubernetes.io/service-name";
 
 const HTTPS_PORT = 443;
 
-/** What is missing; undefined where nothing is. */
+/** Returns what is missing, or undefined. */
 export async function checkService(
   stores: ObjectStores,
   { spec }: KubernetesObject,

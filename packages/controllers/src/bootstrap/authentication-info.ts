@@ -1,16 +1,16 @@
 /**
- * The ConfigMap kube-system/extension-apiserver-authentication: how extension API servers tell who a request
- * comes from. Several servers write it; each adds its authorities and takes none away.
+ * The ConfigMap kube-system/extension-apiserver-authentication, with which extension API servers authenticate
+ * requests. Several API servers write it; each adds its CAs and removes none.
  */
 import { type KubernetesObject, stringMapIn } from "@quorate/object";
 
-/** Where the ConfigMap lies. */
+/** Namespace and name of the ConfigMap. */
 export const AUTHENTICATION_INFO = { namespace: "kube-system", name: "extension-apiserver-authentication" };
 
-/** PEM bundles of the authorities that clients' certificates are checked with. */
+/** PEM CA bundles that verify client certificates. */
 export interface AuthenticationInfo {
   readonly clientAuthority: string;
-  /** What --requestheader-client-ca-file and its companions say; absent without a front proxy. */
+  /** --requestheader-client-ca-file and its related flags; absent without a front proxy. */
   readonly requestHeader?: {
     readonly authority: string;
     readonly allowedNames: readonly string[];
@@ -33,12 +33,12 @@ function mergeList(known: string | undefined, own: readonly string[]): string {
   try {
     before = known === undefined ? [] : (JSON.parse(known) as string[]);
   } catch {
-    // What nobody can read is replaced.
+    // An unparsable value is replaced.
   }
   return JSON.stringify([...new Set([...before, ...own])]);
 }
 
-/** The data with this server's part added to it. */
+/** The data merged with this server's values. */
 function mergeInfo(data: Readonly<Record<string, string>>, info: AuthenticationInfo): Record<string, string> {
   const merged: Record<string, string> = {
     ...data,
@@ -68,7 +68,7 @@ export function authenticationInfoObject(info: AuthenticationInfo): KubernetesOb
   };
 }
 
-/** Adds this server's part in place; false where it is in there already. */
+/** Adds this server's values in place; false if they are present already. */
 export function addAuthenticationInfo(configMap: KubernetesObject, info: AuthenticationInfo): boolean {
   const data = stringMapIn(configMap, "data");
   const merged = mergeInfo(data, info);

@@ -1,7 +1,4 @@
-/**
- * The objects that kube-apiserver makes of itself, as data: read from the file when they are needed, then
- * forgotten.
- */
+/** kube-apiserver's bootstrap objects, as data: read from the file on demand and not cached. */
 import { readFile } from "node:fs/promises";
 import type { KubernetesObject } from "@quorate/object";
 import { parseApiVersion, type ResourceTable, type SchemaRegistry } from "@quorate/schema";
@@ -15,14 +12,14 @@ export interface BootstrapObject {
 
 const FILE = new URL("../generated/bootstrap-objects.json", import.meta.url);
 
-/** Whether an APIService stands for something that is served; true for every other kind. */
+/** Whether an APIService's version is served; true for every other kind. */
 function isServed(schema: SchemaRegistry, object: KubernetesObject): boolean {
   if (object.kind !== "APIService") return true;
   const { group = "", version = "" } = object.spec as { group?: string; version?: string };
   return isVersionServed(schema, group, version);
 }
 
-/** All of them whose kinds are served. */
+/** The bootstrap objects whose kinds are served. */
 export async function readBootstrapObjects(schema: SchemaRegistry): Promise<readonly BootstrapObject[]> {
   const objects = JSON.parse(await readFile(FILE, "utf8")) as KubernetesObject[];
   const services = schema.findKnownResource("apiregistration.k8s.io", "v1", "apiservices")!;

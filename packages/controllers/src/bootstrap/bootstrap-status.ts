@@ -1,4 +1,4 @@
-/** The status that the server itself gives to its objects; kinds without one here have none. */
+/** The initial status of bootstrap objects; kinds that are not listed have none. */
 import { formatTime, type JsonObject, type KubernetesObject } from "@quorate/object";
 import { danglingCondition, levelOf } from "../flow/flow-schema-status.ts";
 import { readyRangeStatus } from "./service-range.ts";
@@ -7,7 +7,7 @@ function condition(nowMs: number, fields: JsonObject): JsonObject {
   return { lastTransitionTime: formatTime(nowMs), ...fields };
 }
 
-/** The status of a new bootstrap object, undefined where it has none. */
+/** The status of a new bootstrap object, undefined if it has none. */
 export function bootstrapStatus(object: KubernetesObject, nowMs: number): KubernetesObject["status"] {
   switch (object.kind) {
     case "APIService": {

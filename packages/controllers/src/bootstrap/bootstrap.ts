@@ -1,7 +1,7 @@
 /**
- * What has to be there before a cluster is of use: the system namespaces, the objects that kube-apiserver
- * makes of itself, and last the `kubernetes` service, whose presence tells the other members that all is
- * done. Looked after every minute, as the reference does, so that what was deleted comes back.
+ * Cluster bootstrap: creates the system namespaces, kube-apiserver's bootstrap objects, and last the
+ * `kubernetes` Service, whose presence signals completion to the other members. Reconciled every minute, as
+ * in kube-apiserver, so that deleted objects are recreated.
  */
 import { formatTime, type KubernetesObject } from "@quorate/object";
 import type { ResourceStore } from "@quorate/registry";
@@ -24,22 +24,22 @@ import { removeUnservedVersions } from "./served-versions.ts";
 import { serviceRangeObject } from "./service-range.ts";
 import { namespaceObject, SYSTEM_NAMESPACES } from "./system-namespaces.ts";
 
-/** What the objects of this cluster say. */
+/** The cluster-specific values in the bootstrap objects. */
 export interface BootstrapOptions {
   readonly authentication: AuthenticationInfo;
   /** --service-cluster-ip-range. */
   readonly serviceRanges: string;
-  /** The address of the `kubernetes` service: the first of the range. */
+  /** The cluster IP of the `kubernetes` Service: the first of the range. */
   readonly serviceAddress: string;
-  /** Where API servers listen; the service leads there. */
+  /** The port of the API servers: the Service's target port. */
   readonly securePort: number;
-  /** A port of every node that leads there too; absent: none. */
+  /** The Service's node port; absent: none. */
   readonly nodePort?: number;
 }
 
 const INTERVAL_MS = 60_000;
 
-/** Makes what is missing at its start and every minute after; each run ends with the `kubernetes` service. */
+/** Creates missing objects at start and then every minute, the `kubernetes` Service last. */
 export class Bootstrap extends Periodic {
   readonly #context: ControllerContext;
   readonly #options: BootstrapOptions;
@@ -86,7 +86,7 @@ export class Bootstrap extends Periodic {
     if (resource.hasStatus) await this.#ensureStatus(store, object);
   }
 
-  /** Gives an object that has none yet the status that the server gives. */
+  /** Sets the initial status of an object that has none. */
   async #ensureStatus(store: ResourceStore, object: KubernetesObject): Promise<void> {
     const { clock } = this.#context;
     const { name = "" } = object.metadata;
@@ -127,7 +127,7 @@ export class Bootstrap extends Periodic {
     else if (change(found.decode())) await changeObject(store, clock, { namespace, name, change });
   }
 
-  /** Since when the use of legacy service-account tokens is tracked. */
+  /** Records since when the use of legacy service account tokens is tracked. */
   async #ensureTokenTracking(): Promise<void> {
     const today = formatTime(this.#context.clock.wallMs()).slice(0, 10);
     await this.#create("", "configmaps", {

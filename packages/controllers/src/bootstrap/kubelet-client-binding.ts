@@ -1,7 +1,7 @@
 /**
- * The ClusterRoleBinding that lets members use the kubelet API: kubelets ask the API server whether their
- * client may. Every member ensures it for itself, because during a rolling upgrade the leader may be of a
- * version that does not know it.
+ * The ClusterRoleBinding that lets members use the kubelet API: kubelets authorize their clients through the
+ * API server. Every member ensures it itself, because during a rolling upgrade the leader may run a version
+ * that does not create it.
  */
 import type { KubernetesObject } from "@quorate/object";
 import type { ControllerContext } from "../controller.ts";

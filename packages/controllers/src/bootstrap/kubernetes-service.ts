@@ -1,15 +1,15 @@
-/** The service default/kubernetes, under which the API is reached from inside a cluster. */
+/** The Service default/kubernetes, through which pods reach the API. */
 import type { KubernetesObject } from "@quorate/object";
 
-/** Where the service lies; its endpoints have the same name. */
+/** Namespace and name of the Service, and of its Endpoints. */
 export const KUBERNETES_SERVICE = { namespace: "default", name: "kubernetes" };
 const SERVICE_PORT = 443;
 
-/** The service's own address, and where it leads. */
+/** The Service's cluster IP and ports. */
 export interface KubernetesServiceOptions {
   readonly serviceAddress: string;
   readonly securePort: number;
-  /** Reached under this port of every node too; absent: by its address alone. */
+  /** The node port; absent: the type is ClusterIP. */
   readonly nodePort?: number;
 }
 

@@ -1,26 +1,26 @@
 /**
- * The service accounts that `quorate ui` makes for the live page, one for each role, and their removal. An
- * account and its ClusterRoleBinding last until the binding's expiry annotation. A binding without one is
- * from a release whose default role was cluster-admin, and goes at once.
+ * The service accounts that `quorate ui` creates for the live page, one per role, and their removal. A
+ * service account and its ClusterRoleBinding last until the binding's expiry annotation. A binding without
+ * one is from a release whose default role was cluster-admin, and is deleted at once.
  */
 import type { Clock } from "@quorate/base";
 import { type KubernetesObject, objectIn, objectsIn, stringIn } from "@quorate/object";
 import type { ObjectStores } from "@quorate/registry";
 import { hasStatus, serverContext } from "../write-as-server.ts";
 
-/** Where the accounts are. */
+/** The namespace of the service accounts. */
 export const PAGE_ACCOUNT_NAMESPACE = "kube-system";
-/** On the binding: when the last token of its account expires, in RFC 3339. */
+/** On the binding: when the last token of its service account expires, in RFC 3339. */
 export const PAGE_EXPIRY_ANNOTATION = "quorate.io/expires";
 
 const PREFIX = "quorate-ui-";
 
-/** The name of the account for a cluster role, and of its binding. */
+/** The name of the service account for a ClusterRole, and of its binding. */
 export function pageAccountName(role: string): string {
   return `${PREFIX}${role}`;
 }
 
-/** Milliseconds since the epoch; 0 where the binding does not say. */
+/** Milliseconds since the epoch; 0 without the annotation. */
 export function pageBindingExpiry({ metadata }: KubernetesObject): number {
   return Date.parse(metadata.annotations?.[PAGE_EXPIRY_ANNOTATION] ?? "") || 0;
 }
@@ -39,14 +39,14 @@ export function isExpiredPageBinding(binding: KubernetesObject, nowMs: number): 
   );
 }
 
-/** Deletes expired bindings with their accounts, which invalidates the accounts' tokens. */
+/** Deletes expired bindings with their service accounts, which invalidates the tokens. */
 export async function removeExpiredPageAccounts(stores: ObjectStores, clock: Clock): Promise<void> {
   const bindings = stores.store("rbac.authorization.k8s.io", "clusterrolebindings");
   const accounts = stores.store("", "serviceaccounts");
   const { items } = await bindings.list({ namespace: "" });
   for (const item of items) {
     if (!item.name.startsWith(PREFIX) || !isExpiredPageBinding(item.decode(), clock.wallMs())) continue;
-    // Safety: the account first, since only its binding leads the next round to it.
+    // Safety: the service account first, since a retry finds it only through its binding.
     const context = serverContext(clock, PAGE_ACCOUNT_NAMESPACE);
     await accounts.delete(PAGE_ACCOUNT_NAMESPACE, item.name, {}, context).catch(ignoreGoneOrChanged);
     const preconditions = { resourceVersion: String(item.revision) };

@@ -1,14 +1,13 @@
 /**
- * How far the server puts its own objects right when it finds them changed: roles get missing rules back and
- * bindings missing subjects, each unless its annotation says that the administrator keeps it; for flow
- * control see `reconcile-flow-object.ts`.
+ * RBAC auto-reconciliation of bootstrap objects: restores missing rules of roles and missing subjects of
+ * bindings, unless the autoupdate annotation turns that off. For APF objects see `reconcile-flow-object.ts`.
  */
 import { jsonEqual, type KubernetesObject, listIn } from "@quorate/object";
 import { reconcileFlowObject } from "../flow/reconcile-flow-object.ts";
 
 const RBAC_AUTOUPDATE = "rbac.authorization.kubernetes.io/autoupdate";
 
-/** Adds what `wanted` has and the object lacks; false where it lacks nothing. */
+/** Adds the items of `wanted` that the object lacks; false if there are none. */
 function addMissing(object: KubernetesObject, wanted: KubernetesObject, field: string): boolean {
   const present = listIn(object, field);
   const missing = listIn(wanted, field).filter((item) => !present.some((one) => jsonEqual(one, item)));
@@ -29,7 +28,7 @@ function addMissingMetadata(object: KubernetesObject, wanted: KubernetesObject):
   return isChanged;
 }
 
-/** Brings `object` to what it should be, in place; false where it is so. */
+/** Reconciles `object` in place; false if unchanged. */
 export function reconcileBootstrap(object: KubernetesObject, wanted: KubernetesObject): boolean {
   switch (wanted.kind) {
     case "ClusterRole":

@@ -1,6 +1,6 @@
 /**
- * The APIServices of built-in versions, which are there where the version is served: those that are on by
- * default come with the other objects of a fresh cluster, those that can be turned on are made here.
+ * The APIServices of built-in group versions, which exist while the version is served. Those enabled by
+ * default are bootstrap objects; those that --runtime-config enables are created here.
  */
 import type { Clock } from "@quorate/base";
 import { hasField, type KubernetesObject, stringIn } from "@quorate/object";
@@ -11,7 +11,7 @@ import type { BootstrapObject } from "./bootstrap-data.ts";
 
 const MANAGED = "kube-aggregator.kubernetes.io/automanaged";
 const AT_START = "onstart";
-/** Versions that are off by default, with the reference's priorities of group and version. */
+/** Versions that are disabled by default, with kube-apiserver's group and version priorities. */
 const PRIORITIES: readonly (readonly [group: string, version: string, ofGroup: number, ofVersion: number])[] =
   [
     ["certificates.k8s.io", "v1beta1", 17_300, 9],
@@ -34,7 +34,7 @@ export function isVersionServed(schema: SchemaRegistry, group: string, version: 
   return schema.findGroup(group)?.versions.some((one) => one.version === version) ?? false;
 }
 
-/** The APIServices of versions that were turned on; `resource` is theirs. */
+/** The APIServices of versions that were enabled; `resource` is their resource. */
 export function turnedOnVersions(schema: SchemaRegistry, resource: ResourceTable): BootstrapObject[] {
   return PRIORITIES.filter(([group, version]) => isVersionServed(schema, group, version)).map(
     ([group, version, groupPriorityMinimum, versionPriority]) => ({
@@ -49,7 +49,7 @@ export function turnedOnVersions(schema: SchemaRegistry, resource: ResourceTable
   );
 }
 
-/** Takes away the APIServices that a server made for versions which are not served any more. */
+/** Deletes auto-managed APIServices of versions that are no longer served. */
 export async function removeUnservedVersions(
   stores: ObjectStores,
   clock: Clock,
@@ -65,7 +65,7 @@ export async function removeUnservedVersions(
     try {
       await store.delete("", item.name, { preconditions: { uid } }, serverContext(clock, ""));
     } catch (error) {
-      // Gone, or changed meanwhile: the next round looks again.
+      // Deleted or changed concurrently: the next run checks again.
       if (!hasStatus(error, 404) && !hasStatus(error, 409)) throw error;
     }
   }

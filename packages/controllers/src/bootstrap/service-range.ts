@@ -1,4 +1,4 @@
-/** The ServiceCIDR `kubernetes`: the ranges of --service-cluster-ip-range, ready to be used. */
+/** The default ServiceCIDR `kubernetes`, with the ranges of --service-cluster-ip-range. */
 import { formatTime, type KubernetesObject } from "@quorate/object";
 
 const NAME = "kubernetes";
@@ -13,7 +13,7 @@ export function serviceRangeObject(ranges: string): KubernetesObject {
   };
 }
 
-/** The status of a range that addresses are taken from. */
+/** The status of a ServiceCIDR that is ready for allocation. */
 export function readyRangeStatus(nowMs: number): KubernetesObject["status"] {
   return {
     conditions: [

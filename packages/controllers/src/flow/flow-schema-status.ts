@@ -1,6 +1,6 @@
 /**
- * Keeps the `Dangling` condition of every FlowSchema: whether the priority level that it names is there. One
- * pass looks at all of them, as there are few, and both kinds of change start one.
+ * APF: maintains the `Dangling` condition of every FlowSchema, which shows whether its priority level exists.
+ * A change of either kind starts one pass over all FlowSchemas, since there are few.
  */
 import {
   formatTime,
@@ -18,7 +18,7 @@ import { changeObject } from "../write-as-server.ts";
 const GROUP = "flowcontrol.apiserver.k8s.io";
 const TYPE = "Dangling";
 
-/** The condition of a schema that names `level`, without its time. */
+/** The condition of a FlowSchema that references `level`, without its time. */
 export function danglingCondition(level: string, isThere: boolean): JsonObject {
   const names = `This FlowSchema references the PriorityLevelConfiguration object named "${level}"`;
   return {
@@ -29,7 +29,7 @@ export function danglingCondition(level: string, isThere: boolean): JsonObject {
   };
 }
 
-/** The name of the level that a schema is for. */
+/** The name of the priority level that a FlowSchema references. */
 export function levelOf(schema: KubernetesObject): string {
   return stringIn(objectIn(schema.spec, "priorityLevelConfiguration"), "name");
 }
@@ -39,7 +39,7 @@ function isCurrent(schema: KubernetesObject, wanted: JsonObject): boolean {
   return found !== undefined && ["status", "reason", "message"].every((key) => found[key] === wanted[key]);
 }
 
-/** Follows schemas and levels while it runs, and writes the conditions that have changed. */
+/** Watches FlowSchemas and priority levels, and writes the conditions that changed. */
 export class FlowSchemaStatus implements Controller {
   readonly name = "flow-schema-status";
   readonly #context: ControllerContext;

@@ -1,7 +1,7 @@
 /**
- * Puts the server's own flow schemas and priority levels right, by the reference's rules: mandatory ones are
- * what they must be, suggested ones follow the server unless their annotation, or a change by somebody else,
- * says that the administrator keeps them.
+ * Reconciles the APF bootstrap configuration by kube-apiserver's rules: mandatory objects are always
+ * restored; suggested ones are updated unless their autoupdate annotation, or a change by a user, hands them
+ * to the administrator.
  */
 import { parseBool } from "@quorate/base";
 import { type JsonObject, jsonEqual, type KubernetesObject, objectIn } from "@quorate/object";
@@ -9,12 +9,12 @@ import { type JsonObject, jsonEqual, type KubernetesObject, objectIn } from "@qu
 const AUTOUPDATE = "apf.kubernetes.io/autoupdate-spec";
 const MANDATORY: ReadonlySet<string> = new Set(["exempt", "catch-all"]);
 
-/** What the annotation says; undefined where it says nothing. */
+/** The value of the autoupdate annotation; undefined if it is not set. */
 export function autoUpdates({ metadata }: KubernetesObject): boolean | undefined {
   return parseBool(metadata.annotations?.[AUTOUPDATE] ?? "");
 }
 
-/** The seats of exempt requests are the administrator's in any case. */
+/** The administrator always controls the seats of the exempt level. */
 function wantedSpec(object: KubernetesObject, wanted: KubernetesObject): JsonObject {
   const spec = wanted.spec as JsonObject;
   const isExemptLevel = wanted.kind === "PriorityLevelConfiguration" && wanted.metadata.name === "exempt";
@@ -22,17 +22,17 @@ function wantedSpec(object: KubernetesObject, wanted: KubernetesObject): JsonObj
   return kept ? { ...spec, exempt: kept } : spec;
 }
 
-/** Changes `object` in place; false where it is as it should be. */
+/** Reconciles `object` in place; false if unchanged. */
 export function reconcileFlowObject(object: KubernetesObject, wanted: KubernetesObject): boolean {
   const { metadata } = object;
-  const said = autoUpdates(object);
+  const annotated = autoUpdates(object);
   const isMandatory = MANDATORY.has(metadata.name ?? "");
-  // Who says nothing and has changed nothing goes with the server.
-  const follows = isMandatory || (said ?? metadata.generation === 1);
+  // An object without the annotation that was never modified is auto-updated.
+  const shouldUpdate = isMandatory || (annotated ?? metadata.generation === 1);
   const spec = wantedSpec(object, wanted);
-  const isChanged = follows && !jsonEqual(object.spec as JsonObject, spec);
+  const isChanged = shouldUpdate && !jsonEqual(object.spec as JsonObject, spec);
   if (isChanged) object.spec = structuredClone(spec);
-  if (said === follows) return isChanged;
-  metadata.annotations = { ...metadata.annotations, [AUTOUPDATE]: String(follows) };
+  if (annotated === shouldUpdate) return isChanged;
+  metadata.annotations = { ...metadata.annotations, [AUTOUPDATE]: String(shouldUpdate) };
   return true;
 }

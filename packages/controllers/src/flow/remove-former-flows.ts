@@ -1,11 +1,11 @@
-/** Takes away flow schemas and priority levels that an older server made for itself and this one does not. */
+/** Deletes APF bootstrap objects that an older version created and this one does not have. */
 import type { Clock } from "@quorate/base";
 import type { KubernetesObject } from "@quorate/object";
 import type { ResourceStore } from "@quorate/registry";
 import { hasStatus, serverContext } from "../write-as-server.ts";
 import { autoUpdates } from "./reconcile-flow-object.ts";
 
-/** `wanted` are those of this server; what people have made, or keep, stays. */
+/** `wanted` are this version's objects. Those that users created or control are not deleted. */
 export async function removeFormerFlows(
   store: ResourceStore,
   clock: Clock,
@@ -26,7 +26,7 @@ export async function removeFormerFlows(
         serverContext(clock, ""),
       );
     } catch (error) {
-      // Gone, or changed meanwhile: the next round looks again.
+      // Deleted or changed concurrently: the next run checks again.
       if (!hasStatus(error, 404) && !hasStatus(error, 409)) throw error;
     }
   }

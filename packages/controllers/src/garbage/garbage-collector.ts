@@ -1,7 +1,7 @@
 /**
- * garbage-collector-controller: deletes objects whose owners are all gone, and carries out the two ways of
- * deleting that need help: foreground (dependents first) and orphan (dependents lose the reference). Every
- * write names the uid and the revision that it saw, so that another collector beside it does no harm.
+ * garbage-collector-controller: deletes objects whose owners are all gone, and implements the propagation
+ * policies Foreground (dependents first) and Orphan (dependents lose the owner reference). Every write has
+ * uid and resourceVersion preconditions, so a second garbage collector does no harm.
  */
 import type { KubernetesObject, ObjectMeta, OwnerReference } from "@quorate/object";
 import type { DeleteOptions, ResourceStore } from "@quorate/registry";
@@ -21,7 +21,7 @@ interface Item extends ObjectName {
   readonly metadata: ObjectMeta;
 }
 
-/** Follows every resource while it runs; nothing is deleted before all that the caches know has been seen. */
+/** Watches every resource; deletes nothing before the owner graph has synced with the watch caches. */
 export class GarbageCollector implements Controller {
   readonly name = "garbage-collector-controller";
   readonly #context: ControllerContext;
@@ -62,7 +62,7 @@ export class GarbageCollector implements Controller {
   async #sync(key: string): Promise<undefined> {
     const name = parseGraphKey(key);
     if (await this.#isSettled(name)) return undefined;
-    // Safety: an object whose dependents are not all known yet would be taken for one without.
+    // Safety: before the graph has synced, an owner could appear to have no dependents.
     await this.#watch?.untilCaughtUp();
     const item = await this.#read(name);
     if (!item) return undefined;
@@ -76,7 +76,7 @@ export class GarbageCollector implements Controller {
     return undefined;
   }
 
-  /** As far as the cache knows. What it does not know yet comes as an event, and is looked at then. */
+  /** Reads the watch cache. A change that it lacks arrives as an event and is handled then. */
   async #isSettled({ group, resource, namespace, name }: ObjectName): Promise<boolean> {
     const store = this.#context.stores.store(group, resource);
     const metadata = (await findObject(store, namespace, name, true))?.decode().metadata;
@@ -91,7 +91,7 @@ export class GarbageCollector implements Controller {
     return metadata?.uid ? { ...name, store, uid: metadata.uid, metadata } : undefined;
   }
 
-  /** Foreground: once nobody blocks it any more, the owner may go. */
+  /** Foreground deletion: removes the finalizer once no dependent blocks the owner. */
   async #releaseOwner(item: Item): Promise<void> {
     await this.#watch?.untilCaughtUp();
     const blockers = this.#graph.blockersOf(item.uid);
@@ -99,7 +99,7 @@ export class GarbageCollector implements Controller {
     for (const { key, isDeletingDependents } of blockers) if (!isDeletingDependents) this.#queue?.add(key);
   }
 
-  /** Orphan: no dependent names the owner any more, then the owner may go. */
+  /** Orphan deletion: removes the owner reference from all dependents, then the finalizer. */
   async #orphanDependents(item: Item): Promise<void> {
     await this.#watch?.untilCaughtUp();
     const dependents = this.#graph.dependentsOf(item.uid).map(({ key }) => parseGraphKey(key));
@@ -110,7 +110,7 @@ export class GarbageCollector implements Controller {
   async #collect(item: Item, ownerReferences: readonly OwnerReference[]): Promise<void> {
     const owners = await this.#lookup.classify(item.namespace, ownerReferences);
     if (!owners) {
-      this.#context.log("debug", "an object of the cluster names an owner in a namespace", {
+      this.#context.log("debug", "a cluster-scoped object has a namespaced owner", {
         name: item.name,
       });
       return;
@@ -123,7 +123,7 @@ export class GarbageCollector implements Controller {
     }
     const dependents = this.#graph.dependentsOf(item.uid);
     if (waiting.length > 0 && dependents.length > 0) {
-      // Two objects that wait for each other would wait for ever.
+      // Two objects that block each other would deadlock.
       if (dependents.some((dependent) => dependent.isDeletingDependents)) await this.#unblockOwners(item);
       await this.#delete(item, "Foreground");
       return;

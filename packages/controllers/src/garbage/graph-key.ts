@@ -1,6 +1,4 @@
-/**
- * One text that names an object over all resources: `apps/deployments|default|web`, `/namespaces||default`.
- */
+/** A key that is unique across resources: `apps/deployments|default|web`, `/namespaces||default`. */
 import type { ResourceTable } from "@quorate/schema";
 
 /** The parts of a key. */
@@ -21,7 +19,7 @@ export function graphKeyOf(resourceKey: string, namespace: string, name: string)
   return `${resourceKey}|${namespace}|${name}`;
 }
 
-/** The parts of what graphKeyOf made. */
+/** The inverse of graphKeyOf. */
 export function parseGraphKey(key: string): ObjectName {
   const [resourceKey = "", namespace = "", name = ""] = key.split("|");
   const slash = resourceKey.indexOf("/");

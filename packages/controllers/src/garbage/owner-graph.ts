@@ -1,22 +1,22 @@
 /**
- * Who depends on whom: the objects that name owners, found by the uid of an owner. Objects without owners
- * take no place in it, so it grows with the references, not with the cluster.
+ * The garbage collector's dependency graph: objects with owner references, indexed by owner uid. Objects
+ * without owners are not stored, so it grows with the references, not with the cluster.
  *
  *   ReplicaSet r (owner Deployment d, blocking)   ->   dependentsOf(d) = [r], blockersOf(d) = [r]
  */
 import type { OwnerReference } from "@quorate/object";
 
-/** An object that names owners. */
+/** An object with owner references. */
 export interface Dependent {
-  /** Names the object over all resources. */
+  /** Its graph key. */
   readonly key: string;
   readonly resourceKey: string;
   readonly owners: readonly OwnerReference[];
-  /** It is itself held until its own dependents are gone. */
+  /** It is itself in foreground deletion. */
   readonly isDeletingDependents: boolean;
 }
 
-/** Objects by the uids of the owners that they name, as they were told last. */
+/** Dependents by owner uid, as last observed. */
 export class OwnerGraph {
   readonly #byKey = new Map<string, Dependent>();
   readonly #byOwner = new Map<string, Set<Dependent>>();
@@ -29,7 +29,7 @@ export class OwnerGraph {
     return this.#byKey.get(key);
   }
 
-  /** Replaces what is known of the object. */
+  /** Replaces the object's entry. */
   set(dependent: Dependent): void {
     this.remove(dependent.key);
     this.#byKey.set(dependent.key, dependent);
@@ -51,7 +51,7 @@ export class OwnerGraph {
     }
   }
 
-  /** Forgets the objects of a resource. */
+  /** Removes the objects of a resource. */
   removeResource(resourceKey: string): void {
     for (const dependent of [...this.#byKey.values()]) {
       if (dependent.resourceKey === resourceKey) this.remove(dependent.key);
@@ -66,7 +66,7 @@ export class OwnerGraph {
     return [...(this.#byOwner.get(uid) ?? [])];
   }
 
-  /** Those whose reference says that they block the owner's deletion. */
+  /** The dependents with `blockOwnerDeletion`. */
   blockersOf(uid: string): readonly Dependent[] {
     return this.dependentsOf(uid).filter(({ owners }) =>
       owners.some((owner) => owner.uid === uid && owner.blockOwnerDeletion === true),

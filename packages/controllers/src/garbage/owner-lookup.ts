@@ -1,7 +1,7 @@
 /**
- * How the owners of an object are: solid (it is there), dangling (it is not, or is another one of that name),
- * or waiting (it is being deleted and held until its dependents are gone). The cache answers where it knows
- * the owner; absence is believed only of the store.
+ * Classifies owner references: solid (the owner exists), dangling (it does not, or has another uid), or
+ * waiting (it is in foreground deletion). The watch cache is used if it has the owner; that an owner is
+ * absent is always confirmed with the store.
  */
 import type { ObjectMeta, OwnerReference } from "@quorate/object";
 import type { StoredObject } from "@quorate/registry";
@@ -9,22 +9,22 @@ import { parseApiVersion, type ResourceTable } from "@quorate/schema";
 import type { ControllerContext } from "../controller.ts";
 import { findObject } from "../write-as-server.ts";
 
-/** The finalizer of an owner that waits for its dependents to go. */
+/** The finalizer of foreground deletion. */
 export const FOREGROUND = "foregroundDeletion";
-/** The finalizer of an owner whose dependents are to lose their reference. */
+/** The finalizer of orphan deletion. */
 export const ORPHAN = "orphan";
 
-/** Bound: owners remembered as absent; a uid never comes back. */
+/** Bound: size of the absent owner cache; a uid is never reused. */
 const ABSENT_MAX = 500;
 
-/** The owners of one object by how they are. */
+/** The owner references of one object, by class. */
 export interface ClassifiedOwners {
   readonly solid: readonly OwnerReference[];
   readonly dangling: readonly OwnerReference[];
   readonly waiting: readonly OwnerReference[];
 }
 
-/** Classifies owner references; remembers a bounded number of owners that are gone for good. */
+/** Classifies owner references, with a bounded cache of absent owners. */
 export class OwnerLookup {
   readonly #context: ControllerContext;
   readonly #absent = new Set<string>();
@@ -33,7 +33,7 @@ export class OwnerLookup {
     this.#context = context;
   }
 
-  /** The resource of a reference; throws where no resource of that kind is served (it may be later). */
+  /** The resource of a reference; throws if no resource of that kind is served (it may be later). */
   resourceOf({ apiVersion, kind }: Pick<OwnerReference, "apiVersion" | "kind">): ResourceTable {
     const parsed = parseApiVersion(apiVersion);
     const resource = parsed && this.#context.schema.findResourceOfKind(parsed.group, parsed.version, kind);
@@ -41,7 +41,7 @@ export class OwnerLookup {
     return resource;
   }
 
-  /** Undefined: an object of the cluster names an owner in a namespace, which can't be resolved. */
+  /** Undefined: a cluster-scoped object references a namespaced owner, which can't be resolved. */
   async classify(
     namespace: string,
     owners: readonly OwnerReference[],
@@ -57,7 +57,7 @@ export class OwnerLookup {
     return classified;
   }
 
-  /** Whether the cache knows every owner, none of them waiting: then nothing is to be done, at no cost. */
+  /** Whether all owners are cached and none is waiting: the fast path, with nothing to do. */
   async areSolidInCache(namespace: string, owners: readonly OwnerReference[]): Promise<boolean> {
     for (const owner of owners) {
       const { apiVersion, kind, name, uid } = owner;

@@ -1,7 +1,7 @@
 /**
- * Feeds the owner graph from every resource that can be deleted, built-in or custom, and says whose turn it
- * is: an object that names owners, one that is held by a collector's finalizer, and those whose owner has
- * gone.
+ * The garbage collector's graph builder: watches every deletable resource, built-in or custom, and enqueues
+ * objects with owner references, objects with a foreground or orphan finalizer, and dependents of deleted
+ * owners.
  */
 import { ObjectFollower, type StoredObject } from "@quorate/registry";
 import type { ResourceTable } from "@quorate/schema";
@@ -11,26 +11,26 @@ import { graphKeyOf, resourceKeyOf } from "./graph-key.ts";
 import type { OwnerGraph } from "./owner-graph.ts";
 import { FOREGROUND, ORPHAN } from "./owner-lookup.ts";
 
-/** Looked for in an object's bytes, so that the many objects that concern nobody are never decoded. */
+/** Searched for in an object's bytes, so that the many irrelevant objects are never decoded. */
 const OWNERS_MARK = Buffer.from('"ownerReferences"');
 const DELETION_MARK = Buffer.from('"deletionTimestamp"');
 /** Events are many, short-lived, and own nothing. */
 const IGNORED = "/events";
-const DEFINITIONS = "apiextensions.k8s.io/customresourcedefinitions";
+const CRDS = "apiextensions.k8s.io/customresourcedefinitions";
 
-/** What it feeds, and whom it tells. */
+/** The graph to fill and the callback to notify. */
 export interface OwnerWatchOptions {
   readonly context: ControllerContext;
   readonly graph: OwnerGraph;
-  /** An object needs to be looked at. */
+  /** Enqueues an object. */
   readonly due: (key: string) => void;
 }
 
-/** Keeps the graph true to the caches; follows resources that come later, drops those that go. */
+/** Syncs the graph with the watch caches, also as resources are added and removed. */
 export class OwnerWatch {
   readonly #options: OwnerWatchOptions;
   readonly #followers = new Map<string, ObjectFollower>();
-  /** Owners that are held until their dependents are gone: key by uid. */
+  /** Owners in foreground deletion: key by uid. */
   readonly #waiting = new Map<string, string>();
   #generation = -1;
 
@@ -39,7 +39,7 @@ export class OwnerWatch {
   }
 
   start(): void {
-    this.#followServed();
+    this.#watchServed();
   }
 
   stop(): void {
@@ -47,13 +47,13 @@ export class OwnerWatch {
     this.#followers.clear();
   }
 
-  /** Resolves once all that the caches know is in the graph. */
+  /** Resolves once the graph has synced with the watch caches. */
   async untilCaughtUp(): Promise<void> {
     await Promise.all([...this.#followers.values()].map((follower) => follower.untilCaughtUp()));
   }
 
-  /** Resources come and go with their definitions, of which the schema knows before any follower. */
-  #followServed(): void {
+  /** Resources change with their CRDs; the schema is updated before any watcher is notified. */
+  #watchServed(): void {
     const { schema } = this.#options.context;
     if (schema.generation === this.#generation) return;
     this.#generation = schema.generation;
@@ -79,8 +79,8 @@ export class OwnerWatch {
           seen: (object) => this.#seen(key, object),
           gone: (object) => this.#gone(key, object),
           restarted: () => {
-            this.#followServed();
-            if (!isFirst) this.#lookAtAll(key);
+            this.#watchServed();
+            if (!isFirst) this.#enqueueAll(key);
             isFirst = false;
           },
         },
@@ -90,15 +90,15 @@ export class OwnerWatch {
     }
   }
 
-  /** Deletions may have been missed: everybody's owners are looked at again. */
-  #lookAtAll(resourceKey: string): void {
+  /** Deletions may have been missed: all owner references are checked again. */
+  #enqueueAll(resourceKey: string): void {
     const { graph, due } = this.#options;
     graph.removeResource(resourceKey);
     for (const { key } of graph.all()) due(key);
   }
 
   #seen(resourceKey: string, object: StoredObject): void {
-    if (resourceKey === DEFINITIONS) this.#followServed();
+    if (resourceKey === CRDS) this.#watchServed();
     const { graph, due } = this.#options;
     const key = graphKeyOf(resourceKey, object.namespace, object.name);
     const known = graph.find(key);
@@ -121,7 +121,7 @@ export class OwnerWatch {
   }
 
   #gone(resourceKey: string, object: StoredObject): void {
-    if (resourceKey === DEFINITIONS) this.#followServed();
+    if (resourceKey === CRDS) this.#watchServed();
     const { graph, due } = this.#options;
     const key = graphKeyOf(resourceKey, object.namespace, object.name);
     const known = graph.find(key);
@@ -133,7 +133,7 @@ export class OwnerWatch {
     for (const dependent of graph.dependentsOf(uid)) due(dependent.key);
   }
 
-  /** Owners that wait for this object may have one less to wait for. */
+  /** Owners in foreground deletion may have one blocker less. */
   #wakeOwners(owners: readonly { readonly uid: string }[]): void {
     for (const { uid } of owners) {
       const key = this.#waiting.get(uid);

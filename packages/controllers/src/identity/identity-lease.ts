@@ -1,7 +1,7 @@
 /**
- * The Lease kube-system/apiserver-<hash>: tells others which API servers there are. Renewed every ten
- * seconds, deleted at a clean stop; leases of servers that never came back are removed by the leader once
- * they have long expired.
+ * API server identity: the Lease kube-system/apiserver-<hash> shows which API servers exist. It is renewed
+ * every ten seconds and deleted on graceful shutdown; the leader garbage-collects the Leases of servers that
+ * never came back, long after they expired.
  */
 import { createHash, randomUUID } from "node:crypto";
 import {
@@ -34,7 +34,7 @@ function base32(bytes: Uint8Array): string {
     .join("");
 }
 
-/** A text behind its length, so that two of them can't be taken for another two. */
+/** A length-prefixed string, so that the concatenation of two is unambiguous. */
 function prefixed(text: string): Buffer {
   const bytes = Buffer.from(text);
   const length = Buffer.alloc(2);
@@ -42,22 +42,22 @@ function prefixed(text: string): Buffer {
   return Buffer.concat([length, bytes]);
 }
 
-/** The name of the lease of the server that calls itself `identity`. */
+/** The name of the Lease for `identity`. */
 export function identityLeaseName(identity: string): string {
   const hash = createHash("sha256").update(prefixed(identity)).update(prefixed(IDENTITY)).digest();
   return `apiserver-${base32(hash.subarray(0, 16))}`;
 }
 
-/** Who the server says it is. */
+/** The identity of this API server. */
 export interface IdentityLeaseOptions {
   readonly hostname: string;
-  /** What tells this server from others; the host's name where it is alone on it. */
+  /** Unique among API servers; the hostname if this is the only one on its host. */
   readonly identity: string;
   /** `host:port` under which other servers reach it. */
   readonly address: string;
 }
 
-/** The lease of one server: renewed while it runs, gone once it stopped cleanly. */
+/** The Lease of one API server: renewed while it runs, deleted on graceful shutdown. */
 export class IdentityLease extends Periodic {
   readonly #context: ControllerContext;
   readonly #store: ResourceStore;
@@ -81,7 +81,7 @@ export class IdentityLease extends Periodic {
     this.#holder = `${this.#leaseName}_${randomUUID()}`;
   }
 
-  /** Stops and takes the lease away, so that nobody takes a server for alive that is not. */
+  /** Stops and deletes the Lease, so that the server no longer appears alive. */
   override async stop(): Promise<void> {
     await super.stop();
     try {

@@ -4,7 +4,7 @@ import { NamespaceObjects } from "./namespace-objects.ts";
 
 const NAME = "default";
 
-/** The controller; it leaves what users change on the account alone. */
+/** The controller; it does not revert users' changes to the service account. */
 export function defaultServiceAccount(context: ControllerContext): NamespaceObjects {
   return new NamespaceObjects(context, {
     controllerName: "serviceaccount-controller",

@@ -1,12 +1,12 @@
 /**
- * The five conditions of a namespace that is being emptied: what stands in the way, in the reference's words,
- * sorted so that they change only when something has changed.
+ * The five conditions of a terminating namespace, with kube-controller-manager's messages. Lists are sorted,
+ * so that a message changes only when its content does.
  */
 import type { JsonObject } from "@quorate/object";
 
-/** What one pass over a namespace's content has found. */
-export interface ContentFindings {
-  /** Objects that are left, by resource. */
+/** The result of one pass over a namespace's content. */
+export interface ContentResult {
+  /** Remaining objects, by resource. */
   readonly remaining: readonly {
     readonly group: string;
     readonly resource: string;
@@ -14,9 +14,9 @@ export interface ContentFindings {
   }[];
   /** How many objects wait for each finalizer. */
   readonly finalizers: ReadonlyMap<string, number>;
-  /** Versions of other API servers that did not say what they keep, as `group/version`. */
+  /** Aggregated APIs whose discovery failed, as `group/version`. */
   readonly undiscovered: readonly string[];
-  /** What went wrong. */
+  /** Deletion errors. */
   readonly errors: readonly string[];
 }
 
@@ -24,11 +24,11 @@ interface Row {
   readonly type: string;
   readonly okReason: string;
   readonly okMessage: string;
-  /** Reason and message where the condition holds. */
-  readonly trouble: (found: ContentFindings) => readonly [reason: string, message: string] | undefined;
+  /** Reason and message if the condition is true. */
+  readonly trouble: (found: ContentResult) => readonly [reason: string, message: string] | undefined;
 }
 
-function discoveryFailed({ undiscovered }: ContentFindings): readonly [string, string] | undefined {
+function discoveryFailed({ undiscovered }: ContentResult): readonly [string, string] | undefined {
   if (undiscovered.length === 0) return undefined;
   const list = [...undiscovered]
     .sort()
@@ -38,7 +38,7 @@ function discoveryFailed({ undiscovered }: ContentFindings): readonly [string, s
   return ["DiscoveryFailed", `${failed}: ${message}`];
 }
 
-function contentRemains({ remaining }: ContentFindings): readonly [string, string] | undefined {
+function contentRemains({ remaining }: ContentResult): readonly [string, string] | undefined {
   if (remaining.length === 0) return undefined;
   const texts = remaining.map(({ resource, group, count }) => {
     return `${resource}.${group} has ${count} resource instances`;
@@ -46,14 +46,14 @@ function contentRemains({ remaining }: ContentFindings): readonly [string, strin
   return ["SomeResourcesRemain", `Some resources are remaining: ${texts.sort().join(", ")}`];
 }
 
-function finalizersRemain({ finalizers }: ContentFindings): readonly [string, string] | undefined {
+function finalizersRemain({ finalizers }: ContentResult): readonly [string, string] | undefined {
   if (finalizers.size === 0) return undefined;
   const texts = [...finalizers].map(([name, count]) => `${name} in ${count} resource instances`);
   const list = texts.sort().join(", ");
   return ["SomeFinalizersRemain", `Some content in the namespace has finalizers remaining: ${list}`];
 }
 
-function deletionFailed({ errors }: ContentFindings): readonly [string, string] | undefined {
+function deletionFailed({ errors }: ContentResult): readonly [string, string] | undefined {
   if (errors.length === 0) return undefined;
   const list = [...errors].sort().join(", ");
   return [
@@ -96,10 +96,10 @@ const ROWS: readonly Row[] = [
   },
 ];
 
-/** Brings `conditions` to what was found, in place; false where nothing changed. `now` is RFC 3339. */
+/** Updates `conditions` in place; false if unchanged. `now` is RFC 3339. */
 export function updateNamespaceConditions(
   conditions: JsonObject[],
-  found: ContentFindings,
+  found: ContentResult,
   now: string,
 ): boolean {
   let isChanged = false;

@@ -1,7 +1,7 @@
 /**
- * Deletes what is in a namespace: pods first, since what they use must outlive them, then everything else.
- * One call is one pass; what finalizers and grace periods hold is counted for the conditions and asked for
- * again later.
+ * Deletes the content of a namespace: pods first, since what they use must outlive them, then everything
+ * else. One call is one pass; objects held by finalizers or grace periods are counted for the conditions and
+ * retried later.
  */
 import { messageOf } from "@quorate/base";
 import { type KubernetesObject, numberIn, parseTime, stringIn } from "@quorate/object";
@@ -11,15 +11,15 @@ import type { ControllerContext } from "../controller.ts";
 import type { RemoteResource, RemoteServers } from "../remote-servers.ts";
 import { storedResources } from "../stored-resources.ts";
 import { hasStatus, serverContext } from "../write-as-server.ts";
-import type { ContentFindings } from "./namespace-conditions.ts";
+import type { ContentResult } from "./namespace-conditions.ts";
 
-/** What a pass has found, and in how many seconds another one is worthwhile (0: all is gone). */
+/** The result of a pass, and the requeue delay in seconds (0: nothing remains). */
 export interface ContentPass {
-  readonly findings: ContentFindings;
+  readonly result: ContentResult;
   readonly estimateSeconds: number;
 }
 
-/** How long finalizers are given before the next look, in seconds. */
+/** The requeue delay while finalizers remain, in seconds. */
 const FINALIZER_ESTIMATE_S = 15;
 
 interface Tally {
@@ -67,7 +67,7 @@ async function emptyResource(
   countLeft(objects, { ...resource, namespace }, estimate, tally);
 }
 
-/** `estimate`: seconds that they may still take by their grace periods. */
+/** `estimate`: the seconds left of their grace periods. */
 function countLeft(
   left: readonly KubernetesObject[],
   { group, version, resource, namespace }: RemoteResource & { readonly namespace: string },
@@ -90,11 +90,11 @@ function countLeft(
   );
 }
 
-/** What other API servers keep. */
+/** Deletes the content in aggregated API servers. */
 async function emptyRemote(remote: RemoteServers, namespace: string, tally: Tally): Promise<void> {
   const { known, unknown } = await remote.namespaced();
   tally.undiscovered.push(...unknown);
-  tally.errors.push(...unknown.map((one) => `the server of ${one} does not say what it keeps`));
+  tally.errors.push(...unknown.map((one) => `discovery failed for ${one}`));
   await Promise.all(
     known.map(async (resource) => {
       try {
@@ -116,12 +116,12 @@ async function attempt(
   try {
     await emptyResource(context, resource, namespace, deletedAtMs, tally);
   } catch (error) {
-    // A custom resource may have gone while this was under way: so has its content.
+    // A CRD may have been deleted during the pass, and its custom resources with it.
     if (!hasStatus(error, 404)) tally.errors.push(messageOf(error));
   }
 }
 
-/** When the namespace was deleted, and who else keeps something in it. */
+/** When the namespace was deleted, and the aggregated API servers that may store objects in it. */
 export interface EmptiedNamespace {
   readonly deletionTimestamp: string;
   readonly remote: RemoteServers | undefined;
@@ -145,12 +145,12 @@ export async function deleteNamespaceContent(
   const pods = resources.find(isPods);
   if (pods) await attempt(context, pods, namespace, deletedAtMs, tally);
   if (tally.remaining.length === 0 && tally.errors.length === 0) {
-    // Side by side: the reads share a round, the deletions a log batch. Bound: the number of resources.
+    // Concurrently: the reads share a ReadIndex round, the deletions a log batch. Bound: the resources.
     const others = resources.filter((resource) => resource !== pods);
     await Promise.all([
       ...others.map((resource) => attempt(context, resource, namespace, deletedAtMs, tally)),
       ...(remote ? [emptyRemote(remote, namespace, tally)] : []),
     ]);
   }
-  return { findings: tally, estimateSeconds: tally.estimateSeconds };
+  return { result: tally, estimateSeconds: tally.estimateSeconds };
 }

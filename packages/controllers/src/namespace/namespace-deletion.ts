@@ -1,10 +1,10 @@
 /**
- * namespace-controller: empties a namespace that is being deleted, says on its status what is in the way, and
- * takes the `kubernetes` finalizer off once nothing is left, which lets the namespace go.
+ * namespace-controller: deletes the content of a terminating namespace, reports what remains in its status,
+ * and removes the `kubernetes` finalizer once it is empty.
  *
- * Safety: another member may still believe the namespace alive for a moment and let a create through. So the
- * first pass waits until every member's cache has had time to see the deletion, and content is looked at
- * again before the finalizer goes.
+ * Safety: another member may briefly see the namespace as active and admit a create. So the first pass waits
+ * until every member's watch cache has had time to see the deletion, and the content is checked again before
+ * the finalizer is removed.
  */
 
 import type { JsonObject } from "@quorate/object";
@@ -17,30 +17,30 @@ import { changeObject, findObject, serverContext } from "../write-as-server.ts";
 import { updateNamespaceConditions } from "./namespace-conditions.ts";
 import { type ContentPass, deleteNamespaceContent } from "./namespace-content.ts";
 
-/** How careful it has to be. */
+/** Options of the namespace controller. */
 export interface NamespaceDeletionOptions {
   /** How long after the deletion the first pass begins. */
   readonly settleMs: number;
-  /** What other API servers keep in a namespace goes too; absent: nobody is asked. */
+  /** Their objects in the namespace are deleted too; absent: no API aggregation. */
   readonly remote?: RemoteServers | undefined;
 }
 
 const CONCURRENCY = 10;
 const FINALIZER = "kubernetes";
-/** Bounds of the pause before content that finalizers or grace periods hold is looked at again. */
-const FIRST_LOOK_MS = 500;
-const LAST_LOOK_MS = 8_000;
+/** Bounds of the requeue delay for content that finalizers or grace periods hold. */
+const REQUEUE_MIN_MS = 500;
+const REQUEUE_MAX_MS = 8_000;
 
-/** Whether bytes of a namespace may be those of one that is being deleted; decoded only then. */
+/** Whether an encoded namespace may be terminating; it is decoded only then. */
 const DELETION = Buffer.from('"deletionTimestamp"');
 
-/** Finishes every namespace that is being deleted, also those from before it started. */
+/** Finalizes every terminating namespace, including those deleted before it started. */
 export class NamespaceDeletion implements Controller {
   readonly name = "namespace-controller";
   readonly #context: ControllerContext;
   readonly #options: NamespaceDeletionOptions;
   readonly #namespaces: ResourceStore;
-  readonly #looks = new Map<string, number>();
+  readonly #attempts = new Map<string, number>();
   #follower: ObjectFollower | undefined;
   #queue: WorkQueue | undefined;
 
@@ -65,7 +65,7 @@ export class NamespaceDeletion implements Controller {
         seen: (object) => {
           if (object.json.includes(DELETION)) queue.addAfter(object.name, this.#options.settleMs);
         },
-        gone: (object) => this.#looks.delete(object.name),
+        gone: (object) => this.#attempts.delete(object.name),
       },
     );
     this.#follower.start();
@@ -76,7 +76,7 @@ export class NamespaceDeletion implements Controller {
     await this.#queue?.stop();
   }
 
-  /** One pass; answers after how many milliseconds the next is due. */
+  /** One pass; returns the requeue delay in milliseconds. */
   async #sync(name: string): Promise<number | undefined> {
     const found = await findObject(this.#namespaces, "", name);
     const namespace = found?.decode();
@@ -88,21 +88,21 @@ export class NamespaceDeletion implements Controller {
       remote: this.#options.remote,
     });
     await this.#writeStatus(namespace, pass);
-    const { remaining, errors } = pass.findings;
+    const { remaining, errors } = pass.result;
     if (errors.length > 0) throw new Error(errors.join(", "));
-    if (remaining.length > 0) return this.#nextLookMs(name);
-    this.#looks.delete(name);
+    if (remaining.length > 0) return this.#requeueMs(name);
+    this.#attempts.delete(name);
     await this.#finalize(namespace);
     return undefined;
   }
 
-  #nextLookMs(name: string): number {
-    const looks = this.#looks.get(name) ?? 0;
-    this.#looks.set(name, looks + 1);
-    return Math.min(FIRST_LOOK_MS * 2 ** looks, LAST_LOOK_MS);
+  #requeueMs(name: string): number {
+    const attempts = this.#attempts.get(name) ?? 0;
+    this.#attempts.set(name, attempts + 1);
+    return Math.min(REQUEUE_MIN_MS * 2 ** attempts, REQUEUE_MAX_MS);
   }
 
-  async #writeStatus({ metadata }: KubernetesObject, { findings }: ContentPass): Promise<void> {
+  async #writeStatus({ metadata }: KubernetesObject, { result }: ContentPass): Promise<void> {
     const { clock } = this.#context;
     await changeObject(this.#namespaces, clock, {
       namespace: "",
@@ -112,7 +112,7 @@ export class NamespaceDeletion implements Controller {
       manager: this.name,
       change: (current) => {
         const conditions = [...(listIn(current.status, "conditions") as JsonObject[])];
-        const isChanged = updateNamespaceConditions(conditions, findings, formatTime(clock.wallMs()));
+        const isChanged = updateNamespaceConditions(conditions, result, formatTime(clock.wallMs()));
         const isTerminating = current.status?.["phase"] === "Terminating";
         if (!isChanged && isTerminating) return false;
         current.status = { ...current.status, phase: "Terminating", conditions };
@@ -139,9 +139,7 @@ export class NamespaceDeletion implements Controller {
     if (after && stringsIn(after.spec, "finalizers").length === 0) await this.#remove(after);
   }
 
-  /**
-   * The last step where the store has not taken it by itself; finalizers of its metadata may still hold it.
-   */
+  /** The final delete, unless the store has done it already; metadata finalizers may still hold it. */
   async #remove({ metadata }: KubernetesObject): Promise<undefined> {
     const { clock } = this.#context;
     const current = await findObject(this.#namespaces, "", metadata.name!);

@@ -1,7 +1,6 @@
 /**
- * An object that every living namespace has: made when the namespace comes, made again when it is deleted or
- * changed from outside. What `serviceaccount-controller` and `root-ca-certificate-publisher-controller` have
- * in common.
+ * Ensures an object in every active namespace: creates it with the namespace, and restores it when it is
+ * deleted or changed. Shared by `serviceaccount-controller` and `root-ca-certificate-publisher-controller`.
  */
 import { type KubernetesObject, parseFieldSelector } from "@quorate/object";
 import { ObjectFollower, type ResourceStore } from "@quorate/registry";
@@ -9,7 +8,7 @@ import type { Controller, ControllerContext } from "../controller.ts";
 import { WorkQueue } from "../work-queue.ts";
 import { changeObject, createIfAbsent, findObject, hasStatus } from "../write-as-server.ts";
 
-/** Which object, and how it is made and mended. */
+/** Which object, and how it is created and reconciled. */
 export interface NamespaceObjectOptions {
   readonly controllerName: string;
   /** The resource, in the core group. */
@@ -17,13 +16,13 @@ export interface NamespaceObjectOptions {
   readonly objectName: string;
   /** The object for a namespace. */
   readonly make: (namespace: string) => KubernetesObject;
-  /** Mends an object in place; false where it is as it should be. */
-  readonly mend?: (object: KubernetesObject) => boolean;
+  /** Reconciles an object in place; false if unchanged. */
+  readonly reconcile?: (object: KubernetesObject) => boolean;
 }
 
 const CONCURRENCY = 5;
 
-/** Sees to it that every namespace that is not being deleted has the object. */
+/** Ensures that every namespace that is not terminating has the object. */
 export class NamespaceObjects implements Controller {
   readonly name: string;
   readonly #context: ControllerContext;
@@ -61,7 +60,7 @@ export class NamespaceObjects implements Controller {
       new ObjectFollower(
         { store: this.#objects, clock, log, fieldSelector, skipsUnreadable: true },
         {
-          seen: (object) => this.#options.mend && queue.add(object.namespace),
+          seen: (object) => this.#options.reconcile && queue.add(object.namespace),
           gone: (object) => queue.add(object.namespace),
         },
       ),
@@ -77,16 +76,16 @@ export class NamespaceObjects implements Controller {
   async #sync(name: string): Promise<undefined> {
     const namespace = await findObject(this.#namespaces, "", name, true);
     if (!namespace || namespace.decode().metadata.deletionTimestamp) return undefined;
-    const { objectName, make, mend } = this.#options;
+    const { objectName, make, reconcile } = this.#options;
     const { clock } = this.#context;
     const found = await findObject(this.#objects, name, objectName, true);
     if (!found) await this.#create(make(name));
-    else if (mend?.(found.decode())) {
+    else if (reconcile?.(found.decode())) {
       await changeObject(this.#objects, clock, {
         namespace: name,
         name: objectName,
         manager: this.name,
-        change: mend,
+        change: reconcile,
       });
     }
     return undefined;
@@ -96,7 +95,7 @@ export class NamespaceObjects implements Controller {
     try {
       await createIfAbsent(this.#objects, this.#context.clock, object, this.name);
     } catch (error) {
-      // The namespace began to go meanwhile.
+      // The namespace has started terminating.
       if (!hasStatus(error, 403) && !hasStatus(error, 404)) throw error;
     }
   }

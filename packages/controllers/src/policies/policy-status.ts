@@ -1,7 +1,7 @@
 /**
- * Checks the expressions of every new or changed ValidatingAdmissionPolicy against the types of what it is
- * about, and leaves warnings in its status. It waits until nobody has changed a policy for a moment: who
- * writes one in several steps does not meet the status's writes in between.
+ * Type-checks the CEL expressions of every new or changed ValidatingAdmissionPolicy against the resources
+ * that it matches, and writes warnings to its status. Changes are debounced, so that a client that writes a
+ * policy in several steps does not conflict with status updates.
  */
 import { type JsonObject, type KubernetesObject, numberIn } from "@quorate/object";
 import { ObjectFollower, type ResourceStore, type StoredObject } from "@quorate/registry";
@@ -14,13 +14,13 @@ const GROUP = "admissionregistration.k8s.io";
 const MANAGER = "validatingadmissionpolicy-status";
 const REST_MS = 1000;
 
-/** Follows all policies while it runs. */
+/** Watches and type-checks all policies. */
 export class PolicyStatus implements Controller {
   readonly name = "validatingadmissionpolicy-status-controller";
   readonly #context: ControllerContext;
   readonly #policies: ResourceStore;
   readonly #restMs: number;
-  /** When each policy that waits was changed last. */
+  /** When each pending policy last changed. */
   readonly #changedAt = new Map<string, number>();
   #queue: WorkQueue | undefined;
   #follower: ObjectFollower | undefined;
@@ -35,7 +35,7 @@ export class PolicyStatus implements Controller {
     const { clock, log } = this.#context;
     const queue = new WorkQueue({
       clock,
-      // Checking is all computing: one policy a turn.
+      // Type checking is CPU-bound: one policy per event loop turn.
       concurrency: 1,
       run: (name) => this.#sync(name),
       failed: (name, why) => log("warn", "the types of a policy could not be checked yet", { name, why }),

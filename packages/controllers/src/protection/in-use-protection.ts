@@ -1,6 +1,6 @@
 /**
- * Objects that a finalizer keeps while others use them: taken off once the object is being deleted and nobody
- * does. What the three protection controllers of kube-controller-manager have in common.
+ * In-use protection: a finalizer that is removed once its object is being deleted and is no longer in use.
+ * Shared by kube-controller-manager's three protection controllers.
  */
 import type { KubernetesObject } from "@quorate/object";
 import { ObjectFollower, type ResourceStore } from "@quorate/registry";
@@ -8,7 +8,7 @@ import type { Controller, ControllerContext } from "../controller.ts";
 import { WorkQueue } from "../work-queue.ts";
 import { changeObject, findObject } from "../write-as-server.ts";
 
-/** What is protected, by which finalizer, against whose use. */
+/** The protected resource, its finalizer, and its users. */
 export interface InUseProtectionOptions {
   readonly controllerName: string;
   readonly group: string;
@@ -16,20 +16,20 @@ export interface InUseProtectionOptions {
   readonly finalizer: string;
   /** Whether anything uses the object, as of now. */
   readonly isInUse: (context: ControllerContext, object: KubernetesObject) => Promise<boolean>;
-  /** Core resources whose objects' end may end a use. */
+  /** Core resources whose deletion may end a use. */
   readonly users: readonly string[];
 }
 
 const CONCURRENCY = 5;
 const DELETION = Buffer.from('"deletionTimestamp"');
 
-/** Takes the finalizer off objects that are being deleted and that nobody uses. */
+/** Removes the finalizer from objects that are being deleted and are not in use. */
 export class InUseProtection implements Controller {
   readonly name: string;
   readonly #context: ControllerContext;
   readonly #options: InUseProtectionOptions;
   readonly #store: ResourceStore;
-  /** Keys of objects that wait for their users to go. */
+  /** Keys of terminating objects that are still in use. */
   readonly #held = new Set<string>();
   #followers: readonly ObjectFollower[] = [];
   #queue: WorkQueue | undefined;
@@ -59,14 +59,14 @@ export class InUseProtection implements Controller {
         gone: ({ namespace, name }) => this.#held.delete(`${namespace}/${name}`),
       },
     );
-    const lookAgain = () => {
+    const requeue = () => {
       for (const key of this.#held) queue.add(key);
     };
     const users = this.#options.users.map(
       (resource) =>
         new ObjectFollower(
           { store: stores.store("", resource), clock, log },
-          { seen: () => {}, gone: lookAgain, restarted: lookAgain },
+          { seen: () => {}, gone: requeue, restarted: requeue },
         ),
     );
     this.#followers = [own, ...users];
@@ -87,7 +87,7 @@ export class InUseProtection implements Controller {
       this.#held.delete(key);
       return undefined;
     }
-    // Safety: held from before the look, so that a user that goes during it is not missed.
+    // Safety: recorded before the check, so that a user that is deleted during it is not missed.
     this.#held.add(key);
     if (await isInUse(this.#context, object)) return undefined;
     await changeObject(this.#store, this.#context.clock, {

@@ -1,4 +1,4 @@
-/** What keeps claims, volumes and volume attribute classes from going while they are used. */
+/** Storage object in use protection for PVCs, PVs and VolumeAttributesClasses. */
 import { fieldOf, type KubernetesObject, objectIn, objectsIn, stringIn } from "@quorate/object";
 import type { ControllerContext } from "../controller.ts";
 import { InUseProtection } from "./in-use-protection.ts";
@@ -12,7 +12,7 @@ async function listOf(
   return items.map((item) => item.decode());
 }
 
-/** Pods that no node has been told of use nothing yet. */
+/** Unscheduled pods do not count as users. */
 function usesClaim(pod: KubernetesObject, claim: string): boolean {
   if (stringIn(pod.spec, "nodeName") === "") return false;
   return objectsIn(pod.spec, "volumes").some((volume) => {

@@ -1,7 +1,7 @@
 /**
- * clusterrole-aggregation-controller: a ClusterRole with an aggregation rule has the rules of all
- * ClusterRoles that its selectors choose, in the order of their names, each once. `admin`, `edit` and `view`
- * are made so.
+ * clusterrole-aggregation-controller: a ClusterRole with an aggregation rule gets the rules of all
+ * ClusterRoles that its selectors match, ordered by name, without duplicates. `admin`, `edit` and `view` are
+ * aggregated roles.
  */
 import {
   JsonSet,
@@ -34,7 +34,7 @@ function aggregate(role: KubernetesObject, roles: readonly KubernetesObject[]): 
   return rules;
 }
 
-/** Follows all roles while it runs, and writes those whose sum has changed. */
+/** Watches all ClusterRoles and writes those whose aggregated rules changed. */
 export class RoleAggregation implements Controller {
   readonly name = "clusterrole-aggregation-controller";
   readonly #context: ControllerContext;
@@ -63,7 +63,7 @@ export class RoleAggregation implements Controller {
     const { items } = await this.#roles.list({ namespace: "", resourceVersion: "0" });
     const roles = items.map((item) => item.decode());
     roles.sort((a, b) => (a.metadata.name! < b.metadata.name! ? -1 : 1));
-    // A role that is part of another may itself be a sum: its new rules come with the event of its change.
+    // Aggregation may be nested: the watch event of this write starts another pass.
     for (const role of roles.filter((one) => one["aggregationRule"])) {
       const rules = aggregate(role, roles);
       if (jsonEqual(listIn(role, "rules"), rules)) continue;

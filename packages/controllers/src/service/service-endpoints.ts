@@ -1,7 +1,7 @@
 /**
- * Endpoints and EndpointSlice of the service default/kubernetes: the addresses of the API servers that are
- * alive. Every member renews its own lease and writes what the leases say, so that any one of them is enough
- * to drop a dead one.
+ * The lease endpoint reconciler: Endpoints and EndpointSlice of the Service default/kubernetes list the live
+ * API servers. Every member renews its own lease and writes the addresses of all leases, so any one member
+ * can remove a dead one.
  */
 import { isDeepStrictEqual } from "node:util";
 import { type JsonObject, type KubernetesObject, objectsIn } from "@quorate/object";
@@ -15,18 +15,18 @@ import type { ApiServerLeases } from "./api-server-leases.ts";
 /** This member, and the leases of all. */
 export interface ServiceEndpointsOptions {
   readonly leases: ApiServerLeases;
-  /** Where this member is reached. */
+  /** This member's advertise address. */
   readonly address: string;
   readonly port: number;
 }
 
 const INTERVAL_MS = 10_000;
 const { namespace: NAMESPACE, name: NAME } = KUBERNETES_SERVICE;
-/** Keeps the mirroring controller from making a slice of these endpoints: that is done here. */
+/** Stops the EndpointSlice mirroring controller from mirroring: the slice is written here. */
 const SKIP_MIRROR = "endpointslice.kubernetes.io/skip-mirror";
 const SERVICE_NAME = "kubernetes.io/service-name";
 
-/** Keeps both objects true to the leases every ten seconds, and takes this member out when it stops. */
+/** Reconciles both objects with the leases every ten seconds, and removes this member when it stops. */
 export class ServiceEndpoints extends Periodic {
   readonly #context: ControllerContext;
   readonly #options: ServiceEndpointsOptions;
@@ -48,7 +48,7 @@ export class ServiceEndpoints extends Periodic {
     this.#slices = context.stores.store("discovery.k8s.io", "endpointslices");
   }
 
-  /** Stops and takes this member's address out, so that clients go elsewhere at once. */
+  /** Stops and removes this member's address, so that clients fail over at once. */
   override async stop(): Promise<void> {
     await super.stop();
     try {

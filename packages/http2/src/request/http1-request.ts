@@ -4,17 +4,17 @@ import type { Socket } from "node:net";
 import { guardStream } from "@quorate/base";
 import { DISCARD_BYTES_MAX } from "../unfinished-requests.ts";
 import { readableText } from "../wire-text.ts";
-import { letArrive } from "./last-words.ts";
+import { letArrive } from "./lingering-close.ts";
 import type { BodyListener, RequestStream } from "./request-stream.ts";
 
 const NOTHING = Buffer.alloc(0);
 
-/** Made for each request that Node's parser has read the head of. */
+/** Created for each request that Node's parser has read the head of. */
 export class Http1Request implements RequestStream {
   readonly #request: IncomingMessage;
   readonly sink: ServerResponse;
   #headers: IncomingHttpHeaders | undefined;
-  /** The client waits to be told that its body is wanted (`Expect: 100-continue`). */
+  /** The client sent `Expect: 100-continue`. */
   #isWaiting: boolean;
   #isRefused = false;
 
@@ -108,7 +108,7 @@ export class Http1Request implements RequestStream {
 
   closeConnection(): void {}
 
-  /** The answer goes out before the body has come: says where the rest is too much to go on. */
+  /** For a response that precedes the body: announces a close if the rest is too large to discard. */
   #prepareRest(): void {
     const announced = Number(this.#request.headers["content-length"] ?? 0);
     if (this.#isWaiting || announced > DISCARD_BYTES_MAX) this.sink.shouldKeepAlive = false;

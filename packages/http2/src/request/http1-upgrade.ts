@@ -1,7 +1,6 @@
 /**
- * A request over HTTP/1.1 whose client wants to speak another protocol on the connection from now on (RFC
- * 9110, section 7.8). It is a request like any other until somebody takes the connection; where nobody does,
- * its answer is the last of the connection.
+ * An HTTP/1.1 upgrade request (RFC 9110, section 7.8). It is an ordinary request until a handler hijacks the
+ * connection; if none does, the connection closes after the response.
  */
 import type { IncomingMessage } from "node:http";
 import { Http1Request } from "./http1-request.ts";
@@ -14,7 +13,7 @@ export class Http1Upgrade extends Http1Request {
   readonly #head: Buffer;
   #isSwitched = false;
 
-  /** `head`: bytes that the client has sent behind the request. */
+  /** `head`: bytes that the client has sent after the request. */
   constructor(request: IncomingMessage, head: Buffer) {
     const { socket } = request;
     const response = new nodeHttp.ServerResponse(request);
@@ -23,9 +22,9 @@ export class Http1Upgrade extends Http1Request {
     super(request, response);
     this.#request = request;
     this.#head = head;
-    // Node has let go of the socket, and of what it did for a response that has to wait for its client.
+    // Node has released the socket, and no longer handles backpressure for the response.
     socket.on("error", () => socket.destroy());
-    // A client may have said all that it has to say, and still wait for what it is told.
+    // A client may half-close the connection and still wait for the response.
     socket.allowHalfOpen = true;
     socket.on("drain", () => {
       if (!this.#isSwitched) response.emit("drain");
@@ -37,7 +36,7 @@ export class Http1Upgrade extends Http1Request {
     return (this.#request.headers.upgrade ?? "").toLowerCase();
   }
 
-  /** There is none: what comes next is of the other protocol. */
+  /** There is no body: what follows belongs to the new protocol. */
   override get isBodyPending(): boolean {
     return false;
   }
@@ -62,7 +61,7 @@ export class Http1Upgrade extends Http1Request {
 /** Protocols that a connection may be switched to. */
 const PROTOCOLS: ReadonlySet<string> = new Set(["websocket", "spdy/3.1"]);
 
-/** Whether an `upgrade` is to be made of a request; any other protocol is ignored, as it may be. */
+/** Whether to treat a request as an upgrade; other protocols are ignored, as the RFC allows. */
 export function isUpgrade({ headers }: IncomingMessage): boolean {
   return PROTOCOLS.has((headers.upgrade ?? "").toLowerCase());
 }

@@ -20,14 +20,14 @@ const block = new HeaderBlock();
 let dateSecond = 0;
 let dateText = "";
 
-/** Made for each head that has come. */
+/** Created for each head that has come. */
 export class Http2Request extends EventEmitter implements RequestStream, AnswerSink, H2StreamListener {
   readonly method: string;
   readonly url: string;
   readonly headers: IncomingHttpHeaders;
   readonly #repeated: RequestHead["repeated"];
   readonly #stream: H2Stream;
-  /** Bytes of the body that are still to come by the client's own word. */
+  /** Body bytes still expected according to Content-Length. */
   #announced: number | undefined;
   #hasResponded = false;
   #isEnded = false;
@@ -51,7 +51,7 @@ export class Http2Request extends EventEmitter implements RequestStream, AnswerS
     stream.listener = this;
   }
 
-  /** Undefined where the head is none: the stream has been reset then (RFC 9113, section 8.1.1). */
+  /** Undefined if the headers are malformed: the stream has been reset then (RFC 9113, section 8.1.1). */
   static accept(stream: H2Stream, fields: readonly HeaderField[]): Http2Request | undefined {
     const head = readHead(fields);
     const isCut = stream.isRemoteClosed && head?.contentLength !== undefined && head.contentLength > 0;
@@ -195,7 +195,7 @@ export class Http2Request extends EventEmitter implements RequestStream, AnswerS
   }
 }
 
-/** The time as headers have it; seconds are all they have. */
+/** The value of the Date header, which has a resolution of seconds. */
 function dateNow(): string {
   const second = Math.floor(Date.now() / 1000);
   if (second !== dateSecond) {

@@ -1,6 +1,6 @@
 /**
  * Node's `http`, for files that a server loads at its start. An import would read all of its exports, and so
- * load the client behind `WebSocket`: 14 MB and a tenth of a start.
+ * load the client after `WebSocket`: 14 MB and a tenth of a start.
  */
 import type * as http from "node:http";
 import { createRequire } from "node:module";

@@ -2,7 +2,7 @@
 import type { IncomingHttpHeaders } from "node:http";
 import type { HeaderField } from "../hpack-decoder.ts";
 
-/** What a head says. */
+/** The parsed request headers. */
 export interface RequestHead {
   readonly method: string;
   readonly path: string;
@@ -12,7 +12,7 @@ export interface RequestHead {
   readonly contentLength: number | undefined;
 }
 
-/** Headers of a connection, which HTTP/2 does not have. */
+/** Connection-specific headers, which HTTP/2 forbids. */
 const CONNECTION_HEADERS: ReadonlySet<string> = new Set([
   ...["connection", "proxy-connection", "keep-alive", "transfer-encoding", "upgrade"],
 ]);
@@ -27,7 +27,7 @@ const COLON = 58;
 /** Headers inherit nothing; an object without any prototype would be a hash table, slow to walk. */
 const NO_HEADERS = Object.freeze(Object.create(null));
 
-/** Undefined where the fields are no request. */
+/** Undefined if the fields are not a valid request. */
 export function readHead(fields: readonly HeaderField[]): RequestHead | undefined {
   let [method, path, scheme, authority] = ["", "", "", ""];
   let isInRegular = false;

@@ -1,13 +1,13 @@
 /**
- * One request and the way of its answer, whichever protocol carries them. The chain, the verbs and koa see
+ * One request and its response, over HTTP/1.1 or HTTP/2. The filter chain, the verb handlers and koa see
  * nothing else of a connection.
  */
 import type { IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import type { Socket } from "node:net";
 
-/** Where the bytes of an answer go. Node's response is one. */
+/** Where the bytes of a response go. Node's response is one. */
 export interface AnswerSink {
-  /** Nothing is taken any more: the answer is out, or the client gone. */
+  /** No more writes are accepted: the response is complete, or the client disconnected. */
   readonly destroyed: boolean;
   readonly writableEnded: boolean;
   /** Each write is a message of its own: several must not be made one. */
@@ -21,17 +21,17 @@ export interface AnswerSink {
   off(event: "drain" | "close", listener: () => void): unknown;
 }
 
-/** Who takes a request's body. */
+/** Receives a request's body. */
 export interface BodyListener {
   data(chunk: Buffer): void;
   end(): void;
-  /** The client broke off. */
+  /** The client aborted. */
   broken(): void;
 }
 
-/** A connection that is no longer HTTP's: whoever has taken it ends it. */
+/** A hijacked connection: its new owner must close it. */
 export interface SwitchedConnection {
-  /** What asked for it, for libraries that read the handshake themselves. */
+  /** The upgrade request, for libraries that read the handshake themselves. */
   readonly request: IncomingMessage;
   readonly socket: Socket;
   /** Bytes that the client has sent already. */
@@ -53,23 +53,23 @@ export interface RequestStream {
   readonly sink: AnswerSink;
   /** More of the body is to come. */
   readonly isBodyPending: boolean;
-  /** There is a body, whether it has come or not. To be asked before it is read. */
+  /** Whether there is a body, received or not. Call it before the body is read. */
   readonly hasBody: boolean;
-  /** Hands the body on as it comes; at most once. Tells a client that waits for it to go on (100). */
+  /** Streams the body to the listener; at most once. Sends 100 Continue if the client expects it. */
   readBody(listener: BodyListener): void;
   /** The reader of the body can't keep up: no more than a window still comes until `resumeBody`. */
   pauseBody(): void;
   resumeBody(): void;
-  /** Nobody wants the rest of the body: it is thrown away, and whoever reads it is told that it broke off. */
+  /** Discards the rest of the body; its reader is notified of an abort. */
   refuseBody(): void;
-  /** False where an answer was begun already or the client is gone. `isWhole`: there is no body. */
+  /** False if a response was begun already or the client is gone. `isWhole`: there is no body. */
   respond(status: number, headers: OutgoingHttpHeaders, isWhole: boolean): boolean;
-  /** The protocol that the client wants to go on with, in lower case; absent: none that there is. */
+  /** The protocol that the client wants to upgrade to, in lower case; absent: none that is supported. */
   readonly upgradesTo?: string;
-  /** Gives the connection away, before any answer; undefined where it is too late. */
+  /** Hijacks the connection, before any response; undefined if it is too late. */
   switchProtocol?(): SwitchedConnection | undefined;
   /** Ends the part of the connection that belongs to this request. */
   abort(): void;
-  /** No other request is taken on this connection, where the protocol can say so. */
+  /** Closes the connection after this request, if the protocol can announce that. */
   closeConnection(): void;
 }

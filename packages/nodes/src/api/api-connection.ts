@@ -1,6 +1,6 @@
 /**
- * A node's way to the API: one address after the other where one is gone, so that a node outlives the
- * member that it talked to.
+ * The API client of a simulated node. It fails over to the next address, so that a node outlives the member
+ * that it was connected to.
  */
 import type { IncomingMessage } from "node:http";
 import { Agent, request } from "node:https";
@@ -8,7 +8,7 @@ import { text } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
 import { type KubernetesObject, stringIn } from "@quorate/object";
 
-/** Where the API is, and as whom it is asked; PEM texts. */
+/** The API server addresses and the client's credentials, as PEM. */
 export interface ApiAccess {
   readonly urls: readonly string[];
   readonly authority: string;
@@ -16,7 +16,7 @@ export interface ApiAccess {
   readonly key: string;
 }
 
-/** What the API refused. */
+/** An error response of the API server. */
 export class ApiError extends Error {
   override readonly name = "ApiError";
   readonly code: number;
@@ -28,13 +28,13 @@ export class ApiError extends Error {
 }
 
 const JSON_TYPE = "application/json";
-/** Changes of a status that leave what others have written. */
+/** For status patches that preserve the fields of other writers. */
 export const STRATEGIC_PATCH = "application/strategic-merge-patch+json";
 /** Rounds over all addresses before a request is given up. */
 const ROUNDS_MAX = 3;
 const PAUSE_MS = 250;
-/** A server that has taken a request and says nothing is gone. */
-const ANSWER_MS = 30_000;
+/** The response timeout, after which a server counts as down. */
+const RESPONSE_TIMEOUT_MS = 30_000;
 
 /** Keeps its connections until `close`. */
 export class ApiConnection {
@@ -53,16 +53,16 @@ export class ApiConnection {
     return this.#urls[this.#at]!;
   }
 
-  /** Resolves with the object of the answer. Throws an ApiError where the API refuses. */
+  /** Resolves with the response's object. Throws an ApiError for an error response. */
   async call(method: string, path: string, body?: unknown, type = JSON_TYPE): Promise<KubernetesObject> {
-    const answer = await this.open(method, path, body, type);
-    const said = await text(answer);
-    const code = answer.statusCode ?? 0;
-    if (code >= 200 && code < 300) return JSON.parse(said) as KubernetesObject;
-    throw new ApiError(code, messageIn(said));
+    const response = await this.open(method, path, body, type);
+    const payload = await text(response);
+    const code = response.statusCode ?? 0;
+    if (code >= 200 && code < 300) return JSON.parse(payload) as KubernetesObject;
+    throw new ApiError(code, messageIn(payload));
   }
 
-  /** Resolves with an answer whose body is still to come, whatever its status is. */
+  /** Resolves with a response of any status, before its body is read. */
   async open(method: string, path: string, body?: unknown, type = JSON_TYPE): Promise<IncomingMessage> {
     for (let tries = 1; ; tries++) {
       const url = this.#urls[this.#at]!;
@@ -77,7 +77,7 @@ export class ApiConnection {
     }
   }
 
-  /** What is under way ends with an error. */
+  /** Requests in flight fail. */
   close(): void {
     this.#isClosed = true;
     this.#agent.destroy();
@@ -86,7 +86,7 @@ export class ApiConnection {
   #send(url: URL, method: string, path: string, body: unknown, type: string): Promise<IncomingMessage> {
     return new Promise((resolve, reject) => {
       const sent = body === undefined ? undefined : JSON.stringify(body);
-      const asked = request({
+      const outgoing = request({
         agent: this.#agent,
         host: url.hostname.replace(/^\[|\]$/g, ""),
         port: url.port,
@@ -98,24 +98,27 @@ export class ApiConnection {
           ...(sent !== undefined && { "content-type": type, "content-length": Buffer.byteLength(sent) }),
         },
       });
-      const late = setTimeout(() => asked.destroy(new Error("the API does not answer")), ANSWER_MS).unref();
-      asked.on("error", (error) => {
+      const late = setTimeout(
+        () => outgoing.destroy(new Error("the API request timed out")),
+        RESPONSE_TIMEOUT_MS,
+      ).unref();
+      outgoing.on("error", (error) => {
         clearTimeout(late);
         reject(error);
       });
-      asked.on("response", (answer) => {
+      outgoing.on("response", (response) => {
         clearTimeout(late);
-        resolve(answer);
+        resolve(response);
       });
-      asked.end(sent);
+      outgoing.end(sent);
     });
   }
 }
 
-function messageIn(said: string): string {
+function messageIn(payload: string): string {
   try {
-    return stringIn(JSON.parse(said), "message") || said;
+    return stringIn(JSON.parse(payload), "message") || payload;
   } catch {
-    return said;
+    return payload;
   }
 }

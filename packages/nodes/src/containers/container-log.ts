@@ -1,7 +1,7 @@
 /**
  * The log of one run of a container, on disk. It can be read while it is written.
  *
- * Bound: FILE_BYTES_MAX; then a new file begins, and the one before the last goes, as with kubelets.
+ * Bound: FILE_BYTES_MAX; then the log is rotated and only the previous file is retained, as in the kubelet.
  */
 import { EventEmitter, once } from "node:events";
 import { type FileHandle, open, rename } from "node:fs/promises";
@@ -12,10 +12,10 @@ const FILE_BYTES_MAX = 10 * 1024 * 1024;
 const BLOCK_BYTES = 64 * 1024;
 const NEWLINE = 10;
 
-/** What of the log is read. */
+/** Options for reading the log. */
 export interface LogReading extends LineFilter {
   readonly follow: boolean;
-  /** Only so many of the last lines. */
+  /** Only this many lines from the end. */
   readonly tailLines: number | undefined;
   readonly limitBytes: number | undefined;
 }
@@ -26,7 +26,7 @@ export class ContainerLog {
   readonly #events = new EventEmitter().setMaxListeners(0);
   #file: FileHandle | undefined;
   #size = 0;
-  /** Counts files: a reader that follows goes on in the next one. */
+  /** Counts rotations: a reader with `follow` continues in the next file. */
   #files = 0;
   #turn: Promise<void> = Promise.resolve();
   #isEnded = false;
@@ -35,7 +35,7 @@ export class ContainerLog {
     this.#path = path;
   }
 
-  /** Where a stream of the container goes. */
+  /** The writer for the container's stdout or stderr. */
   input(stream: "stdout" | "stderr"): Writable {
     const lines = new LineWriter(stream);
     return new Writable({
@@ -57,7 +57,7 @@ export class ContainerLog {
     this.#file = undefined;
   }
 
-  /** Pieces as they are shown; `signal` ends a reader that follows. */
+  /** Yields the chunks for the client; `signal` ends a reader with `follow`. */
   async *read(reading: LogReading, signal: AbortSignal): AsyncGenerator<Buffer> {
     let left = reading.limitBytes ?? Number.POSITIVE_INFINITY;
     let isFirst = true;
@@ -97,7 +97,7 @@ export class ContainerLog {
     let at = from;
     let rest: Buffer = Buffer.alloc(0);
     for (;;) {
-      // Looked at before the read, so that what is written during it is not missed.
+      // Checked before the read, so that what is written during it is not missed.
       const isLast = this.#isEnded || files !== this.#files || !reading.follow || signal.aborted;
       const { bytesRead, buffer } = await file.read(Buffer.allocUnsafe(BLOCK_BYTES), 0, BLOCK_BYTES, at);
       if (bytesRead === 0) {

@@ -1,4 +1,4 @@
-/** A local process in a container, with a terminal where it wants one. */
+/** A local process in a container, optionally with a TTY. */
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -20,7 +20,7 @@ export interface ProcessOptions {
 }
 
 const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-/** As shells tell the end by a signal. */
+/** The exit code for death by a signal, as shells report it. */
 const SIGNAL_CODES: Readonly<Record<string, number>> = lookupTable({
   SIGHUP: 129,
   SIGINT: 130,
@@ -29,8 +29,8 @@ const SIGNAL_CODES: Readonly<Record<string, number>> = lookupTable({
 });
 const UNKNOWN_SIGNAL_CODE = 128;
 const NOT_STARTED_CODE = 126;
-/** A terminal is there a moment after its process. */
-const LOOKS_MAX = 100;
+/** The TTY appears shortly after its process. */
+const POLLS_MAX = 100;
 const LOOK_MS = 20;
 
 /** Owns the process and all that it has started. */
@@ -62,7 +62,7 @@ export class ContainerProcess {
   static async start(options: ProcessOptions): Promise<ContainerProcess> {
     const { root, command, environment, workingFolder, mounts, tty } = options;
     await root.prepare(mounts);
-    const words = root.enter(command, mounts, workingFolder);
+    const argv = root.enter(command, mounts, workingFolder);
     const settings = {
       cwd: root.folder,
       env: { PATH, HOME: root.home, ...(tty && { TERM: "xterm" }), ...environment },
@@ -70,10 +70,10 @@ export class ContainerProcess {
       detached: true,
     };
     if (!tty)
-      return new ContainerProcess(spawn(words[0]!, words.slice(1), settings), Promise.resolve(undefined));
+      return new ContainerProcess(spawn(argv[0]!, argv.slice(1), settings), Promise.resolve(undefined));
     const folder = await mkdtemp(join(tmpdir(), "quorate-tty-"));
     const file = join(folder, "name");
-    const line = ["/bin/sh", "-c", 'tty >"$0"; exec "$@"', file, ...words].map(quoted).join(" ");
+    const line = ["/bin/sh", "-c", 'tty >"$0"; exec "$@"', file, ...argv].map(quoted).join(" ");
     const child = spawn("script", ["-qefc", line, "-E", "always", "/dev/null"], {
       ...settings,
       env: { ...settings.env, SHELL: "/bin/sh" },
@@ -82,7 +82,7 @@ export class ContainerProcess {
     return new ContainerProcess(child, terminal);
   }
 
-  /** Does nothing where there is no terminal. */
+  /** Does nothing if there is no terminal. */
   async resize({ width, height }: TerminalSize): Promise<void> {
     const terminal = await this.#terminal;
     if (terminal === undefined) return;
@@ -90,7 +90,7 @@ export class ContainerProcess {
     execFile("stty", [option, terminal, "rows", String(height), "cols", String(width)], () => {});
   }
 
-  /** To the process and all that it has started. */
+  /** Signals the whole process group. */
   signal(name: NodeJS.Signals): void {
     const { pid } = this.#process;
     if (pid === undefined) return;
@@ -107,7 +107,7 @@ function quoted(word: string): string {
 }
 
 async function terminalName(file: string): Promise<string | undefined> {
-  for (let looks = 0; looks < LOOKS_MAX; looks++) {
+  for (let polls = 0; polls < POLLS_MAX; polls++) {
     const name = await readFile(file, "utf8").catch(() => "");
     if (name.endsWith("\n")) return name.startsWith("/dev/") ? name.trim() : undefined;
     await delay(LOOK_MS, undefined, { ref: false });

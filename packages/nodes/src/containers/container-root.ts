@@ -1,20 +1,20 @@
 /**
- * What a container's processes see of the machine. Where Linux allows it that is a root of their own: the
- * machine's programs and settings, which can't be changed, and a scratch folder for all the rest. Elsewhere
- * they see the machine as it is, and begin in the scratch folder.
+ * The filesystem of a container's processes. Where Linux allows it they get their own root: the host's
+ * programs and configuration read-only, and a scratch directory for the rest. Elsewhere they see the host's
+ * filesystem and start in the scratch directory.
  *
- * This keeps tests apart and the machine clean. It is no wall: who may run commands here has the rights of
- * this process.
+ * This isolates tests and keeps the host clean. It is no security boundary: whoever may run commands here has
+ * the privileges of this process.
  */
 import { execFile } from "node:child_process";
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { MIRRORED, makeMountPoint } from "./mount-point.ts";
 
-/** How processes get a root of their own: by words before the command; undefined: not at all. */
+/** The command prefix that gives a process its own root; undefined: no isolation. */
 export type Isolation = readonly string[] | undefined;
 
-/** A file or folder of the machine that a container sees in another place; absolute paths. */
+/** A host file or directory that is mounted into a container; absolute paths. */
 export interface Mount {
   readonly from: string;
   readonly to: string;
@@ -28,8 +28,8 @@ const WAYS: readonly (readonly string[])[] = [
   ["unshare", "--user", "--map-root-user", "--mount", "--uts"],
 ];
 /**
- * `$1` is the root, `$2` where to begin, `$3` the host's name, `$4` how many mounts come, each with its
- * three words; then comes the command.
+ * `$1` is the root, `$2` the working directory, `$3` the hostname, `$4` the number of mounts, each with three
+ * arguments; the command follows.
  */
 const ENTER = `
 set -e
@@ -54,7 +54,7 @@ for part in dev proc sys; do mkdir -p "$root/$part"; mount --rbind "/$part" "$ro
 exec chroot "$root" /bin/sh -c 'cd "$0" 2>/dev/null || cd /; exec "$@"' "$begin" "$@"
 `;
 
-/** The first way that works here. */
+/** The first isolation method that works on this host. */
 export async function findIsolation(): Promise<Isolation> {
   for (const way of WAYS) {
     const [program, ...rest] = way;
@@ -68,7 +68,7 @@ export async function findIsolation(): Promise<Isolation> {
   return undefined;
 }
 
-/** The scratch folder of one container. */
+/** The scratch directory of one container. */
 export class ContainerRoot {
   readonly folder: string;
   readonly #hostName: string;
@@ -91,7 +91,7 @@ export class ContainerRoot {
     await this.#mountPoints;
   }
 
-  /** The words that run `command` in the container, beginning in `folder` there. */
+  /** The argv that runs `command` in the container, with `folder` as its working directory. */
   enter(command: readonly string[], mounts: readonly Mount[], folder = "/"): readonly string[] {
     if (this.#isolation === undefined) return ["/bin/sh", "-c", 'exec "$@"', "sh", ...command];
     return [
@@ -109,7 +109,7 @@ export class ContainerRoot {
     ];
   }
 
-  /** Where processes believe to be at home. */
+  /** The home directory as processes see it. */
   get home(): string {
     return this.#isolation === undefined ? this.folder : "/root";
   }

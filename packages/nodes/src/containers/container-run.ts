@@ -1,11 +1,11 @@
-/** One run of a container, from its start to its end: of a real process, or of none. */
+/** One run of a container, from start to exit: a real process or a simulated one. */
 import type { CommandStreams } from "@quorate/streams";
 
-/** Whoever keeps containers running sees no more of them. */
+/** The pod runner's interface to a running container. */
 export interface ContainerRun {
   /** Resolves with the exit code. */
   readonly ended: Promise<number>;
-  /** Asks it to end, and makes it after `graceMs`. */
+  /** Stops it gracefully, and kills it after `graceMs`. */
   stop(graceMs: number): void;
   /** The pod has changed, its annotations maybe. */
   changed(): void;

@@ -1,12 +1,12 @@
-/** One source for several readers, who come and go. Nothing is lost to any: the slowest sets the pace. */
+/** One source for a changing set of readers. No reader loses data: the slowest sets the pace. */
 import type { Readable, Writable } from "node:stream";
 import { guardStream } from "@quorate/base";
 
-/** Reads the source from its making on, with readers or without. */
+/** Reads the source from construction on, with or without readers. */
 export class Fanout {
   readonly #source: Readable;
   readonly #targets = new Set<Writable>();
-  /** Those that have more than they can take at the moment. */
+  /** The readers that apply backpressure. */
   readonly #full = new Set<Writable>();
 
   constructor(source: Readable) {
@@ -20,7 +20,7 @@ export class Fanout {
     });
   }
 
-  /** It gets what comes from now on. Its end, and that of the source, are the caller's to tell. */
+  /** The reader gets all data from now on. The caller handles its end and that of the source. */
   add(target: Writable): void {
     this.#targets.add(target);
     target.on("drain", () => this.#free(target));

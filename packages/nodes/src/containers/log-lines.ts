@@ -1,6 +1,5 @@
 /**
- * Lines of a container's log as container runtimes write them: when, from which stream, whether the line is
- * whole, and its text.
+ * Container log lines in the CRI format: timestamp, stream, full or partial, and content.
  *
  *   2026-01-02T03:04:05.678000000Z stdout F hello     "hello" and a newline
  *   2026-01-02T03:04:05.678000000Z stdout P hel       "hel", and more may follow
@@ -12,7 +11,7 @@ const SPACE = 32;
 const LINE_BYTES_MAX = 16 * 1024;
 const WHOLE = 0x46;
 
-/** Splits what one stream of a container says into lines. */
+/** Splits one output stream of a container into lines. */
 export class LineWriter {
   readonly #stream: "stdout" | "stderr";
   #rest: Buffer = Buffer.alloc(0);
@@ -47,14 +46,14 @@ export class LineWriter {
   }
 }
 
-/** What of a log is wanted. */
+/** Which lines of a log are requested. */
 export interface LineFilter {
   readonly timestamps: boolean;
   /** Milliseconds since the epoch; lines before it are left out. */
   readonly sinceMs: number | undefined;
 }
 
-/** What a client sees of a line, which ends in a newline; empty where it is left out. */
+/** What a client sees of a line, which ends in a newline; empty if it is left out. */
 export function shownLine(line: Buffer, { timestamps, sinceMs }: LineFilter): Buffer {
   const time = line.indexOf(SPACE);
   const stream = line.indexOf(SPACE, time + 1);

@@ -1,16 +1,16 @@
 /**
- * Places for mounts in a container's root. Its `/etc` and `/usr` are the machine's and can't be changed: to
- * have a place in one, it becomes a folder of links to what the machine has there.
+ * Mount points in a container's root. Its `/etc` and `/usr` are the host's and read-only: to hold a mount
+ * point, such a directory becomes a directory of symlinks to the host's entries.
  */
 import { lstat, mkdir, readdir, readlink, rm, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 
-/** Where links lead: in this folder of the root the machine's own are seen. */
+/** The target of the symlinks: the host's directories are visible in this directory of the root. */
 export const MIRRORED = "/.machine";
 
 const OF_MACHINE = new Set(["bin", "sbin", "lib", "lib32", "lib64", "usr", "opt", "etc"]);
 
-/** `path` is absolute, and there afterwards as a folder or a file of the container's own. */
+/** Creates the absolute `path` as a directory or file of the container's own. */
 export async function makeMountPoint(root: string, path: string, isFile: boolean): Promise<void> {
   let [, first = "", ...rest] = path.split("/");
   if (OF_MACHINE.has(first)) {
@@ -30,7 +30,7 @@ export async function makeMountPoint(root: string, path: string, isFile: boolean
   if (isFile) await writeFile(place, "", { flag: "a" });
 }
 
-/** A folder of links to what the machine has in its own. */
+/** A directory of symlinks to the entries of the host's directory. */
 async function mirror(root: string, folder: string): Promise<void> {
   await mkdir(join(root, folder), { recursive: true });
   for (const name of await readdir(folder).catch(() => [])) {

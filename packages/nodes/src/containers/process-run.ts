@@ -1,4 +1,4 @@
-/** A container whose command is a local process: what it says goes to its log, and to whoever is attached. */
+/** A container whose command is a local process: its output goes to its log and to attached clients. */
 import { type CommandStreams, exitStatus } from "@quorate/streams";
 import type { ContainerLog } from "./container-log.ts";
 import type { ContainerProcess } from "./container-process.ts";

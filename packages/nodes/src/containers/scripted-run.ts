@@ -1,6 +1,6 @@
 /**
- * A container that runs as if: nothing does its work, and it ends when its pod's annotations say so. Who
- * attaches to one that would read gets a shell; the container ends with it, not with who only leaves.
+ * A simulated container: no process runs, and it exits when its pod's annotations say so. Attaching to one
+ * with stdin starts a shell; the container exits with that shell, but not when a client only detaches.
  */
 import { once } from "node:events";
 import { type CommandStreams, exitStatus } from "@quorate/streams";
@@ -10,13 +10,13 @@ import type { ContainerProcess } from "./container-process.ts";
 import type { ContainerRun } from "./container-run.ts";
 import { serveProcess } from "./serve-process.ts";
 
-/** What is known of the container. */
+/** The container's settings. */
 export interface ScriptedRunOptions {
   /** As of now. */
   readonly script: () => ContainerScript;
   readonly startedMs: number;
   readonly log: ContainerLog;
-  /** Absent: it would not read, and who attaches sees its log. */
+  /** Absent: it has no stdin, and attach shows its log. */
   readonly shell?: () => Promise<ContainerProcess>;
   /** Its input ends with its first client, and the container with it. */
   readonly isOnce: boolean;
@@ -46,7 +46,7 @@ export class ScriptedRun implements ContainerRun {
     if (this.#isStopping) return;
     this.#isStopping = true;
     const { stopAfterMs } = this.#options.script();
-    // Who takes longer than he may is killed.
+    // A container that exceeds its grace period is killed.
     const code = stopAfterMs > graceMs ? 137 : 0;
     this.#endAfter(Math.min(stopAfterMs, graceMs), code);
   }

@@ -1,4 +1,4 @@
-/** A process with a client at its streams, until it ends or the client leaves. */
+/** Connects a client to a process's streams until the process exits or the client disconnects. */
 import { setTimeout as delay } from "node:timers/promises";
 import { type CommandStreams, exitStatus } from "@quorate/streams";
 import type { ContainerProcess } from "./container-process.ts";
@@ -6,7 +6,7 @@ import type { ContainerProcess } from "./container-process.ts";
 /** How long a process may take to end once its client has gone. */
 const FAREWELL_MS = 2_000;
 
-/** Resolves with the exit code, which the client knows by then. */
+/** Resolves with the exit code, after it was sent to the client. */
 export async function serveProcess(process: ContainerProcess, streams: CommandStreams): Promise<number> {
   const { stdin, stdout, stderr } = streams;
   if (stdin === undefined) process.stdin.end();

@@ -1,22 +1,22 @@
-/** How a node describes itself: its Node object, and its status as of now. */
+/** The Node object of a simulated node, and its current status. */
 import { arch, availableParallelism, hostname, release, totalmem } from "node:os";
 import { lookupTable } from "@quorate/base";
 import { formatTime, type JsonObject, type KubernetesObject, objectsIn, stringIn } from "@quorate/object";
 
-/** What a node is known by. */
+/** The identity of a node. */
 export interface NodeIdentity {
   readonly name: string;
   /** Where its kubelet listens. */
   readonly host: string;
   readonly port: number;
   readonly labels: Readonly<Record<string, string>>;
-  /** The Kubernetes version that it says it is of. */
+  /** The kubelet version that it reports. */
   readonly version: string;
 }
 
 const PODS_MAX = 110;
 const ARCHITECTURES: Readonly<Record<string, string>> = lookupTable({ x64: "amd64", ia32: "386" });
-/** Kept free for what is not a pod. */
+/** Reserved for the system: not allocatable to pods. */
 const STORAGE = "100Gi";
 const HEALTHY: readonly (readonly [type: string, reason: string, message: string])[] = [
   ["MemoryPressure", "KubeletHasSufficientMemory", "kubelet has sufficient memory available"],
@@ -49,7 +49,7 @@ export function nodeObject(identity: NodeIdentity): KubernetesObject {
   };
 }
 
-/** The status for a strategic merge patch; times of conditions that hold on stay. */
+/** The status for a strategic merge patch; unchanged conditions keep their transition times. */
 export function nodeStatus(
   identity: NodeIdentity,
   node: KubernetesObject | undefined,
@@ -74,13 +74,13 @@ export function nodeStatus(
     allocatable: resources,
     addresses: [
       { type: "InternalIP", address: host },
-      // What a name server knows: the node's own name would lead nowhere.
+      // A name that resolves: the node's own name would not.
       { type: "Hostname", address: host === "127.0.0.1" ? "localhost" : host },
     ],
     daemonEndpoints: { kubeletEndpoint: { Port: port } },
     conditions: [
       ...HEALTHY.map(([type, reason, message]) => condition(type, "False", reason, message)),
-      condition("Ready", "True", "KubeletReady", "the node runs pods as if"),
+      condition("Ready", "True", "KubeletReady", "the simulated node is ready"),
     ],
     nodeInfo: {
       architecture: architecture(),
@@ -94,7 +94,7 @@ export function nodeStatus(
       systemUUID: "",
       bootID: "",
     },
-    // WebSockets of clients come here as they are: nobody in between has to translate.
+    // The API server proxies clients' WebSockets unchanged, without translating them to SPDY.
     declaredFeatures: ["ExtendWebSocketsToKubelet"],
   };
 }

@@ -1,12 +1,12 @@
 /**
- * Addresses for the pods of a node, from a range that follows from the node's name. Nothing answers there:
- * they are what pods and endpoints show.
+ * Pod IPs of a node, from a range derived from the node's name. Nothing listens on them: they only appear in
+ * pods and endpoints.
  */
 import { createHash } from "node:crypto";
 
 const LAST = 254;
 
-/** Each pod has one as long as it is there. */
+/** Allocates one IP per pod for its lifetime. */
 export class PodAddresses {
   readonly #range: string;
   readonly #taken = new Set<string>();

@@ -1,7 +1,7 @@
-/** What a node knows of one container of a pod, and what of it a pod's status says. */
+/** A node's state of one container, and its ContainerStatus. */
 import { formatTime, type JsonObject, numberIn, objectIn, stringIn } from "@quorate/object";
 
-/** How a container stands; times in milliseconds since the epoch. */
+/** The state of a container; times in milliseconds since the epoch. */
 export type ContainerState =
   | { readonly is: "waiting"; readonly reason: string; readonly message?: string }
   | { readonly is: "running"; readonly startedMs: number }
@@ -12,10 +12,10 @@ export type ContainerState =
       readonly finishedMs: number;
     };
 
-/** In which list of the pod's spec it stands. */
+/** Which list of the pod's spec it is in. */
 export type ContainerKind = "init" | "main" | "ephemeral";
 
-/** One container, changed in place by who runs it. */
+/** One container; its pod runner updates it in place. */
 export interface ContainerRecord {
   readonly name: string;
   readonly kind: ContainerKind;
@@ -39,7 +39,7 @@ function stateJson(state: ContainerState | undefined, id: string): JsonObject {
   return { terminated: { exitCode, reason, startedAt, finishedAt: formatTime(finishedMs), containerID: id } };
 }
 
-/** As `status.containerStatuses` and its like have it. */
+/** An item of `status.containerStatuses` and the similar lists. */
 export function containerStatusJson(record: ContainerRecord, podUid: string): JsonObject {
   const { name, image, state, last, restarts, isReady, kind } = record;
   const wasThere = state.is !== "waiting" || last !== undefined;
@@ -58,7 +58,7 @@ export function containerStatusJson(record: ContainerRecord, podUid: string): Js
   };
 }
 
-/** What a status says of a container that an earlier run of this node has left. */
+/** Restores a container's state from the status that an earlier run of this node wrote. */
 export function readContainerStatus(record: ContainerRecord, status: JsonObject): void {
   const ms = (of: JsonObject, key: string): number => Date.parse(stringIn(of, key)) || Date.now();
   record.restarts = numberIn(status, "restartCount");

@@ -14,7 +14,7 @@ import { namedData } from "./named-data.ts";
 
 type Texts = Record<string, string>;
 
-/** What is named and is not there counts as empty. */
+/** A missing ConfigMap or Secret counts as empty. */
 export async function environmentOf(
   api: ApiConnection,
   pod: KubernetesObject,
@@ -28,7 +28,7 @@ export async function environmentOf(
   const { hostname, port } = api.url;
   const environment: Texts = lookupTable({
     HOSTNAME: name,
-    // The address of the kubernetes Service leads nowhere from here.
+    // The cluster IP of the kubernetes Service is not reachable from here.
     KUBERNETES_SERVICE_HOST: hostname.replace(/^\[|\]$/g, ""),
     KUBERNETES_SERVICE_PORT: port || "443",
   });
@@ -59,7 +59,7 @@ export async function environmentOf(
   return environment;
 }
 
-/** `metadata.labels['app']`, `status.podIP` and their like; maps as lines of `key="value"`. */
+/** Downward API fields such as `metadata.labels['app']` and `status.podIP`; maps as `key="value"` lines. */
 export function fieldAt(pod: KubernetesObject, path: string): string {
   const [, map, key] = /^metadata\.(labels|annotations)\['(.+)'\]$/.exec(path) ?? [];
   if (map !== undefined) return stringIn(objectIn(pod.metadata, map), key!);

@@ -1,10 +1,10 @@
-/** What happens to pods, as events of the API. Nobody waits for them, and one that is lost is lost. */
+/** Records Events for pods, best effort: they are neither awaited nor retried. */
 import { formatTime, type KubernetesObject } from "@quorate/object";
 import type { ApiConnection } from "../api/api-connection.ts";
 
 let count = 0;
 
-/** Of one node. */
+/** The event recorder of one node. */
 export class EventWriter {
   readonly #api: ApiConnection;
   readonly #nodeName: string;

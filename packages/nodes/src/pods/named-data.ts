@@ -1,8 +1,8 @@
-/** What ConfigMaps and Secrets hold, in bytes. */
+/** Reads the data of ConfigMaps and Secrets as bytes. */
 import { objectIn } from "@quorate/object";
 import type { ApiConnection } from "../api/api-connection.ts";
 
-/** The values by their keys; none where there is no such object. */
+/** The values by their keys; none if there is no such object. */
 export async function namedData(
   api: ApiConnection,
   namespace: string,

@@ -1,4 +1,4 @@
-/** What a node gives to the pods that it runs. */
+/** The dependencies that a node passes to its pods. */
 import type { Log } from "@quorate/base";
 import type { ApiConnection } from "../api/api-connection.ts";
 import type { Isolation } from "../containers/container-root.ts";
@@ -9,9 +9,9 @@ export interface PodContext {
   readonly log: Log;
   readonly nodeName: string;
   readonly hostIp: string;
-  /** Where scratch folders and logs lie. */
+  /** The directory for scratch directories and logs. */
   readonly folder: string;
   readonly isolation: Isolation;
-  /** Containers that name a command run it, as processes of this machine. */
+  /** Containers that name a command run it, as processes of the host. */
   readonly runsCommands: boolean;
 }

@@ -1,6 +1,6 @@
 /**
- * One pod on its node, from its binding to its deletion: init containers one after the other, then the
- * others side by side, each brought back as the restart policy says, all ended when the pod is to go.
+ * The lifecycle of one pod on its node, from binding to deletion: init containers in order, then the others
+ * concurrently, each restarted by the restart policy, all stopped when the pod is deleted.
  */
 import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -25,15 +25,15 @@ import { environmentOf } from "./environment.ts";
 import { EventWriter } from "./event-writer.ts";
 import type { PodContext } from "./pod-context.ts";
 import { containerScript } from "./pod-script.ts";
-import { isSidecar, phaseOf, podStatus, withTold } from "./pod-status.ts";
+import { isSidecar, phaseOf, podStatus, withWrittenTimes } from "./pod-status.ts";
 import { PodVolumes } from "./pod-volumes.ts";
 import { StatusWriter } from "./status-writer.ts";
 import { WakeableTimer } from "./wakeable-timer.ts";
 
-/** As kubelets: the first comes back at once, then pauses double. */
+/** CrashLoopBackOff as in the kubelet: the first restart is immediate, then the delay doubles. */
 const FIRST_BACK_OFF_MS = 10_000;
 const BACK_OFF_MS_MAX = 300_000;
-/** Who has run so long has no bad record any more. */
+/** A run of this length resets the backoff. */
 const FORGIVEN_MS = 600_000;
 const GRACE_SECONDS = 30;
 const KINDS: readonly (readonly [ContainerKind, string])[] = [
@@ -43,7 +43,7 @@ const KINDS: readonly (readonly [ContainerKind, string])[] = [
 ];
 const FRESH = { is: "waiting", reason: "PodInitializing" } as const;
 
-/** A container that its pod knows, with what belongs to its runs. */
+/** A container of the pod, with the state of its runs. */
 export interface KnownContainer {
   readonly record: ContainerRecord;
   readonly root: ContainerRoot;
@@ -53,7 +53,7 @@ export interface KnownContainer {
   run: ContainerRun | undefined;
 }
 
-/** Runs from its making until it is over or `drop`ped. */
+/** Runs from construction until the pod terminates or `drop` is called. */
 export class PodRunner {
   readonly uid: string;
   readonly podIp: string;
@@ -84,7 +84,8 @@ export class PodRunner {
       log,
       path: this.#path,
       uid: this.uid,
-      status: (told) => podStatus(withTold(this.#pod, told), this.#records, { hostIp, podIp }, Date.now()),
+      status: (lastWritten) =>
+        podStatus(withWrittenTimes(this.#pod, lastWritten), this.#records, { hostIp, podIp }, Date.now()),
     });
     this.#events = new EventWriter(api, context.nodeName);
     for (const kind of ["init", "main", "ephemeral"] as const) this.#learn(kind);
@@ -97,8 +98,8 @@ export class PodRunner {
     return this.#pod;
   }
 
-  /** A container's definition in the pod. */
-  definitionOf(name: string): JsonObject {
+  /** A container's spec in the pod. */
+  containerSpec(name: string): JsonObject {
     for (const [, list] of KINDS) {
       const found = objectsIn(this.#pod.spec, list).find((one) => stringIn(one, "name") === name);
       if (found !== undefined) return found;
@@ -106,7 +107,7 @@ export class PodRunner {
     return {};
   }
 
-  /** The API has told of a change. */
+  /** Handles a watch event for the pod. */
   update(pod: KubernetesObject): void {
     this.#pod = pod;
     for (const name of this.#learn("ephemeral")) void this.#keepRunning(this.containers.get(name)!);
@@ -116,7 +117,7 @@ export class PodRunner {
     void this.#status.write();
   }
 
-  /** The pod is gone: nothing of it stays. */
+  /** The pod was deleted: removes all its local state. */
   async drop(): Promise<void> {
     this.#graceMs = 0;
     this.#stopAll();
@@ -135,14 +136,14 @@ export class PodRunner {
 
   /** Starts another process in a container, as exec does. */
   async startProcess(name: string, command: readonly string[], tty: boolean): Promise<ContainerProcess> {
-    const definition = this.definitionOf(name);
+    const containerSpec = this.containerSpec(name);
     return ContainerProcess.start({
       root: this.containers.get(name)!.root,
       command,
       tty,
-      environment: await environmentOf(this.#context.api, this.#pod, definition),
-      workingFolder: stringIn(definition, "workingDir"),
-      mounts: await this.#volumes.mountsOf(this.#pod, definition),
+      environment: await environmentOf(this.#context.api, this.#pod, containerSpec),
+      workingFolder: stringIn(containerSpec, "workingDir"),
+      mounts: await this.#volumes.mountsOf(this.#pod, containerSpec),
     });
   }
 
@@ -155,19 +156,19 @@ export class PodRunner {
     return [...this.containers.values()].map(({ record }) => record);
   }
 
-  /** The names of those that are new. */
+  /** Returns the names of the new containers. */
   #learn(kind: ContainerKind): string[] {
     const list = KINDS.find(([one]) => one === kind)![1];
     const statuses = objectsIn(this.#pod.status, `${list.replace(/s$/, "")}Statuses`);
     const added: string[] = [];
-    for (const definition of objectsIn(this.#pod.spec, list)) {
-      const name = stringIn(definition, "name");
+    for (const containerSpec of objectsIn(this.#pod.spec, list)) {
+      const name = stringIn(containerSpec, "name");
       if (this.containers.has(name)) continue;
       added.push(name);
       const record: ContainerRecord = {
         name,
         kind,
-        image: stringIn(definition, "image"),
+        image: stringIn(containerSpec, "image"),
         state: FRESH,
         last: undefined,
         restarts: 0,
@@ -216,7 +217,7 @@ export class PodRunner {
     void this.#status.write();
   }
 
-  /** Resolves when the container is not to come back; `untilDone`: when it has done its work. */
+  /** Resolves when the container will not be restarted; `untilDone`: when it has succeeded. */
   async #keepRunning(container: KnownContainer, untilDone = false): Promise<void> {
     const { record } = container;
     const isLasting = record.kind === "init" && !untilDone;
@@ -252,7 +253,7 @@ export class PodRunner {
     while (!this.#isStopping && Date.now() < dueMs) await this.#timer.wait(dueMs - Date.now());
   }
 
-  /** One run; undefined where it never began. */
+  /** One run; undefined if it never began. */
   async #once(container: KnownContainer): Promise<number | undefined> {
     const { record } = container;
     const { name } = record;
@@ -279,7 +280,7 @@ export class PodRunner {
     record.state = { is: "running", startedMs };
     this.#events.write(this.#pod, "Normal", "Started", `Container started: ${name}`);
     void this.#status.write();
-    const readiness = this.#followReadiness(container, run, startedMs);
+    const readiness = this.#trackReadiness(container, run, startedMs);
     const exitCode = await run.ended;
     await readiness;
     record.isReady = false;
@@ -291,22 +292,22 @@ export class PodRunner {
   async #start(container: KnownContainer, startedMs: number): Promise<ContainerRun> {
     const { record } = container;
     const { name } = record;
-    const definition = this.definitionOf(name);
+    const containerSpec = this.containerSpec(name);
     await mkdir(join(this.#folder, name), { recursive: true });
     const log = new ContainerLog(join(this.#folder, name, `${record.restarts}.log`));
     container.previousLog = container.log;
     container.log = log;
-    const command = [...listIn(definition, "command"), ...listIn(definition, "args")].map(String);
-    const tty = isTrueIn(definition, "tty");
-    const reads = isTrueIn(definition, "stdin");
-    const isOnce = isTrueIn(definition, "stdinOnce");
-    if (this.#context.runsCommands && listIn(definition, "command").length > 0) {
+    const command = [...listIn(containerSpec, "command"), ...listIn(containerSpec, "args")].map(String);
+    const tty = isTrueIn(containerSpec, "tty");
+    const reads = isTrueIn(containerSpec, "stdin");
+    const isOnce = isTrueIn(containerSpec, "stdinOnce");
+    if (this.#context.runsCommands && listIn(containerSpec, "command").length > 0) {
       const process = await this.startProcess(name, command, tty);
       return new ProcessRun(process, log, { isOpen: reads, isOnce });
     }
-    const said = containerScript(this.#pod, name).log;
+    const output = containerScript(this.#pod, name).log;
     const input = log.input("stdout");
-    if (said !== "") input.write(`${said}\n`);
+    if (output !== "") input.write(`${output}\n`);
     return new ScriptedRun({
       script: () => containerScript(this.#pod, name),
       startedMs,
@@ -316,8 +317,8 @@ export class PodRunner {
     });
   }
 
-  /** Ready is who has run as long as the script says; the script may change. */
-  async #followReadiness({ record }: KnownContainer, run: ContainerRun, startedMs: number): Promise<void> {
+  /** Marks the container ready after the script's delay; the script may change. */
+  async #trackReadiness({ record }: KnownContainer, run: ContainerRun, startedMs: number): Promise<void> {
     let hasEnded = false;
     void run.ended.then(() => {
       hasEnded = true;
@@ -341,7 +342,7 @@ export class PodRunner {
     for (const { run } of this.containers.values()) run?.stop(this.#graceMs);
   }
 
-  /** The pod is to go: it does once everything in it has ended. */
+  /** Graceful termination: the pod is deleted once all its containers have stopped. */
   #end(): Promise<void> {
     const { deletionGracePeriodSeconds = GRACE_SECONDS } = this.#pod.metadata as {
       deletionGracePeriodSeconds?: number;
@@ -366,7 +367,7 @@ export class PodRunner {
         return;
       } catch (error) {
         if (error instanceof ApiError && (error.code === 404 || error.code === 409)) return;
-        log("debug", "a pod's end is not told yet", { pod: this.#path, why: messageOf(error) });
+        log("debug", "failed to delete a pod, retrying", { pod: this.#path, why: messageOf(error) });
         await new WakeableTimer().wait(1_000);
       }
     }

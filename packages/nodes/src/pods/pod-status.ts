@@ -1,4 +1,4 @@
-/** The status of a pod as its node tells it, from what is known of its containers. Pure. */
+/** Computes a pod's status from the state of its containers. Pure. */
 import { formatTime, type JsonObject, type KubernetesObject, objectsIn, stringIn } from "@quorate/object";
 import { type ContainerKind, type ContainerRecord, containerStatusJson } from "./container-record.ts";
 
@@ -14,7 +14,7 @@ const LISTS: readonly (readonly [ContainerKind, string])[] = [
   ["ephemeral", "ephemeralContainerStatuses"],
 ];
 
-/** Running, unless something is missing or all is over. */
+/** The pod phase: Running, unless a container has not started or all have terminated. */
 export function phaseOf(pod: KubernetesObject, records: readonly ContainerRecord[]): string {
   const policy = stringIn(pod.spec, "restartPolicy") || "Always";
   const of = (kind: ContainerKind) => records.filter((record) => record.kind === kind);
@@ -32,7 +32,7 @@ export function phaseOf(pod: KubernetesObject, records: readonly ContainerRecord
   return policy === "OnFailure" && pod.metadata.deletionTimestamp === undefined ? "Running" : "Failed";
 }
 
-/** Whether all init containers have done their work, or run beside the others. */
+/** Whether all init containers have succeeded or are running as sidecars. */
 function areInitialized(pod: KubernetesObject, records: readonly ContainerRecord[]): boolean {
   return records.every(
     ({ kind, name, state }) =>
@@ -42,14 +42,14 @@ function areInitialized(pod: KubernetesObject, records: readonly ContainerRecord
   );
 }
 
-/** An init container that goes on running. */
+/** A sidecar is an init container that keeps running. */
 export function isSidecar(pod: KubernetesObject, name: string): boolean {
   return objectsIn(pod.spec, "initContainers").some(
     (container) => stringIn(container, "name") === name && stringIn(container, "restartPolicy") === "Always",
   );
 }
 
-/** The whole status, for a strategic merge patch: conditions of others stay. */
+/** The whole status, for a strategic merge patch: other writers' conditions are preserved. */
 export function podStatus(
   pod: KubernetesObject,
   records: readonly ContainerRecord[],
@@ -103,14 +103,17 @@ export function podStatus(
 }
 
 /**
- * The pod with the times of what its node has `told` last. Safety: a watch lags; with times taken from there,
- * two writes would undo each other for ever.
+ * The pod with the timestamps of the status that its node wrote last. Safety: a watch lags; with timestamps
+ * from the watch, two writes would undo each other for ever.
  */
-export function withTold(pod: KubernetesObject, told: JsonObject | undefined): KubernetesObject {
-  if (told === undefined) return pod;
-  // Of two conditions of a type the first counts; readiness gates are those of others.
-  const conditions = [...objectsIn(told, "conditions"), ...objectsIn(pod.status, "conditions")];
-  return { ...pod, status: { ...pod.status, startTime: told.startTime, conditions } };
+export function withWrittenTimes(
+  pod: KubernetesObject,
+  lastWritten: JsonObject | undefined,
+): KubernetesObject {
+  if (lastWritten === undefined) return pod;
+  // The first condition of a type wins; readiness gate conditions come from other writers.
+  const conditions = [...objectsIn(lastWritten, "conditions"), ...objectsIn(pod.status, "conditions")];
+  return { ...pod, status: { ...pod.status, startTime: lastWritten.startTime, conditions } };
 }
 
 function isTrue({ status }: KubernetesObject, type: string): boolean {
@@ -119,7 +122,7 @@ function isTrue({ status }: KubernetesObject, type: string): boolean {
   );
 }
 
-/** `why` is said where it does not hold; the time stays where nothing changes. */
+/** `why` is reported if the condition is false; the transition time stays if nothing changes. */
 function condition(
   { status }: KubernetesObject,
   type: string,

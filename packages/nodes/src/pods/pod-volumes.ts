@@ -1,6 +1,6 @@
 /**
- * A pod's volumes as folders of this machine, for the processes in its containers: files of ConfigMaps,
- * Secrets, tokens and the pod itself where they are asked for, else a folder that begins empty.
+ * A pod's volumes as host directories, for the processes in its containers: files for ConfigMap, Secret,
+ * token and downward API volumes, an empty directory for all others.
  */
 import { mkdir, rename, stat, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
@@ -19,7 +19,7 @@ import type { Mount } from "../containers/container-root.ts";
 import { fieldAt } from "./environment.ts";
 import { namedData } from "./named-data.ts";
 
-/** As kubelets: what has changed in the API is seen so late. */
+/** As in the kubelet: changes in the API reach a volume within this time. */
 const REFRESH_MS = 60_000;
 const MODE = 0o644;
 
@@ -34,7 +34,7 @@ export class PodVolumes {
     this.#folder = folder;
   }
 
-  /** What a container sees, and where; the files are there, and at most a minute old. */
+  /** The mounts of a container; their files exist and are at most a minute old. */
   async mountsOf(pod: KubernetesObject, container: JsonObject): Promise<Mount[]> {
     const mounts: Mount[] = [];
     for (const mount of objectsIn(container, "volumeMounts")) {
@@ -51,7 +51,7 @@ export class PodVolumes {
       const isReadOnly = isWritten || isTrueIn(mount, "readOnly");
       mounts.push({ from, to: inside("/", stringIn(mount, "mountPath")), isFile, isReadOnly });
     }
-    // Who lies in another one comes after it.
+    // A nested mount comes after its parent.
     return mounts.sort((a, b) => a.to.length - b.to.length);
   }
 
@@ -120,12 +120,12 @@ export class PodVolumes {
     return files;
   }
 
-  /** Empty where the API gives none. */
+  /** Empty if the API server issues none. */
   async #token(pod: KubernetesObject, wanted: JsonObject): Promise<string> {
     const { namespace, name, uid } = pod.metadata;
     const account = stringIn(pod.spec, "serviceAccountName") || "default";
     const audience = stringIn(wanted, "audience");
-    const answer = await this.#api
+    const response = await this.#api
       .call("POST", `/api/v1/namespaces/${namespace}/serviceaccounts/${account}/token`, {
         apiVersion: "authentication.k8s.io/v1",
         kind: "TokenRequest",
@@ -136,11 +136,11 @@ export class PodVolumes {
         },
       })
       .catch(() => undefined);
-    return stringIn(answer?.status, "token");
+    return stringIn(response?.status, "token");
   }
 }
 
-/** `path` below `folder`, whatever it tries. */
+/** `path` below `folder`, safe against path traversal. */
 function inside(folder: string, path: string): string {
   return join(folder, resolve("/", path));
 }

@@ -1,6 +1,4 @@
-/**
- * Tells the API how a pod stands: one write at a time, always of the newest state, again until it is taken.
- */
+/** Writes a pod's status: one write at a time, always the newest state, retried until it is accepted. */
 import { setTimeout as delay } from "node:timers/promises";
 import { type Log, messageOf } from "@quorate/base";
 import { type JsonObject, jsonEqual } from "@quorate/object";
@@ -15,11 +13,11 @@ export interface StatusWriterOptions {
   /** Of the pod. */
   readonly path: string;
   readonly uid: string;
-  /** `told`: what was written last. */
-  readonly status: (told: JsonObject | undefined) => JsonObject;
+  /** `lastWritten`: what was written last. */
+  readonly status: (lastWritten: JsonObject | undefined) => JsonObject;
 }
 
-/** Writes when it is told to, and not at all where nothing has changed. */
+/** Writes on request, and only if the status has changed. */
 export class StatusWriter {
   readonly #options: StatusWriterOptions;
   #written: JsonObject | undefined;
@@ -31,10 +29,10 @@ export class StatusWriter {
     this.#options = options;
   }
 
-  /** Something has changed; resolves when it is told, or the pod is gone. */
+  /** Requests a write; resolves when the status is written or the pod is gone. */
   write(): Promise<void> {
     this.#isDue = true;
-    // What changes in the same moment is told together.
+    // Simultaneous changes share one write.
     this.#turn ??= new Promise<void>((resolve) => setImmediate(resolve))
       .then(() => this.#run())
       .finally(() => {
@@ -43,7 +41,7 @@ export class StatusWriter {
     return this.#turn;
   }
 
-  /** What happens from now on is not told. */
+  /** Stops writing. */
   stop(): void {
     this.#isStopped = true;
   }
@@ -58,7 +56,7 @@ export class StatusWriter {
         await api.call("PATCH", `${path}/status`, body, STRATEGIC_PATCH);
         this.#written = body.status;
       } catch (error) {
-        // Gone, or another pod of the name.
+        // The pod was deleted, or replaced by one with the same name.
         if (error instanceof ApiError && (error.code === 404 || error.code === 409)) return;
         log("debug", "a pod's status is not written yet", { path, why: messageOf(error) });
         this.#isDue = true;

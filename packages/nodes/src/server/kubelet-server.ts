@@ -1,6 +1,6 @@
 /**
- * The HTTPS port of a node: logs, exec, attach and port forwarding of its pods, for API servers. The paths
- * are those of kubelets:
+ * The kubelet API of a simulated node, over HTTPS: logs, exec, attach and port forwarding, for API servers.
+ * The paths are the kubelet's:
  *
  *   /containerLogs/NAMESPACE/POD/CONTAINER      /exec/NAMESPACE/POD[/UID]/CONTAINER
  *   /portForward/NAMESPACE/POD[/UID]            /attach/NAMESPACE/POD[/UID]/CONTAINER
@@ -23,11 +23,11 @@ import {
 } from "@quorate/streams";
 import { serveProcess } from "../containers/serve-process.ts";
 import type { KnownContainer, PodRunner } from "../pods/pod-runner.ts";
-import type { ClientRights } from "./client-rights.ts";
+import type { KubeletAuthorizer } from "./kubelet-authorizer.ts";
 import { readLogRequest } from "./log-request.ts";
 import { podPorts } from "./pod-ports.ts";
 
-/** What the server shows, and to whom; PEM texts. */
+/** The server's pods, certificates (PEM) and authorizer. */
 export interface KubeletServerOptions {
   readonly host: string;
   /** 0 takes a free one. */
@@ -35,7 +35,7 @@ export interface KubeletServerOptions {
   readonly tls: { readonly cert: string; readonly key: string; readonly clientCa: string };
   readonly nodeName: string;
   readonly runsCommands: boolean;
-  readonly rights: ClientRights;
+  readonly authorizer: KubeletAuthorizer;
   readonly log: Log;
   find(namespace: string, name: string): PodRunner | undefined;
 }
@@ -56,7 +56,7 @@ interface Target {
   readonly query: URLSearchParams;
 }
 
-/** Bound: as the API server's. The command of an exec stands in the URL. */
+/** Bound: the same as the API server's. The command of an exec is in the URL. */
 const HEAD_BYTES_MAX = 1 << 20;
 
 /** Owns the port and its connections. */
@@ -79,7 +79,7 @@ export class KubeletServer {
       noDelay: true,
       maxHeaderSize: HEAD_BYTES_MAX,
     };
-    this.#server = createServer(settings, (request, response) => void this.#answer(request, response));
+    this.#server = createServer(settings, (request, response) => void this.#handle(request, response));
     this.#server.on("upgrade", (request, socket, head) => {
       void this.#switch({ request, socket: socket as Socket, head });
     });
@@ -102,7 +102,7 @@ export class KubeletServer {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     try {
       if (request.url === "/healthz") {
         response.end("ok");
@@ -183,8 +183,8 @@ export class KubeletServer {
   }
 
   async #requireRight({ socket, method = "GET" }: IncomingMessage): Promise<void> {
-    const refusal = await this.#options.rights.refusalOf(socket as TLSSocket, method);
-    if (refusal !== undefined) throw new HttpError(refusal.status, refusal.text);
+    const denial = await this.#options.authorizer.denialOf(socket as TLSSocket, method);
+    if (denial !== undefined) throw new HttpError(denial.status, denial.text);
   }
 
   #targetOf({ url = "/" }: IncomingMessage): Target {

@@ -1,4 +1,4 @@
-/** What a request for a container's log wants of it. */
+/** Parses the options of a container log request. */
 import type { LogReading } from "../containers/container-log.ts";
 
 function count(query: URLSearchParams, name: string): number | undefined {

@@ -4,13 +4,13 @@ import { connect, type Socket } from "node:net";
 import { listIn, numberIn, objectsIn } from "@quorate/object";
 import type { ForwardTarget } from "@quorate/streams";
 import type { PodRunner } from "../pods/pod-runner.ts";
-import { PortAnswers } from "./port-answers.ts";
+import { PlaceholderServer } from "./placeholder-server.ts";
 
-const answers = new WeakMap<PodRunner, PortAnswers>();
+const placeholders = new WeakMap<PodRunner, PlaceholderServer>();
 
 /**
- * `runsCommands`: the pod's processes listen on this machine's loopback. Without, the ports that the pod
- * names answer for themselves, and nothing else of the machine can be reached.
+ * `runsCommands`: the pod's processes listen on the host's loopback. Otherwise a placeholder server responds
+ * on the pod's declared ports, and nothing else on the host is reachable.
  */
 export function podPorts(runner: PodRunner, nodeName: string, runsCommands: boolean): ForwardTarget {
   const { name = "", namespace = "", uid = "" } = runner.pod.metadata;
@@ -24,10 +24,10 @@ export function podPorts(runner: PodRunner, nodeName: string, runsCommands: bool
         objectsIn(one, "ports").some((entry) => numberIn(entry, "containerPort") === port),
       );
       if (!isNamed) throw new Error(`failed to connect to localhost:${port}: connection refused`);
-      let own = answers.get(runner);
+      let own = placeholders.get(runner);
       if (own === undefined) {
-        own = new PortAnswers(`${namespace}/${name}`, nodeName);
-        answers.set(runner, own);
+        own = new PlaceholderServer(`${namespace}/${name}`, nodeName);
+        placeholders.set(runner, own);
       }
       return dial(await own.port());
     },
@@ -36,7 +36,7 @@ export function podPorts(runner: PodRunner, nodeName: string, runsCommands: bool
 
 /** The pod is gone. */
 export function closePorts(runner: PodRunner): void {
-  answers.get(runner)?.close();
+  placeholders.get(runner)?.close();
 }
 
 async function dial(port: number): Promise<Socket> {

@@ -1,4 +1,4 @@
-/** cronjob-controller: a job for each time that a schedule is due. */
+/** cronjob-controller: creates a Job each time that a schedule is due. */
 import type { Log } from "@quorate/base";
 import {
   formatTime,
@@ -13,15 +13,15 @@ import {
 import { ApiError } from "../api/api-connection.ts";
 import { lastDueMs } from "./cron-times.ts";
 import { hasCondition, type ObjectCache } from "./object-cache.ts";
-import { OwnerLoop } from "./owner-loop.ts";
+import { OwnerController } from "./owner-controller.ts";
 import { referenceTo } from "./pods-of-template.ts";
 
 const MINUTE_MS = 60_000;
 const SCHEDULED = "batch.kubernetes.io/cronjob-scheduled-timestamp";
 
-/** Works until it is stopped. */
-export function cronJobLoop(cronJobs: ObjectCache, jobs: ObjectCache, log: Log): OwnerLoop {
-  return new OwnerLoop({
+/** The controller; it runs until it is stopped. */
+export function cronJobController(cronJobs: ObjectCache, jobs: ObjectCache, log: Log): OwnerController {
+  return new OwnerController({
     name: "cronjob-controller",
     kind: "CronJob",
     log,
@@ -60,11 +60,11 @@ async function sync(cronJob: KubernetesObject, cronJobs: ObjectCache, jobs: Obje
   }
   const ends = done.map((job) => stringIn(job.status, "completionTime")).sort();
   const lastSuccessfulTime = ends.at(-1) ?? stringIn(status, "lastSuccessfulTime");
-  const isTold =
+  const isUpToDate =
     lastScheduleTime === stringIn(status, "lastScheduleTime") &&
     lastSuccessfulTime === stringIn(status, "lastSuccessfulTime") &&
     namesOf(objectsIn(status, "active")) === namesOf(active.map((job) => ({ name: job.metadata.name! })));
-  if (!isTold) {
+  if (!isUpToDate) {
     await cronJobs.patchStatus(cronJob, {
       active: active.map(({ metadata: { name, namespace, uid } }) => ({
         apiVersion: "batch/v1",
@@ -87,14 +87,14 @@ function namesOf(references: readonly object[]): string {
     .join();
 }
 
-/** The oldest go. */
+/** Enforces the history limit: deletes the oldest Jobs. */
 async function forget(ended: readonly KubernetesObject[], kept: number, jobs: ObjectCache): Promise<void> {
   const startOf = ({ status }: KubernetesObject) => stringIn(status, "startTime");
   const oldest = [...ended].sort((a, b) => (startOf(a) < startOf(b) ? -1 : 1));
   for (const job of oldest.slice(0, Math.max(ended.length - kept, 0))) await jobs.delete(job);
 }
 
-/** Undefined where the job of this time is there already. */
+/** Undefined if the Job for this time already exists. */
 async function createJob(
   cronJob: KubernetesObject,
   dueMs: number,

@@ -1,10 +1,10 @@
-/** When a cron schedule was due last. Schedules are valid: the API has seen to that. */
+/** The most recent time of a cron schedule. Schedules are valid: the API server has validated them. */
 
 import { lookupTable } from "@quorate/base";
 import { parseDuration } from "@quorate/object";
 
 const MINUTE_MS = 60_000;
-/** Who has slept longer begins anew. */
+/** Missed times older than this are ignored. */
 const LOOK_BACK_MINUTES = 24 * 60;
 const NANOS_PER_MS = 1e6;
 const DESCRIPTORS: Readonly<Record<string, string>> = lookupTable({
@@ -19,7 +19,7 @@ const DESCRIPTORS: Readonly<Record<string, string>> = lookupTable({
 const MONTHS = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 const DAYS = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
 
-/** The last time after `sinceMs` and not after `nowMs`; undefined where there was none. */
+/** The last time after `sinceMs` and not after `nowMs`; undefined if there was none. */
 export function lastDueMs(
   schedule: string,
   timeZone: string,
@@ -55,7 +55,7 @@ function isDue(fields: readonly string[], parts: Readonly<Record<string, string>
   const months = month.toLowerCase().replace(/[a-z]{3}/g, (name) => String(MONTHS.indexOf(name) + 1));
   const isDay = matches(day, Number(parts["day"]), 1);
   const isWeekday = matches(names, DAYS.indexOf(parts["weekday"]!.toLowerCase()), 0);
-  // Compat: where both say something, one of them is enough.
+  // Compat: if both day of month and day of week are restricted, either may match.
   const isFree = /^[*?]/.test(day) || /^[*?]/.test(weekday);
   return (
     matches(minute, Number(parts["minute"]), 0) &&

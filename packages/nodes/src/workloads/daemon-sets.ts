@@ -1,4 +1,4 @@
-/** daemonset-controller: a pod on every node that takes it, of the template as it is now. */
+/** daemonset-controller: one pod of the current template on every eligible node. */
 import type { Log } from "@quorate/base";
 import {
   type JsonObject,
@@ -8,13 +8,13 @@ import {
   objectsIn,
   stringIn,
 } from "@quorate/object";
-import { refusalOf } from "./node-fit.ts";
+import { unfitReason } from "./node-fit.ts";
 import type { ObjectCache } from "./object-cache.ts";
-import { OwnerLoop } from "./owner-loop.ts";
+import { OwnerController } from "./owner-controller.ts";
 import { availableInMs, isActive, isReady, podOf, templateHash } from "./pods-of-template.ts";
 
 const HASH_LABEL = "controller-revision-hash";
-/** Daemons run where others must not. */
+/** The tolerations that every DaemonSet pod gets. */
 const TOLERATIONS = [
   "not-ready",
   "unreachable",
@@ -24,9 +24,14 @@ const TOLERATIONS = [
   "unschedulable",
 ];
 
-/** Works until it is stopped. */
-export function daemonSetLoop(sets: ObjectCache, pods: ObjectCache, nodes: ObjectCache, log: Log): OwnerLoop {
-  const loop = new OwnerLoop({
+/** The controller; it runs until it is stopped. */
+export function daemonSetController(
+  sets: ObjectCache,
+  pods: ObjectCache,
+  nodes: ObjectCache,
+  log: Log,
+): OwnerController {
+  const controller = new OwnerController({
     name: "daemonset-controller",
     kind: "DaemonSet",
     log,
@@ -34,11 +39,11 @@ export function daemonSetLoop(sets: ObjectCache, pods: ObjectCache, nodes: Objec
     owned: [pods],
     sync: (set) => sync(set, sets, pods, nodes),
   });
-  nodes.onChange(() => loop.addAll(sets.all()));
-  return loop;
+  nodes.onChange(() => controller.addAll(sets.all()));
+  return controller;
 }
 
-/** The template for one node: the scheduler finds only that one. */
+/** The template with a node affinity for one node. */
 function podFor(set: KubernetesObject, node: string): KubernetesObject {
   const template = objectIn(set.spec, "template");
   const labels = {
@@ -63,7 +68,7 @@ function podFor(set: KubernetesObject, node: string): KubernetesObject {
   return pod;
 }
 
-/** Bound to it, or meant for it. */
+/** The node that the pod is bound to or has an affinity for. */
 function nodeOf(pod: KubernetesObject): string {
   const bound = stringIn(pod.spec, "nodeName");
   if (bound !== "") return bound;
@@ -89,7 +94,7 @@ async function sync(
   for (const node of nodes.all()) {
     const name = node.metadata.name!;
     if (
-      refusalOf(podFor(set, name), { ...node, spec: { ...node.spec, unschedulable: false } }, []) ===
+      unfitReason(podFor(set, name), { ...node, spec: { ...node.spec, unschedulable: false } }, []) ===
       undefined
     ) {
       wanted.push(name);
@@ -98,7 +103,7 @@ async function sync(
   const isOld = ({ metadata }: KubernetesObject): boolean => metadata.labels?.[HASH_LABEL] !== hash;
   await Promise.all(wanted.filter((node) => !byNode.has(node)).map((node) => pods.create(podFor(set, node))));
   for (const [node, pod] of byNode) if (!wanted.includes(node)) await pods.delete(pod);
-  // One after the other, each only while all others serve.
+  // Rolling update: one pod at a time, and only while all others are ready.
   const old = own.find(isOld);
   const isRolling = stringIn(objectIn(set.spec, "updateStrategy"), "type") !== "OnDelete";
   const isWhole = own.length >= wanted.length && own.every((pod) => pod === old || isReady(pod));
@@ -117,7 +122,7 @@ async function sync(
     updatedNumberScheduled: now.filter((pod) => !isOld(pod)).length,
     observedGeneration: numberIn(set.metadata, "generation"),
   };
-  const isTold = Object.entries(status).every(([name, value]) => numberIn(set.status, name) === value);
-  if (!isTold) await sets.patchStatus(set, status);
+  const isUpToDate = Object.entries(status).every(([name, value]) => numberIn(set.status, name) === value);
+  if (!isUpToDate) await sets.patchStatus(set, status);
   return undefined;
 }

@@ -1,7 +1,4 @@
-/**
- * deployment-controller: a ReplicaSet for each template that a Deployment has had, and the way from one to
- * the next.
- */
+/** deployment-controller: a ReplicaSet for each revision of a Deployment, and the rollout between them. */
 import type { Log } from "@quorate/base";
 import {
   formatTime,
@@ -16,7 +13,7 @@ import {
   stringIn,
 } from "@quorate/object";
 import type { ObjectCache } from "./object-cache.ts";
-import { OwnerLoop } from "./owner-loop.ts";
+import { OwnerController } from "./owner-controller.ts";
 import { referenceTo, templateHash } from "./pods-of-template.ts";
 import { type RolloutSet, recreateStep, rollingStep, rolloutBounds } from "./rollout.ts";
 
@@ -25,9 +22,9 @@ const REVISION = "deployment.kubernetes.io/revision";
 const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 const DEADLINE_SECONDS = 600;
 
-/** Works until it is stopped. */
-export function deploymentLoop(deployments: ObjectCache, sets: ObjectCache, log: Log): OwnerLoop {
-  return new OwnerLoop({
+/** The controller; it runs until it is stopped. */
+export function deploymentController(deployments: ObjectCache, sets: ObjectCache, log: Log): OwnerController {
+  return new OwnerController({
     name: "deployment-controller",
     kind: "Deployment",
     log,
@@ -56,7 +53,7 @@ function asRolloutSet({ metadata, spec, status }: KubernetesObject): RolloutSet 
   };
 }
 
-/** One look at one Deployment. */
+/** One reconcile of one Deployment. */
 class Rollout {
   readonly #deployment: KubernetesObject;
   readonly #deployments: ObjectCache;
@@ -99,7 +96,7 @@ class Rollout {
     return this.#sets.ownedBy(this.#deployment.metadata.uid!);
   }
 
-  /** The set of the template as it is now; the oldest where several have it. */
+  /** The ReplicaSet of the current template; the oldest if several match. */
   #current(): KubernetesObject | undefined {
     const template = objectIn(this.#deployment.spec, "template");
     const equal = this.#all().filter((set) => jsonEqual(plainTemplate(set), template));
@@ -140,7 +137,7 @@ class Rollout {
     return Math.max(0, ...this.#all().map(revisionOf));
   }
 
-  /** A template that comes back is the newest again. */
+  /** A template that is rolled back to gets the newest revision. */
   async #numberRevision(current: KubernetesObject): Promise<void> {
     const newest = this.#newestRevision();
     const isNewest = this.#all().every((set) => set === current || revisionOf(set) < revisionOf(current));
@@ -211,7 +208,7 @@ class Rollout {
             )
           : condition("Progressing", true, "ReplicaSetUpdated", `ReplicaSet "${name}" is progressing.`),
     ];
-    const changed = conditions.filter((one) => !isTold(status, one));
+    const changed = conditions.filter((one) => !isUpToDate(status, one));
     if (isMoving || changed.length > 0) {
       const isRenewed = isMoving && !isComplete;
       const told = conditions.filter(
@@ -237,7 +234,7 @@ function condition(type: string, holds: boolean, reason: string, message: string
   return { type, status: holds ? "True" : "False", reason, message };
 }
 
-function isTold(status: unknown, wanted: Condition): boolean {
+function isUpToDate(status: unknown, wanted: Condition): boolean {
   return objectsIn(status, "conditions").some((one) =>
     Object.entries(wanted).every(([name, value]) => stringIn(one, name) === value),
   );

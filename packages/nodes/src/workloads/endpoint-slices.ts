@@ -11,23 +11,23 @@ import {
   stringsIn,
 } from "@quorate/object";
 import type { ObjectCache } from "./object-cache.ts";
-import { OwnerLoop } from "./owner-loop.ts";
+import { OwnerController } from "./owner-controller.ts";
 import { isReady, referenceTo } from "./pods-of-template.ts";
 
 const SERVICE_LABEL = "kubernetes.io/service-name";
 const MANAGER_LABEL = "endpointslice.kubernetes.io/managed-by";
 const MANAGER = "endpointslice-controller.k8s.io";
-/** Bound: of one slice, as the API allows. */
+/** Bound: endpoints per slice, the API's limit. */
 const ENDPOINTS_MAX = 1_000;
 
-/** Works until it is stopped. */
-export function endpointSliceLoop(
+/** The controller; it runs until it is stopped. */
+export function endpointSliceController(
   services: ObjectCache,
   slices: ObjectCache,
   pods: ObjectCache,
   log: Log,
-): OwnerLoop {
-  const loop = new OwnerLoop({
+): OwnerController {
+  const controller = new OwnerController({
     name: "endpointslice-controller",
     kind: "Service",
     log,
@@ -37,9 +37,9 @@ export function endpointSliceLoop(
   });
   pods.onChange((pod) => {
     const selecting = [...services.all()].filter((service) => isSelected(service, pod));
-    if (selecting.length > 0) loop.addAll(selecting);
+    if (selecting.length > 0) controller.addAll(selecting);
   });
-  return loop;
+  return controller;
 }
 
 function isSelected({ metadata, spec }: KubernetesObject, pod: KubernetesObject): boolean {
@@ -48,7 +48,7 @@ function isSelected({ metadata, spec }: KubernetesObject, pod: KubernetesObject)
   return selector.every(([key, value]) => pod.metadata.labels?.[key] === value);
 }
 
-/** A port of the service, as the pod has it; its number may differ from pod to pod, the first counts. */
+/** Resolves a Service's target port. Its number may differ between pods; the first pod's is used. */
 function portOf(port: JsonObject, pods: readonly KubernetesObject[]): JsonObject {
   const { targetPort } = port;
   let number = typeof targetPort === "number" ? targetPort : numberIn(port, "port");

@@ -1,4 +1,4 @@
-/** job-controller: pods that are to end, until enough of them have ended well. */
+/** job-controller: runs pods until enough of them have succeeded. */
 import type { Log } from "@quorate/base";
 import {
   formatTime,
@@ -11,18 +11,18 @@ import {
   stringIn,
 } from "@quorate/object";
 import type { ObjectCache } from "./object-cache.ts";
-import { OwnerLoop } from "./owner-loop.ts";
+import { OwnerController } from "./owner-controller.ts";
 import { isActive, isReady, podOf } from "./pods-of-template.ts";
 
 const INDEX = "batch.kubernetes.io/job-completion-index";
 const BACK_OFF_LIMIT = 6;
-/** Between two tries of what has failed, doubled each time. */
+/** The backoff after a failure, doubled each time. */
 const FIRST_PAUSE_MS = 10_000;
 const PAUSE_MS_MAX = 600_000;
 
-/** Works until it is stopped. */
-export function jobLoop(jobs: ObjectCache, pods: ObjectCache, log: Log): OwnerLoop {
-  return new OwnerLoop({
+/** The controller; it runs until it is stopped. */
+export function jobController(jobs: ObjectCache, pods: ObjectCache, log: Log): OwnerController {
+  return new OwnerController({
     name: "job-controller",
     kind: "Job",
     log,
@@ -82,7 +82,7 @@ async function sync(
     if (waitMs === 0) waitMs = deadlineMs > 0 ? Date.parse(startTime) + deadlineMs - Date.now() : undefined;
   }
   const counts = { active: running.length, ready: running.filter(isReady).length, succeeded, failed };
-  const isTold = Object.entries(counts).every(([name, value]) => numberIn(status, name) === value);
+  const isUpToDate = Object.entries(counts).every(([name, value]) => numberIn(status, name) === value);
   const last = isDone
     ? { type: "Complete", reason: "CompletionsReached", message: "Reached expected number of succeeded pods" }
     : isLate
@@ -98,7 +98,7 @@ async function sync(
             message: "Job has reached the specified backoff limit",
           }
         : undefined;
-  if (isTold && last === undefined && stringIn(status, "startTime") !== "") return waitMs;
+  if (isUpToDate && last === undefined && stringIn(status, "startTime") !== "") return waitMs;
   const condition = (type: string) => ({
     ...last,
     type,
@@ -109,7 +109,7 @@ async function sync(
   const first = last && condition(isDone ? "SuccessCriteriaMet" : "FailureTarget");
   const isAnnounced =
     first && objectsIn(status, "conditions").some((one) => stringIn(one, "type") === first.type);
-  // Compat: the end is announced before it is there, and nothing is active any more at the end.
+  // Compat: the interim condition precedes the terminal one, and a finished Job has no active pods.
   const isFinal = isAnnounced === true && running.length === 0;
   await jobs.patchStatus(job, {
     ...counts,
@@ -120,7 +120,7 @@ async function sync(
   return waitMs;
 }
 
-/** What still has to pass since the last failure. */
+/** The remaining backoff since the last failure. */
 function pauseMs(failed: readonly KubernetesObject[]): number {
   if (failed.length === 0) return 0;
   const ends = failed.flatMap(({ status }) =>

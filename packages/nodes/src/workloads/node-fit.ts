@@ -1,7 +1,4 @@
-/**
- * Whether a pod may run on a node: selectors, taints and room. What the real scheduler weighs beyond is
- * left out.
- */
+/** The scheduler's filters: selectors, taints and capacity. kube-scheduler's other plugins are left out. */
 import {
   type JsonObject,
   type KubernetesObject,
@@ -15,12 +12,12 @@ import {
 } from "@quorate/object";
 import { hasCondition } from "./object-cache.ts";
 
-/** Set on each new node until somebody sees that it is ready: here its own word counts. */
+/** The not-ready taint of every new node. Ignored here: the node's Ready condition is used instead. */
 const NOT_READY = "node.kubernetes.io/not-ready";
 const RESOURCES = ["cpu", "memory"];
 
-/** Why a node does not take a pod, in the real scheduler's words; undefined where it does. */
-export function refusalOf(
+/** Why a pod does not fit a node, with kube-scheduler's message; undefined if it fits. */
+export function unfitReason(
   pod: KubernetesObject,
   node: KubernetesObject,
   others: readonly KubernetesObject[],

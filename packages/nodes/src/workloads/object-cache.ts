@@ -1,11 +1,11 @@
 /**
- * Objects of one resource as a loop sees them: followed by a watch, and by the loop's own writes, which it
- * must not do twice because the watch is a moment behind.
+ * An informer for one resource: updated by a watch and by the controller's own writes, which it must not
+ * repeat because the watch lags.
  */
 import type { Log } from "@quorate/base";
 import { type KubernetesObject, objectsIn, stringIn } from "@quorate/object";
 import { type ApiConnection, ApiError, STRATEGIC_PATCH } from "../api/api-connection.ts";
-import { FollowedObjects } from "../api/followed-objects.ts";
+import { Reflector } from "../api/reflector.ts";
 
 /** Which resource: the path of its group version, and its plural. */
 export interface CachedResource {
@@ -13,7 +13,7 @@ export interface CachedResource {
   readonly resource: string;
 }
 
-/** Called with every object that has changed or gone. */
+/** Called with every object that was changed or deleted. */
 export type ChangeListener = (object: KubernetesObject) => void;
 
 /** Changes are merged where both sides may write. */
@@ -29,11 +29,11 @@ export function keyOf({ metadata }: KubernetesObject): string {
   return `${metadata.namespace ?? ""}/${metadata.name}`;
 }
 
-/** All namespaces; holds what it follows from its making until `stop`. */
+/** Watches and caches all namespaces from construction until `stop`. */
 export class ObjectCache {
   readonly #api: ApiConnection;
   readonly #of: CachedResource;
-  readonly #followed: FollowedObjects;
+  readonly #followed: Reflector;
   readonly #objects = new Map<string, KubernetesObject>();
   readonly #byOwner = new Map<string, Set<string>>();
   readonly #listeners: ChangeListener[] = [];
@@ -41,7 +41,7 @@ export class ObjectCache {
   constructor(api: ApiConnection, of: CachedResource, log: Log) {
     this.#api = api;
     this.#of = of;
-    this.#followed = new FollowedObjects(
+    this.#followed = new Reflector(
       { api, log, path: `${of.prefix}/${of.resource}` },
       { seen: (object) => this.#learn(object), gone: (uid) => this.#forget(uid) },
     );
@@ -66,7 +66,7 @@ export class ObjectCache {
     return [...(this.#byOwner.get(uid) ?? [])].map((one) => this.#objects.get(one)!);
   }
 
-  /** What a write of another kind has made of an object, until the watch tells it. */
+  /** Records the result of a write made elsewhere, until the watch delivers it. */
   expect(object: KubernetesObject): void {
     if (this.#objects.has(object.metadata.uid!)) this.#learn(object);
   }
@@ -77,7 +77,7 @@ export class ObjectCache {
     return created;
   }
 
-  /** A merge patch of the object that is meant, and of no other one of its name. */
+  /** A merge patch with a uid precondition. */
   async patch(object: KubernetesObject, change: Record<string, unknown>): Promise<void> {
     const { uid } = object.metadata;
     const metadata = { ...(change["metadata"] as object | undefined), uid };
@@ -90,7 +90,7 @@ export class ObjectCache {
     this.#learn(await this.#api.call("PATCH", `${this.#path(object)}/status`, body, STRATEGIC_PATCH));
   }
 
-  /** Does nothing where it is gone already. */
+  /** Does nothing if it is gone already. */
   async delete(object: KubernetesObject): Promise<void> {
     const { uid } = object.metadata;
     const body = { preconditions: { uid }, propagationPolicy: "Background" };

@@ -1,19 +1,19 @@
-/** What all workloads do with pods: make them from a template, and tell how they stand. */
+/** Pod helpers of the workload controllers: creation from a template, readiness and deletion order. */
 import { createHash } from "node:crypto";
 import { type JsonObject, type KubernetesObject, objectIn, objectsIn, stringIn } from "@quorate/object";
 import { hasCondition } from "./object-cache.ts";
 
-/** Letters and digits that make no words. */
+/** An alphabet that forms no words. */
 const ALPHABET = "bcdfghjklmnpqrstvwxz2456789";
 const HASH_LENGTH = 10;
 
-/** Tells templates apart, in names and labels. */
+/** The hash of a pod template, for names and labels. */
 export function templateHash(template: JsonObject): string {
   const digest = createHash("sha256").update(JSON.stringify(template)).digest();
   return Array.from({ length: HASH_LENGTH }, (_, at) => ALPHABET[digest[at]! % ALPHABET.length]).join("");
 }
 
-/** A pod that `owner` controls; without a name of its own it gets the owner's with an ending. */
+/** A pod that `owner` controls; without a given name it gets the owner's with a generated suffix. */
 export function podOf(
   owner: KubernetesObject,
   template: JsonObject,
@@ -37,24 +37,24 @@ export function podOf(
   } as unknown as KubernetesObject;
 }
 
-/** Says that `owner` controls an object. */
+/** The controller owner reference to `owner`. */
 export function referenceTo({ apiVersion, kind, metadata }: KubernetesObject): JsonObject {
   const { name = "", uid = "" } = metadata;
   return { apiVersion, kind, name, uid, controller: true, blockOwnerDeletion: true };
 }
 
-/** Neither over nor on its way out. */
+/** Neither terminated nor being deleted. */
 export function isActive({ status, metadata }: KubernetesObject): boolean {
   const phase = stringIn(status, "phase");
   return metadata.deletionTimestamp === undefined && phase !== "Succeeded" && phase !== "Failed";
 }
 
-/** Serves, as far as its node says. */
+/** Whether the pod is ready. */
 export function isReady(pod: KubernetesObject): boolean {
   return hasCondition(pod, "Ready");
 }
 
-/** Ready for so many seconds; otherwise how long it takes until then, where that is known. */
+/** The time until the pod has been ready for minReadySeconds, if known. */
 export function availableInMs(
   pod: KubernetesObject,
   minReadySeconds: number,
@@ -66,8 +66,8 @@ export function availableInMs(
   return Math.max(Date.parse(stringIn(ready, "lastTransitionTime")) + minReadySeconds * 1000 - nowMs, 0);
 }
 
-/** Whom to miss least first: who runs nowhere, is not ready, is young. */
-export function leastMissed(pods: readonly KubernetesObject[]): KubernetesObject[] {
+/** The scale-down order: unscheduled pods first, then those not ready, then the youngest. */
+export function byDeletionOrder(pods: readonly KubernetesObject[]): KubernetesObject[] {
   const rank = (pod: KubernetesObject): number => {
     if (stringIn(pod.spec, "nodeName") === "") return 0;
     if (stringIn(pod.status, "phase") !== "Running") return 1;

@@ -1,16 +1,16 @@
-/** replicaset-controller: as many pods as a ReplicaSet asks for. */
+/** replicaset-controller: maintains the desired number of pods of a ReplicaSet. */
 import type { Log } from "@quorate/base";
 import { hasField, type KubernetesObject, numberIn, objectIn, stringMapIn } from "@quorate/object";
 import type { ObjectCache } from "./object-cache.ts";
-import { OwnerLoop } from "./owner-loop.ts";
-import { availableInMs, isActive, isReady, leastMissed, podOf } from "./pods-of-template.ts";
+import { OwnerController } from "./owner-controller.ts";
+import { availableInMs, byDeletionOrder, isActive, isReady, podOf } from "./pods-of-template.ts";
 
-/** Bound: pods that are made or deleted in one go. */
+/** Bound: pods that one reconcile creates or deletes. */
 const BURST = 100;
 
-/** Works until it is stopped. */
-export function replicaSetLoop(sets: ObjectCache, pods: ObjectCache, log: Log): OwnerLoop {
-  return new OwnerLoop({
+/** The controller; it runs until it is stopped. */
+export function replicaSetController(sets: ObjectCache, pods: ObjectCache, log: Log): OwnerController {
+  return new OwnerController({
     name: "replicaset-controller",
     kind: "ReplicaSet",
     log,
@@ -31,7 +31,7 @@ async function sync(
   const missing = Math.min(wanted - active.length, BURST);
   if (missing > 0)
     await Promise.all(Array.from({ length: missing }, () => pods.create(podOf(set, template))));
-  const surplus = leastMissed(active).slice(0, Math.min(Math.max(active.length - wanted, 0), BURST));
+  const surplus = byDeletionOrder(active).slice(0, Math.min(Math.max(active.length - wanted, 0), BURST));
   await Promise.all(surplus.map((pod) => pods.delete(pod)));
   return writeStatus(set, sets, pods);
 }
@@ -54,8 +54,8 @@ async function writeStatus(
     availableReplicas: waits.filter((ms) => ms === 0).length,
     observedGeneration: numberIn(set.metadata, "generation"),
   };
-  const isTold = Object.entries(status).every(([name, value]) => numberIn(set.status, name) === value);
-  if (!isTold) await sets.patchStatus(set, status);
+  const isUpToDate = Object.entries(status).every(([name, value]) => numberIn(set.status, name) === value);
+  if (!isUpToDate) await sets.patchStatus(set, status);
   const soon = waits.filter((ms) => ms !== undefined && ms > 0) as number[];
   return soon.length === 0 ? undefined : Math.min(...soon) + 1;
 }

@@ -1,26 +1,26 @@
 /** How many pods the old and the new ReplicaSets of a Deployment may have, step by step. Pure. */
 import { type JsonObject, type JsonValue, objectIn } from "@quorate/object";
 
-/** A ReplicaSet, as far as a rollout looks at it. */
+/** The fields of a ReplicaSet that a rollout reads. */
 export interface RolloutSet {
   readonly name: string;
-  /** What it is asked for, what it has, and what serves. */
+  /** Its desired, current and available replicas. */
   readonly wanted: number;
   readonly replicas: number;
   readonly available: number;
 }
 
-/** What the sets are to be asked for now, by name; only those that change. */
+/** The new replica counts by ReplicaSet name; only those that change. */
 export type RolloutStep = ReadonlyMap<string, number>;
 
-/** Numbers as they are, percentages of `of`. */
+/** Resolves an int-or-percent value; percentages are of `of`. */
 function share(value: JsonValue | undefined, of: number, roundsUp: boolean): number {
   if (typeof value === "number") return value;
   const part = (Number.parseInt(String(value ?? "25%"), 10) * of) / 100;
   return roundsUp ? Math.ceil(part) : Math.floor(part);
 }
 
-/** Pods over and under the wanted number that a rollout may have; never both none. */
+/** Resolves maxSurge and maxUnavailable; they are never both 0. */
 export function rolloutBounds(
   spec: unknown,
   replicas: number,
@@ -31,7 +31,7 @@ export function rolloutBounds(
   return { surge, missing: surge === 0 && missing === 0 ? 1 : missing };
 }
 
-/** All old ones go before the first new one comes. */
+/** The Recreate strategy: all old pods are deleted before the first new one is created. */
 export function recreateStep(replicas: number, fresh: RolloutSet, old: readonly RolloutSet[]): RolloutStep {
   const step = new Map<string, number>();
   for (const { name, wanted } of old) if (wanted > 0) step.set(name, 0);
@@ -41,8 +41,8 @@ export function recreateStep(replicas: number, fresh: RolloutSet, old: readonly 
 }
 
 /**
- * New ones come as far as the bounds leave room; old ones go as far as enough pods serve, those that don't
- * serve first.
+ * The RollingUpdate strategy: scales up as far as maxSurge allows, and scales old ReplicaSets down as far as
+ * enough pods stay available, unavailable ones first.
  */
 export function rollingStep(
   replicas: number,

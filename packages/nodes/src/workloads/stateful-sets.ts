@@ -1,6 +1,6 @@
 /**
- * statefulset-controller: pods with numbers and claims of their own, made in order and taken away from the
- * end. A new template reaches them from the last to the first, each once the others serve.
+ * statefulset-controller: pods with ordinals and their own PVCs, created in order and deleted in reverse. A
+ * rolling update goes from the highest ordinal to the lowest, each once the others are ready.
  */
 import type { Log } from "@quorate/base";
 import {
@@ -14,21 +14,21 @@ import {
 } from "@quorate/object";
 import { ApiError } from "../api/api-connection.ts";
 import type { ObjectCache } from "./object-cache.ts";
-import { OwnerLoop } from "./owner-loop.ts";
+import { OwnerController } from "./owner-controller.ts";
 import { isActive, isReady, podOf, templateHash } from "./pods-of-template.ts";
 
 const HASH_LABEL = "controller-revision-hash";
 const NAME_LABEL = "statefulset.kubernetes.io/pod-name";
 const INDEX_LABEL = "apps.kubernetes.io/pod-index";
 
-/** Works until it is stopped. */
-export function statefulSetLoop(
+/** The controller; it runs until it is stopped. */
+export function statefulSetController(
   sets: ObjectCache,
   pods: ObjectCache,
   claims: ObjectCache,
   log: Log,
-): OwnerLoop {
-  return new OwnerLoop({
+): OwnerController {
+  return new OwnerController({
     name: "statefulset-controller",
     kind: "StatefulSet",
     log,
@@ -42,7 +42,7 @@ function revisionOf(set: KubernetesObject): string {
   return `${set.metadata.name}-${templateHash(objectIn(set.spec, "template"))}`;
 }
 
-/** The number at the end of a pod's name. */
+/** The ordinal of a pod. */
 function ordinalOf({ metadata }: KubernetesObject): number {
   return Number(/-(\d+)$/.exec(metadata.name ?? "")?.[1] ?? -1);
 }
@@ -93,7 +93,7 @@ async function makePod(
   await pods.create(pod).catch(unlessThere);
 }
 
-/** The last pod of the name may not have gone yet. */
+/** The previous pod with this name may still exist. */
 function unlessThere(error: unknown): void {
   if (!(error instanceof ApiError) || error.code !== 409) throw error;
 }
@@ -146,10 +146,11 @@ async function sync(
   const current = isComplete ? revision : stringIn(set.status, "currentRevision") || revision;
   const currentReplicas = active.filter((pod) => pod.metadata.labels?.[HASH_LABEL] === current).length;
   const told = { ...counts, currentReplicas };
-  const isTold =
+  const isUpToDate =
     Object.entries(told).every(([name, value]) => numberIn(set.status, name) === value) &&
     stringIn(set.status, "updateRevision") === revision &&
     stringIn(set.status, "currentRevision") === current;
-  if (!isTold) await sets.patchStatus(set, { ...told, currentRevision: current, updateRevision: revision });
+  if (!isUpToDate)
+    await sets.patchStatus(set, { ...told, currentRevision: current, updateRevision: revision });
   return undefined;
 }

@@ -1,11 +1,11 @@
 /**
- * The server's end of exec and attach: agrees on a protocol with the client and waits for the streams. All
- * versions are spoken that clients have had: SPDY with v1 to v4, WebSockets with v1, v4 and v5.
+ * The server side of exec and attach (remotecommand): negotiates a protocol and waits for the streams. Every
+ * version that clients have used is supported: SPDY with v1 to v4, WebSockets with v1, v4 and v5.
  */
 import type { Duplex } from "node:stream";
 import { SpdyConnection } from "../spdy/spdy-connection.ts";
 import type { SpdyStream } from "../spdy/spdy-stream.ts";
-import { acceptSpdy, asksForWebSocket, refuseUpgrade, type UpgradeRequest } from "../upgrade.ts";
+import { acceptSpdy, isWebSocketUpgrade, refuseUpgrade, type UpgradeRequest } from "../upgrade.ts";
 import { acceptWebSocket, offeredProtocols } from "../web-socket/accept-web-socket.ts";
 import { ChannelSocket } from "../web-socket/channel-socket.ts";
 import { type CommandStatus, statusText } from "./command-status.ts";
@@ -18,11 +18,11 @@ import {
 } from "./command-streams.ts";
 import { readSizes, type TerminalSize } from "./terminal-size.ts";
 
-/** The reference's: a connection on which nothing happens, and a client that does not open its streams. */
+/** The kubelet's idle timeout and stream creation timeout. */
 export const IDLE_TIMEOUT_MS: number = 4 * 60 * 60 * 1000;
 const STREAMS_MS = 30_000;
 
-/** What runs on SPDY; v3 and v4 can resize, v4 tells exit codes. */
+/** The subprotocols on SPDY; v3 and v4 can resize, v4 reports exit codes. */
 export const SPDY_COMMAND_PROTOCOLS: readonly string[] = [
   ...["v4.channel.k8s.io", "v3.channel.k8s.io", "v2.channel.k8s.io", "channel.k8s.io"],
 ];
@@ -30,15 +30,15 @@ const WEB_SOCKET_PROTOCOLS: readonly string[] = [
   ...["v5.channel.k8s.io", "v4.channel.k8s.io", "v4.base64.channel.k8s.io"],
   ...["channel.k8s.io", "base64.channel.k8s.io"],
 ];
-const TELLS_EXIT_CODES = /^v[45]\./;
+const REPORTS_EXIT_CODES = /^v[45]\./;
 
-/** Resolves with the streams; undefined where the client was refused, or did not open them. */
+/** Resolves with the streams; undefined if the client was rejected or did not open them. */
 export function acceptCommand(
   upgrade: UpgradeRequest,
   options: CommandOptions,
   idleTimeoutMs: number = IDLE_TIMEOUT_MS,
 ): Promise<CommandStreams | undefined> {
-  return asksForWebSocket(upgrade.request.headers)
+  return isWebSocketUpgrade(upgrade.request.headers)
     ? acceptOverWebSocket(upgrade, options, idleTimeoutMs)
     : acceptOverSpdy(upgrade, options, idleTimeoutMs);
 }
@@ -60,7 +60,7 @@ async function acceptOverWebSocket(
   const readable = [...(options.stdin ? [CHANNEL.STDIN] : []), CHANNEL.RESIZE];
   const socket = new ChannelSocket(webSocket, { protocol, readable, channels: 5, idleTimeoutMs });
   const [stdin, stdout, stderr, error, resize] = socket.channels;
-  // Compat: an empty message on the first channel of ours tells clients that the connection stands.
+  // Compat: an empty message on our first channel signals to clients that the connection is established.
   const first = options.stdout ? CHANNEL.STDOUT : options.stderr ? CHANNEL.STDERR : CHANNEL.ERROR;
   socket.send(first, Buffer.alloc(0), () => {});
   return new AcceptedCommand(socket, protocol, {
@@ -149,7 +149,7 @@ class AcceptedCommand implements CommandStreams {
   ) {
     this.#connection = connection;
     this.#streams = streams;
-    this.#isJson = TELLS_EXIT_CODES.test(protocol);
+    this.#isJson = REPORTS_EXIT_CODES.test(protocol);
     this.stdin = streams.stdin;
     this.stdout = streams.stdout;
     this.stderr = streams.stderr;

@@ -1,4 +1,4 @@
-/** How a command in a container ended, as its last word on the error stream says it. */
+/** The exit status of a command in a container, as sent on the error stream. */
 
 /** A Status, as far as it is needed here. */
 export interface CommandStatus {
@@ -20,7 +20,7 @@ export function exitStatus(code: number): CommandStatus {
   };
 }
 
-/** The command could not be run, or nobody knows how it ended. */
+/** The command could not be run, or its result is unknown. */
 export function failureStatus(message: string): CommandStatus {
   return {
     status: "Failure",
@@ -37,7 +37,7 @@ export function statusText(status: CommandStatus, isJson: boolean): string {
   return status.status === "Success" ? "" : (status.message ?? "");
 }
 
-/** Undefined where the text is no Status: it is the message of a failure then. */
+/** Undefined if the string is not a Status: it is an error message then. */
 export function readStatus(text: string): CommandStatus | undefined {
   try {
     const status: unknown = JSON.parse(text);

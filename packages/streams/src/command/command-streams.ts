@@ -18,9 +18,7 @@ export interface CommandStreams {
   readonly stderr: Writable | undefined;
   /** Called with each size that the client's terminal has; at most one listener. */
   onResize(listener: (size: TerminalSize) => void): void;
-  /**
-   * The last word: resolves when all that was written is on its way and the connection ended behind it.
-   */
+  /** Sends the exit status; resolves when all output is flushed and the connection is ended. */
   finish(status: CommandStatus): Promise<void>;
   /** Resolves when the client is gone, or after `finish`. */
   readonly closed: Promise<void>;
@@ -28,12 +26,10 @@ export interface CommandStreams {
 
 /** The channels of a WebSocket. */
 export const CHANNEL = { STDIN: 0, STDOUT: 1, STDERR: 2, ERROR: 3, RESIZE: 4 } as const;
-/** Says what a SPDY stream is for. */
+/** The header with the type of a SPDY stream. */
 export const STREAM_TYPE_HEADER = "streamtype";
 
-/**
- * Reads `stdin=1` and its like. A terminal has no stderr of its own. Undefined where no stream is asked for.
- */
+/** Parses `stdin=1` and the like. A TTY has no separate stderr. Undefined if no stream is requested. */
 export function readCommandOptions(query: URLSearchParams): CommandOptions | undefined {
   const has = (name: string): boolean => query.get(name) === "1" || query.get(name) === "true";
   const tty = has("tty");
@@ -41,7 +37,7 @@ export function readCommandOptions(query: URLSearchParams): CommandOptions | und
   return options.stdin || options.stdout || options.stderr ? options : undefined;
 }
 
-/** Resolves when a stream has ended and what it was given is on its way, or it is gone. */
+/** Resolves when a stream has ended and is flushed, or is destroyed. */
 export function ended(stream: Writable | undefined, last?: string): Promise<void> {
   if (stream === undefined || stream.destroyed || stream.writableFinished) return Promise.resolve();
   return new Promise((resolve) => {

@@ -1,4 +1,4 @@
-/** The client's end of exec and attach over SPDY: opens the streams that a server waits for. */
+/** The client side of exec and attach over SPDY: opens the streams that the server expects. */
 import type { SpdyConnection } from "../spdy/spdy-connection.ts";
 import type { SpdyStream } from "../spdy/spdy-stream.ts";
 import { type CommandOptions, STREAM_TYPE_HEADER } from "./command-streams.ts";
@@ -12,7 +12,7 @@ export interface OpenedCommand {
   readonly resize: SpdyStream | undefined;
 }
 
-/** In the order that servers of all versions know; rejects where the server refuses one. */
+/** Opens them in the order that all server versions expect; rejects if the server resets one. */
 export async function openCommand(
   connection: SpdyConnection,
   options: CommandOptions,

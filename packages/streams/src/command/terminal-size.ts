@@ -1,4 +1,4 @@
-/** Sizes of a terminal: JSON objects, one after the other, on a stream of their own. */
+/** Terminal resize events: a sequence of JSON objects on their own stream. */
 import type { Readable } from "node:stream";
 
 /** In characters. */
@@ -10,7 +10,7 @@ export interface TerminalSize {
 /** Bound: an object that does not end. */
 const SIZE_CHARS_MAX = 4096;
 
-/** Calls `listener` with each size that comes; what is none is passed over. */
+/** Calls `listener` with each size received; invalid ones are skipped. */
 export function readSizes(stream: Readable, listener: (size: TerminalSize) => void): void {
   let text = "";
   stream.on("data", (piece: Buffer) => {

@@ -1,14 +1,14 @@
 /**
- * The server's end of port forwarding. Over SPDY, alone or inside of a WebSocket, a client opens two
- * streams for each connection that it forwards: for data, and for what went wrong. The older WebSocket
- * protocol has the same as channels, for ports that the request names.
+ * The server side of port forwarding. Over SPDY, plain or tunnelled in a WebSocket, a client opens a data
+ * stream and an error stream for each forwarded connection. The older WebSocket protocol uses pairs of
+ * channels instead, for the ports in the request.
  */
 import type { Duplex } from "node:stream";
 import { IDLE_TIMEOUT_MS } from "../command/accept-command.ts";
 import { ended, STREAM_TYPE_HEADER } from "../command/command-streams.ts";
 import { SpdyConnection } from "../spdy/spdy-connection.ts";
 import type { SpdyStream } from "../spdy/spdy-stream.ts";
-import { acceptSpdy, asksForWebSocket, refuseUpgrade, type UpgradeRequest } from "../upgrade.ts";
+import { acceptSpdy, isWebSocketUpgrade, refuseUpgrade, type UpgradeRequest } from "../upgrade.ts";
 import { acceptWebSocket, offeredProtocols } from "../web-socket/accept-web-socket.ts";
 import { ChannelSocket } from "../web-socket/channel-socket.ts";
 import { MessageStream } from "../web-socket/message-stream.ts";
@@ -27,15 +27,15 @@ const PAIR_MS = 30_000;
 
 /** Where connections go. */
 export interface ForwardTarget {
-  /** Connects to a port; rejects with what the client is told. */
+  /** Connects to a port; rejects with the error for the client. */
   connect(port: number): Promise<Duplex>;
   /** For messages: `pod x, uid y`. */
   readonly name: string;
 }
 
-/** Resolves when the client's connection is over, or was refused. */
+/** Resolves when the client's connection has closed or was rejected. */
 export async function acceptForward(upgrade: UpgradeRequest, target: ForwardTarget): Promise<void> {
-  if (!asksForWebSocket(upgrade.request.headers)) {
+  if (!isWebSocketUpgrade(upgrade.request.headers)) {
     if (acceptSpdy(upgrade, [FORWARD_PROTOCOL]) !== undefined) await serveSpdy(upgrade.socket, target);
     return;
   }

@@ -1,12 +1,12 @@
-/** Two connections as one: what comes from one goes to the other, ends and breaks included. */
+/** Pipes two connections to each other, including ends and errors. */
 import type { Duplex } from "node:stream";
 
-/** How long a client may go on whose target has said all that it has to say; as with container runtimes. */
-const LAST_WORDS_MS = 500;
+/** How long a client may continue after the target has ended its output, as in container runtimes. */
+const LINGER_MS = 500;
 
 /**
- * Resolves when both are closed, or with the first error of `target`. Each direction ends on its own; a
- * side that is gone takes the other along.
+ * Resolves when both are closed, or with the first error of `target`. Each direction ends on its own;
+ * destroying one side closes the other.
  */
 export function joinStreams(client: Duplex, target: Duplex): Promise<Error | undefined> {
   return new Promise((resolve) => {
@@ -18,13 +18,13 @@ export function joinStreams(client: Duplex, target: Duplex): Promise<Error | und
     client.pipe(target);
     target.pipe(client);
     target.once("end", () => {
-      const timer = setTimeout(() => target.destroy(), LAST_WORDS_MS);
+      const timer = setTimeout(() => target.destroy(), LINGER_MS);
       target.once("close", () => clearTimeout(timer));
     });
     client.once("reset", () => target.destroy());
     client.once("close", () => target.destroy());
     target.once("close", () => {
-      // What the target said last is still to arrive.
+      // The target's last output must still be delivered.
       if (!target.readableEnded) client.end();
       resolve(failure);
     });

@@ -1,6 +1,6 @@
 /**
- * Takes the bytes of a connection apart into frames. Data is handed on as it comes, a frame in several pieces
- * if need be; control frames are collected first.
+ * Parses a connection's bytes into SPDY frames. Data is passed on as it arrives, a frame in several chunks if
+ * necessary; control frames are buffered first.
  *
  * Bound: CONTROL_BYTES_MAX of a control frame.
  */
@@ -10,7 +10,7 @@ import { SpdyError } from "./spdy-error.ts";
 const CONTROL_BYTES_MAX = 64 * 1024;
 const NOTHING = Buffer.alloc(0);
 
-/** Who is told of frames. */
+/** Receives the parsed frames. */
 export interface FrameListener {
   control(type: number, flags: number, payload: Buffer): void;
   /** `isLast`: the peer sends no more on this stream. */
@@ -20,7 +20,7 @@ export interface FrameListener {
 /** Reads one direction of one connection. */
 export class FrameReader {
   readonly #listener: FrameListener;
-  /** What has come of a head, or of a control frame's payload. */
+  /** The buffered part of a frame header or of a control frame's payload. */
   #begun: Buffer = NOTHING;
   #frame: FrameHead | undefined;
   /** Bytes of the frame that are still to come. */
@@ -30,7 +30,7 @@ export class FrameReader {
     this.#listener = listener;
   }
 
-  /** Throws a SpdyError where the bytes are no SPDY/3.1; nothing can be read after it. */
+  /** Throws a SpdyError if the bytes are not SPDY/3.1; nothing can be read after that. */
   read(chunk: Buffer): void {
     let rest = chunk;
     while (rest.length > 0) {
@@ -48,7 +48,7 @@ export class FrameReader {
       return NOTHING;
     }
     const frame = readFrameHead(bytes);
-    if (!isKnownVersion(frame)) throw new SpdyError("what came is no SPDY/3.1");
+    if (!isKnownVersion(frame)) throw new SpdyError("the data is not SPDY/3.1");
     if (frame.type !== undefined && frame.length > CONTROL_BYTES_MAX) {
       throw new SpdyError(`a control frame of ${frame.length} bytes is too large`);
     }

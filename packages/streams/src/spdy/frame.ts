@@ -25,7 +25,7 @@ export const INITIAL_WINDOW_SIZE = 7;
 
 const VERSION = 3;
 const CONTROL_BIT = 0x8000;
-/** Every frame begins with so many. */
+/** The length of a frame header. */
 export const HEAD_BYTES = 8;
 /** What 31 bits can count. */
 export const COUNT_MAX = 0x7fff_ffff;
@@ -43,7 +43,7 @@ export function controlFrame(type: number, flags: number, numbers: readonly numb
   return frame;
 }
 
-/** What goes before the bytes of a data frame. */
+/** The header of a data frame. */
 export function dataHead(streamId: number, flags: number, length: number): Buffer {
   const head = Buffer.allocUnsafe(HEAD_BYTES);
   head.writeUInt32BE(streamId, 0);

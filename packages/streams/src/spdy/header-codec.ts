@@ -48,7 +48,7 @@ export class HeaderEncoder {
 export class HeaderDecoder {
   #window: Buffer | undefined;
 
-  /** Throws a SpdyError where the block is none; no later one can be read then. */
+  /** Throws a SpdyError if the block is invalid; no later one can be read then. */
   decode(block: Buffer): SpdyHeaders {
     let body = block;
     if (this.#window === undefined) {

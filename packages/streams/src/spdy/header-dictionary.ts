@@ -1,6 +1,6 @@
 /**
- * The text that both ends of a SPDY/3.1 connection know before the first header (SPDY draft 3.1, section
- * 2.6.10.1): words with their length before them, then codes, dates and types without.
+ * The zlib dictionary for SPDY/3.1 headers (SPDY draft 3.1, section 2.6.10.1): length-prefixed words, then
+ * status codes, dates and media types without a prefix.
  */
 const WORDS =
   "options head post put delete trace accept accept-charset accept-encoding accept-language accept-ranges " +

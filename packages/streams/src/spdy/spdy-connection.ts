@@ -1,9 +1,9 @@
 /**
  * One end of a SPDY/3.1 connection, client or server, on any two-way stream of bytes.
  *
- * Compat: the library that kubectl, kubelets and container runtimes use counts no windows. So ours are
- * announced, and the peer's are kept to where it announces some; a peer that does not count is held back by
- * reading nothing from it, all its streams together.
+ * Compat: the SPDY library of kubectl, kubelets and container runtimes has no flow control. So we announce
+ * our windows and respect the peer's if it announces any; a peer without flow control is throttled by pausing
+ * the whole connection.
  *
  * Bound: STREAMS_MAX at a time, each with its own bound.
  */
@@ -16,21 +16,21 @@ import { SpdyError } from "./spdy-error.ts";
 import { type SpdyLink, SpdyStream, STREAM_WINDOW_BYTES } from "./spdy-stream.ts";
 
 const STREAMS_MAX = 10_000;
-/** How long the peer may take to answer a new stream, as with the reference. */
+/** How long the peer may take to reply to a new stream, as in client-go. */
 const REPLY_MS = 30_000;
 /** How long the peer may take to close its end after ours. */
 const LINGER_MS = 5_000;
-/** What a session may send before it is told to go on is given in portions of this. */
+/** Session window updates are sent in increments of this size. */
 const SESSION_GRANT_BYTES = 0x4000_0000;
 
-/** What an end is and does. */
+/** The role and options of one end. */
 export interface SpdyOptions {
   readonly isServer: boolean;
-  /** Called with each stream that the peer opens; without it they are refused. */
+  /** Called with each stream that the peer opens; without it they are rejected. */
   readonly onStream?: (stream: SpdyStream) => void;
-  /** Without any frame for so long the connection ends; absent: never. */
+  /** The idle timeout: the connection ends after this long without a frame; absent: never. */
   readonly idleTimeoutMs?: number;
-  /** The peer is asked so often whether it is there, which keeps balancers in between awake. */
+  /** The interval of keep-alive pings, which stop load balancers from closing the connection. */
   readonly pingEveryMs?: number;
 }
 
@@ -52,7 +52,7 @@ export class SpdyConnection implements SpdyLink, FrameListener {
   readonly #encoder = new HeaderEncoder();
   readonly #streams = new Map<number, SpdyStream>();
   readonly #opening = new Map<number, Opening>();
-  /** Streams that have more than they should. */
+  /** Streams whose receive buffer is over its limit. */
   readonly #full = new Set<SpdyStream>();
   /** Writers that wait for the transport. */
   #waiting: (() => void)[] = [];
@@ -90,7 +90,7 @@ export class SpdyConnection implements SpdyLink, FrameListener {
     }
   }
 
-  /** Resolves when the peer has taken the stream; rejects where it refuses, or is gone. */
+  /** Resolves when the peer has accepted the stream; rejects if it resets it or disconnects. */
   open(headers: SpdyHeaders): Promise<SpdyStream> {
     if (this.#isClosing) return Promise.reject(new SpdyError("the connection is closed"));
     const id = this.#nextId;
@@ -100,9 +100,9 @@ export class SpdyConnection implements SpdyLink, FrameListener {
     const block = this.#encoder.encode(headers);
     this.#send(controlFrame(FRAME.SYN_STREAM, 0, [id, 0], Buffer.concat([Buffer.alloc(2), block])));
     return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => stream.destroy(new SpdyError("the peer does not answer")), REPLY_MS);
+      const timer = setTimeout(() => stream.destroy(new SpdyError("the peer did not reply")), REPLY_MS);
       this.#opening.set(id, { stream, resolve, reject, timer });
-      stream.once("close", () => this.#opened(id, new SpdyError("the peer does not answer")));
+      stream.once("close", () => this.#opened(id, new SpdyError("the peer did not reply")));
     });
   }
 
@@ -168,7 +168,7 @@ export class SpdyConnection implements SpdyLink, FrameListener {
       this.grant(0, this.#sessionBytes);
       this.#sessionBytes = 0;
     }
-    // One that is not known any more was reset while this was under way.
+    // An unknown stream was reset while this frame was in flight.
     this.#streams.get(streamId)?.receive(piece, isLast);
   }
 
@@ -186,7 +186,7 @@ export class SpdyConnection implements SpdyLink, FrameListener {
       if (type === FRAME.SYN_REPLY) this.#opened(id);
       if ((flags & FLAG_FIN) !== 0) this.#streams.get(id)?.receive(Buffer.alloc(0), true);
     } else if (type === FRAME.RST_STREAM) {
-      this.#opened(id, new SpdyError("the peer refuses the stream"));
+      this.#opened(id, new SpdyError("the peer rejected the stream"));
       this.#streams.get(id)?.receiveReset();
     } else if (type === FRAME.PING) {
       if (id % 2 !== this.#pingId % 2) this.#send(controlFrame(FRAME.PING, 0, [id]));
@@ -223,7 +223,7 @@ export class SpdyConnection implements SpdyLink, FrameListener {
     this.#lastPeerId = id;
     const stream = new SpdyStream(this, id, headers, this.#peerWindow);
     this.#streams.set(id, stream);
-    // Compat: what comes before the reply is thrown away by most clients.
+    // Compat: what comes before the reply is discarded by most clients.
     this.#send(controlFrame(FRAME.SYN_REPLY, 0, [id], this.#encoder.encode({})));
     onStream(stream);
     if ((flags & FLAG_FIN) !== 0) stream.receive(Buffer.alloc(0), true);

@@ -1,19 +1,19 @@
 /**
- * One stream of a SPDY connection, as a Node stream: what is written waits until the peer has room for it,
- * what comes waits until it is read, each direction ends on its own.
+ * One stream of a SPDY connection, as a Node duplex stream: writes wait for the peer's window, received data
+ * is buffered until it is read, and each direction ends on its own.
  *
- * Bound: STREAM_WINDOW_BYTES of what nobody has read, and what comes in one piece with it.
+ * Bound: STREAM_WINDOW_BYTES of unread data, plus the rest of the chunk that exceeded it.
  */
 import { Duplex } from "node:stream";
 import { guardStream } from "@quorate/base";
 import { RESET } from "./frame.ts";
 import type { SpdyHeaders } from "./header-codec.ts";
 
-/** What a peer that counts may send before any of it is read. */
+/** The receive window: what a peer with flow control may send before any of it is read. */
 export const STREAM_WINDOW_BYTES: number = 512 * 1024;
-/** Frames are no longer, so that streams take turns. */
+/** The largest data frame, so that streams take turns. */
 const FRAME_BYTES_MAX = 64 * 1024;
-/** So much has been read before the peer is told to go on. */
+/** A window update is sent after this much was read. */
 const GRANT_BYTES = STREAM_WINDOW_BYTES / 4;
 
 /** The connection, as its streams see it. */
@@ -23,27 +23,27 @@ export interface SpdyLink {
   sendEnd(streamId: number): void;
   sendReset(streamId: number, status: number): void;
   grant(streamId: number, bytes: number): void;
-  /** Nothing is read from the connection until the stream is let go: its peer does not count. */
+  /** Pauses the connection until the stream is released: its peer has no flow control. */
   hold(stream: SpdyStream): void;
   letGo(stream: SpdyStream): void;
   forget(stream: SpdyStream): void;
 }
 
 /**
- * Made by its connection. Emits `reset` when the peer wants to hear and say no more: what has come can
- * still be read, what is written is dropped.
+ * Created by its connection. Emits `reset` when the peer resets it: received data can still be read, and
+ * writes are dropped.
  */
 export class SpdyStream extends Duplex {
   readonly id: number;
   /** What the stream was opened with. */
   readonly headers: SpdyHeaders;
   readonly #link: SpdyLink;
-  /** What the peer takes unread at the start; Infinity where it does not count. */
+  /** The peer's initial window; Infinity if it has no flow control. */
   #window: number;
   #granted = 0;
   #sent = 0;
   #held: { readonly bytes: Buffer; readonly written: () => void } | undefined;
-  /** Bytes that the peer has not been told are read. */
+  /** Bytes read but not yet acknowledged in a window update. */
   #unread = 0;
   #isPeerDone = false;
   #isDone = false;
@@ -55,11 +55,11 @@ export class SpdyStream extends Duplex {
     this.headers = headers;
     this.#link = link;
     this.#window = window;
-    // Who cares for what goes wrong listens, too; without a listener an error would end the process.
+    // Users add their own error listeners; without any listener an error would end the process.
     guardStream(this).on("error", () => {});
   }
 
-  /** The peer has said how much it takes unread, or that it has read some. */
+  /** The peer has set its initial window or sent a window update. */
   widen(window: number, granted: number): void {
     this.#window = window;
     this.#granted += granted;
@@ -68,7 +68,7 @@ export class SpdyStream extends Duplex {
     if (held !== undefined) this.#send(held.bytes, held.written);
   }
 
-  /** A piece of the stream has come. */
+  /** Handles a received chunk. */
   receive(piece: Buffer, isLast: boolean): void {
     if (this.#isPeerDone) return;
     if (piece.length > 0) {

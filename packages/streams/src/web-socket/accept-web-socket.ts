@@ -9,7 +9,7 @@ import { type WebSocket, WebSocketServer } from "ws";
 import { listedIn, type UpgradeRequest } from "../upgrade.ts";
 import { MessageCutter, PIECE_BYTES_MAX } from "./message-cutter.ts";
 
-/** Those whose newest `message` was a piece that others follow. */
+/** The WebSockets whose latest `message` was a non-final chunk. */
 const unfinished = new WeakSet<WebSocket>();
 const agreed = new WeakMap<IncomingMessage, string>();
 const server = new WebSocketServer({
@@ -19,20 +19,20 @@ const server = new WebSocketServer({
   maxPayload: PIECE_BYTES_MAX,
   skipUTF8Validation: true,
 });
-// The library refuses names with a slash, as tunnels have, so it does not see any.
+// The library rejects subprotocols with a slash, which tunnels use, so none are passed to it.
 server.on("headers", (headers, request) => {
   const protocol = agreed.get(request);
   if (protocol !== undefined) headers.push(`Sec-WebSocket-Protocol: ${protocol}`);
 });
 
-/** The protocols that the client would speak on the WebSocket, the one it likes best first. */
+/** The WebSocket subprotocols that the client offers, in order of preference. */
 export function offeredProtocols(request: Pick<IncomingMessage, "headers">): string[] {
   return listedIn(request.headers["sec-websocket-protocol"]);
 }
 
 /**
- * Answers 101, with `protocol` unless it is "". Resolves with the WebSocket; undefined where the client is
- * gone or its handshake was refused.
+ * Responds with 101, and with `protocol` unless it is "". Resolves with the WebSocket; undefined if the
+ * client disconnected or its handshake was rejected.
  */
 export function acceptWebSocket(upgrade: UpgradeRequest, protocol: string): Promise<WebSocket | undefined> {
   const { request, socket, head } = upgrade;

@@ -6,7 +6,7 @@
  *   base64.channel.k8s.io   1Zm9v            the same
  */
 
-/** What the name of a protocol says. */
+/** The properties that a subprotocol's name implies. */
 export interface ChannelProtocol {
   readonly isBase64: boolean;
   readonly endsChannels: boolean;
@@ -18,7 +18,7 @@ const DIGIT_ZERO = 48;
 const LINE_ENDS = /[\r\n]/g;
 const BASE64_NAME = /(^|\.)base64\.channel\.k8s\.io$/;
 
-/** "" is what speaks who names no protocol. */
+/** "" is the protocol of a client that names none. */
 export function channelProtocol(name: string): ChannelProtocol {
   return { isBase64: BASE64_NAME.test(name), endsChannels: name === "v5.channel.k8s.io" };
 }
@@ -32,11 +32,11 @@ export function channelMessage(protocol: ChannelProtocol, channel: number, piece
   return message;
 }
 
-/** What a message says. */
+/** A decoded message. */
 export type ChannelEvent =
   | { readonly channel: number; readonly piece: Buffer }
   | { readonly ended: number }
-  /** The peer does not keep to the protocol. */
+  /** The peer violates the protocol. */
   | { readonly isWrong: true };
 
 /** Reads the messages of one connection, each in any number of pieces. */
@@ -44,14 +44,14 @@ export class ChannelReader {
   readonly #protocol: ChannelProtocol;
   /** The first byte of the message that is being read. */
   #first: number | undefined;
-  /** What means nothing without the next piece, as Latin-1: three bytes at most. */
+  /** Bytes that can't be decoded without the next chunk, as Latin-1: three at most. */
   #held = "";
 
   constructor(protocol: ChannelProtocol) {
     this.#protocol = protocol;
   }
 
-  /** Undefined where the piece says nothing by itself. */
+  /** Undefined if the chunk yields no event by itself. */
   read(piece: Buffer, isLast: boolean): ChannelEvent | undefined {
     const first = this.#first ?? piece[0];
     if (first === undefined) return undefined;

@@ -2,8 +2,8 @@
  * A WebSocket whose messages belong to numbered channels, each a two-way Node stream. Either end of a
  * connection can be one.
  *
- * Bound: of a channel that nobody reads CHANNEL_BYTES_MAX and one piece are held; then nothing is read
- * from the connection, all channels together, as with the reference.
+ * Bound: CHANNEL_BYTES_MAX plus one chunk are buffered for an unread channel; then the whole connection is
+ * paused, as in kube-apiserver.
  */
 import { Duplex } from "node:stream";
 import { guardStream } from "@quorate/base";
@@ -24,12 +24,12 @@ const CHANNEL_BYTES_MAX = 256 * 1024;
 export interface ChannelSocketOptions {
   /** As agreed on; "" where the client named none. */
   readonly protocol: string;
-  /** The channels that the peer may write to; what comes for others is thrown away. */
+  /** The channels that the peer may write to; what comes for others is discarded. */
   readonly readable: readonly number[];
   readonly channels: number;
-  /** Clients tell the end of a channel, where the protocol can; servers end the connection. */
+  /** Clients signal the end of a channel if the protocol can; servers end the connection. */
   readonly isClient?: boolean;
-  /** Without any message for so long the connection ends; absent: never. */
+  /** The idle timeout: the connection ends after this long without a message; absent: never. */
   readonly idleTimeoutMs?: number;
 }
 
@@ -45,7 +45,7 @@ class Channel extends Duplex {
     guardStream(this).on("error", () => {});
   }
 
-  /** False where the connection is to wait. */
+  /** False if the connection is to wait. */
   receive(piece: Buffer): boolean {
     if (this.readableEnded || this.destroyed) return true;
     this.push(piece);
@@ -102,7 +102,7 @@ export class ChannelSocket {
     this.#watchIdle();
   }
 
-  /** Ends the connection behind what was written. */
+  /** Ends the connection after what was written. */
   close(): void {
     closeWebSocket(this.#webSocket);
   }
@@ -118,7 +118,7 @@ export class ChannelSocket {
     sendMessage(this.#webSocket, channelMessage(this.#protocol, channel, piece), written);
   }
 
-  /** Tells the peer that no more comes on a channel, where the protocol has words for it. */
+  /** Half-closes a channel, if the protocol has a signal for that. */
   end(channel: number): void {
     if (!this.#options.isClient || !this.#protocol.endsChannels) return;
     sendMessage(this.#webSocket, Buffer.from([END_SIGNAL, channel]), () => {});

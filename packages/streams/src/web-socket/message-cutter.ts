@@ -1,7 +1,7 @@
 /**
- * Stands between a client's connection and the WebSocket library, which holds each message whole: long
- * frames are cut, and every piece or fragment is passed on as a message of its own. Only heads of frames are
- * written anew (RFC 6455, section 5.2); the library unmasks, and refuses what breaks the protocol.
+ * Sits between a client's connection and the WebSocket library, which buffers each message whole: long frames
+ * are split, and every chunk or fragment is passed on as its own message. Only frame headers are rewritten
+ * (RFC 6455, section 5.2); the library unmasks, and rejects protocol violations.
  *
  *   a frame of 300 KiB  ->  messages of 128, 128 and 44 KiB; `takeEnd` says false, false, true
  */
@@ -30,10 +30,10 @@ export class MessageCutter extends Duplex {
   readonly #head = Buffer.alloc(LONG_HEAD_BYTES + MASK_BYTES);
   #headBytes = 0;
   #pieceBytesLeft = 0;
-  /** Behind the present piece. */
+  /** After the present piece. */
   #frameBytesLeft = 0;
   #isInMessage = false;
-  /** For each piece that was passed on and not yet asked about. */
+  /** One entry for each chunk that was passed on and not yet queried. */
   readonly #ends: boolean[] = [];
 
   /** `early` is what was read from the connection before. */
@@ -50,7 +50,7 @@ export class MessageCutter extends Duplex {
     });
   }
 
-  /** Whether the next piece is the last of the client's message. To be asked once for each piece. */
+  /** Whether the next chunk is the last of the client's message. Call it once per chunk. */
   takeEnd(): boolean {
     return this.#ends.shift() ?? true;
   }
@@ -103,7 +103,7 @@ export class MessageCutter extends Duplex {
     const isInOrder = (opcode === CONTINUATION) === this.#isInMessage;
     this.#isInMessage = (head[0]! & FINAL) === 0;
     this.#frameBytesLeft = payloadBytesOf(head);
-    // To the library no message is ever open, so it refuses any continuation.
+    // To the library no message is ever open, so it rejects any continuation.
     this.#beginPiece(isInOrder ? BINARY : CONTINUATION);
   }
 
@@ -134,7 +134,7 @@ function payloadBytesOf(head: Buffer): number {
   return length === LENGTH_IN_16_BITS ? head.readUInt16BE(2) : length;
 }
 
-/** The head of a whole message of so many bytes, with the mask and the reserved bits of a frame's. */
+/** The head of a whole message of this many bytes, with the mask and the reserved bits of a frame's. */
 function pieceHead(frameHead: Buffer, opcode: number, bytes: number): Buffer {
   const mask = frameHead.subarray(maskStartOf(frameHead), headBytesOf(frameHead));
   const head = Buffer.allocUnsafe(LONG_HEAD_BYTES + mask.length);

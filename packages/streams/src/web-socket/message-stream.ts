@@ -60,16 +60,16 @@ export function sendMessage(
     return;
   }
   const isLate = webSocket.bufferedAmount >= UNSENT_BYTES_MAX;
-  // Who is gone reads no more; the end of the connection is told by its close.
+  // A disconnected peer reads no more; the close event reports the end of the connection.
   webSocket.send(message, { binary: typeof message !== "string" }, isLate ? () => written() : () => {});
   if (!isLate) written();
 }
 
-/** Closes in good order, and for sure. */
+/** Closes gracefully, and forcibly after a timeout. */
 export function closeWebSocket(webSocket: WebSocket): void {
   if (webSocket.readyState === webSocket.CLOSED) return;
   webSocket.close(GOOD_END);
-  // What still comes is read, or the end would never be seen.
+  // Incoming data is still read, or the close frame would never be seen.
   if (webSocket.isPaused) webSocket.resume();
   const timer = setTimeout(() => webSocket.terminate(), LINGER_MS).unref();
   webSocket.once("close", () => clearTimeout(timer));

@@ -1,7 +1,7 @@
 import type { KubernetesObject } from "@quorate/object";
 import test from "ava";
-import { DefinedApiServices } from "../src/api-services/defined-api-services.ts";
-import { DefinitionStatus } from "../src/definitions/definition-status.ts";
+import { CrdRegistration } from "../src/api-services/crd-registration.ts";
+import { CrdController } from "../src/crd/crd-controller.ts";
 import { serverContext } from "../src/write-as-server.ts";
 import { controlPlane } from "./support/control-plane.ts";
 
@@ -24,7 +24,7 @@ function definition(version: string): KubernetesObject {
 
 test("a version of custom resources has an APIService as long as it is served", async (t) => {
   const plane = await controlPlane(t);
-  const loops = [new DefinitionStatus(plane), new DefinedApiServices(plane)];
+  const loops = [new CrdController(plane), new CrdRegistration(plane)];
   for (const loop of loops) loop.start();
   t.teardown(() => Promise.all(loops.map((loop) => loop.stop())));
   // Somebody's own: it is left alone.

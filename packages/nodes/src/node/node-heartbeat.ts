@@ -1,6 +1,6 @@
 /**
- * Keeps a node known: registers it, renews its Lease every ten seconds and its status every five minutes,
- * and once more when somebody has deleted it.
+ * Node registration and heartbeats: renews the node's Lease every ten seconds and its status every five
+ * minutes, and registers the node again if it was deleted.
  */
 import { type Log, messageOf } from "@quorate/base";
 import { formatMicroTime, type KubernetesObject } from "@quorate/object";
@@ -14,7 +14,7 @@ const NODES = "/api/v1/nodes";
 const LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases";
 
 /** Works from `start` to `stop`. */
-export class NodeKeeper {
+export class NodeHeartbeat {
   readonly #api: ApiConnection;
   readonly #identity: NodeIdentity;
   readonly #log: Log;
@@ -28,7 +28,7 @@ export class NodeKeeper {
     this.#log = log;
   }
 
-  /** Resolves once the API knows the node. */
+  /** Resolves once the node is registered. */
   async start(): Promise<void> {
     await this.#register();
     await this.#renew().catch((error: unknown) => this.#miss(error));
@@ -58,7 +58,7 @@ export class NodeKeeper {
 
   #miss(error: unknown): void {
     if (this.#isStopped) return;
-    this.#log("warn", "the node could not tell that it is there", {
+    this.#log("warn", "the node heartbeat failed", {
       node: this.#identity.name,
       why: messageOf(error),
     });

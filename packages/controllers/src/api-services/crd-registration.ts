@@ -1,6 +1,6 @@
 /**
- * Gives every version of a custom resource's group an APIService, and takes away those whose definitions have
- * gone. One that somebody has made by hand is left alone: it may lead to another server.
+ * CRD auto-registration: creates an APIService for every group version of a CRD, and deletes it once its CRDs
+ * are gone. One that a user created is left alone: it may point to an aggregated API server.
  */
 import type { KubernetesObject } from "@quorate/object";
 import { CompleteFollower, ObjectFollower, type ResourceStore } from "@quorate/registry";
@@ -9,17 +9,17 @@ import { WorkQueue } from "../work-queue.ts";
 import { createIfAbsent, hasStatus, serverContext } from "../write-as-server.ts";
 
 const MANAGED = "kube-aggregator.kubernetes.io/automanaged";
-/** Definitions come in bursts. */
+/** CRD changes come in bursts. */
 const BURST_MS = 50;
 const ALL = "all";
 
-/** Follows definitions and APIServices while it runs. */
-export class DefinedApiServices implements Controller {
+/** Watches CRDs and APIServices. */
+export class CrdRegistration implements Controller {
   readonly name = "crd-autoregister";
   readonly #context: ControllerContext;
   readonly #store: ResourceStore;
-  readonly #definitions: ResourceStore;
-  /** The uid of each APIService that is ours to take away; undefined where it is not. */
+  readonly #crds: ResourceStore;
+  /** The uid of each APIService that this controller may delete; undefined for the others. */
   readonly #known = new Map<string, string | undefined>();
   #queue: WorkQueue | undefined;
   #apiServices: CompleteFollower | undefined;
@@ -28,7 +28,7 @@ export class DefinedApiServices implements Controller {
   constructor(context: ControllerContext) {
     this.#context = context;
     this.#store = context.stores.store("apiregistration.k8s.io", "apiservices");
-    this.#definitions = context.stores.store("apiextensions.k8s.io", "customresourcedefinitions");
+    this.#crds = context.stores.store("apiextensions.k8s.io", "customresourcedefinitions");
   }
 
   start(): void {
@@ -57,7 +57,7 @@ export class DefinedApiServices implements Controller {
       },
     );
     this.#follower = new ObjectFollower(
-      { store: this.#definitions, clock, log },
+      { store: this.#crds, clock, log },
       { seen: due, gone: due, restarted: due },
     );
     this.#follower.start();
@@ -95,12 +95,12 @@ function apiServiceOf(name: string, group: string, version: string): KubernetesO
     kind: "APIService",
     apiVersion: "apiregistration.k8s.io/v1",
     metadata: { name, labels: { [MANAGED]: "true" } },
-    // Behind all that is built in; versions among themselves are in the order of their names.
+    // Lower priority than all built-in groups; versions are ordered by name.
     spec: { group, version, groupPriorityMinimum: 1000, versionPriority: 100 },
   };
 }
 
-/** It was deleted or changed meanwhile: that is told by an event, too. */
+/** It was deleted or changed concurrently: a watch event follows. */
 function ignoreGone(error: unknown): void {
   if (!hasStatus(error, 404) && !hasStatus(error, 409)) throw error;
 }

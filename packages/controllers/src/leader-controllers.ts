@@ -1,25 +1,22 @@
-/**
- * Runs loops while this member leads, and only then. Comings and goings of leadership are carried out one by
- * one.
- */
+/** Runs controllers only while this member is the leader. Leadership changes are handled serially. */
 import { type Log, messageOf } from "@quorate/base";
 import type { Controller } from "./controller.ts";
 import type { Leadership } from "./leadership.ts";
 
-/** Starts and stops the loops as leadership comes and goes; `stop` resolves once all have ended. */
-export class LeaderLoops implements Controller {
+/** Starts and stops the controllers as leadership changes; `stop` resolves once all have stopped. */
+export class LeaderControllers implements Controller {
   readonly name = "leader-loops";
   readonly #leadership: Leadership;
-  readonly #loops: readonly Controller[];
+  readonly #controllers: readonly Controller[];
   readonly #log: Log;
   #forget: (() => void) | undefined;
   #isRunning = false;
   #isStopped = true;
   #turn: Promise<void> = Promise.resolve();
 
-  constructor(leadership: Leadership, loops: readonly Controller[], log: Log) {
+  constructor(leadership: Leadership, controllers: readonly Controller[], log: Log) {
     this.#leadership = leadership;
-    this.#loops = loops;
+    this.#controllers = controllers;
     this.#log = log;
   }
 
@@ -40,7 +37,7 @@ export class LeaderLoops implements Controller {
     this.#turn = this.#turn
       .then(() => this.#bringInLine())
       .catch((error: unknown) => {
-        this.#log("error", "the leader's loops could not be started or stopped", { why: messageOf(error) });
+        this.#log("error", "failed to start or stop the controllers", { why: messageOf(error) });
       });
   }
 
@@ -52,7 +49,7 @@ export class LeaderLoops implements Controller {
       "info",
       shouldRun ? "this member runs the controllers" : "this member runs no controllers any more",
     );
-    if (shouldRun) for (const loop of this.#loops) loop.start();
-    else await Promise.all(this.#loops.map((loop) => loop.stop()));
+    if (shouldRun) for (const controller of this.#controllers) controller.start();
+    else await Promise.all(this.#controllers.map((controller) => controller.stop()));
   }
 }

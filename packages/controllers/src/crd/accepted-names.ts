@@ -1,16 +1,16 @@
 /**
- * Which names a definition of a custom resource gets: those that it asks for, unless another definition of
- * its group has them. What it has it keeps until it gets something else.
+ * CRD naming: a CRD gets the names that it requests, unless another CRD of its group has them. It keeps an
+ * accepted name until another one is accepted.
  */
 import { goQuote, type JsonObject, jsonEqual, stringIn, stringsIn } from "@quorate/object";
 
-/** `acceptedNames` of all other definitions of a group. */
+/** `acceptedNames` of all other CRDs of a group. */
 export interface TakenNames {
   readonly resources: ReadonlySet<string>;
   readonly kinds: ReadonlySet<string>;
 }
 
-/** The names that a definition has from now on, and why where they are not all that it asked for. */
+/** The accepted names of a CRD, and the conflict if they differ from the requested ones. */
 export interface NamesDecision {
   readonly names: JsonObject;
   /** Undefined: there was no conflict. */
@@ -24,7 +24,7 @@ const SINGLE = [
   ["listKind", "ListKindConflict", "kinds"],
 ] as const;
 
-/** The names of other definitions in one group. */
+/** The names of the other CRDs in one group. */
 export function takenNames(others: Iterable<JsonObject>): TakenNames {
   const resources = new Set<string>();
   const kinds = new Set<string>();
@@ -42,7 +42,7 @@ export function takenNames(others: Iterable<JsonObject>): TakenNames {
   return { resources, kinds };
 }
 
-/** `wanted` is `spec.names`, `accepted` what the definition has so far. */
+/** `wanted` is `spec.names`, `accepted` the current `status.acceptedNames`. */
 export function decideNames(wanted: JsonObject, accepted: JsonObject, taken: TakenNames): NamesDecision {
   const names: JsonObject = { ...accepted };
   let conflict: NamesDecision["conflict"];

@@ -1,7 +1,4 @@
-/**
- * root-ca-certificate-publisher-controller: every namespace has the authority of the API server's
- * certificate.
- */
+/** root-ca-certificate-publisher-controller: publishes the API server's CA bundle to every namespace. */
 import { stringMapIn } from "@quorate/object";
 import type { ControllerContext } from "../controller.ts";
 import { NamespaceObjects } from "./namespace-objects.ts";
@@ -14,8 +11,8 @@ const DESCRIPTION_TEXT =
   "internal service IP or kubernetes.default.svc. No other usage is guaranteed across distributions of Kubernetes " +
   "clusters.";
 
-/** The controller; `authority` is PEM. What others change on the data is put right. */
-export function rootCertificate(context: ControllerContext, authority: string): NamespaceObjects {
+/** The controller; `caBundle` is PEM. It reverts changes to the data. */
+export function rootCertificate(context: ControllerContext, caBundle: string): NamespaceObjects {
   return new NamespaceObjects(context, {
     controllerName: "root-ca-certificate-publisher-controller",
     resource: "configmaps",
@@ -24,14 +21,14 @@ export function rootCertificate(context: ControllerContext, authority: string): 
       kind: "ConfigMap",
       apiVersion: "v1",
       metadata: { name: NAME, namespace, annotations: { [DESCRIPTION]: DESCRIPTION_TEXT } },
-      data: { [KEY]: authority },
+      data: { [KEY]: caBundle },
     }),
-    mend: (configMap) => {
+    reconcile: (configMap) => {
       const data = stringMapIn(configMap, "data");
       const annotations = configMap.metadata.annotations ?? {};
-      const isRight = Object.keys(data).length === 1 && data[KEY] === authority;
+      const isRight = Object.keys(data).length === 1 && data[KEY] === caBundle;
       if (isRight && annotations[DESCRIPTION]) return false;
-      configMap["data"] = { [KEY]: authority };
+      configMap["data"] = { [KEY]: caBundle };
       configMap.metadata.annotations = { ...annotations, [DESCRIPTION]: DESCRIPTION_TEXT };
       return true;
     },

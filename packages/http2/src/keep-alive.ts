@@ -1,20 +1,20 @@
 /**
- * Looks after the quiet times of a connection: a client that says nothing is asked whether it is there and
- * cut off where it does not answer, and a connection without a request is asked to go.
+ * Keep-alive and idle timeout of a connection: a silent client is pinged and disconnected if it does not
+ * respond, and a connection without requests gets a GOAWAY.
  */
 import type { Socket } from "node:net";
 
-/** What is to be done, and when; 0: never. */
-export interface SilenceOptions {
+/** The intervals and timeouts; 0: disabled. */
+export interface KeepAliveOptions {
   /** Time between two pings of a quiet client. */
   readonly keepAliveIntervalMs: number;
-  /** How long the answer to a ping may take. */
+  /** The ping timeout. */
   readonly keepAliveTimeoutMs: number;
   /** How long a connection may be without a request. */
   readonly idleTimeoutMs: number;
 }
 
-/** What the watch may do with its connection. */
+/** The operations on the monitored connection. */
 export interface WatchedConnection {
   readonly socket: Socket;
   readonly streamCount: number;
@@ -25,24 +25,24 @@ export interface WatchedConnection {
 const TIMER_MS_MAX = 2 ** 31 - 1;
 const TIMER_MS_MIN = 10;
 
-/** The watch over one connection. */
-export class SilenceWatch {
+/** The keep-alive state of one connection. */
+export class KeepAlive {
   readonly #connection: WatchedConnection;
-  readonly #options: SilenceOptions;
+  readonly #options: KeepAliveOptions;
   #heardAt = performance.now();
-  /** When the client was asked whether it is there. */
+  /** When the pending ping was sent. */
   #askedAt = 0;
   /** Since when there is no request. */
   #idleSince = performance.now();
   #keepAlive: NodeJS.Timeout | undefined;
   #idle: NodeJS.Timeout | undefined;
 
-  constructor(connection: WatchedConnection, options: SilenceOptions) {
+  constructor(connection: WatchedConnection, options: KeepAliveOptions) {
     this.#connection = connection;
     this.#options = options;
     if (options.keepAliveIntervalMs > 0)
-      this.#keepAlive = later(this.#lookForSilence, options.keepAliveIntervalMs);
-    if (options.idleTimeoutMs > 0) this.#idle = later(this.#lookForIdleness, options.idleTimeoutMs);
+      this.#keepAlive = later(this.#checkKeepAlive, options.keepAliveIntervalMs);
+    if (options.idleTimeoutMs > 0) this.#idle = later(this.#checkIdle, options.idleTimeoutMs);
   }
 
   /** The client has sent something. */
@@ -60,24 +60,24 @@ export class SilenceWatch {
     clearTimeout(this.#idle);
   }
 
-  readonly #lookForIdleness = (): void => {
+  readonly #checkIdle = (): void => {
     const { idleTimeoutMs } = this.#options;
     const isIdle = this.#connection.streamCount === 0;
     const leftMs = isIdle ? idleTimeoutMs - (performance.now() - this.#idleSince) : idleTimeoutMs;
     if (leftMs <= 0) this.#connection.goAway();
-    else this.#idle = later(this.#lookForIdleness, leftMs);
+    else this.#idle = later(this.#checkIdle, leftMs);
   };
 
-  readonly #lookForSilence = (): void => {
+  readonly #checkKeepAlive = (): void => {
     const { keepAliveIntervalMs, keepAliveTimeoutMs } = this.#options;
     const now = performance.now();
     const isAsked = this.#askedAt > this.#heardAt;
     let nextMs = keepAliveIntervalMs - (now - this.#heardAt);
     if (isAsked && now - this.#askedAt >= keepAliveTimeoutMs) {
-      // An answer that came while this thread was busy is still to be read.
+      // An acknowledgement that arrived while this thread was busy is still to be read.
       setImmediate(() => {
         if (this.#askedAt > this.#heardAt) this.#connection.socket.destroy();
-        else this.#lookForSilence();
+        else this.#checkKeepAlive();
       });
       return;
     }
@@ -87,10 +87,10 @@ export class SilenceWatch {
       this.#connection.sendPing();
       nextMs = keepAliveTimeoutMs;
     }
-    this.#keepAlive = later(this.#lookForSilence, nextMs);
+    this.#keepAlive = later(this.#checkKeepAlive, nextMs);
   };
 }
 
-function later(look: () => void, ms: number): NodeJS.Timeout {
-  return setTimeout(look, Math.max(TIMER_MS_MIN, Math.min(ms, TIMER_MS_MAX))).unref();
+function later(check: () => void, ms: number): NodeJS.Timeout {
+  return setTimeout(check, Math.max(TIMER_MS_MIN, Math.min(ms, TIMER_MS_MAX))).unref();
 }

@@ -1,6 +1,6 @@
 /**
- * node-lifecycle-controller, as far as pods need it: takes away what keeps them from a new node once it is
- * ready, and says of a node that is not heard any more that nobody knows how it is.
+ * node-lifecycle-controller, as far as pods need it: removes the not-ready taint once a new node is ready,
+ * and sets the conditions of a node without heartbeats to Unknown.
  */
 import { type Log, SystemClock } from "@quorate/base";
 import { WorkQueue } from "@quorate/controllers/work-queue";
@@ -13,8 +13,8 @@ const UNREACHABLE = "node.kubernetes.io/unreachable";
 const GRACE_MS = 50_000;
 const LOOK_MS = 10_000;
 
-/** Works from its making until `stop`. `leases` are those of the namespace of nodes. */
-export class NodeWatch {
+/** Runs from construction until `stop`. `leases` are those in kube-node-lease. */
+export class NodeLifecycleController {
   readonly #nodes: ObjectCache;
   readonly #leases: ObjectCache;
   readonly #queue: WorkQueue;
@@ -25,8 +25,8 @@ export class NodeWatch {
     this.#queue = new WorkQueue({
       clock: new SystemClock(),
       concurrency: 1,
-      run: (key) => this.#look(key),
-      failed: (node, why) => log("debug", "a node is not looked after yet", { node, why }),
+      run: (key) => this.#reconcile(key),
+      failed: (node, why) => log("debug", "failed to reconcile a node", { node, why }),
     });
     nodes.onChange((node) => this.#queue.add(keyOf(node)));
   }
@@ -35,7 +35,7 @@ export class NodeWatch {
     return this.#queue.stop();
   }
 
-  async #look(key: string): Promise<number | undefined> {
+  async #reconcile(key: string): Promise<number | undefined> {
     const node = this.#nodes.find(key);
     if (node === undefined) return undefined;
     const lease = this.#leases.find(`kube-node-lease/${node.metadata.name}`);
@@ -57,11 +57,11 @@ export class NodeWatch {
 
   async #giveUp(node: KubernetesObject): Promise<void> {
     const lastTransitionTime = formatTime(Date.now());
-    const said = { reason: "NodeStatusUnknown", message: "Kubelet stopped posting node status." };
+    const unknownStatus = { reason: "NodeStatusUnknown", message: "Kubelet stopped posting node status." };
     const conditions = objectsIn(node.status, "conditions").map((one) => ({
       type: stringIn(one, "type"),
       status: "Unknown",
-      ...said,
+      ...unknownStatus,
       lastTransitionTime,
     }));
     await this.#nodes.patchStatus(node, { conditions });

@@ -1,14 +1,14 @@
 /**
- * A loop over objects that own others: whatever changes of an object, or of what it owns, brings the object
- * up again. One run an object at a time; what fails is tried again.
+ * The base of the workload controllers: any change to an owner, or to an object that it controls, enqueues
+ * the owner. One reconcile per object at a time; failures are retried.
  */
 import { type Log, SystemClock } from "@quorate/base";
 import { WorkQueue } from "@quorate/controllers/work-queue";
 import type { KubernetesObject } from "@quorate/object";
 import { keyOf, type ObjectCache } from "./object-cache.ts";
 
-/** Which objects, and what is done with one. */
-export interface OwnerLoopOptions {
+/** The watched objects and the reconcile function. */
+export interface OwnerControllerOptions {
   /** As kube-controller-manager names it. */
   readonly name: string;
   readonly log: Log;
@@ -16,23 +16,23 @@ export interface OwnerLoopOptions {
   readonly kind: string;
   readonly owners: ObjectCache;
   readonly owned: readonly ObjectCache[];
-  /** A number asks to be called again after so many milliseconds. The object must not be changed. */
+  /** Returning a number requeues after that many milliseconds. The object must not be modified. */
   readonly sync: (object: KubernetesObject) => Promise<number | undefined>;
 }
 
 const CONCURRENCY = 5;
 
-/** Works from its making until `stop`. */
-export class OwnerLoop {
+/** Runs from construction until `stop`. */
+export class OwnerController {
   readonly #queue: WorkQueue;
 
-  constructor({ name, log, kind, owners, owned, sync }: OwnerLoopOptions) {
+  constructor({ name, log, kind, owners, owned, sync }: OwnerControllerOptions) {
     this.#queue = new WorkQueue({
       clock: new SystemClock(),
       concurrency: CONCURRENCY,
       run: async (key) => {
         const object = owners.find(key);
-        // What is being deleted has its things deleted by the garbage collector.
+        // The garbage collector deletes the dependents of an owner that is being deleted.
         if (object === undefined || object.metadata.deletionTimestamp !== undefined) return undefined;
         return sync(object);
       },
@@ -47,7 +47,7 @@ export class OwnerLoop {
     }
   }
 
-  /** Brings all up again. */
+  /** Enqueues all owners. */
   addAll(objects: Iterable<KubernetesObject>): void {
     for (const object of objects) this.#queue.add(keyOf(object));
   }

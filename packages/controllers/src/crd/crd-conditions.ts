@@ -1,4 +1,4 @@
-/** The conditions that a definition of a custom resource should have, in the reference's words. */
+/** The status conditions of a CRD, with kube-apiserver's reasons and messages. */
 import {
   type JsonObject,
   jsonEqual,
@@ -15,11 +15,11 @@ import {
 } from "@quorate/schema";
 import { decideNames, type TakenNames } from "./accepted-names.ts";
 
-/** Writes names and conditions into the status, in place; false where all is as it should be. */
-export function bringStatusUpToDate(definition: KubernetesObject, taken: TakenNames, now: string): boolean {
-  const before = definition.status ?? {};
+/** Writes accepted names and conditions into the status, in place; false if unchanged. */
+export function updateCrdStatus(crd: KubernetesObject, taken: TakenNames, now: string): boolean {
+  const before = crd.status ?? {};
   const { names, conflict } = decideNames(
-    objectIn(definition.spec, "names"),
+    objectIn(crd.spec, "names"),
     objectIn(before, "acceptedNames"),
     taken,
   );
@@ -34,25 +34,25 @@ export function bringStatusUpToDate(definition: KubernetesObject, taken: TakenNa
     message: conflict?.message ?? "no conflicts found",
   });
   const wasEstablished = conditions.some((one) => one.type === "Established" && one.status === "True");
-  if (!wasEstablished) set(establishedCondition(definition, conflict === undefined));
-  set(approvalCondition(definition));
-  const structural = structuralCondition(definition);
+  if (!wasEstablished) set(establishedCondition(crd, conflict === undefined));
+  set(approvalCondition(crd));
+  const structural = structuralCondition(crd);
   if (structural !== undefined) set(structural);
   const kept =
     structural === undefined ? conditions.filter(({ type }) => type !== "NonStructuralSchema") : conditions;
   const next: JsonObject = { ...before, conditions: kept, acceptedNames: names };
   if (jsonEqual(next, before)) return false;
-  definition.status = next;
+  crd.status = next;
   return true;
 }
 
-/** For a definition that is not served yet. */
-function establishedCondition(definition: KubernetesObject, isAccepted: boolean): DefinitionCondition {
+/** For a CRD that is not established yet. */
+function establishedCondition(crd: KubernetesObject, isAccepted: boolean): DefinitionCondition {
   const type = "Established";
   if (!isAccepted) {
     return { type, status: "False", reason: "NotAccepted", message: "not all names are accepted" };
   }
-  if (!hasUsableBundle(definition)) {
+  if (!hasUsableBundle(crd)) {
     const message = "The conversion webhook CABundle is invalid";
     return { type, status: "False", reason: "InvalidCABundle", message };
   }

@@ -1,23 +1,23 @@
 /**
- * Binds pods to nodes where no scheduler runs: each to the node with the fewest that takes it. Stands aside
- * as long as a real scheduler holds its Lease.
+ * A minimal scheduler: binds each pod to the feasible node with the fewest pods. It is inactive while
+ * kube-scheduler holds its Lease.
  */
 import { type Log, messageOf, SystemClock } from "@quorate/base";
 import { WorkQueue } from "@quorate/controllers/work-queue";
 import { formatTime, type KubernetesObject, listIn, numberIn, objectsIn, stringIn } from "@quorate/object";
 import { type ApiConnection, ApiError } from "../api/api-connection.ts";
-import { refusalOf } from "./node-fit.ts";
+import { unfitReason } from "./node-fit.ts";
 import { keyOf, type ObjectCache } from "./object-cache.ts";
 import { isActive } from "./pods-of-template.ts";
 
 const SCHEDULER = "default-scheduler";
 const SCHEDULER_LEASE = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler";
 const LOOK_MS = 5_000;
-/** Pods that no node takes are tried again. */
+/** The retry interval for unschedulable pods. */
 const RETRY_MS = 5_000;
 
-/** Works from its making until `stop`. */
-export class PodBinder {
+/** Runs from construction until `stop`. */
+export class PodScheduler {
   readonly #api: ApiConnection;
   readonly #pods: ObjectCache;
   readonly #nodes: ObjectCache;
@@ -31,7 +31,7 @@ export class PodBinder {
     this.#nodes = nodes;
     this.#queue = new WorkQueue({
       clock: new SystemClock(),
-      // One after the other, so that each sees where the others went.
+      // Serially, so that each decision sees the previous bindings.
       concurrency: 1,
       run: (key) => this.#bind(key),
       failed: (pod, why) => log("debug", "a pod is not bound yet", { pod, why: messageOf(why) }),
@@ -57,16 +57,16 @@ export class PodBinder {
       const node = stringIn(other.spec, "nodeName");
       if (node !== "" && isActive(other)) onNodes.set(node, [...(onNodes.get(node) ?? []), other]);
     }
-    const refusals: string[] = [];
+    const reasons: string[] = [];
     let best: { readonly name: string; readonly pods: number } | undefined;
     for (const node of this.#nodes.all()) {
       const name = node.metadata.name!;
       const others = onNodes.get(name) ?? [];
-      const refusal = refusalOf(pod, node, others);
-      if (refusal !== undefined) refusals.push(refusal);
+      const unfit = unfitReason(pod, node, others);
+      if (unfit !== undefined) reasons.push(unfit);
       else if (best === undefined || others.length < best.pods) best = { name, pods: others.length };
     }
-    if (best === undefined) return this.#tell(pod, refusals);
+    if (best === undefined) return this.#markUnschedulable(pod, reasons);
     const { namespace, name, uid } = pod.metadata;
     try {
       await this.#api.call("POST", `/api/v1/namespaces/${namespace}/pods/${name}/binding`, {
@@ -75,7 +75,7 @@ export class PodBinder {
         metadata: { name, namespace, uid },
         target: { kind: "Node", apiVersion: "v1", name: best.name },
       });
-      // The watch is a moment behind.
+      // The watch lags.
       this.#pods.expect({ ...pod, spec: { ...pod.spec, nodeName: best.name } });
     } catch (error) {
       if (!(error instanceof ApiError) || (error.code !== 404 && error.code !== 409)) throw error;
@@ -83,14 +83,16 @@ export class PodBinder {
     return undefined;
   }
 
-  /** Says why the pod waits, once. */
-  async #tell(pod: KubernetesObject, refusals: readonly string[]): Promise<number> {
+  /** Reports once why the pod is unschedulable. */
+  async #markUnschedulable(pod: KubernetesObject, reasons: readonly string[]): Promise<number> {
     const counts = new Map<string, number>();
-    for (const one of refusals) counts.set(one, (counts.get(one) ?? 0) + 1);
+    for (const one of reasons) counts.set(one, (counts.get(one) ?? 0) + 1);
     const why = [...counts].map(([text, count]) => `${count} ${text}`).join(", ");
-    const message = `0/${refusals.length} nodes are available${why === "" ? "" : `: ${why}`}.`;
-    const told = objectsIn(pod.status, "conditions").find((one) => stringIn(one, "type") === "PodScheduled");
-    if (stringIn(told, "message") !== message) {
+    const message = `0/${reasons.length} nodes are available${why === "" ? "" : `: ${why}`}.`;
+    const scheduled = objectsIn(pod.status, "conditions").find(
+      (one) => stringIn(one, "type") === "PodScheduled",
+    );
+    if (stringIn(scheduled, "message") !== message) {
       const lastTransitionTime = formatTime(Date.now());
       const condition = {
         type: "PodScheduled",

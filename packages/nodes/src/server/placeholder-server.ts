@@ -1,20 +1,20 @@
 /**
- * What answers on the ports of a container that runs as if: a small HTTP server that says which pod it is,
- * so that a forwarded port leads somewhere.
+ * The placeholder on the ports of a simulated container: a small HTTP server that responds with the pod's
+ * name, so that port forwarding has a target.
  */
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 
 /** Of one pod; opened with the first connection. */
-export class PortAnswers {
+export class PlaceholderServer {
   readonly #text: string;
   #server: Server | undefined;
   #port: Promise<number> | undefined;
 
   /** `pod` and `node` are names. */
   constructor(pod: string, node: string) {
-    this.#text = `pod ${pod} on ${node} runs as if: this is its node's answer\n`;
+    this.#text = `pod ${pod} on ${node} is simulated: this response is from its node\n`;
   }
 
   /** Where it listens on loopback. */

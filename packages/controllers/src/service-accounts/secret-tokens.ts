@@ -1,6 +1,6 @@
 /**
- * serviceaccount-token-controller: Secrets of the type kubernetes.io/service-account-token get the token, the
- * root certificate and the namespace of the account that their annotation names, and go with that account.
+ * serviceaccount-token-controller: fills Secrets of type kubernetes.io/service-account-token with the token,
+ * root CA and namespace of the service account in their annotation, and deletes them with it.
  */
 import {
   type JsonObject,
@@ -15,11 +15,11 @@ import type { Controller, ControllerContext } from "../controller.ts";
 import { WorkQueue } from "../work-queue.ts";
 import { changeObject, findObject, hasStatus, serverContext } from "../write-as-server.ts";
 
-/** What the tokens are made with. */
+/** What is needed to issue tokens. */
 export interface SecretTokensOptions {
   /** PEM, for `ca.crt`. */
   readonly rootCertificate: string;
-  /** A signed token of an account, for a secret of its namespace. */
+  /** Signs a service account token for a Secret in the same namespace. */
   readonly sign: (token: {
     readonly namespace: string;
     readonly account: { readonly name: string; readonly uid: string };
@@ -32,7 +32,7 @@ const ACCOUNT_NAME = "kubernetes.io/service-account.name";
 const ACCOUNT_UID = "kubernetes.io/service-account.uid";
 const CONCURRENCY = 5;
 
-/** Fills the secrets and removes those without an account. */
+/** Fills token Secrets and deletes those without a service account. */
 export class SecretTokens implements Controller {
   readonly name = "serviceaccount-token-controller";
   readonly #context: ControllerContext;
@@ -55,7 +55,8 @@ export class SecretTokens implements Controller {
       clock,
       concurrency: CONCURRENCY,
       run: (key) => this.#sync(key),
-      failed: (secret, why) => log("warn", "the token of a secret could not be made yet", { secret, why }),
+      failed: (secret, why) =>
+        log("warn", "failed to fill a service account token Secret, retrying", { secret, why }),
     });
     this.#queue = queue;
     const add = ({ namespace, name }: StoredObject): void => queue.add(`${namespace}/${name}`);
@@ -91,7 +92,7 @@ export class SecretTokens implements Controller {
         if (accountOf(secret.decode()).name === name) queue.add(`${namespace}/${secret.name}`);
       }
     } catch (error) {
-      // The secrets are looked at again with the next start.
+      // The Secrets are checked again at the next start.
       this.#context.log("debug", "secrets of a deleted account could not be listed", { why: String(error) });
     }
   }
@@ -102,7 +103,7 @@ export class SecretTokens implements Controller {
     if (secret === undefined) return this.#forget(namespace, name);
     if (secret.metadata.deletionTimestamp || stringIn(secret, "type") !== TYPE) return undefined;
     const wanted = accountOf(secret);
-    // Asks the store, for an account may have come together with its secret.
+    // Reads from the store: the service account may have been created together with its Secret.
     const account = (await findObject(this.#accounts, namespace, wanted.name))?.decode();
     const uid = account?.metadata.uid ?? "";
     if (account === undefined || (wanted.uid !== "" && wanted.uid !== uid)) return this.#remove(secret);
@@ -131,7 +132,7 @@ export class SecretTokens implements Controller {
     return Buffer.from(this.#options.rootCertificate).toString("base64");
   }
 
-  /** A token that is there stays: somebody may have read it. */
+  /** An existing token is never replaced: a client may have read it. */
   #fill(secret: KubernetesObject, accountUid: string, token: string): boolean {
     if (this.#isWhole(secret)) return false;
     const data = stringMapIn(secret, "data");
@@ -156,7 +157,7 @@ export class SecretTokens implements Controller {
     return undefined;
   }
 
-  /** Accounts name the secrets that older clusters made for them. */
+  /** Service accounts list the Secrets that older clusters generated for them. */
   async #forget(namespace: string, secretName: string): Promise<undefined> {
     const { items } = await this.#accounts.list({ namespace, resourceVersion: "0" });
     const names = (account: KubernetesObject): boolean =>

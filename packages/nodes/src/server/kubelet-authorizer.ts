@@ -1,6 +1,6 @@
 /**
- * Who may use a kubelet: whoever the API lets use the node's proxy, as kubelets ask it. What was answered
- * holds for a while.
+ * Kubelet authorization: a client needs access to `nodes/proxy`, which the API server decides, as for a
+ * kubelet in Webhook mode. Decisions are cached.
  */
 import type { TLSSocket } from "node:tls";
 import { objectIn } from "@quorate/object";
@@ -8,17 +8,17 @@ import type { ApiConnection } from "../api/api-connection.ts";
 
 const ALLOWED_MS = 300_000;
 const REFUSED_MS = 30_000;
-/** Bound: users that are remembered. */
+/** Bound: users in the cache. */
 const KNOWN_MAX = 1_000;
 
-/** What is wrong with a request, for its answer. */
-export interface Refusal {
+/** Why a request is denied, for its response. */
+export interface Denial {
   readonly status: 401 | 403;
   readonly text: string;
 }
 
-/** Asks for one node. */
-export class ClientRights {
+/** The authorizer of one node. */
+export class KubeletAuthorizer {
   readonly #api: ApiConnection;
   readonly #nodeName: string;
   readonly #known = new Map<string, { readonly isAllowed: boolean; readonly untilMs: number }>();
@@ -28,8 +28,8 @@ export class ClientRights {
     this.#nodeName = nodeName;
   }
 
-  /** Undefined where the client may. */
-  async refusalOf(socket: TLSSocket, method: string): Promise<Refusal | undefined> {
+  /** Undefined if the client is allowed. */
+  async denialOf(socket: TLSSocket, method: string): Promise<Denial | undefined> {
     const { subject } = socket.getPeerCertificate();
     if (!socket.authorized || subject === undefined) return { status: 401, text: "Unauthorized" };
     const user = [subject.CN ?? ""].flat().at(-1)!;
@@ -59,8 +59,12 @@ export class ClientRights {
       apiVersion: "authorization.k8s.io/v1",
       spec: { user, groups: [...groups, "system:authenticated"], resourceAttributes },
     };
-    const answer = await this.#api.call("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", review);
-    const isAllowed = objectIn(answer, "status")["allowed"] === true;
+    const response = await this.#api.call(
+      "POST",
+      "/apis/authorization.k8s.io/v1/subjectaccessreviews",
+      review,
+    );
+    const isAllowed = objectIn(response, "status")["allowed"] === true;
     if (this.#known.size >= KNOWN_MAX) this.#known.clear();
     this.#known.set(key, { isAllowed, untilMs: Date.now() + (isAllowed ? ALLOWED_MS : REFUSED_MS) });
     return isAllowed;

@@ -1,40 +1,34 @@
-/**
- * The end of a definition: all its instances are deleted first, then the finalizer that holds it is taken
- * away.
- */
+/** The CRD finalizer: deletes all custom resources of a CRD, then removes the finalizer. */
 import { type JsonObject, type KubernetesObject, objectIn, objectsIn, stringIn } from "@quorate/object";
 import type { ResourceStore, StoredObject } from "@quorate/registry";
 import { hasCondition } from "@quorate/schema";
 import type { ControllerContext } from "../controller.ts";
 import { changeObject, hasStatus, serverContext } from "../write-as-server.ts";
 
-/** The finalizer that the API puts on definitions that are deleted. */
+/** The finalizer that the API server adds when a CRD is deleted. */
 export const CLEANUP = "customresourcecleanup.apiextensions.k8s.io";
-/** How long instances that are held by finalizers of their own are left alone. */
+/** The requeue delay while custom resources have finalizers of their own. */
 const HELD_MS = 500;
 
-/**
- * One step; gives the milliseconds after which it is to be called again, undefined once the definition may
- * go.
- */
+/** One step. Returns the requeue delay in milliseconds, or undefined once the CRD can be deleted. */
 export async function removeInstances(
   context: ControllerContext,
-  definitions: ResourceStore,
+  crds: ResourceStore,
   object: StoredObject,
 ): Promise<number | undefined> {
   const { clock } = context;
-  const definition = object.decode();
-  if (hasCondition(definition, "Established")) {
-    const left = await deleteAll(context, definition);
+  const crd = object.decode();
+  if (hasCondition(crd, "Established")) {
+    const left = await deleteAll(context, crd);
     if (left > 0) {
-      await sayInProgress(context, definitions, definition);
+      await markInProgress(context, crds, crd);
       return HELD_MS;
     }
   }
-  await changeObject(definitions, clock, {
+  await changeObject(crds, clock, {
     namespace: "",
     name: object.name,
-    uid: definition.metadata.uid!,
+    uid: crd.metadata.uid!,
     change: ({ metadata }) => {
       const finalizers = (metadata.finalizers ?? []).filter((name) => name !== CLEANUP);
       if (finalizers.length === metadata.finalizers?.length) return false;
@@ -45,13 +39,10 @@ export async function removeInstances(
   return undefined;
 }
 
-/** Deletes what can be; gives how many instances are left. */
-async function deleteAll(
-  { stores, clock }: ControllerContext,
-  definition: KubernetesObject,
-): Promise<number> {
-  const group = stringIn(definition.spec, "group");
-  const plural = stringIn(objectIn(definition.status, "acceptedNames"), "plural");
+/** Deletes the custom resources; returns how many remain. */
+async function deleteAll({ stores, clock }: ControllerContext, crd: KubernetesObject): Promise<number> {
+  const group = stringIn(crd.spec, "group");
+  const plural = stringIn(objectIn(crd.status, "acceptedNames"), "plural");
   let instances: ResourceStore;
   try {
     instances = stores.store(group, plural);
@@ -60,7 +51,7 @@ async function deleteAll(
     if (hasStatus(error, 404)) return 0;
     throw error;
   }
-  // Safety: where the server itself has a resource of this name, its objects are none of the definition's.
+  // Safety: if a built-in resource has this name, its objects do not belong to the CRD.
   if (instances.resource.definedBy === undefined) return 0;
   const all = { namespace: "" };
   const { items } = await instances.list(all);
@@ -69,24 +60,24 @@ async function deleteAll(
   return (await instances.list(all)).items.length;
 }
 
-async function sayInProgress(
+async function markInProgress(
   { clock }: ControllerContext,
-  definitions: ResourceStore,
+  crds: ResourceStore,
   { metadata }: KubernetesObject,
 ): Promise<void> {
-  await changeObject(definitions, clock, {
+  await changeObject(crds, clock, {
     namespace: "",
     name: metadata.name!,
     uid: metadata.uid!,
     subresource: "status",
-    change: (definition) => {
-      const conditions = objectsIn(definition.status, "conditions");
+    change: (crd) => {
+      const conditions = objectsIn(crd.status, "conditions");
       const at = conditions.findIndex(({ type }) => type === "Terminating");
       if (at < 0 || conditions[at]!.reason === "InstanceDeletionInProgress") return false;
       const next: JsonObject[] = [...conditions];
       const message = "CustomResource deletion is in progress";
       next[at] = { ...next[at], reason: "InstanceDeletionInProgress", message };
-      definition.status = { ...definition.status, conditions: next };
+      crd.status = { ...crd.status, conditions: next };
       return true;
     },
   });

@@ -1,6 +1,6 @@
 import { type JsonObject, type KubernetesObject, objectIn, objectsIn } from "@quorate/object";
 import test from "ava";
-import { DefinitionStatus } from "../src/definitions/definition-status.ts";
+import { CrdController } from "../src/crd/crd-controller.ts";
 import { GarbageCollector } from "../src/garbage/garbage-collector.ts";
 import { NamespaceDeletion } from "../src/namespace/namespace-deletion.ts";
 import { changeObject, serverContext } from "../src/write-as-server.ts";
@@ -10,7 +10,7 @@ const DEFINITIONS = ["apiextensions.k8s.io", "customresourcedefinitions"] as con
 
 async function start(t: Parameters<typeof controlPlane>[0]): Promise<ControlPlane> {
   const plane = await controlPlane(t);
-  const controller = new DefinitionStatus(plane);
+  const controller = new CrdController(plane);
   controller.start();
   t.teardown(() => controller.stop());
   return plane;

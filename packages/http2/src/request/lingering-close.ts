@@ -1,14 +1,14 @@
 /**
- * The end of an HTTP/1.1 connection on which the client is still sending. Closing over bytes that nobody has
- * read resets the connection, and the client loses the answer that explains it: so what comes is thrown away
- * until the client has had its say.
+ * Lingering close of an HTTP/1.1 connection whose client is still sending. Closing with unread bytes resets
+ * the connection, and the client loses the error response. So input is discarded until the client has
+ * finished.
  *
- * Bound: DISCARD_BYTES_MAX, and no longer than something comes.
+ * Bound: DISCARD_BYTES_MAX, and only while data keeps arriving.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { lookupTable } from "@quorate/base";
-import { DISCARD_BYTES_MAX, LOOK_MS, QUIET_LOOKS_MAX } from "../unfinished-requests.ts";
+import { CHECK_MS, DISCARD_BYTES_MAX, QUIET_CHECKS_MAX } from "../unfinished-requests.ts";
 
 const STATUS_OF: Readonly<Record<string, string>> = lookupTable({
   HPE_HEADER_OVERFLOW: "431 Request Header Fields Too Large",
@@ -17,12 +17,12 @@ const STATUS_OF: Readonly<Record<string, string>> = lookupTable({
 
 const ending = new WeakSet<Socket>();
 
-/** Nothing that still comes on the connection is to be carried out. */
+/** Whether the connection is closing: no further request on it may be processed. */
 export function isEnding(socket: Socket): boolean {
   return ending.has(socket);
 }
 
-/** Ends the connection behind what was written to it. */
+/** Ends the connection after what was written to it. */
 function endGently(socket: Socket): void {
   if (ending.has(socket)) return;
   ending.add(socket);
@@ -34,25 +34,25 @@ function endGently(socket: Socket): void {
 /** Ends the connection where the client stops sending, or sends too much, before `isOver` says so. */
 function throwAway(socket: Socket, isOver: () => boolean): void {
   let heard = socket.bytesRead;
-  let quietLooks = 0;
+  let quietChecks = 0;
   const bytesMax = heard + DISCARD_BYTES_MAX;
   const timer = setInterval(() => {
     const { bytesRead } = socket;
-    quietLooks = bytesRead === heard ? quietLooks + 1 : 0;
+    quietChecks = bytesRead === heard ? quietChecks + 1 : 0;
     heard = bytesRead;
     const isDone = isOver();
-    if (!isDone && (quietLooks === QUIET_LOOKS_MAX || bytesRead > bytesMax)) socket.destroy();
+    if (!isDone && (quietChecks === QUIET_CHECKS_MAX || bytesRead > bytesMax)) socket.destroy();
     if (isDone || socket.destroyed) clearInterval(timer);
-  }, LOOK_MS).unref();
+  }, CHECK_MS).unref();
 }
 
 /**
- * Lets an answer arrive that may go out before its request's body has come, which many clients send to its
- * end all the same: the rest is thrown away. The connection goes on, unless the answer says that it ends.
+ * Discards the rest of a request body after an early response, so that the response arrives: many clients
+ * send the whole body regardless. The connection is kept alive unless the response closes it.
  */
 export function letArrive(request: IncomingMessage, response: ServerResponse): void {
   const { socket } = request;
-  // What Node ends a connection with that is not to be kept.
+  // Node calls this to close a connection without keep-alive.
   socket.destroySoon = () => {
     delete (socket as Partial<Socket>).destroySoon;
     if (request.complete) socket.destroySoon();
@@ -61,14 +61,14 @@ export function letArrive(request: IncomingMessage, response: ServerResponse): v
   response.once("finish", () => {
     if (request.complete) return;
     throwAway(socket, () => request.complete);
-    // Node tells a request that has been answered nothing of its socket's end, but its reader has to know.
+    // Node does not notify a finished request when its socket closes, but the body's reader must know.
     const closed = () => request.destroy();
     socket.once("close", closed);
     request.once("close", () => socket.off("close", closed));
   });
 }
 
-/** Answers what can't be read as HTTP/1.1; a listener of Node's `clientError`. */
+/** Responds to malformed HTTP/1.1; a listener for Node's `clientError`. */
 export function refuseClient(error: Error & { readonly code?: string }, socket: Socket): void {
   // The parser may complain more than once about what was sent.
   if (ending.has(socket)) return;

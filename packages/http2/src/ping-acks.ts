@@ -1,9 +1,9 @@
 /**
- * Answers a client's pings: at once, but for the one by which grpc-go gauges the way.
+ * Acknowledges a client's pings: at once, except for grpc-go's BDP (bandwidth-delay product) ping.
  *
- * Compat: grpc-go sends that one behind the next data whenever the last was answered, so with every short
- * answer, which costs both sides two more turns. It serves only to widen windows. While nothing waits for a
- * window, it is answered a moment later.
+ * Compat: grpc-go sends a BDP ping on the next data after each acknowledgement, so once per short response,
+ * which costs both sides two more event loop turns. It serves only to grow windows. While no data waits for a
+ * window, its acknowledgement is delayed briefly.
  */
 import { FLAG } from "./frame.ts";
 import type { Outbox } from "./outbox.ts";
@@ -12,7 +12,7 @@ const GAUGE = Buffer.from([2, 4, 16, 16, 9, 14, 7, 7]);
 const GAUGE_PAUSE_MS = 50;
 
 /** Of one connection. */
-export class PingAnswers {
+export class PingAcks {
   readonly #out: Outbox;
   #held: NodeJS.Timeout | undefined;
 
@@ -21,12 +21,12 @@ export class PingAnswers {
   }
 
   /** `isDataWaiting`: the client's windows may be too narrow. */
-  answer(payload: Buffer, isDataWaiting: boolean): void {
+  acknowledge(payload: Buffer, isDataWaiting: boolean): void {
     if (isDataWaiting || this.#held || !GAUGE.equals(payload)) this.#write(payload);
     else this.#held = setTimeout(() => this.release(), GAUGE_PAUSE_MS).unref();
   }
 
-  /** Answers the ping that is held, if there is one. */
+  /** Acknowledges the delayed ping, if there is one. */
   release(): void {
     if (!this.#held) return;
     clearTimeout(this.#held);

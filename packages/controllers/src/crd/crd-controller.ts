@@ -1,7 +1,7 @@
 /**
- * Definitions of custom resources: gives them their names and conditions, upon which every server serves
- * them, and empties those that are being deleted. Several definitions are worked on at a time; names that
- * were promised and are not yet written count as taken.
+ * The CRD naming, establishing and finalizer controllers: sets accepted names and conditions, after which
+ * every member serves the CRD, and deletes the custom resources of terminating CRDs. Several CRDs are
+ * reconciled concurrently; names that are reserved but not yet written count as in use.
  */
 import {
   formatTime,
@@ -17,31 +17,31 @@ import type { Controller, ControllerContext } from "../controller.ts";
 import { WorkQueue } from "../work-queue.ts";
 import { changeObject, findObject } from "../write-as-server.ts";
 import { takenNames } from "./accepted-names.ts";
-import { CLEANUP, removeInstances } from "./definition-cleanup.ts";
-import { bringStatusUpToDate } from "./definition-conditions.ts";
+import { updateCrdStatus } from "./crd-conditions.ts";
+import { CLEANUP, removeInstances } from "./crd-finalizer.ts";
 
 const CONCURRENCY = 8;
 
-/** What is known of a definition without reading it again. */
-interface KnownDefinition {
+/** The cached state of a CRD. */
+interface CachedCrd {
   readonly group: string;
   readonly accepted: JsonObject;
-  /** It did not get all names that it asked for. */
+  /** It has a name conflict. */
   readonly isWaiting: boolean;
 }
 
-/** Follows all definitions while it runs. */
-export class DefinitionStatus implements Controller {
+/** Watches and reconciles all CRDs. */
+export class CrdController implements Controller {
   readonly name = "custom-resource-definitions";
   readonly #context: ControllerContext;
-  readonly #definitions: ResourceStore;
-  readonly #known = new Map<string, KnownDefinition>();
+  readonly #crds: ResourceStore;
+  readonly #known = new Map<string, CachedCrd>();
   #queue: WorkQueue | undefined;
   #follower: ObjectFollower | undefined;
 
   constructor(context: ControllerContext) {
     this.#context = context;
-    this.#definitions = context.stores.store("apiextensions.k8s.io", "customresourcedefinitions");
+    this.#crds = context.stores.store("apiextensions.k8s.io", "customresourcedefinitions");
   }
 
   start(): void {
@@ -50,12 +50,11 @@ export class DefinitionStatus implements Controller {
       clock,
       concurrency: CONCURRENCY,
       run: (name) => this.#sync(name),
-      failed: (name, why) =>
-        log("warn", "a custom resource's definition could not be brought up to date", { name, why }),
+      failed: (name, why) => log("warn", "failed to reconcile a CRD, retrying", { name, why }),
     });
     this.#queue = queue;
     this.#follower = new ObjectFollower(
-      { store: this.#definitions, clock, log, skipsUnreadable: true },
+      { store: this.#crds, clock, log, skipsUnreadable: true },
       {
         seen: (object) => {
           this.#learn(object.name, object.decode());
@@ -77,9 +76,9 @@ export class DefinitionStatus implements Controller {
     this.#known.clear();
   }
 
-  #learn(name: string, definition: KubernetesObject): void {
+  #learn(name: string, crd: KubernetesObject): void {
     const before = this.#known.get(name);
-    const known = knownOf(definition);
+    const known = knownOf(crd);
     this.#known.set(name, known);
     if (before !== undefined && !jsonEqual(before.accepted, known.accepted)) this.#retryConflicts();
   }
@@ -91,43 +90,43 @@ export class DefinitionStatus implements Controller {
 
   async #sync(name: string): Promise<number | undefined> {
     const { clock } = this.#context;
-    const object = await findObject(this.#definitions, "", name, true);
+    const object = await findObject(this.#crds, "", name, true);
     if (object === undefined) return undefined;
     const stored = object.decode();
     const { metadata } = stored;
     if (metadata.deletionTimestamp) {
       return metadata.finalizers?.includes(CLEANUP)
-        ? removeInstances(this.#context, this.#definitions, object)
+        ? removeInstances(this.#context, this.#crds, object)
         : undefined;
     }
-    // Most events are of definitions that have all they need.
-    if (!this.#bringUpToDate(name, stored)) return undefined;
-    await changeObject(this.#definitions, clock, {
+    // Most events are for CRDs that need no change.
+    if (!this.#updateStatus(name, stored)) return undefined;
+    await changeObject(this.#crds, clock, {
       namespace: "",
       name,
       uid: metadata.uid!,
       subresource: "status",
-      change: (definition) => this.#bringUpToDate(name, definition),
+      change: (crd) => this.#updateStatus(name, crd),
     });
     return undefined;
   }
 
-  /** Changes the status in place; false where it is as it should be. */
-  #bringUpToDate(name: string, definition: KubernetesObject): boolean {
-    const group = stringIn(definition.spec, "group");
+  /** Updates the status in place; false if unchanged. */
+  #updateStatus(name: string, crd: KubernetesObject): boolean {
+    const group = stringIn(crd.spec, "group");
     const others: JsonObject[] = [];
     for (const [other, known] of this.#known) {
       if (other !== name && known.group === group) others.push(known.accepted);
     }
     const now = formatTime(this.#context.clock.wallMs());
-    const isChanged = bringStatusUpToDate(definition, takenNames(others), now);
-    // Promised: another definition may be decided on before this one is written.
-    this.#learn(name, definition);
+    const isChanged = updateCrdStatus(crd, takenNames(others), now);
+    // Reserve the names: another CRD may be reconciled before this one is written.
+    this.#learn(name, crd);
     return isChanged;
   }
 }
 
-function knownOf({ spec, status }: KubernetesObject): KnownDefinition {
+function knownOf({ spec, status }: KubernetesObject): CachedCrd {
   return {
     group: stringIn(spec, "group"),
     accepted: objectIn(status, "acceptedNames"),

@@ -1,4 +1,4 @@
-/** Follows a list of the API: all objects that are there, then every change; begins anew where it breaks. */
+/** List and watch, like client-go's reflector: all objects, then every change; relists on failure. */
 import type { IncomingMessage } from "node:http";
 import { setTimeout as delay } from "node:timers/promises";
 import { type Log, messageOf } from "@quorate/base";
@@ -6,32 +6,32 @@ import { type KubernetesObject, objectsIn } from "@quorate/object";
 import type { ApiConnection } from "./api-connection.ts";
 
 const PAUSE_MS = 500;
-/** A watch on which nothing comes for so long is begun anew: bookmarks come every minute. */
+/** A watch that is silent for this long is restarted: bookmarks arrive every minute. */
 const SILENCE_MS = 180_000;
 
 /** Called in order; they must not throw. */
-export interface FollowedHandlers {
+export interface ReflectorHandlers {
   readonly seen: (object: KubernetesObject) => void;
   readonly gone: (uid: string) => void;
 }
 
-/** What is followed. */
-export interface FollowedOptions {
+/** What is watched. */
+export interface ReflectorOptions {
   readonly api: ApiConnection;
   /** Path and query of the list. */
   readonly path: string;
   readonly log: Log;
 }
 
-/** Follows from its making until `stop`. */
-export class FollowedObjects {
-  readonly #options: FollowedOptions;
-  readonly #handlers: FollowedHandlers;
+/** Watches from construction until `stop`. */
+export class Reflector {
+  readonly #options: ReflectorOptions;
+  readonly #handlers: ReflectorHandlers;
   readonly #uids = new Set<string>();
-  #answer: IncomingMessage | undefined;
+  #response: IncomingMessage | undefined;
   #isStopped = false;
 
-  constructor(options: FollowedOptions, handlers: FollowedHandlers) {
+  constructor(options: ReflectorOptions, handlers: ReflectorHandlers) {
     this.#options = options;
     this.#handlers = handlers;
     void this.#follow();
@@ -39,7 +39,7 @@ export class FollowedObjects {
 
   stop(): void {
     this.#isStopped = true;
-    this.#answer?.destroy();
+    this.#response?.destroy();
   }
 
   async #follow(): Promise<void> {
@@ -59,7 +59,7 @@ export class FollowedObjects {
     const { api, path } = this.#options;
     const list = await api.call("GET", path);
     const there = new Set<string>();
-    // Compat: items of a list don't say what they are.
+    // Compat: list items have no kind and apiVersion.
     const of = { kind: list.kind.replace(/List$/, ""), apiVersion: list.apiVersion };
     for (const item of objectsIn(list, "items") as unknown as KubernetesObject[]) {
       there.add(item.metadata.uid!);
@@ -69,24 +69,24 @@ export class FollowedObjects {
     return list.metadata.resourceVersion ?? "";
   }
 
-  /** Resolves when the server has ended the watch in good order. */
+  /** Resolves when the server ends the watch normally. */
   async #watch(resourceVersion: string): Promise<void> {
     const { api, path } = this.#options;
     const query = new URLSearchParams({ watch: "1", allowWatchBookmarks: "true", resourceVersion });
-    const answer = await api.open("GET", `${path}${path.includes("?") ? "&" : "?"}${query}`);
-    this.#answer = answer;
-    if (this.#isStopped) answer.destroy();
-    answer.setTimeout(SILENCE_MS, () => answer.destroy(new Error("nothing comes any more")));
+    const response = await api.open("GET", `${path}${path.includes("?") ? "&" : "?"}${query}`);
+    this.#response = response;
+    if (this.#isStopped) response.destroy();
+    response.setTimeout(SILENCE_MS, () => response.destroy(new Error("the watch timed out")));
     let rest = "";
-    for await (const piece of answer.setEncoding("utf8")) {
+    for await (const piece of response.setEncoding("utf8")) {
       const lines = (rest + String(piece)).split("\n");
       rest = lines.pop()!;
-      for (const line of lines) if (!this.#tell(JSON.parse(line))) return;
+      for (const line of lines) if (!this.#dispatch(JSON.parse(line))) return;
     }
   }
 
-  /** False where the list has to be read anew. */
-  #tell({ type, object }: { readonly type: string; readonly object: KubernetesObject }): boolean {
+  /** False if a relist is needed. */
+  #dispatch({ type, object }: { readonly type: string; readonly object: KubernetesObject }): boolean {
     if (type === "ERROR") return false;
     if (type === "DELETED") this.#gone(object.metadata.uid!);
     else if (type !== "BOOKMARK") this.#seen(object);
