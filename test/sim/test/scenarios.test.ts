@@ -1,7 +1,9 @@
 /** The scenarios, with default flags and beside other faults. `mutants.test.ts` shows that they can fail. */
+import { seededRandom } from "@quorate/base";
 import test from "ava";
-import type { ProfileOverrides, Scenario } from "../src/profile.ts";
+import { type ProfileOverrides, profileOf, type Scenario } from "../src/profile.ts";
 import { simulate } from "../src/simulate.ts";
+import { SimCluster } from "../src/world/sim-cluster.ts";
 
 const WRITES = "a healthy majority takes writes";
 
@@ -53,4 +55,27 @@ test.serial("scenarios are safe beside other faults, and a seed reproduces them 
   t.is(first.fingerprint, second.fingerprint);
   t.true(first.counts.get("auth: calls served")! > 10);
   t.true(first.counts.get("auth: calls refused")! > 10);
+});
+
+test.serial("a member that gives up its own connection attempt does not blame its certificate", async (t) => {
+  const random = seededRandom(1);
+  const cluster = new SimCluster(
+    profileOf(random, { scenarios: ["high-latency"], faults: [], members: 3 }),
+    random,
+  );
+  const { loop, tcp, members, notes } = cluster;
+  const late = members.get(3n)!;
+  late.stop(false);
+  tcp.roundTripMs = 700;
+  // At some of these starts a peer's attempt is under way, and gets through while the member's own waits.
+  for (let ms = 2000; ms < 14_000; ms += 2150) {
+    await loop.run(() => loop.now > ms);
+    late.resume();
+    await loop.run(() => loop.now > ms + 1000);
+    late.stop(false);
+  }
+  t.deepEqual(
+    notes.filter((note) => / m3 .*certificate/.test(note)),
+    [],
+  );
 });

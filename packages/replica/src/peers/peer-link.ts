@@ -92,6 +92,8 @@ export class PeerLink {
   #urls: readonly string[];
   #nextUrl = 0;
   #socket: Socket | undefined;
+  /** Closed by `wake`, so its end says nothing about the peer. */
+  #abandoned: Socket | undefined;
   #connected = false;
   #pulse: PeerPulse | undefined;
   #attemptedAt = 0;
@@ -159,7 +161,9 @@ export class PeerLink {
     }
     const isOld = this.#options.clock.now() - this.#attemptedAt >= OLD_ATTEMPT_MS;
     const isInVain = this.#connected ? this.#pulse?.isDoubtful : this.#socket?.connecting && isOld;
-    if (isInVain) this.#socket?.destroy();
+    if (!isInVain) return;
+    this.#abandoned = this.#socket;
+    this.#socket?.destroy();
   }
 
   /** False where the messages were dropped. */
@@ -292,7 +296,7 @@ export class PeerLink {
     this.#pulse = undefined;
     this.#retryLater();
     if (wasConnected) this.#options.lost();
-    else if (this.#lastReason === "") {
+    else if (this.#lastReason === "" && socket !== this.#abandoned) {
       this.#note(
         "it closed the connection before the handshake was done: does it trust this member's certificate?",
       );
