@@ -20,6 +20,7 @@ interface Watcher {
 export class SimWatchers {
   readonly #cluster: SimCluster;
   readonly #watchers: Watcher[] = [];
+  #hurriedAt = -1;
 
   constructor(cluster: SimCluster) {
     this.#cluster = cluster;
@@ -39,11 +40,13 @@ export class SimWatchers {
     loop.after(LOOK_MS, look);
   }
 
-  /** Asks every watch how far it is. */
+  /** Asks every watch how far it is. Bound: once an instant, or a silent watch would stop time. */
   hurry(): void {
-    const { history } = this.#cluster;
+    const { history, loop } = this.#cluster;
+    if (loop.now === this.#hurriedAt) return;
+    this.#hurriedAt = loop.now;
     for (const { recorder, member } of this.#watchers) {
-      if (recorder.isOver || recorder.reached >= history.lastRevision || !member?.replica) continue;
+      if (recorder.isOver || !recorder.isBehind(history.lastRevision) || !member?.replica) continue;
       recorder.requestProgress();
       member.replica.wake();
     }
@@ -52,7 +55,7 @@ export class SimWatchers {
   /** The watch that is not at the newest revision, in words; empty where all are. */
   lagging(): string {
     const { history } = this.#cluster;
-    const behind = this.#watchers.find(({ recorder }) => recorder.reached < history.lastRevision);
+    const behind = this.#watchers.find(({ recorder }) => recorder.isBehind(history.lastRevision));
     return behind ? `watch ${behind.recorder.scope.name} has reached ${behind.recorder.reached}` : "";
   }
 

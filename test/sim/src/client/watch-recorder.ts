@@ -42,6 +42,11 @@ export class WatchRecorder {
     return this.#reached;
   }
 
+  /** Whether changes up to the revision may still be owed. A watch is owed none from before its start. */
+  isBehind(revision: number): boolean {
+    return Math.max(this.#reached, (this.#next ?? 0) - 1) < revision;
+  }
+
   get log(): WatchLog {
     return { scope: this.scope, stretches: this.#stretches, reached: this.#reached };
   }

@@ -208,6 +208,8 @@ const DISK: readonly Mutant[] = [
   },
   {
     name: "trim-above-durable",
+    faults: ["power-loss"],
+    sizes: { faultEveryMs: 1000, trimEntries: 20, keptEntries: 5 },
     about: "the log is trimmed below what only memory holds of the state",
     edits: [
       edit(
