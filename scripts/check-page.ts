@@ -8,8 +8,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { startControlPlane } from "../packages/quorate/src/index.ts";
-import { READ_ONLY_ROLE } from "../packages/quorate/src/page/default-role.ts";
-import { loginLinkBy } from "../packages/quorate/src/page/make-login-link.ts";
+import { READ_ONLY_ROLE } from "../packages/server/src/page/default-role.ts";
+import { loginLinkBy } from "../packages/server/src/page/make-login-link.ts";
 import { Browser } from "./pictures/browser.ts";
 
 const OBJECTS = 10_000;

@@ -10,7 +10,7 @@ import { fileURLToPath } from "node:url";
 const root = fileURLToPath(new URL("..", import.meta.url));
 const run = spawnSync(
   "go",
-  ["run", ".", `${root}packages/schema/src/generated`, `${root}packages/schema/test/fixtures`],
+  ["run", ".", `${root}packages/schema/src/generated`, `${root}packages/kinds/test/fixtures`],
   { cwd: `${root}scripts/generate/kinds`, stdio: "inherit" },
 );
 if (run.error)

@@ -8,8 +8,8 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { gzipSync } from "node:zlib";
-import { type OpenReplica, openReplica } from "../packages/quorate/src/replica/open-replica.ts";
 import { ReplicaKv } from "../packages/replica/src/replica-kv.ts";
+import { type OpenReplica, openReplica } from "../packages/store-server/src/replica/open-replica.ts";
 
 const PEER_URL = "http://127.0.0.1:22380";
 

@@ -1,11 +1,11 @@
 /** The child process of the damage sweep: runs cases [first, end) and reports each before and after. */
 import { cpSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { inspectBackup, writeBackupFile } from "../../packages/backup/src/backup-file.ts";
+import { etcdSnapshot } from "../../packages/backup/src/etcd-snapshot.ts";
 import { hasCode, messageOf, seededRandom } from "../../packages/base/src/index.ts";
-import { inspectBackup, writeBackupFile } from "../../packages/quorate/src/backup/backup-file.ts";
-import { etcdSnapshot } from "../../packages/quorate/src/backup/etcd-snapshot.ts";
-import { type OpenReplica, openReplica } from "../../packages/quorate/src/replica/open-replica.ts";
-import { verifyMember } from "../../packages/quorate/src/replica/verify-member.ts";
+import { type OpenReplica, openReplica } from "../../packages/store-server/src/replica/open-replica.ts";
+import { verifyMember } from "../../packages/store-server/src/replica/verify-member.ts";
 import { changesSince, damageFile, kindOf, readTree } from "./damage-file.ts";
 import { contentOf, makeSubjects, type Subject } from "./subjects.ts";
 

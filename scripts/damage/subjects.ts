@@ -5,12 +5,12 @@ import { setTimeout as delay } from "node:timers/promises";
 import { freePorts } from "../../packages/base/src/contract/free-ports.ts";
 import { type Random, seededRandom } from "../../packages/base/src/index.ts";
 import { DataDirectory } from "../../packages/disk/src/index.ts";
+import { ReplicaKv } from "../../packages/replica/src/replica-kv.ts";
 import {
   type OpenReplica,
   openReplica,
   type ReplicaSettings,
-} from "../../packages/quorate/src/replica/open-replica.ts";
-import { ReplicaKv } from "../../packages/replica/src/replica-kv.ts";
+} from "../../packages/store-server/src/replica/open-replica.ts";
 
 /** A stopped member. */
 export interface Subject {

@@ -1,6 +1,6 @@
 /** docs/flags.md from the commands themselves: what `--help` knows, as tables. */
-import { makeProgram } from "../../packages/quorate/src/command/program.ts";
-import { FLAG_GROUPS } from "../../packages/quorate/src/store/store-flags.ts";
+import { makeProgram } from "../../packages/quorate/src/commands/program.ts";
+import { FLAG_GROUPS } from "../../packages/store-server/src/store/store-flags.ts";
 import { cell } from "./markdown.ts";
 
 type Command = Awaited<ReturnType<typeof makeProgram>>;

@@ -28,9 +28,9 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   // Reports a bug, and decides nothing.
   "packages/base/src/guard-stream.ts": ["process"],
   // To read a certificate and a key and to compare them is computing.
-  "packages/schema/src/warnings/key-pair.ts": ["node:crypto"],
+  "packages/kinds/src/warnings/key-pair.ts": ["node:crypto"],
   // Discovery names stored versions by a hash.
-  "packages/schema/src/custom/custom-definition.ts": ["node:crypto"],
+  "packages/crd/src/custom-definition.ts": ["node:crypto"],
   // A flow's queues follow from a hash of its name.
   "packages/flow/src/shuffle-shard.ts": ["node:crypto"],
 };

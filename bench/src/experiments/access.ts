@@ -4,7 +4,7 @@
  */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { RbacAuthorizer, RoleIndex, type UserInfo } from "@quorate/access";
+import { RbacAuthorizer, RoleIndex, type UserInfo } from "@quorate/auth";
 import { ApiClient } from "../client/api-client.ts";
 import { type Measurement, measure } from "../measure.ts";
 import type { Target } from "../target.ts";

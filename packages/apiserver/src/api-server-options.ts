@@ -1,13 +1,8 @@
 /** What the front door is given by its host, and what it gives back: the seam to the `quorate` package. */
 
-import type {
-  Admission,
-  Audit,
-  Authenticator,
-  Authorizer,
-  RequestHeaderSettings,
-  ServiceAccountTokens,
-} from "@quorate/access";
+import type { Admission } from "@quorate/admission";
+import type { Audit } from "@quorate/audit";
+import type { Authenticator, Authorizer, RequestHeaderSettings, ServiceAccountTokens } from "@quorate/auth";
 import type { Clock, Log, Random } from "@quorate/base";
 import type { ObjectStores } from "@quorate/registry";
 import type { SchemaRegistry } from "@quorate/schema";

@@ -1,5 +1,6 @@
 /** What verbs work with: made once a server, handed to every verb. */
-import type { Admission, Authenticator, Authorizer, ServiceAccountTokens } from "@quorate/access";
+import type { Admission } from "@quorate/admission";
+import type { Authenticator, Authorizer, ServiceAccountTokens } from "@quorate/auth";
 import type { Clock, Log, Random } from "@quorate/base";
 import type { ObjectStores } from "@quorate/registry";
 import type { SchemaRegistry } from "@quorate/schema";

@@ -4,7 +4,8 @@
  * over a slow handler.
  */
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from "node:http";
-import type { AuditRecord, UserInfo } from "@quorate/access";
+import type { AuditRecord } from "@quorate/audit";
+import type { UserInfo } from "@quorate/auth";
 import type { Clock } from "@quorate/base";
 import { type AnswerSink, type RequestStream, type SwitchedConnection, wireText } from "@quorate/http2";
 import { type CommitTimes, Pacer } from "@quorate/registry";

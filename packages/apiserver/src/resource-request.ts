@@ -1,5 +1,5 @@
 /** A request for a resource that exists: what a verb gets. */
-import type { UserInfo } from "@quorate/access";
+import type { UserInfo } from "@quorate/auth";
 import { formatTime, type GroupVersionKind, type ResourceRef } from "@quorate/object";
 import type { ResourceStore, WriteContext } from "@quorate/registry";
 import {

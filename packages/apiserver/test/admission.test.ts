@@ -1,4 +1,4 @@
-import type { Admission, AdmissionRequest } from "@quorate/access";
+import type { Admission, AdmissionRequest } from "@quorate/admission";
 import { CONFIG_MAPS, configMap, PODS, pod } from "./support/objects.ts";
 import { testWithServer } from "./support/with-server.ts";
 

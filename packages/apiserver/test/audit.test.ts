@@ -1,4 +1,4 @@
-import { Audit, AuditPolicy } from "@quorate/access";
+import { Audit, AuditPolicy } from "@quorate/audit";
 import { SystemClock } from "@quorate/base";
 import test from "ava";
 import { ApiClient, type Json } from "./support/api-client.ts";

@@ -6,7 +6,7 @@
  * chooses. SCALE multiplies the sample: at 120 every spelling is sent.
  */
 import { seededRandom } from "@quorate/base";
-import { builtinSchema } from "@quorate/schema";
+import { builtinSchema } from "@quorate/kinds";
 import test from "ava";
 import { MatrixCluster } from "./matrix/cluster.ts";
 import { type MatrixRequest, requestsFor } from "./matrix/requests.ts";

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { type AddressInfo, connect } from "node:net";
-import type { Admission } from "@quorate/access";
+import type { Admission } from "@quorate/admission";
 import test from "ava";
 import { mayReach, resolveHost } from "../src/proxy/global-address.ts";
 import { DEFAULT_KUBELET_SETTINGS } from "../src/tunnel/kubelet-settings.ts";

@@ -1,13 +1,13 @@
 import { gunzipSync } from "node:zlib";
+import { builtinSchema } from "@quorate/kinds";
 import {
   aggregatedDiscovery,
   apiGroup,
   apiResourceList,
-  builtinSchema,
   loadDescriptions,
   openApiV3Document,
   openApiV3Paths,
-} from "@quorate/schema";
+} from "@quorate/openapi";
 import { testWithServer } from "./support/with-server.ts";
 
 const test = testWithServer();

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import type { ClientHttp2Stream } from "node:http2";
-import { ALLOW, type Authorizer, NO_OPINION, SUPERUSER_GROUP } from "@quorate/access";
+import { ALLOW, type Authorizer, NO_OPINION, SUPERUSER_GROUP } from "@quorate/auth";
 import type { ExecutionContext } from "ava";
 import { ApiClient, answerOf } from "./support/api-client.ts";
 import { CONFIG_MAPS, configMap, PROTOBUF } from "./support/objects.ts";

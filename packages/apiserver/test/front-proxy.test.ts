@@ -4,7 +4,7 @@ import {
   AuthenticatorList,
   CertificateAuthenticator,
   RequestHeaderAuthenticator,
-} from "@quorate/access";
+} from "@quorate/auth";
 import { ManualClock, SystemClock } from "@quorate/base";
 import { ApiClient, type Json } from "./support/api-client.ts";
 import { issueAuthority, issueCertificate, type KeyPair } from "./support/certificates.ts";

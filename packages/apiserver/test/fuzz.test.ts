@@ -4,7 +4,8 @@
  */
 import { randomInt } from "node:crypto";
 import { type Random, seededRandom } from "@quorate/base";
-import { builtinSchema, encodeProtobuf, parseApiVersion } from "@quorate/schema";
+import { builtinSchema } from "@quorate/kinds";
+import { encodeProtobuf, parseApiVersion } from "@quorate/schema";
 import type { Json } from "./support/api-client.ts";
 import {
   CONFIG_MAPS,

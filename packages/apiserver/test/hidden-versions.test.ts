@@ -1,4 +1,4 @@
-import { builtinSchema } from "@quorate/schema";
+import { builtinSchema } from "@quorate/kinds";
 import { testWithServer } from "./support/with-server.ts";
 
 const OFF = /^(batch\/v1|apps\/v1\/deployments|resource\.k8s\.io\/v1beta1)/;

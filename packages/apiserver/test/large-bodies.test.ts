@@ -1,5 +1,6 @@
 /** Large bodies take other ways than small ones, with the same results. */
-import { builtinSchema, encodeProtobuf } from "@quorate/schema";
+import { builtinSchema } from "@quorate/kinds";
+import { encodeProtobuf } from "@quorate/schema";
 import { yamlDocuments } from "../src/body/yaml-documents.ts";
 import { yamlText } from "../src/response/yaml-text.ts";
 import { CONFIG_MAPS } from "./support/objects.ts";

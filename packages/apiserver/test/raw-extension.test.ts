@@ -1,6 +1,8 @@
 /** The bytes of a RawExtension survive every way into the store and out of it. */
+
+import { builtinSchema } from "@quorate/kinds";
 import { RAW_EXTENSION_PATHS } from "@quorate/object";
-import { builtinSchema, type ValueTable, wrapProtobuf } from "@quorate/schema";
+import { type ValueTable, wrapProtobuf } from "@quorate/schema";
 import type { ExecutionContext } from "ava";
 import { type ServerContext, testWithServer } from "./support/with-server.ts";
 

@@ -1,5 +1,6 @@
 import { gunzipSync } from "node:zlib";
-import { builtinSchema, decodeProtobuf, encodeProtobuf } from "@quorate/schema";
+import { builtinSchema } from "@quorate/kinds";
+import { decodeProtobuf, encodeProtobuf } from "@quorate/schema";
 import { parse } from "yaml";
 import { CONFIG_MAPS, configMap, PODS, PROTOBUF, pod, TABLE } from "./support/objects.ts";
 import { testWithServer } from "./support/with-server.ts";

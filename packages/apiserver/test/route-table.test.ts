@@ -1,5 +1,5 @@
 /** Status codes for paths in and around the route table: those of kube-apiserver 1.37. */
-import { type Authorizer, AuthorizerList, SuperuserAuthorizer } from "@quorate/access";
+import { type Authorizer, AuthorizerList, SuperuserAuthorizer } from "@quorate/auth";
 import { parseRequestInfo } from "../src/request/request-info.ts";
 import { parseRequestTarget } from "../src/request/request-target.ts";
 import { ApiClient } from "./support/api-client.ts";

@@ -1,4 +1,5 @@
-import { builtinSchema, encodeProtobuf, unwrapProtobuf, wrapProtobuf } from "@quorate/schema";
+import { builtinSchema } from "@quorate/kinds";
+import { encodeProtobuf, unwrapProtobuf, wrapProtobuf } from "@quorate/schema";
 import type { Json } from "./support/api-client.ts";
 import { DEPLOYMENTS, deployment, PODS, PROTOBUF, pod } from "./support/objects.ts";
 import { testWithServer } from "./support/with-server.ts";

@@ -1,5 +1,5 @@
 import { generateKeyPairSync } from "node:crypto";
-import { type ServiceAccountClaims, ServiceAccountTokens } from "@quorate/access";
+import { type ServiceAccountClaims, ServiceAccountTokens } from "@quorate/auth";
 import { SystemClock } from "@quorate/base";
 import { PODS, pod } from "./support/objects.ts";
 import { testWithServer } from "./support/with-server.ts";

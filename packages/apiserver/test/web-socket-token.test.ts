@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
-import { SUPERUSER_GROUP } from "@quorate/access";
+import { SUPERUSER_GROUP } from "@quorate/auth";
 import { WebSocket } from "ws";
 import { testWithServer } from "./support/with-server.ts";
 

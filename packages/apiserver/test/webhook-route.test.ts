@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer } from "node:https";
 import { type AddressInfo, connect } from "node:net";
 import { Duplex } from "node:stream";
-import { ConfiguredWebhooks } from "@quorate/access";
+import { ConfiguredWebhooks } from "@quorate/webhook";
 import test from "ava";
 import { issueAuthority, issueCertificate } from "./support/certificates.ts";
 

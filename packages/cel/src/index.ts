@@ -21,11 +21,10 @@
  *   one that can be tested in time that grows with the text alone, or an error.
  */
 export { type Compiled, compile } from "./compile.ts";
-export type { CostRange } from "./cost/range.ts";
-export { Environment, type EnvironmentOptions } from "./environment.ts";
+export { Environment } from "./environment.ts";
 export type { AuthorizationAnswer, AuthorizationQuestion, Authorize } from "./library/authorization.ts";
 export { ACCESS_REVIEW } from "./policy/access-review-shape.ts";
-export { type JsonPatchOperation, toApplyConfiguration, toJsonPatch } from "./policy/patch-types.ts";
+export { toApplyConfiguration, toJsonPatch } from "./policy/patch-types.ts";
 export {
   type ExpressionUse,
   type NamedExpression,
@@ -33,26 +32,23 @@ export {
   type PolicyOptions,
 } from "./policy/policy-expressions.ts";
 export { type PolicyInput, PolicyRun } from "./policy/policy-run.ts";
-export { COST_MAX, type Outcome, Program } from "./program.ts";
-export { compileRegex, type Regex } from "./regex/regex.ts";
+export { COST_MAX, Program } from "./program.ts";
+export { compileRegex, Regex } from "./regex/regex.ts";
 export { escapeName } from "./type/names.ts";
-export { optionalShape, type Schema, type ShapeOptions, shapeOfSchema } from "./type/schema-shape.ts";
+export { optionalShape, type Schema, shapeOfSchema } from "./type/schema-shape.ts";
 export type { Shape } from "./type/shape.ts";
 export {
   BOOL,
   BYTES,
   DOUBLE,
-  DURATION,
   DYN,
   INT,
   listOf,
   mapOf,
-  optionalOf,
   STRING,
   struct,
   TIMESTAMP,
-  type Type,
-  UINT,
+  Type,
 } from "./type/type.ts";
 export { CelError } from "./value/cel-error.ts";
 export { Double } from "./value/number.ts";

@@ -1,10 +1,7 @@
-export type { Log, LogLevel } from "@quorate/base";
 export type { AuthenticationInfo } from "./bootstrap/authentication-info.ts";
-export type { BootstrapOptions } from "./bootstrap/bootstrap.ts";
-export type { ControllerContext } from "./controller.ts";
-export * from "./controller-selection.ts";
+export { type ControllerName, selectControllers } from "./controller-selection.ts";
 export { type IdentityLeaseOptions, identityLeaseName } from "./identity/identity-lease.ts";
-export type * from "./leadership.ts";
-export type * from "./service/api-server-leases.ts";
-export * from "./start-controllers.ts";
+export type { Leadership } from "./leadership.ts";
+export type { ApiServerLeases } from "./service/api-server-leases.ts";
+export { type RunningControllers, startControllers } from "./start-controllers.ts";
 export { keysAtWork } from "./work-queue.ts";

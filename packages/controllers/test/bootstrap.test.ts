@@ -1,5 +1,5 @@
+import { builtinSchema } from "@quorate/kinds";
 import { stringIn } from "@quorate/object";
-import { builtinSchema } from "@quorate/schema";
 import test from "ava";
 import { startControllers } from "../src/start-controllers.ts";
 import { serverContext } from "../src/write-as-server.ts";

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { Agent, type IncomingMessage, request } from "node:http";
 import test from "ava";
-import { ETCD_VERSION } from "../src/index.ts";
+import { VERSION as ETCD_VERSION } from "../src/index.ts";
 import { b, openSurface } from "./surface.ts";
 
 async function get(url: string): Promise<{ status: number; text: string }> {

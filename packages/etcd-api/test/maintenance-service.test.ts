@@ -1,5 +1,5 @@
 import test from "ava";
-import { ETCD_VERSION } from "../src/index.ts";
+import { VERSION as ETCD_VERSION } from "../src/index.ts";
 import { b, openSurface } from "./surface.ts";
 
 test("the status says version, leader, sizes and alarms", async (t) => {

@@ -1,17 +1,22 @@
 export { BLOCK_BYTES_MAX, giveBlocks, takeBlock } from "./block-pool.ts";
 export { H2_ERROR } from "./frame.ts";
-export * from "./h2-connection.ts";
-export * from "./h2-stream.ts";
-export * from "./header-block.ts";
+export { H2Connection, type H2ConnectionOptions } from "./h2-connection.ts";
+export { H2Stream } from "./h2-stream.ts";
+export { HeaderBlock } from "./header-block.ts";
 export { CompressionError, type HeaderField, HpackDecoder } from "./hpack-decoder.ts";
 export { decodeHuffman } from "./huffman.ts";
 export { readInto } from "./read-into.ts";
-export * from "./request/http1-request.ts";
-export * from "./request/http1-upgrade.ts";
-export * from "./request/http2-request.ts";
-export * from "./request/lingering-close.ts";
+export { Http1Request } from "./request/http1-request.ts";
+export { Http1Upgrade, isUpgrade } from "./request/http1-upgrade.ts";
+export { Http2Request } from "./request/http2-request.ts";
+export { isEnding, letArrive, refuseClient } from "./request/lingering-close.ts";
 export { nodeHttp } from "./request/node-http.ts";
 export { noteHttp1Request } from "./request/note-http1-request.ts";
-export { type RequestHead, readHead } from "./request/request-head.ts";
-export * from "./request/request-stream.ts";
+export { readHead } from "./request/request-head.ts";
+export type {
+  AnswerSink,
+  BodyListener,
+  RequestStream,
+  SwitchedConnection,
+} from "./request/request-stream.ts";
 export { readableText, wireText } from "./wire-text.ts";

@@ -1,4 +1,2 @@
-export type * from "./api/api-connection.ts";
-export * from "./pods/pod-script.ts";
-export * from "./start-node.ts";
-export * from "./start-workloads.ts";
+export { type NodeOptions, type RunningNode, startNode } from "./start-node.ts";
+export { startWorkloads } from "./start-workloads.ts";

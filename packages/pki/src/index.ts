@@ -1,5 +1,4 @@
 /** Reads PEM, certificates, CSRs and CRLs. `@quorate/pki/sign` issues certificates. */
-
 export { isCaEntry } from "./bundle-entry.ts";
 export { type Certificate, maybeParseCertificate } from "./certificate.ts";
 export {

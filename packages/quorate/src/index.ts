@@ -1,20 +1,34 @@
 /** The testing API and what it is built on: all that the package exports. */
-export type { CertificateFiles } from "./certificates/certificate-request.ts";
-export { LocalCluster, type LocalClusterOptions } from "./cluster/local-cluster.ts";
-export * from "./control-plane.ts";
-export * from "./replica/start-replica.ts";
-export type { FaultKind, FaultOrder } from "./testing/fault-order.ts";
-export type { GivenFault, TracedFault } from "./testing/fault-trace.ts";
-export type { Faults } from "./testing/faults.ts";
-export type { Chart, Manifest } from "./testing/manifests.ts";
-export type { FaultOptions, Webhooks } from "./testing/plane.ts";
+export type { CertificateFiles } from "@quorate/cluster-pki/certificate-request";
+export { LocalCluster, type LocalClusterOptions } from "@quorate/local-cluster/local-cluster";
+export {
+  type ReplicaMembership,
+  type ReplicaSettings,
+  type ReplicaWorkerData,
+  type ReplicaWorkerMessage,
+  type RunningReplica,
+  type StartReplicaOptions,
+  startReplica,
+} from "@quorate/store-server/start-replica";
+export {
+  type ClientIdentity,
+  type ControlPlane,
+  type ControlPlaneOptions,
+  type PlaneUser,
+  startControlPlane,
+} from "@quorate/testing/control-plane";
+export type { FaultKind, FaultOrder } from "@quorate/testing/fault-order";
+export type { GivenFault, TracedFault } from "@quorate/testing/fault-trace";
+export type { Faults } from "@quorate/testing/faults";
+export type { Chart, Manifest } from "@quorate/testing/manifests";
+export type { FaultOptions, Webhooks } from "@quorate/testing/plane";
 export {
   ApiError,
   type ListQuery,
   type ObjectReference,
   type PlainObject,
   PlaneClient,
-} from "./testing/plane-client.ts";
-export type { TestUser } from "./testing/test-users.ts";
-export type { TestWebhook, WebhookRequest } from "./testing/test-webhook.ts";
-export type { ObjectEvent } from "./testing/watch-events.ts";
+} from "@quorate/testing/plane-client";
+export type { TestUser } from "@quorate/testing/test-users";
+export type { TestWebhook, WebhookRequest } from "@quorate/testing/test-webhook";
+export type { ObjectEvent } from "@quorate/testing/watch-events";

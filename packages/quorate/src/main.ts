@@ -2,23 +2,23 @@
  * The command line: whatever goes wrong ends in one line on stderr and an exit code. Only what is asked for
  * is loaded: `--version` answers at once, and the store has nothing of the API server.
  */
-import { failureLine } from "./terminal/failure-line.ts";
+import { failureLine } from "@quorate/host/failure-line";
 
 const FAILED = 1;
 
 async function run(words: readonly string[]): Promise<void> {
   const [name, ...args] = words;
   if ((name === "--version" || name === "-V") && args.length === 0) {
-    process.stdout.write((await import("./version.ts")).versionText());
+    process.stdout.write((await import("@quorate/host/version")).versionText());
   } else if (name === "--version") {
     await run(["version", ...args]);
   } else if (name === "store") {
     // Its flags are read as etcd reads them.
-    await (await import("./store/run-store.ts")).runStore(args);
+    await (await import("@quorate/store-server/run-store")).runStore(args);
   } else if (name === "help") {
     await run([...args, "--help"]);
   } else {
-    await (await import("./command/run-program.ts")).runProgram(words);
+    await (await import("./commands/run-program.ts")).runProgram(words);
   }
 }
 

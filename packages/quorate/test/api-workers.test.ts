@@ -4,8 +4,8 @@ import { type ClientHttp2Session, connect } from "node:http2";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "@quorate/base/free-ports";
+import { shareOut } from "@quorate/server/share-out";
 import test, { type ExecutionContext } from "ava";
-import { shareOut } from "../src/workers/share-out.ts";
 import { type RunningCommand, runCommand, untilLine } from "./support/run-command.ts";
 
 const MAPS = "/api/v1/namespaces/default/configmaps";

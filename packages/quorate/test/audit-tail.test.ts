@@ -2,11 +2,11 @@ import { appendFile, mkdtemp, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
+import { LogFollower } from "@quorate/local-cluster/log-follower";
 import test, { type ExecutionContext } from "ava";
-import { auditFiles, lastLines, linesOf } from "../src/audit/audit-files.ts";
-import { EventFilter, type EventFilterOptions } from "../src/audit/event-filter.ts";
-import { eventLine } from "../src/audit/event-line.ts";
-import { LogFollower } from "../src/cluster/log-follower.ts";
+import { auditFiles, lastLines, linesOf } from "../src/commands/audit/audit-files.ts";
+import { EventFilter, type EventFilterOptions } from "../src/commands/audit/event-filter.ts";
+import { eventLine } from "../src/commands/audit/event-line.ts";
 
 interface Asked {
   readonly user?: string;

@@ -3,8 +3,8 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "@quorate/base/free-ports";
+import { CertificateStore } from "@quorate/cluster-pki/certificate-store";
 import test from "ava";
-import { CertificateStore } from "../src/certificates/certificate-store.ts";
 import { type CommandResult, runCommand, untilLine } from "./support/run-command.ts";
 
 interface Scope {

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import test from "ava";
-import { makeProgram } from "../src/command/program.ts";
+import { makeProgram } from "../src/commands/program.ts";
 import { placesOf, SCRIPTS } from "../src/terminal/completion-scripts.ts";
 
 test("every command and every flag that is shown can be completed, in each shell", async (t) => {

@@ -1,8 +1,9 @@
 /** What clients have written reaches a terminal as text, whichever command shows it. */
+
+import { failureLine } from "@quorate/host/failure-line";
+import { readableLine } from "@quorate/server/log-line";
 import test from "ava";
-import { eventLine } from "../src/audit/event-line.ts";
-import { readableLine } from "../src/member/log-line.ts";
-import { failureLine } from "../src/terminal/failure-line.ts";
+import { eventLine } from "../src/commands/audit/event-line.ts";
 import { renderValue } from "../src/terminal/output.ts";
 import { renderTable } from "../src/terminal/render-table.ts";
 

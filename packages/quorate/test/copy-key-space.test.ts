@@ -1,9 +1,9 @@
 /** Import and export: what is copied, what is refused, and how a copy that was broken off goes on. */
 import { CodedError, ManualClock, SystemClock } from "@quorate/base";
 import { type Kv, LocalKv, type RangeRequest } from "@quorate/mvcc";
+import { MARK_KEY } from "@quorate/server/copy-mark";
 import test, { type ExecutionContext } from "ava";
-import { type CopyProgress, copyKeySpace } from "../src/copy/copy-key-space.ts";
-import { MARK_KEY } from "../src/copy/copy-mark.ts";
+import { type CopyProgress, copyKeySpace } from "../src/commands/copy/copy-key-space.ts";
 
 const b = (text: string): Uint8Array => Buffer.from(text);
 const ALL = { key: b("\0"), rangeEnd: b("\0") };

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { openEtcdKv } from "@quorate/etcd-api";
 import { parseInitialCluster } from "@quorate/replica";
+import { type DiscoveryConfig, discoverCluster } from "@quorate/store-server/discovery";
 import test from "ava";
-import { type DiscoveryConfig, discoverCluster } from "../src/store/discovery.ts";
 import { temporaryFolder } from "./member-fixture.ts";
 import { aloneFlags, startStore } from "./store-process.ts";
 

@@ -1,8 +1,8 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { type ControlPlane, startControlPlane } from "@quorate/testing/control-plane";
 import anyTest, { type TestFn } from "ava";
-import { type ControlPlane, startControlPlane } from "../src/control-plane.ts";
 import { runCommand } from "./support/run-command.ts";
 
 const test = anyTest as TestFn<{ readonly folder: string; readonly kubeconfig: string }>;

@@ -1,13 +1,13 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { ApiClient } from "@quorate/client/api-client";
+import { findResource } from "@quorate/client/find-resource";
+import { readWebhookKubeconfig } from "@quorate/server/webhook-kubeconfig";
 import test from "ava";
-import { readWebhookKubeconfig } from "../src/configuration/webhook-kubeconfig.ts";
-import { findResource } from "../src/history/find-resource.ts";
-import { changesOf, writersOf } from "../src/history/object-changes.ts";
-import { historyOf, type ObjectState } from "../src/history/object-history.ts";
+import { changesOf, writersOf } from "../src/commands/history/object-changes.ts";
+import { historyOf, type ObjectState } from "../src/commands/history/object-history.ts";
 import { ApiError, startControlPlane } from "../src/index.ts";
-import { ApiClient } from "../src/reencrypt/api-client.ts";
 
 const MAP = { apiVersion: "v1", kind: "ConfigMap" };
 

@@ -1,9 +1,9 @@
 /** An API server's own writes and controllers rest while `quorate import` fills its store. */
 import { SystemClock, silent } from "@quorate/base";
 import { LocalKv } from "@quorate/mvcc";
+import { ImportGuard } from "@quorate/server/import-guard";
 import test, { type ExecutionContext } from "ava";
-import { type CopyOptions, copyKeySpace } from "../src/copy/copy-key-space.ts";
-import { ImportGuard } from "../src/member/import-guard.ts";
+import { type CopyOptions, copyKeySpace } from "../src/commands/copy/copy-key-space.ts";
 
 const clock = new SystemClock();
 const put = (kv: LocalKv, key: string) => kv.put({ key: Buffer.from(key), value: Buffer.from("1") });

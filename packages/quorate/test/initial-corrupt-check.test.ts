@@ -1,6 +1,6 @@
 import { DataDirectory } from "@quorate/disk";
+import { startReplica } from "@quorate/store-server/start-replica";
 import test from "ava";
-import { startReplica } from "../src/replica/start-replica.ts";
 import { memberSettings, started } from "./member-fixture.ts";
 
 const bytes = (text: string) => Buffer.from(text);

@@ -2,11 +2,11 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { request } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { ApiClient } from "@quorate/client/api-client";
+import { makeLoginLink } from "@quorate/server/make-login-link";
+import { readWebhookKubeconfig } from "@quorate/server/webhook-kubeconfig";
 import test from "ava";
-import { readWebhookKubeconfig } from "../src/configuration/webhook-kubeconfig.ts";
 import { startControlPlane } from "../src/index.ts";
-import { makeLoginLink } from "../src/page/make-login-link.ts";
-import { ApiClient } from "../src/reencrypt/api-client.ts";
 
 interface Answer {
   readonly status: number;

@@ -3,8 +3,12 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "@quorate/base/free-ports";
+import {
+  type RunningReplica,
+  type StartReplicaOptions,
+  startReplica,
+} from "@quorate/store-server/start-replica";
 import type { ExecutionContext } from "ava";
-import { type RunningReplica, type StartReplicaOptions, startReplica } from "../src/replica/start-replica.ts";
 
 /** A folder for this test. */
 export async function temporaryFolder(t: ExecutionContext): Promise<string> {

@@ -4,10 +4,10 @@ import { connect } from "node:http2";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { READ_ONLY_ROLE } from "@quorate/server/default-role";
+import { loginLinkBy } from "@quorate/server/make-login-link";
 import test from "ava";
 import { type ControlPlane, startControlPlane } from "../src/index.ts";
-import { READ_ONLY_ROLE } from "../src/page/default-role.ts";
-import { loginLinkBy } from "../src/page/make-login-link.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: responses of every kind.
 type Json = any;

@@ -1,7 +1,7 @@
+import { PeerAdmin } from "@quorate/store-server/peer-admin";
 import test from "ava";
-import { PeerAdmin } from "../src/admin/peer-admin.ts";
-import { findMember, renderMembers } from "../src/command/member-command.ts";
-import { completeStatus, renderStatus } from "../src/command/status-command.ts";
+import { findMember, renderMembers } from "../src/commands/member-command.ts";
+import { completeStatus, renderStatus } from "../src/commands/status-command.ts";
 import { memberSettings, peerUrlsOf, started } from "./member-fixture.ts";
 
 test("an operator lists, adds, moves, updates, replaces and removes members at any member's peer port", async (t) => {

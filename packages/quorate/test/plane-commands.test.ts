@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { readFaultOrder } from "@quorate/testing/fault-order";
 import test, { type ExecutionContext } from "ava";
 import { ApiError, type ControlPlane, startControlPlane } from "../src/index.ts";
-import { readFaultOrder } from "../src/testing/fault-order.ts";
 
 const COMMAND = fileURLToPath(new URL("../bin/quorate.mjs", import.meta.url));
 const MAP = { apiVersion: "v1", kind: "ConfigMap" };

@@ -1,15 +1,15 @@
 import { existsSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { writeBackupFile } from "@quorate/backup/backup-file";
+import { etcdSnapshot } from "@quorate/backup/etcd-snapshot";
+import { restoreBackup } from "@quorate/backup/restore-backup";
 import { revisionKey } from "@quorate/mvcc";
 import { ReplicaKv } from "@quorate/replica";
+import { openReplica, type ReplicaSettings } from "@quorate/store-server/open-replica";
+import { backUpSurvivor } from "@quorate/store-server/survivor";
+import { verifyMember } from "@quorate/store-server/verify-member";
 import test, { type ExecutionContext } from "ava";
-import { writeBackupFile } from "../src/backup/backup-file.ts";
-import { etcdSnapshot } from "../src/backup/etcd-snapshot.ts";
-import { restoreBackup } from "../src/backup/restore-backup.ts";
-import { backUpSurvivor } from "../src/backup/survivor.ts";
-import { openReplica, type ReplicaSettings } from "../src/replica/open-replica.ts";
-import { verifyMember } from "../src/replica/verify-member.ts";
 import { memberSettings } from "./member-fixture.ts";
 
 const KEYS = 40;

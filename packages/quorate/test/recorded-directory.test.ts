@@ -2,8 +2,8 @@ import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { freePorts } from "@quorate/base/free-ports";
+import { verifyMember } from "@quorate/store-server/verify-member";
 import test, { type ExecutionContext } from "ava";
-import { verifyMember } from "../src/replica/verify-member.ts";
 import { started, temporaryFolder } from "./member-fixture.ts";
 
 const FIXTURES = join(import.meta.dirname, "fixtures");

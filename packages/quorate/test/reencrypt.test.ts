@@ -1,8 +1,8 @@
+import { ApiClient } from "@quorate/client/api-client";
 import test from "ava";
+import { rewriteObjects } from "../src/commands/reencrypt/rewrite-objects.ts";
+import { storedResources } from "../src/commands/reencrypt/stored-resources.ts";
 import { type ControlPlane, startControlPlane } from "../src/index.ts";
-import { ApiClient } from "../src/reencrypt/api-client.ts";
-import { rewriteObjects } from "../src/reencrypt/rewrite-objects.ts";
-import { storedResources } from "../src/reencrypt/stored-resources.ts";
 
 let plane: ControlPlane;
 let client: ApiClient;

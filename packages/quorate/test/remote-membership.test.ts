@@ -1,7 +1,7 @@
 import { membershipContract } from "@quorate/mvcc/contract";
 import { ControlClient } from "@quorate/replica";
+import { RemoteMembership } from "@quorate/store-server/remote-membership";
 import test, { type ExecutionContext } from "ava";
-import { RemoteMembership } from "../src/replica/remote-membership.ts";
 import { memberSettings, peerUrlsOf, started } from "./member-fixture.ts";
 
 let context: ExecutionContext;

@@ -2,9 +2,9 @@ import { rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { connect } from "node:tls";
 import { freePorts } from "@quorate/base/free-ports";
+import { issueAuthority, issueCertificate } from "@quorate/cluster-pki/authority";
+import { logOfLines, RenewedFiles } from "@quorate/cluster-pki/renewed-files";
 import test from "ava";
-import { issueAuthority, issueCertificate } from "../src/certificates/authority.ts";
-import { logOfLines, RenewedFiles } from "../src/certificates/renewed-files.ts";
 import { temporaryFolder } from "./member-fixture.ts";
 import { startStore } from "./store-process.ts";
 

@@ -1,7 +1,7 @@
 import { readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { type StartReplicaOptions, startReplica } from "@quorate/store-server/start-replica";
 import test from "ava";
-import { type StartReplicaOptions, startReplica } from "../src/replica/start-replica.ts";
 import { memberSettings, started } from "./member-fixture.ts";
 
 const bytes = (text: string) => Buffer.from(text);

@@ -3,8 +3,8 @@ import { readdir, readFile, stat, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { request } from "node:https";
 import { join } from "node:path";
+import { CertificateStore } from "@quorate/cluster-pki/certificate-store";
 import test from "ava";
-import { CertificateStore } from "../src/certificates/certificate-store.ts";
 import { temporaryFolder } from "./member-fixture.ts";
 import { aloneFlags, startStore } from "./store-process.ts";
 

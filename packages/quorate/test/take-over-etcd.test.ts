@@ -4,11 +4,11 @@ import { mkdir, mkdtemp, readdir, readFile, rename, rm, symlink, writeFile } fro
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
+import { takeOverEtcd } from "@quorate/backup/take-over-etcd";
 import { freePorts } from "@quorate/base/free-ports";
 import { DataDirectory } from "@quorate/disk";
+import { openDirectory } from "@quorate/store-server/open-directory";
 import test, { type ExecutionContext } from "ava";
-import { takeOverEtcd } from "../src/backup/take-over-etcd.ts";
-import { openDirectory } from "../src/replica/open-directory.ts";
 import { started } from "./member-fixture.ts";
 
 const bytes = (text: string) => Buffer.from(text);

@@ -1,11 +1,11 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { ApiClient } from "@quorate/client/api-client";
+import { readWebhookKubeconfig } from "@quorate/server/webhook-kubeconfig";
+import { startControlPlane } from "@quorate/testing/control-plane";
 import test from "ava";
-import { readWebhookKubeconfig } from "../src/configuration/webhook-kubeconfig.ts";
-import { startControlPlane } from "../src/control-plane.ts";
-import { ApiClient } from "../src/reencrypt/api-client.ts";
-import { renderRequest, renderRequests, type ServedRequest } from "../src/why/render-request.ts";
+import { renderRequest, renderRequests, type ServedRequest } from "../src/commands/why/render-request.ts";
 import { runCommand } from "./support/run-command.ts";
 
 const REQUEST: ServedRequest = {

@@ -19,7 +19,7 @@ export interface InflightLimits {
 }
 
 /** Appends that have been sent and not answered, oldest first. */
-export class Inflights {
+class Inflights {
   readonly #limits: InflightLimits;
   #sent: { readonly lastIndex: number; readonly bytes: number }[] = [];
   #bytes = 0;

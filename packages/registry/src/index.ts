@@ -1,9 +1,24 @@
 export type { CacheImage } from "./cache/cache-image.ts";
-export * from "./complete-follower.ts";
+export { CompleteFollower } from "./complete-follower.ts";
 export { statusOfKvError } from "./kv-status.ts";
-export * from "./object-follower.ts";
+export { ObjectFollower, pullFollowers } from "./object-follower.ts";
+export { ObjectLookup } from "./object-lookup.ts";
 export { INITIAL_EVENTS_END } from "./object-watcher.ts";
-export * from "./open-object-stores.ts";
+export { type ObjectStoresOptions, openObjectStores } from "./open-object-stores.ts";
 export { Pacer } from "./pacer.ts";
-export type * from "./resource-store.ts";
-export type * from "./versions/object-converter.ts";
+export type {
+  CommitTimes,
+  DeleteOptions,
+  ListOptions,
+  ListResult,
+  ObjectStores,
+  ObjectWatch,
+  ReadPoint,
+  ResourceStore,
+  StoredObject,
+  WatchEvent,
+  WatchEventType,
+  WatchOptions,
+  WriteContext,
+} from "./resource-store.ts";
+export type { ConversionRequest, ConvertObjects } from "./versions/object-converter.ts";

@@ -3,14 +3,13 @@
  * another order or of another version) as bytes of our own form. As in the reference, what they leave out is
  * filled in when they are read.
  */
+
+import { applyDefaults, convert, nameClaimTemplates } from "@quorate/kinds";
 import { type JsonObject, type KubernetesObject, rememberSentRawExtensions } from "@quorate/object";
 import {
   apiVersionOf,
-  applyDefaults,
-  convert,
   decodeProtobuf,
   isProtobuf,
-  nameClaimTemplates,
   type ResourceTable,
   type SchemaRegistry,
 } from "@quorate/schema";

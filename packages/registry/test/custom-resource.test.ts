@@ -1,4 +1,6 @@
-import { builtinSchema, CustomDefinition, type SchemaRegistry } from "@quorate/schema";
+import { CustomDefinition } from "@quorate/crd";
+import { builtinSchema } from "@quorate/kinds";
+import type { SchemaRegistry } from "@quorate/schema";
 import test from "ava";
 import { configMap, context, openStores } from "./support/open-stores.ts";
 import { refusal } from "./support/refusal.ts";

@@ -1,5 +1,5 @@
+import { builtinSchema } from "@quorate/kinds";
 import { type JsonObject, type KubernetesObject, parseFieldSelector } from "@quorate/object";
-import { builtinSchema } from "@quorate/schema";
 import test, { type ExecutionContext } from "ava";
 import { resourceStoreContract } from "../src/contract/resource-store-contract.ts";
 import type { ConvertObjects, ListResult } from "../src/index.ts";

@@ -1,6 +1,7 @@
 /** Groups and versions as discovery lists them, once definitions have brought theirs. */
-import { compareVersions } from "./custom/version-order.ts";
+
 import type { GroupTable, ResourceTable, VersionTable } from "./kind.ts";
+import { compareVersions } from "./version-order.ts";
 
 /**
  * The given groups with the resources of definitions: new groups by name at the end, new versions in order.

@@ -1,42 +1,66 @@
-export { addressText, checkIp, isIpv6, parseCidr, parseIp } from "@quorate/object";
-
-export * from "./apply/converting-tracking.ts";
-export * from "./apply/field-tracking.ts";
-
-export * from "./builtin-schema.ts";
-export * from "./columns/columns.ts";
-export { convert, isConvertible } from "./conversion/convert.ts";
-export { hasUsableBundle } from "./custom/conversion-trust.ts";
-export * from "./custom/custom-definition.ts";
-export { CustomKind } from "./custom/custom-kind.ts";
-export { approvalCondition, type DefinitionCondition } from "./custom/definition-approval.ts";
-export { structuralCondition } from "./custom/definition-schema-rules.ts";
-export { compareVersions } from "./custom/version-order.ts";
-export * from "./decode/check-object.ts";
-export * from "./decode/decode-error.ts";
-export * from "./defaults/apply-defaults.ts";
-export type { DefaultsContext } from "./defaults/defaulter.ts";
-export * from "./discovery/aggregated-discovery.ts";
-export * from "./discovery/legacy-discovery.ts";
-export * from "./kind.ts";
-export type * from "./kinds/kind.ts";
-export * from "./merge-types.ts";
-export * from "./openapi/descriptions.ts";
-export { type ForeignSpec, specOfPaths } from "./openapi/foreign-spec.ts";
-export * from "./openapi/openapi-v2.ts";
-export { openApiV2Protobuf } from "./openapi/openapi-v2-protobuf.ts";
-export * from "./openapi/openapi-v3.ts";
-export { openApiV3Protobuf } from "./openapi/openapi-v3-protobuf.ts";
-export * from "./patch-schema.ts";
-export { decodeMessage } from "./protobuf/decode-message.ts";
+/** The kind tables, and what works on any kind: decoding, protobuf, merge types, field tracking. */
+export { ConvertingTracking } from "./apply/converting-tracking.ts";
+export { FieldTracking, type FieldWriter, fieldTracking, scaleTracking } from "./apply/field-tracking.ts";
+export { type CheckedObject, checkObject } from "./decode/check-object.ts";
+export { DecodeError } from "./decode/decode-error.ts";
+export {
+  type Defaulter,
+  type Defaulters,
+  type DefaultsContext,
+  fillNil,
+  fillZero,
+  isEmptyAt,
+  listAt,
+  objectAt,
+  objectOrNew,
+} from "./defaulter.ts";
+export type {
+  FieldTable,
+  GroupTable,
+  ResourceTable,
+  SubresourceTable,
+  TypeName,
+  TypeTable,
+  ValueTable,
+  ValueType,
+  Verb,
+  VersionTable,
+} from "./kind.ts";
+export { mergeTypeOf } from "./merge-types.ts";
+export { patchSchemaOf } from "./patch-schema.ts";
+export { BackwardWriter } from "./protobuf/backward-writer.ts";
 export { encodeMessage } from "./protobuf/encode-message.ts";
-export * from "./protobuf/envelope.ts";
-export * from "./schema-registry.ts";
-export * from "./strategy/kind-strategy.ts";
-export * from "./strategy/resource-lists.ts";
-export { needsHealthPort, needsNodePort } from "./strategy/service-strategy.ts";
-export { nameClaimTemplates } from "./strategy/stateful-set-strategy.ts";
-export * from "./strategy/strategy-for.ts";
-export { type ExpressionWarning, policyWarnings } from "./type-check/policy-warnings.ts";
-export { valueCountErrors } from "./validation/label-selector-rules.ts";
-export * from "./validation/metadata.ts";
+export {
+  decodeProtobuf,
+  encodeProtobuf,
+  encodeWatchFrame,
+  hasProtobuf,
+  ITEM_HEAD_BYTES_MAX,
+  isProtobuf,
+  type ProtobufListFrame,
+  protobufListFrame,
+  unwrapProtobuf,
+  wrapProtobuf,
+  writeItemHead,
+} from "./protobuf/envelope.ts";
+export { apiVersionOf, parseApiVersion, SchemaRegistry } from "./schema-registry.ts";
+export type { Kind, KindVersions, Printer, ScaleAccess } from "./served-kind.ts";
+export type { KindRules } from "./strategy/kind-rules.ts";
+export type { KindStrategy, StrategyContext, SubresourceName } from "./strategy/kind-strategy.ts";
+export { customRules, RuleStrategy, type StrategyResource } from "./strategy/rule-strategy.ts";
+export { parseType } from "./type-notation.ts";
+export { Findings, POINTER } from "./validation/findings.ts";
+export {
+  ANNOTATIONS_BYTES_MAX,
+  anyName,
+  IMMUTABLE,
+  labelName,
+  type NameCheck,
+  pathSegmentName,
+  subdomainName,
+  validateAnnotations,
+  validateManager,
+  validateMetadata,
+} from "./validation/metadata.ts";
+export { validateReviewVersions, validateWebhookTarget } from "./validation/webhook-client-rules.ts";
+export { compareVersions } from "./version-order.ts";

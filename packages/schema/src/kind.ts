@@ -8,7 +8,7 @@
  *     patchStrategy: ["merge"], patchMergeKey: "name", listType: "map", listMapKeys: ["name"], ... }
  */
 
-import type { Kind } from "./kinds/kind.ts";
+import type { Kind } from "./served-kind.ts";
 
 /** A reference to a struct: its OpenAPI model name, for example `io.k8s.api.core.v1.Pod`. */
 export type TypeName = string;

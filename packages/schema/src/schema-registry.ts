@@ -7,7 +7,7 @@ import { CodedError } from "@quorate/base";
 import { type GroupVersionKind, ownField } from "@quorate/object";
 import { withDefined } from "./defined-groups.ts";
 import type { GroupTable, KindTable, ResourceTable, TypeName, TypeTable, VersionTable } from "./kind.ts";
-import type { Kind } from "./kinds/kind.ts";
+import type { Kind } from "./served-kind.ts";
 
 /** What a registry is made of: the built-in kinds. */
 export interface SchemaTables {

@@ -1,6 +1,8 @@
 /** Values for any type of the kind tables: the nth valid one, as far as the tables and a few hints tell. */
+
+import { builtinSchema } from "@quorate/kinds";
 import type { JsonObject, JsonValue } from "@quorate/object";
-import { builtinSchema, type FieldTable, type TypeName, type ValueTable } from "@quorate/schema";
+import type { FieldTable, TypeName, ValueTable } from "@quorate/schema";
 import { STRING_HINTS, STRUCT_HINTS } from "./sample-hints.ts";
 
 /** The kinds that are served by default. */

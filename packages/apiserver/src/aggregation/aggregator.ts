@@ -3,9 +3,9 @@
  * else are not touched.
  */
 
-import { hostPort } from "@quorate/access";
 import { messageOf } from "@quorate/base";
 import { methodNotAllowed, resourceNotFound, serviceUnavailable } from "@quorate/object";
+import { hostPort } from "@quorate/webhook";
 import type { Exchange } from "../exchange.ts";
 import type { Backend } from "../proxy/backend.ts";
 import { forward } from "../proxy/forward.ts";

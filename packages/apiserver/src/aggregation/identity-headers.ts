@@ -1,6 +1,6 @@
 /** How a server behind us learns who asks: headers that it believes because of the certificate we show. */
 import type { OutgoingHttpHeaders } from "node:http";
-import type { UserInfo } from "@quorate/access";
+import type { UserInfo } from "@quorate/auth";
 import { wireText } from "@quorate/http2";
 
 /**

@@ -1,7 +1,8 @@
 /** The discovery documents of this server and all servers behind it, as one. */
 import type { Clock } from "@quorate/base";
 import { goJson, type JsonObject, objectIn, objectsIn, stringIn } from "@quorate/object";
-import { aggregatedDiscovery, apiVersionOf, type SchemaRegistry } from "@quorate/schema";
+import { aggregatedDiscovery } from "@quorate/openapi";
+import { apiVersionOf, type SchemaRegistry } from "@quorate/schema";
 import type { Aggregator } from "./aggregator.ts";
 import { type ListedGroup, listedGroups } from "./listed-groups.ts";
 import { RemoteDiscovery } from "./remote-discovery.ts";

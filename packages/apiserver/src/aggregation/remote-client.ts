@@ -1,7 +1,9 @@
 /** Reaches the servers behind APIServices, and asks them questions of our own. */
-import { hostPort, type UserInfo } from "@quorate/access";
+
+import type { UserInfo } from "@quorate/auth";
 import type { Random } from "@quorate/base";
 import type { ObjectStores } from "@quorate/registry";
+import { hostPort } from "@quorate/webhook";
 import type { Backend } from "../proxy/backend.ts";
 import type { BackendPool } from "../proxy/backend-pool.ts";
 import type { ProxySettings } from "../proxy/proxy-settings.ts";

@@ -3,7 +3,7 @@
  * the server's own such document, or its older one. Of a server that does not answer there is the version
  * alone, marked as stale.
  */
-import { SUPERUSER_GROUP, type UserInfo } from "@quorate/access";
+import { SUPERUSER_GROUP, type UserInfo } from "@quorate/auth";
 import type { Clock } from "@quorate/base";
 import { isObject, type JsonObject, objectIn, objectsIn, stringIn, stringsIn } from "@quorate/object";
 import type { ReadAnswer } from "../proxy/read-answer.ts";

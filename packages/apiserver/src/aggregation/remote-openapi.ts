@@ -2,7 +2,7 @@
 import type { Clock } from "@quorate/base";
 import type { JsonObject } from "@quorate/object";
 import { objectIn, stringIn } from "@quorate/object";
-import { type ForeignSpec, specOfPaths } from "@quorate/schema";
+import { type ForeignSpec, specOfPaths } from "@quorate/openapi";
 import type { ReadAnswer } from "../proxy/read-answer.ts";
 import type { Aggregator } from "./aggregator.ts";
 import { KeptDocuments } from "./kept-documents.ts";

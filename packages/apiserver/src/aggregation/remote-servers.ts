@@ -2,9 +2,11 @@
  * What the controllers of a member want from API servers behind it: whether they answer, and that what they
  * keep in a namespace goes with it.
  */
-import { hostPort, type UserInfo } from "@quorate/access";
+
+import type { UserInfo } from "@quorate/auth";
 import { messageOf } from "@quorate/base";
 import { type JsonObject, type KubernetesObject, objectsIn, stringIn, stringsIn } from "@quorate/object";
+import { hostPort } from "@quorate/webhook";
 import { BackendPool, type Connect } from "../proxy/backend-pool.ts";
 import { type RemoteApi, remoteApiOf } from "./remote-api.ts";
 import { RemoteClient, type RemoteClientOptions } from "./remote-client.ts";

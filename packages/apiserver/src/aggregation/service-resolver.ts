@@ -1,8 +1,9 @@
 /** Where the server behind a service is: its cluster IP, or one of its endpoints. */
-import { ObjectLookup } from "@quorate/access";
+
 import type { Random } from "@quorate/base";
 import { type KubernetesObject, numberIn, objectsIn, stringIn } from "@quorate/object";
 import type { ObjectStores } from "@quorate/registry";
+import { ObjectLookup } from "@quorate/registry";
 import { readyEndpoints } from "../proxy/service-endpoints.ts";
 import type { RemoteApi } from "./remote-api.ts";
 

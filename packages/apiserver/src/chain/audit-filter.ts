@@ -3,7 +3,7 @@
  * turned away before that get an event of their own.
  */
 import type { TLSSocket } from "node:tls";
-import type { Audit } from "@quorate/access";
+import type { Audit } from "@quorate/audit";
 import type { Clock } from "@quorate/base";
 import { unauthorized } from "@quorate/object";
 import type { Exchange } from "../exchange.ts";

@@ -14,7 +14,7 @@ import {
   type TokenRemarks,
   UNAUTHENTICATED_GROUP,
   type UserInfo,
-} from "@quorate/access";
+} from "@quorate/auth";
 import type { Clock, Log } from "@quorate/base";
 import { unauthorized } from "@quorate/object";
 import type { ConnectionCertificates } from "../connection/connection-certificates.ts";

@@ -2,7 +2,7 @@
  * Asks the authorizer; 403 with the reference's text unless it allows, 500 where one of them could not be
  * asked and nobody else allows.
  */
-import { type AccessAnswer, type Authorizer, forbiddenRequest } from "@quorate/access";
+import { type AccessAnswer, type Authorizer, forbiddenRequest } from "@quorate/auth";
 import { internalError } from "@quorate/object";
 import type { Exchange } from "../exchange.ts";
 import { STAGE } from "../timing/stage-times.ts";

@@ -3,7 +3,7 @@
  * a 429 and is to come back in a second. Watches and other long ones don't count, and `system:masters` is
  * never turned away. Stands in the chain where priority and fairness is off.
  */
-import { SUPERUSER_GROUP } from "@quorate/access";
+import { SUPERUSER_GROUP } from "@quorate/auth";
 import type { Exchange } from "../exchange.ts";
 import { isReading } from "../request/request-info.ts";
 import { isLongRunning } from "./deadline-filter.ts";

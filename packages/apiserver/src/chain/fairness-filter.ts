@@ -3,7 +3,7 @@
  * refused with a 429 where too many wait already. Long-running requests are exempt, but for watches while
  * they send what there is.
  */
-import type { Authorizer } from "@quorate/access";
+import type { Authorizer } from "@quorate/auth";
 import type { Clock } from "@quorate/base";
 import type { FlowControl } from "@quorate/flow";
 import type { ObjectStores } from "@quorate/registry";

@@ -2,7 +2,7 @@
  * Lets a user act as another where it is allowed to, for everything that the headers name; 403 where it is
  * not.
  */
-import { type Authorizer, impersonate, impersonates, readWantedUser } from "@quorate/access";
+import { type Authorizer, impersonate, impersonates, readWantedUser } from "@quorate/auth";
 import type { Exchange } from "../exchange.ts";
 import { STAGE } from "../timing/stage-times.ts";
 import type { Filter } from "./filter.ts";

@@ -3,7 +3,7 @@
  * trace they are part of. Behind authentication: only administrators and monitoring choose by their own
  * headers. Only there where traces are collected.
  */
-import { SUPERUSER_GROUP } from "@quorate/access";
+import { SUPERUSER_GROUP } from "@quorate/auth";
 import type { Exchange } from "../exchange.ts";
 import { type RecordGround, recordOf } from "../timing/request-record.ts";
 import { type RequestTracer, traceparentOf } from "../timing/request-tracer.ts";

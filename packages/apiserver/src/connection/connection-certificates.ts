@@ -9,7 +9,7 @@ import {
   readShownCertificate,
   type ShownCertificate,
   type TrustedAuthorities,
-} from "@quorate/access";
+} from "@quorate/auth";
 import type { TlsMaterial } from "../api-server-options.ts";
 import type { Exchange } from "../exchange.ts";
 

@@ -1,6 +1,6 @@
 /** From settings to connections. */
 
-import { connectByHttp } from "@quorate/access";
+import { connectByHttp } from "@quorate/webhook";
 import type { Connect } from "../proxy/backend-pool.ts";
 import { connectByGrpc } from "./connect-by-grpc.ts";
 import type { EgressSettings } from "./egress-settings.ts";

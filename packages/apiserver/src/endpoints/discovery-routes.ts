@@ -3,14 +3,8 @@
  * where the client asks for it. Documents are made once for each generation of the schema.
  */
 import { type GroupVersionKind, goJson, type JsonObject, methodNotAllowed } from "@quorate/object";
-import {
-  aggregatedDiscovery,
-  apiGroup,
-  apiGroupList,
-  apiResourceList,
-  apiVersions,
-  type SchemaRegistry,
-} from "@quorate/schema";
+import { aggregatedDiscovery, apiGroup, apiGroupList, apiResourceList, apiVersions } from "@quorate/openapi";
+import type { SchemaRegistry } from "@quorate/schema";
 import type { MergedDiscovery } from "../aggregation/merged-discovery.ts";
 import { parseAccept } from "../request/accept.ts";
 import { CONTENT_TYPES, DOCUMENT_OFFER, type Offer, PLAIN_OFFER } from "../response/media-type.ts";

@@ -14,8 +14,8 @@ import {
   openApiV3Paths,
   openApiV3Protobuf,
   openApiV3Text,
-  type SchemaRegistry,
-} from "@quorate/schema";
+} from "@quorate/openapi";
+import type { SchemaRegistry } from "@quorate/schema";
 import type { RemoteOpenApi } from "../aggregation/remote-openapi.ts";
 import { parseAccept } from "../request/accept.ts";
 import { CachedDocument } from "./cached-document.ts";

@@ -2,7 +2,7 @@
  * What others need to check service account tokens by themselves: the issuer's discovery document and its
  * public keys.
  */
-import type { ServiceAccountTokens } from "@quorate/access";
+import type { ServiceAccountTokens } from "@quorate/auth";
 import type { Routes } from "./fixed-routes.ts";
 
 const KEYS_PATH = "/openid/v1/jwks";

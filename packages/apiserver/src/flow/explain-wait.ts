@@ -7,7 +7,7 @@
  * the same client that waited at its level. Names of levels and of others are for those alone who may read
  * them elsewhere.
  */
-import type { AccessAttributes, Authorizer } from "@quorate/access";
+import type { AccessAttributes, Authorizer } from "@quorate/auth";
 import { wireText } from "@quorate/http2";
 import type { Exchange } from "../exchange.ts";
 import { DUMP_REQUESTS_PATH } from "./flow-paths.ts";

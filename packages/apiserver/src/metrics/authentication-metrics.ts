@@ -2,7 +2,7 @@
  * How many requests showed who they come from, and how long it took to find out, under the reference's
  * names.
  */
-import type { UserInfo } from "@quorate/access";
+import type { UserInfo } from "@quorate/auth";
 import type { Distribution } from "@quorate/base";
 import type { Registry } from "prom-client";
 import { LabelledCounter, LabelledHistogram, type Tally } from "./labelled.ts";

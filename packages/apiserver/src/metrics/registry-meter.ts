@@ -1,5 +1,5 @@
 /** The metrics of other packages in the front door's registry. */
-import type { Meter } from "@quorate/access";
+import type { Meter } from "@quorate/metrics";
 import type { Registry } from "prom-client";
 import { LabelledCounter, LabelledGauge, LabelledHistogram, LabelledInstant } from "./labelled.ts";
 

@@ -3,9 +3,9 @@
 import { connect as connectPlain, isIP, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect as connectSecure, createSecureContext, type SecureContext } from "node:tls";
-import { checkSubjectAltNames, hostPort } from "@quorate/access";
 import { startTimer } from "@quorate/base";
 import { clientConnections } from "@quorate/base/connection-budget";
+import { checkSubjectAltNames, hostPort } from "@quorate/webhook";
 
 /** PEM texts; the server's certificate is checked unless it says otherwise. */
 export interface BackendTls {

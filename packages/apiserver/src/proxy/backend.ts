@@ -6,9 +6,9 @@ import type { IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders } from "
 import { constants } from "node:http2";
 import { type Duplex, PassThrough, type Readable, type Writable } from "node:stream";
 import type { TLSSocket } from "node:tls";
-import { hostPort } from "@quorate/access";
 import { guardStream } from "@quorate/base";
 import { nodeHttp } from "@quorate/http2";
+import { hostPort } from "@quorate/webhook";
 import { type BackendAddress, Dialler, HEADER_BYTES_MAX } from "./backend-address.ts";
 import { Http2Sessions } from "./http2-sessions.ts";
 import { KeptSockets } from "./kept-sockets.ts";

@@ -8,7 +8,7 @@
  *   GET    /api/v1/namespaces/a                        get namespaces a (namespace a as well)
  *   GET    /healthz                                    not a resource request; verb get, path /healthz
  */
-import type { AccessAttributes } from "@quorate/access";
+import type { AccessAttributes } from "@quorate/auth";
 import { badRequest, checkPathSegment, parseFieldSelector } from "@quorate/object";
 import type { RequestQuery } from "./request-query.ts";
 

@@ -5,7 +5,6 @@
 
 import { connect as connectTcp, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { hostPort } from "@quorate/access";
 import { startTimer } from "@quorate/base";
 import { clientConnections } from "@quorate/base/connection-budget";
 import {
@@ -19,6 +18,7 @@ import {
   unclassified,
 } from "@quorate/object";
 import type { ObjectStores } from "@quorate/registry";
+import { hostPort } from "@quorate/webhook";
 import type { Backend } from "../proxy/backend.ts";
 import { BackendPool, type Connect } from "../proxy/backend-pool.ts";
 import type { KubeletSettings, KubeletTls } from "./kubelet-settings.ts";

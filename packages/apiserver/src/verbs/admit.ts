@@ -3,7 +3,7 @@
  * callback that the store runs on what it is about to keep. Both look at a deletion once the store has found
  * the object that is to go.
  */
-import type { AdmissionRequest, Operation } from "@quorate/access";
+import type { AdmissionRequest, Operation } from "@quorate/admission";
 import {
   type GroupVersionKind,
   type JsonObject,

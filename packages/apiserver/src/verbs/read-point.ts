@@ -2,7 +2,7 @@
  * The point in time of a get. `asOf` reads the past, which kube-apiserver shows only through list and watch,
  * so it takes one of these rights on the object's name as well as `get`.
  */
-import { type AccessAttributes, forbiddenRequest, impersonatedOn, type UserInfo } from "@quorate/access";
+import { type AccessAttributes, forbiddenRequest, impersonatedOn, type UserInfo } from "@quorate/auth";
 import { FieldSelector, type StatusError } from "@quorate/object";
 import type { ReadPoint } from "@quorate/registry";
 import { parseReadPoint } from "../request/list-options.ts";

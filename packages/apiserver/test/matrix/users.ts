@@ -2,7 +2,7 @@
  * The users of the matrix. Each has RBAC rules for the server, and for the oracle a statement of what those
  * rules let it do by ordinary paths. The oracle never parses a URL and never asks an authorizer.
  */
-import { RbacAuthorizer, RoleIndex } from "@quorate/access";
+import { RbacAuthorizer, RoleIndex } from "@quorate/auth";
 import type { Json } from "../support/api-client.ts";
 import { OWN, RESOURCES } from "./resources.ts";
 

@@ -2,21 +2,22 @@
  * A whole front door on real stores over an in-memory Kv, on a free port of the loopback, with certificates
  * of its own.
  */
+
+import { builtinAdmission } from "@quorate/admission";
 import {
   AnonymousAuthenticator,
   AuthenticatorList,
   AuthorizerList,
   BasicAuthorizer,
   BearerAuthenticator,
-  builtinAdmission,
   CertificateAuthenticator,
   SuperuserAuthorizer,
   TokenAuthenticatorList,
-} from "@quorate/access";
+} from "@quorate/auth";
 import { type Clock, SystemClock, seededRandom } from "@quorate/base";
+import { builtinSchema } from "@quorate/kinds";
 import { LocalKv } from "@quorate/mvcc";
 import { type ConvertObjects, type ObjectStores, openObjectStores } from "@quorate/registry";
-import { builtinSchema } from "@quorate/schema";
 import type { ApiServerOptions, RunningApiServer } from "../../src/index.ts";
 import { startApiServer } from "../../src/index.ts";
 import { type Issued, issueAuthority, issueCertificate, type KeyPair } from "./certificates.ts";

@@ -1,4 +1,11 @@
 /** The status conditions of a CRD, with kube-apiserver's reasons and messages. */
+
+import {
+  approvalCondition,
+  type DefinitionCondition,
+  hasUsableBundle,
+  structuralCondition,
+} from "@quorate/crd";
 import {
   type JsonObject,
   jsonEqual,
@@ -7,12 +14,6 @@ import {
   objectsIn,
   stringIn,
 } from "@quorate/object";
-import {
-  approvalCondition,
-  type DefinitionCondition,
-  hasUsableBundle,
-  structuralCondition,
-} from "@quorate/schema";
 import { decideNames, type TakenNames } from "./accepted-names.ts";
 
 /** Writes accepted names and conditions into the status, in place; false if unchanged. */

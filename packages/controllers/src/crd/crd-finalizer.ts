@@ -1,7 +1,8 @@
 /** The CRD finalizer: deletes all custom resources of a CRD, then removes the finalizer. */
+
+import { hasCondition } from "@quorate/crd";
 import { type JsonObject, type KubernetesObject, objectIn, objectsIn, stringIn } from "@quorate/object";
 import type { ResourceStore, StoredObject } from "@quorate/registry";
-import { hasCondition } from "@quorate/schema";
 import type { ControllerContext } from "../controller.ts";
 import { changeObject, hasStatus, serverContext } from "../write-as-server.ts";
 

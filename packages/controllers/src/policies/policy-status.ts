@@ -3,9 +3,10 @@
  * that it matches, and writes warnings to its status. Changes are debounced, so that a client that writes a
  * policy in several steps does not conflict with status updates.
  */
+
+import { policyWarnings } from "@quorate/kinds";
 import { type JsonObject, type KubernetesObject, numberIn } from "@quorate/object";
 import { ObjectFollower, type ResourceStore, type StoredObject } from "@quorate/registry";
-import { policyWarnings } from "@quorate/schema";
 import type { Controller, ControllerContext } from "../controller.ts";
 import { WorkQueue } from "../work-queue.ts";
 import { changeObject, findObject } from "../write-as-server.ts";

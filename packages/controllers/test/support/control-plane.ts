@@ -1,5 +1,6 @@
 /** Object stores on an in-memory Kv: what a controller sees of a member, without the member. */
 import { SystemClock, systemRandom } from "@quorate/base";
+import { applyDefaults, builtinSchema } from "@quorate/kinds";
 import { LocalKv } from "@quorate/mvcc";
 import { formatTime, type JsonObject, type KubernetesObject } from "@quorate/object";
 import {
@@ -8,7 +9,6 @@ import {
   type ResourceStore,
   type StoredObject,
 } from "@quorate/registry";
-import { applyDefaults, builtinSchema } from "@quorate/schema";
 import type { ControllerContext } from "../../src/controller.ts";
 import { findObject, serverContext } from "../../src/write-as-server.ts";
 

@@ -1,8 +1,8 @@
 /** The forms in which commands answer: for people, or as JSON or YAML with the same content. */
 
 import { escapeControlCharacters } from "@quorate/base";
+import { oneOf } from "@quorate/server/flag-values";
 import { Option } from "commander";
-import { oneOf } from "../flags/flag-values.ts";
 
 /** How an answer is written; `plain` is the form for people. */
 export type OutputForm = "plain" | "json" | "yaml";

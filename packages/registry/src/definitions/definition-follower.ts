@@ -3,8 +3,10 @@
  * within the change feed, so that whoever has read up to a revision finds what the definitions say at it. A
  * change of a definition's status or metadata disturbs nobody: its kinds stay the objects that they are.
  */
+
+import { CustomDefinition, hasCondition } from "@quorate/crd";
 import { type KubernetesObject, objectIn } from "@quorate/object";
-import { CustomDefinition, hasCondition, type SchemaRegistry } from "@quorate/schema";
+import type { SchemaRegistry } from "@quorate/schema";
 import type { CachedObject } from "../cache/cached-object.ts";
 import type { ResourceCache } from "../cache/resource-cache.ts";
 

@@ -5,7 +5,7 @@
  *   10.0.0.0/24: first 10.0.0.1, last 10.0.0.254, static part 10.0.0.1 .. 10.0.0.16
  */
 import type { Random } from "@quorate/base";
-import { addressText, checkIp, parseCidr, parseIp } from "@quorate/schema";
+import { addressText, checkIp, parseCidr, parseIp } from "@quorate/object";
 
 /** As a Service's ipFamilies name them. */
 export type IpFamily = "IPv4" | "IPv6";

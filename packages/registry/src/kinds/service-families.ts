@@ -6,13 +6,13 @@ import {
   type FieldError,
   hasField,
   invalid,
+  isIpv6,
   type JsonObject,
   jsonEqual,
   stringIn,
   stringMapIn,
   stringsIn,
 } from "@quorate/object";
-import { isIpv6 } from "@quorate/schema";
 import type { IpFamily } from "./address-range.ts";
 
 const SINGLE = "SingleStack";

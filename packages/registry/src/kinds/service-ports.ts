@@ -4,6 +4,7 @@
  * which a crash leaves wrong until it is repaired.
  */
 import type { Random } from "@quorate/base";
+import { needsHealthPort, needsNodePort } from "@quorate/kinds";
 import {
   internalError,
   invalid,
@@ -14,7 +15,6 @@ import {
   objectsIn,
   stringIn,
 } from "@quorate/object";
-import { needsHealthPort, needsNodePort } from "@quorate/schema";
 import type { ResourceCache } from "../cache/resource-cache.ts";
 import type { CompanionWrite } from "../object-writer.ts";
 import type { PortRange } from "./port-range.ts";

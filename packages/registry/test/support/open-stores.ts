@@ -1,8 +1,9 @@
 /** Stores over a store in memory, on a clock that the test moves. */
 import { ManualClock, seededRandom } from "@quorate/base";
+import { builtinSchema } from "@quorate/kinds";
 import { type Kv, LocalKv } from "@quorate/mvcc";
 import type { JsonObject, KubernetesObject, ObjectMeta } from "@quorate/object";
-import { builtinSchema, type SubresourceName } from "@quorate/schema";
+import type { SubresourceName } from "@quorate/schema";
 import type { ExecutionContext } from "ava";
 import { type ObjectStoresOptions, openObjectStores, type WriteContext } from "../../src/index.ts";
 

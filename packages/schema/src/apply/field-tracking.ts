@@ -32,8 +32,8 @@ import {
   withLastApplied,
 } from "@quorate/object";
 import type { ResourceTable } from "../kind.ts";
-import type { Kind } from "../kinds/kind.ts";
 import { apiVersionOf, parseApiVersion, type SchemaRegistry } from "../schema-registry.ts";
+import type { Kind } from "../served-kind.ts";
 import { ignoredFields, systemFields } from "./ignored-fields.ts";
 
 const BEFORE_FIRST_APPLY = "before-first-apply";

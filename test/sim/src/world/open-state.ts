@@ -4,8 +4,8 @@
  */
 import { hasCode } from "@quorate/base";
 import { type ControlAnswer, loadAppliedState, type Replica } from "@quorate/replica";
-import { type RebuildOptions, rebuildState } from "quorate/rebuild-state";
-import { type StateRequest, sendState } from "quorate/state-transfer";
+import { type RebuildOptions, rebuildState } from "@quorate/store-server/rebuild-state";
+import { type StateRequest, sendState } from "@quorate/store-server/state-transfer";
 import type { SimStateStorage } from "./sim-state-storage.ts";
 
 /** Resolves with whether the state was rebuilt; rejects where it is damaged and can't be. */

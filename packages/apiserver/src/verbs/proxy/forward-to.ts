@@ -1,7 +1,7 @@
 /** Forwards a request for a proxy subresource to the server that it means. */
 
-import { hostPort } from "@quorate/access";
 import type { JsonObject } from "@quorate/object";
+import { hostPort } from "@quorate/webhook";
 import type { Exchange } from "../../exchange.ts";
 import { forward } from "../../proxy/forward.ts";
 import { rewriteLinks } from "../../proxy/page-links.ts";

@@ -1,5 +1,5 @@
 /** services/proxy: a request to one of the pods behind a service. */
-import { ObjectLookup } from "@quorate/access";
+
 import {
   type JsonObject,
   type KubernetesObject,
@@ -8,6 +8,7 @@ import {
   serviceUnavailable,
   stringIn,
 } from "@quorate/object";
+import { ObjectLookup } from "@quorate/registry";
 import { mayReach } from "../../proxy/global-address.ts";
 import { readyEndpoints, type ServiceEndpoint } from "../../proxy/service-endpoints.ts";
 import type { ResourceRequest } from "../../resource-request.ts";

@@ -1,5 +1,5 @@
 /** The reviews of authorization.k8s.io: may this user (the caller, or somebody named) do that? */
-import type { AccessAttributes, UserInfo } from "@quorate/access";
+import type { AccessAttributes, UserInfo } from "@quorate/auth";
 import {
   badRequest,
   type FieldError,

@@ -1,5 +1,5 @@
 /** The reviews of authentication.k8s.io: who am I, and whose token is this? */
-import { AuthenticationError, UNKNOWN_TOKEN, userInfoJson } from "@quorate/access";
+import { AuthenticationError, UNKNOWN_TOKEN, userInfoJson } from "@quorate/auth";
 import { badRequest, formatTime, type JsonObject, stringIn, stringsIn } from "@quorate/object";
 import type { ResourceRequest } from "../../resource-request.ts";
 import { answerReview } from "./answer-review.ts";

@@ -4,6 +4,8 @@
  *
  * Safety: aggregated servers pass on their clients' keys and values; none may become a term of its own.
  */
+
+import { valueCountErrors } from "@quorate/kinds";
 import {
   checkLabelValue,
   checkQualifiedName,
@@ -20,7 +22,6 @@ import {
   stringIn,
   stringsIn,
 } from "@quorate/object";
-import { valueCountErrors } from "@quorate/schema";
 
 /** `text` counts only where there are no `errors`. */
 export interface ReviewSelector {

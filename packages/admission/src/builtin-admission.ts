@@ -1,0 +1,192 @@
+/**
+ * The built-in plugins as one chain, in the reference's fixed order. Flags turn single plugins on and off by
+ * name; only those that are on are made.
+ */
+
+import type { Authorizer, RbacAuthorizer } from "@quorate/auth";
+import {
+  type Clock,
+  CodedError,
+  type Log,
+  type Random,
+  SystemClock,
+  silent,
+  systemRandom,
+} from "@quorate/base";
+import type { JsonObject } from "@quorate/object";
+import type { ConvertObjects, ObjectStores } from "@quorate/registry";
+import { ObjectLookup } from "@quorate/registry";
+import type { SchemaRegistry } from "@quorate/schema";
+import type { ServiceRoute } from "@quorate/webhook";
+import type { Admission, AdmissionPlugin } from "./admission.ts";
+import { AdmissionChain } from "./admission-chain.ts";
+import type { AdmissionSettings } from "./admission-settings.ts";
+import type { ManifestSources } from "./manifests/static-manifests.ts";
+import { chosenPlugins } from "./plugin-names.ts";
+import { AlwaysDeny, Idle } from "./plugins/always.ts";
+import { CertificateApproval } from "./plugins/certificates/certificate-approval.ts";
+import { CertificateSigning } from "./plugins/certificates/certificate-signing.ts";
+import { CertificateSubjectRestriction } from "./plugins/certificates/certificate-subject-restriction.ts";
+import { ClusterTrustBundleAttest } from "./plugins/certificates/cluster-trust-bundle-attest.ts";
+import { PodCertificateSigning } from "./plugins/certificates/pod-certificate-signing.ts";
+import { ClaimAccess } from "./plugins/devices/claim-access.ts";
+import { EventRateLimit, readEventLimits } from "./plugins/limits/event-rate-limit.ts";
+import { LimitRanger } from "./plugins/limits/limit-ranger.ts";
+import { ResourceQuota } from "./plugins/limits/resource-quota.ts";
+import { readLimitedResources } from "./plugins/limits/resource-quota-limits.ts";
+import { NamespaceLifecycle } from "./plugins/namespaces/namespace-lifecycle.ts";
+import { NamespaceAutoProvision, NamespaceExists } from "./plugins/namespaces/namespace-presence.ts";
+import { DefaultIngressClass } from "./plugins/network/default-ingress-class.ts";
+import { DenyServiceExternalIPs } from "./plugins/network/deny-service-external-ips.ts";
+import { NodeRestriction } from "./plugins/node/node-restriction.ts";
+import { TaintNodesByCondition } from "./plugins/node/taint-nodes-by-condition.ts";
+import { OwnerReferencesPermissionEnforcement } from "./plugins/owner-references-permission-enforcement.ts";
+import { PodSecurity } from "./plugins/pod-security/pod-security.ts";
+import {
+  type PodSecurityConfiguration,
+  readPodSecurity,
+} from "./plugins/pod-security/pod-security-configuration.ts";
+import { AlwaysPullImages } from "./plugins/pods/always-pull-images.ts";
+import { DefaultTolerationSeconds } from "./plugins/pods/default-toleration-seconds.ts";
+import { DenyPrivileged } from "./plugins/pods/deny-privileged.ts";
+import { ExtendedResourceToleration } from "./plugins/pods/extended-resource-toleration.ts";
+import { ImagePolicyWebhook, readImagePolicy } from "./plugins/pods/image-policy-webhook.ts";
+import { LimitPodHardAntiAffinityTopology } from "./plugins/pods/limit-pod-hard-anti-affinity-topology.ts";
+import { NodeDeclaredFeatureValidator } from "./plugins/pods/node-declared-feature-validator.ts";
+import { PodNodeSelector, readNodeSelectors } from "./plugins/pods/pod-node-selector.ts";
+import { PodResizeValidator } from "./plugins/pods/pod-resize-validator.ts";
+import {
+  PodTolerationRestriction,
+  readTolerationRestriction,
+} from "./plugins/pods/pod-toleration-restriction.ts";
+import { PodTopologyLabels } from "./plugins/pods/pod-topology-labels.ts";
+import { Priority } from "./plugins/pods/priority.ts";
+import { RuntimeClass } from "./plugins/pods/runtime-class.ts";
+import { ServiceAccount } from "./plugins/pods/service-account.ts";
+import { DefaultStorageClass } from "./plugins/storage/default-storage-class.ts";
+import { PersistentVolumeClaimResize } from "./plugins/storage/persistent-volume-claim-resize.ts";
+import { StorageObjectInUseProtection } from "./plugins/storage/storage-object-in-use-protection.ts";
+import { ParameterAccess } from "./policy/parameter-access.ts";
+import { policyPlugins } from "./policy/policy-plugins.ts";
+import { RoleEscalation } from "./rbac/role-escalation.ts";
+import { webhookPlugins } from "./webhooks/webhook-plugins.ts";
+
+/** What the plugins work with, and which of them are on. */
+export interface BuiltinAdmissionOptions extends AdmissionSettings, ServiceRoute {
+  readonly stores: ObjectStores;
+  readonly authorizer: Authorizer;
+  /** Whose roles bound what a user may grant; absent: whoever may write roles may grant anything. */
+  readonly rbac?: RbacAuthorizer;
+  /** For plugins that look at objects by kind and version; without it there are none of them. */
+  readonly schema?: SchemaRegistry;
+  /** Asks the webhooks of custom resources; absent: their versions differ in apiVersion alone. */
+  readonly convert?: ConvertObjects;
+  /** Policies and webhooks from files, by plugin. */
+  readonly manifests?: ManifestSources;
+  /** Tells this server apart from others in metrics about them. */
+  readonly serverId?: string;
+  readonly clock?: Clock;
+  readonly random?: Random;
+  /** Silent where absent. */
+  readonly log?: Log;
+  /** What namespaces without labels ask of their pods, and who is exempt; nothing and nobody where absent. */
+  readonly podSecurity?: PodSecurityConfiguration;
+}
+
+/**
+ * Throws CodedError `UnknownPlugin` for a name that no plugin has, `BadAdmissionConfiguration` for what a
+ * plugin can't be set up with.
+ */
+export function builtinAdmission(options: BuiltinAdmissionOptions): Admission {
+  const { rbac, authorizer, schema, stores, enabled = [] } = options;
+  const makers = makersOf(options);
+  const plugins = chosenPlugins(options).flatMap((name) => {
+    const make = makers[name];
+    if (make !== undefined) return [make()];
+    if (!enabled.includes(name)) return [];
+    throw new CodedError("UnknownPlugin", `the admission plugin ${name} needs a schema`);
+  });
+  // No flag turns these off: they are part of what roles mean.
+  const access = schema && new ParameterAccess(authorizer, schema, new ObjectLookup(stores));
+  const claims = new ClaimAccess(authorizer, new ObjectLookup(stores));
+  const signing = new PodCertificateSigning(authorizer);
+  const escalation = rbac && new RoleEscalation(rbac, authorizer);
+  const privileges = options.allowsPrivileged === false ? new DenyPrivileged() : undefined;
+  return new AdmissionChain(
+    [privileges, access, claims, signing, ...plugins, escalation].filter((one) => one !== undefined),
+  );
+}
+
+type Makers = Readonly<Record<string, () => AdmissionPlugin>>;
+
+function makersOf(options: BuiltinAdmissionOptions): Makers {
+  const { stores, authorizer, schema, configurations = {} } = options;
+  const { clock = new SystemClock(), random = systemRandom(), log = silent } = options;
+  const objects = new ObjectLookup(stores);
+  /** What a plugin is set up with; undefined where it is left to itself. */
+  const configured = <T>(name: string, read: (given: JsonObject) => T): T | undefined =>
+    configurations[name] && read(configurations[name]);
+  return {
+    AlwaysAdmit: () => new Idle("AlwaysAdmit"),
+    NamespaceLifecycle: () => new NamespaceLifecycle(objects),
+    NamespaceExists: () => new NamespaceExists(objects),
+    LimitPodHardAntiAffinityTopology: () => new LimitPodHardAntiAffinityTopology(),
+    LimitRanger: () => new LimitRanger(objects),
+    ServiceAccount: () => new ServiceAccount(objects, clock, random),
+    NodeRestriction: () => new NodeRestriction(objects, authorizer),
+    TaintNodesByCondition: () => new TaintNodesByCondition(),
+    AlwaysPullImages: () => new AlwaysPullImages(),
+    ImagePolicyWebhook: () => {
+      const policy = readImagePolicy(configurations["ImagePolicyWebhook"] ?? {});
+      return new ImagePolicyWebhook(policy, options.imagePolicyServer!, log);
+    },
+    PodSecurity: () =>
+      new PodSecurity(objects, clock, options.podSecurity ?? configured("PodSecurity", readPodSecurity)),
+    PodNodeSelector: () => new PodNodeSelector(objects, configured("PodNodeSelector", readNodeSelectors)),
+    Priority: () => new Priority(objects),
+    DefaultTolerationSeconds: () => new DefaultTolerationSeconds(options.tolerationSeconds),
+    PodTolerationRestriction: () =>
+      new PodTolerationRestriction(
+        objects,
+        configured("PodTolerationRestriction", readTolerationRestriction),
+      ),
+    EventRateLimit: () => new EventRateLimit(readEventLimits(configurations["EventRateLimit"] ?? {})),
+    ExtendedResourceToleration: () => new ExtendedResourceToleration(),
+    DefaultStorageClass: () => new DefaultStorageClass(objects),
+    StorageObjectInUseProtection: () => new StorageObjectInUseProtection(),
+    // Pod groups are not served by default, here and in the reference.
+    PodGroupProtection: () => new Idle("PodGroupProtection"),
+    PersistentVolumeClaimResize: () => new PersistentVolumeClaimResize(objects),
+    RuntimeClass: () => new RuntimeClass(objects),
+    CertificateApproval: () => new CertificateApproval(authorizer),
+    CertificateSigning: () => new CertificateSigning(authorizer),
+    ClusterTrustBundleAttest: () => new ClusterTrustBundleAttest(authorizer),
+    CertificateSubjectRestriction: () => new CertificateSubjectRestriction(),
+    DefaultIngressClass: () => new DefaultIngressClass(objects),
+    DenyServiceExternalIPs: () => new DenyServiceExternalIPs(),
+    PodTopologyLabels: () => new PodTopologyLabels(objects),
+    NodeDeclaredFeatureValidator: () => new NodeDeclaredFeatureValidator(objects),
+    PodResizeValidator: () => new PodResizeValidator(objects),
+    ResourceQuota: () => new ResourceQuota(stores, clock, configured("ResourceQuota", readLimitedResources)),
+    AlwaysDeny: () => new AlwaysDeny(),
+    StoredOnly: () => new Idle("StoredOnly"),
+    ...(schema && makersOnSchema({ ...options, schema, clock }, objects)),
+  };
+}
+
+function makersOnSchema(
+  options: BuiltinAdmissionOptions & { readonly schema: SchemaRegistry; readonly clock: Clock },
+  objects: ObjectLookup,
+): Makers {
+  const { stores, authorizer, schema, clock } = options;
+  const policies = policyPlugins(options, objects);
+  const webhooks = webhookPlugins(options, objects);
+  return {
+    NamespaceAutoProvision: () => new NamespaceAutoProvision(stores, schema, clock),
+    OwnerReferencesPermissionEnforcement: () => new OwnerReferencesPermissionEnforcement(authorizer, schema),
+    MutatingAdmissionPolicy: () => policies.mutating(),
+    MutatingAdmissionWebhook: () => webhooks.mutating(),
+    ValidatingAdmissionPolicy: () => policies.validating(),
+    ValidatingAdmissionWebhook: () => webhooks.validating(),
+  };
+}

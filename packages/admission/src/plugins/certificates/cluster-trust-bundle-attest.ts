@@ -1,0 +1,32 @@
+/** ClusterTrustBundleAttest: who publishes certificates for a signer must be allowed to speak for it. */
+
+import type { Authorizer } from "@quorate/auth";
+import { stringIn } from "@quorate/object";
+import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
+import { changesOnlyCollection } from "../../rbac/role-escalation.ts";
+import { refuse } from "../../refusal.ts";
+import { isObjectOf } from "../../target.ts";
+import { maySign } from "./signer-permission.ts";
+
+/** Looks at bundles that name a signer. */
+export class ClusterTrustBundleAttest implements AdmissionPlugin {
+  readonly name = "ClusterTrustBundleAttest";
+  readonly #authorizer: Authorizer;
+
+  constructor(authorizer: Authorizer) {
+    this.#authorizer = authorizer;
+  }
+
+  concerns(target: AdmissionTarget): boolean {
+    const isWrite = target.operation === "CREATE" || target.operation === "UPDATE";
+    return isWrite && isObjectOf(target, "certificates.k8s.io", "clustertrustbundles");
+  }
+
+  async validate(request: AdmissionRequest): Promise<void> {
+    const { object, oldObject } = request;
+    const signer = stringIn(object!.spec, "signerName");
+    if (signer === "" || (oldObject && changesOnlyCollection(object!, oldObject))) return;
+    if (await maySign(this.#authorizer, request.user, "attest", signer)) return;
+    throw refuse(request, `user not permitted to attest for signerName "${signer}"`);
+  }
+}

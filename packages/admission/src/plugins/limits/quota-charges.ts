@@ -1,0 +1,138 @@
+/**
+ * Writes what requests use into the status of their quotas. One write of a namespace is under way at a time,
+ * and the next is for all who came meanwhile: each on its own would lose against all others, over and over.
+ */
+import type { Clock } from "@quorate/base";
+import { type Resources, resourcesOf } from "@quorate/kinds";
+import { formatTime, type KubernetesObject, StatusError, stringMapIn } from "@quorate/object";
+import type { ObjectStores, ResourceStore } from "@quorate/registry";
+import type { AdmissionRequest } from "../../admission.ts";
+import { refuse } from "../../refusal.ts";
+
+interface Charge {
+  readonly request: AdmissionRequest;
+  /** By the name of the quota. */
+  readonly wanted: ReadonlyMap<string, Resources>;
+  readonly resolve: () => void;
+  readonly reject: (error: unknown) => void;
+}
+
+const WRITER = {
+  subresource: "status",
+  userName: "system:apiserver",
+  userGroups: ["system:masters"],
+  dryRun: false,
+} as const;
+
+/** One a server. */
+export class QuotaCharges {
+  readonly #stores: ObjectStores;
+  readonly #clock: Clock;
+  /** By namespace, while a write is under way. Bound: the requests in flight. */
+  readonly #waiting = new Map<string, Charge[]>();
+
+  constructor(stores: ObjectStores, clock: Clock) {
+    this.#stores = stores;
+    this.#clock = clock;
+  }
+
+  /** Resolves once the use is stored; rejects with a 403 where a quota has no room. Dry runs take nothing. */
+  charge(request: AdmissionRequest, wanted: Charge["wanted"]): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const charge = { request, wanted, resolve, reject };
+      const waiting = this.#waiting.get(request.namespace);
+      if (waiting === undefined) void this.#drain(request.namespace, [charge]);
+      else waiting.push(charge);
+    });
+  }
+
+  get #quotas(): ResourceStore {
+    return this.#stores.store("", "resourcequotas");
+  }
+
+  async #drain(namespace: string, waiting: Charge[]): Promise<void> {
+    this.#waiting.set(namespace, waiting);
+    while (waiting.length > 0) {
+      const batch = waiting.splice(0);
+      try {
+        for (const charge of await this.#settle(namespace, batch)) charge.resolve();
+      } catch (error) {
+        for (const charge of batch) charge.reject(error);
+      }
+    }
+    this.#waiting.delete(namespace);
+  }
+
+  /** Gives the charges that fit, and rejects the others. */
+  async #settle(namespace: string, batch: readonly Charge[]): Promise<readonly Charge[]> {
+    let left = batch;
+    // Safety: none is charged before all have room, or each refused try would use the others up.
+    if (batch.some(({ wanted }) => wanted.size > 1)) {
+      const quotas = (await this.#quotas.list({ namespace })).items.map((item) => item.decode());
+      left = rejectRefused(left, addUse(quotas, left));
+    }
+    const context = { ...WRITER, namespace, now: formatTime(this.#clock.wallMs()) };
+    for (const name of new Set(left.flatMap(({ wanted }) => [...wanted.keys()]))) {
+      let refusals = new Map<Charge, unknown>();
+      const take = (quota: KubernetesObject | undefined): KubernetesObject => {
+        refusals = addUse([quota!], left);
+        return quota!;
+      };
+      try {
+        await this.#quotas.update(namespace, name, take, context);
+        left = rejectRefused(left, refusals);
+      } catch (error) {
+        // A quota that has gone meanwhile bounds nothing.
+        if (!(error instanceof StatusError && error.status.code === 404)) throw error;
+      }
+    }
+    return left;
+  }
+}
+
+/** Adds to `quotas`, in place, each charge that fits into all of them; gives why the others don't. */
+function addUse(quotas: readonly KubernetesObject[], charges: readonly Charge[]): Map<Charge, unknown> {
+  const refusals = new Map<Charge, unknown>();
+  for (const charge of charges) {
+    const { request, wanted } = charge;
+    try {
+      const after = quotas.flatMap((quota) => {
+        const more = wanted.get(quota.metadata.name!);
+        return more === undefined ? [] : [{ quota, used: usedAfter(request, quota, more) }];
+      });
+      if (!request.dryRun) for (const { quota, used } of after) quota.status = { ...quota.status, used };
+    } catch (error) {
+      refusals.set(charge, error);
+    }
+  }
+  return refusals;
+}
+
+function rejectRefused(charges: readonly Charge[], refusals: ReadonlyMap<Charge, unknown>): Charge[] {
+  for (const [charge, refusal] of refusals) charge.reject(refusal);
+  return charges.filter((charge) => !refusals.has(charge));
+}
+
+/** Throws a 403 that says what was wanted, what is used and what there is. */
+function usedAfter(
+  request: AdmissionRequest,
+  quota: KubernetesObject,
+  wanted: Resources,
+): Record<string, string> {
+  const name = quota.metadata.name ?? "";
+  const used = resourcesOf(stringMapIn(quota.status, "used"));
+  const hard = resourcesOf(stringMapIn(quota.status, "hard"));
+  const unknown = [...wanted.keys()].filter((key) => !used.has(key)).sort();
+  if (unknown.length > 0) {
+    throw refuse(request, `status unknown for quota: ${name}, resources: ${unknown.join(",")}`);
+  }
+  const after = new Map(used);
+  for (const [key, more] of wanted) after.set(key, used.get(key)!.add(more));
+  const exceeded = [...wanted.keys()].filter((key) => after.get(key)!.compare(hard.get(key)!) > 0).sort();
+  if (exceeded.length > 0) {
+    const show = (list: Resources) => exceeded.map((key) => `${key}=${list.get(key)}`).join(",");
+    const texts = `requested: ${show(wanted)}, used: ${show(used)}, limited: ${show(hard)}`;
+    throw refuse(request, `exceeded quota: ${name}, ${texts}`);
+  }
+  return Object.fromEntries([...after].map(([key, quantity]) => [key, String(quantity)]));
+}

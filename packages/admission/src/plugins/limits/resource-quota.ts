@@ -1,0 +1,143 @@
+/**
+ * ResourceQuota: what is created, or grows, has to fit into every quota of its namespace that speaks of it.
+ * The use is written into the quotas' status before the object is stored, so that two writes at once can't
+ * both have the rest; what an object that was refused afterwards took, the quota controller gives back.
+ *
+ * A quota counts from the moment on that its controller has filled in its status.
+ */
+
+import type { Clock } from "@quorate/base";
+import type { Resources } from "@quorate/kinds";
+import {
+  hasField,
+  jsonEqual,
+  type KubernetesObject,
+  objectIn,
+  objectsIn,
+  type Quantity,
+} from "@quorate/object";
+import type { ObjectStores } from "@quorate/registry";
+import { ObjectLookup } from "@quorate/registry";
+import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
+import { refuse } from "../../refusal.ts";
+import { isObjectOf } from "../../target.ts";
+import { addExtendedResources } from "./extended-resource-usage.ts";
+import { QuotaCharges } from "./quota-charges.ts";
+import { isInScope } from "./quota-scopes.ts";
+import { usageOf } from "./quota-usage.ts";
+import { type LimitedResource, requireCovered } from "./resource-quota-limits.ts";
+
+const UNCOUNTED: ReadonlySet<string> = new Set([
+  ...["/bindings", "/events", "events.k8s.io/events", "authorization.k8s.io/localsubjectaccessreviews"],
+]);
+/** The kinds whose use changes with an update. */
+const GROWING: ReadonlySet<string> = new Set(["pods", "services", "persistentvolumeclaims"]);
+/** Compat: containers must say what they want of these, where a quota bounds them. */
+const REQUIRED = /^(requests\.|limits\.)?(cpu|memory)$/;
+/** Bound: more than are created while one is tried again. */
+const CHARGED_SERVICES_MAX = 1_024;
+
+/** Bounds what a namespace holds. */
+export class ResourceQuota implements AdmissionPlugin {
+  readonly name = "ResourceQuota";
+  readonly #charges: QuotaCharges;
+  readonly #objects: ObjectLookup;
+  readonly #limits: readonly LimitedResource[];
+  /** UIDs of new services: one that loses its address to another comes to admission once more. */
+  readonly #chargedServices = new Set<string>();
+
+  /** `limits`: what may only be used where a quota speaks of it. */
+  constructor(stores: ObjectStores, clock: Clock, limits: readonly LimitedResource[] = []) {
+    this.#limits = limits;
+    this.#charges = new QuotaCharges(stores, clock);
+    this.#objects = new ObjectLookup(stores);
+  }
+
+  concerns({ operation, resource, subresource }: AdmissionTarget): boolean {
+    const { group, resource: name, namespaced } = resource;
+    if (!namespaced || UNCOUNTED.has(`${group}/${name}`)) return false;
+    if (operation === "CREATE") return subresource === "";
+    const isResize = subresource === "resize";
+    return operation === "UPDATE" && group === "" && GROWING.has(name) && (subresource === "" || isResize);
+  }
+
+  validate(request: AdmissionRequest): void | Promise<void> {
+    const quotas = this.#objects.cached("", "resourcequotas")?.countIn(request.namespace);
+    if (quotas !== 0 || this.#limits.length > 0) return this.#requireRoom(request);
+  }
+
+  async #requireRoom(request: AdmissionRequest): Promise<void> {
+    const quotas = await this.#objects.list("", "resourcequotas", request.namespace);
+    if (quotas.length === 0 && this.#limits.length === 0) return;
+    const object = request.object!;
+    const isPod = request.resource.resource === "pods" && request.resource.group === "";
+    if (isPod && !changesUse(request)) return;
+    const usage = usageOf(object, request.resource);
+    if (isObjectOf(request, "resource.k8s.io", "resourceclaims")) {
+      await addExtendedResources(usage, request, this.#objects);
+    }
+    if (this.#limits.length > 0 && !jsonEqual(object.spec, request.oldObject?.spec)) {
+      requireCovered(request, this.#limits, quotas, { usage, isPod });
+    }
+    const charges = new Map<string, Resources>();
+    for (const quota of quotas) {
+      if (!isInScope(quota, object, isPod)) continue;
+      const wanted = this.#growth(request, quota, usage, isPod);
+      if (isPod) requireSaid(request, quota, object);
+      if (wanted.size > 0) charges.set(quota.metadata.name!, wanted);
+    }
+    if (charges.size > 0) await this.#chargeOnce(request, charges);
+  }
+
+  async #chargeOnce(request: AdmissionRequest, charges: ReadonlyMap<string, Resources>): Promise<void> {
+    const charged = this.#chargedServices;
+    const isNewService = request.operation === "CREATE" && isObjectOf(request, "", "services");
+    const uid = isNewService ? request.object!.metadata.uid : undefined;
+    if (uid && charged.has(uid)) return;
+    await this.#charges.charge(request, charges);
+    if (uid) charged.add(uid);
+    if (charged.size > CHARGED_SERVICES_MAX) charged.delete(charged.values().next().value!);
+  }
+
+  /** What the write adds to the use of a quota. */
+  #growth(request: AdmissionRequest, quota: KubernetesObject, usage: Resources, isPod: boolean): Resources {
+    const { oldObject, resource } = request;
+    const hard = objectIn(quota.status, "hard");
+    const isCounted = oldObject !== undefined && isInScope(quota, oldObject, isPod);
+    const before = isCounted ? usageOf(oldObject, resource) : new Map<string, Quantity>();
+    const growth: Resources = new Map();
+    for (const [name, quantity] of usage) {
+      if (hard[name] === undefined) continue;
+      const old = before.get(name);
+      const more = old === undefined ? quantity : quantity.add(old.negate());
+      if (more.sign > 0) growth.set(name, more);
+    }
+    return growth;
+  }
+}
+
+/** Other updates are no matter of quotas: a pod that is older than one can still lose its finalizers. */
+function changesUse({ subresource, object, oldObject }: AdmissionRequest): boolean {
+  if (oldObject === undefined || subresource === "resize") return true;
+  return (
+    hasField(object!.spec, "activeDeadlineSeconds") !== hasField(oldObject.spec, "activeDeadlineSeconds")
+  );
+}
+
+/** Throws a 403 where a container leaves open what the quota bounds. */
+function requireSaid(request: AdmissionRequest, quota: KubernetesObject, pod: KubernetesObject): void {
+  if (Object.keys(objectIn(pod.spec, "resources")).length > 0) return;
+  const missing: string[] = [];
+  for (const key of Object.keys(objectIn(quota.status, "hard")).sort()) {
+    if (!REQUIRED.test(key)) continue;
+    const half = key.startsWith("limits.") ? "limits" : "requests";
+    const resource = key.slice(key.indexOf(".") + 1);
+    const containers = [...objectsIn(pod.spec, "containers"), ...objectsIn(pod.spec, "initContainers")]
+      .filter((item) => objectIn(objectIn(item, "resources"), half)[resource] === undefined)
+      .map((item) => String(item.name))
+      .sort();
+    if (containers.length > 0) missing.push(`${key} for: ${containers.join(",")}`);
+  }
+  if (missing.length === 0) return;
+  throw refuse(request, `failed quota: ${quota.metadata.name}: must specify ${missing.join("; ")}`);
+}

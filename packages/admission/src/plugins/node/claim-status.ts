@@ -1,0 +1,25 @@
+/** A kubelet tells how far a volume has grown, and changes nothing else of the claim. */
+import { jsonEqual, type KubernetesObject } from "@quorate/object";
+import type { AdmissionRequest } from "../../admission.ts";
+import { refuse } from "../../refusal.ts";
+
+const OWN_FIELDS = ["capacity", "conditions", "allocatedResourceStatuses", "allocatedResources"];
+
+/** Throws a 403 where more than the claim's size and conditions would change. */
+export function admitClaimStatus(node: string, request: AdmissionRequest): void {
+  const { object: next, oldObject: current, operation } = request;
+  if (next === undefined || current === undefined)
+    throw refuse(request, `unexpected operation "${operation}"`);
+  if (jsonEqual(withoutOwnFields(next), withoutOwnFields(current))) return;
+  const fields = "fields other than status.quantity and status.conditions";
+  throw refuse(request, `node "${node}" is not allowed to update ${fields}`);
+}
+
+function withoutOwnFields(claim: KubernetesObject): unknown {
+  const { metadata, status, ...rest } = structuredClone(claim) as KubernetesObject & { status?: object };
+  const kept = Object.entries(status ?? {}).filter(([field]) => !OWN_FIELDS.includes(field));
+  const { resourceVersion, managedFields, ...meta } = metadata as typeof metadata & {
+    managedFields?: unknown;
+  };
+  return { ...rest, metadata: meta, status: Object.fromEntries(kept) };
+}

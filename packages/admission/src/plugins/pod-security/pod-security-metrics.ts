@@ -1,0 +1,64 @@
+/** What PodSecurity counts, under the reference's names. */
+import type { Meter, MeteredFamily } from "@quorate/metrics";
+import type { AdmissionRequest } from "../../admission.ts";
+import { type LevelVersion, levelText, type SecurityMode } from "./security-policy.ts";
+
+type Counters = MeteredFamily<{ value: number }>;
+
+/** The minor version of Kubernetes that the checks are of. */
+const NEWEST_MINOR = 37;
+
+/** Counts nothing until there is a meter. */
+export class PodSecurityMetrics {
+  #evaluations: Counters | undefined;
+  #exemptions: Counters | undefined;
+  #errors: Counters | undefined;
+
+  measure(meter: Meter): void {
+    this.#evaluations = meter.counter(
+      "pod_security_evaluations_total",
+      "Policies that were evaluated, without requests that are exempt or of no concern.",
+    );
+    this.#exemptions = meter.counter("pod_security_exemptions_total", "Requests that are exempt.");
+    for (const resource of ["pod", "controller"]) {
+      for (const operation of ["create", "update"]) {
+        this.#exemptions.child({ request_operation: operation, resource, subresource: "" });
+      }
+    }
+    this.#errors = meter.counter(
+      "pod_security_errors_total",
+      "What kept policies from being evaluated; where it was not fatal, the strictest may have been used.",
+    );
+  }
+
+  evaluated(request: AdmissionRequest, mode: SecurityMode, asked: LevelVersion, isAllowed: boolean): void {
+    if (this.#evaluations === undefined) return;
+    const [level = "", version = ""] = levelText(asked).split(":");
+    const isFuture = Number.isFinite(asked.minor) && asked.minor > NEWEST_MINOR;
+    this.#evaluations.child({
+      decision: isAllowed ? "allow" : "deny",
+      policy_level: level,
+      policy_version: level === "privileged" ? "latest" : isFuture ? "future" : version,
+      mode,
+      ...labelsOf(request),
+    }).value++;
+  }
+
+  exempt(request: AdmissionRequest): void {
+    if (this.#exemptions !== undefined) this.#exemptions.child(labelsOf(request)).value++;
+  }
+
+  failed(request: AdmissionRequest, isFatal: boolean): void {
+    if (this.#errors === undefined) return;
+    this.#errors.child({ fatal: String(isFatal), ...labelsOf(request) }).value++;
+  }
+}
+
+function labelsOf({ operation, resource, subresource }: AdmissionRequest): Record<string, string> {
+  const kind = resource.group === "" ? resource.resource : "";
+  return {
+    request_operation: operation.toLowerCase(),
+    resource: kind === "pods" ? "pod" : kind === "namespaces" ? "namespace" : "controller",
+    subresource,
+  };
+}

@@ -1,0 +1,227 @@
+/**
+ * PodSecurity: pods keep to the Pod Security Standards as the labels of their namespace ask. Enforced: a pod
+ * is refused; audit and warn: it is taken, and told of. Workloads are only told of: their pods are judged
+ * when they come.
+ */
+
+import type { Clock } from "@quorate/base";
+import type { Meter } from "@quorate/metrics";
+import {
+  internalError,
+  invalidObject,
+  type JsonObject,
+  jsonEqual,
+  type KubernetesObject,
+  objectIn,
+  objectsIn,
+  stringIn,
+  stringMapIn,
+  textOf,
+} from "@quorate/object";
+import type { ObjectLookup } from "@quorate/registry";
+import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
+import { refuse } from "../../refusal.ts";
+import { POD_TEMPLATES } from "../pods/pod-templates.ts";
+import { NamespacePods } from "./namespace-pods.ts";
+import { DEFAULT_POD_SECURITY, type PodSecurityConfiguration } from "./pod-security-configuration.ts";
+import { PodSecurityMetrics } from "./pod-security-metrics.ts";
+import { PodUnderCheck } from "./pod-under-check.ts";
+import {
+  asksNothing,
+  compareLevels,
+  isSameLevel,
+  isSamePolicy,
+  type LabelledPolicy,
+  type LevelVersion,
+  labelledModes,
+  levelText,
+  policyOfLabels,
+} from "./security-policy.ts";
+import { violationsOf } from "./security-standards.ts";
+
+/** These change no pod's spec. Safety: any other is judged, one that is yet to come too. */
+const HARMLESS: ReadonlySet<string> = new Set([
+  ...["exec", "attach", "binding", "eviction", "log", "portforward", "proxy", "status"],
+]);
+const ANNOTATION = "pod-security.kubernetes.io/";
+
+/** Judges pods, their workloads, and the labels of namespaces. */
+export class PodSecurity implements AdmissionPlugin {
+  readonly name = "PodSecurity";
+  readonly #objects: ObjectLookup;
+  readonly #clock: Clock;
+  readonly #configuration: PodSecurityConfiguration;
+  readonly #metrics = new PodSecurityMetrics();
+
+  constructor(
+    objects: ObjectLookup,
+    clock: Clock,
+    configuration: PodSecurityConfiguration = DEFAULT_POD_SECURITY,
+  ) {
+    this.#objects = objects;
+    this.#clock = clock;
+    this.#configuration = configuration;
+  }
+
+  concerns({ operation, resource, subresource }: AdmissionTarget): boolean {
+    if (operation !== "CREATE" && operation !== "UPDATE") return false;
+    const key = `${resource.group}/${resource.resource}`;
+    if (key === "/pods") return !HARMLESS.has(subresource);
+    return subresource === "" && (key === "/namespaces" || POD_TEMPLATES[key] !== undefined);
+  }
+
+  measure(meter: Meter): void {
+    this.#metrics.measure(meter);
+  }
+
+  validate(request: AdmissionRequest): Promise<void> {
+    const { group, resource } = request.resource;
+    if (group === "" && resource === "namespaces") return this.#judgeNamespace(request);
+    if (group === "" && resource === "pods") return this.#judgePod(request);
+    return this.#judgeWorkload(request, POD_TEMPLATES[`${group}/${resource}`]!);
+  }
+
+  async #judgeNamespace(request: AdmissionRequest): Promise<void> {
+    const { object, oldObject, operation } = request;
+    const labels = stringMapIn(object!.metadata, "labels");
+    const { policy, errors } = policyOfLabels(labels, this.#configuration.defaults);
+    const before =
+      oldObject && policyOfLabels(stringMapIn(oldObject.metadata, "labels"), this.#configuration.defaults);
+    if (errors.length > 0 && !jsonEqual(errors, before?.errors ?? [])) {
+      throw invalidObject(request.kind, request.name, errors);
+    }
+    if (
+      operation === "UPDATE" &&
+      before !== undefined &&
+      !isTightened(policy.enforce, before.policy.enforce)
+    ) {
+      return;
+    }
+    if (this.#configuration.exemptions.namespaces.includes(request.name)) {
+      if (asksNothing(policy) || isSamePolicy(policy, this.#configuration.defaults)) return;
+      const asked = `the policy (${labelledModes(policy, labels)}) will be ignored`;
+      request.warn(`namespace "${request.name}" is exempt from Pod Security, and ${asked}`);
+      return;
+    }
+    if (operation === "CREATE") return;
+    const { runtimeClasses } = this.#configuration.exemptions;
+    const pods = new NamespacePods(policy.enforce, runtimeClasses, () => this.#clock.now());
+    const stored = await this.#objects.listStored("", "pods", request.name);
+    for (const text of await pods.warnings(request.name, stored)) request.warn(text);
+  }
+
+  async #judgePod(request: AdmissionRequest): Promise<void> {
+    if (this.#isExempt(request)) return;
+    const asked = await this.#policyOf(request.namespace);
+    if (asked === undefined) {
+      this.#metrics.failed(request, true);
+      throw internalError(`failed to lookup namespace "${request.namespace}"`);
+    }
+    if (asked.errors.length === 0 && asksNothing(asked.policy)) {
+      this.#metrics.evaluated(request, "enforce", asked.policy.enforce, true);
+      request.annotate?.(`${ANNOTATION}enforce-policy`, "privileged:latest");
+      return;
+    }
+    const { object, oldObject, operation } = request;
+    if (operation === "UPDATE" && oldObject && !hasOtherImages(object!, oldObject)) return;
+    this.#judge(request, asked, object!.metadata as unknown as JsonObject, objectIn(object, "spec"), true);
+  }
+
+  async #judgeWorkload(request: AdmissionRequest, path: readonly string[]): Promise<void> {
+    if (this.#isExempt(request)) return;
+    const asked = await this.#policyOf(request.namespace);
+    if (asked === undefined) return;
+    const { warn, audit } = asked.policy;
+    if (asked.errors.length === 0 && warn.level === "privileged" && audit.level === "privileged") return;
+    const template = path.reduce<JsonObject>(objectIn, request.object as unknown as JsonObject);
+    if (Object.keys(template).length === 0) return;
+    this.#judge(request, asked, objectIn(template, "metadata"), objectIn(template, "spec"), false);
+  }
+
+  #judge(
+    request: AdmissionRequest,
+    { policy, errors }: LabelledPolicy,
+    metadata: JsonObject,
+    spec: JsonObject,
+    isEnforced: boolean,
+  ): void {
+    const runtimeClass = stringIn(spec, "runtimeClassName");
+    if (runtimeClass !== "" && this.#configuration.exemptions.runtimeClasses.includes(runtimeClass)) {
+      this.#metrics.exempt(request);
+      request.annotate?.(`${ANNOTATION}exempt`, "runtimeClass");
+      return;
+    }
+    const pod = new PodUnderCheck(stringMapIn(metadata, "annotations"), spec);
+    if (errors.length > 0) {
+      this.#metrics.failed(request, false);
+      const faults = errors.map(textOf).join(", ");
+      const text = errors.length > 1 ? `[${faults}]` : faults;
+      request.annotate?.(`${ANNOTATION}error`, `Failed to parse policy: ${text}`);
+    }
+    const audited = faultsOf(policy.audit, pod);
+    if (audited !== "") {
+      this.#metrics.evaluated(request, "audit", policy.audit, false);
+      request.annotate?.(`${ANNOTATION}audit-violations`, `would violate ${audited}`);
+    }
+    if (isEnforced) {
+      request.annotate?.(`${ANNOTATION}enforce-policy`, levelText(policy.enforce));
+      const refused = faultsOf(policy.enforce, pod);
+      this.#metrics.evaluated(request, "enforce", policy.enforce, refused === "");
+      if (refused !== "") throw refuse(request, `violates ${refused}`);
+    }
+    const warned = faultsOf(policy.warn, pod);
+    if (warned === "") return;
+    this.#metrics.evaluated(request, "warn", policy.warn, false);
+    request.warn(`would violate ${warned}`);
+  }
+
+  #isExempt(request: AdmissionRequest): boolean {
+    const { namespaces, usernames } = this.#configuration.exemptions;
+    const isNamespace = namespaces.includes(request.namespace);
+    if (!isNamespace && !usernames.includes(request.user.name)) return false;
+    this.#metrics.exempt(request);
+    request.annotate?.(`${ANNOTATION}exempt`, isNamespace ? "namespace" : "user");
+    return true;
+  }
+
+  async #policyOf(name: string): Promise<LabelledPolicy | undefined> {
+    const namespace = (await this.#objects.find("", "namespaces", "", name))?.decode();
+    return (
+      namespace && policyOfLabels(stringMapIn(namespace.metadata, "labels"), this.#configuration.defaults)
+    );
+  }
+}
+
+/** `PodSecurity "baseline:latest": privileged (…), …`; "" for a pod that keeps to the level. */
+function faultsOf(asked: LevelVersion, pod: PodUnderCheck): string {
+  const violations = violationsOf(asked, pod);
+  if (violations.length === 0) return "";
+  const texts = violations.map(({ reason, detail }) => (detail === "" ? reason : `${reason} (${detail})`));
+  return `PodSecurity "${levelText(asked)}": ${texts.join(", ")}`;
+}
+
+/** Whether pods that were taken before might not be now. */
+function isTightened(next: LevelVersion, before: LevelVersion): boolean {
+  if (isSameLevel(next, before) || next.level === "privileged") return false;
+  return next.minor !== before.minor || compareLevels(next.level, before.level) > 0;
+}
+
+/** Whether an update runs anything that was not judged before: of a pod little else can change. */
+function hasOtherImages(next: KubernetesObject, before: KubernetesObject): boolean {
+  const imagesOf = (pod: KubernetesObject, list: string) =>
+    objectsIn(pod.spec, list).map((container) => stringIn(container, "image"));
+  if (
+    ["containers", "initContainers"].some((list) => !jsonEqual(imagesOf(next, list), imagesOf(before, list)))
+  ) {
+    return true;
+  }
+  const ephemeral = new Map(
+    objectsIn(before.spec, "ephemeralContainers").map((item) => [
+      stringIn(item, "name"),
+      stringIn(item, "image"),
+    ]),
+  );
+  return objectsIn(next.spec, "ephemeralContainers").some(
+    (item) => ephemeral.get(stringIn(item, "name")) !== stringIn(item, "image"),
+  );
+}

@@ -1,0 +1,145 @@
+/**
+ * ImagePolicyWebhook: a server that others run says which images may run (imagepolicy.k8s.io ImageReview).
+ * Answers are kept for a while.
+ */
+import { setTimeout as pause } from "node:timers/promises";
+import { CodedError, type Log, messageOf } from "@quorate/base";
+import { isTrueIn, type JsonObject, numberIn, objectIn, stringIn, stringMapIn } from "@quorate/object";
+import { WebhookClient, type WebhookEndpoint } from "@quorate/webhook";
+import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
+import { badConfiguration, requireFields } from "../../plugin-configuration.ts";
+import { refuse } from "../../refusal.ts";
+import { containersOf } from "./pod-containers.ts";
+
+/** How the server is asked. */
+export interface ImagePolicy {
+  /** Absolute, or beside the configuration. */
+  readonly kubeConfigFile: string;
+  readonly allowMs: number;
+  readonly denyMs: number;
+  readonly retryMs: number;
+  /** Whether images may run where the server gives no answer. */
+  readonly isOpen: boolean;
+}
+
+const PLUGIN = "ImagePolicyWebhook";
+const AUDIT = "imagepolicywebhook.image-policy.k8s.io/";
+const KEPT_MAX = 1024;
+const TIMEOUT_MS = 30_000;
+const TRIES = 5;
+const RETRY_GROWTH = 1.5;
+
+/** Throws CodedError `BadAdmissionConfiguration`. */
+export function readImagePolicy(given: JsonObject): ImagePolicy {
+  requireFields(PLUGIN, given, ["imagePolicy"]);
+  const policy = objectIn(given, "imagePolicy");
+  const known = ["kubeConfigFile", "allowTTL", "denyTTL", "retryBackoff", "defaultAllow"];
+  requireFields(PLUGIN, policy, known);
+  const faults: string[] = [];
+  /** -1 stands for nothing, 0 for the default. */
+  const time = (key: string, unitMs: number, fallbackMs: number, maxMs: number): number => {
+    const value = numberIn(policy, key);
+    if (value === -1) return 0;
+    if (value === 0) return fallbackMs;
+    if (value < 0 || value * unitMs > maxMs) {
+      faults.push(`imagePolicy.${key}: valid value is between 1 and ${maxMs / unitMs}, got ${value}`);
+    }
+    return value * unitMs;
+  };
+  const read = {
+    kubeConfigFile: stringIn(policy, "kubeConfigFile"),
+    allowMs: time("allowTTL", 1_000, 300_000, 1_800_000),
+    denyMs: time("denyTTL", 1_000, 30_000, 1_800_000),
+    retryMs: time("retryBackoff", 1, 500, 300_000),
+    isOpen: isTrueIn(policy, "defaultAllow"),
+  };
+  if (read.kubeConfigFile === "") faults.push("imagePolicy.kubeConfigFile names the server: it is required");
+  if (faults.length > 0) throw badConfiguration(PLUGIN, faults);
+  return read;
+}
+
+interface Verdict {
+  readonly status: JsonObject;
+  readonly until: number;
+}
+
+/** Looks at the images of pods and of containers that are added to running ones. */
+export class ImagePolicyWebhook implements AdmissionPlugin {
+  readonly name = PLUGIN;
+  readonly #policy: ImagePolicy;
+  readonly #client: WebhookClient;
+  readonly #log: Log;
+  readonly #verdicts = new Map<string, Verdict>();
+
+  constructor(policy: ImagePolicy, endpoint: WebhookEndpoint, log: Log) {
+    this.#policy = policy;
+    this.#client = new WebhookClient(endpoint);
+    this.#log = log;
+  }
+
+  concerns({ operation, resource, subresource }: AdmissionTarget): boolean {
+    const isPod = resource.group === "" && resource.resource === "pods";
+    const isWrite = operation === "CREATE" || operation === "UPDATE";
+    return isPod && isWrite && (subresource === "" || subresource === "ephemeralcontainers");
+  }
+
+  async validate(request: AdmissionRequest): Promise<void> {
+    const { object, namespace, subresource } = request;
+    const lists =
+      subresource === "" ? (["containers", "initContainers"] as const) : (["ephemeralContainers"] as const);
+    const images = containersOf(object!.spec, lists).map(({ container }) => stringIn(container, "image"));
+    const notes = Object.entries(stringMapIn(object!.metadata, "annotations"));
+    const annotations = Object.fromEntries(notes.filter(([key]) => key.includes(".image-policy.k8s.io/")));
+    const spec = { containers: images.map((image) => ({ image })), annotations, namespace };
+    let status: JsonObject;
+    try {
+      status = await this.#judge(JSON.stringify(spec));
+    } catch (error) {
+      if (!(error instanceof CodedError)) throw error;
+      this.#log("warn", "the image policy's server gives no answer", { error: messageOf(error) });
+      if (!this.#policy.isOpen) throw refuse(request, error.message);
+      request.annotate?.(`${AUDIT}failed-open`, "true");
+      return;
+    }
+    for (const [key, value] of Object.entries(stringMapIn(status, "auditAnnotations"))) {
+      request.annotate?.(AUDIT + key, value);
+    }
+    if (isTrueIn(status, "allowed")) return;
+    const reason = stringIn(status, "reason");
+    const told = `image policy webhook backend denied one or more images: ${reason}`;
+    throw refuse(request, reason === "" ? "one or more images rejected by webhook backend" : told);
+  }
+
+  stop(): void {
+    this.#client.close();
+  }
+
+  async #judge(spec: string): Promise<JsonObject> {
+    const known = this.#verdicts.get(spec);
+    if (known !== undefined && known.until > performance.now()) return known.status;
+    const body = `{"kind":"ImageReview","apiVersion":"imagepolicy.k8s.io/v1alpha1","spec":${spec}}`;
+    const status = objectIn(await this.#ask(body), "status");
+    const { allowMs, denyMs } = this.#policy;
+    const keptMs = isTrueIn(status, "allowed") ? allowMs : denyMs;
+    this.#verdicts.delete(spec);
+    if (keptMs > 0) this.#verdicts.set(spec, { status, until: performance.now() + keptMs });
+    if (this.#verdicts.size > KEPT_MAX) this.#verdicts.delete(this.#verdicts.keys().next().value!);
+    return status;
+  }
+
+  async #ask(body: string): Promise<unknown> {
+    for (let tries = 1, waitMs = this.#policy.retryMs; ; tries++, waitMs *= RETRY_GROWTH) {
+      try {
+        return await this.#client.post(body, TIMEOUT_MS);
+      } catch (error) {
+        if (tries === TRIES || !isPassing(error)) throw error;
+        await pause(waitMs);
+      }
+    }
+  }
+}
+
+/** Whether the same question may get an answer soon: the server was there, and had trouble. */
+function isPassing(error: unknown): boolean {
+  return /connection reset|answered (429|500|504)/.test(messageOf(error));
+}

@@ -1,0 +1,106 @@
+/**
+ * PodTolerationRestriction: the pods of a namespace get its default tolerations, and may have no others
+ * than it allows. Both stand in annotations of the namespace, or for all namespaces in the configuration.
+ */
+import { isObject, type JsonObject, JsonSet, objectsIn, stringIn } from "@quorate/object";
+import type { ObjectLookup } from "@quorate/registry";
+import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
+import { NamespaceLookup } from "../../matching/namespace-lookup.ts";
+import { badConfiguration, requireShape } from "../../plugin-configuration.ts";
+import { refuse } from "../../refusal.ts";
+import { isObjectOf } from "../../target.ts";
+import { isBestEffort } from "../limits/quota-scopes.ts";
+import { mergeTolerations, TolerationIndex } from "./tolerations.ts";
+
+/** For namespaces that say nothing. */
+export interface TolerationRestriction {
+  readonly default: readonly JsonObject[];
+  readonly whitelist: readonly JsonObject[];
+}
+
+const PLUGIN = "PodTolerationRestriction";
+const PREFIX = "scheduler.alpha.kubernetes.io/";
+const SHAPE = {
+  plugin: PLUGIN,
+  kind: "Configuration",
+  group: "podtolerationrestriction.admission.k8s.io",
+  versions: ["v1alpha1"],
+  fields: ["default", "whitelist"],
+};
+const OPERATORS = ["", "Equal", "Exists", "Gt", "Lt"];
+const EFFECTS = ["", "NoSchedule", "PreferNoSchedule", "NoExecute"];
+
+/** Throws CodedError `BadAdmissionConfiguration`. */
+export function readTolerationRestriction(given: JsonObject): TolerationRestriction {
+  requireShape(given, SHAPE);
+  const faults = ["default", "whitelist"].flatMap((key) => {
+    const list = given[key] ?? [];
+    if (!Array.isArray(list)) return [`${key} must be a list of tolerations`];
+    return list.flatMap((item, index) => (isToleration(item) ? [] : [`${key}[${index}] is no toleration`]));
+  });
+  if (faults.length > 0) throw badConfiguration(PLUGIN, faults);
+  return { default: objectsIn(given, "default"), whitelist: objectsIn(given, "whitelist") };
+}
+
+function isToleration(item: unknown): boolean {
+  if (!isObject(item)) return false;
+  return OPERATORS.includes(stringIn(item, "operator")) && EFFECTS.includes(stringIn(item, "effect"));
+}
+
+/** Merges and checks the tolerations of pods. */
+export class PodTolerationRestriction implements AdmissionPlugin {
+  readonly name = PLUGIN;
+  readonly #namespaces: NamespaceLookup;
+  readonly #fallback: TolerationRestriction;
+
+  constructor(objects: ObjectLookup, fallback: TolerationRestriction = { default: [], whitelist: [] }) {
+    this.#namespaces = new NamespaceLookup(objects);
+    this.#fallback = fallback;
+  }
+
+  concerns(target: AdmissionTarget): boolean {
+    return (target.operation === "CREATE" || target.operation === "UPDATE") && isObjectOf(target, "", "pods");
+  }
+
+  async mutate(request: AdmissionRequest): Promise<void> {
+    const pod = request.object!;
+    const extra: JsonObject[] = [];
+    if (request.operation === "CREATE") {
+      extra.push(...((await this.#listOf(request, "defaultTolerations")) ?? this.#fallback.default));
+    }
+    if (!isBestEffort(pod)) {
+      extra.push({ key: "node.kubernetes.io/memory-pressure", operator: "Exists", effect: "NoSchedule" });
+    }
+    if (extra.length > 0) {
+      pod.spec!["tolerations"] = mergeTolerations(objectsIn(pod.spec, "tolerations"), extra);
+    }
+  }
+
+  async validate(request: AdmissionRequest): Promise<void> {
+    const own = objectsIn(request.object!.spec, "tolerations");
+    if (own.length === 0) return;
+    const given = await this.#listOf(request, "tolerationsWhitelist");
+    const allowed = given ?? this.#fallback.whitelist;
+    if (allowed.length === 0) return;
+    const [equal, wider] = [new JsonSet(allowed), new TolerationIndex(allowed)];
+    if (own.every((one) => equal.has(one) || wider.hasWider(one))) return;
+    const scope = given === undefined ? "cluster" : "namespace";
+    const what = "pod tolerations (possibly merged with namespace default tolerations)";
+    throw refuse(request, `${what} conflict with its ${scope} whitelist`);
+  }
+
+  /** undefined where the namespace says nothing. */
+  async #listOf(request: AdmissionRequest, name: string): Promise<readonly JsonObject[] | undefined> {
+    const { metadata } = await this.#namespaces.get(request.namespace);
+    const text = metadata.annotations?.[PREFIX + name];
+    if (text === undefined) return undefined;
+    if (text === "") return [];
+    try {
+      const list: unknown = JSON.parse(text);
+      if (Array.isArray(list) && list.every(isToleration)) return list as JsonObject[];
+    } catch {
+      // Said below.
+    }
+    throw refuse(request, `annotation ${PREFIX}${name} of its namespace is no list of tolerations`);
+  }
+}

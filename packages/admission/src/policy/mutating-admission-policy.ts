@@ -1,0 +1,184 @@
+/**
+ * MutatingAdmissionPolicy: changes what is written by the rules of the stored policies, one after another,
+ * each seeing what those before it have made. Runs before the webhooks; policies that ask for it run once
+ * more where anybody has changed the object since.
+ */
+import { type Clock, messageOf } from "@quorate/base";
+import type { PolicyInput } from "@quorate/cel";
+import type { Meter } from "@quorate/metrics";
+import { formatTime, type JsonObject, type KubernetesObject, StatusError } from "@quorate/object";
+import type { Kind } from "@quorate/schema";
+import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget, MutationRounds } from "../admission.ts";
+import type { ActivePolicies } from "./active-policies.ts";
+import { MutatingProgram } from "./mutating-program.ts";
+import { PolicyMetrics } from "./policy-metrics.ts";
+import { PolicyPace } from "./policy-pace.ts";
+import { type MutationError, mutationRefusal } from "./policy-refusal.ts";
+import { type Invocation, type PolicyGround, PolicyRequest } from "./policy-request.ts";
+import { readPolicy, type StoredPolicy } from "./stored-policy.ts";
+
+/** How ActivePolicies reads these policies. */
+export const MUTATING_POLICIES = {
+  kind: "MutatingAdmissionPolicy",
+  policies: "mutatingadmissionpolicies",
+  bindings: "mutatingadmissionpolicybindings",
+  read: (object: KubernetesObject): StoredPolicy<MutatingProgram> =>
+    readPolicy(object, (spec) => new MutatingProgram(spec)),
+} as const;
+
+/** What the first round leaves to the second. */
+interface Memory {
+  /** Policies that want to run again, as `invocationKey` names them. */
+  readonly repeated: Set<string>;
+  /** Whether a policy has changed the object: then all of them do. */
+  hasChanged: boolean;
+  /** The object as the policies left it; only where none has changed it and some want to run again. */
+  output: string | undefined;
+}
+
+/** The plugin; it owns its policies. */
+export class MutatingAdmissionPolicy implements AdmissionPlugin {
+  readonly name = "MutatingAdmissionPolicy";
+  readonly #policies: ActivePolicies<MutatingProgram>;
+  readonly #ground: PolicyGround;
+  readonly #clock: Clock;
+  readonly #metrics = new PolicyMetrics("mutating");
+
+  constructor(policies: ActivePolicies<MutatingProgram>, ground: PolicyGround, clock: Clock) {
+    this.#policies = policies;
+    this.#ground = ground;
+    this.#clock = clock;
+  }
+
+  get generation(): number {
+    return this.#policies.generation;
+  }
+
+  concerns(target: AdmissionTarget): boolean {
+    return target.operation !== "DELETE" && this.#policies.concerning(target).length > 0;
+  }
+
+  measure(meter: Meter): void {
+    this.#metrics.measure(meter);
+    this.#policies.measure(meter);
+  }
+
+  ready(): Promise<void> {
+    return this.#policies.ready();
+  }
+
+  stop(): void {
+    this.#policies.stop();
+  }
+
+  async mutate(request: AdmissionRequest, rounds: MutationRounds): Promise<void> {
+    const memory = rounds.memoryOf(
+      this,
+      (): Memory => ({ repeated: new Set(), hasChanged: false, output: undefined }),
+    );
+    const isRepetition = rounds.round > 0;
+    if (isRepetition && !memory.hasChanged && memory.output === JSON.stringify(request.object)) return;
+    const scene = new PolicyRequest(request, this.#ground);
+    const errors: MutationError[] = [];
+    // Which policies are asked is decided before any of them changes the object.
+    const invocations: Invocation<MutatingProgram>[] = [];
+    for (const bound of this.#policies.concerning(request)) {
+      for (const invocation of await scene.invocationsOf(bound)) {
+        if (!("problem" in invocation)) invocations.push(invocation);
+        else errors.push({ ...invocation, message: invocation.problem, reason: "" });
+      }
+    }
+    const pace = new PolicyPace();
+    for (const invocation of invocations) {
+      const key = invocationKey(invocation);
+      if (isRepetition && !memory.repeated.has(key)) continue;
+      const begunAt = performance.now();
+      await pace.before(begunAt);
+      const isAsked = await this.#change(scene, invocation, errors, () => {
+        memory.hasChanged = true;
+        rounds.repeat();
+      });
+      request.waitedFor?.("policy", invocation.policy.name, performance.now() - begunAt);
+      if (isAsked && invocation.policy.program.isRepeated) memory.repeated.add(key);
+    }
+    const isWaiting = !isRepetition && memory.repeated.size > 0 && !memory.hasChanged;
+    if (isWaiting) memory.output = JSON.stringify(request.object);
+    const refusing = errors.filter(({ policy }) => !policy.isLenient);
+    if (refusing.length > 0) throw mutationRefusal(request, refusing);
+  }
+
+  /** Applies one policy; false where its conditions leave the request out. */
+  async #change(
+    scene: PolicyRequest,
+    invocation: Invocation<MutatingProgram>,
+    errors: MutationError[],
+    changed: () => void,
+  ): Promise<boolean> {
+    const { policy, binding, matched } = invocation;
+    const { program } = policy;
+    const first = await scene.inputOf(invocation);
+    const { holds, error } = await scene.authorizer.settle(() => program.conditionsOn(first));
+    if (error !== undefined) errors.push({ policy, binding, message: error, reason: "Invalid" });
+    if (!holds) return false;
+    if (first.object === null) return true;
+    const { resource, kind } = matched;
+    const { schema } = this.#ground.conversion;
+    const rules = schema.kindOf(kind.kind === resource.kind ? resource : kind);
+    for (let index = 0; index < program.length; index++) {
+      const input = await scene.inputOf(invocation);
+      const begunAt = performance.now();
+      let problem: string | undefined;
+      try {
+        await this.#applyOne(scene, invocation, input, index, rules);
+        changed();
+      } catch (error) {
+        if (error instanceof StatusError) throw error;
+        problem = messageOf(error);
+        errors.push({ policy, binding, message: problem, reason: "Invalid" });
+      }
+      const labels = { policy: policy.name, policy_binding: binding.name };
+      this.#metrics.count(labels, problem, (performance.now() - begunAt) / 1000);
+    }
+    return true;
+  }
+
+  async #applyOne(
+    scene: PolicyRequest,
+    { policy, matched }: Invocation<MutatingProgram>,
+    input: PolicyInput,
+    index: number,
+    kind: Kind,
+  ): Promise<void> {
+    // What an expression throws is kept: it runs again where it had to wait for the authorizer.
+    const outcome = await scene.authorizer.settle(() => {
+      try {
+        return { object: policy.program.change(index, input, kind.mergeType) };
+      } catch (error) {
+        return { error };
+      }
+    });
+    if (outcome.object === undefined) throw outcome.error;
+    if (outcome.object === input.object) return;
+    requireKnownFields(outcome.object, kind);
+    await scene.objects.replace(matched, outcome.object, formatTime(this.#clock.wallMs()));
+    scene.refresh();
+  }
+}
+
+/**
+ * Custom resources lose what their schema does not know; of built-in kinds it must be a mistake.
+ * Deviation: the reference answers it with a 500.
+ */
+function requireKnownFields(object: JsonObject, kind: Kind): void {
+  if (kind.versions !== undefined) return;
+  const { unknownFields } = kind.check(object);
+  if (unknownFields.length === 0) return;
+  const told = unknownFields.map((field) => `unknown field "${field}"`).join(", ");
+  throw new Error(`strict decoding error: ${told}`);
+}
+
+/** Names a policy with its binding and parameters from one round to the next. */
+function invocationKey({ policy, binding, params }: Invocation<unknown>): string {
+  const { namespace = "", name = "" } = params?.metadata ?? {};
+  return [policy.name, binding.name, namespace, name].join("\n");
+}

@@ -1,0 +1,152 @@
+/**
+ * One request as policies look at it: which of them match, with which bindings and parameters, and the values
+ * that their expressions see. Everything is made when it is first needed, once for all policies.
+ */
+
+import type { Authorizer } from "@quorate/auth";
+import type { PolicyInput } from "@quorate/cel";
+import type { KubernetesObject } from "@quorate/object";
+import type { ResourceTable } from "@quorate/schema";
+import type { AdmissionRequest } from "../admission.ts";
+import { ExpressionAuthorizer, requestQuestion } from "../matching/expression-authorizer.ts";
+import type { MatchedResource } from "../matching/match-criteria.ts";
+import { isAboutNamespaces, namespaceOf } from "../matching/namespace-lookup.ts";
+import type { RequestMatcher } from "../matching/request-matcher.ts";
+import { type ObjectConversion, RequestObjects } from "../request-objects.ts";
+import { reviewRequest } from "../review-request.ts";
+import { type PolicyParameters, PolicySetupError } from "./policy-parameters.ts";
+import type { BoundPolicy, StoredBinding, StoredPolicy } from "./stored-policy.ts";
+
+/** What policies are judged with; the same for all requests. */
+export interface PolicyGround {
+  readonly matcher: RequestMatcher;
+  readonly parameters: PolicyParameters;
+  readonly conversion: ObjectConversion;
+  readonly authorizer: Authorizer;
+}
+
+/** A policy that has to look at a request, with one set of parameters. */
+export interface Invocation<Program> {
+  readonly policy: StoredPolicy<Program>;
+  readonly binding: StoredBinding;
+  readonly matched: MatchedResource;
+  readonly params: KubernetesObject | undefined;
+}
+
+/** A policy that can't look at a request though it should. */
+export interface SetupProblem<Program> {
+  readonly policy: StoredPolicy<Program>;
+  readonly binding: StoredBinding | undefined;
+  readonly problem: string;
+}
+
+/** All that a policy has to do with a request. */
+export type Invocations<Program> = readonly (Invocation<Program> | SetupProblem<Program>)[];
+
+const NO_PARAMETERS: readonly undefined[] = [undefined];
+
+/** Made for each request and plugin. */
+export class PolicyRequest {
+  readonly request: AdmissionRequest;
+  readonly objects: RequestObjects;
+  readonly authorizer: ExpressionAuthorizer;
+  readonly #ground: PolicyGround;
+  #namespace: Promise<KubernetesObject> | null | undefined;
+  /** Without parameters, by the resource as which a policy sees the request. */
+  readonly #inputs = new Map<ResourceTable, PolicyInput>();
+
+  constructor(request: AdmissionRequest, ground: PolicyGround) {
+    this.request = request;
+    this.objects = new RequestObjects(request, ground.conversion);
+    this.authorizer = new ExpressionAuthorizer(ground.authorizer, request.user);
+    this.#ground = ground;
+  }
+
+  /**
+   * What of a policy has to look at the request, in order; at once where nothing has to be looked up. Rejects
+   * with a 404 where the request's namespace is gone.
+   */
+  invocationsOf<Program>(bound: BoundPolicy<Program>): Invocations<Program> | Promise<Invocations<Program>> {
+    const { policy, bindings } = bound;
+    const matched = this.#ground.matcher.match(policy.criteria, this.request);
+    if (matched === undefined) return [];
+    const isPlain =
+      policy.paramKind === undefined && bindings.every(({ criteria }) => criteria === undefined);
+    if (!isPlain || matched instanceof Promise) return this.#lookUp(bound, matched);
+    return bindings.map((binding) => ({ policy, binding, matched, params: undefined }));
+  }
+
+  async #lookUp<Program>(
+    { policy, bindings }: BoundPolicy<Program>,
+    matching: MatchedResource | Promise<MatchedResource | undefined>,
+  ): Promise<Invocations<Program>> {
+    const matched = await matching;
+    if (matched === undefined) return [];
+    const { matcher, parameters } = this.#ground;
+    try {
+      if (policy.paramKind !== undefined) parameters.resourceOf(policy.paramKind);
+    } catch (error) {
+      return [setupProblem(error, policy, undefined)];
+    }
+    const found: (Invocation<Program> | SetupProblem<Program>)[] = [];
+    for (const binding of bindings) {
+      const narrowed =
+        binding.criteria === undefined || (await matcher.match(binding.criteria, this.request));
+      if (narrowed === undefined) continue;
+      try {
+        for (const params of await this.#parametersOf(policy, binding)) {
+          found.push({ policy, binding, matched, params });
+        }
+      } catch (error) {
+        found.push(setupProblem(error, policy, binding));
+      }
+    }
+    return found;
+  }
+
+  /** The values of expressions, the objects in the version that the policy asked for. */
+  inputOf({ matched, params }: Invocation<unknown>): PolicyInput | Promise<PolicyInput> {
+    const known = this.#inputs.get(matched.resource);
+    if (known === undefined) return this.#makeInput(matched).then((input) => ({ ...input, params }));
+    return params === undefined ? known : { ...known, params };
+  }
+
+  /** The object has been changed: expressions see it anew. */
+  refresh(): void {
+    this.#inputs.clear();
+  }
+
+  async #makeInput(matched: MatchedResource): Promise<PolicyInput> {
+    const { request } = this;
+    const isOutside = request.namespace === "" || isAboutNamespaces(request);
+    this.#namespace ??= isOutside ? null : this.#ground.matcher.namespaces.get(request.namespace);
+    const input = {
+      object: (await this.objects.object(matched)) ?? null,
+      oldObject: (await this.objects.oldObject(matched)) ?? null,
+      request: reviewRequest(request, matched),
+      namespaceObject: await this.#namespace,
+      authorize: this.authorizer.authorize,
+      requestResource: requestQuestion(request),
+    };
+    this.#inputs.set(matched.resource, input);
+    return input;
+  }
+
+  #parametersOf(
+    { paramKind }: StoredPolicy<unknown>,
+    { paramRef }: StoredBinding,
+  ): Promise<readonly (KubernetesObject | undefined)[]> {
+    if (paramKind === undefined || paramRef === undefined) return Promise.resolve(NO_PARAMETERS);
+    return this.#ground.parameters.find(paramKind, paramRef, namespaceOf(this.request));
+  }
+}
+
+function setupProblem<Program>(
+  error: unknown,
+  policy: StoredPolicy<Program>,
+  binding: StoredBinding | undefined,
+): SetupProblem<Program> {
+  if (!(error instanceof PolicySetupError)) throw error;
+  const what = binding === undefined ? "policy" : "binding";
+  return { policy, binding, problem: `failed to configure ${what}: ${error.message}` };
+}

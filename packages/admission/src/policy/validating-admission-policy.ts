@@ -1,0 +1,163 @@
+/**
+ * ValidatingAdmissionPolicy: refuses, warns and notes by the rules of the stored policies. All policies look
+ * at a request, and the first refusal is the one that is told.
+ */
+
+import type { Meter } from "@quorate/metrics";
+import type { KubernetesObject } from "@quorate/object";
+import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../admission.ts";
+import type { ActivePolicies } from "./active-policies.ts";
+import { AuditAnnotations, type ValidationFailure } from "./audit-annotations.ts";
+import { PolicyMetrics } from "./policy-metrics.ts";
+import { PolicyPace } from "./policy-pace.ts";
+import { type Denial, refusalOf } from "./policy-refusal.ts";
+import { type Invocation, type PolicyGround, PolicyRequest } from "./policy-request.ts";
+import { readPolicy, type StoredPolicy } from "./stored-policy.ts";
+import { type Finding, ValidatingProgram, type Verdict } from "./validating-program.ts";
+
+/** How ActivePolicies reads these policies. */
+export const VALIDATING_POLICIES = {
+  kind: "ValidatingAdmissionPolicy",
+  policies: "validatingadmissionpolicies",
+  bindings: "validatingadmissionpolicybindings",
+  read: (object: KubernetesObject): StoredPolicy<ValidatingProgram> =>
+    readPolicy(object, (spec) => new ValidatingProgram(spec)),
+} as const;
+
+/** The plugin; it owns its policies. */
+export class ValidatingAdmissionPolicy implements AdmissionPlugin {
+  readonly name = "ValidatingAdmissionPolicy";
+  readonly #policies: ActivePolicies<ValidatingProgram>;
+  readonly #ground: PolicyGround;
+  readonly #metrics = new PolicyMetrics("validating");
+
+  constructor(policies: ActivePolicies<ValidatingProgram>, ground: PolicyGround) {
+    this.#policies = policies;
+    this.#ground = ground;
+  }
+
+  get generation(): number {
+    return this.#policies.generation;
+  }
+
+  concerns(target: AdmissionTarget): boolean {
+    return this.#policies.concerning(target).length > 0;
+  }
+
+  measure(meter: Meter): void {
+    this.#metrics.measure(meter);
+    this.#policies.measure(meter);
+  }
+
+  ready(): Promise<void> {
+    return this.#policies.ready();
+  }
+
+  stop(): void {
+    this.#policies.stop();
+  }
+
+  async validate(request: AdmissionRequest): Promise<void> {
+    const scene = new PolicyRequest(request, this.#ground);
+    const outcome = new Outcome(request, this.#metrics);
+    const pace = new PolicyPace();
+    for (const bound of this.#policies.concerning(request)) {
+      const { policy } = bound;
+      const finding = scene.invocationsOf(bound);
+      for (const invocation of finding instanceof Promise ? await finding : finding) {
+        if ("problem" in invocation) {
+          const { binding, problem } = invocation;
+          if (!policy.isLenient) outcome.deny({ policy, binding, message: problem, reason: "Invalid" });
+          continue;
+        }
+        const making = scene.inputOf(invocation);
+        const input = making instanceof Promise ? await making : making;
+        const begunAt = performance.now();
+        const turn = pace.before(begunAt);
+        if (turn !== undefined) await turn;
+        const judging = scene.authorizer.settle(() => policy.program.judge(input));
+        const verdict = judging instanceof Promise ? await judging : judging;
+        request.waitedFor?.("policy", policy.name, performance.now() - begunAt);
+        outcome.add(invocation, verdict, begunAt);
+      }
+    }
+    outcome.settle();
+  }
+}
+
+/** What all policies together make of a request. */
+class Outcome {
+  readonly #request: AdmissionRequest;
+  readonly #metrics: PolicyMetrics;
+  #denial: Denial | undefined;
+  #failures: ValidationFailure[] | undefined;
+  #annotations: AuditAnnotations | undefined;
+
+  constructor(request: AdmissionRequest, metrics: PolicyMetrics) {
+    this.#request = request;
+    this.#metrics = metrics;
+  }
+
+  /** The first one counts. */
+  deny(denial: Denial): void {
+    this.#denial ??= denial;
+  }
+
+  add(invocation: Invocation<unknown>, { findings, annotations }: Verdict, begunAt: number): void {
+    if (findings.length === 0 && annotations.length === 0) return;
+    const { policy, binding } = invocation;
+    const seconds = (performance.now() - begunAt) / 1000;
+    for (const finding of findings) this.#act(invocation, finding, seconds);
+    for (const { key, value, error } of annotations) {
+      if (error === undefined) {
+        this.#annotations ??= new AuditAnnotations();
+        this.#annotations.add(`${policy.name}/${key}`, value);
+        continue;
+      }
+      this.deny({ policy, binding, message: error, reason: "Invalid" });
+      this.#count(invocation, "deny", error, seconds);
+    }
+  }
+
+  /** Tells the audit log; throws the refusal, where there is one. */
+  settle(): void {
+    const annotate = this.#request.annotate?.bind(this.#request);
+    if (annotate !== undefined) {
+      this.#annotations?.publish(annotate);
+      if (this.#failures !== undefined) AuditAnnotations.publishFailures(this.#failures, annotate);
+    }
+    if (this.#denial !== undefined) throw refusalOf(this.#request, this.#denial);
+  }
+
+  #act(invocation: Invocation<unknown>, finding: Finding, seconds: number): void {
+    const { policy, binding } = invocation;
+    const { message, index, isIgnored } = finding;
+    if (isIgnored) {
+      this.#count(invocation, "allow", message, seconds);
+      return;
+    }
+    for (const action of binding.actions) {
+      if (action === "Deny") {
+        this.deny({ policy, binding, message, reason: finding.reason || "Invalid" });
+      } else if (action === "Warn") {
+        const which = `ValidatingAdmissionPolicy '${policy.name}' with binding '${binding.name}'`;
+        this.#request.warn(`Validation failed for ${which}: ${message}`);
+      } else if (action === "Audit") {
+        this.#failures ??= [];
+        this.#failures.push({
+          message,
+          policy: policy.name,
+          binding: binding.name,
+          expressionIndex: index,
+          validationActions: binding.actions,
+        });
+      }
+      this.#count(invocation, action.toLowerCase(), message, seconds);
+    }
+  }
+
+  #count({ policy, binding }: Invocation<unknown>, action: string, message: string, seconds: number): void {
+    const labels = { policy: policy.name, policy_binding: binding.name, enforcement_action: action };
+    this.#metrics.count(labels, message, seconds);
+  }
+}

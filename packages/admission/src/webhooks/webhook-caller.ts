@@ -1,0 +1,192 @@
+/**
+ * Asks one webhook about one request, within the time that both have, and turns whatever comes of it into an
+ * answer or a refusal: failurePolicy, warnings, audit annotations, metrics. Calls of one webhook are bounded.
+ */
+import { randomUUID } from "node:crypto";
+import { CodedError, type Log, messageOf } from "@quorate/base";
+import { checkQualifiedName, timeout } from "@quorate/object";
+import type { ConfiguredWebhooks, WebhookClient } from "@quorate/webhook";
+import { askWebhook, WebhookCallError } from "@quorate/webhook";
+import PQueue from "p-queue";
+import type { AdmissionRequest } from "../admission.ts";
+import type { MatchedResource } from "../matching/match-criteria.ts";
+import { type ReviewAnswer, ReviewError, readReview, reviewText } from "./admission-review.ts";
+import type { AdmissionWebhook } from "./admission-webhook.ts";
+import type { RejectionCause, WebhookMetrics } from "./webhook-metrics.ts";
+import { FailedCall, noDryRun, WebhookRefusal } from "./webhook-refusal.ts";
+import type { WebhookRequest } from "./webhook-request.ts";
+
+/** Bound: calls of one webhook at a time; the others wait, and their time runs. */
+const CALLS_MAX = 1_024;
+const OK = 200;
+const BAD_REQUEST = 400;
+const UNAVAILABLE = 503;
+const CONTROL = /\p{Cc}/u;
+
+/** Which webhook is asked, and as what it sees the request. */
+export interface WebhookCall {
+  readonly hook: AdmissionWebhook;
+  readonly scene: WebhookRequest;
+  readonly matched: MatchedResource;
+  /** Whether the webhook may answer with a patch. */
+  readonly mutates: boolean;
+}
+
+/** One for each kind of webhook. */
+export class WebhookCaller {
+  readonly #webhooks: ConfiguredWebhooks;
+  readonly #metrics: WebhookMetrics;
+  readonly #log: Log;
+  readonly #calls = new WeakMap<WebhookClient, PQueue>();
+  /** Webhooks whose last call failed: that is said once, not with every request. */
+  readonly #failing = new Set<string>();
+
+  constructor(webhooks: ConfiguredWebhooks, metrics: WebhookMetrics, log: Log) {
+    this.#webhooks = webhooks;
+    this.#metrics = metrics;
+    this.#log = log;
+  }
+
+  /**
+   * What `use` makes of the answer; undefined where the webhook gave none and its failurePolicy lets the
+   * request go on. Rejects with the refusal that the client gets.
+   */
+  async call<Result>(
+    call: WebhookCall,
+    use: (answer: ReviewAnswer) => Promise<Result> | Result,
+  ): Promise<{ readonly result: Result } | undefined> {
+    const { hook, scene } = call;
+    const { request } = scene;
+    const begunAt = performance.now();
+    const count = (code: number, rejection?: RejectionCause) =>
+      this.#metrics.called({
+        name: hook.name,
+        operation: request.operation,
+        code,
+        seconds: (performance.now() - begunAt) / 1000,
+        rejection,
+      });
+    try {
+      const answer = await this.#ask(call);
+      this.#recovered(hook);
+      if (!answer.isAllowed) throw new WebhookRefusal(hook.name, answer.status);
+      const result = await use(answer);
+      count(OK);
+      return { result };
+    } catch (error) {
+      if (error instanceof WebhookRefusal) count(error.status.code ?? BAD_REQUEST, "no_error");
+      else if (!(error instanceof FailedCall)) count(0, "apiserver_internal_error");
+      if (!(error instanceof FailedCall)) throw error;
+      this.#failed(hook, error);
+      count(error.code, hook.failsOpen ? undefined : "calling_webhook_error");
+      if (!hook.failsOpen) throw error.refusal;
+      this.#metrics.failedOpen(hook.name);
+      requireTime(request);
+      return undefined;
+    } finally {
+      request.waitedFor?.("webhook", hook.name, performance.now() - begunAt);
+    }
+  }
+
+  /** Ends all connections. */
+  close(): void {
+    this.#webhooks.close();
+  }
+
+  async #ask({ hook, scene, matched, mutates }: WebhookCall): Promise<ReviewAnswer> {
+    const { request } = scene;
+    if (request.dryRun && !hook.takesDryRuns) throw noDryRun(hook.name);
+    const { reviewVersion: version } = hook;
+    if (version === undefined) {
+      const why = "webhook does not accept known AdmissionReview versions (v1, v1beta1)";
+      throw new FailedCall(hook.name, BAD_REQUEST, `could not create admission objects: ${why}`);
+    }
+    const uid = randomUUID();
+    const question = await scene.ask(matched);
+    const text = await this.#textFrom(hook, reviewText({ version, uid, ...question }), request);
+    const answer = readAnswer(hook.name, () => readReview(text, version, uid, mutates));
+    const { auditAnnotations, warnings } = answer;
+    for (const [key, value] of Object.entries(auditAnnotations)) {
+      const name = `${hook.name}/${key}`;
+      if (checkQualifiedName(name).length === 0) request.annotate?.(name, value);
+    }
+    for (const warning of warnings) if (!CONTROL.test(warning)) request.warn(warning);
+    return answer;
+  }
+
+  async #textFrom(hook: AdmissionWebhook, body: string, request: AdmissionRequest): Promise<string> {
+    const timeoutMs = Math.min(hook.timeoutMs, Math.max(0, request.timeLeftMs?.() ?? hook.timeoutMs));
+    try {
+      const query = `?timeout=${Math.ceil(timeoutMs / 1000)}s`;
+      const client = await this.#webhooks.clientOf(hook.clientConfig, query);
+      if (request.isWebhookDown?.(hook.name)) {
+        const call = `Post "${client.origin}${client.path}${query}"`;
+        throw new WebhookCallError(UNAVAILABLE, `${call}: connect: connection refused`);
+      }
+      try {
+        return await this.#inTurn(client, body, timeoutMs, request.traceparent);
+      } finally {
+        this.#metrics.sparing(hook.name, client.isSparing);
+      }
+    } catch (error) {
+      if (!(error instanceof WebhookCallError || error instanceof CodedError)) throw error;
+      const code = error instanceof WebhookCallError ? error.code : UNAVAILABLE;
+      throw new FailedCall(hook.name, code, `failed to call webhook: ${error.message}`);
+    }
+  }
+
+  async #inTurn(
+    client: WebhookClient,
+    body: string,
+    timeoutMs: number,
+    traceparent: string | undefined,
+  ): Promise<string> {
+    const endsAt = performance.now() + timeoutMs;
+    let calls = this.#calls.get(client);
+    if (calls === undefined) {
+      calls = new PQueue({ concurrency: CALLS_MAX });
+      this.#calls.set(client, calls);
+    }
+    const ask = () => askWebhook(client, body, endsAt - performance.now(), traceparent);
+    if (calls.pending < CALLS_MAX) return calls.add(ask);
+    const signal = AbortSignal.timeout(timeoutMs);
+    try {
+      return await calls.add(ask, { signal });
+    } catch (error) {
+      if (error !== signal.reason) throw error;
+      throw new WebhookCallError(
+        UNAVAILABLE,
+        `Post "${client.origin}${client.path}": context deadline exceeded`,
+      );
+    }
+  }
+
+  #failed({ name, failsOpen }: AdmissionWebhook, error: Error): void {
+    if (this.#failing.has(name)) return;
+    this.#failing.add(name);
+    const effect = failsOpen ? "requests go on without it" : "requests are refused";
+    this.#log("warn", `an admission webhook fails: ${effect}`, { webhook: name, error: messageOf(error) });
+  }
+
+  #recovered({ name }: AdmissionWebhook): void {
+    if (this.#failing.delete(name))
+      this.#log("info", "an admission webhook answers again", { webhook: name });
+  }
+}
+
+/** Throws the 504 of a request whose time is up. */
+export function requireTime({ timeLeftMs }: AdmissionRequest): void {
+  if (timeLeftMs !== undefined && timeLeftMs() <= 0) {
+    throw timeout("request did not complete within requested timeout");
+  }
+}
+
+function readAnswer(webhook: string, read: () => ReviewAnswer): ReviewAnswer {
+  try {
+    return read();
+  } catch (error) {
+    if (!(error instanceof ReviewError)) throw error;
+    const what = error.part === "call" ? "failed to call webhook" : "received invalid webhook response";
+    throw new FailedCall(webhook, UNAVAILABLE, `${what}: ${error.message}`);
+  }
+}

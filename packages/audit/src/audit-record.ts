@@ -1,0 +1,230 @@
+/**
+ * What is recorded of one request (audit.k8s.io/v1 Event). The parts of the chain fill in what they know;
+ * an event is written at each stage that the policy wants. Bodies are kept as JSON text, and only where the
+ * level asks for them: nothing above the level is ever held here.
+ */
+
+import type { AccessAttributes } from "@quorate/auth";
+import { type UserInfo, userInfoJson } from "@quorate/auth";
+import type { Clock } from "@quorate/base";
+import {
+  formatMicroTime,
+  goJson,
+  type KubernetesObject,
+  type ObjectMeta,
+  type Status,
+} from "@quorate/object";
+import type { AuditRule, AuditStage } from "./audit-policy.ts";
+import { quoted, quotedWord } from "./quoted.ts";
+
+/** Where events go: one line of JSON each, without its line end. */
+export interface AuditSink {
+  /** Resolves once the event is kept as the backend's mode promises, false where it was lost. */
+  write(event: string): boolean | Promise<boolean>;
+}
+
+/** What is known when a request comes. */
+export interface AuditedRequest {
+  readonly auditId: string;
+  readonly requestURI: string;
+  readonly attributes: AccessAttributes;
+  readonly user: UserInfo | undefined;
+  readonly sourceIPs: readonly string[];
+  readonly userAgent: string;
+  readonly receivedAtMs: number;
+}
+
+/** What a body says of its object. */
+type NamedObject = Pick<ObjectMeta, "name" | "namespace" | "uid" | "resourceVersion">;
+
+const UNNAMED: NamedObject = {};
+/** Requests that took longer say how long. */
+const SLOW_MS = 500;
+/** Bound: annotations of one event, as those of admission may be many. */
+const ANNOTATIONS_MAX = 256;
+
+/** One a recorded request; requests that the policy leaves out have none. */
+export class AuditRecord {
+  readonly #rule: AuditRule;
+  readonly #sink: AuditSink;
+  readonly #clock: Clock;
+  readonly #request: AuditedRequest;
+  readonly #annotationKeys: string[] = [];
+  /** Members of a JSON object. */
+  #annotations = "";
+  #object: NamedObject = UNNAMED;
+  /** Parts that its events have in common, made for the first. */
+  #head: string | undefined;
+  #asked: string | undefined;
+  #objectRef: string | undefined;
+  #received: string | undefined;
+  #code: number | undefined;
+  #impersonated: UserInfo | undefined;
+  #constraint = "";
+  #status: Status | undefined;
+  #requestObject: string | undefined;
+  #responseObject: string | undefined;
+
+  constructor(rule: AuditRule, sink: AuditSink, clock: Clock, request: AuditedRequest) {
+    this.#rule = rule;
+    this.#sink = sink;
+    this.#clock = clock;
+    this.#request = request;
+  }
+
+  get wantsRequest(): boolean {
+    return this.#rule.level === "Request" || this.#rule.level === "RequestResponse";
+  }
+
+  get wantsResponse(): boolean {
+    return this.#rule.level === "RequestResponse";
+  }
+
+  /**
+   * The first value of a key counts. `level`: the least at which it is kept, where that is above metadata.
+   */
+  annotate(key: string, value: string, level?: "Request"): void {
+    if (level === "Request" && !this.wantsRequest) return;
+    const keys = this.#annotationKeys;
+    if (keys.length >= ANNOTATIONS_MAX || keys.includes(key)) return;
+    this.#annotations += `${keys.length === 0 ? "" : ","}${quotedWord(key)}:${quotedWord(value)}`;
+    keys.push(key);
+  }
+
+  /** `constraint` is the kind of permission that allowed it; "" for the general one. */
+  impersonated(user: UserInfo, constraint = ""): void {
+    this.#impersonated = user;
+    this.#constraint = constraint;
+    this.#asked = undefined;
+  }
+
+  /** The decoded body of a write: it may name what the path doesn't. */
+  sent(object: KubernetesObject): void {
+    const { name, namespace, uid, resourceVersion } = object.metadata;
+    this.#object = { name, namespace, uid, resourceVersion };
+    this.#objectRef = undefined;
+    if (this.wantsRequest) this.#requestObject = this.#jsonOf(object);
+  }
+
+  /** A patch as the client sent it; kept only where it is JSON, as the event has to be. */
+  sentPatch(body: Buffer): void {
+    if (!this.wantsRequest) return;
+    try {
+      this.#requestObject = JSON.stringify(JSON.parse(body.toString("utf8")));
+    } catch {
+      this.#requestObject = undefined;
+    }
+  }
+
+  /** A body that is no object of the resource: an applied configuration, the options of a deletion. */
+  sentValue(value: object): void {
+    if (this.wantsRequest) this.#requestObject = goJson(value);
+  }
+
+  /** The object or list of the answer; asked for only where the level wants it. */
+  answeredWith(body: () => KubernetesObject): void {
+    if (this.wantsResponse) this.#responseObject = this.#jsonOf(body());
+  }
+
+  /** A Status as the answer. */
+  answeredStatus(status: Status): void {
+    this.#status = status;
+    this.#code = status.code;
+    if (this.wantsResponse) this.#responseObject = goJson(status);
+  }
+
+  /** The code that the client is told. */
+  answered(code: number): void {
+    this.#code = code;
+  }
+
+  /** Writes the event of a stage unless the policy leaves it out; false where it was lost. */
+  reached(stage: AuditStage): boolean | Promise<boolean> {
+    if (this.#rule.omitStages.includes(stage)) return true;
+    return this.#sink.write(this.#event(stage));
+  }
+
+  #jsonOf(object: KubernetesObject): string {
+    return goJson(this.#rule.omitManagedFields ? withoutManagedFields(object) : object);
+  }
+
+  #event(stage: AuditStage): string {
+    const { auditId, attributes, receivedAtMs } = this.#request;
+    const now = this.#clock.wallMs();
+    if (stage === "ResponseComplete" && now - receivedAtMs > SLOW_MS) {
+      this.annotate("apiserver.latency.k8s.io/total", `${now - receivedAtMs}ms`);
+    }
+    this.#head ??=
+      `{"kind":"Event","apiVersion":"audit.k8s.io/v1","level":"${this.#rule.level}",` +
+      `"auditID":${quoted(auditId)},"stage":"`;
+    this.#asked ??= this.#whoAsked();
+    this.#objectRef ??= attributes.isResource ? objectRef(attributes, this.#object) : "";
+    this.#received ??= `,"requestReceivedTimestamp":"${formatMicroTime(receivedAtMs)}","stageTimestamp":"`;
+    let text = `${this.#head}${stage}"${this.#asked}${this.#objectRef}`;
+    if (stage !== "RequestReceived") text += responseStatus(this.#status, this.#code);
+    if (this.#requestObject !== undefined) text += `,"requestObject":${this.#requestObject}`;
+    if (this.#responseObject !== undefined) text += `,"responseObject":${this.#responseObject}`;
+    text += this.#received + formatMicroTime(now);
+    return this.#annotations === "" ? `${text}"}` : `${text}","annotations":{${this.#annotations}}}`;
+  }
+
+  #whoAsked(): string {
+    const { requestURI, attributes, user, sourceIPs, userAgent } = this.#request;
+    let text = `,"requestURI":${quoted(requestURI)},"verb":${quotedWord(attributes.verb)}`;
+    text += `,"user":${user === undefined ? "{}" : userText(user)}`;
+    if (this.#impersonated) text += `,"impersonatedUser":${userText(this.#impersonated)}`;
+    if (this.#constraint !== "") {
+      text += `,"authenticationMetadata":{"impersonationConstraint":${quoted(this.#constraint)}}`;
+    }
+    if (sourceIPs.length === 1) text += `,"sourceIPs":[${quotedWord(sourceIPs[0]!)}]`;
+    else if (sourceIPs.length > 1) text += `,"sourceIPs":${JSON.stringify(sourceIPs)}`;
+    return userAgent === "" ? text : `${text},"userAgent":${quotedWord(userAgent)}`;
+  }
+}
+
+/** Of a Status, what an event says; kind and version go without saying. */
+function responseStatus(status: Status | undefined, code: number | undefined): string {
+  let text = ',"responseStatus":{"metadata":{}';
+  if (status?.status) text += `,"status":${quotedWord(status.status)}`;
+  if (status?.message) text += `,"message":${quoted(status.message)}`;
+  if (status?.reason) text += `,"reason":${quotedWord(status.reason)}`;
+  if (status?.details) text += `,"details":${JSON.stringify(status.details)}`;
+  return code === undefined ? `${text}}` : `${text},"code":${code}}`;
+}
+
+function objectRef(wanted: AccessAttributes, object: NamedObject): string {
+  const namespace = wanted.namespace || object.namespace;
+  const name = wanted.name || object.name;
+  let text = `,"objectRef":{"resource":${quoted(wanted.resource)}`;
+  if (namespace) text += `,"namespace":${quoted(namespace)}`;
+  if (name) text += `,"name":${quoted(name)}`;
+  if (object.uid) text += `,"uid":${quoted(object.uid)}`;
+  if (wanted.group) text += `,"apiGroup":${quoted(wanted.group)}`;
+  if (wanted.version) text += `,"apiVersion":${quoted(wanted.version)}`;
+  if (object.resourceVersion) text += `,"resourceVersion":${quoted(object.resourceVersion)}`;
+  if (wanted.subresource) text += `,"subresource":${quoted(wanted.subresource)}`;
+  return `${text}}`;
+}
+
+/** Users are the same object in all requests of a connection. */
+const userTexts = new WeakMap<UserInfo, string>();
+
+function userText(user: UserInfo): string {
+  let text = userTexts.get(user);
+  if (text === undefined) {
+    text = JSON.stringify(userInfoJson(user));
+    userTexts.set(user, text);
+  }
+  return text;
+}
+
+/** Of the object, and of each item where it is a list. */
+function withoutManagedFields(object: KubernetesObject): KubernetesObject {
+  const { managedFields, ...metadata } = object.metadata as KubernetesObject["metadata"] & {
+    managedFields?: unknown;
+  };
+  const { items } = object as { items?: unknown };
+  if (!Array.isArray(items)) return { ...object, metadata };
+  const cleaned = items.map((item: KubernetesObject) => (item.metadata ? withoutManagedFields(item) : item));
+  return { ...object, metadata, items: cleaned } as unknown as KubernetesObject;
+}

@@ -1,0 +1,77 @@
+/**
+ * The issuers whose tokens are taken, and how they change with their file: a new configuration counts once
+ * all of its issuers could be asked for their keys, and until then, or where it is no good, the former one
+ * does.
+ */
+import { messageOf } from "@quorate/base";
+import { aggregateText } from "@quorate/config";
+import type { Meter } from "@quorate/metrics";
+import { type JsonObject, objectsIn } from "@quorate/object";
+import {
+  type TokenAudiences,
+  type TokenAuthenticator,
+  type TokenVerdict,
+  UNKNOWN_TOKEN,
+} from "../token-authenticator.ts";
+import { issuerOfToken, JwtAuthenticator, type JwtGround } from "./jwt-authenticator.ts";
+
+/** Requests that began with a former configuration may still use its issuers. */
+const GRACE_MS = 60_000;
+const HEALTHY_WITHIN_MS = 60_000;
+const LOOK_AGAIN_MS = 1_000;
+
+/** All issuers of one configuration at a time; each token is of one at most. */
+export class JwtAuthenticators implements TokenAuthenticator {
+  readonly #ground: JwtGround;
+  #issuers: ReadonlyMap<string, JwtAuthenticator>;
+
+  /** Takes an AuthenticationConfiguration that was checked, and begins to look for keys. */
+  constructor(configuration: JsonObject, ground: JwtGround) {
+    this.#ground = ground;
+    this.#issuers = this.#open(configuration);
+    for (const issuer of this.#issuers.values()) void issuer.start();
+  }
+
+  measure(meter: Meter): void {
+    this.#ground.metrics.measure(meter);
+  }
+
+  judgeToken(token: string, audiences: TokenAudiences): TokenVerdict | Promise<TokenVerdict> {
+    const issuer = this.#issuers.get(issuerOfToken(token) ?? "");
+    return issuer?.judgeToken(token, audiences) ?? UNKNOWN_TOKEN;
+  }
+
+  /** Resolves once the configuration is in use; rejects with the reason where that doesn't come in time. */
+  async replace(configuration: JsonObject): Promise<void> {
+    const { clock, metrics } = this.#ground;
+    const next = this.#open(configuration);
+    try {
+      await Promise.all([...next.values()].map((issuer) => issuer.start()));
+      const lateAt = clock.now() + HEALTHY_WITHIN_MS;
+      for (;;) {
+        const problems = [...next.values()].flatMap(({ problem }) => problem ?? []);
+        if (problems.length === 0) break;
+        if (clock.now() >= lateAt) throw new Error(aggregateText(problems));
+        await new Promise<void>((resolve) => clock.setTimer(LOOK_AGAIN_MS, resolve));
+      }
+    } catch (error) {
+      for (const issuer of next.values()) issuer.close();
+      throw new Error(messageOf(error), { cause: error });
+    }
+    const former = this.#issuers;
+    this.#issuers = next;
+    clock.setTimer(GRACE_MS, () => {
+      for (const issuer of former.values()) issuer.close();
+      for (const url of former.keys()) if (!this.#issuers.has(url)) metrics.forget(url);
+    });
+  }
+
+  close(): void {
+    for (const issuer of this.#issuers.values()) issuer.close();
+  }
+
+  #open(configuration: JsonObject): ReadonlyMap<string, JwtAuthenticator> {
+    const all = objectsIn(configuration, "jwt").map((one) => new JwtAuthenticator(one, this.#ground));
+    return new Map(all.map((issuer) => [issuer.issuer, issuer]));
+  }
+}

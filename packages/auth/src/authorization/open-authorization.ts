@@ -1,0 +1,150 @@
+/**
+ * The authorizers of one process in their order, by the settings, and again whenever the file behind them
+ * changes. Requests under way keep the list that they began with.
+ */
+import type { Clock, Log } from "@quorate/base";
+import {
+  type ConfigurationFile,
+  ConfigurationMetrics,
+  type ConfigurationSource,
+  FollowedFile,
+  hashText,
+} from "@quorate/config";
+import type { Meter } from "@quorate/metrics";
+import type { UserInfo } from "../authentication/user-info.ts";
+import { AbacAuthorizer } from "./abac/abac-authorizer.ts";
+import { alwaysAllowAuthorizer } from "./always-allow-authorizer.ts";
+import { alwaysDenyAuthorizer } from "./always-deny-authorizer.ts";
+import { AuthorizationMetrics } from "./authorization-metrics.ts";
+import type { AuthorizationSettings, AuthorizerSettings } from "./authorization-settings.ts";
+import {
+  type AccessAnswer,
+  type AccessAttributes,
+  type AccessRules,
+  type Authorizer,
+  AuthorizerList,
+} from "./authorizer.ts";
+import { CountedAuthorizer } from "./counted-authorizer.ts";
+import { SuperuserAuthorizer } from "./superuser-authorizer.ts";
+import { WebhookAuthorizer } from "./webhook/webhook-authorizer.ts";
+
+/** What the list is made of, besides its settings. */
+export interface AuthorizationOptions {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly meter: Meter;
+  /** Tells this server apart from others, in metrics. */
+  readonly serverId: string;
+  /** Those that follow objects; they outlive every change of the list. */
+  readonly rbac: Authorizer;
+  readonly node: Authorizer;
+  /** Reads the file again, where there is one, and what it refers to. */
+  readonly source?: ConfigurationSource;
+  readonly read?: (file: ConfigurationFile) => Promise<readonly AuthorizerSettings[]>;
+}
+
+/** All of them as one authorizer. */
+export interface RunningAuthorization extends Authorizer {
+  close(): void;
+}
+
+interface OpenList {
+  readonly authorizer: AuthorizerList;
+  readonly webhooks: readonly WebhookAuthorizer[];
+}
+
+/** Requests that began with a former list may still ask its webhooks. */
+const GRACE_MS = 60_000;
+
+/** Throws an Error where the settings can't work. */
+export function openAuthorization(
+  settings: AuthorizationSettings,
+  options: AuthorizationOptions,
+): RunningAuthorization {
+  return new FollowedAuthorization(settings, options);
+}
+
+class FollowedAuthorization implements RunningAuthorization {
+  readonly #settings: AuthorizationSettings;
+  readonly #options: AuthorizationOptions;
+  readonly #metrics: AuthorizationMetrics;
+  readonly #followed: FollowedFile | undefined;
+  #current: OpenList;
+
+  constructor(settings: AuthorizationSettings, options: AuthorizationOptions) {
+    this.#settings = settings;
+    this.#options = options;
+    this.#metrics = new AuthorizationMetrics(options.meter);
+    this.#current = this.#open(settings.authorizers);
+    this.#followed = this.#follow();
+  }
+
+  authorize(user: UserInfo, attributes: AccessAttributes): AccessAnswer | Promise<AccessAnswer> {
+    return this.#current.authorizer.authorize(user, attributes);
+  }
+
+  rulesOf(user: UserInfo, namespace: string): Promise<AccessRules> {
+    return this.#current.authorizer.rulesOf(user, namespace);
+  }
+
+  close(): void {
+    this.#followed?.stop();
+    for (const webhook of this.#current.webhooks) webhook.close();
+  }
+
+  /** The order in which authorizers are asked: the first that decides counts. */
+  #open(authorizers: readonly AuthorizerSettings[]): OpenList {
+    const webhooks: WebhookAuthorizer[] = [];
+    const members = authorizers.map((one) => {
+      const authorizer = this.#make(one);
+      if (authorizer instanceof WebhookAuthorizer) webhooks.push(authorizer);
+      return new CountedAuthorizer(one.type, one.name, authorizer, this.#metrics);
+    });
+    return { authorizer: new AuthorizerList([new SuperuserAuthorizer(), ...members]), webhooks };
+  }
+
+  #make(settings: AuthorizerSettings): Authorizer {
+    const { clock, rbac, node } = this.#options;
+    switch (settings.type) {
+      case "AlwaysAllow":
+        return alwaysAllowAuthorizer;
+      case "AlwaysDeny":
+        return alwaysDenyAuthorizer;
+      case "ABAC":
+        return new AbacAuthorizer(this.#settings.policies ?? []);
+      case "RBAC":
+        return rbac;
+      case "Node":
+        return node;
+      case "Webhook":
+        return new WebhookAuthorizer(settings, clock, this.#metrics);
+    }
+  }
+
+  #follow(): FollowedFile | undefined {
+    const { clock, log, meter, serverId, source, read } = this.#options;
+    const { file } = this.#settings;
+    if (!file || !source || !read) return undefined;
+    const metrics = new ConfigurationMetrics(meter, "authorization", hashText(serverId));
+    metrics.configured(file.hash);
+    return new FollowedFile({
+      clock,
+      log,
+      name: "--authorization-config",
+      source,
+      hash: file.hash,
+      apply: async (changed) => {
+        const { webhooks: former } = this.#current;
+        this.#current = this.#open(await read(changed));
+        clock.setTimer(GRACE_MS, () => {
+          for (const webhook of former) webhook.close();
+        });
+      },
+      succeeded: (hash) => {
+        metrics.reloaded(true);
+        metrics.configured(hash);
+      },
+      failed: () => metrics.reloaded(false),
+    });
+  }
+}

@@ -1,0 +1,64 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { ManualClock } from "@quorate/base";
+import test from "ava";
+import { TokenCache } from "../src/authentication/token-cache.ts";
+import { WebhookTokenAuthenticator } from "../src/authentication/webhook-token-authenticator.ts";
+
+test("a server of others is asked whose a token is, and its answers count for a while", async (t) => {
+  const asked: { apiVersion: string; spec: { token: string; audiences: string[] } }[] = [];
+  const statuses: Record<string, object> = {
+    good: { authenticated: true, user: { username: "jane", groups: ["dev"], extra: { "a.io/b": ["c"] } } },
+    wrong: { authenticated: false, error: "it is over" },
+    unknown: { authenticated: false },
+    vault: { authenticated: true, user: { username: "jane" }, audiences: ["vault"] },
+    nobody: { authenticated: true, user: {} },
+  };
+  const server = createServer((request, response) => {
+    let text = "";
+    request.on("data", (chunk) => {
+      text += chunk;
+    });
+    request.on("end", () => {
+      const review = JSON.parse(text);
+      asked.push(review);
+      const status = statuses[review.spec.token];
+      response.writeHead(status ? 200 : 403).end(JSON.stringify({ ...review, status }));
+    });
+  });
+  server.listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const clock = new ManualClock();
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/review`;
+  const webhook = new WebhookTokenAuthenticator({ endpoint: { url }, version: "v1beta1", cacheMs: 0 }, clock);
+  t.teardown(() => {
+    webhook.close();
+    server.close();
+  });
+  const cache = new TokenCache(webhook, clock, { successMs: 1_000, unknownMs: 1_000 });
+  const judge = (token: string, ...wanted: string[]) => cache.judgeToken(token, { wanted, own: ["api"] });
+
+  const [jane, again] = await Promise.all([judge("good", "api"), judge("good", "api")]);
+  const user = { name: "jane", uid: "", groups: ["dev"], extra: { "a.io/b": ["c"] } };
+  t.deepEqual(jane, { user, audiences: ["api"], errors: [] });
+  t.is(again, jane);
+  t.is(await judge("good", "api"), jane);
+  t.is(asked.length, 1);
+  t.is(asked[0]!.apiVersion, "authentication.k8s.io/v1beta1");
+  t.deepEqual(asked[0]!.spec, { token: "good", audiences: ["api"] });
+  clock.advance(1_001);
+  await judge("good", "api");
+  t.is(asked.length, 2);
+
+  t.deepEqual((await judge("good", "vault")).user, undefined, "it says nothing of audiences");
+  t.deepEqual((await judge("vault", "vault")).audiences, ["vault"]);
+  t.is((await judge("vault", "api")).user, undefined);
+  t.deepEqual((await judge("wrong", "api")).errors, ["it is over"]);
+  t.deepEqual((await judge("unknown", "api")).errors, []);
+  t.regex((await judge("nobody", "api")).errors.join(), /names no user/);
+  const before = asked.length;
+  t.regex((await judge("forbidden", "api")).errors.join(), /the server answered 403/);
+  await judge("forbidden", "api");
+  t.is(asked.length, before + 2, "an outage is not remembered");
+});

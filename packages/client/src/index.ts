@@ -1,0 +1,2 @@
+/** A Kubernetes API client, for the commands, the testing API and simulated nodes. */
+export { ApiClient } from "./api-client.ts";

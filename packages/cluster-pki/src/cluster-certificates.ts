@@ -1,0 +1,138 @@
+/**
+ * The certificates of a cluster: one authority for the front door and its clients, another for the members
+ * among themselves (a user's client certificate must never open a peer port), a third for front proxies,
+ * which speak for any user, the administrator, and the key that signs service-account tokens.
+ */
+import { createPrivateKey, createPublicKey, generateKeyPairSync } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { KUBELET_CLIENT } from "@quorate/auth/kubelet-client";
+import type { WriteFile } from "@quorate/host/locked-writer";
+import { writeFileAtomically } from "@quorate/host/write-file-atomically";
+import { CertificateStore } from "./certificate-store.ts";
+import type { KeyPairFiles, TlsFiles } from "./read-pem.ts";
+
+/** Names under which every API server of a cluster is reached from inside. */
+const SERVICE_HOSTS = [
+  "kubernetes",
+  "kubernetes.default",
+  "kubernetes.default.svc",
+  "kubernetes.default.svc.cluster.local",
+];
+/** The common name by which the API server is known to aggregated ones. */
+const FRONT_PROXY = "front-proxy-client";
+const LOOPBACK_HOSTS = ["localhost", "127.0.0.1", "::1"];
+
+/** Where they lie, and for whom they are. */
+export interface ClusterCertificatesOptions {
+  readonly folder: string;
+  readonly members: readonly {
+    readonly name: string;
+    /** Addresses and names under which clients and the other members reach it, besides loopback. */
+    readonly hosts: readonly string[];
+  }[];
+  /** The address of the `kubernetes` service. */
+  readonly serviceAddress: string;
+  /** How they are written; whole and at once where absent. */
+  readonly writeFile?: WriteFile;
+}
+
+/** Where everything lies, and the administrator's credentials as PEM for a kubeconfig. */
+export interface ClusterCertificates {
+  readonly caFile: string;
+  readonly authority: string;
+  readonly peerAuthorityFile: string;
+  /** What the API server shows to aggregated API servers, and who vouches for it. */
+  readonly frontProxy: TlsFiles & { readonly commonName: string };
+  /** What the API server shows to kubelets; absent where the authority's key is elsewhere and made none. */
+  readonly kubeletClient?: KeyPairFiles;
+  readonly serviceAccountKeyFile: string;
+  readonly serviceAccountPublicKeyFile: string;
+  readonly admin: { readonly certificate: string; readonly key: string };
+  /** In the order of the members. */
+  readonly members: readonly { readonly serving: KeyPairFiles; readonly peer: KeyPairFiles }[];
+}
+
+async function ensureServiceAccountKey(
+  folder: string,
+  writeFile: WriteFile,
+): Promise<[privateFile: string, publicFile: string]> {
+  const [privateFile, publicFile] = [
+    join(folder, "service-account.key"),
+    join(folder, "service-account.pub"),
+  ];
+  const found = await readFile(privateFile, "utf8").catch((error: NodeJS.ErrnoException) => {
+    if (error.code === "ENOENT") return undefined;
+    throw error;
+  });
+  const key = found
+    ? createPrivateKey(found)
+    : generateKeyPairSync("ec", { namedCurve: "prime256v1" }).privateKey;
+  if (!found) await writeFile(privateFile, key.export({ type: "sec1", format: "pem" }).toString(), 0o600);
+  const publicPem = createPublicKey(key).export({ type: "spki", format: "pem" }).toString();
+  const publicFound = await readFile(publicFile, "utf8").catch(() => undefined);
+  if (publicFound !== publicPem) await writeFile(publicFile, publicPem, 0o644);
+  return [privateFile, publicFile];
+}
+
+/** Makes what is absent, renews what is near its end, leaves the rest as it is. */
+export async function ensureClusterCertificates(
+  options: ClusterCertificatesOptions,
+): Promise<ClusterCertificates> {
+  const { folder, serviceAddress, writeFile = writeFileAtomically } = options;
+  const store = new CertificateStore(folder, writeFile);
+  const authority = await store.authority("ca", "quorate-ca");
+  const peerAuthority = await store.authority("peer-ca", "quorate-peer-ca");
+  const admin = await store.certificate("admin", authority, {
+    commonName: "quorate-admin",
+    organizations: ["system:masters"],
+    hosts: [],
+    usages: ["clientAuth"],
+  });
+  const proxyAuthority = await store.authority("front-proxy-ca", "quorate-front-proxy-ca");
+  await store.certificate(FRONT_PROXY, proxyAuthority, {
+    commonName: FRONT_PROXY,
+    hosts: [],
+    usages: ["clientAuth"],
+  });
+  const kubeletClient = await store.certificateIfPossible(KUBELET_CLIENT.user, authority, {
+    commonName: KUBELET_CLIENT.user,
+    organizations: [KUBELET_CLIENT.group],
+    hosts: [],
+    usages: ["clientAuth"],
+  });
+  const members: { serving: KeyPairFiles; peer: KeyPairFiles }[] = [];
+  for (const { name, hosts } of options.members) {
+    const reached = [...new Set([...LOOPBACK_HOSTS, ...hosts])];
+    await store.certificate(`${name}-apiserver`, authority, {
+      commonName: "kube-apiserver",
+      hosts: [...reached, ...SERVICE_HOSTS, serviceAddress],
+      usages: ["serverAuth"],
+    });
+    await store.certificate(`${name}-peer`, peerAuthority, {
+      commonName: name,
+      hosts: reached,
+      usages: ["serverAuth", "clientAuth"],
+    });
+    members.push({ serving: store.paths(`${name}-apiserver`), peer: store.paths(`${name}-peer`) });
+  }
+  const [serviceAccountKeyFile, serviceAccountPublicKeyFile] = await ensureServiceAccountKey(
+    folder,
+    writeFile,
+  );
+  return {
+    caFile: store.paths("ca").certFile,
+    authority: authority.certificate,
+    peerAuthorityFile: store.paths("peer-ca").certFile,
+    frontProxy: {
+      ...store.paths(FRONT_PROXY),
+      caFile: store.paths("front-proxy-ca").certFile,
+      commonName: FRONT_PROXY,
+    },
+    kubeletClient: kubeletClient && store.paths(KUBELET_CLIENT.user),
+    serviceAccountKeyFile,
+    serviceAccountPublicKeyFile,
+    admin,
+    members,
+  };
+}

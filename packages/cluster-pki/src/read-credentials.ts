@@ -1,0 +1,138 @@
+/** Reads PEM files that the operator named, and refuses what can't be used before anything listens. */
+import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from "node:crypto";
+import { isIP } from "node:net";
+import type { NamedCertificate } from "@quorate/apiserver";
+import type { RequestHeaderSettings } from "@quorate/auth";
+import { CodedError, messageOf } from "@quorate/base";
+import type { KeyPairFiles, NamedKeyPairFiles } from "./read-pem.ts";
+import { type KeyPairPem, readPem } from "./read-pem.ts";
+
+export type { KeyPairPem } from "./read-pem.ts";
+
+function invalid(message: string): CodedError {
+  return new CodedError("CERTIFICATE_INVALID", message);
+}
+
+function parseCertificate(pem: string, file: string, flag: string): X509Certificate {
+  try {
+    return new X509Certificate(pem);
+  } catch (error) {
+    throw invalid(`${flag} ${file} holds no PEM certificate (${messageOf(error)}): give one that does`);
+  }
+}
+
+function checkValidity(certificate: X509Certificate, file: string, flag: string): void {
+  if (Date.parse(certificate.validTo) > Date.now()) return;
+  throw invalid(`${flag} ${file} has expired on ${certificate.validTo}: give a newer certificate`);
+}
+
+/**
+ * `flags` are the names under which the two files were given. Throws CERTIFICATE_INVALID naming file and fix.
+ */
+export async function readKeyPair(
+  { certFile, keyFile }: KeyPairFiles,
+  flags: readonly [certificate: string, key: string],
+): Promise<KeyPairPem> {
+  const cert = await readPem(certFile, flags[0]);
+  const key = await readPem(keyFile, flags[1]);
+  const certificate = parseCertificate(cert, certFile, flags[0]);
+  checkValidity(certificate, certFile, flags[0]);
+  let isPair: boolean;
+  try {
+    isPair = certificate.checkPrivateKey(createPrivateKey(key));
+  } catch (error) {
+    throw invalid(
+      `${flags[1]} ${keyFile} holds no PEM private key (${messageOf(error)}): give one that does`,
+    );
+  }
+  if (!isPair) {
+    throw invalid(`${flags[1]} ${keyFile} does not belong to ${certFile}: give the key of that certificate`);
+  }
+  return { cert, key };
+}
+
+const SNI_FLAG = "--tls-sni-cert-key";
+const HOST_NAME = /^(\*\.)?[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
+
+/** A certificate for names of its own. Throws CERTIFICATE_INVALID naming file and fix. */
+export async function readNamedKeyPair(files: NamedKeyPairFiles): Promise<NamedCertificate> {
+  const pair = await readKeyPair(files, [SNI_FLAG, SNI_FLAG]);
+  return { ...pair, names: files.names ?? namesOf(pair.cert), isExplicit: files.names !== undefined };
+}
+
+/** The host names of a certificate; addresses are none that a client can ask for. */
+function namesOf(pem: string): readonly string[] {
+  const { subject = "", subjectAltName = "" } = new X509Certificate(pem);
+  const common = /^CN=(.*)$/m.exec(subject)?.[1] ?? "";
+  const others = subjectAltName.split(", ").flatMap((name) => /^DNS:(.*)$/.exec(name)?.[1] ?? []);
+  const isHost = (name: string) => name === "*" || (HOST_NAME.test(name) && isIP(name) === 0);
+  return [...(isHost(common) ? [common] : []), ...others];
+}
+
+/**
+ * A bundle of authorities, of which one at least still holds. Throws CERTIFICATE_INVALID naming file and fix.
+ */
+export async function readAuthorities(file: string, flag: string): Promise<string> {
+  const pem = await readPem(file, flag);
+  const ends = partsOf(pem).map((part) => parseCertificate(part, file, flag));
+  const last = ends.reduce((a, b) => (Date.parse(b.validTo) > Date.parse(a.validTo) ? b : a));
+  checkValidity(last, file, flag);
+  return pem;
+}
+
+function partsOf(pem: string): readonly string[] {
+  return pem.match(/-----BEGIN [A-Z0-9 ]*CERTIFICATE-----.*?-----END [A-Z0-9 ]*CERTIFICATE-----/gs) ?? [pem];
+}
+
+/**
+ * The authorities of front proxies, which are not to be those of users (`clientCa`) unless the names of
+ * proxies are given. Throws CERTIFICATE_INVALID naming file and fix.
+ */
+export async function readProxyAuthorities(
+  { caFile, allowedNames }: RequestHeaderSettings,
+  clientCa: string,
+): Promise<string> {
+  const flag = "--requestheader-client-ca-file";
+  const pem = await readAuthorities(caFile, flag);
+  const ofUsers = new Set(partsOf(clientCa).map((part) => new X509Certificate(part).fingerprint256));
+  const isShared = partsOf(pem).some((part) => ofUsers.has(new X509Certificate(part).fingerprint256));
+  // Safety: every user could speak for any other.
+  if (isShared && allowedNames.length === 0) {
+    const fix = "give --requestheader-allowed-names, for users' certificates are of it too";
+    throw invalid(`${flag} ${caFile} has an authority of --client-ca-file: ${fix}`);
+  }
+  return pem;
+}
+
+/** PEM texts of the keys of service account tokens. */
+export interface ServiceAccountKeys {
+  readonly signingKey: string;
+  /** Keys that verify only. */
+  readonly otherKeys: readonly string[];
+}
+
+/** Where they lie. */
+export interface TokenKeyFiles {
+  readonly signingKeyFile: string;
+  readonly keyFiles: readonly string[];
+}
+
+/** Throws CERTIFICATE_INVALID naming flag, file and fix. */
+export async function readServiceAccountKeys(files: TokenKeyFiles): Promise<ServiceAccountKeys> {
+  const { signingKeyFile, keyFiles } = files;
+  const signingKey = await readKey(signingKeyFile, "--service-account-signing-key-file", createPrivateKey);
+  const otherKeys = await Promise.all(
+    keyFiles.map((file) => readKey(file, "--service-account-key-file", createPublicKey)),
+  );
+  return { signingKey, otherKeys };
+}
+
+async function readKey(file: string, flag: string, parse: (pem: string) => KeyObject): Promise<string> {
+  const pem = await readPem(file, flag);
+  try {
+    parse(pem);
+  } catch (error) {
+    throw invalid(`${flag} ${file} holds no PEM key for it (${messageOf(error)}): give one that does`);
+  }
+  return pem;
+}

@@ -1,0 +1,194 @@
+/**
+ * One version of a custom resource as a Kind. What its schema asks for is compiled when it is first needed.
+ * Verbs work on objects of this version; the stores turn what is stored into it and back (`refit`).
+ */
+import {
+  type JsonObject,
+  type JsonValue,
+  type KubernetesObject,
+  type MergeType,
+  ownField,
+  type PatchSchema,
+  setOwn,
+} from "@quorate/object";
+import type { CheckedObject, Kind, KindStrategy, KindVersions, Printer, ScaleAccess } from "@quorate/schema";
+import type { CustomDefinition } from "./custom-definition.ts";
+import { customMergeType } from "./custom-merge-type.ts";
+import { type ColumnProps, customPrinter } from "./custom-printer.ts";
+import { customScale, type ScaleProps } from "./custom-scale.ts";
+import { CustomStrategy } from "./custom-strategy.ts";
+import { fillDefaults } from "./fill-defaults.ts";
+import { metadataMergeType, metadataReader, storedMetadataReader } from "./metadata-reader.ts";
+import { type ReadMetadata, ValueReader } from "./read-value.ts";
+import { type RuleNode, ruleTree } from "./rule-tree.ts";
+import { SchemaNode } from "./schema-node.ts";
+import type { SchemaProps } from "./schema-props.ts";
+
+/** The parts of a version that are read when the kind is used. */
+interface VersionPlan {
+  readonly node: SchemaNode;
+  readonly printer: Printer;
+  readonly scale: ScaleProps | undefined;
+}
+
+const KEEPS_ALL: SchemaProps = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
+const NO_SCALE: ScaleProps = { specReplicasPath: ".spec.replicas", statusReplicasPath: ".status.replicas" };
+
+/** A kind that a definition describes. */
+export class CustomKind implements Kind, KindVersions {
+  readonly definition: CustomDefinition;
+  readonly version: string;
+  readonly apiVersion: string;
+  readonly patchSchema: PatchSchema | undefined = undefined;
+  readonly hasProtobuf = false;
+  #plan: VersionPlan | undefined;
+  #readMetadata: ReadMetadata | undefined;
+  #readStored: ReadMetadata | undefined;
+  #strategy: KindStrategy | undefined;
+  #mergeType: MergeType | undefined;
+  #rules: RuleNode | undefined;
+
+  constructor(definition: CustomDefinition, version: string) {
+    this.definition = definition;
+    this.version = version;
+    this.apiVersion = `${definition.group}/${version}`;
+  }
+
+  /** The rules of the schema; undefined where it has none. */
+  get rules(): RuleNode | undefined {
+    if (!this.node.hasRules) return undefined;
+    this.#rules ??= ruleTree(this.readSchema() ?? {}, true);
+    return this.#rules;
+  }
+
+  /** What holds for objects of this version. */
+  get node(): SchemaNode {
+    return this.plan.node;
+  }
+
+  get plan(): VersionPlan {
+    this.#plan ??= this.#read();
+    return this.#plan;
+  }
+
+  check(value: unknown, isApplied = false): CheckedObject {
+    const given = value as JsonObject;
+    this.#readMetadata ??= metadataReader(this.definition.schema);
+    const unknownFields = this.#readMetadata(given, "");
+    const { kind, apiVersion, metadata } = given;
+    const object: JsonObject = { kind, apiVersion, metadata, ...given };
+    const keepsAll = this.definition.preservesUnknown;
+    const reader = new ValueReader(this.#readMetadata, { keepsAll, keepsNulls: isApplied });
+    reader.root(object, this.node);
+    return { object, unknownFields: unknownFields.concat(reader.unknown.sort()) };
+  }
+
+  applyDefaults(object: JsonObject): void {
+    fillDefaults(object, this.node);
+  }
+
+  get mergeType(): MergeType {
+    this.#mergeType ??= customMergeType(this.node, metadataMergeType(this.definition.schema));
+    return this.#mergeType;
+  }
+
+  get printer(): Printer {
+    return this.plan.printer;
+  }
+
+  get scale(): ScaleAccess {
+    return customScale(this.plan.scale ?? NO_SCALE);
+  }
+
+  fieldText(object: KubernetesObject, field: string): string {
+    let value = object as unknown as JsonValue | undefined;
+    for (const part of field.split(".")) {
+      if (typeof value !== "object" || value === null || Array.isArray(value)) return "";
+      value = ownField(value, part);
+    }
+    return value === undefined || value === null ? "" : String(value);
+  }
+
+  /**
+   * The stores do the rest: this is for those who look at an object of another version without a word to it.
+   */
+  fromStorage(object: KubernetesObject): KubernetesObject {
+    return object.apiVersion === this.apiVersion ? object : { ...object, apiVersion: this.apiVersion };
+  }
+
+  toStorage(object: KubernetesObject): KubernetesObject {
+    return object;
+  }
+
+  get strategy(): KindStrategy {
+    this.#strategy ??= new CustomStrategy(this);
+    return this.#strategy;
+  }
+
+  /** Itself: see KindVersions. */
+  get versions(): KindVersions {
+    return this;
+  }
+
+  get storedAs(): string {
+    return `${this.definition.group}/${this.definition.storageVersion}`;
+  }
+
+  get webhook(): JsonObject | undefined {
+    return this.definition.webhook;
+  }
+
+  get isTerminating(): boolean {
+    return this.definition.isTerminating;
+  }
+
+  get addsToWritten(): boolean {
+    const status = this.node.properties?.get("status");
+    return status !== undefined && (status.hasDefaults || status.defaultValue !== undefined);
+  }
+
+  find(apiVersion: string): CustomKind | undefined {
+    return this.definition.findKind(apiVersion.slice(apiVersion.indexOf("/") + 1));
+  }
+
+  refit(object: JsonObject, fillsDefaults: boolean): boolean {
+    this.#readStored ??= storedMetadataReader(this.definition.schema);
+    const isMended = fillsDefaults && this.#readStored(object, "").length > 0;
+    const { kind, apiVersion, metadata, ...rest } = object;
+    const reader = new ValueReader(this.#readStored, { keepsAll: this.definition.preservesUnknown });
+    reader.root(rest, this.node);
+    const isFilled = fillsDefaults && fillDefaults(rest, this.node);
+    if (!reader.hasDropped && reader.unknown.length === 0 && !isFilled && !isMended) return false;
+    for (const key of Object.keys(object)) delete object[key];
+    Object.assign(object, { kind, apiVersion, metadata });
+    for (const key of Object.keys(rest)) setOwn(object, key, rest[key]!);
+    return true;
+  }
+
+  /** The schema as the definition has it now, descriptions included; nobody keeps it. */
+  readSchema(): SchemaProps | undefined {
+    return schemaOf(this.definition.readVersion(this.version));
+  }
+
+  /** The paths that field selectors may name. */
+  selectableFields(): readonly string[] {
+    const resource = this.definition.resources.find((one) => one.version === this.version);
+    return resource?.fieldSelectors ?? [];
+  }
+
+  #read(): VersionPlan {
+    const version = this.definition.readVersion(this.version) ?? {};
+    const schema = schemaOf(version);
+    const keepsAll = this.definition.preservesUnknown || schema === undefined;
+    const subresources = version.subresources as { scale?: ScaleProps } | undefined;
+    return {
+      node: new SchemaNode(keepsAll ? { ...schema, ...KEEPS_ALL } : schema),
+      printer: customPrinter(version.additionalPrinterColumns as unknown as ColumnProps[] | undefined),
+      scale: subresources?.scale,
+    };
+  }
+}
+
+function schemaOf(version: JsonObject | undefined): SchemaProps | undefined {
+  return (version?.schema as { openAPIV3Schema?: SchemaProps } | undefined)?.openAPIV3Schema;
+}

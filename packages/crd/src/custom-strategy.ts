@@ -1,0 +1,124 @@
+/**
+ * What the stores ask of a custom resource before they write: the generic preparation and metadata rules,
+ * then the schema, the objects inside, keys that stand twice, and last the rules, which are only asked about
+ * an object whose shape is right.
+ */
+import {
+  checkQualifiedName,
+  type FieldError,
+  type FieldErrorType,
+  invalid,
+  type JsonObject,
+  type KubernetesObject,
+} from "@quorate/object";
+import type { KindStrategy, StrategyContext, SubresourceName } from "@quorate/schema";
+import { customRules, RuleStrategy } from "@quorate/schema";
+import { addFindings } from "./add-findings.ts";
+import type { CustomKind } from "./custom-kind.ts";
+import { validateScale } from "./custom-scale.ts";
+import { validateEmbedded } from "./embedded-objects.ts";
+import { duplicateItems } from "./list-items.ts";
+import { runRules } from "./run-rules.ts";
+import { validateValue } from "./validate-value.ts";
+
+/** Findings that keep rules from being asked: they might stumble over a wrong shape. */
+const BLOCKING: ReadonlySet<FieldErrorType> = new Set([
+  "NotSupported",
+  "Required",
+  "TooLong",
+  "TooMany",
+  "TypeInvalid",
+]);
+const NOT_CHECKED =
+  "some validation rules were not checked because the object was invalid; " +
+  "correct the existing errors to complete validation";
+const KNOWN_FINALIZERS: ReadonlySet<string> = new Set(["orphan", "foregroundDeletion", "kubernetes"]);
+
+/** The strategy of one version of a custom resource. */
+export class CustomStrategy implements KindStrategy {
+  readonly #kind: CustomKind;
+  readonly #generic: KindStrategy;
+
+  constructor(kind: CustomKind) {
+    const { definition, version } = kind;
+    this.#kind = kind;
+    const resource = definition.resources.find((one) => one.version === version);
+    this.#generic = new RuleStrategy(
+      {
+        group: definition.group,
+        kind: definition.kind,
+        namespaced: definition.namespaced,
+        hasStatus: resource?.hasStatus ?? false,
+      },
+      customRules,
+    );
+  }
+
+  prepareForCreate(object: KubernetesObject, context: StrategyContext): void {
+    this.#generic.prepareForCreate(object, context);
+  }
+
+  prepareForUpdate(next: KubernetesObject, current: KubernetesObject, context: StrategyContext): void {
+    this.#generic.prepareForUpdate(next, current, context);
+  }
+
+  validateCreate(object: KubernetesObject, context: StrategyContext): FieldError[] {
+    const { node, plan } = this.#kind;
+    const json = object as unknown as JsonObject;
+    const errors = this.#generic.validateCreate(object, context);
+    errors.push(...validateValue(node, json, undefined));
+    if (plan.scale !== undefined) errors.push(...validateScale(plan.scale, object, false));
+    errors.push(...validateEmbedded(node, json), ...duplicateItems(node, json));
+    return this.#withRules(errors, json, undefined);
+  }
+
+  validateUpdate(next: KubernetesObject, current: KubernetesObject, context: StrategyContext): FieldError[] {
+    const { node, plan } = this.#kind;
+    const [json, old] = [next as unknown as JsonObject, current as unknown as JsonObject];
+    const isStatus = context.subresource === "status";
+    const errors = this.#generic.validateUpdate(next, current, context);
+    if (!isStatus) errors.push(...validateValue(node, json, old));
+    else if (json.status !== undefined) {
+      const status = node.properties?.get("status");
+      if (status !== undefined) errors.push(...validateValue(status, json.status, old.status, "status"));
+    }
+    if (plan.scale !== undefined) errors.push(...validateScale(plan.scale, next, isStatus));
+    if (!isStatus) errors.push(...validateEmbedded(node, json));
+    if (node.hasKeyedLists) {
+      const found = duplicateItems(node, json);
+      if (found.length > 0 && duplicateItems(node, old).length === 0) errors.push(...found);
+    }
+    return this.#withRules(errors, json, old);
+  }
+
+  warnings(
+    object: KubernetesObject,
+    current: KubernetesObject | undefined,
+    subresource: SubresourceName = "",
+  ): string[] {
+    if (subresource === "status" || object.metadata.finalizers === undefined) return [];
+    const known = new Set(current?.metadata.finalizers);
+    const added = (object.metadata.finalizers ?? []).filter((name) => !known.has(name));
+    return [...new Set(added)].sort().flatMap(finalizerWarnings);
+  }
+
+  #withRules(errors: FieldError[], object: JsonObject, old: JsonObject | undefined): FieldError[] {
+    const { rules, node } = this.#kind;
+    if (rules === undefined) return errors;
+    if (errors.some(({ type }) => BLOCKING.has(type))) errors.push(invalid("<nil>", null, NOT_CHECKED));
+    else addFindings(errors, runRules(rules, node, object, old));
+    return errors;
+  }
+}
+
+function finalizerWarnings(name: string): string[] {
+  const field = `metadata.finalizers: ${JSON.stringify(name)}`;
+  const found = checkQualifiedName(name).map((why) => `${field}: ${why}`);
+  if (name.includes("/") || KNOWN_FINALIZERS.has(name)) return found;
+  const path = name.includes(".") ? " including a path (/)" : "";
+  found.push(
+    `${field}: prefer a domain-qualified finalizer name${path} ` +
+      "to avoid accidental conflicts with other finalizer writers",
+  );
+  return found;
+}

@@ -1,0 +1,337 @@
+/**
+ * What a definition of a custom resource must say. Findings name fields as the reference does: what all
+ * versions have alike (and that of a single version) stands above them, as if it were written once.
+ */
+import {
+  checkDns1035Label,
+  checkDns1123Subdomain,
+  type FieldError,
+  invalid,
+  isTrueIn,
+  type JsonObject,
+  jsonEqual,
+  type KubernetesObject,
+  notSupported,
+  objectIn,
+  objectsIn,
+  required,
+  stringIn,
+  stringsIn,
+  tooMany,
+} from "@quorate/object";
+import { IMMUTABLE } from "@quorate/schema";
+import { addFindings } from "./add-findings.ts";
+import { validateConversion } from "./conversion-rules.ts";
+import { bundleErrors } from "./conversion-trust.ts";
+import { hasCondition } from "./custom-definition.ts";
+import { approvalErrors } from "./definition-approval.ts";
+import { definitionNameErrors } from "./definition-names.ts";
+import { mayStayLoose, validateDefinitionSchema } from "./definition-schema-rules.ts";
+import { findField } from "./field-path.ts";
+import { goVersions } from "./go-definition.ts";
+import { type SchemaProps, someSchema } from "./schema-props.ts";
+
+const SCOPES = ["Cluster", "Namespaced"];
+const COLUMN_TYPES = ["boolean", "date", "integer", "number", "string"];
+const COLUMN_FORMATS = ["byte", "date", "date-time", "double", "float", "int32", "int64", "password"];
+const SELECTABLE_TYPES: ReadonlySet<string> = new Set(["string", "boolean", "integer"]);
+const SELECTABLE_MAX = 8;
+const WARNING_MAX = 256;
+
+/** Parts of a version that are named above the versions where all have them alike. */
+const PARTS = {
+  schema: "validation",
+  subresources: "subresources",
+  additionalPrinterColumns: "additionalPrinterColumns",
+  selectableFields: "selectableFields",
+} as const;
+type Part = keyof typeof PARTS;
+
+/** Findings about a new definition, or (with `current`) a changed one; its metadata is checked elsewhere. */
+export function validateDefinition(
+  definition: KubernetesObject,
+  current: KubernetesObject | undefined,
+): FieldError[] {
+  const spec = definition.spec ?? {};
+  const errors: FieldError[] = [];
+  if (current === undefined) {
+    const { name = "" } = definition.metadata;
+    const expected = `${stringIn(objectIn(spec, "names"), "plural")}.${stringIn(spec, "group")}`;
+    if (name !== expected) {
+      errors.push(invalid("metadata.name", name, 'must be spec.names.plural+"."+spec.group'));
+    }
+  }
+  addFindings(errors, new DefinitionRules(spec, current?.spec).findings());
+  if (current !== undefined) errors.push(...immutableErrors(spec, current));
+  addFindings(errors, storedVersionErrors(definition).concat(approvalErrors(definition, current)));
+  errors.push(...bundleErrors(definition, current));
+  if (isTrueIn(spec, "preserveUnknownFields") && !isTrueIn(current?.spec, "preserveUnknownFields")) {
+    const text =
+      "cannot set to true, set x-kubernetes-preserve-unknown-fields to true " +
+      "in spec.versions[*].schema instead";
+    errors.push(invalid("spec.preserveUnknownFields", true, text));
+  }
+  return errors;
+}
+
+class DefinitionRules {
+  readonly #spec: JsonObject;
+  readonly #before: JsonObject | undefined;
+  readonly #versions: readonly JsonObject[];
+  readonly #errors: FieldError[] = [];
+  readonly #shared = new Map<Part, boolean>();
+  /** Schemas that have passed the same rules before, by version. */
+  readonly #accepted: ReadonlyMap<string, SchemaProps | undefined>;
+  readonly #mayBeLoose: boolean;
+
+  constructor(spec: JsonObject, before: JsonObject | undefined) {
+    this.#spec = spec;
+    this.#before = before;
+    this.#versions = objectsIn(spec, "versions");
+    const former = objectsIn(before, "versions");
+    const keepsAll = isTrueIn(spec, "preserveUnknownFields");
+    const accepted = !keepsAll && isTrueIn(before, "preserveUnknownFields") ? [] : former;
+    this.#accepted = new Map(accepted.map((version) => [stringIn(version, "name"), schemaOf(version)]));
+    this.#mayBeLoose = keepsAll && mayStayLoose(former.map(schemaOf), this.#versions.map(schemaOf));
+  }
+
+  findings(): FieldError[] {
+    this.#group();
+    this.#scope();
+    this.#schemas();
+    this.#versions.forEach((version, i) => {
+      this.#version(version, i);
+    });
+    this.#versionNames();
+    this.#names();
+    const [first] = this.#versions;
+    if (first !== undefined) this.#parts(first, "spec", (part) => this.#isShared(part), PARTS);
+    addFindings(this.#errors, validateConversion(this.#spec));
+    return this.#errors;
+  }
+
+  #group(): void {
+    const group = stringIn(this.#spec, "group");
+    const bad = checkDns1123Subdomain(group);
+    if (group === "") this.#errors.push(required("spec.group"));
+    else if (bad.length > 0) this.#errors.push(invalid("spec.group", group, bad.join(",")));
+    else if (!group.includes(".")) {
+      this.#errors.push(invalid("spec.group", group, "should be a domain with at least one dot"));
+    }
+  }
+
+  #scope(): void {
+    const scope = stringIn(this.#spec, "scope");
+    if (scope === "") this.#errors.push(required("spec.scope"));
+    else if (!SCOPES.includes(scope)) this.#errors.push(notSupported("spec.scope", scope, SCOPES));
+  }
+
+  #schemas(): void {
+    const keepsAll = isTrueIn(this.#spec, "preserveUnknownFields");
+    const hadNone = hasNoSchema(this.#before);
+    this.#versions.forEach((version, i) => {
+      if (schemaOf(version) !== undefined || (hadNone && (keepsAll || version.served !== true))) return;
+      const why = hadNone ? "because otherwise all fields are pruned" : "";
+      this.#errors.push(required(`spec.versions[${i}].schema.openAPIV3Schema`, why));
+    });
+    if (!keepsAll) return;
+    const hasDefault = (schema: SchemaProps) => schema.default !== undefined && schema.default !== null;
+    if (this.#versions.some((version) => someSchema(schemaOf(version), hasDefault))) {
+      const text = "must be false in order to use defaults in the schema";
+      this.#errors.push(invalid("spec.preserveUnknownFields", true, text));
+    }
+  }
+
+  #version(version: JsonObject, index: number): void {
+    const path = `spec.versions[${index}]`;
+    const name = stringIn(version, "name");
+    const bad = checkDns1035Label(name);
+    if (bad.length > 0) this.#errors.push(invalid(`${path}.name`, name, bad.join(",")));
+    for (const text of warningErrors(version)) {
+      this.#errors.push(invalid(`${path}.deprecationWarning`, version.deprecationWarning ?? null, text));
+    }
+    this.#parts(version, path, (part) => !this.#isShared(part), {});
+  }
+
+  #parts(
+    version: JsonObject,
+    path: string,
+    isHere: (part: Part) => boolean,
+    names: Partial<typeof PARTS>,
+  ): void {
+    const schema = schemaOf(version);
+    const at = (part: Part) => `${path}.${names[part] ?? part}`;
+    if (isHere("schema") && schema !== undefined) {
+      const before = this.#accepted.get(stringIn(version, "name"));
+      const hasStatus = (names.schema ? this.#versions : [version]).some((one) =>
+        Boolean(objectIn(one, "subresources").status),
+      );
+      const circumstances = { hasStatus, before, mayBeLoose: this.#mayBeLoose };
+      addFindings(this.#errors, validateDefinitionSchema(schema, at("schema"), circumstances));
+    }
+    if (isHere("subresources")) this.#scale(objectIn(version, "subresources"), at("subresources"));
+    if (isHere("additionalPrinterColumns")) this.#columns(version, at("additionalPrinterColumns"));
+    if (isHere("selectableFields")) this.#selectable(version, schema, at("selectableFields"));
+  }
+
+  #isShared(part: Part): boolean {
+    const [first] = this.#versions;
+    const isShared =
+      this.#shared.get(part) ??
+      (first !== undefined && this.#versions.every((version) => jsonEqual(version[part], first[part])));
+    this.#shared.set(part, isShared);
+    return isShared;
+  }
+
+  #versionNames(): void {
+    const names = this.#versions.map((version) => stringIn(version, "name"));
+    const given = this.#spec?.versions ?? null;
+    const shown = () => given && goVersions(this.#versions, (part) => this.#isShared(part as Part));
+    if (new Set(names).size !== names.length) {
+      this.#errors.push(invalid("spec.versions", shown(), "must contain unique version names"));
+    }
+    if (this.#versions.filter((version) => version.storage === true).length !== 1) {
+      const text = "must have exactly one version marked as storage version";
+      this.#errors.push(invalid("spec.versions", shown(), text));
+    }
+    const bad = names.length === 0 ? [] : checkDns1035Label(names[0]!);
+    if (bad.length > 0 && names[0] !== "")
+      this.#errors.push(invalid("spec.version", names[0], bad.join(",")));
+  }
+
+  #names(): void {
+    const names = objectIn(this.#spec, "names");
+    for (const key of ["plural", "singular", "kind", "listKind"]) {
+      if (stringIn(names, key) === "") this.#errors.push(required(`spec.names.${key}`));
+    }
+    addFindings(this.#errors, definitionNameErrors(names, "spec.names"));
+  }
+
+  #scale(subresources: JsonObject, path: string): void {
+    if (!subresources.scale) return;
+    const scale = objectIn(subresources, "scale");
+    for (const [key, under] of [
+      ["specReplicasPath", [".spec."]],
+      ["statusReplicasPath", [".status."]],
+      ["labelSelectorPath", [".spec.", ".status."]],
+    ] as const) {
+      const field = `${path}.scale.${key}`;
+      const text = stringIn(scale, key);
+      if (text === "") {
+        if (key !== "labelSelectorPath") this.#errors.push(required(field));
+      } else if (!text.startsWith(".")) {
+        this.#errors.push(invalid(field, text, "must be a simple json path starting with ."));
+      } else if (!under.some((prefix) => text.startsWith(prefix))) {
+        const where = under.length === 1 ? under[0].slice(0, -1) : "either .spec or .status";
+        this.#errors.push(invalid(field, text, `should be a json path under ${where}`));
+      }
+    }
+  }
+
+  #columns(version: JsonObject, path: string): void {
+    objectsIn(version, "additionalPrinterColumns").forEach((column, i) => {
+      const field = `${path}[${i}]`;
+      const [type, format, text] = ["type", "format", "jsonPath"].map((key) => stringIn(column, key));
+      if (stringIn(column, "name") === "") this.#errors.push(required(`${field}.name`));
+      const types = `must be one of ${COLUMN_TYPES.join(",")}`;
+      if (type === "") this.#errors.push(required(`${field}.type`, types));
+      else if (!COLUMN_TYPES.includes(type!)) this.#errors.push(invalid(`${field}.type`, type, types));
+      if (format !== "" && !COLUMN_FORMATS.includes(format!)) {
+        this.#errors.push(invalid(`${field}.format`, format, `must be one of ${COLUMN_FORMATS.join(",")}`));
+      }
+      if (text === "") this.#errors.push(required(`${field}.JSONPath`));
+      else if (!text!.startsWith(".")) {
+        this.#errors.push(invalid(`${field}.JSONPath`, text, "must be a simple json path starting with ."));
+      }
+    });
+  }
+
+  #selectable(version: JsonObject, schema: SchemaProps | undefined, path: string): void {
+    const fields = objectsIn(version, "selectableFields");
+    if (schema === undefined || fields.length === 0) return;
+    const seen = new Set<string>();
+    fields.forEach((one, i) => {
+      const field = `${path}[${i}].jsonPath`;
+      const text = stringIn(one, "jsonPath");
+      if (text === "") {
+        this.#errors.push(required(field));
+        return;
+      }
+      try {
+        const found = findField(text, schema, false);
+        if (/^metadata\b/.test(found.path)) {
+          this.#errors.push(invalid(field, text, "must not point to fields in metadata"));
+        }
+        if (!SELECTABLE_TYPES.has(found.schema?.type ?? "")) {
+          const types = "must point to a field of type string, boolean or integer.";
+          this.#errors.push(
+            invalid(field, text, `${types} Enum string fields and strings with formats are allowed.`),
+          );
+        }
+        if (seen.has(found.path)) this.#errors.push({ type: "Duplicate", field, value: text, detail: "" });
+        seen.add(found.path);
+      } catch (error) {
+        this.#errors.push(invalid(field, text, `is an invalid path: ${(error as Error).message}`));
+      }
+    });
+    if (seen.size > SELECTABLE_MAX) this.#errors.push(tooMany(path, seen.size, SELECTABLE_MAX));
+  }
+}
+
+/** The schema of a version. */
+export function schemaOf(version: JsonObject): SchemaProps | undefined {
+  return (objectIn(version, "schema").openAPIV3Schema ?? undefined) as SchemaProps | undefined;
+}
+
+/** Definitions of old may go on without a schema. */
+function hasNoSchema(spec: JsonObject | undefined): boolean {
+  return spec !== undefined && objectsIn(spec, "versions").some((version) => schemaOf(version) === undefined);
+}
+
+function warningErrors({ deprecated, deprecationWarning: text }: JsonObject): string[] {
+  if (text === undefined || text === null) return [];
+  if (deprecated !== true) return ["can only be set for deprecated versions"];
+  const errors: string[] = [];
+  const warning = String(text);
+  if (Buffer.byteLength(warning) > WARNING_MAX) errors.push(`must be <= ${WARNING_MAX} characters long`);
+  if (warning === "") errors.push("must not be an empty string");
+  const odd = [...warning].findIndex((char) => !/[\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.test(char));
+  if (odd >= 0) {
+    const at = Buffer.byteLength([...warning].slice(0, odd).join(""));
+    const found = `non-printable character found at index ${at}`;
+    errors.push(`must only contain printable UTF-8 characters; ${found}`);
+  }
+  return errors;
+}
+
+function immutableErrors(spec: JsonObject, current: KubernetesObject): FieldError[] {
+  const errors: FieldError[] = [];
+  const names = objectIn(spec, "names");
+  const before = objectIn(current.spec, "names");
+  const keep = (field: string, next: string, was: string): void => {
+    if (next !== was) errors.push(invalid(field, next, IMMUTABLE));
+  };
+  if (hasCondition(current, "Established")) {
+    keep("spec.scope", stringIn(spec, "scope"), stringIn(current.spec, "scope"));
+    keep("spec.names.kind", stringIn(names, "kind"), stringIn(before, "kind"));
+  }
+  keep("spec.group", stringIn(spec, "group"), stringIn(current.spec, "group"));
+  keep("spec.names.plural", stringIn(names, "plural"), stringIn(before, "plural"));
+  return errors;
+}
+
+function storedVersionErrors({ spec, status }: KubernetesObject): FieldError[] {
+  const field = "status.storedVersions";
+  const stored = stringsIn(status, "storedVersions");
+  if (stored.length === 0) return [invalid(field, null, "must have at least one stored version")];
+  const names = new Set(objectsIn(spec, "versions").map((version) => stringIn(version, "name")));
+  return stored.flatMap((name, i) => {
+    if (names.has(name)) return [];
+    const stays =
+      "must remain in spec.versions until a storage migration ensures no data remains persisted in";
+    const text =
+      `missing from spec.versions; ${name} was previously a storage version, and ${stays} ${name} ` +
+      `and removes ${name} from status.storedVersions`;
+    return [invalid(`${field}[${i}]`, name, text)];
+  });
+}

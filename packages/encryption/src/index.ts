@@ -1,0 +1,3 @@
+/** Encryption at rest: providers, KMS, and a Kv that encrypts. */
+export { readEncryptionConfiguration } from "./encryption-configuration.ts";
+export { type EncryptionSettings, openEncryption, type RunningEncryption } from "./open-encryption.ts";

@@ -1,0 +1,125 @@
+/**
+ * Encryption at rest of one process: the store behind its configuration, reloads, and how the plugins are.
+ */
+
+import { type Clock, type Log, messageOf } from "@quorate/base";
+import {
+  aggregateText,
+  type ConfigurationFile,
+  type ConfigurationSource,
+  FollowedFile,
+} from "@quorate/config";
+import type { Meter } from "@quorate/metrics";
+import type { Kv } from "@quorate/mvcc";
+import { STORE_DEFAULTS } from "@quorate/registry/store-defaults";
+import type { SchemaRegistry } from "@quorate/schema";
+import { EncryptedKv } from "./encrypted-kv.ts";
+import { readEncryptionConfiguration } from "./encryption-configuration.ts";
+import { noEncryptionMeter } from "./encryption-meter.ts";
+import { encryptionMetrics } from "./encryption-metrics.ts";
+import { EncryptionRules } from "./encryption-rules.ts";
+import { KeyResources } from "./key-resources.ts";
+
+/** Plain data: the file of --encryption-provider-config, which holds keys in the clear. */
+export interface EncryptionSettings extends ConfigurationFile {
+  readonly path: string;
+  /** Whether changes of the file are taken into use. */
+  readonly isReloaded: boolean;
+}
+
+/** What it stands on. */
+export interface EncryptionOptions {
+  readonly kv: Kv;
+  readonly schema: SchemaRegistry;
+  /** What the keys of all objects begin with; default `/registry`. */
+  readonly root?: string;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly meter?: Meter;
+  /** Tells this server apart from others, in metrics. */
+  readonly serverId?: string;
+  /** The file again, where it is followed. */
+  readonly source: ConfigurationSource;
+}
+
+/** An encrypted store in use. */
+export interface RunningEncryption {
+  /** Values are in the clear here. */
+  readonly kv: Kv;
+  /** Whether what lies under a key would be written in another way now. */
+  isStale(key: string): Promise<boolean>;
+  /** What the health probes ask, by the reference's names. */
+  readonly checks: readonly { readonly name: string; readonly check: () => Promise<void> }[];
+  close(): void;
+}
+
+/** Plugins of a former configuration live on while requests may still use them. */
+const GRACE_MS = 30_000;
+const RELOAD_HOOK = "start-encryption-provider-config-automatic-reload";
+
+/** Resolves once the plugins were asked; rejects with an Error where the configuration can't work. */
+export async function openEncryption(
+  settings: EncryptionSettings,
+  { kv: stored, schema, root = STORE_DEFAULTS.root, clock, log, source, ...options }: EncryptionOptions,
+): Promise<RunningEncryption> {
+  const { meter: given, serverId = "" } = options;
+  const meter = given ? encryptionMetrics(given, serverId) : noEncryptionMeter;
+  const ground = { clock, log, meter, recovered: () => kv?.rereadUnreadable() };
+  const open = ({ content }: ConfigurationFile): Promise<EncryptionRules> =>
+    EncryptionRules.open(readEncryptionConfiguration(content, settings.isReloaded), ground);
+  let kv: EncryptedKv | undefined;
+  let rules = await open(settings);
+  kv = new EncryptedKv(stored, new KeyResources(schema, `${root}/`), rules, log);
+  const inUse = kv;
+  meter.configured(settings.hash);
+  const apply = async (file: ConfigurationFile): Promise<void> => {
+    const next = await open(file);
+    try {
+      await checkPlugins(next);
+    } catch (error) {
+      next.close();
+      throw error;
+    }
+    const former = rules;
+    inUse.replaceRules(next);
+    rules = next;
+    clock.setTimer(GRACE_MS, () => former.close());
+  };
+  const followed = settings.isReloaded
+    ? new FollowedFile({
+        clock,
+        log,
+        name: "--encryption-provider-config",
+        source,
+        hash: settings.hash,
+        apply,
+        succeeded: (hash) => {
+          meter.reloaded(true);
+          meter.configured(hash);
+        },
+        failed: () => meter.reloaded(false),
+      })
+    : undefined;
+  const hasPlugins = rules.plugins.length > 0;
+  return {
+    kv,
+    isStale: (key) => inUse.isStale(key),
+    checks: [
+      ...(hasPlugins || followed ? [{ name: "kms-providers", check: () => checkPlugins(rules) }] : []),
+      ...(followed ? [{ name: `poststarthook/${RELOAD_HOOK}`, check: async () => {} }] : []),
+    ],
+    close: () => {
+      followed?.stop();
+      rules.close();
+    },
+  };
+}
+
+/** One after the other, as the reference does; rejects with what all that fail have said. */
+async function checkPlugins({ plugins }: EncryptionRules): Promise<void> {
+  const errors: string[] = [];
+  for (const [index, plugin] of plugins.entries()) {
+    await plugin.check().catch((error: unknown) => errors.push(`kms-provider-${index}: ${messageOf(error)}`));
+  }
+  if (errors.length > 0) throw new Error(aggregateText(errors));
+}

@@ -1,0 +1,39 @@
+/** A store whose values are encrypted is still a `Kv`, whether keys are at hand or have to be asked for. */
+import { SystemClock, silent } from "@quorate/base";
+import { LocalKv } from "@quorate/mvcc";
+import { type ContractTest, type KvHarness, kvContract } from "@quorate/mvcc/contract";
+import test from "ava";
+import { AesGcmTransformer } from "../src/aes-gcm-transformer.ts";
+import { EncryptedKv } from "../src/encrypted-kv.ts";
+import type { Transformer } from "../src/transformer.ts";
+
+const secrets = { group: "", resource: "secrets", name: "secrets" };
+const cipher = new AesGcmTransformer(Buffer.alloc(32, 7));
+/** As where a KMS is asked for the key of every value. */
+const slowCipher: Transformer = {
+  seal: (value, place) => cipher.seal(value, place),
+  open: (sealed, place) => new Promise((resolve) => setImmediate(() => resolve(cipher.open(sealed, place)))),
+};
+
+async function harness(transformer: Transformer): Promise<KvHarness> {
+  const inner = await LocalKv.open({ clock: new SystemClock() });
+  const kv = new EncryptedKv(inner, { find: () => secrets }, { find: () => transformer }, silent);
+  return { kv, close: () => inner.close() };
+}
+
+/** What looks at values in the store itself; the API server does not ask for it. */
+const BY_VALUE = [
+  "every sort target orders both ways",
+  "limit, count and more agree, whatever the order",
+  "every compare target and result decides as etcd's",
+  "a compare of a range must hold for each key",
+];
+
+const titled =
+  (name: string): ContractTest =>
+  (title, body) => {
+    if (!BY_VALUE.includes(title)) test(`${name}: ${title}`, (t) => body(t));
+  };
+
+kvContract({ test: titled("keys at hand"), factory: () => harness(cipher) });
+kvContract({ test: titled("keys asked for"), factory: () => harness(slowCipher) });

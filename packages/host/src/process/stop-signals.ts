@@ -1,0 +1,86 @@
+/**
+ * How a running command learns that it should stop: SIGINT, SIGTERM, the end of its terminal (SIGHUP), an
+ * order from the process that started it, or that process's end. A second request forces. A terminal's
+ * Ctrl-C may arrive twice within a moment (from the terminal and from npm): that counts once.
+ *
+ * The whole stop of a member, by the names of its signals; each comes when the one above it is done:
+ *
+ *   asked                 one of the above; `overdue` ends the process where all below takes over 9 s
+ *   STOPPING=1            systemd is told
+ *   givenUp               a start that still waits for a quorum is given up
+ *   stopComing            /readyz fails; for --shutdown-delay-duration all is served as before
+ *   server.stop           no new connections, GOAWAY, watches end, requests get 5 s (`drained`)
+ *     endTunnels          exec and port-forward get 2 s of them
+ *     abortAll            what is left is broken off
+ *   loops.stop            beside that, within 2 s: this member's endpoints and leases are taken out
+ *   stores.close          the caches follow the store no more
+ *   transferLeadership    the leader hands over, unless the whole cluster stops
+ *   STOPPED               the answer to what the store is still asked; then the log is synced and closed
+ *   exited                the replica's thread has ended, and the process ends by itself
+ */
+
+import { isAtTerminal } from "../terminal/terminal.ts";
+import { isSupervised, type StopOrder } from "./member-report.ts";
+
+const SAME_REQUEST_MS = 500;
+
+/** Requests to stop, from wherever they come. */
+export interface StopSignals {
+  /** Resolves with the first request. */
+  readonly asked: Promise<string>;
+  /** Whether the rest of the cluster was asked to stop as well. */
+  readonly isWholeCluster: boolean;
+  /** What to do when asked once more. */
+  onSecond(force: () => void): void;
+  /** Stops listening, so that the process can end. */
+  close(): void;
+}
+
+/** `ignoreInterrupt`: a member leaves a terminal's Ctrl-C to the process that started it. */
+export function untilAskedToStop(options: { readonly ignoreInterrupt?: boolean } = {}): StopSignals {
+  let askedAt = 0;
+  let force: () => void = () => {};
+  let resolveAsked: (why: string) => void = () => {};
+  const asked = new Promise<string>((resolve) => {
+    resolveAsked = resolve;
+  });
+  const ask = (why: string): void => {
+    const now = performance.now();
+    if (askedAt === 0) {
+      askedAt = now;
+      resolveAsked(why);
+    } else if (now - askedAt > SAME_REQUEST_MS) {
+      force();
+    }
+  };
+  const onInterrupt = () => {
+    if (!options.ignoreInterrupt) ask("SIGINT");
+  };
+  const onTerminate = () => ask("SIGTERM");
+  const onHangUp = () => {
+    if (isAtTerminal) ask("SIGHUP");
+  };
+  let isWholeCluster = false;
+  const onMessage = (message: StopOrder) => {
+    if (message?.order !== "stop") return;
+    isWholeCluster ||= message.isWholeCluster;
+    ask("an order of the parent process");
+  };
+  const onDisconnect = () => ask("the end of the parent process");
+  process.on("SIGINT", onInterrupt).on("SIGTERM", onTerminate).on("SIGHUP", onHangUp);
+  if (isSupervised()) process.on("message", onMessage).on("disconnect", onDisconnect);
+  return {
+    asked,
+    get isWholeCluster() {
+      return isWholeCluster;
+    },
+    onSecond(callback) {
+      force = callback;
+    },
+    close() {
+      process.off("SIGINT", onInterrupt).off("SIGTERM", onTerminate).off("SIGHUP", onHangUp);
+      process.off("message", onMessage).off("disconnect", onDisconnect);
+      if (process.connected) process.disconnect();
+    },
+  };
+}

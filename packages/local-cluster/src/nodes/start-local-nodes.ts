@@ -1,0 +1,86 @@
+/**
+ * Nodes and what brings pods to them, in this process: what `--nodes` adds to a cluster of its own.
+ * Everything here is a client of the API, with certificates that the cluster's authority signs at each
+ * start.
+ */
+import { join } from "node:path";
+import type { Log } from "@quorate/base";
+import type { CertificateFiles, CertificateRequest } from "@quorate/cluster-pki/certificate-request";
+import { KUBERNETES_RELEASE } from "@quorate/host/version";
+import type { RunningNode } from "@quorate/nodes";
+
+/** Nodes at most: each has a port and a few connections. */
+export const NODES_MAX = 100;
+const HOSTS = ["127.0.0.1", "localhost"];
+
+/** For which cluster, and how many. */
+export interface LocalNodesOptions {
+  readonly count: number;
+  /** Addresses of the API. */
+  readonly urls: readonly string[];
+  readonly authority: CertificateFiles;
+  /** A folder for logs and scratch files. */
+  readonly folder: string;
+  /** Containers run the commands that their pods name, on this machine. */
+  readonly runsCommands: boolean;
+  readonly log: Log;
+}
+
+/** Nodes that the API knows. */
+export interface LocalNodes {
+  readonly names: readonly string[];
+  stop(): Promise<void>;
+}
+
+/** As which user a node talks to the API, and for which addresses it answers. */
+export function nodeCertificateRequest(name: string, hosts: readonly string[]): CertificateRequest {
+  return {
+    commonName: `system:node:${name}`,
+    organizations: ["system:nodes"],
+    hosts: [...new Set([...hosts, name])],
+    usages: ["clientAuth", "serverAuth"],
+  };
+}
+
+/** Resolves once all of them are ready. */
+export async function startLocalNodes(options: LocalNodesOptions): Promise<LocalNodes> {
+  const { urls, authority, folder, runsCommands, log } = options;
+  const [{ startNode, startWorkloads }, { issueCertificate }] = await Promise.all([
+    import("@quorate/nodes"),
+    import("@quorate/cluster-pki/authority"),
+  ]);
+  const accessOf = ({ certificate, key }: CertificateFiles) => ({
+    urls,
+    authority: authority.certificate,
+    certificate,
+    key,
+  });
+  const start = async (name: string): Promise<RunningNode> => {
+    const own = await issueCertificate(authority, nodeCertificateRequest(name, HOSTS));
+    return startNode({
+      name,
+      runsCommands,
+      log,
+      version: KUBERNETES_RELEASE,
+      folder: join(folder, name),
+      api: accessOf(own),
+      tls: { cert: own.certificate, key: own.key, clientCa: authority.certificate },
+    });
+  };
+  const names = Array.from({ length: options.count }, (_, index) => `node-${index + 1}`);
+  const nodes = await Promise.all(names.map(start));
+  const manager = await issueCertificate(authority, {
+    commonName: "quorate-workloads",
+    organizations: ["system:masters"],
+    hosts: [],
+    usages: ["clientAuth"],
+  });
+  const workloads = startWorkloads(accessOf(manager), log);
+  return {
+    names,
+    stop: async () => {
+      await workloads.stop();
+      await Promise.all(nodes.map((node) => node.stop()));
+    },
+  };
+}

@@ -1,0 +1,121 @@
+/**
+ * Custom resources as OpenAPI models. Their schemas are read from the stored definitions when a document is
+ * asked for, and are published as they are, with what every object has besides; v2 has no words for some of
+ * it and is told less.
+ */
+
+import { CustomKind, furtherOf, itemsOf, type SchemaProps } from "@quorate/crd";
+import { type GroupVersionKind, type JsonObject, type JsonValue, setOwn } from "@quorate/object";
+import type { SchemaRegistry, TypeName } from "@quorate/schema";
+import type { Dialect } from "./schema-model.ts";
+
+/** What a model stands for. */
+export interface DefinedModel {
+  readonly kind: CustomKind;
+  /** The list of such objects. */
+  readonly isList: boolean;
+}
+
+/** The properties that the objects of every kind have, in the dialect of the document. */
+export interface SharedProperties {
+  readonly apiVersion: JsonObject;
+  readonly kind: JsonObject;
+  readonly metadata: JsonObject;
+}
+
+const JUNCTORS = ["allOf", "oneOf", "anyOf", "not"] as const;
+const PRESERVES = "x-kubernetes-preserve-unknown-fields";
+
+/** `cert-manager.io`, `v1`, `Issuer` -> `io.cert-manager.v1.Issuer`. */
+export function definedModelName({ group, version, kind }: GroupVersionKind): TypeName {
+  return `${group.split(".").reverse().join(".")}.${version}.${kind}`;
+}
+
+/** All models of custom resources by name. */
+export function definedModels(schema: SchemaRegistry): ReadonlyMap<TypeName, DefinedModel> {
+  const models = new Map<TypeName, DefinedModel>();
+  for (const { group, version, kind: name, definedBy } of schema.definedResources()) {
+    if (!(definedBy instanceof CustomKind)) continue;
+    const { listKind } = definedBy.definition;
+    models.set(definedModelName({ group, version, kind: name }), { kind: definedBy, isList: false });
+    models.set(definedModelName({ group, version, kind: listKind }), { kind: definedBy, isList: true });
+  }
+  return models;
+}
+
+/** The schema of an object of a custom resource. */
+export function objectModel(kind: CustomKind, shared: SharedProperties, dialect: Dialect): JsonObject {
+  const { group, kind: name } = kind.definition;
+  const props = kind.readSchema();
+  const names = { "x-kubernetes-group-version-kind": [{ group, kind: name, version: kind.version }] };
+  const keepsAll = kind.definition.preservesUnknown || props?.[PRESERVES] === true;
+  if (props === undefined || (dialect === "v2" && keepsAll)) return { type: "object", ...names };
+  const model = published(props, shared, dialect);
+  const selectable = kind.selectableFields();
+  return {
+    ...model,
+    properties: { ...(model.properties as JsonObject | undefined), ...shared },
+    ...names,
+    ...(selectable.length === 0
+      ? {}
+      : { "x-kubernetes-selectable-fields": selectable.map((fieldPath) => ({ fieldPath })) }),
+  };
+}
+
+/** The schema of a list of them; `item` refers to the object's model. */
+export function listModel(
+  { definition, version }: CustomKind,
+  shared: SharedProperties,
+  item: JsonObject,
+): JsonObject {
+  const { group, kind, listKind, plural } = definition;
+  const more = "https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md";
+  return {
+    description: `${listKind} is a list of ${kind}`,
+    type: "object",
+    required: ["items"],
+    properties: {
+      ...shared,
+      items: { description: `List of ${plural}. More info: ${more}`, type: "array", items: item },
+    },
+    "x-kubernetes-group-version-kind": [{ group, kind: listKind, version }],
+  };
+}
+
+function published(props: SchemaProps, shared: SharedProperties, dialect: Dialect): JsonObject {
+  const out = { ...props } as JsonObject;
+  if (dialect === "v2") narrow(out, props);
+  const items = out.items === undefined ? undefined : itemsOf(props);
+  if (items !== undefined) out.items = published(items, shared, dialect);
+  const further = furtherOf(props);
+  if (further !== undefined) out.additionalProperties = published(further, shared, dialect);
+  if (out.properties !== undefined) {
+    const properties: JsonObject = {};
+    for (const name in props.properties)
+      setOwn(properties, name, published(props.properties[name]!, shared, dialect));
+    out.properties = properties;
+  }
+  const isEmbedded = props["x-kubernetes-embedded-resource"] === true;
+  if (!isEmbedded || (dialect === "v2" && props[PRESERVES])) return out;
+  const required = new Set([...(props.required ?? []), "kind", "apiVersion"]);
+  return {
+    ...out,
+    properties: { ...(out.properties as JsonObject | undefined), ...shared },
+    required: [...required],
+  };
+}
+
+/** What OpenAPI v2 can't say is left out, so that old clients take more rather than less. */
+function narrow(out: JsonObject, props: SchemaProps): void {
+  for (const key of JUNCTORS) delete out[key];
+  if (props.nullable) for (const key of ["type", "nullable", "items", "properties"]) delete out[key];
+  if (props[PRESERVES]) for (const key of ["items", "properties"]) delete out[key];
+  if (out.type === "array" && out.items === undefined) delete out.type;
+  if (props[PRESERVES] && out.type === "object") delete out.type;
+  const isNullable = (name: JsonValue) => props.properties?.[String(name)]?.nullable === true;
+  const required = furtherOf(props)?.nullable
+    ? []
+    : (props.required ?? []).filter((name) => !isNullable(name));
+  if (required.length === 0) delete out.required;
+  else out.required = required;
+}

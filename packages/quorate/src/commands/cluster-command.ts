@@ -1,0 +1,152 @@
+/** `quorate cluster`: a whole control plane on this machine, until Ctrl-C. */
+import { escapeControlCharacters, hasCode } from "@quorate/base";
+import { exitCodeOf, failureLine } from "@quorate/host/failure-line";
+import { tellServiceManager } from "@quorate/host/service-manager";
+import { type StopSignals, untilAskedToStop } from "@quorate/host/stop-signals";
+import { MEMBERS_MAX } from "@quorate/local-cluster/cluster-layout";
+import { renderCluster, renderLostMajority } from "@quorate/local-cluster/cluster-report";
+import type { LocalCluster } from "@quorate/local-cluster/local-cluster";
+import { NODES_MAX } from "@quorate/local-cluster/start-local-nodes";
+import { startNodesOf } from "@quorate/local-cluster/start-nodes-of";
+import { startWithProgress } from "@quorate/local-cluster/start-progress";
+import { integer } from "@quorate/server/flag-values";
+import { API_WORKERS_MAX } from "@quorate/server/workers-plan";
+import { Command } from "commander";
+import { linkForTerminal } from "./ui-command.ts";
+
+const BASE_PORT_MAX = 65_000;
+
+interface ClusterFlags {
+  readonly members?: number;
+  readonly dataDir: string;
+  readonly basePort?: number;
+  readonly apiWorkers: number;
+  readonly restart: boolean;
+  readonly replaceLost: boolean;
+  readonly nodes?: number;
+  readonly runCommands: boolean;
+}
+
+function say(line: string): void {
+  process.stdout.write(`${escapeControlCharacters(line, "lines")}\n`);
+}
+
+function sayTrouble(line: string): void {
+  process.stderr.write(`quorate: ${escapeControlCharacters(line, "lines")}\n`);
+}
+
+function reportTrouble(cluster: LocalCluster): void {
+  cluster.on("died", (name, how, restartMs) => {
+    const next = restartMs === undefined ? "it stays down" : `starting it again in ${restartMs / 1000} s`;
+    sayTrouble(`${name} ${how}: ${next}`);
+  });
+  // What keeps all of them down is said once.
+  const said = new Set<string>();
+  cluster.on("failed", (name, message) => {
+    if (!said.has(message)) sayTrouble(`${name} can't run: ${message}`);
+    said.add(message);
+  });
+  cluster.on("ready", () => said.clear());
+}
+
+function reportChanges(cluster: LocalCluster): void {
+  cluster.on("ready", (name) => say(`${name} is ready`));
+  cluster.on("leader", (name) => say(`${name} leads`));
+}
+
+async function runCluster(serveArgs: readonly string[], flags: ClusterFlags): Promise<void> {
+  const stopping = untilAskedToStop();
+  try {
+    await runUntilAsked(stopping, serveArgs, flags);
+  } finally {
+    // A start that was refused must not wait for orders of `npm start`.
+    stopping.close();
+  }
+}
+
+async function runUntilAsked(
+  stopping: StopSignals,
+  serveArgs: readonly string[],
+  flags: ClusterFlags,
+): Promise<void> {
+  if (serveArgs.length > 0) (await import("@quorate/server/check-serve-args")).checkServeArgs(serveArgs);
+  say("Quorate: preparing the data directory and certificates");
+  const { LocalCluster } = await import("@quorate/local-cluster/local-cluster");
+  const cluster = await LocalCluster.prepare({
+    dataDirectory: flags.dataDir,
+    members: flags.members,
+    basePort: flags.basePort,
+    restart: flags.restart,
+    serveArgs: [
+      ...(flags.apiWorkers > 1 ? [`--api-workers=${flags.apiWorkers}`] : []),
+      // Pods of these nodes have no network but their kubelets'.
+      ...(flags.nodes ? ["--proxy-through-kubelets", "--proxy-to-loopback-kubelets"] : []),
+      ...serveArgs,
+    ],
+  });
+  reportTrouble(cluster);
+  if (flags.replaceLost) {
+    (await import("@quorate/local-cluster/replace-lost")).replaceLostMembers(cluster, say, sayTrouble);
+  }
+  const givenUp = new AbortController();
+  let stopNodes: (() => Promise<void>) | undefined;
+  void stopping.asked.then(() => givenUp.abort());
+  try {
+    await startWithProgress(cluster, givenUp.signal);
+    if (!givenUp.signal.aborted) {
+      const nodes = flags.nodes ? await startNodesOf(cluster, flags.nodes, flags.runCommands) : undefined;
+      stopNodes = nodes?.stop;
+      const hasPage = !serveArgs.includes("--ui=false") && cluster.members[0]?.state === "ready";
+      const link = hasPage ? await linkForTerminal(cluster.layout.kubeconfigFile) : undefined;
+      say(renderCluster(cluster, nodes?.names, link));
+      void tellServiceManager("READY=1");
+      reportChanges(cluster);
+      await stopping.asked;
+      if (cluster.members.some(({ state }) => state === "failed")) process.exitCode = 1;
+    }
+    say("\nStopping (Ctrl-C again forces it) ...");
+  } catch (error) {
+    process.exitCode = exitCodeOf(error);
+    // Each member has said why.
+    const why = hasCode(error, "CLUSTER_NOT_STARTED") ? renderLostMajority(cluster) : failureLine(error);
+    if (why) sayTrouble(why);
+  }
+  stopping.onSecond(() => void cluster.kill());
+  await stopNodes?.();
+  cluster.removeAllListeners();
+  await cluster.stop();
+  say("Stopped.");
+}
+
+/** The command with its flags. */
+export function clusterCommand(): Command {
+  return new Command("cluster")
+    .description("start a whole cluster on this machine, each member a process of its own")
+    .option(
+      "--members <number>",
+      "how many members (default: 3, later what the data directory holds)",
+      integer(1, MEMBERS_MAX),
+    )
+    .option("--data-dir <folder>", "kubeconfig, certificates, logs and one folder a member", ".quorate")
+    .option(
+      "--base-port <port>",
+      "first port of the API servers; their peers use the ports from ten above it (default: 6443)",
+      integer(1, BASE_PORT_MAX),
+    )
+    .option(
+      "--api-workers <number>",
+      "processes that serve the API of each member, for machines with many cores",
+      integer(1, API_WORKERS_MAX),
+      1,
+    )
+    .option(
+      "--nodes <number>",
+      "nodes without machines: pods run as if, and deployments and jobs get theirs",
+      integer(1, NODES_MAX),
+    )
+    .option("--run-commands", "with --nodes: containers run their pods' commands, on this machine", false)
+    .option("--no-restart", "leave members down that die")
+    .option("--replace-lost", "put new members in the place of those that have lost their data", false)
+    .argument("[flags...]", "after --: flags of quorate serve, for every member")
+    .action(runCluster);
+}

@@ -1,0 +1,182 @@
+/** `quorate flow`: who gets how many seats, who waits, and which rules hold for a request. */
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { CodedError } from "@quorate/base";
+import type { FlowAttributes, FlowUser, RehearsedFlow } from "@quorate/flow";
+import { untilAskedToStop } from "@quorate/host/stop-signals";
+import { integer, list } from "@quorate/server/flag-values";
+import { Command } from "commander";
+import { type OutputForm, outputOption, printOutput } from "../../terminal/output.ts";
+import { renderTable } from "../../terminal/render-table.ts";
+
+interface ShowFlags {
+  readonly kubeconfig: string;
+  readonly watch: boolean;
+  readonly output: OutputForm;
+}
+
+interface ExplainFlags {
+  readonly kubeconfig: string;
+  readonly user?: string;
+  readonly group: string[];
+  readonly verb: string;
+  readonly resource?: string;
+  readonly namespace: string;
+  readonly path?: string;
+  readonly config?: string[];
+  readonly auditLog?: string;
+  readonly seats: number;
+  readonly output: OutputForm;
+}
+
+const LOOK_MS = 1_000;
+const KUBECONFIG = join(".quorate", "kubeconfig");
+const DEFAULT_SEATS = 600;
+const ACCOUNT = /^system:serviceaccount:([^:]+):[^:]+$/;
+/** Puts the cursor at the top and clears what is below. */
+const CLEAR = "\x1b[H\x1b[J";
+
+/** Calls `work` with a signal that Ctrl-C raises; resolves where it was. */
+async function untilStopped(work: (signal: AbortSignal) => Promise<void>): Promise<void> {
+  const stopping = untilAskedToStop();
+  const controller = new AbortController();
+  void stopping.asked.then(() => controller.abort());
+  try {
+    await work(controller.signal);
+  } catch (error) {
+    if (!controller.signal.aborted) throw error;
+  } finally {
+    stopping.close();
+  }
+}
+
+async function show({ kubeconfig, watch, output }: ShowFlags): Promise<void> {
+  const { readMemberFlows } = await import("./member-flows.ts");
+  const { renderFlows } = await import("./render-flows.ts");
+  await untilStopped(async (signal) => {
+    for (;;) {
+      const members = await readMemberFlows(kubeconfig, signal);
+      if (watch && output === "plain" && process.stdout.isTTY) process.stdout.write(CLEAR);
+      await printOutput(members, output, () => renderFlows(members));
+      if (members.every(({ views }) => views.length === 0)) process.exitCode = 1;
+      if (!watch) return;
+      await delay(LOOK_MS, undefined, { signal });
+    }
+  });
+}
+
+/** With the groups that every such user is in. */
+function userOf(name: string, groups: readonly string[]): FlowUser {
+  if (name === "system:anonymous") return { name, groups: ["system:unauthenticated", ...groups] };
+  const namespace = ACCOUNT.exec(name)?.[1];
+  const ofAccounts = namespace ? ["system:serviceaccounts", `system:serviceaccounts:${namespace}`] : [];
+  return { name, groups: [...new Set([...groups, ...ofAccounts, "system:authenticated"])] };
+}
+
+/** `deployments.apps/status` as flow schemas see it. */
+function wantedOf({ verb, resource = "", namespace, path }: ExplainFlags): FlowAttributes {
+  const [name = "", subresource = ""] = resource.split("/");
+  const dot = name.indexOf(".");
+  return {
+    isResource: path === undefined,
+    verb,
+    group: dot < 0 ? "" : name.slice(dot + 1),
+    resource: dot < 0 ? name : name.slice(0, dot),
+    subresource,
+    namespace,
+    path: path ?? "",
+  };
+}
+
+async function explain(flags: ExplainFlags): Promise<void> {
+  const { user, resource, path, auditLog, config = [], seats, output } = flags;
+  if (auditLog !== undefined) {
+    await rehearseLog(flags, auditLog);
+    return;
+  }
+  if (user === undefined) throw new CodedError("BAD_FLAGS", "--user is needed, or --audit-log");
+  if ((resource === undefined) === (path === undefined)) {
+    throw new CodedError("BAD_FLAGS", "give --resource (like pods or deployments.apps), or --path");
+  }
+  const { readClusterFlows } = await import("./member-flows.ts");
+  const { readFlowObjects } = await import("./flow-objects.ts");
+  const { explainRequest, renderExplained } = await import("./explain-request.ts");
+  await untilStopped(async (signal) => {
+    const configuration = await readClusterFlows(flags.kubeconfig, await readFlowObjects(config), signal);
+    const explained = explainRequest(configuration, seats, userOf(user, flags.group), wantedOf(flags));
+    await printOutput(explained, output, () => renderExplained(explained));
+  });
+}
+
+async function rehearseLog(flags: ExplainFlags, log: string): Promise<void> {
+  const { config = [], seats, output } = flags;
+  const { readClusterFlows } = await import("./member-flows.ts");
+  const { readFlowObjects } = await import("./flow-objects.ts");
+  const { readRecordedRequests } = await import("./recorded-requests.ts");
+  const { rehearse } = await import("@quorate/flow");
+  await untilStopped(async (signal) => {
+    const changed = await readFlowObjects(config);
+    const requests = await readRecordedRequests(log);
+    const now = rehearse(requests, await readClusterFlows(flags.kubeconfig, [], signal), seats);
+    if (changed.length === 0) {
+      await printOutput({ now }, output, () => renderRehearsed([["", now]]));
+      return;
+    }
+    const then = rehearse(requests, await readClusterFlows(flags.kubeconfig, changed, signal), seats);
+    await printOutput({ now, then }, output, () =>
+      renderRehearsed([
+        ["as it is", now],
+        ["with --config", then],
+      ]),
+    );
+  });
+}
+
+function renderRehearsed(sides: readonly (readonly [string, readonly RehearsedFlow[]])[]): string {
+  const hasSides = sides.length > 1;
+  const heading = ["FLOW SCHEMA", "LEVEL", "REQUESTS", "WAITED", "P99 WAIT", "LONGEST", "REFUSED"];
+  return renderTable([
+    [...(hasSides ? ["CONFIGURATION"] : []), ...heading],
+    ...sides.flatMap(([side, flows]) =>
+      flows.map((flow) => [
+        ...(hasSides ? [side] : []),
+        flow.schema,
+        flow.level,
+        ...[flow.requests, flow.waited].map(String),
+        ...[flow.p99WaitMs, flow.longestWaitMs].map((ms) => `${Math.round(ms)} ms`),
+        String(flow.refused),
+      ]),
+    ),
+  ]);
+}
+
+function explainCommand(): Command {
+  return (
+    new Command("explain")
+      .description("say which rules hold for a request, or what they would do with a recorded log")
+      .option("--user <name>", "who asks, like jane or system:serviceaccount:default:web")
+      .option("--group <names>", "groups that the user is in", list, [])
+      .option("--verb <verb>", "get, list, watch, create, update, patch, delete", "get")
+      .option("--resource <name>", "like pods, pods/log or deployments.apps")
+      .option("-n, --namespace <name>", "where; absent: in all namespaces, or outside of them", "")
+      .option("--path <path>", "instead of a resource: another path, like /healthz")
+      .option("--config <files>", "flow schemas and priority levels to take in place of those there", list)
+      .option("--audit-log <file>", "runs the requests of this log through the rules, in made-up time")
+      .option("--seats <number>", "seats that all levels share", integer(1), DEFAULT_SEATS)
+      .option("--kubeconfig <file>", "where the cluster is", KUBECONFIG)
+      .addOption(outputOption("text"))
+      // Options that the command above has too are read there.
+      .action((_flags: ExplainFlags, command: Command) => explain(command.optsWithGlobals<ExplainFlags>()))
+  );
+}
+
+/** The command with its subcommand. */
+export function flowCommand(): Command {
+  return new Command("flow")
+    .description("show who gets seats, who waits and who takes up most")
+    .option("-w, --watch", "again every second, until Ctrl-C", false)
+    .option("--kubeconfig <file>", "the administrator's", KUBECONFIG)
+    .addOption(outputOption("table"))
+    .action(show)
+    .addCommand(explainCommand());
+}

@@ -1,0 +1,137 @@
+/** `quorate node`: a node without a machine for a cluster that has none, until Ctrl-C. */
+import { dirname, join, resolve } from "node:path";
+import { CodedError } from "@quorate/base";
+import type { CertificateFiles } from "@quorate/cluster-pki/certificate-request";
+import { shownPath } from "@quorate/host/shown-path";
+import { untilAskedToStop } from "@quorate/host/stop-signals";
+import { KUBERNETES_RELEASE } from "@quorate/host/version";
+import type { NodeOptions } from "@quorate/nodes";
+import { ipAddress, list, port } from "@quorate/server/flag-values";
+import { Command, InvalidArgumentError } from "commander";
+
+const NODE_NAME = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/;
+const YEAR_MS = 365 * 24 * 3_600_000;
+
+interface NodeFlags {
+  readonly name: string;
+  readonly kubeconfig: string;
+  readonly dataDir?: string;
+  readonly bindAddress: string;
+  readonly port: number;
+  readonly nodeLabels: string[];
+  readonly runCommands: boolean;
+  readonly workloads: boolean;
+  readonly logLevel: string;
+}
+
+function nodeName(text: string): string {
+  if (NODE_NAME.test(text)) return text;
+  throw new InvalidArgumentError("A node's name has small letters, digits, dots and dashes, at most 63.");
+}
+
+function labelsOf(texts: readonly string[]): Record<string, string> {
+  return Object.fromEntries(
+    texts.map((text) => {
+      const [key = "", value = "", ...rest] = text.split("=");
+      if (key !== "" && rest.length === 0) return [key, value];
+      throw new CodedError("BAD_FLAGS", `--node-labels ${JSON.stringify(text)} must be like disk=ssd`);
+    }),
+  );
+}
+
+/**
+ * Who the node is: signed by the cluster's authority where its key lies beside the kubeconfig, else whoever
+ * the kubeconfig names.
+ */
+async function credentialsOf(flags: NodeFlags): Promise<Pick<NodeOptions, "api" | "tls">> {
+  const file = resolve(flags.kubeconfig);
+  const { readWebhookKubeconfig } = await import("@quorate/server/webhook-kubeconfig");
+  const { readClusterAuthority, readMembers } = await import("@quorate/cluster-pki/user-kubeconfig");
+  const { url, ca, cert, key } = await readWebhookKubeconfig("--kubeconfig", file);
+  if (ca === undefined || cert === undefined || key === undefined) {
+    throw new CodedError(
+      "BAD_FLAGS",
+      `--kubeconfig ${shownPath(file)} must have certificate-authority, client-certificate and client-key`,
+    );
+  }
+  const authority = await readClusterAuthority(dirname(file)).catch((error: unknown) => {
+    if (error instanceof CodedError && error.code === "NO_AUTHORITY") return undefined;
+    throw error;
+  });
+  const members = await readMembers(file).catch(() => []);
+  const urls = members.length > 0 ? members.map(({ endpoint }) => endpoint) : [url];
+  const hosts = [...new Set([flags.bindAddress, "127.0.0.1", "localhost"])];
+  let own: CertificateFiles;
+  if (authority === undefined) {
+    const { issueSelfSigned } = await import("@quorate/cluster-pki/self-signed-certificate");
+    own = await issueSelfSigned([...hosts, flags.name], new Date(Date.now() + YEAR_MS));
+  } else {
+    const { issueCertificate } = await import("@quorate/cluster-pki/authority");
+    const { nodeCertificateRequest } = await import("@quorate/local-cluster/start-local-nodes");
+    own = await issueCertificate(authority, nodeCertificateRequest(flags.name, hosts));
+  }
+  const client = authority === undefined ? { certificate: cert, key } : own;
+  return {
+    api: { urls, authority: ca, ...client },
+    tls: { cert: own.certificate, key: own.key, clientCa: ca },
+  };
+}
+
+async function runNode(flags: NodeFlags): Promise<void> {
+  const stopping = untilAskedToStop();
+  try {
+    const { openLog } = await import("@quorate/server/member-log");
+    const logger = openLog(flags.logLevel, flags.name);
+    const { startNode, startWorkloads } = await import("@quorate/nodes");
+    const credentials = await credentialsOf(flags);
+    const log: NodeOptions["log"] = (level, message, fields) => logger[level](fields ?? {}, message);
+    const node = await startNode({
+      ...credentials,
+      name: flags.name,
+      host: flags.bindAddress,
+      port: flags.port,
+      runsCommands: flags.runCommands,
+      folder: resolve(flags.dataDir ?? join(dirname(resolve(flags.kubeconfig)), "nodes", flags.name)),
+      labels: labelsOf(flags.nodeLabels),
+      version: KUBERNETES_RELEASE,
+      log,
+    });
+    const workloads = flags.workloads
+      ? startWorkloads(await managerOf(flags, credentials.api), log)
+      : undefined;
+    log("info", "the node is ready", { node: node.name, port: node.port });
+    await stopping.asked;
+    await workloads?.stop();
+    await node.stop();
+  } finally {
+    stopping.close();
+  }
+}
+
+/** The loops may do more than a node: they are who the kubeconfig names. */
+async function managerOf({ kubeconfig }: NodeFlags, api: NodeOptions["api"]): Promise<NodeOptions["api"]> {
+  const { readWebhookKubeconfig } = await import("@quorate/server/webhook-kubeconfig");
+  const { cert, key } = await readWebhookKubeconfig("--kubeconfig", resolve(kubeconfig));
+  return { ...api, certificate: cert!, key: key! };
+}
+
+/** The command with its flags. */
+export function nodeCommand(): Command {
+  return new Command("node")
+    .description("join a node without a machine: it runs pods as if, and answers exec, logs and port-forward")
+    .option("--name <name>", "under which the cluster knows it", nodeName, "node-1")
+    .option("--kubeconfig <file>", "of the cluster; best the administrator's", join(".quorate", "kubeconfig"))
+    .option("--data-dir <folder>", "for logs and files of containers (default: beside the kubeconfig)")
+    .option("--bind-address <ip>", "where API servers reach it", ipAddress, "127.0.0.1")
+    .option(
+      "--port <port>",
+      "port to listen on (0: a free one)",
+      (text) => (text === "0" ? 0 : port(text)),
+      0,
+    )
+    .option("--node-labels <labels>", "like disk=ssd", list, [])
+    .option("--run-commands", "containers run their pods' commands, as processes of this machine", false)
+    .option("--workloads", "also bind pods, and make those of deployments and jobs", false)
+    .option("--log-level <level>", "debug, info, warn or error", "info")
+    .action(runNode);
+}

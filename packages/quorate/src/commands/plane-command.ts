@@ -1,0 +1,29 @@
+/** `quorate plane`: what the functions of the testing API do, for tests in any language. */
+import { join } from "node:path";
+import { askPlane } from "@quorate/testing/ask-plane";
+import { PLANE_PATHS } from "@quorate/testing/plane-endpoints";
+import { Command, Option } from "commander";
+
+/** The plane that `quorate test-env` has started names its own. */
+export function planeKubeconfigOption(): Option {
+  return new Option("--kubeconfig <file>", "the administrator's")
+    .env("KUBECONFIG")
+    .default(join(".quorate", "kubeconfig"));
+}
+
+function action(name: "settled" | "reset", description: string): Command {
+  return new Command(name)
+    .description(description)
+    .addOption(planeKubeconfigOption())
+    .action(async ({ kubeconfig }: { readonly kubeconfig: string }) => {
+      await askPlane(kubeconfig, PLANE_PATHS[name], {});
+    });
+}
+
+/** The command. */
+export function planeCommand(): Command {
+  return new Command("plane")
+    .description("steer a control plane for tests from the command that quorate test-env runs")
+    .addCommand(action("settled", "wait until the built-in controllers have nothing left to do"))
+    .addCommand(action("reset", "make all objects as they were when the command began"));
+}

@@ -1,0 +1,59 @@
+/** Asks every member of a kubeconfig the same question. */
+import { messageOf } from "@quorate/base";
+import { ApiClient } from "@quorate/client/api-client";
+import { type JsonValue, objectsIn, stringIn } from "@quorate/object";
+import { readYamlFile } from "@quorate/server/read-yaml-file";
+import { readWebhookKubeconfig } from "@quorate/server/webhook-kubeconfig";
+
+/** What contexts of members begin with, as `quorate` writes them. */
+const PREFIX = "quorate-";
+
+/** What one member says, or why it says nothing. */
+export interface MemberAnswer {
+  readonly name: string;
+  readonly answer?: JsonValue;
+  readonly problem?: string;
+}
+
+/** The members by name: those whose contexts `quorate` has written, else whatever the file means. */
+async function contextsOf(file: string): Promise<readonly (string | undefined)[]> {
+  const names = objectsIn(await readYamlFile("--kubeconfig", file), "contexts").map((one) =>
+    stringIn(one, "name"),
+  );
+  const members = names.filter((name) => name.startsWith(PREFIX));
+  return members.length > 0 ? members : [undefined];
+}
+
+/** Works with the server of a context (absent: the current one), and lets go of it. */
+export async function withContext<T>(
+  file: string,
+  context: string | undefined,
+  work: (client: ApiClient) => Promise<T>,
+): Promise<T> {
+  const client = new ApiClient(await readWebhookKubeconfig("--kubeconfig", file, context), 1);
+  try {
+    return await work(client);
+  } finally {
+    client.close();
+  }
+}
+
+/** A GET of `path` to each; rejects only where the signal was raised or the file can't be read. */
+export async function askMembers(
+  file: string,
+  path: string,
+  signal: AbortSignal,
+): Promise<readonly MemberAnswer[]> {
+  const contexts = await contextsOf(file);
+  return Promise.all(
+    contexts.map(async (context) => {
+      const name = context?.slice(PREFIX.length) ?? "server";
+      try {
+        return { name, answer: await withContext(file, context, (client) => client.get(path, signal)) };
+      } catch (error) {
+        signal.throwIfAborted();
+        return { name, problem: messageOf(error) };
+      }
+    }),
+  );
+}

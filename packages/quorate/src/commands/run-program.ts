@@ -1,0 +1,22 @@
+/** Runs the command that the arguments ask for; what is wrong with them is said once, by commander. */
+
+import { isClusterMember, reportToParent } from "@quorate/host/member-report";
+import { CommanderError } from "commander";
+import { makeProgram } from "./program.ts";
+
+const USAGE = 2;
+
+/** `words` are what stands behind `quorate`. */
+export async function runProgram(words: readonly string[]): Promise<void> {
+  const program = await makeProgram(words[0]);
+  try {
+    await program.parseAsync(words, { from: "user" });
+  } catch (error) {
+    if (!(error instanceof CommanderError)) throw error;
+    // Help that was asked for is no failure.
+    process.exitCode = error.exitCode === 0 ? 0 : USAGE;
+    if (error.exitCode === 0 || !isClusterMember()) return;
+    await reportToParent({ event: "failed", code: "BAD_FLAGS", message: error.message });
+    process.disconnect?.();
+  }
+}

@@ -1,0 +1,87 @@
+/** `quorate serve`: one member in this process, until it is asked to stop or can't go on. */
+import { CodedError, startTimer } from "@quorate/base";
+import { exitCodeOf, failureLine } from "@quorate/host/failure-line";
+import { giveBackMemory } from "@quorate/host/give-back-memory";
+import { keepCompiledCode } from "@quorate/host/keep-compiled-code";
+import { isClusterMember, reportToParent } from "@quorate/host/member-report";
+import { tellServiceManager } from "@quorate/host/service-manager";
+import { type StopSignals, untilAskedToStop } from "@quorate/host/stop-signals";
+import { tuneEngine } from "@quorate/host/tune-engine";
+import { checkApiserverFlags } from "@quorate/server/apiserver-flags";
+import { addServeFlags, type ServeFlags } from "@quorate/server/serve-flags";
+import { Command } from "commander";
+
+/** From kube-apiserver's verbosity 4 on, its lines are what others call debug. */
+const DEBUG_VERBOSITY = 4;
+/** Bound: a member that can't stop cleanly within this is ended all the same. */
+const STOP_MS = 9_000;
+
+function levelOf({ logLevel, v }: ServeFlags): string {
+  return logLevel ?? ((v ?? 0) >= DEBUG_VERBOSITY ? "debug" : "info");
+}
+
+async function serve(flags: ServeFlags, stopping: StopSignals): Promise<void> {
+  const [{ completeFlags }, { openLog }, { startMember }] = await Promise.all([
+    import("@quorate/server/complete-flags"),
+    import("@quorate/server/member-log"),
+    import("@quorate/server/start-member"),
+  ]);
+  const ignored = checkApiserverFlags(flags as unknown as Record<string, unknown>);
+  const options = await completeFlags(flags);
+  const log = openLog(levelOf(flags), options.name, options.logFormat);
+  for (const warning of options.warnings) log.warn(warning);
+  if (ignored.length > 0) log.warn({ flags: ignored }, "flags of kube-apiserver without effect here");
+  const start = options.externalStore
+    ? (await import("@quorate/server/start-external-member")).startExternalMember
+    : startMember;
+  const member = await start(options, {
+    log,
+    leaderChanged: (leader) => void reportToParent({ event: "leader", leader }),
+  });
+  const ready = member.untilReady().then(async () => {
+    const { host: address, port } = options.door.listen;
+    log.info({ address, port, kubeconfig: options.kubeconfigFile }, "ready to serve requests");
+    await Promise.all([
+      reportToParent({ event: "ready", leader: member.leader }),
+      tellServiceManager("READY=1"),
+    ]);
+    keepCompiledCode();
+    tuneEngine("api");
+    await giveBackMemory();
+  });
+  // A member that is stopped before it was ready has nothing to say about it.
+  ready.catch(() => {});
+  const failure = await Promise.race([stopping.asked, member.ended]);
+  if (failure instanceof Error) throw failure;
+  log.info({ why: failure }, "stopping");
+  void tellServiceManager("STOPPING=1");
+  const overdue = startTimer(STOP_MS + options.shutdownDelayMs, () => {
+    log.error("stopping took too long, ending now");
+    process.exit(1);
+  });
+  stopping.onSecond(() => process.exit(1));
+  await member.stop({ transferLeadership: !stopping.isWholeCluster });
+  overdue.cancel();
+  log.info("stopped");
+}
+
+async function runServe(flags: ServeFlags): Promise<void> {
+  const stopping = untilAskedToStop({ ignoreInterrupt: isClusterMember() });
+  try {
+    await serve(flags, stopping);
+    stopping.close();
+  } catch (error) {
+    const code = error instanceof CodedError ? error.code : "INTERNAL";
+    const message = failureLine(error);
+    process.stderr.write(`quorate: ${message}\n`);
+    await reportToParent({ event: "failed", code, message });
+    // Threads and sockets of a half-started member must not keep the process.
+    process.exit(exitCodeOf(error));
+  }
+}
+
+/** The command with its flags. */
+export function serveCommand(): Command {
+  const command = new Command("serve").description("run one member of a cluster in this process");
+  return addServeFlags(command).allowExcessArguments(false).action(runServe);
+}

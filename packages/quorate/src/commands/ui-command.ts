@@ -1,0 +1,47 @@
+/** `quorate ui`: a link to the live page of a cluster, which lets in whoever opens it first. */
+import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import { READ_ONLY_ROLE } from "@quorate/server/default-role";
+import { duration } from "@quorate/server/flag-values";
+import { Command } from "commander";
+
+const LASTS_MS = 8 * 3_600_000;
+/** Bound: the member of the kubeconfig may be down. */
+const LINK_WAIT_MS = 10_000;
+
+interface UiFlags {
+  readonly kubeconfig: string;
+  readonly role: string;
+  readonly lasts: number;
+}
+
+async function printLink({ kubeconfig, role, lasts }: UiFlags): Promise<void> {
+  const { loginLinkBy } = await import("@quorate/server/make-login-link");
+  const link = await loginLinkBy(kubeconfig, role, lasts);
+  process.stdout.write(
+    `${link}\n\nIt works once, within ten minutes. Browsers warn of the cluster's own CA:\n` +
+      "its certificate is the certificate-authority-data of the kubeconfig.\n",
+  );
+}
+
+/** A link for who has started a cluster. Safety: on a terminal alone, since logs have many readers. */
+export async function linkForTerminal(kubeconfig: string): Promise<string | undefined> {
+  if (!process.stdout.isTTY) return undefined;
+  const { loginLinkBy } = await import("@quorate/server/make-login-link");
+  const link = loginLinkBy(kubeconfig, READ_ONLY_ROLE, LASTS_MS).catch(() => undefined);
+  return Promise.race([link, pause(LINK_WAIT_MS, undefined, { ref: false })]);
+}
+
+/** The command. */
+export function uiCommand(): Command {
+  return new Command("ui")
+    .description("print a link that opens the live page of the cluster in a browser, once")
+    .option("--kubeconfig <file>", "the administrator's", join(".quorate", "kubeconfig"))
+    .option(
+      "--role <name>",
+      "cluster role of the page's token; the default reads all but Secrets",
+      READ_ONLY_ROLE,
+    )
+    .option("--lasts <duration>", "how long the browser stays logged in, at least 10m", duration, LASTS_MS)
+    .action(printLink);
+}

@@ -1,0 +1,53 @@
+/** `quorate user`: kubeconfigs for people who are not the administrator. What they may do, roles say. */
+import { join, resolve } from "node:path";
+import { shellWord, shownPath } from "@quorate/host/shown-path";
+import { list } from "@quorate/server/flag-values";
+import { Command, InvalidArgumentError } from "commander";
+
+/** As long as a certificate's common name may be. */
+const NAME_LENGTH_MAX = 64;
+
+interface UserFlags {
+  readonly group: string[];
+  readonly kubeconfig: string;
+  readonly out?: string;
+}
+
+function userName(text: string): string {
+  const length = [...text].length;
+  if (length > 0 && length <= NAME_LENGTH_MAX && !/\p{Cc}/u.test(text)) return text;
+  throw new InvalidArgumentError(
+    `A name has 1 to ${NAME_LENGTH_MAX} characters, without control characters.`,
+  );
+}
+
+async function addUser(user: string, { group, kubeconfig, out }: UserFlags): Promise<void> {
+  const { writeUserKubeconfig } = await import("@quorate/cluster-pki/user-kubeconfig");
+  const file = resolve(out ?? `${user.replace(/[^\p{L}\p{N}._@-]+/gu, "-")}.kubeconfig`);
+  await writeUserKubeconfig({ kubeconfig: resolve(kubeconfig), user, groups: group, file });
+  const admin = shellWord(shownPath(resolve(kubeconfig)));
+  const subject = group.length > 0 ? `--group ${shellWord(group[0]!)}` : `--user ${shellWord(user)}`;
+  process.stdout.write(
+    `${[
+      `Made ${shownPath(file)} for ${user}${group.length > 0 ? ` of ${group.join(", ")}` : ""}.`,
+      "What roles are bound to the user decides what it may do, for example",
+      `  kubectl --kubeconfig ${admin} create rolebinding ${shellWord(`${group[0] ?? user}-edit`)} \\`,
+      `    --clusterrole edit ${subject} --namespace default`,
+      `  kubectl --kubeconfig ${shellWord(shownPath(file))} auth can-i --list`,
+    ].join("\n")}\n`,
+  );
+}
+
+/** The command with its subcommands. */
+export function userCommand(): Command {
+  const add = new Command("add")
+    .description("write a kubeconfig for a user, signed by the cluster's authority")
+    .argument("<name>", "the user's name", userName)
+    .option("--group <names>", "groups that the user is in", list, [])
+    .option("--kubeconfig <file>", "the administrator's", join(".quorate", "kubeconfig"))
+    .option("--out <file>", "where to (default: <name>.kubeconfig)")
+    .action(addUser);
+  return new Command("user")
+    .description("kubeconfigs for people who are not the administrator")
+    .addCommand(add);
+}

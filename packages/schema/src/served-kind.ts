@@ -1,0 +1,105 @@
+/**
+ * Everything that the generic verbs ask of a kind, in one object: reading, defaults, patches, columns,
+ * fields that selectors know, scale, conversion, rules. Two providers make them: the generated tables
+ * (`table-kind.ts`) and custom resources' definitions. Nobody looks anything of this up by group and kind.
+ */
+import type {
+  ColumnDefinition,
+  JsonObject,
+  KubernetesObject,
+  MergeType,
+  PatchSchema,
+  TableRow,
+} from "@quorate/object";
+import type { CheckedObject } from "./decode/check-object.ts";
+import type { DefaultsContext } from "./defaulter.ts";
+import type { KindStrategy } from "./strategy/kind-strategy.ts";
+
+/** The rows of a table, in their order. */
+export interface PrintedList {
+  readonly objects: readonly KubernetesObject[];
+  readonly cells: readonly (readonly unknown[])[];
+}
+
+/** How objects of a kind are shown as a table. Cells are complete, whatever a column's priority. */
+export interface Printer {
+  readonly columns: readonly ColumnDefinition[];
+  /** The cells of one object, one for each column; `nowMs` is milliseconds since the epoch. */
+  print(object: KubernetesObject, nowMs: number): unknown[];
+  /** For kinds whose rows depend on each other, or have an order of their own. */
+  printList?(objects: readonly KubernetesObject[], nowMs: number): PrintedList;
+  /** Conditions that a row carries. */
+  rowConditions?(object: KubernetesObject): TableRow["conditions"];
+}
+
+/** What a Scale shows of an object. */
+export interface ScaleView {
+  readonly replicas: number;
+  readonly statusReplicas: number;
+  /** The selector as text; "" where there is none. */
+  readonly selector: string;
+}
+
+/** Where an object keeps what its scale subresource shows. */
+export interface ScaleAccess {
+  /** Throws a StatusError where the object has no scale to show. `unset` stands for absent replicas. */
+  read(object: KubernetesObject, unset?: number): ScaleView;
+  /** Sets the wanted replicas, in place. */
+  write(object: KubernetesObject, replicas: number): void;
+  /** The names on the way to the wanted replicas; absent: `spec`, `replicas`. */
+  readonly replicasPath?: readonly string[];
+}
+
+/** One kind in one version. Immutable; a changed definition makes another one. */
+export interface Kind {
+  /**
+   * Checks decoded JSON and gives it as it is kept, without what the kind does not know. The input may be
+   * changed and shared. Throws DecodeError at the first value of a wrong type. `isApplied`: it is the outcome
+   * of an apply, in which a custom resource's nulls stay, for validation to refuse.
+   */
+  check(value: unknown, isApplied?: boolean): CheckedObject;
+  /** Fills in defaults, in place; `object` has been checked. */
+  applyDefaults(object: JsonObject, context: DefaultsContext): void;
+  /** What strategic merge patches go by; undefined: the kind takes none. */
+  readonly patchSchema: PatchSchema | undefined;
+  /** What managed fields and server-side apply go by. */
+  readonly mergeType: MergeType;
+  readonly hasProtobuf: boolean;
+  readonly printer: Printer;
+  readonly scale: ScaleAccess;
+  /** The text of a selectable field of an object as it is stored; "" where it is absent. */
+  fieldText(object: KubernetesObject, field: string): string;
+  /** An object as the store gives it, in this version; the same object where it is that already. */
+  fromStorage(object: KubernetesObject): KubernetesObject;
+  /** An object of this version as the store takes it; the same object where it is that already. */
+  toStorage(object: KubernetesObject): KubernetesObject;
+  /** What the store does before it writes. Only kinds of resources have one. */
+  readonly strategy: KindStrategy;
+  /**
+   * Set where objects of several versions are stored side by side, by schemas that may change: custom
+   * resources.
+   */
+  readonly versions?: KindVersions;
+}
+
+/** How stored objects become objects of one version, and back. */
+export interface KindVersions {
+  /** Of this version. */
+  readonly apiVersion: string;
+  /** The one in which objects are written. */
+  readonly storedAs: string;
+  /** `spec.conversion.webhook`; undefined: versions differ in apiVersion alone. */
+  readonly webhook: JsonObject | undefined;
+  /** The definition is being deleted: nothing new is taken. */
+  readonly isTerminating: boolean;
+  /** Whether objects that were just written are shown with more than was stored: a status with defaults. */
+  readonly addsToWritten: boolean;
+  /** The same of another version; undefined where the definition has none of this name. */
+  find(apiVersion: string): (Kind & KindVersions) | undefined;
+  /**
+   * Fits an object of this version that was stored earlier to the schema as it is now, in place; gives
+   * whether anything was changed. `fillsDefaults`: false for an object that has just come from another
+   * version.
+   */
+  refit(object: JsonObject, fillsDefaults: boolean): boolean;
+}

@@ -1,0 +1,159 @@
+/**
+ * The flags that set admission plugins up, and the file of --admission-control-config-file: an
+ * AdmissionConfiguration that names plugins, each with its configuration in place or in a file beside it.
+ */
+import { stat } from "node:fs/promises";
+import { dirname, isAbsolute, resolve } from "node:path";
+import {
+  ADMISSION_PLUGINS,
+  type AdmissionSettings,
+  checkPluginConfiguration,
+  chosenPlugins,
+} from "@quorate/admission";
+import { CodedError, lookupTable, messageOf } from "@quorate/base";
+import { isObject, type JsonObject, objectIn, objectsIn, stringIn } from "@quorate/object";
+import type { WebhookEndpoint, WebhookUsers } from "@quorate/webhook";
+import type { AdmissionFlags } from "../flags/admission-flags.ts";
+import { readYamlFile } from "./read-yaml-file.ts";
+import { readWebhookKubeconfig, readWebhookUsers } from "./webhook-kubeconfig.ts";
+
+type Configurations = Readonly<Record<string, JsonObject>>;
+
+const FLAG = "--admission-control-config-file";
+const VERSIONS = [
+  ...["v1", "v1beta1", "v1alpha1"].map((version) => `apiserver.config.k8s.io/${version}`),
+  "apiserver.k8s.io/v1alpha1",
+];
+/** Plugins whose configuration may be the whole file, each with the field by which it is known. */
+const UNNAMED = { ImagePolicyWebhook: "imagePolicy", PodNodeSelector: "podNodeSelectorPluginConfig" };
+
+/** Throws BAD_FLAGS that names the flag, and the file with what is wrong in it. */
+export async function readAdmissionSettings(flags: AdmissionFlags): Promise<AdmissionSettings> {
+  const { enabled, disabled } = choiceOf(flags);
+  const { defaultNotReadyTolerationSeconds: notReady, defaultUnreachableTolerationSeconds: unreachable } =
+    flags;
+  let plugins: readonly string[];
+  try {
+    plugins = chosenPlugins({ enabled, disabled });
+  } catch (error) {
+    const flag = "--enable-admission-plugins, --disable-admission-plugins";
+    throw new CodedError("BAD_FLAGS", `${flag}: ${messageOf(error)}`);
+  }
+  const file = flags.admissionControlConfigFile;
+  const configurations = file === undefined ? {} : await readConfigurations(file, plugins);
+  for (const name of ["EventRateLimit", "ImagePolicyWebhook"]) {
+    if (!plugins.includes(name) || configurations[name] !== undefined) continue;
+    throw new CodedError(
+      "BAD_FLAGS",
+      `--enable-admission-plugins: ${name} needs a configuration; see ${FLAG}`,
+    );
+  }
+  return {
+    enabled,
+    disabled,
+    configurations,
+    tolerationSeconds: { notReady, unreachable },
+    allowsPrivileged: flags.allowPrivileged,
+    ...(file !== undefined && (await serversIn(file, configurations))),
+  };
+}
+
+/** --admission-control names all plugins that are on; the other two flags change the default. */
+function choiceOf(flags: AdmissionFlags): Required<Pick<AdmissionSettings, "enabled" | "disabled">> {
+  const { enableAdmissionPlugins: enabled = [], disableAdmissionPlugins: disabled = [] } = flags;
+  const { admissionControl: only } = flags;
+  if (only === undefined) return { enabled, disabled };
+  if (enabled.length > 0 || disabled.length > 0) {
+    const others = "--enable-admission-plugins and --disable-admission-plugins";
+    throw new CodedError("BAD_FLAGS", `--admission-control can't be given beside ${others}: leave it out`);
+  }
+  return { enabled: only, disabled: Object.keys(ADMISSION_PLUGINS).filter((name) => !only.includes(name)) };
+}
+
+/** By plugin. Those of plugins that are off are not looked at, as in the reference. */
+async function readConfigurations(file: string, plugins: readonly string[]): Promise<Configurations> {
+  const given = await readObject(file);
+  const { kind, apiVersion } = given;
+  const unnamed = Object.entries(UNNAMED).filter(([, field]) => field in given);
+  if (unnamed.length > 0) {
+    return Object.fromEntries(
+      unnamed.map(([name, field]) => [name, checked(file, name, { [field]: given[field]! })]),
+    );
+  }
+  if (kind !== "AdmissionConfiguration" || !VERSIONS.includes(String(apiVersion))) {
+    const found = `kind "${kind ?? ""}" of "${apiVersion ?? ""}"`;
+    throw refused(file, `expected an AdmissionConfiguration of ${VERSIONS[0]}, got ${found}`);
+  }
+  const configurations: Record<string, JsonObject> = lookupTable();
+  for (const plugin of objectsIn(given, "plugins")) {
+    const name = stringIn(plugin, "name");
+    // As in the reference, the first of a name counts.
+    if (configurations[name] !== undefined) continue;
+    const path = stringIn(plugin, "path");
+    const place = path === "" ? file : resolve(dirname(file), path);
+    const own = isObject(plugin.configuration) ? plugin.configuration : undefined;
+    const configuration = own ?? (path === "" ? undefined : await readObject(place));
+    if (configuration === undefined) continue;
+    checked(place, name, configuration);
+    if (!plugins.includes(name)) continue;
+    await requireDirectory(place, stringIn(configuration, "staticManifestsDir"));
+    configurations[name] = configuration;
+  }
+  return configurations;
+}
+
+/** Of rules that are files, where a configuration names one. */
+async function requireDirectory(file: string, directory: string): Promise<void> {
+  if (directory === "") return;
+  const why = !isAbsolute(directory)
+    ? "must be an absolute file path"
+    : await stat(directory).then(
+        (found) => (found.isDirectory() ? undefined : "must be a directory"),
+        (error: unknown) => `unable to read: ${messageOf(error)}`,
+      );
+  if (why !== undefined) throw refused(file, `staticManifestsDir "${directory}" ${why}`);
+}
+
+function checked(file: string, plugin: string, configuration: JsonObject): JsonObject {
+  try {
+    checkPluginConfiguration(plugin, configuration);
+  } catch (error) {
+    throw refused(file, messageOf(error));
+  }
+  return configuration;
+}
+
+/** Whom plugins ask, and as whom: the kubeconfigs that configurations name. */
+async function serversIn(
+  file: string,
+  configurations: Configurations,
+): Promise<Pick<AdmissionSettings, "webhookUsers" | "imagePolicyServer">> {
+  const usersOf = async (plugin: string): Promise<WebhookUsers | undefined> => {
+    const path = stringIn(configurations[plugin], "kubeConfigFile");
+    if (path === "") return undefined;
+    if (!isAbsolute(path))
+      throw refused(file, `${plugin}: kubeConfigFile "${path}" must be an absolute path`);
+    return readWebhookUsers(FLAG, path);
+  };
+  const policy = objectIn(configurations["ImagePolicyWebhook"], "imagePolicy");
+  const server: WebhookEndpoint | undefined =
+    configurations["ImagePolicyWebhook"] &&
+    (await readWebhookKubeconfig(FLAG, resolve(dirname(file), stringIn(policy, "kubeConfigFile"))));
+  return {
+    webhookUsers: {
+      mutating: await usersOf("MutatingAdmissionWebhook"),
+      validating: await usersOf("ValidatingAdmissionWebhook"),
+    },
+    imagePolicyServer: server,
+  };
+}
+
+async function readObject(file: string): Promise<JsonObject> {
+  const value = await readYamlFile(FLAG, file);
+  if (isObject(value)) return value;
+  throw refused(file, "it holds no object");
+}
+
+function refused(file: string, why: string): CodedError {
+  return new CodedError("BAD_FLAGS", `${FLAG} ${file}: ${why}`);
+}

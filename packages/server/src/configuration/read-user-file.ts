@@ -1,0 +1,86 @@
+/**
+ * Reads --token-auth-file and --basic-auth-file: a user a line, separated by commas, texts with commas
+ * between double quotes. Semicolons and tabs, as spreadsheets write them, are taken too.
+ *
+ *   31ada4fd-adec-460c-809a-9e56ceb75269,jane,1042,"developers,testers"
+ */
+import type { FileUser } from "@quorate/auth";
+import { CodedError } from "@quorate/base";
+import { readTextFile } from "@quorate/host/read-text-file";
+
+/** A flag, its file, what the first column is called, and who is told of lines that count for nothing. */
+export interface UserFile {
+  readonly flag: string;
+  readonly file: string;
+  readonly secret: "token" | "password";
+  readonly warn: (text: string) => void;
+}
+
+/** Throws BAD_FLAGS that names flag, file and line. */
+export async function readUserFile({ flag, file, secret, warn }: UserFile): Promise<FileUser[]> {
+  const text = await readTextFile(flag, file);
+  const refuse = (line: number, why: string): never => {
+    throw new CodedError("BAD_FLAGS", `${flag} ${file}, line ${line}: ${why}`);
+  };
+  const users: FileUser[] = [];
+  for (const { line, fields } of readRecords(text, refuse)) {
+    if (fields.length < 3) {
+      refuse(line, `must have at least 3 columns (${secret}, user name, user uid), found ${fields.length}`);
+    }
+    const [trimmed = "", name = "", uid = "", groups = ""] = fields.map((field) => field.trim());
+    // A password may begin or end with a space; no header can carry such a token.
+    const first = secret === "password" ? fields[0]! : trimmed;
+    // Safety: a title above the table must not become a token.
+    if (first === "" || name === "") {
+      const what = first === "" ? secret : "user name";
+      warn(`${flag} ${file}, line ${line}: the ${what} is empty, and the line counts for nothing`);
+      continue;
+    }
+    users.push({
+      secret: first,
+      name,
+      uid,
+      groups: groups === "" ? [] : groups.split(",").map((group) => group.trim()),
+    });
+  }
+  return users;
+}
+
+interface CsvRecord {
+  readonly line: number;
+  readonly fields: readonly string[];
+}
+
+/** The first that gives every line its three columns. */
+function separatorOf(text: string): string {
+  const lines = text
+    .replace(/"[^"]*"/g, "x")
+    .split(/[\r\n]/)
+    .filter((line) => line.trim() !== "");
+  return [",", ";", "\t"].find((one) => lines.every((line) => line.split(one).length >= 3)) ?? ",";
+}
+
+/** RFC 4180, with any line end; empty lines count for nothing. */
+function* readRecords(text: string, refuse: (line: number, why: string) => never): Generator<CsvRecord> {
+  let line = 1;
+  let start = 1;
+  let fields: string[] = [];
+  const separator = separatorOf(text);
+  // A field between quotes, in which two of them are one, or one without; and what ends it.
+  const field = new RegExp(
+    `(?: *"((?:[^"]|"")*)" *|([^"${separator}\r\n]*))(${separator}|\r\n|\r|\n|$)`,
+    "y",
+  );
+  while (field.lastIndex < text.length || fields.length > 0) {
+    const match = field.exec(text);
+    if (match === null) return refuse(line, 'a " must stand around the whole text, and be doubled within it');
+    const [whole, quoted, plain = "", end] = match;
+    fields.push(quoted === undefined ? plain : quoted.replaceAll('""', '"'));
+    line += whole.match(/\r\n|\r|\n/g)?.length ?? 0;
+    if (end === separator) continue;
+    const isEmpty = fields.length === 1 && fields[0]!.trim() === "" && quoted === undefined;
+    if (!isEmpty) yield { line: start, fields };
+    fields = [];
+    start = line;
+  }
+}

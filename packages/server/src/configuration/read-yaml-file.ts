@@ -1,0 +1,30 @@
+/** Reads the configuration files that flags name. */
+import { CodedError, messageOf } from "@quorate/base";
+import { readTextFile } from "@quorate/host/read-text-file";
+
+/** A configuration file, YAML or JSON, as people save them. Throws BAD_FLAGS that names flag and file. */
+export async function readYamlFile(flag: string, file: string): Promise<unknown> {
+  return parseYamlText(flag, file, await readTextFile(flag, file));
+}
+
+/** The content of such a file. */
+export async function parseYamlText(flag: string, file: string, text: string): Promise<unknown> {
+  const refuse = (why: string): never => {
+    throw new CodedError("BAD_FLAGS", `${flag} ${file} ${why}`);
+  };
+  const [content = null, ...more] = await yamlContents(text, (why) => refuse(`is no YAML: ${why}`));
+  return more.length === 0 ? content : refuse("has several documents: leave one");
+}
+
+/** The documents of a text that are not empty, with the reference's merge keys and its `yes` and `no`. */
+export async function yamlContents(text: string, refuse: (why: string) => never): Promise<unknown[]> {
+  const { yamlDocuments } = await import("@quorate/apiserver/yaml");
+  try {
+    return yamlDocuments(text.replace(/\r\n?/g, "\n")).map(({ value, repeated: [twice] }) => {
+      if (twice) throw new Error(`the key ${JSON.stringify(twice.key)} stands twice at line ${twice.line}`);
+      return value;
+    });
+  } catch (error) {
+    return refuse(messageOf(error));
+  }
+}

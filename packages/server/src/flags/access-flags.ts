@@ -1,0 +1,171 @@
+/**
+ * The flags of `quorate serve` that say who is let in and what is recorded, with kube-apiserver's names and
+ * defaults, and the files that they name.
+ */
+import { appendFile, mkdir } from "node:fs/promises";
+import { dirname, resolve } from "node:path";
+import type { AccessSettings } from "@quorate/apiserver";
+import type { AuditSettings } from "@quorate/audit";
+import { CodedError, messageOf } from "@quorate/base";
+import { readYamlFile } from "../configuration/read-yaml-file.ts";
+import { readWebhookKubeconfig } from "../configuration/webhook-kubeconfig.ts";
+import { type AuthorizationFlags, readAuthorizationSettings } from "./authorization-flags.ts";
+import { type EncryptionFlags, readEncryptionSettings } from "./encryption-flags.ts";
+import type { FlagRow } from "./flag-rows.ts";
+import { boolean, duration, integer, oneOf, positive } from "./flag-values.ts";
+
+/** What commander hands over. */
+export interface AccessFlags extends AuthorizationFlags, EncryptionFlags {
+  readonly auditPolicyFile?: string;
+  readonly auditLogPath?: string;
+  readonly auditLogMode: "batch" | "blocking" | "blocking-strict";
+  readonly auditLogMaxage: number;
+  readonly auditLogMaxbackup: number;
+  readonly auditLogMaxsize: number;
+  readonly auditLogCompress: boolean;
+  readonly auditLogFormat: "json" | "legacy";
+  readonly auditLogTruncateEnabled: boolean;
+  readonly auditLogTruncateMaxEventSize: number;
+  readonly auditLogBatchBufferSize: number;
+  readonly auditWebhookConfigFile?: string;
+  readonly auditWebhookMode: "batch" | "blocking" | "blocking-strict";
+  readonly auditWebhookInitialBackoff: number;
+  readonly auditWebhookBatchBufferSize: number;
+  readonly auditWebhookBatchMaxSize: number;
+  readonly auditWebhookBatchMaxWait: number;
+  readonly auditWebhookBatchThrottleEnable: boolean;
+  readonly auditWebhookBatchThrottleQps: number;
+  readonly auditWebhookBatchThrottleBurst: number;
+  readonly auditWebhookTruncateEnabled: boolean;
+  readonly auditWebhookTruncateMaxEventSize: number;
+  readonly auditWebhookTruncateMaxBatchSize: number;
+}
+
+const MEGABYTE = 1 << 20;
+const EVENT_BYTES = 102_400;
+const mode = oneOf("batch", "blocking", "blocking-strict");
+
+/** Listed under a heading of their own. */
+export const AUDIT_FLAGS: readonly FlagRow[] = [
+  ["--audit-policy-file <file>", "what is recorded of which requests (audit.k8s.io/v1 Policy)"],
+  ["--audit-log-path <file>", "where events go, a line each; - for the standard output"],
+  [
+    "--audit-log-mode <mode>",
+    "batch, blocking, or blocking-strict: nothing happens unrecorded",
+    mode,
+    "blocking",
+  ],
+  ["--audit-log-maxage <days>", "how long old files are kept (0: for ever)", integer(0), 366],
+  ["--audit-log-maxbackup <number>", "old files that are kept (0: all)", integer(0), 100],
+  ["--audit-log-maxsize <megabytes>", "size at which a new file is begun (0: never)", integer(0), 100],
+  ["--audit-log-compress [boolean]", "compress old files", boolean, false],
+  [
+    "--audit-log-format <format>",
+    "json, or legacy: a short text without bodies",
+    oneOf("json", "legacy"),
+    "json",
+  ],
+  ["--audit-log-truncate-enabled [boolean]", "whether large events lose their bodies", boolean, false],
+  ["--audit-log-truncate-max-event-size <bytes>", "from which size on", integer(0), EVENT_BYTES],
+  ["--audit-log-batch-buffer-size <events>", "events that may wait in batch mode", integer(1), 10_000],
+  ["--audit-webhook-config-file <file>", "kubeconfig of a server that events are sent to"],
+  ["--audit-webhook-mode <mode>", "batch, blocking or blocking-strict", mode, "batch"],
+  [
+    "--audit-webhook-initial-backoff <duration>",
+    "pause before a failed batch is sent again",
+    duration,
+    10_000,
+  ],
+  ["--audit-webhook-batch-buffer-size <events>", "events that may wait", integer(1), 10_000],
+  ["--audit-webhook-batch-max-size <events>", "events in a batch", integer(1), 400],
+  ["--audit-webhook-batch-max-wait <duration>", "how long a batch waits to be full", duration, 30_000],
+  ["--audit-webhook-batch-throttle-enable [boolean]", "whether batches are held to a rate", boolean, true],
+  ["--audit-webhook-batch-throttle-qps <number>", "batches a second", positive, 10],
+  ["--audit-webhook-batch-throttle-burst <number>", "batches at once", integer(1), 15],
+  ["--audit-webhook-truncate-enabled [boolean]", "whether large events lose their bodies", boolean, false],
+  ["--audit-webhook-truncate-max-event-size <bytes>", "from which size on", integer(0), EVENT_BYTES],
+  ["--audit-webhook-truncate-max-batch-size <bytes>", "size of a batch then", integer(0), 10 * MEGABYTE],
+];
+
+function refuse(message: string): never {
+  throw new CodedError("BAD_FLAGS", message);
+}
+
+/** Reads the files; throws BAD_FLAGS that names flag, file and fix. */
+export async function readAccessSettings(flags: AccessFlags): Promise<AccessSettings> {
+  return {
+    audit: await readAudit(flags),
+    authorization: await readAuthorizationSettings(flags),
+    encryption: await readEncryptionSettings(flags),
+  };
+}
+
+async function readAudit(flags: AccessFlags): Promise<AccessSettings["audit"]> {
+  const { auditPolicyFile, auditLogPath, auditWebhookConfigFile } = flags;
+  if (auditLogPath === undefined && auditWebhookConfigFile === undefined) {
+    if (auditPolicyFile === undefined) return undefined;
+    refuse(
+      "--audit-policy-file needs --audit-log-path or --audit-webhook-config-file: nothing is recorded without",
+    );
+  }
+  if (auditPolicyFile === undefined) {
+    const given = auditLogPath === undefined ? "--audit-webhook-config-file" : "--audit-log-path";
+    refuse(`${given} needs --audit-policy-file beside it: it says what is recorded`);
+  }
+  const policy = await readYamlFile("--audit-policy-file", auditPolicyFile);
+  const { AuditPolicy } = await import("@quorate/audit");
+  try {
+    AuditPolicy.from(policy);
+  } catch (error) {
+    refuse(`--audit-policy-file ${auditPolicyFile}: ${messageOf(error)}`);
+  }
+  return {
+    policy,
+    webhook: await webhookSettings(flags),
+    log: await logSettings(flags),
+  };
+}
+
+async function webhookSettings(flags: AccessFlags): Promise<AuditSettings["webhook"]> {
+  const { auditWebhookConfigFile: file, auditWebhookTruncateEnabled: truncates } = flags;
+  if (file === undefined) return undefined;
+  return {
+    endpoint: await readWebhookKubeconfig("--audit-webhook-config-file", file),
+    mode: flags.auditWebhookMode,
+    bufferEvents: flags.auditWebhookBatchBufferSize,
+    eventBytesMax: truncates ? flags.auditWebhookTruncateMaxEventSize : undefined,
+    batchBytesMax: truncates ? flags.auditWebhookTruncateMaxBatchSize : undefined,
+    batchEvents: flags.auditWebhookBatchMaxSize,
+    batchWaitMs: flags.auditWebhookBatchMaxWait,
+    batchesPerSecond: flags.auditWebhookBatchThrottleEnable ? flags.auditWebhookBatchThrottleQps : 0,
+    batchBurst: flags.auditWebhookBatchThrottleBurst,
+    initialBackoffMs: flags.auditWebhookInitialBackoff,
+  };
+}
+
+/** A server whose log can't be written does not start, and who follows the file finds it from the start. */
+async function makeLogFile(path: string): Promise<void> {
+  try {
+    await mkdir(dirname(path), { recursive: true });
+    await appendFile(path, "", { mode: 0o600 });
+  } catch (error) {
+    refuse(`--audit-log-path ${path} can't be written: ${messageOf(error)}`);
+  }
+}
+
+async function logSettings(flags: AccessFlags): Promise<AuditSettings["log"]> {
+  const { auditLogPath: path } = flags;
+  if (path === undefined) return undefined;
+  if (path !== "-") await makeLogFile(path);
+  return {
+    path: path === "-" ? path : resolve(path),
+    mode: flags.auditLogMode,
+    format: flags.auditLogFormat,
+    eventBytesMax: flags.auditLogTruncateEnabled ? flags.auditLogTruncateMaxEventSize : undefined,
+    bufferEvents: flags.auditLogBatchBufferSize,
+    bytesMax: flags.auditLogMaxsize * MEGABYTE,
+    filesMax: flags.auditLogMaxbackup,
+    daysMax: flags.auditLogMaxage,
+    compress: flags.auditLogCompress,
+  };
+}

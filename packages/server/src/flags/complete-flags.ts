@@ -1,0 +1,310 @@
+/**
+ * From the flags of `quorate serve` to what a member needs. Flags that need each other are checked together,
+ * and what was not given is made: certificates and a kubeconfig in the data directory, a cluster of this
+ * member alone.
+ */
+
+import { access } from "node:fs/promises";
+import { isIPv6 } from "node:net";
+import { networkInterfaces } from "node:os";
+import { join, resolve } from "node:path";
+import { CodedError, ETCD_DEFAULTS } from "@quorate/base";
+import {
+  type ClusterCertificates,
+  ensureClusterCertificates,
+} from "@quorate/cluster-pki/cluster-certificates";
+import { writeKubeconfig } from "@quorate/cluster-pki/kubeconfig";
+import type { TlsFiles } from "@quorate/cluster-pki/read-pem";
+import { selectControllers } from "@quorate/controllers/controller-selection";
+import { isFile } from "@quorate/host/is-file";
+import { LockedWriter } from "@quorate/host/locked-writer";
+import { checkPortFree } from "@quorate/host/port-probe";
+import { kubernetesServiceAddress } from "@quorate/registry/service-address";
+import type { ExternalEtcd } from "@quorate/store-server/external-etcd";
+import type { CredentialFiles, MemberOptions } from "../member/member-options.ts";
+import type { LoopSettings } from "../member/serve-api.ts";
+import { readAuthenticationSettings, serviceAccountIssuerOf } from "./authentication-flags.ts";
+import { readDoorSettings } from "./door-settings.ts";
+import { kubeletFilesOf } from "./kubelet-flags.ts";
+import { MEMBER_NAME } from "./member-name.ts";
+import { proxyClientOf } from "./proxy-flags.ts";
+import type { ServeFlags } from "./serve-flags.ts";
+import { namedServingOf } from "./serving-flags.ts";
+
+function refuse(message: string): never {
+  throw new CodedError("BAD_FLAGS", message);
+}
+
+/** Both or none. */
+function checkPair(one: [string, unknown], other: [string, unknown]): void {
+  if ((one[1] === undefined) === (other[1] === undefined)) return;
+  const [given, missing] = one[1] === undefined ? [other[0], one[0]] : [one[0], other[0]];
+  refuse(`${given} needs ${missing} beside it: give both, or none`);
+}
+
+function checkFlags(flags: ServeFlags): void {
+  if (!MEMBER_NAME.test(flags.name)) {
+    refuse(
+      `--name ${JSON.stringify(flags.name)} must be letters, digits, dots and dashes, at most 64 of them`,
+    );
+  }
+  checkPair(["--tls-cert-file", flags.tlsCertFile], ["--tls-private-key-file", flags.tlsPrivateKeyFile]);
+  checkPair(["--peer-cert-file", flags.peerCertFile], ["--peer-key-file", flags.peerKeyFile]);
+  checkPair(["--peer-cert-file", flags.peerCertFile], ["--peer-trusted-ca-file", flags.peerTrustedCaFile]);
+  checkPair(
+    ["--service-account-signing-key-file", flags.serviceAccountSigningKeyFile],
+    ["--service-account-key-file", flags.serviceAccountKeyFile],
+  );
+  if (flags.serviceAccountSigningEndpoint && flags.serviceAccountKeyFile) {
+    const file = "--service-account-signing-key-file and --service-account-key-file";
+    refuse(`--service-account-signing-endpoint has keys of its own: leave it out, or ${file}`);
+  }
+  checkExternal(flags);
+  const { electionTimeout = ETCD_DEFAULTS.electionMs } = flags;
+  if (electionTimeout < 5 * flags.heartbeatInterval) {
+    refuse(
+      `--election-timeout ${electionTimeout} must be at least five times ` +
+        `--heartbeat-interval ${flags.heartbeatInterval}`,
+    );
+  }
+}
+
+/** Several members trust one authority: what each would make for itself is of no use to them. */
+async function checkPeerCertificates(flags: ServeFlags, folder: string): Promise<void> {
+  const { initialCluster, peerCertFile } = flags;
+  if (!initialCluster?.includes(",") || peerCertFile || !/=https:/.test(initialCluster)) return;
+  const [hasAuthority, hasItsKey] = await Promise.all(
+    ["peer-ca.crt", "peer-ca.key"].map((name) =>
+      access(join(folder, name)).then(
+        () => true,
+        () => false,
+      ),
+    ),
+  );
+  if (hasAuthority && !hasItsKey) return;
+  refuse(
+    "--initial-cluster names several members over https: they need certificates of one authority. " +
+      '"quorate certs" makes them for all; ' +
+      "or give --peer-cert-file, --peer-key-file and --peer-trusted-ca-file",
+  );
+}
+
+/** On an external etcd there is no replica, and nothing that says how it should be. */
+function checkExternal(flags: ServeFlags): void {
+  checkPair(["--etcd-certfile", flags.etcdCertfile], ["--etcd-keyfile", flags.etcdKeyfile]);
+  if (/^\/*$/.test(flags.etcdPrefix)) {
+    refuse(`--etcd-prefix ${JSON.stringify(flags.etcdPrefix)} names nothing: give one like /registry`);
+  }
+  const { etcdServers, etcdCafile, etcdCertfile, initialCluster, peerCertFile } = flags;
+  if (!etcdServers) {
+    const given = etcdCafile ? "--etcd-cafile" : etcdCertfile ? "--etcd-certfile" : undefined;
+    if (given) refuse(`${given} needs --etcd-servers beside it: without it the store is the member's own`);
+    return;
+  }
+  const own = initialCluster ? "--initial-cluster" : peerCertFile ? "--peer-cert-file" : undefined;
+  if (own) refuse(`${own} is for a member's own store: leave it out, or --etcd-servers`);
+}
+
+function externalStoreOf(flags: ServeFlags): ExternalEtcd | undefined {
+  const { etcdServers, etcdCafile, etcdCertfile, etcdKeyfile } = flags;
+  if (!etcdServers) return undefined;
+  return {
+    servers: etcdServers,
+    caFile: etcdCafile ? resolve(etcdCafile) : undefined,
+    certFile: etcdCertfile ? resolve(etcdCertfile) : undefined,
+    keyFile: etcdKeyfile ? resolve(etcdKeyfile) : undefined,
+  };
+}
+
+/** Where etcd's clients are served; what is not given is what the members use among themselves. */
+function etcdClientsOf(flags: ServeFlags, peerTls: TlsFiles | undefined): MemberOptions["etcdClients"] {
+  const { listenClientUrls, certFile, keyFile, trustedCaFile, clientCertAuth } = flags;
+  checkPair(["--cert-file", certFile], ["--key-file", keyFile]);
+  if (!listenClientUrls) {
+    const given = certFile ? "--cert-file" : trustedCaFile ? "--trusted-ca-file" : undefined;
+    if (given) refuse(`${given} needs --listen-client-urls beside it`);
+    return undefined;
+  }
+  const plain = listenClientUrls.find((url) => url.startsWith("http:"));
+  if (plain && clientCertAuth) {
+    refuse(
+      `--listen-client-urls ${plain} would let everyone read and write all objects: use https, ` +
+        "or say --client-cert-auth=false",
+    );
+  }
+  const keyPair = certFile ? { certFile, keyFile: keyFile! } : peerTls;
+  const caFile = trustedCaFile ?? peerTls?.caFile;
+  if (!keyPair || !caFile) {
+    refuse(
+      "--listen-client-urls needs --cert-file, --key-file and --trusted-ca-file where peers have no TLS",
+    );
+  }
+  return {
+    listenUrls: listenClientUrls,
+    advertiseUrls: flags.advertiseClientUrls ?? listenClientUrls,
+    tls: { ...keyPair, caFile },
+    isCertificateRequired: clientCertAuth,
+  };
+}
+
+function isWildcard(address: string): boolean {
+  return address === "0.0.0.0" || address === "::";
+}
+
+function ownAddresses(): string[] {
+  const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
+  return all.filter(({ internal, scopeid }) => !internal && !scopeid).map(({ address }) => address);
+}
+
+function endpointOf(address: string, port: number): string {
+  const host = isWildcard(address) ? "127.0.0.1" : address;
+  return `https://${isIPv6(host) ? `[${host}]` : host}:${port}`;
+}
+
+/** Whether anything is left to be made by us. */
+function needsCertificates(flags: ServeFlags, isSecurePeer: boolean): boolean {
+  const { clientCaFile, tlsCertFile, peerCertFile } = flags;
+  const tokenKeys = flags.serviceAccountKeyFile ?? flags.serviceAccountSigningEndpoint;
+  return !clientCaFile || !tlsCertFile || !tokenKeys || (isSecurePeer && !peerCertFile);
+}
+
+function loopSettingsOf(flags: ServeFlags, advertiseAddress: string): LoopSettings {
+  const off = flags.enableGarbageCollector ? [] : ["-garbage-collector-controller"];
+  // As in the reference, an address that nobody else can reach is not published.
+  const isLoopback = advertiseAddress.startsWith("127.") || advertiseAddress === "::1";
+  return {
+    controllers: selectControllers([...off, ...flags.controllers]),
+    endpointAddress: flags.endpointReconcilerType === "lease" && !isLoopback ? advertiseAddress : undefined,
+    kubernetesNodePort: flags.kubernetesServiceNodePort,
+    compactionIntervalMs: flags.etcdCompactionInterval,
+  };
+}
+
+function hostOf(url: string): string {
+  return new URL(url).hostname.replace(/^\[|\]$/g, "");
+}
+
+interface MadeCredentials {
+  readonly made?: ClusterCertificates;
+  readonly kubeconfigFile?: string;
+}
+
+/** Changes nothing in a directory that another member uses, nor where the port is taken. */
+async function makeCredentials(
+  flags: ServeFlags,
+  { dataDirectory, hosts }: { readonly dataDirectory: string; readonly hosts: readonly string[] },
+): Promise<MadeCredentials> {
+  await checkPortFree(flags.bindAddress, flags.securePort, "--secure-port");
+  const writer = new LockedWriter(dataDirectory);
+  try {
+    const made = await ensureClusterCertificates({
+      folder: join(dataDirectory, "pki"),
+      members: [{ name: flags.name, hosts }],
+      serviceAddress: kubernetesServiceAddress(flags.serviceClusterIpRange),
+      writeFile: writer.write,
+    });
+    if (flags.clientCaFile || flags.tlsCertFile) return { made };
+    const kubeconfigFile = join(dataDirectory, "kubeconfig");
+    const members = [{ name: flags.name, endpoint: endpointOf(flags.bindAddress, flags.securePort) }];
+    const { authority, admin } = made;
+    await writeKubeconfig({ file: kubeconfigFile, authority, admin, members }, writer.write);
+    return { made, kubeconfigFile };
+  } finally {
+    await writer.close();
+  }
+}
+
+function credentialFilesOf(flags: ServeFlags, made: ClusterCertificates | undefined): CredentialFiles {
+  return {
+    serving: flags.tlsCertFile
+      ? { certFile: flags.tlsCertFile, keyFile: flags.tlsPrivateKeyFile! }
+      : made!.members[0]!.serving,
+    namedServing: namedServingOf(flags),
+    clientAuthorityFile: flags.clientCaFile ?? made!.caFile,
+    rootAuthorityFile: flags.rootCaFile,
+    tokenKeys: flags.serviceAccountSigningEndpoint
+      ? undefined
+      : {
+          signingKeyFile: flags.serviceAccountSigningKeyFile ?? made!.serviceAccountKeyFile,
+          keyFiles: flags.serviceAccountKeyFile ?? [made!.serviceAccountPublicKeyFile],
+        },
+    proxyClient: proxyClientOf(flags, made?.frontProxy),
+    kubelets: kubeletFilesOf(flags, made?.kubeletClient),
+  };
+}
+
+/** Makes what is missing; throws BAD_FLAGS naming the flags that do not go together. */
+export async function completeFlags(given: ServeFlags): Promise<MemberOptions> {
+  const flags = await withCertificatesOf(given);
+  checkFlags(flags);
+  const dataDirectory = resolve(flags.dataDir ?? `${flags.name}.quorate`);
+  await checkPeerCertificates(flags, join(dataDirectory, "pki"));
+  const hosts = isWildcard(flags.bindAddress) ? ownAddresses() : [flags.bindAddress];
+  const advertiseAddress = flags.advertiseAddress ?? hosts[0] ?? "127.0.0.1";
+  const advertiseUrls = flags.initialAdvertisePeerUrls ?? flags.listenPeerUrls;
+  const externalStore = externalStoreOf(flags);
+  const tokenIssuer = serviceAccountIssuerOf(flags);
+  const warnings: string[] = [];
+  const warn = (text: string) => void warnings.push(text);
+  const door = await readDoorSettings(flags, warn);
+  const loops = loopSettingsOf(flags, advertiseAddress);
+  const isSecurePeer = !externalStore && flags.listenPeerUrls.some((url) => url.startsWith("https:"));
+  const { made, kubeconfigFile } = needsCertificates(flags, isSecurePeer)
+    ? await makeCredentials(flags, {
+        dataDirectory,
+        hosts: [...new Set([...hosts, advertiseAddress, ...advertiseUrls.map(hostOf)])],
+      })
+    : {};
+  const madeMember = made?.members[0];
+  const authentication = await readAuthenticationSettings(flags, {
+    ownProxy: made?.frontProxy,
+    warn,
+    allowsEverything:
+      door.access?.authorization?.authorizers.some(({ type }) => type === "AlwaysAllow") ?? false,
+  });
+  const peerTls = flags.peerCertFile
+    ? {
+        certFile: flags.peerCertFile,
+        keyFile: flags.peerKeyFile!,
+        caFile: flags.peerTrustedCaFile!,
+      }
+    : madeMember && { ...madeMember.peer, caFile: made!.peerAuthorityFile };
+  return {
+    name: flags.name,
+    dataDirectory,
+    kubeconfigFile,
+    logFormat: flags.loggingFormat,
+    warnings,
+    door: { ...door, access: { ...door.access, authentication } },
+    loops,
+    files: credentialFilesOf(flags, made),
+    tokenIssuer,
+    externalStore,
+    apiWorkers: flags.apiWorkers,
+    shutdownDelayMs: flags.shutdownDelayDuration,
+    peers: {
+      initialCluster: flags.initialCluster ?? advertiseUrls.map((url) => `${flags.name}=${url}`).join(","),
+      initialClusterState: flags.initialClusterState,
+      initialClusterToken: flags.initialClusterToken,
+      promoteWhenReady: flags.promoteWhenReady,
+      listenUrls: flags.listenPeerUrls,
+      advertiseUrls,
+      tls: isSecurePeer ? peerTls : undefined,
+      heartbeatMs: flags.heartbeatInterval,
+      electionMs: flags.electionTimeout ?? ETCD_DEFAULTS.electionMs,
+      isElectionMeasured: flags.electionTimeout === undefined,
+    },
+    etcdClients: etcdClientsOf(flags, peerTls),
+    snapshotCount: flags.snapshotCount,
+    quotaBytes: flags.quotaBackendBytes || undefined,
+  };
+}
+
+/** As with kube-apiserver, the serving certificate may lie in --cert-dir; else it is made, as without. */
+async function withCertificatesOf(flags: ServeFlags): Promise<ServeFlags> {
+  const { certDir, tlsCertFile } = flags;
+  if (certDir === undefined || tlsCertFile !== undefined) return flags;
+  const [certificate, key] = [join(certDir, "apiserver.crt"), join(certDir, "apiserver.key")];
+  const areThere = (await isFile(certificate)) && (await isFile(key));
+  return areThere ? { ...flags, tlsCertFile: certificate, tlsPrivateKeyFile: key } : flags;
+}

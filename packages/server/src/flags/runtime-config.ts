@@ -1,0 +1,62 @@
+/** The flag --runtime-config, with the reference's rules for its keys and values. */
+import { CodedError, parseBool } from "@quorate/base";
+import { isConvertible } from "@quorate/kinds";
+import { isWanted, type RuntimeConfig, wholeSchema } from "../member/served-schema.ts";
+
+const MATCHERS: ReadonlySet<string> = new Set(["api/all", "api/ga", "api/beta", "api/alpha"]);
+
+function refuse(message: string): never {
+  throw new CodedError("BAD_FLAGS", `--runtime-config: ${message}`);
+}
+
+/** A key alone means yes; a matcher takes only `true` and `false`, spelled so. */
+function truthOf(key: string, value: string): boolean {
+  const truth = parseBool(value || "true");
+  if (truth === undefined || (MATCHERS.has(key) && value !== String(truth))) {
+    refuse(`invalid value ${key}=${value}: it must be true or false`);
+  }
+  return truth;
+}
+
+/**
+ * Of `key=value` texts, of which the last counts. Throws BAD_FLAGS for what is no version or resource of the
+ * release; `warn` is told of wanted ones that can't be served.
+ */
+export function readRuntimeConfig(given: readonly string[], warn: (text: string) => void): RuntimeConfig {
+  const config: Record<string, boolean> = {};
+  const schema = wholeSchema();
+  for (const text of given) {
+    const [, written = "", value = ""] = /^([^=]*)=?(.*)$/s.exec(text.trim()) ?? [];
+    // Compat: the core group has older names, and `api/legacy` has lost its meaning.
+    const key = written.trim().replace(/^(api\/)?v1(?=\/|$)/, "/v1");
+    if (key === "api/legacy") continue;
+    config[key] = truthOf(key, value.trim());
+    if (!MATCHERS.has(key)) checkKey(key);
+  }
+  if (config["api/all"] === false && Object.keys(config).length === 1) {
+    refuse("api/all=false alone leaves nothing to serve: name what is to stay, like apps/v1=true");
+  }
+  const lacking = [...schema.resources()].filter(
+    (resource) => isWanted(config, resource) && !isConvertible(schema, resource),
+  );
+  if (lacking.length > 0) {
+    const names = lacking.map(({ group, version, resource }) => `${group}/${version}/${resource}`);
+    warn(`--runtime-config: these are not served, for want of a conversion: ${names.join(", ")}`);
+  }
+  return config;
+
+  function checkKey(key: string): void {
+    const [group = "", version = "", resource, ...more] = key.split("/");
+    if (version === "" || more.length > 0) {
+      refuse(`invalid key ${key}: it must be like apps/v1, apps/v1/deployments or api/beta`);
+    }
+    const known = schema.findGroup(group) ?? refuse(`unknown api groups ${group}/${version}`);
+    const found = known.versions.find((one) => one.version === version);
+    if (found === undefined) {
+      const versions = known.versions.map((one) => one.version).join(", ");
+      refuse(`group version ${group}/${version} has not been registered: there are ${versions}`);
+    }
+    if (resource === undefined || found.resources.some((one) => one.resource === resource)) return;
+    refuse(`${group}/${version} has no resource ${JSON.stringify(resource)}: it is a lowercase plural`);
+  }
+}

@@ -1,0 +1,163 @@
+/**
+ * What a member on its own store and one on an external store have in common: the API server by the member's
+ * options.
+ */
+import { hostname } from "node:os";
+import { setTimeout as delay } from "node:timers/promises";
+import type { KubeletTls, TlsMaterial } from "@quorate/apiserver";
+import type { Log } from "@quorate/base";
+import { hasCode, SystemClock, systemRandom } from "@quorate/base";
+import { CredentialReload } from "@quorate/cluster-pki/credential-reload";
+import {
+  readAuthorities,
+  readKeyPair,
+  readNamedKeyPair,
+  readProxyAuthorities,
+  readServiceAccountKeys,
+  type ServiceAccountKeys,
+} from "@quorate/cluster-pki/read-credentials";
+import { identityLeaseName, type Leadership } from "@quorate/controllers";
+import type { Kv } from "@quorate/mvcc";
+import type { WorkersPlan } from "../workers/workers-plan.ts";
+import type { Logger } from "./member-log.ts";
+import type { KubeletFiles, MemberOptions } from "./member-options.ts";
+import type { RunningApi } from "./serve-api.ts";
+
+/** How long other members may believe a deleted namespace alive. */
+export const SETTLE_MS = 1_000;
+/** How long the store may take to answer before that is said. */
+const NOTE_MS = 5_000;
+const BARRIER_TIMEOUT_MS = 2_000;
+const PAUSE_MS = 20;
+
+/** PEM texts of what a member shows and trusts. */
+export interface MemberCredentials {
+  readonly tls: TlsMaterial;
+  readonly rootCertificate: string;
+  readonly serviceAccountKeys: ServiceAccountKeys;
+}
+
+/** The store that a member's API server runs on. */
+export interface MemberStore {
+  readonly kv: Kv;
+  readonly leadership: Leadership;
+  readonly namespaceSettleMs: number;
+  readonly storeMetrics: (delays?: readonly number[]) => Promise<string>;
+  /** See FrontDoorGround. */
+  readonly members?: () => Promise<string>;
+  /** How the API's processes reach the store; absent: it is served from this one. */
+  readonly workers?: Pick<WorkersPlan, "socket" | "signal">;
+}
+
+/** Throws CERTIFICATE_INVALID naming flag, file and fix. */
+export async function readCredentials({ files, door }: MemberOptions): Promise<MemberCredentials> {
+  const { namedServing, rootAuthorityFile, proxyClient, tokenKeys } = files;
+  const serving = await readKeyPair(files.serving, ["--tls-cert-file", "--tls-private-key-file"]);
+  const clientCa = await readAuthorities(files.clientAuthorityFile, "--client-ca-file");
+  const requestHeader = door.access?.authentication?.requestHeader;
+  return {
+    tls: {
+      ...serving,
+      named: namedServing.length > 0 ? await Promise.all(namedServing.map(readNamedKeyPair)) : undefined,
+      clientCa,
+      proxyCa: requestHeader && (await readProxyAuthorities(requestHeader, clientCa)),
+      proxyClient:
+        proxyClient &&
+        (await readKeyPair(proxyClient, ["--proxy-client-cert-file", "--proxy-client-key-file"])),
+      kubelet: await readKubeletTls(files.kubelets),
+    },
+    rootCertificate: rootAuthorityFile
+      ? await readAuthorities(rootAuthorityFile, "--root-ca-file")
+      : clientCa,
+    serviceAccountKeys: tokenKeys
+      ? await readServiceAccountKeys(tokenKeys)
+      : { signingKey: "", otherKeys: [] },
+  };
+}
+
+async function readKubeletTls({ client, caFile }: KubeletFiles): Promise<KubeletTls> {
+  const flags = ["--kubelet-client-certificate", "--kubelet-client-key"] as const;
+  return {
+    ...(client && (await readKeyPair(client, flags))),
+    ca: caFile ? await readAuthorities(caFile, "--kubelet-certificate-authority") : undefined,
+  };
+}
+
+/** Waits for the store, calling `late` where that takes long. Rejects only where the store has ended. */
+export async function untilStoreAnswers(kv: Kv, late: () => void): Promise<void> {
+  const note = setTimeout(late, NOTE_MS);
+  try {
+    for (;;) {
+      try {
+        await kv.barrier({ timeoutMs: BARRIER_TIMEOUT_MS });
+        return;
+      } catch (error) {
+        if (hasCode(error, "STOPPED")) throw error;
+        // A store that refuses at once must not keep this process from hearing why.
+        await delay(PAUSE_MS);
+      }
+    }
+  } finally {
+    clearTimeout(note);
+  }
+}
+
+/** Resolves once the port is open and the caches have loaded. */
+export async function serveMemberApi(
+  options: MemberOptions,
+  credentials: MemberCredentials,
+  log: Logger,
+  store: MemberStore,
+): Promise<RunningApi> {
+  const { serveApi } = await import("./serve-api.ts");
+  const clock = new SystemClock();
+  const say: Log = (level, message, fields) => log[level](fields ?? {}, message);
+  const current = renewableOf(credentials);
+  const { workers, ...ground } = store;
+  const logging = { level: log.level, member: options.name, format: options.logFormat };
+  const api = await serveApi({
+    ...options.door,
+    ...options.loops,
+    ...ground,
+    workers: workers && { ...workers, count: options.apiWorkers, log: logging },
+    clock,
+    random: systemRandom(),
+    log: say,
+    tls: credentials.tls,
+    rootCertificate: credentials.rootCertificate,
+    serviceAccounts: { ...credentials.serviceAccountKeys, ...options.tokenIssuer },
+    serverId: identityLeaseName(identityOf(options)),
+    identity: { hostname: hostname(), identity: identityOf(options) },
+    shutdownDelayMs: options.shutdownDelayMs,
+  });
+  const reload = new CredentialReload({
+    clock,
+    log: say,
+    read: async () => renewableOf(await readCredentials(options)),
+    apply: ({ tls, serviceAccountKeys }) => {
+      api.renewKeys(serviceAccountKeys);
+      api.server.renewTls(tls);
+    },
+    current,
+  });
+  return {
+    ...api,
+    stop: () => {
+      reload.stop();
+      return api.stop();
+    },
+  };
+}
+
+/** What is taken into use without a restart once its files have changed. */
+function renewableOf({
+  tls,
+  serviceAccountKeys,
+}: MemberCredentials): Omit<MemberCredentials, "rootCertificate"> {
+  return { tls, serviceAccountKeys };
+}
+
+/** What tells this member apart from others of the machine and the cluster. */
+export function identityOf({ name }: MemberOptions): string {
+  return name === "default" ? hostname() : `${hostname()}/${name}`;
+}

@@ -1,0 +1,37 @@
+/** The log of a member on stdout, by pino: JSON lines for machines, readable ones at a terminal. */
+import { isatty } from "node:tty";
+import { escapeControlCharacters } from "@quorate/base";
+import { LogDestination } from "@quorate/host/log-destination";
+import { type Logger, pino } from "pino";
+import { readableLine } from "./log-line.ts";
+
+export type { Logger } from "pino";
+
+/** As `--logging-format` names them. */
+export type LogFormat = "json" | "text";
+
+const STDOUT = 1;
+
+/** `level` as etcd names it; `format` is readable at a terminal and JSON elsewhere where absent. */
+export function openLog(level: string, member: string, format?: LogFormat): Logger {
+  const isTerminal = isatty(STDOUT);
+  const isReadable = (format ?? (isTerminal ? "text" : "json")) === "text";
+  const destination = new LogDestination(STDOUT, (lines) =>
+    log.warn({ lines }, "lines that could not be written were dropped"),
+  );
+  const write = (line: string) =>
+    destination.write(
+      isReadable ? `${readableLine(line.trimEnd(), isTerminal)}\n` : escapeControlCharacters(line, "json"),
+    );
+  const log = pino(
+    {
+      level,
+      base: { member },
+      messageKey: "msg",
+      timestamp: () => `,"ts":"${new Date().toISOString()}"`,
+      formatters: { level: (label) => ({ level: label }) },
+    },
+    { write },
+  );
+  return log;
+}

@@ -1,0 +1,33 @@
+/** Encryption at rest of one process that serves the API, where its settings ask for it. */
+
+import { CodedError, messageOf } from "@quorate/base";
+import type { RunningEncryption } from "@quorate/encryption";
+import { configurationSource } from "../configuration/configuration-source.ts";
+import { ENCRYPTION_FLAG } from "../flags/encryption-flags.ts";
+import type { FrontDoorGround } from "./front-door.ts";
+import type { FrontDoorSettings } from "./front-door-settings.ts";
+
+/** undefined where values stay in the clear; rejects with BAD_FLAGS where the configuration can't work. */
+export async function openEncryptionOf(
+  { access, keyPrefix, serverId = "" }: FrontDoorSettings,
+  { kv, schema, clock, log, metrics }: Pick<FrontDoorGround, "kv" | "schema" | "clock" | "log" | "metrics">,
+): Promise<RunningEncryption | undefined> {
+  const settings = access?.encryption;
+  if (settings === undefined) return undefined;
+  const { openEncryption } = await import("@quorate/encryption");
+  const source = configurationSource(ENCRYPTION_FLAG, settings.path);
+  try {
+    return await openEncryption(settings, {
+      kv,
+      schema,
+      clock,
+      log,
+      source,
+      serverId,
+      meter: metrics.meter,
+      root: keyPrefix,
+    });
+  } catch (error) {
+    throw new CodedError("BAD_FLAGS", `${ENCRYPTION_FLAG} ${settings.path}: ${messageOf(error)}`);
+  }
+}

@@ -1,0 +1,31 @@
+/** Traces of a server's requests, for an OpenTelemetry collector. */
+import type { RequestTracer } from "@quorate/apiserver";
+import type { Log } from "@quorate/base";
+import { type CollectorAddress, SpanExporter } from "./span-exporter.ts";
+import { SpanSampler } from "./span-sampler.ts";
+import { attributeFields, spansOf } from "./spans.ts";
+
+/** What --tracing-config-file says. */
+export interface TracingSettings {
+  readonly collector: CollectorAddress;
+  /** Of requests whose clients don't choose. */
+  readonly samplesPerMillion: number;
+}
+
+/** A tracer at work. */
+export interface RunningTracer extends RequestTracer {
+  /** Sends what is left. */
+  close(): Promise<void>;
+}
+
+/** `serverId` tells this server apart from others. */
+export function openTracing(settings: TracingSettings, serverId: string, log: Log): RunningTracer {
+  const sampler = new SpanSampler(settings.samplesPerMillion);
+  const resource = attributeFields(1, { "service.name": "apiserver", "service.instance.id": serverId });
+  const exporter = new SpanExporter(settings.collector, resource, log);
+  return {
+    begin: (traceparent, isTrusted) => sampler.begin(traceparent, isTrusted),
+    ended: (name, record, trace) => exporter.add(spansOf(name, record, trace)),
+    close: () => exporter.close(),
+  };
+}

@@ -1,0 +1,133 @@
+/**
+ * A process that serves the API on the port that its member's process holds: its own object stores and watch
+ * cache, on the member's Kv over a socket. It ends with the member's process, and when the store's connection
+ * ends; the member brings it back where that was not meant.
+ */
+import { type ClientActivity, type FlowView, HostMetrics, type RequestRecord } from "@quorate/apiserver";
+import type { Log } from "@quorate/base";
+import { CodedError, SystemClock, systemRandom } from "@quorate/base";
+import { EventLoopDelay } from "@quorate/host/event-loop-delay";
+import { failureLine } from "@quorate/host/failure-line";
+import { giveBackMemory } from "@quorate/host/give-back-memory";
+import { keepCompiledCode } from "@quorate/host/keep-compiled-code";
+import { tuneEngine } from "@quorate/host/tune-engine";
+import { connectKvSocket } from "@quorate/replica/kv-socket";
+import { type FrontDoor, openFrontDoor, openStores } from "../member/front-door.ts";
+import { ImportGuard } from "../member/import-guard.ts";
+import { openLog } from "../member/member-log.ts";
+import { openEncryptionOf } from "../member/open-encryption.ts";
+import { servedSchema } from "../member/served-schema.ts";
+import type { Collected, FromWorker, ToWorker, WorkerSettings } from "./worker-messages.ts";
+
+const delay = new EventLoopDelay();
+const collecting = new Map<number, (text: string | undefined) => void>();
+let nextCollect = 1;
+let door: FrontDoor | undefined;
+let isStopping = false;
+let closeStores: () => Promise<void> = async () => {};
+
+function tell(message: FromWorker): Promise<void> {
+  return new Promise((resolve) => {
+    if (process.connected) process.send!(message, undefined, {}, () => resolve());
+    else resolve();
+  });
+}
+
+/** Something of all processes, which the member's process gathers. */
+async function collect(what: Collected): Promise<string> {
+  const id = nextCollect++;
+  const text = await new Promise<string | undefined>((resolve) => {
+    collecting.set(id, resolve);
+    void tell({ type: "collect", id, what });
+  });
+  if (text === undefined) throw new Error("the member's process could not gather them");
+  return text;
+}
+
+async function start(settings: WorkerSettings): Promise<void> {
+  const { level, member, format } = settings.logging;
+  const logger = openLog(level, member, format).child({ worker: settings.number });
+  const log: Log = (level, message, fields) => logger[level](fields ?? {}, message);
+  const { kv, closed } = await connectKvSocket(settings.socket);
+  void closed.then(() => {
+    if (isStopping) return;
+    log("error", "the connection to the store has ended");
+    process.exit(1);
+  });
+  const schema = servedSchema(settings.runtimeConfig);
+  const [clock, random] = [new SystemClock(), systemRandom()];
+  const metrics = new HostMetrics();
+  const encryption = await openEncryptionOf(settings, { kv, schema, clock, log, metrics });
+  const imports = new ImportGuard({ kv, clock, log, keyPrefix: settings.keyPrefix });
+  const stores = openStores(settings, { kv, schema, clock, random, encryption, imports });
+  closeStores = async () => {
+    imports.close();
+    await stores.close();
+    encryption?.close();
+    await kv.close();
+  };
+  await stores.ready();
+  await imports.open();
+  const collectMetrics = () => collect("metrics");
+  const collectFlows = async () => JSON.parse(await collect("flows")) as FlowView[];
+  const collectRequests = async () => JSON.parse(await collect("requests")) as RequestRecord[];
+  const collectActivity = async () => JSON.parse(await collect("activity")) as ClientActivity[];
+  const ground = { kv, schema, stores, clock, random, log, encryption, metrics };
+  const members = () => collect("members");
+  door = await openFrontDoor(settings, {
+    ...ground,
+    collectMetrics,
+    collectFlows,
+    collectRequests,
+    collectActivity,
+    members,
+  });
+  if (settings.isBootstrapped) door.bootstrapDone();
+  await tell({ type: "ready", port: door.server.port });
+  keepCompiledCode();
+  tuneEngine("api");
+  await giveBackMemory();
+}
+
+async function stop(graceMs: number | undefined): Promise<void> {
+  isStopping = true;
+  await door?.server.stop({ graceMs });
+  await closeStores();
+  process.exit(0);
+}
+
+async function report(id: number, hasRequests: boolean): Promise<void> {
+  const metrics = (await door?.server.metrics()) ?? [];
+  const flows = door?.server.flows();
+  const delaySeconds = delay.takeP999();
+  const requests =
+    hasRequests && door ? { requests: door.server.requests(), activity: door.server.activity() } : {};
+  const report = { metrics, delaySeconds, flows, ...requests };
+  await tell({ type: "reported", id, report });
+}
+
+async function hear(message: ToWorker): Promise<void> {
+  if (message.type === "start") await start(message.settings);
+  else if (message.type === "bootstrap-done") door?.bootstrapDone();
+  else if (message.type === "stop-coming") door?.stopComing();
+  else if (message.type === "renew-tls") door?.server.renewTls(message.tls);
+  else if (message.type === "renew-keys") door?.renewKeys(message.keys);
+  else if (message.type === "report") await report(message.id, message.hasRequests);
+  else if (message.type === "stop") await stop(message.graceMs);
+  else {
+    collecting.get(message.id)?.(message.text);
+    collecting.delete(message.id);
+  }
+}
+
+async function fail(error: unknown): Promise<never> {
+  const code = error instanceof CodedError ? error.code : "INTERNAL";
+  await tell({ type: "failed", code, message: failureLine(error) });
+  process.exit(1);
+}
+
+process.on("message", (message: ToWorker) => {
+  hear(message).catch(fail);
+});
+// A terminal and a service manager signal every process of a group: the member's own says when to end.
+for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, () => {});

@@ -1,0 +1,137 @@
+import { failureLine } from "@quorate/host/failure-line";
+import { shellWord } from "@quorate/host/shown-path";
+import { kubernetesServiceAddress } from "@quorate/registry/service-address";
+import test from "ava";
+import { Command, InvalidArgumentError } from "commander";
+import { addApiserverFlags, checkApiserverFlags } from "../src/flags/apiserver-flags.ts";
+import { checkServeArgs } from "../src/flags/check-serve-args.ts";
+import { readDoorSettings } from "../src/flags/door-settings.ts";
+import { addressRanges, boolean, duration, integer, list, urlList } from "../src/flags/flag-values.ts";
+import { kubeletSettingsOf } from "../src/flags/kubelet-flags.ts";
+import { requestLimits } from "../src/flags/request-limits.ts";
+import { addServeFlags, type ServeFlags } from "../src/flags/serve-flags.ts";
+
+const refused = { instanceOf: InvalidArgumentError };
+
+test("values of flags are read, or refused with what they should have been", (t) => {
+  t.is(integer(1, 9)("7"), 7);
+  t.throws(() => integer(1, 9)("10"), { ...refused, message: /from 1 to 9/ });
+  t.throws(() => integer(1, 9)("1.5"), refused);
+  t.is(duration("1h30m"), 5_400_000);
+  t.is(duration("0"), 0);
+  t.throws(() => duration("10"), { ...refused, message: /like 1m30s/ });
+  t.true(boolean("true"));
+  t.throws(() => boolean("yes"), refused);
+  t.deepEqual(list("a,b", undefined), ["a", "b"]);
+  t.deepEqual(list("c", ["a"]), ["a", "c"]);
+  t.throws(() => list("a,,b", undefined), refused);
+  t.deepEqual(urlList("https://10.0.0.1:2380/"), ["https://10.0.0.1:2380"]);
+  t.throws(() => urlList("10.0.0.1:2380"), refused);
+  t.is(addressRanges("10.0.0.0/16,fd00::/108"), "10.0.0.0/16,fd00::/108");
+  t.throws(() => addressRanges("10.0.0.0/33"), refused);
+});
+
+test("the kubernetes service takes the first address of its range", (t) => {
+  t.is(kubernetesServiceAddress("10.0.0.0/24"), "10.0.0.1");
+  t.is(kubernetesServiceAddress("10.96.7.9/12"), "10.96.0.1");
+  t.is(kubernetesServiceAddress("fd00:10:96::/112,10.0.0.0/24"), "fd00:10:96::1");
+});
+
+function parseServe(...args: string[]): Record<string, unknown> {
+  const command = addServeFlags(new Command("serve")).exitOverride();
+  command.configureOutput({ writeErr: () => {} });
+  command.parse(args, { from: "user" });
+  return command.opts();
+}
+
+test("serve takes kube-apiserver's flags in the ways that they are written", (t) => {
+  const flags = parseServe(
+    ...["--secure-port", "7443", "--service-account-key-file=a.pub", "--service-account-key-file=b.pub"],
+    ...["--controllers=*,-namespace-controller", "--enable-garbage-collector=false", "--event-ttl=2h"],
+  );
+  t.is(flags["securePort"], 7443);
+  t.deepEqual(flags["serviceAccountKeyFile"], ["a.pub", "b.pub"]);
+  t.deepEqual(flags["controllers"], ["*", "-namespace-controller"]);
+  t.false(flags["enableGarbageCollector"]);
+  t.is(flags["eventTtl"], 7_200_000);
+  t.deepEqual(parseServe()["controllers"], ["*"]);
+  t.throws(() => parseServe("--no-such-flag"), { message: /unknown option/ });
+});
+
+test("flags without effect are named, those that would be a promise are refused", (t) => {
+  const read = (...args: string[]) => checkApiserverFlags(parseServe(...args));
+  t.deepEqual(read("--profiling", "--storage-backend=etcd3", "--watch-cache=false"), [
+    "profiling",
+    "storage-backend",
+    "watch-cache",
+  ]);
+  t.deepEqual(read(), []);
+  t.throws(() => read("--emulated-version=1.36"), {
+    code: "BAD_FLAGS",
+    message: /--emulated-version .*one Kubernetes release is served; leave it out/,
+  });
+});
+
+test("kubelets are reached without TLS only on request, and never beside an authority", (t) => {
+  const read = (...args: string[]) => kubeletSettingsOf(parseServe(...args) as unknown as ServeFlags);
+  t.deepEqual([read().isPlain, read("--kubelet-https=false").isPlain], [false, true]);
+  t.throws(() => read("--kubelet-https=false", "--kubelet-certificate-authority=a"), { code: "BAD_FLAGS" });
+});
+
+test("seats are the sum of two flags, each of which alone is a bound without fairness", (t) => {
+  const read = (...args: string[]) => requestLimits(parseServe(...args) as unknown as ServeFlags);
+  t.like(read(), { isFair: true, readingInFlightMax: 400, mutatingInFlightMax: 200 });
+  t.like(read("--max-requests-inflight=0"), { isFair: true, readingInFlightMax: 0 });
+  const off = read("--enable-priority-and-fairness=false", "--max-requests-inflight=0");
+  t.like(off, { isFair: false, readingInFlightMax: Number.MAX_SAFE_INTEGER, mutatingInFlightMax: 200 });
+  t.false(read("--max-requests-inflight=0", "--max-mutating-requests-inflight=0").isFair);
+  t.is(read("--max-request-memory=20000000").requestBytesMax, 20_000_000);
+  t.throws(() => read("--max-request-memory=5"), {
+    message: /--max-request-memory 5 must be 0, or at least/,
+  });
+  t.throws(() => parseServe("--goaway-chance=0.5"), { message: /from 0 to 0\.02/ });
+});
+
+test("flags for all members are checked before any starts", (t) => {
+  const refuse = (message: RegExp, ...args: string[]) =>
+    t.throws(() => checkServeArgs(args), { code: "BAD_FLAGS", message });
+  t.notThrows(() =>
+    checkServeArgs(["--v=4", "--event-ttl", "2h", "--listen-client-urls=http://127.0.0.1:1"]),
+  );
+  refuse(/flags for the members: unknown option '--vv=4'/, "--vv=4");
+  refuse(/too many arguments/, "1");
+  refuse(/--event-ttl.*duration/, "--event-ttl=soon");
+  refuse(/--secure-port is set for each of them: give --base-port in front of the --/, "--secure-port=1");
+  refuse(/--tls-cipher-suites/, "--tls-cipher-suites=a");
+});
+
+test("paths are shown as a shell reads them back", (t) => {
+  t.is(shellWord("/data/a-b_1.2/kubeconfig"), "/data/a-b_1.2/kubeconfig");
+  if (process.platform !== "win32") t.is(shellWord("/my data/it's"), String.raw`'/my data/it'\''s'`);
+});
+
+test("flags of kube-apiserver never take the place of one that has an effect", (t) => {
+  const command = new Command("x").option("--profiling <kind>", "ours");
+  addApiserverFlags(command);
+  t.is(command.options.filter(({ long }) => long === "--profiling").length, 1);
+});
+
+test("the system's errors become one line that names the thing and the fix", (t) => {
+  const system = (code: string, more: object) =>
+    failureLine(Object.assign(new Error(code), { code, ...more }));
+  t.regex(
+    system("EADDRINUSE", { address: "127.0.0.1", port: 80 }),
+    /127\.0\.0\.1:80 is in use.*another port/,
+  );
+  t.regex(system("EACCES", { path: "/data" }), /not permitted: \/data \(EACCES\)/);
+  t.regex(system("ENOSPC", { path: "/data" }), /no space left for \/data: free some space/);
+  t.false(failureLine(new Error("two\nlines")).includes("\n"));
+});
+
+test("a feature gate without effect is named in a warning", async (t) => {
+  const warnings: string[] = [];
+  const flags = parseServe("--feature-gates=NoSuchGate=true,CBORServingAndStorage=true");
+  const settings = await readDoorSettings(flags as unknown as ServeFlags, (text) => warnings.push(text));
+  t.true(settings.servesCbor);
+  t.regex(warnings.join(), /^--feature-gates: NoSuchGate=true has no effect[^,]*$/);
+});

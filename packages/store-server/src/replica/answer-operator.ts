@@ -1,0 +1,46 @@
+/**
+ * What an operator at the peer port may ask of a member: what the application may, except to stop it; and a
+ * backup. A member that rebuilds its state asks there too.
+ */
+import { CodedError } from "@quorate/base";
+import type { ControlAnswer } from "@quorate/replica";
+import type { OpenReplica } from "./open-replica.ts";
+import { answerControl, type ReplicaRequest } from "./replica-control.ts";
+import type { StateRequest } from "./state-transfer.ts";
+
+/** A call; ids are member ids. */
+export type OperatorRequest =
+  | Exclude<ReplicaRequest, { op: "stop" }>
+  /** Gives the bytes of a backup as chunks. */
+  | { readonly op: "backup" }
+  | StateRequest;
+
+const OPS: readonly OperatorRequest["op"][] = [
+  "status",
+  "members",
+  "member-add",
+  "member-remove",
+  "member-replace",
+  "member-promote",
+  "member-update",
+  "move-leader",
+  "backup",
+  "state",
+];
+
+/** Carries a call out. Rejects with UNKNOWN_REQUEST for what is none. */
+export async function answerOperator(open: OpenReplica, request: unknown): Promise<ControlAnswer> {
+  const asked = request as OperatorRequest;
+  if (!OPS.includes(asked?.op)) throw new CodedError("UNKNOWN_REQUEST", "the member knows no such request");
+  if (asked.op === "state") {
+    const { sendState } = await import("./state-transfer.ts");
+    return { result: null, chunks: sendState(open.replica, asked) };
+  }
+  if (asked.op !== "backup") return { result: await answerControl(open, asked) };
+  const { replica } = open;
+  // Everything that was acknowledged before the call is in the backup.
+  await replica.barrier();
+  const { etcdSnapshot } = await import("@quorate/backup/etcd-snapshot");
+  const { chunks } = await replica.withWrittenState(({ store }) => etcdSnapshot(store.freeze()));
+  return { result: null, chunks };
+}

@@ -1,0 +1,315 @@
+/**
+ * Puts a member together from its parts: data directory, peers, replica. The only place that knows both the
+ * disk and the replica package; runs in the replica's worker thread, or in process for tests.
+ */
+import { existsSync } from "node:fs";
+import { CodedError, SystemClock, systemRandom } from "@quorate/base";
+import { readTls, type TlsFiles } from "@quorate/cluster-pki/read-pem";
+import { logOfLines, RenewedFiles } from "@quorate/cluster-pki/renewed-files";
+import { diskSpaceOf, fileDamaged } from "@quorate/disk";
+import { writeFileAtomically } from "@quorate/host/write-file-atomically";
+import {
+  type AutoCompaction,
+  fetchClusterDescription,
+  type MemberAttributes,
+  memberIdOf,
+  type Peer,
+  type PeerTls,
+  parseInitialCluster,
+  parsePeerUrl,
+  Replica,
+  SocketPeerTransport,
+  storeOptionsOf,
+  turnScheduler,
+} from "@quorate/replica";
+import { answerOperator } from "./answer-operator.ts";
+import { identifyMember, type MemberIdentity } from "./member-identity.ts";
+import { openDirectory } from "./open-directory.ts";
+import { openState, withRestartAdvice } from "./open-state.ts";
+import { PeersFile } from "./peers-file.ts";
+
+/** Plain data, so that it can be handed to a worker thread. Names and meanings are those of etcd's flags. */
+export interface ReplicaSettings {
+  readonly dataDir: string;
+  /** Where the log lies, or that of the etcd whose data is taken over; absent: in the data directory. */
+  readonly walDir?: string;
+  readonly name: string;
+  /** `name=https://host:port,...`; this member is among them. */
+  readonly initialCluster: string;
+  /** `new` makes a cluster of the initial members; `existing` joins one that has this member added. */
+  readonly initialClusterState?: "new" | "existing";
+  readonly initialClusterToken?: string;
+  /** Where to listen; absent: the member's own URLs in `initialCluster`. */
+  readonly listenPeerUrls?: readonly string[];
+  /** Under which the others reach it; absent: as in `initialCluster`. */
+  readonly advertisePeerUrls?: readonly string[];
+  /** What clients are told. */
+  readonly advertiseClientUrls?: readonly string[];
+  /** PEM files of the members' mutual TLS; absent: plain `http://` peers. */
+  readonly peerTls?: TlsFiles;
+  /** The same, read already, with all that etcd's flags can say. */
+  readonly peerCertificates?: PeerTls;
+  readonly heartbeatMs?: number;
+  readonly electionMs?: number;
+  readonly requestTimeoutMs?: number;
+  /** The log is trimmed after every so many entries. */
+  readonly snapshotCount?: number;
+  /** Entries kept behind a trim. */
+  readonly catchUpEntries?: number;
+  /** 0 or absent: the default of 2 GiB. */
+  readonly quotaBytes?: number;
+  /** Whether etcd's clients read from it; the API server has a cache of its own. */
+  readonly cachesRecords?: boolean;
+  /** Time between two notices of progress to watches that ask for them. */
+  readonly progressNotifyMs?: number;
+  /** Refuse changes of the members that would endanger the majority: true where absent. */
+  readonly strictReconfigCheck?: boolean;
+  /** How long a member must have been connected to count for such a change. */
+  readonly healthIntervalMs?: number;
+  /** The feature gate FastLeaseKeepAlive; on where absent. */
+  readonly fastLeaseRenewal?: boolean;
+  /** Compact by itself; absent: never. */
+  readonly autoCompaction?: AutoCompaction;
+  /** How often the leader compares the members' data; 0 or absent: never. */
+  readonly corruptCheckMs?: number;
+  /** Compare this member's data with the others' before it serves. */
+  readonly initialCorruptCheck?: boolean;
+  /** The other members are gone for good: this one goes on alone with what it has. */
+  readonly forceNewCluster?: boolean;
+  /** How long a member with a damaged state waits for another one to send it theirs; absent: 30 s. */
+  readonly rebuildWaitMs?: number;
+  /** A learner asks to be promoted as soon as it has caught up. */
+  readonly promoteWhenReady?: boolean;
+}
+
+/** What an open replica tells its owner. */
+export interface ReplicaHooks {
+  /** One line for the log. */
+  readonly note: (line: string) => void;
+  /** Who leads, with every change; 0n where nobody is known to. */
+  readonly leaderChanged?: (leader: bigint) => void;
+  /** Of certificates that are given as texts: others than those in use, if there are any. Never rejects. */
+  readonly renewPeerTls?: () => Promise<PeerTls | undefined>;
+  /** The process is asked to end: a start that waits for other members gives up. */
+  readonly stopping?: AbortSignal;
+  /** The member can't go on. */
+  readonly failed: (error: Error) => void;
+}
+
+/** An open member. */
+export interface OpenReplica {
+  readonly replica: Replica;
+  stop(options?: { readonly transferLeadership?: boolean }): Promise<void>;
+}
+
+interface Plan {
+  readonly peerUrls: readonly string[];
+  readonly initial: readonly MemberAttributes[];
+  readonly tls: PeerTls | undefined;
+}
+
+const TOKEN = "etcd-cluster";
+const SNAPSHOT_COUNT = 10_000;
+const RECORD_CACHE_BYTES = 64 * 1024 * 1024;
+const LOG_BYTES_MAX = 32 * 1024 * 1024;
+
+/**
+ * Those of --initial-cluster, with the ids that they have in a new cluster. Throws INVALID_INITIAL_CLUSTER.
+ */
+function initialMembersOf(settings: ReplicaSettings): readonly MemberAttributes[] {
+  const token = settings.initialClusterToken ?? TOKEN;
+  return parseInitialCluster(settings.initialCluster).map(({ name, peerUrls }) => ({
+    id: memberIdOf(peerUrls, token),
+    name,
+    peerUrls,
+    clientUrls: [],
+  }));
+}
+
+async function planOf(settings: ReplicaSettings, isKnown: boolean): Promise<Plan> {
+  const { peerCertificates, peerTls } = settings;
+  const tls = peerCertificates ?? (peerTls && (await readTls(peerTls, "peer-")));
+  const { advertisePeerUrls } = settings;
+  // Compat: the flags that make a cluster count for nothing once its data is there.
+  if (isKnown && advertisePeerUrls) return { peerUrls: advertisePeerUrls, initial: [], tls };
+  const initial = initialMembersOf(settings);
+  const own = initial.find((member) => member.name === settings.name);
+  if (!own) {
+    const message = `--initial-cluster ${settings.initialCluster} does not name this member, ${settings.name}`;
+    throw new CodedError("INVALID_INITIAL_CLUSTER", message);
+  }
+  return { peerUrls: own.peerUrls, initial, tls };
+}
+
+/** Bound: a peer that is silent for less may only be busy. */
+const PEER_SILENCE_MS_MIN = 2000;
+
+function renewalOf({ peerTls: files }: ReplicaSettings, hooks: ReplicaHooks): ReplicaHooks["renewPeerTls"] {
+  if (!files) return hooks.renewPeerTls;
+  const read = (): Promise<PeerTls> => readTls(files, "peer-");
+  const renewed = new RenewedFiles({ paths: Object.values(files), read, log: logOfLines(hooks.note) });
+  return () => renewed.take();
+}
+
+function openTransport(settings: ReplicaSettings, plan: Plan, identity: MemberIdentity, hooks: ReplicaHooks) {
+  const urls = settings.listenPeerUrls ?? plan.peerUrls;
+  const renewTls = renewalOf(settings, hooks);
+  return SocketPeerTransport.listen({
+    self: identity.id,
+    clusterId: identity.clusterId,
+    directoryId: identity.directoryId,
+    listen: urls.map(parsePeerUrl),
+    tls: plan.tls,
+    renewTls,
+    clock: new SystemClock(),
+    random: systemRandom(),
+    // Later than an election, which is to notice a silent leader first.
+    silenceMs: Math.max(PEER_SILENCE_MS_MIN, 2 * (settings.electionMs ?? 0)),
+    note: hooks.note,
+  });
+}
+
+/**
+ * Opens the member in this thread. Throws CodedErrors whose message is one line that names the thing and the
+ * fix.
+ */
+export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks): Promise<OpenReplica> {
+  const directory = await openDirectory(settings, hooks.note);
+  const closers: (() => Promise<unknown>)[] = [() => directory.close({ asFound: true })];
+  try {
+    const isKnown = directory.identity !== undefined;
+    const plan = await planOf(settings, isKnown);
+    const isToBeNew = settings.initialClusterState !== "existing";
+    const identity = await identifyMember(directory, { ...plan, name: settings.name, isNew: isToBeNew });
+    const { log, recovered } = await directory.openLog({ readOnly: true });
+    closers.unshift(() => log.close());
+    const urlsFile = `${directory.path}/peer-urls.json`;
+    // Safety: that file is written after the log. Without its log a member has forgotten its vote.
+    if (isKnown && log.segmentCount === 0 && existsSync(urlsFile))
+      throw fileDamaged(log.lastPath, "it has no log files");
+    // One that came into the place of a first member is none of those that the cluster was made of.
+    const hasData = recovered.entries.length > 0 || recovered.start.index > 1;
+    const isNew = isToBeNew && (hasData || plan.initial.some(({ id }) => id === identity.id));
+    const bootstrap = isNew ? plan.initial : undefined;
+    const transport = await openTransport(settings, plan, identity, hooks);
+    closers.unshift(() => transport.close());
+    const peersFile = await PeersFile.read(directory.path, hooks.note);
+    closers.unshift(() => peersFile.written());
+    const cacheBytes = settings.cachesRecords ? RECORD_CACHE_BYTES : 0;
+    const { state, loaded } = await openState({
+      directory,
+      identity,
+      log,
+      recovered,
+      bootstrap,
+      storeOptions: storeOptionsOf({ ...identity, quotaBytes: settings.quotaBytes, cacheBytes }),
+      firstMembers: () => initialMembersOf(settings),
+      knownPeerUrls: settings.forceNewCluster ? [] : peersFile.urls,
+      ownUrls: plan.peerUrls,
+      tls: plan.tls,
+      waitMs: settings.rebuildWaitMs,
+      signal: hooks.stopping,
+      note: hooks.note,
+    });
+    closers.unshift(() => state.close());
+    // For the operator's commands: where a member of this directory is spoken to.
+    await writeFileAtomically(urlsFile, `${JSON.stringify(plan.peerUrls)}\n`, 0o600);
+    const seeds: readonly Peer[] = isNew ? [] : await seedsOf(plan);
+    const snapshotCount = settings.snapshotCount ?? SNAPSHOT_COUNT;
+    // More than etcd keeps: a member that was away for some seconds of a busy cluster should not need a
+    // snapshot.
+    const entriesKept = settings.catchUpEntries ?? snapshotCount * 3;
+    let opened: OpenReplica | undefined;
+    const replica = await Replica.open({
+      ...identity,
+      name: settings.name,
+      peerUrls: plan.peerUrls,
+      clientUrls: settings.advertiseClientUrls ?? [],
+      bootstrap,
+      seeds,
+      log,
+      recovered,
+      state,
+      loaded,
+      transport,
+      clock: new SystemClock(),
+      random: systemRandom(),
+      scheduler: turnScheduler,
+      ...pick(settings),
+      cacheBytes,
+      trim: { entriesMax: snapshotCount + entriesKept, entriesKept, bytesMax: LOG_BYTES_MAX },
+      control: async (request) => {
+        if (!opened) throw new CodedError("UNAVAILABLE", "the member is starting");
+        return answerOperator(opened, request);
+      },
+      note: hooks.note,
+      leaderChanged: hooks.leaderChanged,
+      peersChanged: (peers) => peersFile.update(peers),
+      failed: hooks.failed,
+    });
+    state.onDamage = (found) => {
+      const error = withRestartAdvice(found);
+      // Not within the read that has found it.
+      setImmediate(() => replica.fail(error));
+      return error;
+    };
+    if (settings.initialCorruptCheck) await checkInitially(replica, hooks);
+    opened = {
+      replica,
+      stop: async (options) => {
+        await replica.stop(options);
+        await peersFile.written();
+        await directory.close();
+      },
+    };
+    return opened;
+  } catch (error) {
+    for (const close of closers) await close().catch(() => {});
+    throw error;
+  }
+}
+
+/**
+ * Compares this member's data with the others'. Throws CORRUPT where most of those that answer hold other
+ * data.
+ */
+async function checkInitially(replica: Replica, hooks: ReplicaHooks): Promise<void> {
+  const hashes = await replica.compareMembers();
+  const own = hashes.find(({ id }) => id === replica.id)!.hash!;
+  const others = hashes.filter(
+    ({ id, hash }) => id !== replica.id && hash?.compactRevision === own.compactRevision,
+  );
+  const differing = others.filter(({ hash }) => hash!.hash !== own.hash).length;
+  const agreeing = others.length - differing;
+  if (differing === 0 || differing < agreeing + 1) {
+    hooks.note(`the data of this member is that of ${agreeing} other members`);
+    return;
+  }
+  await replica.stop();
+  const message =
+    `the data of this member differs from that of ${differing} of ${others.length} others at revision ` +
+    `${own.hashRevision}: move its data directory away, remove it from the cluster and add it again`;
+  throw new CodedError("CORRUPT", message);
+}
+
+function pick(settings: ReplicaSettings) {
+  const { heartbeatMs, electionMs, requestTimeoutMs, quotaBytes, progressNotifyMs } = settings;
+  const { strictReconfigCheck, healthIntervalMs, promoteWhenReady, forceNewCluster } = settings;
+  const members = { strictReconfigCheck, healthIntervalMs, promoteWhenReady, forceNewCluster };
+  const { autoCompaction, corruptCheckMs } = settings;
+  const care = { autoCompaction, corruptCheckMs, diskSpace: () => diskSpaceOf(settings.dataDir) };
+  const times = { heartbeatMs, electionMs, requestTimeoutMs, progressNotifyMs };
+  return { ...times, quotaBytes, ...members, ...care, fastLeaseRenewal: settings.fastLeaseRenewal };
+}
+
+/** Whom a joining member answers before the state names the members. */
+async function seedsOf(plan: Plan): Promise<readonly Peer[]> {
+  for (const { peerUrls } of plan.initial) {
+    for (const url of peerUrls) {
+      if (plan.peerUrls.includes(url)) continue;
+      const description = await fetchClusterDescription(url, plan.tls).catch(() => undefined);
+      if (description) return description.members.map(({ id, peerUrls: urls }) => ({ id, urls }));
+    }
+  }
+  return [];
+}

@@ -1,0 +1,83 @@
+/**
+ * An etcd that others run, by the flags that name it: its certificates are looked at before anything
+ * connects.
+ */
+import { CodedError, hasCode } from "@quorate/base";
+import { readAuthorities, readKeyPair } from "@quorate/cluster-pki/read-credentials";
+import { type EtcdTls, openEtcdKv } from "@quorate/etcd-api";
+import type { Kv } from "@quorate/mvcc";
+
+/** Where an etcd is. */
+export interface ExternalEtcd {
+  readonly servers: readonly string[];
+  readonly caFile?: string;
+  readonly certFile?: string;
+  readonly keyFile?: string;
+}
+
+/** Under which flags that was given. */
+export interface ExternalEtcdFlags {
+  readonly servers: string;
+  readonly authority: string;
+  readonly certificate: string;
+  readonly key: string;
+}
+
+/** kube-apiserver's names. */
+export const ETCD_FLAGS: ExternalEtcdFlags = {
+  servers: "--etcd-servers",
+  authority: "--etcd-cafile",
+  certificate: "--etcd-certfile",
+  key: "--etcd-keyfile",
+};
+
+/** etcdctl's names. */
+export const ENDPOINT_FLAGS: ExternalEtcdFlags = {
+  servers: "--endpoints",
+  authority: "--cacert",
+  certificate: "--cert",
+  key: "--key",
+};
+
+/** How the client is to behave. */
+export interface ExternalEtcdOptions {
+  readonly note?: (line: string) => void;
+  /** A key below what the client's certificate may read; it need not exist. */
+  readonly barrierKey?: string;
+  /** A key that may be written to learn how far watches have come. */
+  readonly progressKey?: string;
+}
+
+/**
+ * Opens a client. Rejects with CERTIFICATE_INVALID or BAD_ENDPOINT naming flag and fix; whether anybody
+ * answers is seen at the first call. Renewed files are used at the next connection.
+ */
+export async function openExternalEtcd(
+  etcd: ExternalEtcd,
+  flags: ExternalEtcdFlags,
+  options: ExternalEtcdOptions = {},
+): Promise<Kv> {
+  const isSecure = [etcd.caFile, etcd.certFile, etcd.keyFile].some((file) => file !== undefined);
+  const readTls = () => tlsOf(etcd, flags);
+  if (isSecure) await readTls();
+  try {
+    return openEtcdKv({ endpoints: etcd.servers, tls: isSecure ? readTls : undefined, ...options });
+  } catch (error) {
+    if (!hasCode(error, "BAD_ENDPOINT")) throw error;
+    throw new CodedError("BAD_ENDPOINT", `${flags.servers}: ${error.message}`);
+  }
+}
+
+async function tlsOf(etcd: ExternalEtcd, flags: ExternalEtcdFlags): Promise<EtcdTls> {
+  const { caFile, certFile, keyFile } = etcd;
+  const ca = caFile === undefined ? undefined : await readAuthorities(caFile, flags.authority);
+  const pair =
+    certFile === undefined || keyFile === undefined
+      ? undefined
+      : await readKeyPair({ certFile, keyFile }, [flags.certificate, flags.key]);
+  return {
+    ca: ca ? Buffer.from(ca) : undefined,
+    cert: pair && Buffer.from(pair.cert),
+    key: pair && Buffer.from(pair.key),
+  };
+}

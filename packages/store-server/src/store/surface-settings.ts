@@ -1,0 +1,50 @@
+/**
+ * What the etcd surface is to be, as plain data for the thread that opens it; nothing of the surface is
+ * loaded here.
+ */
+import { ETCD_DEFAULTS } from "@quorate/base";
+import type { TlsFiles } from "@quorate/cluster-pki/read-pem";
+import type { ClientTls, EtcdApiOptions, HttpAccess, JwtOptions } from "@quorate/etcd-api";
+
+/** What the surface is to be. */
+export interface EtcdSurfaceSettings extends Pick<EtcdApiOptions, "extensiveMetrics" | "features"> {
+  readonly listenUrls: readonly string[];
+  /** Addresses for HTTP alone; where there are any, `listenUrls` serve gRPC alone. */
+  readonly listenHttpUrls: readonly string[];
+  readonly listenMetricsUrls: readonly string[];
+  readonly tls: ClientTls | undefined;
+  /** Where `tls` was read, so that it can be renewed; not given where the opener renews it. */
+  readonly tlsFiles?: TlsFiles;
+  /** The common name of a client's certificate is its user. */
+  readonly certificateNamesAreUsers: boolean;
+  readonly jwt: JwtOptions | undefined;
+  readonly tokenTtlSeconds: number;
+  readonly bcryptCost: number;
+  readonly txnOpsMax: number;
+  readonly requestBytesMax: number;
+  readonly concurrentStreamsMax: number;
+  readonly keepAliveIntervalMs: number;
+  readonly keepAliveTimeoutMs: number;
+  readonly electionMs: number;
+  readonly learnersMax: number;
+  readonly gateway: boolean;
+  readonly httpAccess: HttpAccess;
+}
+
+/** etcd's defaults; addresses and certificates are the member's own. */
+export const DEFAULT_SURFACE: Omit<EtcdSurfaceSettings, "listenUrls" | "tls" | "electionMs"> = {
+  listenHttpUrls: [],
+  listenMetricsUrls: [],
+  certificateNamesAreUsers: false,
+  jwt: undefined,
+  tokenTtlSeconds: ETCD_DEFAULTS.tokenTtlSeconds,
+  bcryptCost: ETCD_DEFAULTS.bcryptCost,
+  txnOpsMax: ETCD_DEFAULTS.txnOpsMax,
+  requestBytesMax: ETCD_DEFAULTS.requestBytesMax,
+  concurrentStreamsMax: ETCD_DEFAULTS.concurrentStreamsMax,
+  keepAliveIntervalMs: ETCD_DEFAULTS.keepAliveIntervalMs,
+  keepAliveTimeoutMs: ETCD_DEFAULTS.keepAliveTimeoutMs,
+  learnersMax: ETCD_DEFAULTS.learnersMax,
+  gateway: true,
+  httpAccess: { origins: ["*"], hosts: ["*"] },
+};

@@ -1,0 +1,25 @@
+/** Asks the control plane that `quorate test-env` has started, from its command. */
+import { CodedError } from "@quorate/base";
+import { type JsonObject, stringIn } from "@quorate/object";
+
+/** By the kubeconfig; without a body it is a get. */
+export async function askPlane(kubeconfig: string, path: string, body?: object): Promise<JsonObject> {
+  const [{ ApiClient }, { readWebhookKubeconfig }] = await Promise.all([
+    import("@quorate/client/api-client"),
+    import("@quorate/server/webhook-kubeconfig"),
+  ]);
+  const client = new ApiClient(await readWebhookKubeconfig("--kubeconfig", kubeconfig), 1);
+  try {
+    const sent = body && { method: "POST" as const, body: JSON.stringify(body) };
+    const question = { path, contentType: "application/json", ...sent };
+    const { status, body: answer } = await client.ask(question, new AbortController().signal);
+    if (status === 200) return answer;
+    const why =
+      status === 404
+        ? "this is no control plane for tests: quorate test-env and startControlPlane start one"
+        : stringIn(answer, "message") || `code ${status}`;
+    throw new CodedError("API_REFUSED", why);
+  } finally {
+    client.close();
+  }
+}

@@ -1,0 +1,34 @@
+/**
+ * The testing API: a whole control plane inside the calling process, in memory, on a free port, ready in a
+ * fraction of a second and gone with the process. The same API server and controllers as in a member; only
+ * the store is the in-memory twin of the replica.
+ *
+ *   const plane = await startControlPlane();
+ *   await plane.client.create({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" } });
+ *   await plane.settled();
+ *   await plane.reset();
+ *   await plane.stop();
+ */
+import { SystemClock } from "@quorate/base";
+import { LocalKv } from "@quorate/mvcc";
+import { DEFAULT_SERVICE_RANGE, kubernetesServiceAddress } from "@quorate/registry/service-address";
+import { fillPlane } from "./fill-plane.ts";
+import { openPlane } from "./open-plane.ts";
+import type { ControlPlane, ControlPlaneOptions } from "./plane.ts";
+import { issuePlaneKeys } from "./plane-keys.ts";
+
+export type { ClientIdentity, ControlPlane, ControlPlaneOptions, PlaneUser } from "./plane.ts";
+
+/** Resolves once it answers, holds what the options name, and has settled. */
+export async function startControlPlane(options: ControlPlaneOptions = {}): Promise<ControlPlane> {
+  const { host = "127.0.0.1", serviceRanges = DEFAULT_SERVICE_RANGE, users = {} } = options;
+  const identities = Object.entries(users).map(([user, { groups }]) => ({ user, groups }));
+  const clock = new SystemClock();
+  return openPlane({
+    options: { ...options, host, serviceRanges },
+    keys: await issuePlaneKeys([host, kubernetesServiceAddress(serviceRanges)], identities),
+    kv: await LocalKv.open({ clock }),
+    clock,
+    fill: (plane) => fillPlane(plane, options),
+  });
+}

@@ -1,0 +1,165 @@
+/** Wires a control plane for tests on a store in memory, be that empty or a fork of another plane's. */
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type Clock, SystemClock, seededRandom, systemRandom } from "@quorate/base";
+import type { CertificateFiles } from "@quorate/cluster-pki/certificate-request";
+import { renderKubeconfig } from "@quorate/cluster-pki/kubeconfig";
+import { type Leadership, selectControllers } from "@quorate/controllers";
+import { writeFileAtomically } from "@quorate/host/write-file-atomically";
+import type { LocalKv } from "@quorate/mvcc";
+import type { CacheImage } from "@quorate/registry";
+import { type RunningApi, type ServeApiOptions, serveApi } from "@quorate/server/serve-api";
+import { Baseline } from "./baseline.ts";
+import { leadOnceWritten } from "./lead-once-written.ts";
+import { OrderedFaults } from "./ordered-faults.ts";
+import type { ControlPlane, ControlPlaneOptions, FaultOptions, PlaneUser } from "./plane.ts";
+import { PlaneClient } from "./plane-client.ts";
+import { planeEndpoints } from "./plane-endpoints.ts";
+import { issueClient, issueServer, type PlaneKeys } from "./plane-keys.ts";
+import { untilSettled, workLeft } from "./until-settled.ts";
+import { untilTrue } from "./until-true.ts";
+
+/** What a plane stands on; it owns the store. */
+export interface PlaneGround {
+  readonly options: ControlPlaneOptions & { readonly host: string; readonly serviceRanges: string };
+  readonly keys: PlaneKeys;
+  readonly kv: LocalKv;
+  readonly clock: Clock;
+  readonly image?: CacheImage;
+  readonly leadership?: Leadership;
+  /** Writes what it is to begin with. */
+  readonly fill?: (plane: ControlPlane) => Promise<void>;
+}
+
+/** Notes something that ends with the plane; the last ends first. */
+type AtStop = (end: () => unknown) => void;
+
+const WAIT_MS = 10_000;
+/** Longer than the loops of nodes take to answer a change on an idle machine. */
+const NODES_QUIET_MS = 15;
+/** Bound: a client that answers every reset with a write would keep it going for ever. */
+const RESET_ROUNDS_MAX = 10;
+
+/** Resolves once it answers; where it rejects, nothing is left running. */
+export async function openPlane(ground: PlaneGround): Promise<ControlPlane> {
+  const ends: (() => unknown)[] = [() => ground.kv.close()];
+  let stopped: Promise<void> | undefined;
+  const endAll = async () => {
+    for (const end of ends) await end();
+  };
+  const stop = () => (stopped ??= endAll());
+  try {
+    return await wire(ground, (end) => ends.unshift(end), stop);
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+}
+
+async function wire(ground: PlaneGround, atStop: AtStop, stop: () => Promise<void>): Promise<ControlPlane> {
+  const { options, keys, kv, clock } = ground;
+  const revision = () => kv.store.revision;
+  const random = seededRandom(options.seed ?? 1);
+  const faults = new OrderedFaults({ random, revision, replay: options.replay });
+  /** There once the plane is ready. */
+  let baseline: Baseline | undefined;
+  const api = await serveApi({
+    ...settingsOf(ground),
+    faults: (target) => baseline && faults.source(target),
+    endpoints: planeEndpoints(() => baseline && plane),
+  });
+  atStop(() => api.stop());
+  await api.bootstrapped();
+  const { url } = api.server;
+  if (options.nodes) await startNodes(ground, url, atStop);
+  const quietMs = options.nodes ? NODES_QUIET_MS : 0;
+  const plane: ControlPlane = {
+    ...accessTo(url, keys, atStop),
+    faults: faults.book,
+    get revision() {
+      return revision();
+    },
+    addWebhooks: async (webhooks, { port = options.webhookPort } = {}) => {
+      const { addWebhooks } = await import("./add-webhooks.ts");
+      await addWebhooks(plane, webhooks, { port, atStop });
+    },
+    settled: ({ timeoutMs = WAIT_MS } = {}) => untilSettled({ revision, clock, quietMs, timeoutMs }),
+    until: (check, { timeoutMs = WAIT_MS } = {}) => untilTrue(check, timeoutMs),
+    reset: async () => {
+      faults.book.clear();
+      // What controllers were still at may write once more.
+      for (let round = 0; round < RESET_ROUNDS_MAX && (await baseline?.restore()); round++) {
+        await plane.settled();
+      }
+    },
+    fork: async (own = {}) => openPlane(forkOf(ground, api, own)),
+    stop,
+    [Symbol.asyncDispose]: stop,
+  };
+  await ground.fill?.(plane);
+  baseline = new Baseline(kv);
+  return plane;
+}
+
+function settingsOf({ options, keys, kv, clock, image, leadership }: PlaneGround): ServeApiOptions {
+  const { host, port = 0, serviceRanges, controllers = ["*"], log = () => {} } = options;
+  return {
+    ...{ ...keys.settings, kv, clock, image, log, serviceRanges },
+    leadership: leadership ?? { isLeader: true, onChange: () => () => {} },
+    random: systemRandom(),
+    listen: { host, port },
+    proxying: {
+      reachesLoopback: options.proxyToLoopback ?? false,
+      reachesLoopbackKubelets: options.nodes !== undefined,
+      throughKubelets: options.nodes !== undefined,
+    },
+    controllers: selectControllers(controllers),
+    admission: { disabled: options.disabledAdmission ?? [] },
+    namespaceSettleMs: 0,
+    servesPage: true,
+  };
+}
+
+/** Safety: store and caches are taken in one turn, so that they are of one revision. */
+function forkOf(origin: PlaneGround, api: RunningApi, own: FaultOptions): PlaneGround {
+  const { seed = origin.options.seed, replay } = own;
+  const isSettled = workLeft(origin.clock).length === 0;
+  const clock = new SystemClock();
+  const kv = origin.kv.fork(clock);
+  return {
+    ...{ kv, clock, keys: origin.keys, image: api.stores.image() },
+    options: { ...origin.options, port: 0, seed, replay },
+    leadership: isSettled ? leadOnceWritten(kv) : undefined,
+  };
+}
+
+/** The parts of a plane by which clients get in. */
+function accessTo(url: string, keys: PlaneKeys, atStop: AtStop) {
+  const authority = keys.authority.certificate;
+  const members = [{ name: "test", endpoint: url }];
+  const userOf = (credentials: CertificateFiles, user?: string): PlaneUser => {
+    const client = new PlaneClient(url, authority, credentials, user);
+    atStop(() => client.close());
+    const kubeconfig = renderKubeconfig({ authority, admin: credentials, members, user });
+    return { credentials, client, kubeconfig };
+  };
+  const { client, kubeconfig } = userOf(keys.admin);
+  return {
+    ...{ url, authority, admin: keys.admin, client, kubeconfig },
+    users: Object.fromEntries(keys.users.map(([name, credentials]) => [name, userOf(credentials, name)])),
+    writeKubeconfig: (file) => writeFileAtomically(file, kubeconfig, 0o600),
+    issueClient: (identity) => issueClient(keys.authority, identity),
+    issueServer: (hosts = []) => issueServer(keys.authority, "test-server", hosts),
+  } satisfies Partial<ControlPlane>;
+}
+
+async function startNodes({ options, keys }: PlaneGround, url: string, atStop: AtStop): Promise<void> {
+  const { nodes: count = 0, runCommands: runsCommands = false, log = () => {} } = options;
+  const { startLocalNodes } = await import("@quorate/local-cluster/start-local-nodes");
+  const folder = await mkdtemp(join(tmpdir(), "quorate-nodes-"));
+  atStop(() => rm(folder, { recursive: true, force: true }));
+  const { authority } = keys;
+  const nodes = await startLocalNodes({ urls: [url], authority, count, folder, log, runsCommands });
+  atStop(() => nodes.stop());
+}

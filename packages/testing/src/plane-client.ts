@@ -1,0 +1,235 @@
+/**
+ * A small client of a control plane in the same test: objects by apiVersion and kind, whatever defines them.
+ * For more than this, any client takes the kubeconfig.
+ */
+import type { IncomingMessage } from "node:http";
+import { Agent, request } from "node:https";
+import { text as textOf } from "node:stream/consumers";
+import type { CertificateFiles } from "@quorate/cluster-pki/certificate-request";
+import { type ObjectEvent, watchEvents } from "./watch-events.ts";
+
+/** What every object has; a test names its own types beside it. */
+export interface PlainObject {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly metadata: {
+    readonly name?: string;
+    readonly namespace?: string;
+    readonly [field: string]: unknown;
+  };
+  readonly [field: string]: unknown;
+}
+
+/** Which object is meant. */
+export interface ObjectReference {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly name: string;
+  /** "default" where absent and the kind has one. */
+  readonly namespace?: string;
+  /** For `get` and `find`: as it was at this revision. */
+  readonly asOf?: number;
+}
+
+/** What a list is to hold. */
+export interface ListQuery {
+  /** All where absent. */
+  readonly namespace?: string;
+  readonly labelSelector?: string;
+  readonly fieldSelector?: string;
+  /** As they were at this revision. */
+  readonly asOf?: number;
+}
+
+/** An answer that is no success. */
+export class ApiError extends Error {
+  readonly code: number;
+  /** `NotFound`, `Conflict`, `Invalid`, ... */
+  readonly reason: string;
+
+  constructor(code: number, reason: string, message: string) {
+    super(message);
+    this.name = "ApiError";
+    this.code = code;
+    this.reason = reason;
+  }
+}
+
+/** Where the objects of a kind lie. */
+interface Place {
+  readonly root: string;
+  readonly plural: string;
+  readonly isNamespaced: boolean;
+}
+
+interface ResourceList {
+  readonly resources: readonly {
+    readonly name: string;
+    readonly kind: string;
+    readonly namespaced: boolean;
+  }[];
+}
+
+const WITH_OBJECTS = { sendInitialEvents: true, resourceVersionMatch: "NotOlderThan" };
+const JSON_TYPE = "application/json";
+const APPLY_TYPE = "application/apply-patch+yaml";
+const MERGE_TYPE = "application/merge-patch+json";
+
+/** Requests of one user. Every call rejects with an ApiError where the answer is no success. */
+export class PlaneClient {
+  readonly #url: string;
+  readonly #agent: Agent;
+  readonly #places = new Map<string, Place>();
+  readonly #userAgent: string;
+  #isClosed = false;
+
+  constructor(url: string, authority: string, credentials: CertificateFiles, userAgent = "") {
+    this.#userAgent = encodeURI(userAgent);
+    this.#url = url;
+    const { certificate: cert, key } = credentials;
+    this.#agent = new Agent({ ca: authority, cert, key, keepAlive: true });
+  }
+
+  create<T extends PlainObject>(object: T): Promise<T> {
+    return this.#write("POST", object, false);
+  }
+
+  /** Replaces the object; with a resourceVersion only that very state of it. */
+  replace<T extends PlainObject>(object: T): Promise<T> {
+    return this.#write("PUT", object, true);
+  }
+
+  /** Server-side apply. */
+  apply<T extends PlainObject>(object: T, options: { manager?: string; force?: boolean } = {}): Promise<T> {
+    const { manager = "test", force = false } = options;
+    const query = `?fieldManager=${encodeURIComponent(manager)}&force=${force}`;
+    return this.#write("PATCH", object, true, query, APPLY_TYPE);
+  }
+
+  /** A merge patch of the object, or of its `subresource`. */
+  async patch<T extends PlainObject>(of: ObjectReference, change: object, subresource = ""): Promise<T> {
+    const path = `${await this.#pathOf(of)}${subresource && `/${subresource}`}`;
+    return (await this.request("PATCH", path, change, MERGE_TYPE)) as T;
+  }
+
+  async get<T extends PlainObject>(of: ObjectReference): Promise<T> {
+    return (await this.request("GET", `${await this.#pathOf(of)}${queryOf({ asOf: of.asOf })}`)) as T;
+  }
+
+  /** As `get`; undefined where there is none. */
+  async find<T extends PlainObject>(of: ObjectReference): Promise<T | undefined> {
+    return this.get<T>(of).catch((error: unknown) => {
+      if (error instanceof ApiError && error.code === 404) return undefined;
+      throw error;
+    });
+  }
+
+  async list<T extends PlainObject>(apiVersion: string, kind: string, query: ListQuery = {}): Promise<T[]> {
+    const { namespace = "", labelSelector, fieldSelector, asOf } = query;
+    const path = pathIn(await this.#placeOf(apiVersion, kind), namespace);
+    const found = await this.request("GET", path + queryOf({ labelSelector, fieldSelector, asOf }));
+    return (found as { items: T[] }).items.map((item) => ({ ...item, apiVersion, kind }));
+  }
+
+  /** All objects, then every change, until the loop is left or the client closed. Broken watches go on. */
+  watch<T extends PlainObject>(
+    apiVersion: string,
+    kind: string,
+    query: Omit<ListQuery, "asOf"> = {},
+  ): AsyncGenerator<ObjectEvent<T>, void> {
+    const { namespace = "", labelSelector, fieldSelector } = query;
+    const open = async (resourceVersion: string) => {
+      const path = pathIn(await this.#placeOf(apiVersion, kind), namespace);
+      const from = resourceVersion === "" ? WITH_OBJECTS : { resourceVersion };
+      const asked = { watch: true, allowWatchBookmarks: true, labelSelector, fieldSelector, ...from };
+      return (await this.#send("GET", path + queryOf(asked))).setEncoding("utf8");
+    };
+    return watchEvents(open, () => this.#isClosed);
+  }
+
+  async delete(of: ObjectReference): Promise<void> {
+    await this.request("DELETE", await this.#pathOf(of));
+  }
+
+  /** Any request; gives what the answer's JSON holds. */
+  async request(method: string, path: string, body?: unknown, contentType = JSON_TYPE): Promise<unknown> {
+    return contentOf(await this.#send(method, path, body, contentType));
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#agent.destroy();
+  }
+
+  async #send(method: string, path: string, body?: unknown, type = JSON_TYPE): Promise<IncomingMessage> {
+    const sent = body === undefined ? undefined : JSON.stringify(body);
+    const headers = {
+      ...(sent && { "content-type": type, "content-length": Buffer.byteLength(sent) }),
+      ...(this.#userAgent && { "user-agent": this.#userAgent }),
+    };
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      const options = { method, agent: this.#agent, headers };
+      request(new URL(path, this.#url), options, resolve).on("error", reject).end(sent);
+    });
+    const { statusCode = 0 } = response;
+    if (statusCode < 400) return response;
+    const status = await contentOf(response);
+    const { reason = "", message = status } = typeof status === "string" ? {} : status;
+    throw new ApiError(statusCode, String(reason), String(message));
+  }
+
+  async #write<T extends PlainObject>(
+    method: string,
+    object: T,
+    isNamed: boolean,
+    query = "",
+    contentType = JSON_TYPE,
+  ): Promise<T> {
+    const { apiVersion, kind, metadata } = object;
+    const place = await this.#placeOf(apiVersion, kind);
+    const path = pathIn(place, metadata.namespace ?? "default");
+    const name = isNamed ? `/${encodeURIComponent(metadata.name ?? "")}` : "";
+    return (await this.request(method, `${path}${name}${query}`, object, contentType)) as T;
+  }
+
+  async #pathOf({ apiVersion, kind, name, namespace = "default" }: ObjectReference): Promise<string> {
+    return `${pathIn(await this.#placeOf(apiVersion, kind), namespace)}/${encodeURIComponent(name)}`;
+  }
+
+  /** Kinds come while a test runs: what is not known is asked for again. */
+  async #placeOf(apiVersion: string, kind: string): Promise<Place> {
+    const key = `${apiVersion} ${kind}`;
+    const known = this.#places.get(key);
+    if (known !== undefined) return known;
+    const root = `/${apiVersion.includes("/") ? "apis" : "api"}/${apiVersion}`;
+    const { resources } = (await this.request("GET", root)) as ResourceList;
+    const resource = resources.find((one) => one.kind === kind && !one.name.includes("/"));
+    if (resource === undefined) throw new ApiError(404, "NotFound", `${apiVersion} has no kind ${kind}`);
+    const found: Place = { root, plural: resource.name, isNamespaced: resource.namespaced };
+    this.#places.set(key, found);
+    return found;
+  }
+}
+
+async function contentOf(response: IncomingMessage): Promise<Record<string, unknown> | string> {
+  const text = await textOf(response);
+  try {
+    return text.startsWith("{") ? JSON.parse(text) : text;
+  } catch {
+    // Lines of JSON, as in a log.
+    return text;
+  }
+}
+
+function queryOf(values: Readonly<Record<string, unknown>>): string {
+  const given = Object.entries(values).filter(([, value]) => value !== undefined);
+  return given
+    .map(([name, value], at) => `${at ? "&" : "?"}${name}=${encodeURIComponent(`${value}`)}`)
+    .join("");
+}
+
+/** Without a namespace the path of all objects. */
+function pathIn({ root, plural, isNamespaced }: Place, namespace: string): string {
+  const isWhole = !isNamespaced || namespace === "";
+  return isWhole ? `${root}/${plural}` : `${root}/namespaces/${encodeURIComponent(namespace)}/${plural}`;
+}

@@ -1,0 +1,75 @@
+/** The certificates and keys of a control plane for tests. Its forks have the same, so credentials hold. */
+import { generateKeyPairSync } from "node:crypto";
+import { STANDARD_REQUEST_HEADERS } from "@quorate/auth";
+import { KUBELET_CLIENT } from "@quorate/auth/kubelet-client";
+import { issueAuthority, issueCertificate } from "@quorate/cluster-pki/authority";
+import type { CertificateFiles } from "@quorate/cluster-pki/certificate-request";
+import type { ServeApiOptions } from "@quorate/server/serve-api";
+import type { ClientIdentity } from "./plane.ts";
+
+/** Immutable. */
+export interface PlaneKeys {
+  readonly authority: CertificateFiles;
+  readonly admin: CertificateFiles;
+  /** By name. */
+  readonly users: readonly (readonly [string, CertificateFiles])[];
+  readonly settings: Pick<ServeApiOptions, "tls" | "access" | "rootCertificate" | "serviceAccounts">;
+}
+
+/** The common name by which it is known to API servers behind it. */
+const FRONT_PROXY = "front-proxy-client";
+const ISSUER = "https://kubernetes.default.svc.cluster.local";
+const MASTERS = ["system:masters"];
+
+/** A client's certificate. */
+export function issueClient(
+  by: CertificateFiles,
+  { user, groups }: ClientIdentity,
+): Promise<CertificateFiles> {
+  return issueCertificate(by, { commonName: user, organizations: groups, hosts: [], usages: ["clientAuth"] });
+}
+
+/** A server's certificate, for loopback and `hosts`. */
+export function issueServer(
+  by: CertificateFiles,
+  commonName: string,
+  hosts: readonly string[],
+): Promise<CertificateFiles> {
+  const all = new Set([...hosts, "127.0.0.1", "localhost"]);
+  return issueCertificate(by, { commonName, hosts: [...all], usages: ["serverAuth"] });
+}
+
+/** New ones, for a server that is known as `hosts`. */
+export async function issuePlaneKeys(
+  hosts: readonly string[],
+  identities: readonly ClientIdentity[],
+): Promise<PlaneKeys> {
+  const [authority, proxyAuthority] = await Promise.all([
+    issueAuthority("quorate-ca"),
+    issueAuthority("quorate-front-proxy-ca"),
+  ]);
+  const [serving, admin, proxy, kubelet, users] = await Promise.all([
+    issueServer(authority, "kube-apiserver", hosts),
+    issueClient(authority, { user: "quorate-admin", groups: MASTERS }),
+    issueClient(proxyAuthority, { user: FRONT_PROXY }),
+    issueClient(authority, { user: KUBELET_CLIENT.user, groups: [KUBELET_CLIENT.group] }),
+    Promise.all(identities.map(async (one) => [one.user, await issueClient(authority, one)] as const)),
+  ]);
+  const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+  const signingKey = privateKey.export({ type: "pkcs8", format: "pem" }) as string;
+  const requestHeader = { caFile: "", allowedNames: [FRONT_PROXY], ...STANDARD_REQUEST_HEADERS };
+  const settings = {
+    tls: {
+      cert: serving.certificate,
+      key: serving.key,
+      clientCa: authority.certificate,
+      kubelet: { cert: kubelet.certificate, key: kubelet.key, ca: authority.certificate },
+      proxyCa: proxyAuthority.certificate,
+      proxyClient: { cert: proxy.certificate, key: proxy.key },
+    },
+    access: { authentication: { requestHeader } },
+    rootCertificate: authority.certificate,
+    serviceAccounts: { signingKey, otherKeys: [], issuer: ISSUER },
+  };
+  return { authority, admin, users, settings };
+}

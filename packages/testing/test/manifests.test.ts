@@ -1,0 +1,62 @@
+import { once } from "node:events";
+import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import test, { type ExecutionContext } from "ava";
+import { create } from "tar";
+import { readDefinitions, readManifests } from "../src/manifests.ts";
+
+const definition = (name: string) =>
+  `apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\nmetadata: { name: ${name} }\n`;
+const namesIn = async (name: string) => (await readDefinitions(name)).map(({ metadata }) => metadata.name);
+
+// Whether this machine has a helm is not to matter.
+process.env["PATH"] = "/nowhere";
+
+async function folderOf(t: ExecutionContext, files: Record<string, string>): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), "quorate-manifests-"));
+  t.teardown(() => rm(folder, { recursive: true }));
+  for (const [path, text] of Object.entries(files)) {
+    await mkdir(dirname(join(folder, path)), { recursive: true });
+    await writeFile(join(folder, path), text);
+  }
+  return folder;
+}
+
+test("a chart gives its definitions and those of its subcharts: as a folder, packed, by URL", async (t) => {
+  const cwd = await folderOf(t, {
+    "app/Chart.yaml": "name: app",
+    "app/crds/own.yaml": definition("own"),
+    "app/templates/map.yaml": "{{ if .Values.map }}",
+    "app/charts/open/crds/a.yaml": definition("open"),
+    "packed/crds/a.yaml": definition("packed"),
+  });
+  const file = join(cwd, "app.tgz");
+  await create({ cwd, gzip: true, file: join(cwd, "app/charts/packed-1.tgz") }, ["packed"]);
+  await create({ cwd, gzip: true, file }, ["app"]);
+  const bytes = await readFile(file);
+  const server = createServer(({ url }, answer) =>
+    answer.end(url === "/cut" ? bytes.subarray(0, 99) : bytes),
+  );
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  t.teardown(() => server.close().closeAllConnections());
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  for (const name of [join(cwd, "app"), file, url])
+    t.deepEqual(await namesIn(name), ["open", "packed", "own"]);
+  await t.throwsAsync(namesIn(`${url}/cut`), { code: "BAD_MANIFEST", message: /no whole \.tgz/ });
+  await t.throwsAsync(readManifests(file), { message: /its templates need helm on the PATH/ });
+});
+
+test("what is for kustomize is passed over, and YAML is read as kubectl reads it", async (t) => {
+  const folder = await folderOf(t, {
+    "bases/a.yaml": definition("a"),
+    "kustomization.yaml": "resources: [bases/a.yaml]",
+    "patches/a.yaml": definition("a"),
+    "pod.yaml": "{ apiVersion: v1, kind: Pod, metadata: { name: 2024-01-01 }, mode: 0644 }",
+  });
+  t.deepEqual(await namesIn(folder), ["a"]);
+  t.like((await readManifests(folder))[1], { metadata: { name: "2024-01-01" }, mode: 0o644 });
+  await t.throwsAsync(namesIn(join(folder, "pod.yaml")), { message: /has no CustomResourceDefinition/ });
+});

@@ -1,0 +1,13 @@
+/** The HTTP client of admission, conversion, authentication, authorization and audit webhooks. */
+export { askWebhook, WebhookCallError } from "./ask-webhook.ts";
+export { ConfiguredWebhooks, type ServiceRoute } from "./client-config.ts";
+export { convertByWebhook } from "./conversion-webhooks.ts";
+export type { ExecPlugin } from "./exec-plugin.ts";
+export { addressOf, findProxy } from "./http/find-proxy.ts";
+export { type Connect, connectByHttp, hostPort } from "./http/http-proxy.ts";
+export { TransportError } from "./http/transport-error.ts";
+export { retryPauseMs } from "./retry-pause.ts";
+export { checkSubjectAltNames } from "./server-identity.ts";
+export { contextOf, systemContext } from "./system-authorities.ts";
+export { WebhookClient, type WebhookEndpoint } from "./webhook-client.ts";
+export { type WebhookCredential, WebhookCredentials, type WebhookUsers } from "./webhook-credentials.ts";
