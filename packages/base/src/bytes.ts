@@ -1,6 +1,6 @@
 /**
- * Byte strings in the order of their bytes (the order of etcd and LevelDB keys) and the helpers that ranges need.
- * Nothing here copies unless it says so.
+ * Helpers for byte strings and key ranges, in bytewise order (the order of etcd and LevelDB keys). Nothing
+ * here copies unless it says so.
  */
 
 /** Compares by unsigned bytes, shorter first where one is a prefix of the other: <0, 0 or >0. */
@@ -19,7 +19,7 @@ export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   return true;
 }
 
-/** The smallest key greater than every key with this prefix; `[0]` (no upper bound, as in etcd) where there is none. */
+/** The smallest key above all keys with this prefix; `[0]` (unbounded, as in etcd) if there is none. */
 export function prefixEnd(prefix: Uint8Array): Uint8Array {
   for (let i = prefix.length - 1; i >= 0; i--) {
     if (prefix[i]! < 0xff) {

@@ -1,6 +1,6 @@
 /**
- * The Clock port: the only way that pure packages and services learn the time. Durations come from `now`, which never
- * jumps; `wallMs` is for timestamps that people read. `SystemClock` is the real one, `ManualClock` its twin for tests.
+ * The Clock port: the only time source of pure packages and services. Durations use `now`, which never jumps;
+ * `wallMs` is for timestamps. `SystemClock` is the real clock, `ManualClock` its twin for tests.
  */
 
 /** A timer that can be cancelled; cancelling twice is harmless. */
@@ -56,7 +56,7 @@ interface ManualTimer {
   run: () => void;
 }
 
-/** A clock that moves only when told to; timers fire in order of their time, then of their making. */
+/** A clock that is advanced manually; timers fire in order of their time, then of their creation. */
 export class ManualClock implements Clock {
   #now = 0;
   #wallOffsetMs: number;

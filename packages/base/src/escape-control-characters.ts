@@ -13,7 +13,7 @@ export type EscapedFormat = "line" | "lines" | "json";
 
 const KEPT: Readonly<Record<EscapedFormat, string>> = { line: "", lines: "\n", json: "\n\t" };
 
-/** Writes control characters as `\x1b` or `\u202e`, in JSON always as the latter. Twice is the same as once. */
+/** Writes control characters as `\x1b` or `\u202e`, in JSON always as the latter. Idempotent. */
 export function escapeControlCharacters(text: string, format: EscapedFormat = "line"): string {
   return text.replace(CONTROL, (character) => {
     if (KEPT[format].includes(character)) return character;

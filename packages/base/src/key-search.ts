@@ -1,6 +1,6 @@
 /**
- * Binary search in sorted keys, and in chunks of them: what the ordered collections of several packages share.
- * Keys are text in code unit order, each once.
+ * Binary search in sorted keys, and in chunks of them, for the ordered collections of several packages. Keys
+ * are unique strings in code unit order.
  */
 
 /** The place of the first key that is not less than `key`; the length where all are less. */

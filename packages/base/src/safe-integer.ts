@@ -1,4 +1,4 @@
-/** Revisions and log indexes are `number`s; this is where a value from outside is checked to be one exactly. */
+/** Revisions and log indexes are `number`s; this checks that an external value fits one exactly. */
 import { CodedError } from "./coded-error.ts";
 
 /** `value` as a safe non-negative integer; throws `NOT_A_SAFE_INTEGER` naming `what` otherwise. */

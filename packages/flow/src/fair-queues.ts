@@ -254,7 +254,7 @@ export class FairQueues {
 
   #endUse(queue: FairQueue): void {
     this.#busy--;
-    // The number of queues has been made smaller: this one is not dealt any more.
+    // The number of queues was reduced: this one is no longer dealt.
     if (this.queuing === undefined || queue.index >= this.queuing.queues) this.#queues.delete(queue.index);
   }
 

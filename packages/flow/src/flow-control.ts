@@ -74,7 +74,7 @@ export interface Arrival {
 /** The options and dependencies of FlowControl. */
 export interface FlowControlOptions {
   readonly clock: Clock;
-  /** Of all levels together, in all processes of the server. */
+  /** The seats of all levels together, in all processes of the server. */
   readonly seats: number;
   /** Absent: this process has all of them. */
   readonly part?: SeatPart;

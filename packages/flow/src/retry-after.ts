@@ -7,7 +7,7 @@ const SECONDS_MAX = 32;
 /** This many rejections per second of the delay double it. */
 const MANY = 3;
 
-/** Of one level. */
+/** The Retry-After state of one priority level. */
 export class RetryAfter {
   #seconds = 1;
   #raisedAt = 0;

@@ -14,7 +14,7 @@ export class TimedRatio {
     this.times = new Distribution(bounds);
   }
 
-  /** The ratio was `part / whole` for so long. */
+  /** Records that the ratio was `part / whole` for this duration. */
   lasted(ms: number, part: number, whole: number): void {
     this.times.observe(part / whole, ms * NS_PER_MS);
   }

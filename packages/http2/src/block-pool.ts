@@ -7,7 +7,7 @@
  * Safety: a block may be returned only after the write that carried it has called back.
  */
 
-/** Of the largest blocks there are. */
+/** The size of the largest blocks. */
 export const BLOCK_BYTES_MAX = 256 * 1024;
 const SIZES = [4 * 1024, 32 * 1024, 128 * 1024, BLOCK_BYTES_MAX] as const;
 /** Bound: pooled bytes of each size, in this thread. */

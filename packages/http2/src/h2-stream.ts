@@ -33,7 +33,7 @@ export class H2Stream {
   listener: H2StreamListener | undefined;
   /** The send window. */
   sendWindow: number;
-  /** What waits to be sent, once something had to. */
+  /** The send queue, created when data first has to wait. */
   queue: SendQueue | undefined;
   /** The receive window, created with the first data. */
   received: ReceiveWindow | undefined;

@@ -2,8 +2,7 @@
  * Decodes header blocks (HPACK, RFC 7541). A connection has one decoder, since blocks refer to fields of
  * earlier ones: a block is decoded to its end even if its request is rejected.
  *
- * Bound: the dynamic table holds what we announce (4 KiB), a block's fields together what the reader is made
- * with.
+ * Bound: the dynamic table by the size that we announce (4 KiB), a block's fields by `headerBytesMax`.
  */
 import { decodeHuffman } from "./huffman.ts";
 import { STATIC_TABLE } from "./static-table.ts";

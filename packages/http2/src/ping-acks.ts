@@ -11,7 +11,7 @@ import type { Outbox } from "./outbox.ts";
 const GAUGE = Buffer.from([2, 4, 16, 16, 9, 14, 7, 7]);
 const GAUGE_PAUSE_MS = 50;
 
-/** Of one connection. */
+/** The ping handling of one connection. */
 export class PingAcks {
   readonly #out: Outbox;
   #held: NodeJS.Timeout | undefined;

@@ -31,7 +31,7 @@ export class SendQueue {
     return this.isBlocked;
   }
 
-  /** True once, when there is room again for an owner who waits. */
+  /** True once, when a paused owner may resume. */
   unblock(): boolean {
     if (!this.isBlocked || this.#length > HIGH_BYTES / 2) return false;
     this.isBlocked = false;

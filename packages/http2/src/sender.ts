@@ -37,7 +37,7 @@ export class Sender {
     this.#finished = finished;
   }
 
-  /** What a new stream may send. */
+  /** The initial send window of a new stream. */
   get streamWindow(): number {
     return this.#streamWindow;
   }

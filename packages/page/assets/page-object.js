@@ -87,7 +87,7 @@ function stepOf(revision, state, before, why) {
   const known = new Set(writersOf(before ?? ""));
   const all = writersOf(state);
   const changed = all.filter((writer) => !known.has(writer));
-  // Times are whole seconds: who writes twice within one leaves their entry as it was.
+  // Times are whole seconds: a manager that writes twice within one leaves its entry unchanged.
   const who = changed.length === 0 && all.length === 1 ? all : changed;
   const lines = before === undefined ? [] : lineDiff(plain(before), plain(state));
   const shown = lines.map(({ sign, text }) =>

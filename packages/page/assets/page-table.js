@@ -85,7 +85,7 @@ export class RowList {
     this.#reveal(this.#rows.findIndex(({ key }) => key === this.#selected));
   }
 
-  /** Spare rows cover a short way. */
+  /** Spare rows cover a short scroll. */
   #scrolled() {
     const above = this.element.scrollTop / ROW_PX - this.#first;
     if (above < 0 || above > this.#above + SPARE_ROWS - 1) this.#draw();

@@ -20,7 +20,7 @@ const block = new HeaderBlock();
 let dateSecond = 0;
 let dateText = "";
 
-/** Created for each head that has come. */
+/** Created for each request's headers. */
 export class Http2Request extends EventEmitter implements RequestStream, AnswerSink, H2StreamListener {
   readonly method: string;
   readonly url: string;

@@ -31,7 +31,7 @@ function endGently(socket: Socket): void {
   throwAway(socket, () => false);
 }
 
-/** Ends the connection where the client stops sending, or sends too much, before `isOver` says so. */
+/** Ends the connection if the client stops sending, or sends too much, before `isOver` returns true. */
 function throwAway(socket: Socket, isOver: () => boolean): void {
   let heard = socket.bytesRead;
   let quietChecks = 0;

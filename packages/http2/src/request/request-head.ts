@@ -16,7 +16,7 @@ export interface RequestHead {
 const CONNECTION_HEADERS: ReadonlySet<string> = new Set([
   ...["connection", "proxy-connection", "keep-alive", "transfer-encoding", "upgrade"],
 ]);
-/** Of these the first counts, as in Node; all others are lists. */
+/** For these headers the first value wins, as in Node; all others are lists. */
 const SINGLE_HEADERS: ReadonlySet<string> = new Set([
   ...["authorization", "content-encoding", "content-language", "content-length", "content-location"],
   ...["content-md5", "content-range", "content-type", "date", "expect", "from", "host", "if-match"],

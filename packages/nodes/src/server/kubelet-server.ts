@@ -30,7 +30,7 @@ import { podPorts } from "./pod-ports.ts";
 /** The server's pods, certificates (PEM) and authorizer. */
 export interface KubeletServerOptions {
   readonly host: string;
-  /** 0 takes a free one. */
+  /** 0 picks a free port. */
   readonly port: number;
   readonly tls: { readonly cert: string; readonly key: string; readonly clientCa: string };
   readonly nodeName: string;

@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 
-/** Of one pod; opened with the first connection. */
+/** The server of one pod; started with the first connection. */
 export class PlaceholderServer {
   readonly #text: string;
   #server: Server | undefined;

@@ -4,7 +4,7 @@
 export const FORWARD_PROTOCOL = "portforward.k8s.io";
 /** The prefix of the subprotocol for SPDY tunnelled in a WebSocket. */
 const TUNNEL_PREFIX = "SPDY/3.1+";
-/** Of a stream, and of a query. */
+/** The name of the stream header, and of the query parameter, with the port. */
 export const PORT_HEADER = "port";
 /** The header that pairs a data stream with its error stream. */
 export const REQUEST_HEADER = "requestid";

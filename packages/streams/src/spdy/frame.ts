@@ -20,7 +20,7 @@ export const RESET = { PROTOCOL_ERROR: 1, REFUSED_STREAM: 3, CANCEL: 5 } as cons
 
 /** The last frame of a direction has it. */
 export const FLAG_FIN = 1;
-/** Of SETTINGS: how much of a stream may be sent before it is read. */
+/** The SETTINGS parameter for the initial window of a stream. */
 export const INITIAL_WINDOW_SIZE = 7;
 
 const VERSION = 3;
