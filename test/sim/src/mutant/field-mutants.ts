@@ -66,8 +66,9 @@ export const FIELD_MUTANTS: readonly Mutant[] = [
     name: "copy-without-leases",
     faults: ["late-snapshot"],
     sizes: EARLY_SNAPSHOTS,
-    about: "a copy of the state lacks its leases",
+    about: "a copy of the state lacks its leases, and its digest is not checked",
     edits: [
+      edit("mvcc/src/load-state.ts", "if (damage) throw stateDamage(disk, damage);", ""),
       edit(
         "replica/src/snapshots/snapshot-codec.ts",
         "w.bytes(key);",
