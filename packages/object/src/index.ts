@@ -36,6 +36,7 @@ export { ItemError } from "./apply/path-element.ts";
 export { ownershipAfterScale, scaleOwnership } from "./apply/scale-ownership.ts";
 export { bindNamespace } from "./bind-namespace.ts";
 export { type ContinueToken, decodeContinue, encodeContinue } from "./continue-token.ts";
+export { parseCronSchedule } from "./cron-schedule.ts";
 export { ERROR_CHARACTERS_MAX, ERRORS_MAX, errorTexts, MORE_ERRORS } from "./error-limit.ts";
 export {
   duplicate,

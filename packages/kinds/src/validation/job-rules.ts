@@ -10,11 +10,11 @@ import {
   type KubernetesObject,
   numberIn,
   objectIn,
+  parseCronSchedule,
   stringIn,
   stringMapIn,
 } from "@quorate/object";
 import { Findings, POINTER } from "@quorate/schema";
-import { checkCronSchedule } from "./cron-schedule.ts";
 import { validateFailurePolicy, validateSuccessPolicy } from "./job-policy-rules.ts";
 import { validateLabelSelector } from "./label-selector-rules.ts";
 import { validatePodTemplate } from "./pod-rules.ts";
@@ -214,8 +214,8 @@ function validateCronSpec(spec: JsonObject, old: JsonObject | undefined, finding
   const schedule = stringIn(spec, "schedule");
   if (schedule === "") findings.required("spec.schedule");
   else {
-    const wrong = checkCronSchedule(schedule.replace(/^(CRON_)?TZ=\S*\s*/, ""));
-    if (wrong) findings.invalid("spec.schedule", schedule, wrong);
+    const parsed = parseCronSchedule(schedule.replace(/^(CRON_)?TZ=\S*\s*/, ""));
+    if (typeof parsed === "string") findings.invalid("spec.schedule", schedule, parsed);
     if (schedule.includes("TZ") && !stringIn(old, "schedule").includes("TZ")) {
       const text = "cannot use TZ or CRON_TZ in schedule, use timeZone field instead";
       findings.invalid("spec.schedule", schedule, text);

@@ -1,5 +1,7 @@
-/** Cron schedules: five fields or a descriptor, with the texts of the parser that the reference uses. */
-import { goQuote, ownField, parseDuration } from "@quorate/object";
+/** Parses CronJob schedules, with the error messages of robfig/cron, which kube-apiserver uses. */
+import { goQuote } from "./go-quote.ts";
+import { ownField } from "./set-own.ts";
+import { parseDuration } from "./times.ts";
 
 interface Bounds {
   readonly min: number;
@@ -18,45 +20,56 @@ const FIELDS: readonly Bounds[] = [
   { min: 1, max: 12, names: named(1, "jan feb mar apr may jun jul aug sep oct nov dec") },
   { min: 0, max: 6, names: named(0, "sun mon tue wed thu fri sat") },
 ];
-const DESCRIPTORS: ReadonlySet<string> = new Set([
-  "@yearly",
-  "@annually",
-  "@monthly",
-  "@weekly",
-  "@daily",
-  "@midnight",
-  "@hourly",
-]);
+const DESCRIPTORS: Readonly<Record<string, string>> = {
+  "@yearly": "0 0 1 1 *",
+  "@annually": "0 0 1 1 *",
+  "@monthly": "0 0 1 * *",
+  "@weekly": "0 0 * * 0",
+  "@daily": "0 0 * * *",
+  "@midnight": "0 0 * * *",
+  "@hourly": "0 * * * *",
+};
 
-/** What is wrong with a schedule, undefined where it is good. */
-export function checkCronSchedule(schedule: string): string | undefined {
+/** An `@every` interval, or the values of minute, hour, day of month, month and day of week. */
+export type CronSchedule =
+  | { readonly everyNanos: number }
+  | {
+      readonly fields: readonly (readonly number[])[];
+      /** Both day of month and day of week are restricted, so either may match. */
+      readonly isEitherDay: boolean;
+    };
+
+/** Five fields or a descriptor; returns the error message if the schedule is invalid. */
+export function parseCronSchedule(schedule: string): CronSchedule | string {
   if (schedule === "") return "empty spec string";
-  if (schedule.startsWith("@")) return checkDescriptor(schedule);
-  const fields = schedule
-    .trim()
-    .split(/\s+/)
-    .filter((field) => field !== "");
-  if (fields.length !== FIELDS.length) {
-    return `expected exactly 5 fields, found ${fields.length}: [${fields.join(" ")}]`;
+  if (schedule.startsWith("@")) return parseDescriptor(schedule);
+  const texts = schedule.split(/\s+/).filter((field) => field !== "");
+  if (texts.length !== FIELDS.length) {
+    return `expected exactly 5 fields, found ${texts.length}: [${texts.join(" ")}]`;
   }
-  for (const [index, field] of fields.entries()) {
+  const fields: number[][] = [];
+  for (const [index, field] of texts.entries()) {
+    const values = new Set<number>();
     for (const part of field.split(",").filter((item) => item !== "")) {
-      const wrong = checkRange(part, FIELDS[index]!);
-      if (wrong) return wrong;
+      const error = addRange(values, part, FIELDS[index]!);
+      if (error) return error;
     }
+    fields.push([...values]);
   }
-  return undefined;
+  return { fields, isEitherDay: !/^[*?]/.test(texts[2]!) && !/^[*?]/.test(texts[4]!) };
 }
 
-function checkDescriptor(schedule: string): string | undefined {
-  if (DESCRIPTORS.has(schedule)) return undefined;
+function parseDescriptor(schedule: string): CronSchedule | string {
+  const fields = ownField(DESCRIPTORS, schedule);
+  if (fields !== undefined) return parseCronSchedule(fields);
   if (!schedule.startsWith("@every ")) return `unrecognized descriptor: ${schedule}`;
   const duration = schedule.slice("@every ".length);
-  if (!Number.isNaN(parseDuration(duration))) return undefined;
+  const everyNanos = parseDuration(duration);
+  if (!Number.isNaN(everyNanos)) return { everyNanos };
   return `failed to parse duration ${schedule}: time: invalid duration ${goQuote(duration)}`;
 }
 
-function checkRange(text: string, bounds: Bounds): string | undefined {
+function addRange(values: Set<number>, text: string, bounds: Bounds): string | undefined {
   const [range = "", step, ...more] = text.split("/");
   const [low = "", high, ...hyphens] = range.split("-");
   let start = bounds.min;
@@ -77,7 +90,9 @@ function checkRange(text: string, bounds: Bounds): string | undefined {
   if (start < bounds.min) return `beginning of range (${start}) below minimum (${bounds.min}): ${text}`;
   if (end > bounds.max) return `end of range (${end}) above maximum (${bounds.max}): ${text}`;
   if (start > end) return `beginning of range (${start}) beyond end of range (${end}): ${text}`;
-  return width === 0 ? `step of range should be a positive number: ${text}` : undefined;
+  if (width === 0) return `step of range should be a positive number: ${text}`;
+  for (let value = start; value <= end; value += width) values.add(value);
+  return undefined;
 }
 
 function parseValue(text: string, bounds: Bounds): number | string {
