@@ -1,4 +1,5 @@
 /** Texts as JSON strings, for less than `JSON.stringify` asks for each: an event has a dozen. */
+import { BoundedCache } from "@quorate/base";
 
 /** Printable ASCII but for quote and backslash. */
 const PLAIN = /^[ !#-[\]-~]*$/;
@@ -6,7 +7,7 @@ const PLAIN = /^[ !#-[\]-~]*$/;
 const WORDS_MAX = 1_000;
 const WORD_LENGTH_MAX = 256;
 
-const words = new Map<string, string>();
+const words = new BoundedCache<string, string>(WORDS_MAX);
 
 /** What `JSON.stringify` gives. */
 export function quoted(text: string): string {
@@ -18,7 +19,6 @@ export function quotedWord(text: string): string {
   if (text.length > WORD_LENGTH_MAX) return JSON.stringify(text);
   let known = words.get(text);
   if (known === undefined) {
-    if (words.size >= WORDS_MAX) words.clear();
     known = JSON.stringify(text);
     words.set(text, known);
   }

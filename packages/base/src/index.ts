@@ -1,3 +1,4 @@
+export { BoundedCache } from "./bounded-cache.ts";
 export { BytePool } from "./byte-pool.ts";
 export { compareBytes, equalBytes, prefixEnd } from "./bytes.ts";
 export { type Clock, ManualClock, SystemClock, startTimer, type Timer } from "./clock.ts";

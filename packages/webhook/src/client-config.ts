@@ -3,7 +3,7 @@
  * certificate for its name. Clients are kept, so that calls share connections.
  */
 
-import { CodedError, messageOf } from "@quorate/base";
+import { BoundedCache, CodedError, messageOf } from "@quorate/base";
 import { numberIn, objectIn, objectsIn, stringIn } from "@quorate/object";
 import type { ObjectLookup, StoredObject } from "@quorate/registry";
 import type { Connect } from "./http/http-proxy.ts";
@@ -52,7 +52,7 @@ interface Known {
 export class ConfiguredWebhooks {
   readonly #services: Pick<ObjectLookup, "find">;
   readonly #options: ConfiguredWebhooksOptions;
-  readonly #servers = new Map<string, WebhookClient>();
+  readonly #servers = new BoundedCache<string, WebhookClient>(SERVERS_MAX, (server) => server.close());
   readonly #known = new WeakMap<object, Known>();
 
   constructor(services: Pick<ObjectLookup, "find">, options: ConfiguredWebhooksOptions = {}) {
@@ -108,18 +108,11 @@ export class ConfiguredWebhooks {
     const key = JSON.stringify({ ...endpoint, url: new URL(endpoint.url).origin });
     let server = this.#servers.get(key);
     if (server === undefined) {
-      const [oldest] = this.#servers.keys();
-      if (this.#servers.size >= SERVERS_MAX) this.#forget(oldest!);
       const isService = endpoint.knownAs !== undefined;
       server = new WebhookClient(endpoint, undefined, isService ? this.#options.connect : undefined);
       this.#servers.set(key, server);
     }
     return server;
-  }
-
-  #forget(key: string): void {
-    this.#servers.get(key)?.close();
-    this.#servers.delete(key);
   }
 }
 

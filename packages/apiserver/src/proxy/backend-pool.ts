@@ -1,4 +1,6 @@
 /** The servers that requests are forwarded to, each with its connections; those used last are kept. */
+
+import { BoundedCache } from "@quorate/base";
 import { Backend } from "./backend.ts";
 import type { BackendAddress } from "./backend-address.ts";
 
@@ -11,7 +13,7 @@ export type Connect = (host: string, port: number) => ReturnType<NonNullable<Bac
 /** One for a server. */
 export class BackendPool {
   readonly #connect: Connect | undefined;
-  readonly #backends = new Map<string, Backend>();
+  readonly #backends = new BoundedCache<string, Backend>(BACKENDS_MAX, (backend) => backend.retire());
 
   constructor(connect?: Connect) {
     this.#connect = connect;
@@ -25,10 +27,7 @@ export class BackendPool {
     const known = this.#backends.get(key);
     const backend =
       known ?? new Backend(connect ? { ...address, connect: () => connect(host, port) } : address);
-    // The last used is the last of the map.
-    this.#backends.delete(key);
     this.#backends.set(key, backend);
-    if (this.#backends.size > BACKENDS_MAX) this.#letGo(this.#backends.keys().next().value!);
     return backend;
   }
 
@@ -36,10 +35,5 @@ export class BackendPool {
   close(): void {
     for (const backend of this.#backends.values()) backend.close();
     this.#backends.clear();
-  }
-
-  #letGo(key: string): void {
-    this.#backends.get(key)!.retire();
-    this.#backends.delete(key);
   }
 }

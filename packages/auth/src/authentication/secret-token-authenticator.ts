@@ -4,7 +4,7 @@
  * there.
  */
 import { timingSafeEqual } from "node:crypto";
-import type { Clock, Log } from "@quorate/base";
+import { BoundedCache, type Clock, type Log } from "@quorate/base";
 import type { Meter } from "@quorate/metrics";
 import { formatTime, type KubernetesObject, objectsIn, stringIn, stringMapIn } from "@quorate/object";
 import type { ObjectStores, WriteContext } from "@quorate/registry";
@@ -47,8 +47,8 @@ export class SecretTokenAuthenticator implements TokenAuthenticator {
   readonly #objects: ObjectLookup;
   readonly #isLookedUp: boolean;
   readonly #metrics = new AccountTokenMetrics();
-  /** Secrets whose use this process has noted, with the day. Bound: emptied where it grows large. */
-  readonly #noted = new Map<string, string>();
+  /** Secrets whose use this process has noted, with the day. */
+  readonly #noted = new BoundedCache<string, string>(NOTED_MAX);
 
   /** `isLookedUp`: false takes every token that was ever signed, whatever became of its secret. */
   constructor(tokens: ServiceAccountTokens, ground: SecretTokenGround, isLookedUp = true) {
@@ -128,7 +128,6 @@ export class SecretTokenAuthenticator implements TokenAuthenticator {
     // A member whose clock is ahead may have written tomorrow's.
     if ([day(now), day(now + DAY_MS)].includes(labels?.[LAST_USED] ?? "")) return;
     if (this.#noted.get(uid) === day(now)) return;
-    if (this.#noted.size >= NOTED_MAX) this.#noted.clear();
     this.#noted.set(uid, day(now));
     const context: WriteContext = {
       namespace,

@@ -3,7 +3,7 @@
  * comes with the same token meanwhile waits for the same answer.
  */
 import { createHash } from "node:crypto";
-import type { Clock } from "@quorate/base";
+import { BoundedCache, type Clock } from "@quorate/base";
 import type { Meter, MeteredFamily } from "@quorate/metrics";
 import type { TokenAudiences, TokenAuthenticator, TokenVerdict } from "./token-authenticator.ts";
 
@@ -32,7 +32,7 @@ export class TokenCache implements TokenAuthenticator {
   readonly #clock: Clock;
   readonly #times: TokenCacheTimes;
   /** By the hash of token and audiences, so that no token lies here readable. */
-  readonly #known = new Map<string, { readonly verdict: TokenVerdict; readonly untilMs: number }>();
+  readonly #known = new BoundedCache<string, { verdict: TokenVerdict; untilMs: number }>(KNOWN_MAX);
   readonly #asking = new Map<string, Promise<TokenVerdict>>();
   #families: Families | undefined;
 
@@ -106,8 +106,6 @@ export class TokenCache implements TokenAuthenticator {
     if (verdict.errors.length > 0) return;
     const ttlMs = verdict.user === undefined ? this.#times.unknownMs : this.#times.successMs;
     if (ttlMs <= 0) return;
-    this.#known.delete(key);
-    if (this.#known.size >= KNOWN_MAX) this.#known.delete(this.#known.keys().next().value!);
     this.#known.set(key, { verdict, untilMs: this.#clock.now() + ttlMs });
   }
 }

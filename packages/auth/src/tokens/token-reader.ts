@@ -3,6 +3,7 @@
  * Tokens come with every request of a client, so that what was read is kept.
  */
 import { createHash } from "node:crypto";
+import { BoundedCache } from "@quorate/base";
 import type { JsonObject } from "@quorate/object";
 import { compactVerify, errors } from "jose";
 import type { TokenKey } from "./token-keys.ts";
@@ -19,7 +20,7 @@ const KNOWN_MAX = 10_000;
 export class TokenReader {
   #keys: ReadonlyMap<string, TokenKey> = new Map();
   /** By the hash of the whole token. */
-  #known = new Map<string, SignedClaims>();
+  readonly #known = new BoundedCache<string, SignedClaims>(KNOWN_MAX);
   /** Several authenticators ask about one token after another. */
   #last = { token: "", hash: "" };
 
@@ -31,7 +32,7 @@ export class TokenReader {
   /** Knows tokens by other keys from now on. */
   renew(keys: readonly TokenKey[]): void {
     this.#keys = new Map(keys.map((key) => [key.id, key]));
-    this.#known = new Map();
+    this.#known.clear();
   }
 
   /** Whose a token says it is, whoever has signed it; undefined where it is no JWT. */
@@ -49,7 +50,6 @@ export class TokenReader {
     const read = await this.#verify(token);
     // What was signed by a key that has gone meanwhile is not to be kept.
     if (read.claims === undefined || keys !== this.#keys) return read;
-    if (this.#known.size >= KNOWN_MAX) this.#known.delete(this.#known.keys().next().value!);
     this.#known.set(hash, read);
     return read;
   }

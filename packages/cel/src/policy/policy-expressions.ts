@@ -8,6 +8,8 @@
  *     const run = policy.start({ object, oldObject: null, request, params }, BUDGET);
  *     const { value, error } = run.evaluate(program);             // any number of programs
  */
+
+import { BoundedCache } from "@quorate/base";
 import { type Compiled, compile } from "../compile.ts";
 import { Environment, type EnvironmentOptions } from "../environment.ts";
 import { AUTHORIZER, RESOURCE_CHECK } from "../library/authorization.ts";
@@ -57,9 +59,9 @@ export class PolicyExpressions {
   readonly #patchEnvironment: () => Environment;
   /** What each variable's expression came to, in their order. */
   readonly variables: readonly Compiled[];
-  readonly #variables = new Map<string, Compiled>();
+  readonly #variables = new BoundedCache<string, Compiled>(KEPT_MAX);
   /** By use and text; many policies ask the same. */
-  readonly #compiled = new Map<string, Compiled>();
+  readonly #compiled = new BoundedCache<string, Compiled>(KEPT_MAX);
 
   constructor(options: PolicyOptions = {}) {
     const { hasParams, hasAuthorizer, isStored = false, variables } = options;
@@ -104,7 +106,6 @@ export class PolicyExpressions {
     const key = `${use} ${expression}`;
     let compiled = this.#compiled.get(key);
     if (compiled === undefined) {
-      if (this.#compiled.size >= KEPT_MAX) this.#compiled.clear();
       compiled = this.#compileFor(use, expression);
       this.#compiled.set(key, compiled);
     }

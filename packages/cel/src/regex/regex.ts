@@ -4,6 +4,8 @@
  * come up. Where too many come up, and for the place of a match, all steps that are alive are taken along
  * (Pike's way).
  */
+
+import { BoundedCache } from "@quorate/base";
 import { CelError } from "../value/cel-error.ts";
 import { spend, withinEffort } from "../value/effort.ts";
 import { Alphabet, type Side, sideOf } from "./alphabet.ts";
@@ -150,16 +152,12 @@ export class Regex {
 
 /** Bound: patterns are kept for the next time, the latest so many. */
 const KEPT_MAX = 200;
-const kept = new Map<string, Regex | CelError>();
+const kept = new BoundedCache<string, Regex | CelError>(KEPT_MAX);
 
 /** The expression of a pattern, or the error that names what is wrong with it. */
 export function compileRegex(source: string): Regex | CelError {
-  const known = kept.get(source);
-  if (known) {
-    kept.delete(source);
-    kept.set(source, known);
-    return known;
-  }
+  const known = kept.touch(source);
+  if (known) return known;
   let regex: Regex | CelError;
   try {
     regex = new Regex(source);
@@ -168,6 +166,5 @@ export function compileRegex(source: string): Regex | CelError {
     regex = new CelError(error.message);
   }
   kept.set(source, regex);
-  if (kept.size > KEPT_MAX) kept.delete(kept.keys().next().value!);
   return regex;
 }

@@ -3,6 +3,8 @@
  * waiting (it is in foreground deletion). The watch cache is used if it has the owner; that an owner is
  * absent is always confirmed with the store.
  */
+
+import { BoundedCache } from "@quorate/base";
 import type { ObjectMeta, OwnerReference } from "@quorate/object";
 import type { StoredObject } from "@quorate/registry";
 import { parseApiVersion, type ResourceTable } from "@quorate/schema";
@@ -27,7 +29,7 @@ export interface ClassifiedOwners {
 /** Classifies owner references, with a bounded cache of absent owners. */
 export class OwnerLookup {
   readonly #context: ControllerContext;
-  readonly #absent = new Set<string>();
+  readonly #absent = new BoundedCache<string, true>(ABSENT_MAX);
 
   constructor(context: ControllerContext) {
     this.#context = context;
@@ -87,19 +89,10 @@ export class OwnerLookup {
     };
     const metadata = (await find(true)) ?? (await find(false));
     if (!metadata) {
-      this.#remember(identity);
+      this.#absent.set(identity, true);
       return "dangling";
     }
     return isWaiting(metadata) ? "waiting" : "solid";
-  }
-
-  #remember(identity: string): void {
-    this.#absent.add(identity);
-    if (this.#absent.size <= ABSENT_MAX) return;
-    for (const oldest of this.#absent) {
-      this.#absent.delete(oldest);
-      break;
-    }
   }
 }
 

@@ -3,7 +3,7 @@
  * key of the KMS, so that few calls open everything.
  */
 import { randomUUID } from "node:crypto";
-import type { Clock } from "@quorate/base";
+import { BoundedCache, type Clock } from "@quorate/base";
 import { AesGcmTransformer } from "../aes-gcm-transformer.ts";
 import type { EncryptionMeter } from "../encryption-meter.ts";
 import type { Transformer } from "../transformer.ts";
@@ -12,7 +12,7 @@ import type { EncryptedObject } from "./kms-messages.ts";
 import type { KmsService } from "./kms-service.ts";
 import { isPassing, KmsUnreachable } from "./kms-unreachable.ts";
 
-/** Bound: keys kept; those that were not used for the longest time go. */
+/** Bound: keys kept; the oldest is evicted. */
 const KEYS_MAX = 10_000;
 /**
  * A plugin that does not answer is left alone for so long, so that who waits does not wait for each value.
@@ -27,7 +27,7 @@ export class ReadKeys {
   readonly #service: Pick<KmsService, "decrypt">;
   readonly #clock: Clock;
   readonly #meter: EncryptionMeter;
-  readonly #keys = new Map<string, Transformer>();
+  readonly #keys = new BoundedCache<string, Transformer>(KEYS_MAX);
   readonly #asked = new Map<string, Promise<Transformer>>();
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
 
@@ -57,8 +57,6 @@ export class ReadKeys {
   }
 
   #keep(id: string, transformer: Transformer): void {
-    const [oldest] = this.#keys.keys();
-    if (this.#keys.size >= KEYS_MAX) this.#keys.delete(oldest!);
     this.#keys.set(id, transformer);
     this.#meter.keysKept(this.#name, this.#keys.size);
   }

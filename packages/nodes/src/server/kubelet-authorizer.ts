@@ -3,6 +3,7 @@
  * kubelet in Webhook mode. Decisions are cached.
  */
 import type { TLSSocket } from "node:tls";
+import { BoundedCache } from "@quorate/base";
 import { objectIn } from "@quorate/object";
 import type { ApiConnection } from "../api/api-connection.ts";
 
@@ -21,7 +22,7 @@ export interface Denial {
 export class KubeletAuthorizer {
   readonly #api: ApiConnection;
   readonly #nodeName: string;
-  readonly #known = new Map<string, { readonly isAllowed: boolean; readonly untilMs: number }>();
+  readonly #known = new BoundedCache<string, { isAllowed: boolean; untilMs: number }>(KNOWN_MAX);
 
   constructor(api: ApiConnection, nodeName: string) {
     this.#api = api;
@@ -65,7 +66,6 @@ export class KubeletAuthorizer {
       review,
     );
     const isAllowed = objectIn(response, "status")["allowed"] === true;
-    if (this.#known.size >= KNOWN_MAX) this.#known.clear();
     this.#known.set(key, { isAllowed, untilMs: Date.now() + (isAllowed ? ALLOWED_MS : REFUSED_MS) });
     return isAllowed;
   }

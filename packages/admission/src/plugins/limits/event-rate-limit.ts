@@ -3,6 +3,8 @@
  * by one source. Each has a bucket that `burst` events empty and that `qps` events a second fill again;
  * Bottleneck keeps them.
  */
+
+import { BoundedCache } from "@quorate/base";
 import {
   type FieldError,
   invalid,
@@ -26,7 +28,7 @@ export interface EventLimit {
   readonly type: Scope;
   readonly qps: number;
   readonly burst: number;
-  /** Buckets that are kept; the one that was used first goes, and is full when it comes again. */
+  /** BoundedCache<string, Bottleneck> that are kept; the one that was used first goes, and is full when it comes again. */
   readonly cacheSize: number;
 }
 
@@ -78,10 +80,13 @@ export function readEventLimits(given: JsonObject): readonly EventLimit[] {
 /** Refuses events with a 429. */
 export class EventRateLimit implements AdmissionPlugin {
   readonly name = PLUGIN;
-  readonly #limits: readonly (readonly [limit: EventLimit, buckets: Map<string, Bottleneck>])[];
+  readonly #limits: readonly (readonly [limit: EventLimit, buckets: BoundedCache<string, Bottleneck>])[];
 
   constructor(limits: readonly EventLimit[]) {
-    this.#limits = limits.map((limit) => [limit, new Map<string, Bottleneck>()]);
+    this.#limits = limits.map((limit) => [
+      limit,
+      new BoundedCache(limit.cacheSize, (old) => void old.disconnect()),
+    ]);
   }
 
   /** Compat: events of events.k8s.io are not counted. */
@@ -109,9 +114,9 @@ export class EventRateLimit implements AdmissionPlugin {
   }
 }
 
-function bucketOf(limit: EventLimit, buckets: Map<string, Bottleneck>, key: string): Bottleneck {
-  const { qps, burst, cacheSize } = limit;
-  let bucket = buckets.get(key);
+function bucketOf(limit: EventLimit, buckets: BoundedCache<string, Bottleneck>, key: string): Bottleneck {
+  const { qps, burst } = limit;
+  let bucket = buckets.touch(key);
   if (bucket === undefined) {
     bucket = new Bottleneck({
       reservoir: burst,
@@ -119,12 +124,7 @@ function bucketOf(limit: EventLimit, buckets: Map<string, Bottleneck>, key: stri
       reservoirIncreaseMaximum: burst,
       reservoirIncreaseInterval: 1_000,
     });
-  } else buckets.delete(key);
-  buckets.set(key, bucket);
-  const [oldest] = buckets;
-  if (buckets.size > cacheSize) {
-    buckets.delete(oldest![0]);
-    void oldest![1].disconnect();
+    buckets.set(key, bucket);
   }
   return bucket;
 }

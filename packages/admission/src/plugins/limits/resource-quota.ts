@@ -6,7 +6,7 @@
  * A quota counts from the moment on that its controller has filled in its status.
  */
 
-import type { Clock } from "@quorate/base";
+import { BoundedCache, type Clock } from "@quorate/base";
 import type { Resources } from "@quorate/kinds";
 import {
   hasField,
@@ -44,7 +44,7 @@ export class ResourceQuota implements AdmissionPlugin {
   readonly #objects: ObjectLookup;
   readonly #limits: readonly LimitedResource[];
   /** UIDs of new services: one that loses its address to another comes to admission once more. */
-  readonly #chargedServices = new Set<string>();
+  readonly #chargedServices = new BoundedCache<string, true>(CHARGED_SERVICES_MAX);
 
   /** `limits`: what may only be used where a quota speaks of it. */
   constructor(stores: ObjectStores, clock: Clock, limits: readonly LimitedResource[] = []) {
@@ -95,8 +95,7 @@ export class ResourceQuota implements AdmissionPlugin {
     const uid = isNewService ? request.object!.metadata.uid : undefined;
     if (uid && charged.has(uid)) return;
     await this.#charges.charge(request, charges);
-    if (uid) charged.add(uid);
-    if (charged.size > CHARGED_SERVICES_MAX) charged.delete(charged.values().next().value!);
+    if (uid) charged.set(uid, true);
   }
 
   /** What the write adds to the use of a quota. */

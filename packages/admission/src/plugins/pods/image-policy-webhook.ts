@@ -3,7 +3,7 @@
  * Answers are kept for a while.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { CodedError, type Log, messageOf } from "@quorate/base";
+import { BoundedCache, CodedError, type Log, messageOf } from "@quorate/base";
 import { isTrueIn, type JsonObject, numberIn, objectIn, stringIn, stringMapIn } from "@quorate/object";
 import { WebhookClient, type WebhookEndpoint } from "@quorate/webhook";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
@@ -69,7 +69,7 @@ export class ImagePolicyWebhook implements AdmissionPlugin {
   readonly #policy: ImagePolicy;
   readonly #client: WebhookClient;
   readonly #log: Log;
-  readonly #verdicts = new Map<string, Verdict>();
+  readonly #verdicts = new BoundedCache<string, Verdict>(KEPT_MAX);
 
   constructor(policy: ImagePolicy, endpoint: WebhookEndpoint, log: Log) {
     this.#policy = policy;
@@ -123,7 +123,6 @@ export class ImagePolicyWebhook implements AdmissionPlugin {
     const keptMs = isTrueIn(status, "allowed") ? allowMs : denyMs;
     this.#verdicts.delete(spec);
     if (keptMs > 0) this.#verdicts.set(spec, { status, until: performance.now() + keptMs });
-    if (this.#verdicts.size > KEPT_MAX) this.#verdicts.delete(this.#verdicts.keys().next().value!);
     return status;
   }
 

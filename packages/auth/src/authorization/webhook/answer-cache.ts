@@ -1,5 +1,5 @@
 /** Answers that count for a while; of too many, those that were used least recently go. */
-import type { Clock } from "@quorate/base";
+import { BoundedCache, type Clock } from "@quorate/base";
 
 interface Kept<Answer> {
   readonly answer: Answer;
@@ -9,27 +9,22 @@ interface Kept<Answer> {
 /** By the question's text. */
 export class AnswerCache<Answer> {
   readonly #clock: Clock;
-  readonly #answersMax: number;
-  readonly #answers = new Map<string, Kept<Answer>>();
+  readonly #answers: BoundedCache<string, Kept<Answer>>;
 
   constructor(clock: Clock, answersMax: number) {
     this.#clock = clock;
-    this.#answersMax = answersMax;
+    this.#answers = new BoundedCache(answersMax);
   }
 
   find(question: string): Answer | undefined {
-    const kept = this.#answers.get(question);
-    if (kept === undefined) return undefined;
+    const kept = this.#answers.touch(question);
+    if (kept !== undefined && kept.untilMs > this.#clock.now()) return kept.answer;
     this.#answers.delete(question);
-    if (kept.untilMs <= this.#clock.now()) return undefined;
-    this.#answers.set(question, kept);
-    return kept.answer;
+    return undefined;
   }
 
   keep(question: string, answer: Answer, ttlMs: number): void {
     if (ttlMs <= 0) return;
-    const [oldest] = this.#answers.keys();
-    if (this.#answers.size >= this.#answersMax) this.#answers.delete(oldest!);
     this.#answers.set(question, { answer, untilMs: this.#clock.now() + ttlMs });
   }
 }
