@@ -1,21 +1,31 @@
 /**
  * `npm test`: types, format and lint, then every package's suite through turbo. Their output passes through;
- * the last line is `N passed, N failed`, summed up over all suites, and the exit code says the same.
+ * the last line is `N passed, N failed, N skipped`, summed over all suites, and the exit code agrees.
+ * Tests that need etcd or kube-apiserver are skipped where these are not on PATH; `--reference` builds both.
  */
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { delimiter, dirname, join } from "node:path";
 import { createInterface } from "node:readline";
-import { stripVTControlCharacters } from "node:util";
-import { checkOwnNode, installMissing, PROJECT_NODE, ROOT } from "./install-missing.mjs";
+import { parseArgs, stripVTControlCharacters } from "node:util";
+import { checkOwnNode, fail, installMissing, PROJECT_NODE, ROOT } from "./install-missing.mjs";
 import { TestCount } from "./test-count.mjs";
 
 checkOwnNode();
 await installMissing();
 
+/** Builds etcd and kube-apiserver where that has not been done yet; gives their folder. */
+function buildReferenceServers() {
+  const script = join(ROOT, "bench", "src", "build-servers.ts");
+  const built = spawnSync(PROJECT_NODE, [script], { stdio: ["ignore", "pipe", "inherit"], encoding: "utf8" });
+  return built.status === 0 ? built.stdout.trim() : fail("etcd and kube-apiserver could not be built");
+}
+
+const { values: flags } = parseArgs({ options: { reference: { type: "boolean" } } });
+const REFERENCES = flags.reference ? [buildReferenceServers()] : [];
 const BIN = join(ROOT, "node_modules", ".bin");
 const ENVIRONMENT = {
   ...process.env,
-  PATH: [dirname(PROJECT_NODE), BIN, process.env["PATH"]].join(delimiter),
+  PATH: [dirname(PROJECT_NODE), BIN, ...REFERENCES, process.env["PATH"]].join(delimiter),
   // Every test file is a process, which would strip the types of the same hundreds of files again.
   NODE_COMPILE_CACHE: join(ROOT, "node_modules", ".cache", "quorate-compiled"),
   TURBO_TELEMETRY_DISABLED: "1",
@@ -92,5 +102,5 @@ count.endRun(
   ),
 );
 
-process.stdout.write(`\n${count.passed} passed, ${count.failed} failed\n`);
+process.stdout.write(`\n${count.passed} passed, ${count.failed} failed, ${count.skipped} skipped\n`);
 process.exitCode = count.failed === 0 && count.passed > 0 ? 0 : 1;

@@ -39,7 +39,7 @@ type Program = keyof typeof LINKER_FLAGS;
 export type ReferenceBinaries = Readonly<Record<Program, string>>;
 
 async function checkGo(): Promise<void> {
-  const fix = `install Go 1.${GO_MINOR_MIN} or newer, or leave --reference out`;
+  const fix = `install Go 1.${GO_MINOR_MIN} or newer, or do without the comparison`;
   const { stdout } = await run("go", ["env", "GOVERSION"]).catch(() => {
     throw new Error(
       `--reference builds kube-apiserver and etcd from their Go modules, and there is no Go here: ${fix}`,
@@ -67,13 +67,16 @@ async function build(program: Program): Promise<string> {
 
 /**
  * Builds what is not built yet (minutes at the first time, so `note` is told); throws one clear line without
- * Go.
+ * Go. All programs lie in one folder.
  */
-export async function buildReferences(note: (line: string) => void): Promise<ReferenceBinaries> {
+export async function buildReferences<Wanted extends Program = Program>(
+  note: (line: string) => void,
+  programs = Object.keys(LINKER_FLAGS) as Wanted[],
+): Promise<Pick<ReferenceBinaries, Wanted>> {
   await mkdir(CACHE, { recursive: true });
   const binaries: Partial<Record<Program, string>> = {};
   let checked = false;
-  for (const program of Object.keys(LINKER_FLAGS) as Program[]) {
+  for (const program of programs) {
     const output = join(CACHE, program);
     if (!existsSync(output)) {
       if (!checked) await checkGo();

@@ -25,10 +25,7 @@ const etcd = findEtcd();
 const turnstile = new Turnstile(4);
 
 if (etcd === undefined) {
-  test("over etcd: skipped, since there is no etcd on PATH", (t) => {
-    t.log("put an etcd 3.7 on PATH to run the contract of Kv against it");
-    t.pass();
-  });
+  test.skip("the contract of Kv over etcd (needs etcd: npm run test:reference)", () => {});
 } else {
   kvContract({
     test: (title, body) => test(`over etcd: ${title}`, body),

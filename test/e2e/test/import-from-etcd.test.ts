@@ -58,10 +58,7 @@ async function runQuorate(...args: string[]): Promise<string> {
 }
 
 if (etcd === undefined || apiserver === undefined) {
-  test("skipped: there is no etcd or no kube-apiserver on PATH", (t) => {
-    t.log("put an etcd 3.7 and a kube-apiserver 1.37 on PATH to import what they have stored");
-    t.pass();
-  });
+  test.skip("what kube-apiserver has stored in etcd is imported (needs both: npm run test:reference)", () => {});
 } else {
   test("what a kube-apiserver has stored is served after the import as it served it", async (t) => {
     const theirs = await StoreCluster.start([etcd], 1);

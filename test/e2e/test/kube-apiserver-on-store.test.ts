@@ -23,10 +23,7 @@ async function kubectl(args: readonly string[], input?: string): Promise<string>
 }
 
 if (binary === undefined) {
-  test("skipped: there is no kube-apiserver on PATH", (t) => {
-    t.log("put a kube-apiserver 1.37 on PATH to run it on three members of the store");
-    t.pass();
-  });
+  test.skip("kube-apiserver on three members of the store (needs kube-apiserver: npm run test:reference)", () => {});
 } else {
   test.before(async () => {
     store = await StoreCluster.start(quorate("store"));

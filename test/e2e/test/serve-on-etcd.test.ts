@@ -16,10 +16,7 @@ let first: OwnApiserver;
 let second: OwnApiserver;
 
 if (etcd === undefined) {
-  test("skipped: there is no etcd on PATH", (t) => {
-    t.log("put an etcd 3.7 on PATH to run the API server on three members of it");
-    t.pass();
-  });
+  test.skip("the API server on three members of etcd (needs etcd: npm run test:reference)", () => {});
 } else {
   test.before(async () => {
     store = await StoreCluster.start([etcd]);
