@@ -17,5 +17,6 @@ export { type MetricsSnapshot, mergeMetrics, processMetrics } from "./metrics/me
 export type { ProxySettings } from "./proxy/proxy-settings.ts";
 export { startApiServer } from "./start-api-server.ts";
 export type { RequestRecord } from "./timing/request-record.ts";
-export type { RequestTracer, TraceContext } from "./timing/request-tracer.ts";
+export type { RequestTracer } from "./timing/request-tracer.ts";
+export type { TraceContext } from "./timing/stage-times.ts";
 export type { KubeletSettings, KubeletTls } from "./tunnel/kubelet-settings.ts";

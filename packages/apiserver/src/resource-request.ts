@@ -65,9 +65,9 @@ export class ResourceRequest {
     return this.api.representation.codecOf(this.resource);
   }
 
-  /** Whoever asks for it is about to use it: the request's time is the store's from then on. */
-  get store(): ResourceStore {
-    this.exchange.enter(STAGE.store);
+  /** Enters the timing stage `store` and returns the resource's store, for the call that follows. */
+  enterStore(): ResourceStore {
+    this.exchange.timing.enter(STAGE.store);
     return this.api.stores.storeOf(this.resource);
   }
 
@@ -100,7 +100,7 @@ export class ResourceRequest {
       admit,
       pacer: exchange.pacer,
       warn: (text) => exchange.warn(text),
-      committed: (took) => exchange.committed(took),
+      committed: (took) => exchange.timing.committed(took),
     };
   }
 }

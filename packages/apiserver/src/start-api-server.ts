@@ -11,38 +11,18 @@ import { type ProxyClient, RemoteClient } from "./aggregation/remote-client.ts";
 import type { Api } from "./api.ts";
 import type { ApiServerOptions, RunningApiServer } from "./api-server-options.ts";
 import { ActivityFilter } from "./chain/activity-filter.ts";
-import { AuditFilter, RefusalAuditFilter } from "./chain/audit-filter.ts";
-import { auditIdFilter } from "./chain/audit-id-filter.ts";
-import { AuthenticationFilter } from "./chain/authentication-filter.ts";
-import { AuthorizationFilter } from "./chain/authorization-filter.ts";
-import { ConcurrencyFilter } from "./chain/concurrency-filter.ts";
-import { DeadlineFilter } from "./chain/deadline-filter.ts";
-import { DispatchFilter } from "./chain/dispatch-filter.ts";
-import { FairnessFilter } from "./chain/fairness-filter.ts";
-import { FaultFilter } from "./chain/fault-filter.ts";
-import { GoawayFilter } from "./chain/goaway-filter.ts";
-import { HandlerChain } from "./chain/handler-chain.ts";
-import { ImpersonationFilter } from "./chain/impersonation-filter.ts";
+import { defaultChain } from "./chain/default-chain.ts";
 import { InFlightFilter } from "./chain/in-flight-filter.ts";
-import { KnowledgeAgeFilter } from "./chain/knowledge-age-filter.ts";
-import { MetricsFilter } from "./chain/metrics-filter.ts";
-import { PanicGuard } from "./chain/panic-guard.ts";
-import { RequestInfoFilter } from "./chain/request-info-filter.ts";
-import { TimingFilter } from "./chain/timing-filter.ts";
-import { transportSecurityFilter } from "./chain/transport-security-filter.ts";
 import { ConnectionCertificates } from "./connection/connection-certificates.ts";
 import { ConnectionTimes } from "./connection/connection-times.ts";
 import { SecureListener } from "./connection/secure-listener.ts";
-import { ResourceDispatcher } from "./dispatch/resource-dispatcher.ts";
 import { egressConnect } from "./egress/egress-connect.ts";
 import { Exchange } from "./exchange.ts";
 import { flowView } from "./flow/flow-view.ts";
 import { startFlows } from "./flow/start-flows.ts";
 import { DEFAULT_LIMITS, type Limits } from "./limits.ts";
-import { AuthenticationMetrics } from "./metrics/authentication-metrics.ts";
 import { HostMetrics } from "./metrics/host-metrics.ts";
 import { addProcessMetrics } from "./metrics/process-metrics.ts";
-import { RequestMetrics } from "./metrics/request-metrics.ts";
 import { TunnelMetrics } from "./metrics/tunnel-metrics.ts";
 import { WatchMetrics } from "./metrics/watch-metrics.ts";
 import { BackendPool, type Connect } from "./proxy/backend-pool.ts";
@@ -90,40 +70,10 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   const ownFlows = () => flows && flowView(flows.control, clock);
   const collectFlows =
     flows && (options.collectFlows ?? (() => Promise.resolve([flowView(flows.control, clock)])));
-  const cors = options.rules?.corsOrigins && (await import("./chain/cors-filter.ts"));
-  const tracing = options.tracer && (await import("./chain/tracing-filter.ts"));
-  const chain = new HandlerChain(new PanicGuard(log), [
-    new RequestInfoFilter(options.schema),
-    auditIdFilter,
-    new TimingFilter({ kept, clock, connections, slowMs: limits.slowRequestMs }),
-    new MetricsFilter(new RequestMetrics(registry, clock)),
-    inFlight,
-    ...(limits.goawayChance > 0 ? [new GoawayFilter(limits.goawayChance, options.random)] : []),
-    new DeadlineFilter(clock, limits.requestTimeoutMs),
-    ...(options.rules?.transportSecurity ? [transportSecurityFilter(options.rules.transportSecurity)] : []),
-    ...(cors ? [new cors.CorsFilter(options.rules!.corsOrigins!)] : []),
-    ...(options.audit ? [new RefusalAuditFilter(options.audit, clock)] : []),
-    new AuthenticationFilter({
-      authenticator: options.authenticator,
-      certificates,
-      metrics: new AuthenticationMetrics(registry),
-      clock,
-      log,
-      requestHeaders: options.requestHeaders,
-      openPaths: new Set(options.endpoints?.filter(({ isOpen }) => isOpen).map(({ path }) => path)),
-    }),
-    ...(tracing ? [new tracing.TracingFilter(options.tracer!, { clock, connections })] : []),
-    ...(options.audit ? [new AuditFilter(options.audit, clock)] : []),
-    new KnowledgeAgeFilter(options.stores),
-    new ImpersonationFilter(options.authorizer),
-    flows
-      ? new FairnessFilter({ ...options, ...flows, requestTimeoutMs: limits.requestTimeoutMs })
-      : new ConcurrencyFilter(limits.readingInFlightMax, limits.mutatingInFlightMax),
-    new AuthorizationFilter(options.authorizer),
-    ...(options.faults ? [new FaultFilter(options.faults, clock)] : []),
-    activity,
-    new DispatchFilter(api.aggregator, new ResourceDispatcher(api), loadRoutes),
-  ]);
+  const chain = await defaultChain(options, {
+    ...{ api, registry, flows, loadRoutes },
+    ...{ inFlight, activity, kept, connections, certificates },
+  });
   const read = options.servesCbor ? await cborReader(limits) : (request: RequestStream) => request;
   const serve = (request: RequestStream) => void chain.run(new Exchange(read(request), clock));
   const { rules = {} } = options;

@@ -26,7 +26,6 @@ test("what fails at a request's end breaks off that request only", async (t) => 
   const logged: string[] = [];
   let aborted = 0;
   const failing: Filter = {
-    name: "failing",
     apply() {
       throw new Error("first");
     },

@@ -19,7 +19,7 @@ export function readBody(exchange: Exchange, bytesMax: number): Promise<Buffer> 
     exchange.request.refuseBody();
     return Promise.reject(tooLarge(bytesMax));
   }
-  exchange.enter(STAGE.body);
+  exchange.timing.enter(STAGE.body);
   return new Promise((resolve, reject) => {
     exchange.request.readBody(new BodyCollector(exchange, bytesMax, resolve, reject));
   });
@@ -58,7 +58,7 @@ class BodyCollector implements BodyListener {
   }
 
   end(): void {
-    this.#exchange.enter(STAGE.work);
+    this.#exchange.timing.enter(STAGE.work);
     this.#exchange.pacer.weigh(this.#length);
     const chunks = this.#chunks;
     if (this.#exchange.headers["content-length"] === undefined) {

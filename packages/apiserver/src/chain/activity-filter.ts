@@ -27,7 +27,6 @@ const OTHERS = { user: "(others)", program: "", resource: "" };
 
 /** Behind authorization: it sees what was allowed. */
 export class ActivityFilter implements Filter {
-  readonly name = "activity";
   readonly #clock: Clock;
   readonly #watches = new Set<Exchange>();
   #writes: Map<string, ClientActivity> | undefined;

@@ -9,11 +9,10 @@ import { unauthorized } from "@quorate/object";
 import type { Exchange } from "../exchange.ts";
 import { sourceIPs } from "../request/source-ips.ts";
 import { STAGE } from "../timing/stage-times.ts";
-import { isLongRunning } from "./deadline-filter.ts";
 import type { Filter } from "./filter.ts";
 
 function begin(audit: Audit, clock: Clock, exchange: Exchange): void {
-  const { headers, request, user, info: attributes, auditId, startedAt } = exchange;
+  const { headers, request, user, info: attributes, auditId, auditAnnotations, timing } = exchange;
   exchange.audit = audit.begin({
     auditId,
     requestURI: request.url,
@@ -21,14 +20,13 @@ function begin(audit: Audit, clock: Clock, exchange: Exchange): void {
     user,
     sourceIPs: sourceIPs(headers, request.socket.remoteAddress),
     userAgent: headers["user-agent"] ?? "",
-    receivedAtMs: clock.wallMs() - (clock.now() - startedAt),
+    receivedAtMs: clock.wallMs() - timing.elapsedMs,
   });
-  for (const key in exchange.remarks) exchange.audit?.annotate(key, exchange.remarks[key]!);
+  for (const key in auditAnnotations) exchange.audit?.annotate(key, auditAnnotations[key]!);
 }
 
 /** Directly behind authentication. */
 export class AuditFilter implements Filter {
-  readonly name = "audit";
   readonly stage = STAGE.audit;
   readonly #audit: Audit;
   readonly #clock: Clock;
@@ -43,7 +41,6 @@ export class AuditFilter implements Filter {
     begin(this.#audit, this.#clock, exchange);
     const { audit } = exchange;
     if (audit === undefined) return;
-    exchange.isLongRunning = isLongRunning(exchange.info);
     const kept = audit.reached("RequestReceived");
     if (kept instanceof Promise) return kept.then((isKept) => this.#audit.requireKept(isKept));
     this.#audit.requireKept(kept);
@@ -58,7 +55,6 @@ export class AuditFilter implements Filter {
 
 /** In front of authentication. */
 export class RefusalAuditFilter implements Filter {
-  readonly name = "refusal-audit";
   readonly #audit: Audit;
   readonly #clock: Clock;
 

@@ -7,7 +7,6 @@ const AUDIT_ID_CHARACTERS_MAX = 64;
 
 /** Sets the audit id of an exchange. */
 export const auditIdFilter: Filter = {
-  name: "audit-id",
   apply(exchange: Exchange): void {
     const given = exchange.headers["audit-id"];
     const id = Array.isArray(given) ? given[0] : given;

@@ -38,7 +38,6 @@ export interface AuthenticationFilterOptions {
 
 /** Sets the user of an exchange, or refuses it. */
 export class AuthenticationFilter implements Filter {
-  readonly name = "authentication";
   readonly #options: AuthenticationFilterOptions;
   readonly #removal: RequestHeaderRemoval;
 
@@ -85,7 +84,8 @@ export class AuthenticationFilter implements Filter {
   #refuse(exchange: Exchange, startedAt: number, result: AuthenticationResult): never {
     const { authenticator, metrics, clock } = this.#options;
     metrics.count(result, clock.now() - startedAt);
-    exchange.challenge = authenticator.challenge;
+    const { challenge } = authenticator;
+    if (challenge !== undefined) exchange.addHeaders({ "www-authenticate": challenge });
     // Compat: like the reference, an unauthenticated client can't keep an HTTP/2 connection busy with refused
     // streams.
     exchange.request.closeConnection();
@@ -114,7 +114,7 @@ class RequestCredentials implements Credentials {
 
   remark({ warnings = [], annotations }: TokenRemarks): void {
     for (const warning of warnings) this.#exchange.warn(warning);
-    this.#exchange.remarks = annotations;
+    this.#exchange.auditAnnotations = annotations;
   }
 
   valuesOf(name: string): readonly string[] {

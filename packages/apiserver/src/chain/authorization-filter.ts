@@ -10,7 +10,6 @@ import type { Filter } from "./filter.ts";
 
 /** Lets through what the user may do. */
 export class AuthorizationFilter implements Filter {
-  readonly name = "authorization";
   readonly stage = STAGE.authorization;
   readonly #authorizer: Authorizer;
 
@@ -37,7 +36,7 @@ function require(exchange: Exchange, answer: AccessAnswer): void {
     audit.annotate("authorization.k8s.io/reason", answer.reason);
   }
   if (answer.decision === "allow") {
-    exchange.allowedBy = answer.reason;
+    exchange.timing.allowedBy = answer.reason;
     return;
   }
   throw forbiddenRequest(exchange.user!, exchange.info, answer.reason);

@@ -5,8 +5,7 @@
  */
 import { SUPERUSER_GROUP } from "@quorate/auth";
 import type { Exchange } from "../exchange.ts";
-import { isReading } from "../request/request-info.ts";
-import { isLongRunning } from "./deadline-filter.ts";
+import { isLongRunning, isReading } from "../request/request-info.ts";
 import type { Filter } from "./filter.ts";
 import { refuseMany } from "./refuse-many.ts";
 
@@ -14,7 +13,6 @@ const RETRY_AFTER_SECONDS = 1;
 
 /** Counts what runs; the count of a request ends with it. */
 export class ConcurrencyFilter implements Filter {
-  readonly name = "concurrency";
   readonly #readingMax: number;
   readonly #mutatingMax: number;
   readonly #reading = new Set<Exchange>();

@@ -20,7 +20,6 @@ const ALLOWED: OutgoingHttpHeaders = {
 
 /** Only there where origins are allowed. */
 export class CorsFilter implements Filter {
-  readonly name = "cors";
   readonly #origins: readonly Regex[];
 
   /** Throws BAD_PATTERN for what is no regular expression. */
@@ -35,11 +34,7 @@ export class CorsFilter implements Filter {
   apply(exchange: Exchange): void {
     const { origin } = exchange.headers;
     if (!origin || !this.#origins.some((allowed) => allowed.test(origin) === true)) return;
-    exchange.browserHeaders = {
-      ...exchange.browserHeaders,
-      "access-control-allow-origin": origin,
-      ...ALLOWED,
-    };
+    exchange.addHeaders({ "access-control-allow-origin": origin, ...ALLOWED });
     if (exchange.method === "OPTIONS") exchange.answerEmpty(NO_CONTENT);
   }
 }

@@ -5,20 +5,11 @@
 import type { Clock } from "@quorate/base";
 import { badRequest, parseDuration } from "@quorate/object";
 import type { Exchange } from "../exchange.ts";
-import type { RequestInfo } from "../request/request-info.ts";
+import { isLongRunning } from "../request/request-info.ts";
 import type { Filter } from "./filter.ts";
-
-const LONG_VERBS: ReadonlySet<string> = new Set(["watch", "proxy"]);
-const LONG_SUBRESOURCES: ReadonlySet<string> = new Set(["attach", "exec", "proxy", "log", "portforward"]);
-
-/** Requests that stay open: no deadline, not counted as in flight. */
-export function isLongRunning(info: RequestInfo): boolean {
-  return info.isResource && (LONG_VERBS.has(info.verb) || LONG_SUBRESOURCES.has(info.subresource));
-}
 
 /** Sets the deadline of an exchange; the in-flight filter keeps it. */
 export class DeadlineFilter implements Filter {
-  readonly name = "deadline";
   readonly #clock: Clock;
   readonly #limitMs: number;
 

@@ -13,7 +13,6 @@ import type { Filter } from "./filter.ts";
 
 /** Answers every exchange that comes so far. */
 export class DispatchFilter implements Filter {
-  readonly name = "dispatch";
   readonly stage = STAGE.work;
   readonly #aggregator: Aggregator;
   readonly #resources: ResourceDispatcher;
@@ -32,7 +31,7 @@ export class DispatchFilter implements Filter {
     if (info.isResource && !hasApiRoot(info)) return answerPageNotFound(exchange);
     const remote = this.#aggregator.find(info);
     if (remote !== undefined) {
-      exchange.enter(STAGE.forwarding);
+      exchange.timing.enter(STAGE.forwarding);
       return this.#aggregator.forward(exchange, remote);
     }
     return info.isResource ? this.#resources.dispatch(exchange) : this.#serveRoute(exchange);

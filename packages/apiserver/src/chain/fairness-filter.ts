@@ -13,9 +13,8 @@ import { explainWait } from "../flow/explain-wait.ts";
 import { FLOW_HEADER } from "../flow/flow-header.ts";
 import { FlowTicket } from "../flow/flow-ticket.ts";
 import type { ReadWriteUse } from "../metrics/read-write-use.ts";
-import { isReading } from "../request/request-info.ts";
+import { isLongRunning, isReading } from "../request/request-info.ts";
 import { STAGE } from "../timing/stage-times.ts";
-import { isLongRunning } from "./deadline-filter.ts";
 import type { Filter } from "./filter.ts";
 import { refuseMany } from "./refuse-many.ts";
 
@@ -37,7 +36,6 @@ export interface FairnessOptions {
 
 /** Gives seats and takes them back. */
 export class FairnessFilter implements Filter {
-  readonly name = "fairness";
   readonly stage = STAGE.queue;
   readonly #options: FairnessOptions;
 
@@ -70,7 +68,7 @@ export class FairnessFilter implements Filter {
     ticket?.end();
   }
 
-  #waitMsMax({ deadlineAt, startedAt }: Exchange): number {
+  #waitMsMax({ deadlineAt, timing: { startedAt } }: Exchange): number {
     const { requestTimeoutMs } = this.#options;
     const givenMs = deadlineAt === Number.POSITIVE_INFINITY ? requestTimeoutMs : deadlineAt - startedAt;
     return Math.min(givenMs * WAITING_PART, WAIT_MS_MAX);
@@ -94,7 +92,7 @@ export class FairnessFilter implements Filter {
       return;
     }
     ticket.begin();
-    exchange.explanation = explainWait(authorizer, exchange, ticket, now);
+    ticket.explanation = explainWait(authorizer, exchange, ticket, now);
     const waited = `${Math.round(request.waitedMs(now))}ms`;
     exchange.audit?.annotate("apiserver.latency.k8s.io/apf-queue-wait", waited);
   }

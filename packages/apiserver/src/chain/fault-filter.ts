@@ -5,13 +5,13 @@
 import type { Clock } from "@quorate/base";
 import type { Exchange } from "../exchange.ts";
 import type { FaultSource } from "../faults/fault-source.ts";
+import { loseAnswer } from "../faults/lose-answer.ts";
 import { RequestQuery } from "../request/request-query.ts";
 import { STAGE } from "../timing/stage-times.ts";
 import type { Filter } from "./filter.ts";
 
 /** Asks the source for every request for a resource. */
 export class FaultFilter implements Filter {
-  readonly name = "faults";
   readonly stage = STAGE.work;
   readonly #source: FaultSource;
   readonly #clock: Clock;
@@ -35,7 +35,8 @@ export class FaultFilter implements Filter {
     });
     if (faults === undefined) return;
     exchange.faults = faults;
-    const { refusal, asOf, delayMs } = faults;
+    const { refusal, asOf, delayMs, lostAnswer } = faults;
+    if (lostAnswer) exchange.responder = loseAnswer(exchange.request, lostAnswer.instead);
     if (refusal) throw refusal;
     if (asOf !== undefined) exchange.query = queryAsOf(exchange.query, asOf);
     if (delayMs) return new Promise((resolve) => void this.#clock.setTimer(delayMs, resolve));

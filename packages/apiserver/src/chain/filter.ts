@@ -7,8 +7,6 @@ import type { Stage } from "../timing/stage-times.ts";
 
 /** Shared by all requests: it keeps what it knows of one in the exchange or under it. */
 export interface Filter {
-  /** As it stands in the chain's documentation. */
-  readonly name: string;
   /** What the time of a request is spent on from here on; absent: as before. */
   readonly stage?: Stage;
   /** Throws a StatusError to refuse. Returns nothing where it is done at once. */

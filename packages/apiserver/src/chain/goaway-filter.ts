@@ -8,7 +8,6 @@ import type { Filter } from "./filter.ts";
 
 /** Closes the connections of a part of all requests. */
 export class GoawayFilter implements Filter {
-  readonly name = "goaway";
   readonly #chance: number;
   readonly #random: Random;
 

@@ -1,10 +1,4 @@
-/**
- * The chain that every request passes, outermost first:
- *   panic guard > request info > audit id > timing > metrics > in-flight > goaway > deadline > cors
- *   > authentication > tracing > audit > impersonation > fairness (or concurrency) > authorization > dispatch
- * The order is the reference's: nothing is told to a client before it is known who asks, nothing is read from
- * a body before it is known that the client may.
- */
+/** Runs a list of filters over a request. default-chain.ts has the list that the API server uses. */
 import type { Exchange } from "../exchange.ts";
 import type { Filter } from "./filter.ts";
 import type { PanicGuard } from "./panic-guard.ts";
@@ -25,17 +19,13 @@ export class HandlerChain {
       .reverse();
   }
 
-  get names(): readonly string[] {
-    return this.#filters.map((filter) => filter.name);
-  }
-
   /** Never rejects: what goes wrong becomes a Status. */
   async run(exchange: Exchange): Promise<void> {
     let applied = 0;
     try {
       while (applied < this.#filters.length) {
         const filter = this.#filters[applied++]!;
-        if (filter.stage !== undefined) exchange.enter(filter.stage);
+        if (filter.stage !== undefined) exchange.timing.enter(filter.stage);
         const pending = filter.apply(exchange);
         if (pending !== undefined) await pending;
         if (exchange.isAnswered) break;

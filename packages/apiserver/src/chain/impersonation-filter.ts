@@ -9,7 +9,6 @@ import type { Filter } from "./filter.ts";
 
 /** Replaces the user of an exchange. */
 export class ImpersonationFilter implements Filter {
-  readonly name = "impersonation";
   readonly stage = STAGE.authorization;
   readonly #authorizer: Authorizer;
 

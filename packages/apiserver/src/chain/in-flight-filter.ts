@@ -14,7 +14,6 @@ const SWEEP_MS = 100;
 
 /** Holds an exchange from its arrival until its handler has returned. */
 export class InFlightFilter implements Filter {
-  readonly name = "in-flight";
   readonly #clock: Clock;
   readonly #exchanges = new PassingMap<Exchange>();
   #sweep: Timer | undefined;

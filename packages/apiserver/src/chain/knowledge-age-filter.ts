@@ -10,7 +10,6 @@ import type { Filter } from "./filter.ts";
 
 /** Warns of old knowledge; free while the store answers. */
 export class KnowledgeAgeFilter implements Filter {
-  readonly name = "knowledgeage";
   readonly #stores: Pick<ObjectStores, "ageMs">;
 
   constructor(stores: Pick<ObjectStores, "ageMs">) {

@@ -5,7 +5,6 @@ import type { Filter } from "./filter.ts";
 
 /** Tells the metrics of beginnings and ends. */
 export class MetricsFilter implements Filter {
-  readonly name = "metrics";
   readonly #metrics: RequestMetrics;
 
   constructor(metrics: RequestMetrics) {

@@ -7,7 +7,6 @@ import type { Filter } from "./filter.ts";
 
 /** Sets path, query, info and resource of an exchange. */
 export class RequestInfoFilter implements Filter {
-  readonly name = "request-info";
   readonly #schema: SchemaRegistry;
 
   constructor(schema: SchemaRegistry) {

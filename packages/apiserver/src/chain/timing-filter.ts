@@ -3,9 +3,9 @@
  * client by a header. All others cost the numbers of `StageTimes` and one comparison.
  */
 import type { Exchange } from "../exchange.ts";
+import { isLongRunning } from "../request/request-info.ts";
 import type { KeptRecords } from "../timing/kept-records.ts";
 import { type RecordGround, recordOf } from "../timing/request-record.ts";
-import { isLongRunning } from "./deadline-filter.ts";
 import type { Filter } from "./filter.ts";
 
 /** A request that has it, with whatever value, is recorded however short it is. */
@@ -21,7 +21,6 @@ export interface TimingOptions extends RecordGround {
 
 /** Looks at every request when it is done. */
 export class TimingFilter implements Filter {
-  readonly name = "timing";
   readonly #options: TimingOptions;
   readonly #slowUs: number;
 
@@ -31,15 +30,15 @@ export class TimingFilter implements Filter {
   }
 
   apply(exchange: Exchange): void {
-    if (exchange.headers[WHY_HEADER] !== undefined) exchange.isFollowed = true;
+    if (exchange.headers[WHY_HEADER] !== undefined) exchange.timing.isFollowed = true;
   }
 
   finish(exchange: Exchange): void {
-    const tookUs = exchange.settle();
-    if (tookUs < this.#slowUs && !exchange.isFollowed) return;
+    const tookUs = exchange.timing.settle();
+    if (tookUs < this.#slowUs && !exchange.timing.isFollowed) return;
     const isLong = isLongRunning(exchange.info);
-    const isSlow = (isLong ? tookUs - exchange.answerUs : tookUs) >= this.#slowUs;
-    if (!isSlow && !exchange.isFollowed) return;
+    const isSlow = (isLong ? tookUs - exchange.timing.answerUs : tookUs) >= this.#slowUs;
+    if (!isSlow && !exchange.timing.isFollowed) return;
     const { kept } = this.#options;
     kept.keep(recordOf(exchange, tookUs, { ...this.#options, isLongRunning: isLong }), isSlow);
   }

@@ -5,16 +5,15 @@
  */
 import { SUPERUSER_GROUP } from "@quorate/auth";
 import type { Exchange } from "../exchange.ts";
+import { isLongRunning } from "../request/request-info.ts";
 import { type RecordGround, recordOf } from "../timing/request-record.ts";
 import { type RequestTracer, traceparentOf } from "../timing/request-tracer.ts";
-import { isLongRunning } from "./deadline-filter.ts";
 import type { Filter } from "./filter.ts";
 
 const MONITORING_GROUP = "system:monitoring";
 
 /** Asks the tracer about every request. */
 export class TracingFilter implements Filter {
-  readonly name = "tracing";
   readonly #tracer: RequestTracer;
   readonly #ground: RecordGround;
 
@@ -30,15 +29,15 @@ export class TracingFilter implements Filter {
     );
     const trace = this.#tracer.begin(traceparent as string | undefined, isTrusted);
     if (trace === undefined) return;
-    exchange.trace = trace;
+    exchange.timing.trace = trace;
     exchange.headers["traceparent"] = traceparentOf(trace);
   }
 
   finish(exchange: Exchange): void {
-    const { trace } = exchange;
+    const { trace } = exchange.timing;
     if (trace === undefined) return;
     const ground = { ...this.#ground, isLongRunning: isLongRunning(exchange.info) };
-    this.#tracer.ended(spanName(exchange), recordOf(exchange, exchange.settle(), ground), trace);
+    this.#tracer.ended(spanName(exchange), recordOf(exchange, exchange.timing.settle(), ground), trace);
   }
 }
 

@@ -4,10 +4,5 @@ import type { Filter } from "./filter.ts";
 /** Only there where directives are given; in front of CORS, which may answer. */
 export function transportSecurityFilter(directives: string): Filter {
   const headers = { "strict-transport-security": directives };
-  return {
-    name: "transport-security",
-    apply(exchange) {
-      exchange.browserHeaders = headers;
-    },
-  };
+  return { apply: (exchange) => exchange.addHeaders(headers) };
 }

@@ -25,13 +25,13 @@ export class ResourceDispatcher {
   async #dispatchNewest(exchange: Exchange): Promise<void> {
     const { info } = exchange;
     const { stores, schema, aggregator } = this.#api;
-    exchange.enter(STAGE.store);
+    exchange.timing.enter(STAGE.store);
     await stores.latest();
-    exchange.enter(STAGE.work);
+    exchange.timing.enter(STAGE.work);
     aggregator.services.pull();
     const remote = aggregator.find(info);
     if (remote !== undefined) {
-      exchange.enter(STAGE.forwarding);
+      exchange.timing.enter(STAGE.forwarding);
       return aggregator.forward(exchange, remote);
     }
     exchange.resource = schema.findResource(info.group, info.version, info.resource);

@@ -1,11 +1,15 @@
 /** A request's place in flow control, from its admission until its seats are free again. */
+import type { OutgoingHttpHeaders } from "node:http";
 import type { FlowClass, FlowControl, SeatRequest } from "@quorate/flow";
 import type { KindUse } from "../metrics/read-write-use.ts";
+import { FLOW_HEADER } from "./flow-header.ts";
 
 /** Made once for each request that is not long-running, and for watches. */
 export class FlowTicket {
   readonly flow: FlowClass;
   readonly request: SeatRequest;
+  /** Why it had to wait; "" if it did not. */
+  explanation = "";
   readonly #control: FlowControl;
   readonly #executing: KindUse;
 
@@ -15,6 +19,13 @@ export class FlowTicket {
     this.flow = flow;
     this.request = request;
     this.#executing = executing;
+  }
+
+  /** Adds the APF headers of the response. */
+  addHeadersTo(headers: OutgoingHttpHeaders): void {
+    headers["x-kubernetes-pf-flowschema-uid"] = this.flow.schema.uid;
+    headers["x-kubernetes-pf-prioritylevel-uid"] = this.flow.level.configuration.uid;
+    if (this.explanation !== "") headers[FLOW_HEADER] = this.explanation;
   }
 
   /** It has got its seats. */

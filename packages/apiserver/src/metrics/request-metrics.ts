@@ -5,9 +5,8 @@
 import type { Clock, Distribution } from "@quorate/base";
 import { lookupTable } from "@quorate/base";
 import type { Registry } from "prom-client";
-import { isLongRunning } from "../chain/deadline-filter.ts";
 import type { Exchange } from "../exchange.ts";
-import { isReading } from "../request/request-info.ts";
+import { isLongRunning, isReading } from "../request/request-info.ts";
 import { LabelledCounter, LabelledGauge, LabelledHistogram, type Tally } from "./labelled.ts";
 
 const DURATION_BOUNDS = [
@@ -88,11 +87,9 @@ export class RequestMetrics {
   began(exchange: Exchange): void {
     if (isLongRunning(exchange.info)) this.#childrenOf(exchange).open.value++;
     else this.#inFlight(exchange).value++;
-    exchange.isCounted = true;
   }
 
   ended(exchange: Exchange): void {
-    if (!exchange.isCounted) return;
     const children = this.#childrenOf(exchange);
     if (isLongRunning(exchange.info)) children.open.value--;
     else this.#inFlight(exchange).value--;
@@ -103,7 +100,7 @@ export class RequestMetrics {
       children.byCode.set(code, total);
     }
     total.value++;
-    children.duration.observe((this.#clock.now() - exchange.startedAt) / 1000);
+    children.duration.observe((this.#clock.now() - exchange.timing.startedAt) / 1000);
     children.size.observe(exchange.bytesSent);
   }
 

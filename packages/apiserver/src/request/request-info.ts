@@ -155,3 +155,11 @@ function nonResource(method: string, path: string): RequestInfo {
     hasNamespacePrefix: false,
   };
 }
+
+const LONG_VERBS: ReadonlySet<string> = new Set(["watch", "proxy"]);
+const LONG_SUBRESOURCES: ReadonlySet<string> = new Set(["attach", "exec", "proxy", "log", "portforward"]);
+
+/** Requests that stay open: no deadline, not counted as in flight. */
+export function isLongRunning(info: RequestInfo): boolean {
+  return info.isResource && (LONG_VERBS.has(info.verb) || LONG_SUBRESOURCES.has(info.subresource));
+}

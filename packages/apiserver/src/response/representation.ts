@@ -166,7 +166,7 @@ export class Representation {
     codec: ResourceCodec,
     media: MediaType,
   ): Promise<void> {
-    exchange.enter(STAGE.work);
+    exchange.timing.enter(STAGE.work);
     exchange.audit?.answeredWith(() => listObject(result, codec));
     const text = textList(result, codec, media);
     if (text !== undefined) return this.#sendChunks(exchange, media, joined(text));

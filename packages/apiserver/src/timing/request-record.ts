@@ -3,19 +3,11 @@ import type { Clock } from "@quorate/base";
 import type { CommitTimes } from "@quorate/registry";
 import type { ConnectionTimes, OpenedConnection } from "../connection/connection-times.ts";
 import type { Exchange } from "../exchange.ts";
+import type { RecordedCall } from "./stage-times.ts";
 
 /** Parts of a request's time that follow each other. */
 export interface RecordedStage {
   readonly name: StageName;
-  readonly ms: number;
-}
-
-/** Somebody that the request had to wait for, within a stage. */
-export interface RecordedCall {
-  readonly kind: "plugin" | "webhook" | "policy";
-  readonly name: string;
-  /** Since the request came. */
-  readonly startMs: number;
   readonly ms: number;
 }
 
@@ -78,11 +70,11 @@ export function recordOf(
   tookUs: number,
   { clock, connections, isLongRunning }: RecordGround & { readonly isLongRunning: boolean },
 ): RequestRecord {
-  const { request, headers, user, ticket, startedAt } = exchange;
-  const connection = connections.of(request.socket, startedAt);
+  const { request, headers, user, ticket, timing } = exchange;
+  const connection = connections.of(request.socket, timing.startedAt);
   return {
     auditId: exchange.auditId,
-    receivedAt: Math.round(clock.wallMs() - (clock.now() - startedAt)),
+    receivedAt: Math.round(clock.wallMs() - timing.elapsedMs),
     method: exchange.method,
     uri: cut((request.url ?? "").replace(TOKEN, "$1...")),
     verb: exchange.info?.verb ?? "",
@@ -93,12 +85,12 @@ export function recordOf(
     tookMs: tookUs / US_PER_MS,
     isLongRunning,
     stages: STAGE_NAMES.flatMap((name) => {
-      const us = exchange[`${name}Us`];
+      const us = timing[`${name}Us`];
       return us === 0 ? [] : [{ name, ms: us / US_PER_MS }];
     }),
-    calls: exchange.calls ?? [],
-    commit: exchange.commit,
-    allowedBy: cut(exchange.allowedBy),
+    calls: timing.calls ?? [],
+    commit: timing.commit,
+    allowedBy: cut(timing.allowedBy),
     flow: ticket && {
       schema: ticket.flow.schema.name,
       level: ticket.flow.level.name,

@@ -1,15 +1,6 @@
 /** The port to whoever collects traces: it is asked about every request, and told of those it wanted. */
 import type { RequestRecord } from "./request-record.ts";
-
-/** A request's place among the spans of a trace; ids in hexadecimal. */
-export interface TraceContext {
-  readonly traceId: string;
-  readonly spanId: string;
-  /** The client's span; "" where the trace begins here. */
-  readonly parentId: string;
-  /** The client's span where its word does not count: named, but nobody's parent. */
-  readonly link?: { readonly traceId: string; readonly spanId: string };
-}
+import type { TraceContext } from "./stage-times.ts";
 
 /** Chooses requests, and gets where their time went. */
 export interface RequestTracer {

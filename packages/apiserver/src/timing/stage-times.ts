@@ -1,8 +1,9 @@
 /**
  * Where the time of a request goes, as a few numbers: at every moment it is in one stage, so that the stages
- * together are the whole. An exchange is one, which saves every request an object of its own for it.
+ * together are the whole. Also holds what else `quorate why` and traces report about the request.
  */
 import type { Clock } from "@quorate/base";
+import type { CommitTimes } from "@quorate/registry";
 
 /** The stages; `RequestRecord` has their names and what they are. */
 export const STAGE = {
@@ -22,6 +23,29 @@ export const STAGE = {
 /** One of them. */
 export type Stage = (typeof STAGE)[keyof typeof STAGE];
 
+/** Somebody that the request had to wait for, within a stage. */
+export interface RecordedCall {
+  readonly kind: "plugin" | "webhook" | "policy";
+  readonly name: string;
+  /** Since the request came. */
+  readonly startMs: number;
+  readonly ms: number;
+}
+
+/** A request's place among the spans of a trace; ids in hexadecimal. */
+export interface TraceContext {
+  readonly traceId: string;
+  readonly spanId: string;
+  /** The client's span; "" where the trace begins here. */
+  readonly parentId: string;
+  /** The client's span where its word does not count: named, but nobody's parent. */
+  readonly link?: { readonly traceId: string; readonly spanId: string };
+}
+
+/** Bound: calls that are noted; a deletion of many asks as many times. */
+const CALLS_MAX = 100;
+/** What took less is noted only of requests that are followed. */
+const NOTED_MS = 1;
 /** What fits into a number that needs no memory of its own: half an hour, beyond which only watches go. */
 const US_MAX = 2 ** 31 - 1;
 
@@ -40,6 +64,16 @@ export class StageTimes {
   cacheUs = 0;
   forwardingUs = 0;
   answerUs = 0;
+  /** The client asked for a record of this request, however fast it is. */
+  isFollowed = false;
+  /** Absent if the request is not traced. */
+  trace: TraceContext | undefined;
+  /** The admission plugins, webhooks and policies that it waited for; absent if none. */
+  calls: RecordedCall[] | undefined;
+  /** Where the time of its slowest write went inside the store; absent if unknown. */
+  commit: CommitTimes | undefined;
+  /** The authorizer's reason for allowing it. */
+  allowedBy = "";
   readonly #clock: Clock;
   #stage: Stage = STAGE.identification;
   #sinceUs = 0;
@@ -64,6 +98,20 @@ export class StageTimes {
     this.settle();
     this.#stage = stage;
     return before;
+  }
+
+  /** Notes one of its writes. */
+  committed(took: CommitTimes | undefined): void {
+    const { commit } = this;
+    if (took === undefined) return;
+    if (!commit || took.raftMs + took.applyMs > commit.raftMs + commit.applyMs) this.commit = took;
+  }
+
+  /** Notes that it has waited for somebody until now, for `ms`. */
+  waitedFor(kind: RecordedCall["kind"], name: string, ms: number): void {
+    if (ms < NOTED_MS && !this.isFollowed && this.trace === undefined) return;
+    this.calls ??= [];
+    if (this.calls.length < CALLS_MAX) this.calls.push({ kind, name, startMs: this.elapsedMs - ms, ms });
   }
 
   /** Counts the stage that it is in up to now; gives the microseconds since the request came. */

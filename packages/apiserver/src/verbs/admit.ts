@@ -65,9 +65,9 @@ export function admissionRequest(
     timeLeftMs: () => timeLeftMs(request),
     warn: (text) => exchange.warn(text),
     annotate: (key, value, level) => exchange.audit?.annotate(key, value, level),
-    traceparent: exchange.trace && traceparentOf(exchange.trace),
+    traceparent: exchange.timing.trace && traceparentOf(exchange.timing.trace),
     isWebhookDown: exchange.faults?.isWebhookDown,
-    waitedFor: (kind, name, ms) => exchange.waitedFor(kind, name, ms),
+    waitedFor: (kind, name, ms) => exchange.timing.waitedFor(kind, name, ms),
   };
 }
 
@@ -82,7 +82,7 @@ function timeLeftMs({ api, exchange, info }: ResourceRequest): number {
   const endsAt =
     info.verb === "deletecollection"
       ? exchange.deadlineAt
-      : Math.min(exchange.deadlineAt, exchange.startedAt + WRITE_MS_MAX);
+      : Math.min(exchange.deadlineAt, exchange.timing.startedAt + WRITE_MS_MAX);
   return Math.max(0, endsAt - api.clock.now());
 }
 
@@ -97,11 +97,11 @@ export function mutate(
   const target = { operation: write.operation, resource, subresource: subresource?.name ?? "" };
   const dropRepeated = () => dropRepeatedOwners(exchange, object, " after mutating admission happens");
   if (!request.api.admission.mutates(target)) return dropRepeated();
-  const before = exchange.enter(STAGE.admission);
+  const before = exchange.timing.enter(STAGE.admission);
   const managedFields = object.metadata?.managedFields;
   const pending = request.api.admission.mutate(admissionRequest(request, write, object, oldObject));
   const finish = () => {
-    exchange.enter(before);
+    exchange.timing.enter(before);
     if (object.metadata?.managedFields !== managedFields) keepReadable(request, object, managedFields);
     dropRepeated();
   };
@@ -145,12 +145,12 @@ function lateAdmission(
   if (!admission.validates(target) && !admission.validates({ ...target, operation: "CREATE" }))
     return undefined;
   return async (next, current) => {
-    const before = exchange.enter(STAGE.admission);
+    const before = exchange.timing.enter(STAGE.admission);
     const operation = current === undefined ? "CREATE" : write.operation;
     const told = operation === write.operation ? write : { ...write, operation };
     const pending = admission.validate(admissionRequest(request, told, next, current));
     if (pending !== undefined) await pending;
-    exchange.enter(before);
+    exchange.timing.enter(before);
   };
 }
 
@@ -162,11 +162,11 @@ async function admitDeletion(
 ): Promise<void> {
   const { exchange, api } = request;
   const { admission } = api;
-  const before = exchange.enter(STAGE.admission);
+  const before = exchange.timing.enter(STAGE.admission);
   const options = graceSeconds === undefined ? {} : { gracePeriodSeconds: graceSeconds };
   const told = { ...write, options: { ...write.options, ...options } };
   const admitted = admissionRequest(request, told, undefined, current);
   await admission.mutate(admitted);
   await admission.validate(admitted);
-  exchange.enter(before);
+  exchange.timing.enter(before);
 }

@@ -26,7 +26,7 @@ export async function applyObject(request: ResourceRequest): Promise<void> {
   const write: WriteKind = { operation: "UPDATE", dryRun: options.dryRun, options: options.given };
   const context = writeContext(request, write);
   const writer = { manager: options.fieldManager, now: context.now, force: options.force };
-  const { object, created } = await request.store.update(
+  const { object, created } = await request.enterStore().update(
     request.namespace,
     request.name,
     async (current) => {

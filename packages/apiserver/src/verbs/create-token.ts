@@ -49,7 +49,7 @@ export async function createToken(request: ResourceRequest): Promise<void> {
   const { dryRun, given } = options;
   const write: WriteKind = { operation: "CREATE", dryRun, kind: TOKEN_REQUEST, options: given };
   requireIdentity(request, body);
-  const account = (await request.store.get(namespace, name)).decode();
+  const account = (await request.enterStore().get(namespace, name)).decode();
   body.spec ??= {};
   if (!hasField(body.spec, "expirationSeconds")) body.spec["expirationSeconds"] = DEFAULT_SECONDS;
   // Compat: NodeRestriction compares the audience that a kubelet gives, or gives not, with the pod's.

@@ -37,6 +37,6 @@ export async function createObject(request: ResourceRequest): Promise<void> {
   const object = toStorage(api, sent.object, request.resource);
   const pending = mutate(request, write, object, undefined);
   if (pending !== undefined) await pending;
-  const created = await request.store.create(object, context);
+  const created = await request.enterStore().create(object, context);
   return api.representation.sendObject(exchange, 201, created, codec, media);
 }

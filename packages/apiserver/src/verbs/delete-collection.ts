@@ -13,7 +13,7 @@ export async function deleteCollection(request: ResourceRequest): Promise<void> 
   const { options, dryRun, given } = await readDeleteOptions(request);
   const write: WriteKind = { operation: "DELETE", dryRun, options: given };
   const { admit, ...context } = writeContext(request, write);
-  const result = await request.store.deleteCollection(list, options, {
+  const result = await request.enterStore().deleteCollection(list, options, {
     ...context,
     // Compat: admission sees the options as they were given, without the time that each object gets.
     admit: admit && ((next, current) => admit(next, current)),

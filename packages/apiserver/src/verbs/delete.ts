@@ -32,7 +32,7 @@ export async function deleteObject(request: ResourceRequest): Promise<void> {
   const { options, dryRun, given } = await readDeleteOptions(request);
   const write: WriteKind = { operation: "DELETE", dryRun, options: given };
   const context = writeContext(request, write);
-  const result = await request.store.delete(request.namespace, request.name, options, context);
+  const result = await request.enterStore().delete(request.namespace, request.name, options, context);
   const { object, deleted } = result;
   // Compat: 202 only for clients that said they would not wait for the dependents.
   const status = !deleted && options.orphanDependents === false ? 202 : 200;

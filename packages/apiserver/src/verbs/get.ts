@@ -10,6 +10,6 @@ export async function getObject(request: ResourceRequest): Promise<void> {
   const media = representation.negotiate(exchange, OBJECT_OFFER, codec);
   const pending = readPointOf(request);
   const point = pending instanceof Promise ? await pending : pending;
-  const stored = await request.store.get(request.namespace, request.name, point);
+  const stored = await request.enterStore().get(request.namespace, request.name, point);
   return representation.sendObject(exchange, 200, stored, codec, media);
 }

@@ -27,7 +27,7 @@ export async function patchObject(request: ResourceRequest): Promise<void> {
   const write: WriteKind = { operation: "UPDATE", dryRun: options.dryRun, options: options.given };
   const context = writeContext(request, write);
   const writer = { manager: request.managerOf(options), now: context.now };
-  const { object } = await request.store.update(
+  const { object } = await request.enterStore().update(
     request.namespace,
     request.name,
     async (current) => {

@@ -39,7 +39,7 @@ const SCALE_OFFER: Offer = { ...OBJECT_OFFER, forms: ["", "Table"] };
 export async function getScale(request: ResourceRequest): Promise<void> {
   const media = negotiate(request);
   const point = await readPointOf(request);
-  const stored = await request.store.get(request.namespace, request.name, point);
+  const stored = await request.enterStore().get(request.namespace, request.name, point);
   send(request, scaleOf(request, stored.decode()), media);
 }
 
@@ -88,7 +88,7 @@ async function write(
   const { admit: _admit, ...context } = writeContext(request, kind);
   const { scale: access } = request.codec.kind;
   const path = access.replicasPath ?? REPLICAS_PATH;
-  const { object } = await request.store.update(
+  const { object } = await request.enterStore().update(
     request.namespace,
     request.name,
     async (current) => {

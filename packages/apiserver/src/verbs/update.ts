@@ -26,7 +26,7 @@ export async function updateObject(request: ResourceRequest): Promise<void> {
   const write: WriteKind = { operation: "UPDATE", dryRun, options: given };
   const context = writeContext(request, write);
   const writer = { manager: request.managerOf(sent.options), now: context.now };
-  const { object, created } = await request.store.update(
+  const { object, created } = await request.enterStore().update(
     request.namespace,
     request.name,
     async (current) => {

@@ -16,7 +16,7 @@ export async function watchObjects(request: ResourceRequest): Promise<void> {
   const media = representation.negotiate(exchange, WATCH_OFFER, codec);
   const name = request.info.verbByPath ? request.name : "";
   const parsed = parseWatchOptions(request.query, request.resource, request.namespace, name);
-  const cursor = await request.store.watch(parsed.options);
+  const cursor = await request.enterStore().watch(parsed.options);
   const watch = exchange.faults?.lagMs ? laggingWatch(cursor, api.clock, exchange.faults.lagMs) : cursor;
   const isMessages = wantsWebSocket(exchange);
   const sink = isMessages

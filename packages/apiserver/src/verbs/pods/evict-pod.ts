@@ -57,7 +57,7 @@ export async function evictPod(request: ResourceRequest): Promise<void> {
   }
   const given = readOptions();
   await api.admission.validate(admissionRequest(request, write, eviction, undefined));
-  exchange.enter(STAGE.store);
+  exchange.timing.enter(STAGE.store);
   const pods = api.stores.store("", "pods");
   await evict({ request, pods, options: given.options, dryRun: dryRun || given.dryRun });
   sendSuccess(request, media);
