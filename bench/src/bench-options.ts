@@ -2,9 +2,10 @@
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
+import type { Size } from "./client/job.ts";
 import { type Experiment, experiments, SCALES, type Scale } from "./experiments/index.ts";
 import { positive } from "./positive.ts";
-import type { Size, Workload } from "./workload.ts";
+import type { Workload } from "./workload.ts";
 import { workloads } from "./workloads/index.ts";
 
 /** What --help prints. */

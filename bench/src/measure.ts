@@ -3,14 +3,14 @@
  * system and the server's own metrics say of it meanwhile.
  */
 import type { ClientPool } from "./client/client-pool.ts";
-import type { Job, JobResult } from "./client/job.ts";
+import type { Job, JobResult, Size, Surface } from "./client/job.ts";
 import { deviceWrittenBytes, flushFileSystem } from "./device-writes.ts";
 import { MemorySampler } from "./memory-sampler.ts";
 import { type ProcessUsage, usageOf } from "./process-tree.ts";
 import { Scrape } from "./scrape.ts";
 import { joined, type Percentiles, perBucket, percentile, percentilesOf } from "./statistics.ts";
-import type { Side, Surface, Target } from "./target.ts";
-import type { Size, Workload } from "./workload.ts";
+import type { Side, Target } from "./target.ts";
+import type { Workload } from "./workload.ts";
 
 /** How a workload is to be run. */
 export interface MeasureOptions {

@@ -5,8 +5,9 @@
  */
 import type { BenchOptions } from "./bench-options.ts";
 import type { ClientPool } from "./client/client-pool.ts";
+import type { Surface } from "./client/job.ts";
 import { type Measurement, measure, UnsupportedError } from "./measure.ts";
-import type { Surface, Target } from "./target.ts";
+import type { Target } from "./target.ts";
 import type { TargetStarter } from "./targets/start-target.ts";
 import { runsOn, type Workload } from "./workload.ts";
 

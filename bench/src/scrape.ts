@@ -1,7 +1,7 @@
 /** Reads Prometheus text from a target's processes: sums and maxima over all of them. */
 import { request as httpRequest } from "node:http";
 import { request as httpsRequest } from "node:https";
-import type { Credentials } from "./target.ts";
+import type { Credentials } from "./client/job.ts";
 
 const TIMEOUT_MS = 10_000;
 

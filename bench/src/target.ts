@@ -1,17 +1,7 @@
 /**
  * A system under test: endpoints with an admin's credentials, and the processes whose CPU and memory count.
  */
-import type { Job, JobResult } from "./client/job.ts";
-
-/** PEM texts of the authority and of a client that may do everything. */
-export interface Credentials {
-  readonly ca: string;
-  readonly cert: string;
-  readonly key: string;
-}
-
-/** What is spoken with a target: the Kubernetes API, etcd's gRPC, or `Kv` within the member's own process. */
-export type Surface = "api" | "store" | "embedded";
+import type { Credentials, Job, JobResult, Surface } from "./client/job.ts";
 
 /** Which of the two sides a target is. */
 export type Side = "quorate" | "reference";

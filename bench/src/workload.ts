@@ -4,12 +4,10 @@
  * Both get the same numbers for the same size, so that every target does the same work.
  */
 import type { ApiClient } from "./client/api-client.ts";
+import type { Size, Surface } from "./client/job.ts";
+import type { OperationResult } from "./client/operation-result.ts";
 import type { StoreClient } from "./client/store-client.ts";
 import type { Samples } from "./statistics.ts";
-import type { Surface } from "./target.ts";
-
-/** `smoke` shows that it works, `full` how fast. */
-export type Size = "smoke" | "full";
 
 /** What a workload is given. */
 export interface WorkloadContext {
@@ -113,13 +111,6 @@ export async function inParallel(
 /** How much of some work is to be done. */
 export function workOf(context: WorkloadContext, counts: Readonly<Record<Size, number>>): number {
   return Math.max(1, Math.round(counts[context.size] * context.share));
-}
-
-/** What an operation answers: a status as HTTP has it, and its bytes. */
-export interface OperationResult {
-  readonly status: number;
-  readonly sentBytes: number;
-  readonly receivedBytes: number;
 }
 
 /** Operations before the clock runs: what a server that has run for a while has behind it. */

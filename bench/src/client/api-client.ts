@@ -5,8 +5,8 @@
  */
 import { type ClientHttp2Session, connect } from "node:http2";
 import { Agent, request as httpsRequest } from "node:https";
-import type { Credentials } from "../target.ts";
-import type { OperationResult } from "../workload.ts";
+import type { Credentials } from "./job.ts";
+import type { OperationResult } from "./operation-result.ts";
 
 /** One request; the body is JSON unless `contentType` says otherwise. */
 export interface ApiRequest {

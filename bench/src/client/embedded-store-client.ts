@@ -1,6 +1,6 @@
 /** The store as an embedding application has it: `Kv` in the member's own process. */
 import type { Kv } from "@quorate/mvcc";
-import type { OperationResult } from "../workload.ts";
+import type { OperationResult } from "./operation-result.ts";
 import { prefixEnd } from "./prefix-end.ts";
 import type { StoreClient, StoreReadOptions, StoreWatch } from "./store-client.ts";
 

@@ -2,7 +2,7 @@
  * gRPC by hand on `http2` sessions, lean enough for load: unary calls and streams, one TLS connection a slot.
  */
 import { type ClientHttp2Session, type ClientHttp2Stream, connect } from "node:http2";
-import type { Credentials } from "../target.ts";
+import type { Credentials } from "./job.ts";
 
 const FRAME_HEADER_BYTES = 5;
 const TIMEOUT_MS = 30_000;

@@ -1,6 +1,5 @@
 /** The store's calls over gRPC, for load. */
 import { messageCodec } from "@quorate/etcd-api";
-import type { OperationResult } from "../workload.ts";
 import {
   framed,
   type GrpcAnswer,
@@ -8,6 +7,7 @@ import {
   type GrpcConnectionOptions,
   messageReader,
 } from "./grpc-connection.ts";
+import type { OperationResult } from "./operation-result.ts";
 import { prefixEnd } from "./prefix-end.ts";
 import type { StoreClient, StoreReadOptions, StoreWatch } from "./store-client.ts";
 

@@ -1,6 +1,4 @@
 /** What a client process is asked to do, and what it answers: plain values, sent over its IPC channel. */
-import type { Credentials, Surface } from "../target.ts";
-import type { Size } from "../workload.ts";
 
 /** One phase of one workload, for one of the client processes that share it. */
 export interface Job {
@@ -43,3 +41,16 @@ export interface JobResult {
 
 /** From a client process to its parent; the parent answers "ready" with "go" once all clients are. */
 export type JobMessage = { readonly ready: true } | { readonly result: JobResult };
+
+/** PEM texts of the authority and of a client that may do everything. */
+export interface Credentials {
+  readonly ca: string;
+  readonly cert: string;
+  readonly key: string;
+}
+
+/** What is spoken with a target: the Kubernetes API, etcd's gRPC, or `Kv` within the member's own process. */
+export type Surface = "api" | "store" | "embedded";
+
+/** `smoke` shows that it works, `full` how fast. */
+export type Size = "smoke" | "full";

@@ -1,5 +1,5 @@
 /** What the store's workloads ask of a store, over gRPC or within a member's process. */
-import type { OperationResult } from "../workload.ts";
+import type { OperationResult } from "./operation-result.ts";
 
 /** An open watch; `close` ends it. */
 export interface StoreWatch {

@@ -3,11 +3,12 @@
  * objects change. Each starts what it needs, runs workloads on it, and comes back with findings, some of
  * which have a limit.
  */
+
+import type { Size } from "../client/job.ts";
 import type { MeasureOptions } from "../measure.ts";
 import { pause } from "../pause.ts";
 import type { Side } from "../target.ts";
 import type { TargetStarter } from "../targets/start-target.ts";
-import type { Size } from "../workload.ts";
 
 /** How large experiments are. */
 export interface Scale {

@@ -1,6 +1,6 @@
 /** The probe's client over the Kubernetes API: ConfigMaps in a namespace of its own. */
 import { ApiClient, type ApiRequest } from "../client/api-client.ts";
-import type { Credentials } from "../target.ts";
+import type { Credentials } from "../client/job.ts";
 import { configMapBody, configMapPath } from "../workloads/config-map.ts";
 import {
   ATTEMPT_TIMEOUT_MS,

@@ -2,8 +2,8 @@
 import { messageCodec } from "@quorate/etcd-api";
 import { framed, GrpcConnection, messageReader } from "../client/grpc-connection.ts";
 import { createTxn } from "../client/grpc-store-client.ts";
+import type { Credentials } from "../client/job.ts";
 import { prefixEnd } from "../client/prefix-end.ts";
-import type { Credentials } from "../target.ts";
 import {
   ATTEMPT_TIMEOUT_MS,
   type Outcome,

@@ -8,7 +8,7 @@ import { generateKeyPairSync, webcrypto } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import * as x509 from "@peculiar/x509";
-import type { Credentials } from "../target.ts";
+import type { Credentials } from "../client/job.ts";
 
 type KeyPair = webcrypto.CryptoKeyPair;
 

@@ -4,7 +4,7 @@
  */
 import { startReplica } from "quorate";
 import { serveJobs } from "../client/serve-jobs.ts";
-import type { EmbeddedMemberMessage } from "./embedded-target.ts";
+import type { EmbeddedMemberMessage } from "./embedded-messages.ts";
 
 /** What to open. */
 export interface EmbeddedMember {

@@ -15,12 +15,10 @@ import type { Target } from "../target.ts";
 import { makeCertificates } from "./certificates.ts";
 import { hasEnded } from "./child.ts";
 import type { EmbeddedMember } from "./embedded-member.ts";
+import type { EmbeddedMemberMessage } from "./embedded-messages.ts";
 
 const MEMBER = fileURLToPath(new URL("./embedded-member.ts", import.meta.url));
 const STOP_MS = 10_000;
-
-/** From a member's process once it serves, or why it does not. */
-export type EmbeddedMemberMessage = { readonly serving: true } | { readonly refused: string };
 
 function next(child: ChildProcess): Promise<EmbeddedMemberMessage> {
   return new Promise((resolve, reject) => {

@@ -1,6 +1,6 @@
 /** Whether a server answers /readyz with 200, over a connection of its own. */
 import { request } from "node:https";
-import type { Credentials } from "../target.ts";
+import type { Credentials } from "../client/job.ts";
 
 export function isReady(endpoint: string, credentials: Credentials): Promise<boolean> {
   return new Promise((resolve) => {

@@ -1,5 +1,7 @@
 /** Starts either side of any surface. */
-import type { Side, Surface, Target } from "../target.ts";
+
+import type { Surface } from "../client/job.ts";
+import type { Side, Target } from "../target.ts";
 import { startEmbedded } from "./embedded-target.ts";
 import { QUORATE_STORE, type QuorateOptions, startQuorate } from "./quorate-target.ts";
 import type { ReferenceBinaries } from "./reference-binaries.ts";

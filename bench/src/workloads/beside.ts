@@ -2,7 +2,9 @@
  * What experiments run beside other workloads: a watcher that takes nothing for a while, steady gets, a flood
  * of lists.
  */
-import type { ApiContext, ApiWorkload, OperationResult, Recorder } from "../workload.ts";
+
+import type { OperationResult } from "../client/operation-result.ts";
+import type { ApiContext, ApiWorkload, Recorder } from "../workload.ts";
 import { configMapPath } from "./config-map.ts";
 import { fill } from "./request-workload.ts";
 import { currentVersion, openWatch } from "./watches.ts";

@@ -3,7 +3,9 @@
  * latency the time from sending the write to the event's arrival. The writes carry the time at which they
  * were sent, so that the watchers may live in other processes than the writer.
  */
-import { inParallel, type Recorder, type Size, type WorkloadContext, workOf } from "../workload.ts";
+
+import type { Size } from "../client/job.ts";
+import { inParallel, type Recorder, type WorkloadContext, workOf } from "../workload.ts";
 
 /** How many watchers, over all client processes, and how many writes. */
 export interface FanOut {

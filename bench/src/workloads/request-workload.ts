@@ -2,15 +2,8 @@
  * Workloads that send the same kind of request again and again to a namespace with so many ConfigMaps in it.
  */
 import type { ApiRequest } from "../client/api-client.ts";
-import {
-  type ApiContext,
-  type ApiWorkload,
-  inParallel,
-  measured,
-  type Size,
-  warmUpCount,
-  workOf,
-} from "../workload.ts";
+import type { Size } from "../client/job.ts";
+import { type ApiContext, type ApiWorkload, inParallel, measured, warmUpCount, workOf } from "../workload.ts";
 import { configMapBody, configMapPath } from "./config-map.ts";
 
 /** What differs between request workloads. */

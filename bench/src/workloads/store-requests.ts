@@ -2,15 +2,10 @@
  * The store's workloads, over gRPC and embedded alike: put, create transaction, range in both consistencies,
  * watch.
  */
-import {
-  inParallel,
-  measured,
-  type OperationResult,
-  type Size,
-  type StoreContext,
-  type StoreWorkload,
-  workOf,
-} from "../workload.ts";
+
+import type { Size } from "../client/job.ts";
+import type { OperationResult } from "../client/operation-result.ts";
+import { inParallel, measured, type StoreContext, type StoreWorkload, workOf } from "../workload.ts";
 import { fanOutOf, runFanOut } from "./fan-out.ts";
 
 const SURFACES = ["store", "embedded"] as const;

@@ -1,6 +1,7 @@
 /** Watch fan-out over the API. */
 import type { ApiClient } from "../client/api-client.ts";
-import type { ApiContext, ApiWorkload, Recorder, Size } from "../workload.ts";
+import type { Size } from "../client/job.ts";
+import type { ApiContext, ApiWorkload, Recorder } from "../workload.ts";
 import { configMapBody, configMapPath } from "./config-map.ts";
 import { type FanOut, fanOutOf, runFanOut } from "./fan-out.ts";
 

@@ -1,5 +1,131 @@
-/** One queue of a priority level: its waiting and executing requests, and its virtual time. */
-import { RequestList, type SeatRequest } from "./seat-request.ts";
+/** One queue of a priority level, and the requests that wait in it or execute from it. */
+import type { ClientUsage, RefusalReason, SchemaUsage } from "./usage.ts";
+
+/** What a request is expected to cost. */
+export interface WorkEstimate {
+  /** Seats while it runs. */
+  readonly initialSeats: number;
+  /** Final seats, held for `extraMs` after the response, for the work of notifying watchers. */
+  readonly finalSeats: number;
+  readonly extraMs: number;
+  /** Memory that it holds while it runs. */
+  readonly bytes: number;
+}
+
+/** The estimate for a single-object request. */
+export const ONE_SEAT: WorkEstimate = Object.freeze({ initialSeats: 1, finalSeats: 0, extraMs: 0, bytes: 0 });
+
+/** `ended`: it has executed, and its final seats may still be held. */
+export type SeatState = "waiting" | "running" | "refused" | "ended";
+
+/** Created for each request; its level changes it. Times are monotonic milliseconds. */
+export class SeatRequest {
+  readonly usage: SchemaUsage;
+  readonly client: ClientUsage;
+  /** Its flow distinguisher. */
+  readonly distinguisher: string;
+  /** A description for dumps; the queues do not read it. */
+  readonly subject: unknown;
+  readonly arrivedAt: number;
+  readonly initialSeats: number;
+  finalSeats: number;
+  extraMs: number;
+  bytes: number;
+  state: SeatState = "waiting";
+  startedAt = 0;
+  endedAt = 0;
+  /** Its estimated duration at dispatch. */
+  guessedMs = 0;
+  reason: RefusalReason | undefined;
+  /** It times out then, unless it was dispatched. */
+  waitUntil = Number.POSITIVE_INFINITY;
+  /** The length of its queue on arrival. */
+  ahead = 0;
+  /** Requests of its client that waited at its level then. */
+  ownWaiting = 0;
+  /** Virtual time of its arrival. */
+  arrivedR = 0;
+  queue: FairQueue | undefined;
+  /** It has released its seats early, and still holds its memory. */
+  keepsBytes = false;
+  /** What it adds to the work that waits in its queue. */
+  work = 0;
+  /** Called by its level when a queued request is dispatched or rejected. */
+  decided: (() => void) | undefined;
+  /** Called after `decided`, for the caller that awaits the decision. */
+  onDecided: (() => void) | undefined;
+  next: SeatRequest | undefined;
+  previous: SeatRequest | undefined;
+
+  constructor(
+    of: {
+      readonly usage: SchemaUsage;
+      readonly client: ClientUsage;
+      readonly distinguisher: string;
+      readonly subject: unknown;
+    },
+    { initialSeats, finalSeats, extraMs }: WorkEstimate,
+    countedBytes: number,
+    nowMs: number,
+  ) {
+    this.usage = of.usage;
+    this.client = of.client;
+    this.distinguisher = of.distinguisher;
+    this.subject = of.subject;
+    this.arrivedAt = nowMs;
+    this.initialSeats = initialSeats;
+    this.finalSeats = finalSeats;
+    this.extraMs = extraMs;
+    this.bytes = countedBytes;
+  }
+
+  /** The seats that it occupies from dispatch to release. */
+  get seats(): number {
+    return Math.max(this.initialSeats, this.finalSeats);
+  }
+
+  /** How long it has been queued. */
+  waitedMs(nowMs: number): number {
+    if (this.reason === "queue-full" || this.reason === "concurrency-limit") return 0;
+    return (this.state === "waiting" || this.state === "refused" ? nowMs : this.startedAt) - this.arrivedAt;
+  }
+}
+
+/** A FIFO list with O(1) removal; a request is in at most one list. */
+export class RequestList {
+  first: SeatRequest | undefined;
+  #last: SeatRequest | undefined;
+  length = 0;
+
+  push(request: SeatRequest): void {
+    request.previous = this.#last;
+    if (this.#last) this.#last.next = request;
+    else this.first = request;
+    this.#last = request;
+    this.length++;
+  }
+
+  remove(request: SeatRequest): void {
+    const { previous, next } = request;
+    if (previous) previous.next = next;
+    else this.first = next;
+    if (next) next.previous = previous;
+    else this.#last = previous;
+    request.previous = undefined;
+    request.next = undefined;
+    this.length--;
+  }
+
+  /** During iteration, only the request that was yielded last may be removed. */
+  *[Symbol.iterator](): IterableIterator<SeatRequest> {
+    let request = this.first;
+    while (request) {
+      const { next } = request;
+      yield request;
+      request = next;
+    }
+  }
+}
 
 /** A request's expected work in seat-milliseconds, from its client's history so far. */
 export function workOf({ initialSeats, finalSeats, extraMs, client }: SeatRequest): number {

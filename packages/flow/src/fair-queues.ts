@@ -11,8 +11,7 @@
  */
 import { type ByteBudget, SMALL_BYTES } from "./byte-budget.ts";
 import type { Queuing } from "./configuration.ts";
-import { FairQueue, workOf } from "./fair-queue.ts";
-import { RequestList, type SeatRequest } from "./seat-request.ts";
+import { FairQueue, RequestList, type SeatRequest, workOf } from "./fair-queue.ts";
 import type { Occupancy, RefusalReason } from "./usage.ts";
 
 /** Bound: idle queues that are retained for reuse; others are recreated on demand. */

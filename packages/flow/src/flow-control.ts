@@ -21,6 +21,7 @@ import {
   type FlowRule,
   type FlowSchema,
 } from "./configuration.ts";
+import { SeatRequest, type WorkEstimate } from "./fair-queue.ts";
 import { Level, type SeatPart } from "./level.ts";
 import {
   byPrecedence,
@@ -29,7 +30,6 @@ import {
   matchesAnyRule,
   rulesFor,
 } from "./schema-matcher.ts";
-import { SeatRequest, type WorkEstimate } from "./seat-request.ts";
 import { type SeatClaim, shareSeats } from "./share-seats.ts";
 import { dealHand, hashFlow } from "./shuffle-shard.ts";
 import { SchemaUsage } from "./usage.ts";

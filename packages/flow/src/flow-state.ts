@@ -1,7 +1,8 @@
 /** A snapshot of the APF state as plain data: for debug dumps, the live page, and other processes. */
+
+import type { SeatRequest } from "./fair-queue.ts";
 import type { FlowControl } from "./flow-control.ts";
 import type { Level } from "./level.ts";
-import type { SeatRequest } from "./seat-request.ts";
 
 /** A request that waits or runs. Times are monotonic milliseconds of its process. */
 export interface RequestState<Subject = unknown> {

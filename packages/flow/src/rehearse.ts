@@ -4,9 +4,9 @@
  */
 import { ManualClock } from "@quorate/base";
 import type { FlowConfiguration } from "./configuration.ts";
+import { ONE_SEAT, type SeatRequest } from "./fair-queue.ts";
 import { type FlowClass, FlowControl } from "./flow-control.ts";
 import type { FlowAttributes, FlowUser } from "./schema-matcher.ts";
-import { ONE_SEAT, type SeatRequest } from "./seat-request.ts";
 
 /** A recorded request. */
 export interface RecordedRequest {

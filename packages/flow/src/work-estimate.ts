@@ -2,7 +2,7 @@
  * The APF work estimator, by kube-apiserver's rules: lists cost seats by the bytes that they load at a time,
  * writes by the watchers that they notify, watches like lists while they send initial events.
  */
-import { ONE_SEAT, type WorkEstimate } from "./seat-request.ts";
+import { ONE_SEAT, type WorkEstimate } from "./fair-queue.ts";
 
 /** The memory that one seat represents. */
 const BYTES_PER_SEAT = 100_000;

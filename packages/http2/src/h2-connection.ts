@@ -74,7 +74,7 @@ export class H2Connection implements FrameSink, WatchedConnection {
   readonly #resets: FloodGuard;
   readonly #out: Outbox;
   readonly #pingAcks: PingAcks;
-  readonly #sender: Sender;
+  readonly #sender: Sender<H2Stream>;
   readonly #window: ReceiveWindow;
   readonly #streams = new PassingMap<H2Stream>();
   readonly #unfinished: UnfinishedRequests;

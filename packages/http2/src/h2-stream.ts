@@ -1,10 +1,10 @@
 /** One request and its response on an HTTP/2 connection. */
 
+import type { Socket } from "node:net";
 import { H2_ERROR } from "./frame.ts";
-import type { H2Connection } from "./h2-connection.ts";
 import type { ReceiveWindow } from "./receive-window.ts";
 import type { SendQueue } from "./send-queue.ts";
-import type { Sender } from "./sender.ts";
+import { NO_TRAILERS, type Sender } from "./sender.ts";
 
 /** Receives the events of a stream. */
 export interface H2StreamListener {
@@ -21,15 +21,22 @@ export interface H2StreamListener {
   drained(): void;
 }
 
-/** How a stream ends that has no trailers. */
-export const NO_TRAILERS = Buffer.alloc(0);
+/** What a stream needs of its connection. */
+interface StreamOwner {
+  readonly socket: Socket;
+  reset(stream: H2Stream, code: number): void;
+  consumed(stream: H2Stream, bytes: number): void;
+  goAway(): void;
+  destroy(): void;
+}
+
 const NOTHING = Buffer.alloc(0);
 
 /** A stream; made by its connection. */
 export class H2Stream {
   readonly id: number;
-  readonly connection: H2Connection;
-  readonly #sender: Sender;
+  readonly connection: StreamOwner;
+  readonly #sender: Sender<H2Stream>;
   listener: H2StreamListener | undefined;
   /** The send window. */
   sendWindow: number;
@@ -42,7 +49,7 @@ export class H2Stream {
   /** Closes the stream after the queue: NO_TRAILERS, or a header block. */
   ending: Buffer | undefined;
 
-  constructor(connection: H2Connection, id: number, sender: Sender) {
+  constructor(connection: StreamOwner, id: number, sender: Sender<H2Stream>) {
     this.connection = connection;
     this.id = id;
     this.#sender = sender;

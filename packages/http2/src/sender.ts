@@ -11,7 +11,6 @@ import {
   H2_ERROR,
   WINDOW_MAX,
 } from "./frame.ts";
-import { type H2Stream, NO_TRAILERS } from "./h2-stream.ts";
 import type { Outbox } from "./outbox.ts";
 import { SendQueue } from "./send-queue.ts";
 
@@ -20,11 +19,25 @@ const FRAME_BYTES_MAX = 64 * 1024;
 const TABLE_SIZE_UPDATE = Buffer.from([0x20]);
 const NOTHING = Buffer.alloc(0);
 
+/** How a stream ends that has no trailers. */
+export const NO_TRAILERS = Buffer.alloc(0);
+
+/** The sending half of an `H2Stream`, which describes these fields. */
+interface SendingStream {
+  readonly id: number;
+  readonly queuedBytes: number;
+  readonly listener: { drained(): void } | undefined;
+  readonly ending: Buffer | undefined;
+  sendWindow: number;
+  queue: SendQueue | undefined;
+  isLocalClosed: boolean;
+}
+
 /** The sending half of one connection. */
-export class Sender {
+export class Sender<Stream extends SendingStream> {
   readonly #out: Outbox;
-  readonly #finished: (stream: H2Stream) => void;
-  readonly #waiting = new Set<H2Stream>();
+  readonly #finished: (stream: Stream) => void;
+  readonly #waiting = new Set<Stream>();
   #window = DEFAULT_WINDOW;
   #streamWindow = DEFAULT_WINDOW;
   #frameMax = DEFAULT_FRAME_BYTES_MAX;
@@ -32,7 +45,7 @@ export class Sender {
   #needsTableUpdate = false;
 
   /** `finished` is called for each stream whose response was sent completely. */
-  constructor(out: Outbox, finished: (stream: H2Stream) => void) {
+  constructor(out: Outbox, finished: (stream: Stream) => void) {
     this.#out = out;
     this.#finished = finished;
   }
@@ -48,7 +61,7 @@ export class Sender {
   }
 
   /** Copies the block. */
-  headers(stream: H2Stream, block: Buffer, isLast: boolean): void {
+  headers(stream: Stream, block: Buffer, isLast: boolean): void {
     const prefix = this.#needsTableUpdate ? TABLE_SIZE_UPDATE : NOTHING;
     this.#needsTableUpdate = false;
     this.#out.frames.headers(stream.id, prefix, block, isLast);
@@ -57,7 +70,7 @@ export class Sender {
   }
 
   /** False if the owner had better wait. */
-  send(stream: H2Stream, bytes: Buffer, release: (() => void) | undefined): boolean {
+  send(stream: Stream, bytes: Buffer, release: (() => void) | undefined): boolean {
     if (this.#fits(stream, bytes)) {
       this.#write(stream, bytes, 0);
       release?.();
@@ -69,7 +82,7 @@ export class Sender {
   }
 
   /** Sends a last part and ends the response after it, with `stream.ending`. */
-  end(stream: H2Stream, bytes: Buffer): void {
+  end(stream: Stream, bytes: Buffer): void {
     if (stream.ending === NO_TRAILERS && this.#fits(stream, bytes)) {
       this.#write(stream, bytes, FLAG.END_STREAM);
       this.#finished(stream);
@@ -80,7 +93,7 @@ export class Sender {
   }
 
   /** Sends what the windows and the socket allow of a stream. */
-  drain(stream: H2Stream): void {
+  drain(stream: Stream): void {
     while (stream.queuedBytes > 0 && this.#sendPart(stream));
     this.#settle(stream);
   }
@@ -105,7 +118,7 @@ export class Sender {
   }
 
   /** Handles a new initial window size, which also applies to open streams. */
-  resizeStreams(bytes: number, streams: Iterable<H2Stream>): void {
+  resizeStreams(bytes: number, streams: Iterable<Stream>): void {
     if (bytes > WINDOW_MAX) throw tooWide();
     const difference = bytes - this.#streamWindow;
     this.#streamWindow = bytes;
@@ -126,14 +139,14 @@ export class Sender {
   }
 
   /** Nothing more of the stream is sent. */
-  forget(stream: H2Stream): void {
+  forget(stream: Stream): void {
     if (stream.queue === undefined) return;
     this.#waiting.delete(stream);
     this.#queuedBytes -= stream.queue.clear();
   }
 
   /** Whether a small part of a stream that has nothing queued can leave as it is. */
-  #fits(stream: H2Stream, { length }: Buffer): boolean {
+  #fits(stream: Stream, { length }: Buffer): boolean {
     return (
       stream.queuedBytes === 0 &&
       length <= this.#frameMax &&
@@ -143,7 +156,7 @@ export class Sender {
     );
   }
 
-  #queue(stream: H2Stream, bytes: Buffer, release: (() => void) | undefined): SendQueue {
+  #queue(stream: Stream, bytes: Buffer, release: (() => void) | undefined): SendQueue {
     stream.queue ??= new SendQueue();
     stream.queue.push(bytes, release);
     this.#queuedBytes += bytes.length;
@@ -151,7 +164,7 @@ export class Sender {
   }
 
   /** One frame of a stream's queue; false if nothing may go out now. */
-  #sendPart(stream: H2Stream): boolean {
+  #sendPart(stream: Stream): boolean {
     const room = Math.min(stream.sendWindow, this.#window, this.#frameMax);
     if (room <= 0 || this.#out.isFull) return false;
     const queue = stream.queue!;
@@ -165,7 +178,7 @@ export class Sender {
   }
 
   /** A DATA frame, for which the windows have room. Copies the bytes. */
-  #write(stream: H2Stream, bytes: Buffer, flags: number): void {
+  #write(stream: Stream, bytes: Buffer, flags: number): void {
     this.#out.frames.data(stream.id, bytes, flags, this.#frameMax);
     stream.sendWindow -= bytes.length;
     this.#window -= bytes.length;
@@ -173,7 +186,7 @@ export class Sender {
   }
 
   /** What follows once parts of a stream have left, or could not. */
-  #settle(stream: H2Stream): void {
+  #settle(stream: Stream): void {
     const { queue } = stream;
     if (queue !== undefined && !stream.isLocalClosed) {
       if (queue.length > 0) this.#waiting.add(stream);

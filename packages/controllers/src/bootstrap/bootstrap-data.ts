@@ -1,14 +1,9 @@
 /** kube-apiserver's bootstrap objects, as data: read from the file on demand and not cached. */
 import { readFile } from "node:fs/promises";
 import type { KubernetesObject } from "@quorate/object";
-import { parseApiVersion, type ResourceTable, type SchemaRegistry } from "@quorate/schema";
+import { parseApiVersion, type SchemaRegistry } from "@quorate/schema";
+import type { BootstrapObject } from "./bootstrap-object.ts";
 import { isVersionServed, turnedOnVersions } from "./served-versions.ts";
-
-/** An object and the resource that it belongs to. */
-export interface BootstrapObject {
-  readonly resource: ResourceTable;
-  readonly object: KubernetesObject;
-}
 
 const FILE = new URL("../generated/bootstrap-objects.json", import.meta.url);
 

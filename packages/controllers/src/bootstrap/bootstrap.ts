@@ -15,7 +15,8 @@ import {
   addAuthenticationInfo,
   authenticationInfoObject,
 } from "./authentication-info.ts";
-import { type BootstrapObject, readBootstrapObjects } from "./bootstrap-data.ts";
+import { readBootstrapObjects } from "./bootstrap-data.ts";
+import type { BootstrapObject } from "./bootstrap-object.ts";
 import { bootstrapStatus } from "./bootstrap-status.ts";
 import { kubernetesService } from "./kubernetes-service.ts";
 import { removeExpiredPageAccounts } from "./page-accounts.ts";

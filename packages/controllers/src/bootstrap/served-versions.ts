@@ -7,7 +7,7 @@ import { hasField, type KubernetesObject, stringIn } from "@quorate/object";
 import type { ObjectStores } from "@quorate/registry";
 import type { ResourceTable, SchemaRegistry } from "@quorate/schema";
 import { hasStatus, serverContext } from "../write-as-server.ts";
-import type { BootstrapObject } from "./bootstrap-data.ts";
+import type { BootstrapObject } from "./bootstrap-object.ts";
 
 const MANAGED = "kube-aggregator.kubernetes.io/automanaged";
 const AT_START = "onstart";
