@@ -28,7 +28,7 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   // Reports a bug, and decides nothing.
   "packages/base/src/guard-stream.ts": ["process"],
   // To read a certificate and a key and to compare them is computing.
-  "packages/kinds/src/warnings/key-pair.ts": ["node:crypto"],
+  "packages/kinds/src/core/config/tls-key-pair.ts": ["node:crypto"],
   // Discovery names stored versions by a hash.
   "packages/crd/src/custom-definition.ts": ["node:crypto"],
   // A flow's queues follow from a hash of its name.

@@ -1,7 +1,10 @@
 /** Built-in kinds by API group: validation, defaults, strategies, warnings, columns, conversion. */
+
+export { policyWarnings } from "./admissionregistration/type-checking/policy-warnings.ts";
+export { applyDefaults } from "./apply-defaults.ts";
+export { nameClaimTemplates } from "./apps/strategy.ts";
 export { builtinSchema } from "./builtin-schema.ts";
-export { convert, isConvertible } from "./conversion/convert.ts";
-export { applyDefaults } from "./defaults/apply-defaults.ts";
+export { convert, isConvertible } from "./convert.ts";
 export {
   addAll,
   type Half,
@@ -10,8 +13,6 @@ export {
   raiseTo,
   resourcesIn,
   resourcesOf,
-} from "./strategy/resource-lists.ts";
-export { needsHealthPort, needsNodePort } from "./strategy/service-strategy.ts";
-export { nameClaimTemplates } from "./strategy/stateful-set-strategy.ts";
-export { policyWarnings } from "./type-check/policy-warnings.ts";
-export { valueCountErrors } from "./validation/label-selector-rules.ts";
+} from "./core/pod/resource-lists.ts";
+export { needsHealthPort, needsNodePort } from "./core/service/strategy.ts";
+export { valueCountErrors } from "./generic/validation.ts";

@@ -22,11 +22,12 @@ import type {
   TypeTable,
 } from "@quorate/schema";
 import { type CheckedObject, checkObject, mergeTypeOf, patchSchemaOf } from "@quorate/schema";
-import { cellsOf, cellsOfList, columnsOf, inTableOrder, rowConditionsOf } from "./columns/columns.ts";
-import { convert } from "./conversion/convert.ts";
-import { applyDefaults } from "./defaults/apply-defaults.ts";
+import { applyDefaults } from "./apply-defaults.ts";
+
+import { convert } from "./convert.ts";
+import { printerOf } from "./printer.ts";
 import { selectableField } from "./selectable-field.ts";
-import { strategyFor } from "./strategy/strategy-for.ts";
+import { strategyFor } from "./strategy-for.ts";
 
 /** The kind that the tables of `schema` describe under a name. */
 export function tableKind(schema: SchemaRegistry, name: GroupVersionKind): Kind {
@@ -100,22 +101,6 @@ class TableKind implements Kind {
   }
 
   readonly #resolve = (ref: string): TypeTable => this.#schema.resolve(ref);
-}
-
-function printerOf(name: GroupVersionKind): Printer {
-  const printer: Printer = {
-    columns: columnsOf(name),
-    print: (object, nowMs) => cellsOf(name, object, nowMs),
-    rowConditions: (object) => rowConditionsOf(name, object),
-  };
-  if (name.kind !== "StorageClass" && name.kind !== "FlowSchema") return printer;
-  return {
-    ...printer,
-    printList: (given, nowMs) => {
-      const objects = inTableOrder(name, given);
-      return { objects, cells: cellsOfList(name, objects, nowMs) };
-    },
-  };
 }
 
 /** All built-in kinds with a scale keep it at the same place. */

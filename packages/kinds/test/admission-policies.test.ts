@@ -5,7 +5,7 @@ import {
   validateMutatingPolicy,
   validateValidatingBinding,
   validateValidatingPolicy,
-} from "../src/validation/admission-policy-rules.ts";
+} from "../src/admissionregistration/validation/policies.ts";
 
 const matchConstraints = {
   matchPolicy: "Equivalent",

@@ -1,7 +1,7 @@
 import { type KubernetesObject, textOf } from "@quorate/object";
 import test from "ava";
-import { validateWebhooks } from "../src/validation/admission-webhook-rules.ts";
-import { webhookWarnings } from "../src/warnings/webhook-warnings.ts";
+import { validateWebhooks } from "../src/admissionregistration/validation/webhooks.ts";
+import { webhookWarnings } from "../src/admissionregistration/warnings.ts";
 
 const good = {
   name: "a.example.com",

@@ -1,8 +1,8 @@
 import type { JsonObject } from "@quorate/object";
 import { checkObject, parseApiVersion } from "@quorate/schema";
 import test from "ava";
+import { applyDefaults } from "../src/apply-defaults.ts";
 import { builtinSchema } from "../src/builtin-schema.ts";
-import { applyDefaults } from "../src/defaults/apply-defaults.ts";
 import { type DecodeRow, readFixture } from "./support/fixture.ts";
 
 const schema = builtinSchema();

@@ -1,6 +1,6 @@
 import { cn, name, request, requestPem, withBadSignature } from "@quorate/pki/testing";
 import test from "ava";
-import { validateCertificateRequest } from "../src/validation/certificate-request-rules.ts";
+import { validateCertificateRequest } from "../src/certificates/validation/signing-request.ts";
 
 const DER = request(name(cn("jane")));
 const BLOCK = requestPem(DER);

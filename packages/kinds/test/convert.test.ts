@@ -2,7 +2,7 @@ import type { JsonObject } from "@quorate/object";
 import { parseApiVersion } from "@quorate/schema";
 import test from "ava";
 import { builtinSchema } from "../src/builtin-schema.ts";
-import { convert } from "../src/conversion/convert.ts";
+import { convert } from "../src/convert.ts";
 import { type DecodeRow, readFixture } from "./support/fixture.ts";
 
 const schema = builtinSchema();

@@ -3,7 +3,7 @@ import { ERRORS_MAX, type JsonObject, type KubernetesObject, textOf } from "@quo
 import type { StrategyContext, SubresourceName } from "@quorate/schema";
 import test from "ava";
 import { builtinSchema } from "../src/builtin-schema.ts";
-import { containerResources } from "../src/strategy/resource-lists.ts";
+import { containerResources } from "../src/core/pod/resource-lists.ts";
 
 const schema = builtinSchema();
 const CONTEXT: StrategyContext = {

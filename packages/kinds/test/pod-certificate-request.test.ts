@@ -15,7 +15,7 @@ import {
 } from "@quorate/pki/testing";
 import test from "ava";
 import { builtinSchema } from "../src/builtin-schema.ts";
-import { strategyFor } from "../src/strategy/strategy-for.ts";
+import { strategyFor } from "../src/strategy-for.ts";
 
 const strategy = strategyFor(
   builtinSchema().findResource("certificates.k8s.io", "v1", "podcertificaterequests")!,

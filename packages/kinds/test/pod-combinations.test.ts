@@ -1,8 +1,8 @@
 import type { JsonObject } from "@quorate/object";
 import { Findings } from "@quorate/schema";
 import test from "ava";
-import { completePodResources } from "../src/strategy/pod-level-resources.ts";
-import { validateCombinations } from "../src/validation/pod-combinations.ts";
+import { completePodResources } from "../src/core/pod/pod-level-resources.ts";
+import { validateCombinations } from "../src/core/pod/validation/combinations.ts";
 
 function faults(spec: JsonObject): string[] {
   const findings = new Findings();

@@ -1,7 +1,7 @@
 import type { JsonObject, KubernetesObject } from "@quorate/object";
 import test from "ava";
+import { policyWarnings } from "../src/admissionregistration/type-checking/policy-warnings.ts";
 import { builtinSchema } from "../src/builtin-schema.ts";
-import { policyWarnings } from "../src/type-check/policy-warnings.ts";
 
 const schema = builtinSchema();
 

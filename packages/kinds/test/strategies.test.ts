@@ -2,7 +2,7 @@ import { type KubernetesObject, textOf } from "@quorate/object";
 import type { KindStrategy, StrategyContext } from "@quorate/schema";
 import test from "ava";
 import { builtinSchema } from "../src/builtin-schema.ts";
-import { strategyFor } from "../src/strategy/strategy-for.ts";
+import { strategyFor } from "../src/strategy-for.ts";
 
 const schema = builtinSchema();
 const context: StrategyContext = {

@@ -3,7 +3,7 @@ import type { JsonObject, KubernetesObject } from "@quorate/object";
 import type { StrategyContext } from "@quorate/schema";
 import test from "ava";
 import { builtinSchema } from "../src/builtin-schema.ts";
-import { strategyFor } from "../src/strategy/strategy-for.ts";
+import { strategyFor } from "../src/strategy-for.ts";
 
 const strategy = strategyFor(builtinSchema().findResource("batch", "v1", "jobs")!);
 const context: StrategyContext = {

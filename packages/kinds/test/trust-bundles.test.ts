@@ -3,7 +3,7 @@ import type { KubernetesObject } from "@quorate/object";
 import type { StrategyContext } from "@quorate/schema";
 import test from "ava";
 import { builtinSchema } from "../src/builtin-schema.ts";
-import { strategyFor } from "../src/strategy/strategy-for.ts";
+import { strategyFor } from "../src/strategy-for.ts";
 
 const schema = builtinSchema();
 const strategy = strategyFor(schema.findResource("certificates.k8s.io", "v1", "clustertrustbundles")!);

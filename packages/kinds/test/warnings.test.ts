@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import type { KubernetesObject } from "@quorate/object";
 import test from "ava";
 import { builtinSchema } from "../src/builtin-schema.ts";
-import { strategyFor } from "../src/strategy/strategy-for.ts";
+import { strategyFor } from "../src/strategy-for.ts";
 
 const schema = builtinSchema();
 

@@ -44,7 +44,7 @@ export {
   writeItemHead,
 } from "./protobuf/envelope.ts";
 export { apiVersionOf, parseApiVersion, SchemaRegistry } from "./schema-registry.ts";
-export type { Kind, KindVersions, Printer, ScaleAccess } from "./served-kind.ts";
+export type { Kind, KindVersions, PrintedList, Printer, ScaleAccess } from "./served-kind.ts";
 export type { KindRules } from "./strategy/kind-rules.ts";
 export type { KindStrategy, StrategyContext, SubresourceName } from "./strategy/kind-strategy.ts";
 export { customRules, RuleStrategy, type StrategyResource } from "./strategy/rule-strategy.ts";

@@ -1,0 +1,106 @@
+/**
+ * Checks the validations of a policy against the types of what it is about. Expressions see objects untyped, so
+ * that a mistyped field only fails once there is a request; these warnings tell it before.
+ */
+
+import { PolicyExpressions, type Type } from "@quorate/cel";
+import {
+  type GroupVersionKind,
+  hasField,
+  type JsonObject,
+  type KubernetesObject,
+  objectIn,
+  objectsIn,
+  stringIn,
+  stringsIn,
+} from "@quorate/object";
+import { parseApiVersion, type SchemaRegistry } from "@quorate/schema";
+import { expressionTypeOf } from "./expression-type.ts";
+
+/** An entry of `status.typeChecking.expressionWarnings`. */
+export interface ExpressionWarning {
+  readonly fieldRef: string;
+  readonly warning: string;
+}
+
+/** Bound: kinds that a rule's expressions are checked against. */
+const KINDS_MAX = 10;
+const COMPILED_PREFIX = "compilation failed: ";
+
+/** What does not fit the kinds that a ValidatingAdmissionPolicy names; rules with `*` name none. */
+export function policyWarnings(schema: SchemaRegistry, policy: KubernetesObject): ExpressionWarning[] {
+  const { spec = {} } = policy;
+  const validations = objectsIn(spec, "validations");
+  const params = paramType(schema, spec);
+  const checks = kindsOf(schema, spec).flatMap((kind) => {
+    const object = expressionTypeOf(schema, kind);
+    return object === undefined ? [] : [{ kind, expressions: expressionsFor(spec, object, params) }];
+  });
+  const warnings: ExpressionWarning[] = [];
+  validations.forEach((validation, index) => {
+    for (const key of ["expression", "messageExpression"]) {
+      const text = stringIn(validation, key);
+      if (text === "") continue;
+      const found = checks.flatMap(({ kind, expressions }) => {
+        const { problem = "", issues = [] } = { issues: [], ...expressions.compile(text) };
+        if (issues.length === 0) return [];
+        const name = `${kind.group}/${kind.version}, Kind=${kind.kind}`;
+        return [`${name}: ${problem.slice(COMPILED_PREFIX.length)}\n`];
+      });
+      if (found.length === 0) continue;
+      warnings.push({ fieldRef: `spec.validations[${index}].${key}`, warning: found.join("\n") });
+    }
+  });
+  return warnings;
+}
+
+function expressionsFor(spec: JsonObject, object: Type, params: Type | undefined): PolicyExpressions {
+  return new PolicyExpressions({
+    isStored: true,
+    hasParams: hasField(spec, "paramKind"),
+    hasAuthorizer: true,
+    variables: objectsIn(spec, "variables").map((variable) => ({
+      name: stringIn(variable, "name"),
+      expression: stringIn(variable, "expression"),
+    })),
+    types: { object, params },
+  });
+}
+
+function paramType(schema: SchemaRegistry, spec: JsonObject): Type | undefined {
+  const given = objectIn(spec, "paramKind");
+  const gv = parseApiVersion(stringIn(given, "apiVersion"));
+  return gv && expressionTypeOf(schema, { ...gv, kind: stringIn(given, "kind") });
+}
+
+/** In the order of group, version and kind, each once. */
+function kindsOf(schema: SchemaRegistry, spec: JsonObject): GroupVersionKind[] {
+  const found = new Map<string, GroupVersionKind>();
+  for (const rule of objectsIn(objectIn(spec, "matchConstraints"), "resourceRules")) {
+    let count = 0;
+    for (const { group, version, kind } of resourcesOf(schema, rule)) {
+      found.set(`${group}/${version}/${kind}`, { group, version, kind });
+      if (++count === KINDS_MAX) return sorted(found);
+    }
+  }
+  return sorted(found);
+}
+
+function* resourcesOf(schema: SchemaRegistry, rule: JsonObject): IterableIterator<GroupVersionKind> {
+  const [groups, versions, resources] = ["apiGroups", "apiVersions", "resources"].map((key) =>
+    [...stringsIn(rule, key)].sort(),
+  ) as [string[], string[], string[]];
+  if ([...groups, ...versions].some((name) => name.includes("*"))) return;
+  for (const group of groups) {
+    for (const version of versions) {
+      for (const name of resources) {
+        const resource = /[*/]/.test(name) ? undefined : schema.findResource(group, version, name);
+        if (resource !== undefined) yield resource;
+      }
+    }
+  }
+}
+
+function sorted(kinds: ReadonlyMap<string, GroupVersionKind>): GroupVersionKind[] {
+  return [...kinds.keys()].sort().map((key) => kinds.get(key)!);
+}

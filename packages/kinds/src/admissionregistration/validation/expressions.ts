@@ -1,0 +1,141 @@
+/** The expressions of an admission policy while it is validated: its variables, and what may use them. */
+
+import { type Compiled, type ExpressionUse, PolicyExpressions } from "@quorate/cel";
+import {
+  hasField,
+  internalFieldError,
+  type JsonObject,
+  objectIn,
+  objectsIn,
+  stringIn,
+} from "@quorate/object";
+import type { Findings } from "@quorate/schema";
+
+const IDENTIFIER = /^[_a-zA-Z][_a-zA-Z0-9]*$/;
+const RESERVED: ReadonlySet<string> = new Set(
+  "true false null in as break const continue else for function if import let loop package namespace return var void while".split(
+    " ",
+  ),
+);
+
+/** Bound: characters of all expressions of one object; they are compiled while it is written. */
+const CHARACTERS_MAX = 250_000;
+/** What the shortest expression counts. */
+const CHARACTERS_MIN = 100;
+
+/** The compiler refuses longer ones unread, and says so. */
+const COMPILED_MAX = 100_000;
+
+const counted = new WeakMap<Findings, number>();
+
+/**
+ * Whether one more expression of the object that the findings are about may be compiled. The first that may
+ * not is a finding, the others are passed over.
+ */
+export function mayCompile(field: string, expression: string, findings: Findings): boolean {
+  const before = counted.get(findings) ?? 0;
+  const length = expression.length > COMPILED_MAX ? 0 : expression.length;
+  const now = before + Math.max(length, CHARACTERS_MIN);
+  counted.set(findings, now);
+  if (now <= CHARACTERS_MAX) return true;
+  if (before <= CHARACTERS_MAX) {
+    const most = `all expressions together may not be more than ${CHARACTERS_MAX} characters`;
+    findings.list.push({
+      type: "TooLong",
+      field,
+      detail: `${most}, each counted as at least ${CHARACTERS_MIN}`,
+    });
+  }
+  return false;
+}
+
+/** Compiles the expressions of a policy with its variables, which it checks first. */
+export class SpecExpressions {
+  readonly #findings: Findings;
+  readonly #fresh: PolicyExpressions;
+  readonly #newest: () => PolicyExpressions;
+  /** Expressions that the stored policy has, each with what it is for. */
+  readonly #stored: ReadonlySet<string>;
+
+  constructor(
+    spec: JsonObject,
+    current: JsonObject | undefined,
+    findings: Findings,
+    alwaysHasVariables = false,
+  ) {
+    this.#findings = findings;
+    this.#stored = storedExpressions(current);
+    const given = objectsIn(spec, "variables");
+    const places = given.flatMap((variable, i) => {
+      const at = `spec.variables[${i}]`;
+      const name = stringIn(variable, "name");
+      if (name.trim() === "") findings.required(`${at}.name`, "name is not specified");
+      else if (!IDENTIFIER.test(name) || RESERVED.has(name)) {
+        findings.invalid(`${at}.name`, name, "must be a valid CEL identifier");
+      }
+      const expression = stringIn(variable, "expression");
+      if (expression.trim() === "") findings.required(`${at}.expression`, "expression is not specified");
+      else if (mayCompile(`${at}.expression`, expression, findings)) {
+        return [{ name, expression, at: `${at}.expression` }];
+      }
+      return [];
+    });
+    const options = {
+      hasParams: hasField(spec, "paramKind"),
+      hasAuthorizer: true,
+      ...((alwaysHasVariables || given.length > 0) && { variables: places }),
+    };
+    this.#fresh = new PolicyExpressions(options);
+    let newest: PolicyExpressions | undefined;
+    this.#newest = () => {
+      newest ??= new PolicyExpressions({ ...options, isStored: true });
+      return newest;
+    };
+    places.forEach(({ expression, at }, i) => {
+      const isStored = this.#stored.has(`condition ${expression}`);
+      this.#report(at, expression, (isStored ? this.#newest() : this.#fresh).variables[i]!);
+    });
+  }
+
+  /** `text` is what the policy says, `expression` the part of it that counts. */
+  check(use: ExpressionUse, field: string, text: string, expression = text): void {
+    if (!mayCompile(field, expression, this.#findings)) return;
+    const known = this.#stored.has(`${use} ${text}`) ? this.#newest() : this.#fresh;
+    this.#report(field, use === "annotation" ? text : expression, known.compileFor(use, expression));
+  }
+
+  #report(field: string, expression: string, compiled: Compiled): void {
+    reportProblem(field, expression, compiled, this.#findings);
+  }
+}
+
+function storedExpressions(spec: JsonObject | undefined): Set<string> {
+  const found = new Set<string>();
+  const add = (use: ExpressionUse, holder: JsonObject, key: string) => {
+    if (hasField(holder, key)) found.add(`${use} ${stringIn(holder, key)}`);
+  };
+  for (const validation of objectsIn(spec, "validations")) {
+    add("condition", validation, "expression");
+    add("message", validation, "messageExpression");
+  }
+  for (const annotation of objectsIn(spec, "auditAnnotations"))
+    add("annotation", annotation, "valueExpression");
+  for (const mutation of objectsIn(spec, "mutations")) {
+    add("applyConfiguration", objectIn(mutation, "applyConfiguration"), "expression");
+    add("jsonPatch", objectIn(mutation, "jsonPatch"), "expression");
+  }
+  return found;
+}
+
+/** Says what is wrong with an expression, where anything is. */
+export function reportProblem(
+  field: string,
+  expression: string,
+  compiled: Compiled,
+  findings: Findings,
+): void {
+  const { problem } = compiled;
+  if (problem === undefined) return;
+  if (compiled.cannotStart) findings.list.push(internalFieldError(field, problem));
+  else findings.invalid(field, expression, problem);
+}

@@ -1,0 +1,29 @@
+/** What an API group's `kinds.ts` registers: the hand-written part of its kinds. */
+import type { JsonObject } from "@quorate/object";
+import type { Defaulters, KindRules, Printer, SchemaRegistry } from "@quorate/schema";
+import type { CellPrinter } from "./generic/columns.ts";
+
+/** Strategy, validation, warnings and printer columns of one kind. What is left out is generic. */
+export interface KindEntry extends KindRules, Pick<Printer, "printList" | "rowConditions"> {
+  /**
+   * Printer columns, separated by spaces, each as `Name[:type][/format][*]`. `_` is a space in a name; `*`
+   * marks a column that only `-o wide` shows (priority 1).
+   */
+  readonly columns?: string;
+  /** Returns one cell for each of `columns`. */
+  readonly cells?: CellPrinter;
+}
+
+/** Converts an object to another version of its kind; the caller normalises the result. */
+export type Conversion = (schema: SchemaRegistry, object: JsonObject) => JsonObject;
+
+/** The hand-written part of a built-in API group, for all its versions. */
+export interface ApiGroup {
+  /** "" for the core group. */
+  readonly name: string;
+  /** By kind. A kind that is not listed has only its metadata validated, and the default columns. */
+  readonly kinds: Readonly<Record<string, KindEntry>>;
+  readonly defaults?: Defaulters;
+  /** By `Kind from to`, with both apiVersions. Versions of the same shape need no entry. */
+  readonly conversions?: Readonly<Record<string, Conversion>>;
+}

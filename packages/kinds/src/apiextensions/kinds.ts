@@ -1,0 +1,23 @@
+/** The kinds of the apiextensions.k8s.io API group. */
+
+import { validateDefinition, validateDefinitionStatus } from "@quorate/crd";
+import type { ApiGroup } from "../api-group.ts";
+import { customResourceDefinitionCells } from "./columns.ts";
+import { apiextensionsDefaults } from "./defaults.ts";
+import { crdStrategy } from "./strategy.ts";
+
+/** The rules, columns and defaults of each kind. */
+export const apiextensionsGroup: ApiGroup = {
+  name: "apiextensions.k8s.io",
+  kinds: {
+    CustomResourceDefinition: {
+      ...crdStrategy,
+      validate: (object) => validateDefinition(object, undefined),
+      validateUpdate: validateDefinition,
+      validateStatus: validateDefinitionStatus,
+      columns: "Name/name Scope Versions Created_At:date Group* Kind* ShortNames* Established:boolean*",
+      cells: customResourceDefinitionCells,
+    },
+  },
+  defaults: apiextensionsDefaults,
+};

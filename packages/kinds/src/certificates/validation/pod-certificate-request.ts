@@ -1,0 +1,128 @@
+/** Rules of the spec of a PodCertificateRequest, which must prove that the kubelet holds the key. */
+import {
+  checkQualifiedName,
+  type FieldError,
+  hasField,
+  type JsonObject,
+  type KubernetesObject,
+  numberIn,
+  objectIn,
+  omitted,
+  stringIn,
+} from "@quorate/object";
+import {
+  type CertificateRequest,
+  type PublicKey,
+  parseCertificateRequest,
+  verifySignature,
+} from "@quorate/pki";
+import { ANNOTATIONS_BYTES_MAX, Findings } from "@quorate/schema";
+import { validateSignerName } from "./signer-name.ts";
+
+/** The shortest lifetime of a pod certificate. */
+export const LIFETIME_SECONDS_MIN = 3600;
+const DAY_SECONDS = 24 * 3600;
+const UID_BYTES_MAX = 128;
+const STUB_BYTES_MAX = 10 * 1024;
+const STUB = "spec.stubPKCS10Request";
+const IDENTITIES = [
+  ["podName", "podUID"],
+  ["serviceAccountName", "serviceAccountUID"],
+  ["nodeName", "nodeUID"],
+] as const;
+
+/** The longest lifetime that may be asked of a signer: less for those of Kubernetes itself. */
+export function lifetimeSecondsMax(signer: string): number {
+  return /^([^/]*\.)?kubernetes\.io(\/|$)/.test(signer) ? DAY_SECONDS : 91 * DAY_SECONDS;
+}
+
+/** Annotations for a signer: domain-prefixed keys, and no larger than those of an object. */
+export function validateUserAnnotations(annotations: JsonObject, field: string, findings: Findings): void {
+  let bytes = 0;
+  for (const key of Object.keys(annotations)) {
+    bytes += Buffer.byteLength(key) + Buffer.byteLength(stringIn(annotations, key));
+    const [why] = checkQualifiedName(key.toLowerCase());
+    const detail =
+      why ?? (key.includes("/") ? undefined : 'must be a domain-prefixed key (such as "acme.io/foo")');
+    if (detail !== undefined) findings.invalid(field, key.toLowerCase(), detail);
+  }
+  if (bytes > ANNOTATIONS_BYTES_MAX) findings.tooLong(field, ANNOTATIONS_BYTES_MAX);
+}
+
+/** Findings of a new request. */
+export function validatePodCertificateRequest({ spec = {} }: KubernetesObject): FieldError[] {
+  const findings = new Findings();
+  const signer = stringIn(spec, "signerName");
+  validateSignerName(signer, "spec.signerName", findings);
+  const annotations = objectIn(spec, "unverifiedUserAnnotations");
+  validateUserAnnotations(annotations, "spec.unverifiedUserAnnotations", findings);
+  for (const [name, uid] of IDENTITIES) {
+    findings.subdomain(`spec.${name}`, stringIn(spec, name));
+    const bytes = Buffer.byteLength(stringIn(spec, uid));
+    if (bytes === 0) findings.invalid(`spec.${uid}`, "", "must not be empty");
+    if (bytes > UID_BYTES_MAX) findings.tooLong(`spec.${uid}`, UID_BYTES_MAX);
+  }
+  if (!hasField(spec, "maxExpirationSeconds")) {
+    findings.required("spec.maxExpirationSeconds", "must be set");
+    return findings.list;
+  }
+  const [seconds, max] = [numberIn(spec, "maxExpirationSeconds"), lifetimeSecondsMax(signer)];
+  if (seconds < LIFETIME_SECONDS_MIN || seconds > max) {
+    const detail = `must be in the range [${LIFETIME_SECONDS_MIN}, ${max}]`;
+    findings.invalid("spec.maxExpirationSeconds", seconds, detail);
+  }
+  validateStub(spec, findings);
+  return findings.list;
+}
+
+/** The spec is immutable and not validated again. */
+export function validatePodCertificateRequestUpdate(
+  next: KubernetesObject,
+  current: KubernetesObject,
+): FieldError[] {
+  const findings = new Findings();
+  findings.immutable(next.spec, current.spec, "spec");
+  return findings.list;
+}
+
+/** The stub CSR of a request; undefined, with a finding, if it can't be parsed. */
+export function stubRequestOf(spec: JsonObject, findings: Findings): CertificateRequest | undefined {
+  try {
+    return parseCertificateRequest(Buffer.from(stringIn(spec, "stubPKCS10Request"), "base64"));
+  } catch {
+    findings.invalid(STUB, omitted, "must be a valid PKCS#10 CSR");
+    return undefined;
+  }
+}
+
+function validateStub(spec: JsonObject, findings: Findings): void {
+  const bytes = Buffer.byteLength(stringIn(spec, "stubPKCS10Request"), "base64");
+  if (bytes === 0) {
+    const detail = "exactly one of (stubPKCS10Request) or (pkixPublicKey, proofOfPossession) must be set";
+    findings.invalid("spec", omitted, detail);
+    return;
+  }
+  if (bytes > STUB_BYTES_MAX) {
+    findings.tooLong(STUB, STUB_BYTES_MAX);
+    return;
+  }
+  const request = stubRequestOf(spec, findings);
+  if (!request || !validateKeyType(request.publicKey, findings)) return;
+  try {
+    verifySignature(request, request.publicKey);
+  } catch {
+    findings.invalid(STUB, omitted, "invalid signature");
+  }
+}
+
+function validateKeyType({ type, bits }: PublicKey, findings: Findings): boolean {
+  const modulusBits = Math.ceil(bits / 8) * 8;
+  if (type === "unknown") {
+    findings.invalid(STUB, omitted, "unknown public key type; supported types are Ed25519, ECDSA, and RSA");
+  } else if (type === "ecdsa" && bits < 256) {
+    findings.invalid(STUB, `curve P-${bits}`, "elliptic public keys must use curve P256, P384, or P521");
+  } else if (type === "rsa" && modulusBits !== 3072 && modulusBits !== 4096) {
+    findings.invalid(STUB, `${modulusBits}-bit modulus`, "RSA keys must have modulus size 3072 or 4096");
+  } else return true;
+  return false;
+}

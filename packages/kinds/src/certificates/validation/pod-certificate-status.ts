@@ -1,0 +1,169 @@
+/**
+ * Rules of the status of a PodCertificateRequest: it is written once, as Issued, Denied or Failed, and an
+ * issued certificate is for the requested key and lifetime. Who may write it is checked in admission.
+ */
+import {
+  type FieldError,
+  hasField,
+  type JsonObject,
+  type KubernetesObject,
+  meansSame,
+  numberIn,
+  objectsIn,
+  omitted,
+  stringIn,
+} from "@quorate/object";
+import { type Certificate, decodePem, maybeParseCertificate } from "@quorate/pki";
+import { Findings } from "@quorate/schema";
+import { validateConditions } from "../../generic/validation.ts";
+import { LIFETIME_SECONDS_MIN, stubRequestOf } from "./pod-certificate-request.ts";
+
+const OUTCOMES = ["Issued", "Denied", "Failed"];
+const CHAIN = "status.certificateChain";
+const CHAIN_BYTES_MAX = 100 * 1024;
+const CLOCK_SKEW_MS = 5 * 60_000;
+const REFRESH_MARGIN_MS = 10 * 60_000;
+const ATOMS = String.raw`[\w!#$%&'*+/=?^\x60{|}~-]+(?:\.[\w!#$%&'*+/=?^\x60{|}~-]+)*`;
+/** The addr-spec of RFC 5322. */
+const EMAIL_ADDRESS = new RegExp(
+  String.raw`^(?:${ATOMS}|"(?:[^"\\]|\\.)+")@(?:${ATOMS}|\[[0-9a-fA-F.:]+\])$`,
+);
+
+function outcomeOf(status: JsonObject): string | undefined {
+  const conditions = objectsIn(status, "conditions");
+  return OUTCOMES.find((type) => conditions.some((one) => one.type === type && one.status === "True"));
+}
+
+/** Findings of a write of the status at the time `nowMs`. */
+export function validatePodCertificateStatus(
+  { status = {} }: KubernetesObject,
+  { spec = {}, status: stored = {} }: KubernetesObject,
+  nowMs: number,
+): FieldError[] {
+  const findings = new Findings();
+  if (meansSame(status, stored)) return [];
+  validateOutcomes(status, findings);
+  validateConditions(status, "status", findings);
+  if (findings.list.length > 0) return findings.list;
+  const outcome = outcomeOf(status);
+  const refuse = (detail: string) => findings.invalid("status", omitted, detail);
+  if (outcomeOf(stored)) refuse("immutable after PodCertificateRequest is issued, denied, or failed");
+  else if (!outcome) refuse('status is immutable unless transitioning to "Issued", "Denied", or "Failed"');
+  else if (outcome === "Issued") validateIssued(spec, status, nowMs, findings);
+  else if (!meansSame(status, { conditions: status.conditions })) {
+    refuse("non-condition status fields must be empty when denying or failing the PodCertificateRequest");
+  }
+  return findings.list;
+}
+
+function validateOutcomes(status: JsonObject, findings: Findings): void {
+  let count = 0;
+  objectsIn(status, "conditions").forEach((condition, index) => {
+    const at = `status.conditions.[${index}]`;
+    const type = stringIn(condition, "type");
+    if (!OUTCOMES.includes(type)) {
+      findings.notSupported(`${at}.type`, type, OUTCOMES);
+      return;
+    }
+    if (++count > 1) {
+      const detail = 'There may be at most one condition with type "Issued", "Denied", or "Failed"';
+      findings.invalid(`${at}.type`, type, detail);
+    }
+    if (condition.status !== "True")
+      findings.notSupported(`${at}.status`, stringIn(condition, "status"), ["True"]);
+  });
+}
+
+function validateIssued(spec: JsonObject, status: JsonObject, nowMs: number, findings: Findings): void {
+  const chain = stringIn(status, "certificateChain");
+  if (Buffer.byteLength(chain) > CHAIN_BYTES_MAX) {
+    findings.tooLong(CHAIN, CHAIN_BYTES_MAX);
+    return;
+  }
+  const leaf = leafOf(chain);
+  if (typeof leaf === "string") {
+    findings.invalid(CHAIN, chain, leaf);
+    return;
+  }
+  validateNames(leaf, findings);
+  const key = stubRequestOf(spec, findings)?.publicKey;
+  if (!key) return;
+  if (!key.der.equals(leaf.publicKey.der)) {
+    findings.invalid(CHAIN, chain, "leaf certificate was not issued to the requested public key");
+    return;
+  }
+  for (const [field, detail] of [
+    ["notBefore", "consistent with the issued certificate"],
+    ["notAfter", "consistent with the issued certificate"],
+    ["beginRefreshAt", "in the range [notbefore+10min, notafter-10min]"],
+  ] as const) {
+    if (!hasField(status, field)) findings.required(`status.${field}`, `must be present and ${detail}`);
+  }
+  if (findings.list.length > 0) return;
+  const problem = timeProblem(leaf, status, numberIn(spec, "maxExpirationSeconds"), nowMs);
+  if (!problem) return;
+  const [field, detail] = problem;
+  const lifetimeNs = (leaf.notAfterMs - leaf.notBeforeMs) * 1e6;
+  findings.invalid(`status.${field}`, field === "certificateChain" ? lifetimeNs : status[field], detail);
+}
+
+/** The first certificate, or what is wrong with the chain. */
+function leafOf(chain: string): Certificate | string {
+  let leaf: Certificate | undefined;
+  for (const { type, bytes } of decodePem(chain)) {
+    if (type !== "CERTIFICATE")
+      return "issued certificate chain must consist entirely of CERTIFICATE PEM blocks";
+    const certificate = maybeParseCertificate(bytes);
+    if (!certificate) return `${leaf ? "intermediate" : "leaf"} certificate does not parse as valid X.509`;
+    leaf ??= certificate;
+  }
+  return leaf ?? "issued certificate chain must contain at least one certificate";
+}
+
+function validateNames({ dnsNames, emailAddresses }: Certificate, findings: Findings): void {
+  for (const name of dnsNames) {
+    if (name === "") findings.invalid(CHAIN, name, "leaf certificate should not contain empty DNSName");
+    if (name.includes(".."))
+      findings.invalid(CHAIN, name, "leaf certificate's DNSName should not contain '..'");
+    if (name.startsWith(".") || name.endsWith(".")) {
+      findings.invalid(CHAIN, name, "leaf certificate's DNSName should not start or end with '.'");
+    }
+  }
+  for (const address of emailAddresses.filter((one) => !EMAIL_ADDRESS.test(one))) {
+    findings.invalid(CHAIN, address, "leaf certificate should not contain invalid EmailAddress");
+  }
+}
+
+function timeProblem(
+  { notBeforeMs, notAfterMs }: Certificate,
+  status: JsonObject,
+  secondsMax: number,
+  nowMs: number,
+): readonly [field: string, detail: string] | undefined {
+  const timeOf = (field: string) => Date.parse(stringIn(status, field));
+  const seconds = (notAfterMs - notBeforeMs) / 1000;
+  if (timeOf("notBefore") !== notBeforeMs) {
+    return ["notBefore", "must be set to the NotBefore time encoded in the leaf certificate"];
+  }
+  if (Math.abs(notBeforeMs - nowMs) >= CLOCK_SKEW_MS) {
+    return ["notBefore", "must be set to within 5 minutes of kube-apiserver's current time"];
+  }
+  if (timeOf("notAfter") !== notAfterMs) {
+    return ["notAfter", "must be set to the NotAfter time encoded in the leaf certificate"];
+  }
+  if (seconds < LIFETIME_SECONDS_MIN)
+    return ["certificateChain", "leaf certificate lifetime must be >= 1 hour"];
+  if (seconds > secondsMax) {
+    return [
+      "certificateChain",
+      `leaf certificate lifetime must be <= spec.maxExpirationSeconds (${secondsMax})`,
+    ];
+  }
+  if (timeOf("beginRefreshAt") < notBeforeMs + REFRESH_MARGIN_MS) {
+    return ["beginRefreshAt", "must be at least 10 minutes after status.notBefore"];
+  }
+  if (timeOf("beginRefreshAt") > notAfterMs - REFRESH_MARGIN_MS) {
+    return ["beginRefreshAt", "must be at least 10 minutes before status.notAfter"];
+  }
+  return undefined;
+}

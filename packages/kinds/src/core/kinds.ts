@@ -1,0 +1,222 @@
+/** The kinds of the core API group. */
+import { type FieldError, type KubernetesObject, objectIn } from "@quorate/object";
+import { labelName, pathSegmentName } from "@quorate/schema";
+import type { ApiGroup } from "../api-group.ts";
+import { validateCoreEvent } from "../events/validation.ts";
+import { nameAndAgeCells } from "../generic/columns.ts";
+import { REPLICA_COLUMNS } from "../generic/workload/columns.ts";
+import { validateReplicaSetStatus } from "../generic/workload/validation.ts";
+import { templateWarnings, workloadWarnings } from "../generic/workload/warnings.ts";
+import { componentStatusCells } from "./component-status/columns.ts";
+import { configMapCells, secretCells } from "./config/columns.ts";
+import { configDefaults } from "./config/defaults.ts";
+import { secretStrategy } from "./config/strategy.ts";
+import {
+  validateConfigMap,
+  validateConfigMapUpdate,
+  validateSecret,
+  validateSecretUpdate,
+} from "./config/validation.ts";
+import { secretWarnings } from "./config/warnings.ts";
+import { EVENT_COLUMNS, eventCells } from "./event/columns.ts";
+import { namespaceCells } from "./namespace/columns.ts";
+import { namespaceDefaults } from "./namespace/defaults.ts";
+import { namespaceStrategy } from "./namespace/strategy.ts";
+import { validateNamespace, validateNamespaceSubresource } from "./namespace/validation.ts";
+import { nodeCells } from "./node/columns.ts";
+import { nodeDefaults } from "./node/defaults.ts";
+import { nodeStrategy } from "./node/strategy.ts";
+import { validateNode, validateNodeUpdate } from "./node/validation.ts";
+import { nodeWarnings } from "./node/warnings.ts";
+import { persistentVolumeCells, persistentVolumeClaimCells } from "./persistent-volume/columns.ts";
+import { persistentVolumeDefaults } from "./persistent-volume/defaults.ts";
+import { persistentVolumeClaimStrategy, persistentVolumeStrategy } from "./persistent-volume/strategy.ts";
+import {
+  validateClaim,
+  validateClaimStatus,
+  validateClaimUpdate,
+  validatePersistentVolume,
+  validatePersistentVolumeUpdate,
+} from "./persistent-volume/validation.ts";
+import { claimWarnings, persistentVolumeWarnings } from "./persistent-volume/warnings.ts";
+import { podCells, podRowConditions, podTemplateCells } from "./pod/columns.ts";
+import { podDefaults } from "./pod/defaults.ts";
+import { podStrategy } from "./pod/strategy.ts";
+import {
+  validateEphemeralUpdate,
+  validatePod,
+  validatePodTemplateObject,
+  validatePodUpdate,
+} from "./pod/validation/pod.ts";
+import { validateResize } from "./pod/validation/resize.ts";
+import { validatePodStatus } from "./pod/validation/status.ts";
+import { podStatusWarnings, podWarnings } from "./pod/warnings.ts";
+import { resourceQuotaCells } from "./quota/columns.ts";
+import { quotaDefaults } from "./quota/defaults.ts";
+import {
+  validateLimitRange,
+  validateResourceQuota,
+  validateResourceQuotaStatus,
+  validateResourceQuotaUpdate,
+} from "./quota/validation.ts";
+import { replicationControllerCells } from "./replication-controller/columns.ts";
+import { replicationControllerDefaults } from "./replication-controller/defaults.ts";
+import { replicationControllerStrategy } from "./replication-controller/strategy.ts";
+import { validateReplicationController } from "./replication-controller/validation.ts";
+import { endpointsCells, serviceCells } from "./service/columns.ts";
+import { serviceDefaults } from "./service/defaults.ts";
+import { serviceStrategy } from "./service/strategy.ts";
+import {
+  validateEndpoints,
+  validateService,
+  validateServiceStatus,
+  validateServiceUpdate,
+} from "./service/validation.ts";
+import { endpointsWarnings, loadBalancerWarnings, serviceWarnings } from "./service/warnings.ts";
+import { serviceAccountWarnings } from "./service-account/warnings.ts";
+
+function validatePodSubresource(
+  next: KubernetesObject,
+  current: KubernetesObject,
+  subresource: string,
+): FieldError[] {
+  if (subresource === "resize") return validateResize(next, current);
+  return subresource === "ephemeralcontainers" ? validateEphemeralUpdate(next, current) : [];
+}
+
+/** The rules, columns and defaults of each kind. */
+export const coreGroup: ApiGroup = {
+  name: "",
+  kinds: {
+    ComponentStatus: {
+      columns: "Name/name Status Message Error",
+      cells: componentStatusCells,
+    },
+    ConfigMap: {
+      validate: validateConfigMap,
+      validateUpdate: validateConfigMapUpdate,
+      columns: "Name/name Data Age",
+      cells: configMapCells,
+    },
+    Endpoints: {
+      validate: validateEndpoints,
+      warnings: endpointsWarnings,
+      columns: "Name/name Endpoints Age",
+      cells: endpointsCells,
+    },
+    Event: {
+      checkName: pathSegmentName,
+      validate: validateCoreEvent,
+      columns: EVENT_COLUMNS,
+      cells: eventCells,
+    },
+    LimitRange: { validate: validateLimitRange },
+    Namespace: {
+      ...namespaceStrategy,
+      validate: validateNamespace,
+      validateUpdate: () => [],
+      validateSubresource: (next, _, context) => validateNamespaceSubresource(next, context.subresource),
+      columns: "Name/name Status Age",
+      cells: namespaceCells,
+    },
+    Node: {
+      ...nodeStrategy,
+      validate: validateNode,
+      validateUpdate: validateNodeUpdate,
+      validateStatus: validateNodeUpdate,
+      warnings: nodeWarnings,
+      columns:
+        "Name/name Status Roles Age Version Internal-IP* External-IP* OS-Image* Kernel-Version* Container-Runtime*",
+      cells: nodeCells,
+    },
+    PersistentVolume: {
+      ...persistentVolumeStrategy,
+      validate: validatePersistentVolume,
+      validateUpdate: validatePersistentVolumeUpdate,
+      warnings: persistentVolumeWarnings,
+      columns:
+        "Name/name Capacity Access_Modes Reclaim_Policy Status Claim StorageClass VolumeAttributesClass Reason Age " +
+        "VolumeMode*",
+      cells: persistentVolumeCells,
+    },
+    PersistentVolumeClaim: {
+      ...persistentVolumeClaimStrategy,
+      validate: validateClaim,
+      validateUpdate: validateClaimUpdate,
+      validateStatus: validateClaimStatus,
+      warnings: claimWarnings,
+      columns:
+        "Name/name Status Volume Capacity Access_Modes StorageClass VolumeAttributesClass Age VolumeMode*",
+      cells: persistentVolumeClaimCells,
+    },
+    Pod: {
+      ...podStrategy,
+      validate: validatePod,
+      validateUpdate: validatePodUpdate,
+      validateSubresource: (next, current, context) =>
+        validatePodSubresource(next, current, context.subresource),
+      validateStatus: validatePodStatus,
+      warnings: podWarnings,
+      statusWarnings: podStatusWarnings,
+      columns: "Name/name Ready Status Restarts Age IP* Node* Nominated_Node* Readiness_Gates*",
+      cells: podCells,
+      rowConditions: podRowConditions,
+    },
+    PodTemplate: {
+      generationOf: ["template"],
+      validate: validatePodTemplateObject,
+      warnings: templateWarnings((object) => objectIn(object, "template"), "template.", false),
+      columns: "Name/name Containers Images Pod_Labels",
+      cells: podTemplateCells,
+    },
+    ReplicationController: {
+      ...replicationControllerStrategy,
+      validate: validateReplicationController,
+      validateStatus: validateReplicaSetStatus,
+      warnings: workloadWarnings,
+      columns: REPLICA_COLUMNS,
+      cells: replicationControllerCells,
+    },
+    ResourceQuota: {
+      validate: validateResourceQuota,
+      validateUpdate: validateResourceQuotaUpdate,
+      validateStatus: validateResourceQuotaStatus,
+      columns: "Name/name Request Limit Age",
+      cells: resourceQuotaCells,
+    },
+    Secret: {
+      ...secretStrategy,
+      validate: validateSecret,
+      validateUpdate: validateSecretUpdate,
+      warnings: secretWarnings,
+      columns: "Name/name Type Data Age",
+      cells: secretCells,
+    },
+    Service: {
+      ...serviceStrategy,
+      checkName: labelName,
+      validate: validateService,
+      validateUpdate: validateServiceUpdate,
+      validateStatus: validateServiceStatus,
+      warnings: serviceWarnings,
+      statusWarnings: loadBalancerWarnings,
+      columns: "Name/name Type Cluster-IP External-IP Port(s) Age Selector*",
+      cells: serviceCells,
+    },
+    ServiceAccount: {
+      warnings: serviceAccountWarnings,
+      columns: "Name/name Age",
+      cells: nameAndAgeCells,
+    },
+  },
+  defaults: {
+    ...podDefaults,
+    ...replicationControllerDefaults,
+    ...serviceDefaults,
+    ...configDefaults,
+    ...persistentVolumeDefaults,
+    ...namespaceDefaults,
+    ...nodeDefaults,
+    ...quotaDefaults,
+  },
+};

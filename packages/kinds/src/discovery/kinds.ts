@@ -1,0 +1,23 @@
+/** The kinds of the discovery.k8s.io API group. */
+import type { ApiGroup } from "../api-group.ts";
+import { endpointSliceCells } from "./columns.ts";
+import { discoveryDefaults } from "./defaults.ts";
+import { endpointSliceStrategy } from "./strategy.ts";
+import { validateEndpointSlice, validateEndpointSliceUpdate } from "./validation.ts";
+import { endpointSliceWarnings } from "./warnings.ts";
+
+/** The rules, columns and defaults of each kind. */
+export const discoveryGroup: ApiGroup = {
+  name: "discovery.k8s.io",
+  kinds: {
+    EndpointSlice: {
+      ...endpointSliceStrategy,
+      validate: validateEndpointSlice,
+      validateUpdate: validateEndpointSliceUpdate,
+      warnings: endpointSliceWarnings,
+      columns: "Name/name AddressType Ports Endpoints Age",
+      cells: endpointSliceCells,
+    },
+  },
+  defaults: discoveryDefaults,
+};

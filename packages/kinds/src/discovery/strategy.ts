@@ -1,0 +1,14 @@
+/** Create and update strategies of EndpointSlices. */
+
+import { jsonEqual } from "@quorate/object";
+import type { KindRules } from "@quorate/schema";
+
+/** Everything but the metadata counts, and the labels do too. */
+export const endpointSliceStrategy: KindRules = {
+  generationOf: ["addressType", "endpoints", "ports"],
+  prepareUpdate(next, current) {
+    if (!jsonEqual(next.metadata.labels ?? {}, current.metadata.labels ?? {})) {
+      next.metadata.generation = (current.metadata.generation ?? 0) + 1;
+    }
+  },
+};

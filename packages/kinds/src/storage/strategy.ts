@@ -1,0 +1,10 @@
+/** Create and update strategies of StorageClasses, VolumeAttachments and the CSI kinds. */
+import type { KindRules } from "@quorate/schema";
+
+/** Compat: a CSIDriver has no generation until its spec changes. */
+export const csiDriverStrategy: KindRules = {
+  generationOf: ["spec"],
+  prepareCreate(driver) {
+    delete driver.metadata.generation;
+  },
+};
