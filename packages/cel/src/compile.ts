@@ -1,4 +1,4 @@
-/** From text to program: parse, check, plan. */
+/** Compiles an expression to a program: parse, check, plan. */
 import { check } from "./check/checker.ts";
 import { validate } from "./check/validate.ts";
 import type { Environment } from "./environment.ts";
@@ -9,19 +9,19 @@ import { type Issue, Issues } from "./syntax/issues.ts";
 import { parse } from "./syntax/parser.ts";
 import { TypeComplexityError } from "./type/assign.ts";
 
-/** A program, or the reasons for which there is none. */
+/** A program, or the compilation errors. */
 export type Compiled =
   | { readonly program: Program; readonly problem?: undefined }
   | {
       readonly program?: undefined;
       /**
-       * Why there is no program, in the reference's words: `compilation failed: ERROR: <input>:1:5: ...`
-       * with the line and a caret below it, or `program instantiation failed: ...`.
+       * The error, as cel-go formats it: `compilation failed: ERROR: <input>:1:5:
+       * ...` with the line and a caret below it, or `program instantiation failed: ...`.
        */
       readonly problem: string;
-      /** The places, where the text is to blame. */
+      /** The source positions, for syntax and type errors. */
       readonly issues: readonly Issue[];
-      /** The text is right, but can't run with the constants in it: `bool('maybe')`. */
+      /** The expression type-checks, but its constants are invalid: `bool('maybe')`. */
       readonly cannotStart?: boolean;
     };
 

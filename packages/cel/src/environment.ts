@@ -24,15 +24,15 @@ import {
   UINT,
 } from "./type/type.ts";
 
-/** What an environment consists of. */
+/** Options of an environment. */
 export interface EnvironmentOptions {
-  /** Variables by name: a type, or what a schema says (see `shapeOfSchema`). */
+  /** Variables by name: a type, or a schema's shape (see `shapeOfSchema`). */
   readonly variables: Readonly<Record<string, Type | Shape>>;
   /** Types that expressions may build, as `Object{...}`, by name. */
   readonly findStruct?: (name: string) => Type | undefined;
   /**
-   * Whether the expression was stored before: then it may use what the newest version brought. New ones
-   * compile with the libraries of the version before, so that a downgrade can still read them.
+   * Whether the expression is already stored (StoredExpressions), and so may use the newest libraries. New
+   * expressions compile with the libraries of the previous version, so that a downgrade can still read them.
    */
   readonly isStored?: boolean;
   /** Functions for this environment alone. */
@@ -64,15 +64,14 @@ export class Environment {
     this.#functions = [own, isStored ? NEWEST_FUNCTIONS : FUNCTIONS];
   }
 
-  /** What a schema says about a variable, where it was declared with one. */
+  /** A variable's shape, if it was declared with a schema. */
   findShape(name: string): Shape | undefined {
     const declared = this.#variables.get(name);
     return declared instanceof Type ? undefined : declared;
   }
 
   /**
-   * What is known of the sizes behind a name. Compat: the reference asks the first schema of an environment,
-   * whatever the variable is.
+   * The size limits for a name. Compat: cel-go uses the first schema of an environment for every variable.
    */
   findSizes(name: string): Shape | undefined {
     return this.findShape(name) ?? this.#firstShape;

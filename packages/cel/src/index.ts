@@ -1,24 +1,24 @@
 /**
- * CEL as kube-apiserver 1.37 has it. An expression is compiled once against an environment, and run often
- * on plain JSON, which is read in place:
+ * CEL as kube-apiserver 1.37 has it. An expression is compiled once against an environment, and run often on
+ * plain JSON, which is read in place:
  *
- *     const shape = shapeOfSchema(schema)!;              // an OpenAPI v3 schema, as definitions hold it
+ *     const shape = shapeOfSchema(schema)!;              // an OpenAPI v3 schema, as in a CRD
  *     const environment = new Environment({ variables: { self: shape, oldSelf: shape } });
  *     const { program, problem } = compile("self.replicas <= 5", environment);
  *     if (!program) return problem;                      // "compilation failed: ERROR: <input>:1:5: ..."
- *     program.resultType === BOOL;                       // what kind of answer it gives
- *     program.uses("oldSelf");                           // a rule about changes
- *     program.estimate().max;                            // the cost at worst, by the schema's limits
+ *     program.resultType === BOOL;                       // the result type
+ *     program.uses("oldSelf");                           // a transition rule
+ *     program.estimate().max;                            // the worst-case cost, by the schema's limits
  *     const { value, error, cost } = program.run({ self: object.spec, oldSelf: old.spec }, costLimit);
  *
- * - Variables: `{ name: Type }` without a schema (`DYN` for anything), `{ name: Shape }` with one. A
- *   variable that may be missing is `optionalShape(shape)` and `undefined` (`optionalOldSelf`).
+ * - Variables: `{ name: Type }` without a schema (`DYN` for anything), `{ name: Shape }` with one. A variable
+ *   that may be missing is `optionalShape(shape)` and `undefined` (`optionalOldSelf`).
  * - Neither `compile` nor `run` throws; both end in bounded time, whatever the expression is.
- * - Stored expressions get `isStored: true`: they may use what the newest version brought.
+ * - Stored expressions get `isStored: true`: they may use the newest libraries.
  * - Policies, match conditions and the like are `PolicyExpressions`: their values and types, shared
  *   variables, one budget.
- * - Patterns of schemas (`pattern`) are of the same language as `matches`: `compileRegex(pattern)` gives
- *   one that can be tested in time that grows with the text alone, or an error.
+ * - A schema's `pattern` has the same RE2 syntax as `matches`: `compileRegex(pattern)` returns a regex that
+ *   matches in linear time, or an error.
  */
 export { type Compiled, compile } from "./compile.ts";
 export { Environment } from "./environment.ts";

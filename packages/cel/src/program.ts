@@ -1,4 +1,4 @@
-/** A compiled expression. It holds no state of its runs, and may run within itself. */
+/** A compiled expression. It holds no state of its runs, and is reentrant. */
 
 import { messageOf } from "@quorate/base";
 import { estimateCost } from "./cost/estimate.ts";
@@ -13,21 +13,21 @@ import type { Type } from "./type/type.ts";
 import { CelError } from "./value/cel-error.ts";
 import { withinEffort } from "./value/effort.ts";
 
-/** What one run gave: a value, or an error in the reference's words. */
+/** The result of one run: a value, or an error with cel-go's message. */
 export interface Outcome {
   /** Plain JSON where the value is that; see `toJson` for all others. Undefined where there is an error. */
   readonly value: unknown;
   readonly error: string | undefined;
-  /** By the reference's figures. */
+  /** By cel-go's figures. */
   readonly cost: number;
 }
 
-/** The reference's limit for one expression. */
+/** cel-go's limit for one expression. */
 export const COST_MAX = 1_000_000;
 
 const NOTHING = Object.freeze({});
 
-/** Values of other types than their schema says can break anything: the caller checks them first. */
+/** Values that do not match their schema can break anything: the caller validates them first. */
 function evaluate(run: Evaluate, frame: Frame): unknown {
   try {
     return withinEffort(run, frame);
@@ -62,12 +62,12 @@ export class Program {
     return this.#plan.variables.has(variable);
   }
 
-  /** Whether the expression reads `variable.field`, or asks whether it is there. */
+  /** Whether the expression reads `variable.field`, or tests its presence. */
   selects(variable: string, field: string): boolean {
     return selectsField(this.#tree, variable, field);
   }
 
-  /** The least and the most that a run may cost, by the sizes that the environment's schemas allow. */
+  /** The minimum and maximum cost of a run, by the sizes that the environment's schemas allow. */
   estimate(): CostRange {
     return estimateCost(this.#tree, this.#environment);
   }
@@ -91,10 +91,7 @@ export class Program {
     return { value, error: undefined, cost };
   }
 
-  /**
-   * What stands for a variable without a value: none where its type is optional, else an error when it is
-   * read.
-   */
+  /** The value of an unbound variable: none if its type is optional, otherwise an error when it is read. */
   #missing(name: string, value: unknown): unknown {
     if (value === null) return null;
     const shape = this.#environment.findShape(name);

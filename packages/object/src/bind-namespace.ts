@@ -1,4 +1,4 @@
-/** The namespace in an object against that of its request. */
+/** Checks an object's namespace against that of its request. */
 import type { KubernetesObject } from "./kubernetes-object.ts";
 import { badRequest } from "./statuses.ts";
 

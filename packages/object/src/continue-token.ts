@@ -1,13 +1,13 @@
 /**
- * The continue token of paged lists: base64url JSON `{"v":"meta.k8s.io/v1","rv":N,"start":"key\0"}`, the
- * reference's form, so that a token made by one is good for the other. The start key is relative to the
+ * The continue token of paginated lists: base64url JSON `{"v":"meta.k8s.io/v1","rv":N,"start":"key\0"}`,
+ * kube-apiserver's form, so that a token made by one works with the other. The start key is relative to the
  * resource's prefix.
  */
 import { goQuote } from "./go-quote.ts";
 import { badRequest } from "./statuses.ts";
 
 export interface ContinueToken {
-  /** The revision of the list's first page; -1: go on at the newest. */
+  /** The revision of the list's first page; -1: continue at the newest. */
   readonly revision: number;
   /** Where the next page starts, relative to the prefix. */
   readonly start: string;
@@ -20,7 +20,7 @@ export function encodeContinue(token: ContinueToken): string {
   return Buffer.from(json, "utf8").toString("base64url");
 }
 
-/** Decodes and checks a token; throws the reference's 400 on anything that it has not made. */
+/** Decodes and checks a token; throws kube-apiserver's 400 on a malformed one. */
 export function decodeContinue(text: string): ContinueToken {
   if (!/^[A-Za-z0-9_-]*$/.test(text)) {
     const at = text.search(/[^A-Za-z0-9_-]/);

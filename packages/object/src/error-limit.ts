@@ -5,7 +5,7 @@
 
 /** Bound: errors of one response. */
 export const ERRORS_MAX = 2_000;
-/** Bound: characters of their texts, after which no further one is added. */
+/** Bound: characters of their messages, after which no further one is added. */
 export const ERROR_CHARACTERS_MAX = 1 << 20;
 /** Ends a list of errors that is incomplete. */
 export const MORE_ERRORS = "further errors are omitted";
@@ -13,7 +13,7 @@ export const MORE_ERRORS = "further errors are omitted";
 /** Bound: characters of a string that an error quotes. */
 const QUOTED_CHARACTERS_MAX = 256 * 1024;
 
-/** A string as an error quotes it: a very long one is cut, for each of its characters may need an escape. */
+/** Truncates a very long string for an error message, since each of its characters may need an escape. */
 export function quotedPart(text: string): string {
   return text.length > QUOTED_CHARACTERS_MAX ? `${text.slice(0, QUOTED_CHARACTERS_MAX)}...` : text;
 }
@@ -35,7 +35,7 @@ export function formatErrors<Given, Shown>(
   return shown;
 }
 
-/** The texts of the first errors, and MORE_ERRORS where there are more. */
+/** The messages of the first errors, and MORE_ERRORS where there are more. */
 export function errorTexts<Given>(errors: readonly Given[], format: (error: Given) => string): string[] {
   const texts = formatErrors(errors, format, (text) => text.length);
   if (texts.length < errors.length) texts.push(MORE_ERRORS);

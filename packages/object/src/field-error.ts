@@ -1,7 +1,6 @@
 /**
- * One finding of validation: which field, what is wrong, in the reference's words (references "Cause types").
- * Paths are plain text (`spec.containers[0].name`, `data[key]`); the constructors below give each type its
- * form.
+ * A field error of validation (Kubernetes' field.Error), with kube-apiserver's messages. Paths are plain
+ * strings (`spec.containers[0].name`, `data[key]`); each error type has a constructor below.
  */
 
 import { quotedPart } from "./error-limit.ts";
@@ -29,7 +28,7 @@ export interface FieldError {
   readonly detail: string;
 }
 
-/** Stands for a value that is not shown in the message. */
+/** A placeholder for a value that is not shown in the message. */
 export const omitted: unique symbol = Symbol("omitted");
 
 interface Words {

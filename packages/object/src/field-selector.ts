@@ -1,6 +1,6 @@
 /**
  * Field selectors: `a=b`, `a==b`, `a!=b` joined by commas; `\` escapes `\`, `,` and `=` in values. Which
- * fields a kind offers is checked by `requireFields`, with the reference's 400.
+ * fields a kind offers is checked by `requireFields`, with kube-apiserver's 400.
  */
 import { badRequest } from "./statuses.ts";
 
@@ -77,7 +77,7 @@ function escapeFieldValue(value: string): string {
   return value.replace(/[\\,=]/g, "\\$&");
 }
 
-/** Parses the text form; throws a 400 with the reference's text. */
+/** Parses the string form; throws a 400 with kube-apiserver's message. */
 export function parseFieldSelector(text: string): FieldSelector {
   if (text === "") return FieldSelector.everything;
   const requirements: FieldRequirement[] = [];

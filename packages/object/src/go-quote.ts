@@ -1,6 +1,6 @@
 /**
- * Text as Go's `%q` and encoding/json print it: the reference's messages carry both, and clients (and tests
- * of controllers) compare whole messages.
+ * Strings as Go's `%q` and encoding/json print it: kube-apiserver's messages carry both, and clients (and
+ * tests of controllers) compare whole messages.
  */
 
 import { lookupTable } from "@quorate/base";

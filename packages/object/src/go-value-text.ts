@@ -1,4 +1,4 @@
-/** Decoded JSON as Go's `%+v` prints it, which the reference shows of a patch that it refuses. */
+/** Decoded JSON as Go's `%+v` prints it, as kube-apiserver shows a patch that it rejects. */
 
 /** `{"a":["x",null]}` becomes `map[a:[x <nil>]]`; keys are sorted. */
 export function goValueText(value: unknown): string {

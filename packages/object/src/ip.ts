@@ -1,8 +1,8 @@
 /**
- * Texts of IP addresses and networks, with the reference's rules; no system call is made.
+ * Parses and validates IP addresses and CIDRs with kube-apiserver's rules; no system call is made.
  *
- * What is read is wider than what is taken: leading zeros and IPv4 addresses in IPv6 clothes are understood,
- * so that the finding can say what is wrong with them, and so that objects of old clusters can be kept.
+ * The parser accepts more than validation does: it understands leading zeros and IPv4-mapped IPv6 addresses,
+ * so that the field error can say what is wrong, and so that objects of old clusters stay valid.
  */
 
 const V4_PARTS = 4;
@@ -10,10 +10,10 @@ const V6_BYTES = 16;
 
 /** An address as it is written. */
 interface ReadAddress {
-  /** 4 or 16, as the text has it. */
+  /** 4 or 16, as written. */
   readonly bytes: readonly number[];
   readonly hasLeadingZeros: boolean;
-  /** `::ffff:10.0.0.1`, which everything takes for 10.0.0.1. */
+  /** An IPv4-mapped address such as `::ffff:10.0.0.1`, which is treated as 10.0.0.1. */
   readonly isMapped: boolean;
 }
 
@@ -71,28 +71,28 @@ function readGroups(text: string): Digits | undefined {
   return { bytes, hasLeadingZeros };
 }
 
-/** The bytes that everything works with: 4 of an IPv4 address, however it is dressed. */
+/** The effective bytes: 4 for an IPv4 address, even an IPv4-mapped one. */
 function plainBytes({ bytes, isMapped }: ReadAddress): readonly number[] {
   return isMapped ? bytes.slice(12) : bytes;
 }
 
-/** The bytes of an address, 4 or 16; undefined where the text is none. */
+/** The bytes of an address, 4 or 16; undefined if the string is invalid. */
 export function parseIp(text: string): readonly number[] | undefined {
   const address = readAddress(text);
   return address && plainBytes(address);
 }
 
-/** Whether everything takes the text for an IPv4 address. */
+/** Whether the string is an IPv4 or IPv4-mapped address. */
 export function isIpv4(text: string): boolean {
   return parseIp(text)?.length === V4_PARTS;
 }
 
-/** Whether the text is an IPv6 address, and no IPv4 one in its clothes. */
+/** Whether the string is an IPv6 address that is not IPv4-mapped. */
 export function isIpv6(text: string): boolean {
   return parseIp(text)?.length === V6_BYTES;
 }
 
-/** An address in its one canonical text (RFC 5952 for IPv6); `bytes` are 4 or 16. */
+/** An address in canonical form (RFC 5952 for IPv6); `bytes` are 4 or 16. */
 export function addressText(bytes: readonly number[]): string {
   if (bytes.length === V4_PARTS) return bytes.join(".");
   const groups: number[] = [];
@@ -117,7 +117,7 @@ function longestZeros(groups: readonly number[]): { start: number; length: numbe
 const IP_TEXT = "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)";
 const CIDR_TEXT = "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)";
 
-/** An address in any spelling that nobody can misread. */
+/** Validates an address in any unambiguous form. */
 export function checkIp(text: string): string[] {
   const address = readAddress(text);
   if (!address) return [IP_TEXT];
@@ -125,7 +125,7 @@ export function checkIp(text: string): string[] {
   return address.isMapped ? ["must not be an IPv4-mapped IPv6 address"] : [];
 }
 
-/** An address in its canonical spelling. */
+/** Validates an address in canonical form. */
 export function checkCanonicalIp(text: string): string[] {
   const found = checkIp(text);
   if (found.length > 0) return found;
@@ -133,7 +133,7 @@ export function checkCanonicalIp(text: string): string[] {
   return text === canonical ? [] : [`must be in canonical form ("${canonical}")`];
 }
 
-/** What is odd about an address that was taken, `field` before it. */
+/** Warnings about an accepted address, prefixed with `field`. */
 export function ipWarnings(field: string, text: string): string[] {
   const address = readAddress(text);
   if (!address) return [];
@@ -145,7 +145,7 @@ export function ipWarnings(field: string, text: string): string[] {
   return [`${field}: IPv6 address "${text}" should be in RFC 5952 canonical format ("${canonical}")`];
 }
 
-/** A network: an address of it, and how many bits of that count. */
+/** A CIDR: an address and a prefix length. */
 export interface Network {
   readonly bytes: readonly number[];
   readonly prefix: number;
@@ -171,12 +171,12 @@ function readNetwork(text: string): ReadNetwork | undefined {
   };
 }
 
-/** The network of the text, bits behind the prefix as they stand; undefined where it is none. */
+/** Parses a CIDR, keeping its host bits; undefined if it is invalid. */
 export function parseCidr(text: string): Network | undefined {
   return readNetwork(text);
 }
 
-/** The bytes of an address with all bits behind the prefix cleared. */
+/** The bytes of an address with the host bits cleared. */
 export function maskedBytes({ bytes, prefix }: Network): readonly number[] {
   return bytes.map((byte, index) => {
     const kept = Math.min(8, Math.max(0, prefix - index * 8));
@@ -192,7 +192,7 @@ function hasHostBits(network: Network): boolean {
   return addressText(maskedBytes(network)) !== addressText(network.bytes);
 }
 
-/** A network in any spelling that nobody can misread. */
+/** Validates a CIDR in any unambiguous form. */
 export function checkCidr(text: string): string[] {
   const network = readNetwork(text);
   if (!network) return [CIDR_TEXT];
@@ -201,7 +201,7 @@ export function checkCidr(text: string): string[] {
   return hasHostBits(network) ? ["must not have bits set beyond the prefix length"] : [];
 }
 
-/** A network in its canonical spelling. */
+/** Validates a CIDR in canonical form. */
 export function checkCanonicalCidr(text: string): string[] {
   const found = checkCidr(text);
   if (found.length > 0) return found;
@@ -209,7 +209,7 @@ export function checkCanonicalCidr(text: string): string[] {
   return text === canonical ? [] : [`must be in canonical form ("${canonical}")`];
 }
 
-/** What is odd about a network that was taken, `field` before it. */
+/** Warnings about an accepted CIDR, prefixed with `field`. */
 export function cidrWarnings(field: string, text: string): string[] {
   const network = readNetwork(text);
   if (!network) return [];
@@ -227,7 +227,7 @@ export function cidrWarnings(field: string, text: string): string[] {
   return [`${field}: IPv6 CIDR value "${text}" should be in RFC 5952 canonical format ("${canonical}")`];
 }
 
-/** Whether `inner` lies in `outer` and is smaller. */
+/** Whether `inner` is inside `outer` and is smaller. */
 export function isStrictSubnet(inner: Network, outer: Network): boolean {
   if (inner.bytes.length !== outer.bytes.length || inner.prefix <= outer.prefix) return false;
   const { prefix } = outer;

@@ -1,15 +1,15 @@
-/** Where the members of an object, or the items of a list, stand in a JSON text. */
+/** The offsets of an object's members, or a list's items, in a JSON document. */
 import { stringEnd } from "./string-end.ts";
 
 /** A value with the white space around it is `text.slice(start, end)`. */
 export interface JsonMember {
-  /** Of a list, the index. */
+  /** For a list, the index. */
   readonly key: string | number;
   readonly start: number;
   readonly end: number;
 }
 
-/** In the order of the text, which must be valid JSON; none where it is neither an object nor a list. */
+/** In document order; `text` must be valid JSON. Empty unless it is an object or a list. */
 export function jsonMembers(text: string): JsonMember[] {
   const members: JsonMember[] = [];
   let [depth, start] = [0, 0];

@@ -1,7 +1,7 @@
 /**
- * Reads decoded JSON without type ceremonies: each reader takes a value that may be anything, and gives the
- * zero value of its type where the field is absent or of another type. For code that looks at objects which
- * the schema engine has already checked (columns, strategies, validation).
+ * Typed accessors for decoded JSON: each accepts any value, and returns the zero value of its type if the
+ * field is absent or has another type. For code that reads objects which the schema engine has already
+ * checked (columns, strategies, validation).
  */
 import type { JsonObject, JsonValue } from "./kubernetes-object.ts";
 
@@ -32,7 +32,7 @@ export function objectsIn(value: unknown, key: string): readonly JsonObject[] {
   return listIn(value, key) as readonly JsonObject[];
 }
 
-/** The list of texts in a field. */
+/** The list of strings in a field. */
 export function stringsIn(value: unknown, key: string): readonly string[] {
   return listIn(value, key) as readonly string[];
 }
@@ -47,17 +47,17 @@ export function numberIn(value: unknown, key: string): number {
   return typeof field === "number" ? field : 0;
 }
 
-/** Whether the field is there and true. */
+/** Whether the field is present and true. */
 export function isTrueIn(value: unknown, key: string): boolean {
   return fieldOf(value, key) === true;
 }
 
-/** Whether the field is there (null counts as absent). */
+/** Whether the field is present (null counts as absent). */
 export function hasField(value: unknown, key: string): boolean {
   return fieldOf(value, key) !== undefined;
 }
 
-/** The map of texts in a field: labels, annotations, selectors, data. */
+/** The map of strings in a field: labels, annotations, selectors, data. */
 export function stringMapIn(value: unknown, key: string): Readonly<Record<string, string>> {
   return objectIn(value, key) as Record<string, string>;
 }

@@ -5,7 +5,7 @@ import { jsonEqual } from "./patch/json-equal.ts";
 /** Up to this many values, comparing them is faster than serializing them. */
 const SHORT = 8;
 
-/** JSON with sorted keys: two values have the same text exactly where `jsonEqual` holds. */
+/** JSON with sorted keys: two values serialize alike exactly if `jsonEqual` holds. */
 export function canonicalJson(value: unknown): string {
   if (typeof value !== "object" || value === null) return String(JSON.stringify(value));
   if (Array.isArray(value)) return `[${value.map(canonicalJson).join()}]`;

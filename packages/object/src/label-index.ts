@@ -1,11 +1,11 @@
 /**
- * A long label selector, arranged by key: matching takes time by the labels of an object, however many
- * requirements and values the selector has.
+ * A long label selector, indexed by key: matching is linear in an object's labels, however many requirements
+ * and values the selector has.
  *
  *   a in (x,y),a!=y,!b  ->  a: { isRequired, allowed: {x, y}, denied: {y} }, b: { allowed: {} }
  */
 
-/** The operators of the text form. */
+/** The operators of the string form. */
 export type LabelOperator = "in" | "notin" | "=" | "==" | "!=" | "exists" | "!" | "gt" | "lt";
 
 /** One term of a selector. */
@@ -19,7 +19,7 @@ const INTEGER = /^([+-]?)0*([0-9]{1,19})$/;
 const INT64_MAX = 2n ** 63n - 1n;
 const INT64_MIN = -(2n ** 63n);
 
-/** The value of a decimal int64; undefined for any other text. */
+/** The value of a decimal int64; undefined for any other string. */
 export function int64Of(text: string): bigint | undefined {
   const match = INTEGER.exec(text);
   if (match === null) return undefined;
@@ -27,7 +27,7 @@ export function int64Of(text: string): bigint | undefined {
   return value >= INT64_MIN && value <= INT64_MAX ? value : undefined;
 }
 
-/** What all requirements on one key ask together. */
+/** The combined requirements on one key. */
 class KeyRule {
   isRequired = false;
   /** Undefined: any value. */

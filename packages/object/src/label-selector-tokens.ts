@@ -1,4 +1,4 @@
-/** The tokens of a label selector's text form. Words end at white space or an operator character. */
+/** The tokens of a label selector's string form. Words end at white space or an operator character. */
 
 export type TokenKind =
   | "word"
@@ -27,8 +27,8 @@ const SPACE = /[ \t\r\n]/;
 const WORD_END = /[=!(),<> \t\r\n\0]/;
 
 /**
- * Splits the text; the last token is always `end`. A NUL ends the text, as it does in the reference, and
- * there only separates where it stands right behind a token.
+ * Tokenizes the string; the last token is always `end`. As in kube-apiserver, a NUL ends the input, but is
+ * only a separator directly after a token.
  */
 export function tokenize(text: string): Token[] {
   const tokens: Token[] = [];

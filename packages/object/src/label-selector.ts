@@ -1,6 +1,6 @@
 /**
- * Label selectors: the text form of query parameters and the meta/v1 LabelSelector of specs, both turned into
- * the same requirements. A selector is immutable; `matches` allocates nothing.
+ * Label selectors: the string form of query parameters and the meta/v1 LabelSelector of specs, both turned
+ * into the same requirements. A selector is immutable; `matches` allocates nothing.
  *
  *   a=b,c in (x,y),!d  ->  [a = (b)] [c in (x, y)] [d doesNotExist]
  */
@@ -15,7 +15,7 @@ import { badRequest } from "./statuses.ts";
 
 export type { LabelOperator, LabelRequirement };
 
-/** meta/v1 LabelSelector as it stands in specs. */
+/** meta/v1 LabelSelector as it appears in specs. */
 export interface LabelSelectorSpec {
   matchLabels?: Record<string, string>;
   matchExpressions?: readonly { key: string; operator: string; values?: readonly string[] }[];
@@ -84,7 +84,7 @@ export class LabelSelector {
     return true;
   }
 
-  /** The text form; parsing it gives an equal selector. */
+  /** The string form; parsing it gives an equal selector. */
   toString(): string {
     return this.requirements.map(requirementText).join(",");
   }
@@ -109,7 +109,7 @@ function requirementText({ key, operator, values }: LabelRequirement): string {
   }
 }
 
-/** Parses the text form; throws a 400 with the reference's text. Requirements are sorted by key. */
+/** Parses the string form; throws a 400 with kube-apiserver's message. Requirements are sorted by key. */
 export function parseLabelSelector(text: string): LabelSelector {
   if (text === "") return LabelSelector.everything;
   try {
@@ -141,7 +141,7 @@ class Parser {
     this.#tokens = tokens;
   }
 
-  /** `in` and `notin` are plain words wherever no operator can stand. */
+  /** `in` and `notin` are plain words wherever no operator is allowed. */
   #peek(): Token {
     const token = this.#tokens[this.#position] ?? { kind: "end", text: "" };
     return token.kind === "in" || token.kind === "notin" ? { kind: "word", text: token.text } : token;
@@ -310,7 +310,7 @@ export function labelSelectorFromSet(set: Readonly<Record<string, string>> | und
   return new LabelSelector(keys.map((key) => ({ key, operator: "=" as const, values: [set![key]!] })));
 }
 
-/** A LabelSelector of a spec as kubectl prints it: `<none>`, `<error>`, or the text form. */
+/** A LabelSelector of a spec as kubectl prints it: `<none>`, `<error>`, or the string form. */
 export function formatLabelSelector(spec: LabelSelectorSpec | undefined | null): string {
   try {
     const text = labelSelectorFrom(spec).toString();

@@ -1,6 +1,6 @@
 /**
- * The name grammars of Kubernetes, with the reference's texts. Each check returns what is wrong, an empty
- * list where the name is good. Lengths are in bytes for ASCII grammars, which is all that pass.
+ * The name grammars of Kubernetes, with kube-apiserver's messages. Each check returns what is wrong, an empty
+ * list where the name is valid. Lengths are in bytes for ASCII grammars, which is all that pass.
  */
 
 const LABEL = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
@@ -29,7 +29,7 @@ const LABEL_BYTES_MAX = 63;
 const SUBDOMAIN_BYTES_MAX = 253;
 
 /**
- * `text (e.g. 'a',  or 'b', regex used for validation is 'r')`: odd commas included, as the reference has
+ * `text (e.g. 'a',  or 'b', regex used for validation is 'r')`: odd commas included, as kube-apiserver has
  * them.
  */
 function regexText(text: string, regex: string, ...examples: string[]): string {
@@ -42,7 +42,7 @@ function regexText(text: string, regex: string, ...examples: string[]): string {
   return whole;
 }
 
-/** Each grammar has one text, which a request may need a hundred thousand times. */
+/** Caches each grammar's message, which a request may need a hundred thousand times. */
 const regexTexts = new Map<string, string>();
 
 /** `must be no more than N bytes` (older checks say characters). */

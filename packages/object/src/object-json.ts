@@ -5,7 +5,7 @@
  */
 
 const ROUNDED_END = String(2 ** 63);
-/** A text, which stays as it is, or one of the ends as a whole number. */
+/** Matches a string, which is left alone, or one of the two int64 limits. */
 const TEXT_OR_END = new RegExp(String.raw`"[^"\\]*(?:\\.[^"\\]*)*"|(?<![\d.])(-?)${ROUNDED_END}(?!\d)`, "g");
 
 /** `indent` spaces a level; on one line where absent. */

@@ -1,7 +1,7 @@
 /**
- * Quantities (`100m`, `1Gi`, `5e3`): parse, canonical text, order and sums, as resource.Quantity does it. A
- * value is an exact decimal `unscaled * 10^-scale`; nothing finer than 1n exists (values are rounded away
- * from zero to it). Immutable.
+ * Quantities (`100m`, `1Gi`, `5e3`): parse, canonical form, comparison and sums, as resource.Quantity does
+ * it. A value is an exact decimal `unscaled * 10^-scale`; nothing finer than 1n exists (values are rounded
+ * away from zero to it). Immutable.
  */
 import { CodedError, lookupTable } from "@quorate/base";
 
@@ -32,7 +32,7 @@ const BINARY_SUFFIX = new Map(Object.entries(BINARY).map(([suffix, exponent]) =>
 
 const NANO_SCALE = 9;
 const INT64_MAX = 2n ** 63n - 1n;
-/** Bound: an exponent beyond this can't be a quantity anybody means, and would cost memory to expand. */
+/** Bound: an exponent beyond this is no realistic quantity, and would cost memory to expand. */
 const EXPONENT_MAX = 1000;
 /** Bound: characters of a quantity; arithmetic on longer numbers takes more than linear time. */
 const LENGTH_MAX = 4096;
@@ -40,7 +40,7 @@ const LENGTH_MAX = 4096;
 const WRONG_FORMAT =
   "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
 
-/** A text that is no quantity; the message is the reference's. */
+/** An invalid quantity; the message is kube-apiserver's. */
 export class QuantityError extends CodedError<"BadQuantity"> {
   override readonly name = "QuantityError";
   constructor(message: string) {
@@ -48,7 +48,7 @@ export class QuantityError extends CodedError<"BadQuantity"> {
   }
 }
 
-/** No two parts can take the same digits: on a long text that fits nothing that would take minutes. */
+/** No two groups can match the same digits: backtracking on a long invalid string would take minutes. */
 const GRAMMAR = /^([+-]?)([0-9]*)(?:\.([0-9]*))?((?:[eEinumkKMGTP]+[-+]?[0-9]*|[-+][0-9]*)?)$/;
 
 function pow10(exponent: number): bigint {
@@ -76,7 +76,7 @@ export class Quantity {
     this.format = format;
   }
 
-  /** Parses text, or a JSON number (as the reference's decoder takes it). Throws QuantityError. */
+  /** Parses a string, or a JSON number (as kube-apiserver's decoder accepts). Throws QuantityError. */
   static parse(input: string | number): Quantity {
     const text = String(input);
     if (text.length > LENGTH_MAX) {
@@ -124,7 +124,7 @@ export class Quantity {
     return difference === 0n ? 0 : difference < 0n ? -1 : 1;
   }
 
-  /** Keeps this one's format; a zero takes the other's, as the reference does. */
+  /** Keeps this one's format; a zero takes the other's, as kube-apiserver does. */
   add(other: Quantity): Quantity {
     const scale = Math.max(this.scale, other.scale);
     const format = this.unscaled === 0n ? other.format : this.format;
@@ -145,7 +145,7 @@ export class Quantity {
     return this.#rounded(3);
   }
 
-  /** The canonical text: the largest suffix that leaves no fraction. */
+  /** The canonical form: the largest suffix that leaves no fraction. */
   toString(): string {
     if (this.unscaled === 0n) return "0";
     if (this.format === "BinarySI" && this.#isWhole() && !this.#isBelow1024()) return this.#binaryText();
@@ -206,7 +206,7 @@ function interpretSuffix(suffix: string): { base: 2 | 10; exponent: number; form
   return { base: 10, exponent, format: "DecimalExponent" };
 }
 
-/** The text that the reference would store: the input itself is kept nowhere, so `1000m` becomes `1`. */
+/** The canonical form that kube-apiserver would store: `1000m` becomes `1`. */
 export function canonicalQuantity(input: string | number): string {
   return Quantity.parse(input).toString();
 }

@@ -3,9 +3,9 @@
  * compare a ControllerRevision's `data` byte by byte with what Go has written, which escapes `&`, `<` and `>`
  * and sorts keys as strings.
  *
- * Validation, admission and patches see the parsed value. Its text is remembered beside it, and is what is
- * stored and encoded as protobuf. A value without a text (patched, applied, sent as YAML) is written as Go
- * writes it, which is what kube-apiserver stores then.
+ * Validation, admission and patches see the parsed value. Its source text is cached beside it, and is what is
+ * stored and encoded as protobuf. A value without source text (patched, applied, sent as YAML) is written as
+ * Go writes it, which is what kube-apiserver stores then.
  */
 import { compareBytes } from "@quorate/base";
 import { goJson } from "./go-quote.ts";
@@ -18,7 +18,10 @@ type Path = readonly string[];
 const EACH = "[]";
 const PARAMETERS: Path = ["config", EACH, "opaque", "parameters"];
 
-/** The RawExtension fields of stored built-in kinds, by `group/Kind`. A test holds it to the kind tables. */
+/**
+ * The RawExtension fields of stored built-in kinds, by `group/Kind`. A test checks it against the kind
+ * tables.
+ */
 export const RAW_EXTENSION_PATHS: ReadonlyMap<string, readonly Path[]> = new Map([
   ["apps/ControllerRevision", [["data"]]],
   ["resource.k8s.io/DeviceClass", [["spec", ...PARAMETERS]]],
@@ -38,7 +41,7 @@ const NO_PATHS: readonly Path[] = [];
 
 /**
  * A stored object is one line, since watch clients split at line breaks. Those of a RawExtension are stored
- * as runs of other white space. Tabs and line breaks stand nowhere else in JSON: strings escape them.
+ * as runs of other white space. Tabs and line breaks appear nowhere else in JSON: strings escape them.
  */
 const STORED_SPACE = new Map([
   ["\n", "\t "],
@@ -49,23 +52,25 @@ const SENT_SPACE = new Map([...STORED_SPACE].map(([sent, stored]) => [stored, se
 
 const texts = new WeakMap<object, string>();
 
-/** What names the kind of an object. */
+/** The apiVersion and kind of an object. */
 interface Typed {
   readonly apiVersion?: unknown;
   readonly kind?: unknown;
 }
 
-/** Notes the text that the value of a RawExtension was parsed from. */
+/** Records the text that the value of a RawExtension was parsed from. */
 export function rememberRawExtension(value: unknown, text: string): void {
   if (isComposite(value)) texts.set(value, text);
 }
 
-/** Notes the RawExtensions of an object that a client or kube-apiserver has written as `text`. */
+/** Records the RawExtensions of an object that a client or kube-apiserver has written as `text`. */
 export function rememberSentRawExtensions(object: Typed, text: string): void {
   for (const path of pathsOf(object)) rememberAlong(path, object, text, (raw) => raw.trim());
 }
 
-/** Notes the RawExtensions of an object that `withRawExtensions` has written as `json`; gives the object. */
+/**
+ * Records the RawExtensions of an object that `withRawExtensions` has written as `json`; returns the object.
+ */
 export function rememberStoredRawExtensions<Stored extends Typed>(object: Stored, json: Buffer): Stored {
   const restore = (raw: string) => raw.replace(/\t\t\t|\t\t |\t /g, (space) => SENT_SPACE.get(space)!);
   for (const path of pathsOf(object)) rememberAlong(path, object, json.toString("utf8"), restore);

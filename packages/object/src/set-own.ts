@@ -1,4 +1,4 @@
-/** Keys that clients have chosen, put into plain objects. */
+/** Safe access to client-chosen keys of plain objects (no prototype pollution). */
 import type { JsonObject, JsonValue } from "./kubernetes-object.ts";
 
 /** Assigns. Safety: `__proto__` becomes a key like any other, where an assignment would set the prototype. */

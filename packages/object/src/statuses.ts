@@ -1,5 +1,5 @@
 /**
- * Every failure that the API answers with, in the reference's words: one constructor a reason. Each returns a
+ * The API's error responses, with kube-apiserver's messages: one constructor for each reason. Each returns a
  * `StatusError` to throw; `success` and `deleted` make the Status bodies that are no failure.
  */
 
@@ -43,7 +43,7 @@ function fail(code: number, reason: StatusReason, message: string, details?: Sta
   return new StatusError(status);
 }
 
-/** Details in the order in which the reference writes them, empty parts left out. */
+/** Details in the order in which kube-apiserver writes them, empty parts left out. */
 function detailsOf(
   ref: ResourceRef,
   name = "",
@@ -65,7 +65,7 @@ export function notFound(resource: ResourceRef, name: string): StatusError {
   return fail(404, "NotFound", `${text} ${goQuote(name)} not found`, detailsOf(resource, name));
 }
 
-/** 404 for a path that is served by nobody, in the form of the reference's fallback inside API groups. */
+/** 404 for an unknown path, in the form of kube-apiserver's fallback inside API groups. */
 export function resourceNotFound(message = "the server could not find the requested resource"): StatusError {
   return fail(404, "NotFound", message, {});
 }
@@ -76,7 +76,7 @@ export function alreadyExists(resource: ResourceRef, name: string): StatusError 
   return fail(409, "AlreadyExists", `${text} ${goQuote(name)} already exists`, detailsOf(resource, name));
 }
 
-/** 409 after the last try of generateName. */
+/** 409 after the last attempt of generateName. */
 export function generateNameConflict(
   resource: ResourceRef,
   name: string,
@@ -89,7 +89,7 @@ export function generateNameConflict(
   return fail(409, "AlreadyExists", message, detailsOf(resource, name, { retryAfterSeconds }));
 }
 
-/** The text of a Conflict after a stale resourceVersion. */
+/** The message of a Conflict after a stale resourceVersion. */
 export const MODIFIED =
   "the object has been modified; please apply your changes to the latest version and try again";
 
@@ -105,7 +105,7 @@ export function applyConflict(causes: StatusCause[], message: string): StatusErr
   return fail(409, "Conflict", message, { causes });
 }
 
-/** 422: one cause for each finding. Equal messages are said once, as the reference does. */
+/** 422: one cause for each field error. Duplicate messages are dropped, as in kube-apiserver. */
 export function invalidObject(kind: KindRef, name: string, errors: readonly FieldError[]): StatusError {
   const causes = formatErrors(
     errors,
@@ -129,7 +129,7 @@ export function badRequest(message: string): StatusError {
   return fail(400, "BadRequest", message);
 }
 
-/** 401; an empty message is the reference's plain "Unauthorized". */
+/** 401; an empty message is kube-apiserver's plain "Unauthorized". */
 export function unauthorized(message = "Unauthorized"): StatusError {
   return fail(401, "Unauthorized", message);
 }
@@ -170,7 +170,7 @@ export function unsupportedMediaType(accepted: readonly string[]): StatusError {
   return fail(415, "UnsupportedMediaType", message);
 }
 
-/** 415 of a route that takes only certain patch types. */
+/** 415 of a route that accepts only certain patch types. */
 export function unsupportedPatchType(): StatusError {
   return fail(415, "UnsupportedMediaType", "415: Unsupported Media Type", {});
 }
@@ -181,7 +181,7 @@ export function tooLarge(limitBytes: number): StatusError {
 }
 
 /**
- * 413 with a text of its own (a patch with too many operations, an object that outgrows the store's limit).
+ * 413 with a custom message (a patch with too many operations, an object that outgrows the store's limit).
  */
 export function entityTooLarge(message: string): StatusError {
   return fail(413, "RequestEntityTooLarge", `Request entity too large: ${message}`);
@@ -198,12 +198,12 @@ export function gone(message: string): StatusError {
   return fail(410, "Gone", message);
 }
 
-/** 410: the point in time is no longer in the history. */
+/** 410: the resourceVersion is compacted. */
 export function expired(message: string): StatusError {
   return fail(410, "Expired", message);
 }
 
-/** 410 of a continue token; the Status carries a token that goes on at the newest revision. */
+/** 410 of a continue token; the Status carries a token that continues at the newest revision. */
 export function expiredContinue(message: string, inconsistentContinue: string): StatusError {
   const error = fail(410, "Expired", message);
   if (inconsistentContinue !== "") error.status.metadata.continue = inconsistentContinue;
@@ -222,7 +222,7 @@ export function tooLargeResourceVersion(asked: number | bigint | string, current
   return timeout(message, 1, [{ reason: "ResourceVersionTooLarge", message: "Too large resource version" }]);
 }
 
-/** 500 of an operation that may be tried again. */
+/** 500 of an operation that may be retried. */
 export function serverTimeout(resource: ResourceRef, operation: string, retryAfterSeconds = 0): StatusError {
   const text = refText(resource.resource, resource.group);
   const message = `The ${operation} operation against ${text} could not be completed at this time, please try again.`;
@@ -246,7 +246,7 @@ export function serviceUnavailable(message: string): StatusError {
 }
 
 /**
- * A failure with any code and an empty reason: errors that the reference passes through unclassified (500).
+ * A failure with any code and an empty reason: errors that kube-apiserver passes through unclassified (500).
  */
 export function unclassified(message: string, code = 500): StatusError {
   return fail(code, "", message);
@@ -254,7 +254,7 @@ export function unclassified(message: string, code = 500): StatusError {
 
 /**
  * 422 of a patch that parses but can't be applied.
- * Deviation: the reference says no more than the message; the cause names what failed.
+ * Deviation: kube-apiserver returns only the message; the cause names what failed.
  */
 export function unprocessable(why: string): StatusError {
   return fail(422, "Invalid", "the server rejected our request due to an error in our request", {
@@ -262,7 +262,7 @@ export function unprocessable(why: string): StatusError {
   });
 }
 
-/** The body of a deletion whose answer is no object; like the reference's it carries no code. */
+/** The body of a deletion that returns no object; like kube-apiserver's it carries no code. */
 export function success(resource: ResourceRef, name: string, uid: string): Omit<Status, "code"> {
   return {
     kind: "Status",

@@ -1,4 +1,4 @@
-/** Synchronous work that may be interrupted: a generator that yields wherever others may have their turn. */
+/** Synchronous work that may be interrupted: a generator that yields wherever other work may run. */
 
 /** Work that ends with a `Result`. */
 export type Steps<Result> = Generator<void, Result, void>;

@@ -1,4 +1,4 @@
-/** Where strings in a JSON text end, found by searching for quotes: faster than looking at each character. */
+/** Finds the end of a JSON string by searching for quotes, which is faster than scanning each character. */
 const BACKSLASH = 0x5c;
 
 /** The index of the quote that ends the string which starts at `start`; -1 where none does. */

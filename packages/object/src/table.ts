@@ -1,7 +1,4 @@
-/**
- * meta/v1 Table: what `kubectl get` asks for. The columns and cells of each kind are the business of
- * `schema`.
- */
+/** meta/v1 Table: what `kubectl get` requests. The columns and cells of each kind are defined in `schema`. */
 
 export interface ColumnDefinition {
   readonly name: string;

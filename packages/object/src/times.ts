@@ -47,7 +47,7 @@ export function formatMicroTime(ms: number, microseconds = 0): string {
   return `${secondsText(ms)}.${pad(fraction, 6)}Z`;
 }
 
-/** The second that was asked for last, which is mostly the present one. */
+/** Caches the second that was formatted last, which is usually the current one. */
 let lastSecond = Number.NaN;
 let lastText = "";
 
@@ -70,7 +70,7 @@ function calendarText(ms: number): string {
 const RFC3339 = /^(\d{4})-(\d{2})-(\d{2})T(\d{2}):(\d{2}):(\d{2})(\.\d+)?(?:Z|([+-])(\d{2}):(\d{2}))$/;
 const MONTH_DAYS = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
-/** Milliseconds since the epoch, NaN where the text is no RFC 3339 time. */
+/** Milliseconds since the epoch, NaN if the string is not an RFC 3339 time. */
 export function parseTime(text: string): number {
   const match = RFC3339.exec(text);
   if (!match) return Number.NaN;
@@ -153,7 +153,7 @@ const UNITS_NS: Readonly<Record<string, number>> = lookupTable({
   h: 3.6e12,
 });
 
-/** Go's duration text (`1h30m`, `1.5s`) in nanoseconds, NaN where it is none. */
+/** Go's duration format (`1h30m`, `1.5s`) in nanoseconds, NaN if it is invalid. */
 export function parseDuration(text: string): number {
   if (text === "0") return 0;
   const sign = text.startsWith("-") ? -1 : 1;

@@ -1,21 +1,20 @@
 /**
- * How recent a cache must be before it may answer. Reads that want the newest share a barrier: all that come
- * while one is under way join the next, so that under load a round between the threads serves many reads. A
- * barrier is asked for after all that join it have come, so it covers whatever was acknowledged before any of
- * them.
+ * Consistent reads from the watch cache. Reads of the most recent state share a barrier: all that arrive
+ * while one is in flight join the next, so under load one round trip between the threads serves many reads. A
+ * barrier is sent after its reads have arrived, so it covers every write acknowledged before any of them.
  */
 import type { Clock } from "@quorate/base";
 import { serviceUnavailable, tooLargeResourceVersion } from "@quorate/object";
 import type { ChangeFeed } from "./cache/change-feed.ts";
 import { statusOfKvError } from "./kv-status.ts";
 
-/** How long a read waits for a resourceVersion that the cache has not reached; as the reference. */
+/** How long a read waits for a resourceVersion that the cache has not reached; as kube-apiserver. */
 const REACH_MS = 3_000;
-/** Bound: how long reads wait for a round under way, which may be held up, before they begin their own. */
+/** Bound: how long reads wait for a round in flight, which may be stalled, before they start their own. */
 const JOIN_MS = 2;
-/** Bound: who asks for the caches' age makes no more rounds than one in this time. */
+/** Bound: `ageMs` starts at most one round in this time. */
 const CONFIRMED_MS = 1_000;
-/** Bound: a round without an answer for so long means that there is no majority to give it. */
+/** Bound: a round without a response for this long means that the store has no quorum. */
 const DOUBT_MS = 2_000;
 
 /** Makes reads wait until the caches are recent enough. */
@@ -24,12 +23,12 @@ export class CacheFreshness {
   readonly #clock: Clock;
   readonly #limitMs: number;
   #joining: Promise<number> | undefined;
-  /** Begins the round that reads are joining; there while it waits for the one under way. */
+  /** Starts the round that reads are joining; set while it waits for the one in flight. */
   #begin: (() => void) | undefined;
   #roundsUnderWay = 0;
-  /** When the last round began that had an answer: what was acknowledged before is in the caches. */
+  /** When the last successful round began: every write acknowledged before is in the caches. */
   #confirmedAt: number;
-  /** When the first round began since then, while none has had an answer. */
+  /** When the first round began since then, while none has succeeded. */
   #unansweredAt: number | undefined;
 
   constructor(feed: ChangeFeed, clock: Clock, limitMs: number) {
@@ -40,8 +39,8 @@ export class CacheFreshness {
   }
 
   /**
-   * How old the caches may be, in milliseconds: 0 while the store answers. Cheap; asks the store now and
-   * then, and doesn't wait for it.
+   * How stale the caches may be, in milliseconds: 0 while the store responds. Cheap: it probes the store
+   * periodically and does not wait for it.
    */
   ageMs(): number {
     const now = this.#clock.now();
@@ -51,20 +50,17 @@ export class CacheFreshness {
     return isDoubted ? now - this.#confirmedAt : 0;
   }
 
-  /**
-   * Resolves when the caches hold everything acknowledged before the call; throws 503 or 504 where that can't
-   * be had.
-   */
+  /** Resolves when the caches hold everything acknowledged before the call; throws 503 or 504 on failure. */
   latest(): Promise<number> {
     this.#joining ??= this.#roundsUnderWay > 0 ? this.#roundAfterThis() : this.#roundOfThisTurn();
     return this.#joining;
   }
 
-  /** Resolves when the caches hold `revision`; throws the reference's 504 where they don't in time. */
+  /** Resolves when the caches hold `revision`; throws kube-apiserver's 504 where they don't in time. */
   async notOlderThan(revision: number): Promise<void> {
     const feed = this.#feed;
     if (feed.revision >= revision) return;
-    // The store may be further than the last change that the caches have seen: asking is enough to know.
+    // The store may be ahead of the last change that the caches have seen: a barrier finds out.
     this.latest().catch(() => undefined);
     if (await feed.reach(revision, REACH_MS)) return;
     throw tooLargeResourceVersion(revision, feed.revision);

@@ -1,6 +1,6 @@
 /**
- * Follows a resource for who keeps a picture of it: every object is set or removed by its key, and deletions
- * that happened while the watch was away are made up for. Until all is told anew, the former picture stands.
+ * An informer for callers that keep their own index of a resource: every object is set or removed by key, and
+ * deletions missed while the watch was down are replayed. During a relist the old index stays valid.
  */
 import { type FollowerOptions, ObjectFollower } from "./object-follower.ts";
 import type { StoredObject } from "./resource-store.ts";
@@ -11,11 +11,11 @@ export interface PictureHandlers {
   readonly remove: (key: string) => void;
 }
 
-/** Follows from its making until `stop`. */
+/** Watches from its construction until `stop`. */
 export class CompleteFollower {
   readonly #follower: ObjectFollower;
   readonly #handlers: PictureHandlers;
-  /** The round in which each object was told last. */
+  /** The relist round in which each object was last delivered. */
   readonly #toldIn = new Map<string, number>();
   #round = 0;
 
@@ -33,12 +33,12 @@ export class CompleteFollower {
     this.#follower.start();
   }
 
-  /** Resolves once all that the cache holds has been told. */
+  /** Resolves once everything in the cache has been delivered. */
   untilCaughtUp(): Promise<void> {
     return this.#follower.untilCaughtUp();
   }
 
-  /** Tells at once what the cache has learned since. */
+  /** Delivers the cache's pending changes synchronously. */
   pull(): void {
     this.#follower.pull();
   }

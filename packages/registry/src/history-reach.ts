@@ -1,23 +1,23 @@
 /**
- * How far back the store's history reaches, as reads need to know it: the cache may have a state for longer,
- * but a client that goes on with an old list has to hear in the end that it is old, as the reference tells it
- * and whichever member it asks. The store is asked at most every 15 s: so often the reference looks.
+ * Tracks the store's compacted revision for reads. The cache may hold a state for longer, but a client that
+ * continues an old list must eventually get a 410 from any member, as from kube-apiserver. The store is
+ * probed at most every 15 s, which is kube-apiserver's interval.
  */
 import { type Clock, hasCode } from "@quorate/base";
 import type { Kv } from "@quorate/mvcc";
 
 const TRUSTED_MS = 15_000;
 
-/** What one store still has. */
+/** The revisions that one store still has. */
 export class HistoryReach {
   readonly #kv: Kv;
   readonly #clock: Clock;
   /** Any key does: what counts is whether the revision can be read. */
   readonly #key: Uint8Array;
-  /** The store had this revision when it was asked last. */
+  /** The store had this revision at the last probe. */
   #heldFrom = Number.POSITIVE_INFINITY;
   #askedMs = 0;
-  /** Revisions up to here are gone for good. */
+  /** Revisions up to here are compacted. */
   #goneTo = 0;
 
   constructor(kv: Kv, clock: Clock, key: string) {
@@ -26,7 +26,7 @@ export class HistoryReach {
     this.#key = Buffer.from(key);
   }
 
-  /** Whether a past revision can be read; what the store can't be asked for counts as held. */
+  /** Whether a past revision can be read; true if the store is unreachable. */
   async holds(revision: number): Promise<boolean> {
     if (revision <= this.#goneTo) return false;
     const now = this.#clock.now();

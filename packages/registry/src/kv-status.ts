@@ -1,6 +1,6 @@
 /**
- * What a failure of the store is to a client: one table from Kv's codes to Statuses. Whether a write may have
- * happened is said in the message and by the code: 503 with a Retry-After means that nothing was written.
+ * Maps Kv error codes to Statuses. The code and the message say whether a write may have happened: 503 with a
+ * Retry-After means that nothing was written.
  */
 import { hasCode, messageOf } from "@quorate/base";
 import {
@@ -56,7 +56,7 @@ function unavailable(message: string): StatusError {
   return error;
 }
 
-/** Deviation: the reference answers 500 without a reason; 507 says what is wrong. */
+/** Deviation: kube-apiserver returns 500 without a reason; 507 says what is wrong. */
 function insufficientStorage(): StatusError {
   const { status } = internalError(
     "the store's space quota is used up: only deletions and changes that do not grow are taken; " +

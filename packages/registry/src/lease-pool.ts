@@ -1,24 +1,24 @@
 /**
  * Leases for objects that expire. Objects written within a short time share one, so that a burst of events
- * does not make a lease each; the lease lives a little longer than the objects were promised.
+ * does not make a lease each; the lease lives a little longer than the objects' TTL.
  */
 import type { Clock } from "@quorate/base";
 import type { Kv, LeaseId } from "@quorate/mvcc";
 
-/** Bounds of sharing: time, share of the lifetime, objects. */
+/** Limits of lease reuse: seconds, fraction of the TTL, objects. */
 const SHARED_SECONDS_MAX = 60;
 const SHARED_PART = 0.05;
 const OBJECTS_MAX = 1_000;
 
 interface Shared {
-  /** Once it was granted. */
+  /** Set once the lease is granted. */
   lease?: LeaseId;
   readonly id: Promise<LeaseId>;
   readonly untilMs: number;
   objects: number;
 }
 
-/** Hands out leases of one lifetime. */
+/** Provides leases of one TTL. */
 export class LeasePool {
   readonly #kv: Kv;
   readonly #clock: Clock;
@@ -33,7 +33,7 @@ export class LeasePool {
     this.#sharedMs = Math.min(SHARED_SECONDS_MAX, ttlSeconds * SHARED_PART) * 1_000;
   }
 
-  /** A lease that ends no sooner than the lifetime from now. */
+  /** Returns a lease that expires no sooner than one TTL from now. */
   async take(): Promise<LeaseId> {
     const nowMs = this.#clock.now();
     let shared = this.#current;
@@ -51,7 +51,7 @@ export class LeasePool {
     }
   }
 
-  /** The store does not know the lease any more. */
+  /** Drops a lease that the store no longer has. */
   forget(lease: LeaseId): void {
     if (this.#current?.lease === lease) this.#current = undefined;
   }

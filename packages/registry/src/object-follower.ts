@@ -1,7 +1,7 @@
 /**
- * Follows a resource through its watch cache: every object that is there, then every change, in order. It
- * keeps nothing itself. Where the cache was rebuilt it begins anew, telling so first: what was deleted
- * meanwhile is not told then.
+ * An informer on the watch cache: delivers every existing object, then every change, in order. It stores
+ * nothing itself. If the cache is rebuilt it calls `restarted` and relists; deletions in between are not
+ * delivered.
  */
 import { type Clock, type Log, messageOf, type Timer } from "@quorate/base";
 import type { FieldSelector } from "@quorate/object";
@@ -9,28 +9,28 @@ import type { ObjectWatch, ResourceStore, StoredObject, WatchEvent } from "./res
 
 /** Called in the order of the changes, within one turn for a batch; they must not throw. */
 export interface FollowerHandlers {
-  /** An object is there, or has changed. */
+  /** An object was added or updated. */
   readonly seen: (object: StoredObject) => void;
-  /** An object is gone; `object` is its last state. */
+  /** An object was deleted; `object` is its last state. */
   readonly gone?: (object: StoredObject) => void;
-  /** All objects are told anew from here. */
+  /** A relist begins: all objects are delivered again. */
   readonly restarted?: () => void;
 }
 
-/** What is followed. */
+/** What to watch. */
 export interface FollowerOptions {
   readonly store: ResourceStore;
   readonly clock: Clock;
   readonly log: Log;
   readonly fieldSelector?: FieldSelector;
   /**
-   * Do without what can't be read: such an object is logged and counts as absent, and nobody waits for a
-   * resource whose watch keeps failing. Not for who must know every object, as authorization and admission.
+   * Skips unreadable objects: they are logged and count as absent, and nothing waits for a resource whose
+   * watch keeps failing. Not for callers that need every object, such as authorization and admission.
    */
   readonly skipsUnreadable?: boolean;
 }
 
-/** Bound: events handled before others get their turn. */
+/** Bound: events handled before yielding to the event loop. */
 const BATCH_MAX = 200;
 const RETRY_MS = 500;
 const RETRY_MS_MAX = 5_000;
@@ -41,8 +41,8 @@ const FAILURES_FORGOTTEN_MS = 60_000;
 const running = new WeakMap<Clock, Set<ObjectFollower>>();
 
 /**
- * Has all followers of a clock tell what their caches know. Gives the resources of those that can't yet, as
- * they are beginning. A control plane has a clock of its own.
+ * Makes all informers of a clock deliver their pending changes. Returns the resources of those that are still
+ * starting. Each control plane has its own clock.
  */
 export function pullFollowers(clock: Clock): readonly string[] {
   const followers = running.get(clock) ?? [];
@@ -59,13 +59,13 @@ export class ObjectFollower {
   #stopped = true;
   #isOpening = false;
   #isCaughtUp = false;
-  /** Watches that have failed one soon after the other, and when the last one did. */
+  /** The number of watches that failed in quick succession, and when the last one did. */
   #failures = 0;
   #failedAtMs = 0;
-  /** Handlers are being called: a handler that pulls must not bring the next events before its own. */
+  /** Handlers are being called: a handler that pulls must not deliver later events before its own. */
   #isPulling = false;
   #waiting: (() => void)[] = [];
-  /** Tells one start from the next, for what was under way when it was stopped. */
+  /** Counts starts, so that work left over from before a stop is ignored. */
   #run = 0;
 
   constructor(options: FollowerOptions, handlers: FollowerHandlers) {
@@ -96,8 +96,7 @@ export class ObjectFollower {
   }
 
   /**
-   * Resolves once everything that the cache knows has been told, the objects of the start included; or at its
-   * stop.
+   * Resolves once everything in the cache has been delivered, including the initial objects, or on `stop`.
    */
   untilCaughtUp(): Promise<void> {
     if (this.#isCaughtUp || this.#stopped || this.#isSkipped) return Promise.resolve();
@@ -105,8 +104,8 @@ export class ObjectFollower {
   }
 
   /**
-   * Tells at once what the cache has learned since, without waiting for its turn: for who must not judge by
-   * an older state. Costs next to nothing where there is nothing.
+   * Delivers the cache's pending changes synchronously, for callers that must not decide on stale state. Very
+   * cheap if there are none.
    */
   pull(): void {
     const watch = this.#watch;
@@ -157,11 +156,11 @@ export class ObjectFollower {
 
   #pump(watch: ObjectWatch, run: number): void {
     if (this.#isOver(run) || !this.#drain(watch, run)) return;
-    // What waits is read in a turn of its own.
+    // Pending events are read in a later turn.
     watch.onReady(() => this.#pump(watch, run));
   }
 
-  /** Tells one batch; false where the watch has ended. */
+  /** Delivers one batch; false where the watch has ended. */
   #drain(watch: ObjectWatch, run: number): boolean {
     const events: WatchEvent[] = [];
     const count = watch.next(events, BATCH_MAX);

@@ -1,4 +1,4 @@
-/** Where an object lies: its key relative to its resource's prefix, `name` or `namespace/name`. */
+/** An object's key relative to its resource's prefix, `name` or `namespace/name`. */
 import { badRequest, checkPathSegment, goQuote } from "@quorate/object";
 import type { ResourceTable } from "@quorate/schema";
 

@@ -1,13 +1,13 @@
 /**
- * How plugins look at other objects: the cache first, the store where the cache does not know the name (it
- * may lag behind by a moment). Missing objects are `undefined`, never an error.
+ * How admission plugins read other objects: from the cache, and from the store on a miss (the cache may lag
+ * by a moment). A missing object is `undefined`, never an error.
  */
 import { type KubernetesObject, StatusError } from "@quorate/object";
 import type { CachedObjects, ObjectStores, StoredObject } from "./resource-store.ts";
 
 const FROM_CACHE = { resourceVersion: "0" } as const;
 
-/** Reads for plugins; what it gives is shared unless it says otherwise. */
+/** Reads for plugins. Results are shared unless a method says otherwise. */
 export class ObjectLookup {
   readonly #stores: ObjectStores;
 
@@ -15,7 +15,7 @@ export class ObjectLookup {
     this.#stores = stores;
   }
 
-  /** A built-in resource's cache, for who would rather not wait; undefined until it has loaded. */
+  /** A built-in resource's cache, for synchronous reads; undefined until it has loaded. */
   cached(group: string, resource: string): CachedObjects | undefined {
     return this.#stores.store(group, resource).cached;
   }
@@ -33,7 +33,7 @@ export class ObjectLookup {
     );
   }
 
-  /** Only what the cache knows. */
+  /** Reads from the cache only. */
   findCached(
     group: string,
     resource: string,
@@ -48,7 +48,7 @@ export class ObjectLookup {
     return (await this.listStored(group, resource, namespace)).map((item) => item.decode());
   }
 
-  /** As `list`, each still to be decoded: for what may be many. */
+  /** As `list`, but undecoded: for large results. */
   async listStored(group: string, resource: string, namespace = ""): Promise<readonly StoredObject[]> {
     const { items } = await this.#stores.store(group, resource).list({ namespace, resourceVersion: "0" });
     return items;

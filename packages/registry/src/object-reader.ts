@@ -1,7 +1,6 @@
 /**
- * Get and list of one resource out of its cache, at the point in time that the client asks for (references
- * 1.306 to 1.331). States that the cache no longer has are read from the store once and kept for the pages
- * that follow.
+ * GET and LIST of one resource from its watch cache, with Kubernetes' resourceVersion semantics. A state that
+ * the cache no longer has is read from the store once and cached for the following pages.
  */
 import { hasCode } from "@quorate/base";
 import {
@@ -68,7 +67,7 @@ export class ObjectReader implements CachedObjects {
     return object;
   }
 
-  /** The object as it was at a revision. Throws a 410 where the store has forgotten it. */
+  /** The object as it was at a revision. Throws a 410 if that is compacted. */
   async #getAt(key: string, name: string, revision: number): Promise<CachedObject> {
     const base = this.#base;
     if (!base.cache.isLoaded) await base.loaded();
@@ -87,12 +86,12 @@ export class ObjectReader implements CachedObjects {
     const view = await this.#view(options, selection);
     options.reached?.();
     const { cache, feed } = this.#base;
-    // Safety: the live state may have gone on since the view was made; its revision goes with it.
+    // Safety: the live state may have advanced since the view was created, so its revision is read again too.
     const now = view.tree === cache.tree ? { ...view, revision: feed.revision } : view;
     return selection.selectsShown ? readShownPage(now, selection, this.#show!) : readPage(now, selection);
   }
 
-  /** Waits until the cache may answer; "0" takes it as it is. */
+  /** Waits until the cache is fresh enough; "0" does not wait. */
   #reach(resourceVersion: string): Promise<unknown> | undefined {
     if (this.isLoaded) return this.#catchUp(resourceVersion);
     return this.#base.loaded().then(() => this.#catchUp(resourceVersion));
@@ -115,7 +114,7 @@ export class ObjectReader implements CachedObjects {
     }
     await this.#reach(asked);
     const { cache, feed } = this.#base;
-    // Compat: at resourceVersion=0 the reference's cache answers whole, whatever the limit.
+    // Compat: at resourceVersion=0 kube-apiserver's cache returns everything and ignores the limit.
     return {
       tree: cache.tree,
       revision: feed.revision,

@@ -1,6 +1,6 @@
 /**
- * Opens watches on one resource: decides where a cursor starts. What goes wrong
- * once the watch is admitted comes as an ERROR event in the stream, as the reference does.
+ * Opens watches on one resource: decides where a cursor starts. A failure after the watch is accepted is sent
+ * as an ERROR event, as in kube-apiserver.
  */
 import { hasCode } from "@quorate/base";
 import { expired, type KubernetesObject, StatusError } from "@quorate/object";
@@ -15,10 +15,10 @@ import type { ResourceBase } from "./resource-base.ts";
 import type { ObjectWatch, WatchEvent, WatchOptions } from "./resource-store.ts";
 import { type Selection, selectionOf } from "./selection.ts";
 
-/** The annotation of the bookmark behind the objects that a watch begins with. */
+/** The annotation of the bookmark that follows the initial events (sendInitialEvents, WatchList). */
 export const INITIAL_EVENTS_END = "k8s.io/initial-events-end";
 
-/** Bound: tries to read on in the store's history over lost connections. */
+/** Bound: attempts to resume reading the store's history after a lost connection. */
 const HISTORY_TRIES_MAX = 5;
 
 /** The open watches of one resource. */
@@ -27,7 +27,7 @@ export class ObjectWatcher {
   readonly #resource: ResourceTable;
   readonly #kind: Kind;
   readonly #cursors = new Set<ObjectCursor>();
-  /** The newest bookmark: watchers that ask in the same moment share it. */
+  /** The newest bookmark, shared by watchers that request one at the same revision. */
   #bookmark: WatchEvent | undefined;
 
   constructor(base: ResourceBase, resource: ResourceTable, kind: Kind) {
@@ -36,7 +36,7 @@ export class ObjectWatcher {
     this.#kind = kind;
   }
 
-  /** Of the resource's keys in the store. */
+  /** The prefix of the resource's keys in the store. */
   get keyPrefix(): string {
     return this.#base.cache.prefix;
   }
@@ -97,7 +97,7 @@ export class ObjectWatcher {
     const { cache, feed, watchCounts } = this.#base;
     const { key, namespace, selects } = selection;
     const scope = key !== undefined ? { key } : namespace !== undefined ? { namespace } : {};
-    // A kubelet hears of its own node's pods alone, so one of many would count for every pod.
+    // A kubelet only sees its own node's pods, so its watch must not count for every pod.
     const isCounted = !options.fieldSelector?.exactValue("spec.nodeName");
     if (isCounted) watchCounts.opened(scope);
     const cursor = new ObjectCursor(start, {
@@ -128,7 +128,7 @@ export class ObjectWatcher {
         }
         const isPassing = hasCode(error, "UNAVAILABLE", "SLOW_WATCHER") && tries < HISTORY_TRIES_MAX;
         if (!isPassing) throw statusOfKvError(error);
-        // The connection comes back for the feed first.
+        // Waits for the feed, which reconnects first.
         await freshness.latest();
       }
     }

@@ -1,7 +1,7 @@
 /**
  * Conditional writes of one object: create where absent, replace and remove where unchanged. One txn each,
- * guarded by the key's mod revision, so that a try whose outcome is not known can be repeated and told apart
- * from somebody else's write.
+ * guarded by the key's mod revision, so that an attempt with an unknown outcome can be retried and
+ * distinguished from another client's write.
  */
 import { hasCode } from "@quorate/base";
 import type { CommitTimes, Compare, KeyValue, Kv, RequestOp, TxnRequest, TxnResponse } from "@quorate/mvcc";
@@ -10,30 +10,30 @@ import type { ResourceCache } from "./cache/resource-cache.ts";
 import { statusOfKvError } from "./kv-status.ts";
 import type { LeasePool } from "./lease-pool.ts";
 
-/** What became of a conditional write. */
+/** The outcome of a conditional write. */
 export type WriteOutcome =
   | { readonly written: true; readonly object: CachedObject; readonly took?: CommitTimes | undefined }
   /**
-   * A condition did not hold: `current` is what the store has, undefined where it has nothing. Where that is
-   * what was expected, a companion was taken.
+   * A condition failed: `current` is the stored object, undefined if there is none. If it is the expected
+   * one, a companion key already existed.
    */
   | { readonly written: false; readonly current: CachedObject | undefined };
 
-/** What became of a conditional removal. */
+/** The outcome of a conditional delete. */
 export type RemoveOutcome =
   | { readonly removed: true; readonly revision: number; readonly took?: CommitTimes | undefined }
   | { readonly removed: false; readonly current: CachedObject | undefined };
 
 /**
- * A key that is written together with the object, in the same txn: what the object takes from a range of its
- * own. A value is written only where the key is absent; without one the key is deleted.
+ * A key that is written together with the object, in the same txn: an allocation such as a cluster IP or node
+ * port. A value is written only where the key is absent; without one the key is deleted.
  */
 export interface CompanionWrite {
   readonly key: string;
   readonly value: Buffer | undefined;
 }
 
-/** Bound: tries of a write whose leader went while it was under way. */
+/** Bound: attempts of a write that a leader change interrupted. */
 const TRIES_MAX = 3;
 
 const UID = '"uid":"';
@@ -41,7 +41,7 @@ const QUOTE = '"';
 
 interface Tried {
   readonly response: TxnResponse;
-  /** An earlier try may have happened. */
+  /** An earlier attempt may have been applied. */
   readonly isRepeated: boolean;
   readonly lastError: unknown;
 }
@@ -53,7 +53,7 @@ export class ObjectWriter {
   readonly #leases: LeasePool | undefined;
   readonly #requireWritable: (() => void) | undefined;
 
-  /** `leases`: the objects expire; each write begins their lifetime anew. */
+  /** `leases`: the objects expire; each write renews their TTL. */
   constructor(kv: Kv, cache: ResourceCache, leases?: LeasePool, requireWritable?: () => void) {
     this.#requireWritable = requireWritable;
     this.#kv = kv;
@@ -84,7 +84,8 @@ export class ObjectWriter {
     }
     const kv = rangedKv(response);
     if (!isRepeated || !kv) return { written: false, current: kv && this.#objectOf(key, kv) };
-    // An earlier try may have done it. The value holds a uid or the state it replaces: these bytes are ours.
+    // An earlier attempt may have succeeded. The value holds a uid or the state it replaces, so these bytes
+    // are ours.
     if (stored.equals(kv.value)) return this.#written(key, kv.modRevision, stored);
     if (revision === 0 && holdsSameUid(stored, kv.value))
       return this.#written(key, kv.createRevision, stored);
@@ -105,7 +106,7 @@ export class ObjectWriter {
       throw statusOfKvError(error);
     });
     const kv = rangedKv(response);
-    // A key that is gone after a try whose outcome is not known: that try has done it.
+    // The key is gone after an attempt with an unknown outcome: that attempt deleted it.
     const isDone = response.succeeded || (isRepeated && !kv);
     if (isDone) return { removed: true, revision: response.header.revision, took: response.took };
     return { removed: false, current: kv && this.#objectOf(key, kv) };
@@ -124,7 +125,7 @@ export class ObjectWriter {
       try {
         return await this.#try(guarded(bytes, revision, put, companions));
       } catch (error) {
-        // A lease that was shared may be gone, by hand or with a restored store.
+        // A shared lease may be gone: revoked manually, or lost in a restore.
         if (isAgain || !this.#leases || !hasCode(error, "LEASE_NOT_FOUND")) throw statusOfKvError(error);
         this.#leases.forget(lease);
       }
@@ -135,7 +136,7 @@ export class ObjectWriter {
     return { written: true, object: this.objectAt(key, revision, stored) };
   }
 
-  /** What was just written, as the cache has it: the cache is never behind an answer of the store. */
+  /** What was just written, as the cache has it: the cache is never behind a response from the store. */
   objectAt(key: string, revision: number, stored: Buffer): CachedObject {
     return this.#cache.known(key, revision, stored);
   }
@@ -162,7 +163,8 @@ export class ObjectWriter {
 }
 
 /**
- * The txn that does `write` where the key still has `revision` (0: is absent), and else tells what is there.
+ * The txn that does `write` where the key still has `revision` (0: is absent), and otherwise returns the
+ * current value.
  */
 function guarded(
   key: Buffer,

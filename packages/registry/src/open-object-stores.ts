@@ -1,6 +1,6 @@
 /**
- * All stores of one server over one Kv: one feed, one cache a key prefix, and the stores that stand on them
- * (`store-directory.ts`). The schema follows the definitions of custom resources that the feed brings.
+ * Opens all stores of one server over one Kv: one change feed, one watch cache for each key prefix, and the
+ * stores on top (`store-directory.ts`). The schema is updated from the CRDs in the feed.
  */
 
 import { type Clock, CodedError, type Random, type Timer } from "@quorate/base";
@@ -18,45 +18,43 @@ import { STORE_DEFAULTS } from "./store-defaults.ts";
 import { StoreDirectory } from "./store-directory.ts";
 import type { ConvertObjects } from "./versions/object-converter.ts";
 
-/** What the stores stand on, and the flags that concern them. */
+/** The stores' dependencies and flags. */
 export interface ObjectStoresOptions {
   readonly kv: Kv;
   readonly schema: SchemaRegistry;
   readonly clock: Clock;
   readonly random: Random;
-  /** What the caches begin with, where `kv` is a fork; absent: they are read from it. */
+  /** The initial content of the caches, where `kv` is a fork; absent: they are read from it. */
   readonly image?: CacheImage;
-  /** What all keys begin with; default `/registry`. */
+  /** The prefix of all keys; default `/registry`. */
   readonly root?: string;
   /** How long a read may wait for the cache to catch up with the store; default 10 s. */
   readonly requestTimeoutMs?: number;
-  /** How long events stay (--event-ttl); default 1 h. */
+  /** The TTL of Events (--event-ttl); default 1 h. */
   readonly eventTtlSeconds?: number;
   /**
    * Where cluster IPs come from until there are ServiceCIDRs (--service-cluster-ip-range); default
    * 10.0.0.0/24.
    */
   readonly serviceCidrs?: readonly string[];
-  /** Both ends belong to it (--service-node-port-range); default 30000 to 32767. */
+  /** Inclusive (--service-node-port-range); default 30000 to 32767. */
   readonly nodePorts?: { readonly first: number; readonly last: number };
-  /**
-   * Asks the webhooks of custom resources; absent: definitions with one serve their storage version alone.
-   */
+  /** Calls conversion webhooks; absent: CRDs that have one serve only their storage version. */
   readonly convert?: ConvertObjects;
   /**
-   * Whether what the store holds under a key would be written in another way now; an update that changes
-   * nothing writes it then.
+   * Whether the value of a key would be stored differently now (key rotation); a no-op update then rewrites
+   * it.
    */
   readonly isStale?: (key: string) => Promise<boolean>;
-  /** Called before each write to the store; what it throws refuses that write. */
+  /** Called before each write to the store; throws to reject that write. */
   readonly requireWritable?: (() => void) | undefined;
 }
 
-/** Past states that nobody has asked for this long are forgotten: no page of a list comes so late. */
+/** Past states unused for this long are evicted: no continue request comes that late. */
 const STATES_KEPT_MS = 300_000;
 const REQUEST_TIMEOUT_MS = 10_000;
 
-/** Starts to load at once; `ready` tells when that is done. Owns none of what it is given. */
+/** Starts to load at once; `ready` resolves when that is done. Does not own its dependencies. */
 export function openObjectStores(options: ObjectStoresOptions): ObjectStores {
   return new KvObjectStores(options);
 }
@@ -162,10 +160,7 @@ class KvObjectStores implements ObjectStores {
     this.#feed.close();
   }
 
-  /**
-   * Resources that have gone end their watches without waiting for a request; many changes are followed at
-   * once.
-   */
+  /** Ends the watches of removed resources without waiting for a request; batches many CRD changes. */
   #followSoon(): void {
     if (this.#isFollowing) return;
     this.#isFollowing = true;

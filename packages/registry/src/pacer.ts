@@ -11,7 +11,7 @@ import type { Steps } from "@quorate/object";
 const LARGE_BYTES = 32 * 1024;
 /** Stages that took less than this together run on without a pause. */
 const SLICE_MS = 10;
-/** Another request needs several turns of the event loop: TLS handshake, body, the store's response. */
+/** Another request needs several iterations of the event loop: TLS handshake, body, the store's response. */
 const PAUSE_MS_MAX = 25;
 
 /** Resolves when the stage that was queued last may begin. Large writes of one thread take turns. */
@@ -24,7 +24,7 @@ export class Pacer {
   /** Whether the event loop has turned since then: the request has waited for a webhook or the store. */
   #hasWaited = false;
 
-  /** Notes the size of something that the request works on. */
+  /** Records the size of something that the request processes. */
   weigh(bytes: number): void {
     if (bytes < LARGE_BYTES || this.isLarge) return;
     this.isLarge = true;
@@ -37,7 +37,7 @@ export class Pacer {
     if (workedMs < SLICE_MS) return;
     if (this.#hasWaited) await nextTurn();
     else {
-      // The turn comes first, so that the timer starts behind the stage of the write before this one.
+      // Yield first, so that the timer starts after the stage of the write before this one.
       queue = queue.then(() => nextTurn()).then(() => sleep(Math.min(workedMs / 2, PAUSE_MS_MAX)));
       await queue;
     }

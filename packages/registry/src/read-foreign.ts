@@ -1,7 +1,6 @@
 /**
- * Values that somebody else has stored (an imported kube-apiserver's protobuf, JSON with its fields in
- * another order or of another version) as bytes of our own form. As in the reference, what they leave out is
- * filled in when they are read.
+ * Converts values that another server stored (an imported kube-apiserver's protobuf, JSON in another field
+ * order or version) to our encoding. As in kube-apiserver, defaults are applied on read.
  */
 
 import { applyDefaults, convert, nameClaimTemplates } from "@quorate/kinds";
@@ -19,7 +18,7 @@ import { crdFromV1beta1 } from "./kinds/crd-from-v1beta1.ts";
 
 const SEALED = "it is encrypted, and no provider of --encryption-provider-config could decrypt it";
 
-/** Reads foreign values of one resource; `head` is how values of our own begin. */
+/** Reads foreign values of one resource; `head` is the prefix of our own encoding. */
 export function foreignReader(schema: SchemaRegistry, resource: ResourceTable): ForeignReader {
   const gvk = { ...resource.storage, kind: resource.kind };
   const apiVersion = apiVersionOf(gvk.group, gvk.version);

@@ -1,6 +1,6 @@
 /**
- * A page of a list out of a state. Selectors may have to look into every object of a large resource: that is
- * done in slices, on a snapshot, so that nobody waits for it.
+ * Reads one page of a list from a state. Selectors may have to inspect every object of a large resource: that
+ * runs in slices, on a snapshot, so that it does not block the event loop.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { encodeContinue } from "@quorate/object";
@@ -9,9 +9,11 @@ import type { ObjectTree } from "./cache/object-tree.ts";
 import type { ListResult } from "./resource-store.ts";
 import type { Selection } from "./selection.ts";
 
-/** Bound: objects that a selector looks at in one turn of the event loop. */
+/** Bound: objects that a selector checks in one turn of the event loop. */
 const SLICE_OBJECTS = 4_096;
-/** Bound: objects that are shown, perhaps by a webhook, before it is known whether the page needs them. */
+/**
+ * Bound: objects that are converted, perhaps by a webhook, before it is known whether the page needs them.
+ */
 const SHOWN_OBJECTS = 500;
 
 /** A state to list, and which part of it. */
@@ -24,12 +26,12 @@ export interface ListView {
   readonly limit: number;
 }
 
-/** A list's answer with what is known of its objects here. */
+/** A list result with the cached objects. */
 export interface CachedPage extends ListResult {
   readonly items: readonly CachedObject[];
 }
 
-/** What the keys of a list have in common, and continue tokens leave out. */
+/** The common prefix of a list's keys, which continue tokens leave out. */
 export function listPrefix(selection: Selection): string {
   return selection.namespace === undefined ? "" : `${selection.namespace}/`;
 }
@@ -48,7 +50,7 @@ export async function readPage(view: ListView, selection: Selection): Promise<Ca
   return page.result(view.tree, view.revision);
 }
 
-/** Gives objects as a version of a custom resource shows them, in their order. */
+/** Converts objects to a version of a custom resource, keeping their order. */
 export type ShowObjects = (objects: readonly CachedObject[]) => Promise<readonly CachedObject[]>;
 
 /** As `readPage`, of a selection with `selectsShown`. Rejects as `show` does. */
@@ -72,7 +74,7 @@ class Page {
   readonly #selection: Selection;
   readonly #limit: number;
   readonly #items: CachedObject[] = [];
-  /** The last key that was looked at. */
+  /** The last key that was scanned. */
   position = "";
   #isFull = false;
 
@@ -81,7 +83,7 @@ class Page {
     this.#limit = limit;
   }
 
-  /** Looks at `max` objects from a key on; true where the page is complete. */
+  /** Scans `max` objects from a key on; true where the page is complete. */
   read(tree: ObjectTree, start: string, max: number): boolean {
     const { end, selects, onUnreadable } = this.#selection;
     const items = this.#items;
@@ -97,7 +99,7 @@ class Page {
     return this.#isFull || left > 0;
   }
 
-  /** Takes the next selected object; true where the page is full. */
+  /** Adds the next selected object; true where the page is full. */
   add(object: CachedObject): boolean {
     this.position = object.key;
     this.#isFull = this.#items.push(object) === this.#limit;

@@ -1,6 +1,6 @@
 /**
  * What all stores of one key prefix share: the cache, the feed behind it, and the store. Both event APIs, and
- * all versions of a resource, stand on one.
+ * all versions of a resource, share one.
  */
 import { type Clock, hasCode } from "@quorate/base";
 import type { Kv } from "@quorate/mvcc";
@@ -15,7 +15,7 @@ import { HistoryReach } from "./history-reach.ts";
 import { statusOfKvError } from "./kv-status.ts";
 import type { ResourceExtent } from "./resource-store.ts";
 
-/** What a base is made of. */
+/** Options of a ResourceBase. */
 export interface ResourceBaseOptions {
   readonly kv: Kv;
   readonly clock: Clock;
@@ -26,7 +26,7 @@ export interface ResourceBaseOptions {
   readonly loaded: () => Promise<void>;
 }
 
-/** The common ground of the stores of one key prefix. */
+/** The state shared by the stores of one key prefix. */
 export class ResourceBase implements ResourceExtent {
   readonly kv: Kv;
   readonly clock: Clock;

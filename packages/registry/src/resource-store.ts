@@ -1,7 +1,7 @@
 /**
- * The seam between the front door and the objects: one `ResourceStore` a resource, the same for built-in and
- * custom kinds. Reads answer with bytes (`StoredObject.json`), never re-encoded; writes take decoded objects,
- * those of built-in kinds in the version that is stored. `contract/` holds what every provider must do.
+ * The interface between the API server and the objects: one `ResourceStore` a resource, the same for built-in
+ * and custom kinds. Reads return bytes (`StoredObject.json`), never re-encoded; writes take decoded objects,
+ * those of built-in kinds in the version that is stored. `contract/` has the contract suite.
  */
 
 import type { CommitTimes } from "@quorate/mvcc";
@@ -20,7 +20,7 @@ export interface StoredObject {
   readonly revision: number;
   /** JSON as served in the storage version, resourceVersion spliced in. Must not be changed. */
   readonly json: Buffer;
-  /** A fresh decoded copy, the caller's to change. */
+  /** A fresh decoded copy, which the caller may change. */
   decode(): KubernetesObject;
   /**
    * Encoded once for each (group version, media type), then shared; `encode` makes the bytes on the first
@@ -29,7 +29,7 @@ export interface StoredObject {
   encoded(form: string, encode: (object: KubernetesObject) => Buffer): Buffer;
 }
 
-/** What a client said about the point in time it wants. */
+/** The resourceVersion semantics that a client requested. */
 export interface ReadPoint {
   /** undefined or "": most recent. "0": any. */
   readonly resourceVersion?: string;
@@ -44,11 +44,11 @@ export interface ListOptions extends ReadPoint {
   readonly fieldSelector?: FieldSelector;
   readonly limit?: number;
   readonly continue?: string;
-  /** Called once the cache is as new as it has to be: what follows is reading. */
+  /** Called once the cache is fresh enough, before reading starts. */
   readonly reached?: () => void;
 }
 
-/** A page: its objects, and how to go on where there are more. */
+/** A page: its objects, and the continue token if there are more. */
 export interface ListResult {
   readonly items: readonly StoredObject[];
   readonly revision: number;
@@ -64,8 +64,8 @@ export interface WatchOptions extends ReadPoint {
   readonly allowBookmarks: boolean;
   readonly sendInitialEvents?: boolean;
   /**
-   * Is told why a stored object can't be read, which then counts as absent. Without it such an object ends
-   * the watch with an ERROR event, as it does for clients.
+   * Receives the reason why a stored object can't be read, which then counts as absent. Without it such an
+   * object ends the watch with an ERROR event, as it does for clients.
    */
   readonly onUnreadable?: ((error: unknown) => void) | undefined;
 }
@@ -87,25 +87,23 @@ export interface WatchEvent {
 /**
  * A cursor over the ring. The socket's owner pulls: `next` fills up to `max` events and returns how many;
  * when there is none, `onReady` is called once when there may be. No queue grows on behalf of a slow reader.
- * BOOKMARK events come when asked for; an ERROR event (its object holds a Status) is the last.
+ * BOOKMARK events are sent on request; an ERROR event (its object holds a Status) is the last.
  */
 export interface ObjectWatch {
   next(into: WatchEvent[], max: number): number;
   onReady(callback: () => void): void;
-  /**
-   * Asks for a BOOKMARK event once all others have been handed out; nothing where bookmarks are not allowed.
-   */
+  /** Requests a BOOKMARK event after all pending events; does nothing unless bookmarks are allowed. */
   requestBookmark(): void;
-  /** The revision up to which everything has been handed out: what a bookmark would say. */
+  /** The revision up to which everything has been delivered, as a bookmark would report it. */
   readonly revision: number;
   close(): void;
 }
 
-/** On whose behalf and with what admission a write is done. */
+/** The user, field manager and admission of a write. */
 export interface WriteContext extends StrategyContext {
   /**
-   * Runs validating admission on what is about to be stored; throws StatusError to refuse. Of a deletion both
-   * are the object that is to go, and `graceSeconds` is the time that it gets where its kind knows one.
+   * Runs validating admission on what is about to be stored; throws StatusError to deny. For a deletion both
+   * arguments are the object to delete, and `graceSeconds` is its grace period if the kind has one.
    */
   readonly admit?: (
     next: KubernetesObject,
@@ -113,33 +111,29 @@ export interface WriteContext extends StrategyContext {
     graceSeconds?: number,
   ) => Promise<void>;
   /**
-   * In whose name managed fields are kept of this write; absent: the caller has seen to them, or the write
-   * is one that nobody owns.
+   * The field manager of this write; absent: the caller has updated managedFields, or the write has no
+   * manager.
    */
   readonly manager?: string;
-  /** Told of each write where its time went, as far as the store knows. */
+  /** Receives the latency breakdown of each write, as far as the store reports it. */
   readonly committed?: (took: CommitTimes | undefined) => void;
   /** Spreads a large write over several turns of the event loop; absent: it runs in one go. */
   readonly pacer?: Pacer;
-  /** Collects texts for the Warning header. */
+  /** Collects messages for the Warning header. */
   readonly warn?: (text: string) => void;
 }
 
-/** What an update may do besides changing what is there. */
+/** Options of an update. */
 export interface UpdateOptions {
   /** Create the object where it is absent (kinds with createOnUpdate, server-side apply). */
   readonly createIfAbsent?: boolean;
-  /**
-   * Managed fields are part of what is wanted: the object is not written without them, however large it is.
-   */
+  /** managedFields are required: an object that is too large is not retried without them. */
   readonly keepsFields?: boolean;
-  /**
-   * `change` gets the very state that the update is compared with, not a copy, and must leave it as it is.
-   */
+  /** `change` gets the current state itself, not a copy, and must not modify it. */
   readonly sharesCurrent?: boolean;
 }
 
-/** meta/v1 DeleteOptions, checked. */
+/** meta/v1 DeleteOptions, validated. */
 export interface DeleteOptions {
   readonly gracePeriodSeconds?: number;
   readonly propagationPolicy?: "Orphan" | "Background" | "Foreground";
@@ -147,9 +141,9 @@ export interface DeleteOptions {
   readonly preconditions?: { readonly uid?: string; readonly resourceVersion?: string };
 }
 
-/** What became of a deletion. */
+/** The outcome of a deletion. */
 export interface DeleteResult {
-  /** Of the object, where it is at hand without decoding that. */
+  /** The object's uid, if it is available without decoding. */
   readonly uid?: string | undefined;
   /** The object as it was last (deleted), or as it is now (held by finalizers or a grace period). */
   readonly object: StoredObject;
@@ -160,19 +154,20 @@ export interface DeleteResult {
 export interface ResourceStore {
   readonly resource: ResourceTable;
   get(namespace: string, name: string, point?: ReadPoint): Promise<StoredObject>;
-  /** The cache as it is now, without waiting; undefined until it has loaded, and of custom resources. */
+  /** The cache as it is now, without waiting; undefined until it has loaded, and for custom resources. */
   readonly cached?: CachedObjects | undefined;
   list(options: ListOptions): Promise<ListResult>;
   watch(options: WatchOptions): Promise<ObjectWatch>;
   /**
-   * `object` is decoded, defaulted and admitted (mutating); takes it over. Fills uid, times, generation,
-   * generateName.
+   * `object` is decoded, defaulted and admitted (mutating); the store takes ownership. Fills uid, times,
+   * generation, generateName.
    */
   create(object: KubernetesObject, context: WriteContext): Promise<StoredObject>;
   /**
    * Reads, calls `change` with a copy of the current object (undefined where absent and createIfAbsent),
-   * writes what it returns if nobody was faster, else starts again. A resourceVersion in the returned
-   * metadata that is not the current one is a Conflict. Returns `created` when it was absent.
+   * writes what it returns unless a concurrent write came first, in which case it retries (as
+   * GuaranteedUpdate does). A resourceVersion in the returned metadata that is not the current one is a
+   * Conflict. Returns `created` when it was absent.
    */
   update(
     namespace: string,
@@ -188,53 +183,54 @@ export interface ResourceStore {
     context: WriteContext,
   ): Promise<DeleteResult>;
   deleteCollection(list: ListOptions, options: DeleteOptions, context: WriteContext): Promise<ListResult>;
-  /** Set where a webhook converts: gives an object of any version in another one, and does not change it. */
+  /** Set if a conversion webhook is used: returns a converted copy of an object of any version. */
   readonly convert?: (object: KubernetesObject, apiVersion: string) => Promise<KubernetesObject>;
 }
 
-/** Objects of a resource as `resourceVersion=0` would give them. */
+/** Objects of a resource as `resourceVersion=0` would return them. */
 export interface CachedObjects {
   find(namespace: string, name: string): StoredObject | undefined;
   countIn(namespace: string): number;
 }
 
-/** What a server holds of one resource, for metrics and flow control. */
+/** What a server holds of one resource, for metrics and APF. */
 export interface ResourceStatistics {
   readonly group: string;
   readonly resource: string;
   readonly objects: number;
-  /** Changes that watches can be resumed from without asking the store. */
+  /** Changes that watches can be resumed from without reading the store. */
   readonly recentChanges: number;
   readonly watches: number;
 }
 
-/** How much a request for a resource concerns, from memory and as of now. */
+/** The inputs of APF's work estimate for a resource, from memory. */
 export interface ResourceExtent {
   /** "": in all namespaces. */
   countIn(namespace: string): number;
-  /** Of an object as it lies in the cache. */
+  /** The average size of a cached object. */
   readonly averageBytes: number;
-  /** Watches of this process that may hear of a change; "" where namespace or name are not known. */
+  /** Watches of this process that may see a change; "" where namespace or name are not known. */
   watchesOf(namespace: string, name: string): number;
 }
 
 /** All stores of one API server. */
 export interface ObjectStores {
-  /** Of a custom resource that has several versions, the stored one where it is served. Throws a 404. */
-  store(group: string, resource: string): ResourceStore;
   /**
-   * The store of a resource in its own version: what a request for it works on from end to end. Throws a 404.
+   * Returns a resource's store; for a custom resource, in the storage version if that is served. Throws a
+   * 404.
    */
+  store(group: string, resource: string): ResourceStore;
+  /** The store of a resource in its own version: a request uses it from start to finish. Throws a 404. */
   storeOf(resource: ResourceTable): ResourceStore;
-  /** Undefined where the resource is not stored, or nobody has asked for it yet. */
+  /** Undefined where the resource is not stored, or has not been requested yet. */
   findExtent(resource: ResourceTable): ResourceExtent | undefined;
   /** One entry a stored resource, from memory. */
   statistics(): readonly ResourceStatistics[];
-  /** The revision up to which the caches know every change. */
+  /** The revision up to which the caches have every change. */
   readonly revision: number;
-  /** How old what the caches know may be, in milliseconds: 0 while the store answers. */
+  /** How stale the caches may be, in milliseconds: 0 while the store responds. */
   ageMs(): number;
-  /** Resolves once the caches know everything that was acknowledged before the call. */
+  /** Resolves once the caches have every write acknowledged before the call. */
   latest(): Promise<void>;
   /** The caches as they are now, for the stores on a fork of the Kv. */
   image(): CacheImage;

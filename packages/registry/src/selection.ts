@@ -1,12 +1,12 @@
 /**
- * What a list or a watch asks for, split into what narrows the keys (namespace, one name) and what must be
- * asked of each object (the rest of the selectors).
+ * The selectors of a list or watch, split into a key range (namespace, one name) and a predicate on each
+ * object (the remaining label and field selectors).
  */
 import { FieldSelector, type LabelSelector } from "@quorate/object";
 import type { Kind, ResourceTable } from "@quorate/schema";
 import type { CachedObject } from "./cache/cached-object.ts";
 
-/** Whether an object is among those asked for. */
+/** Whether an object matches the selectors. */
 export type Selects = (object: CachedObject) => boolean;
 
 /** A selection of objects. */
@@ -14,14 +14,14 @@ export interface Selection {
   /** Keys [start, end) of the cache; `end` undefined: no bound. */
   readonly start: string;
   readonly end: string | undefined;
-  /** Where all lies in one namespace. */
+  /** Set if the selection is within one namespace. */
   readonly namespace?: string;
-  /** Where only one object can be meant. */
+  /** Set if only one object can match. */
   readonly key?: string;
   /** Undefined: every object of the range is selected. */
   readonly selects: Selects | undefined;
   /**
-   * What is asked besides of a custom resource as its version shows it: conversion and defaults give it
+   * An additional predicate on a custom resource in the requested version: conversion and defaulting add
    * fields that are not stored.
    */
   readonly selectsShown?: Selects;
@@ -40,7 +40,7 @@ export interface SelectionOptions {
 
 const EVERYTHING: Selection = { start: "", end: undefined, selects: undefined, hasSelector: false };
 
-/** The selection that a list or a watch asks for; `kind` reads the fields. */
+/** The selection of a list or a watch; `kind` reads the fields. */
 export function selectionOf(resource: ResourceTable, kind: Kind, options: SelectionOptions): Selection {
   const { labelSelector, fieldSelector = FieldSelector.everything } = options;
   const hasLabels = labelSelector !== undefined && !labelSelector.isEverything;
@@ -60,7 +60,7 @@ export function selectionOf(resource: ResourceTable, kind: Kind, options: Select
   };
 }
 
-/** `Selection.selectsShown`; undefined where the fields can be read of what is stored. */
+/** `Selection.selectsShown`; undefined where the fields can be read from the stored object. */
 export function shownPredicate(kind: Kind, fields = FieldSelector.everything): Selects | undefined {
   if (kind.versions === undefined) return undefined;
   const isStored = fields.requirements.every(({ field }) => field.startsWith("metadata."));
@@ -92,10 +92,10 @@ function predicate(
     (labels === undefined || labels.matches(object.labels ?? {}));
 }
 
-/** Bound: sets of labels of which a selection remembers what it said. */
+/** Bound: label sets for which a selection caches its result. */
 const JUDGED_MAX = 64;
 
-/** Many objects share their labels (`readLabels`): those are judged once. */
+/** Many objects share their labels (`readLabels`): those are matched once. */
 function labelPredicate(selector: LabelSelector): Selects {
   const judged = new Map<CachedObject["labels"], boolean>();
   return ({ labels }) => {

@@ -5,7 +5,7 @@
 import { isIPv6 } from "node:net";
 import { STORE_DEFAULTS } from "./store-defaults.ts";
 
-/** The reference's default of --service-cluster-ip-range. */
+/** kube-apiserver's default of --service-cluster-ip-range. */
 export const DEFAULT_SERVICE_RANGE: string = STORE_DEFAULTS.serviceCidr;
 
 function bigintOf(address: string): bigint {
@@ -31,7 +31,7 @@ function textOf(value: bigint, isV6: boolean): string {
   return new URL(`http://[${long}]`).hostname.slice(1, -1);
 }
 
-/** The first usable address of `range` (the first of two ranges). */
+/** The first usable address of `range` (the first of two dual-stack ranges). */
 export function kubernetesServiceAddress(range: string): string {
   const [address = "", bits = "0"] = range.split(",")[0]!.split("/");
   const isV6 = isIPv6(address);

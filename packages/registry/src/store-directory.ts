@@ -1,8 +1,7 @@
 /**
- * Which store serves which resource. Built-in ones are opened at the start; those of custom resources when
- * they are first asked for, one for each version, on one cache. A definition that changes gives new stores to
- * new requests and leaves those under way the ones that they have; one that goes takes its stores and watches
- * with it.
+ * Maps resources to stores. Built-in stores are opened at startup; those of custom resources on first use,
+ * one for each version, on one cache. When a CRD changes, new requests get new stores and requests in flight
+ * keep theirs. When a CRD is deleted, its stores and watches are closed.
  */
 import type { Clock, Random } from "@quorate/base";
 import type { Kv } from "@quorate/mvcc";
@@ -34,13 +33,13 @@ import type { ConvertObjects } from "./versions/object-converter.ts";
 import { ObjectVersions } from "./versions/object-versions.ts";
 import { VersionedStore } from "./versions/versioned-store.ts";
 
-/** What stores are made of. */
+/** The dependencies of the stores. */
 export interface StoreDirectoryOptions {
   readonly kv: Kv;
   readonly schema: SchemaRegistry;
   readonly clock: Clock;
   readonly random: Random;
-  /** What all keys begin with, a slash at its end. */
+  /** The prefix of all keys, with a trailing slash. */
   readonly root: string;
   readonly feed: ChangeFeed;
   readonly freshness: CacheFreshness;
@@ -49,9 +48,9 @@ export interface StoreDirectoryOptions {
   /** See ObjectStoresOptions. */
   readonly isStale: ((key: string) => Promise<boolean>) | undefined;
   readonly requireWritable: (() => void) | undefined;
-  /** Resolves once the caches of the start have loaded. */
+  /** Resolves once the initial caches have loaded. */
   readonly started: () => Promise<void>;
-  /** Told of every change of a resource's cache, where there is one to be told. */
+  /** Returns the listener for changes of a resource's cache, if it has one. */
   readonly onChangeOf: (resource: ResourceTable) => ((key?: string) => void) | undefined;
 }
 
@@ -63,9 +62,9 @@ export class StoreDirectory {
   readonly #options: StoreDirectoryOptions;
   /** By key prefix. */
   readonly #bases = new Map<string, ResourceBase>();
-  /** The resource that is meant where no version is named, by `group/resource`. */
+  /** The default version of each resource, by `group/resource`. */
   #served = new Map<string, ResourceTable>();
-  /** Stores stay with the table that they were made for, as long as a request has it. */
+  /** Stores live as long as a request holds the schema table that they were created for. */
   #stores = new WeakMap<ResourceTable, GenericStore>();
   readonly #watchers = new Set<ObjectWatcher>();
   #serviceHooks: KindHooks = {};
@@ -108,12 +107,12 @@ export class StoreDirectory {
     return (this.#bases.get(table.keyPrefix) ?? this.#openBase(table, false)).cache;
   }
 
-  /** What the versions of a resource share, once one of them was asked for. */
+  /** What the versions of a resource share, once one of them has been requested. */
   findBase(resource: ResourceTable): ResourceBase | undefined {
     return this.#bases.get(resource.keyPrefix);
   }
 
-  /** Those of stores that were opened, each resource once. */
+  /** The stores that were opened, one for each resource. */
   *stores(): IterableIterator<{ readonly store: GenericStore; readonly cache: ResourceCache }> {
     for (const resource of this.#served.values()) {
       const store = this.#stores.get(resource);
@@ -130,7 +129,7 @@ export class StoreDirectory {
     yield* this.#watchers;
   }
 
-  /** Custom resources may have come or gone. */
+  /** Syncs with the schema: custom resources may have been added or removed. */
   follow(): void {
     const { schema } = this.#options;
     if (this.#generation === schema.generation) return;
@@ -167,7 +166,7 @@ export class StoreDirectory {
     this.#options.feed.remove(base.cache);
   }
 
-  /** Watchers of versions that were replaced are kept while anybody watches. */
+  /** Watchers of versions that were replaced are kept while they have open watches. */
   #forgetIdleWatchers(): void {
     const resources = this.#options.schema.knownResources();
     const current = new Set(Array.from(resources, (resource) => this.#stores.get(resource)?.watcher));
@@ -269,21 +268,18 @@ export class StoreDirectory {
   }
 }
 
-/** Reviews and bindings are answered, not stored. */
+/** Reviews and bindings are virtual resources and are not stored. */
 function isStored(resource: ResourceTable): boolean {
   return resource.verbs.includes("get") && resource.storageVersionHash !== undefined;
 }
 
-/** Whoever names no version is spared conversions. */
+/** Callers that name no version get the storage version, to avoid conversions. */
 function isStorageVersion({ definedBy }: ResourceTable): boolean {
   const versions = definedBy?.versions;
   return versions !== undefined && versions.storedAs === versions.apiVersion;
 }
 
-/**
- * Managed fields of writes that come not from a client, in the version in which the store's verbs see
- * objects.
- */
+/** Tracks managedFields for internal writes, in the version that the store's verbs work on. */
 function fieldTracker(schema: SchemaRegistry, resource: ResourceTable): WriteEnvironment["trackFields"] {
   const { group, version } = resource.storage;
   const seen = resource.definedBy ? resource : schema.findResourceOfKind(group, version, resource.kind);

@@ -15,7 +15,7 @@ const ACCEPTED: Readonly<Record<keyof typeof REFUSALS, readonly Kind[]>> = {
   x: ["int", "uint", "string", "bytes"],
 };
 
-/** Adds an issue where a format and its arguments can never go together. */
+/** Adds an issue where a format and its arguments can never match. */
 export function checkFormat({ target, arguments: args, at }: Call, issues: Issues): void {
   const [list] = args;
   if (target?.kind !== "literal" || typeof target.value !== "string" || list?.kind !== "list") return;
@@ -48,7 +48,7 @@ class OddArgument extends FormatError {
   }
 }
 
-/** The part of an argument that a clause can't write. */
+/** The part of an argument that a clause can't format. */
 function findOdd(node: Node, accepted: readonly Kind[], isDeep: boolean): Node | undefined {
   const isFine = ({ kind }: Type) => kind === "dyn" || accepted.includes(kind);
   if (!isFine(node.type)) return node;

@@ -1,6 +1,6 @@
 /**
- * Gives every node of a tree its type and every call the functions that it can mean, in the reference's words
- * where that fails. A node that stands at two places is checked once.
+ * The type checker: assigns every node its type and every call its candidate overloads, with cel-go's error
+ * messages. A node that is shared by two parents is checked once.
  */
 import type { Environment } from "../environment.ts";
 import type { Overload } from "../library/declaration.ts";
@@ -31,7 +31,7 @@ import {
 import { typeOf } from "../value/type-of.ts";
 import { Scope } from "./scope.ts";
 
-/** Types a tree in place. The issues say what is wrong; without any, no type is left open. */
+/** Types a tree in place. The issues say what is wrong; without any, every type is resolved. */
 export function check(tree: Node, environment: Environment, issues: Issues): void {
   new Checker(environment, issues).checkAll(tree);
 }
@@ -187,7 +187,7 @@ class Checker {
     return areFine ? BOOL : ERROR;
   }
 
-  /** An overload's result and parameters, its open types made this call's own. */
+  /** An overload's result and parameters, with fresh type parameters for this call. */
   #instantiate({ result, parameters, isGeneric }: Overload): readonly Type[] {
     const types = [result, ...parameters];
     if (!isGeneric) return types;
@@ -202,7 +202,7 @@ class Checker {
     return this.#bindings.isAssignable(joined, type) ? mostGeneral(joined, type) : DYN;
   }
 
-  /** The type of an entry; of what is inside where it is written with a `?`. */
+  /** The type of an entry; for an optional entry (`?`), of its content. */
   #entry(node: Node, isOptional: boolean): Type {
     const type = this.#check(node);
     if (!isOptional) return type;

@@ -1,7 +1,7 @@
-/** Names of loops, innermost first. */
+/** The scopes of comprehension variables, innermost first. */
 import type { Type } from "../type/type.ts";
 
-/** Variables of one loop, and those around it. */
+/** The variables of one comprehension, and the enclosing scope. */
 export class Scope {
   readonly #names: ReadonlyMap<string, Type>;
   readonly #parent: Scope | undefined;

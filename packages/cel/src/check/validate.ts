@@ -1,7 +1,4 @@
-/**
- * What is checked once all types fit: literals that a function can't take, and lists and maps of mixed
- * types.
- */
+/** AST validators, run after type checking: invalid literal arguments, and lists and maps of mixed types. */
 
 import { lookupTable } from "@quorate/base";
 import { compileRegex } from "../regex/regex.ts";
@@ -12,7 +9,7 @@ import { CelError } from "../value/cel-error.ts";
 import { Duration, Timestamp } from "../value/time.ts";
 import { checkFormat } from "./check-format.ts";
 
-/** Adds an issue for each; looks at every node once. */
+/** Adds an issue for each problem; visits every node once. */
 export function validate(tree: Node, issues: Issues): void {
   const seen = new Set<Node>();
   const visit = (node: Node, isInFormat: boolean): void => {

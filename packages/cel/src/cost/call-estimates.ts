@@ -1,6 +1,6 @@
 /**
- * What calls may cost, and how large what they give may be, by the sizes of their arguments: the figures of
- * the reference. They decide which rules a definition may hold, so they are part of the API.
+ * Static estimates of the cost and result size of calls, from the sizes of their arguments. The figures are
+ * cel-go's. They decide which validation rules a CRD may have, so they are part of the API.
  */
 
 import { lookupTable } from "@quorate/base";
@@ -9,17 +9,17 @@ import type { Type } from "../type/type.ts";
 import { type CostRange, covering, exactly, product, scaled, sum, UNKNOWN } from "./range.ts";
 import { LIST_COST, STRUCT_COST } from "./running.ts";
 
-/** An argument as far as costs ask about it. */
+/** An argument, as cost estimation sees it. */
 export interface Operand {
   readonly node: Node;
   readonly type: Type;
-  /** Characters, items or entries; everything is possible where nothing is known. */
+  /** Characters, items or entries; unbounded if unknown. */
   readonly size: CostRange;
-  /** Of a list: how large its items are. */
+  /** For a list: the size of its items. */
   readonly itemSize: CostRange;
 }
 
-/** A cost without that of the arguments; a size only where the call says more about it than its type. */
+/** The cost excluding the arguments, and the result size if the call determines it. */
 export interface CallEstimate {
   readonly cost: CostRange;
   readonly size?: CostRange | undefined;
@@ -59,7 +59,7 @@ const find: Estimate = (target, args) => ({
 
 const isText = ({ kind }: Type) => kind === "string" || kind === "bytes";
 
-/** Every item is looked at, texts character by character. */
+/** Every item is visited, strings character by character. */
 const searched: Estimate = (target) => {
   const { type, size, itemSize } = target!;
   const [item] = type.parameters;
@@ -67,7 +67,7 @@ const searched: Estimate = (target) => {
   return { cost: product(size, isText(item) ? sum(ONE, scaled(itemSize, PER_CHARACTER)) : ONE) };
 };
 
-/** How long a text may get when parts of it are replaced, and how short. */
+/** The minimum and maximum length of a string after replacements. */
 const replace: Estimate = (target, [old, by]) => {
   const { size } = target!;
   const count = (length: number, part: number, isLonger: boolean) => {
@@ -117,12 +117,12 @@ const containsAddress =
     return { cost: sum(...costs) };
   };
 
-/** A call that makes a list: for its size, and what making one costs. */
+/** A call that builds a list: its size plus the base cost of a list. */
 function allocation(size: CostRange, factor: number): CallEstimate {
   return { cost: sum(scaled(size, factor), exactly(1 + LIST_COST)), size };
 }
 
-/** A literal whole number, at least 0. */
+/** A non-negative integer literal. */
 function numberOf(operand: Operand | undefined, otherwise: number): number {
   const value = operand?.node.kind === "literal" ? operand.node.value : undefined;
   return typeof value === "number" && Number.isInteger(value) ? Math.max(0, value) : otherwise;
@@ -253,7 +253,7 @@ const BY_FUNCTION: Readonly<Record<string, Estimate>> = lookupTable({
   }),
 });
 
-/** The estimate for one function that a call may mean. */
+/** The estimate for one overload of a call. */
 export function estimateCall(
   name: string,
   overload: string,

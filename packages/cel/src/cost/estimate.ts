@@ -1,7 +1,7 @@
 /**
- * What an expression may cost at least and at most, before it ever runs: by the lengths that schemas allow,
- * and by what can be told from the expression itself. It follows the reference's reasoning step by step,
- * also where one could know better: the result decides whether a definition is accepted.
+ * Static cost estimation: the minimum and maximum cost of an expression, from the size limits of schemas and
+ * from the expression itself. It follows cel-go step by step, even where a tighter bound is possible, because
+ * the result decides whether a CRD is accepted.
  */
 import type { Environment } from "../environment.ts";
 import type { Call, Comprehension, ListLiteral, MapLiteral, Node, Select } from "../syntax/node.ts";
@@ -133,7 +133,7 @@ class Estimator {
     return sum(targetCost, cost);
   }
 
-  /** One function that a call may mean, with the cost of its arguments. */
+  /** One overload of a call, with the cost of its arguments. */
   #overload(
     node: Call,
     id: string,
@@ -244,7 +244,7 @@ class Estimator {
     return known ?? (node.kind === "identifier" ? this.#local(node.name)?.entry : undefined);
   }
 
-  /** The size of a value, undefined where nothing tells it. */
+  /** The size of a value, undefined if it is unknown. */
   #sizeOf(node: Node): CostRange | undefined {
     const known = this.#sizes.get(node) ?? sizeOfLiteral(node);
     if (known) return known;
@@ -270,7 +270,7 @@ class Estimator {
   }
 }
 
-/** Compat: keys have no length of their own in the reference's schemas. */
+/** Compat: keys have no length of their own in cel-go's schemas. */
 const KEY = { maxElements: 0 } as Shape;
 
 function coveringAll(sizes: readonly CostRange[]): CostRange {

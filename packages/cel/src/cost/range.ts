@@ -1,6 +1,6 @@
-/** Ranges of sizes and costs. What is beyond 64 bits counts as the largest number of 64 bits. */
+/** Ranges of sizes and costs. Values saturate at the largest 64-bit number. */
 
-/** The least and the most that something may be. */
+/** A minimum and a maximum. */
 export interface CostRange {
   readonly min: number;
   readonly max: number;
@@ -8,10 +8,10 @@ export interface CostRange {
 
 const MOST = 2 ** 64;
 
-/** Of what nothing is known. */
+/** The unbounded range. */
 export const UNKNOWN: CostRange = { min: 0, max: MOST };
 
-/** Always the same. */
+/** A range of one value. */
 export function exactly(value: number): CostRange {
   return { min: value, max: value };
 }
@@ -32,12 +32,12 @@ export function product(a: CostRange, b: CostRange): CostRange {
   return { min: Math.min(MOST, a.min * b.min), max: Math.min(MOST, a.max * b.max) };
 }
 
-/** So much for each, rounded up. */
+/** A range times a factor, rounded up. */
 export function scaled({ min, max }: CostRange, factor: number): CostRange {
   return { min: Math.min(MOST, Math.ceil(min * factor)), max: Math.min(MOST, Math.ceil(max * factor)) };
 }
 
-/** What covers both. */
+/** The smallest range that covers both. */
 export function covering(a: CostRange, b: CostRange): CostRange {
   return { min: Math.min(a.min, b.min), max: Math.max(a.max, b.max) };
 }

@@ -1,6 +1,6 @@
 /**
- * What calls cost while an expression runs: the figures of the reference, by function and overload. They
- * decide which expressions end with "cost limit exceeded", so they are part of the API.
+ * The runtime cost of calls: the figures of cel-go, by function and overload. They decide which expressions
+ * end with "cost limit exceeded", so they are part of the API.
  */
 
 import { lookupTable } from "@quorate/base";
@@ -12,11 +12,11 @@ export type CostOf = (args: readonly unknown[], result: unknown) => number;
 
 const PER_CHARACTER = 0.1;
 const PER_PATTERN_CHARACTER = 0.25;
-/** What making a list costs, besides its items. */
+/** What creating a list costs, besides its items. */
 export const LIST_COST = 10;
-/** What making a map costs, besides its entries. */
+/** What creating a map costs, besides its entries. */
 export const MAP_COST = 30;
-/** What building a value by its type costs, besides its fields. */
+/** What building a struct costs, besides its fields. */
 export const STRUCT_COST = 40;
 
 function traversal(size: number, factor = 1): number {
@@ -35,7 +35,7 @@ export const comparisonCost: CostOf = ([a, b]) => traversal(Math.min(costSize(a)
 const byPattern: CostOf = ([text, pattern]) =>
   traversal(1 + costSize(text)) * Math.ceil(costSize(pattern) * PER_PATTERN_CHARACTER);
 
-/** Everything in a value, one for each number and the like. */
+/** The total size of a value, with 1 for each scalar. */
 function wholeSize(value: unknown): number {
   if (typeof value === "string") return Math.floor(Buffer.byteLength(value) * PER_CHARACTER);
   if (value instanceof Uint8Array) return Math.floor(value.length * PER_CHARACTER);
@@ -46,7 +46,7 @@ function wholeSize(value: unknown): number {
 
 const byWhole: CostOf = ([first]) => wholeSize(first);
 
-/** Lists that a call makes: the base cost of a list, 1 for the call, and something for each item. */
+/** Lists that a call creates: the base cost of a list, 1 for the call, and a cost for each item. */
 const allocation = (size: number, factor = 1) => Math.trunc(size * factor) + 1 + LIST_COST;
 const byResult: CostOf = (_, result) => allocation(costSize(result));
 
@@ -78,7 +78,7 @@ const containsAddress =
 
 const AUTHORIZATION_CHECK = 350_000;
 
-/** By overload, which goes before the function. */
+/** Costs by overload, which take precedence over those by function. */
 const BY_OVERLOAD: Readonly<Record<string, CostOf | number>> = lookupTable({
   starts_with_string: bySecond,
   ends_with_string: bySecond,
@@ -151,9 +151,7 @@ const BY_FUNCTION: Readonly<Record<string, CostOf | number>> = lookupTable({
   },
 });
 
-/**
- * The cost of a call, a number where it is always the same; `overload` is undefined where types don't tell.
- */
+/** The cost of a call, a number if it is constant; `overload` is undefined for dynamic dispatch. */
 export function callCost(name: string, overload: string | undefined): CostOf | number {
   if (overload !== undefined) {
     if (/^list_.*_sort$/.test(overload)) return selfComparison(0);

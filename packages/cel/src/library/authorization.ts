@@ -1,6 +1,6 @@
 /**
- * `authorizer.group('apps').resource('deployments').check('create').allowed()`: questions to the server's
- * authorizer, put together step by step. Who answers them is the host's.
+ * `authorizer.group('apps').resource('deployments').check('create').allowed()`: the authorizer library, which
+ * builds authorization checks step by step. The host supplies the authorizer.
  */
 import { checkDns1123Label, checkDns1123Subdomain } from "@quorate/object";
 import { struct, type Type } from "../type/type.ts";
@@ -8,10 +8,10 @@ import { Boxed } from "../value/boxed.ts";
 import { CelError } from "../value/cel-error.ts";
 import { declare } from "./declaration.ts";
 
-/** What is asked: a verb on a path, or on a resource. All texts are as the expression gave them. */
+/** An authorization check: a verb on a path or on a resource. All strings are as the expression gave them. */
 export interface AuthorizationQuestion {
   readonly verb?: string;
-  /** Of requests that are about no resource. */
+  /** For non-resource requests. */
   readonly path?: string;
   readonly group?: string;
   readonly resource?: string;
@@ -20,18 +20,18 @@ export interface AuthorizationQuestion {
   readonly name?: string;
   readonly fieldSelector?: string;
   readonly labelSelector?: string;
-  /** Whom the question is about, where it isn't the user of the request. */
+  /** The service account to check instead of the requesting user. */
   readonly serviceAccount?: { readonly namespace: string; readonly name: string };
 }
 
-/** What the authorizer says. */
+/** The authorizer's decision. */
 export interface AuthorizationAnswer {
   readonly allowed: boolean;
   readonly reason: string;
   readonly error?: string | undefined;
 }
 
-/** Answers at once: an expression doesn't wait. */
+/** Synchronous: an expression can't wait. */
 export type Authorize = (question: AuthorizationQuestion) => AuthorizationAnswer;
 
 const named = (name: string) => struct(`kubernetes.authorization.${name}`);
@@ -44,7 +44,7 @@ const GROUP_CHECK = named("GroupCheck");
 export const RESOURCE_CHECK = named("ResourceCheck");
 const DECISION = named("Decision");
 
-/** A question that is being put together; its type says which words may follow. */
+/** A check under construction; its type determines which methods may follow. */
 class Inquiry extends Boxed {
   readonly authorize: Authorize;
   readonly type: Type;
@@ -88,7 +88,7 @@ export function authorizerValue(authorize: Authorize): unknown {
   return new Inquiry(authorize, AUTHORIZER, {});
 }
 
-/** The value of `authorizer.requestResource`: a question about what the request itself is about. */
+/** The value of `authorizer.requestResource`: a check of the request's own resource. */
 export function requestResourceValue(authorize: Authorize, resource: AuthorizationQuestion): unknown {
   return new Inquiry(authorize, RESOURCE_CHECK, resource);
 }
@@ -99,7 +99,7 @@ function ofServiceAccount(authorizer: Inquiry, namespace: string, name: string):
   return authorizer.with({ serviceAccount: { namespace, name } });
 }
 
-/** One more word of a question; some may not be blank. */
+/** One builder method of a check; some arguments may not be blank. */
 const word =
   (key: keyof AuthorizationQuestion, type?: Type, isNeeded = false) =>
   (inquiry: Inquiry, value: string): unknown =>

@@ -37,7 +37,7 @@ function dayOfYear(date: Date): number {
   return Math.floor((date.getTime() - newYear.getTime()) / DAY_MS);
 }
 
-/** How far a zone is from UTC at a moment, in seconds. */
+/** A time zone's UTC offset at an instant, in seconds. */
 function offsetOf(zone: string, { seconds }: Timestamp): number | CelError {
   const colon = zone.indexOf(":");
   if (colon < 0) return namedOffset(zone, seconds);
@@ -53,7 +53,7 @@ function offsetOf(zone: string, { seconds }: Timestamp): number | CelError {
   return (Number(hours) * 60 + Number(minutes) * (zone.startsWith("-") ? -1 : 1)) * 60;
 }
 
-/** Bound: formats are costly to make, so some are kept; there are only some hundred zones. */
+/** Bound: formats are expensive to create, so they are cached; there are only some hundred zones. */
 const formats = new Map<string, Intl.DateTimeFormat>();
 
 function namedOffset(zone: string, seconds: number): number | CelError {

@@ -1,4 +1,4 @@
-/** `size`, regular expressions, and what loops make maps with. */
+/** `size`, regular expressions, and the helpers with which comprehensions build maps. */
 
 import { compileRegex } from "../regex/regex.ts";
 import { CelError } from "../value/cel-error.ts";

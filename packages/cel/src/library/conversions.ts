@@ -1,4 +1,4 @@
-/** `int(x)`, `string(x)` and the others: one type from another, or the reference's words where that fails. */
+/** Type conversions (`int(x)`, `string(x)`, ...), with cel-go's error messages. */
 import { parseBool } from "@quorate/base";
 import { Type } from "../type/type.ts";
 import { CelError } from "../value/cel-error.ts";
@@ -59,7 +59,7 @@ function toBool(text: string): unknown {
 
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** Text from UTF-8. */
+/** Decodes UTF-8. */
 function decodeText(bytes: Uint8Array): string | CelError {
   try {
     return utf8.decode(bytes);
@@ -68,7 +68,7 @@ function decodeText(bytes: Uint8Array): string | CelError {
   }
 }
 
-/** What `string(x)` gives for numbers, times and truth. */
+/** `string(x)` for numbers, times and booleans. */
 export function toText(value: unknown): string | CelError {
   if (isDouble(value)) return shortestText(doubleValue(value));
   if (value instanceof Uint8Array) return decodeText(value);
@@ -80,7 +80,7 @@ export function toText(value: unknown): string | CelError {
 
 const same = (value: unknown) => value;
 
-/** `type`, `dyn` and the functions that are called as types are. */
+/** `type`, `dyn` and the conversion functions. */
 export const CONVERSIONS = declare({
   "type: type(A) -> type<A>": typeOf,
   "to_dyn: dyn(A) -> dyn": same,

@@ -1,12 +1,12 @@
 /**
- * How a library declares its functions: one line of text for name and types, one function that does it.
+ * How a library declares its functions: a signature string and an implementation.
  *
  *     "string_char_at_int: (string).charAt(int) -> string": (text, at) => ...
  *     "string_to_ip: ip(string) -> IP": (text) => ...
  *
- * The id before the colon is the reference's: costs go by it. Capital letters `A`, `K`, `V` stand for any
- * type, the same one at each place. Arguments arrive checked against their types, so a function can trust
- * them; an answer may be a CelError.
+ * The id before the colon is cel-go's overload id, which determines the cost. Capital letters `A`, `K`, `V`
+ * are type parameters. Arguments arrive checked against their types, so a function can trust them; a result
+ * may be a CelError.
  */
 
 import { lookupTable } from "@quorate/base";
@@ -29,13 +29,13 @@ import {
   UINT,
 } from "../type/type.ts";
 
-/** What a function does with its arguments, the receiver first. */
+/** The implementation of an overload; the receiver is the first argument. */
 export type Implementation = (
   // biome-ignore lint/suspicious/noExplicitAny: the declared types say what arrives
   ...args: any[]
 ) => unknown;
 
-/** One function for one list of types. */
+/** One overload of a function. */
 export interface Overload {
   readonly id: string;
   readonly name: string;
@@ -43,9 +43,9 @@ export interface Overload {
   /** The receiver's type first, where there is one. */
   readonly parameters: readonly Type[];
   readonly result: Type;
-  /** Absent where the interpreter does it by itself, as for operators. */
+  /** Absent if the interpreter implements it, as for operators. */
   readonly run: Implementation | undefined;
-  /** Whether it names types that a call decides. */
+  /** Whether it has type parameters. */
   readonly isGeneric: boolean;
 }
 
@@ -64,7 +64,7 @@ const NAMED: Readonly<Record<string, Type>> = lookupTable({
 
 const SIGNATURE = /^([^:\s]+): (?:\((.+?)\)\.)?([^(\s]+)\((.*)\) -> (.+)$/;
 
-/** `list<A>` and the like, by the names above and those that the library brings. */
+/** Parses a type such as `list<A>`, using the names above and the library's own. */
 function parseType(text: string, own: Readonly<Record<string, Type>>): Type {
   const generic = /^(\w+)<(.+)>$/.exec(text);
   if (!generic) return NAMED[text] ?? own[text] ?? parameter(text);
@@ -73,7 +73,7 @@ function parseType(text: string, own: Readonly<Record<string, Type>>): Type {
   return { list: listOf, optional: optionalOf, type: typeOfType }[generic[1] as "list"](inner[0]!);
 }
 
-/** At the commas outside of `<>`. */
+/** Splits at commas outside `<>`. */
 function splitTypes(text: string): string[] {
   return text === "" ? [] : text.split(/, (?![^<]*>(?!<))/);
 }

@@ -1,4 +1,4 @@
-/** All functions by name, as new expressions may use them, and with what the newest version brought. */
+/** All functions by name, for new expressions and for stored ones. */
 import type { Type } from "../type/type.ts";
 import { AUTHORIZATION } from "./authorization.ts";
 import { CALENDAR } from "./calendar.ts";
@@ -36,7 +36,7 @@ const ALL: readonly Overload[] = [
   ...AUTHORIZATION,
 ];
 
-/** What only expressions that build patches may call: keys as JSON pointers have them. */
+/** Functions for patch expressions only: escaping of keys for JSON pointers. */
 export const PATCH_FUNCTIONS: readonly Overload[] = declare({
   "string_jsonpatch_escapeKey_string: jsonpatch.escapeKey(string) -> string": (key: string) =>
     key.replaceAll("~", "~0").replaceAll("/", "~1"),

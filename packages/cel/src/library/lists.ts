@@ -24,7 +24,7 @@ const ZEROS: Readonly<Record<string, unknown>> = lookupTable({
   duration: new Duration(0n),
 });
 
-/** Bound: the longest list that a function makes from nothing. */
+/** Bound: the longest list that a function generates. */
 const LENGTH_MAX = 1_000_000;
 
 function isSorted(list: List): unknown {
@@ -44,7 +44,7 @@ function sum(zero: unknown) {
   };
 }
 
-/** The first item that no other is before (`sign` -1) or after (1). */
+/** The first minimum (`sign` -1) or maximum (1). */
 function extreme(name: string, sign: 1 | -1) {
   return (list: List): unknown => {
     if (list.length === 0) return new CelError(`${name} called on empty list`);
@@ -151,7 +151,7 @@ export const LISTS = [
   ),
 ];
 
-/** What 1.37 brought: for expressions that are stored already. */
+/** Added in 1.37, so available only to stored expressions. */
 export const LISTS_OF_1_37 = declare({
   "list_includes_dyn_dyn: (dyn).includes(dyn) -> bool": includes,
 });

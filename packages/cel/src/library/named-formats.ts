@@ -24,7 +24,7 @@ type Check = (text: string) => readonly string[];
 class NamedFormat extends Boxed {
   readonly name: string;
   readonly check: Check;
-  /** The length of the reference's pattern, by which a check is paid. */
+  /** The length of kube-apiserver's pattern, which determines the cost of a check. */
   readonly patternSize: number;
 
   constructor(name: string, check: Check, patternSize: number) {

@@ -63,7 +63,7 @@ class Cidr extends Boxed implements Network {
     return `${addressText(this.bytes)}/${this.prefix}`;
   }
 
-  /** Whether an address lies in the network. */
+  /** Whether an address is in the network. */
   contains(bytes: readonly number[]): boolean {
     const { prefix } = this;
     return (
@@ -72,7 +72,7 @@ class Cidr extends Boxed implements Network {
   }
 }
 
-/** Why a text is no address, in the words of Go's netip. */
+/** Why a string is not an address, with the messages of Go's netip. */
 function problemOf(text: string): string {
   if (!/[.:]/.test(text)) return "unable to parse IP";
   if (text.includes(":")) return "unable to parse IP";
@@ -147,7 +147,7 @@ function isGlobalUnicast(ip: Ip): boolean {
 
 const containsIp = (network: Cidr, other: Ip | string): unknown => {
   const ip = typeof other === "string" ? parseAddress(other) : other;
-  // Compat: the reference says no more about a text that is no address.
+  // Compat: kube-apiserver gives no more detail about an invalid address.
   return ip instanceof CelError ? new CelError("no such overload") : network.contains(ip.bytes);
 };
 

@@ -1,10 +1,10 @@
-/** Operators and their types. The interpreter works on them by itself: see plan/. */
+/** Operators and their types. The interpreter implements them: see plan/. */
 import { declare, type Overload } from "./declaration.ts";
 
 const NUMBERS = ["int64", "uint64", "double"] as const;
 const NAMES = { int64: "int", uint64: "uint", double: "double" } as const;
 
-/** An order over all numbers, and over the others among their own. */
+/** Comparisons work across all numeric types, and otherwise within one type. */
 function comparison(symbol: string, id: string): Overload[] {
   const table: Record<string, undefined> = {};
   const add = (suffix: string, left: string, right: string) => {
@@ -26,7 +26,7 @@ function arithmetic(symbol: string, id: string, types: readonly (keyof typeof NA
   });
 }
 
-/** Every operator for every pair of types that it takes. */
+/** Every operator for every pair of types that it accepts. */
 export const OPERATORS: readonly Overload[] = [
   ...declare({
     "conditional: _?_:_(bool, A, A) -> A": undefined,

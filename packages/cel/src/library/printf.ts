@@ -1,5 +1,5 @@
 /**
- * `'%s is %d'.format([...])`: the clauses of a format, and how each writes a value. The reader is shared by
+ * `'%s is %d'.format([...])`: the clauses of a format, and how each formats a value. The parser is shared by
  * the compiler, which checks literal formats against the types of their arguments.
  */
 
@@ -19,13 +19,13 @@ import { toText } from "./conversions.ts";
 const PRECISION_MAX = 1100;
 const PRECISION = 6;
 
-/** What stands after a `%`. */
+/** What follows a `%`. */
 export interface Clause {
   readonly verb: "b" | "d" | "e" | "f" | "o" | "s" | "X" | "x";
   readonly precision: number;
 }
 
-/** A format that can't be used; `argument` is the one to blame, if one is. */
+/** An invalid format; `argument` is the offending one, if any. */
 export class FormatError extends Error {
   readonly argument: number | undefined;
 
@@ -35,7 +35,7 @@ export class FormatError extends Error {
   }
 }
 
-/** What each clause says of a value that it can't write. */
+/** Each clause's error message for a value that it can't format. */
 export const REFUSALS: Readonly<Record<Clause["verb"], string>> = {
   b: "only integers and bools can be formatted as binary",
   d: "decimal clause can only be used on integers",
@@ -51,7 +51,7 @@ export const REFUSALS: Readonly<Record<Clause["verb"], string>> = {
 
 const CLAUSE = /%(?:%|(?:\.(\d*))?(.?))/su;
 
-/** The format with each clause replaced by what `write` makes of it; throws FormatError. */
+/** The format with each clause replaced by the result of `write`; throws FormatError. */
 export function interpolate(
   format: string,
   count: number,
@@ -115,7 +115,7 @@ function writeClause(value: unknown, { verb, precision }: Clause): string {
 
 const SPECIAL: Readonly<Record<string, number>> = lookupTable({ Infinity, "-Infinity": -Infinity, NaN });
 
-/** A double, also as one of the three texts that stand for what has no digits. */
+/** A double, or one of the three strings for NaN and the infinities. */
 function asDouble(value: unknown): number | undefined {
   if (typeof value === "string") return SPECIAL[value];
   return isDouble(value) ? doubleValue(value as number | Double) : undefined;
@@ -131,7 +131,7 @@ function wholeOf(value: unknown): number | bigint | undefined {
   return isInt(value) ? value : undefined;
 }
 
-/** Compat: digits stand in groups, as in the reference's English. */
+/** Compat: digits are grouped, as in cel-go's English locale. */
 function fixed(value: unknown, precision: number): string | undefined {
   const number = asDouble(value);
   if (number === undefined) return undefined;
@@ -145,7 +145,7 @@ function fixed(value: unknown, precision: number): string | undefined {
 
 const SUPERSCRIPTS = "⁰¹²³⁴⁵⁶⁷⁸⁹";
 
-/** Compat: the reference takes the precision for a width, and always writes six digits. */
+/** Compat: cel-go treats the precision as a width, and always writes six digits. */
 function scientific(value: unknown, precision: number): string | undefined {
   const number = asDouble(value);
   if (number === undefined) return undefined;
@@ -176,7 +176,7 @@ const WRITERS: Readonly<Record<Clause["verb"], (value: unknown, precision: numbe
   x: hexadecimal,
 };
 
-/** `%s`, as which everything but values of other libraries can be written. */
+/** `%s`, which accepts everything except opaque values of other libraries. */
 export function plainText(value: unknown): string | undefined {
   if (typeof value === "string") return value;
   if (Array.isArray(value) || isMap(value)) return innerText(value);
@@ -187,7 +187,7 @@ export function plainText(value: unknown): string | undefined {
   return text;
 }
 
-/** A value within a list or map: texts in quotes, times with the call that makes them. */
+/** A value within a list or map: strings quoted, times as constructor calls. */
 function innerText(value: unknown): string {
   spend(50);
   spendOn(value);

@@ -1,4 +1,4 @@
-/** `quantity('1.5Gi')`: amounts of resources, exactly. */
+/** `quantity('1.5Gi')`: exact resource quantities. */
 import { Quantity, QuantityError } from "@quorate/object";
 import { struct, type Type } from "../type/type.ts";
 import { Boxed } from "../value/boxed.ts";
@@ -7,7 +7,7 @@ import { doubleOf, intOf } from "../value/number.ts";
 import { declare } from "./declaration.ts";
 
 const QUANTITY_TYPE = struct("kubernetes.Quantity");
-/** Digits that the reference keeps as an int and a power of ten; other amounts never count as whole. */
+/** Digits that kube-apiserver holds as an int and a power of ten; other quantities are never integers. */
 const DIGITS_MAX = 18;
 
 class Amount extends Boxed {
@@ -28,7 +28,7 @@ class Amount extends Boxed {
     return other instanceof Amount && other.quantity.compare(this.quantity) === 0;
   }
 
-  /** Compat: `1000m` and `1.0` are not whole, though they are 1. */
+  /** Compat: `1000m` and `1.0` are not integers, though they are 1. */
   whole(): number | bigint | undefined {
     const { unscaled, scale } = this.quantity;
     const int = this.isShort && scale <= 0 ? intOf(unscaled * 10n ** BigInt(-scale)) : undefined;
@@ -44,7 +44,7 @@ class Amount extends Boxed {
   }
 }
 
-/** Whether the reference keeps an amount in its short form; binary units take some of the digits. */
+/** Whether kube-apiserver holds a quantity in its int64 form; binary units take some of the digits. */
 function isShort(text: string): boolean {
   const [, whole = "", fraction, unit] = /^[+-]?0*(\d*)(?:\.(\d*))?([KMGTPE]i)?/.exec(text)!;
   if (!unit) return whole.length + (fraction?.length ?? 0) <= DIGITS_MAX;
@@ -63,7 +63,7 @@ function parse(text: string): Amount | CelError {
 
 const ofInt = (value: number | bigint) => new Amount(Quantity.ofInteger(value), true);
 
-/** Compat: roundings included. The reference's long form always counts in billionths. */
+/** Compat: roundings included. kube-apiserver's arbitrary-precision form always counts in billionths. */
 function toDouble({ isShort, quantity: { unscaled, scale } }: Amount): unknown {
   return isShort
     ? doubleOf(Number(unscaled) * 10 ** -scale)

@@ -1,4 +1,4 @@
-/** Functions of texts. Positions count code points. */
+/** String functions. Positions count code points. */
 import { SHORT_ESCAPES } from "@quorate/object";
 import { CelError } from "../value/cel-error.ts";
 import { codePointCount, isPlain, LENGTH_MAX, TOO_LONG } from "../value/text.ts";
@@ -10,7 +10,7 @@ function outOfRange(at: Int): CelError {
   return new CelError(`index out of range: ${at}`);
 }
 
-/** A part of a text by code points. */
+/** A substring by code points. */
 function slice(text: string, start: number, end?: number): string {
   return isPlain(text) ? text.slice(start, end) : Array.from(text).slice(start, end).join("");
 }
@@ -85,7 +85,7 @@ function join(texts: readonly string[], separator = ""): unknown {
   return size > LENGTH_MAX ? TOO_LONG : texts.join(separator);
 }
 
-/** Blanks as Unicode has them, which is what Go trims: without the byte order mark. */
+/** Unicode white space, as Go trims it: without the byte order mark. */
 const BLANKS = "[\\t-\\r \\x85\\xa0\\u1680\\u2000-\\u200a\\u2028\\u2029\\u202f\\u205f\\u3000]";
 const BLANK = new RegExp(BLANKS);
 
@@ -103,7 +103,7 @@ function quote(text: string): string {
   return `"${text.toWellFormed().replace(/[\x07-\r"\\]/g, (char) => SHORT_ESCAPES[char]!)}"`;
 }
 
-/** Methods of texts, `join` and `strings.quote`. */
+/** Methods of strings, `join` and `strings.quote`. */
 export const STRINGS = declare({
   "contains_string: (string).contains(string) -> bool": (text: string, part: string) => text.includes(part),
   "ends_with_string: (string).endsWith(string) -> bool": (text: string, part: string) => text.endsWith(part),

@@ -35,7 +35,7 @@ class Url extends Boxed {
   }
 }
 
-/** What is wrong with a text that is no URL. */
+/** Why a string is not a URL. */
 class UrlProblem extends Error {}
 
 function fail(problem: string): never {
@@ -86,7 +86,7 @@ function parseAuthority(authority: string): { user: string; host: string } {
   return odd ? fail(`invalid character ${goQuote(odd[0])} in host name`) : { user, host };
 }
 
-/** The URL of a text, or why there is none, as Go says it. */
+/** Parses a URL, or returns Go's error message. */
 export function parseUrl(text: string): Url | CelError {
   try {
     return new Url(parse(text));
@@ -102,7 +102,7 @@ function toUrl(text: string): unknown {
   return new CelError(`URL parse error during conversion from string: ${url.message}`);
 }
 
-/** The path as it was written where that is fit to be sent, else escaped anew. */
+/** The path as written if that is a valid encoding, otherwise escaped again. */
 function escapedPath({ parts: { path } }: Url): string {
   if (path === "*" || /^(?:[A-Za-z0-9\-._~!$&'()*+,;=:@/[\]]|%[0-9a-fA-F]{2})*$/.test(path)) return path;
   const bytes = Buffer.from(path, "utf8").toString("latin1");
@@ -122,7 +122,7 @@ function decodeQuery(text: string): string | undefined {
   }
 }
 
-/** Parameters with all their values; what can't be read is left out. */
+/** Parameters with all their values; malformed ones are left out. */
 function queryOf({ parts: { query } }: Url): CelMap {
   const values = new CelMap();
   for (const part of query.split("&")) {

@@ -53,7 +53,7 @@ function compare(a: Version, b: Version): number {
 
 const isNumber = (text: string) => /^\d+$/.test(text);
 
-/** Numbers come before texts. */
+/** Numeric identifiers sort before alphanumeric ones. */
 function comparePrereleases(a: string, b: string): number {
   if (isNumber(a) && isNumber(b)) return compareNumbers(BigInt(a), BigInt(b));
   return isNumber(a) !== isNumber(b) ? (isNumber(a) ? -1 : 1) : compareText(a, b);
@@ -98,7 +98,7 @@ function wrongNumber(name: string, text: string): CelError {
   return new CelError(`${title} number must not contain leading zeroes ${goQuote(text)}`);
 }
 
-/** Takes a leading `v`, leading zeros and missing parts out of the way first. */
+/** Normalizes a leading `v`, leading zeros and missing parts first. */
 function parseLoosely(text: string): Version | CelError {
   const parts = text.replace(/^v/, "").split(".");
   const three = [...parts.slice(0, 2), ...(parts.length > 2 ? [parts.slice(2).join(".")] : [])];

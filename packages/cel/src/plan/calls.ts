@@ -9,14 +9,14 @@ import { spendOn } from "../value/effort.ts";
 import { dispatcher } from "./dispatch.ts";
 import { constant, type Evaluate, type Planned } from "./planned.ts";
 
-/** A program that can't be made: a constant that no run could use. */
+/** Program instantiation failed: a constant is invalid in every run. */
 export class PlanError extends Error {}
 
-/** What ends a run that costs too much. */
+/** The error of a run that exceeds its cost limit. */
 export const LIMIT_EXCEEDED = new CelError("operation cancelled: actual cost limit exceeded");
 
 const CONVERSIONS = new Set("bool bytes double duration dyn int string timestamp type uint".split(" "));
-/** Functions whose cost goes by what they give; all others are paid before they run. */
+/** Functions whose cost depends on their result; all others are charged before they run. */
 const PAID_AFTERWARDS = new Set(["join", "slice", "lists.range", "reverse"]);
 
 /** A call whose arguments are planned, the receiver first. */
@@ -36,7 +36,7 @@ export function planCall(node: Call, args: readonly Planned[]): Planned {
   return { kind: "value", run: evaluate };
 }
 
-/** The function itself, or what finds it at run time where types leave something open. */
+/** The overload's implementation, or a runtime dispatcher if the types are dynamic. */
 function implementation(
   { name, overloads, target, arguments: args }: Call,
   only: Overload | undefined,
@@ -47,8 +47,8 @@ function implementation(
 }
 
 /**
- * Compat: the reference counts little or nothing for some functions that go through all of a value, so that
- * is counted beside the cost.
+ * Compat: cel-go counts little or nothing for some functions that traverse a whole value, so that is counted
+ * beside the cost.
  */
 function counted(result: unknown): unknown {
   spendOn(result);
@@ -63,7 +63,7 @@ function isAnything({ kind }: Type): boolean {
   return kind === "dyn" || kind === "parameter";
 }
 
-/** Regular expressions that are written out are compiled once. */
+/** Literal regular expressions are compiled once. */
 function withPattern({ name }: Call, args: readonly Planned[]): Implementation | undefined {
   if (name !== "matches" && name !== "find" && name !== "findAll") return undefined;
   const pattern = args[1]?.constant?.value;
@@ -85,7 +85,7 @@ interface CallTraits {
   readonly isPaidAfterwards: boolean;
 }
 
-/** Compat: a call that fails for its arguments has its cost where all of them were computed. */
+/** Compat: a call that fails for its arguments is charged if all of them were computed. */
 function costOfFailure(args: readonly unknown[], cost: CostOf | number): number {
   return typeof cost === "number" ? cost : cost(args, undefined) || 1;
 }

@@ -1,11 +1,11 @@
-/** Finds the function that a call means by the values it gets, where their types didn't tell. */
+/** Dynamic dispatch: selects an overload by the runtime values of the arguments. */
 import type { Implementation, Overload } from "../library/declaration.ts";
 import { BOOL, BYTES, DOUBLE, INT, LIST, MAP, STRING, type Type } from "../type/type.ts";
 import { CelError } from "../value/cel-error.ts";
 import { entryOf, isMap, keysOf } from "../value/collection.ts";
 import { typeOf } from "../value/type-of.ts";
 
-/** Whether a value is of a type; of a list or map the first entry speaks for all. */
+/** Whether a value is of a type; for a list or map only the first entry is checked. */
 function isOf(type: Type, value: unknown): boolean {
   if (type.kind === "dyn" || type.kind === "parameter") return true;
   if (typeOf(value).name !== type.name) return false;
@@ -21,15 +21,15 @@ function isOf(type: Type, value: unknown): boolean {
   return true;
 }
 
-/** What `typeOf` gives for values of JSON, lists and maps whatever is in them. */
+/** The results of `typeOf` for JSON values, ignoring the element types of lists and maps. */
 const FAMILIES: readonly Type[] = [BOOL, BYTES, DOUBLE, INT, LIST, MAP, STRING];
 
-/** Whether the family of a value's type says all that such a parameter asks. */
+/** Whether a value's type kind is enough to match such a parameter. */
 function isFamily({ parameters }: Type): boolean {
   return parameters.every(({ kind }) => kind === "dyn" || kind === "parameter");
 }
 
-/** The functions of a name as one, which picks by the arguments. */
+/** Combines the overloads of a name into one function that selects by the arguments. */
 export function dispatcher(name: string, overloads: readonly Overload[]): Implementation {
   const candidates = overloads.filter(({ run }) => run !== undefined);
   const general = generalDispatcher(name, candidates);

@@ -1,6 +1,6 @@
 /**
- * Macros as loops. Each counts for every item what the reference's general form of it costs: the condition,
- * the result that is carried along, and the step.
+ * Macros as loops. For every item each one charges what cel-go's general comprehension costs: the condition,
+ * the accumulator and the step.
  */
 
 import { lookupTable } from "@quorate/base";
@@ -21,10 +21,7 @@ export interface LoopParts {
   readonly body: Planned;
 }
 
-/**
- * What variables of a loop over JSON with a schema say about it: the first, and the second where there is
- * one.
- */
+/** The shapes of a loop's one or two variables, when it iterates over JSON with a schema. */
 export function shapesOfLoop({ secondVariable }: Comprehension, range: Planned): (Shape | undefined)[] {
   const { shape } = range.json ?? {};
   if (!shape?.element) return [undefined, undefined];
@@ -53,8 +50,8 @@ function rangeOf({ range }: LoopParts): Evaluate {
 }
 
 /**
- * Sets the loop's variables to each item in turn, until a turn gives a result. That is the answer,
- * `undefined` where all turns gave none.
+ * Sets the loop's variables to each item in turn, until an iteration yields a result. Returns that, or
+ * `undefined` if none does.
  */
 function iterate(frame: Frame, items: unknown, parts: LoopParts, turn: (first: unknown) => unknown): unknown {
   if (items instanceof CelError) return items;
@@ -94,7 +91,7 @@ function runLoop(loop: Loop, parts: LoopParts): Evaluate {
   }
 }
 
-/** `all` and `exists`: ends at the first `decisive` answer, which also makes up for errors before it. */
+/** `all` and `exists`: ends at the first `decisive` result, which also absorbs errors before it. */
 function quantify(parts: LoopParts, decisive: boolean, conditionCost: number): Evaluate {
   const range = rangeOf(parts);
   const test = parts.body.run;

@@ -1,4 +1,4 @@
-/** Operators, with a short way for what rules mostly do: compare numbers and texts. */
+/** Operators, with fast paths for the common case: comparing numbers and strings. */
 
 import { lookupTable } from "@quorate/base";
 import { type CostOf, callCost, comparisonCost } from "../cost/running.ts";
@@ -22,7 +22,7 @@ const ARITHMETIC: Readonly<Record<string, Binary>> = lookupTable({
   "_%_": modulo,
 });
 
-/** Whether an order of -1, 0 or 1 is what the operator asks for. */
+/** Whether an order of -1, 0 or 1 satisfies the operator. */
 const ORDERS: Readonly<Record<string, (order: number) => boolean>> = lookupTable({
   "_<_": (order) => order < 0,
   "_<=_": (order) => order <= 0,
@@ -30,7 +30,7 @@ const ORDERS: Readonly<Record<string, (order: number) => boolean>> = lookupTable
   "_>=_": (order) => order >= 0,
 });
 
-/** An operator's plan, or undefined where the name is none. */
+/** An operator's plan, or undefined if the name is not an operator. */
 export function planOperator(node: Call, args: readonly Planned[]): Planned | undefined {
   const { name, overloads } = node;
   const [a, b, c] = args as [Planned, Planned, Planned];
@@ -60,7 +60,7 @@ export function planOperator(node: Call, args: readonly Planned[]): Planned | un
   return isWanted && value(ordering(a.run, b.run, isWanted, cost));
 }
 
-/** Compat: a variable or path that is chosen doesn't cost what it does by itself. */
+/** Compat: a variable or path in a chosen branch is not charged its own base cost. */
 function branch({ run, kind }: Planned): Evaluate {
   if (kind !== "path") return run;
   return (frame) => {
@@ -69,7 +69,7 @@ function branch({ run, kind }: Planned): Evaluate {
   };
 }
 
-/** What stands where a truth value should: its error, or that it is none. */
+/** The error for a non-boolean operand: its own error, or "no such overload". */
 function notTrue(a: unknown, b: unknown): CelError {
   const odd = typeof a === "boolean" ? b : a;
   return odd instanceof CelError ? odd : NO_SUCH_OVERLOAD;
@@ -184,7 +184,7 @@ function equalityOf(left: Evaluate, right: Evaluate, wanted: boolean): Evaluate 
     const b = right(frame);
     if (typeof a === "string" && typeof b === "string") {
       const shorter = Math.min(a.length, b.length);
-      // A text of up to ten characters costs the same, whatever they are.
+      // A string of up to ten characters costs the same, whatever they are.
       frame.cost += shorter === 0 ? 0 : shorter <= 10 ? 1 : comparisonCost([a, b], undefined);
       return (a === b) === wanted;
     }

@@ -1,6 +1,6 @@
 /**
  * Variables, fields and items. Objects with a schema are walked as the JSON they are: a chain like
- * `self.spec.replicas` is one function, and nothing is made on the way.
+ * `self.spec.replicas` is one function, and allocates nothing.
  */
 import type { Field } from "../type/shape.ts";
 import { CelError, MissingError, noSuchKey } from "../value/cel-error.ts";
@@ -12,7 +12,7 @@ import type { Evaluate, Frame, JsonAccess, Planned } from "./planned.ts";
 
 type PathAccess = Required<JsonAccess>["path"];
 
-/** A variable; with a shape its place holds JSON. */
+/** A variable; with a shape its slot holds JSON. */
 export function variable(slot: number, shape: JsonAccess["shape"] | undefined): Planned {
   if (shape)
     return fromJson({ shape, path: { slot, keys: [], names: [] }, get: walk({ slot, keys: [], names: [] }) });
@@ -23,7 +23,7 @@ export function variable(slot: number, shape: JsonAccess["shape"] | undefined): 
   return { run, kind: "path", chain: { slot, names: [] } };
 }
 
-/** What reads the JSON that it gets at. */
+/** Wraps a JSON accessor so that it yields CEL values. */
 function fromJson(json: JsonAccess): Planned {
   const { get } = json;
   const { read } = json.shape;
@@ -35,7 +35,7 @@ function fromJson(json: JsonAccess): Planned {
   return { run, kind: "path", json };
 }
 
-/** Names that every object of JavaScript has: only an own one is the JSON's. */
+/** Names that every JavaScript object inherits: only an own property belongs to the JSON. */
 const isInherited = (key: string) => key in Object.prototype;
 
 /** A chain of fields; a missing one, or null, ends it. */
@@ -101,12 +101,12 @@ export function select(operand: Planned, name: string): Planned {
   return direct(general, { slot: operand.chain.slot, names: [...operand.chain.names, name] });
 }
 
-/** Names that lists, texts and numbers of JavaScript have, where JSON has them only by chance. */
+/** Names that lists, strings and numbers of JavaScript have, where JSON has them only by chance. */
 const BORROWED: ReadonlySet<string> = new Set(
   [Object, Array, String, Number, Boolean].flatMap(({ prototype }) => Object.getOwnPropertyNames(prototype)),
 );
 
-/** The same where the variable is a plain JSON object with all of the fields, which is the rule. */
+/** Fast path for the usual case: the variable is a plain JSON object with all of the fields. */
 function direct(general: Planned, chain: NonNullable<Planned["chain"]>): Planned {
   const { slot, names } = chain;
   if (names.some((name) => BORROWED.has(name))) return general;
@@ -151,7 +151,7 @@ function fieldOfJson(json: JsonAccess, { key, shape }: Field, name: string): Pla
   return fromJson({ shape, get });
 }
 
-/** One more name or index on a path; a path begins where the operand is none. */
+/** Appends a name or index to a path; starts a path if the operand is not one. */
 function qualify(operand: Planned, get: (value: unknown, frame: Frame) => unknown): Planned {
   const { run } = operand;
   const cost = operand.kind === "value" ? 2 : 1;
@@ -165,7 +165,7 @@ function qualify(operand: Planned, get: (value: unknown, frame: Frame) => unknow
       }
       frame.cost += cost;
       const found = get(value, frame);
-      // Compat: what isn't there costs nothing where it may be missing.
+      // Compat: an absent optional field costs nothing.
       if (found === Optional.none && value instanceof Optional) frame.cost -= 1;
       return found;
     },
@@ -174,7 +174,7 @@ function qualify(operand: Planned, get: (value: unknown, frame: Frame) => unknow
 
 const plainPrototype = Object.prototype;
 
-/** A field of a value that may be anything; of an optional value it is one as well. */
+/** A field of a dynamic value; the field of an optional is optional too. */
 function fieldOf(value: unknown, name: string): unknown {
   const found = findIn(value, name);
   return found === undefined ? noSuchKey(name) : found;
@@ -190,7 +190,7 @@ function findIn(value: unknown, name: string): unknown {
   return isMap(value) ? entryOf(value, name) : undefined;
 }
 
-/** `a.?b`: what is there, else none; further names go on inside. */
+/** `a.?b`: the value if present, else none; further selections apply inside the optional. */
 function findOptional(value: Optional, key: unknown): unknown {
   if (!value.hasValue) return value;
   const found = itemOf(value.value, key);
@@ -234,7 +234,7 @@ function itemOf(container: unknown, key: unknown): unknown {
   return (isMap(container) ? entryOf(container, key) : undefined) ?? missingUnlessNull(container, key);
 }
 
-/** A value of null is there. */
+/** A null value counts as present. */
 function missingUnlessNull(container: unknown, key: unknown): unknown {
   return isMap(container) && entryOf(container, key) === null ? null : noSuchKey(key);
 }
@@ -263,14 +263,14 @@ export function optionalItem(operand: Planned, at: Planned): Planned {
       if (key instanceof CelError) return key;
       frame.cost += cost - (at.kind === "path" ? 1 : 0);
       const found = findOptional(value instanceof Optional ? value : new Optional(value), key);
-      // Compat: what isn't there isn't counted.
+      // Compat: an absent item is not charged.
       if (!(found instanceof Optional) || found.hasValue) frame.cost += 1;
       return found;
     },
   };
 }
 
-/** `has(operand.name)`: a field of a schema is there if it isn't null, a key of a map whatever it holds. */
+/** `has(operand.name)`: a field of a schema is present if it isn't null, a key of a map whatever it holds. */
 export function has(operand: Planned, name: string): Planned {
   const { json, run, kind } = operand;
   const field = json?.shape.fields && findField(json.shape.fields, name);

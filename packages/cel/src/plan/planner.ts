@@ -1,4 +1,4 @@
-/** Turns a checked tree into functions. A node that stands at two places is planned once. */
+/** Turns a checked tree into functions. A node that is shared by two parents is planned once. */
 
 import { LIST_COST, MAP_COST, STRUCT_COST } from "../cost/running.ts";
 import type { Environment } from "../environment.ts";
@@ -17,14 +17,14 @@ import { constant, type Evaluate, type Frame, type Planned } from "./planned.ts"
 /** A tree as one function, and what its frames need. */
 export interface Plan {
   readonly root: Planned;
-  /** Variables of the environment that it uses, by their places. */
+  /** Variables of the environment that it uses, by their slots. */
   readonly variables: ReadonlyMap<string, number>;
-  /** The same places, in the order of the variables. */
+  /** The same slots, in the order of the variables. */
   readonly slotsOf: readonly number[];
   readonly slotCount: number;
 }
 
-/** Throws PlanError where a constant is one that no run could use. */
+/** Throws PlanError if a constant is invalid in every run. */
 export function plan(tree: Node, environment: Environment): Plan {
   const planner = new Planner(environment);
   const root = planner.plan(tree);
@@ -32,7 +32,7 @@ export function plan(tree: Node, environment: Environment): Plan {
   return { root, variables, slotsOf: [...variables.values()], slotCount };
 }
 
-/** A variable whose value is computed when it is first asked for. */
+/** Marks a lazy variable that has not been computed yet. */
 const UNSET = Symbol("unset");
 
 class Planner {
@@ -40,7 +40,7 @@ class Planner {
   slotCount = 0;
   readonly #environment: Environment;
   readonly #planned = new Map<Node, Planned>();
-  /** Variables of the loops around, the innermost last. */
+  /** Variables of the enclosing loops, the innermost last. */
   readonly #locals: { readonly name: string; readonly planned: Planned }[] = [];
 
   constructor(environment: Environment) {
@@ -208,7 +208,7 @@ function notOptional(what: string, value: unknown): CelError {
   return new CelError(`cannot initialize optional ${what} from non-optional value ${value}`);
 }
 
-/** A list or map; where all parts are constants it is made once and costs nothing. */
+/** A list or map; where all parts are constants it is built once and costs nothing. */
 function literal(make: Evaluate, parts: readonly { readonly value: Planned }[], cost: number): Planned {
   if (parts.every(({ value }) => value.constant)) {
     const frame: Frame = { cost: 0, limit: 0, slots: [] };
@@ -223,7 +223,7 @@ function literal(make: Evaluate, parts: readonly { readonly value: Planned }[], 
   };
 }
 
-/** `a.or(b)` and `a.orValue(b)`: the second is asked for only where the first has nothing. */
+/** `a.or(b)` and `a.orValue(b)`: `b` is evaluated only if `a` is none. */
 function orElse(first: Planned, second: Planned, name: "or" | "orValue"): Evaluate {
   return (frame) => {
     const value = first.run(frame);

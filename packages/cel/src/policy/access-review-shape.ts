@@ -18,7 +18,7 @@ const resourceAttributes = object("kubernetes.ResourceAttributes", {
   labelSelector: selector("kubernetes.LabelSelectorAttributes"),
 });
 
-/** What an authorizer is asked, with all texts, also the empty ones. */
+/** The attributes of an authorization request, including empty strings. */
 export const ACCESS_REVIEW: Shape = object("kubernetes.SubjectAccessReviewSpec", {
   resourceAttributes,
   nonResourceAttributes: object("kubernetes.NonResourceAttributes", { path: STRING, verb: STRING }),

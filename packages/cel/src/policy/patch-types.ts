@@ -1,7 +1,7 @@
 /**
  * What mutating policies build: `Object{spec: Object.spec{replicas: 3}}` for an apply configuration, and
- * `JSONPatch{op: "add", path: "/spec/replicas", value: 3}`. Nothing is known of an object's fields here:
- * whoever applies it checks them.
+ * `JSONPatch{op: "add", path: "/spec/replicas", value: 3}`. An object's fields are untyped here: the caller
+ * that applies it validates them.
  */
 
 import { lookupTable } from "@quorate/base";
@@ -65,7 +65,7 @@ export function toJsonPatch(value: unknown): JsonPatchOperation[] | CelError {
   return operations;
 }
 
-/** Objects are named after the fields that they stand in; the first that isn't. */
+/** Object types are named after their field paths; returns the first that is not. */
 function misnamed(value: unknown, path: string): string | undefined {
   if (Array.isArray(value)) return firstOf(value, (item) => misnamed(item, path));
   if (!isMap(value)) return undefined;

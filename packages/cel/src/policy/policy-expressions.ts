@@ -1,6 +1,6 @@
 /**
  * The expressions of one policy or webhook: conditions, validations, messages, mutations, and the variables
- * that they share. A variable is computed when it is first asked for, once for each run.
+ * that they share. A variable is computed lazily, once for each run.
  *
  *     const variables = [{ name: "max", expression: "int(params.data.max)" }];
  *     const policy = new PolicyExpressions({ hasParams: true, variables });
@@ -26,7 +26,7 @@ export interface NamedExpression {
   readonly expression: string;
 }
 
-/** What an expression is there for: it must have a type that goes with it. */
+/** The purpose of an expression, which determines its required type. */
 export type ExpressionUse = "annotation" | "applyConfiguration" | "condition" | "jsonPatch" | "message";
 
 /** What the expressions may use besides `object`, `oldObject`, `request` and `namespaceObject`. */
@@ -37,11 +37,11 @@ export interface PolicyOptions {
   readonly isStored?: boolean;
   /** In their order: each may use those before it. Absent: there is no `variables`. */
   readonly variables?: readonly NamedExpression[];
-  /** Types of `object` (also of `oldObject`) and `params`, where they are known; anything otherwise. */
+  /** Types of `object` (also of `oldObject`) and `params`, where they are known; `dyn` otherwise. */
   readonly types?: { readonly object?: Type; readonly params?: Type };
 }
 
-/** Bound: expressions that are kept compiled for whoever asks again. */
+/** Bound: cached compiled expressions. */
 const KEPT_MAX = 1000;
 
 const RESULTS: Readonly<Record<ExpressionUse, readonly Type[]>> = {
@@ -57,7 +57,7 @@ export class PolicyExpressions {
   readonly #environment: Environment;
   readonly #messageEnvironment: Environment;
   readonly #patchEnvironment: () => Environment;
-  /** What each variable's expression came to, in their order. */
+  /** The compilation result of each variable, in order. */
   readonly variables: readonly Compiled[];
   readonly #variables = new BoundedCache<string, Compiled>(KEPT_MAX);
   /** By use and text; many policies ask the same. */
@@ -99,7 +99,7 @@ export class PolicyExpressions {
   }
 
   /**
-   * An expression of the type that its use asks for. Messages have no `authorizer`; only the two kinds of
+   * An expression of the type that its use requires. Messages have no `authorizer`; only the two kinds of
    * patch may build `Object{...}` and `JSONPatch{...}`.
    */
   compileFor(use: ExpressionUse, expression: string): Compiled {
@@ -128,7 +128,7 @@ export class PolicyExpressions {
     return use === "applyConfiguration" || use === "jsonPatch" ? this.#patchEnvironment() : this.#environment;
   }
 
-  /** Begins to evaluate for one request; `budget` is the cost of all its expressions together. */
+  /** Starts the evaluation for one request; `budget` is the cost limit of all its expressions together. */
   start(input: PolicyInput, budget: number): PolicyRun {
     return new PolicyRun(this.#variables, input, budget);
   }
@@ -137,7 +137,7 @@ export class PolicyExpressions {
 /** By the type of the expression: variables that hold one another have types of any depth. */
 const VARIABLE_TYPES = new WeakMap<Type, Type>();
 
-/** Compat: of a variable's type only plain ones are kept. */
+/** Compat: only simple types of variables are preserved. */
 function typeOfVariable(type: Type): Type {
   if (["struct", "opaque", "type", "any"].includes(type.kind)) return DYN;
   if (type.parameters.length === 0) return type;
@@ -150,7 +150,7 @@ function typeOfVariable(type: Type): Type {
   return kept;
 }
 
-/** Outside of the compiler's errors the reference writes types without parts by their full names. */
+/** Outside of the compiler's errors kube-apiserver writes primitive types by their full names. */
 function textOf(type: Type): string {
   return type.parameters.length === 0 ? type.name : String(type);
 }

@@ -1,4 +1,4 @@
-/** One request's run through the expressions of a policy: their values, their variables, their budget. */
+/** The evaluation of a policy's expressions for one request: inputs, variables and cost budget. */
 import type { Compiled } from "../compile.ts";
 import {
   type AuthorizationQuestion,
@@ -18,14 +18,14 @@ export interface PolicyInput {
   readonly params?: unknown;
   readonly namespaceObject?: unknown;
   readonly authorize?: Authorize;
-  /** What `authorizer.requestResource` asks about. */
+  /** What `authorizer.requestResource` checks. */
   readonly requestResource?: AuthorizationQuestion;
 }
 
 const OUT_OF_BUDGET =
   "validation failed due to running out of cost budget, no further validation rules will be run";
 
-/** One request's run through the expressions of a policy. */
+/** The evaluation of a policy's expressions for one request. */
 export class PolicyRun {
   readonly #values: Values & Readonly<Record<string, unknown>>;
   #remaining: number;
@@ -49,7 +49,7 @@ export class PolicyRun {
     return this.#remaining < 0;
   }
 
-  /** What is left, for the expressions that follow in another run. */
+  /** The remaining budget, for the expressions that follow in another run. */
   get remaining(): number {
     return this.#remaining;
   }
@@ -60,7 +60,7 @@ export class PolicyRun {
   }
 }
 
-/** What expressions can name; few of them ask for the authorizer. */
+/** The variables of a run; few expressions use the authorizer. */
 class Values {
   [name: string]: unknown;
   readonly object: unknown;

@@ -1,6 +1,6 @@
 /**
  * The types of `request` and `namespaceObject`. Both are checked when an expression is compiled, but their
- * values are plain JSON: times are texts in them.
+ * values are plain JSON: times are strings in them.
  */
 import type { Field, Shape } from "../type/shape.ts";
 import { BOOL, DYN, INT, listOf, mapOf, STRING, struct, TIMESTAMP, type Type } from "../type/type.ts";
@@ -51,11 +51,11 @@ const condition = object("kubernetes.NamespaceCondition", {
   ...{ status: STRING, type: STRING, lastTransitionTime: TIMESTAMP, message: STRING, reason: STRING },
 });
 
-/** The namespace that a request is about. */
+/** The request's namespace. */
 export const NAMESPACE_OBJECT: Shape = object("kubernetes.Namespace", {
   metadata: object("kubernetes.NamespaceMetadata", {
     ...{ name: STRING, generateName: STRING, namespace: STRING, labels: LABELS, annotations: LABELS },
-    // Compat: so it stands in the reference, and so it can't be read there either.
+    // Compat: kube-apiserver declares it this way, so it can't be read there either.
     ...{ UID: STRING, creationTimestamp: TIMESTAMP, deletionGracePeriodSeconds: INT },
     ...{ deletionTimestamp: TIMESTAMP, generation: INT, resourceVersion: STRING, finalizers: TEXTS },
   }),

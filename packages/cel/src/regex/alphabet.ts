@@ -1,6 +1,6 @@
 /**
- * The classes of characters that a program can tell apart: usually a dozen, so that a table has a column for
- * each. Class 0 stands for the end of the text.
+ * The classes of characters that a program can distinguish: usually a dozen, so that a table has a column for
+ * each. Class 0 is the end of the input.
  */
 import { type CharSet, includes, WORD } from "./char-set.ts";
 import type { Step } from "./program.ts";
@@ -31,7 +31,7 @@ export class Alphabet {
     return codePoint < 128 ? this.#ascii[codePoint]! : this.#find(codePoint);
   }
 
-  /** A character of a class, to ask sets about. */
+  /** A sample character of a class, for testing set membership. */
   sample(charClass: number): number {
     return this.#starts[charClass - 1]!;
   }
@@ -48,10 +48,10 @@ export class Alphabet {
   }
 }
 
-/** What stands beside a place in a text, as far as assertions ask. */
+/** The kind of character next to a position, as assertions see it. */
 export type Side = "edge" | "newline" | "other" | "word";
 
-/** What a character is to an assertion beside it. */
+/** Classifies a character for assertions. */
 export function sideOf(codePoint: number): Side {
   if (codePoint === 10) return "newline";
   return includes(WORD, codePoint) ? "word" : "other";

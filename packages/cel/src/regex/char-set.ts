@@ -1,6 +1,6 @@
 /**
- * Sets of code points as sorted, disjoint ranges `[low, high, low, high, ...]`, ends included: what classes
- * of regular expressions come down to.
+ * Sets of code points as sorted, disjoint ranges `[low, high, low, high, ...]`, ends included: the
+ * representation of character classes.
  */
 import { lookupTable } from "@quorate/base";
 
@@ -11,7 +11,7 @@ export type CharSet = readonly number[];
 export const CODE_POINT_MAX = 0x10ffff;
 /** Every character. */
 export const ANY: CharSet = [0, CODE_POINT_MAX];
-/** What a dot stands for. */
+/** What a dot matches. */
 export const ANY_BUT_NEWLINE: CharSet = [0, 9, 11, CODE_POINT_MAX];
 const DIGITS: CharSet = [0x30, 0x39];
 const BLANKS: CharSet = [9, 10, 12, 13, 32, 32];
@@ -71,7 +71,7 @@ export function includes(set: CharSet, codePoint: number): boolean {
   return false;
 }
 
-/** Every assigned code point but those for private use, in order; made when first asked for. */
+/** Every assigned code point but those for private use, in order; built lazily. */
 let assigned: string | undefined;
 
 function assignedText(): string {
@@ -115,7 +115,7 @@ function findProperty(name: string): CharSet | undefined {
   return undefined;
 }
 
-/** The ranges in a text of rising code points. */
+/** The ranges in a string of ascending code points. */
 function runsOf(text: string): CharSet {
   const ranges: number[] = [];
   for (const char of text) {
@@ -126,7 +126,7 @@ function runsOf(text: string): CharSet {
   return ranges;
 }
 
-/** Letters with more than one case, each with all its forms; made when first asked for. */
+/** Letters with more than one case, each with all its forms; built lazily. */
 let cases: ReadonlyMap<number, readonly number[]> | undefined;
 
 function caseForms(): ReadonlyMap<number, readonly number[]> {

@@ -1,6 +1,6 @@
 /**
- * RE2's syntax, as Go's regexp package takes it, with its errors. No back-references and no look-around:
- * what is left can be matched in time that grows with the text alone.
+ * Parses RE2 syntax as Go's regexp package does, with its errors. Without back-references and look-around,
+ * every pattern can be matched in linear time.
  */
 
 import { lookupTable } from "@quorate/base";
@@ -17,7 +17,7 @@ import {
   union,
 } from "./char-set.ts";
 
-/** What can be asked of a place between two characters. */
+/** A zero-width assertion. */
 export type Assertion =
   | "line end"
   | "line start"
@@ -43,7 +43,7 @@ export type Pattern =
       readonly times: number;
     };
 
-/** A text that is no pattern; the message is the reference's. */
+/** An invalid pattern; the message is cel-go's. */
 export class RegexSyntaxError extends Error {
   constructor(problem: string, part: string) {
     super(`error parsing regexp: ${problem}: \`${part}\``);
@@ -62,7 +62,7 @@ const REPEAT_MAX = 1000;
 const ESCAPES: Readonly<Record<string, number>> = lookupTable({ a: 7, f: 12, t: 9, n: 10, r: 13, v: 11 });
 const NO_CLASS_RANGE = "invalid character class range";
 
-/** The pattern of a text; throws RegexSyntaxError. */
+/** Parses a pattern; throws RegexSyntaxError. */
 export function parseRegex(source: string): Pattern {
   const parser = new RegexParser(source);
   return parser.parseAll();
@@ -169,7 +169,7 @@ class RegexParser {
     return { kind: "assertion", assertion };
   }
 
-  /** One thing that can be repeated; undefined for flags alone, which are nothing. */
+  /** One repeatable atom; undefined for a group that only sets flags. */
   #atom(): Pattern | undefined {
     const from = this.#at;
     const code = this.#codePoint();
@@ -319,7 +319,7 @@ class RegexParser {
   }
 }
 
-/** How often counted repeats within each other may come to, as a product; kept by the repeats themselves. */
+/** The product of nested counted repeats, which the repeat nodes cache. */
 function repeats(pattern: Pattern): number {
   if (pattern.kind === "repeat") return pattern.times;
   if (!("parts" in pattern)) return 1;

@@ -1,6 +1,6 @@
 /**
- * A pattern as a program of small steps (Thompson's construction): at each place of a text a set of steps is
- * alive, and reading a character takes them all on at once.
+ * Compiles a pattern to an NFA program (Thompson's construction): at each input position a set of steps is
+ * active, and reading a character advances them all at once.
  */
 import type { CharSet } from "./char-set.ts";
 import { type Assertion, type Pattern, RegexSyntaxError } from "./parse-regex.ts";
@@ -8,15 +8,15 @@ import { type Assertion, type Pattern, RegexSyntaxError } from "./parse-regex.ts
 /** One step of a program. */
 export type Step =
   | { readonly kind: "read"; readonly set: CharSet }
-  /** Goes on at both places, `next` with precedence. */
+  /** A fork: continues at both steps, `next` with priority. */
   | { readonly kind: "fork"; next: number; other: number }
   | { readonly kind: "assert"; readonly assertion: Assertion }
   | { readonly kind: "done" };
 
-/** Bound: steps of one pattern; the reference's own limit is higher, but no use is. */
+/** Bound: steps of one pattern; cel-go's own limit is higher, but no real pattern reaches this. */
 const STEPS_MAX = 100_000;
 
-/** Steps after one another, from 0; a step goes on at the one below unless it says where. */
+/** The steps in sequence, from 0; each continues with the next unless it names a target. */
 export function programOf(pattern: Pattern, source: string): readonly Step[] {
   const steps: Step[] = [];
   const add = <Kind extends Step>(step: Kind): Kind => {
@@ -27,7 +27,7 @@ export function programOf(pattern: Pattern, source: string): readonly Step[] {
   const fork = () => add({ kind: "fork", next: steps.length + 1, other: steps.length + 1 });
 
   const repeat = ({ part, min, max, isLazy }: Extract<Pattern, { kind: "repeat" }>): void => {
-    /** Leaves a fork at its second way, or at its first where less is preferred. */
+    /** Sets a fork's exit as its second branch, or as its first for a non-greedy repeat. */
     const leave = (at: Extract<Step, { kind: "fork" }>, to: number) => {
       if (isLazy) [at.next, at.other] = [to, at.next];
       else at.other = to;

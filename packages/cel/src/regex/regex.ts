@@ -1,8 +1,7 @@
 /**
- * Regular expressions whose time grows with the text alone, whoever wrote them: JavaScript's own may take
- * for ever on a short text. `test` reads each character once, over a table of states that is filled as they
- * come up. Where too many come up, and for the place of a match, all steps that are alive are taken along
- * (Pike's way).
+ * Regular expressions that match in linear time: JavaScript's own can backtrack catastrophically (ReDoS).
+ * `test` reads each character once, using a lazily built DFA. If that grows too large, and to find the
+ * position of a match, the NFA is simulated (Pike VM).
  */
 
 import { BoundedCache } from "@quorate/base";
@@ -14,11 +13,11 @@ import { programOf } from "./program.ts";
 import { Threads } from "./threads.ts";
 
 /**
- * Bound: steps of all states that are kept, a few hundred kilobytes; beyond it the rest of the text goes
- * without a table, and the next text starts a new one.
+ * Bound: steps of all cached DFA states, a few hundred kilobytes. Beyond it the rest of the input is matched
+ * without the table, and the next input starts a new one.
  */
 const STEPS_MAX = 20_000;
-/** What a state takes besides its steps. */
+/** The overhead of a state besides its steps. */
 const STATE_STEPS = 50;
 
 const MATCHED = 1;
@@ -27,11 +26,11 @@ const DEAD = 3;
 
 interface State {
   readonly steps: Int32Array;
-  /** What stands before the place. */
+  /** The kind of the preceding character. */
   readonly before: Side;
 }
 
-/** A regular expression that is ready to be used on any number of texts. */
+/** A compiled regular expression. */
 export class Regex {
   readonly #alphabet: Alphabet;
   readonly #threads: Threads;
@@ -49,7 +48,7 @@ export class Regex {
     this.#reset();
   }
 
-  /** Whether the pattern matches anywhere in the text. */
+  /** Whether the pattern matches anywhere in the string. */
   test(text: string): boolean | CelError {
     return withinEffort(() => this.#test(text));
   }
@@ -85,9 +84,7 @@ export class Regex {
     });
   }
 
-  /**
-   * All matches from left to right, none within another; `limit` of them at most, where it isn't negative.
-   */
+  /** All matches from left to right, without overlap; `limit` of them at most, where it isn't negative. */
   findAll(text: string, limit = -1): string[] | CelError {
     return withinEffort(() => this.#findAll(text, limit));
   }
@@ -137,7 +134,7 @@ export class Regex {
     return number;
   }
 
-  /** Fills in one place of the table. */
+  /** Fills in one entry of the table. */
   #advance(from: number, charClass: number): number {
     const { steps, before } = this.#states[from]!;
     const after = charClass === 0 ? "edge" : sideOf(this.#alphabet.sample(charClass));
@@ -150,11 +147,11 @@ export class Regex {
   }
 }
 
-/** Bound: patterns are kept for the next time, the latest so many. */
+/** Bound: the most recent patterns that are cached. */
 const KEPT_MAX = 200;
 const kept = new BoundedCache<string, Regex | CelError>(KEPT_MAX);
 
-/** The expression of a pattern, or the error that names what is wrong with it. */
+/** Compiles a pattern, or returns its syntax error. */
 export function compileRegex(source: string): Regex | CelError {
   const known = kept.touch(source);
   if (known) return known;

@@ -1,6 +1,6 @@
 /**
- * The steps of a program that are alive at one place of a text, in their order of precedence. Arrays are made
- * once for a program: nothing is allocated while a text is read.
+ * The Pike VM: the steps of a program that are active at one input position, in priority order. Arrays are
+ * allocated once for a program, never while matching.
  */
 import { spend } from "../value/effort.ts";
 import { type Alphabet, type Side, sideOf } from "./alphabet.ts";
@@ -37,9 +37,9 @@ export class Threads {
   readonly #alphabet: Alphabet;
   /** By step: the classes that it reads. */
   readonly #reads: readonly (Uint8Array | undefined)[];
-  /** Whether a match can begin at the start of a text only. */
+  /** Whether a match can begin at the start of the input only. */
   readonly #isAnchored: boolean;
-  /** When a step was last reached: more than once at one place tells nothing new. */
+  /** When a step was last reached, to skip duplicates at one position. */
   readonly #marks: Uint32Array;
   readonly #waiting: Int32Array;
   readonly #waitingStarts: Int32Array;
@@ -75,21 +75,21 @@ export class Threads {
     [this.#next, this.#nextStarts] = [new Int32Array(count), new Int32Array(count)];
   }
 
-  /** What is alive after a character of a class; undefined where something has matched before it. */
+  /** The active steps after a character of a class; undefined if there was a match before it. */
   step(steps: Int32Array, before: Side, after: Side, charClass: number): Int32Array | undefined {
     this.#alive.set(steps);
     const count = this.#read(steps.length, before, after, charClass);
     if (count < 0) return undefined;
     const reached = this.#next.slice(0, count);
-    // A match may begin at every place.
+    // A match may begin at every position.
     return this.#isAnchored || charClass === 0 || reached.includes(0)
       ? reached
       : Int32Array.of(...reached, 0);
   }
 
   /**
-   * The leftmost match from a place on, the one that the pattern prefers. With `isAnyEnough` its ends may be
-   * those of another.
+   * The leftmost match from a position on, the one that the pattern prefers. With `isAnyEnough` its ends may
+   * be those of another.
    */
   search(text: string, from: number, isAnyEnough: boolean): Match | undefined {
     let best: Match | undefined;
@@ -118,8 +118,8 @@ export class Threads {
   #matchStart = 0;
 
   /**
-   * Takes `alive` on into `next`; how many are there. A thread that is done ends all behind it: then the
-   * answer is `-1 - count`, and `#matchStart` says where it began.
+   * Advances `alive` into `next` and returns the count. A thread that matches cuts off all of lower priority:
+   * the result is then `-1 - count`, and `#matchStart` has its start.
    */
   #read(count: number, before: Side, after: Side, charClass: number): number {
     const mark = ++this.#mark;

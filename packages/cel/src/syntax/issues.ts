@@ -1,18 +1,16 @@
-/**
- * What is wrong with an expression's text, as the reference prints it: place, words, the line and a caret.
- */
+/** Compilation errors as cel-go prints them: position, message, the source line and a caret. */
 
-/** One finding; `at` is a position in UTF-16 units, undefined where no place is to blame. */
+/** One error; `at` is a position in UTF-16 units, undefined if it has none. */
 export interface Issue {
   readonly at: number | undefined;
   readonly message: string;
 }
 
-/** Bound: more findings than this are counted, not kept. */
+/** Bound: further errors are only counted. */
 const ISSUES_MAX = 100;
 const SNIPPET_MAX = 16_384;
 
-/** All findings about one text. */
+/** All errors of one expression. */
 export class Issues {
   readonly source: string;
   readonly #found: Issue[] = [];
@@ -31,7 +29,7 @@ export class Issues {
     if (this.#found.length < ISSUES_MAX) this.#found.push({ at, message });
   }
 
-  /** In the order of the text. */
+  /** In source order. */
   get list(): readonly Issue[] {
     return this.#found.toSorted((a, b) => (a.at ?? -1) - (b.at ?? -1));
   }

@@ -1,13 +1,13 @@
 /**
- * Macros: calls that the parser turns into loops, by name and number of arguments. The general form of each
- * loop is the reference's, because types, errors and estimated costs follow from it.
+ * Macros: calls that the parser turns into comprehensions, by name and number of arguments. The general form
+ * of each loop is cel-go's, because types, errors and estimated costs follow from it.
  */
 
 import { lookupTable } from "@quorate/base";
 import { DYN } from "../type/type.ts";
 import { type Comprehension, call, identifier, type Loop, list, literal, type Node } from "./node.ts";
 
-/** Arguments that a macro can't take. */
+/** Invalid arguments of a macro. */
 export class MacroError extends Error {
   readonly at: number;
 
@@ -20,7 +20,7 @@ export class MacroError extends Error {
 /** `at` is the call's opening parenthesis. */
 export type Macro = (at: number, args: readonly Node[], target: Node) => Node;
 
-/** What loops collect their results in; no expression can name it. */
+/** The accumulator variable; no expression can name it. */
 const RESULT = "@result";
 
 function variableName(node: Node, message = "argument must be a simple name"): string {
@@ -126,7 +126,7 @@ const has: Macro = (at, [node]) => {
   return { ...node!, at, isTest: true };
 };
 
-/** A value with a name for one expression; the value is computed when it is first asked for. */
+/** Binds a name for one expression; the value is computed lazily. */
 function bind(at: number, name: string, value: Node, result: Node): Comprehension {
   return {
     ...{
@@ -187,7 +187,7 @@ const METHODS: Readonly<Record<string, Macro>> = lookupTable({
   "sortBy/2": sortBy,
 });
 
-/** The macro that a call stands for, if it is one. */
+/** The macro that a call expands to, if it is one. */
 export function findMacro(name: string, argumentCount: number, hasTarget: boolean): Macro | undefined {
   if (!hasTarget) return name === "has" && argumentCount === 1 ? has : undefined;
   const key = `${name}/${argumentCount}`;

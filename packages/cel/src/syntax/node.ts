@@ -1,16 +1,16 @@
 /**
  * The syntax tree. Macros are already expanded in it: a comprehension keeps its general form (start value,
  * condition, step, result), by which it is checked and its cost is estimated, and the name of the loop that
- * it is, by which it runs. The checker fills in `type`, full names, and which functions a call may mean.
+ * it is, by which it runs. The checker fills in `type`, full names, and the overloads of calls.
  *
- * A node may stand at two places (`x.optMap(...)` asks x twice), so that expanding never multiplies a tree.
+ * A node may have two parents (`x.optMap(...)` uses x twice), so that expanding never multiplies a tree.
  */
 
 import type { Overload } from "../library/declaration.ts";
 import { DYN, type Type } from "../type/type.ts";
 
 interface Base {
-  /** Where it begins in the text, in UTF-16 units: errors point there. */
+  /** Its offset in the source, in UTF-16 units, for errors. */
   readonly at: number;
   /** Set by the checker. */
   type: Type;
@@ -45,7 +45,7 @@ export interface Call extends Base {
   name: string;
   target: Node | undefined;
   readonly arguments: readonly Node[];
-  /** What the call may be, by its types; one where they are known. */
+  /** The candidate overloads; exactly one if the argument types are known. */
   overloads: readonly Overload[];
 }
 
@@ -78,14 +78,14 @@ export interface StructLiteral extends Base {
   }[];
 }
 
-/** What a macro makes of its range. */
+/** The kind of loop that a macro expands to. */
 export type Loop =
   | { readonly kind: "all" | "exists" | "existsOne"; readonly test: Node }
   | { readonly kind: "list" | "mapEntry"; readonly filter: Node | undefined; readonly value: Node }
   | { readonly kind: "map"; readonly filter: Node | undefined; readonly value: Node }
   | { readonly kind: "bind" };
 
-/** A loop, as a macro made it. */
+/** A comprehension, expanded from a macro. */
 export interface Comprehension extends Base {
   readonly kind: "comprehension";
   readonly range: Node;
@@ -110,7 +110,7 @@ export type Node =
   | StructLiteral
   | Comprehension;
 
-/** A literal; its type is the checker's to find. */
+/** A literal; the checker sets its type. */
 export function literal(at: number, value: unknown): Literal {
   return { kind: "literal", at, type: DYN, value };
 }

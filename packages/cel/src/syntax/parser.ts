@@ -1,6 +1,6 @@
 /**
- * The grammar of CEL by recursive descent, macros expanded on the way. The first text that fits no rule
- * ends it; problems of what does fit (a reserved name, a bad number) are all collected.
+ * A recursive descent parser of CEL that expands macros as it goes. The first syntax error ends it; other
+ * errors (a reserved name, a bad number) are all collected.
  */
 import { CelError } from "../value/cel-error.ts";
 import { doubleOf, intOf, uintOf } from "../value/number.ts";
@@ -11,7 +11,7 @@ import { type Token, tokenize } from "./tokens.ts";
 import { unescapeBytes, unescapeString } from "./unescape.ts";
 import { missingBracket, unexpectedToken } from "./unfit-token.ts";
 
-/** Bound: the reference's, for texts, for how deep they nest, and for how long a chain of operators is. */
+/** Bound: cel-go's limits on source length, nesting depth and the length of an operator chain. */
 const CODE_POINTS_MAX = 100_000;
 const DEPTH_MAX = 250;
 
@@ -29,7 +29,7 @@ const SUMS = new Set(["+", "-"]);
 const START_SYMBOLS = new Set(["[", "{", "(", ".", "-", "!", "true", "false", "null"]);
 const SYMBOL_ORDER = ["[", "]", "{", "}", "(", ")", ".", ",", "-", "!", "?", "true", "false", "null"];
 
-/** What the reference says was expected where an expression may begin, or one of these symbols stand. */
+/** cel-go's list of expected tokens where an expression or one of these symbols may follow. */
 function startsOr(...others: readonly string[]): string {
   const symbols = SYMBOL_ORDER.filter((symbol) => START_SYMBOLS.has(symbol) || others.includes(symbol));
   const quoted = symbols.map((symbol) => `'${symbol}'`).join(", ");
@@ -42,7 +42,7 @@ const FIELD_STARTS = "{'}', ',', '?', IDENTIFIER, ESC_IDENTIFIER}";
 /** Ends the parsing; the issue has been added. */
 class SyntaxFailure extends Error {}
 
-/** The tree of an expression, or undefined where the issues say why there is none. */
+/** Parses an expression; undefined on errors, which are added to the issues. */
 export function parse(source: string, issues: Issues): Node | undefined {
   const size = source.length > CODE_POINTS_MAX ? Array.from(source).length : source.length;
   if (size > CODE_POINTS_MAX) {
@@ -89,7 +89,7 @@ class Parser {
     return this.#token.kind === "symbol" && this.#token.text === symbol;
   }
 
-  /** Takes the next token if it is this symbol. */
+  /** Consumes the next token if it is this symbol. */
   #take(symbol: string): Token | undefined {
     return this.#is(symbol) ? this.#tokens[this.#next++] : undefined;
   }
@@ -140,7 +140,7 @@ class Parser {
     return node;
   }
 
-  /** A chain of `||` or `&&`, as a tree of even depth: its terms may run in their order only. */
+  /** A chain of `||` or `&&`, as a balanced tree: its terms may run in their order only. */
   #logical(symbol: "||" | "&&", name: string): Node {
     const term = () => (symbol === "||" ? this.#logical("&&", "_&&_") : this.#binary(RELATIONS));
     const terms = [term()];
@@ -157,7 +157,7 @@ class Parser {
     return balance(0, places.length - 1);
   }
 
-  /** Operators of one rank, from the left; each rank's operands are the next one's. */
+  /** Left-associative operators of one precedence level; their operands are of the next level. */
   #binary(rank: ReadonlySet<string>): Node {
     const operand = () => {
       if (rank === RELATIONS) return this.#binary(SUMS);
@@ -248,7 +248,7 @@ class Parser {
     }
   }
 
-  /** Reports, and gives something to go on with. */
+  /** Reports an error and returns a placeholder node. */
   #problem(at: number, message: string): Node {
     this.#issues.add(at, message);
     return literal(at, null);
@@ -347,7 +347,7 @@ class Parser {
     return { kind: "map", at, type: identifier(at, "").type, entries };
   }
 
-  /** Items between commas up to a bracket; a comma may stand at the end, even alone. */
+  /** Items between commas up to a bracket; a trailing comma is allowed, even alone. */
   #listed<Item>(
     closing: string,
     startsItem: (token: Token) => boolean,

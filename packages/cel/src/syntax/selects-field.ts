@@ -1,11 +1,11 @@
-/** Finds out what an expression asks of a variable, by its text alone. */
+/** Finds statically which fields of a variable an expression selects. */
 import type { Node } from "./node.ts";
 
-/** Whether `variable.field`, `variable.?field` or `has(variable.field)` stands anywhere in a tree. */
+/** Whether `variable.field`, `variable.?field` or `has(variable.field)` appears anywhere in a tree. */
 export function selectsField(tree: Node, variable: string, field: string): boolean {
   const isVariable = (node: Node | undefined): boolean =>
     node?.kind === "identifier" && node.name === variable;
-  // Bound: each node is looked at once, wherever it stands.
+  // Bound: each node is visited once, even if it is shared.
   const nodes = new Set([tree]);
   for (const node of nodes) {
     if (node.kind === "select" && node.field === field && isVariable(node.operand)) return true;

@@ -1,4 +1,4 @@
-/** An expression's text as tokens. Linear in its length: every character is looked at a few times at most. */
+/** The lexer. Linear in the source length: every character is read a few times at most. */
 import type { Issues } from "./issues.ts";
 
 /** What a token is. */
@@ -13,7 +13,7 @@ export type TokenKind =
   | "symbol"
   | "uint";
 
-/** A word, sign, number or text. */
+/** An identifier, symbol, number or string. */
 export interface Token {
   readonly kind: TokenKind;
   /** As written; `<EOF>` at the end. Keywords (`in`, `true`, `false`, `null`) are symbols. */
@@ -36,7 +36,7 @@ function matchAt(pattern: RegExp, source: string, at: number): RegExpExecArray |
   return pattern.exec(source);
 }
 
-/** All tokens, the end included; what is no token is reported and left out. */
+/** All tokens, the end included; invalid input is reported and skipped. */
 export function tokenize(source: string, issues: Issues): Token[] {
   const tokens: Token[] = [];
   let at = 0;
@@ -56,7 +56,7 @@ export function tokenize(source: string, issues: Issues): Token[] {
   return tokens;
 }
 
-/** The token at a place, or where what is none ends. */
+/** The token at a position, or the end of the invalid input there. */
 function readToken(source: string, at: number): Token | number {
   const start = matchAt(STRING_START, source, at);
   if (start) return readString(source, at, start);
@@ -86,7 +86,8 @@ function readString(source: string, at: number, [whole, bytes, raw, quote]: RegE
 }
 
 /**
- * Where a string ends, its closing quotes included; negative where it has none, up to what can't be in it.
+ * Where a string ends, its closing quotes included; if it is unterminated, the negated position of the first
+ * invalid character.
  */
 function endOfString(source: string, from: number, closing: string, isRaw: boolean): number {
   const isShort = closing.length === 1;

@@ -1,4 +1,4 @@
-/** The value of a string or bytes literal from its text, quotes included. */
+/** The value of a string or bytes literal from its source, quotes included. */
 import { lookupTable } from "@quorate/base";
 
 const SHORT: Readonly<Record<string, string>> = lookupTable({
@@ -13,7 +13,7 @@ const SHORT: Readonly<Record<string, string>> = lookupTable({
 
 const ESCAPE = /\\(?:[xX]([0-9a-fA-F]{2})|u([0-9a-fA-F]{4})|U([0-9a-fA-F]{8})|([0-3][0-7]{2})|(.))/gs;
 
-/** What stands between the quotes, and whether its backslashes are only that. */
+/** The content between the quotes, and whether the literal is raw. */
 function bodyOf(text: string): { body: string; isRaw: boolean } {
   const isRaw = text.startsWith("r") || text.startsWith("R");
   const quoted = isRaw ? text.slice(1) : text;

@@ -1,6 +1,6 @@
 /**
- * What is said of a token that fits no rule. The reference's parser looks one token ahead for what would mend
- * the text: leaving the token out, or putting another before it.
+ * Error messages for unexpected tokens. cel-go's parser looks one token ahead for a recovery: deleting the
+ * token, or inserting another before it.
  */
 
 import { lookupTable } from "@quorate/base";
@@ -18,11 +18,11 @@ const NAMES = {
   uint: "NUM_UINT",
 } as const satisfies Record<Token["kind"], string>;
 
-/** What may follow the end of an operand wherever it stands. */
+/** The tokens that may follow any operand. */
 const AFTER_OPERANDS = new Set("+ - * / % < <= > >= == != && || in . [ ?".split(" "));
 const CLOSING: Readonly<Record<string, string>> = lookupTable({ "(": ")", "[": "]", "{": "}" });
 
-/** Where one of several tokens is `expected`, listed as the reference lists them. */
+/** Where one of several tokens is `expected`, listed as cel-go lists them. */
 export function unexpectedToken(tokens: readonly Token[], index: number, expected: string): string {
   const { kind, text } = tokens[index]!;
   const after = tokens[index + 1];
@@ -46,7 +46,7 @@ function isAmong({ kind, text }: Token, expected: string): boolean {
     .includes(name);
 }
 
-/** Whether the token could stand there if the innermost open bracket had been closed before it. */
+/** Whether the token would be valid if the innermost open bracket had been closed before it. */
 function mayFollowBracket(tokens: readonly Token[], index: number): boolean {
   const { kind, text } = tokens[index]!;
   const open: string[] = [];

@@ -1,6 +1,6 @@
 /**
- * Which types go where, and what the open types of a call become on the way. Bindings are kept in one map
- * with a journal, so that an attempt that fails leaves nothing behind.
+ * Type assignability and the unification of type parameters. Bindings are in one map with an undo log, so
+ * that a failed attempt leaves nothing behind.
  */
 import { DYN, Type } from "./type.ts";
 
@@ -10,27 +10,27 @@ import { DYN, Type } from "./type.ts";
  */
 const STEPS_MAX = 1_000_000;
 
-/** Types too entangled to be compared in any useful time. */
+/** Types too complex to compare in reasonable time. */
 export class TypeComplexityError extends Error {}
 
-/** What the open types of one expression stand for. */
+/** The bindings of one expression's type parameters. */
 export class TypeBindings {
   readonly #bound = new Map<string, Type>();
   #journal: [string, Type | undefined][] = [];
   #count = 0;
   #steps = 0;
 
-  /** A type that is not known yet. */
+  /** A fresh type parameter. */
   fresh(make: (name: string) => Type): Type {
     return make(`_var${this.#count++}`);
   }
 
-  /** Takes an open type for another. */
+  /** Binds a type parameter. */
   bind(open: Type, type: Type): void {
     this.#bound.set(open.name, type);
   }
 
-  /** Whether values of `given` may stand where `wanted` is; keeps what that says about open types. */
+  /** Whether `given` is assignable to `wanted`; records the resulting bindings. */
   isAssignable(wanted: Type, given: Type): boolean {
     return this.areAssignable([wanted], [given]);
   }
@@ -45,7 +45,7 @@ export class TypeBindings {
     return false;
   }
 
-  /** A type with all that is known of it put in; `dyn` for the rest where `isFinal`. */
+  /** Substitutes all bound type parameters, and `dyn` for the rest if `isFinal`. */
   resolve(type: Type, isFinal = false): Type {
     return type.isOpen ? this.#resolve(type, isFinal, new Map()) : type;
   }
@@ -91,7 +91,7 @@ export class TypeBindings {
     return a.name === b.name && this.#areAssignable(a.parameters, b.parameters);
   }
 
-  /** Takes `open` for `type`, or for what covers both where it is bound already. */
+  /** Binds `open` to `type`, or to the more general of the two if it is already bound. */
   #bind(type: Type, open: Type): "fits" | "differs" | "unbindable" {
     if (type.is(open)) return "fits";
     const bound = this.#bound.get(open.name);
@@ -132,7 +132,7 @@ function isNullable(type: Type): boolean {
   return ["null", "opaque", "struct", "any", "duration", "timestamp"].includes(type.kind);
 }
 
-/** Of two types that go with each other, the one that says less. */
+/** The more general of two compatible types. */
 export function mostGeneral(a: Type, b: Type): Type {
   return saysNoMore(a, b) ? a : b;
 }

@@ -1,6 +1,6 @@
 /**
- * Field names as expressions write them: `a-b` is `a__dash__b`, `namespace` is `__namespace__`. Names that
- * can't be written so, as `$ref`, can't be reached.
+ * Escaping of field names: `a-b` is `a__dash__b`, `namespace` is `__namespace__`. Names that can't be
+ * escaped, such as `$ref`, can't be reached.
  */
 import { lookupTable } from "@quorate/base";
 

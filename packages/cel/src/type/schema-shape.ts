@@ -1,6 +1,6 @@
 /**
- * Types and sizes from an OpenAPI v3 schema, as definitions of custom resources hold it. Sizes are what
- * fits into a request where the schema sets no limit.
+ * Types and sizes from an OpenAPI v3 schema, as in a CRD. Sizes are what fits into a request where the schema
+ * sets no limit.
  */
 
 import { lookupTable } from "@quorate/base";
@@ -31,7 +31,7 @@ import {
   type Type,
 } from "./type.ts";
 
-/** What is read of a schema; anything else in it is left alone. */
+/** The part of a schema that is read; the rest is ignored. */
 export interface Schema {
   readonly type?: string;
   readonly format?: string;
@@ -50,7 +50,7 @@ export interface Schema {
   readonly "x-kubernetes-list-map-keys"?: readonly string[];
 }
 
-/** How a schema is meant. */
+/** How to interpret a schema. */
 export interface ShapeOptions {
   /**
    * Whether this is a whole object of the API: then its kind, apiVersion, name and generateName can be
@@ -66,8 +66,8 @@ const REQUEST_BYTES_MAX = 3 * 1024 * 1024;
 const CONTENT_BYTES_MAX = REQUEST_BYTES_MAX - 2;
 
 /**
- * What a schema says about a value, or undefined where expressions can't see it: without a type, or a list
- * whose items have none.
+ * The shape of a schema, or undefined where expressions can't see it: without a type, or a list whose items
+ * have none.
  */
 export function shapeOfSchema(schema: Schema, options: ShapeOptions = {}): Shape | undefined {
   const { isResource = schema["x-kubernetes-embedded-resource"] ?? false, name = "selfType" } = options;
@@ -211,7 +211,7 @@ function keyOfItems(schema: Schema): ((item: unknown) => unknown) | undefined {
 function mapShape(schema: Schema, name: string): Shape | undefined {
   const element = shapeOfSchema(schema.additionalProperties as Schema, { name: `${name}.@elem` });
   if (!element) return undefined;
-  // Two bytes for the shortest key, four for what stands around it.
+  // Two bytes for the shortest key, four for its punctuation.
   const fitting = Math.floor(CONTENT_BYTES_MAX / (element.minBytes + 6));
   const maxElements = schema.maxProperties === undefined ? fitting : Math.max(0, schema.maxProperties);
   const shape = { type: mapOf(STRING, element.type), maxElements, minBytes: 2, element };

@@ -1,12 +1,12 @@
 /**
- * What a schema says about a value beyond its type: how its JSON is read, and how large it can get.
- * Expressions read objects in place by it; the cost of a rule is estimated from its sizes.
+ * What a schema adds to a value's type: how its JSON is read, and its size limits. Expressions use it to read
+ * objects in place; the cost of a rule is estimated from its sizes.
  */
 import type { Type } from "./type.ts";
 
 /** A field of an object. */
 export interface Field {
-  /** The key in JSON; expressions may have to write it in another way. */
+  /** The key in JSON; expressions may have to escape it. */
   readonly key: string;
   readonly shape: Shape;
 }
@@ -22,6 +22,6 @@ export interface Shape {
   readonly element?: Shape;
   /** Of an object, by their names in expressions. */
   readonly fields?: ReadonlyMap<string, Field>;
-  /** Makes the value of what is in JSON; absent where it is the value already. */
+  /** Converts the JSON to a CEL value; absent if it already is one. */
   readonly read?: (json: unknown) => unknown;
 }

@@ -1,11 +1,11 @@
 /**
- * Types as the checker sees them and as `type(x)` gives them. A type is immutable. `list(int)` and others
- * with parameters exist once, so that types which share parts never cost more than their parts. Struct
- * types know their fields; whoever declares them keeps their names apart.
+ * CEL types, for the checker and as values of `type(x)`. A type is immutable. Parameterized types such as
+ * `list(int)` are interned, so types that share parts never cost more than their parts. Struct types know
+ * their fields; the code that declares them must keep their names unique.
  */
 import { Boxed } from "../value/boxed.ts";
 
-/** What family a type belongs to; `parameter` stands for a type that is not known yet. */
+/** The kind of a type; `parameter` is an unresolved type parameter. */
 export type Kind =
   | "any"
   | "bool"
@@ -30,19 +30,19 @@ export type Kind =
 export type FieldTypes = (name: string) => Type | undefined;
 
 let count = 0;
-/** Bound: a longer text than this is shortened. */
+/** Bound: a type with more names than this is abbreviated when printed. */
 const WEIGHT_MAX = 1000;
 
-/** A type, and as a value what `type(x)` gives. */
+/** A type, which is also the value of `type(x)`. */
 export class Type extends Boxed {
   readonly kind: Kind;
   /** What `type(x)` prints: `int`, `google.protobuf.Timestamp`, `kubernetes.Quantity`. */
   readonly name: string;
   readonly parameters: readonly Type[];
   readonly fieldType: FieldTypes | undefined;
-  /** Whether a part of it is not known yet. */
+  /** Whether it contains an unresolved type parameter. */
   readonly isOpen: boolean;
-  /** How many names its text has. */
+  /** How many names its printed form has. */
   readonly #weight: number;
   readonly #age = ++count;
   /** Types with this one as their newest parameter. */
@@ -103,9 +103,9 @@ const SHORT_NAMES: Readonly<Partial<Record<Kind, string>>> = {
   timestamp: "timestamp",
 };
 
-/** Anything; what it is turns out at run time. */
+/** The dynamic type, resolved at run time. */
 export const DYN = new Type("dyn", "dyn");
-/** Of what has no type because something is wrong with it. */
+/** The type of an expression that failed to type-check. */
 export const ERROR = new Type("error", "error");
 /** Of `null`. */
 export const NULL = new Type("null", "null_type");
@@ -117,13 +117,13 @@ export const INT = new Type("int", "int");
 export const UINT = new Type("uint", "uint");
 /** As in JavaScript. */
 export const DOUBLE = new Type("double", "double");
-/** Of texts. */
+/** Of strings. */
 export const STRING = new Type("string", "string");
 /** Of `Uint8Array`s. */
 export const BYTES = new Type("bytes", "bytes");
-/** Of moments. */
+/** Of instants. */
 export const TIMESTAMP = new Type("timestamp", "google.protobuf.Timestamp");
-/** Of lengths of time. */
+/** Of durations. */
 export const DURATION = new Type("duration", "google.protobuf.Duration");
 /** The type of types. */
 export const TYPE = new Type("type", "type");
@@ -143,7 +143,7 @@ export function typeOfType(of: Type): Type {
   return Type.of("type", "type", [of]);
 }
 
-/** An object of another library's: compared, passed on, and asked by its own functions. */
+/** An opaque type of a library: its values are only compared, passed on, and used by its own functions. */
 export function opaque(name: string, ...parameters: Type[]): Type {
   return parameters.length === 0 ? new Type("opaque", name) : Type.of("opaque", name, parameters);
 }
@@ -158,7 +158,7 @@ export function struct(name: string, fieldType: FieldTypes = () => undefined): T
   return new Type("struct", name, [], fieldType);
 }
 
-/** A type that a call or an empty literal leaves open. */
+/** A type parameter of a call or an empty literal. */
 export function parameter(name: string): Type {
   return new Type("parameter", name);
 }
@@ -168,12 +168,12 @@ export const LIST = listOf(DYN);
 /** What `type({})` gives. */
 export const MAP = mapOf(DYN, DYN);
 
-/** Whether a value of this type may turn out to be anything. */
+/** Whether the type is only known at run time. */
 export function isDynamic(type: Type): boolean {
   return type.kind === "dyn" || type.kind === "error" || type.kind === "parameter";
 }
 
-/** What an optional type is about, or undefined for other types. */
+/** The content type of an optional, or undefined for other types. */
 export function inOptional(type: Type): Type | undefined {
   return type.kind === "opaque" && type.name === "optional_type" ? type.parameters[0] : undefined;
 }

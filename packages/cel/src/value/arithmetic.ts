@@ -20,7 +20,7 @@ import { Duration, Timestamp } from "./time.ts";
 interface Operator {
   readonly double?: (a: number, b: number) => number;
   readonly whole: (a: bigint, b: bigint) => bigint;
-  /** What a zero on the right gives for whole numbers. */
+  /** The error for an integer division by zero. */
   readonly byZero?: CelError;
 }
 
@@ -55,7 +55,7 @@ function join(a: string, b: string): string | CelError {
   return length > LENGTH_MAX ? TOO_LONG : a + b;
 }
 
-/** `a + b`; also joins texts, bytes and lists. */
+/** `a + b`; also concatenates strings, bytes and lists. */
 export function add(a: unknown, b: unknown): unknown {
   if (typeof a === "string" && typeof b === "string") return join(a, b);
   if (areSmall(a, b)) {
@@ -103,7 +103,7 @@ export function multiply(a: unknown, b: unknown): unknown {
   return apply(MULTIPLY, a, b);
 }
 
-/** `a / b`; whole numbers without a remainder. */
+/** `a / b`; integer division truncates. */
 export function divide(a: unknown, b: unknown): unknown {
   if (!areSmall(a, b)) return apply(DIVIDE, a, b);
   const [left, right] = [a as number, b as number];

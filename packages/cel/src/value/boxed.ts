@@ -6,7 +6,7 @@
  *     double     a number with a fraction, NaN, infinity; Double where there is no fraction
  *     string, bool, null, list, map   themselves
  *
- * So a number tells int from double by itself, and no object is converted before a rule looks at it.
+ * So a number's value distinguishes int from double, and no object is converted before a rule reads it.
  */
 import type { Type } from "../type/type.ts";
 
@@ -14,6 +14,6 @@ import type { Type } from "../type/type.ts";
 export abstract class Boxed {
   /** What `type(x)` gives. */
   abstract get type(): Type;
-  /** CEL's `==`; never asked of another family's values that are equal by number. */
+  /** CEL's `==`; numeric equality across types is not decided here. */
   abstract equals(other: unknown): boolean;
 }

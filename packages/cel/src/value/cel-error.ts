@@ -1,11 +1,11 @@
 /**
- * An evaluation that went wrong, as a value: `||` and `&&` may still do without it, everything else passes it
- * on. Nothing is thrown while an expression runs.
+ * An evaluation error as a value: `||` and `&&` may absorb it, everything else propagates it. Nothing is
+ * thrown while an expression runs.
  */
 import { ERROR, type Type } from "../type/type.ts";
 import { Boxed } from "./boxed.ts";
 
-/** What went wrong, in the reference's words. */
+/** An error with cel-go's message. */
 export class CelError extends Boxed {
   readonly message: string;
 
@@ -23,19 +23,19 @@ export class CelError extends Boxed {
   }
 }
 
-/** Values of types that an operator doesn't take. */
+/** Values of types that an operator doesn't accept. */
 export const NO_SUCH_OVERLOAD = new CelError("no such overload");
 
-/** The error among the arguments of a call that takes none of them, else that no function takes them. */
+/** The first error among a call's arguments, or else "no such overload". */
 export function noOverload(...values: unknown[]): CelError {
   for (const value of values) if (value instanceof CelError) return value;
   return NO_SUCH_OVERLOAD;
 }
 
-/** A key, field or place that isn't there: `a.?b` makes it none. */
+/** A missing key, field or index: `a.?b` turns it into none. */
 export class MissingError extends CelError {}
 
-/** The error of a key or field that isn't there. */
+/** The error for a missing key or field. */
 export function noSuchKey(key: unknown): MissingError {
   return new MissingError(`no such key: ${key instanceof Boxed && "value" in key ? key.value : key}`);
 }

@@ -64,10 +64,7 @@ export class CelMap extends MapValue {
   }
 }
 
-/**
- * What equal texts, numbers and truth values share, whatever their types; other values stand for
- * themselves.
- */
+/** A key identity shared by equal strings, numbers and booleans of any type; other values are their own. */
 export function identityOf(key: unknown): unknown {
   if (key instanceof Boxed && "value" in key) return identityOf(key.value);
   if (typeof key === "number" && !Number.isSafeInteger(key) && isInt(key)) return BigInt(key);

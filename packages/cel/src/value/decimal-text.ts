@@ -1,4 +1,4 @@
-/** Doubles as text in the forms of the reference, correctly rounded, halves to the even digit. */
+/** Formats doubles as cel-go does, correctly rounded (half to even). */
 
 /** `value = mantissa * 2^exponent`, exactly. */
 function decompose(value: number): { mantissa: bigint; exponent: number } {

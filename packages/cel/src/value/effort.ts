@@ -1,7 +1,7 @@
 /**
- * A second guard beside the cost limit. Costs are the reference's, and some work hardly costs anything by
- * them: comparing two large objects, a regular expression that counts. What does such work reports it here;
- * once a run has spent all, the next report ends it. One evaluation at a time: nothing here is asynchronous.
+ * A second guard beside the cost limit. Costs are cel-go's, which undercharges some work: comparing two large
+ * objects, a regular expression with counted repeats. Such work is counted here, and a run ends once it
+ * exceeds the step budget. One evaluation at a time: nothing here is asynchronous.
  */
 import { CelError } from "./cel-error.ts";
 
@@ -24,17 +24,14 @@ export function spend(steps: number): void {
   if (left < 0) throw new EffortError();
 }
 
-/** Counts what it takes to go through a value once, without what is in it. */
+/** Counts one shallow pass over a value. */
 export function spendOn(value: unknown): void {
   if (typeof value === "string") {
     if (value.length > CHARACTERS) spend(value.length / CHARACTERS);
   } else if (Array.isArray(value)) spend(value.length);
 }
 
-/**
- * Does work, with what is given for it, that ends in an error where it takes too long; such work within other
- * shares its steps.
- */
+/** Runs work under a step budget and returns an error if it is exceeded; nested calls share the budget. */
 export function withinEffort<Result, Given = void>(
   work: (given: Given) => Result,
   given?: Given,

@@ -1,4 +1,4 @@
-/** CEL's `==`: by value, numbers across their types, everything else false where the families differ. */
+/** CEL's `==`: by value, numbers across their types, everything else false if the types differ. */
 import { Boxed } from "./boxed.ts";
 import { entryOf, isMap, type JsonObject, keysOf, type MapValue, mapSize } from "./collection.ts";
 import { spend } from "./effort.ts";
@@ -33,7 +33,7 @@ function areMapsEqual(a: MapValue | JsonObject, b: MapValue | JsonObject): boole
   return true;
 }
 
-/** Whether two values of JSON are the same to the last field, in whatever order. */
+/** Whether two values of JSON are deeply equal, ignoring key order. */
 export function isSameJson(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;

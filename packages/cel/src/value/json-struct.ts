@@ -1,4 +1,4 @@
-/** An object with a schema: its fields by their names in expressions, read when they are asked for. */
+/** An object with a schema: its fields by their names in expressions, read lazily. */
 import { escapeName } from "../type/names.ts";
 import type { Field, Shape } from "../type/shape.ts";
 import { type JsonObject, MapValue } from "./collection.ts";
@@ -14,7 +14,7 @@ export class JsonStruct extends MapValue {
     this.shape = shape;
   }
 
-  /** Compat: of all that is in the JSON, also what the schema doesn't name. */
+  /** Compat: counts all keys in the JSON, including those that the schema doesn't name. */
   get size(): number {
     return Object.keys(this.json).length;
   }

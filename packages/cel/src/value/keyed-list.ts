@@ -1,9 +1,9 @@
 /**
- * Lists whose schema says that they are sets, or maps by some fields of their items: order doesn't count when
- * they are compared, and `a + b` replaces items of `a` by those of `b` with the same key.
+ * Lists with `x-kubernetes-list-type` set or map: order doesn't count when they are compared, and `a + b`
+ * replaces items of `a` by those of `b` with the same key.
  */
 
-/** Gives what identifies an item. */
+/** Returns an item's key. */
 export type KeyOf = (item: unknown) => unknown;
 
 type Equal = (a: unknown, b: unknown) => boolean;

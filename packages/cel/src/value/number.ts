@@ -1,7 +1,7 @@
 /**
- * Whole numbers of 64 bits and doubles, kept apart without a box where plain JSON can: see boxed.ts. A
- * whole number is a `number` up to 2^53 and a `bigint` beyond, in either direction, never both for one
- * value, except that JSON may have brought a large one as a `number`.
+ * 64-bit integers and doubles, kept apart without a box where plain JSON can: see boxed.ts. An integer is a
+ * `number` up to 2^53 and a `bigint` beyond, in either direction, never both for one value, except that JSON
+ * may have brought a large one as a `number`.
  */
 import { DOUBLE, type Type, UINT } from "../type/type.ts";
 import { Boxed } from "./boxed.ts";
@@ -68,9 +68,7 @@ export function isNumeric(value: unknown): value is Numeric {
   return kind === "number" || kind === "bigint" || value instanceof Double || value instanceof Uint;
 }
 
-/**
- * Whether a value is an int: JSON's whole numbers beyond 64 bits are doubles, as the reference reads them.
- */
+/** Whether a value is an int: JSON's integers beyond 64 bits are doubles, as cel-go reads them. */
 export function isInt(value: unknown): value is number | bigint {
   if (typeof value === "number") return Number.isInteger(value) && Math.abs(value) < INT_END;
   return typeof value === "bigint";
@@ -86,7 +84,7 @@ export function doubleOf(value: number): number | Double {
   return Number.isInteger(value) ? new Double(value) : value;
 }
 
-/** What a double counts. */
+/** The numeric value of a double. */
 export function doubleValue(value: number | Double): number {
   return typeof value === "number" ? value : value.value;
 }
@@ -125,9 +123,7 @@ export function toDouble(value: Numeric): number {
   return Number(typeof value === "bigint" ? value : value.value);
 }
 
-/**
- * -1, 0 or 1 over all three kinds; NaN where one is no number. A double beside an int compares as doubles.
- */
+/** -1, 0 or 1 over all three kinds; NaN where one is NaN. A double beside an int compares as doubles. */
 export function compareNumbers(a: Numeric, b: Numeric): number {
   const left = typeof a === "object" ? a.value : a;
   const right = typeof b === "object" ? b.value : b;

@@ -1,5 +1,6 @@
 /**
- * The order of values that have one: numbers over their types, texts, bytes, times, `false` before `true`.
+ * The order of values that have one: numbers across their types, strings, bytes, times, `false` before
+ * `true`.
  */
 import { CelError, NO_SUCH_OVERLOAD, noOverload } from "./cel-error.ts";
 import { compareBytes } from "./equal.ts";

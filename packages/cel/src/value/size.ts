@@ -1,10 +1,10 @@
-/** `size(x)`, also what the cost of a call goes by. */
+/** `size(x)`, which also determines the cost of calls. */
 
 import { Boxed } from "./boxed.ts";
 import { isMap, mapSize } from "./collection.ts";
 import { codePointCount } from "./text.ts";
 
-/** A value that counts itself, as addresses do. */
+/** A value that reports its own size, as addresses do. */
 export interface Sized {
   readonly costSize: number;
 }

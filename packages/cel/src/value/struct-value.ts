@@ -1,4 +1,4 @@
-/** A value that an expression built by its type: `JSONPatch{op: "add", ...}`. */
+/** A struct value built by an expression: `JSONPatch{op: "add", ...}`. */
 import type { Type } from "../type/type.ts";
 import { MapValue } from "./collection.ts";
 

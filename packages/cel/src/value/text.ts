@@ -2,9 +2,9 @@
 import { CelError } from "./cel-error.ts";
 import { spend } from "./effort.ts";
 
-/** Bound: the longest text that an expression makes, in UTF-16 units; a request has 3 MiB. */
+/** Bound: the longest string that an expression may build, in UTF-16 units; a request has 3 MiB. */
 export const LENGTH_MAX = 2 ** 26;
-/** What stands for a longer one. */
+/** The error for a longer string. */
 export const TOO_LONG = new CelError(`the text is longer than ${LENGTH_MAX} characters`);
 
 /** The number of code points. */

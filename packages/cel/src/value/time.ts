@@ -1,4 +1,4 @@
-/** Timestamps and durations to the nanosecond, with the ranges and texts of the reference. */
+/** Timestamps and durations to the nanosecond, with the ranges and formats of cel-go. */
 import { formatTime, parseDuration, parseTime } from "@quorate/object";
 import { DURATION, TIMESTAMP, type Type } from "../type/type.ts";
 import { Boxed } from "./boxed.ts";
@@ -12,13 +12,13 @@ const DURATION_MIN = -(2n ** 63n);
 const SECONDS_MIN = -62_135_596_800;
 const SECONDS_MAX = 253_402_300_799;
 
-/** A moment before the year 1 or after 9999. */
+/** An instant before the year 1 or after 9999. */
 const TIMESTAMP_OVERFLOW = new CelError("timestamp overflow");
 
 /** Date and clock, fraction of a second, zone. */
 const PARTS = /^(.{19})(?:[.,](\d+))?(Z|[+-]\d\d:\d\d)$/;
 
-/** A length of time, as the reference's 64 bits of nanoseconds. */
+/** A duration, as cel-go's 64 bits of nanoseconds. */
 export class Duration extends Boxed {
   readonly nanos: bigint;
 
@@ -27,7 +27,7 @@ export class Duration extends Boxed {
     this.nanos = nanos;
   }
 
-  /** `1h30m`; undefined where the text is none. */
+  /** `1h30m`; undefined if the string is invalid. */
   static parse(text: string): Duration | undefined {
     const nanos = parseDuration(text);
     if (!(Math.abs(nanos) < 2 ** 63)) return undefined;
@@ -55,7 +55,7 @@ export class Duration extends Boxed {
   }
 }
 
-/** A moment; it remembers the offset it was written with, for its text alone. */
+/** An instant; it keeps the UTC offset that it was written with, for formatting only. */
 export class Timestamp extends Boxed {
   readonly seconds: number;
   readonly nanos: number;
@@ -68,7 +68,7 @@ export class Timestamp extends Boxed {
     this.offsetMinutes = offsetMinutes;
   }
 
-  /** RFC 3339; undefined where the text is none. */
+  /** RFC 3339; undefined if the string is invalid. */
   static parse(text: string): Timestamp | undefined {
     const [, whole = "", fraction = "", zone = ""] = PARTS.exec(text) ?? [];
     const ms = parseTime(whole + zone);
@@ -92,14 +92,14 @@ export class Timestamp extends Boxed {
     return other instanceof Timestamp && other.seconds === this.seconds && other.nanos === this.nanos;
   }
 
-  /** This moment and a duration later (or earlier). */
+  /** Adds a duration, which may be negative. */
   plus(nanos: bigint): Timestamp | CelError {
     const total = BigInt(this.seconds) * SECOND + BigInt(this.nanos) + nanos;
     const rest = ((total % SECOND) + SECOND) % SECOND;
     return Timestamp.of(Number((total - rest) / SECOND), Number(rest), this.offsetMinutes);
   }
 
-  /** The time from another moment to this one. */
+  /** The time from another instant to this one. */
   since(other: Timestamp): Duration | CelError {
     const seconds = BigInt(this.seconds) - BigInt(other.seconds);
     return Duration.of(seconds * SECOND + BigInt(this.nanos - other.nanos));

@@ -1,4 +1,4 @@
-/** Values as JSON: what patches and messages are made of. */
+/** Converts values to JSON, for patches and messages. */
 import { Boxed } from "./boxed.ts";
 import { CelError } from "./cel-error.ts";
 import { entryOf, isMap, keysOf } from "./collection.ts";

@@ -3,7 +3,7 @@ import { BOOL, BYTES, DOUBLE, INT, LIST, MAP, NULL, STRING, type Type } from "..
 import { Boxed } from "./boxed.ts";
 import { isInt } from "./number.ts";
 
-/** The type of a value; of lists and maps without what is in them. */
+/** The type of a value; for lists and maps, without element types. */
 export function typeOf(value: unknown): Type {
   switch (typeof value) {
     case "string":

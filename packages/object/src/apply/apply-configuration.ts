@@ -1,6 +1,7 @@
 /**
- * Server-side apply: a configuration is merged into an object, what its manager said before and says no more
- * is taken out unless somebody else owns it, and what others own can only be changed by force.
+ * Server-side apply: merges an applied configuration into an object and prunes the fields that its manager
+ * applied before and now omits, unless another manager owns them. Changing another manager's fields needs
+ * force.
  */
 
 import { formatErrors, MORE_ERRORS } from "../error-limit.ts";
@@ -36,26 +37,26 @@ import { mergeValues } from "./merge-values.ts";
 import { compareElements, elementText } from "./path-element.ts";
 import { removeFields, withNamedFields } from "./remove-fields.ts";
 
-/** A field that another manager owns and the configuration wants otherwise. */
+/** A field that another manager owns and the configuration would change. */
 export interface ApplyConflict {
   readonly owner: OwnedFields;
   readonly path: readonly string[];
 }
 
-/** What an apply asks for. */
+/** The inputs of an apply. */
 export interface Application {
-  /** The object as it is, in `version`. */
+  /** The live object, in `version`. */
   readonly live: JsonObject;
   readonly config: JsonObject;
   readonly ownership: Ownership;
   readonly version: MergeVersion;
   readonly owner: FieldOwner;
   readonly now: string;
-  /** Takes over what others own. */
+  /** Takes ownership of conflicting fields. */
   readonly force: boolean;
 }
 
-/** What an apply makes: the object itself where nothing changes, or what stands in the way. */
+/** The result of an apply: the new object (the live one if nothing changes), or the conflicts. */
 export type Applied =
   | { readonly object: JsonObject; readonly ownership: Ownership }
   | { readonly conflicts: readonly ApplyConflict[] };
@@ -70,7 +71,7 @@ export function* applyConfiguration(application: Application): Steps<Applied> {
   yield;
   const object = former === undefined ? merged : yield* prune(merged, fields, former, application);
   if (object === live && former !== undefined && fields !== undefined) {
-    // Nothing is written: that was said before, and it is so.
+    // No-op: the same configuration was applied before and the object still matches it.
     if (former.apiVersion === owner.apiVersion && areSameFields(former.fieldsV1, fields)) {
       return { object, ownership };
     }
@@ -118,11 +119,12 @@ function pathsOf(fields: FieldSet, above: readonly string[] = [], paths: string[
 }
 
 /**
- * Takes out what the manager has said before (`former`), does not say now (`fields`), and nobody else owns.
+ * Prunes the fields that the manager applied before (`former`), omits now (`fields`), and no other manager
+ * owns.
  *
- * A struct or an item goes only if it was the manager's own word, and stays while something in it is owned.
- * So first everything goes that was said before, then what somebody owns comes back, then what never was
- * said.
+ * A struct or an item is removed only if the manager applied it, and stays while a field in it is owned. So
+ * first all formerly applied fields are removed, then the owned ones are added back, then those that were
+ * never applied.
  */
 function* prune(
   merged: JsonObject,
@@ -130,7 +132,7 @@ function* prune(
   former: OwnedFields,
   { ownership, version, owner }: Application,
 ): Steps<JsonObject> {
-  // The usual case: what was said before is said again, each item of a list and key of a map included.
+  // The usual case: every field, list item and map key applied before is applied again.
   if (former.apiVersion === version.apiVersion && isSubset(former.fieldsV1, fields)) return merged;
   const then = versionOf(former, version);
   if (then === undefined) return merged;
@@ -166,7 +168,7 @@ function* prune(
   return version.convert(removeFields(object, taken, type));
 }
 
-/** What makes an object that object is never pruned, whatever was said. */
+/** The fields that identify an object are never pruned. */
 const IDENTITY: FieldSet = { "f:apiVersion": {}, "f:kind": {}, "f:metadata": { "f:name": {} } };
 
 /** The merged object without what is neither left in the pruned one nor owned. */
@@ -199,7 +201,7 @@ function* namedFieldsOf(
   return named;
 }
 
-/** The 409 that names every field in the way, and its owner. */
+/** The 409 that names every conflicting field and its manager. */
 export function conflictError(conflicts: readonly ApplyConflict[]): Error {
   const causes = formatErrors(
     conflicts,

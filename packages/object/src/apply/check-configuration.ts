@@ -1,6 +1,6 @@
 /**
- * Whether an applied configuration fits the schema of its kind, in the words of the reference. Unlike a
- * created object it may not have unknown fields: nobody could say who owns them.
+ * Validates an applied configuration against its kind's schema, with kube-apiserver's messages. Unlike a
+ * created object it may not have unknown fields, since their ownership could not be tracked.
  */
 
 import { ERRORS_MAX, errorTexts } from "../error-limit.ts";
@@ -10,7 +10,7 @@ import { isObject } from "../patch/json-equal.ts";
 import type { MergeList, MergeMap, MergeScalar, MergeType } from "./merge-type.ts";
 import { elementText, ItemError, itemElement } from "./path-element.ts";
 
-/** Everything wrong with it, as one text; undefined where it fits. */
+/** All errors in one message; undefined if it is valid. */
 export function configurationError(config: JsonObject, type: MergeType): string | undefined {
   if (isFitting(config, type)) return undefined;
   const errors: string[] = [];
@@ -21,7 +21,7 @@ export function configurationError(config: JsonObject, type: MergeType): string 
     : ["errors:", ...errorTexts(errors, (error) => `  ${error}`)].join("\n");
 }
 
-/** The same without words: almost every configuration fits. */
+/** The fast path, which builds no messages: almost every configuration is valid. */
 function isFitting(value: JsonValue, { map, list, scalar }: MergeType): boolean {
   if (value === null) return true;
   if (typeof value !== "object") {

@@ -1,7 +1,4 @@
-/**
- * What differs between two states of an object, as sets of fields. Nothing is made where they are alike:
- * most of an object is, in most updates.
- */
+/** Diffs two states of an object into field sets. Equal parts, the bulk of most updates, allocate nothing. */
 import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
 import { isObject, jsonEqual } from "../patch/json-equal.ts";
 import { type FieldSet, LEAF, type MutableFieldSet, unionOf } from "./field-set.ts";
@@ -9,13 +6,13 @@ import { contentFields, type IgnoredFields, wholeFields } from "./fields-of.ts";
 import type { MergeList, MergeMap, MergeType } from "./merge-type.ts";
 import { fieldElement, itemElement } from "./path-element.ts";
 
-/** Fields that came or have another value, and fields that went. */
+/** Fields that were added or modified, and fields that were removed. */
 export interface FieldChanges {
   readonly changed: FieldSet | undefined;
   readonly removed: FieldSet | undefined;
 }
 
-/** undefined where both states are alike, but for what is ignored. Throws ItemError. */
+/** undefined where both states are equal apart from ignored fields. Throws ItemError. */
 export function compareFields(
   before: JsonObject,
   after: JsonObject,
@@ -51,7 +48,7 @@ function compareValues(
     if (list.relation === "atomic" || !(before?.length || after?.length)) return MODIFIED;
     return compareLists(before ?? [], after ?? [], list);
   }
-  // Free JSON that has taken another shape: what was below it is gone, what is below it now is new.
+  // Schemaless JSON changed its shape: its old children are removed, its new ones added.
   return {
     changed: isObject(after) ? wholeFields(after, type) : LEAF,
     removed: isObject(before) ? contentFields(before, type) : undefined,
@@ -119,7 +116,7 @@ class ChangedNode implements FieldChanges {
   }
 }
 
-/** Items that can't be told apart are compared together, and have changed together. */
+/** Items with duplicate keys are compared, and count as changed, as a group. */
 function compareLists(
   before: readonly JsonValue[],
   after: readonly JsonValue[],
@@ -147,7 +144,7 @@ function compareLists(
   return out.changed === undefined && out.removed === undefined ? undefined : out;
 }
 
-/** Short lists whose items stand in the same places need no search: most updates leave them there. */
+/** Short lists whose items keep their positions need no search: most updates leave them there. */
 function commonElements(
   before: readonly JsonValue[],
   after: readonly JsonValue[],

@@ -1,6 +1,6 @@
 /**
  * The order in which field sets are written: a node itself, then its fields by name, items by key, by value,
- * by index. Compat: Kubernetes' own tests compare the texts.
+ * by index. Compat: Kubernetes' own tests compare the serialized form.
  *
  *   { "f:name": {}, "f:image": {}, ".": {} }   ->   { ".": {}, "f:image": {}, "f:name": {} }
  */
@@ -8,7 +8,7 @@
 import { lookupTable } from "@quorate/base";
 import { type FieldSet, LEAF, type MutableFieldSet } from "./field-set.ts";
 
-/** The place of each kind of element, by its first letter. */
+/** The rank of each kind of element, by its first letter. */
 const RANKS: Readonly<Record<string, number>> = lookupTable({ f: 1, k: 2, v: 3, i: 4 });
 
 const QUOTE = 0x22;
@@ -52,8 +52,7 @@ function compareElements(a: string, b: string): number {
 }
 
 /**
- * Most keys are alike up to somewhere inside of a text, which tells them apart without parsing; undefined
- * where it takes more.
+ * Fast path: most keys first differ inside a string, which orders them without parsing; otherwise undefined.
  */
 function compareTexts(a: string, b: string): number | undefined {
   let isInText = false;
@@ -72,7 +71,7 @@ function compareTexts(a: string, b: string): number | undefined {
   return undefined;
 }
 
-/** Numbers by size, texts by letter, keys by one field after the other. */
+/** Numbers by value, strings lexically, keys field by field. */
 function compareValues(a: unknown, b: unknown): number {
   if (typeof a === "object" && typeof b === "object" && a !== null && b !== null) {
     const theirs = Object.entries(b);

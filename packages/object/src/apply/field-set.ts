@@ -1,12 +1,12 @@
 /**
- * A set of fields, kept in the form in which managed fields are written (FieldsV1), so that nothing is
- * translated on the way from and to the store. A field that belongs to the set has `.` in its node, or an
- * empty node; the other keys are the fields below it.
+ * A set of fields, held in the serialized form of managedFields (FieldsV1), so that reads and writes need no
+ * translation. A field that belongs to the set has `.` in its node, or an empty node; the other keys are the
+ * fields below it.
  *
  *   { "f:spec": { "f:replicas": {}, "f:ports": { "k:{\"port\":80}": { ".": {}, "f:name": {} } } } }
  *     -> spec.replicas, spec.ports[port=80], spec.ports[port=80].name; neither spec nor spec.ports
  *
- * Sets are immutable and share parts. The outermost node stands for the object, which nobody owns; a set
+ * Sets are immutable and share parts. The outermost node is the object itself, which has no owner; a set
  * without any field is undefined, never `{}`.
  */
 
@@ -15,13 +15,13 @@ export interface FieldSet {
   readonly [element: string]: FieldSet;
 }
 
-/** While a node is made. */
+/** A node under construction. */
 export type MutableFieldSet = { [element: string]: FieldSet };
 
 /** A field that belongs to a set, with nothing below it. */
 export const LEAF: FieldSet = Object.freeze({});
 
-/** The key that says that the node's own field belongs to the set. */
+/** The key that marks the node's own field as a member of the set. */
 export const SELF = ".";
 
 /** Whether the node has no keys: a field without others below it, or an empty set. */
@@ -40,7 +40,7 @@ const withoutSelf = new WeakSet<FieldSet>();
 
 /**
  * `holdsSelf` of a node that every manager's set is compared with. V8 collects all keys of a large object
- * before it gives the first, so asking each time would take quadratic time.
+ * before it yields the first, so computing it each time would take quadratic time.
  */
 function sharedHoldsSelf(node: FieldSet): boolean {
   if (node === LEAF || node[SELF] !== undefined) return true;
@@ -50,7 +50,7 @@ function sharedHoldsSelf(node: FieldSet): boolean {
   return false;
 }
 
-/** What is in any of the sets. They are joined by halves: one after the other takes quadratic time. */
+/** The union of all sets, merged pairwise: merging them in sequence takes quadratic time. */
 export function unionOfAll(sets: readonly (FieldSet | undefined)[]): FieldSet | undefined {
   if (sets.length <= 2) return unionOf(sets[0], sets[1]);
   const half = sets.length >> 1;
@@ -62,7 +62,7 @@ export function unionOf(a: FieldSet | undefined, b: FieldSet | undefined): Field
   if (a === undefined || a === b) return b;
   if (b === undefined) return a;
   const out: MutableFieldSet = {};
-  // A bare node says that it belongs to its set by being bare, which the union is no longer.
+  // An empty node is a member implicitly; the union is not empty, so it needs the explicit marker.
   const isSelf = holdsSelf(a) || holdsSelf(b);
   if (isSelf && !(isBare(a) && isBare(b))) out[SELF] = LEAF;
   for (const key in a) if (key !== SELF) out[key] = unionOf(a[key], b[key])!;
@@ -85,8 +85,8 @@ export function intersectionOf(a: FieldSet, b: FieldSet | undefined): FieldSet |
 type Combination = (a: FieldSet, b: FieldSet | undefined) => FieldSet | undefined;
 
 /**
- * `a` with each node below it combined with its like in `b`; `a` itself where nothing changes. Its own field
- * stays where `staysIfInB` says whether `b` holds it.
+ * `a` with each node below it combined with its counterpart in `b`; `a` itself where nothing changes. Its own
+ * field stays if `staysIfInB` equals whether `b` holds it.
  */
 function combine(
   a: FieldSet,

@@ -1,6 +1,6 @@
 /**
- * Keeps account of who owns which fields over updates: who changes a field takes it over, what is gone is
- * owned by nobody. Each entry is kept in the version in which its owner writes.
+ * Tracks field ownership (managedFields) across updates: a manager that changes a field takes it over, and a
+ * removed field has no owner. Each entry is stored in the version that its manager uses.
  */
 import type { JsonObject } from "../kubernetes-object.ts";
 import type { Steps } from "../steps.ts";
@@ -23,18 +23,15 @@ import type { MergeType } from "./merge-type.ts";
 export interface MergeVersion {
   readonly apiVersion: string;
   readonly type: MergeType;
-  /** What nobody owns: system metadata, and the parts that such a write can't change. */
+  /** Fields without an owner: system metadata, and the parts that such a write can't change. */
   readonly ignored: IgnoredFields;
-  /** The object in this version, whatever version it has; the same object where it is that one. */
+  /** Converts an object of any version to this one; returns it unchanged if it already is. */
   convert(object: JsonObject): JsonObject;
-  /** Another version of the kind; undefined where it is gone. */
+  /** Another version of the kind; undefined if it no longer exists. */
   other(apiVersion: string): MergeVersion | undefined;
 }
 
-/**
- * The states before and after a write, and what has changed between them, in every version that is asked
- * for.
- */
+/** The states before and after a write, and their diff, in each version that is needed. */
 export class VersionedChanges {
   readonly #before: JsonObject;
   readonly #after: JsonObject;
@@ -65,15 +62,15 @@ export class VersionedChanges {
   }
 }
 
-/** The version of an entry; undefined where it is gone. */
+/** The version of an entry; undefined if it no longer exists. */
 export function versionOf(entry: OwnedFields, version: MergeVersion): MergeVersion | undefined {
   const { apiVersion } = entry;
   return apiVersion === version.apiVersion ? version : version.other(apiVersion!);
 }
 
 /**
- * Who owns what after `owner` has made `after` of `before`, both in `version`. The same list where nothing
- * has changed. Entries in a version that is gone are dropped. Throws ItemError.
+ * The managedFields after `owner` changed `before` into `after`, both in `version`. The same list where
+ * nothing has changed. Entries in a version that no longer exists are dropped. Throws ItemError.
  */
 export function* trackUpdate(
   before: JsonObject,
@@ -106,9 +103,7 @@ export function* trackUpdate(
   return tidyOwnership(kept);
 }
 
-/**
- * What an owner has who had `remaining` of `former` before `own`; fields that are the same stay as written.
- */
+/** The writer's entry: `remaining` of `former`, plus `own`. Unchanged fields keep their serialized form. */
 function entryOf(
   owner: FieldOwner,
   former: OwnedFields | undefined,
@@ -121,7 +116,7 @@ function entryOf(
   return ownedBy(owner, fields, now);
 }
 
-/** The entry of an owner who changes nothing but what is his already: it stays as it is. */
+/** The entry of a manager that changes only fields that it already owns, which stays as it is. */
 function ownerOfAll(
   { changed, removed }: FieldChanges,
   ownership: Ownership,

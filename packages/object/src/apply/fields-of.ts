@@ -1,7 +1,6 @@
 /**
- * The fields that a value consists of. What an applied configuration owns, and what an update has added or
- * taken away, differ in one thing: who applies a struct or a list owns what he has put into it, who adds it
- * owns the struct or list itself too.
+ * Computes the field set of a value. Apply and update differ in one thing: a manager that applies a struct or
+ * a list owns only its contents, while one that adds it by an update also owns the struct or list itself.
  */
 import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
 import { isObject } from "../patch/json-equal.ts";
@@ -9,7 +8,7 @@ import { type FieldSet, LEAF, type MutableFieldSet } from "./field-set.ts";
 import type { MergeList, MergeMap, MergeType } from "./merge-type.ts";
 import { fieldElement, itemElement } from "./path-element.ts";
 
-/** Fields of an object that nobody owns. */
+/** Fields of an object that never have an owner. */
 export interface IgnoredFields {
   /** `true`: the field with all that is below it; undefined: nothing is ignored there. */
   get(name: string): IgnoredFields | true | undefined;
@@ -85,7 +84,7 @@ function fieldsOfMap(
 /** Up to so many names, sorting by insertion is faster than `sort`. */
 const FEW = 16;
 
-/** A set that is made in the order in which it is written need not be made again. */
+/** A set that is built in serialization order need not be rebuilt. */
 function sortedNames(object: JsonObject): string[] {
   const names = Object.keys(object);
   if (names.length > FEW) return names.sort();
@@ -98,7 +97,7 @@ function sortedNames(object: JsonObject): string[] {
   return names;
 }
 
-/** Who sets a field to nothing owns it. */
+/** A manager that sets a field to an empty value owns it. */
 function isNothing(value: JsonValue): boolean {
   if (value === null) return true;
   if (typeof value !== "object" || Array.isArray(value)) return false;
@@ -116,7 +115,7 @@ function fieldsOfList(
   const out: MutableFieldSet = isSelf ? { ".": LEAF } : {};
   for (const item of items) {
     const element = itemElement(list, item);
-    // Items that can't be told apart are owned together, without what is in them.
+    // Items with duplicate keys are owned as a group, without their contents.
     out[element] = out[element] === undefined ? fieldsOf(item, list.element, isWhole, true)! : LEAF;
   }
   return out;

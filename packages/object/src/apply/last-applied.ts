@@ -1,7 +1,7 @@
 /**
- * kubectl's way from client-side to server-side apply: what the annotation of client-side apply still says
- * rightly of the object may be taken over without force, and the annotation goes on saying what was applied
- * last. Other managers are not concerned.
+ * kubectl's upgrade from client-side to server-side apply: fields whose values still match the
+ * last-applied-configuration annotation can be taken over without force, and the annotation is kept up to
+ * date. Other managers are not affected.
  */
 import { goJson } from "../go-quote.ts";
 import { fieldOf, objectIn } from "../json-read.ts";
@@ -19,10 +19,7 @@ const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 /** Bound: keys and values of an object's annotations. */
 const ANNOTATIONS_BYTES_MAX = 256 * 1024;
 
-/**
- * The fields that client-side apply has set and that nobody has changed since; undefined where there are
- * none.
- */
+/** The fields that client-side apply has set and that are unchanged since; undefined where there are none. */
 export function lastAppliedFields(live: JsonObject, version: MergeVersion): FieldSet | undefined {
   const text = fieldOf(objectIn(live.metadata, "annotations"), LAST_APPLIED);
   if (typeof text !== "string" || text === "") return undefined;
@@ -39,10 +36,7 @@ export function lastAppliedFields(live: JsonObject, version: MergeVersion): Fiel
   }
 }
 
-/**
- * The object with the annotation brought up to date, where it has one; it goes where it does not fit any
- * more.
- */
+/** Updates the annotation if the object has one; removes it if it would exceed the size limit. */
 export function withLastApplied(object: JsonObject, config: JsonObject): JsonObject {
   const annotations = objectIn(object.metadata, "annotations");
   if (!annotations[LAST_APPLIED]) return object;

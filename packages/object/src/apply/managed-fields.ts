@@ -1,6 +1,6 @@
 /**
- * The entries of metadata.managedFields: who has set which fields, by which way of writing, in which version.
- * Entries are immutable; one that did not change is stored again as it was.
+ * The entries of metadata.managedFields: which manager set which fields, by which operation, in which
+ * version. Entries are immutable; one that did not change is stored again as it was.
  */
 
 import { addToGroup } from "../groups.ts";
@@ -10,7 +10,7 @@ import { inFieldOrder } from "./field-order.ts";
 import { type FieldSet, isBare, LEAF, type MutableFieldSet, SELF, unionOf, unionOfAll } from "./field-set.ts";
 import { canonicalElement } from "./path-element.ts";
 
-/** The identity of an entry. Who applies keeps one entry over all versions. */
+/** The identity of an entry. An applier has one entry over all versions. */
 export interface FieldOwner {
   readonly manager: string;
   readonly operation: "Apply" | "Update";
@@ -27,7 +27,7 @@ export interface OwnedFields extends ManagedFieldsEntry {
 /** All entries of an object. */
 export type Ownership = readonly OwnedFields[];
 
-/** Nobody owns anything. */
+/** No managed fields. */
 export const UNOWNED: Ownership = Object.freeze([]);
 
 /** Bound: entries of updates; the oldest are joined into one for each version. */
@@ -48,7 +48,7 @@ export function ownedBy(owner: FieldOwner, fields: FieldSet, time: string | unde
   };
 }
 
-/** The entry as its owner writes it anew, with the same fields. */
+/** The entry after a new write by its manager, with the same fields. */
 export function renewed(entry: OwnedFields, time: string): OwnedFields {
   const { manager, operation, apiVersion, fieldsType, fieldsV1, subresource } = entry;
   const last = subresource === undefined ? {} : { subresource };
@@ -91,7 +91,9 @@ export function readOwnership(entries: readonly ManagedFieldsEntry[] | undefined
   return out;
 }
 
-/** Compat: of entries that a client has given to one owner, as by renaming a manager, the last counts. */
+/**
+ * Compat: if a client gives one manager several entries, for example by renaming a manager, the last wins.
+ */
 export function lastOfEachOwner(entries: Ownership): Ownership {
   const ownerOf = ({ manager = "", operation, apiVersion, subresource = "" }: OwnedFields) =>
     JSON.stringify([manager, subresource, operation === "Apply" || apiVersion]);
@@ -101,7 +103,7 @@ export function lastOfEachOwner(entries: Ownership): Ownership {
 /** Sets that were read once and can't change. */
 const frozen = new WeakSet<object>();
 
-/** Makes a set of fields fit to be shared. False, with nothing done, where it is none in its one form. */
+/** Freezes a field set for sharing. Returns false, and does nothing, unless it is a canonical field set. */
 export function freezeFields(fields: JsonObject): boolean {
   if (readFields(fields) !== fields) return false;
   const freeze = (node: unknown): void => {
@@ -112,7 +114,7 @@ export function freezeFields(fields: JsonObject): boolean {
   return true;
 }
 
-/** Whether a client asks to forget all managed fields: an empty list, or one with an empty entry. */
+/** Whether a client requests to reset all managed fields: an empty list, or one with an empty entry. */
 export function isReset(entries: readonly ManagedFieldsEntry[] | undefined): boolean {
   if (entries === undefined || entries === null || entries.length > 1) return false;
   return entries.length === 0 || Object.values(entries[0]!).every((value) => value === undefined);
@@ -133,7 +135,7 @@ export function ownershipError(entries: readonly ManagedFieldsEntry[] | undefine
 }
 
 /**
- * A set in the one form that each set has: the same object where it has it already; undefined: it is none.
+ * Canonicalizes a field set; returns the same object if it is canonical already, undefined if it is invalid.
  */
 function readFields(node: JsonValue | undefined): FieldSet | undefined {
   if (!isObject(node)) return undefined;
@@ -154,7 +156,7 @@ function readFields(node: JsonValue | undefined): FieldSet | undefined {
         out[before] = node[before] as FieldSet;
       }
     }
-    // Compat: elements of a kind that nobody knows are dropped.
+    // Compat: elements of an unknown kind are dropped.
     if (element === "") continue;
     if (out[element] === undefined) out[element] = child;
     else {
@@ -170,7 +172,7 @@ function readFields(node: JsonValue | undefined): FieldSet | undefined {
   return fields;
 }
 
-/** The element in its canonical text; "" for one of an unknown kind, undefined for what is none. */
+/** The element in canonical form; "" if its kind is unknown, undefined if it is invalid. */
 function readElement(key: string): string | undefined {
   if (key.length < 2 || key[1] !== ":") return undefined;
   const kind = key[0]!;
@@ -227,7 +229,7 @@ function compareAges(a: OwnedFields, b: OwnedFields): number {
   return compareTexts(a.time, b.time) || compareOwners(a, b);
 }
 
-/** Order by name, whatever else tells two owners apart coming after it. */
+/** Orders by manager name, then by the rest of the identity. */
 export function compareOwners(a: OwnedFields, b: OwnedFields): number {
   return (
     compareTexts(a.manager, b.manager) ||

@@ -1,7 +1,7 @@
 /**
- * An applied configuration laid over an object: what it says holds, all else stays. Lists of named items
- * follow the order of the configuration; items that only the object has keep their place among them. The
- * result shares whatever did not change, and is the object itself where nothing did.
+ * Merges an applied configuration into an object: its values win, and all other fields stay. Lists of named
+ * items follow the order of the configuration; items that only the object has keep their position among them.
+ * The result shares whatever did not change, and is the object itself where nothing did.
  */
 
 import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
@@ -10,7 +10,7 @@ import { setOwn } from "../set-own.ts";
 import type { MergeList, MergeMap, MergeType } from "./merge-type.ts";
 import { itemElement } from "./path-element.ts";
 
-/** Throws ItemError where an item of a list can't be told apart. Neither of both is changed. */
+/** Throws ItemError if a list item can't be identified. Neither input is changed. */
 export function mergeValues(live: JsonObject, config: JsonObject, type: MergeType): JsonObject {
   return type.map === undefined ? live : mergeMaps(live, config, type.map);
 }
@@ -30,7 +30,7 @@ function mergeValue(live: JsonValue | undefined, config: JsonValue, type: MergeT
   return config === null && isKept(live, type) ? live : config;
 }
 
-/** A null in a configuration names no field of a struct or list, and so takes none away. */
+/** A null in a configuration names no field of a struct or list, and so removes none. */
 function isKept(live: JsonValue, { map, list }: MergeType): boolean {
   if (Array.isArray(live)) {
     return map === undefined && list !== undefined && list.relation !== "atomic" && live.length > 0;
@@ -59,8 +59,8 @@ function mergeMaps(live: JsonObject, config: JsonObject, map: MergeMap): JsonObj
 }
 
 /**
- * Example: live [a, x, b], configuration [b, c, a] -> [x, b, c, a]: `a` has moved behind `b`, and `x`, which
- * nobody mentions, is met before `b`.
+ * Example: live [a, x, b], configuration [b, c, a] -> [x, b, c, a]: `a` has moved after `b`, and `x`, which
+ * the configuration omits, comes before `b`.
  */
 function mergeLists(live: JsonValue[], config: readonly JsonValue[], list: MergeList): JsonValue[] {
   const type = list.element;
@@ -74,7 +74,7 @@ function mergeLists(live: JsonValue[], config: readonly JsonValue[], list: Merge
     );
   }
   const byElement = new Map<string, JsonValue>();
-  // Items that can't be told apart are replaced by the one that is wanted, not merged with it.
+  // Items with duplicate keys are replaced by the applied item, not merged with it.
   former.forEach((element, at) => void byElement.set(element, byElement.has(element) ? null : live[at]!));
   const isWanted = new Set(wanted);
   const shared = wanted.filter((element) => byElement.has(element));
@@ -100,7 +100,7 @@ function mergeLists(live: JsonValue[], config: readonly JsonValue[], list: Merge
   return sameUnless(live, out);
 }
 
-/** The list itself where the other has just its items. */
+/** Returns the original list if the other has exactly its items. */
 function sameUnless(list: JsonValue[], other: JsonValue[]): JsonValue[] {
   return other.length === list.length && other.every((item, at) => item === list[at]) ? list : other;
 }

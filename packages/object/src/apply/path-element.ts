@@ -7,7 +7,7 @@ import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
 import { ownField } from "../set-own.ts";
 import type { MergeList } from "./merge-type.ts";
 
-/** Bound: elements that are kept ready, and the length of one. */
+/** Bound: cached elements, and the length of one. */
 const NAMES_MAX = 10_000;
 const NAME_LENGTH_MAX = 256;
 const elements = new Map<string, string>();
@@ -24,10 +24,10 @@ export function fieldElement(name: string): string {
   return element;
 }
 
-/** An item that a list of its kind can't have: it can't be told apart from others. */
+/** A list item that can't be identified, which its list type requires. */
 export class ItemError extends Error {}
 
-/** Texts that JSON and Go write alike, and as they are. */
+/** Strings that JSON and Go both write without escapes. */
 const PLAIN = /^[\w ./:=@+*-]*$/;
 
 function scalarText(value: JsonValue): string {
@@ -35,7 +35,7 @@ function scalarText(value: JsonValue): string {
   return typeof value === "number" ? String(value) : goJson(value);
 }
 
-/** The element of an item of a set or map list. Throws ItemError where nothing tells the item apart. */
+/** The element of an item of a set or map list. Throws ItemError if the item has no identity. */
 export function itemElement(list: MergeList, item: JsonValue | undefined): string {
   if (list.relation === "map") return keyElement(list, item);
   if (item === null || item === undefined) {
@@ -69,7 +69,7 @@ function keyElement(list: MergeList, item: JsonValue | undefined): string {
   return element;
 }
 
-/** Most lists tell their items apart by a name, and the same names come in object after object. */
+/** Most lists are keyed by name, and the same names recur in many objects. */
 const namedItems = new Map<string, string>();
 
 function keyText(list: MergeList, item: JsonObject): string {
@@ -91,7 +91,7 @@ function keyText(list: MergeList, item: JsonObject): string {
 
 interface KeyHead {
   readonly key: string;
-  /** What stands before the key's value: `"name":`. */
+  /** The prefix before the key's value: `"name":`. */
   readonly head: string;
 }
 
@@ -109,10 +109,7 @@ function keyHeads(keys: readonly string[]): readonly KeyHead[] {
 
 const canonical = new Map<string, string | undefined>();
 
-/**
- * A key or value element in the text that it has here, however a client has written it; undefined where it
- * is no JSON.
- */
+/** The canonical form of a key or value element, however a client wrote it; undefined if it is not JSON. */
 export function canonicalElement(element: string): string | undefined {
   if (element.length > NAME_LENGTH_MAX) return readElement(element);
   if (canonical.has(element)) return canonical.get(element);

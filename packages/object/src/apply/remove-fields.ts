@@ -1,4 +1,4 @@
-/** Fields taken out of an object, and the set algebra that decides about a struct by what is in it. */
+/** Removes fields from an object, with the set algebra that decides about a struct by its contents. */
 import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
 import { isObject } from "../patch/json-equal.ts";
 import { type FieldSet, holdsSelf, isBare, LEAF, type MutableFieldSet, SELF } from "./field-set.ts";
@@ -7,7 +7,7 @@ import { fieldElement, itemElement } from "./path-element.ts";
 
 /**
  * The object without the fields of a set; the object itself where it has none of them. A list or map that has
- * lost everything becomes null: it is not there any more, rather than empty.
+ * lost everything becomes null: absent, rather than empty.
  */
 export function removeFields(object: JsonObject, fields: FieldSet | undefined, type: MergeType): JsonObject {
   return fields === undefined ? object : ((removeFrom(object, fields, type) ?? {}) as JsonObject);
@@ -54,7 +54,7 @@ function removeFrom(value: JsonValue, fields: FieldSet, { map, list }: MergeType
 
 /**
  * The set with every struct field that has fields of the set below it: `spec.replicas` -> `spec`,
- * `spec.replicas`. Items of lists and keys of maps are not added: those stay only where somebody owns them.
+ * `spec.replicas`. Items of lists and keys of maps are not added: those stay only if a manager owns them.
  */
 export function withNamedFields(fields: FieldSet, type: MergeType | undefined, isSelf = false): FieldSet {
   if (isBare(fields)) return fields;

@@ -1,6 +1,6 @@
 /**
- * The managed fields of an object as its Scale shows them, and back: the one field that both have lies at
- * `spec.replicas` of the Scale, and wherever the kind keeps it in the object.
+ * Maps managedFields between an object and its scale subresource. They share one field: `spec.replicas` of
+ * the Scale, at a kind-specific path in the object.
  */
 
 import { addToGroup } from "../groups.ts";
@@ -23,7 +23,8 @@ const REPLICAS = [fieldElement("spec"), fieldElement("replicas")];
 const IN_SCALE: FieldSet = fieldSetOf(REPLICAS);
 
 /**
- * Who owns the replicas, as entries of a Scale. `path` is where the object has them: `["spec", "replicas"]`.
+ * The managers of the replicas field, as entries of a Scale. `path` is where the object has them:
+ * `["spec", "replicas"]`.
  */
 export function scaleOwnership(
   entries: readonly ManagedFieldsEntry[] | undefined,
@@ -36,8 +37,8 @@ export function scaleOwnership(
 }
 
 /**
- * The object's entries after those of its Scale have become `scale`. `apiVersion` is the object's; entries
- * of the Scale that are new are kept in it.
+ * The object's entries after those of its Scale have become `scale`. `apiVersion` is the object's; entries of
+ * the Scale that are new are recorded in it.
  */
 export function ownershipAfterScale(
   entries: readonly ManagedFieldsEntry[] | undefined,
@@ -47,7 +48,7 @@ export function ownershipAfterScale(
 ): Ownership {
   const field = fieldSetOf(path.map(fieldElement));
   const kept: OwnedFields[] = [];
-  // A Scale has other fields too, which nobody owns in the object.
+  // A Scale has other fields too, which have no owner in the object.
   const left = new Set(scale.filter(({ fieldsV1 }) => containsField(fieldsV1, REPLICAS)));
   const byManager = new Map<string, OwnedFields[]>();
   for (const entry of left) addToGroup(byManager, managerKey(entry), entry);

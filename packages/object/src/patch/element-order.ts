@@ -41,7 +41,7 @@ export function partition(
   return { named, serverOnly };
 }
 
-/** Where the first item of each identity stands. */
+/** The index of the first item of each identity. */
 export function positions(order: readonly JsonValue[], mergeKey: string): Map<JsonValue | undefined, number> {
   const map = new Map<JsonValue | undefined, number>();
   order.forEach((item, index) => {

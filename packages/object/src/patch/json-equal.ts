@@ -30,8 +30,8 @@ function objectsEqual(a: JsonObject, b: JsonObject): boolean {
 }
 
 /**
- * The same where null and an empty list are as good as nothing, at any depth. An empty object is not: an
- * empty selector takes everything, no selector nothing.
+ * Semantic equality: null and an empty list equal an absent value, at any depth. An empty object does not: an
+ * empty selector matches everything, no selector nothing.
  */
 export function meansSame(a: unknown, b: unknown): boolean {
   if (a === b) return true;

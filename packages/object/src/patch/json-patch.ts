@@ -1,5 +1,5 @@
 /**
- * JSON Patch (RFC 6902) as the reference applies it: negative array indexes count from the end, `replace` of
+ * JSON Patch (RFC 6902) as kube-apiserver applies it: negative array indexes count from the end, `replace` of
  * an absent key adds it, at most 10,000 operations, at most 3 MiB of copied data. A patch that can't be
  * decoded is a 400, one that can't be applied a 422; nothing of a failed patch is kept.
  */
@@ -25,7 +25,7 @@ export interface JsonPatchOperation {
   readonly value?: JsonValue;
 }
 
-/** Checks a decoded body; throws the 400 or 413 that the reference gives. */
+/** Checks a decoded body; throws the 400 or 413 that kube-apiserver returns. */
 export function decodeJsonPatch(body: unknown): JsonPatchOperation[] {
   if (!Array.isArray(body))
     throw badRequest("error decoding patch: a JSON patch must be an array of operations");
@@ -47,7 +47,7 @@ export function decodeJsonPatch(body: unknown): JsonPatchOperation[] {
 
 type Container = JsonObject | JsonValue[];
 
-/** What kept a patch from being applied, in the reference's words. */
+/** Why a patch could not be applied, with kube-apiserver's message. */
 export class PatchFailure extends Error {
   /** Whether a `test` operation found another value. */
   readonly isTest: boolean;
@@ -125,7 +125,7 @@ class Application {
     }
   }
 
-  /** Counts the items behind `index`, and returns it. */
+  /** Counts the items after `index`, and returns it. */
   #shiftFrom(list: readonly JsonValue[], index: number): number {
     this.#shiftedItems += list.length - index;
     if (this.#shiftedItems <= SHIFTED_ITEMS_MAX) return index;
@@ -177,7 +177,7 @@ class Application {
     return container[arrayIndex(key, container.length, op, path)];
   }
 
-  /** The container in which the last part of the path lies. */
+  /** The container that holds the last part of the path. */
   #find(op: string, path: string, role = "destination"): { container: Container; key: string } {
     const parts = path.split("/");
     const missing = () =>
@@ -193,7 +193,7 @@ class Application {
   }
 }
 
-/** In the words of the reference, which has others for each operation. */
+/** kube-apiserver's message, which differs by operation. */
 function missingPart(op: string, path: string, role: string): string {
   if (op === "add" || op === "remove") return `doc is missing path: "${path}"`;
   if (op === "replace") return `doc is missing path: ${path}`;

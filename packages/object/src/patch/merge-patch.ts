@@ -7,7 +7,7 @@ import { ownField, setOwn } from "../set-own.ts";
 import { badRequest } from "../statuses.ts";
 import { isObject } from "./json-equal.ts";
 
-/** Merges an object patch; anything else is the reference's 400. */
+/** Merges an object patch; anything else is kube-apiserver's 400. */
 export function applyMergePatch(document: JsonObject, patch: unknown): JsonObject {
   if (!isObject(patch)) throw badRequest("error decoding patch: a merge patch must be a JSON object");
   return merge(document, patch);
@@ -24,7 +24,7 @@ function merge(document: JsonObject, patch: JsonObject): JsonObject {
   return document;
 }
 
-/** In what is new there is nothing to remove: nulls of objects are dropped, also inside of lists. */
+/** Newly added values have nothing to remove: nulls in objects are dropped, also inside lists. */
 function withoutNulls(value: JsonValue): JsonValue {
   if (Array.isArray(value)) return value.map((item) => (item === null ? null : withoutNulls(item)));
   return isObject(value) ? merge({}, value) : value;

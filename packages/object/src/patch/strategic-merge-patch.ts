@@ -1,13 +1,13 @@
 /**
- * Strategic merge patch: a merge patch that knows lists. What a field's list or map does is said by its patch
- * strategy and merge key, read through the `PatchSchema` port (the kind tables of `schema` give it).
- * Directives in the patch:
- *   $patch: replace | delete              for the map it stands in, or the list item
- *   $retainKeys: [k]                      drop all other keys of the current map
- *   $deleteFromPrimitiveList/<field>: []  remove values of a merged list of scalars
- *   $setElementOrder/<field>: []          the order that the client wants
- * The order of a merged list: $setElementOrder, then the patch's, then the current one (see
- * `element-order.ts`).
+ * Strategic merge patch: a merge patch that can merge lists. A field's patch strategy and merge key come from
+ * the `PatchSchema` interface, which the kind tables of `schema` implement. Directives in the patch:
+ *
+ *     $patch: replace | delete              for the enclosing map, or the list item
+ *     $retainKeys: [k]                      drop all other keys of the current map
+ *     $deleteFromPrimitiveList/<field>: []  remove values of a merged list of scalars
+ *     $setElementOrder/<field>: []          the order that the client wants
+ *
+ * The order of a merged list: $setElementOrder, then the patch's, then the current one (`element-order.ts`).
  */
 
 import { JsonSet } from "../json-set.ts";
@@ -47,7 +47,7 @@ const DIRECTIVE = "$patch";
 /** Bound: values of the list items that a patch merges into again, going through all of them each time. */
 const REMERGED_VALUES_MAX = 250_000;
 
-/** Applies `patch` to `document`; both are changed. Bad directives are the reference's 400, 422 or 500. */
+/** Applies `patch` to `document`; both are changed. Bad directives are kube-apiserver's 400, 422 or 500. */
 export function applyStrategicMergePatch(
   document: JsonObject,
   patch: unknown,
@@ -165,7 +165,7 @@ function dedupe(items: JsonValue[]): JsonValue[] {
   return [...new Set(items)];
 }
 
-/** Takes `$patch` items out: `delete` removes the matching current item, `replace` drops all current ones. */
+/** Processes `$patch` items: `delete` removes the matching current item, `replace` drops all current ones. */
 function applyItemDirectives(
   current: JsonObject[],
   patch: JsonObject[],
@@ -233,7 +233,7 @@ function applyRetainKeys(original: JsonObject, patch: JsonObject): void {
   for (const key of Object.keys(original)) if (!retained.has(key)) delete original[key];
 }
 
-/** Lists that come with an order of their own are merged here and taken out of the patch. */
+/** Lists with a $setElementOrder are merged here and removed from the patch. */
 function applySetOrders(original: JsonObject, patch: JsonObject, schema: PatchSchema): void {
   for (const directive of Object.keys(patch)) {
     if (!directive.startsWith(SET_ORDER)) continue;
@@ -289,7 +289,7 @@ function withoutDirectives(value: JsonValue): JsonValue | undefined {
   return value;
 }
 
-/** Nulls say "remove"; in what is newly added there is nothing to remove. */
+/** Nulls mean "remove"; newly added values have nothing to remove. */
 function withoutNulls(value: JsonValue): JsonValue {
   if (Array.isArray(value)) value.forEach(withoutNulls);
   else if (isObject(value)) {

@@ -1,6 +1,6 @@
 /**
  * One change of one object, shared by all watchers of its resource. Its frames are encoded once for each form
- * and kept while the event is young: almost all watchers read an event soon after it came.
+ * and cached while the event is recent: almost all watchers read an event soon after it arrives.
  */
 import type { StoredObject, WatchEvent, WatchEventType } from "../resource-store.ts";
 import type { CachedObject } from "./cached-object.ts";
@@ -10,10 +10,10 @@ export class TypedEvent implements WatchEvent {
   readonly type: WatchEventType;
   readonly revision: number;
   readonly object: StoredObject;
-  /** Of a MODIFIED one: the change, to which a further selector may give another type. */
+  /** For a MODIFIED event: the change, to which another selector may give another type. */
   readonly change: CacheEvent | undefined;
   #frames: Map<string, Buffer> | undefined;
-  /** The same event with the object as versions of a custom resource show it. */
+  /** The same event with the object converted to other versions of a custom resource. */
   #views: Map<StoredObject, TypedEvent> | undefined;
 
   constructor(type: WatchEventType, revision: number, object: StoredObject, change?: CacheEvent) {
@@ -72,8 +72,7 @@ export class CacheEvent {
   }
 
   /**
-   * What the event is to a watcher that was, and is, concerned with the object; undefined for none of its
-   * business.
+   * The event for a watcher, given whether its selector matched before and matches now; undefined if neither.
    */
   seenBy(wasSelected: boolean, isSelected: boolean): TypedEvent | undefined {
     const { revision } = this;

@@ -1,4 +1,4 @@
-/** The caches of a server at one revision, for another one on a fork of its store: objects are shared. */
+/** A snapshot of a server's watch caches, for another server on a fork of its store. Objects are shared. */
 import type { ObjectTree } from "./object-tree.ts";
 
 /** The objects of one cache. */
@@ -7,7 +7,7 @@ export interface CacheState {
   readonly bytes: number;
 }
 
-/** For one server, which takes the trees over. */
+/** For use by one server, which takes ownership of the trees. */
 export interface CacheImage {
   readonly revision: number;
   /** By key prefix. */

@@ -1,6 +1,6 @@
 /**
- * One object revision in the cache: its served bytes and nothing decoded but the few values that selectors
- * asked for. Everything is made on first use and then shared by get, list and watch.
+ * One object revision in the watch cache: its served bytes, plus the few decoded values that selectors
+ * needed. Everything is computed on first use and then shared by get, list and watch.
  */
 
 import { BytePool, messageOf } from "@quorate/base";
@@ -16,20 +16,17 @@ import type { StoredObject } from "../resource-store.ts";
 import { readLabels } from "./read-labels.ts";
 import { isSealedValue, metadataOffset, replaceVersion, spliceVersion } from "./stored-bytes.ts";
 
-/**
- * Makes JSON bytes of our own form from what somebody else has stored (protobuf, other field order); may
- * throw.
- */
+/** Converts a value that another server stored (protobuf, other field order) to our JSON form; may throw. */
 export interface ForeignReader {
   (value: Uint8Array): Buffer;
-  /** How values of our own begin; absent: as any object. */
+  /** The prefix of values in our own encoding; absent: that of any object. */
   readonly head?: Buffer;
 }
 
-/** An object as versions of a custom resource show it, by apiVersion. */
+/** An object converted to versions of a custom resource, by apiVersion. */
 type Views = Map<string, { readonly by: KindVersions; readonly object: CachedObject }>;
 
-/** The object in one form, and in the others: there is seldom a second. */
+/** A linked list of an object's encodings: there is seldom more than one. */
 interface Encoding {
   readonly form: string;
   readonly bytes: Buffer;
@@ -46,13 +43,13 @@ export class CachedObject implements StoredObject {
   readonly namespace: string;
   readonly name: string;
   readonly revision: number;
-  /** As served; where `#foreign` is set, as somebody else has stored them. */
+  /** As served; if `#foreign` is set, as another server stored them. */
   #bytes: Buffer;
   #foreign: ForeignReader | undefined;
   #labels: Labels | null = null;
   #fields: Map<string, string> | undefined;
   #encodings: Encoding | undefined;
-  /** The kind that shows the object as it lies, which is the rule, or how several show it. */
+  /** The kind that serves the stored bytes unchanged (the usual case), or the views of several versions. */
   #views: KindVersions | Views | undefined;
 
   constructor(namespace: string, name: string, revision: number, bytes: Buffer, foreign?: ForeignReader) {
@@ -84,12 +81,12 @@ export class CachedObject implements StoredObject {
     return this.#bytes;
   }
 
-  /** Makes sure that `json` will not throw; throws a 500 that names the object where it can't be read. */
+  /** Ensures that `json` will not throw; throws a 500 that names the object if it is unreadable. */
   requireReadable(): void {
     if (this.#foreign) this.#readForeign(this.#foreign);
   }
 
-  /** Whether `json` will not throw; `onUnreadable` is told what it would. */
+  /** Whether `json` will not throw; `onUnreadable` receives the error otherwise. */
   isReadable(onUnreadable: (error: unknown) => void): boolean {
     try {
       this.requireReadable();
@@ -148,12 +145,12 @@ export class CachedObject implements StoredObject {
     return bytes;
   }
 
-  /** A revision that has been replaced is seldom asked for again. */
+  /** A revision that has been replaced is seldom read again. */
   dropEncodings(): void {
     this.#encodings = undefined;
   }
 
-  /** What `show` has kept for a kind; undefined where it was not called, or for another state of the kind. */
+  /** The view that `show` cached for a kind; undefined if there is none for this generation of the kind. */
   shownBy(kind: KindVersions): CachedObject | undefined {
     const views = this.#views;
     if (views === kind) return this;
@@ -162,7 +159,7 @@ export class CachedObject implements StoredObject {
     return view?.by === kind ? view.object : undefined;
   }
 
-  /** Keeps how a kind shows the object: as `json`, or as it lies where that is undefined. */
+  /** Caches the object's view for a kind: `json`, or the stored bytes if that is undefined. */
   show(kind: KindVersions, json: JsonObject | undefined): CachedObject {
     if (json === undefined && !(this.#views instanceof Map)) {
       this.#views = kind;
@@ -177,7 +174,7 @@ export class CachedObject implements StoredObject {
     return object;
   }
 
-  /** The same content as of another revision: what a DELETED event shows. */
+  /** The same content at another revision, as a DELETED event carries it. */
   atRevision(revision: number): CachedObject {
     const { namespace, name } = this;
     if (this.#foreign) return new CachedObject(namespace, name, revision, this.#bytes, this.#foreign);

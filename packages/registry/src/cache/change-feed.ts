@@ -1,7 +1,7 @@
 /**
- * The server's one feed: loads everything below the root once, then follows one watch, and hands each change
- * to the cache of its prefix. After a lost connection it goes on from its last revision; where that is
- * compacted it loads anew, and never lets the caches go back behind what they have served.
+ * Feeds all watch caches of a server: lists everything below the root once, then runs one watch and hands
+ * each change to the cache of its prefix. After a lost connection it resumes from its last revision. If that
+ * is compacted it relists, and never lets the caches go back behind a revision that they have served.
  */
 import type { Clock } from "@quorate/base";
 import { CodedError, hasCode, prefixEnd } from "@quorate/base";
@@ -26,9 +26,9 @@ export class ChangeFeed {
   readonly #caches = new Map<string, ResourceCache>();
   /** The cache that the last key belonged to, while it is one of them. */
   #lastFound: ResourceCache | undefined;
-  /** Caches that were added later and are being read: what changes meanwhile. */
+  /** Caches that were added later and are still loading, with the changes that arrive meanwhile. */
   readonly #attaching = new Map<ResourceCache, Change[]>();
-  /** States of an image that no cache has asked for yet. */
+  /** States of an image that no cache has claimed yet. */
   #inherited = new Map<string, CacheState>();
   #revision = 0;
   #watch: Watch | undefined;
@@ -59,7 +59,7 @@ export class ChangeFeed {
     this.#attaching.delete(cache);
   }
 
-  /** Adds a cache to a running feed; resolves when it stands where the feed stands. */
+  /** Adds a cache to a running feed; resolves when it has reached the feed's revision. */
   async attach(cache: ResourceCache): Promise<void> {
     this.#caches.set(cache.prefix, cache);
     this.#lastFound = undefined;
@@ -82,12 +82,12 @@ export class ChangeFeed {
     }
   }
 
-  /** Calls back when the caches were rebuilt: their watchers have lost their place. */
+  /** Calls back when the caches were rebuilt: their watchers have lost their position. */
   onRebuilt(callback: () => void): void {
     this.#onRebuilt.push(callback);
   }
 
-  /** The caches as they are now, at the cost of their lists of chunks. */
+  /** A snapshot of the caches; it copies only their chunk lists. */
   image(): CacheImage {
     const loaded = [...this.#caches].filter(([, cache]) => cache.isLoaded);
     const states = [...this.#inherited, ...loaded].map(
@@ -96,7 +96,7 @@ export class ChangeFeed {
     return { revision: this.#revision, states: new Map(states) };
   }
 
-  /** As `start`, without reading: the image is of a feed with the same caches and the same history. */
+  /** As `start`, without reading: the image comes from a feed with the same caches and the same history. */
   async startFrom({ revision, states }: CacheImage): Promise<void> {
     this.#inherited = new Map(states);
     this.#advance(revision);
@@ -111,7 +111,7 @@ export class ChangeFeed {
     cache.install(state.tree, this.#revision, state.bytes);
   }
 
-  /** Loads and starts to follow; tries again until the store answers or the feed is closed. */
+  /** Loads and starts to watch; retries until the store responds or the feed is closed. */
   async start(): Promise<void> {
     while (!this.#closed) {
       try {
@@ -125,9 +125,9 @@ export class ChangeFeed {
   }
 
   /**
-   * Resolves when the caches have everything that was acknowledged before the call, with the revision that
-   * this is. Safety: the answer of a barrier comes behind the changes that it covers only for a watch that
-   * was open when the barrier was asked for, and is still: else the question is asked again.
+   * Resolves, with the revision, when the caches have every write acknowledged before the call.
+   * Safety: a barrier's response is ordered after the changes that it covers only for a watch that was open
+   * when the barrier was sent and still is. Otherwise the barrier is sent again.
    */
   async catchUp(timeoutMs?: number): Promise<number> {
     for (;;) {
@@ -171,7 +171,7 @@ export class ChangeFeed {
 
   async #load(): Promise<void> {
     const revision = await this.#kv.barrier();
-    // Safety: what has been served at a revision is never served older, whatever the store says.
+    // Safety: the served revision never goes back, whatever the store returns.
     if (revision < this.#revision)
       throw new Error(`the store went back from ${this.#revision} to ${revision}`);
     const caches = [...this.#caches.values()];
@@ -185,7 +185,7 @@ export class ChangeFeed {
     this.#follow();
   }
 
-  /** The states of caches at a revision; what is in a cache already is not kept twice. */
+  /** Reads the states of caches at a revision; objects that are already cached are reused. */
   async #read(caches: readonly ResourceCache[], revision: number): Promise<Map<ResourceCache, ObjectTree>> {
     const trees = new Map(caches.map((cache) => [cache, ObjectTree.empty()]));
     const prefix = caches.length === 1 ? caches[0]!.prefix : this.#root;
@@ -235,7 +235,7 @@ export class ChangeFeed {
   #applyChange(change: Change, nowMs: number): void {
     const found = this.#find(change.kv.key);
     if (!found) {
-      // Safety: the change may be one of a state that waits for its cache.
+      // Safety: the change may belong to an inherited state that no cache has claimed yet.
       this.#inherited.clear();
       return;
     }
@@ -291,7 +291,7 @@ export class ChangeFeed {
       const cache = this.#caches.get(key.slice(0, end + 1));
       if (cache) {
         this.#lastFound = cache;
-        // Decoded by itself: a slice would keep all of the text before it in memory.
+        // Decoded separately: a slice would keep the whole parent string in memory.
         return { cache, key: cache.keyOf(bytes) };
       }
       end = key.indexOf("/", end + 1);

@@ -1,8 +1,8 @@
 /**
  * The recent changes of a resource in order: what watchers read by cursor, and what past states are rebuilt
  * from. Each event has a sequence number; the ring keeps those of the last HISTORY_MS, more than EVENTS_MIN
- * of them, and never more than EVENTS_MAX, or more bytes than the resource itself has (within BYTES_MIN
- * and BYTES_MAX). Whoever needs older ones gets them from the store.
+ * of them, and never more than EVENTS_MAX, or more bytes than the resource itself has (within BYTES_MIN and
+ * BYTES_MAX). Older events are read from the store.
  */
 import type { CacheEvent } from "./cache-event.ts";
 
@@ -11,7 +11,7 @@ const EVENTS_MAX = 102_400;
 const BYTES_MIN = 8 << 20;
 const BYTES_MAX = 64 << 20;
 const HISTORY_MS = 75_000;
-/** Encoded frames are kept for the newest events only. */
+/** Encoded frames are cached for the newest events only. */
 const FRAMES_KEPT = 1_024;
 
 /** The recent changes of one resource. */

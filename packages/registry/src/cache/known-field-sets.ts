@@ -1,21 +1,21 @@
 /**
- * Managed fields are half of an object's text and most of its nodes, and the objects of a resource have the
- * same few sets of them. Sets that are known are neither parsed nor written again: in the text a mark
- * stands in for each, which no client can know.
+ * Interns the field sets of managedFields. They are half of an object's JSON and most of its nodes, and the
+ * objects of a resource share a few of them. A cached set is neither parsed nor serialized again: a
+ * placeholder that no client can guess replaces it in the JSON.
  *
- *   {..."fieldsV1":{"f:data":{...}}...}  ->  parse {..."fieldsV1":"<mark>"...}  ->  put the known set in
+ *     {..."fieldsV1":{"f:data":{...}}...}  ->  parse {..."fieldsV1":"<mark>"...}  ->  insert the cached set
  */
 import { freezeFields, type JsonObject, type KubernetesObject, objectJson } from "@quorate/object";
 
-/** Quotes within strings have a backslash before them: this is a key with an object behind it. */
+/** Quotes within strings are escaped, so this matches only a key whose value is an object. */
 const OPENING = ',"fieldsV1":{';
 const MARK = crypto.randomUUID();
-/** Shorter ones are parsed for less. */
+/** Shorter sets are cheaper to parse than to look up. */
 const LENGTH_MIN = 256;
-/** Bound: sets of one resource, and the text of one. */
+/** Bound: sets of one resource, and the length of one. */
 const SETS_MAX = 8;
 const LENGTH_MAX = 8_192;
-/** Learning a set costs more than parsing it: it is done for one in so many objects with unknown ones. */
+/** Caching a set costs more than parsing it, so only one in this many cache misses does it. */
 const LEARNING_EVERY = 16;
 
 interface KnownSet {
@@ -23,7 +23,7 @@ interface KnownSet {
   readonly fields: JsonObject;
 }
 
-/** Those of one resource. */
+/** The cached field sets of one resource. */
 export class KnownFieldSets {
   /** The newest first. */
   #sets: readonly KnownSet[] = [];
@@ -52,7 +52,7 @@ export class KnownFieldSets {
     let placed = 0;
     for (const entry of entries)
       if ((entry.fieldsV1 as unknown) === MARK) entry.fieldsV1 = found[placed++]!.fields;
-    // One stood elsewhere, in an embedded object for example.
+    // A placeholder was elsewhere, for example in an embedded object.
     if (placed < found.length) return JSON.parse(text) as KubernetesObject;
     if (placed < entries.length && ++this.#misses % LEARNING_EVERY === 0) {
       for (const { fieldsV1 } of entries) this.#learn(JSON.stringify(fieldsV1 ?? {}));

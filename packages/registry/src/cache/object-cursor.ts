@@ -1,8 +1,7 @@
 /**
- * A watch as a cursor: a sequence number in the ring and a selector, no queue. What lies before the ring is
- * walked first: the objects that the watch starts with, or history, which is read from the store piece by
- * piece as the reader takes it. A cursor that was overtaken by the ring goes back to history, and ends only
- * where the store has forgotten its place.
+ * A watch as a cursor: a sequence number in the ring and a selector, no queue. What precedes the ring is sent
+ * first: the initial objects, or history, which is read from the store piece by piece as the reader consumes
+ * it. A cursor that the ring overtakes falls back to history, and fails only if its revision is compacted.
  *
  *   start at 17, ring holds 40..95:  history (17, 40) -> ring 40..95 -> waits
  */
@@ -26,7 +25,7 @@ export interface HistoryPiece {
 export interface CursorOptions {
   readonly cache: ResourceCache;
   readonly scope: Scope;
-  /** Whether an object is of the watcher's business; undefined: all of the scope are. */
+  /** Whether the watcher's selectors match an object; undefined: all in the scope match. */
   readonly selects: ((object: CachedObject) => boolean) | undefined;
   readonly allowBookmarks: boolean;
   /** See WatchOptions. */
@@ -42,22 +41,22 @@ export interface CursorOptions {
 /** Where a cursor starts: every change after `revision` concerns it. */
 export interface CursorStart {
   readonly revision: number;
-  /** The selected objects as of `revision`, to be handed out as ADDED. */
+  /** The selected objects as of `revision`, to be delivered as ADDED. */
   readonly initial?: readonly CachedObject[];
 }
 
 const NO_EVENTS: readonly CacheEvent[] = [];
 
-/** One watcher's place. */
+/** One watcher's position. */
 export class ObjectCursor implements ObjectWatch, Waiter {
   readonly #options: CursorOptions;
   #initial: readonly CachedObject[] | undefined;
   #initialAt = 0;
-  /** Events of history that have not been handed out. */
+  /** Events of history that have not been delivered. */
   #past: readonly CacheEvent[] = NO_EVENTS;
   #pastAt = 0;
   #pastRevision = 0;
-  /** The ring that `#sequence` is a place in; undefined: the place is `#revision`. */
+  /** The ring that `#sequence` refers to; undefined: the position is `#revision`. */
   #ring: EventRing | undefined;
   #sequence = 0;
   readonly #startRevision: number;
@@ -97,7 +96,7 @@ export class ObjectCursor implements ObjectWatch, Waiter {
   }
 
   wake(sequence: number): void {
-    // Everything before was of no concern: the cursor was caught up when it began to wait.
+    // No earlier event matched: the cursor was caught up when it began to wait.
     if (this.#ring === this.#options.cache.ring) this.#sequence = Math.max(this.#sequence, sequence);
     this.#call();
   }
@@ -109,7 +108,7 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     this.#call();
   }
 
-  /** The cache was rebuilt: the cursor's place in the ring means nothing any more. */
+  /** The cache was rebuilt: the cursor's position in the ring is invalid. */
   displace(): void {
     const { waiting } = this.#options.cache;
     waiting.remove(this, this.#options.scope);
@@ -144,7 +143,7 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     if (this.#options.allowBookmarks) into.push(this.#options.bookmarkOf(this.#revision, true));
   }
 
-  /** Takes from wherever the cursor stands; false where nothing more is to be had now. */
+  /** Reads from the cursor's position; false if nothing more is available now. */
   #take(into: WatchEvent[], end: number): boolean {
     if (this.#initial) return false;
     if (this.#pastAt < this.#past.length) {
@@ -183,7 +182,7 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     this.#revision = this.#pastRevision;
   }
 
-  /** Safety: never stops within a revision, so that `#revision` alone says what has been handed out. */
+  /** Safety: never stops within a revision, so that `#revision` alone says what has been delivered. */
   #takeRing(into: WatchEvent[], end: number): boolean {
     const ring = this.#ring!;
     const from = this.#sequence;
@@ -197,7 +196,7 @@ export class ObjectCursor implements ObjectWatch, Waiter {
   }
 
   #see(event: CacheEvent, into: WatchEvent[]): void {
-    // A watch may start at a revision that is yet to come.
+    // A watch may start at a future revision.
     if (event.revision <= this.#startRevision) return;
     this.#revision = Math.max(this.#revision, event.revision);
     if (!this.#inScope(event.key)) return;
@@ -209,7 +208,7 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     return object !== undefined && this.#isReadable(object) && (this.#options.selects?.(object) ?? true);
   }
 
-  /** An object that can't be read ends the watch, unless the watcher does without it. */
+  /** An unreadable object ends the watch, unless the watcher skips such objects. */
   #isReadable(object: CachedObject): boolean {
     return object.isReadable(this.#options.onUnreadable ?? this.#failUnreadable);
   }
@@ -226,10 +225,7 @@ export class ObjectCursor implements ObjectWatch, Waiter {
     return !namespace || (key.startsWith(namespace) && key[namespace.length] === "/");
   }
 
-  /**
-   * Whether the cursor stands in the ring; it goes there from history where the ring holds all that comes
-   * next.
-   */
+  /** Whether the cursor is in the ring; it moves there from history once the ring holds all later events. */
   #enterRing(): boolean {
     const { ring } = this.#options.cache;
     if (this.#ring === ring && this.#sequence >= ring.first) return true;
@@ -266,8 +262,8 @@ export class ObjectCursor implements ObjectWatch, Waiter {
   }
 
   /**
-   * Before it leaves the queue, a cursor that was caught up passes over what did not concern it. Safety: one
-   * that is no longer in the queue is about to be woken for an event that it has not seen.
+   * Before it leaves the queue, a cursor that was caught up skips the events that did not match.
+   * Safety: a cursor that is no longer in the queue is about to be woken for an event that it has not seen.
    */
   #leaveQueue(): void {
     const { cache, scope } = this.#options;

@@ -35,7 +35,7 @@ export class ObjectTree {
     return this.#size;
   }
 
-  /** A tree with today's content that changes to this one do not touch, nor its changes this one. */
+  /** A copy-on-write snapshot: changes to either tree do not affect the other. */
   snapshot(): ObjectTree {
     this.#epoch++;
     const copy = new ObjectTree([...this.#chunks], this.#size);
@@ -88,7 +88,7 @@ export class ObjectTree {
   }
 
   /**
-   * Calls `visit` for the objects of [start, end) in order until it answers false; `end` undefined: no bound.
+   * Calls `visit` for the objects of [start, end) in order until it returns false; `end` undefined: no bound.
    */
   visit(start: string, end: string | undefined, visit: (key: string, object: CachedObject) => boolean): void {
     const first = chunkOf(this.#chunks, start);
@@ -103,7 +103,7 @@ export class ObjectTree {
     }
   }
 
-  /** How many objects lie in [start, end). */
+  /** How many objects are in [start, end). */
   count(start: string, end: string | undefined): number {
     if (start === "" && end === undefined) return this.#size;
     let count = 0;

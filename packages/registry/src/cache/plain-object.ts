@@ -1,4 +1,4 @@
-/** An object that is in no cache: the Status of an ERROR event, the little that a BOOKMARK shows. */
+/** An object that is in no cache: the Status of an ERROR event, or the stub in a BOOKMARK. */
 import { type KubernetesObject, objectJson } from "@quorate/object";
 import type { StoredObject } from "../resource-store.ts";
 

@@ -12,10 +12,7 @@ import type { ResourceCache } from "./resource-cache.ts";
 const PIECE_CHANGES = 1_000;
 const PIECE_BYTES = 4 << 20;
 
-/**
- * The changes after `revision`; rejects with what ends the watch, COMPACTED where the store has forgotten
- * them.
- */
+/** The changes after `revision`; rejects with what ends the watch, COMPACTED if they are compacted. */
 export function readHistory(kv: Kv, cache: ResourceCache, revision: number): Promise<HistoryPiece> {
   return new Promise((resolve, reject) => {
     const events: CacheEvent[] = [];

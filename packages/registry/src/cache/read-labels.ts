@@ -31,12 +31,12 @@ export function readLabels(json: Buffer, at: number): Readonly<Record<string, st
   return undefined;
 }
 
-/** Bound: sets of labels that are remembered, and the length of one. */
+/** Bound: cached label sets, and the length of one. */
 const KNOWN_MAX = 1_000;
 const KNOWN_LENGTH_MAX = 1_024;
 const known = new Map<string, Readonly<Record<string, string>>>();
 
-/** Objects that one controller has made have the same labels, and share them here. */
+/** Objects that one controller created have the same labels, and share them here. */
 function labelsOf(text: string): Readonly<Record<string, string>> {
   if (text.length > KNOWN_LENGTH_MAX) return JSON.parse(text);
   let labels = known.get(text);
@@ -48,7 +48,7 @@ function labelsOf(text: string): Readonly<Record<string, string>> {
   return labels;
 }
 
-/** Just behind the closing quote of the string that begins at `start`. */
+/** The offset after the closing quote of the string that begins at `start`. */
 function stringEnd(json: Buffer, start: number): number {
   let quote = json.indexOf(QUOTE, start + 1);
   while (quote >= 0) {
@@ -60,7 +60,7 @@ function stringEnd(json: Buffer, start: number): number {
   return json.length;
 }
 
-/** Just behind the value that begins at `start`. */
+/** The offset after the value that begins at `start`. */
 function valueEnd(json: Buffer, start: number): number {
   let depth = 0;
   for (let at = start; at < json.length; at++) {
@@ -70,7 +70,7 @@ function valueEnd(json: Buffer, start: number): number {
       if (depth === 0) return at + 1;
     } else if (byte === OPEN_BRACE || byte === OPEN_BRACKET) depth++;
     else if (byte === CLOSE_BRACE || byte === CLOSE_BRACKET) {
-      // Behind a number or a word, the bracket belongs to what is around it.
+      // After a number or a literal, the bracket belongs to the enclosing value.
       if (depth === 0) return at;
       depth--;
       if (depth === 0) return at + 1;

@@ -1,19 +1,19 @@
 /**
- * Everything below a prefix at one revision, page by page, so that no answer is large and others come
- * between. The next page is made while its reader is busy with the one before. Where the store streams,
- * pages are asked for only from where its stream has broken off.
+ * Reads everything below a prefix at one revision, page by page, so that no response is large and other
+ * requests can interleave. The next page is prefetched while the reader processes the current one. If the
+ * store streams, pages are requested only from where its stream broke off.
  */
 import { setImmediate } from "node:timers/promises";
 import { prefixEnd } from "@quorate/base";
 import type { KeyValue, Kv, RangeResponse } from "@quorate/mvcc";
 
-/** Bound: a page is to be of so many bytes, by what the keys of the page before took, and of no more keys. */
+/** Bound: the target size of a page in bytes, estimated from the previous page, and its maximum of keys. */
 const PAGE_BYTES = 256 << 10;
 const PAGE_KEYS_MAX = 1_000;
 const FIRST_PAGE_KEYS = 64;
 
 /**
- * The bytes of a page are valid until the next one is asked for. Throws COMPACTED where the store no longer
+ * The bytes of a page are valid until the next one is requested. Throws COMPACTED where the store no longer
  * has the revision.
  */
 export async function* readPrefix(
@@ -40,9 +40,9 @@ export async function* readPrefix(
     const isLast = !more || !last;
     if (!isLast) {
       next = read(keyAfter(last), keysOfNext(kvs));
-      // Whoever breaks off does not want to hear of it.
+      // A reader that stops early ignores the prefetch's error.
       next.catch(() => {});
-      // Lets the question leave before this thread is busy.
+      // Lets the request be sent before this thread is busy.
       await setImmediate();
     }
     yield kvs;

@@ -1,7 +1,7 @@
 /**
- * The state of one key prefix: objects, recent events, waiting watchers. Fed by the server's one change feed;
- * it holds no lock and does no I/O. Invariant: tree = state of the store at the feed's revision, ring = the
- * changes that led there.
+ * The watch cache of one key prefix: objects, recent events, waiting watchers. Fed by the server's one change
+ * feed; it holds no lock and does no I/O. Invariant: tree = state of the store at the feed's revision, ring =
+ * the changes that led there.
  */
 import { BytePool, type Clock } from "@quorate/base";
 import { type KubernetesObject, objectJson, withRawExtensions } from "@quorate/object";
@@ -12,7 +12,7 @@ import { ObjectTree } from "./object-tree.ts";
 import { isAt } from "./stored-bytes.ts";
 import { WakeList } from "./wake-list.ts";
 
-/** Bound: past states kept for paged lists and exact reads. */
+/** Bound: past states cached for paginated lists and exact reads. */
 const SNAPSHOTS_MAX = 32;
 const NAMESPACES_MAX = 10_000;
 
@@ -21,13 +21,13 @@ interface PastState {
   readonly usedMs: number;
 }
 
-/** What a cache is made for. */
+/** Options of a watch cache. */
 export interface ResourceCacheOptions {
   readonly prefix: string;
   readonly namespaced: boolean;
   readonly clock: Clock;
   readonly readForeign: ForeignReader;
-  /** Called behind every change with its key, and without one where everything may have changed. */
+  /** Called after every change with its key, and without one where everything may have changed. */
   readonly onChange?: ((key?: string) => void) | undefined;
 }
 
@@ -40,7 +40,7 @@ function bytesOf(tree: ObjectTree): number {
   return bytes;
 }
 
-/** The cache of one key prefix. */
+/** The watch cache of one key prefix. */
 export class ResourceCache {
   readonly prefix: string;
   readonly #prefixBytes: Buffer;
@@ -54,7 +54,9 @@ export class ResourceCache {
   #tree = ObjectTree.empty();
   #ring: EventRing;
   readonly #snapshots = new Map<number, PastState>();
-  /** Revision of the newest change to this resource: states between it and the feed's revision are alike. */
+  /**
+   * Revision of the newest change to this resource: states between it and the feed's revision are identical.
+   */
   #changedAt = 0;
   #bytes = 0;
   #isLoaded = false;
@@ -82,17 +84,17 @@ export class ResourceCache {
     return this.#ring;
   }
 
-  /** Of all objects together; those that others have stored count as they lie there. */
+  /** The total size of all objects; those that another server stored count at their stored size. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** Whether the state has been loaded once; a reload keeps what is there until it is done. */
+  /** Whether the state has been loaded once; a reload keeps the old state until it is done. */
   get isLoaded(): boolean {
     return this.#isLoaded;
   }
 
-  /** Takes over a whole state as of `revision`: what came before in the ring is forgotten. */
+  /** Replaces the whole state with that of `revision`, and clears the ring. */
   install(tree: ObjectTree, revision: number, bytes = bytesOf(tree)): void {
     this.#tree = tree;
     this.#ring = new EventRing(revision);
@@ -104,8 +106,8 @@ export class ResourceCache {
   }
 
   /**
-   * The object of a stored value; the cached one where it is of the same revision, so that nothing is kept
-   * twice, unless that could not be decrypted.
+   * The object of a stored value. Reuses the cached object of the same revision, unless that could not be
+   * decrypted.
    */
   known(key: string, revision: number, value: Uint8Array): CachedObject {
     const cached = this.#tree.get(key);
@@ -144,7 +146,7 @@ export class ResourceCache {
     return isAt(stored, prefix, 0);
   }
 
-  /** The key of an object here, of its key in the store. */
+  /** Converts a key in the store to the key in this cache. */
   keyOf(stored: Uint8Array): string {
     const key = Buffer.isBuffer(stored)
       ? stored
@@ -161,21 +163,21 @@ export class ResourceCache {
     return CachedObject.ofStored({ namespace, name, revision }, bytes, this.#readForeign, this.#pool);
   }
 
-  /** What a dry run would have written: it has the version that the client has sent, or none. */
+  /** What a dry run would have written: it has the client's resourceVersion, or none. */
   dryObject(key: string, object: KubernetesObject): CachedObject {
     const slash = this.namespaced ? key.indexOf("/") : -1;
     const json = Buffer.from(withRawExtensions(object, objectJson(object)));
     return new CachedObject(slash < 0 ? "" : key.slice(0, slash), key.slice(slash + 1), 0, json);
   }
 
-  /** One string for all objects of a namespace. */
+  /** Interns the namespace: one string for all its objects. */
   #namespaceOf(key: string, slash: number): string {
     const last = this.#lastNamespace;
     if (slash === last.length && key.startsWith(last)) return last;
     const namespace = key.slice(0, slash);
     let known = this.#namespaces.get(namespace);
     if (known === undefined) {
-      // Bound: what is forgotten here costs a string an object.
+      // Bound: an evicted namespace only costs one string for each object.
       if (this.#namespaces.size >= NAMESPACES_MAX) this.#namespaces.clear();
       this.#namespaces.set(namespace, namespace);
       known = namespace;
@@ -185,8 +187,8 @@ export class ResourceCache {
   }
 
   /**
-   * The state at a past revision; undefined where the ring does not reach back so far. `feedRevision` is
-   * where the feed stands. The tree must not be changed.
+   * The state at a past revision; undefined where the ring does not reach back so far. `feedRevision` is the
+   * feed's current revision. The tree must not be changed.
    */
   stateAt(revision: number, feedRevision: number, nowMs: number): ObjectTree | undefined {
     if (revision >= this.#changedAt && revision <= feedRevision)
@@ -204,7 +206,7 @@ export class ResourceCache {
     return this.rememberState(revision, tree, nowMs);
   }
 
-  /** Keeps a state for the pages that follow, and gives it back; the one used least recently goes. */
+  /** Caches a state for the following pages and returns it; evicts the least recently used one. */
   rememberState(revision: number, tree: ObjectTree, nowMs: number): ObjectTree {
     this.#snapshots.delete(revision);
     this.#snapshots.set(revision, { tree, usedMs: nowMs });
@@ -217,7 +219,7 @@ export class ResourceCache {
     return tree;
   }
 
-  /** Forgets states that were used last before `sinceMs`. */
+  /** Evicts states that were last used before `sinceMs`. */
   dropStatesUnused(sinceMs: number): void {
     for (const [revision, { usedMs }] of this.#snapshots) {
       if (usedMs < sinceMs) this.#snapshots.delete(revision);

@@ -1,6 +1,6 @@
 /**
  * The bytes of an object: as stored (JSON with kind, apiVersion and metadata first, no resourceVersion) and
- * as served (the same with the resourceVersion spliced in behind `"metadata":{`, by copying, not by parsing).
+ * as served (the same with the resourceVersion spliced in after `"metadata":{`, by copying, not by parsing).
  */
 
 import type { BytePool } from "@quorate/base";
@@ -12,16 +12,16 @@ const METADATA = Buffer.from('"metadata":{');
 /** The metadata of our own encoding begins within this many bytes; longer heads are foreign. */
 const HEAD_BYTES_MAX = 512;
 
-/** How all values begin that are encrypted. */
+/** The prefix of all encrypted values. */
 const SEALED = "k8s:enc:";
 
-/** Whether a stored value is encrypted, and nobody has decrypted it on its way here. */
+/** Whether a stored value is still encrypted. */
 export function isSealedValue(stored: Uint8Array): boolean {
   // Protobuf begins with "k8s" too.
   return stored[3] === 0x3a && Buffer.from(stored.subarray(0, SEALED.length)).toString("latin1") === SEALED;
 }
 
-/** An object as the store keeps it. resourceVersion and selfLink are left out; `object` is not changed. */
+/** Encodes an object for the store. resourceVersion and selfLink are left out; `object` is not changed. */
 export function encodeStored(object: KubernetesObject): Buffer {
   let { metadata } = object;
   if (metadata.resourceVersion !== undefined) metadata = { ...metadata, resourceVersion: undefined };
@@ -35,14 +35,14 @@ function bytesOf(object: KubernetesObject, json: string): Buffer {
   return Buffer.from(withRawExtensions(object, json));
 }
 
-/** Decoded objects do; taking one apart costs a good part of what writing it does. */
+/** Whether the keys are already in stored order, as in decoded objects. Reordering is expensive. */
 function beginsAsStored(object: KubernetesObject): boolean {
   const keys = Object.keys(object);
   return keys[0] === "kind" && keys[1] === "apiVersion" && keys[2] === "metadata";
 }
 
 /**
- * Where the metadata's first field begins, -1 where the bytes are not of our making or do not begin with
+ * Where the metadata's first field begins, -1 where the bytes are not in our encoding or do not begin with
  * `head`.
  */
 export function metadataOffset(stored: Buffer, head?: Buffer): number {
@@ -59,13 +59,13 @@ export function metadataOffset(stored: Buffer, head?: Buffer): number {
   return -1;
 }
 
-/** Whether `part` stands at an offset; without a call into Node, which costs more than a few bytes. */
+/** Whether `part` is at an offset; without a call into Node, which costs more than a few bytes. */
 export function isAt(bytes: Uint8Array, part: Buffer, offset: number): boolean {
   for (let i = 0; i < part.length; i++) if (bytes[offset + i] !== part[i]) return false;
   return true;
 }
 
-/** The served bytes of stored ones. `offset` is what metadataOffset said, not negative. */
+/** Converts stored bytes to served bytes. `offset` is the result of `metadataOffset`, not negative. */
 export function spliceVersion(stored: Buffer, offset: number, revision: number, pool: BytePool): Buffer {
   // An empty metadata object takes no comma.
   const isEmpty = stored[offset] === 0x7d;
@@ -77,7 +77,7 @@ export function spliceVersion(stored: Buffer, offset: number, revision: number, 
   return served;
 }
 
-/** Served bytes of one revision as those of another. */
+/** Replaces the resourceVersion in served bytes. */
 export function replaceVersion(served: Buffer, revision: number, by: number): Buffer {
   const offset = metadataOffset(served);
   const end = offset + `"resourceVersion":"${revision}"`.length;

@@ -1,7 +1,7 @@
 /**
- * Watchers that have read everything and wait. They are filed by scope (all, a namespace, one object), so
- * that an event costs only those whom it may concern, and woken together: once an event-loop turn, or less
- * often where there are many (see `wake-pace.ts`).
+ * Watchers that are caught up and wait. They are indexed by scope (all, a namespace, one object), so an event
+ * only touches those that it may match. They are woken in batches: once per event loop turn, or less often if
+ * there are many (see `wake-pace.ts`).
  */
 import type { Clock } from "@quorate/base";
 import { WakePace } from "./wake-pace.ts";
@@ -9,21 +9,21 @@ import { WakePace } from "./wake-pace.ts";
 /** Bound: waiters that are woken in one turn of the event loop; each writes to a socket. */
 const WOKEN_MAX = 512;
 
-/** Somebody who waits. `wake` gets the sequence number of the first event that may concern it. */
+/** A waiting watcher. `wake` gets the sequence number of the first event that may concern it. */
 export interface Waiter {
   wake(sequence: number): void;
 }
 
-/** What a watcher is concerned with: one object, a namespace, or everything. */
+/** A watcher's scope: one object, a namespace, or everything. */
 export type Scope = { readonly namespace?: string; readonly key?: string };
 
-/** Who waits for the next change of a resource. */
+/** The watchers that wait for the next change of a resource. */
 export class WakeList {
   readonly #all = new Set<Waiter>();
   readonly #byNamespace = new Map<string, Set<Waiter>>();
   readonly #byKey = new Map<string, Set<Waiter>>();
   readonly #pace: WakePace;
-  /** From when a round is called for until it has ended. */
+  /** True from when a round is scheduled until it has ended. */
   #isUnderWay = false;
   #woken: Waiter[] = [];
   /** The sequence number for each of `#woken`. */
@@ -39,14 +39,14 @@ export class WakeList {
     else this.#all.add(waiter);
   }
 
-  /** Takes a waiter out; false where it does not wait, or is about to be woken. */
+  /** Removes a waiter; false if it is not waiting, or is about to be woken. */
   remove(waiter: Waiter, scope: Scope): boolean {
     if (scope.key !== undefined) return drop(this.#byKey, scope.key, waiter);
     if (scope.namespace) return drop(this.#byNamespace, scope.namespace, waiter);
     return this.#all.delete(waiter);
   }
 
-  /** Wakes whom an event of `key` may concern. */
+  /** Wakes the waiters whose scope contains `key`. */
   wake(key: string, sequence: number): void {
     if (this.#all.size > 0) {
       for (const waiter of this.#all) this.#schedule(waiter, sequence);

@@ -1,20 +1,19 @@
 /**
- * When waiters are woken: at once where nothing was going on, later while waking takes much time. What comes
- * in the meantime goes out together, as one write to each watcher in place of one an event; the more watchers
- * there are, the more that saves.
+ * Paces the wake-ups of watchers: immediate when idle, delayed while waking is expensive. Events that arrive
+ * meanwhile are batched into one write to each watcher; the more watchers, the more that saves.
  *
  *   waking took 0.1 ms -> the next may come at once; took 1 ms -> not before 8 ms; took 5 ms -> 10 ms
  */
 import type { Clock } from "@quorate/base";
 
-/** The pause, in terms of the time that waking took. Behind each write follows as much again to send it. */
+/** The pause as a multiple of the time that waking took. Sending the writes takes as long again. */
 const PAUSE_FACTOR = 8;
-/** Bound: what the pause adds to an event's way to a watcher. */
+/** Bound: the latency that the pause adds to an event. */
 const PAUSE_MS_MAX = 10;
 /** Shorter ones are not worth a timer. */
 const PAUSE_MS_MIN = 1;
 
-/** Says when the next round of waking begins. */
+/** Decides when the next round of waking begins. */
 export class WakePace {
   readonly #clock: Clock;
   #notBefore = 0;
@@ -23,7 +22,7 @@ export class WakePace {
     this.#clock = clock;
   }
 
-  /** Calls `round` when the pause behind the last round is over, never before the next turn. */
+  /** Calls `round` when the pause after the last round is over, never before the next turn. */
   schedule(round: () => void): void {
     const pause = this.#notBefore - this.#clock.now();
     if (pause < PAUSE_MS_MIN) setImmediate(round);

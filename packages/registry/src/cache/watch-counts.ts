@@ -1,9 +1,9 @@
 /**
- * How many watches a change concerns, filed as they are opened: for everything, for a namespace, for one
- * object. All versions of a resource share the counts, as they share its changes.
+ * Counts the open watches by scope (everything, a namespace, one object), for the APF cost of a write. All
+ * versions of a resource share the counts, as they share its changes.
  */
 
-/** What a watch looks at; both absent: everything. */
+/** The scope of a watch; both absent: everything. */
 export interface WatchedScope {
   readonly namespace?: string;
   /** `namespace/name`, or the name alone. */
@@ -26,7 +26,7 @@ export class WatchCounts {
     else this.#counts.delete(place);
   }
 
-  /** Those that may hear of an object; "" where namespace or name are not known. */
+  /** The number of watches that may see an object; "" if namespace or name is unknown. */
   concerning(namespace: string, name: string): number {
     const counts = this.#counts;
     if (counts.size === 0) return 0;

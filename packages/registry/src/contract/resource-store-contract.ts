@@ -1,6 +1,6 @@
 /**
- * What every ResourceStore does, whatever its kind and whatever stands in front of it. The suite writes
- * metadata alone, so that any namespaced kind without required fields can be its subject.
+ * The contract suite of ResourceStore, for any kind and any wrapper. The suite writes metadata alone, so that
+ * any namespaced kind without required fields can be its subject.
  */
 import type { ContractAssertions } from "@quorate/base/contract-test";
 import {

@@ -1,7 +1,4 @@
-/**
- * What the stores of custom resources ask beyond the schema: while a definition is being deleted, nothing new
- * comes.
- */
+/** Hooks of custom resources: creation is rejected while the CRD is terminating. */
 import { forbiddenAccess } from "@quorate/object";
 import type { Kind, ResourceTable } from "@quorate/schema";
 import type { KindHooks } from "../verbs/write-environment.ts";

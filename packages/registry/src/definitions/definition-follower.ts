@@ -1,7 +1,7 @@
 /**
- * Keeps the schema of this process in step with the stored definitions of custom resources. It is called from
- * within the change feed, so that whoever has read up to a revision finds what the definitions say at it. A
- * change of a definition's status or metadata disturbs nobody: its kinds stay the objects that they are.
+ * Keeps this process's schema in sync with the stored CRDs. The change feed calls it synchronously, so a
+ * reader that has reached a revision sees the CRDs of that revision. A change of a CRD's status or metadata
+ * keeps the identity of its kinds, and so disturbs no request or watch.
  */
 
 import { CustomDefinition, hasCondition } from "@quorate/crd";
@@ -11,27 +11,27 @@ import type { CachedObject } from "../cache/cached-object.ts";
 import type { ResourceCache } from "../cache/resource-cache.ts";
 
 interface Followed {
-  /** What the served kinds hang on. */
+  /** The part of the CRD that the served kinds depend on. */
   readonly state: string;
   /** As it is stored now: the kinds read their schema from it. */
   object: CachedObject;
 }
 
-/** One for a schema. */
+/** One instance for each schema. */
 export class DefinitionFollower {
   readonly #schema: SchemaRegistry;
   readonly #cache: () => ResourceCache;
   readonly #onChange: () => void;
   readonly #followed = new Map<string, Followed>();
 
-  /** `cache` holds the definitions; `onChange` is called when kinds have come, gone or changed. */
+  /** `cache` holds the CRDs; `onChange` is called when kinds were added, removed or changed. */
   constructor(schema: SchemaRegistry, cache: () => ResourceCache, onChange: () => void) {
     this.#schema = schema;
     this.#cache = cache;
     this.#onChange = onChange;
   }
 
-  /** The definition of this name, or all of them, may have changed. */
+  /** The CRD of this name, or all of them, may have changed. */
   changed(name?: string): void {
     const { generation } = this.#schema;
     if (name !== undefined) this.#follow(name);
@@ -70,7 +70,7 @@ export class DefinitionFollower {
   }
 }
 
-/** Undefined where the definition is served no kind for. */
+/** Undefined if the CRD serves no kind. */
 function stateOf(definition: KubernetesObject): string | undefined {
   if (!hasCondition(definition, "Established")) return undefined;
   const { uid, generation } = definition.metadata;
@@ -78,7 +78,7 @@ function stateOf(definition: KubernetesObject): string | undefined {
   return JSON.stringify([uid, generation, names, hasCondition(definition, "Terminating")]);
 }
 
-/** A definition that can't be read is as good as none: nobody could use its kinds. */
+/** An unreadable CRD counts as absent: its kinds would be unusable. */
 function readable(object: CachedObject): KubernetesObject | undefined {
   try {
     return object.decode();

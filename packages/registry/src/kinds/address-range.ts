@@ -1,8 +1,8 @@
 /**
- * A range of addresses that Services take their cluster IPs from. The lower part is left for addresses that
- * are asked for by name; free ones are looked for in the upper part first, from a random place on.
+ * A CIDR from which cluster IPs of Services are allocated. The lower (static) band is left for explicitly
+ * requested addresses; dynamic allocation searches the upper band first, from a random offset.
  *
- *   10.0.0.0/24: first 10.0.0.1, last 10.0.0.254, static part 10.0.0.1 .. 10.0.0.16
+ *   10.0.0.0/24: first 10.0.0.1, last 10.0.0.254, static band 10.0.0.1 .. 10.0.0.16
  */
 import type { Random } from "@quorate/base";
 import { addressText, checkIp, parseCidr, parseIp } from "@quorate/object";
@@ -10,11 +10,11 @@ import { addressText, checkIp, parseCidr, parseIp } from "@quorate/object";
 /** As a Service's ipFamilies name them. */
 export type IpFamily = "IPv4" | "IPv6";
 
-/** Bounds of the static part: a sixteenth of the range, but no less and no more than these. */
+/** Bounds of the static band: a sixteenth of the range, but no less and no more than these. */
 const STATIC_MIN = 16n;
 const STATIC_MAX = 256n;
 const STATIC_PART = 16n;
-/** Bound: of a larger range, what is searched. */
+/** Bound: how many addresses of a larger range are searched. */
 const SEARCHED_MAX = 1n << 32n;
 
 /** The usable addresses of one network. */
@@ -23,7 +23,7 @@ export class AddressRange {
   readonly family: IpFamily;
   readonly #first: bigint;
   readonly #last: bigint;
-  /** First address of the upper part. */
+  /** First address of the upper band. */
   readonly #upper: bigint;
 
   /** `cidr` must be valid. */
@@ -47,7 +47,7 @@ export class AddressRange {
     return value >= this.#first && value <= this.#last;
   }
 
-  /** A free address; undefined where all are taken. */
+  /** A free address; undefined where all are allocated. */
   findFree(isTaken: (address: string) => boolean, random: Random): string | undefined {
     const upper = this.#searchFrom(this.#upper, this.#last, isTaken, random);
     return upper ?? this.#searchFrom(this.#first, this.#upper - 1n, isTaken, random);
@@ -75,7 +75,7 @@ export class AddressRange {
   }
 }
 
-/** An address in its one canonical spelling; undefined where validation refuses the text. */
+/** An address in canonical form; undefined if the string is invalid. */
 export function canonicalAddress(text: string): string | undefined {
   const bytes = parseIp(text);
   return bytes && checkIp(text).length === 0 ? addressText(bytes) : undefined;

@@ -1,12 +1,13 @@
 /**
  * CustomResourceDefinitions as a kube-apiserver stores them: still in apiextensions.k8s.io/v1beta1, where
- * what is the same for all versions may stand above them. The other way is never needed, since we store v1.
+ * fields common to all versions may be at the top level. The reverse conversion is never needed, since we
+ * store v1.
  */
 import type { JsonObject, JsonValue, KubernetesObject } from "@quorate/object";
 
 const V1BETA1 = "apiextensions.k8s.io/v1beta1";
 
-/** The same definition in v1; any other object as it is. */
+/** Converts a v1beta1 CRD to v1; returns any other object unchanged. */
 export function crdFromV1beta1(object: KubernetesObject): KubernetesObject {
   if (object.apiVersion !== V1BETA1 || object.kind !== "CustomResourceDefinition") return object;
   const { spec } = object as KubernetesObject & { readonly spec?: JsonObject };
@@ -24,7 +25,7 @@ function specOf(spec: JsonObject): JsonObject {
     ...kept,
     versions: all.map((one) => versionOf(one, shared)),
     ...(isObject(conversion) ? { conversion: conversionOf(conversion) } : {}),
-    // v1beta1 keeps unknown fields where nothing is said, v1 does not.
+    // v1beta1 preserves unknown fields by default, v1 does not.
     ...(preserveUnknownFields === false ? {} : { preserveUnknownFields: true }),
   };
 }

@@ -1,6 +1,6 @@
 /**
- * Definitions of custom resources: the first deletion marks one as terminating and holds it by a finalizer
- * until the controller has removed all instances.
+ * Deletion of CRDs: the first DELETE marks a CRD as terminating, and a finalizer holds it until the
+ * controller has removed all its custom resources.
  */
 import { conflict, type JsonObject, type KubernetesObject, objectsIn } from "@quorate/object";
 import type { KindHooks } from "../verbs/write-environment.ts";
@@ -8,7 +8,7 @@ import type { KindHooks } from "../verbs/write-environment.ts";
 const DEFINITIONS = { group: "apiextensions.k8s.io", resource: "customresourcedefinitions" };
 const CLEANUP = "customresourcecleanup.apiextensions.k8s.io";
 
-/** What deletion means for a definition. */
+/** The deletion hooks of CRDs. */
 export const definitionHooks: KindHooks = {
   checkDeletion({ metadata }, { preconditions }) {
     for (const [what, key] of [

@@ -6,7 +6,7 @@ import { namespaceHooks } from "./namespace-hooks.ts";
 
 const NO_HOOKS: KindHooks = {};
 
-/** `service` is made for each server: it looks at other resources. */
+/** `service` is created for each server: it reads other resources. */
 export function kindHooks(resource: ResourceTable, service: KindHooks): KindHooks {
   if (resource.kind === "CustomResourceDefinition") return definitionHooks;
   if (resource.group !== "") return NO_HOOKS;

@@ -1,6 +1,6 @@
 /**
- * Namespaces: the first deletion makes one Terminating and leaves it to the controller that empties it; it
- * goes only when spec.finalizers are empty, which the finalize subresource brings about.
+ * Deletion of namespaces: the first DELETE sets the phase Terminating, and the namespace controller empties
+ * it. It is removed only when spec.finalizers has been emptied through the finalize subresource.
  */
 import { conflict, type KubernetesObject, listIn } from "@quorate/object";
 import type { DeleteOptions, WriteContext } from "../resource-store.ts";
@@ -9,7 +9,7 @@ import type { KindHooks } from "../verbs/write-environment.ts";
 
 const NAMESPACES = { group: "", resource: "namespaces" };
 
-/** What deletion means for a namespace. */
+/** The deletion hooks of namespaces. */
 export const namespaceHooks: KindHooks = {
   mayDeleteDuringUpdate: (next) => listIn(next.spec, "finalizers").length === 0,
 
@@ -50,7 +50,7 @@ function terminating(
   return next;
 }
 
-/** Compat: for namespaces, orphanDependents=false means the foreground. */
+/** Compat: for namespaces, orphanDependents=false means foreground deletion. */
 function wants(options: DeleteOptions, given: readonly string[], finalizer: string): boolean {
   const { orphanDependents, propagationPolicy } = options;
   if (orphanDependents !== undefined) return orphanDependents === (finalizer === ORPHAN);

@@ -1,4 +1,4 @@
-/** What Services share and take from: cluster IPs and node ports, each kept in keys of its own. */
+/** Sets up the allocators of Services: cluster IPs and node ports, each stored in keys of their own. */
 
 import type { Clock, Random } from "@quorate/base";
 import type { ChangeFeed } from "../cache/change-feed.ts";
@@ -10,9 +10,9 @@ import { ServiceAddresses } from "./service-addresses.ts";
 import { serviceHooks } from "./service-hooks.ts";
 import { ServicePorts } from "./service-ports.ts";
 
-/** Where the ranges are, and whose caches know what is taken. */
+/** The ranges, and the caches that hold the allocations. */
 export interface ServiceRangeOptions {
-  /** What all keys begin with, a slash at its end. */
+  /** The prefix of all keys, with a trailing slash. */
   readonly root: string;
   readonly clock: Clock;
   readonly random: Random;
@@ -25,7 +25,7 @@ export interface ServiceRangeOptions {
   readonly loaded: () => Promise<void>;
 }
 
-/** Keys that are no objects of the API: the node ports that Services hold. */
+/** Keys that are not API objects: the allocated node ports. */
 const NODE_PORTS_PREFIX = "ranges/servicenodeports/";
 
 /** The hooks of Services; adds the cache of node ports to the feed. */

@@ -1,4 +1,4 @@
-/** The range of node ports; its lower part is left for ports that are asked for by number. */
+/** The range of node ports; its lower part is left for ports that are requested explicitly. */
 import type { Random } from "@quorate/base";
 
 /** Bounds of the static part. */
@@ -12,7 +12,7 @@ export class PortRange {
   readonly last: number;
   readonly #upper: number;
 
-  /** Both ends belong to it. */
+  /** Both ends are inclusive. */
   constructor(first: number, last: number) {
     this.first = first;
     this.last = last;
@@ -23,7 +23,7 @@ export class PortRange {
     return port >= this.first && port <= this.last;
   }
 
-  /** A free port; undefined where all are taken. */
+  /** A free port; undefined where all are allocated. */
   findFree(isTaken: (port: number) => boolean, random: Random): number | undefined {
     return (
       search(this.#upper, this.last, isTaken, random) ?? search(this.first, this.#upper - 1, isTaken, random)

@@ -1,6 +1,6 @@
 /**
- * The cluster IPs of Services. Each is an IPAddress object, written in one txn with its Service, so that no
- * two members can hand out the same and none is left behind. Ranges are the cluster's ServiceCIDRs.
+ * The cluster IP allocator. Each address is an IPAddress object, written in one txn with its Service, so that
+ * no two members can allocate the same one and none leaks. Ranges are the cluster's ServiceCIDRs.
  */
 import type { Random } from "@quorate/base";
 import {
@@ -26,7 +26,7 @@ import { familyOf, fillFamilies, isHeadless, keepsFamilies } from "./service-fam
 const MANAGED_BY = "ipallocator.k8s.io";
 const SERVICE = { group: "", kind: "Service" };
 
-/** Where addresses are kept and come from. */
+/** Options of the cluster IP allocator. */
 export interface ServiceAddressesOptions {
   readonly addresses: ResourceCache;
   readonly services: ResourceCache;
@@ -36,19 +36,19 @@ export interface ServiceAddressesOptions {
   readonly defaultCidrs: readonly string[];
 }
 
-/** Gives Services their addresses. */
+/** Allocates cluster IPs. */
 export class ServiceAddresses {
   readonly #options: ServiceAddressesOptions;
   #ranges: readonly AddressRange[] = [];
   #rangesRevision = -1;
-  /** Addresses of services that somebody else has stored, for which there is no IPAddress. */
+  /** Addresses of Services that another server stored without an IPAddress. */
   #foreign: Set<string> | undefined;
 
   constructor(options: ServiceAddressesOptions) {
     this.#options = options;
   }
 
-  /** Fills in families and addresses of `next`; gives the IPAddresses to write and to delete. */
+  /** Fills in families and addresses of `next`; returns the IPAddresses to write and to delete. */
   companions(
     next: KubernetesObject | undefined,
     current: KubernetesObject | undefined,
@@ -73,7 +73,7 @@ export class ServiceAddresses {
     ];
   }
 
-  /** Gives each family of the service an address; the result are those that it did not have. */
+  /** Allocates an address for each family of the Service; returns the newly allocated ones. */
   #take(
     service: KubernetesObject,
     spec: JsonObject,
@@ -88,7 +88,7 @@ export class ServiceAddresses {
       const address = asked
         ? this.#reserve(service, asked, ips, ranges)
         : this.#findFree(service, family as IpFamily, ranges);
-      // What is no address is found by validation.
+      // Validation reports a malformed address.
       if (address === undefined) continue;
       ips[index] = address;
       added.push(address);
@@ -164,7 +164,7 @@ export class ServiceAddresses {
     return { key: this.#options.addresses.prefix + address, value: encodeStored(object) };
   }
 
-  /** The IPAddresses that belong to the service; one that was given to somebody else stays. */
+  /** The IPAddresses that belong to the Service; one that was reallocated to another owner stays. */
   #release(addresses: readonly string[], service: KubernetesObject | undefined): CompanionWrite[] {
     if (!service) return [];
     const { addresses: cache } = this.#options;
@@ -194,7 +194,7 @@ export class ServiceAddresses {
   }
 }
 
-/** A ServiceCIDR that nobody has judged yet counts as ready. */
+/** A ServiceCIDR without a Ready condition counts as ready. */
 function isReady(serviceCidr: KubernetesObject): boolean {
   const ready = objectsIn(serviceCidr.status, "conditions").find((item) => item.type === "Ready");
   return ready === undefined || ready.status === "True";

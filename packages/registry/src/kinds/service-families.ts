@@ -1,6 +1,6 @@
 /**
- * Which IP families a Service has: taken from its policy, its addresses and what the cluster is configured
- * for, with the reference's rules and words.
+ * Dual-stack: derives a Service's IP families from its ipFamilyPolicy, its addresses and the cluster's
+ * configuration, with kube-apiserver's rules and messages.
  */
 import {
   type FieldError,
@@ -28,14 +28,12 @@ function otherFamily(family: string): IpFamily {
   return family === "IPv4" ? "IPv6" : "IPv4";
 }
 
-/** Whether the service wants no cluster IP. */
+/** Whether the Service is headless. */
 export function isHeadless(spec: JsonObject): boolean {
   return stringIn(spec, "clusterIP") === "None" || stringsIn(spec, "clusterIPs")[0] === "None";
 }
 
-/**
- * Whether a PreferDualStack service stays as it is: it is never moved between one and two families by itself.
- */
+/** Whether a PreferDualStack service stays as it is: it is never upgraded or downgraded automatically. */
 export function keepsFamilies(spec: JsonObject, old: JsonObject | undefined): boolean {
   if (!old || stringIn(spec, "type") !== stringIn(old, "type") || stringIn(spec, "type") === "ExternalName")
     return false;
@@ -73,7 +71,7 @@ function isSelectorless(spec: JsonObject): boolean {
   return stringIn(spec, "clusterIP") === "None" && Object.keys(stringMapIn(spec, "selector")).length === 0;
 }
 
-/** An update to one family gives the second up; giving it up without saying so is an error. */
+/** A downgrade to single-stack releases the second family; releasing it without that policy is an error. */
 function shrink(spec: JsonObject, old: JsonObject): FieldError[] {
   const errors: FieldError[] = [];
   const isSingle = stringIn(spec, "ipFamilyPolicy") === SINGLE;
@@ -105,7 +103,7 @@ function checkSingle(spec: JsonObject): FieldError[] {
   return errors;
 }
 
-/** Addresses that were given say which families are meant. */
+/** Infers the families from the requested addresses. */
 function inferFamilies(spec: JsonObject, configured: readonly IpFamily[]): FieldError[] {
   const errors: FieldError[] = [];
   const ips = stringsIn(spec, "clusterIPs");

@@ -1,9 +1,9 @@
-/** Services: cluster IPs and node ports are taken and given back with the write of the Service itself. */
+/** Services: cluster IPs and node ports are allocated and released in the same txn as the Service itself. */
 import type { KindHooks } from "../verbs/write-environment.ts";
 import type { ServiceAddresses } from "./service-addresses.ts";
 import type { ServicePorts } from "./service-ports.ts";
 
-/** The hooks of a server's Services; `loaded` resolves once the caches they look at are there. */
+/** The hooks of a server's Services; `loaded` resolves once the caches that they read have loaded. */
 export function serviceHooks(
   addresses: ServiceAddresses,
   ports: ServicePorts,

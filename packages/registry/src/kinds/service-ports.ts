@@ -1,6 +1,6 @@
 /**
- * The node ports of Services. Each is a key of its own below `ranges/servicenodeports/`, written in one txn
- * with its Service. Deviation: the reference keeps one bitmap, which writers of all Services contend for and
+ * The node port allocator. Each port is a key of its own below `ranges/servicenodeports/`, written in one txn
+ * with its Service. Deviation: kube-apiserver keeps one bitmap, which writers of all Services contend for and
  * which a crash leaves wrong until it is repaired.
  */
 import type { Random } from "@quorate/base";
@@ -21,7 +21,7 @@ import type { PortRange } from "./port-range.ts";
 
 const SERVICE = { group: "", kind: "Service" };
 
-/** Where ports are kept and come from. */
+/** Options of the node port allocator. */
 export interface ServicePortsOptions {
   /** Keys are port numbers. */
   readonly ports: ResourceCache;
@@ -30,17 +30,17 @@ export interface ServicePortsOptions {
   readonly random: Random;
 }
 
-/** Gives Services their node ports. */
+/** Allocates node ports. */
 export class ServicePorts {
   readonly #options: ServicePortsOptions;
-  /** Ports of services that somebody else has stored, without a key of ours. */
+  /** Ports of Services that another server stored without our allocation key. */
   #foreign: Set<number> | undefined;
 
   constructor(options: ServicePortsOptions) {
     this.#options = options;
   }
 
-  /** Fills in node ports of `next`; gives the keys to write and to delete. */
+  /** Fills in node ports of `next`; returns the keys to write and to delete. */
   companions(next: KubernetesObject | undefined, current: KubernetesObject | undefined): CompanionWrite[] {
     const before = portsOf(current?.spec);
     if (before.size === 0 && !(next?.spec && needsNodePort(next.spec))) return [];
@@ -83,7 +83,7 @@ export class ServicePorts {
   }
 }
 
-/** One service's taking of ports. */
+/** The port allocations of one write of a Service. */
 class PortTaker {
   readonly #service: KubernetesObject;
   readonly #spec: JsonObject;

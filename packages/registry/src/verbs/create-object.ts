@@ -1,6 +1,6 @@
 /**
- * Create: system metadata, the kind's preparation and validation, admission, then a write that only an absent
- * key takes. A generated name that is taken is replaced by another, seven times.
+ * Create: system metadata, the kind's preparation and validation, admission, then a write conditional on the
+ * key being absent. A generated name that already exists is replaced, up to seven times.
  */
 import {
   alreadyExists,
@@ -23,10 +23,10 @@ import { writeLean } from "./write-lean.ts";
 
 /** Bound: names that are tried for one generateName. */
 const NAMES_MAX = 8;
-/** Bound: tries against others who take from the same range. */
+/** Bound: attempts when concurrent writes allocate from the same range. */
 const COMPANION_TRIES_MAX = 100;
 
-/** Creates an object; takes it over. */
+/** Creates an object; takes ownership of it. */
 export async function createObject(
   environment: WriteEnvironment,
   object: KubernetesObject,
@@ -47,13 +47,13 @@ export async function createObject(
   }
 }
 
-/** Writes the object, whose name is set, where nothing of this name exists. Takes it over. */
+/** Writes the object, whose name is set, unless the name exists. Takes ownership of it. */
 export async function createOnce(
   environment: WriteEnvironment,
   object: KubernetesObject,
   context: WriteContext,
 ): Promise<CachedObject> {
-  // Safety: what mutating admission has made of an object must lie where its user was allowed to write.
+  // Safety: after mutating admission the object must still be where its user was authorized to write.
   bindNamespace(object, environment.resource.namespaced ? context.namespace : "");
   fillSystemMetadata(object, context.now);
   for (let tries = 1; ; tries++) {
@@ -65,12 +65,12 @@ export async function createOnce(
       return outcome.object;
     }
     if (outcome.current || companions.length === 0) throw taken(environment, next, outcome.current);
-    // Nothing of this name is there: somebody else was faster at what the object was to take.
+    // The name is free, so a concurrent write took the object's allocation.
     if (tries >= COMPANION_TRIES_MAX) throw serverTimeout(environment.resource, "create", 1);
   }
 }
 
-/** What a kind makes of a new object, and what validation and admission say to it. */
+/** Runs the strategy's prepareForCreate, validation and validating admission on a new object. */
 async function prepareNew(
   { resource, strategy, hooks }: WriteEnvironment,
   object: KubernetesObject,
@@ -98,7 +98,7 @@ async function writeNew(
   context: WriteContext,
 ): Promise<WriteOutcome> {
   const { namespace = "", name = "", resourceVersion = "0" } = object.metadata;
-  // Compat: a dry run does not ask the store, which is what refuses it.
+  // Compat: a dry run does not reach the store, which is what rejects it.
   if (resourceVersion !== "0" && resourceVersion !== "" && !context.dryRun) {
     throw unclassified("resourceVersion should not be set on objects to be created");
   }

@@ -1,4 +1,7 @@
-/** Delete of all that a list selects; what is gone meanwhile is no failure. The answer is the list. */
+/**
+ * DELETECOLLECTION: deletes all that a list selects, ignoring objects that are already gone. Returns the
+ * list.
+ */
 
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { StatusError } from "@quorate/object";
@@ -26,7 +29,7 @@ export async function deleteCollection(
     for (;;) {
       const item = result.items[at++];
       if (!item) return;
-      // A deletion that waits for nothing, as in a dry run, would keep the event loop for all items.
+      // A deletion that waits for nothing, as in a dry run, would block the event loop for all items.
       if (at % BATCH === 0) turn = nextTurn();
       await turn;
       const { namespace, name } = item;

@@ -1,7 +1,7 @@
 /**
- * Delete: preconditions, then one of three: the object goes at once; it stays with a deletion time because a
- * finalizer or a grace period holds it; nothing happens because it is on its way out already (references
- * 1.371 to 1.375). Admission is asked where anything is to happen.
+ * DELETE: checks preconditions, then has one of three outcomes. The object is removed at once; it gets a
+ * deletionTimestamp because a finalizer or a grace period holds it; or nothing happens because it is already
+ * terminating. Admission runs in the first two cases.
  */
 import {
   conflict,
@@ -21,7 +21,7 @@ import { deletionFinalizers } from "./deletion-finalizers.ts";
 import { isJudgement } from "./is-judgement.ts";
 import type { WriteEnvironment } from "./write-environment.ts";
 
-/** Which object is to go, and how. */
+/** Which object to delete, and how. */
 export interface DeleteRequest {
   readonly namespace: string;
   readonly name: string;
@@ -29,7 +29,7 @@ export interface DeleteRequest {
   readonly context: WriteContext;
 }
 
-/** Bound: tries against others who write the same object. */
+/** Bound: attempts on conflicts with concurrent writes. */
 const TRIES_MAX = 100;
 const OUT_OF_SPACE = 507;
 
@@ -93,7 +93,7 @@ async function attempt(
     if (!outcome.written) return { current: outcome.current };
     context.committed?.(outcome.took);
     if (begun || !hasNoTimeLeft(environment, next)) return { object: outcome.object, deleted: false };
-    // Compat: whoever watches sees the time of its deletion before the object is gone.
+    // Compat: watchers see the deletionTimestamp before the DELETED event.
     return removeMarked(environment, key, outcome.object);
   }
   if (context.dryRun) return { object: current, deleted: true };
@@ -104,7 +104,7 @@ async function attempt(
   return { object: current.atRevision(outcome.revision), deleted: true, uid: object.metadata.uid };
 }
 
-/** The grace period that a deletion gives; undefined where the kind has none. */
+/** The grace period of a deletion; undefined where the kind has none. */
 function graceOf({ strategy }: WriteEnvironment, next: KubernetesObject | "now"): number | undefined {
   if (strategy.graceSeconds === undefined || next === "now") return undefined;
   return next.metadata.deletionGracePeriodSeconds;
@@ -128,7 +128,7 @@ async function removeMarked(
     const outcome = await writer.remove(key, last.revision);
     if (outcome.removed) return { object: last.atRevision(outcome.revision), deleted: true };
     const { current } = outcome;
-    // Somebody else has removed it: it is gone all the same.
+    // A concurrent request removed it, which counts as success.
     const { metadata } = current?.decode() ?? marked.decode();
     if (current === undefined || metadata.uid !== uid) return { object: last, deleted: true };
     if ((metadata.finalizers?.length ?? 0) > 0) return { object: current, deleted: false };
@@ -137,10 +137,14 @@ async function removeMarked(
   throw conflict(resource, marked.name);
 }
 
-/** What dies needs neither: they make room for the mark of its deletion in a store that is full. */
+/**
+ * A terminating object needs neither, so dropping them makes room for its deletionTimestamp in a full store.
+ */
 const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
-/** Safety: where growth is refused, what has been deleted must still be marked, or nothing would ever go. */
+/**
+ * Safety: when the quota rejects growth, objects must still be marked for deletion, or space is never freed.
+ */
 async function writeDying(
   { writer, encode }: WriteEnvironment,
   key: string,
@@ -182,7 +186,9 @@ function checkPreconditions(
   }
 }
 
-/** What becomes of the object: `now` it goes, `wait` it is as it was, or it stays in another state. */
+/**
+ * The outcome: `now` removes the object, `wait` leaves it unchanged, an object is its new terminating state.
+ */
 function beginDeletion(
   { strategy }: WriteEnvironment,
   object: KubernetesObject,
@@ -214,7 +220,7 @@ function beginDeletion(
 
 type Grace = { readonly seconds: number; readonly time: string } | "pending" | "none";
 
-/** `none`: this object gets no grace; `pending`: it has one that this deletion does not shorten. */
+/** `none`: this object gets no grace period; `pending`: it has one that this deletion does not shorten. */
 function gracePeriod(
   graceSeconds: (object: KubernetesObject, requested: number | undefined) => number,
   object: KubernetesObject,
@@ -234,6 +240,6 @@ function gracePeriod(
   if (asked === undefined || asked >= left) return "pending";
   const timeMs = parseTime(deletionTimestamp) + (asked - left) * 1_000;
   if (timeMs >= nowMs) return { seconds: asked, time: formatTime(timeMs) };
-  // Once the whole grace period is over, a graceful wish is the shortest that still is one.
+  // Once the grace period has elapsed, a graceful request gets the shortest period that is still graceful.
   return { seconds: asked === 0 ? 0 : 1, time: context.now };
 }

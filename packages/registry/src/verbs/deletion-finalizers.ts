@@ -1,16 +1,13 @@
-/**
- * Which finalizers an object has once its deletion was asked for: the garbage collector's two follow the
- * policy.
- */
+/** The finalizers of an object being deleted: the garbage collector's two follow the propagation policy. */
 import type { KubernetesObject } from "@quorate/object";
 import type { DeleteOptions } from "../resource-store.ts";
 
-/** Holds an owner until its dependents have been told to do without it. */
+/** Holds an owner until its dependents have been orphaned. */
 export const ORPHAN = "orphan";
 /** Holds an owner until its dependents are gone. */
 export const FOREGROUND = "foregroundDeletion";
 
-/** `fallback` is the kind's policy where neither the client nor a finalizer says one. */
+/** `fallback` is the kind's policy where neither the client nor a finalizer specifies one. */
 export function deletionFinalizers(
   { metadata }: KubernetesObject,
   options: DeleteOptions,

@@ -1,8 +1,8 @@
-/** Which refusals are worth a second look at a newer state of the object. */
+/** Which errors justify a retry against a newer state of the object. */
 import { StatusError } from "@quorate/object";
 
 /**
- * Whether a state was found wanting: a failure of the store is no judgement, its write may have been done.
+ * Whether the error rejects the object's state. A store failure does not: its write may have been applied.
  */
 export function isJudgement(error: unknown): error is StatusError {
   return error instanceof StatusError && error.status.code < 500;

@@ -1,9 +1,8 @@
 /**
- * Update: reads (from the cache first), lets the caller change a copy, prepares and validates, and writes
- * if nobody was faster, else starts again from what the store has. What is refused on the ground of a
- * cached state is judged again on the newest one. An update that changes nothing writes nothing, unless the
- * store holds the object in a way that it would not be written in now; one that takes away the last thing
- * that holds a deleted object deletes it.
+ * UPDATE, like kube-apiserver's GuaranteedUpdate: reads (from the cache first), lets the caller change a
+ * copy, prepares, validates and writes; on a conflict it retries from the stored state. A rejection based on
+ * a cached state is checked again on the newest one. A no-op update writes nothing, unless the stored
+ * encoding is stale. An update that removes the last finalizer of a terminating object deletes it.
  */
 import {
   bindNamespace,
@@ -27,7 +26,7 @@ import { isJudgement } from "./is-judgement.ts";
 import type { WriteEnvironment } from "./write-environment.ts";
 import { writeLean } from "./write-lean.ts";
 
-/** What an update makes of the current object, a copy of its own. */
+/** Computes the new object from a copy of the current one. */
 export type ChangeObject = (
   current: KubernetesObject | undefined,
 ) => KubernetesObject | Promise<KubernetesObject>;
@@ -47,23 +46,23 @@ export interface UpdateResult {
   readonly created: boolean;
 }
 
-/** The state that a try starts from, and whether it is known to be the newest. */
+/** The state that an attempt starts from, and whether it is known to be the newest. */
 interface Origin {
   readonly object: CachedObject | undefined;
   readonly isNewest: boolean;
 }
 
-/** Bound: tries against others who write the same object. */
+/** Bound: attempts on conflicts with concurrent writes. */
 const TRIES_MAX = 100;
 
-/** Changes an object, or makes it where that is allowed. */
+/** Updates an object, or creates it if that is allowed. */
 export async function updateObject(
   environment: WriteEnvironment,
   request: UpdateRequest,
 ): Promise<UpdateResult> {
   const key = objectKey(environment.resource, request.namespace, request.name);
   let origin: Origin = { object: environment.cached(key), isNewest: false };
-  // Where it may be created, the write itself finds out whether it is there after all.
+  // If it may be created, the conditional write detects whether it exists after all.
   const mayCreate = request.options.createIfAbsent && !request.context.dryRun;
   if (!origin.object && !mayCreate) origin = await newest(environment, request);
   for (let tries = 1; ; tries++) {
@@ -91,7 +90,7 @@ async function newest(environment: WriteEnvironment, { namespace, name }: Update
   }
 }
 
-/** One try; gives what the store has where somebody else was faster. */
+/** One attempt; returns the stored state on a conflict. */
 async function attempt(
   environment: WriteEnvironment,
   request: UpdateRequest,
@@ -136,7 +135,7 @@ async function createAbsent(
   }
 }
 
-/** A resourceVersion must be the current one; without one, kinds that insist on it refuse. */
+/** A resourceVersion must be the current one; kinds that forbid unconditional updates require one. */
 function checkVersion(
   { resource }: WriteEnvironment,
   next: KubernetesObject,
@@ -151,7 +150,7 @@ function checkVersion(
     return;
   }
   const error = invalid("metadata.resourceVersion", 0, "must be specified for an update");
-  // Compat: the reference names the resource where the kind belongs.
+  // Compat: kube-apiserver names the resource where the kind belongs.
   throw invalidObject({ group: resource.group, kind: resource.resource }, name, [error]);
 }
 
@@ -208,7 +207,7 @@ async function write(
   return request.options.keepsFields ? replace(stored) : writeLean(next, { stored, encode }, replace);
 }
 
-/** Whether nothing holds the object any more that was to be deleted. */
+/** Whether the object is terminating and no finalizer or grace period holds it any more. */
 function isSetFree(
   { hooks }: WriteEnvironment,
   next: KubernetesObject,
@@ -233,9 +232,8 @@ async function remove(
 }
 
 /**
- * Whether the two differ in nothing that is stored but times of managed fields, whatever the order of their
- * fields. The same fields in another order are of the same length, so that almost all changes are told by a
- * look at that.
+ * Whether the two are equal as stored, ignoring field order and the times in managedFields. Reordering keeps
+ * the length, so comparing lengths detects almost all changes.
  */
 function isSameObject(
   { json, revision }: CachedObject,
@@ -246,7 +244,7 @@ function isSameObject(
   if (json.length !== servedLength(stored, revision)) return false;
   if (isStoredAs(json, stored, revision)) return true;
   for (const part in next) if (part !== "metadata" && !jsonEqual(next[part], current[part])) return false;
-  // What lies in another version than it would be stored in now is written: that is how storage migrates.
+  // An object stored in an old version is rewritten: that is how storage version migration works.
   const head = metadataOffset(stored);
   if (json.compare(stored, 0, head, 0, head) !== 0) return false;
   const { resourceVersion: _next, selfLink: _link, managedFields, ...kept } = next.metadata;

@@ -1,4 +1,4 @@
-/** What the write verbs of a resource work with. */
+/** The dependencies of a resource's write verbs. */
 import type { Clock, Random } from "@quorate/base";
 import type { KubernetesObject } from "@quorate/object";
 import type { KindStrategy, ResourceTable } from "@quorate/schema";
@@ -10,19 +10,21 @@ import type { DeleteOptions, WriteContext } from "../resource-store.ts";
 /** What a kind does beyond its pure strategy. */
 export interface KindHooks {
   /**
-   * Between preparation and validation of a write: fills in what `next` takes from a shared range, and gives
-   * the keys that are to be written with it. `next` is undefined for a deletion.
+   * Between preparation and validation of a write: fills in what `next` allocates from a shared range, and
+   * returns the keys that are to be written with it. `next` is undefined for a deletion.
    */
   companions?(
     next: KubernetesObject | undefined,
     current: KubernetesObject | undefined,
     context: WriteContext,
   ): readonly CompanionWrite[] | Promise<readonly CompanionWrite[]>;
-  /** Whether an update that leaves nothing holding the object removes it; the rest is the generic rule. */
+  /** Whether an update may delete a terminating object, in addition to the generic rule. */
   mayDeleteDuringUpdate?(next: KubernetesObject): boolean;
-  /** Preconditions of a deletion in the kind's own words; absent: the generic ones. Throws a Conflict. */
+  /**
+   * Preconditions of a deletion with the kind's own messages; absent: the generic ones. Throws a Conflict.
+   */
   checkDeletion?(current: KubernetesObject, options: DeleteOptions): void;
-  /** What a first deletion makes of an object that stays for now; undefined: the generic rules. */
+  /** The terminating state that the first DELETE gives an object; undefined: the generic rules apply. */
   beginDeletion?(
     current: KubernetesObject,
     options: DeleteOptions,
@@ -40,8 +42,8 @@ export interface WriteEnvironment {
   readonly clock: Clock;
   readonly random: Random;
   /**
-   * Sets the managed fields of `next`, which the context's manager has made of `live` (undefined: it is new);
-   * nothing where the context names none.
+   * Updates the managedFields of `next` against `live` (undefined on create) for the context's field manager;
+   * does nothing without one.
    */
   readonly trackFields: (
     live: KubernetesObject | undefined,
@@ -53,8 +55,8 @@ export interface WriteEnvironment {
   readonly cached: (key: string) => CachedObject | undefined;
   /** A stored object, decoded, in the version that the verbs work on; a fresh copy. */
   readonly decode: (object: CachedObject) => KubernetesObject | Promise<KubernetesObject>;
-  /** The bytes that are stored of an object in that version; it is not changed. */
+  /** Encodes an object of that version for the store, without changing it. */
   readonly encode: (object: KubernetesObject) => Buffer | Promise<Buffer>;
-  /** Whether the store holds an object in another way than it would be written in now; absent: never. */
+  /** Whether the stored encoding of an object differs from the current one; absent: never. */
   readonly isStale?: (key: string) => Promise<boolean>;
 }

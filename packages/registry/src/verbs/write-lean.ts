@@ -1,6 +1,6 @@
 /**
- * Writes an object, and where it is too large for the store once more without its managed fields: nobody's
- * update is refused for what the server itself has added.
+ * Writes an object, and if it is too large for the store retries without its managedFields, so that no update
+ * is rejected for data that the server added.
  */
 import { type KubernetesObject, StatusError } from "@quorate/object";
 import type { WriteEnvironment } from "./write-environment.ts";

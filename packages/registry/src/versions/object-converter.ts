@@ -1,4 +1,4 @@
-/** The port through which a webhook turns objects of a custom resource into those of another version. */
+/** The interface to CRD conversion webhooks. */
 import type { JsonObject, KubernetesObject } from "@quorate/object";
 
 /** Objects that are to be converted together. */
@@ -8,12 +8,12 @@ export interface ConversionRequest {
   readonly objects: readonly KubernetesObject[];
   /** The apiVersion that they are to have. */
   readonly apiVersion: string;
-  /** `spec.conversion.webhook` of the definition. */
+  /** `spec.conversion.webhook` of the CRD. */
   readonly webhook: JsonObject;
 }
 
 /**
- * Gives the objects in the order asked for, each in the wanted apiVersion. Rejects with a StatusError, ready
- * for the client, where the webhook fails or answers anything else.
+ * Returns the objects in the same order, each in the wanted apiVersion. Rejects with a StatusError, ready for
+ * the client, where the webhook fails or returns anything else.
  */
 export type ConvertObjects = (request: ConversionRequest) => Promise<readonly KubernetesObject[]>;

@@ -1,7 +1,7 @@
 /**
- * Objects of a custom resource as one of its versions shows them: what is stored is fitted to the schema as
- * it is now, and converted where it was stored in another version. That is done once for an object revision,
- * and at once unless a webhook has to be asked. What was written under the same schema is shown as it lies.
+ * Converts stored custom resources to one served version: prunes and defaults them with the current schema,
+ * and converts those stored in another version. That happens once for each object revision, synchronously
+ * unless a conversion webhook is needed. An object written under the same schema is served as stored.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { internalError, type JsonObject, type KubernetesObject } from "@quorate/object";
@@ -10,9 +10,9 @@ import type { CachedObject } from "../cache/cached-object.ts";
 import { encodeStored } from "../cache/stored-bytes.ts";
 import type { ConvertObjects } from "./object-converter.ts";
 
-/** Bound: objects that are fitted before other work gets its turn. */
+/** Bound: objects that are pruned and defaulted before yielding to the event loop. */
 const FITTED_AT_ONCE = 64;
-/** Bound: objects of one question to a webhook. */
+/** Bound: objects in one ConversionReview. */
 const CONVERTED_AT_ONCE = 500;
 
 /** One version's view of the stored objects. */
@@ -21,14 +21,14 @@ export class ObjectVersions {
   readonly #kind: () => KindVersions;
   readonly #convert: ConvertObjects | undefined;
 
-  /** `kind` gives what the version is now: a watch goes on over changes of its definition. */
+  /** `kind` returns the version's current kind: a watch continues across changes of its CRD. */
   constructor(resource: ResourceTable, kind: () => KindVersions, convert: ConvertObjects | undefined) {
     this.#resource = resource;
     this.#kind = kind;
     this.#convert = convert;
   }
 
-  /** The object in this version; undefined where a webhook has to be asked first. */
+  /** The object in this version; undefined where a webhook has to be called first. */
   now(object: CachedObject): CachedObject | undefined {
     const kind = this.#kind();
     const shown = object.shownBy(kind);
@@ -80,7 +80,7 @@ export class ObjectVersions {
     return encodeStored(this.asStored(object));
   }
 
-  /** As `encode` would write it; as it is where only a webhook knows that. */
+  /** As `encode` would write it; unchanged if that needs a webhook. */
   asStored(object: KubernetesObject): KubernetesObject {
     const kind = this.#kind();
     if (kind.storedAs === kind.apiVersion || kind.webhook !== undefined) return object;
@@ -89,7 +89,7 @@ export class ObjectVersions {
     return stored;
   }
 
-  /** What was just written in this version needs no second look. */
+  /** Records that an object just written in this version needs no conversion. */
   written(object: CachedObject): Promise<CachedObject> | CachedObject {
     const kind = this.#kind();
     if (kind.storedAs === kind.apiVersion && !kind.addsToWritten)
@@ -97,7 +97,7 @@ export class ObjectVersions {
     return this.one(object);
   }
 
-  /** What the webhook makes of an object, without the fields that the other version does not know. */
+  /** Converts an object through the webhook, and prunes the fields unknown to the target version. */
   async convert(object: KubernetesObject, apiVersion: string): Promise<KubernetesObject> {
     const kind = this.#kind();
     const [converted] = await this.#converted([object], kind, apiVersion);

@@ -1,6 +1,4 @@
-/**
- * The store of one version of a custom resource: the generic verbs, on objects as this version shows them.
- */
+/** The store of one version of a custom resource: the generic verbs, on objects converted to this version. */
 import type { Kind } from "@quorate/schema";
 import type { CachedObject } from "../cache/cached-object.ts";
 import { GenericStore } from "../generic-store.ts";
@@ -28,7 +26,7 @@ import { VersionedWatch } from "./versioned-watch.ts";
 interface Version {
   readonly kind: Kind;
   readonly versions: ObjectVersions;
-  /** As `versions`, following the definition; watches outlive its changes. */
+  /** As `versions`, but tracks the current CRD, since watches outlive its changes. */
   readonly watched: ObjectVersions;
 }
 

@@ -1,6 +1,6 @@
 /**
- * A watch of a custom resource in one version. Events are shown in it as they are handed out; where a webhook
- * has to be asked, the watch has nothing for its reader until the answer is there, and holds one batch.
+ * A watch of a custom resource in one version. Events are converted as they are delivered. While a conversion
+ * webhook call is pending, the watch delivers nothing and holds one batch.
  */
 import { messageOf } from "@quorate/base";
 import { internalError, type KubernetesObject, objectJson, StatusError } from "@quorate/object";
@@ -16,12 +16,12 @@ export class VersionedWatch implements ObjectWatch {
   readonly #watch: ObjectWatch;
   readonly #versions: ObjectVersions;
   readonly #selects: Selects | undefined;
-  /** Taken from the watch below, and not handed out because one of them waits. */
+  /** Events read from the underlying watch and held back because one of them awaits conversion. */
   #held: WatchEvent[] = [];
   #isAsking = false;
   #ready: (() => void) | undefined;
 
-  /** `selects` is asked of objects as they are shown. */
+  /** `selects` is applied to converted objects. */
   constructor(watch: ObjectWatch, versions: ObjectVersions, selects?: Selects) {
     this.#selects = selects;
     this.#watch = watch;
@@ -68,7 +68,7 @@ export class VersionedWatch implements ObjectWatch {
     this.#watch.close();
   }
 
-  /** Adds what an event is to this watcher, if anything; false where a webhook has to be asked first. */
+  /** Adds the event as this watcher sees it, if at all; false if a webhook has to be called first. */
   #pass(event: TypedEvent, into: WatchEvent[]): boolean {
     if (!isChange(event)) {
       into.push(event);
@@ -113,9 +113,9 @@ function isChange({ type }: WatchEvent): boolean {
   return type !== "BOOKMARK" && type !== "ERROR";
 }
 
-/** Of an object that is selected no more: its last selected state, at the revision that ended it. */
+/** The event for an object that stopped matching: its last matching state, at the revision of the change. */
 function leavingEvent(shown: CachedObject, revision: number): TypedEvent {
-  // A webhook gives the fields in an order of its own, so the version has no known place in the bytes.
+  // A webhook returns fields in its own order, so the resourceVersion has no known offset in the bytes.
   const object = shown.decode();
   object.metadata.resourceVersion = String(revision);
   const json = Buffer.from(objectJson(object));
