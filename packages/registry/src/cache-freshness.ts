@@ -15,7 +15,7 @@ const JOIN_MS = 2;
 /** Bound: `ageMs` starts at most one round in this time. */
 const CONFIRMED_MS = 1_000;
 /** Bound: a round without a response for this long means that the store has no quorum. */
-const DOUBT_MS = 2_000;
+const NO_QUORUM_MS = 2_000;
 
 /** Makes reads wait until the caches are recent enough. */
 export class CacheFreshness {
@@ -29,7 +29,7 @@ export class CacheFreshness {
   /** When the last successful round began: every write acknowledged before is in the caches. */
   #confirmedAt: number;
   /** When the first round began since then, while none has succeeded. */
-  #unansweredAt: number | undefined;
+  #pendingSince: number | undefined;
 
   constructor(feed: ChangeFeed, clock: Clock, limitMs: number) {
     this.#feed = feed;
@@ -46,7 +46,7 @@ export class CacheFreshness {
     const now = this.#clock.now();
     if (now - this.#confirmedAt < CONFIRMED_MS) return 0;
     if (this.#roundsUnderWay === 0) this.latest().catch(() => undefined);
-    const isDoubted = this.#unansweredAt !== undefined && now - this.#unansweredAt >= DOUBT_MS;
+    const isDoubted = this.#pendingSince !== undefined && now - this.#pendingSince >= NO_QUORUM_MS;
     return isDoubted ? now - this.#confirmedAt : 0;
   }
 
@@ -89,11 +89,11 @@ export class CacheFreshness {
     this.#joining = undefined;
     this.#roundsUnderWay++;
     const began = this.#clock.now();
-    this.#unansweredAt ??= began;
+    this.#pendingSince ??= began;
     try {
       const revision = await this.#catchUp();
       this.#confirmedAt = Math.max(this.#confirmedAt, began);
-      this.#unansweredAt = undefined;
+      this.#pendingSince = undefined;
       return revision;
     } catch (error) {
       throw statusOfKvError(error);

@@ -13,11 +13,11 @@ import type {
   ObjectWatch,
   ReadPoint,
   ResourceStore,
-  StoredObject,
   UpdateOptions,
   WatchOptions,
   WriteContext,
 } from "./resource-store.ts";
+import type { StoredObject } from "./stored-object.ts";
 import { createObject } from "./verbs/create-object.ts";
 import { deleteCollection } from "./verbs/delete-collection.ts";
 import { deleteObject } from "./verbs/delete-object.ts";

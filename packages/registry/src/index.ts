@@ -1,7 +1,7 @@
 export type { CacheImage } from "./cache/cache-image.ts";
-export { CompleteFollower } from "./complete-follower.ts";
+export { CompleteFollower } from "./index-informer.ts";
 export { statusOfKvError } from "./kv-status.ts";
-export { ObjectFollower, pullFollowers } from "./object-follower.ts";
+export { ObjectFollower, pullFollowers } from "./object-informer.ts";
 export { ObjectLookup } from "./object-lookup.ts";
 export { INITIAL_EVENTS_END } from "./object-watcher.ts";
 export { type ObjectStoresOptions, openObjectStores } from "./open-object-stores.ts";
@@ -15,10 +15,10 @@ export type {
   ObjectWatch,
   ReadPoint,
   ResourceStore,
-  StoredObject,
   WatchEvent,
   WatchEventType,
   WatchOptions,
   WriteContext,
 } from "./resource-store.ts";
+export type { StoredObject } from "./stored-object.ts";
 export type { ConversionRequest, ConvertObjects } from "./versions/object-converter.ts";

@@ -29,7 +29,7 @@ export function statusOfKvError(error: unknown): unknown {
     case "STOPPED":
       return serviceUnavailable("the server is shutting down");
     case "TIMEOUT":
-      return timeout("the store did not answer in time; whether the change was made is not known");
+      return timeout("the store did not respond in time; whether the change was made is not known");
     case "LEADER_CHANGED":
       return timeout("the store's leader changed meanwhile; whether the change was made is not known");
     case "TOO_MANY_REQUESTS":
@@ -59,7 +59,7 @@ function unavailable(message: string): StatusError {
 /** Deviation: kube-apiserver returns 500 without a reason; 507 says what is wrong. */
 function insufficientStorage(): StatusError {
   const { status } = internalError(
-    "the store's space quota is used up: only deletions and changes that do not grow are taken; " +
+    "the store's space quota is used up: only deletions and changes that do not grow are accepted; " +
       "delete objects or raise --quota-backend-bytes",
   );
   return new StatusError({ ...status, code: 507 });

@@ -3,7 +3,8 @@
  * by a moment). A missing object is `undefined`, never an error.
  */
 import { type KubernetesObject, StatusError } from "@quorate/object";
-import type { CachedObjects, ObjectStores, StoredObject } from "./resource-store.ts";
+import type { CachedObjects, ObjectStores } from "./resource-store.ts";
+import type { StoredObject } from "./stored-object.ts";
 
 const FROM_CACHE = { resourceVersion: "0" } as const;
 

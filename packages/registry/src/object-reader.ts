@@ -104,28 +104,28 @@ export class ObjectReader implements CachedObjects {
   }
 
   async #view(options: ListOptions, selection: Selection): Promise<ListView> {
-    const { resourceVersion: asked = "", resourceVersionMatch: match = "", limit = 0 } = options;
+    const { resourceVersion: requested = "", resourceVersionMatch: match = "", limit = 0 } = options;
     if (options.continue) return this.#continuedView(options, selection);
-    const isExact = match === "Exact" || (match === "" && limit > 0 && asked !== "" && asked !== "0");
+    const isExact = match === "Exact" || (match === "" && limit > 0 && requested !== "" && requested !== "0");
     if (isExact) {
-      const revision = Number(asked);
+      const revision = Number(requested);
       const tree = await this.#stateAt(revision, () => expired(LIST_TOO_OLD));
       return { tree, revision, start: selection.start, limit };
     }
-    await this.#reach(asked);
+    await this.#reach(requested);
     const { cache, feed } = this.#base;
     // Compat: at resourceVersion=0 kube-apiserver's cache returns everything and ignores the limit.
     return {
       tree: cache.tree,
       revision: feed.revision,
       start: selection.start,
-      limit: asked === "0" ? 0 : limit,
+      limit: requested === "0" ? 0 : limit,
     };
   }
 
   async #continuedView(options: ListOptions, selection: Selection): Promise<ListView> {
-    const { resourceVersion: asked = "", limit = 0 } = options;
-    if (asked !== "" && asked !== "0") {
+    const { resourceVersion: requested = "", limit = 0 } = options;
+    if (requested !== "" && requested !== "0") {
       throw badRequest("specifying resource version is not allowed when using continue");
     }
     const token = decodeContinue(options.continue!);

@@ -74,13 +74,13 @@ export class ObjectWatcher {
 
   async #start(options: WatchOptions, selection: Selection): Promise<CursorStart> {
     const base = this.#base;
-    const { resourceVersion: asked = "", sendInitialEvents } = options;
+    const { resourceVersion: requested = "", sendInitialEvents } = options;
     if (!base.cache.isLoaded) await base.loaded();
-    const fromNow = asked === "" || asked === "0";
+    const fromNow = requested === "" || requested === "0";
     const withInitial = sendInitialEvents ?? fromNow;
     if (withInitial) {
-      if (asked === "") await base.freshness.latest();
-      else if (asked !== "0") await base.freshness.notOlderThan(Number(asked));
+      if (requested === "") await base.freshness.latest();
+      else if (requested !== "0") await base.freshness.notOlderThan(Number(requested));
       const { revision } = base.feed;
       const view = { tree: base.cache.tree, revision, start: selection.start, limit: 0 };
       return {
@@ -88,8 +88,8 @@ export class ObjectWatcher {
         initial: (await readPage(view, { ...selection, onUnreadable: options.onUnreadable })).items,
       };
     }
-    if (!fromNow) return { revision: Number(asked) };
-    if (asked === "") await base.freshness.latest();
+    if (!fromNow) return { revision: Number(requested) };
+    if (requested === "") await base.freshness.latest();
     return { revision: base.feed.revision };
   }
 

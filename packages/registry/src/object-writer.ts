@@ -192,6 +192,6 @@ function holdsSameUid(ours: Buffer, theirs: Uint8Array): boolean {
 }
 
 function rangedKv(response: TxnResponse): KeyValue | undefined {
-  const answer = response.responses[0];
-  return answer?.op === "range" ? answer.response.kvs[0] : undefined;
+  const first = response.responses[0];
+  return first?.op === "range" ? first.response.kvs[0] : undefined;
 }

@@ -9,7 +9,7 @@ import type { ResourceTable, SchemaRegistry } from "@quorate/schema";
 import type { CacheImage } from "./cache/cache-image.ts";
 import { ChangeFeed } from "./cache/change-feed.ts";
 import { CacheFreshness } from "./cache-freshness.ts";
-import { DefinitionFollower } from "./definitions/definition-follower.ts";
+import { CrdSchemaSync } from "./crd/crd-schema-sync.ts";
 import { openServiceHooks } from "./kinds/open-service-hooks.ts";
 import { statusOfKvError } from "./kv-status.ts";
 import { LeasePool } from "./lease-pool.ts";
@@ -51,7 +51,7 @@ export interface ObjectStoresOptions {
 }
 
 /** Past states unused for this long are evicted: no continue request comes that late. */
-const STATES_KEPT_MS = 300_000;
+const STATE_TTL_MS = 300_000;
 const REQUEST_TIMEOUT_MS = 10_000;
 
 /** Starts to load at once; `ready` resolves when that is done. Does not own its dependencies. */
@@ -66,7 +66,7 @@ class KvObjectStores implements ObjectStores {
   readonly #directory: StoreDirectory;
   readonly #started: Promise<void>;
   #statesTimer: Timer | undefined;
-  #isFollowing = false;
+  #isSyncScheduled = false;
   #isClosed = false;
 
   constructor(options: ObjectStoresOptions) {
@@ -75,10 +75,10 @@ class KvObjectStores implements ObjectStores {
     const feed = new ChangeFeed(kv, clock, root);
     const freshness = new CacheFreshness(feed, clock, options.requestTimeoutMs ?? REQUEST_TIMEOUT_MS);
     const started = () => this.#started;
-    const definitions = new DefinitionFollower(
+    const crds = new CrdSchemaSync(
       schema,
       () => this.#directory.cacheOf("apiextensions.k8s.io", "customresourcedefinitions"),
-      () => this.#followSoon(),
+      () => this.#scheduleSync(),
     );
     this.#clock = clock;
     this.#feed = feed;
@@ -96,7 +96,7 @@ class KvObjectStores implements ObjectStores {
       isStale,
       requireWritable: options.requireWritable,
       eventLeases: new LeasePool(kv, clock, options.eventTtlSeconds ?? STORE_DEFAULTS.eventTtlSeconds),
-      onChangeOf: (resource) => (isDefinitions(resource) ? (key) => definitions.changed(key) : undefined),
+      onChangeOf: (resource) => (isCrdResource(resource) ? (key) => crds.changed(key) : undefined),
     });
     const cacheOf = (group: string, resource: string) => this.#directory.cacheOf(group, resource);
     this.#directory.open(
@@ -161,25 +161,25 @@ class KvObjectStores implements ObjectStores {
   }
 
   /** Ends the watches of removed resources without waiting for a request; batches many CRD changes. */
-  #followSoon(): void {
-    if (this.#isFollowing) return;
-    this.#isFollowing = true;
+  #scheduleSync(): void {
+    if (this.#isSyncScheduled) return;
+    this.#isSyncScheduled = true;
     setImmediate(() => {
-      this.#isFollowing = false;
-      if (!this.#isClosed) this.#directory.follow();
+      this.#isSyncScheduled = false;
+      if (!this.#isClosed) this.#directory.sync();
     });
   }
 
   #scheduleStates(): void {
-    this.#statesTimer = this.#clock.setTimer(STATES_KEPT_MS / 2, () => {
+    this.#statesTimer = this.#clock.setTimer(STATE_TTL_MS / 2, () => {
       if (this.#isClosed) return;
-      const usedSinceMs = this.#clock.now() - STATES_KEPT_MS;
+      const usedSinceMs = this.#clock.now() - STATE_TTL_MS;
       for (const cache of this.#directory.caches()) cache.dropStatesUnused(usedSinceMs);
       this.#scheduleStates();
     });
   }
 }
 
-function isDefinitions({ group, resource }: ResourceTable): boolean {
+function isCrdResource({ group, resource }: ResourceTable): boolean {
   return group === "apiextensions.k8s.io" && resource === "customresourcedefinitions";
 }

@@ -13,10 +13,10 @@ import {
   type SchemaRegistry,
 } from "@quorate/schema";
 import type { ForeignReader } from "./cache/cached-object.ts";
-import { encodeStored, isSealedValue } from "./cache/stored-bytes.ts";
-import { crdFromV1beta1 } from "./kinds/crd-from-v1beta1.ts";
+import { encodeStored, isEncryptedValue } from "./cache/stored-bytes.ts";
+import { crdFromV1beta1 } from "./crd/crd-from-v1beta1.ts";
 
-const SEALED = "it is encrypted, and no provider of --encryption-provider-config could decrypt it";
+const ENCRYPTED = "it is encrypted, and no provider of --encryption-provider-config could decrypt it";
 
 /** Reads foreign values of one resource; `head` is the prefix of our own encoding. */
 export function foreignReader(schema: SchemaRegistry, resource: ResourceTable): ForeignReader {
@@ -24,7 +24,7 @@ export function foreignReader(schema: SchemaRegistry, resource: ResourceTable): 
   const apiVersion = apiVersionOf(gvk.group, gvk.version);
   const isCustom = resource.definedBy !== undefined;
   const decode = (value: Uint8Array): KubernetesObject => {
-    if (isSealedValue(value)) throw new Error(SEALED);
+    if (isEncryptedValue(value)) throw new Error(ENCRYPTED);
     if (isProtobuf(value)) return decodeProtobuf(schema, value, gvk) as unknown as KubernetesObject;
     const text = Buffer.from(value.buffer, value.byteOffset, value.length).toString("utf8");
     const object = JSON.parse(text) as KubernetesObject;

@@ -11,7 +11,7 @@ import { readPrefix } from "./cache/read-prefix.ts";
 import type { ResourceCache } from "./cache/resource-cache.ts";
 import { WatchCounts } from "./cache/watch-counts.ts";
 import type { CacheFreshness } from "./cache-freshness.ts";
-import { HistoryReach } from "./history-reach.ts";
+import { CompactionProbe } from "./compaction-probe.ts";
 import { statusOfKvError } from "./kv-status.ts";
 import type { ResourceExtent } from "./resource-store.ts";
 
@@ -34,7 +34,7 @@ export class ResourceBase implements ResourceExtent {
   readonly feed: ChangeFeed;
   readonly freshness: CacheFreshness;
   readonly loaded: () => Promise<void>;
-  readonly history: HistoryReach;
+  readonly history: CompactionProbe;
   readonly watchCounts = new WatchCounts();
   /** States that are being read from the store, so that readers of one revision share the work. */
   readonly #reading = new Map<number, Promise<ObjectTree>>();
@@ -46,7 +46,7 @@ export class ResourceBase implements ResourceExtent {
     this.feed = options.feed;
     this.freshness = options.freshness;
     this.loaded = options.loaded;
-    this.history = new HistoryReach(this.kv, this.clock, this.cache.prefix);
+    this.history = new CompactionProbe(this.kv, this.clock, this.cache.prefix);
   }
 
   countIn(namespace: string): number {

@@ -9,25 +9,9 @@ import type { FieldSelector, KubernetesObject, LabelSelector } from "@quorate/ob
 import type { ResourceTable, StrategyContext, SubresourceName } from "@quorate/schema";
 import type { CacheImage } from "./cache/cache-image.ts";
 import type { Pacer } from "./pacer.ts";
+import type { StoredObject } from "./stored-object.ts";
 
 export type { CommitTimes };
-
-/** One object revision, shared by get, list and watch. Immutable. */
-export interface StoredObject {
-  readonly namespace: string;
-  readonly name: string;
-  /** mod_revision of its key: the object's resourceVersion. */
-  readonly revision: number;
-  /** JSON as served in the storage version, resourceVersion spliced in. Must not be changed. */
-  readonly json: Buffer;
-  /** A fresh decoded copy, which the caller may change. */
-  decode(): KubernetesObject;
-  /**
-   * Encoded once for each (group version, media type), then shared; `encode` makes the bytes on the first
-   * call.
-   */
-  encoded(form: string, encode: (object: KubernetesObject) => Buffer): Buffer;
-}
 
 /** The resourceVersion semantics that a client requested. */
 export interface ReadPoint {

@@ -93,7 +93,7 @@ function predicate(
 }
 
 /** Bound: label sets for which a selection caches its result. */
-const JUDGED_MAX = 64;
+const MATCHES_CACHED_MAX = 64;
 
 /** Many objects share their labels (`readLabels`): those are matched once. */
 function labelPredicate(selector: LabelSelector): Selects {
@@ -102,7 +102,7 @@ function labelPredicate(selector: LabelSelector): Selects {
     let isSelected = judged.get(labels);
     if (isSelected === undefined) {
       isSelected = selector.matches(labels);
-      if (judged.size < JUDGED_MAX) judged.set(labels, isSelected);
+      if (judged.size < MATCHES_CACHED_MAX) judged.set(labels, isSelected);
     }
     return isSelected;
   };

@@ -15,11 +15,11 @@ import {
 } from "@quorate/schema";
 import type { CachedObject } from "./cache/cached-object.ts";
 import type { ChangeFeed } from "./cache/change-feed.ts";
-import { KnownFieldSets } from "./cache/known-field-sets.ts";
+import { FieldSetCache } from "./cache/field-set-cache.ts";
 import { ResourceCache } from "./cache/resource-cache.ts";
 import { encodeStored } from "./cache/stored-bytes.ts";
 import type { CacheFreshness } from "./cache-freshness.ts";
-import { definedHooks } from "./definitions/defined-hooks.ts";
+import { customResourceHooks } from "./crd/custom-resource-hooks.ts";
 import { GenericStore } from "./generic-store.ts";
 import { kindHooks } from "./kinds/kind-hooks.ts";
 import type { LeasePool } from "./lease-pool.ts";
@@ -77,13 +77,13 @@ export class StoreDirectory {
   /** Opens the stores of all resources that the schema has now; their caches load with the feed's start. */
   open(serviceHooks: KindHooks): void {
     this.#serviceHooks = serviceHooks;
-    this.follow();
+    this.sync();
     for (const resource of this.#served.values()) this.#open(resource, false);
   }
 
   /** Throws a 404 where the resource is not stored. */
   find(group: string, resource: string): GenericStore {
-    this.follow();
+    this.sync();
     const table = this.#served.get(`${group}/${resource}`);
     if (!table) throw resourceNotFound();
     return this.of(table);
@@ -96,7 +96,7 @@ export class StoreDirectory {
   of(resource: ResourceTable): GenericStore {
     const store = this.#stores.get(resource);
     if (store && this.#bases.has(resource.keyPrefix)) return store;
-    this.follow();
+    this.sync();
     if (!isStored(resource) || !this.#isServed(resource)) throw resourceNotFound();
     return this.#open(resource, true);
   }
@@ -130,7 +130,7 @@ export class StoreDirectory {
   }
 
   /** Syncs with the schema: custom resources may have been added or removed. */
-  follow(): void {
+  sync(): void {
     const { schema } = this.#options;
     if (this.#generation === schema.generation) return;
     this.#generation = schema.generation;
@@ -209,7 +209,7 @@ export class StoreDirectory {
     const own = kind.versions;
     const versions = own && new ObjectVersions(resource, () => own, convert);
     const reader = new ObjectReader(base, resource, kind, versions && ((objects) => versions.all(objects)));
-    const fieldSets = new KnownFieldSets();
+    const fieldSets = new FieldSetCache();
     const expires = resource.keyPrefix === EVENTS_PREFIX;
     const environment: WriteEnvironment = {
       resource,
@@ -260,7 +260,7 @@ export class StoreDirectory {
         decode,
         encode: (object) => versions.encode(object),
         dryObject: (key, object) => environment.dryObject(key, versions.asStored(object)),
-        hooks: definedHooks(resource, kind),
+        hooks: customResourceHooks(resource, kind),
       },
       watcher,
       { kind, versions, watched: new ObjectVersions(resource, now, convert) },

@@ -26,10 +26,10 @@ function definition(versions: JsonObject[], conversion: JsonObject = { strategy:
 async function open(t: ExecutionContext, given: KubernetesObject, convert?: ConvertObjects) {
   const schema = builtinSchema();
   const { stores } = await openStores(t, { schema, ...(convert && { convert }) });
-  const definitions = stores.store("apiextensions.k8s.io", "customresourcedefinitions");
+  const crds = stores.store("apiextensions.k8s.io", "customresourcedefinitions");
   const define = async (object: KubernetesObject) => {
-    const { name } = await definitions.create(object, context(""));
-    await definitions.update(
+    const { name } = await crds.create(object, context(""));
+    await crds.update(
       "",
       name,
       (current) => {
@@ -47,13 +47,8 @@ async function open(t: ExecutionContext, given: KubernetesObject, convert?: Conv
   await define(given);
   const dials = (name: string) => stores.storeOf(schema.findResource("example.com", name, "dials")!);
   const change = (next: KubernetesObject) =>
-    definitions.update(
-      "",
-      "dials.example.com",
-      (current) => ({ ...current!, spec: next.spec! }),
-      context(""),
-    );
-  return { stores, dials, change, define, definitions };
+    crds.update("", "dials.example.com", (current) => ({ ...current!, spec: next.spec! }), context(""));
+  return { stores, dials, change, define, crds };
 }
 
 const dial = (apiVersion: string, name: string, spec: JsonObject): KubernetesObject => ({
@@ -78,11 +73,11 @@ test("an object is shown in each version with its fields and defaults, and store
   );
 });
 
-/** `a` of the stored v1 is `b` in v2. `asked` has the number of objects of each question. */
+/** `a` of the stored v1 is `b` in v2. `requested` has the number of objects of each call. */
 async function openConverted(t: ExecutionContext) {
-  const asked: number[] = [];
+  const requested: number[] = [];
   const convert: ConvertObjects = async ({ objects, apiVersion }) => {
-    asked.push(objects.length);
+    requested.push(objects.length);
     const [from, to] = apiVersion.endsWith("v2") ? ["a", "b"] : ["b", "a"];
     return objects.map((object) => ({ ...object, apiVersion, spec: { [to]: `${object.spec?.[from]}` } }));
   };
@@ -95,22 +90,22 @@ async function openConverted(t: ExecutionContext) {
     }),
     convert,
   );
-  return { dials, asked };
+  return { dials, requested };
 }
 
 test("a webhook converts what is stored in another version, in one question for a list", async (t) => {
-  const { dials, asked } = await openConverted(t);
+  const { dials, requested } = await openConverted(t);
   const reader = new WatchReader(await dials("v2").watch({ namespace: "", allowBookmarks: false }));
   for (const name of ["one", "two", "three"]) {
     await dials("v1").create(dial("v1", name, { a: name }), context("ns"));
   }
-  t.deepEqual(asked, [], "nobody has looked at another version");
+  t.deepEqual(requested, [], "nobody has looked at another version");
   const { items } = await dials("v2").list({ namespace: "ns" });
   t.deepEqual(
     items.map((item) => item.decode().spec),
     [{ b: "one" }, { b: "three" }, { b: "two" }],
   );
-  t.deepEqual(asked, [3]);
+  t.deepEqual(requested, [3]);
   const made = await dials("v2").create(dial("v2", "four", { b: "4" }), context("ns"));
   t.deepEqual(made.decode().spec, { b: "4" });
   t.deepEqual((await dials("v1").get("ns", "four")).decode().spec, { a: "4" });
@@ -121,13 +116,13 @@ const selecting = (fields: string) => ({ namespace: "ns", fieldSelector: parseFi
 const namesOf = ({ items }: ListResult) => items.map(({ name }) => name);
 
 test("lists and deletions select by the fields that a webhook gives, and pages are full", async (t) => {
-  const { dials, asked } = await openConverted(t);
+  const { dials, requested } = await openConverted(t);
   const create = (i: number) =>
     dials("v1").create(dial("v1", `d${1000 + i}`, { a: `${i % 499}` }), context("ns"));
   await Promise.all(Array.from({ length: 1_100 }, (_, i) => create(i)));
   const first = await dials("v2").list({ ...selecting("spec.b=1"), limit: 2 });
   t.deepEqual(namesOf(first), ["d1001", "d1500"]);
-  t.deepEqual(asked, [500, 500]);
+  t.deepEqual(requested, [500, 500]);
   const rest = await dials("v2").list({ ...selecting("spec.b=1"), limit: 2, continue: first.continue });
   t.deepEqual([namesOf(rest), rest.continue], [["d1999"], undefined]);
   await dials("v2").deleteCollection(selecting("spec.b!=0,metadata.name!=d1007"), {}, context("ns"));
@@ -179,7 +174,7 @@ test("a definition that changes shows old objects as it says now, and its watche
 
 test("a watch ends with its definition, also of a version that was idle while others changed", async (t) => {
   const given = definition([version("v1", {}, true), version("v2", {})]);
-  const { dials, stores, define, definitions } = await open(t, given);
+  const { dials, stores, define, crds } = await open(t, given);
   await dials("v2").list({ namespace: "" });
   const metadata = { name: "dials.example.org" };
   await define({
@@ -188,9 +183,9 @@ test("a watch ends with its definition, also of a version that was idle while ot
     spec: { ...given.spec, group: "example.org" },
   });
   const reader = new WatchReader(await dials("v2").watch({ namespace: "", allowBookmarks: false }));
-  await definitions.delete("", "dials.example.com", {}, context(""));
+  await crds.delete("", "dials.example.com", {}, context(""));
   const free = (old?: KubernetesObject) => ({ ...old!, metadata: { ...old!.metadata, finalizers: [] } });
-  await definitions.update("", "dials.example.com", free, context(""));
+  await crds.update("", "dials.example.com", free, context(""));
   await stores.latest();
   t.regex((await reader.until(1))[0]!, /^ERROR/);
 });

@@ -1,5 +1,5 @@
 import test from "ava";
-import { KnownFieldSets, stringifyObject } from "../src/cache/known-field-sets.ts";
+import { FieldSetCache, stringifyObject } from "../src/cache/field-set-cache.ts";
 
 const entry = (name: string, count = 30) => ({
   manager: name,
@@ -9,7 +9,7 @@ const textOf = (managedFields: object[], spec: unknown = {}) =>
   JSON.stringify({ metadata: { managedFields }, spec });
 
 test("known sets are shared, and objects read and written as without them", (t) => {
-  const sets = new KnownFieldSets();
+  const sets = new FieldSetCache();
   const usual = textOf([entry("a"), entry("small", 1), entry("b")]);
   for (let i = 0; i < 20; i++) sets.parse(usual);
   const first = () => sets.parse(usual).metadata.managedFields![0]!.fieldsV1;

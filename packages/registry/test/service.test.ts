@@ -78,8 +78,8 @@ test("what imported services hold is not given again, though nothing else says s
     key: Buffer.from("/registry/services/specs/ns/old"),
     value: Buffer.from(JSON.stringify(old)),
   });
-  const asked = service("a", { clusterIP: "10.0.0.7" });
-  const status = await refusal(t, services.create(asked, context("ns")));
+  const requested = service("a", { clusterIP: "10.0.0.7" });
+  const status = await refusal(t, services.create(requested, context("ns")));
   t.regex(status.message ?? "", /provided IP is already allocated$/);
   t.deepEqual(nodePorts(await create("b", NODE_PORT)), [30_001]);
   t.regex(
@@ -199,8 +199,8 @@ test("two families where the cluster has two, refused where it has one", async (
   t.regex(v6!, /^fd00::/);
   t.deepEqual(await names(dual.addresses), [v4!, v6!].sort());
   const single = await openServices(t);
-  const asked = service("a", { ipFamilyPolicy: "RequireDualStack" });
-  const status = await refusal(t, single.services.create(asked, context("ns")));
+  const requested = service("a", { ipFamilyPolicy: "RequireDualStack" });
+  const status = await refusal(t, single.services.create(requested, context("ns")));
   t.regex(status.message ?? "", /this cluster is not configured for dual-stack services$/);
 });
 

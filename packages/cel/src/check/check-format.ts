@@ -1,10 +1,10 @@
 /** Checks a literal format against the types of a literal list of arguments. */
-import { FormatError, interpolate, REFUSALS } from "../library/printf.ts";
+import { CLAUSE_ERRORS, FormatError, interpolate } from "../library/printf.ts";
 import type { Issues } from "../syntax/issues.ts";
 import type { Call, Node } from "../syntax/node.ts";
 import type { Kind, Type } from "../type/type.ts";
 
-const ACCEPTED: Readonly<Record<keyof typeof REFUSALS, readonly Kind[]>> = {
+const ACCEPTED: Readonly<Record<keyof typeof CLAUSE_ERRORS, readonly Kind[]>> = {
   b: ["int", "uint", "bool"],
   d: ["int", "uint"],
   e: ["double", "string"],
@@ -26,7 +26,10 @@ export function checkFormat({ target, arguments: args, at }: Call, issues: Issue
       used++;
       const odd = findOdd(values[index]!, ACCEPTED[verb], verb === "s");
       if (!odd) return "";
-      throw new OddArgument(odd, `error during formatting: ${REFUSALS[verb]}, was given ${odd.type.name}`);
+      throw new OddArgument(
+        odd,
+        `error during formatting: ${CLAUSE_ERRORS[verb]}, was given ${odd.type.name}`,
+      );
     });
   } catch (error) {
     if (!(error instanceof FormatError)) throw error;

@@ -3,8 +3,7 @@
  * builds authorization checks step by step. The host supplies the authorizer.
  */
 import { checkDns1123Label, checkDns1123Subdomain } from "@quorate/object";
-import { struct, type Type } from "../type/type.ts";
-import { Boxed } from "../value/boxed.ts";
+import { Boxed, struct, type Type } from "../type/type.ts";
 import { CelError } from "../value/cel-error.ts";
 import { declare } from "./declaration.ts";
 
@@ -32,7 +31,7 @@ export interface AuthorizationAnswer {
 }
 
 /** Synchronous: an expression can't wait. */
-export type Authorize = (question: AuthorizationQuestion) => AuthorizationAnswer;
+export type Authorize = (attributes: AuthorizationQuestion) => AuthorizationAnswer;
 
 const named = (name: string) => struct(`kubernetes.authorization.${name}`);
 
@@ -45,20 +44,20 @@ export const RESOURCE_CHECK = named("ResourceCheck");
 const DECISION = named("Decision");
 
 /** A check under construction; its type determines which methods may follow. */
-class Inquiry extends Boxed {
+class CheckBuilder extends Boxed {
   readonly authorize: Authorize;
   readonly type: Type;
-  readonly question: AuthorizationQuestion;
+  readonly attributes: AuthorizationQuestion;
 
-  constructor(authorize: Authorize, type: Type, question: AuthorizationQuestion) {
+  constructor(authorize: Authorize, type: Type, attributes: AuthorizationQuestion) {
     super();
     this.authorize = authorize;
     this.type = type;
-    this.question = question;
+    this.attributes = attributes;
   }
 
-  with(more: AuthorizationQuestion, type: Type = this.type): Inquiry {
-    return new Inquiry(this.authorize, type, { ...this.question, ...more });
+  with(more: AuthorizationQuestion, type: Type = this.type): CheckBuilder {
+    return new CheckBuilder(this.authorize, type, { ...this.attributes, ...more });
   }
 
   equals(other: unknown): boolean {
@@ -67,11 +66,11 @@ class Inquiry extends Boxed {
 }
 
 class Decision extends Boxed {
-  readonly answer: AuthorizationAnswer;
+  readonly outcome: AuthorizationAnswer;
 
-  constructor(answer: AuthorizationAnswer) {
+  constructor(outcome: AuthorizationAnswer) {
     super();
-    this.answer = answer;
+    this.outcome = outcome;
   }
 
   get type(): Type {
@@ -85,15 +84,15 @@ class Decision extends Boxed {
 
 /** The value of `authorizer`. */
 export function authorizerValue(authorize: Authorize): unknown {
-  return new Inquiry(authorize, AUTHORIZER, {});
+  return new CheckBuilder(authorize, AUTHORIZER, {});
 }
 
 /** The value of `authorizer.requestResource`: a check of the request's own resource. */
 export function requestResourceValue(authorize: Authorize, resource: AuthorizationQuestion): unknown {
-  return new Inquiry(authorize, RESOURCE_CHECK, resource);
+  return new CheckBuilder(authorize, RESOURCE_CHECK, resource);
 }
 
-function ofServiceAccount(authorizer: Inquiry, namespace: string, name: string): unknown {
+function ofServiceAccount(authorizer: CheckBuilder, namespace: string, name: string): unknown {
   if (checkDns1123Subdomain(name).length > 0) return new CelError("Invalid service account name");
   if (checkDns1123Label(namespace).length > 0) return new CelError("Invalid service account namespace");
   return authorizer.with({ serviceAccount: { namespace, name } });
@@ -102,13 +101,13 @@ function ofServiceAccount(authorizer: Inquiry, namespace: string, name: string):
 /** One builder method of a check; some arguments may not be blank. */
 const word =
   (key: keyof AuthorizationQuestion, type?: Type, isNeeded = false) =>
-  (inquiry: Inquiry, value: string): unknown =>
+  (inquiry: CheckBuilder, value: string): unknown =>
     isNeeded && value.trim() === ""
       ? new CelError(`${key} must not be empty`)
       : inquiry.with({ [key]: value }, type);
 
-const check = ({ authorize, question }: Inquiry, verb: string) =>
-  new Decision(authorize({ ...question, verb }));
+const check = ({ authorize, attributes }: CheckBuilder, verb: string) =>
+  new Decision(authorize({ ...attributes, verb }));
 
 /** Functions of authorization. */
 export const AUTHORIZATION = declare(
@@ -128,10 +127,10 @@ export const AUTHORIZATION = declare(
     "authorizer_labelselector: (ResourceCheck).labelSelector(string) -> ResourceCheck": word("labelSelector"),
     "pathcheck_check: (PathCheck).check(string) -> Decision": check,
     "resourcecheck_check: (ResourceCheck).check(string) -> Decision": check,
-    "decision_errored: (Decision).errored() -> bool": ({ answer }: Decision) => answer.error !== undefined,
-    "decision_error: (Decision).error() -> string": ({ answer }: Decision) => answer.error ?? "",
-    "decision_allowed: (Decision).allowed() -> bool": ({ answer }: Decision) => answer.allowed,
-    "decision_reason: (Decision).reason() -> string": ({ answer }: Decision) => answer.reason,
+    "decision_errored: (Decision).errored() -> bool": ({ outcome }: Decision) => outcome.error !== undefined,
+    "decision_error: (Decision).error() -> string": ({ outcome }: Decision) => outcome.error ?? "",
+    "decision_allowed: (Decision).allowed() -> bool": ({ outcome }: Decision) => outcome.allowed,
+    "decision_reason: (Decision).reason() -> string": ({ outcome }: Decision) => outcome.reason,
   },
   {
     ...{ Authorizer: AUTHORIZER, PathCheck: PATH_CHECK, GroupCheck: GROUP_CHECK },

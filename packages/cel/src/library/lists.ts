@@ -67,10 +67,10 @@ function includes(list: unknown, item: unknown): boolean {
 }
 
 function slice(list: List, start: Int, end: Int): unknown {
-  const refuse = (why: string) => new CelError(`cannot slice(${start}, ${end}), ${why}`);
-  if (start < 0 || end < 0) return refuse("negative indexes not supported");
-  if (start > end) return refuse("start index must be less than or equal to end index");
-  return end > list.length ? refuse(`list is length ${list.length}`) : list.slice(Number(start), Number(end));
+  const reject = (why: string) => new CelError(`cannot slice(${start}, ${end}), ${why}`);
+  if (start < 0 || end < 0) return reject("negative indexes not supported");
+  if (start > end) return reject("start index must be less than or equal to end index");
+  return end > list.length ? reject(`list is length ${list.length}`) : list.slice(Number(start), Number(end));
 }
 
 function flatten(list: List, depth: Int = 1): unknown {

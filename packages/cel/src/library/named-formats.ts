@@ -9,8 +9,7 @@ import {
   checkQualifiedName,
   maskTrailingDash,
 } from "@quorate/object";
-import { struct, type Type } from "../type/type.ts";
-import { Boxed } from "../value/boxed.ts";
+import { Boxed, struct, type Type } from "../type/type.ts";
 import { CelError } from "../value/cel-error.ts";
 import { Optional } from "../value/optional.ts";
 import { Timestamp } from "../value/time.ts";

@@ -1,7 +1,6 @@
 /** IP addresses and networks: `ip('10.0.0.1')`, `cidr('10.0.0.0/8').containsIP(...)`. */
 import { addressText, checkIp, goQuote, maskedBytes, type Network, parseIp } from "@quorate/object";
-import { opaque, type Type } from "../type/type.ts";
-import { Boxed } from "../value/boxed.ts";
+import { Boxed, opaque, type Type } from "../type/type.ts";
 import { CelError } from "../value/cel-error.ts";
 import { declare } from "./declaration.ts";
 
@@ -105,20 +104,20 @@ const WRONG_CIDR = "network address parse error during conversion from string: "
 
 function parseNetwork(text: string): Cidr | CelError {
   const quoted = goQuote(text);
-  const refuse = (why: string) =>
+  const reject = (why: string) =>
     new CelError(`${WRONG_CIDR}${WRONG_CIDR}netip.ParsePrefix(${quoted}): ${why}`);
   const slash = text.lastIndexOf("/");
-  if (slash < 0) return refuse("no '/'");
+  if (slash < 0) return reject("no '/'");
   const [address, bits] = [text.slice(0, slash), text.slice(slash + 1)];
   const findings = checkIp(address);
   if (findings.some((finding) => finding.includes("IPv4-mapped"))) {
     return new CelError(`${WRONG_CIDR}IPv4-mapped IPv6 address ${quoted} is not allowed`);
   }
-  if (findings.length > 0) return refuse(`ParseAddr(${goQuote(address)}): ${problemOf(address)}`);
-  if (!/^(?:0|[1-9]\d*)$/.test(bits)) return refuse(`bad bits after slash: ${goQuote(bits)}`);
+  if (findings.length > 0) return reject(`ParseAddr(${goQuote(address)}): ${problemOf(address)}`);
+  if (!/^(?:0|[1-9]\d*)$/.test(bits)) return reject(`bad bits after slash: ${goQuote(bits)}`);
   const bytes = parseIp(address)!;
   return Number(bits) > bytes.length * 8
-    ? refuse("prefix length out of range")
+    ? reject("prefix length out of range")
     : new Cidr(bytes, Number(bits));
 }
 

@@ -36,7 +36,7 @@ export class FormatError extends Error {
 }
 
 /** Each clause's error message for a value that it can't format. */
-export const REFUSALS: Readonly<Record<Clause["verb"], string>> = {
+export const CLAUSE_ERRORS: Readonly<Record<Clause["verb"], string>> = {
   b: "only integers and bools can be formatted as binary",
   d: "decimal clause can only be used on integers",
   e: "scientific clause can only be used on doubles",
@@ -77,19 +77,19 @@ export function interpolate(
 }
 
 function precisionOf(digits: string | undefined, verb: string): number {
-  const refuse = (why: string) => new FormatError(`could not parse formatting clause: ${why}`);
+  const reject = (why: string) => new FormatError(`could not parse formatting clause: ${why}`);
   if (digits !== undefined && verb === "") {
-    throw refuse("error while parsing precision: could not find end of precision specifier");
+    throw reject("error while parsing precision: could not find end of precision specifier");
   }
   if (digits === "") {
     const why = 'strconv.Atoi: parsing "": invalid syntax';
-    throw refuse(`error while parsing precision: error while converting precision to integer: ${why}`);
+    throw reject(`error while parsing precision: error while converting precision to integer: ${why}`);
   }
   if (Number(digits) > PRECISION_MAX) {
     const why = `precision ${digits} exceeds maximum allowed precision ${PRECISION_MAX}`;
-    throw refuse(`error while parsing precision: ${why}`);
+    throw reject(`error while parsing precision: ${why}`);
   }
-  if (!Object.hasOwn(REFUSALS, verb)) throw refuse(`unrecognized formatting clause "${verb}"`);
+  if (!Object.hasOwn(CLAUSE_ERRORS, verb)) throw reject(`unrecognized formatting clause "${verb}"`);
   return digits === undefined ? PRECISION : Number(digits);
 }
 
@@ -109,7 +109,7 @@ function failed(message: string): FormatError {
 
 function writeClause(value: unknown, { verb, precision }: Clause): string {
   const text = WRITERS[verb](value, precision);
-  if (text === undefined) throw failed(`${REFUSALS[verb]}, was given ${typeOf(value).name}`);
+  if (text === undefined) throw failed(`${CLAUSE_ERRORS[verb]}, was given ${typeOf(value).name}`);
   return text;
 }
 

@@ -1,7 +1,6 @@
 /** `quantity('1.5Gi')`: exact resource quantities. */
 import { Quantity, QuantityError } from "@quorate/object";
-import { struct, type Type } from "../type/type.ts";
-import { Boxed } from "../value/boxed.ts";
+import { Boxed, struct, type Type } from "../type/type.ts";
 import { CelError } from "../value/cel-error.ts";
 import { doubleOf, intOf } from "../value/number.ts";
 import { declare } from "./declaration.ts";

@@ -1,7 +1,6 @@
 /** `url('https://example.com/')`: absolute URLs and absolute paths, as Go's net/url reads them. */
 import { goQuote } from "@quorate/object";
-import { struct, type Type } from "../type/type.ts";
-import { Boxed } from "../value/boxed.ts";
+import { Boxed, struct, type Type } from "../type/type.ts";
 import { CelError } from "../value/cel-error.ts";
 import { CelMap } from "../value/collection.ts";
 import { declare } from "./declaration.ts";

@@ -1,7 +1,6 @@
 /** `semver('1.2.3')`: semantic versions, 2.0.0. */
 import { goQuote } from "@quorate/object";
-import { struct, type Type } from "../type/type.ts";
-import { Boxed } from "../value/boxed.ts";
+import { Boxed, struct, type Type } from "../type/type.ts";
 import { CelError } from "../value/cel-error.ts";
 import { intOf } from "../value/number.ts";
 import { compareText } from "../value/text.ts";

@@ -17,7 +17,7 @@ export const LIMIT_EXCEEDED = new CelError("operation cancelled: actual cost lim
 
 const CONVERSIONS = new Set("bool bytes double duration dyn int string timestamp type uint".split(" "));
 /** Functions whose cost depends on their result; all others are charged before they run. */
-const PAID_AFTERWARDS = new Set(["join", "slice", "lists.range", "reverse"]);
+const CHARGED_AFTERWARDS = new Set(["join", "slice", "lists.range", "reverse"]);
 
 /** A call whose arguments are planned, the receiver first. */
 export function planCall(node: Call, args: readonly Planned[]): Planned {
@@ -32,7 +32,7 @@ export function planCall(node: Call, args: readonly Planned[]): Planned {
   }
   const cost = callCost(name, only?.id);
   const isPair = args.length === 2 && !withKnownPattern;
-  const evaluate = evaluation(args, run, cost, { isPair, isPaidAfterwards: PAID_AFTERWARDS.has(name) });
+  const evaluate = evaluation(args, run, cost, { isPair, isPaidAfterwards: CHARGED_AFTERWARDS.has(name) });
   return { kind: "value", run: evaluate };
 }
 

@@ -104,9 +104,9 @@ function quantify(parts: LoopParts, decisive: boolean, conditionCost: number): E
       frame.cost += conditionCost;
       if (isDecided) return true;
       frame.cost += 1;
-      const answer = test(frame);
-      if (answer === decisive) isDecided = true;
-      else if (answer !== !decisive) problem ??= answer instanceof CelError ? answer : NO_SUCH_OVERLOAD;
+      const outcome = test(frame);
+      if (outcome === decisive) isDecided = true;
+      else if (outcome !== !decisive) problem ??= outcome instanceof CelError ? outcome : NO_SUCH_OVERLOAD;
       return undefined;
     };
     if (Array.isArray(items) && second === undefined) {
@@ -133,11 +133,11 @@ function existsOne(parts: LoopParts): Evaluate {
     let count = 0;
     let problem: CelError | undefined;
     const ended = iterate(frame, items, parts, () => {
-      const answer = test(frame);
-      if (answer === true) {
+      const outcome = test(frame);
+      if (outcome === true) {
         frame.cost += 2;
         count++;
-      } else if (answer !== false) problem = answer instanceof CelError ? answer : NO_SUCH_OVERLOAD;
+      } else if (outcome !== false) problem = outcome instanceof CelError ? outcome : NO_SUCH_OVERLOAD;
       return undefined;
     });
     frame.cost += 2;
@@ -148,8 +148,8 @@ function existsOne(parts: LoopParts): Evaluate {
 /** Whether the filter lets an item through, or its error. */
 function passes(filter: Planned | undefined, frame: Frame): boolean | CelError {
   if (!filter) return true;
-  const answer = filter.run(frame);
-  return typeof answer === "boolean" || answer instanceof CelError ? answer : NO_SUCH_OVERLOAD;
+  const outcome = filter.run(frame);
+  return typeof outcome === "boolean" || outcome instanceof CelError ? outcome : NO_SUCH_OVERLOAD;
 }
 
 function collect(parts: LoopParts): Evaluate {
@@ -162,9 +162,9 @@ function collect(parts: LoopParts): Evaluate {
     const found: unknown[] = [];
     let problem: CelError | undefined;
     const ended = iterate(frame, items, parts, () => {
-      const answer = passes(filter, frame);
-      if (answer instanceof CelError) problem = answer;
-      if (answer !== true) return undefined;
+      const outcome = passes(filter, frame);
+      if (outcome instanceof CelError) problem = outcome;
+      if (outcome !== true) return undefined;
       frame.cost += cost;
       const value = body.run(frame);
       if (value instanceof CelError) problem ??= value;
@@ -189,8 +189,8 @@ function collectMap(parts: LoopParts, isEntry: boolean): Evaluate {
       return undefined;
     };
     const problem = iterate(frame, items, parts, (key) => {
-      const answer = passes(filter, frame);
-      if (answer !== true) return answer === false ? undefined : answer;
+      const outcome = passes(filter, frame);
+      if (outcome !== true) return outcome === false ? undefined : outcome;
       frame.cost += isEntry ? 2 : 3;
       const value = body.run(frame);
       if (value instanceof CelError) return value;

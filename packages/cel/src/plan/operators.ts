@@ -3,8 +3,8 @@
 import { lookupTable } from "@quorate/base";
 import { type CostOf, callCost, comparisonCost } from "../cost/running.ts";
 import type { Call } from "../syntax/node.ts";
+import { Boxed } from "../type/type.ts";
 import { add, divide, modulo, multiply, negate, subtract } from "../value/arithmetic.ts";
-import { Boxed } from "../value/boxed.ts";
 import { CelError, NO_SUCH_OVERLOAD, noOverload } from "../value/cel-error.ts";
 import { entryOf, identityOf, isKey, isMap, MapValue } from "../value/collection.ts";
 import { spend } from "../value/effort.ts";

@@ -42,7 +42,7 @@ export interface PolicyOptions {
 }
 
 /** Bound: cached compiled expressions. */
-const KEPT_MAX = 1000;
+const CACHED_MAX = 1000;
 
 const RESULTS: Readonly<Record<ExpressionUse, readonly Type[]>> = {
   annotation: [STRING, NULL],
@@ -59,9 +59,9 @@ export class PolicyExpressions {
   readonly #patchEnvironment: () => Environment;
   /** The compilation result of each variable, in order. */
   readonly variables: readonly Compiled[];
-  readonly #variables = new BoundedCache<string, Compiled>(KEPT_MAX);
-  /** By use and text; many policies ask the same. */
-  readonly #compiled = new BoundedCache<string, Compiled>(KEPT_MAX);
+  readonly #variables = new BoundedCache<string, Compiled>(CACHED_MAX);
+  /** By use and source; many policies have the same expressions. */
+  readonly #compiled = new BoundedCache<string, Compiled>(CACHED_MAX);
 
   constructor(options: PolicyOptions = {}) {
     const { hasParams, hasAuthorizer, isStored = false, variables } = options;

@@ -38,7 +38,7 @@ export class Regex {
   #table = new Int32Array(0);
   #states: State[] = [];
   #numbers = new Map<string, number>();
-  #keptSteps = 0;
+  #cachedSteps = 0;
 
   /** Throws RegexSyntaxError. */
   constructor(source: string) {
@@ -67,7 +67,7 @@ export class Regex {
       const next = this.#table[state * width + charClass] || this.#advance(state, charClass);
       if (next === MATCHED) return true;
       if (next === DEAD) return false;
-      if (this.#keptSteps > STEPS_MAX) {
+      if (this.#cachedSteps > STEPS_MAX) {
         this.#reset();
         return this.#threads.search(text, 0, true) !== undefined;
       }
@@ -112,7 +112,7 @@ export class Regex {
       { steps: none, before: "edge" },
     ];
     this.#numbers = new Map();
-    this.#keptSteps = 0;
+    this.#cachedSteps = 0;
     this.#table = new Int32Array(this.#alphabet.size * 8);
     this.#number(Int32Array.of(0), "edge");
     this.#number(none, "other");
@@ -124,7 +124,7 @@ export class Regex {
     if (known !== undefined) return known;
     const number = this.#states.push({ steps, before }) - 1;
     this.#numbers.set(key, number);
-    this.#keptSteps += steps.length + STATE_STEPS;
+    this.#cachedSteps += steps.length + STATE_STEPS;
     const needed = (number + 1) * this.#alphabet.size;
     if (needed > this.#table.length) {
       const larger = new Int32Array(needed * 2);
@@ -148,8 +148,8 @@ export class Regex {
 }
 
 /** Bound: the most recent patterns that are cached. */
-const KEPT_MAX = 200;
-const kept = new BoundedCache<string, Regex | CelError>(KEPT_MAX);
+const CACHED_MAX = 200;
+const kept = new BoundedCache<string, Regex | CelError>(CACHED_MAX);
 
 /** Compiles a pattern, or returns its syntax error. */
 export function compileRegex(source: string): Regex | CelError {

@@ -97,29 +97,29 @@ class Parser {
   #expect(symbol: string): Token {
     const token = this.#take(symbol);
     if (token) return token;
-    return this.#refuse(missingBracket(this.#tokens, this.#next, symbol), this.#token.at);
+    return this.#abort(missingBracket(this.#tokens, this.#next, symbol), this.#token.at);
   }
 
   /** The colon before an expression. */
   #expectColon(): Token {
     const { text, at } = this.#token;
     const isLeftOut = startsExpression(this.#token) && this.#tokens[this.#next + 1]?.text !== ":";
-    if (isLeftOut) this.#refuse(`Syntax error: missing ':' at '${text}'`, at);
+    if (isLeftOut) this.#abort(`Syntax error: missing ':' at '${text}'`, at);
     return this.#take(":") ?? this.#unexpected("':'");
   }
 
   #unexpected(expected: string): never {
-    return this.#refuse(unexpectedToken(this.#tokens, this.#next, expected), this.#token.at);
+    return this.#abort(unexpectedToken(this.#tokens, this.#next, expected), this.#token.at);
   }
 
-  #refuse(message: string, at?: number): never {
+  #abort(message: string, at?: number): never {
     this.#issues.add(at, message);
     throw new SyntaxFailure();
   }
 
   /** Counts one more operator around what follows. */
   #link(): void {
-    if (++this.#chain > DEPTH_MAX) this.#refuse("max recursion depth exceeded");
+    if (++this.#chain > DEPTH_MAX) this.#abort("max recursion depth exceeded");
   }
 
   #expectStart(expected: string): void {
@@ -127,7 +127,7 @@ class Parser {
   }
 
   #expression(): Node {
-    if (++this.#nesting > DEPTH_MAX) this.#refuse(`expression recursion limit exceeded: ${DEPTH_MAX}`);
+    if (++this.#nesting > DEPTH_MAX) this.#abort(`expression recursion limit exceeded: ${DEPTH_MAX}`);
     const condition = this.#logical("||", "_||_");
     const mark = this.#take("?");
     let node = condition;
@@ -211,7 +211,7 @@ class Parser {
     const token = this.#token;
     if (!isOptional && !isName(token)) {
       const end = token.kind === "end" ? this.#source.length : token.at + token.text.length;
-      this.#refuse(`Syntax error: no viable alternative at input '${this.#source.slice(at, end)}'`, token.at);
+      this.#abort(`Syntax error: no viable alternative at input '${this.#source.slice(at, end)}'`, token.at);
     }
     const field = this.#fieldName();
     if (isOptional) return call(at, "_?._", [operand, literal(token.at, field)]);
@@ -294,7 +294,7 @@ class Parser {
     const start = this.#token.at;
     const dot = this.#take(".") ? "." : "";
     const { kind, text, at } = this.#token;
-    if (kind === "end") this.#refuse("Syntax error: no viable alternative at input '.'", at);
+    if (kind === "end") this.#abort("Syntax error: no viable alternative at input '.'", at);
     if (kind !== "identifier") this.#unexpected("IDENTIFIER");
     const struct = this.#structName();
     if (struct) return this.#struct(dot + struct);

@@ -3,7 +3,23 @@
  * `list(int)` are interned, so types that share parts never cost more than their parts. Struct types know
  * their fields; the code that declares them must keep their names unique.
  */
-import { Boxed } from "../value/boxed.ts";
+
+/**
+ * The base of values that JSON has no form for; it is declared here because each has a type and each type is
+ * one. All other values are plain JSON, read in place:
+ *
+ *     int        a number without fraction; a bigint beyond 2^53
+ *     double     a number with a fraction, NaN, infinity; Double where there is no fraction
+ *     string, bool, null, list, map   themselves
+ *
+ * So a number's value distinguishes int from double, and no object is converted before a rule reads it.
+ */
+export abstract class Boxed {
+  /** What `type(x)` gives. */
+  abstract get type(): Type;
+  /** CEL's `==`; numeric equality across types is not decided here. */
+  abstract equals(other: unknown): boolean;
+}
 
 /** The kind of a type; `parameter` is an unresolved type parameter. */
 export type Kind =

@@ -2,8 +2,7 @@
  * An evaluation error as a value: `||` and `&&` may absorb it, everything else propagates it. Nothing is
  * thrown while an expression runs.
  */
-import { ERROR, type Type } from "../type/type.ts";
-import { Boxed } from "./boxed.ts";
+import { Boxed, ERROR, type Type } from "../type/type.ts";
 
 /** An error with cel-go's message. */
 export class CelError extends Boxed {

@@ -2,8 +2,7 @@
  * Maps of three forms under one set of functions: a JSON object (read in place), a map that an expression
  * made (its keys may be numbers), and an object with a schema. Lists are always arrays.
  */
-import { MAP, type Type } from "../type/type.ts";
-import { Boxed } from "./boxed.ts";
+import { Boxed, MAP, type Type } from "../type/type.ts";
 import { isInt, Uint } from "./number.ts";
 
 /** A map that is no plain JSON object. */

@@ -1,5 +1,6 @@
 /** CEL's `==`: by value, numbers across their types, everything else false if the types differ. */
-import { Boxed } from "./boxed.ts";
+
+import { Boxed } from "../type/type.ts";
 import { entryOf, isMap, type JsonObject, keysOf, type MapValue, mapSize } from "./collection.ts";
 import { spend } from "./effort.ts";
 import { KeyedList } from "./keyed-list.ts";

@@ -1,10 +1,9 @@
 /**
- * 64-bit integers and doubles, kept apart without a box where plain JSON can: see boxed.ts. An integer is a
+ * 64-bit integers and doubles, kept apart without a box where plain JSON can: see `Boxed`. An integer is a
  * `number` up to 2^53 and a `bigint` beyond, in either direction, never both for one value, except that JSON
  * may have brought a large one as a `number`.
  */
-import { DOUBLE, type Type, UINT } from "../type/type.ts";
-import { Boxed } from "./boxed.ts";
+import { Boxed, DOUBLE, type Type, UINT } from "../type/type.ts";
 import { CelError } from "./cel-error.ts";
 
 /** A double without a fraction: `2.0`. */

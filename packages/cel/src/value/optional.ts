@@ -1,6 +1,5 @@
 /** `optional.of(x)` and `optional.none()`. */
-import { DYN, optionalOf, type Type } from "../type/type.ts";
-import { Boxed } from "./boxed.ts";
+import { Boxed, DYN, optionalOf, type Type } from "../type/type.ts";
 import { equal } from "./equal.ts";
 
 const OPTIONAL = optionalOf(DYN);

@@ -1,6 +1,6 @@
 /** `size(x)`, which also determines the cost of calls. */
 
-import { Boxed } from "./boxed.ts";
+import { Boxed } from "../type/type.ts";
 import { isMap, mapSize } from "./collection.ts";
 import { codePointCount } from "./text.ts";
 

@@ -5,7 +5,7 @@ import { spend } from "./effort.ts";
 /** Bound: the longest string that an expression may build, in UTF-16 units; a request has 3 MiB. */
 export const LENGTH_MAX = 2 ** 26;
 /** The error for a longer string. */
-export const TOO_LONG = new CelError(`the text is longer than ${LENGTH_MAX} characters`);
+export const TOO_LONG = new CelError(`the string is longer than ${LENGTH_MAX} characters`);
 
 /** The number of code points. */
 export function codePointCount(text: string): number {

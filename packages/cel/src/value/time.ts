@@ -1,7 +1,6 @@
 /** Timestamps and durations to the nanosecond, with the ranges and formats of cel-go. */
 import { formatTime, parseDuration, parseTime } from "@quorate/object";
-import { DURATION, TIMESTAMP, type Type } from "../type/type.ts";
-import { Boxed } from "./boxed.ts";
+import { Boxed, DURATION, TIMESTAMP, type Type } from "../type/type.ts";
 import { CelError } from "./cel-error.ts";
 import { INT_OVERFLOW } from "./number.ts";
 

@@ -1,5 +1,6 @@
 /** Converts values to JSON, for patches and messages. */
-import { Boxed } from "./boxed.ts";
+
+import { Boxed } from "../type/type.ts";
 import { CelError } from "./cel-error.ts";
 import { entryOf, isMap, keysOf } from "./collection.ts";
 import { spend, withinEffort } from "./effort.ts";

@@ -1,6 +1,5 @@
 /** What `type(x)` gives for any value. */
-import { BOOL, BYTES, DOUBLE, INT, LIST, MAP, NULL, STRING, type Type } from "../type/type.ts";
-import { Boxed } from "./boxed.ts";
+import { BOOL, Boxed, BYTES, DOUBLE, INT, LIST, MAP, NULL, STRING, type Type } from "../type/type.ts";
 import { isInt } from "./number.ts";
 
 /** The type of a value; for lists and maps, without element types. */

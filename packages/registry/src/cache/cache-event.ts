@@ -2,7 +2,8 @@
  * One change of one object, shared by all watchers of its resource. Its frames are encoded once for each form
  * and cached while the event is recent: almost all watchers read an event soon after it arrives.
  */
-import type { StoredObject, WatchEvent, WatchEventType } from "../resource-store.ts";
+import type { WatchEvent, WatchEventType } from "../resource-store.ts";
+import type { StoredObject } from "../stored-object.ts";
 import type { CachedObject } from "./cached-object.ts";
 
 /** A view of an event with the type that a watcher's selector gives it. */

@@ -12,9 +12,9 @@ import {
   rememberStoredRawExtensions,
 } from "@quorate/object";
 import type { KindVersions } from "@quorate/schema";
-import type { StoredObject } from "../resource-store.ts";
+import type { StoredObject } from "../stored-object.ts";
 import { readLabels } from "./read-labels.ts";
-import { isSealedValue, metadataOffset, replaceVersion, spliceVersion } from "./stored-bytes.ts";
+import { isEncryptedValue, metadataOffset, replaceVersion, spliceVersion } from "./stored-bytes.ts";
 
 /** Converts a value that another server stored (protobuf, other field order) to our JSON form; may throw. */
 export interface ForeignReader {
@@ -182,8 +182,8 @@ export class CachedObject implements StoredObject {
   }
 
   /** Whether it is still encrypted, and so unreadable. */
-  get isSealed(): boolean {
-    return this.#foreign !== undefined && isSealedValue(this.#bytes);
+  get isEncrypted(): boolean {
+    return this.#foreign !== undefined && isEncryptedValue(this.#bytes);
   }
 
   get bytes(): number {

@@ -34,7 +34,7 @@ export class ChangeFeed {
   #watch: Watch | undefined;
   #closed = false;
   #waiters: RevisionWaiter[] = [];
-  #followWaiters: (() => void)[] = [];
+  #watchWaiters: (() => void)[] = [];
   readonly #onRebuilt: (() => void)[] = [];
 
   constructor(kv: Kv, clock: Clock, root: string) {
@@ -101,7 +101,7 @@ export class ChangeFeed {
     this.#inherited = new Map(states);
     this.#advance(revision);
     for (const cache of [...this.#caches.values()]) this.#inherit(cache);
-    this.#follow();
+    this.#startWatch();
   }
 
   #inherit(cache: ResourceCache): void {
@@ -139,7 +139,7 @@ export class ChangeFeed {
         this.#advance(revision);
         return revision;
       }
-      if (!this.#watch) await new Promise<void>((resolve) => this.#followWaiters.push(resolve));
+      if (!this.#watch) await new Promise<void>((resolve) => this.#watchWaiters.push(resolve));
     }
   }
 
@@ -166,7 +166,7 @@ export class ChangeFeed {
     this.#closed = true;
     this.#watch?.cancel();
     this.#watch = undefined;
-    this.#wakeFollowers();
+    this.#wakeFeedWaiters();
   }
 
   async #load(): Promise<void> {
@@ -182,7 +182,7 @@ export class ChangeFeed {
       cache.install(tree, revision);
     }
     this.#advance(revision);
-    this.#follow();
+    this.#startWatch();
   }
 
   /** Reads the states of caches at a revision; objects that are already cached are reused. */
@@ -199,7 +199,7 @@ export class ChangeFeed {
     return trees;
   }
 
-  #follow(): void {
+  #startWatch(): void {
     if (this.#closed) return;
     const watch: Watch = this.#kv.watch(
       {
@@ -217,12 +217,12 @@ export class ChangeFeed {
       },
     );
     this.#watch = watch;
-    this.#wakeFollowers();
+    this.#wakeFeedWaiters();
   }
 
-  #wakeFollowers(): void {
-    const waiters = this.#followWaiters;
-    this.#followWaiters = [];
+  #wakeFeedWaiters(): void {
+    const waiters = this.#watchWaiters;
+    this.#watchWaiters = [];
     for (const resolve of waiters) resolve();
   }
 
@@ -261,10 +261,10 @@ export class ChangeFeed {
     const resume = (): void => {
       if (this.#closed) return;
       if (hasCode(error, "COMPACTED")) void this.#rebuild();
-      else this.#follow();
+      else this.#startWatch();
     };
     if (hasCode(error, "SLOW_WATCHER", "COMPACTED")) resume();
-    else if (hasCode(error, "STOPPED")) this.#wakeFollowers();
+    else if (hasCode(error, "STOPPED")) this.#wakeFeedWaiters();
     else this.#clock.setTimer(RETRY_MS, resume);
   }
 

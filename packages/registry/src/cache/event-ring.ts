@@ -12,7 +12,7 @@ const BYTES_MIN = 8 << 20;
 const BYTES_MAX = 64 << 20;
 const HISTORY_MS = 75_000;
 /** Encoded frames are cached for the newest events only. */
-const FRAMES_KEPT = 1_024;
+const FRAMES_CACHED = 1_024;
 
 /** The recent changes of one resource. */
 export class EventRing {
@@ -52,7 +52,7 @@ export class EventRing {
   push(event: CacheEvent, stateBytes: number): void {
     this.#events.push(event);
     this.#bytes += event.bytes;
-    const aged = this.end - FRAMES_KEPT;
+    const aged = this.end - FRAMES_CACHED;
     if (aged >= this.#firstSequence) this.at(aged).dropFrames();
     const bytesMax = Math.min(BYTES_MAX, Math.max(BYTES_MIN, stateBytes));
     while (this.#isOver(event.atMs, bytesMax)) this.#dropOldest();

@@ -1,6 +1,6 @@
 /** An object that is in no cache: the Status of an ERROR event, or the stub in a BOOKMARK. */
 import { type KubernetesObject, objectJson } from "@quorate/object";
-import type { StoredObject } from "../resource-store.ts";
+import type { StoredObject } from "../stored-object.ts";
 
 /** An object that was made for one event and is in no cache. */
 export function plainObject(object: KubernetesObject, revision = 0): StoredObject {

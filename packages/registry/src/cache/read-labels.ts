@@ -32,16 +32,16 @@ export function readLabels(json: Buffer, at: number): Readonly<Record<string, st
 }
 
 /** Bound: cached label sets, and the length of one. */
-const KNOWN_MAX = 1_000;
-const KNOWN_LENGTH_MAX = 1_024;
+const CACHED_MAX = 1_000;
+const CACHED_LENGTH_MAX = 1_024;
 const known = new Map<string, Readonly<Record<string, string>>>();
 
 /** Objects that one controller created have the same labels, and share them here. */
 function labelsOf(text: string): Readonly<Record<string, string>> {
-  if (text.length > KNOWN_LENGTH_MAX) return JSON.parse(text);
+  if (text.length > CACHED_LENGTH_MAX) return JSON.parse(text);
   let labels = known.get(text);
   if (labels === undefined) {
-    if (known.size >= KNOWN_MAX) known.clear();
+    if (known.size >= CACHED_MAX) known.clear();
     labels = JSON.parse(text) as Record<string, string>;
     known.set(text, labels);
   }

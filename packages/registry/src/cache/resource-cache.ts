@@ -111,7 +111,7 @@ export class ResourceCache {
    */
   known(key: string, revision: number, value: Uint8Array): CachedObject {
     const cached = this.#tree.get(key);
-    const isKnown = cached?.revision === revision && !cached.isSealed;
+    const isKnown = cached?.revision === revision && !cached.isEncrypted;
     return isKnown ? cached : this.objectOf(key, revision, value);
   }
 

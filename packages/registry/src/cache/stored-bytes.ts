@@ -5,7 +5,7 @@
 
 import type { BytePool } from "@quorate/base";
 import { type KubernetesObject, objectJson, withRawExtensions } from "@quorate/object";
-import { stringifyObject } from "./known-field-sets.ts";
+import { stringifyObject } from "./field-set-cache.ts";
 
 const KIND = Buffer.from('{"kind":"');
 const METADATA = Buffer.from('"metadata":{');
@@ -13,12 +13,14 @@ const METADATA = Buffer.from('"metadata":{');
 const HEAD_BYTES_MAX = 512;
 
 /** The prefix of all encrypted values. */
-const SEALED = "k8s:enc:";
+const ENCRYPTED = "k8s:enc:";
 
 /** Whether a stored value is still encrypted. */
-export function isSealedValue(stored: Uint8Array): boolean {
+export function isEncryptedValue(stored: Uint8Array): boolean {
   // Protobuf begins with "k8s" too.
-  return stored[3] === 0x3a && Buffer.from(stored.subarray(0, SEALED.length)).toString("latin1") === SEALED;
+  return (
+    stored[3] === 0x3a && Buffer.from(stored.subarray(0, ENCRYPTED.length)).toString("latin1") === ENCRYPTED
+  );
 }
 
 /** Encodes an object for the store. resourceVersion and selfLink are left out; `object` is not changed. */

@@ -83,10 +83,10 @@ export class ServiceAddresses {
     const ips = [...stringsIn(spec, "clusterIPs")];
     const added: string[] = [];
     for (const [index, family] of stringsIn(spec, "ipFamilies").entries()) {
-      const asked = ips[index];
-      if (asked !== undefined && owned.includes(canonicalAddress(asked) ?? asked)) continue;
-      const address = asked
-        ? this.#reserve(service, asked, ips, ranges)
+      const requested = ips[index];
+      if (requested !== undefined && owned.includes(canonicalAddress(requested) ?? requested)) continue;
+      const address = requested
+        ? this.#reserve(service, requested, ips, ranges)
         : this.#findFree(service, family as IpFamily, ranges);
       // Validation reports a malformed address.
       if (address === undefined) continue;
@@ -100,16 +100,16 @@ export class ServiceAddresses {
 
   #reserve(
     service: KubernetesObject,
-    asked: string,
+    requested: string,
     ips: readonly string[],
     ranges: readonly AddressRange[],
   ): string | undefined {
-    const address = canonicalAddress(asked);
+    const address = canonicalAddress(requested);
     if (address === undefined) return undefined;
     const inside = ranges.some((range) => range.contains(address));
     if (inside && !this.#isTaken(address)) return address;
     const why = inside ? "provided IP is already allocated" : outOfRange(address, ranges);
-    const text = `failed to allocate IP ${asked}: ${why}`;
+    const text = `failed to allocate IP ${requested}: ${why}`;
     throw invalidObject(SERVICE, service.metadata.name ?? "", [invalid("spec.clusterIPs", ips, text)]);
   }
 

@@ -44,7 +44,7 @@ export class ServicePorts {
   companions(next: KubernetesObject | undefined, current: KubernetesObject | undefined): CompanionWrite[] {
     const before = portsOf(current?.spec);
     if (before.size === 0 && !(next?.spec && needsNodePort(next.spec))) return [];
-    if (next) new PortTaker(next, before, this).take();
+    if (next) new PortAllocation(next, before, this).take();
     const after = portsOf(next?.spec);
     const { namespace, name } = (next ?? current!).metadata;
     const owner = Buffer.from(JSON.stringify({ service: `${namespace}/${name}` }));
@@ -84,7 +84,7 @@ export class ServicePorts {
 }
 
 /** The port allocations of one write of a Service. */
-class PortTaker {
+class PortAllocation {
   readonly #service: KubernetesObject;
   readonly #spec: JsonObject;
   readonly #owned: ReadonlySet<number>;
@@ -99,25 +99,25 @@ class PortTaker {
   }
 
   take(): void {
-    if (needsNodePort(this.#spec)) this.#takePorts();
+    if (needsNodePort(this.#spec)) this.#allocatePorts();
     if (!needsHealthPort(this.#spec)) return;
     const asked = numberIn(this.#spec, "healthCheckNodePort");
     if (asked === 0) this.#spec.healthCheckNodePort = this.#free("a HealthCheck NodePort");
     else if (!this.#owned.has(asked)) {
-      const why = this.#refusal(asked);
+      const why = this.#rejection(asked);
       if (why) throw internalError(`failed to allocate requested HealthCheck NodePort ${asked}: ${why}`);
       this.#taken.add(asked);
     }
   }
 
-  #takePorts(): void {
+  #allocatePorts(): void {
     const ports = objectsIn(this.#spec, "ports");
     const isAuto =
       stringIn(this.#spec, "type") === "NodePort" || this.#spec.allocateLoadBalancerNodePorts !== false;
     ports.forEach((port, index) => {
       const asked = numberIn(port, "nodePort");
       if (asked === 0 || this.#owned.has(asked) || this.#taken.has(asked)) return;
-      const why = this.#refusal(asked);
+      const why = this.#rejection(asked);
       if (why) {
         const error = invalid(`spec.ports[${index}].nodePort`, asked, why);
         throw invalidObject(SERVICE, this.#service.metadata.name ?? "", [error]);
@@ -133,7 +133,7 @@ class PortTaker {
     });
   }
 
-  #refusal(port: number): string | undefined {
+  #rejection(port: number): string | undefined {
     const { range } = this.#ports;
     if (!range.contains(port)) {
       return `provided port is not in the valid range. The range of valid ports is ${range}`;

@@ -18,8 +18,8 @@ import { objectKey } from "../object-key.ts";
 import { fillSystemMetadata, generatedName } from "../object-names.ts";
 import type { CompanionWrite, WriteOutcome } from "../object-writer.ts";
 import type { WriteContext } from "../resource-store.ts";
+import { retryWithoutManagedFields } from "./retry-without-managed-fields.ts";
 import type { WriteEnvironment } from "./write-environment.ts";
-import { writeLean } from "./write-lean.ts";
 
 /** Bound: names that are tried for one generateName. */
 const NAMES_MAX = 8;
@@ -106,7 +106,9 @@ async function writeNew(
   if (!context.dryRun) {
     const stored = await encode(object);
     if (context.pacer?.isLarge) await context.pacer.pause();
-    return writeLean(object, { stored, encode }, (bytes) => writer.create(key, bytes, companions));
+    return retryWithoutManagedFields(object, { stored, encode }, (bytes) =>
+      writer.create(key, bytes, companions),
+    );
   }
   const current = cached(key);
   return current ? { written: false, current } : { written: true, object: dryObject(key, object) };

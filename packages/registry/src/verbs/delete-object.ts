@@ -18,7 +18,7 @@ import { objectKey } from "../object-key.ts";
 import type { WriteOutcome } from "../object-writer.ts";
 import type { DeleteOptions, DeleteResult, WriteContext } from "../resource-store.ts";
 import { deletionFinalizers } from "./deletion-finalizers.ts";
-import { isJudgement } from "./is-judgement.ts";
+import { isRejection } from "./is-rejection.ts";
 import type { WriteEnvironment } from "./write-environment.ts";
 
 /** Which object to delete, and how. */
@@ -54,7 +54,7 @@ export async function deleteObject(
       current = done.current;
       isNewest = true;
     } catch (error) {
-      if (isNewest || !isJudgement(error)) throw error;
+      if (isNewest || !isRejection(error)) throw error;
       const fresh = await environment.reader.get(namespace, name);
       if (fresh.revision === current.revision) throw error;
       current = fresh;
@@ -89,7 +89,7 @@ async function attempt(
     if (context.dryRun) {
       return { object: dryObject(key, next), deleted: !begun && hasNoTimeLeft(environment, next) };
     }
-    const outcome = await writeDying(environment, key, next, current.revision);
+    const outcome = await writeTerminating(environment, key, next, current.revision);
     if (!outcome.written) return { current: outcome.current };
     context.committed?.(outcome.took);
     if (begun || !hasNoTimeLeft(environment, next)) return { object: outcome.object, deleted: false };
@@ -145,7 +145,7 @@ const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 /**
  * Safety: when the quota rejects growth, objects must still be marked for deletion, or space is never freed.
  */
-async function writeDying(
+async function writeTerminating(
   { writer, encode }: WriteEnvironment,
   key: string,
   next: KubernetesObject,

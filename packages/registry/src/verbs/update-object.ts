@@ -22,9 +22,9 @@ import { objectKey } from "../object-key.ts";
 import type { CompanionWrite, WriteOutcome } from "../object-writer.ts";
 import type { UpdateOptions, WriteContext } from "../resource-store.ts";
 import { createOnce } from "./create-object.ts";
-import { isJudgement } from "./is-judgement.ts";
+import { isRejection } from "./is-rejection.ts";
+import { retryWithoutManagedFields } from "./retry-without-managed-fields.ts";
 import type { WriteEnvironment } from "./write-environment.ts";
-import { writeLean } from "./write-lean.ts";
 
 /** Computes the new object from a copy of the current one. */
 export type ChangeObject = (
@@ -72,7 +72,7 @@ export async function updateObject(
       if (tries >= TRIES_MAX) throw conflict(environment.resource, request.name);
       origin = { object: done.current, isNewest: true };
     } catch (error) {
-      if (origin.isNewest || !isJudgement(error)) throw error;
+      if (origin.isNewest || !isRejection(error)) throw error;
       const fresh = await newest(environment, request);
       if (fresh.object?.revision === origin.object?.revision) throw error;
       origin = fresh;
@@ -190,7 +190,7 @@ async function write(
 ): Promise<WriteOutcome> {
   const { key, next, current, origin, companions } = update;
   const object = origin.object!;
-  if (isSetFree(environment, next, current)) return remove(environment, request, update);
+  if (shouldDeleteDuringUpdate(environment, next, current)) return remove(environment, request, update);
   inheritRawExtensions(next, current);
   const stored = await environment.encode(next);
   const { pacer } = request.context;
@@ -204,11 +204,13 @@ async function write(
   if (request.context.dryRun) return { written: true, object: environment.dryObject(key, next) };
   const replace = (bytes: Buffer) => environment.writer.replace(key, bytes, object.revision, companions);
   const { encode } = environment;
-  return request.options.keepsFields ? replace(stored) : writeLean(next, { stored, encode }, replace);
+  return request.options.keepsFields
+    ? replace(stored)
+    : retryWithoutManagedFields(next, { stored, encode }, replace);
 }
 
 /** Whether the object is terminating and no finalizer or grace period holds it any more. */
-function isSetFree(
+function shouldDeleteDuringUpdate(
   { hooks }: WriteEnvironment,
   next: KubernetesObject,
   { metadata: current }: KubernetesObject,

@@ -64,7 +64,7 @@ export class ObjectVersions {
     }
     for (let at = 0; at < waiting.length; at += CONVERTED_AT_ONCE) {
       const places = waiting.slice(at, at + CONVERTED_AT_ONCE);
-      const converted = await this.#ask(places.map((place) => objects[place]!));
+      const converted = await this.#probe(places.map((place) => objects[place]!));
       places.forEach((place, i) => {
         shown[place] = converted[i]!;
       });
@@ -105,7 +105,7 @@ export class ObjectVersions {
     return converted!;
   }
 
-  async #ask(objects: readonly CachedObject[]): Promise<readonly CachedObject[]> {
+  async #probe(objects: readonly CachedObject[]): Promise<readonly CachedObject[]> {
     const kind = this.#kind();
     const given = objects.map((object) => {
       const json = object.decode();
@@ -126,7 +126,9 @@ export class ObjectVersions {
   ): Promise<readonly KubernetesObject[]> {
     const { group, resource } = this.#resource;
     if (this.#convert === undefined) {
-      throw internalError(`no webhook can be asked to convert ${resource}.${group} to ${apiVersion}`);
+      throw internalError(
+        `no conversion webhook is available to convert ${resource}.${group} to ${apiVersion}`,
+      );
     }
     return this.#convert({ resource: `${resource}.${group}`, objects, apiVersion, webhook: kind.webhook! });
   }

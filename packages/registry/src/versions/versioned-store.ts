@@ -11,12 +11,12 @@ import type {
   ObjectWatch,
   ReadPoint,
   ResourceStore,
-  StoredObject,
   UpdateOptions,
   WatchOptions,
   WriteContext,
 } from "../resource-store.ts";
 import { shownPredicate } from "../selection.ts";
+import type { StoredObject } from "../stored-object.ts";
 import type { ChangeObject } from "../verbs/update-object.ts";
 import type { WriteEnvironment } from "../verbs/write-environment.ts";
 import type { ObjectVersions } from "./object-versions.ts";

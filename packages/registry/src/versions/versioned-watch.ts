@@ -18,7 +18,7 @@ export class VersionedWatch implements ObjectWatch {
   readonly #selects: Selects | undefined;
   /** Events read from the underlying watch and held back because one of them awaits conversion. */
   #held: WatchEvent[] = [];
-  #isAsking = false;
+  #isProbing = false;
   #ready: (() => void) | undefined;
 
   /** `selects` is applied to converted objects. */
@@ -33,7 +33,7 @@ export class VersionedWatch implements ObjectWatch {
   }
 
   next(into: WatchEvent[], max: number): number {
-    if (this.#isAsking) return 0;
+    if (this.#isProbing) return 0;
     const events = this.#held;
     if (events.length === 0) this.#watch.next(events, max);
     const before = into.length;
@@ -47,13 +47,13 @@ export class VersionedWatch implements ObjectWatch {
     if (passed === events.length) events.length = 0;
     else {
       this.#held = events.slice(passed);
-      void this.#ask();
+      void this.#probe();
     }
     return into.length - before;
   }
 
   onReady(callback: () => void): void {
-    if (this.#isAsking) this.#ready = callback;
+    if (this.#isProbing) this.#ready = callback;
     else if (this.#held.length > 0) setImmediate(callback);
     else this.#watch.onReady(callback);
   }
@@ -87,8 +87,8 @@ export class VersionedWatch implements ObjectWatch {
     return true;
   }
 
-  async #ask(): Promise<void> {
-    this.#isAsking = true;
+  async #probe(): Promise<void> {
+    this.#isProbing = true;
     try {
       const objects = (this.#held as TypedEvent[])
         .filter(isChange)
@@ -97,7 +97,7 @@ export class VersionedWatch implements ObjectWatch {
     } catch (error) {
       this.#held = [errorEvent(error)];
     }
-    this.#isAsking = false;
+    this.#isProbing = false;
     const ready = this.#ready;
     this.#ready = undefined;
     ready?.();

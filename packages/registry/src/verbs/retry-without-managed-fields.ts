@@ -8,7 +8,7 @@ import type { WriteEnvironment } from "./write-environment.ts";
 const TOO_LARGE = 413;
 
 /** `write` takes the object's stored bytes, `stored` at first. */
-export async function writeLean<T>(
+export async function retryWithoutManagedFields<T>(
   object: KubernetesObject,
   { stored, encode }: Pick<WriteEnvironment, "encode"> & { readonly stored: Buffer },
   write: (stored: Buffer) => Promise<T>,

@@ -4,6 +4,6 @@ import { StatusError } from "@quorate/object";
 /**
  * Whether the error rejects the object's state. A store failure does not: its write may have been applied.
  */
-export function isJudgement(error: unknown): error is StatusError {
+export function isRejection(error: unknown): error is StatusError {
   return error instanceof StatusError && error.status.code < 500;
 }

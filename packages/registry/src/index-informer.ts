@@ -2,11 +2,11 @@
  * An informer for callers that keep their own index of a resource: every object is set or removed by key, and
  * deletions missed while the watch was down are replayed. During a relist the old index stays valid.
  */
-import { type FollowerOptions, ObjectFollower } from "./object-follower.ts";
-import type { StoredObject } from "./resource-store.ts";
+import { type InformerOptions, ObjectFollower } from "./object-informer.ts";
+import type { StoredObject } from "./stored-object.ts";
 
 /** Keys are `namespace/name`; the namespace is empty for cluster-scoped objects. Neither may throw. */
-export interface PictureHandlers {
+export interface IndexHandlers {
   readonly set: (key: string, object: StoredObject) => void;
   readonly remove: (key: string) => void;
 }
@@ -14,17 +14,17 @@ export interface PictureHandlers {
 /** Watches from its construction until `stop`. */
 export class CompleteFollower {
   readonly #follower: ObjectFollower;
-  readonly #handlers: PictureHandlers;
+  readonly #handlers: IndexHandlers;
   /** The relist round in which each object was last delivered. */
-  readonly #toldIn = new Map<string, number>();
+  readonly #deliveredIn = new Map<string, number>();
   #round = 0;
 
-  constructor(options: FollowerOptions, handlers: PictureHandlers) {
+  constructor(options: InformerOptions, handlers: IndexHandlers) {
     this.#handlers = handlers;
     this.#follower = new ObjectFollower(options, {
       seen: (object) => {
         const key = keyOf(object);
-        this.#toldIn.set(key, this.#round);
+        this.#deliveredIn.set(key, this.#round);
         handlers.set(key, object);
       },
       gone: (object) => this.#forget(keyOf(object)),
@@ -51,12 +51,12 @@ export class CompleteFollower {
     const begun = ++this.#round;
     void this.#follower.untilCaughtUp().then(() => {
       if (begun !== this.#round) return;
-      for (const [key, told] of this.#toldIn) if (told < begun) this.#forget(key);
+      for (const [key, told] of this.#deliveredIn) if (told < begun) this.#forget(key);
     });
   }
 
   #forget(key: string): void {
-    this.#toldIn.delete(key);
+    this.#deliveredIn.delete(key);
     this.#handlers.remove(key);
   }
 }

@@ -10,7 +10,7 @@ import type { SchemaRegistry } from "@quorate/schema";
 import type { CachedObject } from "../cache/cached-object.ts";
 import type { ResourceCache } from "../cache/resource-cache.ts";
 
-interface Followed {
+interface SyncedCrd {
   /** The part of the CRD that the served kinds depend on. */
   readonly state: string;
   /** As it is stored now: the kinds read their schema from it. */
@@ -18,11 +18,11 @@ interface Followed {
 }
 
 /** One instance for each schema. */
-export class DefinitionFollower {
+export class CrdSchemaSync {
   readonly #schema: SchemaRegistry;
   readonly #cache: () => ResourceCache;
   readonly #onChange: () => void;
-  readonly #followed = new Map<string, Followed>();
+  readonly #synced = new Map<string, SyncedCrd>();
 
   /** `cache` holds the CRDs; `onChange` is called when kinds were added, removed or changed. */
   constructor(schema: SchemaRegistry, cache: () => ResourceCache, onChange: () => void) {
@@ -34,13 +34,13 @@ export class DefinitionFollower {
   /** The CRD of this name, or all of them, may have changed. */
   changed(name?: string): void {
     const { generation } = this.#schema;
-    if (name !== undefined) this.#follow(name);
-    else for (const each of this.#allNames()) this.#follow(each);
+    if (name !== undefined) this.#startWatch(name);
+    else for (const each of this.#allNames()) this.#startWatch(each);
     if (this.#schema.generation !== generation) this.#onChange();
   }
 
   #allNames(): Set<string> {
-    const names = new Set(this.#followed.keys());
+    const names = new Set(this.#synced.keys());
     this.#cache().tree.visit("", undefined, (name) => {
       names.add(name);
       return true;
@@ -48,14 +48,14 @@ export class DefinitionFollower {
     return names;
   }
 
-  #follow(name: string): void {
+  #startWatch(name: string): void {
     const object = this.#cache().tree.get(name);
-    const known = this.#followed.get(name);
+    const known = this.#synced.get(name);
     if (object !== undefined && object.revision === known?.object.revision) return;
     const definition = object && readable(object);
     const state = definition && stateOf(definition);
     if (object === undefined || definition === undefined || state === undefined) {
-      this.#followed.delete(name);
+      this.#synced.delete(name);
       this.#schema.setDefinedResources(name, []);
       return;
     }
@@ -63,8 +63,8 @@ export class DefinitionFollower {
       known.object = object;
       return;
     }
-    const followed: Followed = { state, object };
-    this.#followed.set(name, followed);
+    const followed: SyncedCrd = { state, object };
+    this.#synced.set(name, followed);
     const read = () => followed.object.decode();
     this.#schema.setDefinedResources(name, new CustomDefinition(this.#schema, definition, read).resources);
   }

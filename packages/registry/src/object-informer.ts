@@ -5,10 +5,11 @@
  */
 import { type Clock, type Log, messageOf, type Timer } from "@quorate/base";
 import type { FieldSelector } from "@quorate/object";
-import type { ObjectWatch, ResourceStore, StoredObject, WatchEvent } from "./resource-store.ts";
+import type { ObjectWatch, ResourceStore, WatchEvent } from "./resource-store.ts";
+import type { StoredObject } from "./stored-object.ts";
 
 /** Called in the order of the changes, within one turn for a batch; they must not throw. */
-export interface FollowerHandlers {
+export interface InformerHandlers {
   /** An object was added or updated. */
   readonly seen: (object: StoredObject) => void;
   /** An object was deleted; `object` is its last state. */
@@ -18,7 +19,7 @@ export interface FollowerHandlers {
 }
 
 /** What to watch. */
-export interface FollowerOptions {
+export interface InformerOptions {
   readonly store: ResourceStore;
   readonly clock: Clock;
   readonly log: Log;
@@ -52,8 +53,8 @@ export function pullFollowers(clock: Clock): readonly string[] {
 
 /** May be started and stopped many times; after `stop` no handler is called any more. */
 export class ObjectFollower {
-  readonly #options: FollowerOptions;
-  readonly #handlers: FollowerHandlers;
+  readonly #options: InformerOptions;
+  readonly #handlers: InformerHandlers;
   #watch: ObjectWatch | undefined;
   #timer: Timer | undefined;
   #stopped = true;
@@ -68,7 +69,7 @@ export class ObjectFollower {
   /** Counts starts, so that work left over from before a stop is ignored. */
   #run = 0;
 
-  constructor(options: FollowerOptions, handlers: FollowerHandlers) {
+  constructor(options: InformerOptions, handlers: InformerHandlers) {
     this.#options = options;
     this.#handlers = handlers;
   }
@@ -167,7 +168,7 @@ export class ObjectFollower {
     if (count > 0) {
       this.#isPulling = true;
       try {
-        if (!this.#tell(events, watch, run)) return false;
+        if (!this.#deliver(events, watch, run)) return false;
       } finally {
         this.#isPulling = false;
       }
@@ -177,7 +178,7 @@ export class ObjectFollower {
     return true;
   }
 
-  #tell(events: readonly WatchEvent[], watch: ObjectWatch, run: number): boolean {
+  #deliver(events: readonly WatchEvent[], watch: ObjectWatch, run: number): boolean {
     for (const { type, object } of events) {
       if (type === "ERROR") {
         watch.close();
@@ -199,7 +200,7 @@ export class ObjectFollower {
     if (nowMs - this.#failedAtMs > FAILURES_FORGOTTEN_MS) this.#failures = 0;
     this.#failedAtMs = nowMs;
     const level = ++this.#failures === LASTING_FAILURES ? "warn" : "debug";
-    this.#options.log(level, `the watch of ${resource} has failed and is started again`, { why });
+    this.#options.log(level, `the watch of ${resource} failed and is restarted`, { why });
     if (this.#isSkipped) this.#release();
     this.#timer = this.#options.clock.setTimer(Math.min(RETRY_MS * this.#failures, RETRY_MS_MAX), () => {
       if (!this.#isOver(run)) void this.#open(run);

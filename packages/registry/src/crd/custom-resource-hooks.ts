@@ -6,7 +6,7 @@ import type { KindHooks } from "../verbs/write-environment.ts";
 const NO_HOOKS: KindHooks = {};
 
 /** The hooks of one version of a custom resource. */
-export function definedHooks(resource: ResourceTable, { versions }: Kind): KindHooks {
+export function customResourceHooks(resource: ResourceTable, { versions }: Kind): KindHooks {
   if (!versions?.isTerminating) return NO_HOOKS;
   return {
     companions: (next, current) => {

@@ -9,14 +9,14 @@ import type { Kv } from "@quorate/mvcc";
 const TRUSTED_MS = 15_000;
 
 /** The revisions that one store still has. */
-export class HistoryReach {
+export class CompactionProbe {
   readonly #kv: Kv;
   readonly #clock: Clock;
   /** Any key does: what counts is whether the revision can be read. */
   readonly #key: Uint8Array;
   /** The store had this revision at the last probe. */
   #heldFrom = Number.POSITIVE_INFINITY;
-  #askedMs = 0;
+  #probedMs = 0;
   /** Revisions up to here are compacted. */
   #goneTo = 0;
 
@@ -30,7 +30,7 @@ export class HistoryReach {
   async holds(revision: number): Promise<boolean> {
     if (revision <= this.#goneTo) return false;
     const now = this.#clock.now();
-    if (revision >= this.#heldFrom && now - this.#askedMs < TRUSTED_MS) return true;
+    if (revision >= this.#heldFrom && now - this.#probedMs < TRUSTED_MS) return true;
     try {
       await this.#kv.range({ key: this.#key, revision, limit: 1, keysOnly: true, serializable: true });
     } catch (error) {
@@ -39,7 +39,7 @@ export class HistoryReach {
       return false;
     }
     this.#heldFrom = revision;
-    this.#askedMs = now;
+    this.#probedMs = now;
     return true;
   }
 }

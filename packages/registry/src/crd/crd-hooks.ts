@@ -5,11 +5,11 @@
 import { conflict, type JsonObject, type KubernetesObject, objectsIn } from "@quorate/object";
 import type { KindHooks } from "../verbs/write-environment.ts";
 
-const DEFINITIONS = { group: "apiextensions.k8s.io", resource: "customresourcedefinitions" };
+const CRDS = { group: "apiextensions.k8s.io", resource: "customresourcedefinitions" };
 const CLEANUP = "customresourcecleanup.apiextensions.k8s.io";
 
 /** The deletion hooks of CRDs. */
-export const definitionHooks: KindHooks = {
+export const crdHooks: KindHooks = {
   checkDeletion({ metadata }, { preconditions }) {
     for (const [what, key] of [
       ["UID", "uid"],
@@ -17,8 +17,8 @@ export const definitionHooks: KindHooks = {
     ] as const) {
       const wanted = preconditions?.[key];
       if (wanted === undefined || wanted === metadata[key]) continue;
-      const asked = `precondition failed: ${what} in precondition: ${wanted}`;
-      throw conflict(DEFINITIONS, metadata.name ?? "", `${asked}, ${what} in object meta: ${metadata[key]}`);
+      const requested = `precondition failed: ${what} in precondition: ${wanted}`;
+      throw conflict(CRDS, metadata.name ?? "", `${requested}, ${what} in object meta: ${metadata[key]}`);
     }
   },
 

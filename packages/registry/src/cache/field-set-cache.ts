@@ -18,20 +18,20 @@ const LENGTH_MAX = 8_192;
 /** Caching a set costs more than parsing it, so only one in this many cache misses does it. */
 const LEARNING_EVERY = 16;
 
-interface KnownSet {
+interface CachedSet {
   readonly text: string;
   readonly fields: JsonObject;
 }
 
 /** The cached field sets of one resource. */
-export class KnownFieldSets {
+export class FieldSetCache {
   /** The newest first. */
-  #sets: readonly KnownSet[] = [];
+  #sets: readonly CachedSet[] = [];
   #misses = 0;
 
   /** As `JSON.parse` of a stored object, but sets of fields may be shared, and are frozen then. */
   parse(text: string): KubernetesObject {
-    const found: KnownSet[] = [];
+    const found: CachedSet[] = [];
     let short = "";
     let from = 0;
     for (
