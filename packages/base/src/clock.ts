@@ -115,3 +115,26 @@ export class ManualClock implements Clock {
     this.#wallOffsetMs += ms;
   }
 }
+
+/**
+ * The loop that reloads files: calls `poll` `intervalMs` after the start and after the end of each call, so
+ * that calls never overlap. `poll` must not reject; `isStopped` tells it to discard what it has read.
+ */
+export function startPolling(
+  clock: Clock,
+  intervalMs: number,
+  poll: (isStopped: () => boolean) => Promise<void>,
+): { stop(): void } {
+  let timer: Timer;
+  let isStopped = false;
+  const schedule = () => {
+    if (!isStopped) timer = clock.setTimer(intervalMs, () => void poll(() => isStopped).finally(schedule));
+  };
+  schedule();
+  return {
+    stop: () => {
+      isStopped = true;
+      timer.cancel();
+    },
+  };
+}

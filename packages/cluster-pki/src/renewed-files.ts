@@ -1,11 +1,11 @@
 /**
  * Certificates that are renewed on disk. Whoever uses them asks when it suits: the store before each
- * handshake, as etcd does, the front door once a minute, as kube-apiserver does (`CredentialReload`). Files
+ * handshake, as etcd does, the front door once a minute, as kube-apiserver does (`poll`). Files
  * that can't be used (of a renewal that is half done) are said once and passed over; what is in use stays.
  */
 import { stat } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
-import { type Log, messageOf } from "@quorate/base";
+import { type Clock, type Log, messageOf, startPolling } from "@quorate/base";
 
 /** Where contents come from. */
 export interface RenewedFilesOptions<Content> {
@@ -20,6 +20,8 @@ export interface RenewedFilesOptions<Content> {
   readonly current?: Content;
   readonly log: Log;
 }
+
+const POLL_MS = 60_000;
 
 /** What is made of a set of files. */
 export class RenewedFiles<Content> {
@@ -42,6 +44,14 @@ export class RenewedFiles<Content> {
       this.#looking = undefined;
     });
     return this.#looking;
+  }
+
+  /** Checks every minute until `stop`, and applies what has changed. */
+  poll(clock: Clock, apply: (content: Content) => void): { stop(): void } {
+    return startPolling(clock, POLL_MS, async (isStopped) => {
+      const content = await this.take();
+      if (content !== undefined && !isStopped()) apply(content);
+    });
   }
 
   async #look(): Promise<Content | undefined> {

@@ -3,7 +3,7 @@
  * costs a look at its times; a file that can't be used leaves in force what was, is counted, and tried again
  * while it may still come right by itself.
  */
-import { type Clock, type Log, messageOf, type Timer } from "@quorate/base";
+import { type Clock, type Log, messageOf, startPolling } from "@quorate/base";
 
 /** What a file holds now. */
 export interface ConfigurationFile {
@@ -44,28 +44,15 @@ export class FollowedFile {
   #hash: string;
   #stamp: string | undefined;
   #againAt = Number.POSITIVE_INFINITY;
-  #timer: Timer | undefined;
-  #isStopped = false;
+  readonly stop: () => void;
 
   constructor(options: FollowedFileOptions) {
     this.#options = options;
     this.#hash = options.hash;
-    this.#schedule();
+    this.stop = startPolling(options.clock, LOOK_MS, (isStopped) => this.#check(isStopped)).stop;
   }
 
-  stop(): void {
-    this.#isStopped = true;
-    this.#timer?.cancel();
-  }
-
-  #schedule(): void {
-    if (this.#isStopped) return;
-    this.#timer = this.#options.clock.setTimer(LOOK_MS, () => {
-      void this.#look().finally(() => this.#schedule());
-    });
-  }
-
-  async #look(): Promise<void> {
+  async #check(isStopped: () => boolean): Promise<void> {
     const { clock, log, name, source, apply, succeeded, failed } = this.#options;
     const stamp = await source.stamp().catch((error: unknown) => messageOf(error));
     if (stamp === this.#stamp && clock.now() < this.#againAt) return;
@@ -73,7 +60,7 @@ export class FollowedFile {
     this.#againAt = Number.POSITIVE_INFINITY;
     try {
       const file = await source.read();
-      if (this.#isStopped || file.hash === this.#hash) return;
+      if (isStopped() || file.hash === this.#hash) return;
       await apply(file);
       this.#hash = file.hash;
       succeeded(file.hash);

@@ -7,7 +7,6 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { KubeletTls, TlsMaterial } from "@quorate/apiserver";
 import type { Log } from "@quorate/base";
 import { hasCode, SystemClock, systemRandom } from "@quorate/base";
-import { CredentialReload } from "@quorate/cluster-pki/credential-reload";
 import {
   readAuthorities,
   readKeyPair,
@@ -16,6 +15,7 @@ import {
   readServiceAccountKeys,
   type ServiceAccountKeys,
 } from "@quorate/cluster-pki/read-credentials";
+import { RenewedFiles } from "@quorate/cluster-pki/renewed-files";
 import { identityLeaseName, type Leadership } from "@quorate/controllers";
 import type { Kv } from "@quorate/mvcc";
 import type { WorkersPlan } from "../workers/workers-plan.ts";
@@ -130,15 +130,13 @@ export async function serveMemberApi(
     identity: { hostname: hostname(), identity: identityOf(options) },
     shutdownDelayMs: options.shutdownDelayMs,
   });
-  const reload = new CredentialReload({
-    clock,
+  const reload = new RenewedFiles({
     log: say,
     read: async () => renewableOf(await readCredentials(options)),
-    apply: ({ tls, serviceAccountKeys }) => {
-      api.renewKeys(serviceAccountKeys);
-      api.server.renewTls(tls);
-    },
     current,
+  }).poll(clock, ({ tls, serviceAccountKeys }) => {
+    api.renewKeys(serviceAccountKeys);
+    api.server.renewTls(tls);
   });
   return {
     ...api,

@@ -1,6 +1,6 @@
 import { ManualClock } from "@quorate/base";
 import test from "ava";
-import { CredentialReload } from "../src/credential-reload.ts";
+import { RenewedFiles } from "../src/renewed-files.ts";
 
 const MINUTE_MS = 60_000;
 const texts = (cert: string) => ({ cert, key: "key", clientCa: "ca" });
@@ -10,13 +10,11 @@ test("renewed files are taken within a minute, broken ones are said once and pas
   const applied: string[] = [];
   const lines: string[] = [];
   let read = async () => texts("one");
-  const reload = new CredentialReload({
-    clock,
+  const reload = new RenewedFiles({
     current: texts("one"),
     read: () => read(),
-    apply: ({ cert }) => applied.push(cert),
     log: (level, message) => lines.push(`${level}: ${message}`),
-  });
+  }).poll(clock, ({ cert }) => applied.push(cert));
   const minute = async (): Promise<void> => {
     clock.advance(MINUTE_MS);
     while (clock.pendingTimers() === 0) await new Promise((resolve) => setImmediate(resolve));
