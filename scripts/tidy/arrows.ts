@@ -29,7 +29,7 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
   openapi: ["base", "object", "schema", "crd"],
   registry: ["base", "types:mvcc", "object", "schema", "crd", "kinds"],
   webhook: ["base", "object", "http2", "types:registry"],
-  client: ["base", "object", "types:webhook"],
+  client: ["base", "object", "webhook"],
   auth: ["base", "object", "cel", "pki", "types:metrics", "config", "registry", "webhook"],
   admission: [
     "base",
@@ -46,7 +46,7 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
   ],
   audit: ["base", "object", "types:metrics", "config", "webhook", "auth"],
   encryption: ["base", "types:mvcc", "object", "types:metrics", "config", "types:schema", "registry"],
-  controllers: ["base", "object", "schema", "crd", "kinds", "registry"],
+  controllers: ["base", "object", "schema", "crd", "kinds", "registry", "client"],
   apiserver: [
     "base",
     "object",
@@ -65,7 +65,7 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
     "types:audit",
     "types:encryption",
   ],
-  nodes: ["base", "object", "streams", "controllers"],
+  nodes: ["base", "object", "streams", "client"],
   "cluster-pki": ["base", "object", "pki", "host", "registry", "auth", "types:apiserver"],
   backup: ["base", "mvcc", "disk", "replica", "etcd-api", "host"],
   "store-server": [
@@ -112,6 +112,7 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
     "cluster-pki",
     "store-server",
     "server",
+    "client",
   ],
   testing: [
     "base",

@@ -1,127 +1,139 @@
-/**
- * Asks an API server as a command does: JSON, few connections, again where the server is busy for a moment.
- */
-import { Agent, request } from "node:https";
+/** The Kubernetes API client: JSON requests, with retries, backoff and failover between API servers. */
+import type { IncomingMessage } from "node:http";
+import { text as readText } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
 import { CodedError, messageOf } from "@quorate/base";
-import { fieldOf, type JsonObject, stringIn } from "@quorate/object";
+import { fieldOf, type JsonObject, type KubernetesObject, stringIn } from "@quorate/object";
 import type { WebhookEndpoint } from "@quorate/webhook";
+import { ApiError } from "./api-error.ts";
+import { type ApiRequest, ApiTransport, type TransportOptions } from "./api-transport.ts";
 
-/** What is asked for. */
-export interface ApiQuestion {
-  readonly method?: "GET" | "PATCH" | "POST" | "DELETE";
-  /** With its query. */
-  readonly path: string;
-  readonly accept?: string;
-  readonly body?: string;
-  readonly contentType?: string;
-  /** Beside those that every question has. */
-  readonly headers?: Readonly<Record<string, string>>;
+/** An API server and the credentials for it, like client-go's `rest.Config`. */
+export interface ApiEndpoint extends WebhookEndpoint {
+  /** In place of `url`: equivalent API servers, of which the next is tried when one fails. */
+  readonly urls?: readonly string[];
 }
 
-/** An answer of whatever code. */
-export interface ApiAnswer {
+/** The defaults are those of the commands. */
+export interface ApiClientOptions extends Partial<TransportOptions> {
+  /** The pause before each further round over all servers; empty: no retries. */
+  readonly backoffMs?: readonly number[];
+}
+
+/** A response of any status. */
+export interface ApiResponse {
   readonly status: number;
+  /** `{ message }` if the body is not JSON. */
   readonly body: JsonObject;
-  /** The body as it came. */
   readonly text: string;
 }
 
-const TIMEOUT_MS = 60_000;
-const TRIES_MAX = 8;
-const FIRST_PAUSE_MS = 100;
-/** Codes of a server that can't answer now. */
+/** For status patches that preserve the fields of other writers. */
+export const STRATEGIC_PATCH = "application/strategic-merge-patch+json";
+const DEFAULTS = {
+  headers: { accept: "application/json", "user-agent": "quorate" },
+  timeoutMs: 60_000,
+  backoffMs: [200, 400, 800, 1_600, 3_200, 6_400, 12_800],
+};
+/** Statuses of a server that is overloaded or unavailable for the moment. */
 const BUSY: ReadonlySet<number> = new Set([429, 502, 503, 504]);
 
-/** One server. */
+/** Keeps its connections until `close`. */
 export class ApiClient {
-  readonly #endpoint: WebhookEndpoint;
-  readonly #agent: Agent;
+  readonly #urls: readonly URL[];
+  readonly #transport: ApiTransport;
+  readonly #backoffMs: readonly number[];
+  #at = 0;
+  #isClosed = false;
 
-  constructor(endpoint: WebhookEndpoint, connections: number) {
-    const { ca, cert, key, serverName: servername, skipsVerification } = endpoint;
-    this.#endpoint = endpoint;
-    this.#agent = new Agent({
-      keepAlive: true,
-      maxSockets: connections,
-      ca,
-      cert,
-      key,
-      servername,
-      rejectUnauthorized: !skipsVerification,
+  constructor(endpoint: ApiEndpoint, options: ApiClientOptions = {}) {
+    const settings = { ...DEFAULTS, ...options };
+    this.#urls = (endpoint.urls ?? [endpoint.url]).map((url) => new URL(url));
+    this.#transport = new ApiTransport(endpoint, settings);
+    this.#backoffMs = settings.backoffMs;
+  }
+
+  /** The server in use. */
+  get url(): URL {
+    return this.#urls[this.#at]!;
+  }
+
+  /** Resolves before the body is read. Rejects with an ApiError, or with the last connection error. */
+  async open(method: string, path: string, object?: unknown, contentType?: string): Promise<IncomingMessage> {
+    const body = object === undefined ? undefined : JSON.stringify(object);
+    const response = await this.#retry(() =>
+      this.#transport.send(this.url, { method, path, body, contentType }),
+    );
+    const { statusCode = 0 } = response;
+    if (statusCode < 400) return response;
+    const text = await readText(response);
+    const status = parseJson(text);
+    throw new ApiError(statusCode, stringIn(status, "reason"), stringIn(status, "message") || text);
+  }
+
+  /** Like `open`, and resolves with the response's object. */
+  async call(method: string, path: string, object?: unknown, type?: string): Promise<KubernetesObject> {
+    return JSON.parse(await readText(await this.open(method, path, object, type)));
+  }
+
+  /**
+   * For commands: also retries while the server is busy, and resolves with any status. Rejects with
+   * API_UNREACHABLE (the cause is the last error), or with the signal's reason.
+   */
+  async request(request: ApiRequest, signal?: AbortSignal): Promise<ApiResponse> {
+    const attempt = async (isLast: boolean): Promise<ApiResponse> => {
+      const response = await this.#transport.send(this.url, request);
+      const [status, text] = [response.statusCode ?? 0, await readText(response)];
+      if (BUSY.has(status) && !isLast) throw new Error(`status ${status}`);
+      return { status, text, body: parseJson(text) ?? { message: text.trim().slice(0, 200) } };
+    };
+    return this.#retry(attempt, signal).catch((cause: unknown) => {
+      signal?.throwIfAborted();
+      throw new CodedError("API_UNREACHABLE", `${this.url.origin} can't be reached: ${messageOf(cause)}`, {
+        cause,
+      });
     });
   }
 
-  /** Rejects with API_UNREACHABLE where there is no answer after some tries, or with the signal's reason. */
-  async ask(question: ApiQuestion, signal: AbortSignal): Promise<ApiAnswer> {
-    for (let tries = 1; ; tries++) {
-      signal.throwIfAborted();
-      let problem: string;
-      try {
-        const answer = await this.#send(question);
-        if (!BUSY.has(answer.status) || tries >= TRIES_MAX) return answer;
-        problem = "";
-      } catch (error) {
-        problem = messageOf(error);
-      }
-      if (tries >= TRIES_MAX) {
-        throw new CodedError("API_UNREACHABLE", `${this.#endpoint.url} does not answer: ${problem}`);
-      }
-      await delay(FIRST_PAUSE_MS * 2 ** tries);
-    }
-  }
-
-  /** The body of a success; rejects with API_REFUSED and the server's words for any other. */
-  async get(path: string, signal: AbortSignal, accept?: string): Promise<JsonObject> {
-    const { status, body } = await this.ask({ path, accept }, signal);
+  /** Like `request`; rejects with API_REFUSED and the server's message unless the status is 200. */
+  async get(path: string, signal?: AbortSignal, accept?: string): Promise<JsonObject> {
+    const { status, body } = await this.request({ path, headers: accept ? { accept } : {} }, signal);
     if (status === 200) return body;
     throw new CodedError("API_REFUSED", `GET ${path}: ${stringIn(body, "message") || `code ${status}`}`, {
       details: { status, continue: fieldOf(fieldOf(body, "metadata"), "continue") },
     });
   }
 
+  /** Requests in flight fail, and are not retried. */
   close(): void {
-    this.#agent.destroy();
+    this.#isClosed = true;
+    this.#transport.close();
   }
 
-  #send({
-    method = "GET",
-    path,
-    accept = "application/json",
-    body,
-    contentType,
-    headers: more,
-  }: ApiQuestion) {
-    const { url, token } = this.#endpoint;
-    const headers = {
-      accept,
-      "user-agent": "quorate",
-      ...more,
-      ...(token && { authorization: `Bearer ${token}` }),
-      ...(body !== undefined && { "content-type": contentType, "content-length": Buffer.byteLength(body) }),
-    };
-    return new Promise<ApiAnswer>((resolve, reject) => {
-      const options = { method, headers, agent: this.#agent, timeout: TIMEOUT_MS };
-      const sent = request(new URL(path, url), options, (response) => {
-        const chunks: Buffer[] = [];
-        response.on("data", (chunk: Buffer) => chunks.push(chunk));
-        response.on("error", reject);
-        response.on("end", () => {
-          const text = Buffer.concat(chunks).toString();
-          resolve({ status: response.statusCode ?? 0, body: parsed(text), text });
-        });
-      });
-      sent.on("timeout", () => sent.destroy(new Error(`no answer within ${TIMEOUT_MS / 1000} s`)));
-      sent.on("error", reject);
-      sent.end(body);
-    });
+  async #retry<T>(attempt: (isLast: boolean) => Promise<T>, signal?: AbortSignal): Promise<T> {
+    const servers = this.#urls.length;
+    const triesMax = servers * (this.#backoffMs.length + 1);
+    for (let tries = 1; ; tries++) {
+      signal?.throwIfAborted();
+      // An exec plugin that fails is not retried.
+      await this.#transport.credentials.get();
+      // A client that retries works in the background, where a late request would keep the process alive.
+      if (this.#isClosed && triesMax > 1) throw new Error("the client is closed");
+      try {
+        return await attempt(tries >= triesMax);
+      } catch (error) {
+        if (this.#isClosed || tries >= triesMax) throw error;
+      }
+      this.#at = (this.#at + 1) % servers;
+      if (tries % servers === 0) await delay(this.#backoffMs[tries / servers - 1]);
+    }
   }
 }
 
-function parsed(text: string): JsonObject {
+function parseJson(text: string): JsonObject | undefined {
   try {
     return JSON.parse(text) as JsonObject;
   } catch {
-    return { message: text.trim().slice(0, 200) };
+    return undefined;
   }
 }

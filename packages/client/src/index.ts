@@ -1,2 +1,4 @@
-/** A Kubernetes API client, for the commands, the testing API and simulated nodes. */
-export { ApiClient } from "./api-client.ts";
+/** The Kubernetes API client of the commands, the testing API and simulated nodes. */
+export { ApiClient, type ApiEndpoint, STRATEGIC_PATCH } from "./api-client.ts";
+export { ApiError } from "./api-error.ts";
+export { linesOf, Reflector } from "./reflector.ts";

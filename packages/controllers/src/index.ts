@@ -4,4 +4,3 @@ export { type IdentityLeaseOptions, identityLeaseName } from "./identity/identit
 export type { Leadership } from "./leadership.ts";
 export type { ApiServerLeases } from "./service/api-server-leases.ts";
 export { type RunningControllers, startControllers } from "./start-controllers.ts";
-export { keysAtWork } from "./work-queue.ts";

@@ -2,9 +2,10 @@
  * For controllers with few, interdependent objects: any change to the watched resources starts one pass over
  * all of them, and a burst of changes starts only one.
  */
+
+import { WorkQueue } from "@quorate/client/work-queue";
 import { ObjectFollower, type ResourceStore } from "@quorate/registry";
 import type { ControllerContext } from "./controller.ts";
-import { WorkQueue } from "./work-queue.ts";
 
 /** The only work queue key. */
 const ALL = "all";

@@ -4,12 +4,12 @@
  */
 import { mkdir } from "node:fs/promises";
 import type { Log } from "@quorate/base";
+import { type ApiEndpoint, Reflector } from "@quorate/client";
 import { type KubernetesObject, stringIn } from "@quorate/object";
-import { type ApiAccess, ApiConnection } from "./api/api-connection.ts";
-import { Reflector } from "./api/reflector.ts";
 import { findIsolation } from "./containers/container-root.ts";
 import { NodeHeartbeat } from "./node/node-heartbeat.ts";
 import { PodAddresses } from "./node/pod-addresses.ts";
+import { openApiClient } from "./open-api-client.ts";
 import type { PodContext } from "./pods/pod-context.ts";
 import { PodRunner } from "./pods/pod-runner.ts";
 import { KubeletAuthorizer } from "./server/kubelet-authorizer.ts";
@@ -20,7 +20,7 @@ import { closePorts } from "./server/pod-ports.ts";
 export interface NodeOptions {
   readonly name: string;
   /** As `system:node:NAME` in the group `system:nodes`, or as a user with at least those permissions. */
-  readonly api: ApiAccess;
+  readonly api: ApiEndpoint;
   /** The node's serving certificate, and the CA that verifies API servers' client certificates; PEM. */
   readonly tls: { readonly cert: string; readonly key: string; readonly clientCa: string };
   /** For logs and scratch directories of containers. */
@@ -50,7 +50,7 @@ const LOOPBACK = "127.0.0.1";
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { name, log, folder, host = LOOPBACK, runsCommands = false, labels = {}, version } = options;
   await mkdir(folder, { recursive: true });
-  const api = new ApiConnection(options.api);
+  const api = openApiClient(options.api);
   const context: PodContext = {
     api,
     log,

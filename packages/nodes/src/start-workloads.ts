@@ -3,7 +3,8 @@
  * kube-scheduler. Like those they are API clients, so admission, quotas and policies apply to them.
  */
 import type { Log } from "@quorate/base";
-import { type ApiAccess, ApiConnection } from "./api/api-connection.ts";
+import type { ApiEndpoint } from "@quorate/client";
+import { openApiClient } from "./open-api-client.ts";
 import { cronJobController } from "./workloads/cron-jobs.ts";
 import { daemonSetController } from "./workloads/daemon-sets.ts";
 import { deploymentController } from "./workloads/deployments.ts";
@@ -20,8 +21,8 @@ const APPS = "/apis/apps/v1";
 const BATCH = "/apis/batch/v1";
 
 /** Run them once per cluster: they have no leader election. */
-export function startWorkloads(access: ApiAccess, log: Log): { stop(): Promise<void> } {
-  const api = new ApiConnection(access);
+export function startWorkloads(access: ApiEndpoint, log: Log): { stop(): Promise<void> } {
+  const api = openApiClient(access);
   const caches: ObjectCache[] = [];
   const follow = (of: CachedResource): ObjectCache => {
     const cache = new ObjectCache(api, of, log);

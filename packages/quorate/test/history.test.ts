@@ -16,7 +16,7 @@ test("the states of an object are told from now back to its creation, also once 
   const folder = await mkdtemp(join(tmpdir(), "quorate-history-"));
   t.teardown(() => rm(folder, { recursive: true }));
   await plane.writeKubeconfig(join(folder, "kubeconfig"));
-  const api = new ApiClient(await readWebhookKubeconfig("--kubeconfig", join(folder, "kubeconfig")), 1);
+  const api = new ApiClient(await readWebhookKubeconfig("--kubeconfig", join(folder, "kubeconfig")));
   t.teardown(() => api.close());
   const { client } = plane;
   const { signal } = new AbortController();

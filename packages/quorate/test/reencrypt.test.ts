@@ -11,7 +11,7 @@ const { signal } = new AbortController();
 test.before(async () => {
   plane = await startControlPlane();
   const { url, authority: ca, admin } = plane;
-  client = new ApiClient({ url, ca, cert: admin.certificate, key: admin.key }, 4);
+  client = new ApiClient({ url, ca, cert: admin.certificate, key: admin.key }, { connections: 4 });
 });
 
 test.after.always(async () => {

@@ -51,10 +51,10 @@ test("the command finds a request by its audit id, or says how one is kept", asy
   t.teardown(() => rm(folder, { recursive: true }));
   const file = join(folder, "kubeconfig");
   await plane.writeKubeconfig(file);
-  const client = new ApiClient(await readWebhookKubeconfig("--kubeconfig", file), 1);
+  const client = new ApiClient(await readWebhookKubeconfig("--kubeconfig", file));
   t.teardown(() => client.close());
   const headers = { "audit-id": "why-of-this", "x-quorate-why": "1" };
-  const answer = await client.ask({ path: "/api/v1/namespaces", headers }, new AbortController().signal);
+  const answer = await client.request({ path: "/api/v1/namespaces", headers }, new AbortController().signal);
   t.is(answer.status, 200);
   const found = await runCommand(["why", "why-of-this", `--kubeconfig=${file}`]);
   t.is(found.code, 0, found.stderr);

@@ -8,11 +8,10 @@ export async function askPlane(kubeconfig: string, path: string, body?: object):
     import("@quorate/client/api-client"),
     import("@quorate/server/webhook-kubeconfig"),
   ]);
-  const client = new ApiClient(await readWebhookKubeconfig("--kubeconfig", kubeconfig), 1);
+  const client = new ApiClient(await readWebhookKubeconfig("--kubeconfig", kubeconfig));
   try {
-    const sent = body && { method: "POST" as const, body: JSON.stringify(body) };
-    const question = { path, contentType: "application/json", ...sent };
-    const { status, body: answer } = await client.ask(question, new AbortController().signal);
+    const sent = body && { method: "POST", body: JSON.stringify(body) };
+    const { status, body: answer } = await client.request({ path, ...sent });
     if (status === 200) return answer;
     const why =
       status === 404

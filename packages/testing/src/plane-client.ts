@@ -2,11 +2,13 @@
  * A small client of a control plane in the same test: objects by apiVersion and kind, whatever defines them.
  * For more than this, any client takes the kubeconfig.
  */
-import type { IncomingMessage } from "node:http";
-import { Agent, request } from "node:https";
 import { text as textOf } from "node:stream/consumers";
+import { ApiClient } from "@quorate/client/api-client";
+import { ApiError } from "@quorate/client/api-error";
 import type { CertificateFiles } from "@quorate/cluster-pki/certificate-request";
 import { type ObjectEvent, watchEvents } from "./watch-events.ts";
+
+export { ApiError };
 
 /** What every object has; a test names its own types beside it. */
 export interface PlainObject {
@@ -41,20 +43,6 @@ export interface ListQuery {
   readonly asOf?: number;
 }
 
-/** An answer that is no success. */
-export class ApiError extends Error {
-  readonly code: number;
-  /** `NotFound`, `Conflict`, `Invalid`, ... */
-  readonly reason: string;
-
-  constructor(code: number, reason: string, message: string) {
-    super(message);
-    this.name = "ApiError";
-    this.code = code;
-    this.reason = reason;
-  }
-}
-
 /** Where the objects of a kind lie. */
 interface Place {
   readonly root: string;
@@ -77,17 +65,14 @@ const MERGE_TYPE = "application/merge-patch+json";
 
 /** Requests of one user. Every call rejects with an ApiError where the answer is no success. */
 export class PlaneClient {
-  readonly #url: string;
-  readonly #agent: Agent;
+  readonly #client: ApiClient;
   readonly #places = new Map<string, Place>();
-  readonly #userAgent: string;
   #isClosed = false;
 
   constructor(url: string, authority: string, credentials: CertificateFiles, userAgent = "") {
-    this.#userAgent = encodeURI(userAgent);
-    this.#url = url;
     const { certificate: cert, key } = credentials;
-    this.#agent = new Agent({ ca: authority, cert, key, keepAlive: true });
+    const headers = userAgent ? { "user-agent": encodeURI(userAgent) } : {};
+    this.#client = new ApiClient({ url, ca: authority, cert, key }, { headers, timeoutMs: 0, backoffMs: [] });
   }
 
   create<T extends PlainObject>(object: T): Promise<T> {
@@ -142,7 +127,7 @@ export class PlaneClient {
       const path = pathIn(await this.#placeOf(apiVersion, kind), namespace);
       const from = resourceVersion === "" ? WITH_OBJECTS : { resourceVersion };
       const asked = { watch: true, allowWatchBookmarks: true, labelSelector, fieldSelector, ...from };
-      return (await this.#send("GET", path + queryOf(asked))).setEncoding("utf8");
+      return this.#client.open("GET", path + queryOf(asked));
     };
     return watchEvents(open, () => this.#isClosed);
   }
@@ -153,29 +138,12 @@ export class PlaneClient {
 
   /** Any request; gives what the answer's JSON holds. */
   async request(method: string, path: string, body?: unknown, contentType = JSON_TYPE): Promise<unknown> {
-    return contentOf(await this.#send(method, path, body, contentType));
+    return contentOf(await textOf(await this.#client.open(method, path, body, contentType)));
   }
 
   close(): void {
     this.#isClosed = true;
-    this.#agent.destroy();
-  }
-
-  async #send(method: string, path: string, body?: unknown, type = JSON_TYPE): Promise<IncomingMessage> {
-    const sent = body === undefined ? undefined : JSON.stringify(body);
-    const headers = {
-      ...(sent && { "content-type": type, "content-length": Buffer.byteLength(sent) }),
-      ...(this.#userAgent && { "user-agent": this.#userAgent }),
-    };
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const options = { method, agent: this.#agent, headers };
-      request(new URL(path, this.#url), options, resolve).on("error", reject).end(sent);
-    });
-    const { statusCode = 0 } = response;
-    if (statusCode < 400) return response;
-    const status = await contentOf(response);
-    const { reason = "", message = status } = typeof status === "string" ? {} : status;
-    throw new ApiError(statusCode, String(reason), String(message));
+    this.#client.close();
   }
 
   async #write<T extends PlainObject>(
@@ -211,8 +179,7 @@ export class PlaneClient {
   }
 }
 
-async function contentOf(response: IncomingMessage): Promise<Record<string, unknown> | string> {
-  const text = await textOf(response);
+function contentOf(text: string): unknown {
   try {
     return text.startsWith("{") ? JSON.parse(text) : text;
   } catch {

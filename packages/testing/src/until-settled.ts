@@ -1,7 +1,7 @@
 /** Waits until the loops of a control plane have caught up with what was written. */
 import { setImmediate as nextTurn, setTimeout as pause } from "node:timers/promises";
 import { type Clock, CodedError } from "@quorate/base";
-import { keysAtWork } from "@quorate/controllers";
+import { keysAtWork } from "@quorate/client/work-queue";
 import { pullFollowers } from "@quorate/registry";
 
 /** What is looked at. */

@@ -1,5 +1,8 @@
 /** The events of a watch for the client of a test: it goes on where its connection broke. */
+
+import type { IncomingMessage } from "node:http";
 import { setTimeout as pause } from "node:timers/promises";
+import { linesOf } from "@quorate/client";
 
 /** One change; what was there before the watch comes as ADDED. */
 export interface ObjectEvent<T> {
@@ -13,7 +16,7 @@ const TOO_MANY = 429;
 
 /** Ends once `isClosed`; rejects with refusals that another try would meet. After a 410 it begins anew. */
 export async function* watchEvents<T>(
-  open: (resourceVersion: string) => Promise<AsyncIterable<string>>,
+  open: (resourceVersion: string) => Promise<IncomingMessage>,
   isClosed: () => boolean,
 ): AsyncGenerator<ObjectEvent<T>, void> {
   let version = "";
@@ -35,14 +38,5 @@ export async function* watchEvents<T>(
         throw error;
     }
     await pause(RETRY_MS);
-  }
-}
-
-async function* linesOf(parts: AsyncIterable<string>): AsyncGenerator<string> {
-  let rest = "";
-  for await (const part of parts) {
-    const lines = (rest + part).split("\n");
-    rest = lines.pop()!;
-    yield* lines;
   }
 }

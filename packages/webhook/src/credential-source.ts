@@ -22,6 +22,8 @@ export interface CredentialSettings extends Credentials {
   readonly keyFile?: string;
   readonly caFile?: string;
   readonly exec?: ExecPlugin;
+  readonly username?: string;
+  readonly password?: string;
 }
 
 const REREAD_MS = 10_000;
@@ -48,6 +50,18 @@ export class CredentialSource {
     // The settings may be old: those of admission webhooks are read at the start, long before a first call.
     if (this.#hasFiles) this.#filesDueAtMs = 0;
     if (exec) this.#pluginDueAtMs = 0;
+  }
+
+  /** What `get` returned last. */
+  get current(): Credentials {
+    return this.#current;
+  }
+
+  /** The Authorization header for the current credentials. */
+  get authorization(): string | undefined {
+    const { username, password = "" } = this.#settings;
+    if (this.#current.token) return `Bearer ${this.#current.token}`;
+    return username && `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}`;
   }
 
   /** Rejects only where the plugin fails. */

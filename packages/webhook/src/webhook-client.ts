@@ -19,8 +19,6 @@ export interface WebhookEndpoint extends CredentialSettings {
   readonly proxyUrl?: string;
   /** Impersonate-User and its like, as name and value. */
   readonly impersonation?: readonly (readonly [string, string])[];
-  readonly username?: string;
-  readonly password?: string;
   readonly serverName?: string;
   readonly skipsVerification?: boolean;
   /** `host:port` that the server and messages are told, where the URL has an address instead. */
@@ -34,6 +32,8 @@ export interface ExchangeOptions {
   readonly answerBytesMax?: number;
   /** Another path of the same server, with its query. */
   readonly path?: string;
+  /** Returns a redirect instead of following it. */
+  readonly returnsRedirects?: boolean;
   /** Which trace it is part of. */
   readonly traceparent?: string;
 }
@@ -62,7 +62,7 @@ export class WebhookClient {
     this.#endpoint = endpoint;
     const url = new URL(endpoint.url);
     const { ca, cert, key, serverName, skipsVerification, knownAs = url.host } = endpoint;
-    const proxy = proxyOf(endpoint, url);
+    const proxy = connect ? undefined : proxyOf(endpoint, url);
     const tls = url.protocol === "https:" ? { ca, cert, key, serverName, skipsVerification } : undefined;
     const forwarder = tls === undefined ? proxy : undefined;
     const target = forwarder ?? {
@@ -84,7 +84,7 @@ export class WebhookClient {
       ...(endpoint.impersonation ?? []),
     ]);
     // A token that no header can carry is refused now, not with each call.
-    this.#authorization(endpoint);
+    this.#authorization();
   }
 
   /** Connections that are open now. */
@@ -131,24 +131,25 @@ export class WebhookClient {
 
   /**
    * The response, whatever its status: redirects within the server are followed, gzip and YAML are decoded.
-   * Rejects with a TransportError where there is none.
+   * Rejects with a TransportError where there is none. Without a body the request is a GET.
    */
-  async exchange(body: string, options: ExchangeOptions): Promise<HttpAnswer> {
+  async exchange(body: string | undefined, options: ExchangeOptions): Promise<HttpAnswer> {
     const { timeoutMs, answerBytesMax: bodyBytesMax = ANSWER_BYTES_MAX, traceparent } = options;
     const endsAt = performance.now() + timeoutMs;
     const pending = this.#credentials.get();
     const credentials = pending instanceof Promise ? await inTime(pending, timeoutMs) : pending;
     if (!this.#isForwarded) this.#pool.useCertificates(credentials);
     const trace = traceparent === undefined ? "" : `traceparent: ${traceparent}\r\n`;
-    const headers = this.#headers + this.#authorization(credentials) + trace;
-    let [path, isPost] = [options.path ?? this.path, true];
+    const headers = this.#headers + this.#authorization() + trace;
+    let [path, isPost] = [options.path ?? this.path, body !== undefined];
     for (let redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
       const head = `${this.#isForwarded ? this.origin : ""}${path} HTTP/1.1\r\n${headers}`;
-      const request = isPost ? `POST ${head}${contentHeaders(body)}\r\n${body}` : `GET ${head}\r\n`;
+      const request = isPost ? `POST ${head}${contentHeaders(body!)}\r\n${body}` : `GET ${head}\r\n`;
       const leftMs = Math.max(1, endsAt - performance.now());
       const response = await this.#pool.exchange(request, { timeoutMs: leftMs, bodyBytesMax });
       if (response.status === 401) this.#credentials.refused();
-      const location = REDIRECTS.has(response.status) ? response.headers.get("location") : undefined;
+      const isRedirect = REDIRECTS.has(response.status) && !options.returnsRedirects;
+      const location = isRedirect ? response.headers.get("location") : undefined;
       if (location === undefined) return isEncoded(response) ? decodeBody(response, bodyBytesMax) : response;
       path = this.#pathOf(location, path);
       isPost &&= response.status >= 307;
@@ -164,10 +165,8 @@ export class WebhookClient {
     throw new TransportError("exchange", `it redirects to another server: ${goQuote(location)}`);
   }
 
-  #authorization({ token }: Credentials): string {
-    const { username, password = "" } = this.#endpoint;
-    const basic = username && `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}`;
-    return headerLines([["authorization", token ? `Bearer ${token}` : basic]]);
+  #authorization(): string {
+    return headerLines([["authorization", this.#credentials.authorization]]);
   }
 
   close(): void {

@@ -4,11 +4,11 @@
  * each server is probed every 30 s, since many failures cause no event.
  */
 import { messageOf } from "@quorate/base";
+import { WorkQueue } from "@quorate/client/work-queue";
 import { hasField, type KubernetesObject, objectIn, stringIn } from "@quorate/object";
 import { ObjectFollower, type ResourceStore, type StoredObject } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
 import type { RemoteServers } from "../remote-servers.ts";
-import { WorkQueue } from "../work-queue.ts";
 import { changeObject, findObject } from "../write-as-server.ts";
 import { type Availability, LOCAL, setAvailability } from "./availability.ts";
 import { checkService, SERVICE_LABEL } from "./check-service.ts";

@@ -2,10 +2,11 @@
  * CRD auto-registration: creates an APIService for every group version of a CRD, and deletes it once its CRDs
  * are gone. One that a user created is left alone: it may point to an aggregated API server.
  */
+
+import { WorkQueue } from "@quorate/client/work-queue";
 import type { KubernetesObject } from "@quorate/object";
 import { CompleteFollower, ObjectFollower, type ResourceStore } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
-import { WorkQueue } from "../work-queue.ts";
 import { createIfAbsent, hasStatus, serverContext } from "../write-as-server.ts";
 
 const MANAGED = "kube-aggregator.kubernetes.io/automanaged";

@@ -3,6 +3,8 @@
  * every member serves the CRD, and deletes the custom resources of terminating CRDs. Several CRDs are
  * reconciled concurrently; names that are reserved but not yet written count as in use.
  */
+
+import { WorkQueue } from "@quorate/client/work-queue";
 import {
   formatTime,
   type JsonObject,
@@ -14,7 +16,6 @@ import {
 } from "@quorate/object";
 import { ObjectFollower, type ResourceStore } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
-import { WorkQueue } from "../work-queue.ts";
 import { changeObject, findObject } from "../write-as-server.ts";
 import { takenNames } from "./accepted-names.ts";
 import { updateCrdStatus } from "./crd-conditions.ts";

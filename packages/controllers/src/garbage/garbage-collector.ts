@@ -3,10 +3,11 @@
  * policies Foreground (dependents first) and Orphan (dependents lose the owner reference). Every write has
  * uid and resourceVersion preconditions, so a second garbage collector does no harm.
  */
+
+import { WorkQueue } from "@quorate/client/work-queue";
 import type { KubernetesObject, ObjectMeta, OwnerReference } from "@quorate/object";
 import type { DeleteOptions, ResourceStore } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
-import { WorkQueue } from "../work-queue.ts";
 import { changeObject, findObject, hasStatus, serverContext } from "../write-as-server.ts";
 import { type ObjectName, parseGraphKey } from "./graph-key.ts";
 import { OwnerGraph } from "./owner-graph.ts";

@@ -7,12 +7,12 @@
  * the finalizer is removed.
  */
 
+import { WorkQueue } from "@quorate/client/work-queue";
 import type { JsonObject } from "@quorate/object";
 import { formatTime, type KubernetesObject, listIn, stringsIn } from "@quorate/object";
 import { ObjectFollower, type ResourceStore } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
 import type { RemoteServers } from "../remote-servers.ts";
-import { WorkQueue } from "../work-queue.ts";
 import { changeObject, findObject, serverContext } from "../write-as-server.ts";
 import { updateNamespaceConditions } from "./namespace-conditions.ts";
 import { type ContentPass, deleteNamespaceContent } from "./namespace-content.ts";

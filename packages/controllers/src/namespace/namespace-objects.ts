@@ -2,10 +2,11 @@
  * Ensures an object in every active namespace: creates it with the namespace, and restores it when it is
  * deleted or changed. Shared by `serviceaccount-controller` and `root-ca-certificate-publisher-controller`.
  */
+
+import { WorkQueue } from "@quorate/client/work-queue";
 import { type KubernetesObject, parseFieldSelector } from "@quorate/object";
 import { ObjectFollower, type ResourceStore } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
-import { WorkQueue } from "../work-queue.ts";
 import { changeObject, createIfAbsent, findObject, hasStatus } from "../write-as-server.ts";
 
 /** Which object, and how it is created and reconciled. */

@@ -4,11 +4,11 @@
  * policy in several steps does not conflict with status updates.
  */
 
+import { WorkQueue } from "@quorate/client/work-queue";
 import { policyWarnings } from "@quorate/kinds";
 import { type JsonObject, type KubernetesObject, numberIn } from "@quorate/object";
 import { ObjectFollower, type ResourceStore, type StoredObject } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
-import { WorkQueue } from "../work-queue.ts";
 import { changeObject, findObject } from "../write-as-server.ts";
 
 const GROUP = "admissionregistration.k8s.io";

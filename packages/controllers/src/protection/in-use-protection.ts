@@ -2,10 +2,11 @@
  * In-use protection: a finalizer that is removed once its object is being deleted and is no longer in use.
  * Shared by kube-controller-manager's three protection controllers.
  */
+
+import { WorkQueue } from "@quorate/client/work-queue";
 import type { KubernetesObject } from "@quorate/object";
 import { ObjectFollower, type ResourceStore } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
-import { WorkQueue } from "../work-queue.ts";
 import { changeObject, findObject } from "../write-as-server.ts";
 
 /** The protected resource, its finalizer, and its users. */

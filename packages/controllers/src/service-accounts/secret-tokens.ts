@@ -2,6 +2,8 @@
  * serviceaccount-token-controller: fills Secrets of type kubernetes.io/service-account-token with the token,
  * root CA and namespace of the service account in their annotation, and deletes them with it.
  */
+
+import { WorkQueue } from "@quorate/client/work-queue";
 import {
   type JsonObject,
   type KubernetesObject,
@@ -12,7 +14,6 @@ import {
 } from "@quorate/object";
 import { ObjectFollower, type ResourceStore, type StoredObject } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
-import { WorkQueue } from "../work-queue.ts";
 import { changeObject, findObject, hasStatus, serverContext } from "../write-as-server.ts";
 
 /** What is needed to issue tokens. */

@@ -50,9 +50,10 @@ export async function startLocalNodes(options: LocalNodesOptions): Promise<Local
     import("@quorate/cluster-pki/authority"),
   ]);
   const accessOf = ({ certificate, key }: CertificateFiles) => ({
+    url: urls[0]!,
     urls,
-    authority: authority.certificate,
-    certificate,
+    ca: authority.certificate,
+    cert: certificate,
     key,
   });
   const start = async (name: string): Promise<RunningNode> => {

@@ -3,8 +3,8 @@
  * minutes, and registers the node again if it was deleted.
  */
 import { type Log, messageOf } from "@quorate/base";
+import { type ApiClient, ApiError, STRATEGIC_PATCH } from "@quorate/client";
 import { formatMicroTime, type KubernetesObject } from "@quorate/object";
-import { type ApiConnection, ApiError, STRATEGIC_PATCH } from "../api/api-connection.ts";
 import { type NodeIdentity, nodeObject, nodeStatus } from "./node-object.ts";
 
 const LEASE_SECONDS = 40;
@@ -15,14 +15,14 @@ const LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases";
 
 /** Works from `start` to `stop`. */
 export class NodeHeartbeat {
-  readonly #api: ApiConnection;
+  readonly #api: ApiClient;
   readonly #identity: NodeIdentity;
   readonly #log: Log;
   #timer: NodeJS.Timeout | undefined;
   #toldMs = 0;
   #isStopped = false;
 
-  constructor(api: ApiConnection, identity: NodeIdentity, log: Log) {
+  constructor(api: ApiClient, identity: NodeIdentity, log: Log) {
     this.#api = api;
     this.#identity = identity;
     this.#log = log;

@@ -1,6 +1,7 @@
 /** The environment of a container's processes, from its pod and the ConfigMaps and Secrets that it names. */
 
 import { lookupTable } from "@quorate/base";
+import type { ApiClient } from "@quorate/client";
 import {
   fieldOf,
   type JsonObject,
@@ -9,14 +10,13 @@ import {
   objectsIn,
   stringIn,
 } from "@quorate/object";
-import type { ApiConnection } from "../api/api-connection.ts";
 import { namedData } from "./named-data.ts";
 
 type Texts = Record<string, string>;
 
 /** A missing ConfigMap or Secret counts as empty. */
 export async function environmentOf(
-  api: ApiConnection,
+  api: ApiClient,
   pod: KubernetesObject,
   container: JsonObject,
 ): Promise<Texts> {

@@ -1,15 +1,16 @@
 /** Records Events for pods, best effort: they are neither awaited nor retried. */
+
+import type { ApiClient } from "@quorate/client";
 import { formatTime, type KubernetesObject } from "@quorate/object";
-import type { ApiConnection } from "../api/api-connection.ts";
 
 let count = 0;
 
 /** The event recorder of one node. */
 export class EventWriter {
-  readonly #api: ApiConnection;
+  readonly #api: ApiClient;
   readonly #nodeName: string;
 
-  constructor(api: ApiConnection, nodeName: string) {
+  constructor(api: ApiClient, nodeName: string) {
     this.#api = api;
     this.#nodeName = nodeName;
   }

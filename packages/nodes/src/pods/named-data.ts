@@ -1,10 +1,11 @@
 /** Reads the data of ConfigMaps and Secrets as bytes. */
+
+import type { ApiClient } from "@quorate/client";
 import { objectIn } from "@quorate/object";
-import type { ApiConnection } from "../api/api-connection.ts";
 
 /** The values by their keys; none if there is no such object. */
 export async function namedData(
-  api: ApiConnection,
+  api: ApiClient,
   namespace: string,
   kind: "configmaps" | "secrets",
   name: string,

@@ -1,11 +1,11 @@
 /** The dependencies that a node passes to its pods. */
 import type { Log } from "@quorate/base";
-import type { ApiConnection } from "../api/api-connection.ts";
+import type { ApiClient } from "@quorate/client";
 import type { Isolation } from "../containers/container-root.ts";
 
 /** The same for all pods of a node. */
 export interface PodContext {
-  readonly api: ApiConnection;
+  readonly api: ApiClient;
   readonly log: Log;
   readonly nodeName: string;
   readonly hostIp: string;

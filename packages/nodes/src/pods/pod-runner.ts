@@ -5,6 +5,7 @@
 import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { messageOf } from "@quorate/base";
+import { ApiError } from "@quorate/client";
 import {
   isTrueIn,
   type JsonObject,
@@ -13,7 +14,6 @@ import {
   objectsIn,
   stringIn,
 } from "@quorate/object";
-import { ApiError } from "../api/api-connection.ts";
 import { ContainerLog } from "../containers/container-log.ts";
 import { ContainerProcess } from "../containers/container-process.ts";
 import { ContainerRoot } from "../containers/container-root.ts";

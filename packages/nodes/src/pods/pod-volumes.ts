@@ -4,6 +4,7 @@
  */
 import { mkdir, rename, stat, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
+import type { ApiClient } from "@quorate/client";
 import {
   hasField,
   isTrueIn,
@@ -14,7 +15,6 @@ import {
   objectsIn,
   stringIn,
 } from "@quorate/object";
-import type { ApiConnection } from "../api/api-connection.ts";
 import type { Mount } from "../containers/container-root.ts";
 import { fieldAt } from "./environment.ts";
 import { namedData } from "./named-data.ts";
@@ -25,11 +25,11 @@ const MODE = 0o644;
 
 /** The volumes of one pod. */
 export class PodVolumes {
-  readonly #api: ApiConnection;
+  readonly #api: ApiClient;
   readonly #folder: string;
   readonly #written = new Map<string, { readonly atMs: number; readonly done: Promise<void> }>();
 
-  constructor(api: ApiConnection, folder: string) {
+  constructor(api: ApiClient, folder: string) {
     this.#api = api;
     this.#folder = folder;
   }

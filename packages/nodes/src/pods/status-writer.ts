@@ -1,14 +1,14 @@
 /** Writes a pod's status: one write at a time, always the newest state, retried until it is accepted. */
 import { setTimeout as delay } from "node:timers/promises";
 import { type Log, messageOf } from "@quorate/base";
+import { type ApiClient, ApiError, STRATEGIC_PATCH } from "@quorate/client";
 import { type JsonObject, jsonEqual } from "@quorate/object";
-import { type ApiConnection, ApiError, STRATEGIC_PATCH } from "../api/api-connection.ts";
 
 const PAUSE_MS = 1_000;
 
 /** Whose status it is, and how it is made. */
 export interface StatusWriterOptions {
-  readonly api: ApiConnection;
+  readonly api: ApiClient;
   readonly log: Log;
   /** Of the pod. */
   readonly path: string;

@@ -4,8 +4,8 @@
  */
 import type { TLSSocket } from "node:tls";
 import { BoundedCache } from "@quorate/base";
+import type { ApiClient } from "@quorate/client";
 import { objectIn } from "@quorate/object";
-import type { ApiConnection } from "../api/api-connection.ts";
 
 const ALLOWED_MS = 300_000;
 const REFUSED_MS = 30_000;
@@ -20,11 +20,11 @@ export interface Denial {
 
 /** The authorizer of one node. */
 export class KubeletAuthorizer {
-  readonly #api: ApiConnection;
+  readonly #api: ApiClient;
   readonly #nodeName: string;
   readonly #known = new BoundedCache<string, { isAllowed: boolean; untilMs: number }>(KNOWN_MAX);
 
-  constructor(api: ApiConnection, nodeName: string) {
+  constructor(api: ApiClient, nodeName: string) {
     this.#api = api;
     this.#nodeName = nodeName;
   }

@@ -1,5 +1,6 @@
 /** cronjob-controller: creates a Job each time that a schedule is due. */
 import type { Log } from "@quorate/base";
+import { ApiError } from "@quorate/client";
 import {
   formatTime,
   hasField,
@@ -10,7 +11,6 @@ import {
   objectsIn,
   stringIn,
 } from "@quorate/object";
-import { ApiError } from "../api/api-connection.ts";
 import { lastDueMs } from "./cron-times.ts";
 import { hasCondition, type ObjectCache } from "./object-cache.ts";
 import { OwnerController } from "./owner-controller.ts";

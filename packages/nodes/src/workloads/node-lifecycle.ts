@@ -3,7 +3,7 @@
  * and sets the conditions of a node without heartbeats to Unknown.
  */
 import { type Log, SystemClock } from "@quorate/base";
-import { WorkQueue } from "@quorate/controllers/work-queue";
+import { WorkQueue } from "@quorate/client/work-queue";
 import { formatTime, type KubernetesObject, objectsIn, stringIn } from "@quorate/object";
 import { hasCondition, keyOf, type ObjectCache } from "./object-cache.ts";
 

@@ -3,9 +3,8 @@
  * repeat because the watch lags.
  */
 import type { Log } from "@quorate/base";
+import { type ApiClient, ApiError, Reflector, STRATEGIC_PATCH } from "@quorate/client";
 import { type KubernetesObject, objectsIn, stringIn } from "@quorate/object";
-import { type ApiConnection, ApiError, STRATEGIC_PATCH } from "../api/api-connection.ts";
-import { Reflector } from "../api/reflector.ts";
 
 /** Which resource: the path of its group version, and its plural. */
 export interface CachedResource {
@@ -31,14 +30,14 @@ export function keyOf({ metadata }: KubernetesObject): string {
 
 /** Watches and caches all namespaces from construction until `stop`. */
 export class ObjectCache {
-  readonly #api: ApiConnection;
+  readonly #api: ApiClient;
   readonly #of: CachedResource;
   readonly #followed: Reflector;
   readonly #objects = new Map<string, KubernetesObject>();
   readonly #byOwner = new Map<string, Set<string>>();
   readonly #listeners: ChangeListener[] = [];
 
-  constructor(api: ApiConnection, of: CachedResource, log: Log) {
+  constructor(api: ApiClient, of: CachedResource, log: Log) {
     this.#api = api;
     this.#of = of;
     this.#followed = new Reflector(

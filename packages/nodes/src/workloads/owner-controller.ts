@@ -3,7 +3,7 @@
  * the owner. One reconcile per object at a time; failures are retried.
  */
 import { type Log, SystemClock } from "@quorate/base";
-import { WorkQueue } from "@quorate/controllers/work-queue";
+import { WorkQueue } from "@quorate/client/work-queue";
 import type { KubernetesObject } from "@quorate/object";
 import { keyOf, type ObjectCache } from "./object-cache.ts";
 

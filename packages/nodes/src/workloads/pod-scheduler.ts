@@ -3,9 +3,9 @@
  * kube-scheduler holds its Lease.
  */
 import { type Log, messageOf, SystemClock } from "@quorate/base";
-import { WorkQueue } from "@quorate/controllers/work-queue";
+import { type ApiClient, ApiError } from "@quorate/client";
+import { WorkQueue } from "@quorate/client/work-queue";
 import { formatTime, type KubernetesObject, listIn, numberIn, objectsIn, stringIn } from "@quorate/object";
-import { type ApiConnection, ApiError } from "../api/api-connection.ts";
 import { unfitReason } from "./node-fit.ts";
 import { keyOf, type ObjectCache } from "./object-cache.ts";
 import { isActive } from "./pods-of-template.ts";
@@ -18,14 +18,14 @@ const RETRY_MS = 5_000;
 
 /** Runs from construction until `stop`. */
 export class PodScheduler {
-  readonly #api: ApiConnection;
+  readonly #api: ApiClient;
   readonly #pods: ObjectCache;
   readonly #nodes: ObjectCache;
   readonly #queue: WorkQueue;
   #lookedMs = 0;
   #hasScheduler = false;
 
-  constructor(api: ApiConnection, pods: ObjectCache, nodes: ObjectCache, log: Log) {
+  constructor(api: ApiClient, pods: ObjectCache, nodes: ObjectCache, log: Log) {
     this.#api = api;
     this.#pods = pods;
     this.#nodes = nodes;

@@ -3,6 +3,7 @@
  * rolling update goes from the highest ordinal to the lowest, each once the others are ready.
  */
 import type { Log } from "@quorate/base";
+import { ApiError } from "@quorate/client";
 import {
   hasField,
   type JsonObject,
@@ -12,7 +13,6 @@ import {
   objectsIn,
   stringIn,
 } from "@quorate/object";
-import { ApiError } from "../api/api-connection.ts";
 import type { ObjectCache } from "./object-cache.ts";
 import { OwnerController } from "./owner-controller.ts";
 import { isActive, isReady, podOf, templateHash } from "./pods-of-template.ts";

@@ -1,6 +1,7 @@
 /** `quorate node`: a node without a machine for a cluster that has none, until Ctrl-C. */
 import { dirname, join, resolve } from "node:path";
 import { CodedError } from "@quorate/base";
+import type { ApiEndpoint } from "@quorate/client";
 import type { CertificateFiles } from "@quorate/cluster-pki/certificate-request";
 import { shownPath } from "@quorate/host/shown-path";
 import { untilAskedToStop } from "@quorate/host/stop-signals";
@@ -43,16 +44,16 @@ function labelsOf(texts: readonly string[]): Record<string, string> {
  * Who the node is: signed by the cluster's authority where its key lies beside the kubeconfig, else whoever
  * the kubeconfig names.
  */
-async function credentialsOf(flags: NodeFlags): Promise<Pick<NodeOptions, "api" | "tls">> {
+async function credentialsOf(
+  flags: NodeFlags,
+): Promise<Pick<NodeOptions, "api" | "tls"> & { user: ApiEndpoint }> {
   const file = resolve(flags.kubeconfig);
   const { readWebhookKubeconfig } = await import("@quorate/server/webhook-kubeconfig");
   const { readClusterAuthority, readMembers } = await import("@quorate/cluster-pki/user-kubeconfig");
-  const { url, ca, cert, key } = await readWebhookKubeconfig("--kubeconfig", file);
-  if (ca === undefined || cert === undefined || key === undefined) {
-    throw new CodedError(
-      "BAD_FLAGS",
-      `--kubeconfig ${shownPath(file)} must have certificate-authority, client-certificate and client-key`,
-    );
+  const endpoint = await readWebhookKubeconfig("--kubeconfig", file);
+  const { url, ca, proxyUrl, serverName, skipsVerification } = endpoint;
+  if (ca === undefined) {
+    throw new CodedError("BAD_FLAGS", `--kubeconfig ${shownPath(file)} must have certificate-authority`);
   }
   const authority = await readClusterAuthority(dirname(file)).catch((error: unknown) => {
     if (error instanceof CodedError && error.code === "NO_AUTHORITY") return undefined;
@@ -70,9 +71,20 @@ async function credentialsOf(flags: NodeFlags): Promise<Pick<NodeOptions, "api" 
     const { nodeCertificateRequest } = await import("@quorate/local-cluster/start-local-nodes");
     own = await issueCertificate(authority, nodeCertificateRequest(flags.name, hosts));
   }
-  const client = authority === undefined ? { certificate: cert, key } : own;
+  const user = { ...endpoint, urls };
+  const node = {
+    url,
+    urls,
+    ca,
+    proxyUrl,
+    serverName,
+    skipsVerification,
+    cert: own.certificate,
+    key: own.key,
+  };
   return {
-    api: { urls, authority: ca, ...client },
+    user,
+    api: authority === undefined ? user : node,
     tls: { cert: own.certificate, key: own.key, clientCa: ca },
   };
 }
@@ -83,7 +95,7 @@ async function runNode(flags: NodeFlags): Promise<void> {
     const { openLog } = await import("@quorate/server/member-log");
     const logger = openLog(flags.logLevel, flags.name);
     const { startNode, startWorkloads } = await import("@quorate/nodes");
-    const credentials = await credentialsOf(flags);
+    const { user, ...credentials } = await credentialsOf(flags);
     const log: NodeOptions["log"] = (level, message, fields) => logger[level](fields ?? {}, message);
     const node = await startNode({
       ...credentials,
@@ -96,9 +108,8 @@ async function runNode(flags: NodeFlags): Promise<void> {
       version: KUBERNETES_RELEASE,
       log,
     });
-    const workloads = flags.workloads
-      ? startWorkloads(await managerOf(flags, credentials.api), log)
-      : undefined;
+    // The controllers need more permissions than a node has: they run as the kubeconfig's user.
+    const workloads = flags.workloads ? startWorkloads(user, log) : undefined;
     log("info", "the node is ready", { node: node.name, port: node.port });
     await stopping.asked;
     await workloads?.stop();
@@ -106,13 +117,6 @@ async function runNode(flags: NodeFlags): Promise<void> {
   } finally {
     stopping.close();
   }
-}
-
-/** The loops may do more than a node: they are who the kubeconfig names. */
-async function managerOf({ kubeconfig }: NodeFlags, api: NodeOptions["api"]): Promise<NodeOptions["api"]> {
-  const { readWebhookKubeconfig } = await import("@quorate/server/webhook-kubeconfig");
-  const { cert, key } = await readWebhookKubeconfig("--kubeconfig", resolve(kubeconfig));
-  return { ...api, certificate: cert!, key: key! };
 }
 
 /** The command with its flags. */

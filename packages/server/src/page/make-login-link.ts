@@ -35,7 +35,7 @@ const APPLY = "application/apply-patch+yaml";
 /** The link to the server of a kubeconfig, made as its user. */
 export async function loginLinkBy(kubeconfig: string, role: string, lastsMs: number): Promise<string> {
   const endpoint = await readWebhookKubeconfig("--kubeconfig", kubeconfig);
-  const client = new ApiClient(endpoint, 1);
+  const client = new ApiClient(endpoint);
   try {
     const options = { server: new URL(endpoint.url).origin, role, lastsSeconds: Math.ceil(lastsMs / 1000) };
     return await makeLoginLink(client, options, new AbortController().signal);
@@ -46,10 +46,10 @@ export async function loginLinkBy(kubeconfig: string, role: string, lastsMs: num
 
 /** Links that nobody has opened leave their secrets behind. */
 async function removeExpired(client: ApiClient, signal: AbortSignal): Promise<void> {
-  const { body } = await client.ask({ path: `${SECRETS}?fieldSelector=type=${LOGIN_TYPE}` }, signal);
+  const { body } = await client.request({ path: `${SECRETS}?fieldSelector=type=${LOGIN_TYPE}` }, signal);
   for (const { metadata, data } of objectsIn(body, "items")) {
     if (Number(Buffer.from(stringIn(data, "expires"), "base64").toString()) > Date.now()) continue;
-    await client.ask({ method: "DELETE", path: `${SECRETS}/${stringIn(metadata, "name")}` }, signal);
+    await client.request({ method: "DELETE", path: `${SECRETS}/${stringIn(metadata, "name")}` }, signal);
   }
 }
 
@@ -62,9 +62,9 @@ async function removeExpiredAccounts(
   account: string,
   signal: AbortSignal,
 ): Promise<number> {
-  const { status, body } = await client.ask({ path: BINDINGS }, signal);
+  const { status, body } = await client.request({ path: BINDINGS }, signal);
   if (status !== 200) return 0;
-  const remove = (path: string) => client.ask({ method: "DELETE", path }, signal);
+  const remove = (path: string) => client.request({ method: "DELETE", path }, signal);
   let expiresMs = 0;
   for (const binding of objectsIn(body, "items") as unknown as KubernetesObject[]) {
     const { name } = binding.metadata;
@@ -87,7 +87,7 @@ export async function makeLoginLink(
   const account = pageAccountName(role);
   const send = async (method: "POST" | "PATCH", path: string, object: object) => {
     const contentType = method === "PATCH" ? APPLY : "application/json";
-    const { status, body } = await client.ask(
+    const { status, body } = await client.request(
       { method, path, body: JSON.stringify(object), contentType },
       signal,
     );

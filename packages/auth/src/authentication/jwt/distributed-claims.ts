@@ -3,14 +3,14 @@
  * issuers do so for users in very many groups. The place answers with another signed token.
  */
 import { type JsonObject, objectIn, stringIn } from "@quorate/object";
+import { type DocumentRoute, getDocument } from "@quorate/webhook";
 import { unverifiedIssuer } from "../../tokens/token-reader.ts";
-import { httpsGet, type IssuerRoute } from "./https-get.ts";
 
 const NAMES = "_claim_names";
 const SOURCES = "_claim_sources";
 
 /** How the answers are asked for and checked. */
-export interface DistributedClaimsOptions extends IssuerRoute {
+export interface DistributedClaimsOptions extends DocumentRoute {
   /** The claims of a token of any issuer that is meant for us; rejects where it can't be believed. */
   readonly read: (issuer: string, token: string) => Promise<JsonObject>;
 }
@@ -32,7 +32,7 @@ export async function withDistributedClaim(
   const url = stringIn(place, "endpoint");
   if (url === "") return claims;
   if (!url.startsWith("https://")) throw new Error(`the endpoint ${url} of claim "${claim}" is no https URL`);
-  const token = (await httpsGet(url, { ...route, token: stringIn(place, "access_token") })).trim();
+  const token = (await getDocument(url, route, stringIn(place, "access_token"))).trim();
   const found = await read(unverifiedIssuer(token) ?? "", token);
   if (Object.hasOwn(found, claim)) return { ...claims, [claim]: found[claim]! };
   throw new Error(`jwt returned by distributed claim endpoint "${url}" did not contain claim: ${claim}`);

@@ -7,12 +7,12 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { type Clock, type Log, messageOf, type Timer } from "@quorate/base";
 import { goQuote } from "@quorate/object";
+import { type DocumentRoute, getDocument } from "@quorate/webhook";
 import { decodeProtectedHeader } from "jose";
-import { httpsGet, type IssuerRoute } from "./https-get.ts";
 import { findPayload, type IssuerKey, parseKeySet } from "./key-set.ts";
 
 /** Where an issuer is, and who vouches for it. */
-export interface IssuerPlace extends IssuerRoute {
+export interface IssuerPlace extends DocumentRoute {
   /** As its tokens say it. */
   readonly url: string;
   /** Of the discovery document, where that lies elsewhere. */
@@ -124,7 +124,10 @@ export class IssuerKeys {
 
   async #discover(): Promise<string> {
     const { url, discoveryUrl = url.replace(/\/$/, "") + DISCOVERY } = this.#place;
-    const document = JSON.parse(await httpsGet(discoveryUrl, this.#place)) as Record<string, unknown> | null;
+    const document = JSON.parse(await getDocument(discoveryUrl, this.#place)) as Record<
+      string,
+      unknown
+    > | null;
     const { issuer, jwks_uri: keysUrl } = document ?? {};
     if (issuer !== url) {
       const what = "issuer did not match the issuer returned by provider";
@@ -137,7 +140,7 @@ export class IssuerKeys {
   async #fetch(url: string): Promise<void> {
     const { fetched } = this.#options;
     try {
-      const text = await httpsGet(url, this.#place);
+      const text = await getDocument(url, this.#place);
       this.#keys = parseKeySet(text);
       fetched?.(text);
     } catch (error) {

@@ -5,7 +5,7 @@
 import { type Clock, type Log, messageOf } from "@quorate/base";
 import type { Program } from "@quorate/cel";
 import { goQuote, type JsonObject, objectIn, objectsIn, stringIn, stringsIn } from "@quorate/object";
-import type { Connect } from "@quorate/webhook";
+import type { Connect, DocumentRoute } from "@quorate/webhook";
 import { unverifiedIssuer } from "../../tokens/token-reader.ts";
 import {
   refusedToken,
@@ -19,7 +19,6 @@ import type { UserInfo } from "../user-info.ts";
 import { evaluate, forExpressions, programOf, userValue } from "./claim-expressions.ts";
 import { ClaimMapping, notOfType } from "./claim-mapping.ts";
 import { withDistributedClaim } from "./distributed-claims.ts";
-import type { IssuerRoute } from "./https-get.ts";
 import { IssuerKeys } from "./issuer-keys.ts";
 import type { JwtMetrics } from "./jwt-metrics.ts";
 import { readRegisteredClaims } from "./registered-claims.ts";
@@ -60,7 +59,7 @@ function withScheme(issuer: string | undefined): string | undefined {
 export class JwtAuthenticator implements TokenAuthenticator {
   readonly issuer: string;
   readonly #ground: JwtGround;
-  readonly #route: IssuerRoute;
+  readonly #route: DocumentRoute;
   readonly #audiences: readonly string[];
   readonly #keys: IssuerKeys;
   /** Of issuers that claims are elsewhere at. */

@@ -41,7 +41,7 @@ async function showHistory(words: readonly string[], flags: HistoryFlags): Promi
     import("./object-history.ts"),
     import("@quorate/server/webhook-kubeconfig"),
   ]);
-  const client = new ApiClient(await readWebhookKubeconfig("--kubeconfig", flags.kubeconfig), 1);
+  const client = new ApiClient(await readWebhookKubeconfig("--kubeconfig", flags.kubeconfig));
   try {
     const { signal } = new AbortController();
     const { root, plural, isNamespaced } = await findResource(client, word, signal);

@@ -104,7 +104,7 @@ async function lastSince(
 ): Promise<JsonObject> {
   const name = place.path.split("/").pop();
   const query = `watch=1&timeoutSeconds=${SEARCH_SECONDS}&fieldSelector=metadata.name=${name}`;
-  const { text } = await client.ask(
+  const { text } = await client.request(
     { path: `${place.collection}?${query}&resourceVersion=${revision}` },
     signal,
   );

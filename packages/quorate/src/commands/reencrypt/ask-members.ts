@@ -30,7 +30,7 @@ export async function withContext<T>(
   context: string | undefined,
   work: (client: ApiClient) => Promise<T>,
 ): Promise<T> {
-  const client = new ApiClient(await readWebhookKubeconfig("--kubeconfig", file, context), 1);
+  const client = new ApiClient(await readWebhookKubeconfig("--kubeconfig", file, context));
   try {
     return await work(client);
   } finally {

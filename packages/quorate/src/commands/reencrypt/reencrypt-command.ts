@@ -30,7 +30,9 @@ async function reencrypt(wanted: readonly string[], flags: ReencryptFlags): Prom
     import("../../terminal/progress-line.ts"),
     import("@quorate/server/webhook-kubeconfig"),
   ]);
-  const client = new ApiClient(await readWebhookKubeconfig("--kubeconfig", flags.kubeconfig), flags.requests);
+  const client = new ApiClient(await readWebhookKubeconfig("--kubeconfig", flags.kubeconfig), {
+    connections: flags.requests,
+  });
   const stopping = untilAskedToStop();
   const controller = new AbortController();
   const { signal } = controller;

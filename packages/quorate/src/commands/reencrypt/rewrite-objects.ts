@@ -115,11 +115,11 @@ async function rewriteOne(
   { client, signal }: RewriteOptions,
 ): Promise<"written" | "current" | { readonly why: string }> {
   const folder = namespace === "" ? root : `${root}/namespaces/${encodeURIComponent(namespace)}`;
-  const { status, body } = await client.ask(
+  const { status, body } = await client.request(
     {
       method: "PATCH",
       path: `${folder}/${resource}/${encodeURIComponent(name)}`,
-      accept: NAME_ONLY,
+      headers: { accept: NAME_ONLY },
       contentType: "application/merge-patch+json",
       body: "{}",
     },

@@ -3,7 +3,7 @@ import type { IncomingMessage } from "node:http";
 import { setTimeout as delay } from "node:timers/promises";
 import { type Log, messageOf } from "@quorate/base";
 import { type KubernetesObject, objectsIn } from "@quorate/object";
-import type { ApiConnection } from "./api-connection.ts";
+import type { ApiClient } from "./api-client.ts";
 
 const PAUSE_MS = 500;
 /** A watch that is silent for this long is restarted: bookmarks arrive every minute. */
@@ -17,7 +17,7 @@ export interface ReflectorHandlers {
 
 /** What is watched. */
 export interface ReflectorOptions {
-  readonly api: ApiConnection;
+  readonly api: ApiClient;
   /** Path and query of the list. */
   readonly path: string;
   readonly log: Log;
@@ -34,7 +34,7 @@ export class Reflector {
   constructor(options: ReflectorOptions, handlers: ReflectorHandlers) {
     this.#options = options;
     this.#handlers = handlers;
-    void this.#follow();
+    void this.#run();
   }
 
   stop(): void {
@@ -42,14 +42,14 @@ export class Reflector {
     this.#response?.destroy();
   }
 
-  async #follow(): Promise<void> {
+  async #run(): Promise<void> {
     const { path, log } = this.#options;
     while (!this.#isStopped) {
       try {
         await this.#watch(await this.#list());
       } catch (error) {
         if (this.#isStopped) return;
-        log("debug", "following the API begins anew", { path, why: messageOf(error) });
+        log("debug", "list and watch failed; relisting", { path, why: messageOf(error) });
         await delay(PAUSE_MS, undefined, { ref: false });
       }
     }
@@ -76,13 +76,8 @@ export class Reflector {
     const response = await api.open("GET", `${path}${path.includes("?") ? "&" : "?"}${query}`);
     this.#response = response;
     if (this.#isStopped) response.destroy();
-    response.setTimeout(SILENCE_MS, () => response.destroy(new Error("the watch timed out")));
-    let rest = "";
-    for await (const piece of response.setEncoding("utf8")) {
-      const lines = (rest + String(piece)).split("\n");
-      rest = lines.pop()!;
-      for (const line of lines) if (!this.#dispatch(JSON.parse(line))) return;
-    }
+    response.setTimeout(SILENCE_MS);
+    for await (const line of linesOf(response)) if (!this.#dispatch(JSON.parse(line))) return;
   }
 
   /** False if a relist is needed. */
@@ -101,5 +96,15 @@ export class Reflector {
   #gone(uid: string): void {
     this.#uids.delete(uid);
     this.#handlers.gone(uid);
+  }
+}
+
+/** The lines of a watch response, one event each. */
+export async function* linesOf(response: IncomingMessage): AsyncGenerator<string> {
+  let rest = "";
+  for await (const chunk of response.setEncoding("utf8")) {
+    const lines = (rest + chunk).split("\n");
+    rest = lines.pop()!;
+    yield* lines;
   }
 }
