@@ -23,6 +23,8 @@ export interface WebhookEndpoint extends CredentialSettings {
   readonly skipsVerification?: boolean;
   /** `host:port` that the server and messages are told, where the URL has an address instead. */
   readonly knownAs?: string;
+  /** See PoolTarget. */
+  readonly awaitsSlowDials?: boolean;
 }
 
 /** Of one exchange. */
@@ -69,6 +71,7 @@ export class WebhookClient {
       ...addressOf(url),
       connect: connect ?? (proxy && connectByHttp(proxy)),
       tls,
+      awaitsSlowDials: endpoint.awaitsSlowDials,
     };
     this.#pool = shares === undefined ? new ConnectionPool(target) : shares.#pool;
     this.#credentials = shares === undefined ? new CredentialSource(endpoint) : shares.#credentials;

@@ -25,6 +25,8 @@ export interface PoolTarget {
   readonly port: number;
   /** For TLS to go through; absent: it is reached directly. */
   readonly connect?: Connect;
+  /** A slow dial is awaited, without a second one beside it. */
+  readonly awaitsSlowDials?: boolean;
   /** Absent: plain HTTP. */
   readonly tls?: {
     readonly ca?: string | undefined;
@@ -225,6 +227,7 @@ export class ConnectionPool {
       isCounted = false;
     };
     const slow = setTimeout(() => {
+      if (this.#target.awaitsSlowDials) return;
       ended();
       this.#dialMore();
     }, SLOW_DIAL_MS).unref();
