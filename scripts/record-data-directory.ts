@@ -9,7 +9,8 @@ import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { gzipSync } from "node:zlib";
 import { ReplicaKv } from "../packages/replica/src/replica-kv.ts";
-import { type OpenReplica, openReplica } from "../packages/store-server/src/replica/open-replica.ts";
+import { openReplica } from "../packages/store-server/src/replica/open-replica.ts";
+import type { OpenReplica } from "../packages/store-server/src/replica/replica-control.ts";
 
 const PEER_URL = "http://127.0.0.1:22380";
 

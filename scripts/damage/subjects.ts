@@ -6,11 +6,9 @@ import { freePorts } from "../../packages/base/src/contract/free-ports.ts";
 import { type Random, seededRandom } from "../../packages/base/src/index.ts";
 import { DataDirectory } from "../../packages/disk/src/index.ts";
 import { ReplicaKv } from "../../packages/replica/src/replica-kv.ts";
-import {
-  type OpenReplica,
-  openReplica,
-  type ReplicaSettings,
-} from "../../packages/store-server/src/replica/open-replica.ts";
+import { openReplica } from "../../packages/store-server/src/replica/open-replica.ts";
+import type { OpenReplica } from "../../packages/store-server/src/replica/replica-control.ts";
+import type { ReplicaSettings } from "../../packages/store-server/src/replica/replica-settings.ts";
 
 /** A stopped member. */
 export interface Subject {

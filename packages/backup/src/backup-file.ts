@@ -9,7 +9,7 @@ import { isBoltFile } from "@quorate/disk";
 import { syncFolder } from "@quorate/host/write-file-atomically";
 import { isRevisionRecord, readRevision, StateRestore, textOf } from "@quorate/mvcc";
 import { type BackupContent, readEtcdFile } from "./etcd-file.ts";
-import { readQuorateFile } from "./quorate-file.ts";
+import { readQuorateFile } from "./migrations/quorate-file.ts";
 
 /** What a backup holds. */
 export interface BackupSummary {

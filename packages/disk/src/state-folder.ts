@@ -17,8 +17,8 @@ import { type FileSystem, writeFileAtomically } from "./file-system.ts";
 import { checkLevelFiles } from "./level-check.ts";
 import { CHECKPOINT_SUFFIX, LevelCheckpoint } from "./level-checkpoint.ts";
 import { cutLevelLogs, findLevelLogCut, type LevelLogCut } from "./level-log-repair.ts";
-import { deletedRecordsOf, type LevelRewrite, rewriteLevel } from "./level-rewrite.ts";
 import { LevelStore, type LevelStoreOptions } from "./level-store.ts";
+import { deletedRecordsOf, type LevelRewrite, rewriteLevel } from "./migrations/level-rewrite.ts";
 import {
   FIRST_STATE,
   readStateFile,

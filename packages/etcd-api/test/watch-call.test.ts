@@ -2,8 +2,8 @@ import { EventEmitter } from "node:events";
 import { SystemClock } from "@quorate/base";
 import test from "ava";
 import type { EtcdFailure } from "../src/client/etcd-failure.ts";
+import type { WatchRpc } from "../src/client/etcd-stream.ts";
 import { WatchCall } from "../src/client/watch-call.ts";
-import type { WatchRpc } from "../src/client/watch-set.ts";
 
 test("a watch that the store refuses is not taken for a broken connection", async (t) => {
   const reasons: [string, string][] = [

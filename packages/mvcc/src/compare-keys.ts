@@ -4,11 +4,11 @@ import type { TextRange } from "./byte-text.ts";
 import type { KeyHistory } from "./key-history.ts";
 import type { Compare } from "./kv.ts";
 import { bytesCost, RECORD_COST, type StepBudget } from "./step-budget.ts";
-import type { Store } from "./store.ts";
+import type { StoreState } from "./store-state.ts";
 
 /** Every key of the range must hold; a range without keys compares as one that does not exist. */
 export function* compareRange(
-  store: Store,
+  store: StoreState,
   compare: Compare,
   range: TextRange,
   budget: StepBudget,
@@ -23,7 +23,7 @@ export function* compareRange(
 
 /** Whether the compare holds for a key that exists, or for one that does not. */
 export function compareKey(
-  store: Store,
+  store: StoreState,
   compare: Compare,
   history: KeyHistory | undefined,
   budget: StepBudget,

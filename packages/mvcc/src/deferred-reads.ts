@@ -8,7 +8,7 @@ import type { Steps } from "@quorate/base";
 import type { CommandResponse } from "./command.ts";
 import type { KvTaker, RangeRequest, ResponseHeader, ResponseOp } from "./kv.ts";
 import { RangeReader } from "./range-reader.ts";
-import type { Store } from "./store.ts";
+import type { StoreState } from "./store-state.ts";
 
 /** One read, and the response that lacks its keys until then. */
 export interface DeferredRead {
@@ -22,11 +22,11 @@ export interface DeferredRead {
 /** Keeps the history from compactions until `read` has ended, or `release` is called. */
 export class DeferredReads {
   readonly release: () => void;
-  readonly #store: Store;
+  readonly #store: StoreState;
   readonly #response: CommandResponse;
   readonly #reads: readonly DeferredRead[];
 
-  constructor(store: Store, response: CommandResponse, reads: readonly DeferredRead[]) {
+  constructor(store: StoreState, response: CommandResponse, reads: readonly DeferredRead[]) {
     this.#store = store;
     this.#response = response;
     this.#reads = reads;

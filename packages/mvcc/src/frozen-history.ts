@@ -35,7 +35,7 @@ import {
 } from "./state-digest.ts";
 import type { RecordBytes } from "./state-record.ts";
 import type { StatePoint } from "./state-storage.ts";
-import type { Store } from "./store.ts";
+import type { StoreState } from "./store-state.ts";
 
 const PAGE_SIZE = 1_000;
 /** Bound: keys of the index that are summed up between two pages. */
@@ -54,7 +54,7 @@ interface FrozenOptions {
 /** The history as of the moment it was made; each walk of `pages` shows the same. */
 export class FrozenHistory {
   readonly revision: number;
-  readonly #store: Store;
+  readonly #store: StoreState;
   readonly #disk: OrderedStore;
   /** Up to where a record may be one that is still to be dropped. */
   readonly #unsettled: number;
@@ -72,7 +72,7 @@ export class FrozenHistory {
   #filesChecked: Promise<void> | undefined;
   #isEnded = false;
 
-  constructor(store: Store, disk: OrderedStore, { isSettled, pin, sums }: FrozenOptions) {
+  constructor(store: StoreState, disk: OrderedStore, { isSettled, pin, sums }: FrozenOptions) {
     this.#point = { index: store.appliedIndex, term: store.appliedTerm };
     this.#sums = {
       revisions: new RecordSum(isSettled ? sums.revisions : undefined),

@@ -10,7 +10,7 @@ import type { StoreWrite } from "./ordered-store.ts";
 import { leaseKey, pairBytes } from "./record.ts";
 import type { RevisionLog } from "./revision-log.ts";
 import { RevisionWriter } from "./revision-writer.ts";
-import type { Store } from "./store.ts";
+import type { StoreState } from "./store-state.ts";
 import { Transaction } from "./transaction.ts";
 
 const LEASE_TTL_SECONDS_MAX = 9_000_000_000;
@@ -30,10 +30,10 @@ export interface KeyCommandsOptions {
 
 /** Those of one store. Each throws its refusal before it has written anything. */
 export class KeyCommands {
-  readonly #store: Store;
+  readonly #store: StoreState;
   readonly #options: KeyCommandsOptions;
 
-  constructor(store: Store, options: KeyCommandsOptions) {
+  constructor(store: StoreState, options: KeyCommandsOptions) {
     this.#store = store;
     this.#options = options;
   }

@@ -13,7 +13,7 @@ import type { SpanTaker } from "./record-cache.ts";
 import { showKeyValue } from "./revision-records.ts";
 import { FirstItems, sortInSteps } from "./sort-in-steps.ts";
 import { bytesCost, RECORD_COST, type StepBudget } from "./step-budget.ts";
-import type { Store } from "./store.ts";
+import type { StoreState } from "./store-state.ts";
 
 /** What a range is read under. */
 export interface RangeContext {
@@ -48,7 +48,7 @@ const NOTHING = Buffer.alloc(0);
  * order.
  */
 export function checkRangeRevision(
-  store: Store,
+  store: StoreState,
   request: Pick<RangeRequest, "revision" | "sortTarget">,
 ): void {
   const revision = request.revision ?? 0;
@@ -79,7 +79,7 @@ function rankOf(value: Uint8Array): number {
 
 /** One range, whose revision has been checked and is kept from compactions until it is read. */
 export class RangeReader {
-  readonly #store: Store;
+  readonly #store: StoreState;
   readonly #request: RangeRequest;
   readonly #header: ResponseHeader;
   readonly #budget: StepBudget;
@@ -90,7 +90,7 @@ export class RangeReader {
   readonly #kvs: KeyValue[] = [];
 
   constructor(
-    store: Store,
+    store: StoreState,
     request: RangeRequest,
     { header, subEnd = ALL_SUBS, budget, take }: RangeContext,
   ) {

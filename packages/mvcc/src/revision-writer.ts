@@ -15,7 +15,7 @@ import { deletedKey, encodeRecord, encodeTombstone, tombstoneBytes } from "./rec
 import type { RevisionLog } from "./revision-log.ts";
 import { sortedKeys } from "./sorted-lease-keys.ts";
 import { bytesCost, RECORD_COST, type StepBudget } from "./step-budget.ts";
-import type { Store } from "./store.ts";
+import type { StoreState } from "./store-state.ts";
 import type { AppliedChange } from "./watch-groups.ts";
 
 const ALL_KEYS: TextRange = { start: "", end: undefined, single: false };
@@ -36,12 +36,12 @@ export class RevisionWriter {
   writtenBytes = 0;
   /** The sub from which on it is large. */
   largeFrom: number | undefined;
-  readonly #store: Store;
+  readonly #store: StoreState;
   readonly #log: RevisionLog;
   /** What its changes may cost watchers before it is large. */
   readonly #small: StepBudget;
 
-  constructor(store: Store, log: RevisionLog) {
+  constructor(store: StoreState, log: RevisionLog) {
     this.#store = store;
     this.#log = log;
     this.#small = store.newBudget();

@@ -5,7 +5,7 @@
  */
 import { CRC32C_START, crc32c, crc32cOf, type Steps } from "@quorate/base";
 import { checkRangeRevision } from "./range-reader.ts";
-import type { Store } from "./store.ts";
+import type { StoreState } from "./store-state.ts";
 
 /** The hash, and what it covers: equal only where both revisions are. */
 export interface KvHash {
@@ -23,7 +23,7 @@ const BUCKET = Uint8Array.of(0x6b, 0x65, 0x79);
 const NUMBER = Buffer.alloc(8);
 
 /** The steps of `Store.hashKv`. */
-export function* hashState(store: Store, revision: number): Steps<KvHash> {
+export function* hashState(store: StoreState, revision: number): Steps<KvHash> {
   checkRangeRevision(store, { revision });
   const walk = new HashWalk(store, revision || store.revision, store.compactRevision);
   while (!walk.step()) yield;
@@ -35,7 +35,7 @@ export function* hashState(store: Store, revision: number): Steps<KvHash> {
  * revision.
  */
 class HashWalk {
-  readonly #store: Store;
+  readonly #store: StoreState;
   readonly #revision: number;
   readonly #compactRevision: number;
   // Compat: etcd hashes the name of its bucket first, so that nothing at all has a hash too.
@@ -46,7 +46,7 @@ class HashWalk {
   #positions: number[] = [];
   #at = 0;
 
-  constructor(store: Store, revision: number, compactRevision: number) {
+  constructor(store: StoreState, revision: number, compactRevision: number) {
     this.#store = store;
     this.#revision = revision;
     this.#compactRevision = compactRevision;

@@ -5,14 +5,14 @@ import type { RangeRequest, RangeResponse } from "./kv.ts";
 import { kvError } from "./kv-error.ts";
 import { checkRangeRevision, RangeReader } from "./range-reader.ts";
 import type { SpanTaker } from "./record-cache.ts";
-import type { Store } from "./store.ts";
+import type { StoreState } from "./store-state.ts";
 
 /** Each is of the revision at its first step. */
 export class StoreReads {
-  readonly #store: Store;
+  readonly #store: StoreState;
   #isClosed = false;
 
-  constructor(store: Store) {
+  constructor(store: StoreState) {
     this.#store = store;
   }
 

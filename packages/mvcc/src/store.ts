@@ -41,6 +41,7 @@ import { StepBudget } from "./step-budget.ts";
 import { StoreCounts } from "./store-counts.ts";
 import type { StoreOptions } from "./store-options.ts";
 import { StoreReads } from "./store-reads.ts";
+import type { StoreState } from "./store-state.ts";
 import { WatchHub } from "./watch-hub.ts";
 
 /** What the driver writes to the ordered store, in the order of the calls, after every round of applies. */
@@ -63,7 +64,7 @@ const REFUSED_WHEN_CORRUPT = new Set([
 const REVISION_KEY = metaKey("revision");
 
 /** One member's copy of the key space. */
-export class Store {
+export class Store implements StoreState {
   readonly index = new KeyIndex();
   readonly leases = new LeaseBook();
   readonly meta = new Map<string, Uint8Array>();

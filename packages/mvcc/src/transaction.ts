@@ -26,7 +26,7 @@ import { kvError } from "./kv-error.ts";
 import { checkRangeRevision, RangeReader } from "./range-reader.ts";
 import type { RevisionWriter } from "./revision-writer.ts";
 import { bytesCost, RECORD_COST, type StepBudget } from "./step-budget.ts";
-import type { Store } from "./store.ts";
+import type { StoreState } from "./store-state.ts";
 
 interface Path {
   readonly succeeded: boolean;
@@ -38,14 +38,14 @@ interface Path {
 export class Transaction {
   /** Reads whose responses lack their keys. */
   readonly deferred: DeferredRead[] = [];
-  readonly #store: Store;
+  readonly #store: StoreState;
   readonly #writer: RevisionWriter;
   readonly #budget: StepBudget;
   /** What its reads may cost together before they are deferred; undefined where nobody wants them. */
   readonly #reads: StepBudget | undefined;
 
   /** Without `isAwaited` nothing is read that only the response would hold. */
-  constructor(store: Store, writer: RevisionWriter, isAwaited: boolean) {
+  constructor(store: StoreState, writer: RevisionWriter, isAwaited: boolean) {
     this.#store = store;
     this.#writer = writer;
     this.#budget = store.newBudget();

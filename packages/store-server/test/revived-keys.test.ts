@@ -2,7 +2,7 @@ import { seededRandom } from "@quorate/base";
 import { type Command, MemoryOrderedStore, type RequestOp, Store } from "@quorate/mvcc";
 import { encodeCommand, encodeProposals } from "@quorate/replica";
 import test from "ava";
-import { dropRevivedKeys } from "../src/replica/revived-keys.ts";
+import { dropRevivedKeys } from "../src/migrations/revived-keys.ts";
 
 const b = (text: string) => Buffer.from(text);
 const put = (key: string): Command => ({ op: "put", request: { key: b(key), value: b("v") } });

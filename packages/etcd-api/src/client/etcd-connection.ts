@@ -5,14 +5,7 @@
  */
 import { isIP } from "node:net";
 import nodeTls, { checkServerIdentity, type PeerCertificate } from "node:tls";
-import {
-  ChannelCredentials,
-  Client,
-  type ClientDuplexStream,
-  connectivityState,
-  Metadata,
-  type ServiceError,
-} from "@grpc/grpc-js";
+import { ChannelCredentials, Client, connectivityState, Metadata, type ServiceError } from "@grpc/grpc-js";
 import type { Clock } from "@quorate/base";
 import type { Encodable, MessageName } from "../codec/message-codec.ts";
 import type { MessageTypes, StatusResponse } from "../generated/etcd-types.ts";
@@ -20,6 +13,7 @@ import { GRPC } from "../rpc/rpc-error.ts";
 import { type ClientMethod, METHODS } from "./client-methods.ts";
 import type { EndpointAddress } from "./endpoint-address.ts";
 import { EtcdFailure, failureOf, type Outcome } from "./etcd-failure.ts";
+import type { EtcdStream } from "./etcd-stream.ts";
 import { isProgressTrusted, ProgressMark } from "./progress-mark.ts";
 import { WatchSet } from "./watch-set.ts";
 
@@ -50,12 +44,6 @@ export interface CallBounds {
   readonly timeoutMs: number;
   readonly signal?: AbortSignal;
 }
-
-/** A stream of messages both ways. */
-export type EtcdStream<Request extends MessageName, Response extends MessageName> = ClientDuplexStream<
-  Encodable<Request>,
-  MessageTypes[Response]
->;
 
 /** Bound: how long a mark of progress is waited for. */
 const MARK_MS = 5_000;

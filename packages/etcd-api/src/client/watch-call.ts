@@ -14,8 +14,8 @@ import type * as pb from "../generated/etcd-types.ts";
 import { codeOfRpcError, GRPC, GRPC_NAMES } from "../rpc/rpc-error.ts";
 import { changeOf, watchMessage } from "./client-messages.ts";
 import { EtcdFailure, failureOf } from "./etcd-failure.ts";
+import type { WatchRpc } from "./etcd-stream.ts";
 import type { ProgressMark } from "./progress-mark.ts";
-import type { WatchRpc } from "./watch-set.ts";
 
 /** What a watch is run with. */
 export interface WatchCallOptions {

@@ -4,13 +4,10 @@
  */
 import type { Clock } from "@quorate/base";
 import type { Revision, Watch, WatchRequest, WatchSink } from "@quorate/mvcc";
-import type { EtcdStream } from "./etcd-connection.ts";
 import { EtcdFailure } from "./etcd-failure.ts";
+import type { WatchRpc } from "./etcd-stream.ts";
 import { type ProgressMark, withMark } from "./progress-mark.ts";
 import { WatchCall } from "./watch-call.ts";
-
-/** A stream of etcd's watch rpc. */
-export type WatchRpc = EtcdStream<"etcdserverpb.WatchRequest", "etcdserverpb.WatchResponse">;
 
 /** What the watches of a connection need of it. */
 export interface WatchSetOptions {

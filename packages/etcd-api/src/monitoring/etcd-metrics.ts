@@ -9,7 +9,7 @@ import type { RpcCall } from "../rpc/rpc-call.ts";
 import { GRPC, GRPC_NAMES } from "../rpc/rpc-error.ts";
 import type { RpcMethod } from "../rpc/rpc-table.ts";
 import { durations, histogramText, type Series } from "./durations.ts";
-import { addMemberGauges } from "./member-gauges.ts";
+import { addMemberGauges, type SurfaceCounts } from "./member-gauges.ts";
 import type { ServiceTimes } from "./service-times.ts";
 
 /** Methods whose requests etcd times, beside all of Auth. */
@@ -18,20 +18,6 @@ const REQUESTS = /^(Range|Put|DeleteRange|Txn|Compact|LeaseGrant|LeaseRevoke|Ala
 const HANDLING_SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 /** Bound: versions of clients that are told apart. */
 const VERSIONS_MAX = 100;
-
-/** What a surface counts besides what it reads from the member. */
-export interface SurfaceCounts {
-  readonly watchStreams: number;
-  readonly watches: number;
-  readonly eventsSent: number;
-  readonly pendingEvents: number;
-  /** Bytes of gRPC connections. */
-  readonly receivedBytes: number;
-  readonly sentBytes: number;
-  /** Answers of /health, good and bad ones. */
-  readonly healthy: number;
-  readonly unhealthy: number;
-}
 
 /** One of etcd's feature gates, as it is set. */
 export interface FeatureGate {

@@ -2,9 +2,22 @@
 import { Counter, Gauge, type Registry } from "prom-client";
 import { clusterVersion, minorOf, VERSION } from "../cluster/etcd-version.ts";
 import type { EtcdBackend } from "../etcd-backend.ts";
-import type { SurfaceCounts } from "./etcd-metrics.ts";
 
 const ALL = Uint8Array.of(0);
+
+/** What a surface counts besides what it reads from the member. */
+export interface SurfaceCounts {
+  readonly watchStreams: number;
+  readonly watches: number;
+  readonly eventsSent: number;
+  readonly pendingEvents: number;
+  /** Bytes of gRPC connections. */
+  readonly receivedBytes: number;
+  readonly sentBytes: number;
+  /** Answers of /health, good and bad ones. */
+  readonly healthy: number;
+  readonly unhealthy: number;
+}
 
 /** Adds the gauges of a member to a registry. */
 export function addMemberGauges(registry: Registry, backend: EtcdBackend, counts: () => SurfaceCounts): void {

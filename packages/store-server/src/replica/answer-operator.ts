@@ -4,8 +4,7 @@
  */
 import { CodedError } from "@quorate/base";
 import type { ControlAnswer } from "@quorate/replica";
-import type { OpenReplica } from "./open-replica.ts";
-import { answerControl, type ReplicaRequest } from "./replica-control.ts";
+import { answerControl, type OpenReplica, type ReplicaRequest } from "./replica-control.ts";
 import type { StateRequest } from "./state-transfer.ts";
 
 /** A call; ids are member ids. */

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { CodedError } from "@quorate/base";
 import { DataDirectory } from "@quorate/disk";
 import { leaveEtcdLog, placeLog } from "../store/log-place.ts";
-import type { ReplicaSettings } from "./open-replica.ts";
+import type { ReplicaSettings } from "./replica-settings.ts";
 
 type Settings = Pick<ReplicaSettings, "dataDir" | "name" | "walDir">;
 

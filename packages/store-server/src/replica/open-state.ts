@@ -3,36 +3,11 @@
  * rebuilt where it is damaged. Nothing is left changed where that fails.
  */
 import { CodedError, hasCode } from "@quorate/base";
-import { type DataDirectory, REPLACE_MEMBER, type StateFolder, type WriteAheadLog } from "@quorate/disk";
-import { readRevision, type StoreOptions } from "@quorate/mvcc";
-import {
-  type FoundData,
-  type LoadedState,
-  loadAppliedState,
-  type MemberAttributes,
-  type PeerTls,
-} from "@quorate/replica";
-import type { MemberIdentity } from "./member-identity.ts";
-import { dropRevivedKeys } from "./revived-keys.ts";
-
-/** The member that starts. */
-export interface StateOptions extends Omit<FoundData, "state"> {
-  readonly directory: DataDirectory;
-  readonly identity: MemberIdentity;
-  readonly log: WriteAheadLog;
-  readonly storeOptions: StoreOptions;
-  /** Those of --initial-cluster, with the ids of a new cluster. */
-  readonly firstMembers: () => readonly MemberAttributes[];
-  /** Of the other members, where they are known without the state. */
-  readonly knownPeerUrls: readonly string[] | undefined;
-  readonly ownUrls: readonly string[];
-  readonly tls: PeerTls | undefined;
-  /** How long the other members are waited for; absent: 30 s. */
-  readonly waitMs?: number;
-  /** Ends that wait. */
-  readonly signal?: AbortSignal;
-  readonly note: (line: string) => void;
-}
+import { REPLACE_MEMBER, type StateFolder, type WriteAheadLog } from "@quorate/disk";
+import { readRevision } from "@quorate/mvcc";
+import { type LoadedState, loadAppliedState } from "@quorate/replica";
+import { dropRevivedKeys } from "../migrations/revived-keys.ts";
+import type { StateOptions } from "./state-options.ts";
 
 /** A state that is sound, and still to be accepted. */
 export interface CheckedState {

@@ -24,7 +24,7 @@ import {
   type ReplicaStatus,
   replayFromBootstrap,
 } from "@quorate/replica";
-import type { StateOptions } from "./open-state.ts";
+import type { StateOptions } from "./state-options.ts";
 import { receiveState } from "./state-transfer.ts";
 
 /** The member that starts, with ports in the place of its data directory, clock and network. */

@@ -1,8 +1,13 @@
 /**
  * What the application asks of its replica besides Kv: status, membership, stopping. Plain data both ways.
  */
-import { ClusterMembership, type MemberView, type ReplicaStatus } from "@quorate/replica";
-import type { OpenReplica } from "./open-replica.ts";
+import { ClusterMembership, type MemberView, type Replica, type ReplicaStatus } from "@quorate/replica";
+
+/** An open member. */
+export interface OpenReplica {
+  readonly replica: Replica;
+  stop(options?: { readonly transferLeadership?: boolean }): Promise<void>;
+}
 
 /** A request; ids are member ids. */
 export type ReplicaRequest =

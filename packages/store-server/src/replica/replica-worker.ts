@@ -16,8 +16,8 @@ import {
   serveKvPort,
   untilPublished,
 } from "@quorate/replica";
-import { type OpenReplica, openReplica } from "./open-replica.ts";
-import { answerControl, type ReplicaRequest } from "./replica-control.ts";
+import { openReplica } from "./open-replica.ts";
+import { answerControl, type OpenReplica, type ReplicaRequest } from "./replica-control.ts";
 import type { ReplicaWorkerData, ReplicaWorkerMessage } from "./start-replica.ts";
 
 const { settings, surface, socket, port } = workerData as ReplicaWorkerData;

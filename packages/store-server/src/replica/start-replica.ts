@@ -9,11 +9,11 @@ import { processDescriptors } from "@quorate/base/file-descriptors";
 import type { Kv } from "@quorate/mvcc";
 import type { KvSocketAddress, MemberView, ReplicaStatus } from "@quorate/replica";
 import type { EtcdSurfaceSettings } from "../store/surface-settings.ts";
-import type { ReplicaSettings } from "./open-replica.ts";
 import { RemoteMembership } from "./remote-membership.ts";
 import type { ReplicaRequest } from "./replica-control.ts";
+import type { ReplicaSettings } from "./replica-settings.ts";
 
-export type { ReplicaSettings } from "./open-replica.ts";
+export type { ReplicaSettings } from "./replica-settings.ts";
 
 /** What the worker thread is started with. */
 export interface ReplicaWorkerData {

@@ -7,8 +7,8 @@ import { hasCode, messageOf } from "@quorate/base";
 import { REPLACE_MEMBER, type StateCopy, StoppedDirectory } from "@quorate/disk";
 import { type KvHash, Store } from "@quorate/mvcc";
 import { type LoadedState, loadAppliedState } from "@quorate/replica";
+import { dropRevivedKeys } from "../migrations/revived-keys.ts";
 import { logCutShort } from "./open-state.ts";
-import { dropRevivedKeys } from "./revived-keys.ts";
 
 /** What the state holds, where it can be read. */
 export interface StateSummary {

@@ -1,6 +1,6 @@
 /** The lines that say what a store is, and what is slow in it, with the fields that etcd gives them. */
 import { VERSION as ETCD_VERSION, type EtcdApi, type SlowCall } from "@quorate/etcd-api";
-import type { OpenReplica } from "../replica/open-replica.ts";
+import type { OpenReplica } from "../replica/replica-control.ts";
 import type { StoreConfig } from "./store-config.ts";
 import type { StoreLog } from "./store-log.ts";
 

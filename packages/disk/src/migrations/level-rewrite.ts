@@ -9,9 +9,9 @@
  * at, which are written once and never again after their deletion; see packages/mvcc/src/record.ts.
  */
 import type { StoreWrite } from "@quorate/mvcc";
-import { deletedAtTableEnds, readManifest } from "./level-manifest.ts";
-import type { LevelStore } from "./level-store.ts";
-import { keyText } from "./store-walk.ts";
+import { deletedAtTableEnds, readManifest } from "../level-manifest.ts";
+import type { LevelStore } from "../level-store.ts";
+import { keyText } from "../store-walk.ts";
 
 const REVISION_TAG = "r".charCodeAt(0);
 /** Its value loses the digest behind the index and the term, which may count what is left out. */

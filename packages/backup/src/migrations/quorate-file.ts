@@ -7,8 +7,8 @@ import { createReadStream } from "node:fs";
 import { crc32 } from "node:zlib";
 import type { RecordBytes } from "@quorate/mvcc";
 import { ByteReader } from "@quorate/replica";
-import type { BackupContent } from "./etcd-file.ts";
-import { backupDamaged } from "./etcd-schema.ts";
+import type { BackupContent } from "../etcd-file.ts";
+import { backupDamaged } from "../etcd-schema.ts";
 
 const MAGIC = Buffer.from("quorate state 1\n");
 const DIGEST_BYTES = 32;
