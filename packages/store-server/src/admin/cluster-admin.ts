@@ -1,9 +1,9 @@
 /**
- * The ClusterAdmin port: what the operator's commands need of a cluster, over its members' peer ports
- * (`PeerAdmin`) or their etcd surface (`EtcdAdmin`).
+ * The ClusterAdmin port: cluster administration for the CLI, over the members' peer ports (`PeerAdmin`) or
+ * their etcd API (`EtcdAdmin`).
  */
 
-/** A member, as the cluster knows it. */
+/** An entry of the member list. */
 export interface AdminMember {
   readonly id: bigint;
   /** Empty until it has started for the first time. */
@@ -13,7 +13,7 @@ export interface AdminMember {
   readonly isLearner: boolean;
 }
 
-/** How a member says that it is; only what could be learned is there. */
+/** The status that a member reports; unknown fields are absent. */
 export interface AdminStatus {
   readonly id: bigint | undefined;
   readonly name: string;
@@ -25,23 +25,23 @@ export interface AdminStatus {
   readonly revision?: number;
   readonly dbSizeBytes?: number;
   readonly alarms: readonly string[];
-  /** 99 of 100 writes of the log took no longer. */
+  /** The 99th percentile of WAL write latency. */
   readonly diskMsP99?: number;
-  /** Why there is nothing to be said. */
+  /** Why no status is available. */
   readonly problem?: string;
 }
 
 /** A cluster that can be administered. Calls reject with CodedErrors of one line. */
 export interface ClusterAdmin {
   members(): Promise<readonly AdminMember[]>;
-  /** Every member that is known, and how it is. */
+  /** The status of every known member. */
   status(): Promise<readonly AdminStatus[]>;
   /** Resolves with the new member. */
   add(peerUrls: readonly string[], isLearner: boolean): Promise<AdminMember>;
   remove(id: bigint): Promise<void>;
   /**
-   * Puts a new member in the place of `id`; resolves with the new one. Over the members' peer ports both happen
-   * or neither; etcd's API has no such call, and where the second step fails there the first stands.
+   * Replaces member `id`; resolves with the new member. Atomic over the peer ports. etcd's API has no such
+   * call: there the removal stays if the add fails.
    */
   replace(id: bigint, peerUrls: readonly string[], isLearner: boolean): Promise<AdminMember>;
   promote(id: bigint): Promise<void>;

@@ -1,6 +1,4 @@
-/**
- * ClusterAdmin over the etcd surface of the members, as etcdctl has it: `--endpoints` and its certificates.
- */
+/** ClusterAdmin over the members' etcd API, configured like etcdctl: `--endpoints` and its certificates. */
 import { EtcdAdminClient, type EtcdTls } from "@quorate/etcd-api";
 import type { AdminMember, AdminStatus, ClusterAdmin } from "./cluster-admin.ts";
 
@@ -11,7 +9,7 @@ function memberOf(member: Member): AdminMember {
   return { id, name, peerUrls, clientUrls, isLearner };
 }
 
-/** A cluster of etcd's API, ours or etcd's own. */
+/** Works with Quorate and with etcd. */
 export class EtcdAdmin implements ClusterAdmin {
   readonly #client: EtcdAdminClient;
 
@@ -64,7 +62,7 @@ export class EtcdAdmin implements ClusterAdmin {
   }
 
   async replace(id: bigint, peerUrls: readonly string[], isLearner: boolean): Promise<AdminMember> {
-    // Removed first: while one is down no other is taken in.
+    // Remove first: the cluster rejects a new member while another one is down.
     await this.remove(id);
     return this.add(peerUrls, isLearner);
   }

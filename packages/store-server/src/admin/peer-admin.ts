@@ -1,19 +1,17 @@
-/**
- * ClusterAdmin over the members' peer ports: works for every cluster whose member certificates are at hand.
- */
+/** ClusterAdmin over the members' peer ports. Needs only the cluster's peer certificates. */
 import { CodedError, messageOf } from "@quorate/base";
 import { ControlClient, type MemberView, type PeerTls, type ReplicaStatus } from "@quorate/replica";
 import type { OperatorRequest } from "../replica/answer-operator.ts";
 import { RemoteMembership } from "../replica/remote-membership.ts";
 import type { AdminMember, AdminStatus, ClusterAdmin } from "./cluster-admin.ts";
 
-/** Where members listen for each other, and with what certificate they are spoken to. */
+/** The peer URLs, and the client certificate to connect with. */
 export interface PeerAdminOptions {
   readonly peerUrls: readonly string[];
   readonly tls: PeerTls | undefined;
 }
 
-/** Asks whichever member answers first, in the order of the URLs. */
+/** Tries the URLs in order and uses the first member that responds. */
 export class PeerAdmin implements ClusterAdmin {
   readonly #options: PeerAdminOptions;
   readonly #membership = new RemoteMembership(async (request) => (await this.#connected()).ask(request));
@@ -26,7 +24,7 @@ export class PeerAdmin implements ClusterAdmin {
   async members(): Promise<readonly AdminMember[]> {
     const linearizable = await this.#membership.list(true).catch((error: unknown) => error as Error);
     if (!(linearizable instanceof Error)) return linearizable;
-    // Without a majority what one member knows is better than nothing.
+    // Without a quorum, fall back to one member's local view.
     return this.#membership.list(false);
   }
 
@@ -80,7 +78,7 @@ export class PeerAdmin implements ClusterAdmin {
       }
     }
     const why = reasons.join("; ") || "no peer URL is known";
-    throw new CodedError("UNAVAILABLE", `no member answers: is the cluster started? (${why})`);
+    throw new CodedError("UNAVAILABLE", `no member responds: is the cluster started? (${why})`);
   }
 
   async #statusOf(member: MemberView): Promise<AdminStatus> {

@@ -1,13 +1,13 @@
 /**
- * Finds keys that live again after their deletion, as a state of early 0.1.0 may hold them (docs/adr/0024),
- * by the log: it still has what was done last. A key is dropped only where it must be gone:
+ * Uses the WAL to find deleted keys that reappeared, as a state written by early 0.1.0 may hold them
+ * (docs/adr/0024). A key is dropped only if all of these hold:
  *
- *   - its newest version lies below the compaction, so that its deletion may have been compacted away;
- *   - an entry that is applied has deleted it: whatever it held, or this very version;
+ *   - its newest version is below the compact revision, so its tombstone may have been compacted away;
+ *   - an applied entry deleted it, unconditionally or at exactly this version;
  *   - no later entry may have written it.
  *
- * What was asked for under auth proves nothing, since it may have been refused; nor does anything beside an
- * alarm for damaged data.
+ * Requests made with auth enabled prove nothing, since they may have been denied. With a CORRUPT alarm
+ * nothing is dropped.
  */
 import {
   type OrderedStore,
@@ -22,7 +22,7 @@ import {
 } from "@quorate/mvcc";
 import { decodeCommand, decodeProposal, type LogCommand } from "@quorate/replica";
 
-/** Bound: each key is looked for in each of them. */
+/** Bound: each key is checked against each range. */
 const RANGES_MAX = 100;
 
 /** An entry of the log. */
@@ -32,16 +32,16 @@ interface LogEntry {
   readonly data: Uint8Array;
 }
 
-/** What the log tells of keys; entries are noted in their order. */
+/** The writes and deletions of keys in the log. Entries must be added in order. */
 class KeyLog {
   hasDamage = false;
   /** The last entry that may have written a key. */
   readonly #puts = new Map<string, number>();
   /** The last entry that deleted a key at a revision: `KEY@REVISION`. */
   readonly #versions = new Map<string, number>();
-  /** The last entry that deleted a key whatever it held. */
+  /** The last entry that deleted a key unconditionally. */
   readonly #deletions = new Map<string, number>();
-  /** Deletions of many keys, the last ones. */
+  /** The most recent range deletions. */
   readonly #ranges: { readonly index: number; readonly start: string; readonly end: string | undefined }[] =
     [];
 
@@ -92,8 +92,8 @@ class KeyLog {
 }
 
 /**
- * Drops such keys from a state that no member runs on, durably, and resolves with their names. `opened` is
- * its store where the caller has one; it is out of date where there were any.
+ * Durably drops such keys from the state of a stopped member, and resolves with their names. `opened` is its
+ * store if the caller has one; it is stale if any key was dropped.
  */
 export async function dropRevivedKeys(
   disk: OrderedStore,

@@ -1,6 +1,6 @@
 /**
- * What an operator at the peer port may ask of a member: what the application may, except to stop it; and a
- * backup. A member that rebuilds its state asks there too.
+ * Handles admin requests on the peer port: all replica requests except `stop`, backups, and state transfers
+ * to a member that rebuilds its state.
  */
 import { CodedError } from "@quorate/base";
 import type { ControlAnswer } from "@quorate/replica";
@@ -10,7 +10,7 @@ import type { StateRequest } from "./state-transfer.ts";
 /** A call; ids are member ids. */
 export type OperatorRequest =
   | Exclude<ReplicaRequest, { op: "stop" }>
-  /** Gives the bytes of a backup as chunks. */
+  /** Streams a backup in chunks. */
   | { readonly op: "backup" }
   | StateRequest;
 
@@ -27,7 +27,7 @@ const OPS: readonly OperatorRequest["op"][] = [
   "state",
 ];
 
-/** Carries a call out. Rejects with UNKNOWN_REQUEST for what is none. */
+/** Executes a request. Rejects with UNKNOWN_REQUEST for an unknown one. */
 export async function answerOperator(open: OpenReplica, request: unknown): Promise<ControlAnswer> {
   const asked = request as OperatorRequest;
   if (!OPS.includes(asked?.op)) throw new CodedError("UNKNOWN_REQUEST", "the member knows no such request");

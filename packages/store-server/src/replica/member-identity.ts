@@ -1,25 +1,25 @@
 /**
- * Whose data directory this is: what it says itself, or, while it is fresh, what the cluster says. Safety: a
- * member that has lost its directory has forgotten what it voted and stored, so it must not begin again under
- * its old id; the members that answer are asked, and each of them refuses it later too.
+ * Determines the member ID and cluster ID: from the data directory, or from the cluster if the directory is
+ * new. Safety: a member that lost its directory has forgotten its vote and its log, so it must not restart
+ * under its old ID. Reachable members are queried now, and each of them also rejects it later.
  */
 import { CodedError, messageOf } from "@quorate/base";
 import type { DataDirectory } from "@quorate/disk";
 import { clusterIdOf, fetchClusterDescription, type MemberAttributes, type PeerTls } from "@quorate/replica";
 
-/** The ids that a member goes by. */
+/** A member's IDs. */
 export interface MemberIdentity {
   readonly id: bigint;
   readonly clusterId: bigint;
   readonly directoryId: bigint;
 }
 
-/** What a member was started with. */
+/** The member's bootstrap settings. */
 export interface IdentityPlan {
   readonly name: string;
-  /** Whether the cluster is to be made of `initial`, or exists. */
+  /** Whether a new cluster is bootstrapped from `initial`, or an existing one joined. */
   readonly isNew: boolean;
-  /** This member's own. */
+  /** This member's peer URLs. */
   readonly peerUrls: readonly string[];
   /** The members of --initial-cluster, with the ids of a new cluster. */
   readonly initial: readonly MemberAttributes[];
@@ -28,7 +28,7 @@ export interface IdentityPlan {
 
 type Ids = Omit<MemberIdentity, "directoryId">;
 
-/** Bound: how long a fresh member of a new cluster waits for the others' word. */
+/** Bound: how long a new member of a new cluster waits for the others' responses. */
 const ASK_MS = 2000;
 
 const WAY_OUT = 'put a new one in its place with "quorate member replace"';
@@ -37,9 +37,7 @@ function cannotJoin(why: string): CodedError<"CANNOT_JOIN"> {
   return new CodedError("CANNOT_JOIN", `this member can't join the cluster: ${why}`);
 }
 
-/**
- * Reads the directory's identity, or gives it one. Throws DIRECTORY_MISMATCH or CANNOT_JOIN with the way out.
- */
+/** Reads the directory's identity, or assigns one. Throws DIRECTORY_MISMATCH or CANNOT_JOIN with the fix. */
 export async function identifyMember(directory: DataDirectory, plan: IdentityPlan): Promise<MemberIdentity> {
   if (!directory.identity) {
     const { id, clusterId } = plan.isNew ? await newIdentity(plan) : await findIdentity(plan);
@@ -56,8 +54,8 @@ function othersOf({ initial, peerUrls }: IdentityPlan): readonly string[] {
 }
 
 /**
- * The ids of a first member, unless the cluster knows it from before. One that was put in the place of a
- * member of the first ones is started with the flags of that member, and takes the id that waits for it.
+ * The IDs of an initial member, unless the cluster already knows it. The replacement of an initial member
+ * starts with that member's flags, and takes the ID that was added for it.
  */
 async function newIdentity(plan: IdentityPlan): Promise<Ids> {
   const { id } = plan.initial.find((member) => member.name === plan.name)!;
@@ -67,7 +65,7 @@ async function newIdentity(plan: IdentityPlan): Promise<Ids> {
     const description = await fetchClusterDescription(url, plan.tls).catch(() => undefined);
     if (!description) return;
     const { clusterId, members } = description;
-    // A restored cluster has another id than its flags would give it.
+    // A restored cluster's ID differs from the one derived from its flags.
     const own =
       members.find((member) => member.id === id) ?? members.find((member) => isAt(member, plan.peerUrls));
     if (!own && clusterId !== planned.clusterId) return;

@@ -1,6 +1,6 @@
 /**
- * Opens the data directory that a member is started on: its own, a fresh one, or one that an etcd has left,
- * which becomes the member's. Whatever is refused leaves the directory as it was.
+ * Opens a member's data directory: its own, a new one, or one left by etcd, which is migrated. On any error
+ * the directory stays unchanged.
  */
 import { readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
@@ -11,14 +11,14 @@ import type { ReplicaSettings } from "./replica-settings.ts";
 
 type Settings = Pick<ReplicaSettings, "dataDir" | "name" | "walDir">;
 
-/** Rejects with a CodedError of one line that says the way out. */
+/** Rejects with a one-line CodedError that names the fix. */
 export async function openDirectory(
   settings: Settings,
   note: (line: string) => void,
 ): Promise<DataDirectory> {
   const { dataDir, walDir } = settings;
   const isOurs = await exists(join(dataDir, "member.json"));
-  // Etcd's own data: what reads it is loaded only where there is any.
+  // etcd's data: the code that reads it is loaded only when needed.
   if (await exists(join(dataDir, "member", "snap", "db"))) {
     const directory = await (isOurs ? openAgain : takeOver)(settings, note);
     if (directory) return directory;
@@ -49,7 +49,7 @@ async function takeOver(settings: Settings, note: (line: string) => void): Promi
     return directory;
   } catch (error) {
     await directory?.close();
-    // Only who has had the directory for itself may tidy it up.
+    // Clean up only after having held the directory's lock.
     const made = directory ? (await readdir(dataDir)).filter((entry) => !before.has(entry)) : [];
     for (const entry of made) await rm(join(dataDir, entry), { recursive: true, force: true });
     if (walDir !== undefined) await leaveEtcdLog(walDir);
@@ -58,8 +58,8 @@ async function takeOver(settings: Settings, note: (line: string) => void): Promi
 }
 
 /**
- * A directory that was taken over before. Where its etcd was started again meanwhile, and nothing was written
- * here, it is taken over anew; where both have gone on, nobody can tell which of them is wanted.
+ * Opens a directory that was migrated from etcd earlier. If etcd ran on it since and this member wrote
+ * nothing, it is migrated again. If both have written, the operator must choose.
  */
 async function openAgain(
   settings: Settings,

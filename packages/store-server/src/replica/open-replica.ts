@@ -1,6 +1,6 @@
 /**
- * Puts a member together from its parts: data directory, peers, replica. The only place that knows both the
- * disk and the replica package; runs in the replica's worker thread, or in process for tests.
+ * Assembles a member from data directory, peer transport and replica. The only place that knows both the disk
+ * and the replica package. Runs in the replica's worker thread, or in process for tests.
  */
 import { existsSync } from "node:fs";
 import { CodedError, SystemClock, systemRandom } from "@quorate/base";
@@ -29,17 +29,17 @@ import { PeersFile } from "./peers-file.ts";
 import type { OpenReplica } from "./replica-control.ts";
 import type { ReplicaSettings } from "./replica-settings.ts";
 
-/** What an open replica tells its owner. */
+/** Callbacks from an open replica to its owner. */
 export interface ReplicaHooks {
-  /** One line for the log. */
+  /** Logs one line. */
   readonly note: (line: string) => void;
-  /** Who leads, with every change; 0n where nobody is known to. */
+  /** Called on every leader change; 0n if there is no known leader. */
   readonly leaderChanged?: (leader: bigint) => void;
-  /** Of certificates that are given as texts: others than those in use, if there are any. Never rejects. */
+  /** Reloads `peerCertificates`: resolves with the new ones if they have changed. Never rejects. */
   readonly renewPeerTls?: () => Promise<PeerTls | undefined>;
-  /** The process is asked to end: a start that waits for other members gives up. */
+  /** Aborted on shutdown: a start that waits for other members gives up. */
   readonly stopping?: AbortSignal;
-  /** The member can't go on. */
+  /** Reports a fatal error. */
   readonly failed: (error: Error) => void;
 }
 
@@ -54,9 +54,7 @@ const SNAPSHOT_COUNT = 10_000;
 const RECORD_CACHE_BYTES = 64 * 1024 * 1024;
 const LOG_BYTES_MAX = 32 * 1024 * 1024;
 
-/**
- * Those of --initial-cluster, with the ids that they have in a new cluster. Throws INVALID_INITIAL_CLUSTER.
- */
+/** The members of --initial-cluster, with their IDs in a new cluster. Throws INVALID_INITIAL_CLUSTER. */
 function initialMembersOf(settings: ReplicaSettings): readonly MemberAttributes[] {
   const token = settings.initialClusterToken ?? TOKEN;
   return parseInitialCluster(settings.initialCluster).map(({ name, peerUrls }) => ({
@@ -71,7 +69,7 @@ async function planOf(settings: ReplicaSettings, isKnown: boolean): Promise<Plan
   const { peerCertificates, peerTls } = settings;
   const tls = peerCertificates ?? (peerTls && (await readTls(peerTls, "peer-")));
   const { advertisePeerUrls } = settings;
-  // Compat: the flags that make a cluster count for nothing once its data is there.
+  // Compat: the bootstrap flags are ignored once the member has data.
   if (isKnown && advertisePeerUrls) return { peerUrls: advertisePeerUrls, initial: [], tls };
   const initial = initialMembersOf(settings);
   const own = initial.find((member) => member.name === settings.name);
@@ -104,7 +102,7 @@ function openTransport(settings: ReplicaSettings, plan: Plan, identity: MemberId
     renewTls,
     clock: new SystemClock(),
     random: systemRandom(),
-    // Later than an election, which is to notice a silent leader first.
+    // Longer than the election timeout, which should detect a silent leader first.
     silenceMs: Math.max(PEER_SILENCE_MS_MIN, 2 * (settings.electionMs ?? 0)),
     note: hooks.note,
   });
@@ -128,7 +126,7 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
     // Safety: that file is written after the log. Without its log a member has forgotten its vote.
     if (isKnown && log.segmentCount === 0 && existsSync(urlsFile))
       throw fileDamaged(log.lastPath, "it has no log files");
-    // One that came into the place of a first member is none of those that the cluster was made of.
+    // The replacement of an initial member does not bootstrap the cluster.
     const hasData = recovered.entries.length > 0 || recovered.start.index > 1;
     const isNew = isToBeNew && (hasData || plan.initial.some(({ id }) => id === identity.id));
     const bootstrap = isNew ? plan.initial : undefined;
@@ -153,7 +151,7 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
       note: hooks.note,
     });
     closers.unshift(() => state.close());
-    // For the operator's commands: where a member of this directory is spoken to.
+    // Records this member's address for the admin commands.
     await writeFileAtomically(urlsFile, `${JSON.stringify(plan.peerUrls)}\n`, 0o600);
     const seeds: readonly Peer[] = isNew ? [] : await seedsOf(plan);
     const snapshotCount = settings.snapshotCount ?? SNAPSHOT_COUNT;
@@ -190,7 +188,7 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
     });
     state.onDamage = (found) => {
       const error = withRestartAdvice(found);
-      // Not within the read that has found it.
+      // Deferred, so that it does not run inside the read that detected the damage.
       setImmediate(() => replica.fail(error));
       return error;
     };
@@ -210,10 +208,7 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
   }
 }
 
-/**
- * Compares this member's data with the others'. Throws CORRUPT where most of those that answer hold other
- * data.
- */
+/** The initial corruption check. Throws CORRUPT if most of the responding members have a different hash. */
 async function checkInitially(replica: Replica, hooks: ReplicaHooks): Promise<void> {
   const hashes = await replica.compareMembers();
   const own = hashes.find(({ id }) => id === replica.id)!.hash!;
@@ -223,7 +218,7 @@ async function checkInitially(replica: Replica, hooks: ReplicaHooks): Promise<vo
   const differing = others.filter(({ hash }) => hash!.hash !== own.hash).length;
   const agreeing = others.length - differing;
   if (differing === 0 || differing < agreeing + 1) {
-    hooks.note(`the data of this member is that of ${agreeing} other members`);
+    hooks.note(`the data of this member matches that of ${agreeing} other members`);
     return;
   }
   await replica.stop();
@@ -243,7 +238,7 @@ function pick(settings: ReplicaSettings) {
   return { ...times, quotaBytes, ...members, ...care, fastLeaseRenewal: settings.fastLeaseRenewal };
 }
 
-/** Whom a joining member answers before the state names the members. */
+/** The peers that a joining member accepts before its state contains the membership. */
 async function seedsOf(plan: Plan): Promise<readonly Peer[]> {
   for (const { peerUrls } of plan.initial) {
     for (const url of peerUrls) {

@@ -1,6 +1,6 @@
 /**
- * Opens the applied state at a start: checks its files, its digest and that it fits the log, and has it
- * rebuilt where it is damaged. Nothing is left changed where that fails.
+ * Opens the applied state at startup: verifies its files, its digest and its consistency with the WAL, and
+ * rebuilds it if it is damaged. A failure leaves nothing changed.
  */
 import { CodedError, hasCode } from "@quorate/base";
 import { REPLACE_MEMBER, type StateFolder, type WriteAheadLog } from "@quorate/disk";
@@ -9,7 +9,7 @@ import { type LoadedState, loadAppliedState } from "@quorate/replica";
 import { dropRevivedKeys } from "../migrations/revived-keys.ts";
 import type { StateOptions } from "./state-options.ts";
 
-/** A state that is sound, and still to be accepted. */
+/** A verified state that is not yet accepted. */
 export interface CheckedState {
   readonly state: StateFolder;
   readonly loaded: LoadedState;
@@ -17,7 +17,7 @@ export interface CheckedState {
 
 /**
  * Resolves when log and state may be written to; `loaded` is absent where the state has changed since it was
- * checked. Rejects with a CodedError of one line that names the file and the way out.
+ * checked. Rejects with a CodedError of one line that names the file and the fix.
  */
 export async function openState(
   options: StateOptions,
@@ -70,7 +70,7 @@ export function logCutShort(log: WriteAheadLog, { message }: Error): CodedError 
   });
 }
 
-/** Damage that a running member has found in its state is mended by the next start; other errors stay. */
+/** Adds the advice to restart to an error about a damaged state, which the next start repairs. */
 export function withRestartAdvice(error: Error): Error {
   if (!hasCode(error, "STATE_DAMAGED") || !error.details.problem) return error;
   const advice = "start the member again: it rebuilds its state, or says what to do";
@@ -81,7 +81,7 @@ const REWRITE_DUE =
   "the state of an earlier version could not be rewritten, since the disk lacks room for it twice: deleted " +
   "keys may come back; the next start tries again";
 
-/** Bound: keys that one line names. */
+/** Bound: keys listed in one log line. */
 const KEYS_NAMED = 10;
 
 function rewriteLine(

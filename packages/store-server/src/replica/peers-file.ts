@@ -23,7 +23,7 @@ export class PeersFile {
     this.#note = note;
   }
 
-  /** One that is absent or damaged is written anew with the next `update`. */
+  /** An absent or damaged file is rewritten by the next `update`. */
   static async read(dataDir: string, note: (line: string) => void): Promise<PeersFile> {
     const path = join(dataDir, "peers.json");
     const fields = await readFile(path).then(parseJsonObject, () => undefined);
@@ -31,12 +31,12 @@ export class PeersFile {
     return new PeersFile(path, urls, note);
   }
 
-  /** Undefined where they are not known; empty for a member that is alone. */
+  /** Undefined if unknown; empty in a single-member cluster. */
   get urls(): readonly string[] | undefined {
     return this.#urls;
   }
 
-  /** Writes the file in the background, where they have changed. */
+  /** Writes the file in the background if the URLs have changed. */
   update(peers: readonly Peer[]): void {
     const urls = peers.flatMap((peer) => peer.urls).sort();
     if (urls.join() === this.#urls?.join()) return;

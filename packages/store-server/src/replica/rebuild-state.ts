@@ -1,10 +1,10 @@
 /**
- * Rebuilds a damaged applied state before the member starts: from its own log where that reaches back to the
- * beginning of the cluster, else from the leader or the member that has applied most. See docs/adr/0036.
+ * Rebuilds a damaged applied state before the member starts: from its own log if that reaches back to the
+ * cluster's bootstrap, else from the leader or the member with the highest applied index. See docs/adr/0036.
  *
- * Safety: log and vote are not touched, so the member forgets nothing that it acknowledged. The new state
- * stands at a committed entry at or behind the start of the log; a log that does not have this entry is reset
- * as after any snapshot. The damaged state stays until the new one has passed its checks and is durable.
+ * Safety: log and vote are untouched, so the member forgets nothing that it acknowledged. The new state is at
+ * a committed entry at or after the start of the log; a log without this entry is reset as after any
+ * snapshot. The damaged state is kept until the new one is verified and durable.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -27,14 +27,14 @@ import {
 import type { StateOptions } from "./state-options.ts";
 import { receiveState } from "./state-transfer.ts";
 
-/** The member that starts, with ports in the place of its data directory, clock and network. */
+/** `StateOptions`, with ports for the data directory, clock and network. */
 export interface RebuildOptions<State> extends Omit<StateOptions, "directory" | "log"> {
   readonly directory: {
     readonly path: string;
-    /** Makes a new state the one in use, once `fill` has written it. */
+    /** Switches to a new state once `fill` has written it. */
     rebuildState(fill: (store: OrderedStore) => Promise<StatePoint>): Promise<State>;
   };
-  /** Absent: the process's own, as the network. */
+  /** Like `network`, defaults to the real one. */
   readonly clock?: Clock;
   readonly network?: HostNetwork;
 }
@@ -44,15 +44,15 @@ interface Rebuilt<State> {
   readonly loaded: LoadedState;
 }
 
-/** Bound: how long the others are waited for, as when all members are started at the same time. */
+/** Bound: how long to wait for the other members, which may be starting at the same time. */
 const WAIT_MS = 30_000;
 const RETRY_MS = 500;
-/** Bound: silence of a member that is asked for its status. */
+/** Bound: the timeout of a status request. */
 const STATUS_MS = 2_000;
-/** Bound: silence of one that sends; it checks its own files first, at two or three seconds a gigabyte. */
+/** Bound: the idle timeout of a transfer. The sender first verifies its files, at 2 to 3 s per gigabyte. */
 const TRANSFER_SILENCE_MS = 300_000;
 
-/** `problem` says what is damaged. Rejects with a CodedError that names it and the way out. */
+/** `problem` describes the damage. Rejects with a CodedError that names it and the fix. */
 export async function rebuildState<State>(
   options: RebuildOptions<State>,
   problem: string,
@@ -93,7 +93,7 @@ function reasonOf(url: string, error: unknown): string {
   return reason.startsWith(url) ? reason : `${url}: ${reason}`;
 }
 
-/** Compat: --initial-cluster counts for nothing once the data is there, so it need not be valid. */
+/** Compat: --initial-cluster is ignored once the member has data, so it need not be valid. */
 function firstMembersOf(options: RebuildOptions<unknown>): readonly MemberAttributes[] {
   try {
     return options.firstMembers();
@@ -103,8 +103,8 @@ function firstMembersOf(options: RebuildOptions<unknown>): readonly MemberAttrib
 }
 
 /**
- * Safety: a restored cluster, and one taken over from etcd, begin at the same entry but not empty. The id of
- * the first is not that which its flags give.
+ * Safety: a restored cluster and one migrated from etcd begin at the same entry, but not empty. A restored
+ * cluster's ID differs from the one derived from its flags.
  */
 function reachesBootstrap(
   { recovered, identity, directory }: RebuildOptions<unknown>,
@@ -119,7 +119,7 @@ function reachesBootstrap(
   );
 }
 
-/** A directory of an earlier version has no file of them: its flags and its log have to do. */
+/** A directory of an earlier version has no peers.json: fall back to the flags and the log. */
 function peerUrlsOf(
   { knownPeerUrls, recovered, ownUrls }: RebuildOptions<unknown>,
   first: readonly MemberAttributes[],
@@ -131,7 +131,7 @@ function peerUrlsOf(
   return [...new Set(urls)].filter((url) => !ownUrls.includes(url));
 }
 
-/** Tries each member once, and notes why it failed. */
+/** Tries each member once, and records why it failed. */
 async function fromPeers<State>(
   options: RebuildOptions<State>,
   urls: readonly string[],

@@ -1,16 +1,16 @@
 /**
- * The Membership port on a replica that is asked by requests: over its thread's port, or over the peer port
- * of a member anywhere. How long a call may take is the replica's to say.
+ * The Membership port on a remote replica, reached over its thread's message port or over a member's peer
+ * port. The replica enforces the timeouts.
  */
 import { CodedError } from "@quorate/base";
 import type { Membership, NewMember } from "@quorate/mvcc";
 import type { MemberView } from "@quorate/replica";
 import type { ReplicaRequest } from "./replica-control.ts";
 
-/** A request that can be asked from anywhere. */
+/** A request that both transports accept. */
 type MemberRequest = Exclude<ReplicaRequest, { op: "status" | "stop" }>;
 
-/** The members, as whoever answers `ask` knows them. */
+/** The membership according to the member that `ask` reaches. */
 export class RemoteMembership implements Membership {
   readonly #ask: (request: MemberRequest) => Promise<unknown>;
 
@@ -50,7 +50,7 @@ export class RemoteMembership implements Membership {
     return (await this.#ask(request)) as readonly MemberView[];
   }
 
-  /** The answer holds all members; a URL belongs to one of them alone. */
+  /** The response lists all members; a peer URL identifies exactly one. */
   async #added(request: MemberRequest & { readonly peerUrls: readonly string[] }): Promise<MemberView> {
     const members = await this.#members(request);
     const added = members.find(({ peerUrls }) => peerUrls.some((url) => request.peerUrls.includes(url)));

@@ -1,6 +1,4 @@
-/**
- * What the application asks of its replica besides Kv: status, membership, stopping. Plain data both ways.
- */
+/** The application's requests to its replica besides Kv: status, membership, stop. Plain data both ways. */
 import { ClusterMembership, type MemberView, type Replica, type ReplicaStatus } from "@quorate/replica";
 
 /** An open member. */
@@ -16,7 +14,7 @@ export type ReplicaRequest =
   | { readonly op: "members"; readonly linearizable: boolean }
   | { readonly op: "member-add"; readonly peerUrls: readonly string[]; readonly learner: boolean }
   | { readonly op: "member-remove"; readonly id: bigint }
-  /** `id` goes and a new member comes: both or neither. */
+  /** Atomically removes `id` and adds a new member. */
   | {
       readonly op: "member-replace";
       readonly id: bigint;
@@ -27,10 +25,10 @@ export type ReplicaRequest =
   | { readonly op: "member-update"; readonly id: bigint; readonly peerUrls: readonly string[] }
   | { readonly op: "move-leader"; readonly id: bigint };
 
-/** The answer to a request: the status, the members as they are then, or nothing. */
+/** The response to a request: the status, the resulting member list, or nothing. */
 export type ReplicaAnswer = ReplicaStatus | readonly MemberView[] | null;
 
-/** Carries a request out on the replica's own thread. */
+/** Executes a request on the replica's thread. */
 export async function answerControl(open: OpenReplica, request: ReplicaRequest): Promise<ReplicaAnswer> {
   const { replica } = open;
   const membership = new ClusterMembership(replica);

@@ -1,6 +1,6 @@
 /**
- * The worker thread in which a member's replica lives (decision 13): opens it, serves its Kv over the port
- * that it was given, and tells the parent what happens.
+ * The worker thread of a member's replica (ADR 0013): opens it, serves its Kv over the given message port,
+ * and reports events to the parent.
  */
 
 import { parentPort, workerData } from "node:worker_threads";
@@ -22,7 +22,7 @@ import type { ReplicaWorkerData, ReplicaWorkerMessage } from "./start-replica.ts
 
 const { settings, surface, socket, port } = workerData as ReplicaWorkerData;
 
-/** Calls of etcd clients under way get so long at the end. */
+/** The shutdown grace period for in-flight etcd requests. */
 const SURFACE_GRACE_MS = 1_000;
 
 function tell(message: ReplicaWorkerMessage): void {
@@ -33,7 +33,7 @@ function failure(error: unknown): { readonly code: string; readonly message: str
   return { code: error instanceof CodedError ? error.code : "INTERNAL", message: messageOf(error) };
 }
 
-/** The replica, and the etcd surface before it where there is to be one. */
+/** Opens the replica, and its etcd API if configured. */
 async function openMember(): Promise<OpenReplica> {
   const own = { ...settings, cachesRecords: surface !== undefined };
   const open = await openReplica(own, {
@@ -99,7 +99,7 @@ async function main(): Promise<void> {
 }
 
 process.on("uncaughtException", (error) => {
-  // The parent ends the process: a state that is half changed must not go on.
+  // The parent ends the process: a partly updated state must not keep running.
   tell({ type: "failed", ...failure(error) });
 });
 

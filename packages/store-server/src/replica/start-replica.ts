@@ -1,6 +1,6 @@
 /**
  * Starts a member's replica in a worker thread of its own and gives the application its Kv, membership and
- * status. The replica's heartbeats and writes are never behind the application's work on this thread.
+ * status. The replica's heartbeats and writes never queue behind the application's work on this thread.
  */
 
 import { MessageChannel, type MessagePort, Worker } from "node:worker_threads";
@@ -28,18 +28,18 @@ export type ReplicaWorkerMessage =
   | { readonly type: "ready"; readonly id: bigint; readonly clusterId: bigint }
   /** The member could not be opened. */
   | { readonly type: "refused"; readonly code: string; readonly message: string }
-  /** The member ran and can't go on. */
+  /** The running member had a fatal error. */
   | { readonly type: "failed"; readonly code: string; readonly message: string }
   | { readonly type: "leader"; readonly leader: bigint }
   | { readonly type: "note"; readonly line: string };
 
-/** Changes and listings of the members; each resolves with the members as they are then. */
+/** Lists and changes the membership; each method resolves with the resulting member list. */
 export interface ReplicaMembership {
   list(options?: { readonly linearizable?: boolean }): Promise<readonly MemberView[]>;
   /** A learner by default: it gets the data before it counts for a quorum. */
   add(peerUrls: readonly string[], options?: { readonly learner?: boolean }): Promise<readonly MemberView[]>;
   remove(id: bigint): Promise<readonly MemberView[]>;
-  /** Puts a new member in the place of `id`, a learner by default: both or neither. */
+  /** Atomically replaces `id` with a new member, a learner by default. */
   replace(
     id: bigint,
     peerUrls: readonly string[],
@@ -57,7 +57,7 @@ export interface RunningReplica {
   readonly kv: Kv;
   readonly membership: ReplicaMembership;
   status(): Promise<ReplicaStatus>;
-  /** Stops cleanly, handing the leadership over first by default. */
+  /** Shuts down gracefully; by default transfers the leadership first. */
   stop(options?: { readonly transferLeadership?: boolean }): Promise<void>;
   /** Resolves when the replica has ended: with undefined after `stop`, with the reason where it failed. */
   readonly exited: Promise<CodedError | undefined>;
@@ -69,9 +69,9 @@ export interface StartReplicaOptions extends ReplicaSettings {
   readonly surface?: EtcdSurfaceSettings;
   /** Serve its Kv to other processes of this machine as well. */
   readonly socket?: KvSocketAddress;
-  /** One line for the log. */
+  /** Logs one line. */
   readonly note?: (line: string) => void;
-  /** Who leads, with every change; 0n where nobody is known to. Called from before the start resolves on. */
+  /** Called on every leader change, possibly before the start resolves; 0n if there is no known leader. */
   readonly leaderChanged?: (leader: bigint) => void;
 }
 
@@ -82,7 +82,7 @@ function startWorker(data: ReplicaWorkerData): Worker {
     workerData: data,
     transferList: [data.port],
     name: "replica",
-    // Flags of the application's own thread (an inspector, a heap size) are not the replica's.
+    // The main thread's Node flags (inspector, heap size) must not apply to the replica.
     execArgv: [],
     // Measured: a larger young generation costs tens of megabytes and saves nothing.
     resourceLimits: { maxYoungGenerationSizeMb: 12 },
@@ -132,7 +132,7 @@ export async function startReplica(options: StartReplicaOptions): Promise<Runnin
     reason ??= new CodedError("INTERNAL", `the replica's thread failed: ${error.message}`, { cause: error });
   });
   worker.on("exit", () => {
-    const unasked = new CodedError("INTERNAL", "the replica's thread ended by itself");
+    const unasked = new CodedError("INTERNAL", "the replica's thread exited unexpectedly");
     const why = reason ?? (stopping ? undefined : unasked);
     port1.close();
     identity.reject(why ?? unasked);
@@ -155,7 +155,7 @@ export async function startReplica(options: StartReplicaOptions): Promise<Runnin
       if (!stopping) {
         stopping = true;
         const request = { op: "stop" as const, transferLeadership: stopOptions?.transferLeadership ?? true };
-        // The thread may end before it can answer.
+        // The thread may end before it can respond.
         await Promise.race([ask(request).catch(() => {}), exited.promise]);
         await kv.close();
         await worker.terminate();

@@ -10,13 +10,13 @@ export interface StateOptions extends Omit<FoundData, "state"> {
   readonly identity: MemberIdentity;
   readonly log: WriteAheadLog;
   readonly storeOptions: StoreOptions;
-  /** Those of --initial-cluster, with the ids of a new cluster. */
+  /** The members of --initial-cluster, with their IDs in a new cluster. */
   readonly firstMembers: () => readonly MemberAttributes[];
-  /** Of the other members, where they are known without the state. */
+  /** The other members' peer URLs, if known without the state. */
   readonly knownPeerUrls: readonly string[] | undefined;
   readonly ownUrls: readonly string[];
   readonly tls: PeerTls | undefined;
-  /** How long the other members are waited for; absent: 30 s. */
+  /** How long to wait for the other members; default: 30 s. */
   readonly waitMs?: number;
   /** Ends that wait. */
   readonly signal?: AbortSignal;

@@ -1,14 +1,14 @@
 /**
- * A copy of the applied state for a member that rebuilds its own: both ends of the call `state` at the peer
- * port. The member that asks takes no part in raft meanwhile. Any member can answer, leader or not and with
- * or without a quorum, since all that it has applied is committed.
+ * State transfer to a member that rebuilds its applied state: both ends of the `state` call on the peer port.
+ * The requester takes no part in Raft meanwhile. Any member can respond, leader or not and with or without a
+ * quorum, since all that it has applied is committed.
  */
 import { crc32 } from "node:zlib";
 import { CodedError } from "@quorate/base";
 import { type ControlClient, encodeState, type Replica } from "@quorate/replica";
 import type { MemberIdentity } from "./member-identity.ts";
 
-/** Who asks, and the entry that its log begins behind: an older state is of no use to it. */
+/** The requester, and the index after which its log begins: an older state is of no use to it. */
 export interface StateRequest extends MemberIdentity {
   readonly op: "state";
   readonly fromIndex: number;
@@ -31,7 +31,7 @@ function refusalOf(replica: Replica, request: StateRequest): CodedError | undefi
   return new CodedError("UNAVAILABLE", `it has applied only entry ${store.appliedIndex}`);
 }
 
-/** The state as of the first chunk, each chunk behind its CRC-32. */
+/** The state as of the first chunk; each chunk is prefixed with its CRC-32. */
 export async function* sendState(replica: Replica, request: StateRequest): AsyncGenerator<Uint8Array> {
   const refusal = refusalOf(replica, request);
   if (refusal) throw refusal;

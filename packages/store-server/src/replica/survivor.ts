@@ -1,6 +1,6 @@
 /**
- * What a stopped member's directory still holds when the majority is gone: looked at without changing
- * anything, and turned into a backup with every entry of its log applied.
+ * Disaster recovery after quorum loss: inspects a stopped member's directory read-only, and turns it into a
+ * backup with every entry of its log applied.
  */
 
 import { writeBackupFile } from "@quorate/backup/backup-file";
@@ -17,7 +17,7 @@ export interface Survivor {
   readonly name: string;
   readonly memberId: bigint;
   readonly clusterId: bigint;
-  /** Term and index of the last entry: who has the highest has most. */
+  /** Term and index of the last entry: the highest belongs to the most up-to-date member. */
   readonly lastTerm: number;
   readonly lastIndex: number;
   /** Entries up to here are known to be committed. */
@@ -32,12 +32,12 @@ interface OpenSurvivor extends LoadedState {
   readonly disk: OrderedStore;
 }
 
-/** Negative where `a` has more than `b`. */
+/** Negative if `a` is more up to date than `b`. */
 export function compareSurvivors(a: Survivor, b: Survivor): number {
   return b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex;
 }
 
-/** Checks log and state as a start does; what `use` writes goes to a copy. */
+/** Verifies log and state as at startup; the writes of `use` go to a copy. */
 async function withSurvivor<Result>(
   path: string,
   use: (opened: OpenSurvivor) => Promise<Result>,
@@ -59,7 +59,7 @@ async function withSurvivor<Result>(
 }
 
 /**
- * Looks at a stopped member's directory. Rejects with DIRECTORY_LOCKED while it runs, with LOG_DAMAGED, ...
+ * Inspects a stopped member's directory. Rejects with DIRECTORY_LOCKED while it runs, with LOG_DAMAGED, ...
  */
 export function inspectSurvivor(path: string): Promise<Survivor> {
   return withSurvivor(path, async ({ identity, recovered, store, membership }) => {

@@ -1,7 +1,7 @@
 /**
- * All that can be checked of a stopped member's directory: every record of the log and its chained checksums,
- * every block of the state's files, every value and the state's digest, and whether log and state fit
- * together. Nothing is written to the directory.
+ * Verifies a stopped member's directory: every record of the log and its chained checksums, every block of
+ * the state's files, every value and the state's digest, and whether log and state are consistent. Nothing is
+ * written to the directory.
  */
 import { hasCode, messageOf } from "@quorate/base";
 import { REPLACE_MEMBER, type StateCopy, StoppedDirectory } from "@quorate/disk";
@@ -23,7 +23,7 @@ export interface StateSummary {
   readonly members: readonly string[];
 }
 
-/** What was found; sound where `problems` is empty. */
+/** The result; the directory is healthy if `problems` is empty. */
 export interface DirectoryFindings {
   readonly path: string;
   readonly clusterId: bigint;
@@ -35,18 +35,16 @@ export interface DirectoryFindings {
     readonly lastIndex: number;
     readonly term: number;
     readonly commit: number;
-    /**
-     * Bytes of a write that a crash interrupted and that was never acknowledged; the next start cuts them.
-     */
+    /** Bytes of a torn write that was never acknowledged; the next start truncates them. */
     readonly tornBytes: number;
   };
   readonly state: {
     readonly entries: number;
     readonly bytes: number;
-    /** Records that had been deleted and are back; the next start drops them again. */
+    /** Deleted records that reappeared; the next start drops them again. */
     readonly dropped: number;
   };
-  /** Keys that have come back after their deletion. */
+  /** Deleted keys that reappeared. */
   readonly revived: readonly string[];
   readonly content: StateSummary | undefined;
   readonly problems: readonly string[];
@@ -62,9 +60,7 @@ const NO_STATE: StateFindings = {
   content: undefined,
 };
 
-/**
- * Checks a directory. Throws DIRECTORY_LOCKED while a member runs on it, DIRECTORY_MISMATCH where it is none.
- */
+/** Throws DIRECTORY_LOCKED while a member runs on it, DIRECTORY_MISMATCH if it is no data directory. */
 export async function verifyMember(given: string): Promise<DirectoryFindings> {
   const directory = await StoppedDirectory.open(given);
   try {

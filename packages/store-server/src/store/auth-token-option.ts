@@ -1,4 +1,4 @@
-/** What --auth-token says: `simple`, or `jwt` with its options behind commas. */
+/** Parses --auth-token: `simple`, or `jwt` followed by comma-separated options. */
 import { readFile } from "node:fs/promises";
 import { CodedError, messageOf } from "@quorate/base";
 import type { JwtOptions } from "@quorate/etcd-api";

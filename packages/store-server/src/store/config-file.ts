@@ -1,7 +1,6 @@
 /**
- * Settings from a YAML file with etcd's names: the flags' own, and those of TLS in
- * `client-transport-security` and `peer-transport-security`. Where there is a file, flags and environment
- * count for nothing.
+ * --config-file: a YAML file with etcd's keys, which are the flag names, plus TLS settings in
+ * `client-transport-security` and `peer-transport-security`. With a file, flags and environment are ignored.
  */
 import { readFile } from "node:fs/promises";
 import { CodedError, lookupTable, messageOf, parseLooseYaml, textOfFile } from "@quorate/base";
@@ -9,7 +8,7 @@ import { loadAll } from "js-yaml";
 import { type FlagKind, valueProblem } from "./go-flags.ts";
 import { STORE_FLAGS } from "./store-flags.ts";
 
-/** A section's names, and the flags they stand for behind the section's prefix. */
+/** The keys of a TLS section, and their flag names without the section's prefix. */
 const SECURITY: Readonly<Record<string, string>> = lookupTable({
   "cert-file": "cert-file",
   "key-file": "key-file",
@@ -32,7 +31,7 @@ function refused(path: string, why: string): CodedError<"BAD_FLAGS"> {
   return new CodedError("BAD_FLAGS", `--config-file ${path}: ${why}`);
 }
 
-/** A scalar or a list as a flag would say it. Go's durations come as nanoseconds where they are numbers. */
+/** A scalar or list as a flag value. Numeric durations are nanoseconds, as in Go. */
 function textOf(value: unknown, kind: FlagKind): string | undefined {
   if (Array.isArray(value)) return value.map(String).join(",");
   if (typeof value === "number" && kind === "duration") return `${value}ns`;
@@ -54,7 +53,7 @@ export async function readConfigFile(path: string): Promise<Map<string, string>>
     throw refused(path, "it must be a map of settings");
   const set = (name: string, value: unknown, label: string): void => {
     const spec = Object.hasOwn(STORE_FLAGS, name) ? STORE_FLAGS[name] : undefined;
-    // As etcd: what it does not know is passed over.
+    // Like etcd, ignore unknown keys.
     if (!spec || value === null || value === undefined) return;
     const text = textOf(value, spec.kind);
     if (text === undefined) throw refused(path, `${label} must be one value`);
@@ -72,7 +71,7 @@ export async function readConfigFile(path: string): Promise<Map<string, string>>
         if (DISCOVERY[key]) set(DISCOVERY[key], part, `${name}.${key}`);
       }
     } else if (name === "discovery-fallback") {
-      // A flag only: files say what they like there.
+      // Validated only as a flag: a file may hold any value here.
     } else if (name === "experimental-snapshot-catch-up-entries") {
       set("experimental-snapshot-catchup-entries", value, name);
     } else set(name, value, name);

@@ -1,8 +1,8 @@
 /**
  * v3 discovery: the first members of a cluster find each other in an etcd that runs already. Each writes its
- * name and peer URLs there and waits until as many have done so as the operator has said.
+ * name and peer URLs there and waits until the configured number of members has registered.
  *
- *   /_etcd/registry/TOKEN/_config/size    how many members begin the cluster, written by the operator
+ *   /_etcd/registry/TOKEN/_config/size    the number of initial members, written by the operator
  *   /_etcd/registry/TOKEN/members/ID      name=url,name=url of one; the first `size` of them are the cluster
  *
  * etcd server/etcdserver/api/v3discovery. Used once: a member that has data is in its cluster already.
@@ -15,7 +15,7 @@ import type { KeyValue, Kv } from "@quorate/mvcc";
 import { memberIdOf } from "@quorate/replica";
 import type { DiscoveryFlags } from "./store-config.ts";
 
-/** Where the cluster is announced, and how that etcd is spoken to. */
+/** The discovery token and the connection settings of the discovery service. */
 export interface DiscoveryConfig {
   readonly token: string;
   readonly endpoints: readonly string[];
@@ -24,7 +24,7 @@ export interface DiscoveryConfig {
   readonly requestTimeoutMs: number;
 }
 
-/** Who announces itself. */
+/** The member that registers. */
 export interface DiscoveredMember {
   readonly name: string;
   readonly peerUrls: readonly string[];
@@ -38,8 +38,8 @@ function refused(message: string): CodedError<"DISCOVERY_FAILED"> {
 }
 
 /**
- * The value of --initial-cluster, once all members are known. Waits for them, and for the service, as long
- * as it takes. Rejects with DISCOVERY_FAILED where the cluster is full or its size is not told.
+ * The value of --initial-cluster, once all members are known. Waits for them, and for the service, without a
+ * timeout. Rejects with DISCOVERY_FAILED where the cluster is full or its size is not set.
  */
 export async function discoverCluster(
   config: DiscoveryConfig,
@@ -73,7 +73,7 @@ export async function readDiscovery(flags: DiscoveryFlags): Promise<DiscoveryCon
   return { token, endpoints, tls: isSecure ? tls : undefined, connectTimeoutMs, requestTimeoutMs };
 }
 
-/** One member's way into a cluster. */
+/** One member's discovery run. */
 class Discovery {
   readonly #kv: Kv;
   readonly #prefix: string;
@@ -123,7 +123,7 @@ class Discovery {
     throw refused(`discovery: size ${JSON.stringify(text)} is no number of members`);
   }
 
-  /** In the order in which they came. */
+  /** In the order of registration. */
   async #members(): Promise<{ readonly members: readonly KeyValue[]; readonly revision: number }> {
     const key = Buffer.from(`${this.#prefix}/members/`);
     const { kvs, header } = await this.#kv.range({ key, rangeEnd: prefixEnd(key) });
@@ -133,7 +133,7 @@ class Discovery {
     };
   }
 
-  /** Resolves at a change of the members, or where it can't be told whether there was one. */
+  /** Resolves when the members change, or may have changed. */
   async #changed(startRevision: number): Promise<void> {
     const key = Buffer.from(`${this.#prefix}/members/`);
     const error = await new Promise<Error | undefined>((resolve) => {
@@ -152,7 +152,7 @@ class Discovery {
     if (error) await delay(RETRY_MS);
   }
 
-  /** Again and again while the service does not answer, after ever longer pauses. */
+  /** Retries with backoff while the service is unavailable. */
   async #retried<Answer>(ask: () => Promise<Answer>): Promise<Answer> {
     for (let pauseMs = RETRY_MS; ; pauseMs = Math.min(pauseMs * 2, RETRY_MS_MAX)) {
       try {
@@ -160,7 +160,7 @@ class Discovery {
       } catch (error) {
         if (hasCode(error, "DISCOVERY_FAILED")) throw error;
         this.#note(
-          `the discovery service does not answer, again in ${pauseMs / 1000} s: ${messageOf(error)}`,
+          `the discovery service does not respond, retrying in ${pauseMs / 1000} s: ${messageOf(error)}`,
         );
         await delay(pauseMs);
       }

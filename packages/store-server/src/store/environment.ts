@@ -1,6 +1,6 @@
 /**
- * Settings from the environment: ETCD_ and a flag's name in capitals; a flag on the command line must not be
- * there too.
+ * Settings from environment variables: ETCD_ plus a flag's name in upper case. A flag must not be set both
+ * ways.
  */
 import { CodedError } from "@quorate/base";
 import { valueProblem } from "./go-flags.ts";

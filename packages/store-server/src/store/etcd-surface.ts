@@ -1,6 +1,6 @@
 /**
- * Opens the etcd surface over a replica, in the replica's own thread (decision 13). Its settings are plain
- * data, so that they can be handed to that thread; files are read before.
+ * Serves the etcd API over a replica, in the replica's thread (ADR 0013). Its settings are plain data, so
+ * that they can be passed to that thread; files are read beforehand.
  */
 
 import { readTls } from "@quorate/cluster-pki/read-pem";
@@ -16,9 +16,9 @@ import type { Replica } from "@quorate/replica";
 import { replicaBackend } from "./replica-backend.ts";
 import type { EtcdSurfaceSettings } from "./surface-settings.ts";
 
-/** What the surface tells and asks its opener. */
+/** Callbacks from the etcd API to its owner. */
 export interface SurfaceHooks extends Pick<EtcdApiOptions, "slowCalls" | "rejected" | "renewTls"> {
-  /** One line for the log. */
+  /** Logs one line. */
   readonly note?: (line: string) => void;
 }
 
@@ -37,8 +37,8 @@ function renewalOf(
 }
 
 /**
- * Takes the addresses at once, answers clients from when `ready` resolves. Rejects with a CodedError of one
- * line where an address can't be taken or a key can't be read.
+ * Binds the addresses at once and serves clients once `ready` resolves. Rejects with a one-line CodedError if
+ * an address can't be bound or a key can't be read.
  */
 export function openEtcdSurface(
   replica: Replica,

@@ -1,13 +1,10 @@
-/**
- * An etcd that others run, by the flags that name it: its certificates are looked at before anything
- * connects.
- */
+/** Connects to an external etcd as configured by flags. Its certificates are validated before connecting. */
 import { CodedError, hasCode } from "@quorate/base";
 import { readAuthorities, readKeyPair } from "@quorate/cluster-pki/read-credentials";
 import { type EtcdTls, openEtcdKv } from "@quorate/etcd-api";
 import type { Kv } from "@quorate/mvcc";
 
-/** Where an etcd is. */
+/** The endpoints and certificates of an etcd. */
 export interface ExternalEtcd {
   readonly servers: readonly string[];
   readonly caFile?: string;
@@ -15,7 +12,7 @@ export interface ExternalEtcd {
   readonly keyFile?: string;
 }
 
-/** Under which flags that was given. */
+/** The names of the flags that set them, for error messages. */
 export interface ExternalEtcdFlags {
   readonly servers: string;
   readonly authority: string;
@@ -39,18 +36,18 @@ export const ENDPOINT_FLAGS: ExternalEtcdFlags = {
   key: "--key",
 };
 
-/** How the client is to behave. */
+/** Client options. */
 export interface ExternalEtcdOptions {
   readonly note?: (line: string) => void;
-  /** A key below what the client's certificate may read; it need not exist. */
+  /** A key that the client certificate may read; it need not exist. */
   readonly barrierKey?: string;
-  /** A key that may be written to learn how far watches have come. */
+  /** A key that may be written to determine watch progress. */
   readonly progressKey?: string;
 }
 
 /**
- * Opens a client. Rejects with CERTIFICATE_INVALID or BAD_ENDPOINT naming flag and fix; whether anybody
- * answers is seen at the first call. Renewed files are used at the next connection.
+ * Opens a client. Rejects with CERTIFICATE_INVALID or BAD_ENDPOINT naming flag and fix; connects only at the
+ * first call. Rotated certificates are used for the next connection.
  */
 export async function openExternalEtcd(
   etcd: ExternalEtcd,

@@ -1,4 +1,4 @@
-/** etcd's feature gates, and the former flags that have become such. */
+/** etcd's feature gates, and the former flags that they replace. */
 import { CodedError, lookupTable, parseBool } from "@quorate/base";
 import type { GivenFlags } from "./given-flags.ts";
 import { EXPERIMENTAL_FEATURES, FEATURES } from "./store-flags.ts";
@@ -7,12 +7,12 @@ function refuse(message: string): never {
   throw new CodedError("BAD_FLAGS", message);
 }
 
-/** How far a feature has come in etcd. */
+/** A feature's stage in etcd. */
 export function stageOf(feature: string): "ALPHA" | "BETA" {
   return FEATURES[feature] ? "BETA" : "ALPHA";
 }
 
-/** The features as they are. Throws BAD_FLAGS for unknown ones and for what contradicts itself. */
+/** The effective feature gates. Throws BAD_FLAGS for unknown or conflicting ones. */
 export function readFeatures(values: GivenFlags): Readonly<Record<string, boolean>> {
   const said: Record<string, boolean> = lookupTable();
   const given = values.list("feature-gates");

@@ -1,22 +1,20 @@
-/**
- * The settings of a store by their flags' names, whichever way they came; what was not given has its default.
- */
+/** A store's settings by flag name, from any source, with defaults for the rest. */
 import { parseBool } from "@quorate/base";
 import { parseDurationMs } from "./go-flags.ts";
 import { currentName, STORE_FLAGS } from "./store-flags.ts";
 
-/** Typed looks at texts that were checked when they came in. */
+/** Typed accessors for strings that are already validated. */
 export class GivenFlags {
   readonly #given: ReadonlyMap<string, string>;
   readonly #explicit: ReadonlySet<string>;
 
-  /** `given` by the names that were used; those of before 3.6 count for what they are called now. */
+  /** `given` is keyed by the names as used; names from before 3.6 map to the current ones. */
   constructor(given: ReadonlyMap<string, string>) {
     this.#given = new Map([...given].map(([name, value]) => [currentName(name), value]));
     this.#explicit = new Set(given.keys());
   }
 
-  /** The names that were given, as they were given. */
+  /** The names of the flags that were set, as spelled. */
   get explicit(): ReadonlySet<string> {
     return this.#explicit;
   }
@@ -41,7 +39,7 @@ export class GivenFlags {
     return parseDurationMs(this.text(name)) ?? 0;
   }
 
-  /** The parts between commas, each once; none for an empty text. */
+  /** The comma-separated parts, deduplicated; none for an empty string. */
   list(name: string): string[] {
     const parts = this.text(name)
       .split(",")

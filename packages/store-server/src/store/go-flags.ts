@@ -7,33 +7,33 @@
 import { CodedError, parseBool } from "@quorate/base";
 import { parseDuration } from "@quorate/object/times";
 
-/** What a flag's value may be. */
+/** The type of a flag's value. */
 export type FlagKind = "text" | "bool" | "uint" | "int" | "duration" | "urls" | "list" | "ignored";
 
 /** One flag. */
 export interface FlagSpec {
   readonly kind: FlagKind;
-  /** As it is written. */
+  /** The default, as a string. */
   readonly initial: string;
   readonly description: string;
-  /** The only values that it takes. */
+  /** The allowed values. */
   readonly choices?: readonly string[];
 }
 
-/** What was given, and what is left of the arguments. */
+/** The flags that were set, and the remaining arguments. */
 export interface ParsedFlags {
   readonly given: ReadonlyMap<string, string>;
   readonly rest: readonly string[];
   readonly helpAsked: boolean;
 }
 
-/** Milliseconds of a text like "1h30m" or "100ms"; undefined for what is none. */
+/** Parses a duration like "1h30m" or "100ms" to milliseconds; undefined if invalid. */
 export function parseDurationMs(text: string): number | undefined {
   const ns = parseDuration(text);
   return Number.isNaN(ns) ? undefined : ns / 1e6;
 }
 
-/** Why a value is not one of its kind; undefined where it is. */
+/** Why a value is invalid for its type; undefined if it is valid. */
 export function valueProblem(kind: FlagKind, text: string): string | undefined {
   switch (kind) {
     case "bool":

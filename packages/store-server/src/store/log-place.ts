@@ -1,7 +1,7 @@
 /**
- * --wal-dir: the log in a folder of its own, on another disk most likely. The data directory has a link to
- * it, so that whatever works on a data directory finds the log there. Where an etcd keeps its log in that
- * folder, ours gets one within it, and neither touches the other's.
+ * --wal-dir: the WAL in a separate directory, usually on another disk. The data directory holds a symlink to
+ * it, so that every tool finds the WAL there. If that directory holds an etcd's WAL, ours goes into a
+ * subdirectory, and neither touches the other's.
  */
 import { lstat, mkdir, realpath, rmdir, symlink } from "node:fs/promises";
 import { join, resolve } from "node:path";
@@ -10,12 +10,12 @@ import { CodedError } from "@quorate/base";
 
 const BESIDE_ETCD = "quorate";
 
-/** Removes the folder that `placeLog` has made beside an etcd's log, if nothing lies there yet. */
+/** Removes the directory that `placeLog` created beside an etcd's WAL, if it is still empty. */
 export async function leaveEtcdLog(walDir: string): Promise<void> {
   await rmdir(join(resolve(walDir), BESIDE_ETCD)).catch(() => {});
 }
 
-/** Makes folder and link where they are absent. Throws BAD_FLAGS where the log lies elsewhere already. */
+/** Creates directory and symlink if absent. Throws BAD_FLAGS if the WAL is already elsewhere. */
 export async function placeLog(dataDir: string, walDir: string): Promise<void> {
   const link = join(resolve(dataDir), "log");
   const beside = join(resolve(walDir), BESIDE_ETCD);

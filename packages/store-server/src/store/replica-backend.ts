@@ -1,4 +1,4 @@
-/** The EtcdBackend of a replica in the same thread: what the etcd surface asks, answered without a hop. */
+/** The EtcdBackend of a replica in the same thread: the etcd API calls it directly. */
 
 import { etcdSnapshot } from "@quorate/backup/etcd-snapshot";
 import { ETCD_DEFAULTS } from "@quorate/base";
@@ -7,7 +7,7 @@ import type { RequestLimits } from "@quorate/mvcc";
 import { ClusterMembership, type Replica, ReplicaKv } from "@quorate/replica";
 import { logMetrics } from "../metrics/store-metrics.ts";
 
-/** What the cluster is asked to keep to. */
+/** Limits that the cluster enforces. */
 export interface BackendLimits extends RequestLimits {
   /** --max-learners */
   readonly learnersMax: number;

@@ -1,7 +1,6 @@
 /**
- * `quorate store` from its arguments to its end: settings from flags, environment or file, one member with
- * the etcd surface in this process (nothing else runs here, so no thread of its own is needed), log lines as
- * etcd writes them, and an end by the signal that asked for it.
+ * Runs `quorate store`: reads settings from flags, environment or file, starts one member with its etcd API
+ * on the main thread (nothing else runs here), logs in etcd's format, and shuts down on a signal.
  */
 
 import { existsSync } from "node:fs";
@@ -26,12 +25,12 @@ import { refuse, type StoreConfig } from "./store-config.ts";
 import type { StoreLog } from "./store-log.ts";
 import { readStoreSettings, type StoreSettings } from "./store-settings.ts";
 
-/** Calls under way get so long at the end. */
+/** The shutdown grace period for in-flight requests. */
 const GRACE_MS = 1_000;
-/** Bound: a store that can't stop cleanly within this is ended all the same. */
+/** Bound: a store that can't stop cleanly within this time is terminated. */
 const STOP_MS = 20_000;
 const FAILED = 1;
-/** etcd's: a member that came only just does not count when the members are changed. */
+/** As in etcd: a member connected for less than this is not active for the strict reconfig check. */
 const HEALTH_INTERVAL_MS = 5_000;
 
 /** A store that runs. */
@@ -49,7 +48,7 @@ export async function runStore(args: readonly string[]): Promise<void> {
   }
   const { config, log } = found;
   logConnectionLimits((message) => log.warn(message));
-  // A state that is half changed must not go on.
+  // A partly updated state must not keep running.
   process.on("uncaughtException", (error) => {
     log.fatal("unexpected failure", { error: failureLine(error), stacktrace: error.stack });
     process.exit(FAILED);
@@ -65,7 +64,7 @@ export async function runStore(args: readonly string[]): Promise<void> {
     log.fatal("discovery failed", { error: failureLine(error) });
     process.exit(FAILED);
   }
-  // Node would write it at the exit, which an end by a signal never comes to.
+  // Node would write it on exit, but termination by a signal skips that.
   keepCompiledCode();
   tuneEngine("store");
   const why = await Promise.race([stopping, failed.promise]);
@@ -158,14 +157,14 @@ async function start(
   }
 }
 
-/** As told, or as a discovery service says; that is asked only by a member that has no data yet. */
+/** The initial cluster from the flags or, for a member without data, from the discovery service. */
 async function clusterOf(
   config: StoreConfig,
   log: StoreLog,
 ): Promise<{ readonly initialCluster: string; readonly initialClusterToken: string }> {
   const { discovery, dataDir, name, advertisePeerUrls, initialCluster, initialClusterToken } = config;
   const isKnown = existsSync(join(dataDir, "member.json")) || existsSync(databaseOf(dataDir));
-  // Safety: passing over it would make each member a cluster of its own.
+  // Safety: ignoring it would make each member a cluster of its own.
   if (config.unusableDiscovery && !isKnown) refuse(config.unusableDiscovery);
   if (!discovery || isKnown) return { initialCluster, initialClusterToken };
   const { discoverCluster, readDiscovery } = await import("./discovery.ts");
@@ -175,10 +174,10 @@ async function clusterOf(
   return { initialCluster: found, initialClusterToken: discovery.token };
 }
 
-/** What the replica has to say. */
+/** Logs a message of the replica. */
 function logNote(line: string, log: StoreLog): void {
   const caller = "quorate/replica";
-  // Compat: who looks for turned-away members in etcd's log finds them here.
+  // Compat: etcd's log message for rejected peers, which operators search for.
   if (line.startsWith("a peer connection"))
     log.warn("rejected connection on peer endpoint", { caller, error: line });
   else log.info(line, { caller });
@@ -199,7 +198,7 @@ function logReady(surface: EtcdApi, log: StoreLog): void {
   }
 }
 
-/** The signal that asks for an end; a second one ends at once. */
+/** Resolves with the first shutdown signal; a second one exits at once. */
 function untilSignal(): Promise<NodeJS.Signals> {
   if (!isAtTerminal) process.on("SIGHUP", () => {});
   return new Promise((resolve) => {
@@ -237,7 +236,7 @@ async function endBySignal(
   await surface.close(GRACE_MS);
   await open.stop({ transferLeadership: true });
   log.info("closed etcd server", about);
-  // As etcd: whoever waits for the process sees that the signal ended it.
+  // As in etcd, the parent process sees termination by the signal.
   process.removeAllListeners(signal);
   process.kill(process.pid, signal);
 }

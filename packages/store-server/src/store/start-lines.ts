@@ -1,4 +1,4 @@
-/** The lines that say what a store is, and what is slow in it, with the fields that etcd gives them. */
+/** Startup and slow-request log lines, with etcd's fields. */
 import { VERSION as ETCD_VERSION, type EtcdApi, type SlowCall } from "@quorate/etcd-api";
 import type { OpenReplica } from "../replica/replica-control.ts";
 import type { StoreConfig } from "./store-config.ts";

@@ -1,6 +1,6 @@
 /**
- * All that a store needs to run, checked and complete: what its settings come down to. Rules and texts of the
- * checks are etcd's, so that scripts that look for them find them.
+ * A store's complete, validated configuration. The checks and their messages are etcd's, because scripts
+ * match on them.
  */
 import { isIP } from "node:net";
 import { CodedError } from "@quorate/base";
@@ -24,7 +24,7 @@ export interface StoreConfig {
   readonly listenMetricsUrls: readonly string[];
   readonly advertiseClientUrls: readonly string[];
   readonly initialCluster: string;
-  /** Where the members of a new cluster find each other, instead of `initialCluster`. */
+  /** The discovery service, used instead of `initialCluster`. */
   readonly discovery: DiscoveryFlags | undefined;
   /** Why a member without data can't start; one that has data knows its cluster. */
   readonly unusableDiscovery: string | undefined;
@@ -35,7 +35,7 @@ export interface StoreConfig {
   readonly learnersMax: number;
   readonly heartbeatMs: number;
   readonly electionMs: number;
-  /** Whether `electionMs` is only the most that the timeout gets: nobody has set it. */
+  /** Whether the election timeout is adaptive, with `electionMs` as its maximum: the flag is not set. */
   readonly isElectionMeasured: boolean;
   readonly snapshotCount: number;
   readonly catchUpEntries: number;
@@ -67,7 +67,7 @@ export interface StoreConfig {
   readonly warningUnaryMs: number;
 }
 
-/** What was said of a discovery service. */
+/** The --discovery-* flags. */
 export interface DiscoveryFlags {
   readonly token: string;
   readonly endpoints: readonly string[];
@@ -83,7 +83,7 @@ export interface DiscoveryFlags {
 
 const ELECTION_MS_MAX = 50_000;
 
-/** What can't be started. */
+/** Throws BAD_FLAGS. */
 export function refuse(message: string): never {
   throw new CodedError("BAD_FLAGS", message);
 }
@@ -123,7 +123,9 @@ function checkTimes(heartbeatMs: number, electionMs: number): void {
   }
 }
 
-/** Compat: as etcd, the default where the cost can't be; above 20 (etcd: 31) a login would take a minute. */
+/**
+ * Compat: like etcd, use the default for an invalid cost; above 20 (etcd: 31) a login would take a minute.
+ */
 function bcryptCostOf(cost: number): number {
   return cost >= 4 && cost <= 20 ? cost : 10;
 }
@@ -196,7 +198,7 @@ function initialClusterOf(values: GivenFlags, name: string, advertisePeerUrls: r
   return advertisePeerUrls.map((url) => `${name}=${url}`).join(",");
 }
 
-/** Checks the settings. Throws BAD_FLAGS with etcd's text for what can't be. */
+/** Checks the settings. Throws BAD_FLAGS with etcd's message for invalid ones. */
 export function storeConfigOf(values: GivenFlags): StoreConfig {
   checkOldNames(values);
   const [listenPeerUrls, listenClientUrls] = [

@@ -1,7 +1,7 @@
 /**
- * The flags of `quorate store`: etcd 3.7's names, kinds and defaults. Flags of things that do not exist here
- * (bbolt's freelist, the v2 store) are taken and have no effect, so that scripts which set them go on
- * working; `EFFECTLESS` says which, and the member logs a line for each that was given.
+ * The flags of `quorate store`: etcd 3.7's names, kinds and defaults. Flags for features that Quorate lacks
+ * (bbolt's freelist, the v2 store) are accepted and have no effect, so that scripts which set them keep
+ * working; `EFFECTLESS` lists them, and the member logs a line for each that was given.
  */
 import { ETCD_DEFAULTS, lookupTable } from "@quorate/base";
 import type { FlagKind, FlagSpec } from "./go-flags.ts";
@@ -10,141 +10,133 @@ type Row = readonly [kind: FlagKind, initial: string, description: string, choic
 
 const MEMBER: Readonly<Record<string, Row>> = lookupTable({
   name: ["text", "default", "name of this member"],
-  "data-dir": ["text", "", "folder of its log and state (default: <name>.etcd)"],
-  "wal-dir": ["text", "", "folder of the log, where it is another"],
-  "config-file": ["text", "", "YAML file with these settings; flags and environment are passed over then"],
-  "snapshot-count": ["uint", "10000", "applied entries between two trims of the log"],
-  "snapshot-catchup-entries": ["uint", "5000", "entries kept behind a trim for members that are slow"],
-  "heartbeat-interval": [
-    "uint",
-    `${ETCD_DEFAULTS.heartbeatMs}`,
-    "milliseconds between two heartbeats of the leader",
-  ],
+  "data-dir": ["text", "", "directory for the WAL and the state (default: <name>.etcd)"],
+  "wal-dir": ["text", "", "separate directory for the WAL"],
+  "config-file": ["text", "", "YAML configuration file; flags and environment variables are then ignored"],
+  "snapshot-count": ["uint", "10000", "applied entries between two Raft log compactions"],
+  "snapshot-catchup-entries": ["uint", "5000", "entries retained after a log compaction for slow followers"],
+  "heartbeat-interval": ["uint", `${ETCD_DEFAULTS.heartbeatMs}`, "leader heartbeat interval in milliseconds"],
   "election-timeout": [
     "uint",
     `${ETCD_DEFAULTS.electionMs}`,
-    "milliseconds of silence that start an election; unless set, measured from 350 up to this",
+    "election timeout in milliseconds; unless set, adaptive from 350 up to this",
   ],
-  "initial-election-tick-advance": ["bool", "true", "elect sooner at start"],
-  "listen-peer-urls": ["urls", "http://localhost:2380", "where the other members connect"],
-  "listen-client-urls": ["urls", "http://localhost:2379", "where clients connect"],
-  "listen-client-http-urls": ["urls", "", "where HTTP is served, instead of beside gRPC"],
-  "listen-metrics-urls": ["urls", "", "further addresses of the metrics and the health endpoints"],
-  "max-snapshots": ["uint", "5", "snapshot files that are kept"],
-  "max-wals": ["uint", "5", "log files that are kept"],
+  "initial-election-tick-advance": ["bool", "true", "shorten the first election timeout at startup"],
+  "listen-peer-urls": ["urls", "http://localhost:2380", "URLs to listen on for peer traffic"],
+  "listen-client-urls": ["urls", "http://localhost:2379", "URLs to listen on for client traffic"],
+  "listen-client-http-urls": ["urls", "", "URLs to serve HTTP on, separately from gRPC"],
+  "listen-metrics-urls": ["urls", "", "additional URLs for the metrics and health endpoints"],
+  "max-snapshots": ["uint", "5", "snapshot files to retain"],
+  "max-wals": ["uint", "5", "WAL files to retain"],
   "quota-backend-bytes": [
     "int",
     "0",
-    "size above which what adds data is refused (0: 2 GiB, below 0: no limit)",
+    "storage quota; above it the NOSPACE alarm is raised (0: 2 GiB, below 0: no limit)",
   ],
-  "backend-bbolt-freelist-type": ["text", "map", "array or map"],
-  "backend-batch-interval": ["duration", "0s", "longest time between two writes of the state"],
-  "backend-batch-limit": ["int", "0", "most operations between two writes of the state"],
-  "max-txn-ops": ["uint", `${ETCD_DEFAULTS.txnOpsMax}`, "most operations of a transaction"],
-  "max-request-bytes": ["uint", `${ETCD_DEFAULTS.requestBytesMax}`, "largest request"],
+  "backend-bbolt-freelist-type": ["text", "map", "bbolt freelist type: array or map"],
+  "backend-batch-interval": ["duration", "0s", "maximum time between two backend commits"],
+  "backend-batch-limit": ["int", "0", "maximum operations between two backend commits"],
+  "max-txn-ops": ["uint", `${ETCD_DEFAULTS.txnOpsMax}`, "maximum operations in a transaction"],
+  "max-request-bytes": ["uint", `${ETCD_DEFAULTS.requestBytesMax}`, "maximum request size"],
   "max-concurrent-streams": [
     "uint",
     `${ETCD_DEFAULTS.concurrentStreamsMax}`,
-    "most calls at a time on one connection",
+    "maximum concurrent streams per client connection",
   ],
-  "grpc-keepalive-min-time": ["duration", "5s", "shortest time between two pings of a client"],
-  "grpc-keepalive-interval": ["duration", "2h0m0s", "time between two pings of the server (0: none)"],
-  "grpc-keepalive-timeout": ["duration", "20s", "how long the answer to a ping may take"],
+  "grpc-keepalive-min-time": ["duration", "5s", "minimum interval between a client's keepalive pings"],
+  "grpc-keepalive-interval": ["duration", "2h0m0s", "interval of the server's keepalive pings (0: off)"],
+  "grpc-keepalive-timeout": ["duration", "20s", "timeout for the response to a keepalive ping"],
   "socket-reuse-port": ["bool", "false", "listen with SO_REUSEPORT"],
   "socket-reuse-address": ["bool", "false", "listen with SO_REUSEADDR"],
   "enable-grpc-gateway": ["bool", "true", "serve the JSON gateway"],
-  "raft-read-timeout": ["duration", "5s", "read timeout between members"],
-  "raft-write-timeout": ["duration", "5s", "write timeout between members"],
-  "feature-gates": ["text", "", "Name=true,... of the features that are on or off"],
-  "memory-mlock": ["bool", "false", "keep the state in memory"],
+  "raft-read-timeout": ["duration", "5s", "read timeout of peer connections"],
+  "raft-write-timeout": ["duration", "5s", "write timeout of peer connections"],
+  "feature-gates": ["text", "", "feature gates, as Name=true|false,..."],
+  "memory-mlock": ["bool", "false", "lock the state in memory"],
 });
 
 const CLUSTERING: Readonly<Record<string, Row>> = lookupTable({
   "initial-advertise-peer-urls": [
     "urls",
     "http://localhost:2380",
-    "peer URLs that the other members are told",
+    "peer URLs advertised to the other members",
   ],
   "initial-cluster": ["text", "default=http://localhost:2380", "members of a new cluster, name=url,..."],
-  "initial-cluster-state": ["text", "new", "new, or existing to join"],
-  "initial-cluster-token": ["text", "etcd-cluster", "makes the ids of a cluster its own"],
-  "advertise-client-urls": ["urls", "http://localhost:2379", "client URLs that clients are told"],
+  "initial-cluster-state": ["text", "new", "new to bootstrap a cluster, existing to join one"],
+  "initial-cluster-token": ["text", "etcd-cluster", "token that makes the cluster and member IDs unique"],
+  "advertise-client-urls": ["urls", "http://localhost:2379", "URLs advertised to clients"],
   "discovery-endpoints": ["list", "", "endpoints of the discovery service"],
   "discovery-token": ["text", "", "token of the cluster at the discovery service"],
   "discovery-dial-timeout": ["duration", "2s", "dial timeout of discovery"],
   "discovery-request-timeout": ["duration", "5s", "request timeout of discovery"],
   "discovery-keepalive-time": ["duration", "2s", "keepalive time of discovery"],
   "discovery-keepalive-timeout": ["duration", "6s", "keepalive timeout of discovery"],
-  "discovery-insecure-transport": ["bool", "true", "no TLS towards the discovery service"],
-  "discovery-insecure-skip-tls-verify": ["bool", "false", "do not check the discovery service's certificate"],
-  "discovery-cert": ["text", "", "client certificate towards the discovery service"],
-  "discovery-key": ["text", "", "its private key"],
-  "discovery-cacert": ["text", "", "authority of the discovery service"],
+  "discovery-insecure-transport": ["bool", "true", "connect to the discovery service without TLS"],
+  "discovery-insecure-skip-tls-verify": ["bool", "false", "do not verify the discovery server certificate"],
+  "discovery-cert": ["text", "", "client certificate for the discovery service"],
+  "discovery-key": ["text", "", "private key of --discovery-cert"],
+  "discovery-cacert": ["text", "", "CA bundle that verifies the discovery service"],
   "discovery-user": ["text", "", "user[:password] at the discovery service"],
   "discovery-password": ["text", "", "password at the discovery service"],
-  "discovery-srv": ["text", "", "DNS domain whose SRV records name the members"],
+  "discovery-srv": ["text", "", "DNS domain whose SRV records list the members"],
   "discovery-srv-name": ["text", "", "suffix of the DNS service name"],
-  "strict-reconfig-check": ["bool", "true", "refuse changes of the members that would lose the quorum"],
-  "pre-vote": ["bool", "true", "ask before an election whether it could be won"],
+  "strict-reconfig-check": ["bool", "true", "reject membership changes that would lose the quorum"],
+  "pre-vote": ["bool", "true", "run Raft's pre-vote phase before an election"],
   "auto-compaction-mode": ["text", "periodic", "periodic or revision"],
   "auto-compaction-retention": [
     "text",
     "0",
-    "history that is kept: a duration, hours, or revisions (0: all)",
+    "history that auto-compaction retains: a duration, hours, or revisions (0: all)",
   ],
   "v2-deprecation": [
     "text",
     "write-only",
-    "phase of the v2 store's end",
+    "deprecation stage of the v2 store",
     ["write-only", "write-only-skip-check", "write-only-drop-data", "gone"],
   ],
-  "max-learners": ["int", `${ETCD_DEFAULTS.learnersMax}`, "most learners at a time"],
+  "max-learners": ["int", `${ETCD_DEFAULTS.learnersMax}`, "maximum number of learners"],
 });
 
 const SECURITY: Readonly<Record<string, Row>> = lookupTable({
-  "cert-file": ["text", "", "certificate of the client addresses"],
-  "key-file": ["text", "", "its private key"],
-  "client-cert-auth": ["bool", "false", "clients need a certificate; its common name is their user"],
-  "client-cert-file": ["text", "", "certificate of this member as a client of itself"],
-  "client-key-file": ["text", "", "its private key"],
-  "client-crl-file": ["text", "", "list of revoked client certificates"],
-  "client-cert-allowed-hostname": ["list", "", "names of which a client's certificate needs one"],
-  "trusted-ca-file": ["text", "", "authority of the clients' certificates"],
-  "auto-tls": ["bool", "false", "serve clients with a certificate that is made at the first start"],
-  "peer-cert-file": ["text", "", "certificate towards the other members"],
-  "peer-key-file": ["text", "", "its private key"],
-  "peer-client-cert-auth": ["bool", "false", "members need a certificate"],
-  "peer-client-cert-file": ["text", "", "certificate of outgoing connections, where it is another"],
-  "peer-client-key-file": ["text", "", "its private key"],
-  "peer-trusted-ca-file": ["text", "", "authority of the members' certificates"],
-  "peer-cert-allowed-cn": ["list", "", "common names of which a member's certificate needs one"],
-  "peer-cert-allowed-hostname": ["list", "", "names of which a member's certificate needs one"],
-  "peer-auto-tls": [
-    "bool",
-    "false",
-    "encrypt between members with certificates that are made at the first start",
-  ],
+  "cert-file": ["text", "", "TLS server certificate for the client URLs"],
+  "key-file": ["text", "", "private key of --cert-file"],
+  "client-cert-auth": ["bool", "false", "require client certificates (mTLS); the common name is the user"],
+  "client-cert-file": ["text", "", "client certificate for the member's connections to itself"],
+  "client-key-file": ["text", "", "private key of --client-cert-file"],
+  "client-crl-file": ["text", "", "certificate revocation list (CRL) for clients"],
+  "client-cert-allowed-hostname": ["list", "", "host names, one of which a client certificate must have"],
+  "trusted-ca-file": ["text", "", "CA bundle that verifies client certificates"],
+  "auto-tls": ["bool", "false", "client TLS with a self-signed certificate, generated at the first start"],
+  "peer-cert-file": ["text", "", "TLS certificate for peer connections"],
+  "peer-key-file": ["text", "", "private key of --peer-cert-file"],
+  "peer-client-cert-auth": ["bool", "false", "require client certificates from peers (mTLS)"],
+  "peer-client-cert-file": ["text", "", "separate certificate for outgoing peer connections"],
+  "peer-client-key-file": ["text", "", "private key of --peer-client-cert-file"],
+  "peer-trusted-ca-file": ["text", "", "CA bundle that verifies peer certificates"],
+  "peer-cert-allowed-cn": ["list", "", "common names, one of which a peer certificate must have"],
+  "peer-cert-allowed-hostname": ["list", "", "host names, one of which a peer certificate must have"],
+  "peer-auto-tls": ["bool", "false", "peer TLS with self-signed certificates, generated at the first start"],
   "peer-skip-client-san-verification": [
     "bool",
     "false",
-    "do not compare a member's certificate with its address",
+    "do not verify a peer certificate's SANs against its address",
   ],
-  "peer-crl-file": ["text", "", "list of revoked member certificates"],
-  "self-signed-cert-validity": ["uint", "1", "years that a made certificate holds"],
+  "peer-crl-file": ["text", "", "certificate revocation list (CRL) for peers"],
+  "self-signed-cert-validity": ["uint", "1", "validity of self-signed certificates in years"],
   "cipher-suites": ["list", "", "TLS cipher suites by their IANA names"],
-  cors: ["text", "*", "origins that may use the gateway"],
-  "host-whitelist": ["list", "*", "host names under which HTTP is served without TLS"],
+  cors: ["text", "*", "allowed CORS origins"],
+  "host-whitelist": ["list", "*", "allowed Host headers for HTTP without TLS"],
   "tls-min-version": ["text", "TLS1.2", "TLS1.2 or TLS1.3"],
   "tls-max-version": ["text", "", "TLS1.2 or TLS1.3"],
   "auth-token": ["text", "simple", "simple, or jwt,sign-method=...,pub-key=...,priv-key=...,ttl=..."],
-  "bcrypt-cost": ["uint", `${ETCD_DEFAULTS.bcryptCost}`, "cost of password hashes"],
-  "auth-token-ttl": ["uint", `${ETCD_DEFAULTS.tokenTtlSeconds}`, "seconds that a token holds"],
+  "bcrypt-cost": ["uint", `${ETCD_DEFAULTS.bcryptCost}`, "bcrypt cost of password hashes"],
+  "auth-token-ttl": ["uint", `${ETCD_DEFAULTS.tokenTtlSeconds}`, "auth token TTL in seconds"],
 });
 
 const OPERATION: Readonly<Record<string, Row>> = lookupTable({
-  version: ["bool", "false", "say the version and end"],
-  "enable-pprof": ["bool", "false", "serve profiles"],
-  metrics: ["text", "basic", "basic, or extensive for the times of all gRPC methods"],
+  version: ["bool", "false", "print the version and exit"],
+  "enable-pprof": ["bool", "false", "serve pprof profiles"],
+  metrics: ["text", "basic", "basic, or extensive for latency histograms of all gRPC methods"],
   logger: ["text", "zap", "zap"],
   "log-outputs": ["list", "default", "stderr, stdout or files"],
   "log-level": ["text", "info", "debug, info, warn, error, panic or fatal"],
@@ -153,45 +145,37 @@ const OPERATION: Readonly<Record<string, Row>> = lookupTable({
   "log-rotation-config-json": [
     "text",
     '{"maxsize": 100, "maxage": 0, "maxbackups": 0, "localtime": false, "compress": false}',
-    "how the log file is rotated",
+    "log rotation settings",
   ],
-  "warning-unary-request-duration": ["duration", "300ms", "log calls that take longer"],
+  "warning-unary-request-duration": ["duration", "300ms", "log unary requests that take longer"],
   "warning-apply-duration": ["duration", "100ms", "log applies that take longer"],
   "enable-distributed-tracing": ["bool", "false", "send traces"],
-  "distributed-tracing-address": ["text", "localhost:4317", "where traces go"],
+  "distributed-tracing-address": ["text", "localhost:4317", "address of the trace collector"],
   "distributed-tracing-service-name": ["text", "etcd", "service name of traces"],
   "distributed-tracing-instance-id": ["text", "", "instance id of traces"],
-  "distributed-tracing-sampling-rate": ["int", "0", "traces a million calls"],
-  "corrupt-check-time": [
-    "duration",
-    "0s",
-    "time between two checks that the members hold the same (0: none)",
-  ],
-  "compact-hash-check-time": ["duration", "1m0s", "time between two comparisons of compacted hashes"],
-  "compaction-batch-limit": ["int", "0", "most revisions removed at once by a compaction"],
-  "compaction-sleep-interval": ["duration", "0s", "pause between two such batches"],
-  "watch-progress-notify-interval": ["duration", "0s", "time between two progress notifications (0: 10m)"],
-  "downgrade-check-time": ["duration", "5s", "time between two looks at a downgrade"],
-  "bootstrap-defrag-threshold-megabytes": ["uint", "0", "defragment at start where that frees so much"],
-  "force-new-cluster": [
-    "bool",
-    "false",
-    "make this member the only one of a new cluster that keeps its data",
-  ],
-  "unsafe-no-fsync": ["bool", "false", "acknowledged writes are on disk all the same"],
+  "distributed-tracing-sampling-rate": ["int", "0", "spans sampled per million"],
+  "corrupt-check-time": ["duration", "0s", "interval of the corruption check across members (0: off)"],
+  "compact-hash-check-time": ["duration", "1m0s", "interval of the compaction hash check"],
+  "compaction-batch-limit": ["int", "0", "maximum revisions deleted per compaction batch"],
+  "compaction-sleep-interval": ["duration", "0s", "pause between compaction batches"],
+  "watch-progress-notify-interval": ["duration", "0s", "interval of watch progress notifications (0: 10m)"],
+  "downgrade-check-time": ["duration", "5s", "interval of the downgrade status check"],
+  "bootstrap-defrag-threshold-megabytes": ["uint", "0", "defragment at startup if that frees this much"],
+  "force-new-cluster": ["bool", "false", "force a new single-member cluster with this member's data"],
+  "unsafe-no-fsync": ["bool", "false", "no effect: acknowledged writes are always fsynced"],
 });
 
-/** Of the v2 discovery service, which is gone from etcd 3.7. */
+/** The flags of the v2 discovery service, which etcd 3.7 removed. */
 const V2_DISCOVERY = ["discovery", "discovery-fallback", "discovery-proxy"];
 
-/** Compat: etcd's warnings, which those who prepare an upgrade look for. */
+/** Compat: etcd's deprecation warnings, which operators search for before an upgrade. */
 const DEPRECATED: Readonly<Record<string, string>> = lookupTable({
   "max-snapshots": "is deprecated in 3.6 and will be decommissioned in 3.8.",
   "v2-deprecation":
     "is deprecated and scheduled for removal in v3.8. The default value is enforced, ignoring user input.",
 });
 
-/** Names that are gone from etcd 3.7; what they are called there. */
+/** Flags removed in etcd 3.7, and their current names. */
 const EXPERIMENTAL: Readonly<Record<string, string>> = lookupTable({
   "experimental-compact-hash-check-time": "compact-hash-check-time",
   "experimental-corrupt-check-time": "corrupt-check-time",
@@ -212,7 +196,7 @@ const EXPERIMENTAL: Readonly<Record<string, string>> = lookupTable({
   "experimental-distributed-tracing-sampling-rate": "distributed-tracing-sampling-rate",
 });
 
-/** Booleans that are gone from etcd 3.7; the feature gates in their place. */
+/** Boolean flags removed in etcd 3.7, and the feature gates that replace them. */
 export const EXPERIMENTAL_FEATURES: Readonly<Record<string, string>> = lookupTable({
   "experimental-stop-grpc-service-on-defrag": "StopGRPCServiceOnDefrag",
   "experimental-initial-corrupt-check": "InitialCorruptCheck",
@@ -235,29 +219,29 @@ export const FEATURES: Readonly<Record<string, boolean>> = lookupTable({
   PriorityRequest: false,
 });
 
-/** Taken without a word and without effect, as etcd does. */
+/** Silently ignored, as in etcd. */
 const IGNORED = [
   ...["cluster-active-size", "cluster-remove-delay", "cluster-sync-interval", "config", "force"],
   ...["max-result-buffer", "max-retry-attempts", "peer-heartbeat-interval", "peer-election-timeout"],
   ...["retry-interval", "snapshot", "v", "vv", "test.coverprofile", "test.outputdir"],
 ];
 
-/** What the log says of a flag that is gone from etcd, or about to go; undefined for all others. */
+/** The warning for a removed or deprecated flag; undefined for all others. */
 export function warningOf(name: string): string | undefined {
   if (DEPRECATED[name]) return `--${name} ${DEPRECATED[name]}`;
   const gone = `--${name} is gone from etcd 3.7`;
   if (V2_DISCOVERY.includes(name)) return `${gone}, and has no effect here. Leave it out.`;
   const feature = EXPERIMENTAL_FEATURES[name];
   const replacement = feature ? `feature-gates=${feature}=true` : EXPERIMENTAL[name];
-  return replacement && `${gone}, and still taken here. Use '--${replacement}' instead.`;
+  return replacement && `${gone}, and still accepted here. Use '--${replacement}' instead.`;
 }
 
-/** The name under which a flag's value is kept. */
+/** The current name of a flag. */
 export function currentName(name: string): string {
   return EXPERIMENTAL[name] ?? name;
 }
 
-/** Taken so that scripts go on working; what they tune is not there, or done in another way. */
+/** Accepted so that scripts keep working; what they tune does not exist here, or works differently. */
 export const EFFECTLESS: ReadonlySet<string> = new Set([
   ...["max-snapshots", "max-wals", "backend-bbolt-freelist-type", "backend-batch-interval"],
   ...["backend-batch-limit", "memory-mlock", "initial-election-tick-advance", "raft-read-timeout"],

@@ -1,16 +1,16 @@
-/** What `quorate store` says of itself. */
+/** The usage, --help and --version output of `quorate store`. */
 import { VERSION as ETCD_VERSION } from "@quorate/etcd-api";
 import { ownVersion } from "@quorate/host/version";
 import { FLAG_GROUPS } from "./store-flags.ts";
 
 const COLUMN = 46;
 
-/** Behind the line that says what is wrong. */
+/** Printed after a flag error. */
 export const USAGE_LINES = `
 Usage:
 
   quorate store [flags]
-    Start a store that is etcd v3 to its clients.
+    Start a store member that serves the etcd v3 API.
 
   quorate store --version
     Show the version.
@@ -19,7 +19,7 @@ Usage:
     Show the flags.
 
   quorate store --config-file
-    Path to the configuration file. Other flags and environment variables are passed over then.
+    Path to the configuration file. Other flags and environment variables are then ignored.
 `;
 
 /** All flags with their defaults. */

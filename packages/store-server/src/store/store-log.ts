@@ -1,11 +1,11 @@
 /**
- * The log of a store, line by line as etcd's: JSON with level, ts, caller, msg and fields in that order, on
- * stderr unless told otherwise. Lines are written at once, so that the last ones before an end are there.
+ * A store's logger, in etcd's format: JSON with level, ts, caller, msg and fields in that order, on stderr by
+ * default. Lines are written synchronously, so that none is lost on exit.
  */
 import { CodedError, escapeControlCharacters } from "@quorate/base";
 import { LogDestination } from "@quorate/host/log-destination";
 
-/** As etcd names them, from the least. */
+/** etcd's log levels, in ascending severity. */
 export const LOG_LEVELS = ["debug", "info", "warn", "error", "dpanic", "panic", "fatal"] as const;
 
 /** A level of the log. */
@@ -52,7 +52,7 @@ export class StoreLog {
     this.#line("error", message, fields);
   }
 
-  /** The last line of a process that ends because of it; ending is the caller's. */
+  /** Logs a fatal error; the caller exits. */
   fatal(message: string, fields?: LogFields): void {
     this.#line("fatal", message, fields);
   }
@@ -74,7 +74,7 @@ export class StoreLog {
   }
 }
 
-/** Ids as etcd prints them, errors by what they say. */
+/** Formats IDs as etcd does, and errors as their message. */
 function plain(_key: string, value: unknown): unknown {
   if (typeof value === "bigint") return value.toString(16);
   return value instanceof Error ? value.message : value;

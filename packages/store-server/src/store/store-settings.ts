@@ -1,4 +1,4 @@
-/** From the command line to a store's settings: what is to be said and ended with, or what is to be run. */
+/** Turns the command line into a store's settings, or prints help, version or an error. */
 import { join } from "node:path";
 import { CodedError, messageOf } from "@quorate/base";
 import { logOfLines, RenewedFiles } from "@quorate/cluster-pki/renewed-files";
@@ -23,7 +23,7 @@ export interface StoreSettings {
   readonly log: StoreLog;
   readonly clientTls: ClientTls | undefined;
   readonly peerTls: PeerTls | undefined;
-  /** The same, where the files have changed since; undefined where no files were given. */
+  /** Reloads the TLS files if they have changed; undefined if no files were given. */
   readonly renewClientTls: (() => Promise<ClientTls | undefined>) | undefined;
   readonly renewPeerTls: (() => Promise<PeerTls | undefined>) | undefined;
   readonly jwt: JwtOptions | undefined;
@@ -32,7 +32,7 @@ export interface StoreSettings {
 const FAILED = 1;
 const USAGE = 2;
 
-/** The settings, or the exit code of a process that has said what there was to say. */
+/** The settings, or the exit code after help, version or an error was printed. */
 export async function readStoreSettings(
   args: readonly string[],
   environment: NodeJS.ProcessEnv,
@@ -48,7 +48,7 @@ export async function readStoreSettings(
     process.stdout.write(helpText());
     return 0;
   }
-  // Until the settings are known, lines are written as they are by default.
+  // Until the settings are known, log with the defaults.
   const early = new StoreLog({ level: "info", format: "json", outputs: ["default"] });
   let log = early;
   try {
@@ -163,7 +163,7 @@ async function readFiles(config: StoreConfig, log: StoreLog): Promise<StoreSetti
   };
 }
 
-/** Nothing where the certificate was not given: a self-made one is not renewed. */
+/** Undefined if no certificate was given: a self-signed one is not reloaded. */
 function renewalOf<Tls>(
   { certFile, keyFile, caFile, crlFile, clientCertFile, clientKeyFile }: TlsConfig,
   read: () => Promise<Tls | undefined>,

@@ -1,19 +1,16 @@
-/**
- * What the etcd surface is to be, as plain data for the thread that opens it; nothing of the surface is
- * loaded here.
- */
+/** The etcd API's settings, as plain data for the thread that serves it. Loads none of its code. */
 import { ETCD_DEFAULTS } from "@quorate/base";
 import type { TlsFiles } from "@quorate/cluster-pki/read-pem";
 import type { ClientTls, EtcdApiOptions, HttpAccess, JwtOptions } from "@quorate/etcd-api";
 
-/** What the surface is to be. */
+/** Listeners, TLS, auth and limits of the etcd API. */
 export interface EtcdSurfaceSettings extends Pick<EtcdApiOptions, "extensiveMetrics" | "features"> {
   readonly listenUrls: readonly string[];
   /** Addresses for HTTP alone; where there are any, `listenUrls` serve gRPC alone. */
   readonly listenHttpUrls: readonly string[];
   readonly listenMetricsUrls: readonly string[];
   readonly tls: ClientTls | undefined;
-  /** Where `tls` was read, so that it can be renewed; not given where the opener renews it. */
+  /** The files of `tls`, for reloading; absent if the caller reloads them. */
   readonly tlsFiles?: TlsFiles;
   /** The common name of a client's certificate is its user. */
   readonly certificateNamesAreUsers: boolean;

@@ -6,24 +6,24 @@ import type { GivenFlags } from "./given-flags.ts";
 /** A TLS version as Node names it. */
 export type TlsVersion = "TLSv1.2" | "TLSv1.3";
 
-/** What was given for one side. */
+/** The TLS settings of one side. */
 export interface TlsConfig {
   readonly certFile: string | undefined;
   readonly keyFile: string | undefined;
-  /** For outgoing connections, where it is another. */
+  /** A separate certificate for outgoing connections. */
   readonly clientCertFile: string | undefined;
   readonly clientKeyFile: string | undefined;
   readonly caFile: string | undefined;
   readonly crlFile: string | undefined;
   readonly clientCertAuth: boolean;
-  /** Make a certificate where none is given. */
+  /** Generate a self-signed certificate if none is given. */
   readonly auto: boolean;
   readonly allowedNames: readonly string[];
   readonly allowedHostnames: readonly string[];
   readonly validityYears: number;
   readonly minVersion: TlsVersion;
   readonly maxVersion: TlsVersion | undefined;
-  /** OpenSSL's names with colons between. */
+  /** OpenSSL's names, colon-separated. */
   readonly ciphers: string | undefined;
 }
 
@@ -32,7 +32,7 @@ const VERSIONS: Readonly<Record<string, TlsVersion>> = lookupTable({
   "TLS1.3": "TLSv1.3",
 });
 
-/** IANA names of the suites that etcd takes, and OpenSSL's. */
+/** IANA names of the suites that etcd accepts, and OpenSSL's. */
 const SUITES: Readonly<Record<string, string>> = lookupTable({
   TLS_RSA_WITH_AES_128_CBC_SHA: "AES128-SHA",
   TLS_RSA_WITH_AES_256_CBC_SHA: "AES256-SHA",
@@ -70,7 +70,7 @@ function versionOf(text: string): TlsVersion | undefined {
   );
 }
 
-/** OpenSSL's name of a suite; undefined for what no server of ours takes. */
+/** OpenSSL's name of a cipher suite; undefined if unsupported. */
 export function openSslSuite(name: string): string | undefined {
   return Object.hasOwn(SUITES, name) ? SUITES[name] : undefined;
 }
@@ -82,16 +82,16 @@ function ciphersOf(names: readonly string[]): string | undefined {
   );
 }
 
-/** What Node's TLS is to be given for suites by OpenSSL's names; those that it does not have are left out. */
+/** Node's `ciphers` option for suites with OpenSSL names; those that Node lacks are omitted. */
 export function offeredSuites(suites: readonly string[]): string {
   const known = new Set(getCiphers().map((name) => name.toUpperCase()));
   const offered = suites.filter((suite) => known.has(suite.toUpperCase()));
-  // TLS 1.3's suites can't be chosen in the references: they are there whatever is set.
+  // As in etcd and kube-apiserver, TLS 1.3's suites are not configurable: they are always enabled.
   const modern = ["TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256"];
   return [...new Set([...modern, ...offered])].join(":");
 }
 
-/** `prefix` is "" for clients and "peer-" for members. Throws BAD_FLAGS for what does not go together. */
+/** `prefix` is "" for clients and "peer-" for members. Throws BAD_FLAGS for conflicting flags. */
 export function tlsConfigOf(
   values: GivenFlags,
   prefix: "" | "peer-",

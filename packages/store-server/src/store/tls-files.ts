@@ -1,4 +1,4 @@
-/** Reads the files of a TlsConfig, and makes the certificate that --auto-tls and --peer-auto-tls ask for. */
+/** Reads the files of a TlsConfig, and generates the certificate for --auto-tls and --peer-auto-tls. */
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -29,7 +29,7 @@ async function readPair(certFile: string, keyFile: string, prefix: string): Prom
   );
 }
 
-/** The serial numbers of a list of revocations, PEM or DER. */
+/** The serial numbers in a certificate revocation list (CRL), PEM or DER. */
 async function readRevoked(path: string, flag: string): Promise<string[]> {
   const bytes = await readPemBytes(path, flag);
   const { revokedSerials } = await import("@quorate/pki");
@@ -40,7 +40,7 @@ async function readRevoked(path: string, flag: string): Promise<string[]> {
   }
 }
 
-/** The pair in `folder`, made for `hosts` where it is absent. */
+/** The self-signed key pair in `folder`, generated for `hosts` if absent. */
 async function selfMade(
   folder: string,
   hosts: readonly string[],
@@ -89,7 +89,7 @@ export async function readClientTls(
     clientCa: caFile ? await readPem(caFile, "--trusted-ca-file") : undefined,
     revokedSerials: crlFile ? await readRevoked(crlFile, "--client-crl-file") : undefined,
     allowedHostnames: config.allowedHostnames.length > 0 ? config.allowedHostnames : undefined,
-    // As etcd: an authority asks for certificates, whether --client-cert-auth is set or not.
+    // As in etcd, a trusted CA makes client certificates mandatory, with or without --client-cert-auth.
     requireClientCertificate: clientCertAuth || caFile !== undefined,
     minVersion: config.minVersion,
     maxVersion,
