@@ -1,5 +1,5 @@
+import { decodeCbor, encodeCbor, SELF_DESCRIBED } from "@quorate/codec/cbor";
 import type { JsonValue } from "@quorate/object";
-import { decodeCbor, encodeCbor, SELF_DESCRIBED } from "../src/cbor/cbor.ts";
 import { CONFIG_MAPS } from "./support/objects.ts";
 import { testWithServer } from "./support/with-server.ts";
 

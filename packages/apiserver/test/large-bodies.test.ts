@@ -1,8 +1,8 @@
 /** Large bodies take other ways than small ones, with the same results. */
+
+import { yamlDocuments, yamlText } from "@quorate/codec/yaml";
 import { builtinSchema } from "@quorate/kinds";
 import { encodeProtobuf } from "@quorate/schema";
-import { yamlDocuments } from "../src/body/yaml-documents.ts";
-import { yamlText } from "../src/response/yaml-text.ts";
 import { CONFIG_MAPS } from "./support/objects.ts";
 import { testWithServer } from "./support/with-server.ts";
 

@@ -63,10 +63,10 @@ export async function readClusterAuthority(folder: string): Promise<CertificateF
  * of ours.
  */
 export async function readMembers(file: string): Promise<{ name: string; endpoint: string }[]> {
-  const { loadAll } = await import("js-yaml");
+  const { yamlValues } = await import("@quorate/codec/yaml");
   let value: unknown;
   try {
-    [value] = loadAll(await readFile(file, "utf8"));
+    [value] = yamlValues(await readFile(file, "utf8"));
   } catch (error) {
     throw new CodedError("BAD_FLAGS", `${file} can't be read as a kubeconfig: ${messageOf(error)}`);
   }

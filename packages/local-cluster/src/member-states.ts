@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { request } from "node:https";
 import { CodedError, messageOf } from "@quorate/base";
-import { loadAll } from "js-yaml";
+import { yamlValues } from "@quorate/codec/yaml";
 
 const TIMEOUT_MS = 3_000;
 
@@ -84,7 +84,7 @@ async function readState(name: string, endpoint: string, credentials: Credential
 export async function readMemberStates(file: string): Promise<readonly MemberState[]> {
   let config: Kubeconfig;
   try {
-    config = loadAll(await readFile(file, "utf8"))[0] as Kubeconfig;
+    config = yamlValues(await readFile(file, "utf8"))[0] as Kubeconfig;
   } catch (error) {
     const message = `${file} can't be read: ${messageOf(error)}: start a cluster first, or give --kubeconfig`;
     throw new CodedError("KUBECONFIG_UNREADABLE", message);

@@ -72,7 +72,7 @@ async function read(one: Manifest, isForDefinitions: boolean): Promise<PlainObje
 }
 
 async function parsed(file: string, text: string): Promise<PlainObject[]> {
-  const { yamlDocuments } = await import("@quorate/apiserver/yaml");
+  const { yamlDocuments } = await import("@quorate/codec/yaml");
   let values: unknown[];
   try {
     values = yamlDocuments(text).map(({ value }) => value);

@@ -3,17 +3,16 @@
  * checked nor with defaults, for only what it says is to be owned.
  */
 
+import { LARGE_YAML_BYTES, type ParsedYaml, parseYaml, yamlToJson } from "@quorate/codec/yaml";
 import { badRequest, type GroupVersionKind, isObject, type JsonObject, StatusError } from "@quorate/object";
 import { apiVersionOf, parseApiVersion } from "@quorate/schema";
 import type { Api } from "../api.ts";
 import type { Exchange } from "../exchange.ts";
 import type { FieldValidation } from "../request/write-options.ts";
-import { LARGE_YAML_BYTES, yamlToJson } from "../yaml/yaml-thread.ts";
 import { yamlText } from "./body-text.ts";
 import { parseConverted, report } from "./decode-object.ts";
 import { duplicateFields } from "./duplicate-fields.ts";
 import { requireShallow } from "./json-depth.ts";
-import { type ParsedYaml, parseYaml } from "./parse-yaml.ts";
 
 /** Rejects with a 400 where the body is no object. Repeated keys are reported as the client wants it. */
 export async function readConfiguration(

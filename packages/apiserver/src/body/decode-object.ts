@@ -5,6 +5,13 @@
  */
 import { hasCode } from "@quorate/base";
 import {
+  type ConvertedYaml,
+  LARGE_YAML_BYTES,
+  type ParsedYaml,
+  parseYaml,
+  yamlToJson,
+} from "@quorate/codec/yaml";
+import {
   badRequest,
   errorTexts,
   formatTime,
@@ -33,12 +40,10 @@ import type { Api } from "../api.ts";
 import type { Exchange } from "../exchange.ts";
 import type { FieldValidation } from "../request/write-options.ts";
 import type { Encoding } from "../response/media-type.ts";
-import { type ConvertedYaml, LARGE_YAML_BYTES, yamlToJson } from "../yaml/yaml-thread.ts";
 import { jsonText, yamlText } from "./body-text.ts";
 import { duplicateFields } from "./duplicate-fields.ts";
 import { goJsonError } from "./go-json-error.ts";
 import { requireShallow } from "./json-depth.ts";
-import { type ParsedYaml, parseYaml } from "./parse-yaml.ts";
 
 /** Bound: characters of a body that an error message shows. */
 const SHOWN_CHARACTERS_MAX = 30;

@@ -5,12 +5,12 @@
  */
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from "node:http";
 import { lookupTable } from "@quorate/base";
+import { decodeCbor, encodeCbor, SELF_DESCRIBED } from "@quorate/codec/cbor";
 import type { AnswerSink, BodyListener, RequestStream } from "@quorate/http2";
 import type { JsonValue } from "@quorate/object";
 import { parseAccept } from "../request/accept.ts";
 import { parseRequestInfo, type RequestInfo } from "../request/request-info.ts";
 import { parseRequestTarget } from "../request/request-target.ts";
-import { decodeCbor, encodeCbor, SELF_DESCRIBED } from "./cbor.ts";
 
 const CBOR = "application/cbor";
 const SEQUENCE = "application/cbor-seq";

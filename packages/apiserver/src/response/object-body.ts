@@ -1,10 +1,10 @@
 /**
  * The body of one object from its JSON: as it is with a newline, indented, or as YAML with sorted keys.
  */
+
+import { jsonToYaml, LARGE_YAML_BYTES, yamlText } from "@quorate/codec/yaml";
 import { goJson, type JsonValue } from "@quorate/object";
-import { jsonToYaml, LARGE_YAML_BYTES } from "../yaml/yaml-thread.ts";
 import type { MediaType } from "./media-type.ts";
-import { yamlText } from "./yaml-text.ts";
 
 const NEWLINE = 0x0a;
 

@@ -2,13 +2,13 @@
  * Lists for people: indented JSON and YAML. They are written item by item, as no list may hold up the event
  * loop.
  */
+
+import { jsonToYaml, LARGE_YAML_BYTES, yamlText } from "@quorate/codec/yaml";
 import { goJson, type KubernetesObject } from "@quorate/object";
 import type { ListResult, StoredObject } from "@quorate/registry";
-import { jsonToYaml, LARGE_YAML_BYTES } from "../yaml/yaml-thread.ts";
 import { listMetadata } from "./list-chunks.ts";
 import type { ResourceCodec } from "./resource-codec.ts";
 import type { Chunk } from "./send-chunks.ts";
-import { yamlText } from "./yaml-text.ts";
 
 /** Bound: characters of one piece, a single larger item aside. */
 const CHUNK_CHARACTERS = 32 * 1024;

@@ -31,6 +31,6 @@ export async function renderValue(value: unknown, form: "json" | "yaml"): Promis
   const escaped = escapeControlCharacters(json, "json");
   if (form === "json") return `${escaped}\n`;
   // JSON's escapes are YAML's too, but only between double quotes.
-  const style = escaped === json ? {} : ({ forceQuotes: true, quoteStyle: "double" } as const);
-  return escapeControlCharacters((await import("js-yaml")).dump(JSON.parse(json), style), "json");
+  const { plainYamlText } = await import("@quorate/codec/yaml");
+  return escapeControlCharacters(plainYamlText(JSON.parse(json), escaped !== json), "json");
 }

@@ -18,12 +18,9 @@ export async function parseYamlText(flag: string, file: string, text: string): P
 
 /** The documents of a text that are not empty, with the reference's merge keys and its `yes` and `no`. */
 export async function yamlContents(text: string, refuse: (why: string) => never): Promise<unknown[]> {
-  const { yamlDocuments } = await import("@quorate/apiserver/yaml");
+  const { yamlValues } = await import("@quorate/codec/yaml");
   try {
-    return yamlDocuments(text.replace(/\r\n?/g, "\n")).map(({ value, repeated: [twice] }) => {
-      if (twice) throw new Error(`the key ${JSON.stringify(twice.key)} stands twice at line ${twice.line}`);
-      return value;
-    });
+    return yamlValues(text);
   } catch (error) {
     return refuse(messageOf(error));
   }

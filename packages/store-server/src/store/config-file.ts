@@ -3,8 +3,8 @@
  * `client-transport-security` and `peer-transport-security`. With a file, flags and environment are ignored.
  */
 import { readFile } from "node:fs/promises";
-import { CodedError, lookupTable, messageOf, parseLooseYaml, textOfFile } from "@quorate/base";
-import { loadAll } from "js-yaml";
+import { CodedError, lookupTable, messageOf, textOfFile } from "@quorate/base";
+import { yaml12Scalar, yamlValues } from "@quorate/codec/yaml";
 import { type FlagKind, valueProblem } from "./go-flags.ts";
 import { STORE_FLAGS } from "./store-flags.ts";
 
@@ -43,7 +43,8 @@ function textOf(value: unknown, kind: FlagKind): string | undefined {
 export async function readConfigFile(path: string): Promise<Map<string, string>> {
   let content: unknown;
   try {
-    content = parseLooseYaml(textOfFile(await readFile(path)), (text) => loadAll(text))[0];
+    // A member may be named `y` or `n`.
+    [content] = yamlValues(textOfFile(await readFile(path)), { scalar: yaml12Scalar });
   } catch (error) {
     throw refused(path, messageOf(error));
   }

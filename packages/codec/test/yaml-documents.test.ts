@@ -1,6 +1,6 @@
 import test from "ava";
-import { yamlDocuments } from "../src/body/yaml-documents.ts";
-import { yamlText } from "../src/response/yaml-text.ts";
+import { load } from "js-yaml";
+import { yaml12Scalar, yamlDocuments, yamlText, yamlValues } from "../src/yaml/index.ts";
 
 const read = (text: string) => yamlDocuments(text)[0]?.value;
 
@@ -65,4 +65,18 @@ test("a block of text ends in a line break only where the file has one", (t) => 
     texts.flatMap((text) => read(`- ${text}`)),
     ["b", "b", "b", "b\n", "b\n", "b\n"],
   );
+});
+
+test("with YAML 1.2's scalars a text reads as it does with js-yaml", (t) => {
+  const words =
+    "y n on Off yes true False tRUE ~ null 010 -010 0o17 0x1f 0X1F -0x1 0b1 1_0 +1 1. .5 1e3 1e999 1:30";
+  for (const word of [...words.split(" "), "8589934592", "2026-01-01", "5s"]) {
+    t.deepEqual(yamlValues(`a: ${word}`, { scalar: yaml12Scalar }), [load(`a: ${word}`)], word);
+  }
+});
+
+test("yamlValues rejects duplicate keys, and aliases where they are forbidden", (t) => {
+  t.throws(() => yamlValues("a: 1\r\na: 2"), { message: /"a".* line 2/ });
+  t.deepEqual(yamlValues("[&a 1, *a]"), [[1, 1]]);
+  t.throws(() => yamlValues("[&a 1, *a]", { aliasedMax: 0 }), { message: /aliasing/ });
 });

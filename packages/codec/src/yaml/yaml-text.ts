@@ -1,6 +1,6 @@
 /** Writes YAML as kube-apiserver does: with sorted keys, and quoted where Go would read another type. */
 import { DEFAULT_SCALAR_STYLE_RULES, dump, SCALAR_STYLE, type ScalarLayout, strTag } from "js-yaml";
-import { yamlScalar } from "../body/yaml-scalar.ts";
+import { yamlScalar } from "./yaml-scalar.ts";
 
 const END_MARK = "...\n";
 const YAML_STYLE = {
@@ -23,4 +23,9 @@ export function yamlText(value: unknown): string {
   const text = dump(value, YAML_STYLE);
   // The mark of a document's end follows a last text with empty lines; in a list it would stand inside.
   return text.endsWith(`\n${END_MARK}`) ? text.slice(0, -END_MARK.length) : text;
+}
+
+/** For terminals: keys in their own order, and with `quoteAll` every string in double quotes. */
+export function plainYamlText(value: unknown, quoteAll: boolean): string {
+  return dump(value, quoteAll ? { forceQuotes: true, quoteStyle: "double" } : {});
 }

@@ -7,6 +7,7 @@ const FALSE = /^(?:[nN]|[nN]o|NO|[fF]alse|FALSE|[oO]ff|OFF)$/;
 const NUMBER_START = /^[-+.\d]/;
 const OCTAL = /^0[0-7]+$/;
 const UNSIGNED = /^(?:0x[\da-f]+|0o[0-7]+|0b[01]+|(?:\.\d+|\d+(?:\.\d*)?)(?:e[-+]?\d+)?)$/i;
+const NUMBER_1_2 = /^(?:0x[\da-fA-F]+|0o[0-7]+|[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?)$/;
 
 /** Numbers that JSON can't hold stay texts too: a commit `123e4567` is none. */
 export function yamlScalar(text: string): JsonValue {
@@ -19,4 +20,10 @@ export function yamlScalar(text: string): JsonValue {
   const amount = OCTAL.test(digits) ? Number.parseInt(digits, 8) : Number(digits);
   if (!Number.isFinite(amount)) return text;
   return text.startsWith("-") ? 0 - amount : amount;
+}
+
+/** As the core schema of YAML 1.2: `y`, `off` and `1_0` are strings, and `010` is ten. */
+export function yaml12Scalar(text: string): JsonValue {
+  if (NUMBER_1_2.test(text)) return Number.isFinite(Number(text)) ? Number(text) : text;
+  return NULL.test(text) || /^(?:true|false)$/i.test(text) ? yamlScalar(text) : text;
 }

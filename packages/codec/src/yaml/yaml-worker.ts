@@ -1,8 +1,8 @@
 /** The thread of `yaml-thread.ts`: turns YAML into JSON and JSON into YAML, one job after the other. */
 import { parentPort } from "node:worker_threads";
 import { StatusError } from "@quorate/object";
-import { parseYaml } from "../body/parse-yaml.ts";
-import { yamlText } from "../response/yaml-text.ts";
+import { parseYaml } from "./parse-yaml.ts";
+import { yamlText } from "./yaml-text.ts";
 
 /** What the thread is asked. */
 export interface YamlJob {

@@ -2,7 +2,7 @@
  * YAML as the reference reads it: the booleans and numbers of YAML 1.1, merge keys, no timestamps or binary
  * tags. The library parses; values are built here, with a bound on what aliases make of them.
  */
-import { parseLooseYaml } from "@quorate/base";
+
 import { isObject, type JsonObject, type JsonValue, setOwn } from "@quorate/object";
 import {
   EVENT_ID,
@@ -13,6 +13,7 @@ import {
   type ScalarEvent,
   YAMLException,
 } from "js-yaml";
+import { parseLooseYaml } from "./loose-yaml.ts";
 import { yamlScalar } from "./yaml-scalar.ts";
 
 /** Bound: as of JSON. */
@@ -32,10 +33,26 @@ export interface YamlDocument {
   readonly repeated: readonly { readonly key: string; readonly line: number }[];
 }
 
+/** Where a caller needs other rules than kube-apiserver's. */
+export interface YamlOptions {
+  /** Gives the value of a scalar without quotes. */
+  readonly scalar?: (text: string) => JsonValue;
+  /** In place of ALIASED_MAX; 0 forbids aliases. */
+  readonly aliasedMax?: number;
+}
+
+/** The values of `yamlDocuments`; throws for a duplicate key too. */
+export function yamlValues(text: string, options?: YamlOptions): JsonValue[] {
+  return yamlDocuments(text.replace(/\r\n?/g, "\n"), options).map(({ value, repeated: [twice] }) => {
+    if (twice) throw new Error(`the key ${JSON.stringify(twice.key)} stands twice at line ${twice.line}`);
+    return value;
+  });
+}
+
 /** The documents of a text that are not empty. Throws an error of one line, with the place of the fault. */
-export function yamlDocuments(text: string): YamlDocument[] {
+export function yamlDocuments(text: string, options: YamlOptions = {}): YamlDocument[] {
   try {
-    return parseLooseYaml(text, (strict) => new DocumentReader(strict)).all();
+    return parseLooseYaml(text, (strict) => new DocumentReader(strict, options)).all();
   } catch (error) {
     if (!(error instanceof YAMLException) || error.mark === undefined) throw error;
     // Its own message shows the text around the place, which may be a secret's.
@@ -46,6 +63,8 @@ export function yamlDocuments(text: string): YamlDocument[] {
 class DocumentReader {
   readonly #text: string;
   readonly #events: readonly Event[];
+  readonly #resolve: (text: string) => JsonValue;
+  readonly #aliasedMax: number;
   #next = 0;
   /** In the text, of the newest node that has a place. */
   #place = 0;
@@ -55,7 +74,9 @@ class DocumentReader {
   readonly #anchors = new Map<string, JsonValue>();
   #repeated: { key: string; line: number }[] = [];
 
-  constructor(text: string) {
+  constructor(text: string, { scalar = yamlScalar, aliasedMax = ALIASED_MAX }: YamlOptions) {
+    this.#resolve = scalar;
+    this.#aliasedMax = aliasedMax;
     this.#text = text;
     this.#events = parseEvents(text, { maxDepth: DEPTH_MAX });
   }
@@ -110,7 +131,7 @@ class DocumentReader {
     if (this.#lacksLastBreak(node) && text.endsWith("\n")) return text.slice(0, -1);
     const isResolved =
       tagStart < 0 ? style === SCALAR_STYLE.PLAIN : RESOLVED_TAGS.has(this.#text.slice(tagStart, tagEnd));
-    return isResolved ? yamlScalar(text) : text;
+    return isResolved ? this.#resolve(text) : text;
   }
 
   /** Compat: Go gives a block of text no line break that the file lacks at its end. */
@@ -169,7 +190,7 @@ class DocumentReader {
 
   #weigh(characters: number): void {
     this.#aliased += VALUE_WEIGHT + characters;
-    if (this.#aliased > ALIASED_MAX) this.#fail("document contains excessive aliasing");
+    if (this.#aliased > this.#aliasedMax) this.#fail("document contains excessive aliasing");
   }
 
   #noteRepeated(key: string): void {
