@@ -1,6 +1,6 @@
 /**
- * The command line: whatever goes wrong ends in one line on stderr and an exit code. Only what is asked for
- * is loaded: `--version` answers at once, and the store has nothing of the API server.
+ * The CLI's entry point. Every failure ends in one line on stderr and an exit code. Commands load lazily:
+ * `--version` returns at once, and `store` loads nothing of the API server.
  */
 import { failureLine } from "@quorate/host/failure-line";
 

@@ -74,7 +74,7 @@ test("it explains which rules hold, and which would", async (t) => {
   t.regex((await runCommand(explain)).stdout, /^global-default +9900 +global-default +holds$/m);
   const { stdout } = await runCommand([...explain, `--config=${config}`]);
   t.regex(stdout, /^narrow +50 +narrow +holds$/m);
-  t.regex(stdout, /refused at once/);
+  t.regex(stdout, /rejected at once/);
 });
 
 test("it runs a recorded log through another configuration", async (t) => {

@@ -32,14 +32,14 @@ test("an external etcd takes the place of the member's own store", async (t) => 
     certFile: "/b",
     keyFile: "/c",
   });
-  t.deepEqual([options.door.keyPrefix, options.loops.compactionIntervalMs], ["/mine", 60_000]);
+  t.deepEqual([options.apiServer.keyPrefix, options.controllers.compactionIntervalMs], ["/mine", 60_000]);
   t.is(options.peers.tls, undefined);
 });
 
 test("without one the store is the member's own", async (t) => {
   const options = await complete(t);
   t.is(options.externalStore, undefined);
-  t.is(options.door.keyPrefix, "/registry");
+  t.is(options.apiServer.keyPrefix, "/registry");
 });
 
 const refused: readonly (readonly [why: RegExp, ...args: string[]])[] = [

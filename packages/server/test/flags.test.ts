@@ -5,9 +5,9 @@ import test from "ava";
 import { Command, InvalidArgumentError } from "commander";
 import { addApiserverFlags, checkApiserverFlags } from "../src/flags/apiserver-flags.ts";
 import { checkServeArgs } from "../src/flags/check-serve-args.ts";
-import { readDoorSettings } from "../src/flags/door-settings.ts";
 import { addressRanges, boolean, duration, integer, list, urlList } from "../src/flags/flag-values.ts";
 import { kubeletSettingsOf } from "../src/flags/kubelet-flags.ts";
+import { readApiServerSettings } from "../src/flags/read-api-server-settings.ts";
 import { requestLimits } from "../src/flags/request-limits.ts";
 import { addServeFlags, type ServeFlags } from "../src/flags/serve-flags.ts";
 
@@ -131,7 +131,7 @@ test("the system's errors become one line that names the thing and the fix", (t)
 test("a feature gate without effect is named in a warning", async (t) => {
   const warnings: string[] = [];
   const flags = parseServe("--feature-gates=NoSuchGate=true,CBORServingAndStorage=true");
-  const settings = await readDoorSettings(flags as unknown as ServeFlags, (text) => warnings.push(text));
+  const settings = await readApiServerSettings(flags as unknown as ServeFlags, (text) => warnings.push(text));
   t.true(settings.servesCbor);
   t.regex(warnings.join(), /^--feature-gates: NoSuchGate=true has no effect[^,]*$/);
 });

@@ -8,7 +8,7 @@
  *   asked                 one of the above; `overdue` ends the process where all below takes over 9 s
  *   STOPPING=1            systemd is told
  *   givenUp               a start that still waits for a quorum is given up
- *   stopComing            /readyz fails; for --shutdown-delay-duration all is served as before
+ *   markShuttingDown      /readyz fails; for --shutdown-delay-duration all is served as before
  *   server.stop           no new connections, GOAWAY, watches end, requests get 5 s (`drained`)
  *     endTunnels          exec and port-forward get 2 s of them
  *     abortAll            what is left is broken off

@@ -19,7 +19,7 @@ interface CertsFlags {
   readonly serviceClusterIpRange: string;
 }
 
-/** `m1=10.0.0.1,node1.example`: a name, and where the member is reached; the first is what it is told by. */
+/** `m1=10.0.0.1,node1.example`: a name, and where the member is reached; the first address is advertised. */
 function memberPlace(text: string, before: readonly MemberPlace[] = []): readonly MemberPlace[] {
   const [name = "", list = "", ...rest] = text.split("=");
   const hosts = list.split(",").map((host) => host.replace(/^\[(.*)\]$/, "$1"));
@@ -74,14 +74,18 @@ async function makeCerts(members: readonly MemberPlace[], flags: CertsFlags): Pr
 /** The command with its flags. */
 export function certsCommand(): Command {
   return new Command("certs")
-    .description("make certificates for members on several machines, and say how to start them")
+    .description("generate certificates for members on several machines, and print their start commands")
     .argument("<members...>", "like m1=10.0.0.1 m2=10.0.0.2 m3=10.0.0.3", memberPlace)
-    .option("--out <folder>", "where to; run again it renews, and adds members", "quorate-certs")
-    .option("--secure-port <port>", "where they will serve the API", port, 6443)
-    .option("--peer-port <port>", "where they will listen for each other", port, 2380)
+    .option(
+      "--out <folder>",
+      "output directory; a second run renews certificates and adds members",
+      "quorate-certs",
+    )
+    .option("--secure-port <port>", "API server port of the members", port, 6443)
+    .option("--peer-port <port>", "peer port of the members", port, 2380)
     .option(
       "--service-cluster-ip-range <ranges>",
-      "addresses of services, as of quorate serve",
+      "CIDRs of Service cluster IPs, as in quorate serve",
       addressRanges,
       DEFAULT_SERVICE_RANGE,
     )

@@ -40,7 +40,7 @@ function reportTrouble(cluster: LocalCluster): void {
     const next = restartMs === undefined ? "it stays down" : `starting it again in ${restartMs / 1000} s`;
     sayTrouble(`${name} ${how}: ${next}`);
   });
-  // What keeps all of them down is said once.
+  // An error that stops all members is reported once.
   const said = new Set<string>();
   cluster.on("failed", (name, message) => {
     if (!said.has(message)) sayTrouble(`${name} can't run: ${message}`);
@@ -59,7 +59,7 @@ async function runCluster(serveArgs: readonly string[], flags: ClusterFlags): Pr
   try {
     await runUntilAsked(stopping, serveArgs, flags);
   } finally {
-    // A start that was refused must not wait for orders of `npm start`.
+    // A failed start must not wait for messages from `npm start`.
     stopping.close();
   }
 }
@@ -79,7 +79,7 @@ async function runUntilAsked(
     restart: flags.restart,
     serveArgs: [
       ...(flags.apiWorkers > 1 ? [`--api-workers=${flags.apiWorkers}`] : []),
-      // Pods of these nodes have no network but their kubelets'.
+      // Pods of simulated nodes are reachable only through their kubelets.
       ...(flags.nodes ? ["--proxy-through-kubelets", "--proxy-to-loopback-kubelets"] : []),
       ...serveArgs,
     ],
@@ -107,7 +107,7 @@ async function runUntilAsked(
     say("\nStopping (Ctrl-C again forces it) ...");
   } catch (error) {
     process.exitCode = exitCodeOf(error);
-    // Each member has said why.
+    // Each member has already logged the cause.
     const why = hasCode(error, "CLUSTER_NOT_STARTED") ? renderLostMajority(cluster) : failureLine(error);
     if (why) sayTrouble(why);
   }
@@ -121,32 +121,36 @@ async function runUntilAsked(
 /** The command with its flags. */
 export function clusterCommand(): Command {
   return new Command("cluster")
-    .description("start a whole cluster on this machine, each member a process of its own")
+    .description("start a local cluster, one process per member")
     .option(
       "--members <number>",
-      "how many members (default: 3, later what the data directory holds)",
+      "number of members (default: 3, or as many as the data directory holds)",
       integer(1, MEMBERS_MAX),
     )
-    .option("--data-dir <folder>", "kubeconfig, certificates, logs and one folder a member", ".quorate")
+    .option(
+      "--data-dir <folder>",
+      "directory of the kubeconfig, certificates, logs and members' data",
+      ".quorate",
+    )
     .option(
       "--base-port <port>",
-      "first port of the API servers; their peers use the ports from ten above it (default: 6443)",
+      "first API server port; peer ports start ten above it (default: 6443)",
       integer(1, BASE_PORT_MAX),
     )
     .option(
       "--api-workers <number>",
-      "processes that serve the API of each member, for machines with many cores",
+      "number of processes that serve the API of each member, for machines with many cores",
       integer(1, API_WORKERS_MAX),
       1,
     )
     .option(
       "--nodes <number>",
-      "nodes without machines: pods run as if, and deployments and jobs get theirs",
+      "number of simulated nodes (pods get a status, no container runs); also runs Deployments and Jobs",
       integer(1, NODES_MAX),
     )
-    .option("--run-commands", "with --nodes: containers run their pods' commands, on this machine", false)
-    .option("--no-restart", "leave members down that die")
-    .option("--replace-lost", "put new members in the place of those that have lost their data", false)
+    .option("--run-commands", "with --nodes: run the containers' commands as local processes", false)
+    .option("--no-restart", "do not restart members that crash")
+    .option("--replace-lost", "replace members that have lost their data", false)
     .argument("[flags...]", "after --: flags of quorate serve, for every member")
     .action(runCluster);
 }

@@ -18,7 +18,7 @@ Keep it by writing the script to where the shell looks, for example
 /** The command; `allCommands` makes the program that is completed. */
 export function completionCommand(allCommands: () => Promise<Command>): Command {
   return new Command("completion")
-    .description("print a script that lets the shell complete commands and flags")
+    .description("print a shell completion script")
     .argument("<shell>", "bash, zsh or fish", oneOf("bash", "zsh", "fish"))
     .addHelpText("after", HELP)
     .action(async (shell: "bash" | "zsh" | "fish") => {

@@ -1,5 +1,5 @@
 /**
- * `quorate fault KIND`: what clients must live with, on order, from tests in any language.
+ * `quorate fault KIND`: fault injection for tests in any language.
  *
  *   quorate fault conflict --resource deployments --times 2
  */
@@ -39,24 +39,22 @@ function lineOf({ fault: kind, verb, resource, namespace, name, userAgent }: Giv
 /** The command. */
 export function faultCommand(): Command {
   return new Command("fault")
-    .description(
-      "order faults for the clients of a control plane for tests; without a kind, show the given ones",
-    )
+    .description("inject faults into a test control plane; without a kind, list the injected ones")
     .addArgument(new Argument("[kind]", "what happens").choices(FAULT_KINDS))
-    .option("--verbs <verbs>", "of these requests; by default of all that the fault fits", list)
-    .option("--resource <plural>", "of these objects")
-    .option("--namespace <name>", "in this namespace")
-    .option("--name <name>", "of this name")
-    .option("--user-agent <text>", "of clients with this in their User-Agent")
-    .option("--webhook <name>", "which is down; by default all")
-    .option("--times <number>", "how often; always where absent", integer(1))
-    .option("--chance <number>", "how likely, from 0 to 1", fraction(1))
+    .option("--verbs <verbs>", "only these verbs (default: all that the fault applies to)", list)
+    .option("--resource <plural>", "only this resource")
+    .option("--namespace <name>", "only this namespace")
+    .option("--name <name>", "only objects with this name")
+    .option("--user-agent <text>", "only clients whose User-Agent contains this")
+    .option("--webhook <name>", "the webhook that is down (default: all)")
+    .option("--times <number>", "number of times to inject it (default: always)", integer(1))
+    .option("--chance <number>", "probability, from 0 to 1", fraction(1))
     .option(
       "--ms <number>",
-      "of a delay, an election, the lag of a watch, or until a watch is dropped",
+      "duration of a delay, an election or a watch lag, or the time until a watch is dropped",
       integer(0),
     )
-    .option("--clear", "take back all orders before")
+    .option("--clear", "first remove all earlier faults")
     .addOption(planeKubeconfigOption())
     .action(fault);
 }

@@ -76,11 +76,11 @@ async function showLogs(members: readonly string[], flags: LogsFlags): Promise<v
 /** The command with its flags. */
 export function logsCommand(): Command {
   return new Command("logs")
-    .description("show what the members of a cluster on this machine have logged")
-    .argument("[members...]", "only these, like m1")
+    .description("show the logs of a local cluster's members")
+    .argument("[members...]", "only these members, like m1")
     .option("--data-dir <folder>", "data directory of the cluster", ".quorate")
-    .option("-f, --follow", "go on with what is logged from now on", false)
-    .option("-n, --tail <lines>", "how many of the last lines (0: all)", integer(0), DEFAULT_TAIL)
+    .option("-f, --follow", "stream new lines", false)
+    .option("-n, --tail <lines>", "number of recent lines to show (0: all)", integer(0), DEFAULT_TAIL)
     .option(
       "-o, --output <form>",
       "text or json (default: text at a terminal, else json)",

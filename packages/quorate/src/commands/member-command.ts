@@ -1,4 +1,4 @@
-/** `quorate member`: who belongs to the cluster, and changing that while it runs. */
+/** `quorate member`: lists and changes the membership of a running cluster. */
 import { setTimeout as delay } from "node:timers/promises";
 import { CodedError, escapeControlCharacters, hasCode } from "@quorate/base";
 import {
@@ -73,14 +73,14 @@ export function renderMembers(members: readonly AdminMember[]): string {
   ]);
 }
 
-/** Asks again until the learner has caught up. */
+/** Retries the promotion until the learner has caught up. */
 async function promoteWhenReady(admin: ClusterAdmin, member: AdminMember): Promise<void> {
   for (let told = false; ; ) {
     try {
       await admin.promote(member.id);
       return;
     } catch (error) {
-      // It may have asked for itself.
+      // It may have promoted itself.
       if (hasCode(error, "NOT_A_LEARNER")) return;
       if (!hasCode(error, "LEARNER_NOT_READY") && !hasCode(error, "NOT_ENOUGH_STARTED")) throw error;
     }
@@ -90,9 +90,7 @@ async function promoteWhenReady(admin: ClusterAdmin, member: AdminMember): Promi
   }
 }
 
-/**
- * Tells what the one that has come is to be started with, and waits until it votes where that is asked for.
- */
+/** Prints the flags to start the new member with, and with --promote waits until it is a voter. */
 async function welcome(
   admin: ClusterAdmin,
   [member, name]: readonly [AdminMember, string],
@@ -129,9 +127,9 @@ function listCommand(): Command {
 function addCommand(): Command {
   return withAdminFlags(new Command("add").description("add a member, as a learner that does not vote yet"))
     .argument("<name>", "the name that it will be started with")
-    .requiredOption("--new-peer-urls <urls>", "where it will listen for the others", urlList)
-    .option("--voter", "let it vote at once; a majority of the larger cluster must be up then", false)
-    .option("--promote", "wait until it has started and caught up, and let it vote", false)
+    .requiredOption("--new-peer-urls <urls>", "peer URLs of the new member", urlList)
+    .option("--voter", "add it as a voter; a quorum of the enlarged cluster must then be up", false)
+    .option("--promote", "wait until it has started and caught up, and promote it", false)
     .addOption(outputOption("text"))
     .action((name: string, flags: AddFlags) =>
       within(flags, async (admin) => {
@@ -142,8 +140,8 @@ function addCommand(): Command {
 }
 
 function removeCommand(): Command {
-  return withAdminFlags(new Command("remove").description("remove a member; it can't come back under its id"))
-    .argument("<member>", "its name or id")
+  return withAdminFlags(new Command("remove").description("remove a member; its ID can't be reused"))
+    .argument("<member>", "member name or ID")
     .action((text: string, flags: AdminFlags) =>
       within(flags, async (admin) => {
         const member = findMember(await admin.members(), text);
@@ -155,15 +153,13 @@ function removeCommand(): Command {
 
 function replaceCommand(): Command {
   return withAdminFlags(
-    new Command("replace").description(
-      "put a new member in the place of one that is dead or has lost its data",
-    ),
+    new Command("replace").description("replace a member that is dead or has lost its data"),
   )
-    .argument("<member>", "name or id of the one that goes")
-    .argument("[name]", "the name that the new one will be started with (default: as the one that goes)")
-    .option("--new-peer-urls <urls>", "where it will listen (default: as the one that goes)", urlList)
-    .option("--voter", "let it vote at once", false)
-    .option("--promote", "wait until it has started and caught up, and let it vote", false)
+    .argument("<member>", "name or ID of the old member")
+    .argument("[name]", "name of the new member (default: the old member's)")
+    .option("--new-peer-urls <urls>", "peer URLs of the new member (default: the old member's)", urlList)
+    .option("--voter", "add it as a voter", false)
+    .option("--promote", "wait until it has started and caught up, and promote it", false)
     .addOption(outputOption("text"))
     .action((text: string, name: string | undefined, flags: Partial<AddFlags> & AddFlags) =>
       within(flags, async (admin) => {
@@ -177,7 +173,7 @@ function replaceCommand(): Command {
     );
 }
 
-/** On this machine all of it is done here: the cluster that runs starts the new member. */
+/** For a local cluster, the running `quorate cluster` starts the new member. */
 async function replaceLocal(admin: ClusterAdmin, layout: ClusterLayout, name: string): Promise<void> {
   const { replaceLocalMember } = await import("@quorate/local-cluster/replace-local-member");
   const { giveStartOrder } = await import("@quorate/local-cluster/start-order");
@@ -195,8 +191,8 @@ async function replaceLocal(admin: ClusterAdmin, layout: ClusterLayout, name: st
 }
 
 function promoteCommand(): Command {
-  return withAdminFlags(new Command("promote").description("let a learner that has caught up vote"))
-    .argument("<member>", "its name or id")
+  return withAdminFlags(new Command("promote").description("promote a learner that has caught up"))
+    .argument("<member>", "member name or ID")
     .option("--wait", "wait until it has caught up", false)
     .action((text: string, flags: AdminFlags & { readonly wait: boolean }) =>
       within(flags, async (admin) => {
@@ -210,8 +206,8 @@ function promoteCommand(): Command {
 
 function updateCommand(): Command {
   return withAdminFlags(new Command("update").description("change the peer URLs of a member"))
-    .argument("<member>", "its name or id")
-    .requiredOption("--new-peer-urls <urls>", "where it listens for the others from now on", urlList)
+    .argument("<member>", "member name or ID")
+    .requiredOption("--new-peer-urls <urls>", "the member's new peer URLs", urlList)
     .action((text: string, flags: AddFlags) =>
       within(flags, async (admin) => {
         const member = findMember(await admin.members(), text);
@@ -222,8 +218,8 @@ function updateCommand(): Command {
 }
 
 function moveLeaderCommand(): Command {
-  return withAdminFlags(new Command("move-leader").description("hand the leadership over"))
-    .argument("<member>", "name or id of the one that is to lead")
+  return withAdminFlags(new Command("move-leader").description("transfer the leadership"))
+    .argument("<member>", "name or ID of the new leader")
     .action((text: string, flags: AdminFlags) =>
       within(flags, async (admin) => {
         const member = findMember(await admin.members(), text);

@@ -1,4 +1,4 @@
-/** `quorate node`: a node without a machine for a cluster that has none, until Ctrl-C. */
+/** `quorate node`: runs a simulated node, until Ctrl-C. */
 import { dirname, join, resolve } from "node:path";
 import { CodedError } from "@quorate/base";
 import type { ApiEndpoint } from "@quorate/client";
@@ -41,8 +41,8 @@ function labelsOf(texts: readonly string[]): Record<string, string> {
 }
 
 /**
- * Who the node is: signed by the cluster's authority where its key lies beside the kubeconfig, else whoever
- * the kubeconfig names.
+ * The node's identity: a certificate signed by the cluster's CA if its key is next to the kubeconfig, else
+ * the kubeconfig's user.
  */
 async function credentialsOf(
   flags: NodeFlags,
@@ -122,11 +122,11 @@ async function runNode(flags: NodeFlags): Promise<void> {
 /** The command with its flags. */
 export function nodeCommand(): Command {
   return new Command("node")
-    .description("join a node without a machine: it runs pods as if, and answers exec, logs and port-forward")
-    .option("--name <name>", "under which the cluster knows it", nodeName, "node-1")
-    .option("--kubeconfig <file>", "of the cluster; best the administrator's", join(".quorate", "kubeconfig"))
-    .option("--data-dir <folder>", "for logs and files of containers (default: beside the kubeconfig)")
-    .option("--bind-address <ip>", "where API servers reach it", ipAddress, "127.0.0.1")
+    .description("run a simulated node: pods get a status, and exec, logs and port-forward work")
+    .option("--name <name>", "name of the Node object", nodeName, "node-1")
+    .option("--kubeconfig <file>", "kubeconfig, preferably the admin's", join(".quorate", "kubeconfig"))
+    .option("--data-dir <folder>", "directory of container logs and files (default: next to the kubeconfig)")
+    .option("--bind-address <ip>", "address of its kubelet API", ipAddress, "127.0.0.1")
     .option(
       "--port <port>",
       "port to listen on (0: a free one)",
@@ -134,8 +134,8 @@ export function nodeCommand(): Command {
       0,
     )
     .option("--node-labels <labels>", "like disk=ssd", list, [])
-    .option("--run-commands", "containers run their pods' commands, as processes of this machine", false)
-    .option("--workloads", "also bind pods, and make those of deployments and jobs", false)
+    .option("--run-commands", "run the containers' commands as local processes", false)
+    .option("--workloads", "also schedule pods, and run the Deployment and Job controllers", false)
     .option("--log-level <level>", "debug, info, warn or error", "info")
     .action(runNode);
 }

@@ -4,7 +4,7 @@ import { askPlane } from "@quorate/testing/ask-plane";
 import { PLANE_PATHS } from "@quorate/testing/plane-endpoints";
 import { Command, Option } from "commander";
 
-/** The plane that `quorate test-env` has started names its own. */
+/** `quorate test-env` passes the kubeconfig of its control plane in the environment. */
 export function planeKubeconfigOption(): Option {
   return new Option("--kubeconfig <file>", "the administrator's")
     .env("KUBECONFIG")
@@ -23,7 +23,7 @@ function action(name: "settled" | "reset", description: string): Command {
 /** The command. */
 export function planeCommand(): Command {
   return new Command("plane")
-    .description("steer a control plane for tests from the command that quorate test-env runs")
+    .description("control the test control plane from inside quorate test-env")
     .addCommand(action("settled", "wait until the built-in controllers have nothing left to do"))
-    .addCommand(action("reset", "make all objects as they were when the command began"));
+    .addCommand(action("reset", "restore all objects to their state when the command started"));
 }

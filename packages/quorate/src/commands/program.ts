@@ -3,7 +3,7 @@
 import { lookupTable } from "@quorate/base";
 import { Command } from "commander";
 
-/** In the order of --help. Only what is asked for is read, which makes a member's start quicker. */
+/** In the order of --help. Only the requested command is loaded, which makes a member's start quicker. */
 const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = lookupTable({
   cluster: async () => (await import("./cluster-command.ts")).clusterCommand(),
   status: async () => (await import("./status-command.ts")).statusCommand(),

@@ -1,4 +1,4 @@
-/** Runs the command that the arguments ask for; what is wrong with them is said once, by commander. */
+/** Runs the command that the arguments name; commander reports usage errors, once. */
 
 import { isClusterMember, reportToParent } from "@quorate/host/member-report";
 import { CommanderError } from "commander";
@@ -6,7 +6,7 @@ import { makeProgram } from "./program.ts";
 
 const USAGE = 2;
 
-/** `words` are what stands behind `quorate`. */
+/** `words` are the arguments after `quorate`. */
 export async function runProgram(words: readonly string[]): Promise<void> {
   const program = await makeProgram(words[0]);
   try {

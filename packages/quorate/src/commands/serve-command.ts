@@ -39,7 +39,7 @@ async function serve(flags: ServeFlags, stopping: StopSignals): Promise<void> {
     leaderChanged: (leader) => void reportToParent({ event: "leader", leader }),
   });
   const ready = member.untilReady().then(async () => {
-    const { host: address, port } = options.door.listen;
+    const { host: address, port } = options.apiServer.listen;
     log.info({ address, port, kubeconfig: options.kubeconfigFile }, "ready to serve requests");
     await Promise.all([
       reportToParent({ event: "ready", leader: member.leader }),

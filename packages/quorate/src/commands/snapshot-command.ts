@@ -1,4 +1,4 @@
-/** `quorate snapshot`: backups of the key space, and clusters made of them. */
+/** `quorate snapshot`: backup, restore and recovery from quorum loss. */
 import { CodedError } from "@quorate/base";
 import { shellWord } from "@quorate/host/shown-path";
 import { type AdminFlags, openAdmin, withAdminFlags } from "@quorate/local-cluster/admin-flags";
@@ -31,11 +31,11 @@ async function save(file: string, flags: AdminFlags): Promise<void> {
 
 function saveCommand(): Command {
   return withAdminFlags(new Command("save").description("save the key space of a running cluster to a file"))
-    .argument("<file>", "where to; replaced where it exists")
+    .argument("<file>", "output file; overwritten if it exists")
     .action(save);
 }
 
-const SKIP_HASH_CHECK = "take a database that was copied from etcd's data directory, which has no checksum";
+const SKIP_HASH_CHECK = "accept a database that was copied from etcd's data directory, which has no checksum";
 
 interface StatusFlags {
   readonly output: OutputForm;
@@ -44,7 +44,7 @@ interface StatusFlags {
 
 function statusCommand(): Command {
   return new Command("status")
-    .description("read all of a backup and say what it holds")
+    .description("verify a backup and show what it holds")
     .argument("<file>", "the backup, of quorate or of etcd")
     .addOption(outputOption("table"))
     .option("--skip-hash-check", SKIP_HASH_CHECK)
@@ -134,21 +134,19 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
 
 function restoreCommand(): Command {
   return new Command("restore")
-    .description(
-      "make a new cluster of a backup: of one member, or of all members of a cluster on this machine",
-    )
+    .description("restore a backup as a new cluster: one member, or all members of a local cluster")
     .argument("<file>", "the backup, of quorate or of etcd")
     .option(
       "--data-dir <folder>",
-      "where to: absent or empty, or that of a local cluster (default: .quorate)",
+      "target directory: absent, empty, or that of a local cluster (default: .quorate)",
     )
     .option("--name <name>", "the member's name", "default")
     .option("--initial-cluster <members>", "all members, as name=https://host:port,...")
-    .option("--initial-cluster-token <text>", "makes the new cluster's identity its own", "etcd-cluster")
-    .option("--initial-advertise-peer-urls <urls>", "where the others reach it", "http://localhost:2380")
+    .option("--initial-cluster-token <text>", "token that makes the new cluster ID unique", "etcd-cluster")
+    .option("--initial-advertise-peer-urls <urls>", "peer URLs to advertise", "http://localhost:2380")
     .option(
       "--bump-revision <number>",
-      "how far the revision moves past the backup's (default: a billion)",
+      "amount added to the backup's revision (default: a billion)",
       integer(1),
     )
     .option("--skip-hash-check", SKIP_HASH_CHECK)
@@ -210,16 +208,16 @@ async function recover(paths: readonly string[], flags: { to: string; yes: boole
 
 function recoverCommand(): Command {
   return new Command("recover")
-    .description("save what the survivors of a lost majority hold; says first what may be lost")
+    .description("make a backup from the members that survived a quorum loss; first reports what may be lost")
     .argument("<dirs...>", "data directories of stopped members of one cluster")
-    .requiredOption("--to <file>", "where the backup goes")
-    .option("--yes", "do it; without this it only says what may be lost", false)
+    .requiredOption("--to <file>", "output file of the backup")
+    .option("--yes", "write the backup; without this flag, only report what may be lost", false)
     .action(recover);
 }
 
 /** The command with its verbs. */
 export function snapshotCommand(): Command {
-  const command = new Command("snapshot").description("back up, restore, and recover from a lost majority");
+  const command = new Command("snapshot").description("back up, restore, and recover from quorum loss");
   for (const verb of [saveCommand(), statusCommand(), restoreCommand(), recoverCommand()]) {
     command.addCommand(verb);
   }

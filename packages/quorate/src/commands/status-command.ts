@@ -1,4 +1,4 @@
-/** `quorate status`: who leads and how every member is, as the members themselves say it. */
+/** `quorate status`: the leader and the health of every member, as the members report it. */
 import { dirname, join } from "node:path";
 import { hasCode } from "@quorate/base";
 import { type AdminFlags, openAdmin, withAdminFlags } from "@quorate/local-cluster/admin-flags";
@@ -13,7 +13,7 @@ interface StatusFlags extends AdminFlags {
   readonly output: OutputForm;
 }
 
-/** A member as the command shows it: its store, and its front door where there is one. */
+/** A member as the command shows it: its store, and its API server where there is one. */
 export interface ShownStatus extends AdminStatus {
   /** Entries that it has to apply until it is where the leader is. */
   readonly lag?: number;
@@ -21,22 +21,22 @@ export interface ShownStatus extends AdminStatus {
   readonly isApiReady?: boolean;
 }
 
-/** Puts front doors and lags to the members' own words; in the order of their names. */
+/** Adds API server health and lag to the members' reports; sorted by name. */
 export function completeStatus(
   members: readonly AdminStatus[],
-  doors: readonly MemberState[],
+  apiServers: readonly MemberState[],
 ): readonly ShownStatus[] {
   const known = members.map(({ lastIndex = 0 }) => lastIndex);
   const newest = members.find(({ role }) => role === "leader")?.lastIndex ?? Math.max(0, ...known);
   const byName = [...members].sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
   return byName.map((member) => {
-    const door = doors.find(({ name }) => name === member.name);
+    const apiServer = apiServers.find(({ name }) => name === member.name);
     const { appliedIndex } = member;
-    const problem = member.problem ?? door?.problem;
+    const problem = member.problem ?? apiServer?.problem;
     return {
       ...member,
       lag: appliedIndex === undefined ? undefined : Math.max(0, newest - appliedIndex),
-      ...(door ? { api: door.endpoint, isApiReady: door.isReady } : undefined),
+      ...(apiServer ? { api: apiServer.endpoint, isApiReady: apiServer.isReady } : undefined),
       ...(problem === undefined ? undefined : { problem }),
     };
   });
@@ -83,13 +83,13 @@ async function doorsOf(flags: StatusFlags): Promise<readonly MemberState[]> {
   try {
     return await readMemberStates(file);
   } catch (error) {
-    // A store alone has no front door.
+    // A store alone has no API server.
     if (flags.kubeconfig === undefined && hasCode(error, "KUBECONFIG_UNREADABLE")) return [];
     throw error;
   }
 }
 
-/** A kubeconfig that lies in a data directory means the cluster there; one from elsewhere its front doors. */
+/** A kubeconfig inside a data directory means that local cluster; any other means only its API servers. */
 function placeOf(flags: StatusFlags, command: Command): StatusFlags {
   const isPlaceGiven = command.getOptionValueSource("dataDir") === "cli";
   if (flags.kubeconfig === undefined || isPlaceGiven) return flags;
@@ -99,19 +99,19 @@ function placeOf(flags: StatusFlags, command: Command): StatusFlags {
 async function showStatus(given: StatusFlags, command: Command): Promise<void> {
   const flags = placeOf(given, command);
   const { output } = flags;
-  const [admin, doors] = await Promise.all([
+  const [admin, apiServers] = await Promise.all([
     openAdmin(flags).catch((error: unknown) => error as Error),
     doorsOf(flags),
   ]);
   if (admin instanceof Error) {
-    if (doors.length === 0) throw admin;
-    await showDoors(doors, output);
+    if (apiServers.length === 0) throw admin;
+    await showApiServers(apiServers, output);
     return;
   }
   try {
-    const members = completeStatus(await admin.status(), doors);
+    const members = completeStatus(await admin.status(), apiServers);
     await printOutput(members, output, () => renderStatus(members));
-    // Who answers and names no problem knows a leader.
+    // A member that responds without a problem has a leader.
     if (!members.some(({ role, problem }) => role !== "unknown" && problem === undefined))
       process.exitCode = 1;
   } finally {
@@ -119,17 +119,17 @@ async function showStatus(given: StatusFlags, command: Command): Promise<void> {
   }
 }
 
-/** Where only the front doors are known. */
-async function showDoors(doors: readonly MemberState[], output: OutputForm): Promise<void> {
+/** The status when only the API servers are known. */
+async function showApiServers(apiServers: readonly MemberState[], output: OutputForm): Promise<void> {
   const { renderMemberStates } = await import("@quorate/local-cluster/member-states");
-  await printOutput(doors, output, () => renderMemberStates(doors));
-  if (!doors.some((state) => state.isReady)) process.exitCode = 1;
+  await printOutput(apiServers, output, () => renderMemberStates(apiServers));
+  if (!apiServers.some((state) => state.isReady)) process.exitCode = 1;
 }
 
 /** The command. */
 export function statusCommand(): Command {
-  return withAdminFlags(new Command("status").description("say who leads and how every member is"))
-    .option("--kubeconfig <file>", "where the front doors are (default: that of the data directory)")
+  return withAdminFlags(new Command("status").description("show the leader and the health of every member"))
+    .option("--kubeconfig <file>", "kubeconfig of the API servers (default: that of the data directory)")
     .addOption(outputOption("table"))
     .action(showStatus);
 }

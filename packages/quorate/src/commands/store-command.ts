@@ -12,5 +12,7 @@ export async function runStore(args: readonly string[]): Promise<void> {
 
 /** The command, for the list of commands; its flags are read elsewhere. */
 export function storeCommand(): Command {
-  return new Command("store").description("run the store alone, with etcd's flags (store --help lists them)");
+  return new Command("store").description(
+    "run only the etcd-compatible store, with etcd's flags (store --help lists them)",
+  );
 }

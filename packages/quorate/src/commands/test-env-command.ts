@@ -1,6 +1,5 @@
 /**
- * `quorate test-env -- COMMAND`: a control plane of its own for one command, in any language, and gone with
- * it.
+ * `quorate test-env -- COMMAND`: a temporary control plane for one test command, in any language.
  *
  *   quorate test-env --crds config/crd -- go test ./...
  */
@@ -27,7 +26,7 @@ interface TestEnvFlags {
 }
 
 const PASSED_ON = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
-/** As shells say that a program was not found, and that a signal ended it. */
+/** The shell's exit codes for a missing program and for death by signal. */
 const NOT_FOUND = 127;
 const SIGNALLED = 128;
 
@@ -69,7 +68,9 @@ async function writeTrace(file: string | undefined, { faults }: ControlPlane): P
   });
 }
 
-/** Writes what a server of webhooks needs, and gives the variables that tell it. */
+/**
+ * Writes the webhook server's certificate files, and returns the environment variables that point to them.
+ */
 async function forWebhooks(plane: ControlPlane, folder: string, port: number): Promise<NodeJS.ProcessEnv> {
   const { certificate, key } = await plane.issueServer();
   await writeFile(join(folder, "tls.crt"), certificate);
@@ -98,7 +99,7 @@ async function testEnv(words: readonly string[], { trace, replay, ...flags }: Te
     try {
       const kubeconfig = join(folder, "kubeconfig");
       await Promise.all([plane.writeKubeconfig(kubeconfig), writeEnvtestAssets(folder, controllers)]);
-      // A file that can't be written is told of before the run that it is to keep.
+      // An unwritable trace file is reported before the run, not after it.
       await writeTrace(trace, plane);
       const webhooks = flags.webhooks.length > 0 && (await forWebhooks(plane, folder, flags.webhookPort));
       const env = { ...process.env, ...webhooks, KUBECONFIG: kubeconfig, KUBEBUILDER_ASSETS: folder };
@@ -117,17 +118,25 @@ async function testEnv(words: readonly string[], { trace, replay, ...flags }: Te
 /** The command. */
 export function testEnvCommand(): Command {
   return new Command("test-env")
-    .description("run a command beside a control plane of its own: KUBECONFIG and KUBEBUILDER_ASSETS are set")
-    .argument("[command...]", "what to run, behind --")
-    .option("--crds <files>", "definitions of custom resources: files, folders, charts or URLs", list, [])
-    .option("--objects <files>", "objects to begin with: files, folders, charts or URLs", list, [])
-    .option("--nodes <number>", "nodes that run pods as if", integer(0, 100), 0)
-    .option("--controllers <names>", "as of quorate serve, also for envtest's servers (default: all)", list)
-    .option("--no-controllers", "run none, for suites that count on garbage and namespaces staying")
-    .option("--webhooks <files>", "webhook configurations, whose services are led to loopback", list, [])
-    .option("--webhook-port <port>", "where the command serves them", integer(1, 65_535), WEBHOOK_PORT)
-    .option("--seed <number>", "of the faults that come by chance", integer(0), 1)
-    .option("--trace <file>", "write the faults that were given to this file")
-    .option("--replay <file>", "give the faults of such a file again, and no others")
+    .description("run a command with a temporary control plane; sets KUBECONFIG and KUBEBUILDER_ASSETS")
+    .argument("[command...]", "the command to run, after --")
+    .option("--crds <files>", "CRDs to install: files, folders, charts or URLs", list, [])
+    .option("--objects <files>", "objects to create first: files, folders, charts or URLs", list, [])
+    .option("--nodes <number>", "number of simulated nodes", integer(0, 100), 0)
+    .option("--controllers <names>", "as in quorate serve, also for envtest's servers (default: all)", list)
+    .option(
+      "--no-controllers",
+      "run no controllers, for suites that expect no garbage collection or namespace deletion",
+    )
+    .option("--webhooks <files>", "webhook configurations; their Services are routed to loopback", list, [])
+    .option(
+      "--webhook-port <port>",
+      "port on which the command serves the webhooks",
+      integer(1, 65_535),
+      WEBHOOK_PORT,
+    )
+    .option("--seed <number>", "seed of the random faults", integer(0), 1)
+    .option("--trace <file>", "record the injected faults in this file")
+    .option("--replay <file>", "inject exactly the faults of a --trace file")
     .action(testEnv);
 }

@@ -1,4 +1,4 @@
-/** `quorate ui`: a link to the live page of a cluster, which lets in whoever opens it first. */
+/** `quorate ui`: prints a one-time login link for the live page of a cluster. */
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { READ_ONLY_ROLE } from "@quorate/server/default-role";
@@ -24,7 +24,7 @@ async function printLink({ kubeconfig, role, lasts }: UiFlags): Promise<void> {
   );
 }
 
-/** A link for who has started a cluster. Safety: on a terminal alone, since logs have many readers. */
+/** A link for the user who started the cluster. Safety: only on a terminal, since logs have many readers. */
 export async function linkForTerminal(kubeconfig: string): Promise<string | undefined> {
   if (!process.stdout.isTTY) return undefined;
   const { loginLinkBy } = await import("@quorate/server/make-login-link");
@@ -35,7 +35,7 @@ export async function linkForTerminal(kubeconfig: string): Promise<string | unde
 /** The command. */
 export function uiCommand(): Command {
   return new Command("ui")
-    .description("print a link that opens the live page of the cluster in a browser, once")
+    .description("print a one-time login link for the cluster's live page")
     .option("--kubeconfig <file>", "the administrator's", join(".quorate", "kubeconfig"))
     .option(
       "--role <name>",

@@ -1,4 +1,4 @@
-/** `quorate user`: kubeconfigs for people who are not the administrator. What they may do, roles say. */
+/** `quorate user`: kubeconfigs for users other than the admin. RBAC decides what they may do. */
 import { join, resolve } from "node:path";
 import { shellWord, shownPath } from "@quorate/host/shown-path";
 import { list } from "@quorate/server/flag-values";
@@ -41,13 +41,11 @@ async function addUser(user: string, { group, kubeconfig, out }: UserFlags): Pro
 /** The command with its subcommands. */
 export function userCommand(): Command {
   const add = new Command("add")
-    .description("write a kubeconfig for a user, signed by the cluster's authority")
+    .description("write a kubeconfig for a user, signed by the cluster's CA")
     .argument("<name>", "the user's name", userName)
     .option("--group <names>", "groups that the user is in", list, [])
     .option("--kubeconfig <file>", "the administrator's", join(".quorate", "kubeconfig"))
     .option("--out <file>", "where to (default: <name>.kubeconfig)")
     .action(addUser);
-  return new Command("user")
-    .description("kubeconfigs for people who are not the administrator")
-    .addCommand(add);
+  return new Command("user").description("manage kubeconfigs of users other than the admin").addCommand(add);
 }

@@ -1,6 +1,5 @@
 /**
- * `quorate verify DIR`: reads every record and key of a stopped member's data directory and says what it
- * found.
+ * `quorate verify DIR`: reads every record and key of a stopped member's data directory and reports damage.
  */
 
 import type { DirectoryFindings } from "@quorate/store-server/verify-member";

@@ -1,4 +1,4 @@
-/** `quorate version`: what this is, and which versions of the references it behaves like. */
+/** `quorate version`: Quorate's version, and the Kubernetes and etcd versions that it is compatible with. */
 
 import { versions, versionText } from "@quorate/host/version";
 import { Command } from "commander";
@@ -7,7 +7,7 @@ import { type OutputForm, outputOption, printOutput } from "../terminal/output.t
 /** The command with its flags. */
 export function versionCommand(): Command {
   return new Command("version")
-    .description("say which version this is")
+    .description("show the version")
     .addOption(outputOption("text"))
     .action(({ output }: { readonly output: OutputForm }) => printOutput(versions(), output, versionText));
 }

@@ -1,10 +1,10 @@
-/** The forms in which commands answer: for people, or as JSON or YAML with the same content. */
+/** The output formats of commands: for people, or JSON or YAML with the same content. */
 
 import { escapeControlCharacters } from "@quorate/base";
 import { oneOf } from "@quorate/server/flag-values";
 import { Option } from "commander";
 
-/** How an answer is written; `plain` is the form for people. */
+/** An output format; `plain` is the form for people. */
 export type OutputForm = "plain" | "json" | "yaml";
 
 /** `-o, --output`; what the form for people is called. */

@@ -18,7 +18,7 @@ export class ProgressLine {
     this.#out = out;
   }
 
-  /** `text` is asked for only where it is time for a line; the last of a phase is always shown. */
+  /** `text` is called only where it is time for a line; the last of a phase is always shown. */
   show(text: () => string, isLast: boolean): void {
     const now = performance.now();
     if (!isLast && now - this.#shownAt < (this.#out.isTTY ? TERMINAL_MS : LINES_MS)) return;

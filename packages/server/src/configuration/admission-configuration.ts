@@ -1,6 +1,6 @@
 /**
- * The flags that set admission plugins up, and the file of --admission-control-config-file: an
- * AdmissionConfiguration that names plugins, each with its configuration in place or in a file beside it.
+ * Reads the admission flags and --admission-control-config-file: an AdmissionConfiguration that gives each
+ * plugin's configuration inline or by path.
  */
 import { stat } from "node:fs/promises";
 import { dirname, isAbsolute, resolve } from "node:path";
@@ -24,7 +24,7 @@ const VERSIONS = [
   ...["v1", "v1beta1", "v1alpha1"].map((version) => `apiserver.config.k8s.io/${version}`),
   "apiserver.k8s.io/v1alpha1",
 ];
-/** Plugins whose configuration may be the whole file, each with the field by which it is known. */
+/** Plugins whose configuration may be the whole file, each with the field that identifies it. */
 const UNNAMED = { ImagePolicyWebhook: "imagePolicy", PodNodeSelector: "podNodeSelectorPluginConfig" };
 
 /** Throws BAD_FLAGS that names the flag, and the file with what is wrong in it. */
@@ -58,7 +58,7 @@ export async function readAdmissionSettings(flags: AdmissionFlags): Promise<Admi
   };
 }
 
-/** --admission-control names all plugins that are on; the other two flags change the default. */
+/** --admission-control lists all enabled plugins; the other two flags change the default. */
 function choiceOf(flags: AdmissionFlags): Required<Pick<AdmissionSettings, "enabled" | "disabled">> {
   const { enableAdmissionPlugins: enabled = [], disableAdmissionPlugins: disabled = [] } = flags;
   const { admissionControl: only } = flags;
@@ -70,7 +70,7 @@ function choiceOf(flags: AdmissionFlags): Required<Pick<AdmissionSettings, "enab
   return { enabled: only, disabled: Object.keys(ADMISSION_PLUGINS).filter((name) => !only.includes(name)) };
 }
 
-/** By plugin. Those of plugins that are off are not looked at, as in the reference. */
+/** By plugin name. As in kube-apiserver, configurations of disabled plugins are not validated. */
 async function readConfigurations(file: string, plugins: readonly string[]): Promise<Configurations> {
   const given = await readObject(file);
   const { kind, apiVersion } = given;
@@ -87,7 +87,7 @@ async function readConfigurations(file: string, plugins: readonly string[]): Pro
   const configurations: Record<string, JsonObject> = lookupTable();
   for (const plugin of objectsIn(given, "plugins")) {
     const name = stringIn(plugin, "name");
-    // As in the reference, the first of a name counts.
+    // As in kube-apiserver, the first entry with a name wins.
     if (configurations[name] !== undefined) continue;
     const path = stringIn(plugin, "path");
     const place = path === "" ? file : resolve(dirname(file), path);
@@ -102,7 +102,7 @@ async function readConfigurations(file: string, plugins: readonly string[]): Pro
   return configurations;
 }
 
-/** Of rules that are files, where a configuration names one. */
+/** Checks the directory of static manifests, if a configuration names one. */
 async function requireDirectory(file: string, directory: string): Promise<void> {
   if (directory === "") return;
   const why = !isAbsolute(directory)
@@ -123,7 +123,7 @@ function checked(file: string, plugin: string, configuration: JsonObject): JsonO
   return configuration;
 }
 
-/** Whom plugins ask, and as whom: the kubeconfigs that configurations name. */
+/** Reads the kubeconfigs that plugin configurations name: webhook servers and their credentials. */
 async function serversIn(
   file: string,
   configurations: Configurations,

@@ -1,4 +1,4 @@
-/** Configuration files that a running member may take into use again when they change. */
+/** Configuration files that a running member reloads when they change. */
 import { createHash } from "node:crypto";
 import { readFile, stat } from "node:fs/promises";
 import { CodedError, messageOf, textOfFile } from "@quorate/base";

@@ -1,6 +1,6 @@
 /**
- * The file of --egress-selector-config-file: through which proxy nodes, pods and services are reached. What
- * is wrong with it is said before anything starts.
+ * Reads --egress-selector-config-file: the proxy (Konnectivity) to nodes, pods and services. Errors are
+ * reported before anything starts.
  */
 import type { EgressSettings } from "@quorate/apiserver";
 import { CodedError } from "@quorate/base";
@@ -28,7 +28,7 @@ export async function readEgressSettings(file: string): Promise<EgressSettings |
     const field = `egressSelections[${index}]`;
     const name = stringIn(selection, "name").toLowerCase();
     if (!NAMES.includes(name)) refuse(`${field}.name "${name}" is none of ${NAMES.join(", ")}`);
-    if (seen.has(name)) refuse(`${field}.name "${name}" stands there twice`);
+    if (seen.has(name)) refuse(`${field}.name "${name}" is given twice`);
     seen.add(name);
     const connection = objectIn(selection, "connection");
     const protocol = stringIn(connection, "proxyProtocol");
@@ -40,7 +40,7 @@ export async function readEgressSettings(file: string): Promise<EgressSettings |
         refuse(`${field}.connection.transport must be absent for Direct`);
       continue;
     }
-    if (name !== "cluster") refuse(`${field}: a proxy is there for "cluster" alone; ${name} must be Direct`);
+    if (name !== "cluster") refuse(`${field}: only "cluster" supports a proxy; ${name} must be Direct`);
     const transport = objectIn(connection, "transport");
     settings = await readTransport(protocol, transport, (what) =>
       refuse(`${field}.connection.transport${what}`),

@@ -1,6 +1,6 @@
 /**
- * Reads --token-auth-file and --basic-auth-file: a user a line, separated by commas, texts with commas
- * between double quotes. Semicolons and tabs, as spreadsheets write them, are taken too.
+ * Reads --token-auth-file and --basic-auth-file: CSV with one user per line. Semicolons and tabs, as
+ * spreadsheets write them, are accepted too.
  *
  *   31ada4fd-adec-460c-809a-9e56ceb75269,jane,1042,"developers,testers"
  */
@@ -8,7 +8,7 @@ import type { FileUser } from "@quorate/auth";
 import { CodedError } from "@quorate/base";
 import { readTextFile } from "@quorate/host/read-text-file";
 
-/** A flag, its file, what the first column is called, and who is told of lines that count for nothing. */
+/** A flag, its file, the name of the first column, and the callback for warnings about ignored lines. */
 export interface UserFile {
   readonly flag: string;
   readonly file: string;
@@ -30,10 +30,10 @@ export async function readUserFile({ flag, file, secret, warn }: UserFile): Prom
     const [trimmed = "", name = "", uid = "", groups = ""] = fields.map((field) => field.trim());
     // A password may begin or end with a space; no header can carry such a token.
     const first = secret === "password" ? fields[0]! : trimmed;
-    // Safety: a title above the table must not become a token.
+    // Safety: a header row must not become a token.
     if (first === "" || name === "") {
       const what = first === "" ? secret : "user name";
-      warn(`${flag} ${file}, line ${line}: the ${what} is empty, and the line counts for nothing`);
+      warn(`${flag} ${file}, line ${line}: the ${what} is empty, and the line is ignored`);
       continue;
     }
     users.push({
@@ -51,7 +51,7 @@ interface CsvRecord {
   readonly fields: readonly string[];
 }
 
-/** The first that gives every line its three columns. */
+/** The first separator that gives every line three columns. */
 function separatorOf(text: string): string {
   const lines = text
     .replace(/"[^"]*"/g, "x")
@@ -60,13 +60,13 @@ function separatorOf(text: string): string {
   return [",", ";", "\t"].find((one) => lines.every((line) => line.split(one).length >= 3)) ?? ",";
 }
 
-/** RFC 4180, with any line end; empty lines count for nothing. */
+/** RFC 4180, with any line end; empty lines are skipped. */
 function* readRecords(text: string, refuse: (line: number, why: string) => never): Generator<CsvRecord> {
   let line = 1;
   let start = 1;
   let fields: string[] = [];
   const separator = separatorOf(text);
-  // A field between quotes, in which two of them are one, or one without; and what ends it.
+  // A quoted field (in which "" is one quote) or an unquoted one, followed by its terminator.
   const field = new RegExp(
     `(?: *"((?:[^"]|"")*)" *|([^"${separator}\r\n]*))(${separator}|\r\n|\r|\n|$)`,
     "y",

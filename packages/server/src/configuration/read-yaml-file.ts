@@ -16,7 +16,7 @@ export async function parseYamlText(flag: string, file: string, text: string): P
   return more.length === 0 ? content : refuse("has several documents: leave one");
 }
 
-/** The documents of a text that are not empty, with the reference's merge keys and its `yes` and `no`. */
+/** The documents of a string that are not empty, with kube-apiserver's merge keys and its `yes` and `no`. */
 export async function yamlContents(text: string, refuse: (why: string) => never): Promise<unknown[]> {
   const { yamlValues } = await import("@quorate/codec/yaml");
   try {

@@ -1,6 +1,6 @@
 /**
- * The file of --tracing-config-file: where traces go, and of how many requests. What is wrong with it is said
- * before anything starts.
+ * Reads --tracing-config-file: the OTLP endpoint and the sampling rate. Errors are reported before anything
+ * starts.
  */
 import { CodedError } from "@quorate/base";
 import { fieldOf, isObject, stringIn } from "@quorate/object";
@@ -42,7 +42,7 @@ export async function readTracingSettings(file: string): Promise<TracingSettings
   return { collector, samplesPerMillion: rate };
 }
 
-/** By gRPC's names for addresses; undefined for what is none. */
+/** Parses a gRPC target name; undefined if it is invalid. */
 export function collectorOf(endpoint: string): CollectorAddress | undefined {
   const [, scheme, rest = ""] = /^(unix|unix-abstract):(.+)$/.exec(endpoint) ?? [];
   if (scheme === "unix") return { path: rest.replace(/^\/\/(?=\/)/, "") };

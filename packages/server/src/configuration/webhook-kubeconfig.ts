@@ -1,7 +1,4 @@
-/**
- * Kubeconfigs about webhooks: one names a server and who we are towards it, the other who we are towards
- * many.
- */
+/** Reads webhook kubeconfigs: either one server with its credentials, or credentials for many webhooks. */
 
 import { readFile } from "node:fs/promises";
 import { basename, dirname, resolve } from "node:path";

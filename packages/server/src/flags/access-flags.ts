@@ -1,6 +1,6 @@
 /**
- * The flags of `quorate serve` that say who is let in and what is recorded, with kube-apiserver's names and
- * defaults, and the files that they name.
+ * The audit flags of `quorate serve`, with kube-apiserver's names and defaults. Also combines them with the
+ * authentication, authorization and encryption flags, and reads the files that they name.
  */
 import { appendFile, mkdir } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
@@ -14,7 +14,7 @@ import { type EncryptionFlags, readEncryptionSettings } from "./encryption-flags
 import type { FlagRow } from "./flag-rows.ts";
 import { boolean, duration, integer, oneOf, positive } from "./flag-values.ts";
 
-/** What commander hands over. */
+/** The parsed flags, as commander returns them. */
 export interface AccessFlags extends AuthorizationFlags, EncryptionFlags {
   readonly auditPolicyFile?: string;
   readonly auditLogPath?: string;
@@ -47,44 +47,62 @@ const mode = oneOf("batch", "blocking", "blocking-strict");
 
 /** Listed under a heading of their own. */
 export const AUDIT_FLAGS: readonly FlagRow[] = [
-  ["--audit-policy-file <file>", "what is recorded of which requests (audit.k8s.io/v1 Policy)"],
-  ["--audit-log-path <file>", "where events go, a line each; - for the standard output"],
+  [
+    "--audit-policy-file <file>",
+    "audit policy: which requests are logged at which level (audit.k8s.io/v1 Policy)",
+  ],
+  ["--audit-log-path <file>", "audit log file, one event per line; - for stdout"],
   [
     "--audit-log-mode <mode>",
-    "batch, blocking, or blocking-strict: nothing happens unrecorded",
+    "batch, blocking, or blocking-strict (a request fails if it can't be logged)",
     mode,
     "blocking",
   ],
-  ["--audit-log-maxage <days>", "how long old files are kept (0: for ever)", integer(0), 366],
-  ["--audit-log-maxbackup <number>", "old files that are kept (0: all)", integer(0), 100],
-  ["--audit-log-maxsize <megabytes>", "size at which a new file is begun (0: never)", integer(0), 100],
-  ["--audit-log-compress [boolean]", "compress old files", boolean, false],
+  ["--audit-log-maxage <days>", "days to retain rotated audit logs (0: forever)", integer(0), 366],
+  ["--audit-log-maxbackup <number>", "number of rotated audit logs to retain (0: all)", integer(0), 100],
+  ["--audit-log-maxsize <megabytes>", "size at which the audit log is rotated (0: never)", integer(0), 100],
+  ["--audit-log-compress [boolean]", "gzip rotated audit logs", boolean, false],
   [
     "--audit-log-format <format>",
-    "json, or legacy: a short text without bodies",
+    "json, or legacy (one line of text, without bodies)",
     oneOf("json", "legacy"),
     "json",
   ],
-  ["--audit-log-truncate-enabled [boolean]", "whether large events lose their bodies", boolean, false],
-  ["--audit-log-truncate-max-event-size <bytes>", "from which size on", integer(0), EVENT_BYTES],
-  ["--audit-log-batch-buffer-size <events>", "events that may wait in batch mode", integer(1), 10_000],
-  ["--audit-webhook-config-file <file>", "kubeconfig of a server that events are sent to"],
+  ["--audit-log-truncate-enabled [boolean]", "drop the bodies of oversized events", boolean, false],
+  [
+    "--audit-log-truncate-max-event-size <bytes>",
+    "largest event that is not truncated",
+    integer(0),
+    EVENT_BYTES,
+  ],
+  ["--audit-log-batch-buffer-size <events>", "events buffered in batch mode", integer(1), 10_000],
+  ["--audit-webhook-config-file <file>", "kubeconfig of the audit webhook"],
   ["--audit-webhook-mode <mode>", "batch, blocking or blocking-strict", mode, "batch"],
   [
     "--audit-webhook-initial-backoff <duration>",
-    "pause before a failed batch is sent again",
+    "backoff before the first retry of a failed batch",
     duration,
     10_000,
   ],
-  ["--audit-webhook-batch-buffer-size <events>", "events that may wait", integer(1), 10_000],
-  ["--audit-webhook-batch-max-size <events>", "events in a batch", integer(1), 400],
-  ["--audit-webhook-batch-max-wait <duration>", "how long a batch waits to be full", duration, 30_000],
-  ["--audit-webhook-batch-throttle-enable [boolean]", "whether batches are held to a rate", boolean, true],
-  ["--audit-webhook-batch-throttle-qps <number>", "batches a second", positive, 10],
-  ["--audit-webhook-batch-throttle-burst <number>", "batches at once", integer(1), 15],
-  ["--audit-webhook-truncate-enabled [boolean]", "whether large events lose their bodies", boolean, false],
-  ["--audit-webhook-truncate-max-event-size <bytes>", "from which size on", integer(0), EVENT_BYTES],
-  ["--audit-webhook-truncate-max-batch-size <bytes>", "size of a batch then", integer(0), 10 * MEGABYTE],
+  ["--audit-webhook-batch-buffer-size <events>", "events buffered in batch mode", integer(1), 10_000],
+  ["--audit-webhook-batch-max-size <events>", "maximum events per batch", integer(1), 400],
+  ["--audit-webhook-batch-max-wait <duration>", "maximum wait for a batch to fill", duration, 30_000],
+  ["--audit-webhook-batch-throttle-enable [boolean]", "rate limit batches", boolean, true],
+  ["--audit-webhook-batch-throttle-qps <number>", "rate limit in batches per second", positive, 10],
+  ["--audit-webhook-batch-throttle-burst <number>", "burst of that rate limit", integer(1), 15],
+  ["--audit-webhook-truncate-enabled [boolean]", "drop the bodies of oversized events", boolean, false],
+  [
+    "--audit-webhook-truncate-max-event-size <bytes>",
+    "largest event that is not truncated",
+    integer(0),
+    EVENT_BYTES,
+  ],
+  [
+    "--audit-webhook-truncate-max-batch-size <bytes>",
+    "maximum batch size when truncating",
+    integer(0),
+    10 * MEGABYTE,
+  ],
 ];
 
 function refuse(message: string): never {
@@ -143,7 +161,10 @@ async function webhookSettings(flags: AccessFlags): Promise<AuditSettings["webho
   };
 }
 
-/** A server whose log can't be written does not start, and who follows the file finds it from the start. */
+/**
+ * A server whose log can't be written does not start. The file is created at once, so that `tail -f` finds
+ * it.
+ */
 async function makeLogFile(path: string): Promise<void> {
   try {
     await mkdir(dirname(path), { recursive: true });

@@ -2,7 +2,7 @@
 import type { FlagRow } from "./flag-rows.ts";
 import { boolean, integer, list } from "./flag-values.ts";
 
-/** What commander hands over. */
+/** The parsed flags, as commander returns them. */
 export interface AdmissionFlags {
   readonly enableAdmissionPlugins?: readonly string[];
   readonly disableAdmissionPlugins?: readonly string[];
@@ -15,23 +15,19 @@ export interface AdmissionFlags {
 
 /** Listed with the flags of the API. */
 export const ADMISSION_FLAGS: readonly FlagRow[] = [
-  [
-    "--enable-admission-plugins <names>",
-    "admission plugins to run beside those that are on by default",
-    list,
-  ],
-  ["--disable-admission-plugins <names>", "admission plugins that are on by default", list],
-  ["--admission-control <names>", "all admission plugins that are to run; better use the two above", list],
-  ["--allow-privileged [boolean]", "whether containers may be privileged (default: true)", boolean],
-  ["--admission-control-config-file <file>", "what admission plugins are set up with"],
+  ["--enable-admission-plugins <names>", "admission plugins to enable in addition to the default ones", list],
+  ["--disable-admission-plugins <names>", "default admission plugins to disable", list],
+  ["--admission-control <names>", "the complete list of admission plugins; prefer the two flags above", list],
+  ["--allow-privileged [boolean]", "allow privileged containers (default: true)", boolean],
+  ["--admission-control-config-file <file>", "plugin configuration (AdmissionConfiguration)"],
   [
     "--default-not-ready-toleration-seconds <seconds>",
-    "how long pods stay on a node that is not ready (default: 300)",
+    "default tolerationSeconds of pods for the not-ready taint (default: 300)",
     integer(0),
   ],
   [
     "--default-unreachable-toleration-seconds <seconds>",
-    "how long pods stay on a node that can't be reached (default: 300)",
+    "default tolerationSeconds of pods for the unreachable taint (default: 300)",
     integer(0),
   ],
 ];

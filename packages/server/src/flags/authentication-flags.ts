@@ -1,6 +1,6 @@
 /**
- * The flags of `quorate serve` that say by what credentials clients are known, with kube-apiserver's names
- * and defaults, and the files that they name.
+ * The authentication flags of `quorate serve`, with kube-apiserver's names and defaults, and the files that
+ * they name.
  */
 import { resolve } from "node:path";
 import {
@@ -15,7 +15,7 @@ import type { FlagRow } from "./flag-rows.ts";
 import { boolean, duration, list, oneOf, texts } from "./flag-values.ts";
 import { anonymousIn, OIDC_FLAGS, type OidcFlags, readJwtSettings } from "./oidc-flags.ts";
 
-/** What commander hands over. */
+/** The parsed flags, as commander returns them. */
 export interface AuthenticationFlags extends OidcFlags {
   readonly anonymousAuth?: boolean;
   readonly apiAudiences?: string[];
@@ -30,7 +30,7 @@ export interface AuthenticationFlags extends OidcFlags {
   readonly serviceAccountJwksUri?: string;
   readonly serviceAccountLookup: boolean;
   readonly serviceAccountSigningEndpoint?: string;
-  /** Milliseconds; 0: any. */
+  /** Milliseconds; 0: no limit. */
   readonly serviceAccountMaxTokenExpiration: number;
   readonly requestheaderClientCaFile?: string;
   readonly requestheaderAllowedNames?: string[];
@@ -44,62 +44,67 @@ export interface AuthenticationFlags extends OidcFlags {
 export const AUTHENTICATION_FLAGS: readonly FlagRow[] = [
   [
     "--anonymous-auth [boolean]",
-    "whether who shows no credentials may ask, as system:anonymous (default: true)",
+    "allow requests without credentials, as system:anonymous (default: true)",
     boolean,
   ],
-  ["--api-audiences <names>", "for whom tokens must be meant (default: --service-account-issuer)", list],
-  ["--token-auth-file <file>", 'users by token: lines of token,name,uid,"groups"'],
-  ["--basic-auth-file <file>", 'users by password: lines of password,name,uid,"groups"; best not used'],
+  ["--api-audiences <names>", "accepted token audiences (default: --service-account-issuer)", list],
+  ["--token-auth-file <file>", 'static token file: CSV lines of token,name,uid,"groups"'],
+  ["--basic-auth-file <file>", 'basic auth (discouraged): CSV lines of password,name,uid,"groups"'],
   [
     "--enable-bootstrap-token-auth [boolean]",
-    "whether machines may join with tokens of secrets in kube-system",
+    "accept bootstrap tokens (Secrets in kube-system), with which nodes join",
     boolean,
     false,
   ],
   [
     "--service-account-issuer <name>",
-    "issuer of service-account tokens; of several the first signs, all are accepted",
+    "issuer of service account tokens; if repeated, the first issues and all are accepted",
     texts,
     ["https://kubernetes.default.svc"],
   ],
-  ["--service-account-jwks-uri <url>", "where others find the keys of these tokens (default: here)"],
-  ["--service-account-lookup [boolean]", "whether tokens that lie in secrets end with them", boolean, true],
+  ["--service-account-jwks-uri <url>", "JWKS URI in the OIDC discovery document (default: this server)"],
+  ["--service-account-lookup [boolean]", "reject legacy tokens whose Secret is deleted", boolean, true],
   [
     "--service-account-max-token-expiration <duration>",
-    "longest life of a service-account token (0: any)",
+    "maximum lifetime of a service account token (0: no limit)",
     duration,
     0,
   ],
   [
     "--service-account-signing-endpoint <socket>",
-    "Unix socket of a program that signs these tokens, in place of keys in files",
+    "Unix socket of an external JWT signer, instead of key files",
   ],
   [
     "--service-account-extend-token-expiration [boolean]",
-    "whether pods' tokens are taken for a year, with a note in the audit log",
+    "extend projected tokens to one year, and annotate late use in the audit log",
     boolean,
     true,
   ],
   ...OIDC_FLAGS,
-  ["--authentication-token-webhook-config-file <file>", "kubeconfig of a server that knows tokens"],
+  ["--authentication-token-webhook-config-file <file>", "kubeconfig of the token authentication webhook"],
   [
     "--authentication-token-webhook-version <version>",
-    "of the TokenReviews that it is sent: v1beta1 or v1",
+    "API version of the TokenReviews sent to it: v1beta1 or v1",
     oneOf("v1beta1", "v1"),
     "v1beta1",
   ],
-  ["--authentication-token-webhook-cache-ttl <duration>", "how long its answers count", duration, 120_000],
+  [
+    "--authentication-token-webhook-cache-ttl <duration>",
+    "how long its responses are cached",
+    duration,
+    120_000,
+  ],
   [
     "--requestheader-client-ca-file <file>",
-    "authority of front proxies, which name users in headers (default: made in the data directory)",
+    "CA bundle that verifies front proxies, which pass the user in headers (default: generated)",
   ],
-  ["--requestheader-allowed-names <names>", "common names that a proxy may have (default: any)", list],
-  ["--requestheader-username-headers <names>", "headers that name the user, as X-Remote-User", list],
-  ["--requestheader-uid-headers <names>", "headers with its uid, as X-Remote-Uid", list],
-  ["--requestheader-group-headers <names>", "headers that name its groups, as X-Remote-Group", list],
+  ["--requestheader-allowed-names <names>", "allowed common names of front proxies (default: any)", list],
+  ["--requestheader-username-headers <names>", "headers with the user name, like X-Remote-User", list],
+  ["--requestheader-uid-headers <names>", "headers with the user's UID, like X-Remote-Uid", list],
+  ["--requestheader-group-headers <names>", "headers with the user's groups, like X-Remote-Group", list],
   [
     "--requestheader-extra-headers-prefix <names>",
-    "beginnings of headers with what else is known of it, as X-Remote-Extra-",
+    "prefixes of headers with the user's extra fields, like X-Remote-Extra-",
     list,
   ],
 ];
@@ -108,19 +113,19 @@ function refuse(message: string): never {
   throw new CodedError("BAD_FLAGS", message);
 }
 
-/** A front proxy of the cluster's own: who vouches for it, and its common name. */
+/** The cluster's generated front proxy identity: its CA and its common name. */
 export interface OwnFrontProxy {
   readonly caFile: string;
   readonly commonName: string;
 }
 
-/** What settings are made with, beside the flags. */
+/** Inputs of the settings other than flags. */
 export interface AuthenticationSources {
-  /** Trusted where no other authority of front proxies is given. */
+  /** Trusted if --requestheader-client-ca-file is not given. */
   readonly ownProxy: OwnFrontProxy | undefined;
-  /** Takes what is allowed and better not done. */
+  /** Receives warnings about discouraged settings. */
   readonly warn: (text: string) => void;
-  /** Whether an authorizer lets everybody do everything: strangers are not even asked then. */
+  /** Whether the authorizer is AlwaysAllow, which turns anonymous authentication off. */
   readonly allowsEverything?: boolean;
 }
 
@@ -136,12 +141,10 @@ export async function readAuthenticationSettings(
   let anonymous = anonymousIn(jwt?.configuration, anonymousAuth);
   if (allowsEverything && anonymous?.enabled !== false) {
     anonymous = { enabled: false, paths: [] };
-    warn(
-      "requests without credentials are refused, as the authorizer AlwaysAllow would let them do everything",
-    );
+    warn("anonymous requests are rejected, since the AlwaysAllow authorizer would let them do everything");
   }
   if (basicAuthFile !== undefined) {
-    warn("--basic-auth-file: passwords in a file never end; certificates and tokens are safer");
+    warn("--basic-auth-file: passwords in a file never expire; certificates and tokens are safer");
   }
   return {
     requestHeader,

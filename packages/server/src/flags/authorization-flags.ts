@@ -1,6 +1,6 @@
 /**
- * The flags of `quorate serve` that say who decides what users may do, with kube-apiserver's names and
- * messages, and the files that they name.
+ * The authorization flags of `quorate serve`, with kube-apiserver's names and messages, and the files that
+ * they name.
  */
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
@@ -18,7 +18,7 @@ import { readWebhookKubeconfig } from "../configuration/webhook-kubeconfig.ts";
 import type { FlagRow } from "./flag-rows.ts";
 import { duration, list, oneOf } from "./flag-values.ts";
 
-/** What commander hands over; what was not given is absent. */
+/** The parsed flags, as commander returns them; what was not given is absent. */
 export interface AuthorizationFlags {
   readonly authorizationMode?: string[];
   readonly authorizationConfig?: string;
@@ -36,33 +36,29 @@ const MODES = ["AlwaysAllow", "AlwaysDeny", "ABAC", "Webhook", "RBAC", "Node"];
 
 /** Listed under a heading of their own. */
 export const AUTHORIZATION_FLAGS: readonly FlagRow[] = [
-  [
-    "--authorization-mode <modes>",
-    `who is asked, in this order: ${MODES.join(", ")} (default: Node,RBAC)`,
-    list,
-  ],
-  [`${CONFIG} <file>`, "the same and more in a file, which is followed (AuthorizationConfiguration)"],
-  [`${POLICY_FILE} <file>`, "policies of mode ABAC, a line each"],
-  [`${WEBHOOK_FILE} <file>`, "kubeconfig of the server that mode Webhook asks"],
+  ["--authorization-mode <modes>", `authorizers, in order: ${MODES.join(", ")} (default: Node,RBAC)`, list],
+  [`${CONFIG} <file>`, "authorizer chain (AuthorizationConfiguration); reloaded on change"],
+  [`${POLICY_FILE} <file>`, "ABAC policy file, one JSON object per line"],
+  [`${WEBHOOK_FILE} <file>`, "kubeconfig of the authorization webhook"],
   [
     "--authorization-webhook-version <version>",
-    "of its SubjectAccessReviews: v1 or v1beta1 (default: v1beta1)",
+    "API version of the SubjectAccessReviews sent to it: v1 or v1beta1 (default: v1beta1)",
     oneOf("v1", "v1beta1"),
   ],
   [
     "--authorization-webhook-cache-authorized-ttl <duration>",
-    "how long its yes counts (default: 5m)",
+    "how long responses that allow are cached (default: 5m)",
     duration,
   ],
   [
     "--authorization-webhook-cache-unauthorized-ttl <duration>",
-    "how long its no counts (default: 30s)",
+    "how long responses that don't allow are cached (default: 30s)",
     duration,
   ],
 ];
 
 const WEBHOOK_TIMEOUT_MS = 30_000;
-/** Of the webhook that flags name, in metrics and messages. */
+/** The name, in metrics and messages, of the webhook configured by flags. */
 const WEBHOOK_NAME = "default";
 
 function refuse(message: string): never {
@@ -167,7 +163,7 @@ function withEndpoints(configured: readonly ConfiguredAuthorizer[]): Promise<Aut
   );
 }
 
-/** How a running server reads the file of these settings again, where there is one. */
+/** How a running server reloads --authorization-config, if it is given. */
 export function authorizationSource(
   settings: AuthorizationSettings | undefined,
 ): Pick<AuthorizationOptions, "source" | "read"> {

@@ -1,6 +1,6 @@
 /**
- * Checks the flags that `quorate cluster` hands to every member before any is started, so that a wrong one is
- * said once, and by the command that was typed.
+ * Validates the flags that `quorate cluster` passes to every member before any starts, so that an error is
+ * reported once, by the command that was typed.
  */
 import { CodedError, lookupTable } from "@quorate/base";
 import { Command, CommanderError } from "commander";

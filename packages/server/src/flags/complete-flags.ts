@@ -1,7 +1,7 @@
 /**
- * From the flags of `quorate serve` to what a member needs. Flags that need each other are checked together,
- * and what was not given is made: certificates and a kubeconfig in the data directory, a cluster of this
- * member alone.
+ * Turns the flags of `quorate serve` into MemberOptions. Flags that depend on each other are validated
+ * together. What is missing is generated: certificates and a kubeconfig in the data directory, and a
+ * single-member cluster.
  */
 
 import { access } from "node:fs/promises";
@@ -22,12 +22,12 @@ import { checkPortFree } from "@quorate/host/port-probe";
 import { kubernetesServiceAddress } from "@quorate/registry/service-address";
 import type { ExternalEtcd } from "@quorate/store-server/external-etcd";
 import type { CredentialFiles, MemberOptions } from "../member/member-options.ts";
-import type { LoopSettings } from "../member/serve-api.ts";
+import type { ControllerSettings } from "../member/serve-api.ts";
 import { readAuthenticationSettings, serviceAccountIssuerOf } from "./authentication-flags.ts";
-import { readDoorSettings } from "./door-settings.ts";
 import { kubeletFilesOf } from "./kubelet-flags.ts";
 import { MEMBER_NAME } from "./member-name.ts";
 import { proxyClientOf } from "./proxy-flags.ts";
+import { readApiServerSettings } from "./read-api-server-settings.ts";
 import type { ServeFlags } from "./serve-flags.ts";
 import { namedServingOf } from "./serving-flags.ts";
 
@@ -69,7 +69,7 @@ function checkFlags(flags: ServeFlags): void {
   }
 }
 
-/** Several members trust one authority: what each would make for itself is of no use to them. */
+/** Several members need a common CA, so each can't generate its own. */
 async function checkPeerCertificates(flags: ServeFlags, folder: string): Promise<void> {
   const { initialCluster, peerCertFile } = flags;
   if (!initialCluster?.includes(",") || peerCertFile || !/=https:/.test(initialCluster)) return;
@@ -83,13 +83,13 @@ async function checkPeerCertificates(flags: ServeFlags, folder: string): Promise
   );
   if (hasAuthority && !hasItsKey) return;
   refuse(
-    "--initial-cluster names several members over https: they need certificates of one authority. " +
+    "--initial-cluster names several members over https: they need certificates of one CA. " +
       '"quorate certs" makes them for all; ' +
       "or give --peer-cert-file, --peer-key-file and --peer-trusted-ca-file",
   );
 }
 
-/** On an external etcd there is no replica, and nothing that says how it should be. */
+/** With an external etcd there is no replica, so the store flags are rejected. */
 function checkExternal(flags: ServeFlags): void {
   checkPair(["--etcd-certfile", flags.etcdCertfile], ["--etcd-keyfile", flags.etcdKeyfile]);
   if (/^\/*$/.test(flags.etcdPrefix)) {
@@ -116,7 +116,7 @@ function externalStoreOf(flags: ServeFlags): ExternalEtcd | undefined {
   };
 }
 
-/** Where etcd's clients are served; what is not given is what the members use among themselves. */
+/** The etcd client listener; its TLS files default to the peer ones. */
 function etcdClientsOf(flags: ServeFlags, peerTls: TlsFiles | undefined): MemberOptions["etcdClients"] {
   const { listenClientUrls, certFile, keyFile, trustedCaFile, clientCertAuth } = flags;
   checkPair(["--cert-file", certFile], ["--key-file", keyFile]);
@@ -161,16 +161,16 @@ function endpointOf(address: string, port: number): string {
   return `https://${isIPv6(host) ? `[${host}]` : host}:${port}`;
 }
 
-/** Whether anything is left to be made by us. */
+/** Whether any certificate must be generated. */
 function needsCertificates(flags: ServeFlags, isSecurePeer: boolean): boolean {
   const { clientCaFile, tlsCertFile, peerCertFile } = flags;
   const tokenKeys = flags.serviceAccountKeyFile ?? flags.serviceAccountSigningEndpoint;
   return !clientCaFile || !tlsCertFile || !tokenKeys || (isSecurePeer && !peerCertFile);
 }
 
-function loopSettingsOf(flags: ServeFlags, advertiseAddress: string): LoopSettings {
+function controllerSettingsOf(flags: ServeFlags, advertiseAddress: string): ControllerSettings {
   const off = flags.enableGarbageCollector ? [] : ["-garbage-collector-controller"];
-  // As in the reference, an address that nobody else can reach is not published.
+  // As in kube-apiserver, an address that nobody else can reach is not published.
   const isLoopback = advertiseAddress.startsWith("127.") || advertiseAddress === "::1";
   return {
     controllers: selectControllers([...off, ...flags.controllers]),
@@ -246,8 +246,8 @@ export async function completeFlags(given: ServeFlags): Promise<MemberOptions> {
   const tokenIssuer = serviceAccountIssuerOf(flags);
   const warnings: string[] = [];
   const warn = (text: string) => void warnings.push(text);
-  const door = await readDoorSettings(flags, warn);
-  const loops = loopSettingsOf(flags, advertiseAddress);
+  const apiServer = await readApiServerSettings(flags, warn);
+  const controllers = controllerSettingsOf(flags, advertiseAddress);
   const isSecurePeer = !externalStore && flags.listenPeerUrls.some((url) => url.startsWith("https:"));
   const { made, kubeconfigFile } = needsCertificates(flags, isSecurePeer)
     ? await makeCredentials(flags, {
@@ -260,7 +260,7 @@ export async function completeFlags(given: ServeFlags): Promise<MemberOptions> {
     ownProxy: made?.frontProxy,
     warn,
     allowsEverything:
-      door.access?.authorization?.authorizers.some(({ type }) => type === "AlwaysAllow") ?? false,
+      apiServer.access?.authorization?.authorizers.some(({ type }) => type === "AlwaysAllow") ?? false,
   });
   const peerTls = flags.peerCertFile
     ? {
@@ -275,8 +275,8 @@ export async function completeFlags(given: ServeFlags): Promise<MemberOptions> {
     kubeconfigFile,
     logFormat: flags.loggingFormat,
     warnings,
-    door: { ...door, access: { ...door.access, authentication } },
-    loops,
+    apiServer: { ...apiServer, access: { ...apiServer.access, authentication } },
+    controllers,
     files: credentialFilesOf(flags, made),
     tokenIssuer,
     externalStore,

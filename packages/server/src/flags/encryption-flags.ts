@@ -1,6 +1,4 @@
-/**
- * The flags of `quorate serve` that say how values are encrypted in the store, with kube-apiserver's names.
- */
+/** The encryption-at-rest flags of `quorate serve`, with kube-apiserver's names. */
 import { resolve } from "node:path";
 import type { AccessSettings } from "@quorate/apiserver";
 import { CodedError, messageOf } from "@quorate/base";
@@ -8,19 +6,19 @@ import { configurationSource } from "../configuration/configuration-source.ts";
 import type { FlagRow } from "./flag-rows.ts";
 import { boolean } from "./flag-values.ts";
 
-/** What commander hands over. */
+/** The parsed flags, as commander returns them. */
 export interface EncryptionFlags {
   readonly encryptionProviderConfig?: string;
   readonly encryptionProviderConfigAutomaticReload: boolean;
 }
 
-/** The flag that names the file, for messages of who reads it again. */
+/** The flag's name, for messages about reloads. */
 export const ENCRYPTION_FLAG = "--encryption-provider-config";
 
 /** Listed under a heading of their own. */
 export const ENCRYPTION_FLAGS: readonly FlagRow[] = [
-  [`${ENCRYPTION_FLAG} <file>`, "which resources are encrypted in the store, and how"],
-  [`${ENCRYPTION_FLAG}-automatic-reload [boolean]`, "take changes of that file into use", boolean, false],
+  [`${ENCRYPTION_FLAG} <file>`, "encryption at rest (EncryptionConfiguration)"],
+  [`${ENCRYPTION_FLAG}-automatic-reload [boolean]`, "reload that file on change", boolean, false],
 ];
 
 /** Reads the file; throws BAD_FLAGS that names it and what is wrong in it. */

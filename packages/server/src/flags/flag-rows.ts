@@ -1,4 +1,4 @@
-/** A flag as a row of a table: how it is written, what it does, how its text is read, and its default. */
+/** A flag as a table row: syntax, help text, parser and default. */
 import type { list, pairs, texts } from "./flag-values.ts";
 
 /** In the order of commander's Option. */

@@ -1,7 +1,4 @@
-/**
- * What the values of flags may be: each parser returns the value or refuses it saying what it should have
- * been.
- */
+/** Parsers of flag values. Each returns the value, or throws an error that states the expected form. */
 import { isIP, isIPv4 } from "node:net";
 import { parseBool } from "@quorate/base";
 import { parseDuration } from "@quorate/object";
@@ -28,7 +25,7 @@ export function fraction(max: number): (text: string) => number {
   };
 }
 
-/** A port that can be asked for. */
+/** A valid port number. */
 export const port = integer(1, 65_535);
 
 /** An IPv4 or IPv6 address. */
@@ -51,7 +48,7 @@ export function duration(text: string): number {
   return ns / 1e6;
 }
 
-/** A value of a list; the flag's default is the list's first. */
+/** One of the allowed values; the flag's default is the list's first. */
 export function oneOf(...allowed: readonly string[]): (text: string) => string {
   return (text) => {
     if (!allowed.includes(text)) throw new InvalidArgumentError(`It must be one of ${allowed.join(", ")}.`);
@@ -66,7 +63,7 @@ export function list(text: string, before: readonly string[] | undefined, isDefa
   return [...(isDefault ? [] : (before ?? [])), ...parts];
 }
 
-/** A text that may be given several times; commas are part of it. */
+/** A string that may be given several times; commas are part of it. */
 export function texts(text: string, before: readonly string[] | undefined, isDefault = false): string[] {
   if (text === "") throw new InvalidArgumentError("It must not be empty.");
   return [...(isDefault ? [] : (before ?? [])), text];

@@ -1,6 +1,4 @@
-/**
- * The flags of `quorate serve` that say how kubelets are reached, with kube-apiserver's names and defaults.
- */
+/** The kubelet client flags of `quorate serve`, with kube-apiserver's names and defaults. */
 
 import { resolve } from "node:path";
 import {
@@ -13,7 +11,7 @@ import type { KubeletFiles } from "../member/member-options.ts";
 import type { FlagRow } from "./flag-rows.ts";
 import { boolean, duration, list, port } from "./flag-values.ts";
 
-/** What commander hands over. */
+/** The parsed flags, as commander returns them. */
 export interface KubeletFlags {
   readonly kubeletClientCertificate?: string;
   readonly kubeletClientKey?: string;
@@ -30,32 +28,26 @@ const ADDRESS_TYPES = DEFAULTS.addressTypes;
 
 /** Listed under a heading of their own. */
 export const KUBELET_FLAGS: readonly FlagRow[] = [
-  [
-    "--kubelet-client-certificate <file>",
-    "certificate towards kubelets (default: made in the data directory)",
-  ],
-  ["--kubelet-client-key <file>", "its private key"],
+  ["--kubelet-client-certificate <file>", "client certificate for mTLS to kubelets (default: generated)"],
+  ["--kubelet-client-key <file>", "private key of --kubelet-client-certificate"],
   [
     "--kubelet-certificate-authority <file>",
-    "authority of the kubelets' certificates (default: they are not checked)",
+    "CA bundle that verifies kubelets (default: they are not verified)",
   ],
-  ["--kubelet-preferred-address-types <types>", "addresses of nodes, the best first", list, ADDRESS_TYPES],
+  ["--kubelet-preferred-address-types <types>", "node address types, preferred first", list, ADDRESS_TYPES],
   ["--kubelet-https [boolean]", "false: plain HTTP, for kubemark's kubelets", boolean, true],
-  ["--kubelet-port <port>", "for nodes that don't tell theirs", port, DEFAULTS.port],
+  ["--kubelet-port <port>", "kubelet port of nodes that report none", port, DEFAULTS.port],
   ["--egress-selector-config-file <file>", "proxy to nodes, pods and services (EgressSelectorConfiguration)"],
-  [
-    "--kubelet-timeout <duration>",
-    "how long a connection to a kubelet may take",
-    duration,
-    DEFAULTS.timeoutMs,
-  ],
+  ["--kubelet-timeout <duration>", "timeout for connecting to a kubelet", duration, DEFAULTS.timeoutMs],
 ];
 
 function refuse(message: string): never {
   throw new CodedError("BAD_FLAGS", message);
 }
 
-/** `own` is shown where no other certificate is given. Throws BAD_FLAGS that names flag and fix. */
+/**
+ * `own` is the generated certificate, used if no other is given. Throws BAD_FLAGS that names flag and fix.
+ */
 export function kubeletFilesOf(flags: KubeletFlags, own: KeyPairFiles | undefined): KubeletFiles {
   const { kubeletClientCertificate: certificate, kubeletClientKey: key } = flags;
   if ((certificate === undefined) !== (key === undefined)) {
@@ -71,7 +63,7 @@ export function kubeletFilesOf(flags: KubeletFlags, own: KeyPairFiles | undefine
   };
 }
 
-/** Throws BAD_FLAGS for a type of address that there is not, and for an authority without TLS. */
+/** Throws BAD_FLAGS for an unknown address type, and for a CA without TLS. */
 export function kubeletSettingsOf(flags: KubeletFlags): KubeletSettings {
   const isPlain = flags.kubeletHttps === false;
   if (isPlain && flags.kubeletCertificateAuthority) {

@@ -1,6 +1,6 @@
 /**
- * The flags of `quorate serve` that name issuers of signed tokens (OpenID Connect), with kube-apiserver's
- * names and defaults: a file for any number of issuers, or --oidc-* for one.
+ * The JWT and OIDC authentication flags of `quorate serve`, with kube-apiserver's names and defaults:
+ * --authentication-config for any number of issuers, or --oidc-* for one.
  */
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
@@ -11,7 +11,7 @@ import { configurationSource } from "../configuration/configuration-source.ts";
 import type { FlagRow } from "./flag-rows.ts";
 import { list, pairs } from "./flag-values.ts";
 
-/** What commander hands over. */
+/** The parsed flags, as commander returns them. */
 export interface OidcFlags {
   readonly authenticationConfig?: string;
   readonly oidcIssuerUrl?: string;
@@ -25,27 +25,27 @@ export interface OidcFlags {
   readonly oidcRequiredClaim?: Readonly<Record<string, string>>;
 }
 
-/** The flag that names the file, for messages of who reads it again. */
+/** The flag's name, for messages about reloads. */
 export const AUTHENTICATION_CONFIG = "--authentication-config";
 
-/** They stand among the flags of authentication. */
+/** Listed with the authentication flags. */
 export const OIDC_FLAGS: readonly FlagRow[] = [
   [
     `${AUTHENTICATION_CONFIG} <file>`,
-    "issuers of tokens and what strangers may ask for (AuthenticationConfiguration); followed",
+    "JWT issuers and anonymous access (AuthenticationConfiguration); reloaded on change",
   ],
-  ["--oidc-issuer-url <url>", "an OpenID Connect issuer whose tokens are taken"],
-  ["--oidc-client-id <id>", "for whom its tokens must be meant"],
-  ["--oidc-ca-file <file>", "authority of its certificate (default: the system's)"],
-  ["--oidc-username-claim <name>", "claim that is the user's name (default: sub)"],
+  ["--oidc-issuer-url <url>", "URL of the OpenID Connect issuer whose tokens are accepted"],
+  ["--oidc-client-id <id>", "client ID that must be in the token's audience"],
+  ["--oidc-ca-file <file>", "CA bundle that verifies the OIDC issuer (default: the system's)"],
+  ["--oidc-username-claim <name>", "claim with the user name (default: sub)"],
   [
     "--oidc-username-prefix <text>",
-    "what stands before it; - for nothing (default: the issuer's URL and a #, nothing for email)",
+    "prefix of user names; - for none (default: the issuer URL and #, none for the claim email)",
   ],
   ["--oidc-groups-claim <name>", "claim that holds the groups"],
-  ["--oidc-groups-prefix <text>", "what stands before each"],
+  ["--oidc-groups-prefix <text>", "prefix of group names"],
   ["--oidc-required-claim <name=value>", "a claim that tokens must have; may be given several times", pairs],
-  ["--oidc-signing-algs <names>", "how tokens may be signed (default: RS256)", list],
+  ["--oidc-signing-algs <names>", "accepted JWT signing algorithms (default: RS256)", list],
 ];
 
 const ALGORITHMS = ["ES256", "ES384", "ES512", "PS256", "PS384", "PS512", "RS256", "RS384", "RS512"];
@@ -71,7 +71,7 @@ export async function readJwtSettings(
   return { configuration, algorithms: ALGORITHMS, file: { path, hash } };
 }
 
-/** What the file says of strangers, or else the flag. */
+/** The anonymous access settings of the file, or else of --anonymous-auth. */
 export function anonymousIn(
   configuration: JsonObject | undefined,
   flag: boolean | undefined,
@@ -87,7 +87,7 @@ export function anonymousIn(
   return { enabled: isTrueIn(anonymous, "enabled"), paths };
 }
 
-/** Flags come down to a configuration with one issuer. */
+/** Converts the --oidc-* flags to a configuration with one issuer. */
 async function readFlags(flags: OidcFlags, ownIssuers: readonly string[]): Promise<JwtSettings> {
   const { oidcIssuerUrl: url, oidcClientId: client, oidcSigningAlgs: algorithms = ["RS256"] } = flags;
   if (!url || !client) {
@@ -96,7 +96,7 @@ async function readFlags(flags: OidcFlags, ownIssuers: readonly string[]): Promi
   const unknown = algorithms.find((name) => !ALGORITHMS.includes(name));
   if (unknown !== undefined) refuse(`--oidc-signing-algs ${unknown} must be of ${ALGORITHMS.join(", ")}`);
   const { oidcUsernameClaim: claim = "sub", oidcUsernamePrefix: given = "", oidcGroupsClaim: groups } = flags;
-  // Compat: names are told apart by their issuer, but for addresses, which are one person's everywhere.
+  // Compat: user names are prefixed with their issuer, except email addresses, which are globally unique.
   const usual = claim === "email" ? "" : `${url}#`;
   const prefix = given === "-" ? "" : given || usual;
   const authority = flags.oidcCaFile && (await readAuthority(flags.oidcCaFile));

@@ -1,6 +1,6 @@
 /**
- * The flags of `quorate serve` that say how requests are forwarded: to API servers behind this one, and to
- * pods and services. Names and defaults are kube-apiserver's, where it has them.
+ * The API aggregation and proxy flags of `quorate serve`. Names and defaults are kube-apiserver's, where it
+ * has them.
  */
 import type { ProxySettings } from "@quorate/apiserver";
 import { CodedError } from "@quorate/base";
@@ -8,7 +8,7 @@ import type { KeyPairFiles } from "@quorate/cluster-pki/read-pem";
 import type { FlagRow } from "./flag-rows.ts";
 import { boolean } from "./flag-values.ts";
 
-/** What commander hands over. */
+/** The parsed flags, as commander returns them. */
 export interface ProxyFlags {
   readonly proxyClientCertFile?: string;
   readonly proxyClientKeyFile?: string;
@@ -23,18 +23,18 @@ export interface ProxyFlags {
 export const PROXY_FLAGS: readonly FlagRow[] = [
   [
     "--proxy-client-cert-file <file>",
-    "certificate to show to API servers behind this one (default: made in the data directory)",
+    "client certificate for mTLS to aggregated API servers (default: generated)",
   ],
-  ["--proxy-client-key-file <file>", "its private key"],
+  ["--proxy-client-key-file <file>", "private key of --proxy-client-cert-file"],
   [
     "--enable-aggregator-routing [boolean]",
-    "reach API servers and webhooks at their endpoints: cluster IPs lead nowhere without a kube-proxy here",
+    "route to aggregated API servers and webhooks by endpoint IP; cluster IPs need a kube-proxy here",
     boolean,
     false,
   ],
   [
     "--aggregator-reject-forwarding-redirect [boolean]",
-    "whether API servers may not send clients elsewhere",
+    "reject redirects from aggregated API servers",
     boolean,
     true,
   ],
@@ -58,7 +58,10 @@ export const PROXY_FLAGS: readonly FlagRow[] = [
   ],
 ];
 
-/** Throws BAD_FLAGS where one of the two files is missing. `own` is shown where none is given. */
+/**
+ * Throws BAD_FLAGS where one of the two files is missing. `own` is the generated certificate, used if no
+ * other is given.
+ */
 export function proxyClientOf(flags: ProxyFlags, own: KeyPairFiles | undefined): KeyPairFiles | undefined {
   const { proxyClientCertFile: certFile, proxyClientKeyFile: keyFile } = flags;
   if (certFile !== undefined && keyFile !== undefined) return { certFile, keyFile };
@@ -69,7 +72,7 @@ export function proxyClientOf(flags: ProxyFlags, own: KeyPairFiles | undefined):
   );
 }
 
-/** What the flags say beside the certificate. */
+/** The proxy settings other than the certificate. */
 export function proxySettingsOf(flags: ProxyFlags): ProxySettings {
   return {
     toEndpoints: flags.enableAggregatorRouting,

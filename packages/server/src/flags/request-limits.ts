@@ -1,28 +1,25 @@
-/** From flags to the limits of requests. */
+/** Turns flags into request limits: seats, requests in flight, memory and timeouts. */
 import { totalmem } from "node:os";
 import type { Limits } from "@quorate/apiserver";
 import { CodedError } from "@quorate/base";
 import type { ServeFlags } from "./serve-flags.ts";
 
-/** Bound: more would be held by nothing but a flood. */
+/** Bound: only a flood of requests would use more. */
 const MEMORY_MAX = 4 * 1024 ** 3;
-/** Of the memory that there is, what requests may hold where nobody says. */
+/** The default share of the available memory that requests may hold. */
 const MEMORY_PART = 0.25;
 
 /** Bound: with less, a few ordinary writes would wait for each other. */
 const MEMORY_MIN = 16 * 1024 ** 2;
 
-/** A part of what this process may have, by its container's word where there is one. */
+/** A share of the memory available to this process, respecting a container's limit. */
 function defaultMemory(): number {
   const constrained = process.constrainedMemory?.() ?? 0;
   const total = constrained > 0 ? Math.min(constrained, totalmem()) : totalmem();
   return Math.min(total * MEMORY_PART, MEMORY_MAX);
 }
 
-/**
- * With priority and fairness both numbers are summed up; without it, or where both are 0, a 0 stands for any
- * number.
- */
+/** With APF the two in-flight limits are added up. Without it, or if both are 0, a 0 means no limit. */
 export function requestLimits(flags: ServeFlags): Partial<Limits> {
   const { maxRequestsInflight: reading, maxMutatingRequestsInflight: writing } = flags;
   const isFair = flags.enablePriorityAndFairness && reading + writing > 0;

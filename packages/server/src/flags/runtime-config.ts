@@ -1,4 +1,4 @@
-/** The flag --runtime-config, with the reference's rules for its keys and values. */
+/** The flag --runtime-config, with kube-apiserver's rules for its keys and values. */
 import { CodedError, parseBool } from "@quorate/base";
 import { isConvertible } from "@quorate/kinds";
 import { isWanted, type RuntimeConfig, wholeSchema } from "../member/served-schema.ts";
@@ -9,7 +9,7 @@ function refuse(message: string): never {
   throw new CodedError("BAD_FLAGS", `--runtime-config: ${message}`);
 }
 
-/** A key alone means yes; a matcher takes only `true` and `false`, spelled so. */
+/** A key without a value means true; a matcher like `api/beta` accepts only `true` and `false`. */
 function truthOf(key: string, value: string): boolean {
   const truth = parseBool(value || "true");
   if (truth === undefined || (MATCHERS.has(key) && value !== String(truth))) {
@@ -19,8 +19,8 @@ function truthOf(key: string, value: string): boolean {
 }
 
 /**
- * Of `key=value` texts, of which the last counts. Throws BAD_FLAGS for what is no version or resource of the
- * release; `warn` is told of wanted ones that can't be served.
+ * Parses `key=value` strings; the last of a key wins. Throws BAD_FLAGS for an unknown version or resource;
+ * `warn` is called for enabled ones that can't be served.
  */
 export function readRuntimeConfig(given: readonly string[], warn: (text: string) => void): RuntimeConfig {
   const config: Record<string, boolean> = {};

@@ -1,7 +1,7 @@
 /**
- * The flags of `quorate serve`: kube-apiserver's names for the front door, etcd's for membership and the
+ * The flags of `quorate serve`: kube-apiserver's names for the API server, etcd's for membership and the
  * store, with their meanings and defaults. A flag is listed only once what it controls exists; any other is
- * refused.
+ * rejected.
  */
 
 import { DEFAULT_LIMITS } from "@quorate/apiserver/limits";
@@ -36,7 +36,7 @@ import { KUBELET_FLAGS, type KubeletFlags } from "./kubelet-flags.ts";
 import { PROXY_FLAGS, type ProxyFlags } from "./proxy-flags.ts";
 import { SERVING_FLAGS, type ServingFlags } from "./serving-flags.ts";
 
-/** What commander hands over. */
+/** The parsed flags, as commander returns them. */
 export interface ServeFlags
   extends AccessFlags,
     AdmissionFlags,
@@ -109,103 +109,113 @@ const API_FLAGS: readonly FlagRow[] = [
   ["--secure-port <port>", "port to listen on", port, 6443],
   [
     "--advertise-address <ip>",
-    "address under which clients reach this member (default: what it is bound to)",
+    "address at which clients reach this member (default: the bind address)",
     ipAddress,
   ],
   [
     "--client-ca-file <file>",
-    "authority of client certificates: their common name is the user, organizations are groups",
+    "CA bundle that verifies client certificates (mTLS): CN is the user, O are the groups",
   ],
-  ["--cert-dir <folder>", "where apiserver.crt and apiserver.key lie, if --tls-cert-file is not given"],
-  ["--tls-cert-file <file>", "serving certificate (default: made in the data directory)"],
-  ["--tls-private-key-file <file>", "its private key"],
+  ["--cert-dir <folder>", "directory with apiserver.crt and apiserver.key, if --tls-cert-file is not given"],
+  ["--tls-cert-file <file>", "serving certificate (default: generated in the data directory)"],
+  ["--tls-private-key-file <file>", "private key of --tls-cert-file"],
   ["--service-account-key-file <files>", "keys that verify service-account tokens", list],
   ["--service-account-signing-key-file <file>", "key that signs service-account tokens"],
-  ["--service-cluster-ip-range <ranges>", "addresses of services", addressRanges, DEFAULT_SERVICE_RANGE],
+  [
+    "--service-cluster-ip-range <ranges>",
+    "CIDRs of Service cluster IPs",
+    addressRanges,
+    DEFAULT_SERVICE_RANGE,
+  ],
   ["--root-ca-file <file>", "published as kube-root-ca.crt in every namespace (default: --client-ca-file)"],
   ...ADMISSION_FLAGS,
   [
     "--endpoint-reconciler-type <type>",
-    "lease, or none to leave the kubernetes service alone",
+    "lease, or none to not reconcile the endpoints of the kubernetes Service",
     oneOf("lease", "none"),
     "lease",
   ],
-  ["--event-ttl <duration>", "how long events are kept", duration, STORE_DEFAULTS.eventTtlSeconds * 1000],
-  ["--request-timeout <duration>", "how long a request may take", duration, DEFAULT_LIMITS.requestTimeoutMs],
+  ["--event-ttl <duration>", "how long Events are retained", duration, STORE_DEFAULTS.eventTtlSeconds * 1000],
+  ["--request-timeout <duration>", "timeout of a request", duration, DEFAULT_LIMITS.requestTimeoutMs],
   [
     "--min-request-timeout <seconds>",
-    "how long a watch lives, up to twice of it",
+    "minimum timeout of a watch; each gets a random one up to twice as long",
     integer(0),
     DEFAULT_LIMITS.minRequestTimeoutSeconds,
   ],
   [
     "--enable-priority-and-fairness [boolean]",
-    "requests go by flow schemas and priority levels; false: by the next two alone",
+    "enable API Priority and Fairness (APF); false: only the two in-flight limits apply",
     boolean,
     true,
   ],
   [
     "--max-requests-inflight <number>",
-    "reading requests at a time; with the next, the seats that priority levels share",
+    "maximum read-only requests in flight; APF shares the sum of both limits as seats",
     integer(0),
     DEFAULT_LIMITS.readingInFlightMax,
   ],
   [
     "--max-mutating-requests-inflight <number>",
-    "writing requests at a time (both 0: any)",
+    "maximum mutating requests in flight (both 0: no limit)",
     integer(0),
     DEFAULT_LIMITS.mutatingInFlightMax,
   ],
   [
     "--max-request-memory <bytes>",
-    "memory that requests may hold at a time (0: a quarter of the machine's, 4 GiB at most)",
+    "memory limit of requests in flight (0: a quarter of the machine's, at most 4 GiB)",
     integer(0),
     0,
   ],
   [
     "--slow-request-threshold <duration>",
-    "requests that take as long are kept for quorate why (0: all)",
+    "requests at least this slow are recorded for quorate why (0: all)",
     duration,
     DEFAULT_LIMITS.slowRequestMs,
   ],
   [
     "--goaway-chance <part>",
-    "of requests over HTTP/2, the part behind which clients are sent elsewhere",
+    "probability of a GOAWAY after an HTTP/2 request, which rebalances clients",
     fraction(0.02),
     0,
   ],
-  ["--ui [boolean]", "serve the live page at /ui; quorate ui lets people in", boolean, true],
+  ["--ui [boolean]", "serve the live page at /ui; quorate ui prints a login link", boolean, true],
   [
     "--feature-gates <list>",
-    "Name=true,...; CBORServingAndStorage adds CBOR, all others are as the release has them",
+    "Name=true,...; only CBORServingAndStorage can be set, all others have the release's defaults",
     list,
     [],
   ],
   [
     "--api-workers <number>",
-    "processes that serve the API, for machines with many cores (1: the member's own)",
+    "number of processes that serve the API, for machines with many cores (1: the member's own)",
     integer(1, API_WORKERS_MAX),
     1,
   ],
-  ["--shutdown-delay-duration <duration>", "how long to serve on, unready, before stopping", duration, 0],
-  ["--etcd-prefix <prefix>", "what the keys of all objects begin with", undefined, STORE_DEFAULTS.root],
+  ["--shutdown-delay-duration <duration>", "time to keep serving while /readyz fails", duration, 0],
+  ["--etcd-prefix <prefix>", "key prefix of all objects", undefined, STORE_DEFAULTS.root],
   [
     "--etcd-compaction-interval <duration>",
-    "how often the store's history is cut to this length (0: never)",
+    "interval between compactions of the store's history (0: never)",
     duration,
     300_000,
   ],
 ];
 
 const EXTERNAL_FLAGS: readonly FlagRow[] = [
-  ["--etcd-servers <urls>", "addresses of an etcd, like https://10.0.0.1:2379", list],
-  ["--etcd-cafile <file>", "authority of its certificates"],
-  ["--etcd-certfile <file>", "certificate to show to it"],
-  ["--etcd-keyfile <file>", "its private key"],
+  ["--etcd-servers <urls>", "endpoints of an external etcd, like https://10.0.0.1:2379", list],
+  ["--etcd-cafile <file>", "CA bundle that verifies etcd"],
+  ["--etcd-certfile <file>", "client certificate for mTLS to etcd"],
+  ["--etcd-keyfile <file>", "private key of --etcd-certfile"],
 ];
 
 const CONTROLLER_FLAGS: readonly FlagRow[] = [
-  ["--controllers <names>", `* for all, -name for all but one: ${CONTROLLER_NAMES.join(", ")}`, list, ["*"]],
+  [
+    "--controllers <names>",
+    `controllers to run; * for all, -name disables one: ${CONTROLLER_NAMES.join(", ")}`,
+    list,
+    ["*"],
+  ],
   [
     "--enable-garbage-collector [boolean]",
     "false: as --controllers=-garbage-collector-controller",
@@ -216,54 +226,62 @@ const CONTROLLER_FLAGS: readonly FlagRow[] = [
 
 const MEMBER_FLAGS: readonly FlagRow[] = [
   ["--name <name>", "name of this member", undefined, "default"],
-  ["--data-dir <folder>", "where its log and state lie (default: <name>.quorate)"],
+  ["--data-dir <folder>", "directory of the WAL and the state (default: <name>.quorate)"],
   [
     "--initial-cluster <list>",
-    "members of a new cluster, like m1=https://10.0.0.1:2380 (default: this one alone)",
+    "members of a new cluster, like m1=https://10.0.0.1:2380 (default: only this one)",
   ],
   ["--initial-cluster-state <state>", "new or existing", oneOf("new", "existing"), "new"],
   [
     "--promote-when-ready [boolean]",
-    "let it vote by itself once it has caught up, where it joins as a learner",
+    "after joining as a learner, promote this member once it has caught up",
     boolean,
     true,
   ],
-  ["--initial-cluster-token <token>", "makes the cluster's identity its own", undefined, "etcd-cluster"],
-  ["--listen-peer-urls <urls>", "where the other members connect", urlList, ["https://127.0.0.1:2380"]],
-  ["--initial-advertise-peer-urls <urls>", "how they reach it (default: where it listens)", urlList],
-  ["--peer-cert-file <file>", "certificate towards the other members (default: made in the data directory)"],
-  ["--peer-key-file <file>", "its private key"],
-  ["--peer-trusted-ca-file <file>", "authority of the members' certificates"],
-  ["--listen-client-urls <urls>", "where etcd's clients are served (default: nowhere)", urlList],
-  ["--advertise-client-urls <urls>", "what they are told (default: where it listens)", urlList],
-  ["--cert-file <file>", "certificate towards etcd's clients (default: the one towards members)"],
-  ["--key-file <file>", "its private key"],
-  ["--trusted-ca-file <file>", "authority of their certificates (default: that of the members)"],
-  ["--client-cert-auth [boolean]", "whether they need one; they can read every secret", boolean, true],
+  ["--initial-cluster-token <token>", "token that makes the cluster ID unique", undefined, "etcd-cluster"],
+  ["--listen-peer-urls <urls>", "URLs to listen on for peer traffic", urlList, ["https://127.0.0.1:2380"]],
+  ["--initial-advertise-peer-urls <urls>", "peer URLs to advertise (default: --listen-peer-urls)", urlList],
+  [
+    "--peer-cert-file <file>",
+    "certificate for mTLS between members (default: generated in the data directory)",
+  ],
+  ["--peer-key-file <file>", "private key of --peer-cert-file"],
+  ["--peer-trusted-ca-file <file>", "CA bundle that verifies peer certificates"],
+  ["--listen-client-urls <urls>", "URLs to listen on for etcd clients (default: none)", urlList],
+  ["--advertise-client-urls <urls>", "client URLs to advertise (default: --listen-client-urls)", urlList],
+  ["--cert-file <file>", "serving certificate for etcd clients (default: the peer certificate)"],
+  ["--key-file <file>", "private key of --cert-file"],
+  ["--trusted-ca-file <file>", "CA bundle that verifies etcd clients (default: the peer CA)"],
+  [
+    "--client-cert-auth [boolean]",
+    "require mTLS of etcd clients, which can read every Secret",
+    boolean,
+    true,
+  ],
   [
     "--heartbeat-interval <ms>",
-    "between two heartbeats of the leader",
+    "interval between the leader's heartbeats",
     integer(10, 60_000),
     ETCD_DEFAULTS.heartbeatMs,
   ],
   [
     "--election-timeout <ms>",
-    "silence of the leader that starts an election (default: measured, 350 to 1000)",
+    "time without a heartbeat that starts a leader election (default: adaptive, 350 to 1000)",
     integer(50, 50_000),
   ],
-  ["--snapshot-count <entries>", "applied entries between two trims of the log", integer(100), 10_000],
-  ["--quota-backend-bytes <bytes>", "size over which writes that add are refused (0: 2 GiB)", integer(0), 0],
+  ["--snapshot-count <entries>", "applied entries between Raft log truncations", integer(100), 10_000],
+  ["--quota-backend-bytes <bytes>", "storage quota; above it puts are rejected (0: 2 GiB)", integer(0), 0],
 ];
 
 const LOG_FLAGS: readonly FlagRow[] = [
   ["--logging-format <form>", "json or text (default: text at a terminal, else json)", oneOf("json", "text")],
   ["--log-level <level>", "debug, info, warn or error", oneOf("debug", "info", "warn", "error")],
-  ["-v, --v <number>", "verbosity as kube-apiserver counts it: from 4 on, debug", integer(0, 10)],
+  ["-v, --v <number>", "log verbosity as in kube-apiserver: 4 and above is debug", integer(0, 10)],
 ];
 
 const NS_PER_MS = 1e6;
 
-/** A list that may be given several times; what is given takes the place of the default. */
+/** A list that may be given several times; it replaces the default. */
 function listAfter(
   parse: typeof list,
   initial: unknown,
@@ -272,7 +290,7 @@ function listAfter(
     parse === list && text === "" ? (before ?? []) : parse(text, before, before === initial);
 }
 
-/** Compat: scripts write `--feature-gates=` where they have nothing to say. It counts as not given. */
+/** Compat: scripts write `--feature-gates=` when they set no gate. It counts as not given. */
 function ignoreEmpty(command: Command, option: Option): void {
   const name = option.attributeName();
   command.on(`option:${option.name()}`, () => {
@@ -288,11 +306,14 @@ export function addServeFlags(command: Command): Command {
     ["Authentication flags:", AUTHENTICATION_FLAGS],
     ["Authorization flags:", AUTHORIZATION_FLAGS],
     ["Audit flags:", AUDIT_FLAGS],
-    ["Flags of what is behind this server:", PROXY_FLAGS],
+    ["API aggregation and proxy flags:", PROXY_FLAGS],
     ["Encryption flags:", ENCRYPTION_FLAGS],
     ["Kubelet flags (for exec, attach, logs and port-forward):", KUBELET_FLAGS],
-    ["Controller flags (as kube-controller-manager's; turn off what one beside it does):", CONTROLLER_FLAGS],
-    ["External store flags (an etcd instead of the member's own store):", EXTERNAL_FLAGS],
+    [
+      "Controller flags (as kube-controller-manager's; disable those that one already runs):",
+      CONTROLLER_FLAGS,
+    ],
+    ["External etcd flags (instead of the built-in store):", EXTERNAL_FLAGS],
     ["Member and store flags (as etcd's):", MEMBER_FLAGS],
     ["Log flags:", LOG_FLAGS],
   ];

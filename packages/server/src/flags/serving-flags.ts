@@ -1,6 +1,6 @@
 /**
- * The flags of `quorate serve` that say how clients are served and what of the API: TLS, origins of browsers,
- * versions, ports of services. Names, defaults and rules are kube-apiserver's.
+ * The serving flags of `quorate serve`: TLS, CORS, --runtime-config, tracing and node ports. Names, defaults
+ * and validation are kube-apiserver's.
  */
 
 import { resolve } from "node:path";
@@ -15,9 +15,9 @@ import type { MemberOptions } from "../member/member-options.ts";
 import type { FlagRow } from "./flag-rows.ts";
 import { boolean, integer, list, texts } from "./flag-values.ts";
 
-type PortRange = NonNullable<MemberOptions["door"]["nodePorts"]>;
+type PortRange = NonNullable<MemberOptions["apiServer"]["nodePorts"]>;
 
-/** What commander hands over. */
+/** The parsed flags, as commander returns them. */
 export interface ServingFlags {
   readonly tlsMinVersion?: string;
   readonly tlsCipherSuites?: string[];
@@ -38,7 +38,7 @@ const VERSIONS: Readonly<Record<string, NonNullable<ServingRules["minVersion"]>>
   VersionTLS12: "TLSv1.2",
   VersionTLS13: "TLSv1.3",
 });
-/** Known to the reference; OpenSSL has let go of them. */
+/** Cipher suites that kube-apiserver knows and OpenSSL has removed. */
 const FORMER_SUITES: ReadonlySet<string> = new Set([
   "TLS_RSA_WITH_RC4_128_SHA",
   "TLS_RSA_WITH_3DES_EDE_CBC_SHA",
@@ -46,7 +46,7 @@ const FORMER_SUITES: ReadonlySet<string> = new Set([
   "TLS_ECDHE_RSA_WITH_RC4_128_SHA",
   "TLS_ECDHE_RSA_WITH_3DES_EDE_CBC_SHA",
 ]);
-/** HTTP/2 asks for one of them. */
+/** HTTP/2 requires one of them. */
 const HTTP2_SUITE = /^TLS_ECDHE_(RSA|ECDSA)_WITH_AES_128_GCM_SHA256$/;
 /** OpenSSL's names of TLS's named groups, by IANA's numbers. */
 const CURVES: ReadonlyMap<string, string> = new Map([
@@ -115,40 +115,45 @@ export const SERVING_FLAGS: readonly FlagRow[] = [
   ["--tls-min-version <version>", "VersionTLS12 (the default), VersionTLS13, or an older one", tlsVersion],
   [
     "--tls-cipher-suites <names>",
-    "suites up to TLS 1.2 by Go's names, like TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 (default: Node's)",
+    "cipher suites up to TLS 1.2 by Go name, like TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 (default: Node's)",
     cipherSuites,
   ],
   [
     "--tls-sni-cert-key <files>",
-    "certificate and key for other host names: a.crt,a.key or a.crt,a.key:*.example.com,example.com",
+    "SNI certificate and key: a.crt,a.key or a.crt,a.key:*.example.com,example.com",
     texts,
   ],
   [
     "--tls-curve-preferences <numbers>",
-    "key exchanges by their numbers, like 29,23 (default: Node's)",
+    "TLS key exchange groups by IANA number, like 29,23 (default: Node's)",
     curves,
   ],
   [
     "--strict-transport-security-directives <list>",
-    "what browsers are told, like max-age=31536000,includeSubDomains",
+    "directives of the HSTS header, like max-age=31536000,includeSubDomains",
     transportDirectives,
   ],
   ["--disable-http2-serving [boolean]", "serve HTTP/1.1 alone", boolean, false],
   [
     "--cors-allowed-origins <patterns>",
-    "origins whose pages may ask from browsers, like //example\\.com(:|$)",
+    "allowed CORS origins as regular expressions, like //example\\.com(:|$)",
     list,
   ],
   [
     "--runtime-config <list>",
-    "versions to serve or not: api/beta=true, batch/v1=false, apps/v1/deployments=false",
+    "API versions to enable or disable: api/beta=true, batch/v1=false, apps/v1/deployments=false",
     list,
   ],
-  ["--tracing-config-file <file>", "where OpenTelemetry traces of requests go (TracingConfiguration)"],
-  ["--service-node-port-range <range>", "ports of nodes for services", portRange, STORE_DEFAULTS.nodePorts],
+  ["--tracing-config-file <file>", "OpenTelemetry tracing of requests (TracingConfiguration)"],
+  [
+    "--service-node-port-range <range>",
+    "port range of NodePort Services",
+    portRange,
+    STORE_DEFAULTS.nodePorts,
+  ],
   [
     "--kubernetes-service-node-port <port>",
-    "port of every node that leads to the kubernetes service (0: none)",
+    "node port of the kubernetes Service (0: none)",
     integer(0, PORT_MAX),
     0,
   ],
@@ -171,7 +176,7 @@ export function nodePortsOf({
   return range;
 }
 
-/** Throws BAD_FLAGS in the reference's words. */
+/** Throws BAD_FLAGS with kube-apiserver's messages. */
 export function namedServingOf({ tlsSniCertKey = [] }: ServingFlags): readonly NamedKeyPairFiles[] {
   return tlsSniCertKey.map((text) => {
     const fail = (why: string) => refuse(`--tls-sni-cert-key ${text}: ${why}`);
@@ -191,7 +196,7 @@ export function namedServingOf({ tlsSniCertKey = [] }: ServingFlags): readonly N
   });
 }
 
-/** Throws BAD_FLAGS naming flag and fix; `warn` is told of suites that can't be had any more. */
+/** Throws BAD_FLAGS naming flag and fix; `warn` is called for suites that OpenSSL has removed. */
 export async function servingRulesOf(
   flags: ServingFlags,
   warn: (text: string) => void,

@@ -1,11 +1,14 @@
-/** Whom admission sees when a loop of ours writes: who does the same work in a kube-controller-manager. */
+/**
+ * The user that admission sees when a built-in controller writes: the service account of the same controller
+ * in kube-controller-manager.
+ */
 import { type Admission, admittedStores } from "@quorate/admission";
 import type { UserInfo } from "@quorate/auth";
 import type { ControllerName } from "@quorate/controllers";
 import type { ObjectStores } from "@quorate/registry";
 
 const NAMESPACE = "kube-system";
-/** Service accounts that are not named like their loops. */
+/** Service accounts that are not named like their controllers. */
 const ACCOUNTS: Readonly<Partial<Record<ControllerName, string>>> = {
   "garbage-collector-controller": "generic-garbage-collector",
   "serviceaccount-controller": "service-account-controller",
@@ -24,7 +27,7 @@ function userOf(controller: ControllerName): UserInfo {
   };
 }
 
-/** The stores that each loop writes to. `open` is called with the first write of any. */
+/** The stores that each controller writes to. `open` is called with the first write of any controller. */
 export function storesOfControllers(
   stores: ObjectStores,
   open: () => Promise<Admission>,

@@ -1,17 +1,17 @@
 /**
- * The mark that a copy leaves in its target until it is done: from where, at which revision, and how far. It
- * is written in the same transaction as the keys that it speaks of, so that it is never ahead or behind.
- * API servers on the target write nothing while it is there: see `ImportGuard`.
+ * The marker that `quorate import` and `export` keep in the target until the copy is done: source, revision
+ * and progress. It is written in the same transaction as the keys that it covers, so it is never ahead or
+ * behind. API servers on the target write nothing while it exists: see `ImportGuard`.
  */
 import { CodedError } from "@quorate/base";
 import type { Kv, Revision } from "@quorate/mvcc";
 
-/** Where the mark lies; never copied. */
+/** The marker's key; never copied. */
 export const MARK_KEY = Buffer.from("quorate/copy-in-progress");
 
-/** What it says. */
+/** The marker's content. */
 export interface CopyMark {
-  /** The source's cluster, in hex. */
+  /** The source's cluster ID, in hex. */
   readonly sourceCluster: string;
   readonly prefix: string;
   /** The source's revision that is copied. */
@@ -51,7 +51,7 @@ export function parseMark(value: Uint8Array): CopyMark {
     if (isMark && Number.isSafeInteger(revision))
       return { sourceCluster, prefix, revision, copiedTo, isDeleting };
   } catch {
-    // Said below.
+    // Reported below.
   }
   const where = `the key ${MARK_KEY.toString()} in the target`;
   throw new CodedError("COPY_MARK_DAMAGED", `${where} is no mark of a copy: delete it, or use --replace`);

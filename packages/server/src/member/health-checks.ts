@@ -1,17 +1,16 @@
 /**
- * What `/healthz` and `/readyz` of a member ask, by the reference's names where something of the same meaning
- * is asked here. Each of the reference's hooks that makes objects of a fresh cluster has succeeded once those
- * objects are there.
+ * The checks of `/healthz` and `/readyz`, named like kube-apiserver's equivalents. Its post-start hooks that
+ * create bootstrap objects pass once those objects exist.
  *
- * Deviation: livez asks none of it. A member without a quorum is no better for being restarted.
+ * Deviation: `/livez` runs none of them. A restart does not help a member without a quorum.
  */
 import type { HealthCheck } from "@quorate/apiserver";
 import type { Kv } from "@quorate/mvcc";
 import type { ObjectStores } from "@quorate/registry";
 
-/** How far a member has come, as its owner tells. */
-export interface DoorState {
-  /** The objects of a fresh cluster are there. */
+/** The lifecycle state of the API server, set by its owner. */
+export interface ApiServerState {
+  /** The bootstrap objects exist. */
   isBootstrapped: boolean;
   /** It is about to stop. */
   isStopping: boolean;
@@ -19,7 +18,7 @@ export interface DoorState {
 
 const STORE_CHECK_MS = 2_000;
 
-/** Hooks of the reference that make what the bootstrap makes here, in its order. */
+/** kube-apiserver's post-start hooks that the bootstrap replaces, in its order. */
 const BOOTSTRAP_HOOKS = [
   "start-system-namespaces-controller",
   "start-cluster-authentication-info-controller",
@@ -32,11 +31,11 @@ const BOOTSTRAP_HOOKS = [
   "kube-apiserver-autoregistration",
 ];
 
-/** The checks of a member on this store; `others` are of parts that are there only where they are set up. */
+/** The checks of a member on this store; `others` are those of optional features. */
 export function healthChecks(
   kv: Kv,
   stores: ObjectStores,
-  state: DoorState,
+  state: ApiServerState,
   others: readonly Pick<HealthCheck, "name" | "check">[] = [],
 ): HealthCheck[] {
   const storeAnswers = async () => {

@@ -1,7 +1,7 @@
 /**
- * Knows whether `quorate import` is filling the store below an API server. The objects are incomplete then:
- * the garbage collector would delete dependents whose owners are yet to come, and any write would make the
- * copy differ from its source. So controllers rest and writes get 503 until the import has removed its mark.
+ * Detects whether `quorate import` is filling the store below an API server. The objects are incomplete then:
+ * the garbage collector would delete dependents whose owners are not copied yet, and any write would make the
+ * copy differ from its source. So controllers pause and writes get 503 until the import has removed its mark.
  */
 import { type Clock, hasCode, type Log, type Timer } from "@quorate/base";
 import type { Leadership } from "@quorate/controllers";
@@ -43,7 +43,7 @@ export class ImportGuard {
     return this.#isImporting;
   }
 
-  /** Resolves after the first look at the store, and never rejects: a look that fails is repeated. */
+  /** Resolves after the first read of the marker, and never rejects: a failed read is retried. */
   async open(): Promise<void> {
     const { kv } = this.#options;
     try {
@@ -94,7 +94,7 @@ export class ImportGuard {
     };
   }
 
-  /** Backs off, since an etcd whose roles grant only the API server's prefix refuses for good. */
+  /** Backs off, since an etcd whose roles grant only the API server's prefix denies the read permanently. */
   #retry(error: unknown): void {
     if (this.#isClosed || hasCode(error, "STOPPED")) return;
     this.#timer = this.#options.clock.setTimer(this.#retryMs, () => void this.open());

@@ -1,11 +1,11 @@
 /**
- * Who leads, as the replica tells it: decides which member runs the controllers, and is told on to people and
- * supervisors by name.
+ * Tracks the Raft leader as the replica reports it. That decides which member runs the controllers, and is
+ * passed on by name to the log and the supervisor.
  */
 import type { Leadership } from "@quorate/controllers";
 import type { RunningReplica } from "@quorate/store-server/start-replica";
 
-/** The leader as last told; tells listeners of every change. */
+/** The last reported leader; notifies listeners of every change. */
 export class LeaderWatch implements Leadership {
   readonly #named: (leader: string | undefined) => void;
   readonly #listeners = new Set<() => void>();
@@ -13,7 +13,7 @@ export class LeaderWatch implements Leadership {
   #leader = 0n;
   #name: string | undefined;
 
-  /** `named` hears of every change once the leader's name is known. */
+  /** `named` is called for every change once the leader's name is known. */
   constructor(named: (leader: string | undefined) => void) {
     this.#named = named;
   }
@@ -32,14 +32,14 @@ export class LeaderWatch implements Leadership {
     return () => this.#listeners.delete(changed);
   }
 
-  /** The replica says who leads; 0n: nobody. May come before `follow`. */
+  /** Called by the replica with the leader's ID; 0n: none. May be called before `follow`. */
   changed(leader: bigint): void {
     this.#leader = leader;
     for (const listener of this.#listeners) listener();
     void this.#tellName();
   }
 
-  /** The replica runs, and can be asked for names. */
+  /** The replica has started, so member names can be resolved. */
   async follow(replica: RunningReplica): Promise<void> {
     this.#replica = replica;
     for (const listener of this.#listeners) listener();

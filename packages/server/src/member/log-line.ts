@@ -1,5 +1,5 @@
 /**
- * A line of a member's log as a person reads it. What is no JSON (a crash's last words) stays as it is.
+ * Formats a log line for people. A line that is not JSON (crash output) stays as it is.
  *
  *   {"level":"info","ts":"2026-01-01T10:20:30.456Z","member":"m1","port":6443,"msg":"ready to serve"}
  *   10:20:30.456 m1 ready to serve  port=6443
@@ -23,7 +23,7 @@ const COLORS: Readonly<Record<string, "gray" | "yellow" | "red">> = lookupTable(
   fatal: "red",
 });
 
-/** Undefined for what no member has written. */
+/** Undefined for a line that is not a member's log record. */
 export function parseLogLine(line: string): LogRecord | undefined {
   if (!line.startsWith("{")) return undefined;
   try {

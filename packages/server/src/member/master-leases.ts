@@ -1,6 +1,6 @@
 /**
  * The leases of API servers in the store, as kube-apiserver keeps them: an Endpoints object under
- * `<prefix>/masterleases/<address>` that goes with its lease 15 seconds after it was last renewed.
+ * `<prefix>/masterleases/<address>` that expires 15 seconds after its last renewal.
  */
 
 import { CodedError } from "@quorate/base";
@@ -20,7 +20,7 @@ function addressIn(value: Uint8Array): string | undefined {
     };
     return subsets?.[0]?.addresses?.[0]?.ip;
   } catch {
-    // A kube-apiserver on the same store may write protobuf: its key says the same.
+    // A kube-apiserver on the same store may write protobuf: the key has the address too.
     return undefined;
   }
 }
@@ -58,7 +58,7 @@ export class MasterLeases implements ApiServerLeases {
     const lease = this.#lease;
     this.#lease = 0n;
     if (lease === 0n) return;
-    // Safety: a key that hangs on another lease is another server's of the same address.
+    // Safety: a key attached to another lease belongs to another server with the same address.
     const key = bytes(this.#prefix + address);
     await this.#kv.txn({
       compare: [{ key, target: "lease", lease, result: "equal" }],

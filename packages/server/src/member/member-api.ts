@@ -1,6 +1,6 @@
 /**
- * What a member on its own store and one on an external store have in common: the API server by the member's
- * options.
+ * Starts the API server from MemberOptions and reloads its certificates. Shared by members with a built-in
+ * store and with an external etcd.
  */
 import { hostname } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
@@ -23,14 +23,14 @@ import type { Logger } from "./member-log.ts";
 import type { KubeletFiles, MemberOptions } from "./member-options.ts";
 import type { RunningApi } from "./serve-api.ts";
 
-/** How long other members may believe a deleted namespace alive. */
+/** How long other members may still see a deleted namespace as active. */
 export const SETTLE_MS = 1_000;
-/** How long the store may take to answer before that is said. */
+/** How long the store may take to respond before a warning is logged. */
 const NOTE_MS = 5_000;
 const BARRIER_TIMEOUT_MS = 2_000;
 const PAUSE_MS = 20;
 
-/** PEM texts of what a member shows and trusts. */
+/** The certificates, keys and CA bundles of a member, as PEM. */
 export interface MemberCredentials {
   readonly tls: TlsMaterial;
   readonly rootCertificate: string;
@@ -43,18 +43,18 @@ export interface MemberStore {
   readonly leadership: Leadership;
   readonly namespaceSettleMs: number;
   readonly storeMetrics: (delays?: readonly number[]) => Promise<string>;
-  /** See FrontDoorGround. */
+  /** See ApiServerDependencies. */
   readonly members?: () => Promise<string>;
   /** How the API's processes reach the store; absent: it is served from this one. */
   readonly workers?: Pick<WorkersPlan, "socket" | "signal">;
 }
 
 /** Throws CERTIFICATE_INVALID naming flag, file and fix. */
-export async function readCredentials({ files, door }: MemberOptions): Promise<MemberCredentials> {
+export async function readCredentials({ files, apiServer }: MemberOptions): Promise<MemberCredentials> {
   const { namedServing, rootAuthorityFile, proxyClient, tokenKeys } = files;
   const serving = await readKeyPair(files.serving, ["--tls-cert-file", "--tls-private-key-file"]);
   const clientCa = await readAuthorities(files.clientAuthorityFile, "--client-ca-file");
-  const requestHeader = door.access?.authentication?.requestHeader;
+  const requestHeader = apiServer.access?.authentication?.requestHeader;
   return {
     tls: {
       ...serving,
@@ -84,7 +84,7 @@ async function readKubeletTls({ client, caFile }: KubeletFiles): Promise<Kubelet
 }
 
 /** Waits for the store, calling `late` where that takes long. Rejects only where the store has ended. */
-export async function untilStoreAnswers(kv: Kv, late: () => void): Promise<void> {
+export async function untilStoreResponds(kv: Kv, late: () => void): Promise<void> {
   const note = setTimeout(late, NOTE_MS);
   try {
     for (;;) {
@@ -93,7 +93,7 @@ export async function untilStoreAnswers(kv: Kv, late: () => void): Promise<void>
         return;
       } catch (error) {
         if (hasCode(error, "STOPPED")) throw error;
-        // A store that refuses at once must not keep this process from hearing why.
+        // A store that fails at once must not starve the event loop, which delivers the cause.
         await delay(PAUSE_MS);
       }
     }
@@ -113,12 +113,16 @@ export async function serveMemberApi(
   const clock = new SystemClock();
   const say: Log = (level, message, fields) => log[level](fields ?? {}, message);
   const current = renewableOf(credentials);
-  const { workers, ...ground } = store;
+  const { workers } = store;
   const logging = { level: log.level, member: options.name, format: options.logFormat };
   const api = await serveApi({
-    ...options.door,
-    ...options.loops,
-    ...ground,
+    ...options.apiServer,
+    ...options.controllers,
+    kv: store.kv,
+    leadership: store.leadership,
+    namespaceSettleMs: store.namespaceSettleMs,
+    storeMetrics: store.storeMetrics,
+    members: store.members,
     workers: workers && { ...workers, count: options.apiWorkers, log: logging },
     clock,
     random: systemRandom(),
@@ -147,7 +151,7 @@ export async function serveMemberApi(
   };
 }
 
-/** What is taken into use without a restart once its files have changed. */
+/** The credentials that are reloaded without a restart when their files change. */
 function renewableOf({
   tls,
   serviceAccountKeys,
@@ -155,7 +159,7 @@ function renewableOf({
   return { tls, serviceAccountKeys };
 }
 
-/** What tells this member apart from others of the machine and the cluster. */
+/** A name that is unique on the machine and in the cluster. */
 export function identityOf({ name }: MemberOptions): string {
   return name === "default" ? hostname() : `${hostname()}/${name}`;
 }

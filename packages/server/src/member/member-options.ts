@@ -1,32 +1,32 @@
-/** All that one member needs to run, checked and complete: what the flags of `quorate serve` come down to. */
+/** The validated and defaulted options of one member, derived from the flags of `quorate serve`. */
 
 import type { ServiceAccountIssuer } from "@quorate/auth";
 import type { TokenKeyFiles } from "@quorate/cluster-pki/read-credentials";
 import type { KeyPairFiles, NamedKeyPairFiles, TlsFiles } from "@quorate/cluster-pki/read-pem";
 import type { ExternalEtcd } from "@quorate/store-server/external-etcd";
-import type { FrontDoorSettings } from "./front-door-settings.ts";
+import type { ApiServerSettings } from "./api-server-settings.ts";
 import type { LogFormat } from "./member-log.ts";
-import type { LoopSettings } from "./serve-api.ts";
+import type { ControllerSettings } from "./serve-api.ts";
 
-/** Certificates towards kubelets. */
+/** TLS files for connections to kubelets. */
 export interface KubeletFiles {
-  /** What they are shown; absent: nothing. */
+  /** The client certificate; absent: none. */
   readonly client?: KeyPairFiles;
-  /** Who vouches for them; absent: they are not checked. */
+  /** The CA bundle; absent: kubelets are not verified. */
   readonly caFile?: string;
 }
 
-/** The files of what the API server shows and trusts; they are read again while it runs. */
+/** The API server's certificate, key and CA files; they are reloaded while it runs. */
 export interface CredentialFiles {
   readonly serving: KeyPairFiles;
-  /** Further certificates of the API server; the first that fits a name is shown. */
+  /** SNI certificates; the first that matches the server name is used. */
   readonly namedServing: readonly NamedKeyPairFiles[];
   readonly clientAuthorityFile: string;
-  /** Authority of the serving certificates, for pods; the clients' authority where absent. */
+  /** CA of the serving certificates, for pods; the clients' CA where absent. */
   readonly rootAuthorityFile?: string;
-  /** Of the tokens of service accounts; absent: a program signs. */
+  /** Service account key files; absent: an external signer is used. */
   readonly tokenKeys?: TokenKeyFiles;
-  /** What API servers behind this one are shown; absent: nothing. */
+  /** The client certificate for aggregated API servers; absent: none. */
   readonly proxyClient?: KeyPairFiles;
   readonly kubelets: KubeletFiles;
 }
@@ -35,28 +35,28 @@ export interface CredentialFiles {
 export interface MemberOptions {
   readonly name: string;
   readonly dataDirectory: string;
-  /** The administrator's, where it was made. */
+  /** The admin kubeconfig, if one was generated. */
   readonly kubeconfigFile?: string;
-  /** As the output asks where absent. */
+  /** Absent: text on a terminal, else JSON. */
   readonly logFormat?: LogFormat;
-  /** What of the flags is allowed and better not done. */
+  /** Warnings about discouraged flags. */
   readonly warnings: readonly string[];
-  /** All of the front door but what is read from `files`. */
-  readonly door: Omit<FrontDoorSettings, "tls" | "serviceAccounts"> & { readonly keyPrefix: string };
-  readonly loops: LoopSettings;
+  /** All of the API server but what is read from `files`. */
+  readonly apiServer: Omit<ApiServerSettings, "tls" | "serviceAccounts"> & { readonly keyPrefix: string };
+  readonly controllers: ControllerSettings;
   readonly files: CredentialFiles;
   readonly tokenIssuer: ServiceAccountIssuer;
-  /** An etcd of others, on which this member runs instead of on a replica of its own. */
+  /** An external etcd, used instead of a built-in replica. */
   readonly externalStore?: ExternalEtcd;
   /** Processes that serve the API; 1: the member's own. */
   readonly apiWorkers: number;
-  /** How long it serves on, unready, once it is asked to stop. */
+  /** How long it keeps serving, unready, after a shutdown signal. */
   readonly shutdownDelayMs: number;
   readonly peers: {
     readonly initialCluster: string;
     readonly initialClusterState: "new" | "existing";
     readonly initialClusterToken: string;
-    /** As a learner it asks to vote as soon as it has caught up. */
+    /** As a learner, it requests its promotion once it has caught up. */
     readonly promoteWhenReady: boolean;
     readonly listenUrls: readonly string[];
     readonly advertiseUrls: readonly string[];
@@ -64,7 +64,7 @@ export interface MemberOptions {
     readonly tls: TlsFiles | undefined;
     readonly heartbeatMs: number;
     readonly electionMs: number;
-    /** Whether `electionMs` is only the most that the timeout gets: nobody has set it. */
+    /** Whether the timeout is adaptive, with `electionMs` as its maximum: true unless the flag was given. */
     readonly isElectionMeasured?: boolean;
   };
   /** Where etcd's clients are served; absent: nowhere. */
@@ -72,10 +72,10 @@ export interface MemberOptions {
     readonly listenUrls: readonly string[];
     readonly advertiseUrls: readonly string[];
     readonly tls: TlsFiles;
-    /** Whether a client needs a certificate of that authority. */
+    /** Whether a client needs a certificate of that CA. */
     readonly isCertificateRequired: boolean;
   };
-  /** Applied entries between two trims of the log. */
+  /** Applied entries between Raft log truncations. */
   readonly snapshotCount: number;
   /** Absent: the store's default. */
   readonly quotaBytes?: number;

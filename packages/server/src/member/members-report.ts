@@ -1,10 +1,10 @@
-/** How the members of a cluster are, as the live page shows it: each is asked at its peer URL. */
+/** The status of all members for the live page, fetched from their peer URLs. */
 
 import { readTls } from "@quorate/cluster-pki/read-pem";
 import { PeerAdmin } from "@quorate/store-server/peer-admin";
 import type { MemberOptions } from "./member-options.ts";
 
-/** JSON; ids are hexadecimal. The member's own certificate is what the others know it by. */
+/** JSON; ids are hexadecimal. Authenticates with the member's peer certificate. */
 export async function membersReport({ advertiseUrls, tls }: MemberOptions["peers"]): Promise<string> {
   const admin = new PeerAdmin({ peerUrls: advertiseUrls, tls: tls && (await readTls(tls, "peer-")) });
   try {

@@ -1,4 +1,4 @@
-/** The admission chain of a front door: the plugins that its settings ask for, knowing all rules. */
+/** Builds the admission chain of an API server from its settings. */
 import {
   type Admission,
   type AdmissionSettings,
@@ -7,25 +7,31 @@ import {
 } from "@quorate/admission";
 import { egressConnect, ServiceResolver } from "@quorate/apiserver";
 import type { Authorizer, RbacAuthorizer } from "@quorate/auth";
-import { CodedError, hasCode, messageOf, type Random } from "@quorate/base";
+import { type Clock, CodedError, hasCode, type Log, messageOf, type Random } from "@quorate/base";
 import { stringIn } from "@quorate/object";
 import type { ObjectStores } from "@quorate/registry";
 import { ObjectLookup } from "@quorate/registry";
+import type { SchemaRegistry } from "@quorate/schema";
 import { ConfiguredWebhooks, convertByWebhook, type ServiceRoute } from "@quorate/webhook";
-import type { FrontDoorGround } from "./front-door.ts";
-import type { FrontDoorSettings } from "./front-door-settings.ts";
+import type { ApiServerSettings } from "./api-server-settings.ts";
 import { manifestDirectory } from "./manifest-directory.ts";
 
-/** What the plugins stand on. */
-export type AdmissionGround = Pick<FrontDoorGround, "stores" | "schema" | "clock" | "random" | "log">;
+/** The dependencies of the admission plugins. */
+export interface AdmissionDependencies {
+  readonly stores: ObjectStores;
+  readonly schema: SchemaRegistry;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Log;
+}
 
 /**
- * Resolves once the rules that are objects of the API, and those from files, are known; whoever asks for it
- * stops it. Rejects with BAD_FLAGS that names the file that can't be one of rules.
+ * Resolves once policies and webhook configurations are loaded, from the API and from static manifests. The
+ * caller must stop it. Rejects with BAD_FLAGS, naming the file, for an invalid manifest.
  */
 export async function openAdmission(
-  settings: Pick<FrontDoorSettings, "admission" | "proxying" | "egress" | "serverId">,
-  { stores, schema, clock, random, log }: AdmissionGround,
+  settings: Pick<ApiServerSettings, "admission" | "proxying" | "egress" | "serverId">,
+  { stores, schema, clock, random, log }: AdmissionDependencies,
   { authorizer, rbac }: { readonly authorizer: Authorizer; readonly rbac?: RbacAuthorizer },
 ): Promise<Admission> {
   const route = serviceRouteOf(settings, stores, random);
@@ -56,7 +62,7 @@ export async function openAdmission(
 
 /** How webhooks behind services are reached. */
 export function serviceRouteOf(
-  { proxying, egress }: Pick<FrontDoorSettings, "proxying" | "egress">,
+  { proxying, egress }: Pick<ApiServerSettings, "proxying" | "egress">,
   stores: ObjectStores,
   random: Random,
 ): ServiceRoute {

@@ -1,16 +1,22 @@
-/** Encryption at rest of one process that serves the API, where its settings ask for it. */
+/** Sets up encryption at rest for one API server process, if it is configured. */
 
 import { CodedError, messageOf } from "@quorate/base";
 import type { RunningEncryption } from "@quorate/encryption";
 import { configurationSource } from "../configuration/configuration-source.ts";
 import { ENCRYPTION_FLAG } from "../flags/encryption-flags.ts";
-import type { FrontDoorGround } from "./front-door.ts";
-import type { FrontDoorSettings } from "./front-door-settings.ts";
+import type { ApiServerDependencies } from "./api-server.ts";
+import type { ApiServerSettings } from "./api-server-settings.ts";
 
-/** undefined where values stay in the clear; rejects with BAD_FLAGS where the configuration can't work. */
+/** Undefined without encryption; rejects with BAD_FLAGS where the configuration can't work. */
 export async function openEncryptionOf(
-  { access, keyPrefix, serverId = "" }: FrontDoorSettings,
-  { kv, schema, clock, log, metrics }: Pick<FrontDoorGround, "kv" | "schema" | "clock" | "log" | "metrics">,
+  { access, keyPrefix, serverId = "" }: ApiServerSettings,
+  {
+    kv,
+    schema,
+    clock,
+    log,
+    metrics,
+  }: Pick<ApiServerDependencies, "kv" | "schema" | "clock" | "log" | "metrics">,
 ): Promise<RunningEncryption | undefined> {
   const settings = access?.encryption;
   if (settings === undefined) return undefined;

@@ -1,7 +1,7 @@
 /**
- * The part of a member that is the API server: object stores on a Kv, the front door (in this process, or in
- * workers of it), and the controllers. The same for a member on its own store, one on an external etcd, and
- * one inside a test's process.
+ * The part of a member that is the API server: object stores on a Kv, the API server (in this process, or in
+ * workers of it), and the controllers. The same for a member with a built-in store, one on an external etcd,
+ * and one inside a test's process.
  */
 
 import {
@@ -28,9 +28,9 @@ import type { Kv } from "@quorate/mvcc";
 import type { CacheImage, ObjectStores } from "@quorate/registry";
 import { kubernetesServiceAddress } from "@quorate/registry/service-address";
 import type { WorkersPlan } from "../workers/workers-plan.ts";
+import { type ApiServerDependencies, type ApiServerHandle, openApiServer, openStores } from "./api-server.ts";
+import type { ApiServerSettings } from "./api-server-settings.ts";
 import { storesOfControllers } from "./controller-accounts.ts";
-import { type FrontDoor, type FrontDoorGround, openFrontDoor, openStores } from "./front-door.ts";
-import type { FrontDoorSettings } from "./front-door-settings.ts";
 import { ImportGuard } from "./import-guard.ts";
 import { kubeletClientGroup } from "./kubelet-client-group.ts";
 import { MasterLeases } from "./master-leases.ts";
@@ -39,19 +39,19 @@ import { openEncryptionOf } from "./open-encryption.ts";
 import { servedSchema } from "./served-schema.ts";
 import { StoreCompactor } from "./store-compactor.ts";
 
-/** How the loops beside the front door behave. */
-export interface LoopSettings {
+/** The settings of the built-in controllers. */
+export interface ControllerSettings {
   readonly controllers?: ReadonlySet<ControllerName>;
   /** The address in the `kubernetes` service's endpoints; absent: none. */
   readonly endpointAddress?: string;
-  /** A port of every node that leads to the `kubernetes` service; absent or 0: none. */
+  /** The node port of the `kubernetes` Service; absent or 0: none. */
   readonly kubernetesNodePort?: number;
   /** Between two compactions of the store's history; absent or 0: never. */
   readonly compactionIntervalMs?: number;
 }
 
-/** What the API server stands on, and how it behaves. */
-export interface ServeApiOptions extends FrontDoorSettings, LoopSettings {
+/** The dependencies and settings of the API server and its controllers. */
+export interface ServeApiOptions extends ApiServerSettings, ControllerSettings {
   readonly kv: Kv;
   /** See ObjectStoresOptions. */
   readonly image?: CacheImage;
@@ -59,22 +59,22 @@ export interface ServeApiOptions extends FrontDoorSettings, LoopSettings {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
-  /** PEM of the authority of serving certificates, for kube-root-ca.crt. */
+  /** PEM of the CA of serving certificates, for kube-root-ca.crt. */
   readonly rootCertificate: string;
   /** Absent: no identity lease. */
   readonly identity?: Omit<IdentityLeaseOptions, "address">;
-  /** How long it serves on, unready, before it stops. */
+  /** How long it keeps serving, unready, before it stops. */
   readonly shutdownDelayMs?: number;
   readonly namespaceSettleMs: number;
-  /** `delays` of the event loops that serve the API, in seconds, where those are other processes'. */
+  /** `delays` are the event loop delays of the API workers, in seconds, if there are workers. */
   readonly storeMetrics?: (delays?: readonly number[]) => Promise<string>;
-  /** See FrontDoorGround. */
+  /** See ApiServerDependencies. */
   readonly members?: () => Promise<string>;
-  /** See FrontDoorGround. */
-  readonly faults?: FrontDoorGround["faults"];
-  /** See FrontDoorGround. */
-  readonly endpoints?: FrontDoorGround["endpoints"];
-  /** Serve from processes of their own; absent: from this one. */
+  /** See ApiServerDependencies. */
+  readonly faults?: ApiServerDependencies["faults"];
+  /** See ApiServerDependencies. */
+  readonly endpoints?: ApiServerDependencies["endpoints"];
+  /** Serve from API worker processes; absent: from this process. */
   readonly workers?: WorkersPlan;
 }
 
@@ -82,14 +82,14 @@ export interface ServeApiOptions extends FrontDoorSettings, LoopSettings {
 export interface RunningApi {
   readonly server: RunningApiServer;
   readonly stores: ObjectStores;
-  /** Takes other keys for the tokens of service accounts. */
+  /** Replaces the service account keys. */
   renewKeys(keys: ServiceAccountKeys): void;
-  /** Resolves once a fresh cluster's objects are there. */
+  /** Resolves once the bootstrap objects exist. */
   bootstrapped(): Promise<void>;
   stop(): Promise<void>;
 }
 
-/** Bound: how long the last writes of the controllers may take, which no quorum may be there for. */
+/** Bound: how long the last writes of the controllers may take; there may be no quorum for them. */
 const LAST_WRITES_MS = 2_000;
 const DRAIN_MS = 5_000;
 
@@ -104,8 +104,8 @@ function within(work: Promise<unknown>, clock: Clock, limitMs: number): Promise<
 }
 
 /**
- * What extension API servers are told of how clients are known. It is asked for with every look at the
- * ConfigMap, so that renewed authorities get there.
+ * The content of the ConfigMap extension-apiserver-authentication. The getters are read at every reconcile,
+ * so that reloaded CAs are published.
  */
 function authenticationInfo({ access }: ServeApiOptions, tls: () => TlsMaterial): AuthenticationInfo {
   const { requestHeader } = access?.authentication ?? {};
@@ -122,20 +122,24 @@ function authenticationInfo({ access }: ServeApiOptions, tls: () => TlsMaterial)
   };
 }
 
-/** What the loops work with beside the options. */
-interface LoopGround {
+/** The dependencies of the controllers. */
+interface ControllerDependencies {
   readonly stores: ObjectStores;
   readonly schema: ReturnType<typeof builtinSchema>;
   readonly port: number;
   readonly tls: () => TlsMaterial;
   readonly tokens: ServiceAccountTokens | undefined;
   readonly remote: RemoteServers;
+  readonly leadership: Leadership;
   readonly storesOf: (controller: ControllerName) => ObjectStores;
 }
 
-function startLoops(options: ServeApiOptions, ground: LoopGround): RunningControllers {
-  const { stores, schema, port, tls, tokens, remote, storesOf } = ground;
-  const { clock, random, log, leadership, endpointAddress, identity } = options;
+function startBuiltinControllers(
+  options: ServeApiOptions,
+  dependencies: ControllerDependencies,
+): RunningControllers {
+  const { stores, schema, port, tls, tokens, remote, storesOf, leadership } = dependencies;
+  const { clock, random, log, endpointAddress, identity } = options;
   return startControllers({
     stores,
     schema,
@@ -164,53 +168,68 @@ function startLoops(options: ServeApiOptions, ground: LoopGround): RunningContro
   });
 }
 
-async function openDoor(
+async function openLocalOrWorkers(
   options: ServeApiOptions,
-  ground: Pick<FrontDoorGround, "stores" | "schema" | "encryption" | "metrics">,
-): Promise<FrontDoor> {
+  dependencies: Pick<ApiServerDependencies, "stores" | "schema" | "encryption" | "metrics">,
+): Promise<ApiServerHandle> {
   const { workers, storeMetrics, members } = options;
   if (workers) {
     const { ApiWorkers } = await import("../workers/api-workers.ts");
     return ApiWorkers.start(options, workers, { log: options.log, storeMetrics, members });
   }
-  return openFrontDoor(options, { ...options, ...ground });
+  const { kv, clock, random, log, faults, endpoints } = options;
+  const { stores, schema, encryption, metrics } = dependencies;
+  return openApiServer(options, {
+    kv,
+    schema,
+    stores,
+    clock,
+    random,
+    log,
+    encryption,
+    metrics,
+    storeMetrics,
+    members,
+    faults,
+    endpoints,
+  });
 }
 
 /** Resolves once the port is open and the caches have loaded, which needs a quorum. */
 export async function serveApi(options: ServeApiOptions): Promise<RunningApi> {
-  const { kv, clock, log } = options;
+  const { kv, clock, random, log, keyPrefix } = options;
   const schema = servedSchema(options.runtimeConfig);
   const metrics = new HostMetrics();
-  const encryption = await openEncryptionOf(options, { ...options, schema, metrics });
-  const imports = new ImportGuard(options);
-  const stores = openStores(options, { ...options, schema, encryption, imports }, options.image);
+  const encryption = await openEncryptionOf(options, { kv, schema, clock, log, metrics });
+  const imports = new ImportGuard({ kv, clock, log, keyPrefix });
+  const stores = openStores(options, { kv, schema, clock, random, encryption, imports }, options.image);
   try {
     await stores.ready();
     await imports.open();
-    const door = await openDoor(options, { stores, schema, encryption, metrics });
+    const handle = await openLocalOrWorkers(options, { stores, schema, encryption, metrics });
     let { tls } = options;
-    // Tokens that lie in secrets never end: only keys of our own sign them.
+    // Legacy tokens in Secrets never expire, so only local keys sign them, not an external signer.
     const keys = options.serviceAccounts?.signingSocket === undefined ? options.serviceAccounts : undefined;
     const tokens = keys && new ServiceAccountTokens({ ...keys, clock });
     const server: RunningApiServer = {
-      ...door.server,
+      ...handle.server,
       renewTls: (renewed) => {
         tls = renewed;
-        door.server.renewTls(renewed);
+        handle.server.renewTls(renewed);
       },
     };
     const remote = new RemoteServers({
       stores,
-      random: options.random,
+      random,
       settings: options.proxying ?? {},
       connect: egressConnect(options.egress),
       proxyClient: () => tls.proxyClient,
     });
-    // What these loops may do is not in question: there are no roles to ask.
+    // Built-in controllers are always authorized, so their admission chain needs no RBAC.
     const admitted = storesOfControllers(stores, () =>
-      openAdmission(options, { ...options, stores, schema }, { authorizer: alwaysAllowAuthorizer }),
+      openAdmission(options, { stores, schema, clock, random, log }, { authorizer: alwaysAllowAuthorizer }),
     );
-    const ground = {
+    const dependencies = {
       stores,
       schema,
       port: server.port,
@@ -218,9 +237,10 @@ export async function serveApi(options: ServeApiOptions): Promise<RunningApi> {
       tokens,
       remote,
       storesOf: admitted.of,
+      leadership: imports.suspend(options.leadership),
     };
-    const loops = startLoops({ ...options, leadership: imports.suspend(options.leadership) }, ground);
-    const bootstrapped = loops.bootstrapped().then(() => door.bootstrapDone());
+    const controllers = startBuiltinControllers(options, dependencies);
+    const bootstrapped = controllers.bootstrapped().then(() => handle.bootstrapDone());
     const intervalMs = options.compactionIntervalMs ?? 0;
     const compactor =
       intervalMs > 0
@@ -231,16 +251,16 @@ export async function serveApi(options: ServeApiOptions): Promise<RunningApi> {
       stores,
       renewKeys: (keys) => {
         tokens?.renewKeys(keys);
-        door.renewKeys(keys);
+        handle.renewKeys(keys);
       },
       bootstrapped: () => bootstrapped,
       stop: async () => {
-        door.stopComing();
+        handle.markShuttingDown();
         compactor?.stop();
         const delayMs = options.shutdownDelayMs ?? 0;
         if (delayMs > 0) await new Promise<void>((resolve) => startTimer(delayMs, resolve));
         const drained = server.stop({ graceMs: DRAIN_MS });
-        await within(loops.stop(), clock, LAST_WRITES_MS);
+        await within(controllers.stop(), clock, LAST_WRITES_MS);
         remote.close();
         await admitted.stop();
         await drained;

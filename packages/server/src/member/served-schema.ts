@@ -1,7 +1,6 @@
 /**
- * The kinds of a server by its --runtime-config: versions that are off by default can be served, and those
- * that are on can be left out. What is left out is still known: its objects stay, and the server's own loops
- * work with them.
+ * The served kinds after --runtime-config, which enables and disables API versions. A disabled kind stays
+ * registered: its objects remain, and the built-in controllers still use them.
  */
 import { builtinSchema, isConvertible } from "@quorate/kinds";
 import type { ResourceTable, SchemaRegistry } from "@quorate/schema";
@@ -9,7 +8,7 @@ import type { ResourceTable, SchemaRegistry } from "@quorate/schema";
 /** By `api/all`, `api/ga`, `api/beta`, `api/alpha`, `<group>/<version>` and `<group>/<version>/<resource>`. */
 export type RuntimeConfig = Readonly<Record<string, boolean>>;
 
-/** Later ones have the last word. */
+/** Later ones take precedence. */
 const MATCHERS: readonly (readonly [string, RegExp])[] = [
   ["api/all", /^/],
   ["api/ga", /^v\d+$/],
@@ -22,7 +21,7 @@ export function wholeSchema(): SchemaRegistry {
   return builtinSchema({ isEnabled: () => true });
 }
 
-/** Whether the configuration wants a resource to be served. */
+/** Whether the configuration enables a resource. */
 export function isWanted(config: RuntimeConfig, resource: ResourceTable): boolean {
   const { group, version, resource: name, enabledByDefault } = resource;
   let isOn = enabledByDefault;
@@ -30,7 +29,7 @@ export function isWanted(config: RuntimeConfig, resource: ResourceTable): boolea
   return config[`${group}/${version}/${name}`] ?? config[`${group}/${version}`] ?? isOn;
 }
 
-/** The registry of a server; without a configuration that of the reference's defaults. */
+/** The registry of a server; without a configuration that of kube-apiserver's defaults. */
 export function servedSchema(config: RuntimeConfig | undefined): SchemaRegistry {
   if (config === undefined) return builtinSchema();
   const whole = wholeSchema();

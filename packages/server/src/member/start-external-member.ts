@@ -9,18 +9,18 @@ import type { Kv } from "@quorate/mvcc";
 import { listenKvSocket } from "@quorate/replica/kv-socket";
 import { ETCD_FLAGS, openExternalEtcd } from "@quorate/store-server/external-etcd";
 import { placeSocket } from "../workers/workers-plan.ts";
-import { identityOf, readCredentials, SETTLE_MS, serveMemberApi, untilStoreAnswers } from "./member-api.ts";
+import { identityOf, readCredentials, SETTLE_MS, serveMemberApi, untilStoreResponds } from "./member-api.ts";
 import type { Logger } from "./member-log.ts";
 import type { MemberOptions } from "./member-options.ts";
 import type { RunningApi } from "./serve-api.ts";
 import type { MemberHooks, RunningMember } from "./start-member.ts";
 import { StoreElection } from "./store-election.ts";
 
-/** Below the prefix, so that who may use the prefix only may do this as well. */
+/** Below the prefix, so that an etcd user limited to the prefix can take part in the leader election. */
 const LEADER_KEY = "/quorate/controllers-leader";
 /** As kube-apiserver's probe of etcd. */
 const PROBE_KEY = "/health";
-/** Below the prefix too, since one watch covers all of it, and in no resource's part of it. */
+/** Below the prefix too, since one watch covers all of it, and outside of every resource's key range. */
 const PROGRESS_KEY = "/quorate/watch-progress";
 
 async function sizeMetrics(kv: Kv): Promise<string> {
@@ -36,7 +36,7 @@ function openElection(options: MemberOptions, kv: Kv, log: Logger): StoreElectio
     kv,
     clock: new SystemClock(),
     log: (level, message, fields) => log[level](fields ?? {}, message),
-    key: options.door.keyPrefix + LEADER_KEY,
+    key: options.apiServer.keyPrefix + LEADER_KEY,
     identity: identityOf(options),
   });
 }
@@ -47,24 +47,24 @@ async function shareKv(kv: Kv) {
   return { place, server: await listenKvSocket(kv, place) };
 }
 
-/** Begins to serve; it is ready once the etcd answers. `options.externalStore` is given. */
+/** Begins to serve; it is ready once the etcd responds. `options.externalStore` is given. */
 export async function startExternalMember(
   options: MemberOptions,
   { log, leaderChanged }: MemberHooks,
 ): Promise<RunningMember> {
   const credentials = await readCredentials(options);
-  await checkPortFree(options.door.listen.host, options.door.listen.port, "--secure-port");
+  await checkPortFree(options.apiServer.listen.host, options.apiServer.listen.port, "--secure-port");
   const kv = await openExternalEtcd(options.externalStore!, ETCD_FLAGS, {
     note: (line) => log.info({ part: "etcd" }, line),
-    barrierKey: options.door.keyPrefix + PROBE_KEY,
-    progressKey: options.door.keyPrefix + PROGRESS_KEY,
+    barrierKey: options.apiServer.keyPrefix + PROBE_KEY,
+    progressKey: options.apiServer.keyPrefix + PROGRESS_KEY,
   });
   const shared = options.apiWorkers > 1 ? await shareKv(kv) : undefined;
   const givenUp = new AbortController();
   let election: StoreElection | undefined;
   const open = async (): Promise<RunningApi> => {
     const servers = options.externalStore!.servers.join(", ");
-    await untilStoreAnswers(kv, () => log.warn(`no answer from --etcd-servers ${servers} yet`));
+    await untilStoreResponds(kv, () => log.warn(`no answer from --etcd-servers ${servers} yet`));
     const leadership = openElection(options, kv, log);
     election = leadership;
     leadership.onChange(() => leaderChanged(leadership.isLeader ? options.name : undefined));

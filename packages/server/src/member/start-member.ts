@@ -1,6 +1,6 @@
 /**
- * One member, put together: the replica in its thread, the API server and the controllers on its Kv. Whatever
- * can be wrong with files and ports is found before the replica starts, so that a bad start changes nothing.
+ * Assembles one member: the replica in its thread, and the API server and controllers on its Kv. Files and
+ * ports are checked before the replica starts, so that a failed start changes nothing.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { hasCode } from "@quorate/base";
@@ -17,7 +17,7 @@ import {
   readCredentials,
   SETTLE_MS,
   serveMemberApi,
-  untilStoreAnswers,
+  untilStoreResponds,
 } from "./member-api.ts";
 import type { Logger } from "./member-log.ts";
 import type { MemberOptions } from "./member-options.ts";
@@ -30,18 +30,18 @@ export interface RunningMember {
   readonly leader: string | undefined;
   /** Resolves with the reason when the member can't go on; undefined after `stop`. */
   readonly ended: Promise<Error | undefined>;
-  /** Resolves once it answers requests. */
+  /** Resolves once it serves requests. */
   untilReady(): Promise<void>;
   stop(options?: { readonly transferLeadership?: boolean }): Promise<void>;
 }
 
-/** Where a member tells what happens. */
+/** Callbacks for a member's events. */
 export interface MemberHooks {
   readonly log: Logger;
   readonly leaderChanged: (leader: string | undefined) => void;
 }
 
-/** etcd's surface in the replica's thread, with etcd's limits. */
+/** Options of the etcd API in the replica's thread, with etcd's limits. */
 async function surfaceOf({ etcdClients, peers }: MemberOptions): Promise<EtcdSurfaceSettings | undefined> {
   if (!etcdClients) return undefined;
   const { tls: tlsFiles, isCertificateRequired, listenUrls } = etcdClients;
@@ -100,7 +100,7 @@ async function openApi(
   log: Logger,
   workers: MemberStore["workers"],
 ): Promise<RunningApi> {
-  await untilStoreAnswers(replica.kv, () => log.warn("no quorum yet: are the other members started?"));
+  await untilStoreResponds(replica.kv, () => log.warn("no quorum yet: are the other members started?"));
   const { members } = await replica.status();
   return serveMemberApi(options, credentials, log, {
     kv: replica.kv,
@@ -118,7 +118,7 @@ export async function startMember(options: MemberOptions, hooks: MemberHooks): P
   const { log } = hooks;
   const credentials = await readCredentials(options);
   await checkPeerCredentials(options);
-  await checkPortFree(options.door.listen.host, options.door.listen.port, "--secure-port");
+  await checkPortFree(options.apiServer.listen.host, options.apiServer.listen.port, "--secure-port");
   const leaders = new LeaderWatch((leader) => {
     log.info({ leader }, leader === undefined ? "nobody is known to lead" : `${leader} leads`);
     hooks.leaderChanged(leader);
@@ -126,7 +126,7 @@ export async function startMember(options: MemberOptions, hooks: MemberHooks): P
   const socket = options.apiWorkers > 1 ? placeSocket(options.dataDirectory) : undefined;
   const givenUp = new AbortController();
   const replicaOpening = openReplica(options, log, leaders, socket);
-  // While the replica opens in its thread, this one reads the API server's code.
+  // While the replica opens in its thread, this one loads the API server's code.
   const [replica] = await Promise.all([replicaOpening, import("./serve-api.ts")]);
   const [memberId, clusterId] = [replica.id.toString(16), replica.clusterId.toString(16)];
   log.info({ memberId, clusterId }, "the replica runs");
@@ -144,7 +144,7 @@ export async function startMember(options: MemberOptions, hooks: MemberHooks): P
     get leader() {
       return leaders.leader;
     },
-    // The replica's reason goes before what follows from it.
+    // The replica's error takes precedence over errors that it causes.
     ended: Promise.race([
       replica.exited,
       failedToOpen.then(async (error) => reasonOf(replica, error)),
@@ -163,15 +163,16 @@ export async function startMember(options: MemberOptions, hooks: MemberHooks): P
 }
 
 /**
- * Resolves after what is settled already: a member that is stopped while it opens does not wait for a quorum.
+ * Resolves after promises that are already settled: a member stopped during start-up does not wait for a
+ * quorum.
  */
 function settled(): Promise<undefined> {
   return new Promise((resolve) => setImmediate(() => resolve(undefined)));
 }
 
-/** Why the API could not be opened: the end of the replica where that is what it met. */
+/** Why the API server failed to start: the replica's error, if that was the cause. */
 async function reasonOf(replica: RunningReplica, error: Error): Promise<Error> {
-  // Its store ends a moment before its thread has said why.
+  // Its store ends a moment before its thread has reported why.
   const isEnding = hasCode(error, "STOPPED");
   const told = isEnding ? delay(LAST_WORD_MS, undefined, { ref: false }) : settled();
   return (await Promise.race([replica.exited, told])) ?? error;

@@ -1,15 +1,15 @@
 /**
  * Compacts the store's history as kube-apiserver does: what was the newest revision one interval ago is the
  * oldest kept, so that a revision is kept between one and two intervals. All API servers of a store,
- * kube-apiservers too, agree through one key, whose version counts the intervals: who is first writes and
- * compacts, the others learn of it.
+ * kube-apiservers too, coordinate through one key, whose version counts the intervals: the first to write it
+ * compacts.
  */
 
 import type { Log } from "@quorate/base";
 import { type Clock, hasCode, messageOf, type Timer } from "@quorate/base";
 import type { Kv, Revision } from "@quorate/mvcc";
 
-/** kube-apiserver's key, which lies outside of its prefix. */
+/** kube-apiserver's key, which is outside of its prefix. */
 const KEY = Buffer.from("compact_rev_key");
 
 /** What it needs. */
@@ -18,11 +18,11 @@ export interface StoreCompactorOptions {
   readonly clock: Clock;
   readonly log: Log;
   readonly intervalMs: number;
-  /** While it says so, rounds are left out. */
+  /** Compactions are skipped while it returns true. */
   readonly isPaused?: () => boolean;
 }
 
-/** Runs from its making until `stop`. */
+/** Runs from construction until `stop`. */
 export class StoreCompactor {
   readonly #options: StoreCompactorOptions;
   #timer: Timer | undefined;
@@ -57,13 +57,16 @@ export class StoreCompactor {
       await kv.compact({ revision });
       log("info", "the store's history is compacted", { revision });
     } catch (error) {
-      // Compacted meanwhile by somebody else: as good.
+      // Another server has already compacted.
       if (hasCode(error, "COMPACTED") || this.#isStopped) return;
       log("warn", "the store's history can't be compacted", { revision, why: messageOf(error) });
     }
   }
 
-  /** Where the store takes nothing that grows, compaction is what helps: everyone does it, without the note. */
+  /**
+   * Over quota the key can't be written, and compaction is the remedy: every server compacts without
+   * coordinating.
+   */
   async #goOnWithoutNote(error: unknown): Promise<boolean> {
     if (!hasCode(error, "NO_SPACE")) throw error;
     const found = await this.#options.kv.range({ key: KEY });
@@ -72,7 +75,7 @@ export class StoreCompactor {
     return true;
   }
 
-  /** Whether this round is ours to do; notes the round and the newest revision for the next. */
+  /** Whether this server compacts in this round; records the round and the newest revision for the next. */
   async #agree(revision: Revision): Promise<boolean> {
     const answer = await this.#options.kv.txn({
       compare: [{ key: KEY, target: "version", version: this.#round, result: "equal" }],

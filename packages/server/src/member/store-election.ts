@@ -1,9 +1,9 @@
 /**
- * Which of several API servers on one external store runs the controllers: the one that holds a key with a
- * lease, as etcd's own elections do it.
+ * Leader election among API servers on one external etcd. The holder of a key with a lease runs the
+ * controllers, as in etcd's own elections.
  *
- * Safety: it stops before its lease can have ended, counted from when it asked for the renewal that was
- * granted, never from when the answer came.
+ * Safety: the leader steps down before its lease can have expired. That time is counted from sending the last
+ * successful keep-alive, never from its response.
  */
 
 import type { Log } from "@quorate/base";
@@ -16,7 +16,7 @@ export interface StoreElectionOptions {
   readonly kv: Kv;
   readonly clock: Clock;
   readonly log: Log;
-  /** Holds the name of who leads. */
+  /** The key that holds the leader's name. */
   readonly key: string;
   /** Our name. */
   readonly identity: string;
@@ -24,7 +24,7 @@ export interface StoreElectionOptions {
 }
 
 const LEASE_SECONDS = 10;
-/** Renewals within a lease's time, and the part of it that is left for the others' clocks. */
+/** Keep-alives per TTL, and the share of the TTL reserved for clock drift. */
 const RENEWALS = 3;
 const AGAIN_MS = 1_000;
 const MARGIN = 0.2;
@@ -42,7 +42,7 @@ export class StoreElection implements Leadership {
   #endTimer: Timer | undefined;
   #watch: Watch | undefined;
 
-  /** Takes part from now on, until `stop`. */
+  /** Campaigns from now on, until `stop`. */
   constructor(options: StoreElectionOptions) {
     this.#options = options;
     this.#leaseMs = (options.leaseSeconds ?? LEASE_SECONDS) * 1_000;
@@ -59,7 +59,7 @@ export class StoreElection implements Leadership {
     return () => this.#listeners.delete(changed);
   }
 
-  /** Gives up the lead, so that another takes it at once. */
+  /** Resigns, so that another candidate takes over at once. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#timer?.cancel();
@@ -89,7 +89,7 @@ export class StoreElection implements Leadership {
     }
   }
 
-  /** Keeps the lease that we have, or takes a new one. */
+  /** Renews our lease, or grants a new one. */
   async #hasLease(): Promise<boolean> {
     const { kv } = this.#options;
     const isAlive = this.#lease !== 0n && (await kv.leaseKeepAlive(this.#lease)) > 0;
@@ -99,7 +99,7 @@ export class StoreElection implements Leadership {
     return false;
   }
 
-  /** Waits until the key is gone; looks now and then all the same, which also keeps our lease. */
+  /** Waits until the key is deleted. Also polls, which renews our lease. */
   #await(revision: number): void {
     const again = (): void => {
       if (this.#isStopped) return;
@@ -109,7 +109,7 @@ export class StoreElection implements Leadership {
     const batch = ({ changes }: { readonly changes: readonly { readonly type: string }[] }): void => {
       if (changes.some(({ type }) => type === "delete")) again();
     };
-    // A broken watch is no reason to hurry.
+    // A failed watch must not cause a busy loop.
     this.#watch = this.#options.kv.watch(
       { key: this.#key, startRevision: revision + 1, noPut: true },
       { batch, closed: () => {} },
@@ -145,7 +145,7 @@ export class StoreElection implements Leadership {
     this.#setLeader(true);
   }
 
-  /** Goes on to lead while the lease still holds for sure. */
+  /** Remains leader while the lease is certain to be valid. */
   #failed(error: unknown): void {
     if (this.#isStopped) return;
     const { log } = this.#options;

@@ -1,12 +1,12 @@
 /**
- * A login that works once, as it lies in the store until somebody uses it: a token, and the hash of the code
- * that gives it out. Every member of the cluster can give it out, and only one of them does.
+ * A one-time login, stored as a Secret until it is used: a token, and the hash of the code that redeems it.
+ * Any member can redeem it, and only one succeeds.
  *
  *   code of the link: <id>.<secret>   ->   Secret kube-system/quorate-login-<id>
  */
 import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
 
-/** Where logins lie. */
+/** The namespace of login Secrets. */
 export const LOGIN_NAMESPACE = "kube-system";
 /** The type of such Secrets. */
 export const LOGIN_TYPE = "quorate.io/login";
@@ -40,7 +40,7 @@ export function loginName(id: string): string {
   return `quorate-login-${id}`;
 }
 
-/** Whether the code's secret opens the login now. */
+/** Whether the code's secret matches a login that has not expired. */
 export function opens({ hash, expires }: LoginData, secret: string, nowMs: number): boolean {
   const [given, wanted] = [Buffer.from(hashOf(secret)), Buffer.from(hash)];
   return given.length === wanted.length && timingSafeEqual(given, wanted) && nowMs < Number(expires);

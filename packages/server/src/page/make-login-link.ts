@@ -1,4 +1,4 @@
-/** Makes the link that opens the live page for somebody, once. */
+/** Creates a one-time login link for the live page. */
 import { CodedError } from "@quorate/base";
 import { ApiClient } from "@quorate/client/api-client";
 import {
@@ -14,16 +14,16 @@ import { READ_ONLY_ROLE } from "./default-role.ts";
 import { LOGIN_NAMESPACE, LOGIN_TYPE, loginName, makeCode } from "./login-secret.ts";
 import { readOnlyRules } from "./read-only-role.ts";
 
-/** Whom the link lets in, and for how long. */
+/** The role and lifetime of the login. */
 export interface LoginLinkOptions {
   /** Where the page is served: `https://host:port`. */
   readonly server: string;
-  /** A cluster role, which says what the token may do. */
+  /** The ClusterRole that the token is bound to. */
   readonly role: string;
   readonly lastsSeconds: number;
 }
 
-/** How long a link waits to be used. */
+/** How long an unused link is valid. */
 const LINK_MS = 10 * 60_000;
 const SECRETS = `/api/v1/namespaces/${LOGIN_NAMESPACE}/secrets`;
 const RBAC = "rbac.authorization.k8s.io";

@@ -1,6 +1,6 @@
 /**
- * The live page on a member's port: its files and its login, which are open to everybody and show nothing of
- * the cluster, and what it asks for beside the API. All else it gets as whoever has logged in.
+ * The live page's endpoints: its static files and login, which need no authentication and expose no cluster
+ * data, and the endpoints that it uses besides the API. All other requests run as the logged-in user.
  */
 import type { HostAnswer, HostEndpoint } from "@quorate/apiserver";
 import type { Clock } from "@quorate/base";
@@ -10,18 +10,18 @@ import { PAGE_FILES } from "@quorate/page";
 import type { ObjectStores } from "@quorate/registry";
 import { LOGIN_NAMESPACE, LOGIN_TYPE, type LoginData, loginName, opens, readCode } from "./login-secret.ts";
 
-/** What the endpoints stand on. */
-export interface PageGround {
+/** The dependencies of the endpoints. */
+export interface PageDependencies {
   readonly stores: ObjectStores;
   readonly clock: Clock;
-  /** The members and how they are, as JSON; absent: there is one, of which nothing is known. */
+  /** The status of all members, as JSON; absent: a single member without status. */
   readonly members?: () => Promise<string>;
 }
 
 const ROOT = "/ui";
 const LOGIN = `${ROOT}/login`;
 const JSON_TYPE = "application/json";
-/** Only what comes from here runs, and nobody frames it. */
+/** Content Security Policy: only same-origin scripts, and no framing. */
 const HEADERS = {
   "content-security-policy":
     "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; " +
@@ -35,8 +35,8 @@ const pathOf = (name: string) => (name === "" ? ROOT : `${ROOT}/${name}`);
 /** Paths that need no login. */
 export const OPEN_PAGE_PATHS: readonly string[] = [...PAGE_FILES.map(({ name }) => pathOf(name)), LOGIN];
 
-/** All of them. */
-export function pageEndpoints({ stores, clock, members }: PageGround): readonly HostEndpoint[] {
+/** All endpoints of the live page. */
+export function pageEndpoints({ stores, clock, members }: PageDependencies): readonly HostEndpoint[] {
   const files = PAGE_FILES.map(
     ({ name, type, read }): HostEndpoint => ({
       method: "get",
@@ -56,7 +56,7 @@ export function pageEndpoints({ stores, clock, members }: PageGround): readonly 
   ];
 }
 
-/** Gives the token out and forgets it; whoever deletes the login first has it. */
+/** Redeems a login. The request that deletes the Secret first gets the token. */
 async function logIn(stores: ObjectStores, clock: Clock, body: Buffer): Promise<HostAnswer> {
   const code = readCode(codeIn(body));
   const secrets = stores.store("", "secrets");

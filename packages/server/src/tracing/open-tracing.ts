@@ -8,17 +8,17 @@ import { attributeFields, spansOf } from "./spans.ts";
 /** What --tracing-config-file says. */
 export interface TracingSettings {
   readonly collector: CollectorAddress;
-  /** Of requests whose clients don't choose. */
+  /** The sampling rate of requests without a sampling decision. */
   readonly samplesPerMillion: number;
 }
 
-/** A tracer at work. */
+/** A running tracer. */
 export interface RunningTracer extends RequestTracer {
-  /** Sends what is left. */
+  /** Flushes the remaining spans. */
   close(): Promise<void>;
 }
 
-/** `serverId` tells this server apart from others. */
+/** `serverId` identifies this server in the spans. */
 export function openTracing(settings: TracingSettings, serverId: string, log: Log): RunningTracer {
   const sampler = new SpanSampler(settings.samplesPerMillion);
   const resource = attributeFields(1, { "service.name": "apiserver", "service.instance.id": serverId });

@@ -1,6 +1,6 @@
 /**
- * Sends spans to a collector by OTLP over gRPC, without TLS, in batches. A collector that is away costs the
- * spans that no longer fit, never a request.
+ * Sends spans to a collector by OTLP over gRPC, without TLS, in batches. While the collector is down, spans
+ * beyond the buffer are dropped; requests never wait.
  */
 import { type ClientHttp2Session, connect } from "node:http2";
 import { connect as connectSocket } from "node:net";
@@ -15,7 +15,7 @@ export type CollectorAddress =
   | { readonly path: string };
 
 const EXPORT = "/opentelemetry.proto.collector.trace.v1.TraceService/Export";
-/** As the reference's exporter. */
+/** As kube-apiserver's exporter. */
 const BATCH_SPANS = 512;
 const SPANS_MAX = 2_048;
 const PAUSE_MS = 5_000;
@@ -71,7 +71,7 @@ export class SpanExporter {
     this.#sending = undefined;
   }
 
-  /** Sends what is left. */
+  /** Flushes the remaining spans. */
   async close(): Promise<void> {
     await Promise.race([this.flush(), new Promise<void>((resolve) => startTimer(LAST_MS, resolve))]);
     this.#session?.destroy();
@@ -115,7 +115,7 @@ export class SpanExporter {
       const host = "path" in address ? "localhost" : address.host;
       const at = host.includes(":") ? `[${host}]` : host;
       this.#session = connect(`http://${at}`, { createConnection: () => connectSocket(address) });
-      // Its requests hear of it too.
+      // Its streams get the error too.
       this.#session.on("error", () => {});
       this.#session.unref();
     }

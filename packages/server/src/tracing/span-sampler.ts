@@ -1,6 +1,6 @@
 /**
- * Which requests are traced, as the reference chooses: a trusted client's word counts where it gives one,
- * else chance, by the trace's id, so that all who see it choose alike.
+ * Samples requests as kube-apiserver does: by a trusted client's `traceparent` if there is one, else by a
+ * ratio of the trace ID, so that all services decide alike.
  */
 import { randomBytes } from "node:crypto";
 import type { TraceContext } from "@quorate/apiserver";
@@ -23,7 +23,7 @@ function parse(text: string | undefined): Parent | undefined {
   return { traceId, spanId, isSampled: (Number.parseInt(flags, 16) & SAMPLED) !== 0 };
 }
 
-/** Chooses; `perMillion` of those that bring no word of their own. */
+/** Samples `perMillion` of the requests that bring no sampling decision. */
 export class SpanSampler {
   readonly #bound: bigint;
 

@@ -1,6 +1,6 @@
 /**
  * A request's record as OpenTelemetry spans (opentelemetry.proto.trace.v1): one for the request, one for each
- * stage of it, one for each webhook and policy. They say what `quorate why` says.
+ * stage of it, one for each webhook and policy. They show the same data as `quorate why`.
  */
 import { randomBytes } from "node:crypto";
 import type { RequestRecord, TraceContext } from "@quorate/apiserver";
@@ -9,7 +9,7 @@ import { fixedField, lengthField, numberField } from "./protobuf.ts";
 type Attributes = Readonly<Record<string, string | number>>;
 type StageName = RequestRecord["stages"][number]["name"];
 
-/** The reference's names, where it has a span for the same. */
+/** kube-apiserver's names, where it has a span for the same. */
 const STAGE_NAMES: Readonly<Partial<Record<StageName, string>>> = {
   identification: "authentication",
   queue: "priorityandfairness",

@@ -1,6 +1,6 @@
 /**
- * One API worker as its member's process sees it: a process that gets connections of the shared port. It is
- * brought back when it dies unasked, at once the first time and later with growing pauses.
+ * Supervises one API worker: a process that gets connections of the shared port. After a crash it is
+ * restarted, at once the first time and then with exponential backoff.
  */
 import cluster, { type Worker } from "node:cluster";
 import { EventEmitter } from "node:events";
@@ -9,23 +9,23 @@ import type { Collected, FromWorker, ToWorker, WorkerReport, WorkerSettings } fr
 
 const FIRST_PAUSE_MS = 100;
 const LONGEST_PAUSE_MS = 15_000;
-/** A worker that has served so long has overcome what stopped it before. */
+/** After serving this long, a worker's backoff is reset. */
 const SETTLED_MS = 30_000;
-/** Bound: how long it may take beyond the grace of its requests. */
+/** Bound: how long it may take beyond the grace period of its requests. */
 const STOP_MS = 2_000;
 const REPORT_MS = 2_000;
 
 interface WorkerEvents {
   ready: [port: number];
-  /** It said why it can't serve. */
+  /** It reported why it can't serve. */
   failed: [error: CodedError];
-  /** It ended unasked, and is brought back after the pause. */
+  /** It crashed, and is restarted after the backoff. */
   died: [how: string, pauseMs: number];
-  /** It asks for something of all. */
+  /** It requests data collected from all workers. */
   collect: [what: Collected, answer: (text: string | undefined) => void];
 }
 
-/** Starts, brings back and stops the process; emits what happens to it. */
+/** Starts, restarts and stops the process; emits its events. */
 export class ApiWorkerProcess extends EventEmitter<WorkerEvents> {
   readonly number: number;
   readonly #settings: () => WorkerSettings;
@@ -40,7 +40,7 @@ export class ApiWorkerProcess extends EventEmitter<WorkerEvents> {
   #nextReport = 1;
   #restarts = 0;
 
-  /** `settings` are asked for with every start of a process. */
+  /** `settings` is called at every start of a process. */
   constructor(number: number, settings: () => WorkerSettings) {
     super();
     this.number = number;
@@ -52,7 +52,7 @@ export class ApiWorkerProcess extends EventEmitter<WorkerEvents> {
     return this.#isReady;
   }
 
-  /** How often it was brought back. */
+  /** How often it was restarted. */
   get restarts(): number {
     return this.#restarts;
   }
@@ -81,14 +81,14 @@ export class ApiWorkerProcess extends EventEmitter<WorkerEvents> {
     this.#send(worker, { type: "start", settings: this.#settings() });
   }
 
-  /** Says it to the worker, if there is one. */
+  /** Sends a message to the worker, if it is running. */
   tell(message: ToWorker): void {
     if (this.#worker) this.#send(this.#worker, message);
   }
 
   /**
-   * What it says of itself, with its slow requests on demand; undefined where it does not serve, or does not
-   * answer in time.
+   * The worker's report, optionally with its slow requests; undefined if it is down or does not respond in
+   * time.
    */
   report(hasRequests = false): Promise<WorkerReport | undefined> {
     if (!this.#isReady) return Promise.resolve(undefined);
@@ -105,7 +105,7 @@ export class ApiWorkerProcess extends EventEmitter<WorkerEvents> {
     });
   }
 
-  /** Lets its requests end and resolves once the process has ended, by force where that takes too long. */
+  /** Drains its requests and resolves once the process has ended, by force where that takes too long. */
   async stop(graceMs: number | undefined): Promise<void> {
     this.#isStopping = true;
     clearTimeout(this.#restartTimer);
@@ -115,7 +115,7 @@ export class ApiWorkerProcess extends EventEmitter<WorkerEvents> {
     timer.cancel();
   }
 
-  /** Ends it at once; it is not brought back. */
+  /** Kills it without a restart. */
   kill(): void {
     this.#isStopping = true;
     clearTimeout(this.#restartTimer);
@@ -123,7 +123,7 @@ export class ApiWorkerProcess extends EventEmitter<WorkerEvents> {
   }
 
   #send(worker: Worker, message: ToWorker): void {
-    // Whether it was taken shows in what follows: the worker's answer, or its end.
+    // A failed send needs no handling: the worker either responds or exits.
     if (worker.isConnected()) worker.send(message, () => {});
   }
 

@@ -1,7 +1,7 @@
 /**
  * A process that serves the API on the port that its member's process holds: its own object stores and watch
  * cache, on the member's Kv over a socket. It ends with the member's process, and when the store's connection
- * ends; the member brings it back where that was not meant.
+ * ends; the member restarts it after an unexpected exit.
  */
 import { type ClientActivity, type FlowView, HostMetrics, type RequestRecord } from "@quorate/apiserver";
 import type { Log } from "@quorate/base";
@@ -12,7 +12,7 @@ import { giveBackMemory } from "@quorate/host/give-back-memory";
 import { keepCompiledCode } from "@quorate/host/keep-compiled-code";
 import { tuneEngine } from "@quorate/host/tune-engine";
 import { connectKvSocket } from "@quorate/replica/kv-socket";
-import { type FrontDoor, openFrontDoor, openStores } from "../member/front-door.ts";
+import { type ApiServerHandle, openApiServer, openStores } from "../member/api-server.ts";
 import { ImportGuard } from "../member/import-guard.ts";
 import { openLog } from "../member/member-log.ts";
 import { openEncryptionOf } from "../member/open-encryption.ts";
@@ -22,7 +22,7 @@ import type { Collected, FromWorker, ToWorker, WorkerSettings } from "./worker-m
 const delay = new EventLoopDelay();
 const collecting = new Map<number, (text: string | undefined) => void>();
 let nextCollect = 1;
-let door: FrontDoor | undefined;
+let handle: ApiServerHandle | undefined;
 let isStopping = false;
 let closeStores: () => Promise<void> = async () => {};
 
@@ -33,7 +33,7 @@ function tell(message: FromWorker): Promise<void> {
   });
 }
 
-/** Something of all processes, which the member's process gathers. */
+/** Data of all processes, collected by the member's process. */
 async function collect(what: Collected): Promise<string> {
   const id = nextCollect++;
   const text = await new Promise<string | undefined>((resolve) => {
@@ -72,18 +72,18 @@ async function start(settings: WorkerSettings): Promise<void> {
   const collectFlows = async () => JSON.parse(await collect("flows")) as FlowView[];
   const collectRequests = async () => JSON.parse(await collect("requests")) as RequestRecord[];
   const collectActivity = async () => JSON.parse(await collect("activity")) as ClientActivity[];
-  const ground = { kv, schema, stores, clock, random, log, encryption, metrics };
+  const dependencies = { kv, schema, stores, clock, random, log, encryption, metrics };
   const members = () => collect("members");
-  door = await openFrontDoor(settings, {
-    ...ground,
+  handle = await openApiServer(settings, {
+    ...dependencies,
     collectMetrics,
     collectFlows,
     collectRequests,
     collectActivity,
     members,
   });
-  if (settings.isBootstrapped) door.bootstrapDone();
-  await tell({ type: "ready", port: door.server.port });
+  if (settings.isBootstrapped) handle.bootstrapDone();
+  await tell({ type: "ready", port: handle.server.port });
   keepCompiledCode();
   tuneEngine("api");
   await giveBackMemory();
@@ -91,27 +91,27 @@ async function start(settings: WorkerSettings): Promise<void> {
 
 async function stop(graceMs: number | undefined): Promise<void> {
   isStopping = true;
-  await door?.server.stop({ graceMs });
+  await handle?.server.stop({ graceMs });
   await closeStores();
   process.exit(0);
 }
 
 async function report(id: number, hasRequests: boolean): Promise<void> {
-  const metrics = (await door?.server.metrics()) ?? [];
-  const flows = door?.server.flows();
+  const metrics = (await handle?.server.metrics()) ?? [];
+  const flows = handle?.server.flows();
   const delaySeconds = delay.takeP999();
   const requests =
-    hasRequests && door ? { requests: door.server.requests(), activity: door.server.activity() } : {};
+    hasRequests && handle ? { requests: handle.server.requests(), activity: handle.server.activity() } : {};
   const report = { metrics, delaySeconds, flows, ...requests };
   await tell({ type: "reported", id, report });
 }
 
 async function hear(message: ToWorker): Promise<void> {
   if (message.type === "start") await start(message.settings);
-  else if (message.type === "bootstrap-done") door?.bootstrapDone();
-  else if (message.type === "stop-coming") door?.stopComing();
-  else if (message.type === "renew-tls") door?.server.renewTls(message.tls);
-  else if (message.type === "renew-keys") door?.renewKeys(message.keys);
+  else if (message.type === "bootstrap-done") handle?.bootstrapDone();
+  else if (message.type === "shutting-down") handle?.markShuttingDown();
+  else if (message.type === "renew-tls") handle?.server.renewTls(message.tls);
+  else if (message.type === "renew-keys") handle?.renewKeys(message.keys);
   else if (message.type === "report") await report(message.id, message.hasRequests);
   else if (message.type === "stop") await stop(message.graceMs);
   else {
@@ -129,5 +129,6 @@ async function fail(error: unknown): Promise<never> {
 process.on("message", (message: ToWorker) => {
   hear(message).catch(fail);
 });
-// A terminal and a service manager signal every process of a group: the member's own says when to end.
+// A terminal and a service manager signal every process of a group: only the member's process decides when a
+// worker exits.
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, () => {});

@@ -1,10 +1,10 @@
 /**
  * The API server in several processes on one port, which uses more cores. This process holds the port and
  * hands each connection to the next worker in turn, so that a few long HTTP/2 connections are spread evenly
- * and what a dead worker has not taken goes to another. Each worker holds a watch cache of its own and speaks
- * Kv to the store over a socket; this process runs the controllers.
+ * and what a dead worker has not taken goes to another. Each worker holds a watch cache of its own and
+ * reaches the store's Kv over a socket; this process runs the controllers.
  *
- * Bound: seats, limits of requests in flight and memory for them are shared out among the workers.
+ * Bound: seats, limits of requests in flight and memory for them are divided among the workers.
  */
 
 import cluster from "node:cluster";
@@ -14,8 +14,8 @@ import type { Log } from "@quorate/base";
 import { CodedError, messageOf } from "@quorate/base";
 import { logConnectionLimits } from "@quorate/base/connection-budget";
 import type { ServiceAccountKeys } from "@quorate/cluster-pki/read-credentials";
-import type { FrontDoor } from "../member/front-door.ts";
-import { type FrontDoorSettings, frontDoorSettings } from "../member/front-door-settings.ts";
+import type { ApiServerHandle } from "../member/api-server.ts";
+import { type ApiServerSettings, pickApiServerSettings } from "../member/api-server-settings.ts";
 import { ApiWorkerProcess } from "./api-worker-process.ts";
 import { boundHandovers } from "./bound-handovers.ts";
 import { collectedMetrics } from "./collected-metrics.ts";
@@ -23,7 +23,7 @@ import { shareOut } from "./share-out.ts";
 import type { Collected } from "./worker-messages.ts";
 import type { WorkersPlan } from "./workers-plan.ts";
 
-/** What the workers' host gives. */
+/** What the member's process provides to the workers. */
 export interface WorkersHost {
   readonly log: Log;
   readonly storeMetrics: ((delays?: readonly number[]) => Promise<string>) | undefined;
@@ -44,26 +44,26 @@ function prepareCluster(): void {
 }
 
 /** All workers of this process's member. */
-export class ApiWorkers implements FrontDoor {
+export class ApiWorkers implements ApiServerHandle {
   readonly #host: WorkersHost;
   readonly #workers: readonly ApiWorkerProcess[];
   readonly #ownMetrics: () => Promise<MetricsSnapshot>;
   readonly #ended = Promise.withResolvers<undefined>();
-  readonly #listen: FrontDoorSettings["listen"];
-  #tls: FrontDoorSettings["tls"];
-  #serviceAccounts: FrontDoorSettings["serviceAccounts"];
+  readonly #listen: ApiServerSettings["listen"];
+  #tls: ApiServerSettings["tls"];
+  #serviceAccounts: ApiServerSettings["serviceAccounts"];
   #isBootstrapped = false;
   #isStopComing = false;
   #port = 0;
   #stopped: Promise<void> | undefined;
 
-  private constructor(settings: FrontDoorSettings, plan: WorkersPlan, host: WorkersHost) {
+  private constructor(settings: ApiServerSettings, plan: WorkersPlan, host: WorkersHost) {
     this.#host = host;
     this.#listen = settings.listen;
     this.#tls = settings.tls;
     this.#serviceAccounts = settings.serviceAccounts;
     this.#ownMetrics = processMetrics();
-    const whole = frontDoorSettings(settings);
+    const whole = pickApiServerSettings(settings);
     this.#workers = Array.from({ length: plan.count }, (_, index) => {
       const number = index + 1;
       return new ApiWorkerProcess(number, () => ({
@@ -80,7 +80,7 @@ export class ApiWorkers implements FrontDoor {
   }
 
   /** Resolves once all workers serve; rejects with the reason of one that can't, and leaves none behind. */
-  static async start(settings: FrontDoorSettings, plan: WorkersPlan, host: WorkersHost): Promise<ApiWorkers> {
+  static async start(settings: ApiServerSettings, plan: WorkersPlan, host: WorkersHost): Promise<ApiWorkers> {
     prepareCluster();
     boundHandovers();
     logConnectionLimits((message) => host.log("warn", message));
@@ -106,9 +106,9 @@ export class ApiWorkers implements FrontDoor {
     for (const worker of this.#workers) worker.tell({ type: "bootstrap-done" });
   }
 
-  stopComing(): void {
+  markShuttingDown(): void {
     this.#isStopComing = true;
-    for (const worker of this.#workers) worker.tell({ type: "stop-coming" });
+    for (const worker of this.#workers) worker.tell({ type: "shutting-down" });
   }
 
   #open(signal: AbortSignal): Promise<unknown> {
@@ -135,9 +135,9 @@ export class ApiWorkers implements FrontDoor {
     worker.on("ready", (port) => {
       this.#port = port;
       log("info", "an API worker serves", { worker: number, workerPid: worker.pid });
-      // What was said while it started.
+      // Replay what changed while it was starting.
       if (this.#isBootstrapped) worker.tell({ type: "bootstrap-done" });
-      if (this.#isStopComing) worker.tell({ type: "stop-coming" });
+      if (this.#isStopComing) worker.tell({ type: "shutting-down" });
       worker.tell({ type: "renew-tls", tls: this.#tls });
     });
     worker.on("failed", ({ message }) =>

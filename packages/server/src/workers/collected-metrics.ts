@@ -1,8 +1,8 @@
-/** The metrics of a member whose API is served by several processes: their sums, and who has done what. */
+/** The metrics of a member whose API is served by several processes: their sums, and per-worker figures. */
 import { type MetricsSnapshot, mergeMetrics } from "@quorate/apiserver";
 import type { WorkerReport } from "./worker-messages.ts";
 
-/** A worker, and what it says of itself; no report where it does not serve. */
+/** A worker, and its report, which is absent while it is down. */
 export interface ReportedWorker {
   readonly worker: { readonly number: number; readonly restarts: number };
   readonly report: WorkerReport | undefined;
@@ -21,17 +21,17 @@ function sumOf(report: WorkerReport | undefined, name: string): number | undefin
 }
 
 const ROWS: readonly Row[] = [
-  ["quorate_api_worker_up", "gauge", "Whether the worker serves.", ({ report }) => (report ? 1 : 0)],
+  ["quorate_api_worker_up", "gauge", "Whether the API worker is serving.", ({ report }) => (report ? 1 : 0)],
   [
     "quorate_api_worker_restarts_total",
     "counter",
-    "How often the worker was brought back.",
+    "Number of restarts of the API worker.",
     ({ worker }) => worker.restarts,
   ],
   [
     "quorate_api_worker_requests_total",
     "counter",
-    "Requests that the worker has answered.",
+    "Number of requests that the API worker has served.",
     ({ report }) => sumOf(report, "apiserver_request_total"),
   ],
   [

@@ -2,8 +2,8 @@
 import { DEFAULT_LIMITS, type Limits } from "@quorate/apiserver";
 
 /**
- * A worker's part, so that all together let in what was asked for; none lets in nothing. Seats of priority
- * levels are parted where they are given out, by `seatPart`.
+ * One worker's share of the limits, so that all together admit the configured amount; no share is zero. APF
+ * seats are divided where they are assigned, by `seatPart`.
  */
 export function shareOut(limits: Partial<Limits> | undefined, part: Limits["seatPart"]): Partial<Limits> {
   const { readingInFlightMax, mutatingInFlightMax, requestBytesMax, isFair } = {

@@ -1,4 +1,4 @@
-/** What a member's process and its API workers tell each other over Node's message channel. */
+/** The IPC messages between a member's process and its API workers. */
 import type {
   ClientActivity,
   FlowView,
@@ -8,32 +8,32 @@ import type {
 } from "@quorate/apiserver";
 import type { ServiceAccountKeys } from "@quorate/cluster-pki/read-credentials";
 import type { KvSocketAddress } from "@quorate/replica";
-import type { FrontDoorSettings } from "../member/front-door-settings.ts";
+import type { ApiServerSettings } from "../member/api-server-settings.ts";
 import type { WorkersPlan } from "./workers-plan.ts";
 
 /** All that a worker needs. */
-export interface WorkerSettings extends FrontDoorSettings {
-  /** From 1 on; a worker that takes a dead one's place has its number. */
+export interface WorkerSettings extends ApiServerSettings {
+  /** Starts at 1; a restarted worker keeps its number. */
   readonly number: number;
   readonly socket: KvSocketAddress;
   readonly logging: WorkersPlan["log"];
-  /** A fresh cluster's objects are there already. */
+  /** The bootstrap objects already exist. */
   readonly isBootstrapped: boolean;
 }
 
-/** What one process can be asked about all. */
+/** What a worker can request from all workers. */
 export type Collected = "metrics" | "flows" | "members" | "requests" | "activity";
 
-/** What a worker says of itself. */
+/** A worker's metrics and state. */
 export interface WorkerReport {
   readonly metrics: MetricsSnapshot;
-  /** Absent where priority and fairness is off. */
+  /** Absent if APF is off. */
   readonly flows?: FlowView;
-  /** Where the time of its slow requests went; only where that was asked for. */
+  /** The timings of its slow requests; only on request. */
   readonly requests?: readonly RequestRecord[];
-  /** Who writes and watches; together with `requests`. */
+  /** Its writers and watchers; sent together with `requests`. */
   readonly activity?: readonly ClientActivity[];
-  /** How late its event loop was since the last report, as `EventLoopDelay` counts. */
+  /** Its event loop delay since the last report, as `EventLoopDelay` measures it. */
   readonly delaySeconds: number;
 }
 
@@ -41,12 +41,12 @@ export interface WorkerReport {
 export type ToWorker =
   | { readonly type: "start"; readonly settings: WorkerSettings }
   | { readonly type: "bootstrap-done" }
-  | { readonly type: "stop-coming" }
+  | { readonly type: "shutting-down" }
   | { readonly type: "renew-tls"; readonly tls: Parameters<RunningApiServer["renewTls"]>[0] }
   | { readonly type: "renew-keys"; readonly keys: ServiceAccountKeys }
-  /** Asks for a report. */
+  /** Requests a report. */
   | { readonly type: "report"; readonly id: number; readonly hasRequests: boolean }
-  /** Answers `collect`; without a text where that failed. */
+  /** The response to `collect`; without a string if that failed. */
   | { readonly type: "collected"; readonly id: number; readonly text?: string }
   /** Drains and ends. */
   | { readonly type: "stop"; readonly graceMs: number | undefined };
@@ -57,5 +57,5 @@ export type FromWorker =
   /** It can't serve; its process ends after this. */
   | { readonly type: "failed"; readonly code: string; readonly message: string }
   | { readonly type: "reported"; readonly id: number; readonly report: WorkerReport }
-  /** Asks for something of all workers, as text. */
+  /** Requests data of all workers, as a string. */
   | { readonly type: "collect"; readonly id: number; readonly what: Collected };

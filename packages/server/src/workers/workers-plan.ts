@@ -11,13 +11,13 @@ export interface WorkersPlan {
   readonly count: number;
   /** Where the store is served to them. */
   readonly socket: KvSocketAddress;
-  /** How they log: etcd's level, the member's name, and the form where it was asked for. */
+  /** Their log settings: level, member name and optional format. */
   readonly log: { readonly level: string; readonly member: string; readonly format?: LogFormat };
-  /** Gives the start up. */
+  /** Aborts the start. */
   readonly signal: AbortSignal;
 }
 
-/** Bound: more would be caught in handing changes to each of them. */
+/** Bound: with more, sending every change to each worker would dominate. */
 export const API_WORKERS_MAX = 64;
 
 const SECRET_BYTES = 32;
@@ -39,7 +39,7 @@ export function placeSocket(dataDirectory?: string): KvSocketAddress {
   if (wanted !== undefined && Buffer.byteLength(wanted) <= SOCKET_PATH_BYTES_MAX) {
     return { path: wanted, secret };
   }
-  // The folder is the user's alone.
+  // Only the owner can access the directory.
   const folder = mkdtempSync(join(tmpdir(), "quorate-"));
   process.once("exit", () => rmSync(folder, { recursive: true, force: true }));
   return { path: join(folder, SOCKET_NAME), secret };

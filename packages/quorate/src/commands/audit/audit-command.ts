@@ -9,7 +9,7 @@ import type { EventFilterOptions } from "./event-filter.ts";
 
 const LOOK_MS = 250;
 const DEFAULT_TAIL = 20;
-/** Where one looks for a log that nobody has named. */
+/** Default locations of the audit log. */
 const USUAL_PLACES = [".quorate/audit.log", "audit.log", "/var/log/quorate/audit.log"];
 
 interface TailFlags extends Omit<EventFilterOptions, "slowerMs"> {
@@ -38,7 +38,7 @@ async function findLog(given: string | undefined): Promise<string> {
   throw new CodedError("AUDIT_LOG_NOT_FOUND", `${where}: ${hint}`);
 }
 
-/** Writes lines as they come; the day is said where it changes. */
+/** Prints events as they arrive, with a date line when the day changes. */
 function printer(isText: boolean, render: typeof import("./event-line.ts")) {
   const hasColor = process.stdout.isTTY === true;
   let day = new Date().toDateString();
@@ -47,7 +47,7 @@ function printer(isText: boolean, render: typeof import("./event-line.ts")) {
       process.stdout.write(`${escapeControlCharacters(line.trimEnd(), "json")}\n`);
       return;
     }
-    // Requests are told once they have an answer.
+    // A request is printed once it has a response.
     if (event.stage === "RequestReceived") return;
     const eventDay = new Date(event.stageTimestamp).toDateString();
     if (eventDay !== day) process.stdout.write(`${render.dayLine(event, hasColor)}\n`);
@@ -108,15 +108,15 @@ async function tail(given: string | undefined, flags: TailFlags): Promise<void> 
 function tailCommand(): Command {
   return new Command("tail")
     .description("show the newest events of an audit log")
-    .argument("[file]", `the log, as --audit-log-path names it (default: ${USUAL_PLACES.join(", or ")})`)
-    .option("-f, --follow", "go on with what is recorded from now on, also in the next file", false)
-    .option("-n, --tail <events>", "how many of the last events (0: all)", integer(0), DEFAULT_TAIL)
-    .option("--user <names>", "only by these, or in their names; * stands for any text", list)
-    .option("--verb <verbs>", "only these, like create,delete", list)
-    .option("--resource <names>", "only about these, like secrets, pods/exec or deployments.apps", list)
-    .option("--namespace <names>", "only in these", list)
-    .option("--code <codes>", "only with these answers, like 403 or 5xx", codes)
-    .option("--slower <duration>", "only what took longer, like 500ms", duration)
+    .argument("[file]", `the file of --audit-log-path (default: ${USUAL_PLACES.join(", or ")})`)
+    .option("-f, --follow", "stream new events, also across log rotation", false)
+    .option("-n, --tail <events>", "number of recent events to show (0: all)", integer(0), DEFAULT_TAIL)
+    .option("--user <names>", "only these users, also when impersonated; * is a wildcard", list)
+    .option("--verb <verbs>", "only these verbs, like create,delete", list)
+    .option("--resource <names>", "only these resources, like secrets, pods/exec or deployments.apps", list)
+    .option("--namespace <names>", "only these namespaces", list)
+    .option("--code <codes>", "only these response codes, like 403 or 5xx", codes)
+    .option("--slower <duration>", "only requests slower than this, like 500ms", duration)
     .option(
       "-o, --output <form>",
       "text or json (default: text at a terminal, else json)",
@@ -127,7 +127,5 @@ function tailCommand(): Command {
 
 /** The command with its verbs. */
 export function auditCommand(): Command {
-  return new Command("audit")
-    .description("read what was asked of the API, and by whom")
-    .addCommand(tailCommand());
+  return new Command("audit").description("read audit logs").addCommand(tailCommand());
 }

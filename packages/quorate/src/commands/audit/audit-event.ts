@@ -1,6 +1,6 @@
-/** Events of an audit log (audit.k8s.io/v1), as far as commands look at them. */
+/** Events of an audit log (audit.k8s.io/v1), as far as commands read them. */
 
-/** Who asked, or in whose name. */
+/** The requesting or the impersonated user. */
 export interface EventUser {
   readonly username?: string;
   readonly groups?: readonly string[];
@@ -27,7 +27,7 @@ export interface AuditEvent {
   readonly annotations?: Readonly<Record<string, string>>;
 }
 
-/** undefined for what is no event, as a line that a full disk has cut. */
+/** Undefined for a line that is not an event, such as one truncated by a full disk. */
 export function parseAuditEvent(line: string): AuditEvent | undefined {
   if (!line.startsWith("{")) return undefined;
   try {

@@ -1,6 +1,6 @@
 /**
- * An audit log with the files that it was before: `audit.log`, `audit-2026-01-31T12-00-00.000.log`, older
- * ones perhaps compressed. The newest events are found from the end, so that a large log answers at once.
+ * An audit log with its rotated files: `audit.log`, `audit-2026-01-31T12-00-00.000.log`, older ones perhaps
+ * compressed. The newest events are found from the end, so that a large log is read quickly.
  */
 import { createReadStream } from "node:fs";
 import { open, readdir, stat } from "node:fs/promises";

@@ -1,7 +1,7 @@
-/** Which events of an audit log are wanted. Most lines are passed over by a look at their text. */
+/** Filters audit events. Most lines are skipped by a substring check, without parsing. */
 import { type AuditEvent, durationMs, parseAuditEvent, resourceOf } from "./audit-event.ts";
 
-/** All that are given have to fit; of a list, one. */
+/** All given filters must match; within a list, any value. */
 export interface EventFilterOptions {
   readonly user?: readonly string[];
   readonly verb?: readonly string[];
@@ -48,7 +48,7 @@ function quoted(text: string): string {
   return JSON.stringify(text);
 }
 
-/** Who asked, or in whose name; `*` stands for any text. */
+/** Matches the requesting or the impersonated user; `*` is a wildcard. */
 function isBy(names: readonly string[]): Test {
   const patterns = names.map((name) => {
     const parts = name.split("*").map((part) => part.replace(/[\^$.+?()[\]{}|]/g, "$&"));

@@ -28,7 +28,7 @@ export function eventLine(event: AuditEvent, hasColor: boolean): string {
   const time = new Date(event.stageTimestamp);
   const clock = `${time.toTimeString().slice(0, 8)}.${String(time.getMilliseconds()).padStart(3, "0")}`;
   const ms = durationMs(event);
-  // Of what goes on, as a watch, the beginning is an event of its own.
+  // A long-running request, such as a watch, has a separate event for its start.
   const isOpen = event.stage === "ResponseStarted";
   const taken = (isOpen ? "opened" : durationText(ms)).padStart(DURATION_WIDTH);
   const verb = escapeControlCharacters(event.verb === DELETE_ALL ? "delete" : event.verb).padEnd(VERB_WIDTH);
@@ -66,7 +66,7 @@ function userOf({ user, impersonatedUser }: AuditEvent): string {
     : `${name} as ${shortName(impersonatedUser.username)}`;
 }
 
-/** What everybody of a kind has in common says nothing. */
+/** Drops the prefix that all users of a kind share. */
 function shortName(name: string): string {
   return name
     .replace(/^system:serviceaccount:([^:]+):/, "$1/")
@@ -74,7 +74,7 @@ function shortName(name: string): string {
     .replace(/^system:anonymous$/, "anonymous");
 }
 
-/** Cut in its middle: both ends tell more. */
+/** Truncates in the middle, since both ends are more informative. */
 function fitted(text: string, width: number): string {
   if (text.length <= width) return text.padEnd(width);
   const head = Math.ceil((width - 1) / 2);

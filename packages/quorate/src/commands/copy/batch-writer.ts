@@ -1,8 +1,8 @@
 /**
- * Writes keys into the target in transactions, each with the mark that tells how far the copy is.
+ * Writes keys into the target in transactions, each with the progress marker.
  *
- * Safety: a transaction holds only where the mark is as this copy has left it. So two copies never mix, and
- * one whose answer was lost is looked up by its mark instead of being written twice.
+ * Safety: a transaction commits only if the marker is unchanged since this copy's last write. So two copies
+ * never mix, and one whose response was lost is looked up by its mark instead of being written twice.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { CodedError, hasCode } from "@quorate/base";
@@ -12,7 +12,7 @@ import { type CopyMark, encodeMark, MARK_KEY, readMark } from "@quorate/server/c
 /** etcd's limits are 128 operations and 1.5 MiB; one operation is the mark's. */
 const OPS_MAX = 127;
 const BYTES_MAX = 2 ** 20;
-/** Bound: how long a target that does not answer is asked again. */
+/** Bound: how long an unresponsive target is retried. */
 const RETRY_MS = 60_000;
 const RETRY_PAUSE_MS = 250;
 
@@ -53,13 +53,13 @@ export class BatchWriter {
     await this.#write([...ops, { op: "put", request: { key: MARK_KEY, value: encodeMark(this.#mark) } }]);
   }
 
-  /** Notes that nothing is left of what the target held before. */
+  /** Records that the target's previous content is deleted. */
   async markDeleted(): Promise<void> {
     this.#mark = { ...this.#mark, isDeleting: undefined };
     await this.flush();
   }
 
-  /** The copy is done: nothing tells of it any more. */
+  /** Deletes the marker once the copy is done. */
   async removeMark(): Promise<void> {
     await this.#target.deleteRange({ key: MARK_KEY });
   }
@@ -86,7 +86,7 @@ export class BatchWriter {
     }
   }
 
-  /** Whether a write without an answer has happened. */
+  /** Whether a write without a response has happened. */
   async #isWritten(): Promise<boolean> {
     const found = await readMark(this.#target).catch((error: unknown) => {
       if (!isPassing(error)) throw error;

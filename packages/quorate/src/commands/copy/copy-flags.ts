@@ -6,7 +6,7 @@ import type { ExternalEtcd } from "@quorate/store-server/external-etcd";
 import type { Command } from "commander";
 import type { CopyReport } from "./copy-key-space.ts";
 
-/** What commander hands over. */
+/** The parsed flags, as commander returns them. */
 export interface CopyFlags {
   readonly etcdServers: string[];
   readonly etcdCafile?: string;
@@ -24,20 +24,24 @@ export interface CopyFlags {
 /** Which way keys go: into our store, or out of it. */
 export type CopyDirection = "import" | "export";
 
-/** Adds the flags; kube-apiserver's names are the etcd's, etcdctl's are our store's. */
+/** Adds the flags: kube-apiserver's names for the etcd, etcdctl's names for our store. */
 export function addCopyFlags(command: Command, direction: CopyDirection): Command {
   const into = direction === "import" ? "the store" : "the etcd";
   return command
-    .requiredOption("--etcd-servers <urls>", "the etcd, like https://10.0.0.1:2379", (text) => list(text, []))
-    .option("--etcd-cafile <file>", "authority of its certificates")
-    .option("--etcd-certfile <file>", "certificate to show to it")
-    .option("--etcd-keyfile <file>", "its private key")
-    .option("--endpoints <urls>", "the running store", (text) => list(text, []), ["http://127.0.0.1:2379"])
-    .option("--cacert <file>", "authority of the store's certificates")
-    .option("--cert <file>", "certificate to show to the store")
-    .option("--key <file>", "its private key")
-    .option("--prefix <text>", "only keys that begin with it, for example /registry/", "")
-    .option("--replace", `delete what ${into} holds there first`, false)
+    .requiredOption("--etcd-servers <urls>", "etcd endpoints, like https://10.0.0.1:2379", (text) =>
+      list(text, []),
+    )
+    .option("--etcd-cafile <file>", "CA bundle that verifies etcd")
+    .option("--etcd-certfile <file>", "client certificate for mTLS to etcd")
+    .option("--etcd-keyfile <file>", "private key of --etcd-certfile")
+    .option("--endpoints <urls>", "endpoints of the Quorate store", (text) => list(text, []), [
+      "http://127.0.0.1:2379",
+    ])
+    .option("--cacert <file>", "CA bundle that verifies the store")
+    .option("--cert <file>", "client certificate for mTLS to the store")
+    .option("--key <file>", "private key of --cert")
+    .option("--prefix <text>", "only keys with this prefix, for example /registry/", "")
+    .option("--replace", `first delete the keys that ${into} holds under the prefix`, false)
     .option("-o, --output <form>", "json or text", oneOf("json", "text"), "text")
     .allowExcessArguments(false);
 }
@@ -85,14 +89,14 @@ export async function runCopy(flags: CopyFlags, direction: CopyDirection): Promi
   const controller = new AbortController();
   const { signal } = controller;
   const interrupted = stopping.asked.then((): never => {
-    controller.abort(new CodedError("INTERRUPTED", "broken off: the same command goes on where it was"));
+    controller.abort(new CodedError("INTERRUPTED", "interrupted: run the same command to resume"));
     throw signal.reason;
   });
   const meter = new CopyMeter(process.stderr);
   try {
     const { prefix, replace } = flags;
     const copying = copyKeySpace({ source, target, prefix, replace, signal, progress: meter.show });
-    // A store that does not answer must not hold up who wants to stop.
+    // An unresponsive store must not delay an interrupt.
     const report = await Promise.race([copying, interrupted]);
     meter.end();
     process.stdout.write(

@@ -1,6 +1,6 @@
 /**
  * Copies a key space from one store to another: keys, values and leases of one revision, in the order of
- * keys. A copy that was broken off goes on where it was; the target is compared with the source at the end.
+ * keys. An interrupted copy can be resumed; the target is compared with the source at the end.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { type Clock, CodedError, compareBytes, hasCode, SystemClock } from "@quorate/base";
@@ -40,7 +40,7 @@ export interface CopyReport {
   readonly isResumed: boolean;
   readonly copied: ContentSummary;
   readonly leases: number;
-  /** Keys whose lease had ended in the source meanwhile. */
+  /** Keys whose lease had expired in the source meanwhile. */
   readonly expiredKeys: number;
 }
 
@@ -51,8 +51,8 @@ const NO_LEASE = { id: 0n, isNew: false };
 
 /**
  * Copies, then compares. Rejects with TARGET_NOT_EMPTY, COPY_SOURCE_COMPACTED, COPY_OF_ANOTHER,
- * COPY_DISTURBED, COPY_DIFFERS, or what the stores reject with; but for the first and the last, the same call
- * goes on where it was.
+ * COPY_DISTURBED, COPY_DIFFERS, or what the stores reject with; except after the first and the last, the same
+ * call resumes the copy.
  */
 export async function copyKeySpace(options: CopyOptions): Promise<CopyReport> {
   const { source, target, prefix, replace } = options;
@@ -70,7 +70,7 @@ export async function copyKeySpace(options: CopyOptions): Promise<CopyReport> {
   const writer = new BatchWriter(target, mark, found.modRevision);
   const leases = new LeaseCopier({ source, target, isResumed, clock: options.clock ?? new SystemClock() });
   try {
-    // Written before anything else, so that a target in which a copy has begun tells so.
+    // Written before anything else, so that a target shows that a copy has begun.
     await writer.flush();
     if (mark.isDeleting) {
       await deleteAll(options);
@@ -93,7 +93,7 @@ async function overrideMark(target: Kv): Promise<FoundMark> {
   return { mark: undefined, modRevision: kvs[0]?.modRevision ?? 0 };
 }
 
-/** The mark of this very copy, broken off; none in an empty target. Refuses any other target. */
+/** The marker of this copy, if it was interrupted; none in an empty target. Rejects any other target. */
 async function findOwnMark(target: Kv, sourceCluster: string, prefix: string): Promise<FoundMark> {
   const found = await readMark(target);
   const { mark } = found;
@@ -146,7 +146,7 @@ async function copyAll(
     }
     digest.add(pair);
     bytes += pair.key.length + pair.value.length;
-    // A lease that had ended since the copy was broken off has taken its keys with it.
+    // A lease that expired since the interruption has taken its keys with it.
     if (compareBytes(pair.key, copiedTo) > 0 || lease.isNew) {
       await writer.put({ key: pair.key, value: pair.value, lease: lease.id });
     }
@@ -168,7 +168,9 @@ async function copyAll(
   return { copied: digest.summary(), expiredKeys };
 }
 
-/** Reads the target and compares; keys with leases may have ended, all others must be there and the same. */
+/**
+ * Reads the target and compares; keys with leases may have expired, all others must be there and the same.
+ */
 async function verify(
   { target, prefix, signal, progress }: CopyOptions,
   copied: ContentSummary,

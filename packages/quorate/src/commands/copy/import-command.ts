@@ -8,7 +8,7 @@ import { addCopyFlags, type CopyFlags, runCopy } from "./copy-flags.ts";
 /** The command with its flags. */
 export function importCommand(): Command {
   const command = new Command("import").description(
-    "copy keys, values and leases of a live etcd into a running store, and compare",
+    "copy keys, values and leases of a live etcd into a running store, and verify the copy",
   );
   return addCopyFlags(command, "import").action((flags: CopyFlags) => runCopy(flags, "import"));
 }

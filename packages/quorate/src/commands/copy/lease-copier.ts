@@ -1,5 +1,5 @@
 /**
- * Leases of the source, granted in the target when the first key that hangs on one is copied, and kept alive
+ * Leases of the source, granted in the target when the first key attached to one is copied, and kept alive
  * there until the copy is done: it may take longer than they have left.
  */
 import { type Clock, CodedError, hasCode, type Timer } from "@quorate/base";
@@ -7,7 +7,7 @@ import type { Kv, LeaseId } from "@quorate/mvcc";
 
 /** A lease must outlive the writing of its keys. */
 const TTL_SECONDS_MIN = 10;
-/** A lease is renewed so many times in its time. */
+/** Keep-alives per TTL. */
 const RENEWALS = 3;
 const LOOK_MS = 1_000;
 
@@ -15,7 +15,7 @@ const LOOK_MS = 1_000;
 export interface LeaseCopierOptions {
   readonly source: Kv;
   readonly target: Kv;
-  /** In a copy that goes on, leases of the same id are those that were granted before. */
+  /** In a resumed copy, leases with the same ID are those granted earlier. */
   readonly isResumed: boolean;
   readonly clock: Clock;
 }
@@ -23,7 +23,7 @@ export interface LeaseCopierOptions {
 /** A lease of the target. */
 export interface CopiedLease {
   readonly id: LeaseId;
-  /** Whether this copy has granted it: nothing hangs on it yet. */
+  /** Whether this copy has granted it: no key is attached yet. */
   readonly isNew: boolean;
 }
 
@@ -52,7 +52,9 @@ export class LeaseCopier {
     return this.#known.size;
   }
 
-  /** The target's lease for one of the source: the same id where it is free; undefined where it has ended. */
+  /**
+   * The target's lease for one of the source: the same id where it is free; undefined where it has expired.
+   */
   leaseFor(id: LeaseId): Promise<CopiedLease | undefined> {
     let lease = this.#known.get(id);
     if (!lease) {
@@ -62,7 +64,7 @@ export class LeaseCopier {
     return lease;
   }
 
-  /** Throws COPY_DISTURBED where a lease has ended in the target, and its keys with it. */
+  /** Throws COPY_DISTURBED where a lease has expired in the target, and its keys with it. */
   checkKept(): void {
     if (this.#lost === 0) return;
     const what = this.#lost === 1 ? "a lease has" : `${this.#lost} leases have`;
@@ -70,7 +72,7 @@ export class LeaseCopier {
     throw new CodedError("COPY_DISTURBED", text);
   }
 
-  /** From here on the leases run down. */
+  /** Stops the keep-alives. */
   close(): void {
     this.#isClosed = true;
     this.#timer?.cancel();
@@ -111,7 +113,7 @@ export class LeaseCopier {
     const due = [...this.#kept].filter(({ renewAt }) => renewAt <= clock.now());
     await Promise.all(
       due.map(async (lease) => {
-        // A target that does not answer is asked again, as long as the lease lasts.
+        // An unresponsive target is retried until the lease expires.
         const left = await target.leaseKeepAlive(lease.id).catch(() => undefined);
         if (left === undefined) return;
         lease.renewAt = clock.now() + lease.everyMs;

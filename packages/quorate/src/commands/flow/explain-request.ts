@@ -18,26 +18,26 @@ export interface TriedSchema {
   readonly name: string;
   readonly precedence: number;
   readonly level: string;
-  /** "" for the one that holds, which is the last. */
+  /** "" for the matching schema, which is the last. */
   readonly whyNot: string;
 }
 
-/** What holds for a request. */
+/** The APF classification of a request. */
 export interface ExplainedRequest {
   readonly tried: readonly TriedSchema[];
   readonly level: string;
   readonly isExempt: boolean;
-  /** By its shares, what it keeps in any case, and what it may have with all that it borrows. */
+  /** The level's nominal seats, its minimum after lending and its maximum after borrowing. */
   readonly seats: { readonly nominal: number; readonly lower: number; readonly upper: number };
-  /** The most that one request is counted with. */
+  /** The maximum seats of one request. */
   readonly widest: number | undefined;
-  /** What its flow is told apart by, and the queues that are dealt to it. */
+  /** The flow distinguisher, and the queues that shuffle sharding assigns to the flow. */
   readonly distinguisher: { readonly method: Distinguisher; readonly value: string };
   readonly queues: readonly number[];
   readonly queueLengthMax: number | undefined;
 }
 
-/** As a server of so many seats would take it. */
+/** Classifies a request as a server with that many seats would. */
 export function explainRequest(
   configuration: FlowConfiguration,
   seats: number,
@@ -87,7 +87,7 @@ export function renderExplained(explained: ExplainedRequest): string {
     table,
     `Level ${level} has ${nominal} seats, keeps ${lower} in any case, and may borrow up to ${upper}.`,
     ...(queues.length === 0
-      ? ["What finds no free seat there is refused at once."]
+      ? ["Requests that find no free seat are rejected at once."]
       : [
           `One flow is ${flow}: it waits in queues ${queues.join(", ")}, of ${queueLengthMax} requests each.`,
           `A request is counted with ${widest} seats at most.`,

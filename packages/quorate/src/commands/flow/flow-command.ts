@@ -1,4 +1,4 @@
-/** `quorate flow`: who gets how many seats, who waits, and which rules hold for a request. */
+/** `quorate flow`: the state of API Priority and Fairness (APF), and how a request is classified. */
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { CodedError } from "@quorate/base";
@@ -36,7 +36,7 @@ const ACCOUNT = /^system:serviceaccount:([^:]+):[^:]+$/;
 /** Puts the cursor at the top and clears what is below. */
 const CLEAR = "\x1b[H\x1b[J";
 
-/** Calls `work` with a signal that Ctrl-C raises; resolves where it was. */
+/** Calls `work` with a signal that Ctrl-C raises; resolves if it was raised. */
 async function untilStopped(work: (signal: AbortSignal) => Promise<void>): Promise<void> {
   const stopping = untilAskedToStop();
   const controller = new AbortController();
@@ -153,17 +153,17 @@ function renderRehearsed(sides: readonly (readonly [string, readonly RehearsedFl
 function explainCommand(): Command {
   return (
     new Command("explain")
-      .description("say which rules hold for a request, or what they would do with a recorded log")
-      .option("--user <name>", "who asks, like jane or system:serviceaccount:default:web")
+      .description("show the FlowSchema and priority level of a request, or simulate APF on an audit log")
+      .option("--user <name>", "the requesting user, like jane or system:serviceaccount:default:web")
       .option("--group <names>", "groups that the user is in", list, [])
       .option("--verb <verb>", "get, list, watch, create, update, patch, delete", "get")
       .option("--resource <name>", "like pods, pods/log or deployments.apps")
-      .option("-n, --namespace <name>", "where; absent: in all namespaces, or outside of them", "")
-      .option("--path <path>", "instead of a resource: another path, like /healthz")
-      .option("--config <files>", "flow schemas and priority levels to take in place of those there", list)
-      .option("--audit-log <file>", "runs the requests of this log through the rules, in made-up time")
+      .option("-n, --namespace <name>", "namespace (default: all namespaces, or cluster-scoped)", "")
+      .option("--path <path>", "a non-resource path instead of a resource, like /healthz")
+      .option("--config <files>", "FlowSchemas and priority levels that override the cluster's", list)
+      .option("--audit-log <file>", "replay the requests of this audit log in simulated time")
       .option("--seats <number>", "seats that all levels share", integer(1), DEFAULT_SEATS)
-      .option("--kubeconfig <file>", "where the cluster is", KUBECONFIG)
+      .option("--kubeconfig <file>", "kubeconfig of the cluster", KUBECONFIG)
       .addOption(outputOption("text"))
       // Options that the command above has too are read there.
       .action((_flags: ExplainFlags, command: Command) => explain(command.optsWithGlobals<ExplainFlags>()))
@@ -173,8 +173,8 @@ function explainCommand(): Command {
 /** The command with its subcommand. */
 export function flowCommand(): Command {
   return new Command("flow")
-    .description("show who gets seats, who waits and who takes up most")
-    .option("-w, --watch", "again every second, until Ctrl-C", false)
+    .description("show API Priority and Fairness (APF): seats, queues and the heaviest clients")
+    .option("-w, --watch", "refresh every second, until Ctrl-C", false)
     .option("--kubeconfig <file>", "the administrator's", KUBECONFIG)
     .addOption(outputOption("table"))
     .action(show)

@@ -1,6 +1,6 @@
 /**
- * Flow schemas and priority levels from files, checked like those that come to the API, and put together with
- * those that are there.
+ * Reads FlowSchemas and priority levels from files, validates them as the API does, and merges them with the
+ * cluster's.
  */
 import { CodedError } from "@quorate/base";
 import { type FlowConfiguration, readFlowSchema, readPriorityLevel } from "@quorate/flow";

@@ -1,23 +1,23 @@
-/** Asks the members of a kubeconfig what their flow control is doing, and how it is configured. */
+/** Fetches the APF state and configuration from the members of a kubeconfig. */
 import type { FlowView } from "@quorate/apiserver";
 import type { FlowConfiguration } from "@quorate/flow";
 import { objectsIn } from "@quorate/object";
-import { askMembers, withContext } from "../reencrypt/ask-members.ts";
+import { queryMembers, withContext } from "../reencrypt/query-members.ts";
 import { type FlowObject, flowConfiguration } from "./flow-objects.ts";
 
 const STATE = "/debug/api_priority_and_fairness/state";
 const GROUP = "/apis/flowcontrol.apiserver.k8s.io/v1";
 
-/** One member, with what its processes say; or why it says nothing. */
+/** The APF state of one member's processes, or the error. */
 export interface MemberFlows {
   readonly name: string;
   readonly views: readonly FlowView[];
   readonly problem?: string;
 }
 
-/** Every member's flow control at this moment. */
+/** Every member's APF at this moment. */
 export async function readMemberFlows(file: string, signal: AbortSignal): Promise<readonly MemberFlows[]> {
-  const answers = await askMembers(file, STATE, signal);
+  const answers = await queryMembers(file, STATE, signal);
   return answers.map(({ name, answer = [], problem }) => ({
     name,
     views: answer as unknown as readonly FlowView[],

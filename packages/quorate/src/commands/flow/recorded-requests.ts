@@ -1,4 +1,4 @@
-/** Requests of an audit log as flow control sees them, ours and kube-apiserver's alike. */
+/** Requests of an audit log as APF sees them, ours and kube-apiserver's alike. */
 import { CodedError } from "@quorate/base";
 import type { RecordedRequest } from "@quorate/flow";
 import { type AuditEvent, durationMs, parseAuditEvent } from "../audit/audit-event.ts";
@@ -23,7 +23,7 @@ function waitedMs(text: string | undefined): number {
 /** The event that tells how long a request had its seats; undefined for the others of it. */
 function requestOf(event: AuditEvent): RecordedRequest | undefined {
   const { stage, verb, objectRef, requestURI, annotations, impersonatedUser, user } = event;
-  // A watch has seats until its answer has begun.
+  // A watch has seats until its response has begun.
   if (stage !== (verb === "watch" ? "ResponseStarted" : "ResponseComplete")) return undefined;
   if (verb === "proxy" || LONG_SUBRESOURCES.has(objectRef?.subresource ?? "")) return undefined;
   const asker = impersonatedUser ?? user;
@@ -44,7 +44,7 @@ function requestOf(event: AuditEvent): RecordedRequest | undefined {
   };
 }
 
-/** In the order of their coming. Throws BAD_FLAGS where there is nothing to learn, or too much. */
+/** In arrival order. Throws BAD_FLAGS where the log has no requests, or too many. */
 export async function readRecordedRequests(file: string): Promise<readonly RecordedRequest[]> {
   const requests: RecordedRequest[] = [];
   const users = new Map<string, RecordedRequest["user"]>();

@@ -62,7 +62,7 @@ function heaviest(levels: readonly Level[]): readonly Client[] {
   return [...clients.values()].sort((a, b) => b.seatMs - a.seatMs).slice(0, CLIENTS_SHOWN);
 }
 
-/** Levels, clients, and members that say nothing. */
+/** Levels, clients, and members that did not respond. */
 export function renderFlows(members: readonly MemberFlows[]): string {
   const views = members.flatMap((member) => member.views);
   const levels = views.flatMap((view) => view.levels);

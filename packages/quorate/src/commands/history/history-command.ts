@@ -1,4 +1,4 @@
-/** `quorate history deploy/web`: how an object came to be as it is, and who did it. */
+/** `quorate history deploy/web`: an object's revisions, and who changed what. */
 import { join } from "node:path";
 import { CodedError, escapeControlCharacters } from "@quorate/base";
 import type { JsonObject, JsonValue } from "@quorate/object";
@@ -98,11 +98,11 @@ function shown(value: JsonValue | undefined): string {
 /** The command. */
 export function historyCommand(): Command {
   return new Command("history")
-    .description("show how an object came to be as it is, and who changed what")
+    .description("show an object's revisions, and who changed what")
     .argument("[object...]", "deploy/web, or deploy web")
-    .option("-n, --namespace <name>", "where it is", "default")
+    .option("-n, --namespace <name>", "namespace of the object", "default")
     .option("--kubeconfig <file>", "who asks", join(".quorate", "kubeconfig"))
-    .option("--limit <number>", "how many steps", integer(1, 1000), 10)
+    .option("--limit <number>", "number of revisions to show", integer(1, 1000), 10)
     .addOption(outputOption("text"))
     .action(showHistory);
 }

@@ -25,7 +25,7 @@ export interface Writer {
   readonly time: string;
 }
 
-/** Changed with every write, or told otherwise. */
+/** Fields that change with every write, or are shown elsewhere. */
 const UNTOLD: ReadonlySet<string> = new Set(["metadata.managedFields", "metadata.resourceVersion"]);
 const KEYS = ["name", "type", "key", "containerPort", "port", "uid"];
 
@@ -36,7 +36,7 @@ export function changesOf(before: JsonObject, after: JsonObject): FieldChange[] 
   return out;
 }
 
-/** Entries that are new or have another time; none where nobody keeps account of the object. */
+/** Entries that are new or have another time; none where the object has no managedFields. */
 export function writersOf(before: JsonObject | undefined, after: JsonObject): Writer[] {
   const entriesOf = (object: JsonObject | undefined) =>
     objectsIn(fieldOf(object, "metadata"), "managedFields");

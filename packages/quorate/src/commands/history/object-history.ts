@@ -1,12 +1,12 @@
 /**
- * The states of one object that the store still has, the newest first: each is asked for as of the revision
- * before the one that followed it. What is deleted is searched for from now backwards.
+ * The versions of one object that the store still has, newest first. Each is read at the revision just before
+ * the next version. A deleted object is searched for backwards from the current revision.
  */
 import { CodedError, hasCode } from "@quorate/base";
 import type { ApiClient } from "@quorate/client";
 import { fieldOf, type JsonObject, stringIn } from "@quorate/object";
 
-/** Where an object lies, and where its resource does. */
+/** The API paths of an object and of its resource. */
 export interface ObjectPlace {
   readonly path: string;
   readonly collection: string;
@@ -20,9 +20,9 @@ export interface ObjectState {
   readonly isLast: boolean;
 }
 
-/** What is left to be known of the past. */
+/** How a history ended. */
 export interface HistoryEnd {
-  /** The first state made the object; else older ones are compacted away, or were not asked for. */
+  /** The first state created the object; else older ones are compacted away, or were not requested. */
   readonly isComplete: boolean;
 }
 
@@ -62,7 +62,7 @@ function revisionOf(object: JsonObject): number {
   return Number(stringIn(fieldOf(object, "metadata"), "resourceVersion"));
 }
 
-/** undefined: there was none; `gone`: the store has forgotten that time. */
+/** undefined: the object did not exist; `gone`: that revision is compacted. */
 async function stateAt(
   client: ApiClient,
   { path }: ObjectPlace,
@@ -95,7 +95,7 @@ async function oldestKept(
   return kept;
 }
 
-/** A short life falls between any steps: a watch from the past tells of its end. */
+/** A short-lived object can fall between the probes; a watch from an old revision reports its deletion. */
 async function lastSince(
   client: ApiClient,
   place: ObjectPlace,
@@ -115,7 +115,7 @@ async function lastSince(
   throw new CodedError("NO_HISTORY", `${name}: ${why}`);
 }
 
-/** The last state of an object that is gone: steps back that double, then halves between them. */
+/** The last state of a deleted object: an exponential search backwards, then a binary search. */
 async function lastState(client: ApiClient, place: ObjectPlace, signal: AbortSignal): Promise<JsonObject> {
   let absentAt = revisionOf(await client.get(`${place.collection}?limit=1`, signal));
   let found: JsonObject | undefined;

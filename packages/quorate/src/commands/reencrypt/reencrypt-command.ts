@@ -1,4 +1,7 @@
-/** `quorate reencrypt`: stored objects written as the encryption configuration says now. */
+/**
+ * `quorate reencrypt`: rewrites stored objects with the current encryption configuration, as after a key
+ * rotation.
+ */
 import { join } from "node:path";
 import { CodedError } from "@quorate/base";
 import { untilAskedToStop } from "@quorate/host/stop-signals";
@@ -37,7 +40,7 @@ async function reencrypt(wanted: readonly string[], flags: ReencryptFlags): Prom
   const controller = new AbortController();
   const { signal } = controller;
   void stopping.asked.then(() => {
-    controller.abort(new CodedError("INTERRUPTED", "broken off: the same command goes on where it was"));
+    controller.abort(new CodedError("INTERRUPTED", "interrupted: run the same command to resume"));
   });
   const line = new ProgressLine(process.stderr);
   const progress = (now: RewriteProgress) => line.show(() => textOf(now), now.seen >= now.total);
@@ -89,13 +92,13 @@ function render(results: readonly RewriteResult[]): string {
 /** The command with its flags. */
 export function reencryptCommand(): Command {
   return new Command("reencrypt")
-    .description("write stored objects anew where their encryption is not what is configured now")
+    .description("rewrite stored objects with the current encryption configuration, as after a key rotation")
     .argument(
       "[resources...]",
       "only these, like secrets, deployments.apps or '*.apps' (default: all but events)",
     )
     .option("--kubeconfig <file>", "the administrator's", join(".quorate", "kubeconfig"))
-    .option("--requests <number>", "objects at a time", integer(1, 100), 8)
+    .option("--requests <number>", "concurrent requests", integer(1, 100), 8)
     .addOption(outputOption("text"))
     .action(reencrypt);
 }

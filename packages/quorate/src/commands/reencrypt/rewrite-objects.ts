@@ -1,9 +1,8 @@
 /**
- * Asks a server for a change of nothing on every object: it then writes those that lie in the store in
- * another way than they would be written in now, and no others. What is done already costs little to pass
- * over, so that a run that was broken off is simply begun again.
+ * Sends a no-op write for every object. The server then rewrites only those whose stored encryption is stale.
+ * That is idempotent and cheap for finished objects, so an interrupted run is simply repeated.
  *
- * Bound: a page of names at a time.
+ * Bound: one page of names at a time.
  */
 import { hasCode } from "@quorate/base";
 import type { ApiClient } from "@quorate/client";
@@ -14,7 +13,7 @@ import type { StoredResource } from "./stored-resources.ts";
 export interface RewriteProgress {
   readonly resource: string;
   readonly seen: number;
-  /** As far as the server tells. */
+  /** As far as the server reports it. */
   readonly total: number;
   /** Written anew, or by somebody else meanwhile. */
   readonly written: number;
@@ -41,12 +40,12 @@ interface Name {
 }
 
 const PAGE_OBJECTS = 500;
-/** Bound: failures that are told. */
+/** Bound: failures that are reported. */
 const FAILURES_MAX = 100;
 const NAMES_ONLY = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json";
 const NAME_ONLY = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1,application/json";
 
-/** Rejects where the server can't be asked; objects that it refuses to write are in the result. */
+/** Rejects where the server is unreachable; objects that it fails to write are in the result. */
 export async function rewriteObjects(
   resource: StoredResource,
   options: RewriteOptions,
@@ -86,7 +85,7 @@ async function* pagesOf(
     const query = new URLSearchParams({ limit: String(PAGE_OBJECTS), ...(token && { continue: token }) });
     const path = `${root}/${resource}?${query}`;
     const page = await client.get(path, signal, NAMES_ONLY).catch((error: unknown) => {
-      // A list that took too long goes on with what is there now.
+      // After an expired continue token, the list continues at the current revision.
       const next =
         hasCode(error, "API_REFUSED") && error.details["status"] === 410 && error.details["continue"];
       if (typeof next !== "string" || next === token) throw error;
@@ -125,7 +124,7 @@ async function rewriteOne(
     },
     signal,
   );
-  // Who has been deleted meanwhile needs nothing.
+  // An object that was deleted meanwhile needs no rewrite.
   if (status === 404) return "current";
   if (status !== 200) return { why: stringIn(body, "message") || `code ${status}` };
   const isCurrent = stringIn(objectIn(body, "metadata"), "resourceVersion") === resourceVersion;

@@ -1,6 +1,4 @@
-/**
- * Which resources a server stores, of those that were asked for as an encryption configuration names them.
- */
+/** The stored resources that match names in the syntax of an EncryptionConfiguration. */
 import { CodedError } from "@quorate/base";
 import type { ApiClient } from "@quorate/client";
 import { type JsonObject, listIn, objectIn, objectsIn, stringIn, stringsIn } from "@quorate/object";
@@ -14,7 +12,7 @@ export interface StoredResource {
   readonly resource: string;
 }
 
-/** They go by themselves within the hour, and would live longer for being written. */
+/** They expire within an hour, and a rewrite would extend their TTL. */
 const EXPIRING: ReadonlySet<string> = new Set(["events"]);
 
 /**

@@ -1,4 +1,4 @@
-/** Where a request's time went, for people: what it was, then each part of its time. */
+/** Renders a request's latency breakdown for people. */
 import type { RequestRecord } from "@quorate/apiserver";
 import { escapeControlCharacters } from "@quorate/base";
 import { renderTable } from "../../terminal/render-table.ts";
@@ -12,17 +12,17 @@ type StageName = RequestRecord["stages"][number]["name"];
 
 /** What a request does in each stage. */
 const STAGES: Readonly<Record<StageName, string>> = {
-  identification: "finding out who asks",
+  identification: "authentication",
   audit: "audit backends",
-  queue: "waiting in flow control",
+  queue: "waiting in an APF queue",
   authorization: "authorization",
   body: "waiting for the body",
-  work: "reading, checking, encoding",
+  work: "decoding, validation, encoding",
   admission: "admission",
   store: "the store",
   cache: "reading the watch cache",
-  forwarding: "the server behind this one",
-  answer: "writing the answer",
+  forwarding: "aggregated API server",
+  answer: "writing the response",
 };
 
 const BAR_MAX = 30;

@@ -1,4 +1,4 @@
-/** `quorate why AUDIT-ID`: where the time of a request went; without an id, which ones were slow. */
+/** `quorate why AUDIT-ID`: a request's latency breakdown; without an ID, the slow requests. */
 import { join } from "node:path";
 import type { RequestRecord } from "@quorate/apiserver";
 import { CodedError, escapeControlCharacters } from "@quorate/base";
@@ -15,12 +15,12 @@ interface WhyFlags {
 const PATH = "/debug/slow_requests";
 
 async function explain(auditId: string | undefined, { kubeconfig, limit, output }: WhyFlags): Promise<void> {
-  const [{ askMembers }, { renderRequest, renderRequests }] = await Promise.all([
-    import("../reencrypt/ask-members.ts"),
+  const [{ queryMembers }, { renderRequest, renderRequests }] = await Promise.all([
+    import("../reencrypt/query-members.ts"),
     import("./render-request.ts"),
   ]);
   const query = auditId === undefined ? "" : `?auditID=${encodeURIComponent(auditId)}`;
-  const members = await askMembers(kubeconfig, PATH + query, new AbortController().signal);
+  const members = await queryMembers(kubeconfig, PATH + query, new AbortController().signal);
   const problems = members.flatMap(({ name, problem }) => (problem ? [`${name}: ${problem}`] : []));
   if (problems.length === members.length) throw new CodedError("API_REFUSED", problems.join("\n"));
   for (const problem of problems) process.stderr.write(`quorate: ${escapeControlCharacters(problem)}\n`);
@@ -46,10 +46,10 @@ async function explain(auditId: string | undefined, { kubeconfig, limit, output 
 /** The command. */
 export function whyCommand(): Command {
   return new Command("why")
-    .description("show where the time of a request went, or which requests were slow")
-    .argument("[audit-id]", "the Audit-Id header of its answer, or auditID in the audit log")
+    .description("show the latency breakdown of a request, or list slow requests")
+    .argument("[audit-id]", "the Audit-Id header of its response, or auditID in the audit log")
     .option("--kubeconfig <file>", "the administrator's", join(".quorate", "kubeconfig"))
-    .option("--limit <number>", "how many requests, the newest first", integer(1, 10_000), 20)
+    .option("--limit <number>", "number of requests to list, newest first", integer(1, 10_000), 20)
     .addOption(outputOption("text"))
     .action(explain);
 }

@@ -1,6 +1,6 @@
 /**
- * The front door of a member in this process: who is let in, who may do what, admission, probes. The same for
- * a member that serves from one process and for each of the workers of one that serves from several.
+ * Assembles the API server of this process: authentication, authorization, admission, audit and health
+ * checks. Used by a single-process member and by each API worker.
  */
 
 import {
@@ -32,35 +32,35 @@ import type { Kv } from "@quorate/mvcc";
 import { type CacheImage, ObjectLookup, type ObjectStores, openObjectStores } from "@quorate/registry";
 import { ConfiguredWebhooks, convertByWebhook } from "@quorate/webhook";
 import { authorizationSource } from "../flags/authorization-flags.ts";
-import type { FrontDoorSettings } from "./front-door-settings.ts";
-import { type DoorState, healthChecks } from "./health-checks.ts";
+import type { ApiServerSettings } from "./api-server-settings.ts";
+import { type ApiServerState, healthChecks } from "./health-checks.ts";
 import type { ImportGuard } from "./import-guard.ts";
 import { openAdmission, serviceRouteOf } from "./open-admission.ts";
 import { openAuthenticationOf } from "./open-authentication.ts";
 
-/** What a front door stands on. */
-export interface FrontDoorGround {
+/** The dependencies of an API server. */
+export interface ApiServerDependencies {
   readonly kv: Kv;
   readonly schema: ReturnType<typeof builtinSchema>;
   readonly stores: ObjectStores;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
-  /** Absent: values lie in the store as they are. */
+  /** Absent: values are stored unencrypted. */
   readonly encryption?: RunningEncryption | undefined;
-  /** What parts of this process measure that are older than its server. */
+  /** Metrics of the parts of this process that start before the server. */
   readonly metrics: HostMetrics;
   /** Prometheus text that `/metrics` appends to its own. */
   readonly storeMetrics?: () => Promise<string>;
-  /** Prometheus text of all processes, which `/metrics` answers instead. */
+  /** Prometheus text of all processes, which `/metrics` returns instead. */
   readonly collectMetrics?: () => Promise<string>;
-  /** The members and how they are, as JSON. */
+  /** The status of all members, as JSON. */
   readonly members?: () => Promise<string>;
   /** See ApiServerOptions. */
   readonly faults?: FaultSource;
-  /** Beside those of the live page. */
+  /** Extra endpoints, in addition to those of the live page. */
   readonly endpoints?: readonly HostEndpoint[];
-  /** Flow control of all processes. */
+  /** The APF state of all processes. */
   readonly collectFlows?: () => Promise<readonly FlowView[]>;
   /** Slow requests of all processes. */
   readonly collectRequests?: () => Promise<readonly RequestRecord[]>;
@@ -68,21 +68,21 @@ export interface FrontDoorGround {
   readonly collectActivity?: () => Promise<readonly ClientActivity[]>;
 }
 
-/** An open port, by whatever process serves it. */
-export interface FrontDoor {
+/** A listening API server, in this process or in workers. */
+export interface ApiServerHandle {
   readonly server: RunningApiServer;
-  /** Takes other keys for the tokens of service accounts. */
+  /** Replaces the service account keys. */
   renewKeys(keys: ServiceAccountKeys): void;
-  /** A fresh cluster's objects are there: it may be ready. */
+  /** The bootstrap objects exist, so /readyz may pass. */
   bootstrapDone(): void;
-  /** It is about to stop: it is not ready any more. */
-  stopComing(): void;
+  /** Makes /readyz fail before a shutdown. */
+  markShuttingDown(): void;
 }
 
-/** The object stores that a front door of these settings serves. */
+/** The object stores that an API server of these settings serves. */
 export function openStores(
-  settings: FrontDoorSettings,
-  ground: Pick<FrontDoorGround, "kv" | "schema" | "clock" | "random" | "encryption"> & {
+  settings: ApiServerSettings,
+  ground: Pick<ApiServerDependencies, "kv" | "schema" | "clock" | "random" | "encryption"> & {
     readonly imports: ImportGuard;
   },
   image?: CacheImage,
@@ -108,13 +108,13 @@ export function openStores(
 }
 
 /** Resolves once the port is open. The stores are ready. */
-export async function openFrontDoor(
-  settings: FrontDoorSettings,
-  ground: FrontDoorGround,
-): Promise<FrontDoor> {
+export async function openApiServer(
+  settings: ApiServerSettings,
+  ground: ApiServerDependencies,
+): Promise<ApiServerHandle> {
   const { kv, schema, stores, clock, random, log, encryption, metrics } = ground;
   const { storeMetrics, collectMetrics, collectFlows, collectRequests, members } = ground;
-  const state: DoorState = { isBootstrapped: false, isStopping: false };
+  const state: ApiServerState = { isBootstrapped: false, isStopping: false };
   const roles = new FollowedRoles(stores, clock, log);
   const rbac = new RbacAuthorizer(roles);
   const references = new FollowedReferences(stores, clock, log);
@@ -133,7 +133,7 @@ export async function openFrontDoor(
     (await import("../tracing/open-tracing.ts")).openTracing(settings.tracing, settings.serverId ?? "", log);
   let closed: Promise<void> | undefined;
   const close = (): Promise<void> => {
-    known.close();
+    authenticators.close();
     tokens?.close();
     roles.stop();
     references.stop();
@@ -148,19 +148,26 @@ export async function openFrontDoor(
   const { requestHeader } = authentication;
   const tokens =
     settings.serviceAccounts && (await openServiceAccountTokens({ ...settings.serviceAccounts, clock }, log));
-  const known = await openAuthenticationOf(settings, { stores, clock, log, tokens }, metrics);
+  const authenticators = await openAuthenticationOf(settings, { stores, clock, log, tokens }, metrics);
   const page = settings.servesPage ? await import("../page/page-endpoints.ts") : undefined;
-  const ofPage = page?.pageEndpoints({ stores, clock, members }) ?? [];
+  const pageEndpoints = page?.pageEndpoints({ stores, clock, members }) ?? [];
   const server = await startApiServer({
-    ...settings,
+    listen: settings.listen,
+    tls: settings.tls,
+    rules: settings.rules,
+    limits: settings.limits,
+    proxying: settings.proxying,
+    egress: settings.egress,
+    kubelets: settings.kubelets,
+    servesCbor: settings.servesCbor,
     schema,
     stores,
-    authenticator: known.authenticator,
+    authenticator: authenticators.authenticator,
     requestHeaders: requestHeader,
     tokens,
     audit: audit?.audit,
     authorizer: page ? new OpenPaths(page.OPEN_PAGE_PATHS, authorizer) : authorizer,
-    endpoints: [...ofPage, ...(ground.endpoints ?? [])],
+    endpoints: [...pageEndpoints, ...(ground.endpoints ?? [])],
     admission,
     clock,
     random,
@@ -191,7 +198,7 @@ export async function openFrontDoor(
     bootstrapDone: () => {
       state.isBootstrapped = true;
     },
-    stopComing: () => {
+    markShuttingDown: () => {
       state.isStopping = true;
     },
   };

@@ -1,4 +1,4 @@
-/** How a front door behaves, and how that goes to another process: as a whole. */
+/** The settings of an API server, and how they are sent to an API worker process. */
 
 import type { AdmissionSettings } from "@quorate/admission";
 import type {
@@ -15,27 +15,27 @@ import type { ServiceAccountKeys } from "@quorate/cluster-pki/read-credentials";
 import type { TracingSettings } from "../tracing/open-tracing.ts";
 import type { RuntimeConfig } from "./served-schema.ts";
 
-/** How a front door behaves: plain data, the same in every process that serves. */
-export interface FrontDoorSettings {
-  /** Port 0 takes a free one. */
+/** How an API server behaves: plain data, the same in every process that serves. */
+export interface ApiServerSettings {
+  /** Port 0 picks a free one. */
   readonly listen: { readonly host: string; readonly port: number };
   readonly tls: TlsMaterial;
   readonly rules?: ServingRules;
-  /** Versions that are served otherwise than by default. */
+  /** API versions enabled or disabled by --runtime-config. */
   readonly runtimeConfig?: RuntimeConfig;
-  /** Both ends belong to it; absent: 30000 to 32767. */
+  /** Inclusive; absent: 30000 to 32767. */
   readonly nodePorts?: { readonly first: number; readonly last: number };
-  /** Makes and takes tokens of service accounts; absent: none. */
+  /** Issues and verifies service account tokens; absent: none. */
   readonly serviceAccounts?: ServiceAccountKeys & ServiceAccountIssuer;
   readonly access?: AccessSettings;
-  /** Tells this server apart from the others of its cluster. */
+  /** Unique among the API servers of the cluster. */
   readonly serverId?: string;
-  /** How requests are forwarded to other servers. */
+  /** API aggregation and the proxy subresources. */
   readonly proxying?: ProxySettings;
   /** Through which proxy nodes, pods and services are reached; absent: directly. */
   readonly egress?: EgressSettings;
   readonly kubelets?: KubeletSettings;
-  /** Where traces go; absent: nowhere. */
+  /** OpenTelemetry tracing; absent: off. */
   readonly tracing?: TracingSettings;
   readonly serviceRanges: string;
   readonly admission?: AdmissionSettings;
@@ -47,8 +47,8 @@ export interface FrontDoorSettings {
   readonly servesPage?: boolean;
 }
 
-/** Complete by its type: a new setting can't be forgotten on the way. */
-const NAMES: Readonly<Record<keyof FrontDoorSettings, true>> = {
+/** The type forces every setting to be listed, so a new one always reaches the workers. */
+const NAMES: Readonly<Record<keyof ApiServerSettings, true>> = {
   listen: true,
   tls: true,
   rules: true,
@@ -70,8 +70,8 @@ const NAMES: Readonly<Record<keyof FrontDoorSettings, true>> = {
   servesPage: true,
 };
 
-/** The settings alone, which can be sent, of a value that has more to it. */
-export function frontDoorSettings(of: FrontDoorSettings): FrontDoorSettings {
-  const entries = Object.keys(NAMES).map((name) => [name, of[name as keyof FrontDoorSettings]]);
-  return Object.fromEntries(entries.filter(([, value]) => value !== undefined)) as FrontDoorSettings;
+/** Picks the settings, which can be sent to another process, out of a larger object. */
+export function pickApiServerSettings(of: ApiServerSettings): ApiServerSettings {
+  const entries = Object.keys(NAMES).map((name) => [name, of[name as keyof ApiServerSettings]]);
+  return Object.fromEntries(entries.filter(([, value]) => value !== undefined)) as ApiServerSettings;
 }

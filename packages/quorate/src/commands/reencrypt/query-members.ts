@@ -1,4 +1,4 @@
-/** Asks every member of a kubeconfig the same question. */
+/** Sends the same GET to every member of a kubeconfig. */
 import { messageOf } from "@quorate/base";
 import { ApiClient } from "@quorate/client/api-client";
 import { type JsonValue, objectsIn, stringIn } from "@quorate/object";
@@ -8,8 +8,8 @@ import { readWebhookKubeconfig } from "@quorate/server/webhook-kubeconfig";
 /** What contexts of members begin with, as `quorate` writes them. */
 const PREFIX = "quorate-";
 
-/** What one member says, or why it says nothing. */
-export interface MemberAnswer {
+/** One member's response, or the error. */
+export interface MemberResponse {
   readonly name: string;
   readonly answer?: JsonValue;
   readonly problem?: string;
@@ -24,7 +24,7 @@ async function contextsOf(file: string): Promise<readonly (string | undefined)[]
   return members.length > 0 ? members : [undefined];
 }
 
-/** Works with the server of a context (absent: the current one), and lets go of it. */
+/** Works with the server of a context (absent: the current one), and closes the client. */
 export async function withContext<T>(
   file: string,
   context: string | undefined,
@@ -39,11 +39,11 @@ export async function withContext<T>(
 }
 
 /** A GET of `path` to each; rejects only where the signal was raised or the file can't be read. */
-export async function askMembers(
+export async function queryMembers(
   file: string,
   path: string,
   signal: AbortSignal,
-): Promise<readonly MemberAnswer[]> {
+): Promise<readonly MemberResponse[]> {
   const contexts = await contextsOf(file);
   return Promise.all(
     contexts.map(async (context) => {

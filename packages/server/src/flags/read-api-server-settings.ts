@@ -1,6 +1,6 @@
 /**
- * From the flags of `quorate serve` to how the front door behaves. What reads a configuration is loaded only
- * where a flag names one.
+ * Turns the flags of `quorate serve` into ApiServerSettings. The reader of a configuration file is loaded
+ * only if a flag names that file.
  */
 import type { AdmissionSettings } from "@quorate/admission";
 import { CodedError } from "@quorate/base";
@@ -13,11 +13,11 @@ import { requestLimits } from "./request-limits.ts";
 import type { ServeFlags } from "./serve-flags.ts";
 import { nodePortsOf, servingRulesOf } from "./serving-flags.ts";
 
-/** All but authentication, which needs the certificates that are made later. Throws BAD_FLAGS. */
-export async function readDoorSettings(
+/** All but authentication, which needs the certificates that are generated later. Throws BAD_FLAGS. */
+export async function readApiServerSettings(
   flags: ServeFlags,
   warn: (text: string) => void,
-): Promise<MemberOptions["door"]> {
+): Promise<MemberOptions["apiServer"]> {
   const { egressSelectorConfigFile: egress, tracingConfigFile: tracing, runtimeConfig } = flags;
   return {
     listen: { host: flags.bindAddress, port: flags.securePort },
@@ -37,7 +37,7 @@ export async function readDoorSettings(
     serviceRanges: flags.serviceClusterIpRange,
     nodePorts: nodePortsOf(flags),
     eventTtlSeconds: Math.ceil(flags.eventTtl / 1000),
-    // Compat: to the reference it is a path, so `kubernetes.io` and `/kubernetes.io/` name the same keys.
+    // Compat: to kube-apiserver it is a path, so `kubernetes.io` and `/kubernetes.io/` name the same keys.
     keyPrefix: flags.etcdPrefix.replace(/^\/?/, "/").replace(/\/+$/, ""),
     limits: requestLimits(flags),
     servesPage: flags.ui,
