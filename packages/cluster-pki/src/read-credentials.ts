@@ -4,6 +4,7 @@ import { isIP } from "node:net";
 import type { NamedCertificate } from "@quorate/apiserver";
 import type { RequestHeaderSettings } from "@quorate/auth";
 import { CodedError, messageOf } from "@quorate/base";
+import { decodePemFile, encodePem } from "@quorate/pki";
 import type { KeyPairFiles, NamedKeyPairFiles } from "./read-pem.ts";
 import { type KeyPairPem, readPem } from "./read-pem.ts";
 
@@ -74,14 +75,27 @@ function namesOf(pem: string): readonly string[] {
  */
 export async function readAuthorities(file: string, flag: string): Promise<string> {
   const pem = await readPem(file, flag);
-  const ends = partsOf(pem).map((part) => parseCertificate(part, file, flag));
+  const ends = parseBundle(pem, file, flag);
   const last = ends.reduce((a, b) => (Date.parse(b.validTo) > Date.parse(a.validTo) ? b : a));
   checkValidity(last, file, flag);
   return pem;
 }
 
-function partsOf(pem: string): readonly string[] {
-  return pem.match(/-----BEGIN [A-Z0-9 ]*CERTIFICATE-----.*?-----END [A-Z0-9 ]*CERTIFICATE-----/gs) ?? [pem];
+/** At least one certificate. */
+function parseBundle(pem: string, file: string, flag: string): X509Certificate[] {
+  let parts: string[];
+  try {
+    parts = certificateBlocks(pem);
+  } catch (error) {
+    throw invalid(`${flag} ${file}: ${messageOf(error)}: repair or remove it`);
+  }
+  return (parts.length === 0 ? [pem] : parts).map((part) => parseCertificate(part, file, flag));
+}
+
+function certificateBlocks(pem: string): string[] {
+  return decodePemFile(pem).flatMap(({ type, bytes }) =>
+    type.endsWith("CERTIFICATE") ? encodePem(type, bytes) : [],
+  );
 }
 
 /**
@@ -94,8 +108,12 @@ export async function readProxyAuthorities(
 ): Promise<string> {
   const flag = "--requestheader-client-ca-file";
   const pem = await readAuthorities(caFile, flag);
-  const ofUsers = new Set(partsOf(clientCa).map((part) => new X509Certificate(part).fingerprint256));
-  const isShared = partsOf(pem).some((part) => ofUsers.has(new X509Certificate(part).fingerprint256));
+  const ofUsers = new Set(
+    certificateBlocks(clientCa).map((part) => new X509Certificate(part).fingerprint256),
+  );
+  const isShared = certificateBlocks(pem).some((part) =>
+    ofUsers.has(new X509Certificate(part).fingerprint256),
+  );
   // Safety: every user could speak for any other.
   if (isShared && allowedNames.length === 0) {
     const fix = "give --requestheader-allowed-names, for users' certificates are of it too";

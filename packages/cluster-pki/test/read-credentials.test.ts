@@ -23,11 +23,22 @@ test("a bundle of authorities is taken while one of them holds", async (t) => {
   t.teardown(() => rm(folder, { recursive: true }));
   const file = join(folder, "ca.crt");
   const [expired, good] = [authorityUntil("2021-01-01"), authorityUntil("2049-01-01")];
-  for (const bundle of [good, `# the old one\n${expired}${good}`, `${good}${expired}`]) {
+  for (const bundle of [
+    good,
+    `# the old one\n${expired}${good}`,
+    `${good}${expired}`,
+    `${good.replace(/^/gm, "# ")}\n${good}`,
+  ]) {
     await writeFile(file, bundle);
     t.is(await readAuthorities(file, "--client-ca-file"), bundle);
   }
-  for (const bundle of [expired, `${expired}${expired}`, "", "no certificate"]) {
+  for (const bundle of [
+    expired,
+    `${expired}${expired}`,
+    "",
+    "no certificate",
+    `${good}${good.slice(0, 200)}`,
+  ]) {
     await writeFile(file, bundle);
     await t.throwsAsync(readAuthorities(file, "--client-ca-file"), { code: "CERTIFICATE_INVALID" });
   }

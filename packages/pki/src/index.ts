@@ -8,7 +8,7 @@ export {
 } from "./certificate-request.ts";
 export { isValidClientChain } from "./client-chain.ts";
 export { nodeCertificateOf } from "./node-certificate.ts";
-export { decodePem, type PemBlock } from "./pem.ts";
+export { decodePem, decodePemFile, encodePem, type PemBlock } from "./pem.ts";
 export type { PublicKey } from "./public-key.ts";
 export { revokedSerials } from "./revocation-list.ts";
 export { verifySignature } from "./signature.ts";

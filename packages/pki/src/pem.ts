@@ -61,6 +61,24 @@ export function* decodePem(text: string): Generator<PemBlock, undefined> {
   }
 }
 
+/**
+ * The blocks of a file that an operator gave, which may be several files joined, each with a BOM. Throws an
+ * Error if a block is malformed: skipping it would drop a key or a CA without notice.
+ */
+export function decodePemFile(file: string): PemBlock[] {
+  const text = file.replaceAll("\ufeff", "");
+  const blocks = [...decodePem(text)];
+  const offsets = new Set(blocks.map(({ offset }) => offset));
+  let offset = 0;
+  for (const [index, line] of text.split("\n").entries()) {
+    if (line.startsWith(PEM_BEGIN) && !offsets.has(offset)) {
+      throw new Error(`the PEM block at line ${index + 1} is malformed`);
+    }
+    offset += line.length + 1;
+  }
+  return blocks;
+}
+
 /** One block with lines of 64 characters. */
 export function encodePem(type: string, bytes: Buffer): string {
   const lines = bytes.toString("base64").replace(/.{1,64}/g, "$&\n");

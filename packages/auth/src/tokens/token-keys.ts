@@ -4,6 +4,7 @@
  */
 import { createHash, createPrivateKey, createPublicKey, type KeyObject } from "node:crypto";
 import { CodedError, lookupTable, messageOf } from "@quorate/base";
+import { decodePemFile, encodePem } from "@quorate/pki";
 
 /** JSON Web Algorithms that keys of ours can have. */
 export type TokenAlgorithm = "RS256" | "ES256" | "ES384" | "ES512";
@@ -13,7 +14,6 @@ const CURVES: Readonly<Record<string, TokenAlgorithm>> = lookupTable({
   secp384r1: "ES384",
   secp521r1: "ES512",
 });
-const PEM_BLOCK = /-----BEGIN ([A-Z0-9 ]+)-----[\s\S]*?-----END \1-----/g;
 /** What stands beside a key in files that OpenSSL writes. */
 const PARAMETERS = "EC PARAMETERS";
 
@@ -33,10 +33,7 @@ export class TokenKey {
       this.private = pem.includes("PRIVATE KEY") ? createPrivateKey(pem) : undefined;
       this.public = createPublicKey(pem);
     } catch (error) {
-      throw new CodedError(
-        "BadTokenKey",
-        `the key of service account tokens can't be read: ${messageOf(error)}`,
-      );
+      throw unreadable(error);
     }
     this.algorithm = algorithmOf(this.public);
     const der = this.public.export({ type: "spki", format: "der" });
@@ -45,14 +42,28 @@ export class TokenKey {
 
   /** All keys of a text, which may have several, and certificates among them. */
   static all(pem: string): TokenKey[] {
-    const blocks = [...pem.matchAll(PEM_BLOCK)].filter(([, what]) => what !== PARAMETERS);
-    return blocks.length === 0 ? [new TokenKey(pem)] : blocks.map(([block]) => new TokenKey(block));
+    let blocks: string[];
+    try {
+      blocks = decodePemFile(pem).flatMap(({ type, bytes }) =>
+        type === PARAMETERS ? [] : encodePem(type, bytes),
+      );
+    } catch (error) {
+      throw unreadable(error);
+    }
+    return (blocks.length === 0 ? [pem] : blocks).map((block) => new TokenKey(block));
   }
 
   /** RFC 7517, the public half. */
   toJwk(): Record<string, unknown> {
     return { use: "sig", kid: this.id, alg: this.algorithm, ...this.public.export({ format: "jwk" }) };
   }
+}
+
+function unreadable(error: unknown): CodedError {
+  return new CodedError(
+    "BadTokenKey",
+    `the key of service account tokens can't be read: ${messageOf(error)}`,
+  );
 }
 
 function algorithmOf(key: KeyObject): TokenAlgorithm {

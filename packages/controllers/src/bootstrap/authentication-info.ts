@@ -3,6 +3,7 @@
  * requests. Several API servers write it; each adds its CAs and removes none.
  */
 import { type KubernetesObject, stringMapIn } from "@quorate/object";
+import { decodePem, encodePem } from "@quorate/pki";
 
 /** Namespace and name of the ConfigMap. */
 export const AUTHENTICATION_INFO = { namespace: "kube-system", name: "extension-apiserver-authentication" };
@@ -21,11 +22,11 @@ export interface AuthenticationInfo {
   };
 }
 
-const CERTIFICATE = /-----BEGIN CERTIFICATE-----[\s\S]*?-----END CERTIFICATE-----/g;
-
+/** Each certificate once, however its lines were wrapped, and no other kind of block. */
 function mergePem(known: string | undefined, own: string): string {
-  const all = [...(known ?? "").matchAll(CERTIFICATE), ...own.matchAll(CERTIFICATE)];
-  return [...new Set(all.map(([pem]) => pem))].map((pem) => `${pem}\n`).join("");
+  const blocks = [known ?? "", own].flatMap((text) => [...decodePem(text.replaceAll("\ufeff", ""))]);
+  const certificates = blocks.filter(({ type }) => type === "CERTIFICATE");
+  return [...new Set(certificates.map(({ type, bytes }) => encodePem(type, bytes)))].join("");
 }
 
 function mergeList(known: string | undefined, own: readonly string[]): string {
