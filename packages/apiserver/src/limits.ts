@@ -1,4 +1,5 @@
 /** Every bound of the front door in one place, with the reference's defaults. */
+import { JSON_DEPTH_MAX } from "@quorate/object";
 
 export interface Limits {
   /** Bytes of a request body; more is a 413. */
@@ -76,7 +77,7 @@ export const DEFAULT_LIMITS: Limits = {
   streamResets: { burst: 10_000, rate: 2_000 },
   connectionQueueMb: 64,
   minRequestTimeoutSeconds: 1800,
-  jsonDepthMax: 1000,
+  jsonDepthMax: JSON_DEPTH_MAX,
   listedObjectsMax: 100_000,
   gzipThresholdBytes: 128 * 1024,
   slowRequestMs: 500,

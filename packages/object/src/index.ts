@@ -75,6 +75,7 @@ export {
   parseCidr,
   parseIp,
 } from "./ip.ts";
+export { JSON_DEPTH_MAX } from "./json-depth.ts";
 export {
   fieldOf,
   hasField,

@@ -102,6 +102,22 @@ test("a JSON patch is bounded in operations and in what it copies", (t) => {
   t.throws(() => applyJsonPatch(document, [copy("/b"), copy("/c"), copy("/d")]), { instanceOf: StatusError });
 });
 
+test("no operation of a JSON patch nests an object deeper than a body may be", (t) => {
+  const nested = (levels: number) => JSON.parse("[".repeat(levels) + "]".repeat(levels));
+  const path = `/a${"/0".repeat(499)}`;
+  for (const op of ["add", "replace", "copy", "move"]) {
+    const run = (levels: number) =>
+      applyJsonPatch({ a: nested(500), b: nested(levels) }, [
+        { op, path, from: "/b", value: nested(levels) },
+      ]);
+    t.notThrows(() => run(500), op);
+    const error = t.throws(() => run(501), { instanceOf: StatusError }, op);
+    t.regex(JSON.stringify(error.status.details), /max depth of 1000/);
+  }
+  const stored = { a: nested(1500) };
+  t.is(applyJsonPatch(stored, [{ op: "add", path: "/b", value: {} }]), stored);
+});
+
 test("no patch reaches a prototype", (t) => {
   const patch = JSON.parse(
     '{"__proto__":{"polluted":true},"a":{"__proto__":{"polluted":true}}}',

@@ -4,6 +4,7 @@
  * decoded is a 400, one that can't be applied a 422; nothing of a failed patch is kept.
  */
 
+import { isDeeperThan, JSON_DEPTH_MAX } from "../json-depth.ts";
 import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
 import { setOwn } from "../set-own.ts";
 import { badRequest, entityTooLarge, unprocessable } from "../statuses.ts";
@@ -80,6 +81,7 @@ class Application {
   #document: JsonValue;
   #copiedBytes = 0;
   #shiftedItems = 0;
+  #hasMovedDeeper = false;
 
   constructor(document: JsonValue) {
     this.#document = document;
@@ -87,12 +89,15 @@ class Application {
 
   run(operations: readonly JsonPatchOperation[]): JsonValue {
     for (const operation of operations) this.#apply(operation);
+    // Once for all moves: one costs nothing, however large its value is.
+    if (this.#hasMovedDeeper) requireShallow(this.#document, "");
     return this.#document;
   }
 
   #apply({ op, path, from, value }: JsonPatchOperation): void {
     if (typeof path !== "string")
       throw new PatchFailure(`${op} operation failed to decode path: missing value`);
+    if (op === "add" || op === "replace") requireShallow(value, path);
     if (op === "add") this.#add(op, path, value ?? null);
     else if (op === "replace") this.#replace(path, value ?? null);
     else if (op === "test") this.#test(path, value ?? null);
@@ -155,6 +160,7 @@ class Application {
   #transfer(op: "move" | "copy", from: string, path: string): void {
     const value = this.#read(op, from) ?? null;
     if (op === "copy") {
+      requireShallow(value, path);
       const text = JSON.stringify(value);
       this.#copiedBytes += text.length;
       if (this.#copiedBytes > JSON_PATCH_COPY_BYTES_MAX) {
@@ -167,6 +173,7 @@ class Application {
       return;
     }
     const { container, key } = this.#find(op, from, "from");
+    this.#hasMovedDeeper ||= levelOf(path) > levelOf(from);
     this.#remove(container, key, op, from);
     this.#add(op, path, value);
   }
@@ -198,6 +205,16 @@ function missingPart(op: string, path: string, role: string): string {
   if (op === "add" || op === "remove") return `doc is missing path: "${path}"`;
   if (op === "replace") return `doc is missing path: ${path}`;
   return op === "test" ? `is missing path: ${path}` : `doc is missing ${role} path: ${path}`;
+}
+
+function levelOf(path: string): number {
+  return path.split("/").length - 1;
+}
+
+/** Throws PatchFailure if `value` at `path` would reach deeper than a request body may. */
+function requireShallow(value: JsonValue | undefined, path: string): void {
+  if (typeof value !== "object" || !isDeeperThan(value, JSON_DEPTH_MAX - levelOf(path))) return;
+  throw new PatchFailure(`the patched object would exceed the max depth of ${JSON_DEPTH_MAX}: nest it less`);
 }
 
 function child(container: Container, key: string): JsonValue | undefined {
