@@ -1,9 +1,9 @@
 /**
  * The body of one object from its JSON: as it is with a newline, indented, or as YAML with sorted keys.
  */
-
+import { prettyJson } from "@quorate/codec/indentation";
 import { jsonToYaml, LARGE_YAML_BYTES, yamlText } from "@quorate/codec/yaml";
-import { goJson, type JsonValue } from "@quorate/object";
+import type { JsonValue } from "@quorate/object";
 import type { MediaType } from "./media-type.ts";
 
 const NEWLINE = 0x0a;
@@ -11,7 +11,7 @@ const NEWLINE = 0x0a;
 /** `json` is compact JSON without a newline at its end; it is not changed. Not for protobuf. */
 export function objectBody(json: Buffer, media: MediaType): Buffer {
   if (media.encoding === "yaml") return Buffer.from(yamlText(parsed(json)));
-  if (media.pretty) return Buffer.from(goJson(parsed(json), 2));
+  if (media.pretty) return Buffer.from(prettyJson(parsed(json)));
   const body = Buffer.allocUnsafe(json.length + 1);
   body.set(json);
   body[json.length] = NEWLINE;

@@ -3,6 +3,7 @@
  * loop.
  */
 
+import { prettyJson } from "@quorate/codec/indentation";
 import { jsonToYaml, LARGE_YAML_BYTES, yamlText } from "@quorate/codec/yaml";
 import { goJson, type KubernetesObject } from "@quorate/object";
 import type { ListResult, StoredObject } from "@quorate/registry";
@@ -22,7 +23,7 @@ export function* prettyListChunks(codec: ResourceCodec, result: ListResult): Gen
     yield Buffer.from(whole);
     return;
   }
-  const items = joinTexts(codec, result.items, (item) => `\n    ${indented(goJson(item, 2), "    ")}`, ",");
+  const items = joinTexts(codec, result.items, (item) => `\n    ${indented(prettyJson(item), "    ")}`, ",");
   yield* pieces(`${whole.slice(0, -EMPTY_TAIL.length)}[`, items, "\n  ]\n}");
 }
 

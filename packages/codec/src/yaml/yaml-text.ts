@@ -1,5 +1,6 @@
 /** Writes YAML as kube-apiserver does: with sorted keys, and quoted where Go would read another type. */
 import { DEFAULT_SCALAR_STYLE_RULES, dump, SCALAR_STYLE, type ScalarLayout, strTag } from "js-yaml";
+import { isTooDeepToIndent, PLAIN_LEVELS } from "../indentation.ts";
 import { yamlScalar } from "./yaml-scalar.ts";
 
 const END_MARK = "...\n";
@@ -20,7 +21,10 @@ function quoteForGo(layout: ScalarLayout): void {
 
 /** With a newline at its end. */
 export function yamlText(value: unknown): string {
-  const text = dump(value, YAML_STYLE);
+  const text = dump(
+    value,
+    isTooDeepToIndent(value) ? { ...YAML_STYLE, flowLevel: PLAIN_LEVELS } : YAML_STYLE,
+  );
   // The mark of a document's end follows a last text with empty lines; in a list it would stand inside.
   return text.endsWith(`\n${END_MARK}`) ? text.slice(0, -END_MARK.length) : text;
 }
