@@ -1,17 +1,17 @@
 /**
- * How a front door knows its clients and what it keeps of them: plain data, read from flags and files once
- * and handed on whole, to other processes too.
+ * The authentication, authorization, audit and encryption settings of an API server: plain data, read once
+ * from flags and files and passed on whole, also to other processes.
  */
 import type { AuditSettings } from "@quorate/audit";
 import type { AuthenticationSettings, AuthorizationSettings } from "@quorate/auth";
 import type { EncryptionSettings } from "@quorate/encryption";
 
-/** What is absent is off. */
+/** An absent setting is disabled. */
 export interface AccessSettings {
   readonly audit?: AuditSettings;
   readonly authentication?: AuthenticationSettings;
-  /** Who decides what users may do; absent: kubelets by what their pods need, all by roles. */
+  /** The authorizers; absent: Node and RBAC. */
   readonly authorization?: AuthorizationSettings;
-  /** How values are kept in the store; absent: in the clear. */
+  /** Encryption at rest; absent: none. */
   readonly encryption?: EncryptionSettings;
 }

@@ -1,4 +1,6 @@
-/** What the front door is given by its host, and what it gives back: the seam to the `quorate` package. */
+/**
+ * The API server's interface to the program that hosts it: its options, and the handle of a running server.
+ */
 
 import type { Admission } from "@quorate/admission";
 import type { Audit } from "@quorate/audit";
@@ -23,94 +25,94 @@ import type { RequestRecord } from "./timing/request-record.ts";
 import type { RequestTracer } from "./timing/request-tracer.ts";
 import type { KubeletSettings, KubeletTls } from "./tunnel/kubelet-settings.ts";
 
-/** The three probes; `healthz` is the old one that asks everything. */
+/** The three probes; `healthz` is the legacy one that runs all checks. */
 export type HealthProbe = "healthz" | "livez" | "readyz";
 
-/** A check of the host's that probes run; its name is what `?verbose` prints and `?exclude` takes. */
+/** A health check supplied by the host; its name is what `?verbose` prints and `?exclude` accepts. */
 export interface HealthCheck {
   readonly name: string;
   readonly kinds: readonly HealthProbe[];
-  /** Throws or rejects where it fails; the reason is logged, not told. */
+  /** Throws or rejects where it fails; the reason is logged, not sent to the client. */
   check(): void | Promise<void>;
 }
 
-/** PEM texts; `cert` may hold a chain, `clientCa` several authorities. */
+/** PEM strings; `cert` may hold a chain, `clientCa` several CAs. */
 export interface TlsMaterial {
   readonly cert: string;
   readonly key: string;
-  /** Certificates for clients that ask for one of their names; absent: there never are any. */
+  /** SNI certificates; absent: there never are any. */
   readonly named?: readonly NamedCertificate[];
-  /** Who vouches for client certificates. */
+  /** The CA bundle that verifies client certificates. */
   readonly clientCa: string;
-  /** Who vouches for front proxies, which say in headers for whom they speak; absent: there are none. */
+  /** The CA bundle that verifies front proxies, which name the user in headers; absent: there are none. */
   readonly proxyCa?: string;
-  /** What this server shows to API servers behind it. */
+  /** The client certificate presented to aggregated API servers. */
   readonly proxyClient?: ProxyClient;
-  /** What kubelets are shown, and who vouches for them; absent: nothing, and nobody has to. */
+  /** The client certificate for kubelets and the CA that verifies them; absent: neither is used. */
   readonly kubelet?: KubeletTls;
 }
 
-/** All that the front door works with; it owns none of it and closes none of it. */
+/** The API server's dependencies and settings; it owns and closes none of them. */
 export interface ApiServerOptions {
   readonly schema: SchemaRegistry;
   readonly stores: ObjectStores;
   readonly authenticator: Authenticator;
-  /** How front proxies name users; those headers are never passed on. */
+  /** The identity headers of front proxies; they are never forwarded. */
   readonly requestHeaders?: RequestHeaderSettings;
   readonly authorizer: Authorizer;
   readonly admission: Admission;
-  /** Records requests; absent: none is recorded. */
+  /** Audit logging; absent: none. */
   readonly audit?: Audit;
-  /** Makes the tokens of service accounts; without it serviceaccounts/token is a 405. */
+  /** Issues service account tokens; without it serviceaccounts/token is a 405. */
   readonly tokens?: ServiceAccountTokens;
   readonly clock: Clock;
   readonly random: Random;
   /** Silent where absent. */
   readonly log?: Log;
-  /** What differs from `DEFAULT_LIMITS`. */
+  /** Overrides of `DEFAULT_LIMITS`. */
   readonly limits?: Partial<Limits>;
-  /** Port 0 takes a free one. */
+  /** Port 0 picks a free one. */
   readonly listen: { readonly host: string; readonly port: number };
   readonly tls: TlsMaterial;
   readonly rules?: ServingRules;
   readonly proxying?: ProxySettings;
-  /** What differs from `DEFAULT_KUBELET_SETTINGS`. */
+  /** Overrides of `DEFAULT_KUBELET_SETTINGS`. */
   readonly kubelets?: Partial<KubeletSettings>;
-  /** The proxy to nodes, pods and services; absent: they are reached from here. */
+  /** The egress proxy to nodes, pods and services; absent: they are dialled directly. */
   readonly egress?: EgressSettings;
-  /** The way to pods and services; TCP from here where absent. */
+  /** Dials pods and services; absent: direct TCP. */
   readonly connect?: Connect;
   readonly healthChecks?: readonly HealthCheck[];
-  /** What the host measures in this process; shown and summed up with the server's own. */
+  /** The host's metrics in this process; served and aggregated with the server's own. */
   readonly metrics?: HostMetrics;
   /** Prometheus text that `/metrics` appends to its own. */
   readonly extraMetrics?: () => Promise<string>;
   /**
-   * Prometheus text of all processes that serve this port, which `/metrics` answers instead of this one's
-   * own; where it fails, its own is served.
+   * Prometheus text of all processes that serve this port, which `/metrics` serves instead of this one's own;
+   * if it fails, its own is served.
    */
   readonly collectMetrics?: () => Promise<string>;
-  /** Collects traces; absent: nobody does. */
+  /** Collects traces; absent: no tracing. */
   readonly tracer?: RequestTracer;
-  /** Orders faults, in tests of clients. */
+  /** Injects faults, for tests of clients. */
   readonly faults?: FaultSource;
-  /** Further paths that the host answers. */
+  /** Additional paths that the host serves. */
   readonly endpoints?: readonly HostEndpoint[];
-  /** Takes and gives CBOR beside JSON (the feature CBORServingAndStorage). */
+  /** Accepts and serves CBOR besides JSON (the feature gate CBORServingAndStorage). */
   readonly servesCbor?: boolean;
-  /** Flow control of all processes that serve this port; absent: of this one. */
+  /** The APF state of all processes that serve this port; absent: of this one. */
   readonly collectFlows?: () => Promise<readonly FlowView[]>;
   /** Writers and watchers of all processes that serve this port; absent: of this one. */
   readonly collectActivity?: () => Promise<readonly ClientActivity[]>;
-  /** Kept requests of all processes that serve this port; absent: of this one. */
+  /** Slow request records of all processes that serve this port; absent: of this one. */
   readonly collectRequests?: () => Promise<readonly RequestRecord[]>;
-  /** host:port under which clients are told to come back; the listening address where absent. */
+  /** The host:port that discovery advertises to clients; absent: the listening address. */
   readonly serverAddress?: string;
 }
 
-/** How a stop goes. */
+/** Options of a graceful shutdown. */
 export interface StopOptions {
-  /** How long requests in flight may take to end; the rest is broken off. */
+  /** How long requests in flight may take to end; the rest is aborted. */
   readonly graceMs?: number;
 }
 
@@ -123,17 +125,17 @@ export interface RunningApiServer {
   readonly ended: Promise<Error | undefined>;
   /**
    * Readiness fails first, HTTP/2 clients get GOAWAY, requests in flight end, watches are closed. Resolves
-   * once every connection is closed; a second call gives the same promise.
+   * once every connection is closed; a second call returns the same promise.
    */
   stop(options?: StopOptions): Promise<void>;
-  /** Takes a renewed certificate or client authority for new connections. */
+  /** Uses a rotated certificate or client CA for new connections. */
   renewTls(tls: TlsMaterial): void;
   /** This process's own metrics. */
   metrics(): Promise<MetricsSnapshot>;
-  /** This process's own flow control; undefined where priority and fairness is off. */
+  /** This process's own APF state; undefined if APF is disabled. */
   flows(): FlowView | undefined;
-  /** Where the time of this process's slow requests went, the newest first. */
+  /** The records of this process's slow requests, the newest first. */
   requests(): readonly RequestRecord[];
-  /** Who writes and watches what in this process; asking has writes counted for a while. */
+  /** Who writes and watches what in this process; a call enables write counting for a while. */
   activity(): readonly ClientActivity[];
 }

@@ -1,4 +1,4 @@
-/** What verbs work with: made once a server, handed to every verb. */
+/** The dependencies of verb handlers: created once per server, passed to every handler. */
 import type { Admission } from "@quorate/admission";
 import type { Authenticator, Authorizer, ServiceAccountTokens } from "@quorate/auth";
 import type { Clock, Log, Random } from "@quorate/base";
@@ -25,9 +25,9 @@ export interface Api {
   readonly watches: WatchTracker;
   readonly watchMetrics: WatchMetrics;
   readonly tunnelMetrics: TunnelMetrics;
-  /** Absent where no key to sign with was given: then there is no token subresource. */
+  /** Absent without a signing key: then there is no token subresource. */
   readonly tokens: ServiceAccountTokens | undefined;
-  /** Groups that other servers serve. */
+  /** API aggregation. */
   readonly aggregator: Aggregator;
   /** Servers that requests are forwarded to. */
   readonly backends: BackendPool;

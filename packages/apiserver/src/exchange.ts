@@ -1,7 +1,7 @@
 /**
- * One request and its one answer, for HTTP/2 and HTTP/1.1 alike. Filters fill in what they find out (info,
- * user, audit id); whoever answers first wins, and later answers are dropped, so that a deadline may answer
- * over a slow handler.
+ * One request and its one response, for HTTP/2 and HTTP/1.1 alike. Filters fill in what they determine (info,
+ * user, audit id). The first response wins and later ones are dropped, so that a timeout can respond in place
+ * of a slow handler.
  */
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from "node:http";
 import type { AuditRecord } from "@quorate/audit";
@@ -22,7 +22,7 @@ const SWITCHED = 101;
 
 let made = 0;
 
-/** A request with its answer: made when the request comes, done when the answer is out or the client gone. */
+/** A request with its response: created on arrival, done when the response is sent or the client has gone. */
 export class Exchange {
   // The request as it arrived.
   /** Unique in this thread. */
@@ -46,7 +46,10 @@ export class Exchange {
 
   // Authentication and impersonation.
   user: UserInfo | undefined;
-  /** Who impersonates `user`, and by which constrained verb ("" for `impersonate`); absent: nobody. */
+  /**
+   * Who impersonates `user`, and by which constrained verb ("" for `impersonate`); absent without
+   * impersonation.
+   */
   impersonation: { readonly requester: UserInfo; readonly constraint: string } | undefined;
 
   // Audit.
@@ -88,12 +91,12 @@ export class Exchange {
     return this.statusCode !== 0;
   }
 
-  /** The client has gone away, or the answer is out. */
+  /** The client has gone, or the response is sent. */
   get isClosed(): boolean {
     return this.sink.destroyed;
   }
 
-  /** Where the answer's bytes go; for who must know when the client leaves. */
+  /** The sink of the response body; for callers that must know when the client leaves. */
   get sink(): AnswerSink {
     return this.request.sink;
   }
@@ -103,13 +106,13 @@ export class Exchange {
     this.#added = this.#added === undefined ? headers : { ...this.#added, ...headers };
   }
 
-  /** Adds a Warning header; equal texts are said once. */
+  /** Adds a Warning header; duplicates are dropped. */
   warn(text: string): void {
     this.#warnings ??= new Warnings();
     this.#warnings.add(text);
   }
 
-  /** Sends the whole answer. Does nothing where one was sent already or the client is gone. */
+  /** Sends the whole response. Does nothing where one was sent already or the client is gone. */
   answer(status: number, contentType: string, body: Buffer, extra?: OutgoingHttpHeaders): void {
     if (this.isAnswered) return;
     const headers = this.#headers(contentType, extra);
@@ -120,15 +123,15 @@ export class Exchange {
     this.sink.end(body);
   }
 
-  /** An answer without a body: 304, 301. */
+  /** A response without a body: 304, 301. */
   answerEmpty(status: number, extra?: OutgoingHttpHeaders): void {
     if (this.isAnswered) return;
     this.#respond(status, this.#headers("", extra), true);
   }
 
   /**
-   * Sends status and headers and gives the stream for the body, which the caller ends. undefined where an
-   * answer was sent already or the client is gone.
+   * Sends status and headers and returns the stream for the body, which the caller ends. undefined where a
+   * response was sent already or the client is gone.
    */
   begin(status: number, contentType: string, extra?: OutgoingHttpHeaders): AnswerSink | undefined {
     if (this.isAnswered) return undefined;
@@ -137,19 +140,20 @@ export class Exchange {
   }
 
   /**
-   * Gives the connection away to another protocol; undefined where an answer was begun or the client is gone.
+   * Upgrades the connection to another protocol; undefined where a response was begun or the client is gone.
    */
   switchProtocol(): SwitchedConnection | undefined {
     if (this.isAnswered) return undefined;
     const connection = this.request.switchProtocol?.();
     if (connection === undefined) return undefined;
     this.#began(SWITCHED);
-    // Compat: consoles of virtual machines, for example, stay open for hours, though no list names them.
+    // Compat: consoles of virtual machines, for example, stay open for hours, though they are not listed as
+    // long-running.
     this.deadlineAt = Number.POSITIVE_INFINITY;
     return connection;
   }
 
-  /** Ends the connection's part that belongs to this request, without an answer or in the middle of one. */
+  /** Aborts this request's stream or connection, before or during the response. */
   abort(): void {
     if (this.statusCode === 0) this.statusCode = -1;
     this.request.abort();
@@ -176,7 +180,7 @@ export class Exchange {
     if (contentType !== "") headers["content-type"] = contentType;
     if (this.#added !== undefined) Object.assign(headers, this.#added);
     this.ticket?.addHeadersTo(headers);
-    // A header of its own for each, which the type of a single-valued header does not know.
+    // One header for each warning, which the type of single-valued headers can't express.
     if (this.#warnings !== undefined) {
       (headers as Record<string, unknown>)["warning"] = this.#warnings.headers();
     }

@@ -1,4 +1,4 @@
-/** Every bound of the front door in one place, with the reference's defaults. */
+/** Every bound of the API server in one place, with kube-apiserver's defaults. */
 import { JSON_DEPTH_MAX } from "@quorate/object";
 
 export interface Limits {
@@ -8,24 +8,21 @@ export interface Limits {
   readonly headerBytesMax: number;
   /** Requests without `timeout=` end after this. */
   readonly requestTimeoutMs: number;
-  /**
-   * Requests that are worked on at a time; more are a 429. With priority and fairness their sum is what it
-   * shares out as seats.
-   */
+  /** Requests in flight; more are a 429. With APF the sum of both is the total number of seats. */
   readonly readingInFlightMax: number;
   readonly mutatingInFlightMax: number;
-  /** Whether requests go by flow schemas and priority levels, or by the two bounds above alone. */
+  /** Whether APF is enabled, or only the two max-in-flight limits above apply. */
   readonly isFair: boolean;
-  /** Where several processes serve one port: which part of the seats is this one's. */
+  /** If several processes serve one port: this one's fraction of the seats. */
   readonly seatPart: { readonly index: number; readonly count: number };
-  /** Memory that requests may hold at a time, with priority and fairness; Infinity for any. */
+  /** Memory that requests may hold at a time, with APF; Infinity for any. */
   readonly requestBytesMax: number;
-  /** Of all requests over HTTP/2, the part whose connection ends behind them. */
+  /** The fraction of HTTP/2 requests after which the connection gets a GOAWAY. */
   readonly goawayChance: number;
   /** A client must have sent its headers by then. */
   readonly headersTimeoutMs: number;
   readonly handshakeTimeoutMs: number;
-  /** A client that takes nothing of what waits for it is cut off after this. */
+  /** A client that reads none of its pending output is disconnected after this. */
   readonly clientStallMs: number;
   /** Connections without a request are closed after this. */
   readonly idleTimeoutMs: number;
@@ -38,12 +35,13 @@ export interface Limits {
    * more slowly.
    */
   readonly streamResets: { readonly burst: number; readonly rate: number };
-  /** Megabytes of answers that wait for one HTTP/2 client before no new stream of its is taken. */
+  /** Megabytes of pending responses for one HTTP/2 client, beyond which its new streams are not accepted. */
   readonly connectionQueueMb: number;
   /** Watches without timeoutSeconds live this long, up to twice. */
   readonly minRequestTimeoutSeconds: number;
   /**
-   * JSON nesting of a body. Deviation: the reference takes 10,000 levels; no kind has more than a few dozen.
+   * JSON nesting of a body. Deviation: kube-apiserver accepts 10,000 levels; no kind has more than a few
+   * dozen.
    */
   readonly jsonDepthMax: number;
   /**
@@ -51,13 +49,13 @@ export interface Limits {
    * gets its defaults, managed fields and errors.
    */
   readonly listedObjectsMax: number;
-  /** Answers above this are compressed for clients that take gzip. */
+  /** Responses above this are compressed for clients that accept gzip. */
   readonly gzipThresholdBytes: number;
-  /** Requests that take as long are kept with where their time went; 0: all of them. */
+  /** Requests that take this long are recorded with their latency breakdown; 0: all of them. */
   readonly slowRequestMs: number;
 }
 
-/** The reference's values, where it has one. */
+/** kube-apiserver's values, where it has one. */
 export const DEFAULT_LIMITS: Limits = {
   bodyBytesMax: 3 * 1024 * 1024,
   headerBytesMax: 1024 * 1024,

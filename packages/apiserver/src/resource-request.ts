@@ -1,4 +1,4 @@
-/** A request for a resource that exists: what a verb gets. */
+/** A request for a served resource, as a verb handler receives it. */
 import type { UserInfo } from "@quorate/auth";
 import { formatTime, type GroupVersionKind, type ResourceRef } from "@quorate/object";
 import type { ResourceStore, WriteContext } from "@quorate/registry";
@@ -71,7 +71,7 @@ export class ResourceRequest {
     return this.api.stores.storeOf(this.resource);
   }
 
-  /** The managed fields of what the request writes; they must be waited for where a webhook converts. */
+  /** The field tracker of the request's writes; asynchronous if a conversion webhook is involved. */
   get fields(): FieldTracking | ConvertingTracking {
     const { api, resource } = this;
     const subresource = this.subresource?.name ?? "";
@@ -80,12 +80,12 @@ export class ResourceRequest {
     return convert ? new ConvertingTracking(tracking, subresource, convert) : tracking;
   }
 
-  /** Who writes, as managed fields name him: what the client says, or else what it is. */
+  /** The field manager: the one that the client names, or else its user agent. */
   managerOf(options: WriteOptions): string {
     return options.fieldManager || userAgentName(this.exchange.headers["user-agent"]);
   }
 
-  /** What the store has to know of a write; `admit`: the admission that is its to ask. */
+  /** The store's context of a write; `admit` is the admission that the store must run. */
   writeContext(subresource: SubresourceName, dryRun: boolean, admit?: WriteContext["admit"]): WriteContext {
     const { exchange } = this;
     return {

@@ -1,7 +1,7 @@
 /**
- * From the open port to the last closed connection. The order of a stop is the reference's: readiness fails,
- * no new connection, GOAWAY, watches end, then tunnels, requests in flight end or are broken off when their
- * grace is over.
+ * The lifecycle of a server, from the open port to the last closed connection. Graceful shutdown has
+ * kube-apiserver's order: readiness fails, no new connections, GOAWAY, watches end, then tunnels, and
+ * requests in flight finish or are aborted after the grace period.
  */
 import type { Clock } from "@quorate/base";
 import type { HealthCheck, RunningApiServer, StopOptions } from "./api-server-options.ts";
@@ -12,7 +12,7 @@ import type { WatchTracker } from "./verbs/watch-tracker.ts";
 const GRACE_MS = 10_000;
 /** How long tunnels may take to end by themselves: a copy that is almost done. */
 const TUNNEL_MS = 2_000;
-/** How long clients may take to read the last answers and to close their connections. */
+/** How long clients may take to read the last responses and to close their connections. */
 const LAST_WORDS_MS = 500;
 
 /** Runs one server, once. */
@@ -29,7 +29,7 @@ export class ServerLifecycle {
     this.#watches = watches;
   }
 
-  /** Fails as soon as a stop has begun. */
+  /** Fails as soon as shutdown has begun. */
   readonly readiness: HealthCheck = {
     name: "shutdown",
     kinds: ["readyz"],

@@ -1,6 +1,6 @@
 /**
- * What `/version` says. The Kubernetes version is the reference's that this API matches; the build part names
- * us, in the form that kubectl and helm parse (`v1.37.2+quorate.0.1.0`).
+ * The body of `/version`. The Kubernetes version is that of the kube-apiserver that this API matches; the
+ * build metadata names Quorate, in the form that kubectl and helm parse (`v1.37.2+quorate.0.1.0`).
  */
 import { arch, platform } from "node:process";
 import { lookupTable } from "@quorate/base";
@@ -12,7 +12,7 @@ const MIN_COMPATIBLE_MINOR = "36";
 const ARCHITECTURES: Readonly<Record<string, string>> = lookupTable({ x64: "amd64", ia32: "386" });
 const PLATFORMS: Readonly<Record<string, string>> = lookupTable({ win32: "windows" });
 
-/** version.Info of the reference. */
+/** version.Info of kube-apiserver. */
 export interface ServerVersion {
   readonly major: string;
   readonly minor: string;

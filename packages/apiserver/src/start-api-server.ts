@@ -1,4 +1,4 @@
-/** Starts the front door: one HTTPS port, one chain, every resource of the tables behind it. */
+/** Starts the API server: one HTTPS port, one filter chain, and every resource of the schema. */
 
 import { type Log, silent } from "@quorate/base";
 import { logConnectionLimits } from "@quorate/base/connection-budget";
@@ -34,7 +34,7 @@ import { DEFAULT_KUBELET_SETTINGS } from "./tunnel/kubelet-settings.ts";
 import { dial, Kubelets } from "./tunnel/kubelets.ts";
 import { WatchTracker } from "./verbs/watch-tracker.ts";
 
-/** How long a connection to a pod may take. */
+/** The dial timeout for pods. */
 const DIAL_MS = 30_000;
 
 /** Resolves once the port is open. Rejects with the listener's error, for example EADDRINUSE. */
@@ -107,7 +107,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   };
 }
 
-/** Read only where the feature is on. */
+/** Loaded only if the feature gate is on. */
 async function cborReader({ bodyBytesMax }: Limits): Promise<(request: RequestStream) => RequestStream> {
   const { translated } = await import("./cbor/cbor-request.ts");
   return (request) => translated(request, bodyBytesMax);

@@ -1,6 +1,6 @@
 /**
- * Hands requests for groups that other servers serve to them, on behalf of who asks. Requests for anything
- * else are not touched.
+ * API aggregation: proxies requests for the groups of aggregated API servers on behalf of the user. Other
+ * requests are not touched.
  */
 
 import { messageOf } from "@quorate/base";
@@ -18,7 +18,7 @@ import { refuseRedirect } from "./refuse-redirect.ts";
 import type { RemoteApi } from "./remote-api.ts";
 import type { RemoteClient } from "./remote-client.ts";
 
-/** What it stands on. */
+/** Its dependencies. */
 export interface AggregatorOptions {
   readonly services: ApiServices;
   readonly client: RemoteClient;
@@ -28,14 +28,14 @@ export interface AggregatorOptions {
 
 /** Discovery is small, and many clients wait for it. */
 const DISCOVERY_MS = 5_000;
-/** Documents about one version. */
+/** Discovery and OpenAPI documents of one version. */
 const DOCUMENT_PATH = /^(?:\/openapi\/v3)?\/apis\/([^/]+)\/([^/]+)\/?$/;
 
 const DOT_SEGMENT = /\/\.\.?(?:\/|$)/;
 
 /**
- * Path and query in a form that the other server can only read as they were authorized here. Throws a 404
- * for dot segments, which it may resolve, and a 405 for a write under `/watch/`, authorized as a read.
+ * Path and query in a form that the backend can only read as they were authorized here. Throws a 404 for dot
+ * segments, which it may resolve, and a 405 for a write under `/watch/`, authorized as a read.
  */
 function forwardedTarget({ info, method, rawPath, query }: Exchange): string {
   if (DOT_SEGMENT.test(info.path)) throw resourceNotFound();
@@ -46,7 +46,7 @@ function forwardedTarget({ info, method, rawPath, query }: Exchange): string {
   return rawPath.replace(/\/|%2f/gi, (sent) => (separators-- > 0 ? "/" : sent)) + query.forwarded();
 }
 
-/** One for a server. */
+/** One instance per server. */
 export class Aggregator {
   readonly services: ApiServices;
   readonly #options: AggregatorOptions;
@@ -56,12 +56,12 @@ export class Aggregator {
     this.#options = options;
   }
 
-  /** For questions of our own. */
+  /** For this server's own requests. */
   get client(): RemoteClient {
     return this.#options.client;
   }
 
-  /** Who serves what the request is for; undefined where it is for this server. */
+  /** The aggregated API that serves the request; undefined if this server does. */
   find({ isResource, group, version, path }: RequestInfo): RemoteApi | undefined {
     if (this.services.isEmpty) return undefined;
     if (isResource) return this.services.find(group, version);
@@ -70,7 +70,7 @@ export class Aggregator {
     return path === "/api" || path === "/api/v1" ? this.services.find("", "v1") : undefined;
   }
 
-  /** Rejects with a 503 that says why where the server can't answer. */
+  /** Rejects with a 503 that says why if the server is unavailable. */
   async forward(exchange: Exchange, remote: RemoteApi): Promise<void> {
     const { user, info, request } = exchange;
     const target = forwardedTarget(exchange);
@@ -81,7 +81,7 @@ export class Aggregator {
     const backend = await this.#backendOf(remote);
     const { refusesRedirects = true } = this.#options.settings;
     const isWatch = info.verb === "watch";
-    // What it costs to begin it is the other server's.
+    // The cost of starting it falls on the aggregated API server.
     if (isWatch) exchange.ticket?.end(true);
     const done = isWatch ? this.#endWithServer(exchange) : undefined;
     try {
@@ -112,7 +112,7 @@ export class Aggregator {
     }
   }
 
-  /** A watch ends in good order when this server stops, and its client goes on with another. */
+  /** A watch ends cleanly when this server stops, so that its client resumes on another member. */
   #endWithServer(exchange: Exchange): () => void {
     const { watches } = this.#options;
     const watch = {

@@ -1,8 +1,11 @@
-/** What the reference counts of APIServices. All processes of a member see the same: the highest counts. */
+/**
+ * kube-apiserver's APIService metrics. All processes of a member see the same state, so the maximum is
+ * reported.
+ */
 import { Counter, Gauge, type Registry } from "prom-client";
 import type { ApiServices } from "./api-services.ts";
 
-/** Counts from now on. */
+/** Starts collecting the metrics. */
 export function measureApiServices(registry: Registry, services: ApiServices): void {
   const common = { registers: [registry], aggregator: "max" as const };
   new Gauge({

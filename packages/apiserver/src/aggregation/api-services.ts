@@ -1,26 +1,26 @@
 /**
- * Keeps what the stored APIServices say: which versions of which groups other servers serve, and in which
- * order all of them are listed. Every process that serves follows them through its own watch cache.
+ * An informer of APIServices: which group versions are served by aggregated API servers, and their order in
+ * discovery. Every serving process watches them through its own watch cache.
  */
 import { isDeepStrictEqual } from "node:util";
 import type { Clock, Log } from "@quorate/base";
 import { CompleteFollower, type ObjectStores, type StoredObject } from "@quorate/registry";
 import { type ApiPriority, priorityOf, type RemoteApi, remoteApiOf } from "./remote-api.ts";
 
-/** Undefined where no other server serves it, before or now. */
+/** The argument is undefined if the APIService was and is local. */
 export type ApiServiceChanged = (
   name: string,
   before: RemoteApi | undefined,
   now: RemoteApi | undefined,
 ) => void;
 
-/** One for a server; follows until `stop`. */
+/** One instance per server; watches until `stop`. */
 export class ApiServices {
   readonly #follower: CompleteFollower;
   readonly #priorities = new Map<string, ApiPriority>();
   /** By the APIService's name. */
   readonly #remotes = new Map<string, RemoteApi>();
-  /** By group, then version: what a request is looked up in. */
+  /** By group, then version: the index for routing requests. */
   readonly #byGroup = new Map<string, Map<string, RemoteApi>>();
   readonly #onChange: ApiServiceChanged[] = [];
 
@@ -32,42 +32,42 @@ export class ApiServices {
     );
   }
 
-  /** Nothing costs anything where no other server serves anything. */
+  /** True if there are no aggregated APIs, so that callers can skip all work. */
   get isEmpty(): boolean {
     return this.#remotes.size === 0;
   }
 
-  /** Undefined where this server serves it, or nobody. */
+  /** Undefined if the group version is local or not served. */
   find(group: string, version: string): RemoteApi | undefined {
     return this.#byGroup.get(group)?.get(version);
   }
 
-  /** All that other servers serve. */
+  /** All aggregated APIs. */
   remotes(): readonly RemoteApi[] {
     return [...this.#remotes.values()];
   }
 
-  /** All APIServices by name, those of this server included. */
+  /** All APIServices by name, local ones included. */
   *availability(): Iterable<readonly [name: string, isAvailable: boolean]> {
     for (const name of this.#priorities.keys()) yield [name, this.#remotes.get(name)?.isAvailable ?? true];
   }
 
-  /** Undefined where no APIService is there for the version. */
+  /** Undefined if the version has no APIService. */
   priorityOf(group: string, version: string): ApiPriority | undefined {
     return this.#priorities.get(`${version}.${group}`);
   }
 
-  /** Called with every APIService that has come, gone or changed in what a `RemoteApi` holds. */
+  /** Called with every APIService that was added, removed, or changed in a field that a `RemoteApi` holds. */
   onChange(changed: ApiServiceChanged): void {
     this.#onChange.push(changed);
   }
 
-  /** Resolves once all that are stored are known: before that their groups would seem not to exist. */
+  /** Resolves once all stored APIServices are loaded: before that their groups would seem not to exist. */
   ready(): Promise<void> {
     return this.#follower.untilCaughtUp();
   }
 
-  /** Takes in at once what the watch cache knows. */
+  /** Applies the watch cache's pending changes synchronously. */
   pull(): void {
     this.#follower.pull();
   }

@@ -1,10 +1,13 @@
-/** How a server behind us learns who asks: headers that it believes because of the certificate we show. */
+/**
+ * Front-proxy headers, which pass the user's identity to an aggregated API server. It trusts them because of
+ * our front-proxy client certificate.
+ */
 import type { OutgoingHttpHeaders } from "node:http";
 import type { UserInfo } from "@quorate/auth";
 import { wireText } from "@quorate/http2";
 
 /**
- * What a header's name may have (RFC 9110, section 5.6.2), but for the percent sign that escapes the rest.
+ * Matches what a header name may not contain (RFC 9110, section 5.6.2), and the percent sign that escapes it.
  */
 const UNFIT = /[^!#$&'*+.^_`|~0-9A-Za-z-]/g;
 

@@ -1,6 +1,6 @@
 /**
- * What other servers say of themselves, kept for a minute: an older document is given while a new one is
- * fetched, and a server that fails is asked again after a pause that grows.
+ * Caches the discovery and OpenAPI documents of aggregated API servers for a minute. A stale document is
+ * served while a new one is fetched, and a failing server is retried with backoff.
  */
 import { createHash } from "node:crypto";
 import { type Clock, messageOf } from "@quorate/base";
@@ -11,19 +11,19 @@ import type { RemoteClient, RemoteQuestion } from "./remote-client.ts";
 const FRESH_MS = 60_000;
 const FIRST_PAUSE_MS = 500;
 
-/** Whom the questions go through. */
+/** The client that sends the requests. */
 type Asker = Pick<RemoteClient, "ask">;
 
-/** What is asked, and what is made of the answer. */
+/** The request for a document, and how its response is parsed. */
 export interface DocumentKind<T> {
   readonly question: (remote: RemoteApi) => Omit<RemoteQuestion, "etag">;
-  /** Throws where the answer is of no use. */
+  /** Throws if the response is unusable. */
   readonly read: (answer: ReadAnswer, remote: RemoteApi) => T;
 }
 
 interface Kept<T> {
   readonly etag: string | undefined;
-  /** Of the whole answer. */
+  /** Of the whole response. */
   readonly digest: string;
   readonly document: T;
 }
@@ -53,7 +53,7 @@ class KeptDocument<T> {
       this.#pending ??= this.#fetch().finally(() => {
         this.#pending = undefined;
       });
-      // Whoever does not wait for it must not end by it.
+      // Avoids an unhandled rejection when no caller waits for it.
       this.#pending.catch(() => {});
     }
     if (this.#failure !== undefined) throw this.#failure;
@@ -76,7 +76,10 @@ class KeptDocument<T> {
     }
   }
 
-  /** What has not changed stays the same object, also where the server has no tags: others are made of it. */
+  /**
+   * An unchanged document keeps its identity even if the server sends no ETag: derived documents depend on
+   * that.
+   */
   #taken(answer: ReadAnswer): Kept<T> {
     const kept = this.#kept;
     if (answer.status === 304 && kept !== undefined) return kept;
@@ -86,7 +89,7 @@ class KeptDocument<T> {
   }
 }
 
-/** Documents of one kind, of all servers; forgotten with the APIService that they belong to. */
+/** Documents of one kind, of all servers; evicted with the APIService that they belong to. */
 export class KeptDocuments<T> {
   readonly #client: Asker;
   readonly #clock: Clock;
@@ -99,7 +102,7 @@ export class KeptDocuments<T> {
     this.#kind = kind;
   }
 
-  /** Rejects where the server's last answer was none, or of no use. */
+  /** Rejects if the server's last request failed or its response was unusable. */
   of(remote: RemoteApi): Promise<T> {
     let document = this.#documents.get(remote);
     if (document === undefined) {

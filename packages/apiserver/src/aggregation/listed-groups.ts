@@ -1,13 +1,12 @@
 /**
- * Groups and versions in the order in which discovery lists them: by the priorities of their APIServices.
- * What this server serves and has no APIService yet stands behind what comes before it in the server's own
- * order.
+ * Groups and versions in the order in which discovery lists them: by the priorities of their APIServices. A
+ * local version without an APIService yet follows its predecessor in the server's own order.
  */
 import { compareVersions } from "@quorate/schema";
 import type { ApiServices } from "./api-services.ts";
 import type { RemoteApi } from "./remote-api.ts";
 
-/** A version, and who serves it: undefined for this server. */
+/** A version, and its aggregated API: undefined if it is local. */
 export interface ListedVersion {
   readonly version: string;
   readonly remote: RemoteApi | undefined;
@@ -24,18 +23,18 @@ interface LocalGroup {
   readonly versions: readonly { readonly version: string }[];
 }
 
-/** A group's place: the higher priority first, then the name. */
+/** A group's rank: the higher priority first, then the name. */
 interface Place {
   readonly priority: number;
   readonly name: string;
 }
 
-/** Compat: APIServices themselves have none, and yet come first. */
+/** Compat: APIServices themselves have no priority, but come first. */
 const FIRST = "apiregistration.k8s.io";
 
 /**
- * `local`: what this server serves, in its order. `tie` decides among equal priorities: the group's name,
- * or as in the older documents that of its first APIService (`v1.b.com` before `v2.a.com`).
+ * `local`: the local groups, in their order. `tie` decides among equal priorities: the group's name, or as in
+ * the legacy documents that of its first APIService (`v1.b.com` before `v2.a.com`).
  */
 export function listedGroups(
   local: readonly LocalGroup[],
@@ -53,7 +52,7 @@ export function listedGroups(
   return sorted;
 }
 
-/** An APIService that names another server takes the version away from this one. */
+/** An APIService that names another server overrides the local version. */
 function joined(local: readonly LocalGroup[], services: ApiServices): ListedGroup[] {
   const remotes = Map.groupBy(services.remotes(), ({ group }) => group);
   const groups = local.map(({ group, versions }): ListedGroup => {

@@ -1,4 +1,4 @@
-/** The discovery documents of this server and all servers behind it, as one. */
+/** Merges the discovery documents of this server and all aggregated API servers. */
 import type { Clock } from "@quorate/base";
 import { goJson, type JsonObject, objectIn, objectsIn, stringIn } from "@quorate/object";
 import { aggregatedDiscovery } from "@quorate/openapi";
@@ -7,7 +7,7 @@ import type { Aggregator } from "./aggregator.ts";
 import { type ListedGroup, listedGroups } from "./listed-groups.ts";
 import { RemoteDiscovery } from "./remote-discovery.ts";
 
-/** One for a server; of use only where another server serves something. */
+/** One instance per server; needed only if there are aggregated APIs. */
 export class MergedDiscovery {
   readonly #schema: SchemaRegistry;
   readonly #aggregator: Aggregator;
@@ -19,12 +19,12 @@ export class MergedDiscovery {
     this.#remote = new RemoteDiscovery(aggregator, clock);
   }
 
-  /** Nobody else serves anything. */
+  /** There are no aggregated APIs. */
   get isOwn(): boolean {
     return this.#aggregator.services.isEmpty;
   }
 
-  /** Nothing is served but what is built in, whose order is known. */
+  /** Only built-in groups are served, whose order is fixed. */
   get isBuiltin(): boolean {
     return this.isOwn && this.#schema.definedResources().next().done === true;
   }
@@ -34,20 +34,20 @@ export class MergedDiscovery {
     return { kind: "APIGroupList", apiVersion: "v1", groups: this.#groups("api-service").map(groupEntry) };
   }
 
-  /** The body of `/apis/<group>`; undefined where nobody serves it. */
+  /** The body of `/apis/<group>`; undefined if it is not served. */
   group(name: string): JsonObject | undefined {
     const found = this.#groups().find(({ group }) => group === name);
     return found && { kind: "APIGroup", apiVersion: "v1", ...groupEntry(found) };
   }
 
-  /** `/apis/<group>` and `/apis/<group>/<version>` of other servers. */
+  /** `/apis/<group>` and `/apis/<group>/<version>` of aggregated API servers. */
   paths(): string[] {
     return this.#aggregator.services
       .remotes()
       .flatMap(({ group, version }) => (group === "" ? [] : [`/apis/${group}`, `/apis/${group}/${version}`]));
   }
 
-  /** The aggregated body of `/apis`, as text. Never rejects: servers that are away are marked as stale. */
+  /** The aggregated body of `/apis`, as a string. Never rejects: unavailable servers are marked as stale. */
   async aggregated(): Promise<string> {
     const own = aggregatedDiscovery(this.#schema, "/apis");
     const versions = new Map<string, JsonObject>();

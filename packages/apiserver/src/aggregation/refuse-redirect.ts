@@ -1,10 +1,10 @@
-/** A server behind us must not send clients, who show their credentials, somewhere else. */
+/** An aggregated API server must not redirect clients, which would send their credentials elsewhere. */
 import { Readable } from "node:stream";
 import type { BackendAnswer } from "../proxy/backend.ts";
 
 const REFUSAL = "the backend attempted to redirect this request, which is not permitted";
 
-/** The answer, or a 502 in the place of a redirect. */
+/** Returns the response, or a 502 instead of a redirect. */
 export function refuseRedirect(answer: BackendAnswer): BackendAnswer {
   const { status, headers } = answer;
   if (status < 300 || status > 399 || headers.location === undefined) return answer;

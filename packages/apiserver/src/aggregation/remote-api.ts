@@ -1,30 +1,30 @@
-/** One version of an API group that another server serves, as its APIService says. */
+/** A group version that an aggregated API server serves, as its APIService describes it. */
 import { isTrueIn, type KubernetesObject, numberIn, objectIn, objectsIn, stringIn } from "@quorate/object";
 import type { BackendTls } from "../proxy/backend-address.ts";
 
-/** Where groups and versions stand in discovery; higher ones first. */
+/** The order of groups and versions in discovery; higher priorities first. */
 export interface ApiPriority {
   readonly group: number;
   readonly version: number;
 }
 
-/** Immutable: a change of the APIService that matters here makes a new one. */
+/** Immutable: a change of the APIService that affects routing creates a new one. */
 export interface RemoteApi {
   /** The APIService's: `<version>.<group>`. */
   readonly name: string;
   readonly group: string;
   readonly version: string;
   readonly service: { readonly namespace: string; readonly name: string; readonly port: number };
-  /** How its server is to show who it is. */
+  /** How its serving certificate is verified. */
   readonly tls: BackendTls;
   readonly isAvailable: boolean;
-  /** Why it is not; "" where nobody has looked yet. */
+  /** Why it is unavailable; "" if it has not been checked yet. */
   readonly reason: string;
 }
 
 const HTTPS_PORT = 443;
 
-/** Undefined for an APIService of what this server serves itself. */
+/** Undefined for a local APIService. */
 export function remoteApiOf({ metadata, spec, status }: KubernetesObject): RemoteApi | undefined {
   const service = objectIn(spec, "service");
   const [namespace, name] = [stringIn(service, "namespace"), stringIn(service, "name")];
@@ -46,7 +46,7 @@ export function remoteApiOf({ metadata, spec, status }: KubernetesObject): Remot
   };
 }
 
-/** What an APIService says of the order. */
+/** The priorities of an APIService. */
 export function priorityOf({ spec }: KubernetesObject): ApiPriority {
   return { group: numberIn(spec, "groupPriorityMinimum"), version: numberIn(spec, "versionPriority") };
 }

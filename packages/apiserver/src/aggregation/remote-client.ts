@@ -1,4 +1,4 @@
-/** Reaches the servers behind APIServices, and asks them questions of our own. */
+/** Connects to aggregated API servers, and sends this server's own requests to them. */
 
 import type { UserInfo } from "@quorate/auth";
 import type { Random } from "@quorate/base";
@@ -12,23 +12,23 @@ import { identityHeaders } from "./identity-headers.ts";
 import type { RemoteApi } from "./remote-api.ts";
 import { ServiceResolver } from "./service-resolver.ts";
 
-/** What we show to other servers, as PEM. */
+/** The front-proxy client certificate and key, as PEM. */
 export interface ProxyClient {
   readonly cert: string;
   readonly key: string;
 }
 
-/** What it stands on. */
+/** Its dependencies. */
 export interface RemoteClientOptions {
   readonly stores: ObjectStores;
   readonly random: Random;
   readonly backends: BackendPool;
   readonly settings: ProxySettings;
-  /** Asked for with every connection, as it is renewed. */
+  /** Read for every connection, since it is rotated. */
   readonly proxyClient: () => ProxyClient | undefined;
 }
 
-/** One question. */
+/** One request. */
 export interface RemoteQuestion {
   /** GET where absent. */
   readonly method?: "GET" | "DELETE";
@@ -36,15 +36,15 @@ export interface RemoteQuestion {
   readonly user: UserInfo;
   /** JSON where absent. */
   readonly accept?: string;
-  /** Of an answer that is known; where it still stands the status is 304. */
+  /** The ETag of a cached response; the status is 304 if that is still current. */
   readonly etag?: string;
   readonly limitMs: number;
 }
 
-/** Bound: answers are read whole. */
+/** Bound: responses are buffered whole. */
 const ANSWER_BYTES_MAX = 64 << 20;
 
-/** Holds nothing but what it was given. */
+/** Stateless apart from its dependencies. */
 export class RemoteClient {
   readonly #options: RemoteClientOptions;
   readonly #addresses: ServiceResolver;
@@ -55,13 +55,13 @@ export class RemoteClient {
     this.#addresses = new ServiceResolver(stores, random, settings.toEndpoints === true);
   }
 
-  /** Rejects with the reason where there is no way to it. */
+  /** Rejects with the reason if the server can't be resolved. */
   async backendOf({ service, tls }: RemoteApi): Promise<Backend> {
     const { backends, proxyClient } = this.#options;
     return backends.of({ ...(await this.#addresses.of(service)), tls: { ...tls, ...proxyClient() } });
   }
 
-  /** Rejects where there is no answer in time. */
+  /** Rejects if there is no response in time. */
   async ask(remote: RemoteApi, question: RemoteQuestion): Promise<ReadAnswer> {
     const { method = "GET", path, user, accept = "application/json", etag, limitMs } = question;
     const backend = await this.backendOf(remote);

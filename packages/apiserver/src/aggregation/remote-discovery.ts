@@ -1,7 +1,7 @@
 /**
- * The resources of versions that other servers serve, as the aggregated discovery document lists them: from
- * the server's own such document, or its older one. Of a server that does not answer there is the version
- * alone, marked as stale.
+ * The resources of aggregated APIs, as the aggregated discovery document lists them: from the server's own
+ * aggregated discovery, or else its legacy document. A server that does not respond contributes only its
+ * version, marked as stale.
  */
 import { SUPERUSER_GROUP, type UserInfo } from "@quorate/auth";
 import type { Clock } from "@quorate/base";
@@ -13,7 +13,7 @@ import type { RemoteApi } from "./remote-api.ts";
 
 const LIMIT_MS = 5_000;
 const AGGREGATED = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
-/** Compat: as whom the reference reads discovery. */
+/** Compat: the user as which kube-apiserver reads discovery. */
 export const AGGREGATOR_USER: UserInfo = {
   name: "system:kube-aggregator",
   uid: "",
@@ -26,7 +26,7 @@ const NO_KIND: JsonObject = { group: "", version: "", kind: "" };
 /** An APIVersionDiscovery; undefined where the server has no such document. */
 type Listed = JsonObject | undefined;
 
-/** One for a server. */
+/** One instance per server. */
 export class RemoteDiscovery {
   readonly #aggregated: KeptDocuments<Listed>;
   readonly #older: KeptDocuments<JsonObject>;
@@ -72,7 +72,7 @@ function readAggregated({ status, headers, bytes }: ReadAnswer, { group, version
   return { ...listed, resources: objectsIn(listed, "resources").map(completed) };
 }
 
-/** Compat: some releases of Go's client end with a panic where no kind is said. */
+/** Compat: some releases of client-go panic if no kind is given. */
 function completed(resource: JsonObject): JsonObject {
   const { subresources } = resource;
   const withKind = (one: JsonObject): JsonObject => ({ responseKind: NO_KIND, ...one });

@@ -1,4 +1,4 @@
-/** What other servers' OpenAPI documents say of the versions that are theirs. */
+/** The OpenAPI documents of aggregated API servers, limited to their own group versions. */
 import type { Clock } from "@quorate/base";
 import type { JsonObject } from "@quorate/object";
 import { objectIn, stringIn } from "@quorate/object";
@@ -11,7 +11,7 @@ import { KeptDocuments } from "./kept-documents.ts";
 const LIMIT_MS = 10_000;
 const USER = { name: "system:aggregator", uid: "", groups: [], extra: {} };
 
-/** One for a server; servers that do not answer have no part in the documents. */
+/** One instance per server; servers that do not respond are left out of the documents. */
 export class RemoteOpenApi {
   readonly #aggregator: Aggregator;
   readonly #v2: KeptDocuments<ForeignSpec>;

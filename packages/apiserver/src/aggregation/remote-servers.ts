@@ -1,6 +1,6 @@
 /**
- * What the controllers of a member want from API servers behind it: whether they answer, and that what they
- * keep in a namespace goes with it.
+ * What a member's controllers need from aggregated API servers: availability checks, and the deletion of
+ * their objects when a namespace is deleted.
  */
 
 import type { UserInfo } from "@quorate/auth";
@@ -12,30 +12,30 @@ import { type RemoteApi, remoteApiOf } from "./remote-api.ts";
 import { RemoteClient, type RemoteClientOptions } from "./remote-client.ts";
 import { AGGREGATOR_USER } from "./remote-discovery.ts";
 
-/** What it stands on. */
+/** Its dependencies. */
 export interface RemoteServersOptions extends Omit<RemoteClientOptions, "backends"> {
   readonly connect?: Connect;
 }
 
-/** Objects of a namespace that another server keeps. */
+/** A namespaced resource of an aggregated API server. */
 export interface RemoteResource {
   readonly group: string;
   readonly version: string;
   readonly resource: string;
 }
 
-/** What could be found out. */
+/** The result of discovery. */
 export interface RemoteResources {
   readonly known: readonly RemoteResource[];
-  /** Versions whose server does not say what it keeps, as `group/version`. */
+  /** Versions whose discovery failed, as `group/version`. */
   readonly unknown: readonly string[];
 }
 
 const LIMIT_MS = 5_000;
 const DELETION_MS = 60_000;
-/** Of several endpoints one may be away; one that answers is enough. */
+/** One of several endpoints may be down; one that responds is enough. */
 const MORE_TRIES = 4;
-/** Compat: who empties namespaces in the reference; a default role lets it. */
+/** Compat: the user that empties namespaces in Kubernetes; a default role allows it. */
 const NAMESPACE_CONTROLLER: UserInfo = {
   name: "system:serviceaccount:kube-system:namespace-controller",
   uid: "",
@@ -43,12 +43,12 @@ const NAMESPACE_CONTROLLER: UserInfo = {
   extra: {},
 };
 
-/** Keeps its connections between two questions, until `close`. */
+/** Keeps its connections between requests, until `close`. */
 export class RemoteServers {
   readonly #options: RemoteServersOptions;
   readonly #backends: BackendPool;
   readonly #client: RemoteClient;
-  /** What each version's server said last: one that is away still keeps the same. */
+  /** Each version's last discovery result, which still applies while its server is down. */
   readonly #resources = new Map<string, readonly RemoteResource[]>();
 
   constructor(options: RemoteServersOptions) {
@@ -57,7 +57,7 @@ export class RemoteServers {
     this.#client = new RemoteClient({ ...options, backends: this.#backends });
   }
 
-  /** Rejects with what the last of several tries said where the server of the APIService does not answer. */
+  /** Rejects with the last attempt's error if the APIService's server does not respond. */
   async probe(apiService: KubernetesObject): Promise<void> {
     const remote = remoteApiOf(apiService)!;
     try {
@@ -70,7 +70,7 @@ export class RemoteServers {
     }
   }
 
-  /** The resources with namespaces whose objects can be deleted. */
+  /** The namespaced resources that support deletion. */
   async namespaced(): Promise<RemoteResources> {
     const known: RemoteResource[] = [];
     const unknown: string[] = [];
@@ -102,7 +102,7 @@ export class RemoteServers {
     const all = `${path}?propagationPolicy=Background`;
     const { status } = await this.#client.ask(remote, { ...about, method: "DELETE", path: all });
     if (status === 405) {
-      // It deletes one by one.
+      // The server has no deletecollection: delete one by one.
       for (const { metadata } of found) {
         await this.#client.ask(remote, { ...about, method: "DELETE", path: `${path}/${metadata.name}` });
       }

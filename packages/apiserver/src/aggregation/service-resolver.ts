@@ -1,4 +1,4 @@
-/** Where the server behind a service is: its cluster IP, or one of its endpoints. */
+/** Resolves a Service to an address: its cluster IP, or one of its endpoints. */
 
 import type { Random } from "@quorate/base";
 import { type KubernetesObject, numberIn, objectsIn, stringIn } from "@quorate/object";
@@ -13,14 +13,14 @@ export interface HostPort {
   readonly port: number;
 }
 
-/** Finds addresses anew with every call: services and endpoints come and go. */
+/** Resolves on every call, since Services and endpoints change. */
 export class ServiceResolver {
   readonly #stores: ObjectStores;
   readonly #lookup: ObjectLookup;
   readonly #random: Random;
   readonly #toEndpoints: boolean;
 
-  /** `toEndpoints`: cluster IPs lead nowhere from here, as no kube-proxy runs beside us. */
+  /** `toEndpoints`: cluster IPs are unreachable, as no kube-proxy runs on this host. */
   constructor(stores: ObjectStores, random: Random, toEndpoints: boolean) {
     this.#stores = stores;
     this.#lookup = new ObjectLookup(stores);
@@ -28,7 +28,7 @@ export class ServiceResolver {
     this.#toEndpoints = toEndpoints;
   }
 
-  /** Rejects with the reason where there is no way. */
+  /** Rejects with the reason if the Service can't be resolved. */
   async of({ namespace, name, port }: RemoteApi["service"]): Promise<HostPort> {
     const service = (await this.#lookup.find("", "services", namespace, name))?.decode();
     if (service === undefined) throw new Error(`service "${name}" not found`);

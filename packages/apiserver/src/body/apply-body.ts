@@ -1,6 +1,6 @@
 /**
  * The body of a server-side apply: a configuration in YAML or JSON. It is kept as it was sent, neither
- * checked nor with defaults, for only what it says is to be owned.
+ * validated nor defaulted, since the manager must own only the fields that it sent.
  */
 
 import { LARGE_YAML_BYTES, type ParsedYaml, parseYaml, yamlToJson } from "@quorate/codec/yaml";
@@ -14,7 +14,9 @@ import { parseConverted, report } from "./decode-object.ts";
 import { duplicateFields } from "./duplicate-fields.ts";
 import { requireShallow } from "./json-depth.ts";
 
-/** Rejects with a 400 where the body is no object. Repeated keys are reported as the client wants it. */
+/**
+ * Rejects with a 400 if the body is not an object. Duplicate keys are reported according to fieldValidation.
+ */
 export async function readConfiguration(
   api: Api,
   exchange: Exchange,
@@ -45,7 +47,7 @@ export async function readConfiguration(
   return value;
 }
 
-/** Most clients send JSON, which is YAML too but read much faster; undefined where it is none. */
+/** Most clients send JSON, which is YAML too but parses much faster; undefined if it is not JSON. */
 function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -64,9 +66,7 @@ async function parse(api: Api, text: string): Promise<ParsedYaml> {
   }
 }
 
-/**
- * Throws a 400 where the configuration is of another kind than `kind`, or speaks of managed fields itself.
- */
+/** Throws a 400 where the configuration is of another kind than `kind`, or sets managedFields. */
 export function requireConfigurationOf(kind: GroupVersionKind, config: JsonObject): void {
   const { apiVersion = "", kind: given = "" } = config;
   if (given !== kind.kind || apiVersion !== apiVersionOf(kind.group, kind.version)) {

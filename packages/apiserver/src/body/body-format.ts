@@ -1,8 +1,8 @@
-/** The encoding of a request body by its Content-Type; none is JSON, anything unknown a 415. */
+/** The encoding of a request body by its Content-Type; absent means JSON, and an unknown one is a 415. */
 import { unsupportedMediaType } from "@quorate/object";
 import { CONTENT_TYPES, type Encoding } from "../response/media-type.ts";
 
-/** Throws a 415 for a type that nobody reads. */
+/** Throws a 415 for an unsupported type. */
 export function bodyEncoding(contentType: string | undefined): Encoding {
   switch (mediaName(contentType)) {
     case "":

@@ -1,6 +1,6 @@
 /**
- * The text of a body. JSON and YAML are UTF-8; a byte-order mark, as editors write it, says otherwise or
- * nothing. Any line end will do.
+ * Decodes a body to a string. JSON and YAML are UTF-8 unless a byte-order mark says otherwise. Any line
+ * ending is accepted.
  */
 import { badRequest } from "@quorate/object";
 
@@ -9,7 +9,7 @@ const CONTROL = /[^\P{Cc}\t\n\r\u0085]/u;
 
 const UTF8 = new TextDecoder("utf-8", { fatal: true });
 
-/** Throws a 400 for bytes that are no text in the encoding that they claim, and for control characters. */
+/** Throws a 400 for bytes that are invalid in their encoding, and for control characters. */
 export function yamlText(bytes: Buffer): string {
   const text = decode(bytes, encodingOf(bytes));
   if (CONTROL.test(text)) {
@@ -19,7 +19,7 @@ export function yamlText(bytes: Buffer): string {
   return text.includes("\r") ? text.replace(/\r\n?/g, "\n") : text;
 }
 
-/** JSON as it is sent; what is no UTF-8 in it is replaced, as the reference does. */
+/** JSON as it is sent; invalid UTF-8 is replaced, as kube-apiserver does. */
 export function jsonText(bytes: Buffer): string {
   return encodingOf(bytes) === "utf-8" ? bytes.toString("utf8").replace(/^\ufeff/, "") : yamlText(bytes);
 }

@@ -1,7 +1,7 @@
 /**
- * From the bytes of a body to a checked object of the kind that the endpoint takes: parse, kind and version,
- * types, unknown and duplicate fields (fieldValidation), defaults, conversion to the version that is stored.
- * The texts are those that the reference's decoder gives.
+ * Decodes a request body to the endpoint's kind: parse, kind and version, types, unknown and duplicate fields
+ * (fieldValidation), defaults, conversion to the storage version. The messages are those of kube-apiserver's
+ * decoder.
  */
 import { hasCode } from "@quorate/base";
 import {
@@ -48,9 +48,7 @@ import { requireShallow } from "./json-depth.ts";
 /** Bound: characters of a body that an error message shows. */
 const SHOWN_CHARACTERS_MAX = 30;
 
-/**
- * What an endpoint takes, where clients may still send an older version that is the same but for its name.
- */
+/** The kind that an endpoint accepts; clients may also send an older version that differs only in name. */
 export interface AcceptedKind extends GroupVersionKind {
   readonly olderVersions?: readonly string[];
 }
@@ -60,9 +58,9 @@ export interface ParsedBody {
   readonly value: JsonObject;
   /** What it was parsed from, where that is JSON. */
   readonly json?: string;
-  /** Paths of keys that stand twice, where they were looked for. */
+  /** Paths of duplicate keys, if they were searched for. */
   readonly duplicates: readonly string[];
-  /** The same of YAML, in the words that its reader has for it. */
+  /** The YAML parser's message about duplicate keys. */
   readonly repeated?: string | undefined;
 }
 
@@ -70,11 +68,11 @@ export interface ParsedBody {
 export interface Body {
   readonly bytes: Buffer;
   readonly encoding: Encoding;
-  /** Of large YAML. */
+  /** Set for large YAML. */
   readonly converted?: ConvertedYaml;
 }
 
-/** Has large YAML converted in another thread; rejects with a 400 where it is none. */
+/** Converts large YAML in a worker thread; rejects with a 400 if it is invalid. */
 export function prepareBody(bytes: Buffer, encoding: Encoding): Body | Promise<Body> {
   if (encoding !== "yaml" || bytes.length < LARGE_YAML_BYTES) return { bytes, encoding };
   return yamlToJson(yamlText(bytes)).then((converted) => ({ bytes, encoding, converted }));
@@ -141,8 +139,8 @@ function summary(text: string): string {
 }
 
 /**
- * The object in the version of the request, checked and with defaults; `kind` is what the endpoint takes.
- * Findings of field validation become warnings, or a 400 where the client wants it strict.
+ * Returns the checked and defaulted object in the request's version; `kind` is what the endpoint accepts.
+ * Unknown and duplicate fields become warnings, or a 400 with fieldValidation=Strict.
  */
 export async function decodeObject(
   api: Api,
@@ -171,7 +169,7 @@ export async function decodeObject(
   return withDefaults(api, object, kind);
 }
 
-/** Checks a value against the type of a kind; `refuse` makes the error from what the decoder says. */
+/** Checks a value against the type of a kind; `reject` builds the error from the decoder's message. */
 export function check(
   api: Api,
   value: JsonObject,
@@ -188,17 +186,14 @@ export function check(
   }
 }
 
-/**
- * An empty list of managed fields asks to forget them, as one with an empty entry does; written again it
- * would be left out.
- */
+/** An empty managedFields list requests a reset, like a list with one empty entry; encoding would drop it. */
 function keepReset({ metadata }: JsonObject): void {
   if (!isObject(metadata)) return;
   const { managedFields } = metadata;
   if (Array.isArray(managedFields) && managedFields.length === 0) metadata.managedFields = [{}];
 }
 
-/** The findings of field validation in the reference's words, unknown fields first. */
+/** The field validation errors, with kube-apiserver's messages, unknown fields first. */
 export function strictFindings(
   unknownFields: readonly string[],
   duplicates: readonly string[],
@@ -210,7 +205,7 @@ export function strictFindings(
   ];
 }
 
-/** Warnings, nothing, or an error, as the client wants. */
+/** Warns, ignores or throws, according to fieldValidation. */
 export function report(
   exchange: Exchange,
   findings: readonly string[],
@@ -222,7 +217,7 @@ export function report(
   for (const finding of findings) for (const line of linesOf(finding)) exchange.warn(line);
 }
 
-/** What a YAML reader has found is a list below a heading: each line is a warning of its own. */
+/** The YAML parser reports a list below a heading: each line becomes a warning. */
 function linesOf(finding: string): readonly string[] {
   if (!finding.includes("\n")) return [finding];
   return finding.split("\n  ").slice(1);
@@ -234,14 +229,14 @@ export function withDefaults(api: Api, object: JsonObject, kind: GroupVersionKin
   return object as unknown as KubernetesObject;
 }
 
-/** The object in the version in which it is stored; the same one where that is the version it has. */
+/** Converts the object to the storage version; returns it unchanged if it already is. */
 export function toStorage(api: Api, object: KubernetesObject, resource: ResourceTable): KubernetesObject {
   const { storage } = resource;
   if (storage.version === resource.version && storage.group === resource.group) return object;
   return api.schema.kindOf(resource).toStorage(object);
 }
 
-/** The kind of the body must be the endpoint's; a body without one is taken for it. */
+/** The kind of the body must be the endpoint's; a body without one is assumed to be of that kind. */
 function requireKind(api: Api, value: JsonObject, kind: AcceptedKind): void {
   const apiVersion = apiVersionOf(kind.group, kind.version);
   const givenKind = value.kind ?? "";

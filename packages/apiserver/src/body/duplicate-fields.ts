@@ -1,18 +1,18 @@
 /**
- * Finds JSON object keys that stand twice in the same object; `JSON.parse` keeps the last without a word. The
- * usual body has none, which two counts tell: members in the text and keys in the parsed value. Only where
- * they differ is the text walked with paths.
+ * Finds duplicate keys in JSON objects, of which `JSON.parse` silently keeps the last. The usual body has
+ * none, which comparing two counts shows: members in the source and keys in the parsed value. Only if they
+ * differ is the source scanned with paths.
  *
  *   {"data":{"a":1,"a":2}}  ->  ["data.a"]
  */
 import { stringEnd } from "@quorate/object";
 
-/** Bound: the reference reports no more than this. */
+/** Bound: kube-apiserver reports no more than this. */
 const REPORTED_MAX = 100;
 
 /**
  * Paths of duplicate keys in document order, each once. `text` must be valid JSON and `value` what it parses
- * to, `members` what `requireShallow` gave.
+ * to, `members` the result of `requireShallow`.
  */
 export function duplicateFields(text: string, value: unknown, members: number): string[] {
   return members === countKeys(value) ? [] : new DuplicateWalk(text).run();
@@ -82,7 +82,7 @@ class DuplicateWalk {
     this.#at++;
   }
 
-  /** Moves to the next character that is no space and gives it. */
+  /** Skips white space and returns the next character. */
   #skip(): string | undefined {
     while (this.#at < this.#text.length && " \t\r\n".includes(this.#text[this.#at]!)) this.#at++;
     return this.#text[this.#at];

@@ -1,6 +1,6 @@
 /**
- * What Go's JSON decoder says about a text that is no JSON: clients and people know these messages. Only
- * called after `JSON.parse` has refused the text; a small scanner that stops at the first fault.
+ * Reproduces the error messages of Go's JSON decoder, which clients and users know. Only called after
+ * `JSON.parse` has failed; a small scanner that stops at the first error.
  */
 
 const END = "unexpected end of JSON input";
@@ -20,7 +20,7 @@ export function goJsonError(text: string): string {
   }
 }
 
-/** Bound: nesting that is looked at; deeper texts are refused elsewhere. */
+/** Bound: the nesting that is scanned; deeper documents are rejected elsewhere. */
 const DEPTH_MAX = 2000;
 
 class Scanner {

@@ -1,13 +1,13 @@
 /**
- * Refuses JSON before it is parsed where it nests too deep, since what walks a value afterwards recurses, or
- * where its lists hold too many objects.
+ * Rejects JSON before parsing if it nests too deep, since later passes recurse, or if its lists hold too many
+ * objects.
  */
 import { badRequest, stringEnd, tooManyObjects } from "@quorate/object";
 import type { Limits } from "../limits.ts";
 
 /**
- * Throws a 400 or 413 beyond the limits. Gives the number of members of all its objects, which
- * `duplicateFields` needs and which costs nothing on this way.
+ * Throws a 400 or 413 beyond the limits. Returns the number of members of all its objects, which
+ * `duplicateFields` needs and which costs nothing here.
  */
 export function requireShallow(text: string, { jsonDepthMax: depthMax, listedObjectsMax }: Limits): number {
   let listedObjects = 0;
@@ -18,7 +18,7 @@ export function requireShallow(text: string, { jsonDepthMax: depthMax, listedObj
     const code = text.charCodeAt(i);
     if (code === 0x22) {
       i = stringEnd(text, i);
-      // Not ended, so no JSON either: the parser says what is wrong.
+      // Unterminated, so invalid JSON: the parser reports the error.
       if (i < 0) break;
     } else if (code === 0x7b || code === 0x5b) {
       if (++depth > depthMax) throw badRequest(`json: exceeded max depth of ${depthMax}`);

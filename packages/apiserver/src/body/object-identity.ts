@@ -1,6 +1,6 @@
 /**
- * The name and namespace in a body against those in the URL: a body may leave the namespace out, anything
- * that contradicts is a 400.
+ * Checks the name and namespace in a body against those in the URL: a body may leave the namespace out,
+ * anything that contradicts is a 400.
  */
 import { badRequest, type KubernetesObject } from "@quorate/object";
 import type { ResourceTable } from "@quorate/schema";
@@ -31,7 +31,7 @@ export function bindIdentity(
   }
 }
 
-/** Throws a 400 where the object has another name than the URL says. */
+/** Throws a 400 where the object has another name than the URL. */
 export function requireName(object: KubernetesObject, name: string): void {
   const given = object.metadata.name ?? "";
   if (given === name) return;

@@ -1,12 +1,12 @@
-/** An object names each of its owners once: the collector would count one that is named twice for two. */
+/** Deduplicates ownerReferences: the garbage collector would count a repeated owner twice. */
 import { JsonSet, type KubernetesObject } from "@quorate/object";
 import type { Exchange } from "../exchange.ts";
 
 const WHAT = "API server dedups owner references in 1.20+, and may reject such requests as early as 1.24";
 
 /**
- * Takes away references that are there already, in place, and warns of them. `when` says whose they are:
- * nothing for the client's, ` after mutating admission happens` for those of plugins.
+ * Removes duplicate references in place, with a warning. `when` names their source: "" for the client,
+ * ` after mutating admission happens` for plugins.
  */
 export function dropRepeatedOwners(exchange: Exchange, { metadata }: KubernetesObject, when = ""): void {
   const given = metadata.ownerReferences;

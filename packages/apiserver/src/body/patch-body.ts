@@ -1,6 +1,6 @@
 /**
  * The body of a PATCH: JSON patch, merge patch or strategic merge patch, applied to an object in the version
- * of the request. A write that has to be tried again applies it anew.
+ * of the request. A retried write applies it again.
  */
 
 import { lookupTable } from "@quorate/base";
@@ -33,7 +33,7 @@ import { duplicateFields } from "./duplicate-fields.ts";
 import { goJsonError } from "./go-json-error.ts";
 import { requireShallow } from "./json-depth.ts";
 
-/** The patches that are applied here; server-side apply (`verbs/apply.ts`) is none of them. */
+/** The patches that are applied here; server-side apply (`verbs/apply.ts`) is separate. */
 export type PatchType = "json" | "merge" | "strategic";
 
 const PATCH_TYPES: Readonly<Record<string, PatchType | "apply">> = lookupTable({
@@ -50,7 +50,7 @@ export function patchTypeOf(contentType: string | undefined, takesStrategic: boo
   return type;
 }
 
-/** Read once, applied as often as a write is tried. */
+/** Parsed once, applied on every attempt of a write. */
 export class PatchBody {
   readonly #api: Api;
   readonly #exchange: Exchange;
@@ -58,13 +58,13 @@ export class PatchBody {
   readonly #type: PatchType;
   readonly #text: string;
   readonly #validation: FieldValidation;
-  /** What field validation says of the patch itself. */
+  /** The field validation errors of the patch itself. */
   readonly #ownFindings: readonly string[];
   /** Whether managed fields may be changed in place. */
   readonly #changesOwnership: boolean;
   #unused: unknown;
 
-  /** Throws a 400 where `bytes` are no JSON. `kind` is that of the object that it is applied to. */
+  /** Throws a 400 where `bytes` are not JSON. `kind` is that of the object that it is applied to. */
   constructor(
     api: Api,
     exchange: Exchange,
@@ -85,7 +85,10 @@ export class PatchBody {
     this.#ownFindings = this.#validation === "Ignore" ? [] : this.#findingsIn(this.#unused, members);
   }
 
-  /** A copy for `apply` to change; managed fields, often half of an object, are shared where they stay. */
+  /**
+   * A copy for `apply` to change; managed fields, often half of an object, are shared if the patch leaves
+   * them alone.
+   */
   copyOf(live: KubernetesObject): KubernetesObject {
     const { managedFields } = live.metadata;
     if (managedFields === undefined || this.#changesOwnership) {
@@ -139,7 +142,7 @@ export class PatchBody {
     return this.#merged(base, patch);
   }
 
-  /** Deviation: what the reference answers as a 500 without a reason is the client's to mend: a 400. */
+  /** Deviation: a client error that kube-apiserver reports as a 500 without a reason is a 400 here. */
   #merged(base: JsonObject, patch: unknown): JsonValue {
     const { patchSchema } = this.#api.schema.kindOf(this.#kind);
     if (patchSchema === undefined) throw unsupportedPatchType();
@@ -167,21 +170,21 @@ export class PatchBody {
     return [...strictFindings(unknownMembers(patch), []), ...duplicates].map((text) => `json patch ${text}`);
   }
 
-  /** Of a strategic patch the reference shows the patch, of the others the object that came of it. */
+  /** For a strategic patch kube-apiserver's message shows the patch, for the others the patched object. */
   #refuse(patched: unknown, why: string): StatusError {
     const shown = this.#type === "strategic" ? goValueText(this.#parse()) : JSON.stringify(patched);
     return invalidObject({ group: "", kind: "" }, "", [invalid("patch", shown, why)]);
   }
 }
 
-/** Whether a patch says anything of managed fields, be it in a directive. */
+/** Whether a patch mentions managedFields, even in a directive. */
 function namesOwnership(patch: unknown): boolean {
   return Object.keys(objectIn(patch, "metadata")).some((key) => key.endsWith("managedFields"));
 }
 
 const MEMBERS: ReadonlySet<string> = new Set(["op", "path", "from", "value"]);
 
-/** What operations of a JSON patch say that means nothing. */
+/** The unknown members of a JSON patch's operations. */
 function unknownMembers(operations: unknown): string[] {
   return (operations as object[]).flatMap((operation, index) =>
     Object.keys(operation)

@@ -1,5 +1,5 @@
 /**
- * Reads a request body into one buffer, up to a limit. A body that announces or brings more is a 413 at once;
+ * Reads a request body into one buffer, up to a limit. A body that declares or sends more is a 413 at once;
  * one that never ends is ended by the request's deadline.
  */
 
@@ -11,7 +11,7 @@ import { STAGE } from "../timing/stage-times.ts";
 
 const EMPTY = Buffer.alloc(0);
 
-/** Rejects with 413 beyond `bytesMax`, with 400 where the client breaks off. */
+/** Rejects with 413 beyond `bytesMax`, with 400 where the client aborts. */
 export function readBody(exchange: Exchange, bytesMax: number): Promise<Buffer> {
   const announced = exchange.headers["content-length"];
   if (announced === "0") return Promise.resolve(EMPTY);
@@ -25,7 +25,7 @@ export function readBody(exchange: Exchange, bytesMax: number): Promise<Buffer> 
   });
 }
 
-/** Puts a body together; whatever ends it first wins. */
+/** Collects a body; the first event that ends it wins. */
 class BodyCollector implements BodyListener {
   readonly #exchange: Exchange;
   readonly #bytesMax: number;

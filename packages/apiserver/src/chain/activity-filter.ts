@@ -1,6 +1,6 @@
 /**
- * Who writes and who watches what. Writes are counted only for as long as somebody keeps asking: where nobody
- * looks, a request pays two comparisons.
+ * Tracks writes and watches by client, for the live page. Writes are counted only while the counts are being
+ * polled; otherwise a request pays two comparisons.
  */
 import type { Clock } from "@quorate/base";
 import type { Exchange } from "../exchange.ts";
@@ -8,24 +8,24 @@ import { isReading } from "../request/request-info.ts";
 import { userAgentName } from "../request/user-agent-name.ts";
 import type { Filter } from "./filter.ts";
 
-/** What one program of one user does with one resource. */
+/** The activity of one user agent of one user on one resource. */
 export interface ClientActivity {
   readonly user: string;
   readonly program: string;
   readonly resource: string;
-  /** That went well, since the counting began. */
+  /** Successful writes since counting began. */
   writes: number;
-  /** That are open. */
+  /** Open watches. */
   watches: number;
 }
 
-/** Counting ends so long after the last look. */
+/** Counting stops this long after the last poll. */
 const COUNTS_MS = 10_000;
-/** Bound: rows; what has no room is counted in one more. */
+/** Bound: rows; the overflow is counted in one extra row. */
 const ROWS_MAX = 1_000;
 const OTHERS = { user: "(others)", program: "", resource: "" };
 
-/** Behind authorization: it sees what was allowed. */
+/** Runs after authorization, so it sees only allowed requests. */
 export class ActivityFilter implements Filter {
   readonly #clock: Clock;
   readonly #watches = new Set<Exchange>();
@@ -48,7 +48,7 @@ export class ActivityFilter implements Filter {
     else if (statusCode >= 200 && statusCode < 300) rowOf(this.#writes, exchange).writes++;
   }
 
-  /** As it is now. */
+  /** Returns the current rows. */
   look(): readonly ClientActivity[] {
     this.#lookedMs = this.#clock.now();
     this.#writes ??= new Map();

@@ -1,6 +1,6 @@
 /**
- * Begins the record of a request once it is known who asks, and ends it with the answer. Requests that were
- * turned away before that get an event of their own.
+ * Audit logging: starts a request's audit event after authentication, and completes it with the response.
+ * Requests that fail authentication get an event of their own.
  */
 import type { TLSSocket } from "node:tls";
 import type { Audit } from "@quorate/audit";
@@ -25,7 +25,7 @@ function begin(audit: Audit, clock: Clock, exchange: Exchange): void {
   for (const key in auditAnnotations) exchange.audit?.annotate(key, auditAnnotations[key]!);
 }
 
-/** Directly behind authentication. */
+/** Runs directly after authentication. */
 export class AuditFilter implements Filter {
   readonly stage = STAGE.audit;
   readonly #audit: Audit;
@@ -36,7 +36,7 @@ export class AuditFilter implements Filter {
     this.#clock = clock;
   }
 
-  /** Waits only where a backend promises that nothing happens unrecorded. */
+  /** Waits only for a backend in a blocking mode. */
   apply(exchange: Exchange): void | Promise<void> {
     begin(this.#audit, this.#clock, exchange);
     const { audit } = exchange;
@@ -53,7 +53,7 @@ export class AuditFilter implements Filter {
   }
 }
 
-/** In front of authentication. */
+/** Runs before authentication. */
 export class RefusalAuditFilter implements Filter {
   readonly #audit: Audit;
   readonly #clock: Clock;
@@ -75,7 +75,7 @@ export class RefusalAuditFilter implements Filter {
   }
 }
 
-/** By what the client tried to show who it is, in the reference's words. */
+/** The authentication methods that the client tried, as kube-apiserver names them. */
 function attemptOf({ headers, query, request }: Exchange): string {
   const [scheme = "", token] = (headers.authorization ?? "").trim().split(" ");
   const socket = request.socket as Partial<TLSSocket>;

@@ -1,4 +1,4 @@
-/** The Audit-ID of a request: the client's (cut to 64 characters) or a new one; every answer carries it. */
+/** The Audit-ID of a request: the client's (cut to 64 characters) or a new one; every response carries it. */
 import { randomUUID } from "node:crypto";
 import type { Exchange } from "../exchange.ts";
 import type { Filter } from "./filter.ts";

@@ -1,6 +1,6 @@
 /**
- * Finds out who asks; 401 where nobody recognises the request, and the connection is not kept for the next
- * try. What showed it is taken out of the headers then, so that nothing behind this filter passes it on.
+ * Authenticates the request. If no authenticator accepts it, the response is a 401 and the connection is
+ * closed. The credentials are then removed from the headers, so that nothing after this filter forwards them.
  */
 import type { IncomingHttpHeaders } from "node:http";
 import {
@@ -23,20 +23,20 @@ import type { AuthenticationMetrics, AuthenticationResult } from "../metrics/aut
 import { TOKEN_PROTOCOL } from "../response/web-socket-sink.ts";
 import type { Filter } from "./filter.ts";
 
-/** What the filter works with. */
+/** The filter's dependencies. */
 export interface AuthenticationFilterOptions {
   readonly authenticator: Authenticator;
   readonly certificates: ConnectionCertificates;
   readonly metrics: AuthenticationMetrics;
   readonly clock: Clock;
   readonly log: Log;
-  /** Names of the headers by which front proxies name users, beside the standard ones. */
+  /** Names of front-proxy identity headers, besides the standard ones. */
   readonly requestHeaders?: RequestHeaderSettings | undefined;
-  /** Paths that people ask for before they have logged in: several at a time, on one connection. */
+  /** Paths that browsers request before login, several at a time on one connection. */
   readonly openPaths: ReadonlySet<string>;
 }
 
-/** Sets the user of an exchange, or refuses it. */
+/** Sets the user of an exchange, or rejects it. */
 export class AuthenticationFilter implements Filter {
   readonly #options: AuthenticationFilterOptions;
   readonly #removal: RequestHeaderRemoval;
@@ -86,14 +86,14 @@ export class AuthenticationFilter implements Filter {
     metrics.count(result, clock.now() - startedAt);
     const { challenge } = authenticator;
     if (challenge !== undefined) exchange.addHeaders({ "www-authenticate": challenge });
-    // Compat: like the reference, an unauthenticated client can't keep an HTTP/2 connection busy with refused
-    // streams.
+    // Compat: like kube-apiserver, an unauthenticated client can't keep an HTTP/2 connection busy with
+    // rejected streams.
     exchange.request.closeConnection();
     throw unauthorized();
   }
 }
 
-/** What a request and its connection show. */
+/** The credentials of a request and its connection. */
 class RequestCredentials implements Credentials {
   readonly certificate: ShownCertificate["certificate"];
   readonly proxyCertificate: ShownCertificate["proxyCertificate"];
@@ -125,8 +125,8 @@ class RequestCredentials implements Credentials {
 const PROTOCOLS = "sec-websocket-protocol";
 
 /**
- * The headers with the token that browsers, which can't set any, send as one of the protocols of a WebSocket.
- * Another has to be named beside it, for the answer must not repeat the token.
+ * Adds the bearer token that browsers, which can't set headers, send as a WebSocket subprotocol. Another
+ * subprotocol must be offered too, since the response must not echo the token.
  */
 function withToken(headers: IncomingHttpHeaders): IncomingHttpHeaders {
   const names = (headers[PROTOCOLS] ?? "").split(",").map((name) => name.trim());

@@ -1,6 +1,6 @@
 /**
- * Asks the authorizer; 403 with the reference's text unless it allows, 500 where one of them could not be
- * asked and nobody else allows.
+ * Authorizes the request: a 403 with kube-apiserver's message unless it is allowed, or a 500 if an authorizer
+ * failed and no other allows it.
  */
 import { type AccessAnswer, type Authorizer, forbiddenRequest } from "@quorate/auth";
 import { internalError } from "@quorate/object";
@@ -8,7 +8,7 @@ import type { Exchange } from "../exchange.ts";
 import { STAGE } from "../timing/stage-times.ts";
 import type { Filter } from "./filter.ts";
 
-/** Lets through what the user may do. */
+/** Passes authorized requests on. */
 export class AuthorizationFilter implements Filter {
   readonly stage = STAGE.authorization;
   readonly #authorizer: Authorizer;

@@ -1,7 +1,7 @@
 /**
- * Bounds how many requests are worked on at a time, reading and mutating ones apart; beyond it a request gets
- * a 429 and is to come back in a second. Watches and other long ones don't count, and `system:masters` is
- * never turned away. Stands in the chain where priority and fairness is off.
+ * The max-in-flight limit, used if APF is disabled. Bounds concurrent read-only and mutating requests
+ * separately; beyond that a request gets a 429 with a Retry-After of one second. Long-running requests don't
+ * count, and `system:masters` is never rejected.
  */
 import { SUPERUSER_GROUP } from "@quorate/auth";
 import type { Exchange } from "../exchange.ts";
@@ -11,7 +11,7 @@ import { refuseMany } from "./refuse-many.ts";
 
 const RETRY_AFTER_SECONDS = 1;
 
-/** Counts what runs; the count of a request ends with it. */
+/** Counts the requests in flight. */
 export class ConcurrencyFilter implements Filter {
   readonly #readingMax: number;
   readonly #mutatingMax: number;

@@ -1,7 +1,4 @@
-/**
- * Lets pages of other origins ask from browsers (CORS). In front of authentication: a browser asks without
- * credentials whether it may ask.
- */
+/** CORS. Runs before authentication, since a browser's preflight request has no credentials. */
 import type { OutgoingHttpHeaders } from "node:http";
 import { CodedError } from "@quorate/base";
 import { CelError, compileRegex, type Regex } from "@quorate/cel";
@@ -18,11 +15,11 @@ const ALLOWED: OutgoingHttpHeaders = {
   "access-control-allow-credentials": "true",
 };
 
-/** Only there where origins are allowed. */
+/** Installed only if origins are allowed. */
 export class CorsFilter implements Filter {
   readonly #origins: readonly Regex[];
 
-  /** Throws BAD_PATTERN for what is no regular expression. */
+  /** Throws BAD_PATTERN for an invalid regular expression. */
   constructor(patterns: readonly string[]) {
     this.#origins = patterns.map((pattern) => {
       const regex = compileRegex(pattern);

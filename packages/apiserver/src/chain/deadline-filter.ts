@@ -1,6 +1,6 @@
 /**
- * How long a request may take: `timeout=` where it says less than the server's limit, else the limit.
- * Watches, proxies and the streaming subresources have no deadline.
+ * The request timeout: `timeout=` if that is below the server's limit, else the limit. Watches, proxies and
+ * the streaming subresources have no deadline.
  */
 import type { Clock } from "@quorate/base";
 import { badRequest, parseDuration } from "@quorate/object";
@@ -8,7 +8,7 @@ import type { Exchange } from "../exchange.ts";
 import { isLongRunning } from "../request/request-info.ts";
 import type { Filter } from "./filter.ts";
 
-/** Sets the deadline of an exchange; the in-flight filter keeps it. */
+/** Sets the deadline of an exchange; the in-flight filter enforces it. */
 export class DeadlineFilter implements Filter {
   readonly #clock: Clock;
   readonly #limitMs: number;

@@ -1,6 +1,6 @@
 /**
- * The end of the chain: groups of other servers to them, resource paths to their verb, all others to the
- * fixed routes.
+ * The end of the chain: sends aggregated groups to their servers, resource paths to their verb handlers, and
+ * all others to the fixed routes.
  */
 import type { Aggregator } from "../aggregation/aggregator.ts";
 import type { ResourceDispatcher } from "../dispatch/resource-dispatcher.ts";
@@ -11,7 +11,7 @@ import { answerPageNotFound } from "../response/page-not-found.ts";
 import { STAGE } from "../timing/stage-times.ts";
 import type { Filter } from "./filter.ts";
 
-/** Answers every exchange that comes so far. */
+/** Responds to every exchange that gets this far. */
 export class DispatchFilter implements Filter {
   readonly stage = STAGE.work;
   readonly #aggregator: Aggregator;
@@ -19,7 +19,7 @@ export class DispatchFilter implements Filter {
   readonly #loadRoutes: () => Promise<FixedRoutes>;
   #routes: Promise<FixedRoutes> | undefined;
 
-  /** `loadRoutes` is called once, when a fixed route is first asked for. */
+  /** `loadRoutes` is called once, on the first request for a fixed route. */
   constructor(aggregator: Aggregator, resources: ResourceDispatcher, loadRoutes: () => Promise<FixedRoutes>) {
     this.#aggregator = aggregator;
     this.#resources = resources;

@@ -1,7 +1,7 @@
 /**
- * Priority and fairness: every request takes seats of its priority level, waits where they are taken, and is
- * refused with a 429 where too many wait already. Long-running requests are exempt, but for watches while
- * they send what there is.
+ * API Priority and Fairness (APF): every request takes seats of its priority level, queues if none are free,
+ * and gets a 429 if the queue is full. Long-running requests are exempt, except watches while they send their
+ * initial events.
  */
 import type { Authorizer } from "@quorate/auth";
 import type { Clock } from "@quorate/base";
@@ -18,12 +18,12 @@ import { STAGE } from "../timing/stage-times.ts";
 import type { Filter } from "./filter.ts";
 import { refuseMany } from "./refuse-many.ts";
 
-/** Nobody waits longer, whatever time the request has. */
+/** The longest queue wait, whatever the request's timeout. */
 const WAIT_MS_MAX = 60_000;
-/** Of the time that a request has, what it may spend waiting. */
+/** The fraction of its timeout that a request may spend queued. */
 const WAITING_PART = 0.25;
 
-/** What the filter works with. */
+/** The filter's dependencies. */
 export interface FairnessOptions {
   readonly control: FlowControl;
   readonly use: ReadWriteUse;
@@ -34,7 +34,7 @@ export interface FairnessOptions {
   readonly requestTimeoutMs: number;
 }
 
-/** Gives seats and takes them back. */
+/** Acquires and releases seats. */
 export class FairnessFilter implements Filter {
   readonly stage = STAGE.queue;
   readonly #options: FairnessOptions;

@@ -1,6 +1,6 @@
 /**
- * Faults that a test has ordered: what a client must be able to live with, and seldom meets. Behind
- * authorization, so that they happen to requests that would have gone well. Only there where somebody orders.
+ * Fault injection, for testing clients against rare failures. Runs after authorization, so that faults hit
+ * requests that would have succeeded. Installed only if there is a fault source.
  */
 import type { Clock } from "@quorate/base";
 import type { Exchange } from "../exchange.ts";
@@ -10,7 +10,7 @@ import { RequestQuery } from "../request/request-query.ts";
 import { STAGE } from "../timing/stage-times.ts";
 import type { Filter } from "./filter.ts";
 
-/** Asks the source for every request for a resource. */
+/** Consults the fault source for every resource request. */
 export class FaultFilter implements Filter {
   readonly stage = STAGE.work;
   readonly #source: FaultSource;

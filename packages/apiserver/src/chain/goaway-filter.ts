@@ -1,12 +1,12 @@
 /**
- * Ends a connection now and then, so that clients of a load balancer spread over members that have come back:
- * HTTP/2 clients are told to take their next request elsewhere (GOAWAY), and what is under way goes on.
+ * --goaway-chance: randomly sends GOAWAY on HTTP/2 connections, so that clients behind a load balancer
+ * rebalance over members that have restarted. Requests in flight continue.
  */
 import type { Random } from "@quorate/base";
 import type { Exchange } from "../exchange.ts";
 import type { Filter } from "./filter.ts";
 
-/** Closes the connections of a part of all requests. */
+/** Closes the connections of a fraction of all requests. */
 export class GoawayFilter implements Filter {
   readonly #chance: number;
   readonly #random: Random;

@@ -7,7 +7,7 @@ import type { PanicGuard } from "./panic-guard.ts";
 export class HandlerChain {
   readonly #guard: PanicGuard;
   readonly #filters: readonly Filter[];
-  /** The last first, each with its place in the chain. */
+  /** In reverse order, each with its index in the chain. */
   readonly #finishers: readonly { readonly place: number; readonly filter: Filter }[];
 
   constructor(guard: PanicGuard, filters: readonly Filter[]) {
@@ -19,7 +19,7 @@ export class HandlerChain {
       .reverse();
   }
 
-  /** Never rejects: what goes wrong becomes a Status. */
+  /** Never rejects: every error becomes a Status. */
   async run(exchange: Exchange): Promise<void> {
     let applied = 0;
     try {

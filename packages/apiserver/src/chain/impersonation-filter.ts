@@ -1,6 +1,6 @@
 /**
- * Lets a user act as another where it is allowed to, for everything that the headers name; 403 where it is
- * not.
+ * Impersonation: authorizes each attribute in the Impersonate-* headers and replaces the user; otherwise a
+ * 403.
  */
 import { type Authorizer, impersonate, impersonates, readWantedUser } from "@quorate/auth";
 import type { Exchange } from "../exchange.ts";

@@ -1,7 +1,6 @@
 /**
- * Knows every request that is being worked on: refuses new ones while the server shuts down, ends those whose
- * deadline has passed, and tells when all are done. One sweep looks at all deadlines, so that a request needs
- * no timer.
+ * Tracks all requests in flight: rejects new ones during shutdown, times out those past their deadline, and
+ * reports when all are done. One sweep checks all deadlines, so a request needs no timer.
  */
 import { type Clock, PassingMap, type Timer } from "@quorate/base";
 import { serviceUnavailable, timeout } from "@quorate/object";
@@ -9,7 +8,7 @@ import type { Exchange } from "../exchange.ts";
 import { sendStatus } from "../response/send-status.ts";
 import type { Filter } from "./filter.ts";
 
-/** How far behind its deadline a request may be ended. */
+/** How far after its deadline a request may be ended. */
 const SWEEP_MS = 100;
 
 /** Holds an exchange from its arrival until its handler has returned. */
@@ -43,7 +42,7 @@ export class InFlightFilter implements Filter {
     if (this.#exchanges.size === 0) this.#whenIdle?.();
   }
 
-  /** From now on new requests are refused; resolves when the last one has ended. */
+  /** From now on new requests are rejected; resolves when the last one has ended. */
   drain(): Promise<void> {
     this.#isDraining = true;
     if (this.#exchanges.size === 0) return Promise.resolve();
@@ -52,12 +51,12 @@ export class InFlightFilter implements Filter {
     });
   }
 
-  /** Ends tunnels and logs that are followed, which would go on for ever. */
+  /** Ends tunnels and followed logs, which would never end by themselves. */
   endTunnels(): void {
     for (const exchange of this.#exchanges.values()) exchange.endWell?.();
   }
 
-  /** Ends whatever is still there. */
+  /** Aborts all remaining requests. */
   abortAll(): void {
     for (const exchange of this.#exchanges.values()) exchange.abort();
   }
@@ -70,10 +69,7 @@ export class InFlightFilter implements Filter {
   };
 }
 
-/**
- * Before the answer has begun: 504. In the middle of it: the stream breaks, so that it can't pass for
- * complete.
- */
+/** Before the response has begun: 504. After that the stream is reset, so that it can't look complete. */
 function expire(exchange: Exchange): void {
   exchange.deadlineAt = Number.POSITIVE_INFINITY;
   if (exchange.isAnswered) {

@@ -1,14 +1,14 @@
 /**
- * Says so where this server has lost the store: it still answers from what it knows, roles and bindings too,
- * and that grows old.
+ * Adds a Warning while this member has lost quorum: it still serves from its caches, including roles and
+ * bindings, which grow stale.
  *
- * Deviation: the reference decides on old roles without a word.
+ * Deviation: kube-apiserver authorizes with stale roles silently.
  */
 import type { ObjectStores } from "@quorate/registry";
 import type { Exchange } from "../exchange.ts";
 import type { Filter } from "./filter.ts";
 
-/** Warns of old knowledge; free while the store answers. */
+/** Warns of stale caches; costs nothing while the store responds. */
 export class KnowledgeAgeFilter implements Filter {
   readonly #stores: Pick<ObjectStores, "ageMs">;
 

@@ -3,7 +3,7 @@ import type { Exchange } from "../exchange.ts";
 import type { RequestMetrics } from "../metrics/request-metrics.ts";
 import type { Filter } from "./filter.ts";
 
-/** Tells the metrics of beginnings and ends. */
+/** Reports the start and end of each request to the metrics. */
 export class MetricsFilter implements Filter {
   readonly #metrics: RequestMetrics;
 

@@ -1,7 +1,7 @@
-/** What is wrong with a pattern of origins, for who is to say so before a server starts. */
+/** Validates a CORS origin pattern, so that flags can be checked before a server starts. */
 import { messageOf } from "@quorate/base";
 
-/** Undefined where nothing is. */
+/** Undefined if the pattern is valid. */
 export async function originProblem(pattern: string): Promise<string | undefined> {
   const { CorsFilter } = await import("./cors-filter.ts");
   try {

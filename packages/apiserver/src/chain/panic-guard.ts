@@ -1,13 +1,13 @@
 /**
- * Turns whatever a filter or verb throws into a Status. A StatusError is an answer; anything else is a defect
- * of ours, logged with its stack and told to the client as a 500 without inner details.
+ * Panic recovery: turns whatever a filter or handler throws into a Status. A StatusError is a regular
+ * response; anything else is a bug, logged with its stack and sent to the client as a 500 without details.
  */
 import { type Log, messageOf } from "@quorate/base";
 import { internalError, StatusError } from "@quorate/object";
 import type { Exchange } from "../exchange.ts";
 import { sendStatus } from "../response/send-status.ts";
 
-/** The last that sees an error: after it, the exchange is answered. It throws nothing itself. */
+/** The last error handler: afterwards the exchange has a response. It never throws. */
 export class PanicGuard {
   readonly #log: Log;
 
@@ -15,7 +15,7 @@ export class PanicGuard {
     this.#log = log;
   }
 
-  /** The rest of the request's body is refused. */
+  /** The rest of the request's body is rejected. */
   handle(exchange: Exchange, error: unknown): void {
     try {
       this.#answer(exchange, error);
@@ -29,7 +29,7 @@ export class PanicGuard {
   #answer(exchange: Exchange, error: unknown): void {
     if (exchange.isAnswered) {
       if (!(error instanceof StatusError)) this.#report(exchange, error);
-      // Compat: an answer that breaks off in the middle must not look complete.
+      // Compat: a response that is aborted midway must not look complete.
       if (!exchange.isClosed && !exchange.sink.writableEnded) exchange.abort();
       return;
     }

@@ -1,6 +1,6 @@
 /**
- * Keeps a record of where a request's time went, where that was much, or where somebody wants to know: the
- * client by a header. All others cost the numbers of `StageTimes` and one comparison.
+ * Records the latency breakdown of slow requests, and of those whose client requests it by a header. All
+ * others cost only the counters of `StageTimes` and one comparison.
  */
 import type { Exchange } from "../exchange.ts";
 import { isLongRunning } from "../request/request-info.ts";
@@ -8,18 +8,18 @@ import type { KeptRecords } from "../timing/kept-records.ts";
 import { type RecordGround, recordOf } from "../timing/request-record.ts";
 import type { Filter } from "./filter.ts";
 
-/** A request that has it, with whatever value, is recorded however short it is. */
+/** A request with this header, whatever its value, is recorded regardless of its duration. */
 const WHY_HEADER = "x-quorate-why";
 const US_PER_MS = 1_000;
 
-/** What the filter works with. */
+/** The filter's dependencies. */
 export interface TimingOptions extends RecordGround {
   readonly kept: KeptRecords;
-  /** Requests that take as long are slow; 0: all are. */
+  /** The threshold of slow requests; 0: all are recorded. */
   readonly slowMs: number;
 }
 
-/** Looks at every request when it is done. */
+/** Checks every request when it is done. */
 export class TimingFilter implements Filter {
   readonly #options: TimingOptions;
   readonly #slowUs: number;

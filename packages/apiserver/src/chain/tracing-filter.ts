@@ -1,7 +1,7 @@
 /**
- * Tells a tracer where the time of the requests went that it has chosen, and servers behind this one whose
- * trace they are part of. Behind authentication: only administrators and monitoring choose by their own
- * headers. Only there where traces are collected.
+ * OpenTelemetry tracing: reports the stages of sampled requests to the tracer, and propagates the trace
+ * context to backends. Runs after authentication, since only administrators and monitoring may force sampling
+ * by header. Installed only if tracing is configured.
  */
 import { SUPERUSER_GROUP } from "@quorate/auth";
 import type { Exchange } from "../exchange.ts";
@@ -12,7 +12,7 @@ import type { Filter } from "./filter.ts";
 
 const MONITORING_GROUP = "system:monitoring";
 
-/** Asks the tracer about every request. */
+/** Lets the tracer sample every request. */
 export class TracingFilter implements Filter {
   readonly #tracer: RequestTracer;
   readonly #ground: RecordGround;
@@ -41,7 +41,7 @@ export class TracingFilter implements Filter {
   }
 }
 
-/** `GET /api/v1/namespaces/{:namespace}/pods/{:name}`, as the reference names spans. */
+/** `GET /api/v1/namespaces/{:namespace}/pods/{:name}`, as kube-apiserver names spans. */
 function spanName({ method, info }: Exchange): string {
   if (!info.isResource) return method;
   const { apiPrefix, group, version, namespace, resource, name, subresource } = info;

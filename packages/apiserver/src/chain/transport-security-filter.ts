@@ -1,7 +1,7 @@
-/** Tells browsers to come by HTTPS alone (RFC 6797). */
+/** HTTP Strict Transport Security (HSTS, RFC 6797). */
 import type { Filter } from "./filter.ts";
 
-/** Only there where directives are given; in front of CORS, which may answer. */
+/** Installed only if directives are given; runs before CORS, which may respond. */
 export function transportSecurityFilter(directives: string): Filter {
   const headers = { "strict-transport-security": directives };
   return { apply: (exchange) => exchange.addHeaders(headers) };

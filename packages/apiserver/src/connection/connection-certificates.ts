@@ -1,6 +1,6 @@
 /**
- * The client certificate of each connection, read when its first request comes and kept as long as the
- * connection, or until other authorities are trusted.
+ * Caches each connection's client certificate from its first request until it closes or the client CAs
+ * change.
  */
 import type { TLSSocket } from "node:tls";
 import {
@@ -32,7 +32,7 @@ export class ConnectionCertificates {
     const { socket } = exchange.request;
     let known = this.#known.get(socket);
     if (known === undefined) {
-      // A connection that is gone can't be asked any more; its requests are not answered either.
+      // A closed connection has no certificate any more; its requests get no response either.
       if (socket.destroyed) return NONE;
       known = readShownCertificate(socket as TLSSocket as CertifiedSocket, this.#authorities);
       this.#known.set(socket, known);
@@ -40,7 +40,7 @@ export class ConnectionCertificates {
     return known;
   }
 
-  /** Who is connected stays so only where the new authorities vouch for him, too. */
+  /** Open connections stay authenticated only if the new CAs verify their certificates too. */
   renew(tls: Pick<TlsMaterial, "clientCa" | "proxyCa">): void {
     this.#authorities = readAuthorities(tls, false);
     this.#known = new WeakMap();

@@ -1,10 +1,13 @@
-/** When connections were made, and how long their handshakes took: a client waits for that, too. */
+/**
+ * Records when connections were opened and how long their TLS handshakes took, which is part of a client's
+ * latency.
+ */
 import type { Socket } from "node:net";
 import type { Clock } from "@quorate/base";
 
-/** A connection as one of its requests found it. */
+/** A connection's timing, as seen by one of its requests. */
 export interface OpenedConnection {
-  /** From its first byte until the request came. */
+  /** From its first byte until the request arrived. */
   readonly ageMs: number;
   readonly handshakeMs: number;
 }
@@ -14,10 +17,10 @@ interface Opened {
   readonly securedAt: number;
 }
 
-/** Of the open connections of a server. */
+/** The timing of a server's open connections. */
 export class ConnectionTimes {
   readonly #clock: Clock;
-  /** In their handshake, by their peer: TLS gives them another socket. */
+  /** Connections in their handshake, by peer address: TLS gives them another socket. */
   readonly #opening = new Map<string, number>();
   readonly #opened = new WeakMap<Socket, Opened>();
 
@@ -25,14 +28,14 @@ export class ConnectionTimes {
     this.#clock = clock;
   }
 
-  /** Its handshake is to begin. */
+  /** Called before the handshake. */
   accepted(socket: Socket): void {
     const peer = peerOf(socket);
     this.#opening.set(peer, this.#clock.now());
     socket.once("close", () => this.#opening.delete(peer));
   }
 
-  /** Its handshake is done; `socket` is the one that requests have. */
+  /** Called after the handshake; `socket` is the one that requests have. */
   secured(socket: Socket): void {
     const peer = peerOf(socket);
     const openedAt = this.#opening.get(peer);

@@ -1,12 +1,13 @@
 /**
- * Requests that come in one turn of the event loop begin together at its end. By then their bodies are there,
- * and they pass each step of a verb one behind the other, while its code is in the processor's caches.
+ * Batches the requests that arrive in one turn of the event loop and starts them together at its end. By then
+ * their bodies have arrived, and they pass each step of a handler in sequence, while its code is in the CPU
+ * caches.
  */
 import type { RequestStream } from "@quorate/http2";
 
 type Serve = (request: RequestStream) => void;
 
-/** `serve` must not throw. It never sees a request that its client has given up in the same turn. */
+/** `serve` must not throw. It never sees a request that its client has cancelled in the same turn. */
 export function gatherRequests(serve: Serve): Serve {
   let gathered: RequestStream[] = [];
   const serveAll = (): void => {

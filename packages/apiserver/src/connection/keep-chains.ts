@@ -1,6 +1,6 @@
 /**
- * Node 24.21 and 26.8 forget the certificates between a client's and its authority when they have verified it
- * (nodejs/node#65579). They are read before that.
+ * Node 24.21 and 26.8 drop a client's intermediate certificates after verifying it (nodejs/node#65579). They
+ * are read before that.
  */
 import type { Server } from "node:https";
 import type { DetailedPeerCertificate, TLSSocket } from "node:tls";
@@ -8,7 +8,7 @@ import type { DetailedPeerCertificate, TLSSocket } from "node:tls";
 /** For all connections of `server`: `getPeerCertificate` has the whole chain. */
 export function keepChains(server: Server): void {
   const seen = new WeakSet<TLSSocket>();
-  // No other event names a connection so early. The line that comes with it is a secret: nobody reads it.
+  // No other event exposes a connection this early. Its key log line is a secret and is never read.
   server.on("keylog", (_line, socket) => {
     if (seen.has(socket)) return;
     seen.add(socket);
@@ -16,7 +16,7 @@ export function keepChains(server: Server): void {
       const shown = socket.getPeerCertificate(true) as DetailedPeerCertificate | null;
       if (shown === null) return;
       const issuer = shown.issuerCertificate;
-      // What an authority has signed itself is found later, too: that is kept for the first who asks.
+      // A certificate signed directly by a CA is still available later, to the first caller.
       const isLasting = issuer !== undefined && issuer.issuerCertificate !== issuer;
       socket.getPeerCertificate = () => {
         if (!isLasting) Reflect.deleteProperty(socket, "getPeerCertificate");

@@ -1,7 +1,6 @@
 /**
- * Certificates for clients that ask for a server by one of their names (SNI). As in the reference, a name
- * that was given goes before one that a certificate has by itself, a whole name before a wildcard, and the
- * earlier certificate before the later.
+ * SNI certificates (--tls-sni-cert-key). As in kube-apiserver, an explicit name wins over one taken from a
+ * certificate, an exact name over a wildcard, and an earlier certificate over a later one.
  */
 import type { SecureContext } from "node:tls";
 
@@ -9,9 +8,9 @@ import type { SecureContext } from "node:tls";
 export interface NamedCertificate {
   readonly cert: string;
   readonly key: string;
-  /** `*.example.com` stands for one label in front. */
+  /** `*.example.com` matches one leading label. */
   readonly names: readonly string[];
-  /** Somebody gave the names; else they are the certificate's. */
+  /** The names were given explicitly, not taken from the certificate. */
   readonly isExplicit: boolean;
 }
 
@@ -33,7 +32,7 @@ export class NamedCertificates {
     }
   }
 
-  /** Undefined where the server's own certificate is meant. */
+  /** Undefined if the default serving certificate applies. */
   find(name: string): SecureContext | undefined {
     const wanted = name.toLowerCase();
     return this.#byName.get(wanted) ?? this.#byName.get(wanted.replace(/^[^.]*/, "*"));

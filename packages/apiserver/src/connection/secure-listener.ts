@@ -1,7 +1,7 @@
 /**
- * The one HTTPS port: HTTP/2 and HTTP/1.1 by ALPN, client certificates asked for but not required (there
- * are other credentials, and who is refused gets a Status, not a broken handshake), every connection known
- * and bounded.
+ * The HTTPS port: HTTP/2 and HTTP/1.1 by ALPN. Client certificates (mTLS) are requested but not required,
+ * since there are other credentials and a rejected client must get a Status, not a failed handshake. Every
+ * connection is tracked and bounded.
  */
 
 import { constants } from "node:crypto";
@@ -36,20 +36,20 @@ import { StalledClients } from "./stalled-clients.ts";
 /** Called for each request of either protocol. */
 type RequestHandler = (request: RequestStream) => void;
 
-/** Node's choice, in which the reference's favourite goes first: ten rounds, where AES-256 has 14. */
+/** Node's default list, with kube-apiserver's preferred AES-128 first: ten rounds, where AES-256 has 14. */
 const CIPHERS = DEFAULT_CIPHERS.split(":")
   .sort((a, b) => Number(b === "TLS_AES_128_GCM_SHA256") - Number(a === "TLS_AES_128_GCM_SHA256"))
   .join(":");
-/** How long a silent peer may hold a connection before the kernel asks whether it is still there. */
+/** How long a connection may be idle before the kernel sends TCP keep-alive probes. */
 const KEEP_ALIVE_MS = 30_000;
-/** How often connections are looked at for headers that don't come. */
+/** How often connections are checked for the header timeout. */
 const CHECK_EVERY_MS = 5_000;
 const MEGABYTE = 1024 * 1024;
 const PLAIN_ANSWER = "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n";
 
-/** What a listener may be given beside what it needs. */
+/** Optional settings of a listener. */
 export interface ListenerOptions {
-  /** Is told of every connection. */
+  /** Is notified of every connection. */
   readonly times?: ConnectionTimes;
   readonly rules?: ServingRules;
 }
@@ -89,7 +89,7 @@ export class SecureListener {
         keepAliveTimeout: limits.idleTimeoutMs,
         headersTimeout: limits.headersTimeoutMs,
         connectionsCheckingInterval: Math.min(limits.headersTimeoutMs / 2, CHECK_EVERY_MS),
-        // Node 20 does not know it, and hands over every upgrade.
+        // Node 20 ignores this option, and emits every upgrade.
         ...({ shouldUpgradeCallback: isUpgrade } as object),
       },
       (request, response) => serveHttp1(request, response, false),
@@ -121,7 +121,7 @@ export class SecureListener {
       stalled.add(socket);
       for (const accept of acceptHttp1) accept.call(server, socket);
     });
-    // A connection that breaks in its handshake or in the middle is nobody's error but its own.
+    // An error in a handshake or mid-connection affects only that connection.
     server.on("tlsClientError", (error: Error & { code?: string }, socket) => {
       if (error.code === "ERR_SSL_HTTP_REQUEST") this.#answerPlain(socket);
       socket.destroy();
@@ -136,7 +136,7 @@ export class SecureListener {
     return (this.#server.address() as AddressInfo).port;
   }
 
-  /** Called with the error of a listener that can't go on. */
+  /** Called with the error of a listener that can't continue. */
   onError(callback: (error: Error) => void): void {
     this.#server.on("error", callback);
   }
@@ -160,8 +160,8 @@ export class SecureListener {
   };
 
   /**
-   * No new connection; HTTP/2 clients are told to take their next request elsewhere (GOAWAY). Resolves when
-   * the last connection has closed.
+   * Stops accepting connections and sends GOAWAY to HTTP/2 clients. Resolves when the last connection has
+   * closed.
    */
   refuseNew(): Promise<void> {
     const closed = new Promise<void>((resolve) => {
@@ -195,7 +195,7 @@ export class SecureListener {
     };
   }
 
-  /** Who speaks plain HTTP with this port is told so, in the words of Go's server. */
+  /** Responds to plain HTTP on this port with the message of Go's server. */
   #answerPlain({ remoteAddress, remotePort }: TLSSocket): void {
     for (const socket of this.#sockets) {
       if (socket.remotePort !== remotePort || socket.remoteAddress !== remoteAddress) continue;
@@ -218,7 +218,7 @@ function secureOptions({ cert, key, clientCa, proxyCa }: TlsMaterial, rules: Ser
   // Safety: a socket stays `authorized` when a renegotiation brings another certificate. Go allows none.
   const flags = constants.SSL_OP_NO_RENEGOTIATION;
   if (proxyCa === undefined) return { ...common, ca: clientCa, secureOptions: flags };
-  // A resumed session no longer has the certificates between a client's and its authority, which tell whether
-  // it is a user's or a proxy's.
+  // A resumed session no longer has the client's intermediate certificates, which distinguish a user from a
+  // front proxy.
   return { ...common, ca: [clientCa, proxyCa], secureOptions: flags | constants.SSL_OP_NO_TICKET };
 }

@@ -1,15 +1,15 @@
-/** How clients are served where somebody wants it otherwise than by default; plain data. */
+/** TLS and HTTP serving options that override the defaults; plain data. */
 export interface ServingRules {
   /** TLS 1.2 where absent. */
   readonly minVersion?: "TLSv1" | "TLSv1.1" | "TLSv1.2" | "TLSv1.3";
-  /** OpenSSL's names with colons between; Node's choice where absent. */
+  /** Colon-separated OpenSSL names; absent: Node's default. */
   readonly ciphers?: string;
   /** Key exchanges, in the same form. */
   readonly curves?: string;
-  /** The header Strict-Transport-Security of every answer; absent: none. */
+  /** The header Strict-Transport-Security of every response; absent: none. */
   readonly transportSecurity?: string;
   /** No HTTP/2. */
   readonly isHttp1Only?: boolean;
-  /** Patterns of the origins whose pages may ask from browsers; absent: of none but the server's own. */
+  /** Patterns of the allowed CORS origins; absent: same origin only. */
   readonly corsOrigins?: readonly string[];
 }

@@ -1,20 +1,20 @@
 /**
- * Lets go of clients that have stopped to read: what waits for them takes memory for as long as they keep the
- * connection. One look at all connections every so often; who takes anything at all in between is fine.
+ * Closes connections whose clients have stopped reading, since their pending output holds memory. A periodic
+ * sweep checks all connections; any progress in between is enough.
  */
 import type { Socket } from "node:net";
 
 interface Entry {
-  /** Bytes that wait behind those of the socket. */
+  /** Bytes queued in addition to the socket's own buffer. */
   readonly queuedBytes: () => number;
-  /** What had left at the last look, and how many have found nothing more since. */
+  /** The bytes sent at the last sweep, and the number of sweeps without progress since. */
   sentBytes: number;
   looks: number;
 }
 
 /**
- * How often in the time that a client may take nothing it is looked at. Looks count, not time: a process that
- * was busy itself has sent nothing either.
+ * Sweeps within the stall timeout. Sweeps count, not time: a process that was itself busy has sent nothing
+ * either.
  */
 const LOOKS_MAX = 4;
 
@@ -24,12 +24,12 @@ export class StalledClients {
   readonly #entries = new Map<Socket, Entry>();
   #timer: NodeJS.Timeout | undefined;
 
-  /** A client that takes nothing for so long is cut off, where something waits for it. */
+  /** A client with pending output is disconnected after reading nothing for this long. */
   constructor(limitMs: number) {
     this.#limitMs = limitMs;
   }
 
-  /** Watches over a connection until it closes. */
+  /** Monitors a connection until it closes. */
   add(socket: Socket, queuedBytes: () => number = () => 0): void {
     this.#entries.set(socket, { queuedBytes, sentBytes: 0, looks: 0 });
     socket.once("close", () => this.#entries.delete(socket));

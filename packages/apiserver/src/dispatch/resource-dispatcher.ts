@@ -21,7 +21,9 @@ export class ResourceDispatcher {
     return resource === undefined ? this.#dispatchNewest(exchange) : this.#dispatchTo(resource, exchange);
   }
 
-  /** What another member has learned to serve a moment ago is served here, too. */
+  /**
+   * Catches up with the store first, so that a CRD just created through another member is served here too.
+   */
   async #dispatchNewest(exchange: Exchange): Promise<void> {
     const { info } = exchange;
     const { stores, schema, aggregator } = this.#api;

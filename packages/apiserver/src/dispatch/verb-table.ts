@@ -1,7 +1,4 @@
-/**
- * Which function serves which verb of which resource: the generic verbs, and a few by name for what no table
- * can say.
- */
+/** Maps each verb of each resource to its handler: the generic verbs, and special cases by name. */
 
 import { lookupTable } from "@quorate/base";
 import type { ResourceTable, SubresourceTable } from "@quorate/schema";
@@ -34,7 +31,7 @@ import { getScale, patchScale, updateScale } from "../verbs/scale.ts";
 import { updateObject } from "../verbs/update.ts";
 import { watchObjects } from "../verbs/watch.ts";
 
-/** Serves one verb: answers, or throws a StatusError. */
+/** Serves one verb: responds, or throws a StatusError. */
 export type VerbHandler = (request: ResourceRequest) => void | Promise<void>;
 /** By verb. */
 export type VerbHandlers = Readonly<Record<string, VerbHandler>>;

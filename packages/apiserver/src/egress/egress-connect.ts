@@ -1,4 +1,4 @@
-/** From settings to connections. */
+/** Builds the dial function for the egress selector's proxy. */
 
 import { connectByHttp } from "@quorate/webhook";
 import type { Connect } from "../proxy/backend-pool.ts";

@@ -1,9 +1,9 @@
 /**
- * The way to nodes, pods and services where this server is not in their network: through a proxy, as
- * kube-apiserver's EgressSelectorConfiguration has it. Plain data, the same in every process that serves.
+ * The egress selector: reaches nodes, pods and services through a proxy if this server is not in their
+ * network, as in kube-apiserver's EgressSelectorConfiguration. Plain data, the same in every serving process.
  */
 
-/** A proxy that is asked by HTTP's CONNECT, or one that speaks konnectivity's gRPC. */
+/** An HTTP CONNECT proxy, or one that speaks konnectivity's gRPC. */
 export type EgressSettings =
   | {
       readonly protocol: "HTTPConnect";
@@ -16,7 +16,7 @@ export interface EgressSocket {
   readonly path: string;
 }
 
-/** An address; PEM texts, where it speaks TLS. */
+/** An address; PEM strings, if it uses TLS. */
 export interface EgressAddress {
   readonly host: string;
   readonly port: number;

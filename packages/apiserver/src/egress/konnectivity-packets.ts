@@ -1,10 +1,10 @@
 /**
- * What is said to konnectivity's proxy: protobuf messages of the service `ProxyService`, each with a type
- * and one content, in gRPC's envelope.
+ * The konnectivity protocol: protobuf messages of the service `ProxyService`, each with a type and one
+ * content, in gRPC's framing.
  */
 import protobuf from "protobufjs/minimal.js";
 
-/** Types of packets, which tell also under which number their content stands. */
+/** Packet types, which also determine the field number of the content. */
 export const PACKET = { DIAL_REQ: 0, DIAL_RSP: 1, CLOSE_REQ: 2, CLOSE_RSP: 3, DATA: 4, DIAL_CLS: 5 } as const;
 
 const CONTENT_FIELDS: Readonly<Record<number, number>> = {
@@ -54,7 +54,7 @@ function readFields(bytes: Uint8Array): PacketFields {
   return fields;
 }
 
-/** Takes a stream of enveloped packets apart. Throws where it is none. */
+/** Parses a stream of framed packets. Throws if it is malformed. */
 export class PacketReader {
   readonly #take: (type: number, fields: PacketFields) => void;
   #rest: Buffer = Buffer.alloc(0);

@@ -2,7 +2,7 @@
 import type { ClientActivity } from "../chain/activity-filter.ts";
 import type { Routes } from "./fixed-routes.ts";
 
-/** Adds it; `collect` gives the rows of every process that serves the port. */
+/** Adds the route; `collect` returns the rows of every process that serves the port. */
 export function addActivity(router: Routes, collect: () => Promise<readonly ClientActivity[]>): void {
   router.get("/debug/client_activity", async (ctx) => {
     const rows = await collect();

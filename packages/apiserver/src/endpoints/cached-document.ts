@@ -1,6 +1,6 @@
 /**
- * A document that changes seldom: its bytes, its strong ETag (SHA-512 of the bytes, as the reference's) and
- * how it is answered: 304 where the client has it, compressed where it is worth it.
+ * A document that seldom changes: its bytes, its strong ETag (SHA-512 of the bytes, as in kube-apiserver) and
+ * how it is served: 304 if the client has it, gzipped if that pays.
  */
 import { createHash } from "node:crypto";
 import { promisify } from "node:util";
@@ -13,7 +13,7 @@ const GZIP_THRESHOLD_BYTES = 16 * 1024;
 
 const compress = promisify(gzip);
 
-/** Immutable; compressed when first asked for so. */
+/** Immutable; compressed on first use. */
 export class CachedDocument {
   readonly body: Buffer;
   readonly contentType: string;
@@ -27,7 +27,7 @@ export class CachedDocument {
     this.hash = createHash("sha512").update(body).digest("hex").toUpperCase();
   }
 
-  /** As the answer of a route. */
+  /** Sends it as a route's response. */
   async send(ctx: RouteContext): Promise<void> {
     ctx.etag = this.hash;
     ctx.vary("Accept, Accept-Encoding");
@@ -46,7 +46,7 @@ export class CachedDocument {
   }
 }
 
-/** Unlike `ctx.fresh` also where a cache on the way was told to ask us. */
+/** Unlike `ctx.fresh`, also true if the request has `Cache-Control: no-cache`. */
 function holdsTag(header: string, etag: string): boolean {
   return header.split(",").some((item) => {
     const tag = item.trim().replace(/^W\//, "");

@@ -1,6 +1,7 @@
 /**
- * `/api`, `/apis` and what is below them down to the group version: legacy documents, and the aggregated one
- * where the client asks for it. Documents are made once for each generation of the schema.
+ * Discovery: `/api`, `/apis` and the paths below them down to the group version. Serves the legacy documents,
+ * and aggregated discovery if the client requests it. Documents are built once for each generation of the
+ * schema.
  */
 import { type GroupVersionKind, goJson, type JsonObject, methodNotAllowed } from "@quorate/object";
 import { aggregatedDiscovery, apiGroup, apiGroupList, apiResourceList, apiVersions } from "@quorate/openapi";
@@ -15,7 +16,7 @@ import type { RouteContext, Routes } from "./fixed-routes.ts";
 
 const AGGREGATED_TYPE = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 
-/** Serves what the schema has, custom groups included as they come and go. */
+/** Serves what the schema has, including the current groups of CRDs. */
 export class DiscoveryRoutes {
   readonly #schema: SchemaRegistry;
   readonly #representation: Representation;
@@ -23,7 +24,7 @@ export class DiscoveryRoutes {
   readonly #merged: MergedDiscovery;
   #generation = -1;
   readonly #aggregated = new Map<string, CachedDocument>();
-  /** The last document that other servers had a part in. */
+  /** The last document that included aggregated APIs. */
   #shared: { readonly text: string; readonly document: CachedDocument } | undefined;
 
   constructor(

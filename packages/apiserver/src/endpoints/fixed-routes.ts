@@ -1,7 +1,7 @@
 /**
- * The paths that are no resources, as a koa application: routes set what they answer on `ctx`, as koa means
- * it, and that leaves through the request's exchange. The chain has authenticated and authorized before; what
- * a route throws goes back to it, and becomes a Status.
+ * The non-resource paths, as a koa application: routes set their response on `ctx` as usual in koa, and it is
+ * sent through the request's exchange. The chain has already authenticated and authorized the request; what a
+ * route throws goes back to it and becomes a Status.
  */
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from "node:http";
 import Router from "@koa/router";
@@ -13,7 +13,7 @@ import { answerPageNotFound } from "../response/page-not-found.ts";
 
 /** `ctx.state` of every route. */
 export interface RouteState {
-  /** For what koa does not know: the user, Kubernetes' ways to negotiate an encoding. */
+  /** For what koa does not know: the user, Kubernetes' content negotiation. */
   exchange: Exchange;
 }
 
@@ -27,7 +27,7 @@ export type RouteContext = ParameterizedContext<RouteState>;
 const TAKES_TRAILING_SLASH =
   /^(\/apis?(?:\/[^/]+){0,2}|\/version|\/openid\/v1\/jwks|\/\.well-known\/openid-configuration)\/+$/;
 
-/** The request as koa reads it: the connections are ours, and have none of Node's. */
+/** The request as koa reads it: our connections have no Node request objects. */
 class RoutedRequest extends nodeHttp.IncomingMessage {
   readonly exchange: Exchange;
   /** What a route threw. */
@@ -50,7 +50,7 @@ function urlOf({ path }: Exchange): string {
   return encodeURI(TAKES_TRAILING_SLASH.exec(path)?.[1] ?? path).replace(/[?#]/g, encodeURIComponent);
 }
 
-/** Answers all of them. */
+/** Serves all fixed routes. */
 export class FixedRoutes {
   readonly #router: Routes = new Router<RouteState>({ sensitive: true, strict: true });
   readonly #handle: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
@@ -72,7 +72,7 @@ export class FixedRoutes {
   }
 }
 
-/** Sends what the routes have left on `ctx`: bytes, text, an object as JSON, or a status alone. */
+/** Sends what the routes have left on `ctx`: bytes, a string, an object as JSON, or a status alone. */
 async function answer(ctx: RouteContext, next: Next): Promise<void> {
   const { req } = ctx;
   if (!(req instanceof RoutedRequest)) throw new Error("fixed routes are served by their own requests");
@@ -101,7 +101,7 @@ function bytesOf(body: unknown): Buffer {
   return Buffer.from(typeof body === "string" ? body : JSON.stringify(body));
 }
 
-/** Where no route has answered. */
+/** Called if no route has responded. */
 function refuse(ctx: RouteContext): void {
   if (ctx.matched.length > 0) throw methodNotAllowed();
   answerPageNotFound(ctx.state.exchange);

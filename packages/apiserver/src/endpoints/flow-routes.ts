@@ -1,4 +1,4 @@
-/** `/debug/api_priority_and_fairness/...`: who waits and runs where, in tables and as JSON. */
+/** `/debug/api_priority_and_fairness/...`: queued and executing requests, in tables and as JSON. */
 import { dumpLevels, dumpQueues, dumpRequests } from "../flow/dump-flows.ts";
 import { DUMP_LEVELS_PATH, DUMP_QUEUES_PATH, DUMP_REQUESTS_PATH, STATE_PATH } from "../flow/flow-paths.ts";
 import type { FlowView } from "../flow/flow-view.ts";
@@ -6,7 +6,7 @@ import type { Routes } from "./fixed-routes.ts";
 
 const TEXT = "text/plain; charset=utf-8";
 
-/** Adds all of them; `collect` gives the flow control of every process that serves the port. */
+/** Adds the routes; `collect` returns the APF state of every process that serves the port. */
 export function addFlows(router: Routes, collect: () => Promise<readonly FlowView[]>): void {
   const add = (path: string, type: string, show: (views: readonly FlowView[], details: boolean) => string) =>
     router.get(path, async (ctx) => {

@@ -1,9 +1,7 @@
 /**
- * `/healthz`, `/livez`, `/readyz`: named checks in order, in the reference's text form.
+ * `/healthz`, `/livez`, `/readyz`: named checks in order, in kube-apiserver's text form.
  *
- *   [+]ping ok
- *   [-]store failed: reason withheld
- *   livez check failed
+ *   [+]ping ok [-]store failed: reason withheld livez check failed
  */
 import { type Clock, type Log, messageOf } from "@quorate/base";
 import type { HealthCheck, HealthProbe } from "../api-server-options.ts";
@@ -87,7 +85,7 @@ export class HealthRoutes {
     send(ctx, 500, "internal server error: reason withheld\n");
   }
 
-  /** One line a probe, however many of its checks fail: they are often one thing's. */
+  /** Logs one line per probe, however many checks fail: they often share a cause. */
   #tell(probe: HealthProbe, failures: readonly string[]): void {
     this.#log("warn", "health check failed", { probe, failures });
   }

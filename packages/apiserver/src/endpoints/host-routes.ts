@@ -1,8 +1,8 @@
-/** Routes that the server's host adds: what belongs to the program around the API, not to the API. */
+/** Routes that the server's host adds, which belong to the surrounding program and not to the API. */
 import { readBody } from "../body/read-body.ts";
 import type { Routes } from "./fixed-routes.ts";
 
-/** An answer of the host's. */
+/** The response of a host endpoint. */
 export interface HostAnswer {
   readonly status?: number;
   readonly type: string;
@@ -11,13 +11,13 @@ export interface HostAnswer {
 }
 
 /**
- * One path. The chain has authenticated and authorized before, as for any path that is no resource; what it
- * throws becomes a Status.
+ * One path. The chain has authenticated and authorized before, as for any non-resource path; what it throws
+ * becomes a Status.
  */
 export interface HostEndpoint {
   readonly method: "get" | "post";
   readonly path: string;
-  /** The authorizer lets everybody have it; a browser asks for several such paths at a time. */
+  /** The authorizer allows it for everyone; a browser requests several such paths at a time. */
   readonly isOpen?: boolean;
   /** `body` is empty for a get. */
   serve(body: Buffer): HostAnswer | Promise<HostAnswer>;
@@ -25,7 +25,7 @@ export interface HostEndpoint {
 
 const NOTHING = Buffer.alloc(0);
 
-/** Adds all of them. */
+/** Adds the host's endpoints. */
 export function addHostEndpoints(
   router: Routes,
   endpoints: readonly HostEndpoint[],

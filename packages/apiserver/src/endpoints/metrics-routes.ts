@@ -1,6 +1,6 @@
 /**
  * `/metrics`: Prometheus text, ours first, then the host's; or that of all processes of this server.
- * `/metrics/slis`: what the health checks of this process said.
+ * `/metrics/slis`: the health check results of this process.
  */
 import { type Log, messageOf } from "@quorate/base";
 import type { Registry } from "prom-client";
@@ -10,22 +10,22 @@ import type { Routes } from "./fixed-routes.ts";
 
 const CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
-/** Where the texts come from. */
+/** The sources of the metrics. */
 export interface MetricsSources extends Pick<ApiServerOptions, "extraMetrics" | "collectMetrics"> {
   readonly registry: Registry;
-  /** Measured apart from everything else. */
+  /** A separate registry. */
   readonly levels: HealthMetrics;
   readonly log: Log;
 }
 
-/** Adds both. Where the host's text, or that of all processes, fails, ours is served alone. */
+/** Adds both routes. If the host's metrics, or those of all processes, fail, ours are served alone. */
 export function addMetrics(router: Routes, sources: MetricsSources): void {
   const { registry, levels, log, extraMetrics, collectMetrics } = sources;
   const textOf = async (give: (() => Promise<string>) | undefined): Promise<string> => {
     try {
       return (await give?.()) ?? "";
     } catch (error) {
-      // What we have is worth more than nothing.
+      // Partial metrics are better than none.
       log("warn", "the host's metrics can't be had", { error: messageOf(error) });
       return "";
     }

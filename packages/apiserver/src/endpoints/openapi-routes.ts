@@ -1,6 +1,6 @@
 /**
- * `/openapi/v2` and `/openapi/v3`: made when first asked for, piece by piece so that other work goes on
- * meanwhile, and kept until the served kinds change.
+ * `/openapi/v2` and `/openapi/v3`: built on first request, incrementally so that other work can run, and
+ * cached until the served kinds change.
  */
 
 import { setImmediate as nextTurn } from "node:timers/promises";
@@ -22,26 +22,28 @@ import { CachedDocument } from "./cached-document.ts";
 import type { RouteContext, Routes } from "./fixed-routes.ts";
 
 const PREFIX = "/openapi/v3/";
-/** What kubectl asks for, and what the answer is called; the form with `@` is an old name of the same. */
+/**
+ * The media type that kubectl requests, and that of the response; the form with `@` is a deprecated alias.
+ */
 const PROTOBUF = {
   v2: "application/com.github.proto-openapi.spec.v2.v1.0+protobuf",
   v3: "application/com.github.proto-openapi.spec.v3.v1.0+protobuf",
 };
-/** Bound: how long pieces are made before other work gets its turn. */
+/** Bound: how long building runs before other work may run. */
 const SLICE_MS = 5;
 const YEAR_SECONDS = 31_536_000;
 
-/** Serves what the schema has; nothing is made before somebody asks. */
+/** Serves what the schema has; documents are built lazily. */
 export class OpenApiRoutes {
   readonly #schema: SchemaRegistry;
   #generation = -1;
-  /** By path: `v2`, `v3` (the index) and `v3/<path>`. A promise is shared by all who ask meanwhile. */
+  /** By path: `v2`, `v3` (the index) and `v3/<path>`. A promise is shared by concurrent requests. */
   readonly #documents = new Map<string, Promise<CachedDocument>>();
   readonly #remote: RemoteOpenApi;
-  /** The last v2 documents that other servers had a part in, by form. */
+  /** The last v2 documents that included aggregated APIs, by format. */
   #shared = new Map<string, Promise<CachedDocument>>();
   #sharedSpecs: readonly unknown[] = [];
-  /** The last index that had documents of other servers. */
+  /** The last index that had documents of aggregated API servers. */
   #sharedIndex: { readonly text: string; readonly document: CachedDocument } | undefined;
 
   constructor(schema: SchemaRegistry, remote: RemoteOpenApi) {
@@ -63,7 +65,7 @@ export class OpenApiRoutes {
     await document.send(ctx);
   }
 
-  /** As `#document`, with what other servers say. */
+  /** As `#document`, merged with the documents of aggregated API servers. */
   #sharedDocument(name: string, specs: readonly ForeignSpec[]): Promise<CachedDocument> {
     this.#forgetOld();
     if (specs.length !== this.#sharedSpecs.length || specs.some((spec, i) => spec !== this.#sharedSpecs[i])) {
@@ -102,13 +104,13 @@ export class OpenApiRoutes {
     const document = form === "json" ? json : await this.#document(`v3.protobuf/${path}`);
     const asked = ctx.state.exchange.query.text1("hash");
     if (asked === "") return document.send(ctx);
-    // The hash in the index is that of the JSON document, and stands for both.
+    // The hash in the index is that of the JSON document, and is used for both formats.
     if (asked.toUpperCase() !== json.hash) {
       ctx.status = 301;
       ctx.set("location", `${PREFIX}${path}?hash=${json.hash}`);
       return;
     }
-    // What a hash names never changes.
+    // A document addressed by its hash is immutable.
     const expires = new Date(Date.now() + YEAR_SECONDS * 1000).toUTCString();
     ctx.set({ "cache-control": "public, immutable", expires });
     return document.send(ctx);
@@ -151,7 +153,7 @@ export class OpenApiRoutes {
     return new CachedDocument(await finish(openApiV3Protobuf(JSON.parse(body.toString()))), PROTOBUF.v3);
   }
 
-  /** Only the hashes of the documents are kept: few of them are ever asked for. */
+  /** Only the hashes of the documents are cached: few documents are ever requested. */
   async #makeIndex(): Promise<CachedDocument> {
     const paths: Record<string, { serverRelativeURL: string }> = {};
     for (const path of openApiV3Paths(this.#schema)) {
@@ -175,7 +177,7 @@ async function join(pieces: Iterable<string>): Promise<Buffer> {
   return Buffer.concat(buffers);
 }
 
-/** The result of what is made piece by piece. */
+/** Runs an incremental build to its result. */
 async function finish(writing: Generator<void, Buffer>): Promise<Buffer> {
   for (let sliceStart = performance.now(); ; ) {
     const { done, value } = writing.next();
@@ -186,7 +188,7 @@ async function finish(writing: Generator<void, Buffer>): Promise<Buffer> {
   }
 }
 
-/** The first form of a document that the client takes; JSON where it does not say. */
+/** The first format that the client accepts; JSON by default. */
 function formOf(accept: string | undefined, protobuf: string): "json" | "protobuf" {
   if (accept === undefined || accept === "") return "json";
   for (const { type, subtype } of parseAccept(accept)) {

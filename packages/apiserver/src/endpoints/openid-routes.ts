@@ -1,18 +1,15 @@
 /**
- * What others need to check service account tokens by themselves: the issuer's discovery document and its
- * public keys.
+ * Service account issuer discovery: the OIDC discovery document and the JWKS, with which other services
+ * verify service account tokens.
  */
 import type { ServiceAccountTokens } from "@quorate/auth";
 import type { Routes } from "./fixed-routes.ts";
 
 const KEYS_PATH = "/openid/v1/jwks";
-/** Others may keep the documents for an hour. */
+/** Clients may cache the documents for an hour. */
 const CACHING = "public, max-age=3600";
 
-/**
- * Adds both, where the issuer's name is one that others can look up; `address` is host:port under which the
- * keys are found.
- */
+/** Adds both routes if the issuer is a resolvable URL; `address` is the host:port that serves the keys. */
 export function addOpenId(router: Routes, tokens: ServiceAccountTokens, address: () => string): void {
   if (!tokens.isDiscoverable) return;
   router.get("/.well-known/openid-configuration", (ctx) => {

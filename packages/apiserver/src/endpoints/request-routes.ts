@@ -1,12 +1,12 @@
-/** `/debug/slow_requests`: where the time of requests went, as JSON, for `quorate why`. */
+/** `/debug/slow_requests`: the latency breakdown of slow requests, as JSON, for `quorate why`. */
 import type { RequestRecord } from "../timing/request-record.ts";
 import type { Routes } from "./fixed-routes.ts";
 
 const PATH = "/debug/slow_requests";
 
 /**
- * Adds it; `collect` gives the records of every process that serves the port. `?auditID=` asks for the
- * requests of that id alone.
+ * Adds the route; `collect` returns the records of every process that serves the port. `?auditID=` selects
+ * the requests with that id.
  */
 export function addRequests(router: Routes, collect: () => Promise<readonly RequestRecord[]>): void {
   router.get(PATH, async (ctx) => {

@@ -2,8 +2,8 @@
 import type { Routes } from "./fixed-routes.ts";
 
 /**
- * Adds it behind all others: it lists them but for those that are there to look into a server, and what
- * `paths` gives anew, since custom groups come and go.
+ * Adds the route after all others. It lists them, except for debug routes, plus the current result of
+ * `paths`, since the groups of CRDs change.
  */
 export function addRoot(router: Routes, paths: () => string[]): void {
   const fixed = router.stack.map(({ path }) => String(path)).filter((path) => !/[:*]|^\/debug\//.test(path));

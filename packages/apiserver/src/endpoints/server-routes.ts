@@ -1,6 +1,6 @@
 /**
  * All fixed routes of a server. Loaded with the first request for one of them, since neither requests for
- * resources nor the start need koa.
+ * resources nor startup need koa.
  */
 import type { Registry } from "prom-client";
 import { MergedDiscovery } from "../aggregation/merged-discovery.ts";
@@ -24,17 +24,17 @@ import { addRequests } from "./request-routes.ts";
 import { addRoot } from "./root-route.ts";
 import { addVersion } from "./version-route.ts";
 
-/** What the routes tell about. */
+/** The dependencies of the routes. */
 export interface ServedThings {
   readonly options: ApiServerOptions;
   readonly api: Api;
   readonly registry: Registry;
   readonly readiness: HealthCheck;
-  /** Absent where priority and fairness is off. */
+  /** Absent where APF is off. */
   readonly collectFlows: (() => Promise<readonly FlowView[]>) | undefined;
   readonly collectRequests: () => Promise<readonly RequestRecord[]>;
   readonly collectActivity: () => Promise<readonly ClientActivity[]>;
-  /** host:port under which clients come back. */
+  /** The host:port advertised to clients. */
   readonly address: () => string;
 }
 
@@ -57,12 +57,12 @@ export function serverRoutes(served: ServedThings): FixedRoutes {
     addRequests(router, collectRequests);
     addActivity(router, served.collectActivity);
     addRoot(router, () => [...discovery.paths(), ...health.paths()]);
-    // Behind the root, which lists what the API has.
+    // Added after the root route, so that it does not list them.
     addHostEndpoints(router, options.endpoints ?? [], api.limits.bodyBytesMax);
   });
 }
 
-/** A host's check of the same name is asked together with ours. */
+/** A host's check of the same name runs together with ours. */
 function allChecks(given: readonly HealthCheck[], own: HealthCheck): HealthCheck[] {
   const same = given.find(({ name }) => name === own.name);
   if (same === undefined) return [...given, own];

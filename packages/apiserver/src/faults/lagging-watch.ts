@@ -1,8 +1,8 @@
-/** A watch whose reader hears of news late, as from a member that is behind. Nothing is left out. */
+/** A watch whose events are delayed, as on a lagging member. None is dropped. */
 import type { Clock } from "@quorate/base";
 import type { ObjectWatch } from "@quorate/registry";
 
-/** Owns the watch below it. */
+/** Owns the underlying watch. */
 export function laggingWatch(watch: ObjectWatch, clock: Clock, lagMs: () => number): ObjectWatch {
   return {
     get revision() {

@@ -1,17 +1,17 @@
 /**
- * The reference's dumps of flow control: comma-separated values in aligned columns, one table for levels,
- * queues and requests each. Those of several processes stand one below the other.
+ * kube-apiserver's APF debug dumps: comma-separated values in aligned columns, one table for levels, queues
+ * and requests each. Those of several processes are concatenated.
  */
 import { formatMicroTime } from "@quorate/object";
 import type { FlowView, ShownRequest } from "./flow-view.ts";
 
-/** Columns are no narrower. */
+/** The minimum column width. */
 const WIDTH_MIN = 8;
 const MS_PER_SECOND = 1_000;
 
 type Cell = string | number | boolean;
 
-/** Rows as the reference aligns them; the last column ends where its text does. */
+/** Rows as kube-apiserver aligns them; the last column ends where its text does. */
 function table(rows: readonly (readonly Cell[])[]): string {
   const texts = rows.map((row) => row.map((cell, i) => (i < row.length - 1 ? `${cell},` : String(cell))));
   const widths = texts[0]!.map((_, column) =>
@@ -22,7 +22,7 @@ function table(rows: readonly (readonly Cell[])[]): string {
   return `${texts.map(line).join("\n")}\n`;
 }
 
-/** Work in the reference's unit: seats times seconds. */
+/** Work in kube-apiserver's unit: seats times seconds. */
 function seatSeconds(seatMs: number): string {
   return `${(Math.max(0, seatMs) / MS_PER_SECOND).toFixed(8)}ss`;
 }
@@ -93,7 +93,7 @@ function detailsOf({ user, subject }: ShownRequest): Cell[] {
   return [user, verb, path, namespace, name, apiVersion, resource, subresource];
 }
 
-/** A line for each request that waits or runs; `withDetails`: also who asks for what. */
+/** A line for each request that is queued or executing; `withDetails` adds the user and the request. */
 export function dumpRequests(views: readonly FlowView[], withDetails: boolean): string {
   const heading = [
     ...["PriorityLevelName", "FlowSchemaName", "QueueIndex", "RequestIndexInQueue", "FlowDistingsher"],

@@ -1,6 +1,6 @@
 /**
- * What a request is expected to cost, from its path, query and headers and from what the watch cache knows:
- * counts and sizes are those of the very objects that will be sent.
+ * APF's work estimator: a request's expected cost, from its path, query and headers and from the watch cache,
+ * whose counts and sizes are those of the objects that will be sent.
  */
 import {
   estimateList,
@@ -13,17 +13,17 @@ import {
 import type { ObjectStores } from "@quorate/registry";
 import type { Exchange } from "../exchange.ts";
 
-/** A decoded body takes so many times its bytes, the body itself included. */
+/** A decoded body takes this multiple of its size in memory, including the raw body. */
 const DECODED = 6;
-/** Where whole answers are recorded, a list is also decoded and written as text. */
+/** If responses are audited, a list is also decoded and serialized again. */
 const RECORDED = 6;
 
-/** Memory that a body of a request takes. */
+/** The memory that a request body takes. */
 export function bodyMemory(bytes: number): number {
   return bytes * DECODED;
 }
 
-/** `widest`: the most seats that the request's level counts one with. */
+/** `widest`: the most seats that one request may take at its priority level. */
 export function estimateWork(stores: ObjectStores, exchange: Exchange, widest: number): WorkEstimate {
   switch (exchange.info.verb) {
     case "list":
@@ -43,7 +43,7 @@ export function estimateWork(stores: ObjectStores, exchange: Exchange, widest: n
 function estimateReading(stores: ObjectStores, exchange: Exchange, widest: number): WorkEstimate {
   const { info, resource, query, audit } = exchange;
   const extent = resource && stores.findExtent(resource);
-  // One name: what is read is one object.
+  // A list by name reads one object.
   if (!extent || info.name !== "") return ONE_SEAT;
   const limit = query.text === "" ? 0 : Number(query.text1("limit")) || 0;
   const bytes = listBytes({
@@ -65,7 +65,7 @@ function sendsInitialEvents({ query }: Exchange): boolean {
 function estimateChange(stores: ObjectStores, exchange: Exchange, widest: number): WorkEstimate {
   const { info, resource, headers } = exchange;
   const held = bodyMemory(Number(headers["content-length"] ?? 0) || 0);
-  // Nobody watches tokens, though many may watch their service accounts.
+  // Tokens have no watchers, though many may watch their service accounts.
   const isToken = info.resource === "serviceaccounts" && info.subresource === "token";
   const extent = isToken ? undefined : resource && stores.findExtent(resource);
   return estimateWrite(extent?.watchesOf(info.namespace, info.name) ?? 0, held, widest);

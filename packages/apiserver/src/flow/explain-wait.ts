@@ -1,10 +1,10 @@
 /**
- * What an answer that waited, or was refused, says about it in a header (`flow-header.ts`):
+ * The header that explains why a request was queued or rejected (`flow-header.ts`):
  *
  *   x-quorate-flow: waited=1.204, ahead=12, own=11, level="workload-low", behind="jane"
  *
- * `waited` is in seconds; `ahead` counts the requests that stood in its queue when it came, `own` those of
- * the same client that waited at its level. Names of levels and of others are for those alone who may read
+ * `waited` is in seconds; `ahead` counts the requests in its queue on arrival, `own` those of the same client
+ * that waited at its level. Names of priority levels and other clients are shown only to users who may read
  * them elsewhere.
  */
 import type { AccessAttributes, Authorizer } from "@quorate/auth";
@@ -13,7 +13,7 @@ import type { Exchange } from "../exchange.ts";
 import { DUMP_REQUESTS_PATH } from "./flow-paths.ts";
 import type { FlowTicket } from "./flow-ticket.ts";
 
-/** Whoever may read this sees everybody's requests. */
+/** A user who may read this sees all requests. */
 const SEEING_ALL: AccessAttributes = {
   isResource: false,
   verb: "get",
@@ -45,7 +45,7 @@ export function explainWait(
     ...(reason === undefined ? [] : [`refused=${reason}`]),
   ];
   const answer = authorizer.authorize(exchange.user!, SEEING_ALL);
-  // Compat: the reference hides these names from clients. An answer that takes its time is not waited for.
+  // Compat: kube-apiserver hides these names from clients. An asynchronous authorization is not awaited.
   if (!(answer instanceof Promise) && answer.decision === "allow") {
     const heaviest = flow.level.heaviestClient();
     parts.push(`level=${quoted(flow.level.name)}`);

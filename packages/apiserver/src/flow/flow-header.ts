@@ -1,2 +1,2 @@
-/** The header in which an answer says that it waited, and why. */
+/** The response header that explains an APF wait. */
 export const FLOW_HEADER = "x-quorate-flow";

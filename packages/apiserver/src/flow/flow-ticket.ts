@@ -1,4 +1,4 @@
-/** A request's place in flow control, from its admission until its seats are free again. */
+/** A request's APF ticket, from its classification until its seats are released. */
 import type { OutgoingHttpHeaders } from "node:http";
 import type { FlowClass, FlowControl, SeatRequest } from "@quorate/flow";
 import type { KindUse } from "../metrics/read-write-use.ts";
@@ -13,7 +13,7 @@ export class FlowTicket {
   readonly #control: FlowControl;
   readonly #executing: KindUse;
 
-  /** `executing` is told while it runs. */
+  /** `executing` is notified while the request runs. */
   constructor(control: FlowControl, flow: FlowClass, request: SeatRequest, executing: KindUse) {
     this.#control = control;
     this.flow = flow;
@@ -28,14 +28,14 @@ export class FlowTicket {
     if (this.explanation !== "") headers[FLOW_HEADER] = this.explanation;
   }
 
-  /** It has got its seats. */
+  /** The request has acquired its seats. */
   begin(): void {
     this.#executing.add(1, this.request.startedAt);
   }
 
   /**
-   * The request is answered, or a watch has sent what there was when it began and takes no seat from now on.
-   * Nothing where it does not run.
+   * Releases the seats: the response is sent, or a watch has sent its initial events. Does nothing unless it
+   * is executing.
    */
   end(isWatch = false): void {
     const { request } = this;
@@ -44,19 +44,21 @@ export class FlowTicket {
     if (isRunning) this.#executing.add(-1, request.endedAt);
   }
 
-  /** Its client takes its time with the answer: others get its seats, where that is not too many. */
+  /**
+   * Releases the seats early because the client reads slowly, unless too many have been released that way.
+   */
   yieldSeats(): boolean {
     if (!this.#control.yieldSeats(this.flow, this.request)) return false;
     this.#executing.add(-1, this.request.endedAt);
     return true;
   }
 
-  /** What it holds in memory, now that it is known better than from its headers. */
+  /** Updates its memory use, now that that is known better than from its headers. */
   holds(bytes: number): void {
     this.#control.resize(this.flow, this.request, bytes);
   }
 
-  /** Its client has gone while it waited. */
+  /** Its client disconnected while it was queued. */
   withdraw(): void {
     this.#control.withdraw(this.flow, this.request);
   }

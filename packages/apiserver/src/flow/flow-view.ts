@@ -1,6 +1,6 @@
 /**
- * Flow control of one process as others see it: plain data that can be sent to another process, with the
- * requests in the words of the API.
+ * A snapshot of one process's APF state: plain data that can be sent to another process, with requests
+ * described in API terms.
  */
 import type { Clock } from "@quorate/base";
 import { type FlowControl, type FlowState, type RequestState, requestsOf, stateOf } from "@quorate/flow";
@@ -48,7 +48,7 @@ function subjectOf(subject: unknown): ShownSubject {
   return { verb, path, namespace, name, apiVersion, resource, subresource };
 }
 
-/** As it is now. */
+/** Takes a snapshot. */
 export function flowView(control: FlowControl, clock: Clock): FlowView {
   const sinceEpoch = clock.wallMs() - clock.now();
   const requests: ShownRequest[] = [];

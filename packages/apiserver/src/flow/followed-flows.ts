@@ -1,4 +1,4 @@
-/** Keeps flow control's configuration equal to the flow schemas and priority levels in the watch cache. */
+/** Syncs the APF configuration with the FlowSchemas and PriorityLevelConfigurations in the watch cache. */
 import type { Clock, Log, Timer } from "@quorate/base";
 import {
   type FlowControl,
@@ -10,10 +10,10 @@ import {
 import { CompleteFollower, type ObjectStores } from "@quorate/registry";
 
 const GROUP = "flowcontrol.apiserver.k8s.io";
-/** Objects come in bursts, at a start above all. */
+/** Debounces changes, which come in bursts, above all at startup. */
 const BURST_MS = 10;
 
-/** Follows from its making until `stop`. */
+/** Watches from its construction until `stop`. */
 export class FollowedFlows {
   readonly #control: FlowControl;
   readonly #clock: Clock;
@@ -57,7 +57,7 @@ export class FollowedFlows {
     ];
   }
 
-  /** Resolves once what the cache holds is in force. */
+  /** Resolves once what the cache holds is in effect. */
   async ready(): Promise<void> {
     await Promise.all(this.#followers.map((follower) => follower.untilCaughtUp()));
     if (this.#pending) this.#apply();

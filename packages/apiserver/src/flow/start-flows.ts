@@ -1,4 +1,4 @@
-/** Puts flow control together for one server: its configuration followed, its metrics registered. */
+/** Sets up API Priority and Fairness for one server: watches its configuration and registers its metrics. */
 import type { Clock, Log } from "@quorate/base";
 import { FlowControl } from "@quorate/flow";
 import type { ObjectStores } from "@quorate/registry";
@@ -8,7 +8,7 @@ import { registerFlowMetrics } from "../metrics/flow-metrics.ts";
 import { ReadWriteUse } from "../metrics/read-write-use.ts";
 import { FollowedFlows } from "./followed-flows.ts";
 
-/** What it stands on. */
+/** Its dependencies. */
 export interface FlowGround {
   readonly stores: ObjectStores;
   readonly clock: Clock;
@@ -17,17 +17,17 @@ export interface FlowGround {
   readonly limits: Limits;
 }
 
-/** Flow control at work. */
+/** A running APF instance. */
 export interface RunningFlows {
   readonly control: FlowControl;
   readonly use: ReadWriteUse;
   stop(): void;
 }
 
-/** Seats that are no bound any more. */
+/** A seat count that is effectively unlimited. */
 const SEATS_MAX = 1_000_000;
 
-/** Resolves once the stored configuration is in force; undefined where requests go without it. */
+/** Resolves once the stored configuration is in effect; undefined if APF is disabled. */
 export async function startFlows(ground: FlowGround): Promise<RunningFlows | undefined> {
   const { stores, clock, log, registry, limits } = ground;
   const seats = limits.readingInFlightMax + limits.mutatingInFlightMax;

@@ -1,4 +1,4 @@
-/** Where a server is that requests are forwarded to, and how a connection to it is made. */
+/** The address of a proxy backend, and how to dial it. */
 
 import { connect as connectPlain, isIP, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
@@ -7,14 +7,14 @@ import { startTimer } from "@quorate/base";
 import { clientConnections } from "@quorate/base/connection-budget";
 import { checkSubjectAltNames, hostPort } from "@quorate/webhook";
 
-/** PEM texts; the server's certificate is checked unless it says otherwise. */
+/** PEM strings; the server's certificate is verified unless that is disabled. */
 export interface BackendTls {
-  /** Who vouches for the server; the system's authorities where absent. */
+  /** The CA bundle that verifies the server; absent: the system's CAs. */
   readonly ca?: string;
-  /** What we show. */
+  /** Our client certificate. */
   readonly cert?: string;
   readonly key?: string;
-  /** The name that the server's certificate is for; the address where absent. */
+  /** The name that the server's certificate is verified against; absent: the address. */
   readonly serverName?: string;
   readonly skipsVerification?: boolean;
 }
@@ -26,16 +26,16 @@ export interface BackendAddress {
   readonly port: number;
   /** Absent: plain HTTP. */
   readonly tls?: BackendTls;
-  /** Another way there than TCP from here; TLS goes through it. */
+  /** A custom dial function instead of direct TCP; TLS runs on top of it. */
   readonly connect?: () => Promise<Duplex>;
 }
 
-/** Bound: bytes of all headers of a request or an answer, as for the requests that come to this server. */
+/** Bound: bytes of all headers of a request or a response, as for the requests that come to this server. */
 export const HEADER_BYTES_MAX = 1024 * 1024;
-/** Bound: how long a connection may take to be there, its handshake included. */
+/** Bound: the dial timeout, including the TLS handshake. */
 const DIAL_MS = 30_000;
 
-/** Node's client asks for this of every connection, also of one that is no socket. */
+/** Node's client calls this on every connection, even one that is not a socket. */
 function withTimeout(ground: Duplex): Duplex {
   const asked = ground as Duplex & { setTimeout?: () => Duplex };
   asked.setTimeout ??= () => ground;
@@ -47,7 +47,7 @@ export class Dialler {
   readonly #address: BackendAddress;
   readonly #context: SecureContext | undefined;
 
-  /** Throws where certificate, key or authority can't be read. */
+  /** Throws where certificate, key or CA can't be read. */
   constructor(address: BackendAddress) {
     this.#address = address;
     const { ca, cert, key } = address.tls ?? {};
@@ -58,7 +58,8 @@ export class Dialler {
   async dial(protocols: readonly string[]): Promise<Duplex> {
     const { host, port, connect } = this.#address;
     const ground = await connect?.();
-    // Whoever uses it is told; once nobody does, an error without a listener would end the process.
+    // Its user gets errors through its own listener; afterwards, an error without a listener would end the
+    // process.
     ground?.on("error", () => {});
     if (ground !== undefined && this.#context === undefined) return withTimeout(ground);
     const open = () => (this.#context ? this.#secure(protocols, ground) : connectPlain({ host, port }));

@@ -1,16 +1,16 @@
-/** The servers that requests are forwarded to, each with its connections; those used last are kept. */
+/** An LRU pool of proxy backends, each with its connections. */
 
 import { BoundedCache } from "@quorate/base";
 import { Backend } from "./backend.ts";
 import type { BackendAddress } from "./backend-address.ts";
 
-/** Bound: beyond it the one that was used longest ago is let go, once its requests have ended. */
+/** Bound: beyond it the least recently used one is closed, once its requests have ended. */
 const BACKENDS_MAX = 256;
 
-/** Another way to a server than TCP from here; undefined: the usual one. */
+/** A custom dial function; undefined: direct TCP. */
 export type Connect = (host: string, port: number) => ReturnType<NonNullable<BackendAddress["connect"]>>;
 
-/** One for a server. */
+/** One instance per server. */
 export class BackendPool {
   readonly #connect: Connect | undefined;
   readonly #backends = new BoundedCache<string, Backend>(BACKENDS_MAX, (backend) => backend.retire());
@@ -19,7 +19,7 @@ export class BackendPool {
     this.#connect = connect;
   }
 
-  /** Equal addresses share a backend. Throws where certificate, key or authority can't be read. */
+  /** Equal addresses share a backend. Throws where certificate, key or CA can't be read. */
   of(address: Omit<BackendAddress, "connect">): Backend {
     const key = JSON.stringify(address);
     const connect = this.#connect;

@@ -1,6 +1,6 @@
 /**
- * A server that requests are forwarded to, over whichever protocol it speaks: HTTP/2 where it can, else
- * HTTP/1.1. Connections are kept. Bodies are streams both ways, as fast as the slower end takes them.
+ * A proxy backend: HTTP/2 if the server supports it, else HTTP/1.1. Connections are reused. Bodies are
+ * streamed both ways with backpressure.
  */
 import type { IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import { constants } from "node:http2";
@@ -20,33 +20,33 @@ export interface BackendRequest {
   readonly method: string;
   /** Path and query, escaped. */
   readonly path: string;
-  /** In lower case, without those of a connection; `host` among them. */
+  /** In lower case, including `host`, without hop-by-hop headers. */
   readonly headers: OutgoingHttpHeaders;
   readonly hasBody: boolean;
 }
 
-/** What the server says. */
+/** The backend's response. */
 export interface BackendAnswer {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
-  /** Whoever has the answer reads it, or destroys it. */
+  /** The receiver must read or destroy it. */
   readonly body: Readable;
-  /** Whether what has ended is all that there was: a body also ends where its connection does. */
+  /** Whether the ended body is complete: a body also ends when its connection does. */
   isWhole(): boolean;
 }
 
-/** A request that is under way. */
+/** A request in flight. */
 export interface BackendCall {
   /** Where the body goes; to be ended where there is one. */
   readonly body: Writable;
-  /** Rejects where none comes. */
+  /** Rejects if no response arrives. */
   readonly answer: Promise<BackendAnswer>;
-  /** It went out on a connection that had served others, and may have ended at that moment. */
+  /** It was sent on a reused connection, which may have closed at that moment. */
   readonly isOnKept: boolean;
   abort(): void;
 }
 
-/** The server speaks another protocol from now on; whoever has the connection ends it. */
+/** The server has upgraded the connection; the receiver must close it. */
 export interface BackendSwitch {
   readonly socket: Duplex;
   /** Bytes that it has sent already. */
@@ -66,7 +66,7 @@ function answerOf(message: IncomingMessage): BackendAnswer {
 
 /**
  * An HTTP/2 stream calls itself `closed` once its last frame has come, read or not. Node's iterators and
- * pipelines take that for a stream that broke off, so readers get an ordinary one.
+ * pipelines treat that as a premature close, so readers get an ordinary one.
  */
 function bodyOf(stream: Readable): Readable {
   const body = stream.pipe(new PassThrough());
@@ -85,12 +85,12 @@ export class Backend {
   readonly #dialler: Dialler;
   readonly #sessions = new Http2Sessions();
   readonly #sockets: KeptSockets;
-  /** What a connection is offered; the first one shows what the server speaks. */
+  /** Determines the protocols offered by ALPN; the first connection shows which one the server speaks. */
   #speaksHttp1: boolean;
   #first: Promise<void> | undefined;
   #isClosed = false;
 
-  /** Throws where certificate, key or authority can't be read. */
+  /** Throws where certificate, key or CA can't be read. */
   constructor(address: BackendAddress) {
     this.address = address;
     this.#dialler = new Dialler(address);
@@ -105,7 +105,7 @@ export class Backend {
       const session = this.#sessions.free();
       if (session !== undefined) return this.#overHttp2(session, request, isOnKept);
       if (this.#speaksHttp1) return this.#overHttp1(request);
-      // Shared by all who come meanwhile.
+      // Shared by concurrent requests.
       this.#first ??= this.#connect().finally(() => {
         this.#first = undefined;
       });
@@ -113,7 +113,7 @@ export class Backend {
     }
   }
 
-  /** Asks to go on with another protocol; resolves with the answer where the server does not. */
+  /** Requests a protocol upgrade; resolves with the response if the server declines. */
   async upgrade({ method, path, headers }: BackendRequest): Promise<BackendSwitch | BackendAnswer> {
     const socket = await this.#dialler.dial(["http/1.1"]);
     return new Promise((resolve, reject) => {
@@ -139,14 +139,14 @@ export class Backend {
     });
   }
 
-  /** Takes no new request; connections end with the last request on them. */
+  /** Accepts no new request; connections end with the last request on them. */
   retire(): void {
     this.#isClosed = true;
     this.#sessions.retire();
     this.#sockets.retire();
   }
 
-  /** Ends all connections, with what is under way on them. */
+  /** Ends all connections, including their requests in flight. */
   close(): void {
     this.#isClosed = true;
     this.#sessions.close();

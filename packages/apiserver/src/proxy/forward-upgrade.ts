@@ -1,6 +1,6 @@
 /**
- * Forwards a request that goes on in another protocol (WebSocket, SPDY/3.1): where the server agrees, both
- * connections are joined, and nobody here looks at what they say to each other.
+ * Proxies an upgrade request (WebSocket, SPDY/3.1): if the server agrees, both connections are joined and
+ * their bytes pass uninspected.
  */
 import { serviceUnavailable } from "@quorate/object";
 import type { Exchange } from "../exchange.ts";
@@ -8,7 +8,7 @@ import type { Backend, BackendAnswer, BackendRequest } from "./backend.ts";
 import { joinConnections } from "./join-connections.ts";
 import { sendAnswer } from "./send-answer.ts";
 
-/** Resolves when both connections have ended, or the server's refusal is out. */
+/** Resolves when both connections have ended, or the server's rejection is sent. */
 export async function forwardUpgrade(
   exchange: Exchange,
   backend: Backend,

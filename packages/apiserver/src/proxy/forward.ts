@@ -1,6 +1,6 @@
 /**
- * Forwards a request to another server and its answer to the client, body by body as they come. Whoever
- * breaks off ends both halves; an answer that breaks in the middle never looks complete.
+ * The reverse proxy: streams a request to a backend and its response to the client. If either side aborts,
+ * both halves end; a truncated response never looks complete.
  */
 import type { OutgoingHttpHeaders } from "node:http";
 import { messageOf, startTimer } from "@quorate/base";
@@ -11,24 +11,24 @@ import { forwardUpgrade } from "./forward-upgrade.ts";
 import { requestHeaders } from "./forwarded-headers.ts";
 import { sendAnswer } from "./send-answer.ts";
 
-/** What the server is asked, as far as it is not what the client asked. */
+/** How the backend request differs from the client's. */
 export interface Forwarding {
   /** Path and query there. */
   readonly path: string;
-  /** Added to the client's, or in their place; names in lower case. */
+  /** Added to the client's, or replacing them; names in lower case. */
   readonly headers?: OutgoingHttpHeaders;
-  /** How long it may take until the answer has begun. */
+  /** The timeout for the response headers. */
   readonly answerMs?: number;
-  /** Changes an answer before it is sent, for example where its links lead. */
+  /** Changes a response before it is sent, for example its links. */
   readonly rewrite?: (answer: BackendAnswer) => BackendAnswer | Promise<BackendAnswer>;
 }
 
-/** Methods that may be sent again where a kept connection has ended under them. */
+/** Methods that may be retried if a reused connection closes under them. */
 const REPEATABLE: ReadonlySet<string> = new Set(["GET", "HEAD", "OPTIONS"]);
 
 /**
- * Resolves when the answer is out or the client gone. Rejects with a StatusError (503) where the server can't
- * be reached; then nothing has been answered.
+ * Resolves when the response is sent or the client gone. Rejects with a StatusError (503) where the server
+ * can't be reached; then no response has been sent.
  */
 export async function forward(exchange: Exchange, backend: Backend, forwarding: Forwarding): Promise<void> {
   const { request, sink } = exchange;
@@ -77,7 +77,7 @@ class Forwarded {
       throw error;
     } finally {
       sink.off("close", leave);
-      // The server has said all that it has to say before it had read everything.
+      // The server completed its response before reading the whole request.
       if (!this.#isSent) {
         request.refuseBody();
         this.#call?.abort();
@@ -89,7 +89,7 @@ class Forwarded {
     for (let isFirst = true; ; isFirst = false) {
       const call = await this.#backend.open(this.#asked);
       this.#call = call;
-      // It may also fail while nobody waits for it.
+      // Avoids an unhandled rejection while nothing awaits it.
       call.body.on("error", () => {});
       if (this.#exchange.isClosed) call.abort();
       else if (!this.#isSent) this.#sendBody(call);
@@ -135,7 +135,7 @@ class Forwarded {
 }
 
 /**
- * A request line takes ASCII alone; what a client has sent beyond it is escaped. So are `#` and, in the path,
+ * A request line allows only ASCII; what a client has sent beyond it is escaped. So are `#` and, in the path,
  * `\`: they are plain characters here, but some backends end the URL at the one and split it at the other.
  */
 function escapedPath(path: string): string {

@@ -1,6 +1,6 @@
 /**
- * Which headers of a request and its answer go through a proxy. Those of a connection stay (RFC 9110, section
- * 7.6.1), and so does what a client has shown to us: a server behind us learns who asks from us alone.
+ * Which headers pass through the proxy. Hop-by-hop headers are dropped (RFC 9110, section 7.6.1), and so are
+ * the client's credentials: a backend learns the user's identity only from us.
  */
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from "node:http";
 import { wireText } from "@quorate/http2";
@@ -11,13 +11,13 @@ const OF_CONNECTION: ReadonlySet<string> = new Set([
   ...["connection", "proxy-connection", "keep-alive", "proxy-authenticate", "proxy-authorization"],
   ...["te", "trailer", "transfer-encoding", "upgrade", "http2-settings"],
 ]);
-/** Credentials, who the client wants to be, and what was between it and us. */
+/** Credentials, impersonation headers, and headers of earlier proxies. */
 const OF_CLIENT = /^(authorization|expect|impersonate-.*|x-remote-(user|uid|group|extra-.*))$/;
-/** Browsers are told by us from where they may ask; the date is ours. */
+/** The CORS headers and the date are ours. */
 const OF_SERVER = /^(access-control-allow-(credentials|headers|methods|origin)|date)$/;
 const PROTOCOLS = "sec-websocket-protocol";
 
-/** What a server is told; names in lower case. */
+/** The headers sent to the backend; names in lower case. */
 export function requestHeaders(exchange: Exchange): OutgoingHttpHeaders {
   const { headers, request, auditId } = exchange;
   const dropped = namedByConnection(headers);
@@ -36,7 +36,7 @@ export function requestHeaders(exchange: Exchange): OutgoingHttpHeaders {
   return forwarded;
 }
 
-/** What of the server's answer the client is told. */
+/** The backend's response headers that the client gets. */
 export function answerHeaders(headers: IncomingHttpHeaders): OutgoingHttpHeaders {
   const dropped = namedByConnection(headers);
   const forwarded: OutgoingHttpHeaders = {};
@@ -44,14 +44,14 @@ export function answerHeaders(headers: IncomingHttpHeaders): OutgoingHttpHeaders
     if (OF_CONNECTION.has(name) || dropped.has(name) || OF_SERVER.test(name)) continue;
     forwarded[name] = headers[name];
   }
-  // Ours stands, with what the server says on top.
+  // Ours is kept, and the backend's is appended.
   delete forwarded["audit-id"];
   const caching = headers["cache-control"];
   if (caching !== undefined) forwarded["cache-control"] = joinCaching(caching);
   return forwarded;
 }
 
-/** Compat: what we say of every answer goes first, and both count. */
+/** Compat: our own Cache-Control comes first, and both apply. */
 function joinCaching(caching: string): string {
   const own = ["no-cache", "private"];
   const others = caching.split(",").map((one) => one.trim());

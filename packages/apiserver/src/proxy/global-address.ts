@@ -1,4 +1,4 @@
-/** Which addresses may be reached through the proxy subresources: those of pods, none of this machine. */
+/** SSRF protection of the proxy subresources: they may reach pod addresses, but none of this machine. */
 import { lookup } from "node:dns/promises";
 import { BlockList, isIP } from "node:net";
 import type { ProxySettings } from "./proxy-settings.ts";
@@ -29,7 +29,7 @@ LOOPBACK.addAddress("::1", "ipv6");
 /** Whether requests may be forwarded to the address: `reachesLoopback` lets all through. */
 export function mayReach(address: string, { reachesLoopback }: ProxySettings): boolean {
   const family = isIP(address);
-  // An address with a zone is one of a link.
+  // An address with a zone is link-local.
   if (family === 0 || address.includes("%")) return false;
   return reachesLoopback === true || !LOCAL.check(address, family === 4 ? "ipv4" : "ipv6");
 }
@@ -42,7 +42,7 @@ export function isLoopback(address: string): boolean {
 /** The IP addresses of a name or address, the preferred one first. Rejects where it has none. */
 export async function resolveHost(host: string): Promise<readonly string[]> {
   if (isIP(host) !== 0) return [host];
-  // Safety: Node takes an empty host for localhost when it connects.
+  // Safety: Node treats an empty host as localhost when it connects.
   const found = host === "" ? [] : await lookup(host, { all: true });
   if (found.length === 0) throw new Error("no addresses for hostname");
   return found.map(({ address }) => address);

@@ -1,6 +1,6 @@
 /**
- * HTTP/2 connections to one server. Requests share a connection as far as the server lets them; one that
- * nobody uses is closed after a while, and one that has gone silent is asked whether it is still there.
+ * A pool of HTTP/2 connections to one server. Requests share a connection up to the server's stream limit; an
+ * idle one is closed after a while, and a silent one is pinged.
  */
 import {
   type ClientHttp2Session,
@@ -11,11 +11,11 @@ import {
 import type { Duplex } from "node:stream";
 import { HEADER_BYTES_MAX } from "./backend-address.ts";
 
-/** Bound: bytes of an answer that the server may send before the client has read them. */
+/** Bound: bytes of a response that the server may send before the client has read them. */
 const STREAM_WINDOW_BYTES = 256 * 1024;
-/** A client that does not read must not hold up the others of its connection: streams are bounded alone. */
+/** A client that does not read must not hold up the others of its connection: only streams are bounded. */
 const CONNECTION_WINDOW_BYTES = 2 ** 30;
-/** Until the server has said how many requests it takes at a time. */
+/** The assumed stream limit until the server's SETTINGS arrive. */
 const STREAMS_AT_FIRST = 100;
 const HEADERS_MAX = 10_000;
 const LOOK_MS = 30_000;
@@ -54,7 +54,7 @@ class Session {
     };
     this.connection.on("goaway", end);
     this.connection.on("close", end);
-    // Its streams tell it to whom it concerns.
+    // Its streams report the error to their users.
     this.connection.on("error", end);
   }
 
@@ -91,17 +91,17 @@ class Session {
   }
 }
 
-/** All of one server. */
+/** The connections to one server. */
 export class Http2Sessions {
   readonly #sessions = new Set<Session>();
 
-  /** One that takes another request; undefined where a new connection is needed. */
+  /** A connection with a free stream; undefined where a new connection is needed. */
   free(): Session | undefined {
     for (const session of this.#sessions) if (session.hasRoom) return session;
     return undefined;
   }
 
-  /** Takes a connection that speaks HTTP/2. */
+  /** Adds a connection that speaks HTTP/2. */
   add(socket: Duplex): Session {
     const session = new Session(socket, (gone) => this.#sessions.delete(gone));
     this.#sessions.add(session);

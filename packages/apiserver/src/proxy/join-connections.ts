@@ -1,17 +1,17 @@
 /**
- * Passes bytes between two connections until both have ended. Each side may end what it sends and still read
- * what the other has to say; where one breaks, so does the other.
+ * Pipes two connections to each other until both have ended. Each side may half-close and still read; if one
+ * breaks, so does the other.
  *
- * Bound: what one side has not taken yet is held in its socket's buffer alone, the other waits.
+ * Bound: unread bytes are held only in the socket's buffer, and the sender is paused.
  */
 import type { Duplex } from "node:stream";
 import { startTimer } from "@quorate/base";
 import { passBytes } from "./pass-bytes.ts";
 
-/** How long a connection may go on whose other end is gone. */
+/** How long a connection may linger after its peer is gone. */
 const LAST_WORDS_MS = 10_000;
 
-/** A connection, with what it has brought already. */
+/** A connection, with the bytes already read from it. */
 export interface JoinedConnection {
   readonly socket: Duplex;
   readonly head: Buffer;

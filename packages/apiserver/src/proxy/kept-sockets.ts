@@ -1,16 +1,16 @@
-/** HTTP/1.1 connections to one server, kept for the next request. */
+/** A keep-alive pool of HTTP/1.1 connections to one server. */
 
 import type { Duplex } from "node:stream";
 import { nodeHttp } from "@quorate/http2";
 import type { Dialler } from "./backend-address.ts";
 
-/** Bound: connections that wait for a request, and for how long. */
+/** Bound: idle connections, and their idle timeout. */
 const IDLE_MAX = 32;
 const IDLE_MS = 90_000;
 
 type Created = (error: Error | null, socket: Duplex) => void;
 
-/** Node's agent, on connections of our own making. */
+/** Node's agent, using connections that we dial. */
 export class KeptSockets extends nodeHttp.Agent {
   readonly #dialler: Dialler;
   readonly #spare: Duplex[] = [];
@@ -35,7 +35,7 @@ export class KeptSockets extends nodeHttp.Agent {
     );
   }
 
-  /** Only a socket can wait: a stream through something else tells nothing of its end. */
+  /** Only a real socket can be pooled: a tunnelled stream does not report that it has closed. */
   override keepSocketAlive(socket: Duplex): boolean {
     return (
       !this.#isRetired && "setKeepAlive" in socket && (super.keepSocketAlive(socket) as unknown as boolean)

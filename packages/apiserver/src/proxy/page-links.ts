@@ -1,19 +1,19 @@
 /**
- * Lets the links of a server's pages lead back through the proxy: those of HTML, and where it redirects to.
- * Only links that would leave the proxy are changed, everything else stays as it was sent, byte by byte.
+ * Rewrites the links in a backend's HTML and redirects so that they lead back through the proxy. Only links
+ * that would leave the proxy are changed; everything else stays byte for byte.
  *
- *   prefix /api/v1/namespaces/a/pods/b/proxy
- *   <a href="/about">   ->  <a href="/api/v1/namespaces/a/pods/b/proxy/about">
- *   <a href="about">    stays
+ *     prefix /api/v1/namespaces/a/pods/b/proxy
+ *     <a href="/about">   ->  <a href="/api/v1/namespaces/a/pods/b/proxy/about">
+ *     <a href="about">    stays
  */
 import { pipeline, type Readable, Transform } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { guardStream, lookupTable } from "@quorate/base";
 import type { BackendAnswer } from "./backend.ts";
 
-/** From where a page comes. */
+/** The origin of a page. */
 export interface PageSource {
-  /** What the client's path has in front of the server's. */
+  /** The prefix that the client's path has before the backend's. */
   readonly prefix: string;
   /** `host:port` of the server, and what the client called it: links to both are links to the server. */
   readonly hosts: readonly (string | undefined)[];
@@ -47,7 +47,7 @@ const URL_ATTRIBUTES: Readonly<Record<string, readonly string[]>> = lookupTable(
   source: ["src"],
   video: ["poster", "src"],
 });
-/** Where a piece of a page stands; tags also say it of their attributes. */
+/** The offsets of a token in the page; tags also have those of their attributes. */
 interface Place {
   readonly startOffset: number;
   readonly endOffset: number;
@@ -63,7 +63,7 @@ export function proxiedLink(link: string, { prefix, hosts }: PageSource): string
   return path.startsWith(`${prefix}/`) ? `${path}${rest}` : `${prefix}${path}${rest}`;
 }
 
-/** The answer with its links changed. Pages in an encoding other than gzip are left alone. */
+/** The response with its links changed. Pages in an encoding other than gzip are left alone. */
 export async function rewriteLinks(answer: BackendAnswer, source: PageSource): Promise<BackendAnswer> {
   const { location, "content-type": type = "", "content-encoding": encoding = "" } = answer.headers;
   if (location !== undefined) {
@@ -82,7 +82,7 @@ async function rewritten(body: Readable, isZipped: boolean, source: PageSource):
     const whole: Place = sourceCodeLocation!;
     const names = URL_ATTRIBUTES[tagName];
     let tag = raw;
-    // From the last to the first, so that the places of those before stay right.
+    // From the last to the first, so that the earlier offsets stay valid.
     for (const { name, value } of names === undefined ? [] : attrs.toReversed()) {
       const link = names!.includes(name) ? proxiedLink(value, source) : value;
       const place = whole.attrs?.[name];
@@ -93,7 +93,7 @@ async function rewritten(body: Readable, isZipped: boolean, source: PageSource):
     }
     rewriter.emitRaw(tag);
   });
-  // A character a byte: whatever the page is written in, only its ASCII is looked at.
+  // One character per byte: whatever the page's charset, only its ASCII is inspected.
   const toText = new Transform({
     readableObjectMode: true,
     transform: (bytes: Buffer, _encoding, done) => done(null, bytes.toString("latin1")),
@@ -102,7 +102,7 @@ async function rewritten(body: Readable, isZipped: boolean, source: PageSource):
     decodeStrings: false,
     transform: (text: string, _encoding, done) => done(null, Buffer.from(text, "latin1")),
   });
-  // A failure shows in the last of them.
+  // An error surfaces in the last stream.
   const ended = (): void => {};
   if (isZipped) pipeline(body, createGunzip(), toText, rewriter, toBytes, ended);
   else pipeline(body, toText, rewriter, toBytes, ended);

@@ -1,9 +1,9 @@
 /**
- * Passes bytes from one socket to another in blocks that are used again: they are decrypted into the memory
- * that they are encrypted from, and what has come in one turn of the event loop is one write. Blocks are as
- * large as the traffic asks for; a terminal keeps the smallest.
+ * Pipes one socket to another through reused blocks: bytes are decrypted into the memory that they are
+ * encrypted from, and all that arrives in one turn of the event loop is one write. Blocks grow with the
+ * traffic; a terminal session keeps the smallest.
  *
- * Bound: UNSENT_BYTES_MAX that `to` has not taken yet, and the block that is being filled; then `from` waits.
+ * Bound: UNSENT_BYTES_MAX not yet written by `to`, plus the block being filled; then `from` is paused.
  */
 import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
@@ -11,9 +11,9 @@ import { giveBlocks, readInto, takeBlock } from "@quorate/http2";
 
 const UNSENT_BYTES_MAX = 256 * 1024;
 
-/** As `passBytes`. False, with nothing done, where the two are no sockets that allow it. */
+/** As `passBytes`. False, with nothing done, unless both are sockets that support it. */
 export function passBlocks(from: Duplex, to: Duplex): boolean {
-  // Safety: of a socket alone is known that it is done with a piece when it says so.
+  // Safety: only a real socket is known to be done with a buffer when its write callback fires.
   if (!(to instanceof Socket)) return false;
   let block = takeBlock(0);
   /** The block's bytes in [start, end) are yet to be written. */

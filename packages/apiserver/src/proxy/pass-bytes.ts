@@ -1,9 +1,8 @@
 /**
- * Passes bytes from one connection to another, all that has come in one turn of the event loop as one
- * write: an encrypted connection brings them in small pieces, and each write costs as much as many bytes
- * do.
+ * Pipes one connection to another, coalescing all that arrives in one turn of the event loop into one write:
+ * TLS delivers small pieces, and each write is expensive.
  *
- * Bound: HELD_BYTES_MAX that one side has not taken yet; then the other waits.
+ * Bound: HELD_BYTES_MAX not yet written by one side; then the other is paused.
  */
 import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
@@ -13,18 +12,18 @@ import { passBlocks } from "./pass-blocks.ts";
 const HELD_BYTES_MAX = 512 * 1024;
 
 /**
- * Gives memory back at once that only this piece has. Left to the garbage collector, each 64 MB that pass
- * would cost a look at all that the process holds.
+ * Frees a buffer's memory at once if nothing shares it. Left to the garbage collector, every 64 MB that pass
+ * would trigger a full collection.
  */
 function giveBack(piece: Buffer): void {
   const { buffer, byteLength } = piece;
   if (buffer instanceof ArrayBuffer && buffer.byteLength === byteLength) buffer.transfer?.(0);
 }
 
-/** Ends `to` behind the last byte of `from`, and does nothing where `from` breaks. */
+/** Ends `to` after the last byte of `from`, and does nothing where `from` breaks. */
 export function passBytes(from: Duplex, to: Duplex): void {
   if (from.readableEnded) {
-    // Before anybody listened.
+    // It ended before the listener was attached.
     to.end();
     return;
   }
@@ -33,14 +32,14 @@ export function passBytes(from: Duplex, to: Duplex): void {
   let bytes = 0;
   let isPlanned = false;
   let isHeldBack = false;
-  // Safety: of a socket alone is known that it is done with a piece when it says so.
+  // Safety: only a real socket is known to be done with a buffer when its write callback fires.
   const isSocket = to instanceof Socket;
   const hold = (): void => {
     if (isHeldBack || bytes + to.writableLength < HELD_BYTES_MAX) return;
     isHeldBack = true;
     from.pause();
   };
-  // Goes on before all is gone, so that the other end never waits for us.
+  // Resumes before the buffer is empty, so that the other end never waits for us.
   const written = (piece: Buffer): void => {
     if (isSocket) giveBack(piece);
     if (!isHeldBack || bytes + to.writableLength > HELD_BYTES_MAX / 2) return;

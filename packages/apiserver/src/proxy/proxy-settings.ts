@@ -1,8 +1,8 @@
-/** How requests are forwarded to other servers: plain data, the same in every process that serves. */
+/** Proxy settings: plain data, the same in every serving process. */
 export interface ProxySettings {
-  /** API servers behind services are reached at their endpoints; absent: at the cluster IP. */
+  /** Aggregated API servers are reached at their endpoints; absent: at the cluster IP. */
   readonly toEndpoints?: boolean;
-  /** API servers behind this one may not send clients elsewhere; absent: so. */
+  /** Rejects redirects from aggregated API servers; default true. */
   readonly refusesRedirects?: boolean;
   /** The proxy subresources may reach loopback and link-local addresses: for tests. */
   readonly reachesLoopback?: boolean;

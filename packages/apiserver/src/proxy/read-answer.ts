@@ -1,22 +1,22 @@
-/** Asks a server a question of our own, and reads the whole answer. */
+/** Sends a request of our own to a backend, and buffers the whole response. */
 import type { IncomingHttpHeaders } from "node:http";
 import { startTimer } from "@quorate/base";
 import type { Backend, BackendCall, BackendRequest } from "./backend.ts";
 
-/** An answer with its body. */
+/** A response with its body. */
 export interface ReadAnswer {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly bytes: Buffer;
 }
 
-/** Bound: of one answer. */
+/** Bound: of one response. */
 export interface AnswerLimits {
   readonly limitMs: number;
   readonly bytesMax: number;
 }
 
-/** Rejects where there is no whole answer within the limits. */
+/** Rejects where there is no whole response within the limits. */
 export async function readAnswer(
   backend: Backend,
   request: BackendRequest,

@@ -1,4 +1,4 @@
-/** Sends what a server has answered on to the client, no faster than the client reads. */
+/** Streams a backend's response to the client, with backpressure. */
 
 import { guardStream } from "@quorate/base";
 import type { AnswerSink } from "@quorate/http2";
@@ -8,7 +8,7 @@ import { answerHeaders } from "./forwarded-headers.ts";
 
 const EMPTY_STATUSES: ReadonlySet<number> = new Set([204, 304]);
 
-/** Sends the answer to the client; resolves when it is out or the client gone. */
+/** Sends the response to the client; resolves when it is sent or the client gone. */
 export async function sendAnswer(exchange: Exchange, answer: BackendAnswer): Promise<void> {
   const { status, headers, body } = answer;
   const forwarded = answerHeaders(headers);

@@ -1,4 +1,4 @@
-/** Who stands behind a service, by its endpoint slices. */
+/** The endpoints of a Service, from its EndpointSlices. */
 import type { Random } from "@quorate/base";
 import {
   hasField,
@@ -13,19 +13,18 @@ import {
 } from "@quorate/object";
 import type { ObjectStores } from "@quorate/registry";
 
-/** One address that takes requests. */
+/** One address that accepts requests. */
 export interface ServiceEndpoint {
   readonly host: string;
   readonly port: number;
-  /** The object that has the address, a pod as a rule; {} where nothing is said. */
+  /** The targetRef, usually a pod; {} if there is none. */
   readonly target: JsonObject;
 }
 
 const SERVICE_LABEL = "kubernetes.io/service-name";
 
 /**
- * Those that are ready on the port of this name, in an order of chance; addresses of the service's first
- * family come before all others.
+ * The ready endpoints of the named port, in random order; addresses of the Service's first family come first.
  */
 export async function readyEndpoints(
   stores: ObjectStores,

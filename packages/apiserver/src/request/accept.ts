@@ -1,6 +1,6 @@
 /**
  * The Accept header as clauses in order of preference. Clients send few different headers, so the parsed form
- * is kept.
+ * is cached.
  */
 
 export interface AcceptClause {
@@ -11,14 +11,14 @@ export interface AcceptClause {
   readonly q: number;
 }
 
-/** Bound: distinct Accept headers that are remembered; beyond it, all are forgotten at once. */
+/** Bound: cached Accept headers; beyond it the cache is cleared. */
 const REMEMBERED_MAX = 512;
-/** Bound: clauses of one header, and parameters of one clause, that are looked at. */
+/** Bound: clauses of one header, and parameters of one clause, that are read. */
 const CLAUSES_MAX = 64;
 
 const remembered = new Map<string, readonly AcceptClause[]>();
 
-/** Clauses by falling q, in the order of the header where equal. An empty header accepts anything. */
+/** Clauses by descending q, in the order of the header where equal. An empty header accepts anything. */
 export function parseAccept(header: string): readonly AcceptClause[] {
   const known = remembered.get(header);
   if (known !== undefined) return known;

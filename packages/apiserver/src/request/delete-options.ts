@@ -13,11 +13,11 @@ import type { DeleteOptions } from "@quorate/registry";
 import type { RequestQuery } from "./request-query.ts";
 import { checkDryRun } from "./write-options.ts";
 
-/** What a client said about a deletion. */
+/** The parsed options of a deletion. */
 export interface ParsedDelete {
   readonly options: DeleteOptions;
   readonly dryRun: boolean;
-  /** What the client said, for admission. */
+  /** The options as the client gave them, for admission. */
   readonly given: JsonObject;
 }
 
@@ -36,7 +36,7 @@ export function deleteOptionsFromQuery(query: RequestQuery): ParsedDelete {
   });
 }
 
-/** `body` has been read as a DeleteOptions of the tables. */
+/** `body` has been decoded as a DeleteOptions. */
 export function deleteOptionsFromBody(body: JsonObject): ParsedDelete {
   return checked(body);
 }

@@ -1,7 +1,7 @@
 /**
- * ListOptions from the query: selectors, point in time, paging; for lists, watches and deletecollection. What
- * does not parse is a 400, what does not fit together a 422 of kind ListOptions, both with the reference's
- * texts.
+ * ListOptions from the query: selectors, resourceVersion, pagination; for lists, watches and
+ * deletecollection. A parse error is a 400, an invalid combination a 422 of kind ListOptions, both with
+ * kube-apiserver's messages.
  */
 import {
   badRequest,
@@ -83,7 +83,7 @@ export function parseListOptions(
   };
 }
 
-/** What a client said about a watch; `timeoutSeconds` is undefined where it left the end to the server. */
+/** The parsed options of a watch; `timeoutSeconds` is undefined if the client gave none. */
 export interface ParsedWatch {
   readonly options: WatchOptions;
   readonly timeoutSeconds: number | undefined;
@@ -146,8 +146,7 @@ export function parseReadPoint(query: RequestQuery): ReadPoint | undefined {
 }
 
 /**
- * Beyond kube-apiserver: `asOf=<revision>` of a get or a list asks for the state of that very revision, for
- * people who look back; "" where it is not given.
+ * An extension: `asOf=<revision>` on a get or a list reads the state at exactly that revision; "" if absent.
  */
 function parseAsOf(query: RequestQuery): string {
   const asOf = query.text1("asOf");
@@ -184,7 +183,7 @@ function restrictToName(selector: FieldSelector, name: string): FieldSelector {
   throw badRequest("fieldSelector metadata.name doesn't match requested name");
 }
 
-/** A field that the kind does not offer: the reference lists what it does offer. */
+/** For an unsupported field, kube-apiserver's error lists the supported ones. */
 function requireKnownFields(selector: FieldSelector, resource: ResourceTable): FieldSelector {
   for (const { field } of selector.requirements) {
     if (field === "metadata.name" || field === "metadata.namespace") continue;

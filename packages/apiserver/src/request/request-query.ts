@@ -1,7 +1,7 @@
 /**
- * The query part of a URL, read the way the reference's option decoder reads it: the first value of a name
+ * The query part of a URL, read the way kube-apiserver's option decoder reads it: the first value of a name
  * counts, a bool is true unless it says `false` or `0`, an integer that does not parse is a 400 with Go's
- * text.
+ * message.
  */
 import { badRequest } from "@quorate/object";
 
@@ -56,11 +56,13 @@ export class RequestQuery {
     return text !== "false" && text !== "0";
   }
 
-  /** undefined where absent or empty; throws a 400 where it is no int64. Values beyond 2^53 are cut to it. */
+  /**
+   * undefined where absent or empty; throws a 400 where it is not an int64. Values beyond 2^53 are clamped.
+   */
   integer(name: string): number | undefined {
     const value = this.#values?.get(name);
     if (value === null || value === undefined) return undefined;
-    // Compat: the reference refuses an empty value too, as Go's strconv does.
+    // Compat: kube-apiserver rejects an empty value too, as Go's strconv does.
     if (!/^[+-]?[0-9]+$/.test(value)) throw badRequest(integerError(value, "invalid syntax"));
     // Converting a million digits takes a long time, and no int64 has twenty.
     const parsed = BigInt(value.replace(/^(?:\+|(-))?0*(?=\d)/, "$1").slice(0, 21));

@@ -1,6 +1,6 @@
 /**
  * The request target (RFC 9112, section 3.2) split into path and query. This is the only place that reads the
- * request's URL to find out what is asked for: filters, handlers and proxies all work from the result.
+ * request's URL to find out what is requested: filters, handlers and proxies all work from the result.
  */
 import { badRequest } from "@quorate/object";
 import { RequestQuery } from "./request-query.ts";

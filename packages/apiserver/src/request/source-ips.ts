@@ -1,10 +1,10 @@
-/** Where a request comes from, as the reference's audit events say it. */
+/** The sourceIPs of a request, as in kube-apiserver's audit events. */
 import type { IncomingHttpHeaders } from "node:http";
 import { isIP } from "node:net";
 
 const MAPPED = /^::ffff:(?=\d+\.)/;
 
-/** What proxies say of the client, in their order, then the other end of the connection; each once. */
+/** The addresses in the proxy headers, in order, then the connection's peer; without duplicates. */
 export function sourceIPs(headers: IncomingHttpHeaders, remoteAddress: string | undefined): string[] {
   const forwarded = headers["x-forwarded-for"];
   const real = headers["x-real-ip"];

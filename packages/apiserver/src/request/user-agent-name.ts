@@ -1,13 +1,10 @@
-/**
- * The name of a client, for managed fields of writes that name no manager: `kubectl/v1.37.2 (linux/amd64)`
- * -> `kubectl`.
- */
+/** The default field manager, from the User-Agent: `kubectl/v1.37.2 (linux/amd64)` -> `kubectl`. */
 
 const NAME_BYTES_MAX = 128;
 const PLAIN = /^[ -~]*$/;
 const PRINTABLE = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]$/u;
 
-/** What stands before the first slash, without what can't be printed; "" where there is nothing. */
+/** The part before the first slash, without unprintable characters; may be "". */
 export function userAgentName(userAgent: string | undefined): string {
   if (userAgent === undefined) return "";
   const slash = userAgent.indexOf("/");

@@ -1,5 +1,5 @@
 /**
- * CreateOptions, UpdateOptions and PatchOptions from the query, checked as the reference does: a 422 of the
+ * CreateOptions, UpdateOptions and PatchOptions from the query, checked as kube-apiserver does: a 422 of the
  * options' kind that lists everything wrong with them.
  */
 import {
@@ -13,21 +13,21 @@ import {
 import { validateManager } from "@quorate/schema";
 import type { RequestQuery } from "./request-query.ts";
 
-/** What becomes of unknown and duplicate fields: nothing, a warning, a 400. */
+/** How unknown and duplicate fields are handled: ignored, a warning, or a 400. */
 export type FieldValidation = "Ignore" | "Warn" | "Strict";
 /** The kinds of options that writes have; errors name them. */
 export type OptionsKind = "CreateOptions" | "UpdateOptions" | "PatchOptions";
 
-/** What a client said about a write. */
+/** The parsed options of a write. */
 export interface WriteOptions {
   readonly dryRun: boolean;
   readonly fieldManager: string;
   readonly fieldValidation: FieldValidation;
   /** Of a server-side apply. */
   readonly isApply: boolean;
-  /** Only for server-side apply: takes over what others own. */
+  /** Only for server-side apply: takes ownership of conflicting fields. */
   readonly force: boolean;
-  /** What the client said, for admission. */
+  /** The options as the client gave them, for admission. */
   readonly given: JsonObject;
 }
 
@@ -73,7 +73,7 @@ export function parseWriteOptions(query: RequestQuery, kind: OptionsKind, isAppl
   };
 }
 
-/** Only "All" is a stage. */
+/** "All" is the only valid dryRun value. */
 export function checkDryRun(dryRun: readonly string[], errors: FieldError[]): void {
   if (dryRun.some((stage) => stage !== "All")) errors.push(notSupported("dryRun", dryRun, ["All"]));
 }

@@ -1,7 +1,6 @@
 /**
- * Large answers share the event loop: of all of them together only so many bytes go out a turn, one after
- * the other in the order of asking, so that small requests wait for one piece and not for one piece of each
- * list.
+ * Fair scheduling of large responses: together they send a bounded number of bytes per turn of the event
+ * loop, in FIFO order, so that small requests wait for one piece and not for one piece of each list.
  *
  *   three lists, pieces of 128 KiB:  turn 1: a  turn 2: b  turn 3: c  turn 4: a ...
  */
@@ -17,7 +16,7 @@ export class BulkLane {
   #spentBytes = 0;
   #isCounting = false;
 
-  /** Undefined where a piece may go at once; else resolves in the turn in which it may. */
+  /** Undefined where a piece may be sent at once; else resolves in the turn in which it may. */
   next(bytes: number): Promise<void> | undefined {
     if (this.#waiting.length === 0 && this.#hasRoom(bytes)) {
       this.#spend(bytes);

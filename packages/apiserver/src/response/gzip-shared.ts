@@ -1,6 +1,6 @@
 /**
- * One gzip stream (RFC 1952) of pieces that many answers share: each is deflated once and by itself, and ends
- * at a byte's border, so that any of them may follow any other.
+ * One gzip stream (RFC 1952) of pieces that many responses share: each is deflated once and by itself, and is
+ * byte-aligned, so that any of them may follow any other.
  */
 import { promisify } from "node:util";
 import zlib from "node:zlib";

@@ -13,11 +13,11 @@ const COMMA = 0x2c;
 const OPEN_BRACE = 0x7b;
 /** A comma and an opening brace. */
 const SEPARATOR_BYTES = 2;
-/** Larger items are sent as they lie in the cache. */
+/** Larger items are sent from the cache without copying. */
 const COPIED_BYTES_MAX = PIECE_BYTES_MAX / 4;
 const TAIL = Buffer.from("]}\n");
 
-/** metadata of a list, in the reference's order; empty parts left out. */
+/** metadata of a list, in kube-apiserver's order; empty parts left out. */
 export function listMetadata(result: ListResult): JsonObject {
   return {
     resourceVersion: String(result.revision),
@@ -76,11 +76,11 @@ function* joinItems(codec: ResourceCodec, head: Buffer, parts: readonly Buffer[]
   yield chunk.subarray(0, at);
 }
 
-/** PartialObjectMetadataList: items are made on the way, none is kept. */
+/** PartialObjectMetadataList: items are built while streaming, and not cached. */
 export function* partialListChunks(result: ListResult, metaVersion: string): Generator<Buffer> {
   const apiVersion = `meta.k8s.io/${metaVersion}`;
   if (result.items.length === 0) {
-    // Compat: the reference has no list here, where full lists have an empty one.
+    // Compat: kube-apiserver omits the list here, where full lists have an empty one.
     const head = listHead("PartialObjectMetadataList", apiVersion, listMetadata(result));
     yield Buffer.from(`${head.toString().slice(0, -1)}null}\n`);
     return;

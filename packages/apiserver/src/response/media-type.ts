@@ -1,7 +1,7 @@
 /**
- * Content negotiation of answers: which encoding (JSON, YAML, protobuf) and which form (the object itself,
- * Table, PartialObjectMetadata) the client prefers among those that the endpoint has. A clause that asks for
- * a form the endpoint lacks is passed over; nothing left is a 406.
+ * Content negotiation of responses: which encoding (JSON, YAML, protobuf) and which form (the object itself,
+ * Table, PartialObjectMetadata) the client prefers among those that the endpoint has. A clause for a form
+ * that the endpoint lacks is skipped; if none is left the result is a 406.
  */
 import { noRepresentation, notAcceptable } from "@quorate/object";
 import { type AcceptClause, parseAccept } from "../request/accept.ts";
@@ -11,21 +11,23 @@ export type Encoding = "json" | "yaml" | "protobuf";
 /** "" is the object or list as it is. */
 export type Form = "" | "Table" | "PartialObjectMetadata" | "PartialObjectMetadataList";
 
-/** How an answer is written. */
+/** How a response is written. */
 export interface MediaType {
   readonly encoding: Encoding;
   readonly form: Form;
-  /** v1 or v1beta1 of meta.k8s.io, where a form is asked for. */
+  /** v1 or v1beta1 of meta.k8s.io, where a form is requested. */
   readonly metaVersion: string;
   readonly pretty: boolean;
 }
 
-/** What an endpoint can answer with. */
+/** The media types that an endpoint offers. */
 export interface Offer {
   readonly encodings: readonly Encoding[];
   readonly forms: readonly Form[];
   readonly isWatch: boolean;
-  /** What the route as a whole produces: the names in its 406. Endpoints that are no route have none. */
+  /**
+   * What the route as a whole produces: the names in its 406. Endpoints outside the route table have none.
+   */
   readonly routeTypes?: readonly string[];
 }
 
@@ -46,14 +48,14 @@ export const OBJECT_OFFER: Offer = {
   isWatch: false,
   routeTypes: OBJECT_TYPES,
 };
-/** Lists, and the answer of deletecollection. */
+/** Lists, and the response of deletecollection. */
 export const LIST_OFFER: Offer = {
   encodings: ALL_ENCODINGS,
   forms: ["", "Table", "PartialObjectMetadataList"],
   isWatch: false,
   routeTypes: [...OBJECT_TYPES, ...WATCH_TYPES],
 };
-/** Streams of events; there is no YAML of them. */
+/** Streams of events; not available as YAML. */
 export const WATCH_OFFER: Offer = {
   encodings: ["json", "protobuf"],
   forms: ["", "Table", "PartialObjectMetadata"],
@@ -97,7 +99,7 @@ function accepts(clause: AcceptClause, offer: Offer): MediaType | undefined {
   const encoding = encodingOf(clause, offer.encodings);
   if (encoding === undefined) return undefined;
   const stream = clause.params.get("stream");
-  // Compat: who can read a stream of events says so for any answer.
+  // Compat: clients that can read a stream of events send that parameter on every request.
   if (stream !== undefined && (stream !== "watch" || encoding === "yaml")) return undefined;
   const pretty = clause.params.get("pretty") === "1";
   const as = clause.params.get("as") ?? "";
@@ -127,7 +129,7 @@ function encodingOf(clause: AcceptClause, encodings: readonly Encoding[]): Encod
   }
 }
 
-/** Whether the client wants indented JSON: it says so, or it is a person with curl or a browser. */
+/** Whether the client wants indented JSON: by `pretty`, or because it is curl or a browser. */
 export function wantsPretty(query: string, userAgent: string | undefined): boolean {
   if (query === "1" || query.toLowerCase() === "true") return true;
   if (query !== "" || userAgent === undefined) return false;

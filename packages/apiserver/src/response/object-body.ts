@@ -27,7 +27,7 @@ export function isLargeYaml(json: Buffer, { encoding }: MediaType): boolean {
   return encoding === "yaml" && json.length >= LARGE_YAML_BYTES;
 }
 
-/** The same bytes as `objectBody` gives for YAML, made in another thread. */
+/** The same bytes as `objectBody` returns for YAML, built in a worker thread. */
 export async function largeYamlBody(json: Buffer): Promise<Buffer> {
   return Buffer.from(await jsonToYaml(json.toString("utf8")));
 }

@@ -1,15 +1,15 @@
 /**
  * The body of a list in protobuf, put together from the encoded items in large pieces, as `list-chunks.ts`
- * does for JSON: no list is ever there as a whole.
+ * does for JSON: a list is never in memory as a whole.
  */
 import { takeBlock } from "@quorate/http2";
 import { ITEM_HEAD_BYTES_MAX, type ProtobufListFrame, writeItemHead } from "@quorate/schema";
 import { PIECE_BYTES_MAX } from "./bulk-lane.ts";
 
-/** Larger items are sent as they are kept. */
+/** Larger items are sent from the cache without copying. */
 const COPIED_BYTES_MAX = PIECE_BYTES_MAX / 4;
 
-/** Pieces are blocks to be given back. */
+/** The chunks are pooled blocks, which the caller must release. */
 export function* protobufListChunks(
   { head, tail }: Omit<ProtobufListFrame, "length">,
   messages: readonly Buffer[],

@@ -1,7 +1,8 @@
 /**
- * Large lists come in crowds: every node asks for the services after a restart, a flood asks for the same
- * again and again. From the second list with the very same objects on, their pieces are joined, and
- * compressed, once for all. Objects are compared by identity, so that nothing stale or foreign can be sent.
+ * Caches the bodies of repeated large lists (a thundering herd): every node lists the Services after a
+ * restart, and a flood repeats one request. From the second list of the very same objects on, the chunks are
+ * joined and compressed only once. Objects are compared by identity, so that nothing stale or foreign can be
+ * sent.
  *
  * Bound: LISTS_MAX lists and BYTES_MAX of pieces, those that slow clients are still reading included.
  */
@@ -12,16 +13,16 @@ import type { ListResult, StoredObject } from "@quorate/registry";
 const LISTS_MAX = 8;
 const BYTES_MIN = 128 << 10;
 const BYTES_MAX = 32 << 20;
-/** A list is forgotten when nobody has asked for it for so long, or up to twice that. */
+/** A list is evicted after this long without a request, or up to twice that. */
 const KEPT_MS = 1_000;
 
 /** The items of a list in one encoding, and what closes it. */
 export interface ListBody {
   /** Without the head. */
   readonly length: number;
-  /** What stands before the items; lists of the same objects differ in it. */
+  /** The bytes before the items, which differ between lists of the same objects. */
   head(result: ListResult): Buffer;
-  /** The head and all else, in blocks to be given back. */
+  /** The whole body, in pooled blocks that the caller must release. */
   chunks(head: Buffer): Generator<Buffer>;
 }
 
@@ -30,7 +31,7 @@ class RepeatedList {
   readonly form: string;
   readonly items: readonly StoredObject[];
   readonly body: ListBody;
-  /** Answers that are under way; they count themselves. */
+  /** The number of responses in flight; they update it themselves. */
   readers = 0;
   isWanted = true;
   readonly #pieces: Buffer[] = [];
@@ -43,7 +44,7 @@ class RepeatedList {
     this.#source = body.chunks(Buffer.alloc(0));
   }
 
-  /** The same buffers for everybody behind the head, each made by who comes to it first. */
+  /** After the head, all readers share the same buffers, each built by the first reader that needs it. */
   *chunks(head: Buffer): Generator<Buffer> {
     yield head;
     for (let at = 0; at < this.#pieces.length || this.#makePiece(); at++) yield this.#pieces[at]!;
@@ -58,7 +59,7 @@ class RepeatedList {
   }
 }
 
-/** Those of one server. A form is a version and an encoding. */
+/** The cached lists of one server. A form is a version and an encoding. */
 export class RepeatedLists {
   readonly #clock: Clock;
   /** The newest first. */
@@ -75,7 +76,7 @@ export class RepeatedLists {
     return list;
   }
 
-  /** Takes the place of the oldest that nobody reads, where there is no room. */
+  /** If the cache is full, evicts the oldest list without readers. */
   note(form: string, items: readonly StoredObject[], body: ListBody): void {
     if (body.length < BYTES_MIN || body.length > BYTES_MAX) return;
     const lists = this.#lists;

@@ -33,7 +33,7 @@ import { type Chunk, sendChunks, takesGzip } from "./send-chunks.ts";
 import { parseIncludeObject, rowTable, type TableOptions, tableChunks } from "./table-chunks.ts";
 import { prettyListChunks, yamlListChunks } from "./text-list-chunks.ts";
 
-/** Bound: how long objects are encoded to protobuf before other work gets its turn. */
+/** Bound: how long objects are encoded to protobuf before other work may run. */
 const ENCODING_MS = 1;
 const ENCODED_AT_ONCE = 64;
 /** A body in pieces, with its length where that is known. */
@@ -45,7 +45,7 @@ interface Chunks {
 
 const PARTIAL_LIST: GroupVersionKind = { ...PARTIAL, kind: "PartialObjectMetadataList" };
 
-/** Made once a server; keeps one codec a resource. */
+/** Created once per server; caches one codec per resource. */
 export class Representation {
   readonly #schema: SchemaRegistry;
   readonly #clock: Clock;
@@ -69,7 +69,7 @@ export class Representation {
     return codec;
   }
 
-  /** What the client wants of `offer`, for objects of `codec`; throws a 406. Call it before any change. */
+  /** Negotiates a media type from `offer` for objects of `codec`; throws a 406. Call it before any change. */
   negotiate(exchange: Exchange, offer: Offer, codec?: ResourceCodec): MediaType {
     const media = negotiate(exchange.headers.accept, offer, codec?.hasProtobuf);
     if (media.encoding !== "json" || media.pretty) return media;
@@ -129,7 +129,7 @@ export class Representation {
     };
   }
 
-  /** Answers with an object that is not stored: reviews, Status, Scale. */
+  /** Responds with an object that is not stored: reviews, Status, Scale. */
   sendValue(
     exchange: Exchange,
     status: number,
@@ -159,7 +159,7 @@ export class Representation {
     return objectBody(Buffer.from(goJson(value)), media);
   }
 
-  /** Answers with a list; resolves when it has been sent. */
+  /** Responds with a list; resolves when it has been sent. */
   async sendList(
     exchange: Exchange,
     result: ListResult,
@@ -234,7 +234,7 @@ export class Representation {
     const gzip = takesGzip(exchange, body.length, this.#gzipThresholdBytes);
     if (!gzip && body.length <= BLOCK_BYTES_MAX) return exchange.answer(200, contentType, body);
     exchange.ticket?.holds(body.length);
-    // In pieces, so that the request lasts as long as its client reads, and others get their turns.
+    // Sent in pieces, so that the request lasts while its client reads and other requests can run.
     return sendChunks(exchange, 200, { contentType, chunks: piecesOf(body), length: body.length, gzip });
   }
 
@@ -268,7 +268,7 @@ function* piecesOf(body: Buffer): Generator<Buffer> {
   for (let at = 0; at < body.length; at += BLOCK_BYTES_MAX) yield body.subarray(at, at + BLOCK_BYTES_MAX);
 }
 
-/** The whole list as one object, for who records it. */
+/** The whole list as one object, for the audit log. */
 function listObject(result: ListResult, codec: ResourceCodec): KubernetesObject {
   const { kind } = codec.listKind;
   const metadata = listMetadata(result) as KubernetesObject["metadata"];
@@ -276,7 +276,7 @@ function listObject(result: ListResult, codec: ResourceCodec): KubernetesObject 
   return { kind, apiVersion: codec.apiVersion, metadata, items } as unknown as KubernetesObject;
 }
 
-/** A list for people; undefined where the client wants another form. */
+/** A list as indented JSON or YAML; undefined for other formats. */
 function textList(
   result: ListResult,
   codec: ResourceCodec,
@@ -287,7 +287,7 @@ function textList(
   return encoding === "json" && pretty ? prettyListChunks(codec, result) : undefined;
 }
 
-/** The length of pieces that are but one is known; of more it is not worth keeping them all. */
+/** A body of one chunk has a known length; buffering more chunks to learn it does not pay. */
 function joined(chunks: Generator<Chunk>): Chunks {
   const first = chunks.next();
   if (first.done) return { length: 0, chunks: [] };

@@ -1,10 +1,10 @@
 /**
- * How the stored objects of one resource are written in the version of the request. Made once for each
- * resource table; what it makes of an object revision is kept with the object (`StoredObject.encoded`) and
- * shared by get, list and watch.
+ * Encodes the stored objects of one resource in the request's version. Created once for each resource table;
+ * an object revision's encoding is cached with the object (`StoredObject.encoded`) and shared by get, list
+ * and watch.
  *
  * Bytes of the storage version are served as they are. JSON of every version begins with the same head for
- * all objects of the resource, which list items of built-in kinds leave out as the reference's do:
+ * all objects of the resource, which list items of built-in kinds leave out as kube-apiserver's do:
  *
  *   {"kind":"Pod","apiVersion":"v1","metadata":{...},"spec":...}   ->   {"metadata":{...},"spec":...}
  */
@@ -30,7 +30,7 @@ export class ResourceCodec {
   readonly apiVersion: string;
   /** Custom resources and a few others have no protobuf form. */
   readonly hasProtobuf: boolean;
-  /** Compat: those of custom resources do; clients without types go by them. */
+  /** Compat: list items of custom resources carry their kind; untyped clients rely on it. */
   readonly itemsNameKind: boolean;
   readonly #schema: SchemaRegistry;
   readonly #isStorage: boolean;
@@ -74,7 +74,7 @@ export class ResourceCodec {
   itemOffset(json: Buffer): number {
     if (this.itemsNameKind) return OPEN.length;
     const at = this.#headLength;
-    // Foreign bytes may have another head: such an item is sent whole.
+    // Bytes stored by another server may have another head: such an item is sent whole.
     return json[at] === QUOTE && json[at + 1] === 0x6d && json[at + 9] === QUOTE ? at : OPEN.length;
   }
 
@@ -107,7 +107,7 @@ export class ResourceCodec {
   readonly #resolve = (ref: string): TypeTable => this.#schema.resolve(ref);
 }
 
-/** The kind of which PartialObjectMetadata answers are. */
+/** The kind of PartialObjectMetadata responses. */
 export const PARTIAL: GroupVersionKind = {
   group: "meta.k8s.io",
   version: "v1",

@@ -1,6 +1,6 @@
 /**
- * Sends a body in pieces: as fast as the client reads, never more than one piece ahead, compressed where the
- * client takes gzip, and letting other work in between so that no list holds up the event loop.
+ * Sends a body in pieces: as fast as the client reads, never more than one piece ahead, compressed if the
+ * client accepts gzip, and yielding in between so that no list holds up the event loop.
  */
 import type { OutgoingHttpHeaders } from "node:http";
 import { constants, createGzip, type Gzip } from "node:zlib";
@@ -11,7 +11,7 @@ import { BulkLane } from "./bulk-lane.ts";
 import { canGzipShared, gzipShared } from "./gzip-shared.ts";
 import { untilReady } from "./slow-client.ts";
 
-/** One for all answers of this thread. */
+/** One for all responses of this thread. */
 const lane = new BulkLane();
 
 /** A piece of a body, or the promise of one that is made in another thread. */
@@ -24,7 +24,7 @@ export interface ChunkedBody {
   /** Bytes of all chunks, where known. */
   readonly length?: number;
   readonly gzip: boolean;
-  /** Other answers have the same chunks, which never change and are no promises. */
+  /** Other responses have the same chunks, which never change and are no promises. */
   readonly isShared?: boolean;
 }
 
@@ -47,7 +47,7 @@ export async function sendChunks(exchange: Exchange, status: number, body: Chunk
   await pump(exchange, body.chunks, target, sink);
 }
 
-/** Whether the client takes gzip for a body of this size. */
+/** Whether the client accepts gzip for a body of this size. */
 export function takesGzip(exchange: Exchange, bytes: number, thresholdBytes: number): boolean {
   if (bytes < thresholdBytes) return false;
   const accepted = exchange.headers["accept-encoding"];
@@ -72,7 +72,7 @@ async function pump(
   if (!sink.destroyed) target.end();
 }
 
-/** Compresses as the reference does: fast rather than small. */
+/** Compresses as kube-apiserver does: fast rather than small. */
 function gzipInto(sink: AnswerSink): Gzip {
   const gzip = createGzip({ level: constants.Z_BEST_SPEED });
   guardStream(gzip).on("data", (bytes: Buffer) => {
@@ -84,7 +84,7 @@ function gzipInto(sink: AnswerSink): Gzip {
   return gzip;
 }
 
-/** Resolves when `target` takes more, or nobody reads any longer. */
+/** Resolves when `target` has drained, or the client has gone. */
 function drained(target: AnswerSink | Gzip, sink: AnswerSink): Promise<void> {
   return new Promise((resolve) => {
     const done = () => {

@@ -1,5 +1,5 @@
 /**
- * Writes a Status as the answer, in the encoding that the client asked for where it can have it, else as
+ * Writes a Status as the response, in the encoding that the client requested if that is available, else as
  * JSON.
  */
 import type { OutgoingHttpHeaders } from "node:http";

@@ -1,12 +1,12 @@
 /**
- * Answers that wait for their clients: what a client takes its time with is not the server's work, so that
- * others get the seats, as long as this process has time for them.
+ * Slow clients: time spent waiting for a client to read is not server work, so the request's APF seats are
+ * released, as long as this process has spare capacity.
  */
 import type { FlowTicket } from "../flow/flow-ticket.ts";
 
-/** How long an answer keeps its seats while its client takes nothing. */
+/** How long a response keeps its seats while its client reads nothing. */
 const SEATED_MS = 100;
-/** Of its time, what a process works that has no use for more requests. */
+/** The event loop utilization from which a process counts as saturated. */
 const BUSY_PART = 0.8;
 
 /** Resolves when `ready` does; meanwhile the seats of the request may go to others. */

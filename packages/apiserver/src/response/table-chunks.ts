@@ -1,6 +1,6 @@
 /**
- * Table answers: what `kubectl get` asks for. Cells hold ages, so they are made for each request; rows carry
- * the object's metadata, the whole object or nothing, as `includeObject` says.
+ * Table responses: what `kubectl get` requests. Cells hold ages, so they are made for each request; rows
+ * carry the object's metadata, the whole object or nothing, as `includeObject` says.
  */
 import {
   badRequest,
@@ -20,7 +20,7 @@ import { partialJson, type ResourceCodec } from "./resource-codec.ts";
 /** Rows that are made at a time; kinds whose rows depend on each other are made at once. */
 const ROWS_AT_ONCE = 64;
 
-/** What the client wants of a table, and the time it is made for. */
+/** The client's table options, and the current time. */
 export interface TableOptions {
   readonly metaVersion: string;
   readonly include: IncludeObject;
@@ -28,7 +28,7 @@ export interface TableOptions {
   readonly nowMs: number;
 }
 
-/** `includeObject` of the query; Metadata where it says nothing. */
+/** `includeObject` of the query; Metadata by default. */
 export function parseIncludeObject(query: RequestQuery): IncludeObject {
   const given = query.text1("includeObject");
   if (given === "") return "Metadata";

@@ -1,6 +1,6 @@
 /**
- * Lists for people: indented JSON and YAML. They are written item by item, as no list may hold up the event
- * loop.
+ * Human-readable lists: indented JSON and YAML. They are written item by item, as no list may hold up the
+ * event loop.
  */
 
 import { prettyJson } from "@quorate/codec/indentation";
@@ -15,7 +15,7 @@ import type { Chunk } from "./send-chunks.ts";
 const CHUNK_CHARACTERS = 32 * 1024;
 const EMPTY_TAIL = "[]\n}";
 
-/** Indented JSON, without a newline at its end as the reference's. */
+/** Indented JSON, without a newline at its end as kube-apiserver's. */
 export function* prettyListChunks(codec: ResourceCodec, result: ListResult): Generator<Chunk> {
   const { kind } = codec.listKind;
   const whole = goJson({ kind, apiVersion: codec.apiVersion, metadata: listMetadata(result), items: [] }, 2);
@@ -68,7 +68,7 @@ function* pieces(head: string, texts: Iterable<Text>, tail: string): Generator<C
       const before = piece;
       piece = "";
       const chunk = text.then((written) => Buffer.from(before + written));
-      // Who sends the chunks hears of a failure, unless the client has gone by then.
+      // The sender of the chunks gets the error, unless the client has gone by then.
       chunk.catch(() => undefined);
       yield chunk;
       continue;

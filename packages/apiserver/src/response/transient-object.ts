@@ -1,8 +1,8 @@
-/** An object that is made for an answer and stored nowhere, in the shape of a stored one. */
+/** An object that is built for a response and not stored, as a StoredObject. */
 import { goJson, type KubernetesObject } from "@quorate/object";
 import type { StoredObject } from "@quorate/registry";
 
-/** Encodes anew on each call: nobody shares it. */
+/** Encodes on each call, since it is not shared. */
 export class TransientObject implements StoredObject {
   readonly namespace = "";
   readonly name: string;

@@ -1,22 +1,22 @@
 /**
- * The Warning headers of one answer: each text once, in UTF-8, and cut short where they are too many to be
- * sent whole, as the reference does.
+ * The Warning headers of one response: deduplicated, in UTF-8, and truncated if they are too many to be sent
+ * whole, as kube-apiserver does.
  */
 
 import { wireText } from "@quorate/http2";
 
-/** Bound: characters of all texts of an answer; beyond it each is cut. */
+/** Bound: characters of all warnings of a response; beyond it each is truncated. */
 const CHARACTERS_MAX = 4096;
-/** What is left of a text that is cut. */
+/** The length of a truncated warning. */
 const CUT_CHARACTERS = 256;
 
-/** Collects texts until the answer begins. */
+/** Collects warnings until the response begins. */
 export class Warnings {
   readonly #texts = new Set<string>();
   #length = 0;
   #isCut = false;
 
-  /** Equal texts are said once. */
+  /** Duplicates are dropped. */
   add(text: string): void {
     if (text === "" || this.#texts.has(text) || (this.#isCut && this.#length >= CHARACTERS_MAX)) return;
     this.#texts.add(text);
@@ -34,7 +34,7 @@ export class Warnings {
 }
 
 function lengthOf(text: string): number {
-  // Most texts are short, and a very long one is too long however it is counted.
+  // Most warnings are short, and a very long one is too long however it is counted.
   const isClear = text.length <= CUT_CHARACTERS || text.length > 2 * CHARACTERS_MAX;
   return isClear ? text.length : Array.from(text).length;
 }
@@ -46,7 +46,7 @@ function cut(text: string): string {
     .join("");
 }
 
-/** RFC 7234 warn-code 299 with a quoted text; control characters, which no header carries, as escapes. */
+/** RFC 7234 warn-code 299 with a quoted string; control characters, which no header carries, as escapes. */
 function warningHeader(text: string): string {
   const quoted = text
     .toWellFormed()

@@ -68,7 +68,7 @@ function errorFrame(schema: SchemaRegistry, event: WatchEvent, encoding: MediaTy
   return encodeWatchFrame("ERROR", encodeProtobuf(schema, STATUS, status));
 }
 
-/** Compat: only the first table of a stream says its columns. */
+/** Compat: only the first table of a stream has the column definitions. */
 function tableEncoder(codec: ResourceCodec, options: () => TableOptions): FrameEncoder {
   const { printer } = codec.kind;
   let columns = goJson(printer.columns);

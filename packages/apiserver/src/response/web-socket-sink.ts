@@ -1,6 +1,6 @@
 /**
- * An answer as messages of a WebSocket (RFC 6455): each write is one. Browsers, and clients of Java, watch
- * that way. What the client sends is ignored.
+ * A response as messages of a WebSocket (RFC 6455): each write is one. Browsers, and Java clients, watch that
+ * way. What the client sends is ignored.
  */
 import type { Socket } from "node:net";
 import type { AnswerSink } from "@quorate/http2";
@@ -8,7 +8,7 @@ import { badRequest } from "@quorate/object";
 import { type WebSocket, WebSocketServer } from "ws";
 import type { Exchange } from "../exchange.ts";
 
-/** Bound: a message of the client, which nobody reads. */
+/** Bound: the size of a client's message, which is ignored. */
 const RECEIVED_BYTES_MAX = 64 * 1024;
 const GOOD_END = 1000;
 /** The token that browsers, which can't set headers, send as one of the protocols. */
@@ -19,16 +19,16 @@ const server = new WebSocketServer({
   clientTracking: false,
   perMessageDeflate: false,
   maxPayload: RECEIVED_BYTES_MAX,
-  // The first that is no token, as the client has to be told one of those that it named.
+  // The first subprotocol that is not a token: the response must name one that the client offered.
   handleProtocols: (protocols) => [...protocols].find((name) => !name.startsWith(TOKEN_PROTOCOL)) ?? false,
 });
 
-/** Whether the answer is to be sent over a WebSocket. */
+/** Whether the response is to be sent over a WebSocket. */
 export function wantsWebSocket({ request }: Exchange): boolean {
   return request.upgradesTo === "websocket";
 }
 
-/** Switches the connection over; undefined where the client is gone or the handshake was refused. */
+/** Switches the connection over; undefined where the client is gone or the handshake was rejected. */
 export function openWebSocket(exchange: Exchange, isText: boolean): Promise<AnswerSink | undefined> {
   requireHandshake(exchange);
   const connection = exchange.switchProtocol();
@@ -44,7 +44,7 @@ export function openWebSocket(exchange: Exchange, isText: boolean): Promise<Answ
   });
 }
 
-/** What the library would refuse on its own, in words and a form that clients of the API know. */
+/** Rejects what the library would reject itself, but with a Status that API clients understand. */
 function requireHandshake({ headers, method }: Exchange): void {
   const version = headers["sec-websocket-version"];
   const isKey = /^[+/0-9A-Za-z]{22}==$/.test(headers["sec-websocket-key"] ?? "");

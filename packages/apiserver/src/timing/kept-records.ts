@@ -1,13 +1,13 @@
 /**
- * The records of requests that were slow, and of those that somebody wanted to know about, apart: neither
- * takes the place of the other. Each is kept as text, so that nothing of a request is held any longer.
+ * Stores the records of slow requests and of explicitly requested ones in separate buffers, so that neither
+ * evicts the other. Each is stored serialized, so that it retains nothing of the request.
  */
 import type { RequestRecord } from "./request-record.ts";
 
-/** Bound: records of each kind; a newer one takes the place of the oldest. */
+/** Bound: records of each kind; a newer one evicts the oldest. */
 const RECORDS_MAX = 500;
 
-/** Those of one process. */
+/** The records of one process. */
 export class KeptRecords {
   readonly #slow = new Ring();
   readonly #asked = new Ring();

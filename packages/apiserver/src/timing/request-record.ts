@@ -1,41 +1,44 @@
-/** Where the time of one request went, as plain data: what `quorate why` shows, and traces say too. */
+/** The latency breakdown of one request, as plain data, for `quorate why` and traces. */
 import type { Clock } from "@quorate/base";
 import type { CommitTimes } from "@quorate/registry";
 import type { ConnectionTimes, OpenedConnection } from "../connection/connection-times.ts";
 import type { Exchange } from "../exchange.ts";
 import type { RecordedCall } from "./stage-times.ts";
 
-/** Parts of a request's time that follow each other. */
+/** One of the consecutive stages of a request. */
 export interface RecordedStage {
   readonly name: StageName;
   readonly ms: number;
 }
 
-/** One request. Texts of clients are cut to a length that is enough to know them by. */
+/** One request. Client-supplied strings are truncated. */
 export interface RequestRecord {
   readonly auditId: string;
-  /** When it came: milliseconds since the epoch. */
+  /** When it arrived: milliseconds since the epoch. */
   readonly receivedAt: number;
   readonly method: string;
   /** Path and query, without a token that is in it. */
   readonly uri: string;
   readonly verb: string;
-  /** 0 where it ended without an answer. */
+  /** 0 where it ended without a response. */
   readonly code: number;
   readonly user: string;
   readonly userAgent: string;
   readonly sourceIP: string;
   /** From its arrival until all of it was done. */
   readonly tookMs: number;
-  /** The answer's time is not counted: it goes on as long as the client wants. */
+  /** The response time is not counted: it lasts as long as the client wants. */
   readonly isLongRunning: boolean;
   readonly stages: readonly RecordedStage[];
   readonly calls: readonly RecordedCall[];
-  /** Of its slowest write; part of the stage `store`. Absent where it wrote nothing, or nobody knows. */
+  /**
+   * Of its slowest write; part of the stage `store`. Absent where it wrote nothing, or the store does not
+   * report it.
+   */
   readonly commit?: CommitTimes;
   /** The authorizer's reason: for RBAC the binding and its role. */
   readonly allowedBy: string;
-  /** Absent where flow control has nothing to do with it. */
+  /** Absent if APF does not apply to it. */
   readonly flow?: { readonly schema: string; readonly level: string; readonly seats: number };
   readonly connection?: OpenedConnection;
   readonly answerBytes: number;
@@ -56,15 +59,15 @@ const STAGE_NAMES = [
   "answer",
 ] as const;
 
-/** A stage as people read it. */
+/** A stage's name. */
 export type StageName = (typeof STAGE_NAMES)[number];
 
-/** Bound: what is kept of a text that a client has sent. */
+/** Bound: the recorded length of a client-supplied string. */
 const TEXT_MAX = 1_000;
 const US_PER_MS = 1_000;
 const TOKEN = /([?&]access_token=)[^&]*/g;
 
-/** Of an exchange whose times are settled; `tookUs` is their sum. */
+/** The record of an exchange whose times are settled; `tookUs` is their sum. */
 export function recordOf(
   exchange: Exchange,
   tookUs: number,
@@ -101,7 +104,7 @@ export function recordOf(
   };
 }
 
-/** What a record is made with, besides the exchange. */
+/** The inputs of a record besides the exchange. */
 export interface RecordGround {
   readonly clock: Clock;
   readonly connections: ConnectionTimes;

@@ -1,6 +1,6 @@
 /**
- * Where the time of a request goes, as a few numbers: at every moment it is in one stage, so that the stages
- * together are the whole. Also holds what else `quorate why` and traces report about the request.
+ * The latency of a request by stage: at every moment it is in one stage, so that the stages together add up
+ * to the total. Also holds what else `quorate why` and traces report about the request.
  */
 import type { Clock } from "@quorate/base";
 import type { CommitTimes } from "@quorate/registry";
@@ -23,11 +23,11 @@ export const STAGE = {
 /** One of them. */
 export type Stage = (typeof STAGE)[keyof typeof STAGE];
 
-/** Somebody that the request had to wait for, within a stage. */
+/** A call that the request waited for, within a stage. */
 export interface RecordedCall {
   readonly kind: "plugin" | "webhook" | "policy";
   readonly name: string;
-  /** Since the request came. */
+  /** Since the request arrived. */
   readonly startMs: number;
   readonly ms: number;
 }
@@ -38,18 +38,18 @@ export interface TraceContext {
   readonly spanId: string;
   /** The client's span; "" where the trace begins here. */
   readonly parentId: string;
-  /** The client's span where its word does not count: named, but nobody's parent. */
+  /** The span of an untrusted client: linked, but not used as the parent. */
   readonly link?: { readonly traceId: string; readonly spanId: string };
 }
 
-/** Bound: calls that are noted; a deletion of many asks as many times. */
+/** Bound: recorded calls; a deletecollection makes one for each object. */
 const CALLS_MAX = 100;
-/** What took less is noted only of requests that are followed. */
+/** Shorter calls are recorded only for traced or explicitly recorded requests. */
 const NOTED_MS = 1;
-/** What fits into a number that needs no memory of its own: half an hour, beyond which only watches go. */
+/** The largest value that V8 stores unboxed: half an hour, which only watches exceed. */
 const US_MAX = 2 ** 31 - 1;
 
-/** Whole microseconds in each stage, since the request came. */
+/** Whole microseconds in each stage, since the request arrived. */
 export class StageTimes {
   /** Monotonic milliseconds. */
   readonly startedAt: number;
@@ -83,14 +83,14 @@ export class StageTimes {
     this.startedAt = clock.now();
   }
 
-  /** Monotonic milliseconds since the request came. */
+  /** Monotonic milliseconds since the request arrived. */
   get elapsedMs(): number {
     return this.#clock.now() - this.startedAt;
   }
 
   /**
-   * Its time goes to this stage from now on; gives the one that it was in. Once the answer has begun, all
-   * that follows belongs to that.
+   * Switches to this stage and returns the previous one. Once the response has begun, all further time
+   * belongs to it.
    */
   enter(stage: Stage): Stage {
     const before = this.#stage;
@@ -100,21 +100,21 @@ export class StageTimes {
     return before;
   }
 
-  /** Notes one of its writes. */
+  /** Records one of its writes. */
   committed(took: CommitTimes | undefined): void {
     const { commit } = this;
     if (took === undefined) return;
     if (!commit || took.raftMs + took.applyMs > commit.raftMs + commit.applyMs) this.commit = took;
   }
 
-  /** Notes that it has waited for somebody until now, for `ms`. */
+  /** Records a call that took `ms` and has just ended. */
   waitedFor(kind: RecordedCall["kind"], name: string, ms: number): void {
     if (ms < NOTED_MS && !this.isFollowed && this.trace === undefined) return;
     this.calls ??= [];
     if (this.calls.length < CALLS_MAX) this.calls.push({ kind, name, startMs: this.elapsedMs - ms, ms });
   }
 
-  /** Counts the stage that it is in up to now; gives the microseconds since the request came. */
+  /** Accounts the current stage up to now; returns the microseconds since the request arrived. */
   settle(): number {
     const nowUs = Math.min(this.elapsedMs * 1000, US_MAX) | 0;
     const us = nowUs - this.#sinceUs;

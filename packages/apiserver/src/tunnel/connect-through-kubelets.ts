@@ -1,6 +1,6 @@
 /**
- * The way to pods where this server is not in their network, but their kubelets are reached: each
- * connection is forwarded by the kubelet of the pod that has the address.
+ * Dials pods through their kubelets' port forwarding, for a server that can reach kubelets but not the pod
+ * network.
  */
 import { type KubernetesObject, parseFieldSelector, stringIn } from "@quorate/object";
 import type { ObjectStores } from "@quorate/registry";
@@ -16,7 +16,7 @@ async function podAt(stores: ObjectStores, address: string): Promise<KubernetesO
   return items[0]?.decode();
 }
 
-/** `otherwise` is the way to addresses that no running pod has. */
+/** `otherwise` dials addresses that no running pod has. */
 export function connectThroughKubelets(
   stores: ObjectStores,
   kubelets: Kubelets,

@@ -1,4 +1,4 @@
-/** Why a kubelet can't be reached, in the words of the reference: clients and people look for them. */
+/** Errors for an unreachable kubelet, with kube-apiserver's messages, which clients and users search for. */
 import { lookupTable, messageOf } from "@quorate/base";
 import { type StatusError, unclassified } from "@quorate/object";
 

@@ -8,7 +8,7 @@ import type { Kubelet } from "./kubelets.ts";
 import { askForSpdy, joinKubelet, requireCreation, requireUpgrade } from "./open-tunnel.ts";
 import { podOf, requireNode } from "./pod-target.ts";
 
-/** Resolves when the client has done with all its connections. */
+/** Resolves when the client has closed all its connections. */
 export async function forwardPort(request: ResourceRequest, admitted: JsonObject): Promise<void> {
   const { api, exchange } = request;
   await requireCreation(request);

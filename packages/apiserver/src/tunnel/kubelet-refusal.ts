@@ -1,8 +1,8 @@
-/** What a kubelet refuses, as the Status that the reference makes of it. */
+/** Converts a kubelet's error response to the Status that kube-apiserver returns. */
 import type { Readable } from "node:stream";
 import { badRequest, goQuote, internalError, StatusError, type StatusReason } from "@quorate/object";
 
-/** Bound: what is read of a refusal. */
+/** Bound: bytes read of an error response. */
 const REFUSAL_BYTES_MAX = 50_000;
 
 const TOLD: Readonly<Record<number, readonly [StatusReason, string]>> = {
@@ -20,7 +20,7 @@ const TOLD: Readonly<Record<number, readonly [StatusReason, string]>> = {
   ],
 };
 
-/** `name` is the pod's whose log was asked for. */
+/** `name` is the pod whose log was requested. */
 export async function kubeletRefusal(code: number, body: Readable, name: string): Promise<StatusError> {
   let text = "";
   for await (const piece of body) {

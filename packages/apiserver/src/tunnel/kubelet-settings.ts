@@ -1,26 +1,26 @@
-/** How kubelets are reached: what the `--kubelet-...` flags say. Plain data, the same in every process. */
+/** How kubelets are reached: the `--kubelet-...` flags. Plain data, the same in every process. */
 
-/** PEM texts of what is shown to kubelets, and of who vouches for theirs; all may be absent. */
+/** The PEM client certificate and key for kubelets, and the CA that verifies them; all may be absent. */
 export interface KubeletTls {
   readonly cert?: string;
   readonly key?: string;
-  /** Absent: the certificates of kubelets are not checked, as with the reference. */
+  /** Absent: the certificates of kubelets are not checked, as with kube-apiserver. */
   readonly ca?: string;
 }
 
-/** Where a node's status leaves a choice, and what holds where it is silent. */
+/** Preferences and defaults for what a node's status leaves open. */
 export interface KubeletSettings {
   /** Types of addresses, the best first. */
   readonly addressTypes: readonly string[];
-  /** For nodes that don't tell theirs. */
+  /** For nodes that don't report theirs. */
   readonly port: number;
-  /** How long a connection may take. */
+  /** The dial timeout. */
   readonly timeoutMs: number;
-  /** Deviation: without TLS, as kubemark's kubelets serve; the reference has dropped that. */
+  /** Deviation: without TLS, as kubemark's kubelets serve; kube-apiserver has dropped that. */
   readonly isPlain?: boolean;
 }
 
-/** The reference's. */
+/** kube-apiserver's. */
 export const DEFAULT_KUBELET_SETTINGS: KubeletSettings = {
   addressTypes: ["Hostname", "InternalDNS", "InternalIP", "ExternalDNS", "ExternalIP"],
   port: 10_250,

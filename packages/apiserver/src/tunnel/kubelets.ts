@@ -1,6 +1,6 @@
 /**
- * Finds the kubelet of a node by what the node's status says of it, and keeps the connections to it.
- * Nothing of the status is kept: each request looks at the node as it is now.
+ * Finds a node's kubelet from the node's status, and pools the connections to it. The status is not cached:
+ * each request reads the current node.
  */
 
 import { connect as connectTcp, type Socket } from "node:net";
@@ -23,10 +23,13 @@ import type { Backend } from "../proxy/backend.ts";
 import { BackendPool, type Connect } from "../proxy/backend-pool.ts";
 import type { KubeletSettings, KubeletTls } from "./kubelet-settings.ts";
 
-/** What a kubelet says that takes WebSockets of all protocols, so that nothing is translated here. */
+/**
+ * The feature that a kubelet declares if it accepts all WebSocket protocols, so that nothing is translated
+ * here.
+ */
 const SPEAKS_WEB_SOCKETS = "ExtendWebSocketsToKubelet";
 
-/** One kubelet, found. */
+/** One resolved kubelet. */
 export interface Kubelet {
   readonly scheme: "http" | "https";
   readonly host: string;
@@ -34,20 +37,20 @@ export interface Kubelet {
   /** Host and port, for headers and messages. */
   readonly authority: string;
   readonly speaksWebSockets: boolean;
-  /** `skipsVerification`: whoever answers is believed to be the kubelet. */
+  /** `skipsVerification`: the kubelet's certificate is not verified. */
   backend(skipsVerification?: boolean): Backend;
   /** The same at one IP address of `host`; its certificate is still verified for `host`. */
   backendAt(address: string): Backend;
 }
 
-/** All of a cluster. */
+/** The kubelets of a cluster. */
 export class Kubelets {
   readonly #stores: ObjectStores;
   readonly #settings: KubeletSettings;
   readonly #backends: BackendPool;
   #tls: KubeletTls;
 
-  /** `connect` is another way to nodes than TCP from here. */
+  /** `connect` is a custom dial function for nodes. */
   constructor(stores: ObjectStores, settings: KubeletSettings, tls: KubeletTls, connect?: Connect) {
     this.#stores = stores;
     this.#settings = settings;
@@ -100,7 +103,7 @@ export class Kubelets {
   }
 }
 
-/** A plain connection, or an error in time. */
+/** Dials a plain connection, with a timeout. */
 export function dial(host: string, port: number, timeoutMs: number): Promise<Duplex> {
   return new Promise((resolve, reject) => {
     const socket: Socket = clientConnections.connect(() => connectTcp({ host, port, noDelay: true }));

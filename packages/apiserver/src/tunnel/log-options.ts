@@ -1,6 +1,4 @@
-/**
- * What of a container's log a client wants, checked as the reference checks it, and as a kubelet is asked.
- */
+/** PodLogOptions: validated as in kube-apiserver, and converted to the kubelet's query. */
 import {
   badRequest,
   type FieldError,

@@ -1,6 +1,6 @@
 /**
- * What exec, attach and port-forward have in common: who asks may create, not only read; the client wants
- * another protocol; the kubelet is asked first, and only its word switches the client over.
+ * What exec, attach and port-forward share: the user needs `create`, not only `get`; the request must be an
+ * upgrade; and the client's connection is upgraded only after the kubelet has accepted.
  */
 import { badRequest, forbiddenAccess, StatusError } from "@quorate/object";
 import { PROTOCOL_VERSION_HEADER, SPDY_PROTOCOL } from "@quorate/streams";
@@ -12,7 +12,7 @@ import type { ResourceRequest } from "../resource-request.ts";
 import { dialFailure } from "./dial-failure.ts";
 import type { Kubelet } from "./kubelets.ts";
 
-/** Headers that make a request one for a WebSocket. */
+/** The headers of a WebSocket upgrade. */
 const OF_WEB_SOCKET = /^sec-websocket-/;
 
 /**
@@ -25,7 +25,7 @@ export async function requireCreation({ api, info, user, ref, name }: ResourceRe
   if (answer.decision !== "allow") throw forbiddenAccess(ref, name, answer.reason);
 }
 
-/** Throws a 400 where the client is not ready for another protocol. */
+/** Throws a 400 unless the request is an upgrade. */
 export function requireUpgrade({ exchange }: ResourceRequest): void {
   if (exchange.request.upgradesTo === undefined) throw badRequest("Upgrade request required");
 }
@@ -42,15 +42,15 @@ export async function joinKubelet(request: ResourceRequest, kubelet: Kubelet, pa
   }
 }
 
-/** A header of a server's answer; `name` in lower case. */
+/** A header of a server's response; `name` in lower case. */
 export function headerOf({ rawHeaders }: BackendSwitch, name: string): string | undefined {
   const at = rawHeaders.findIndex((text, index) => index % 2 === 0 && text.toLowerCase() === name);
   return at < 0 ? undefined : rawHeaders[at + 1];
 }
 
 /**
- * Asks a kubelet for SPDY on behalf of a client that wants a WebSocket. Undefined where it refuses: the
- * client has its answer then.
+ * Requests a SPDY upgrade from a kubelet for a WebSocket client. Undefined if the kubelet declines: the
+ * client has then received its response.
  */
 export async function askForSpdy(
   { exchange }: ResourceRequest,

@@ -1,4 +1,4 @@
-/** Which container of which pod a request is about, and where it runs; refused in the reference's words. */
+/** Resolves the pod, container and node of a request, with kube-apiserver's error messages. */
 import { badRequest, type KubernetesObject, objectsIn, stringIn } from "@quorate/object";
 import type { ResourceRequest } from "../resource-request.ts";
 
@@ -24,12 +24,12 @@ export function containerOf(pod: KubernetesObject, wanted: string): string {
   throw badRequest(`a container name must be specified for pod ${name}, choose one of: [${all.join(" ")}]`);
 }
 
-/** The node that the pod runs on; "" where it runs nowhere yet. */
+/** The node that the pod runs on; "" if it is not scheduled. */
 export function nodeOf(pod: KubernetesObject): string {
   return stringIn(pod.spec, "nodeName");
 }
 
-/** Throws a 400 where the pod runs nowhere yet. */
+/** Throws a 400 if the pod is not scheduled. */
 export function requireNode(pod: KubernetesObject): string {
   const node = nodeOf(pod);
   if (node === "") throw badRequest(`pod ${pod.metadata.name} does not have a host assigned`);

@@ -1,4 +1,4 @@
-/** pods/log: what a container has written, from its kubelet to the client, as it comes. */
+/** pods/log: streams a container's log from its kubelet to the client. */
 import { Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { badRequest, unclassified } from "@quorate/object";
@@ -16,7 +16,7 @@ import { containerOf, nodeOf, podOf } from "./pod-target.ts";
 const BASE64_PROTOCOL = "base64.binary.k8s.io";
 const WEB_SOCKET_PROTOCOLS: readonly string[] = ["binary.k8s.io", BASE64_PROTOCOL];
 
-/** Resolves when the log is out, which may take as long as the container runs. */
+/** Resolves when the log is sent, which may take as long as the container runs. */
 export async function readLog(request: ResourceRequest): Promise<void> {
   const { api, exchange, query } = request;
   const asked = logQuery(query, request.name);
@@ -86,7 +86,7 @@ async function sendMessages({ exchange }: ResourceRequest, { body }: BackendAnsw
     },
   });
   webSocket.on("close", () => messages.destroy());
-  // Compat: an empty message tells that the log begins.
+  // Compat: an empty message signals that the log begins.
   messages.write(Buffer.alloc(0));
   await pipeline(body, messages).catch(() => {});
   closeWebSocket(webSocket);

@@ -10,12 +10,12 @@ import { translateCommand } from "./translate-command.ts";
 /** The WebSocket protocol that older kubelets don't speak. */
 const TRANSLATED_PROTOCOL = "v5.channel.k8s.io";
 
-/** Runs a command in a container, with the client at its streams. */
+/** Runs a command in a container, attaching the client to its streams. */
 export function execContainer(request: ResourceRequest, admitted: JsonObject): Promise<void> {
   return streamContainer(request, "exec", admitted);
 }
 
-/** Puts the client at the streams of what runs in a container. */
+/** Attaches the client to a running container's streams. */
 export function attachContainer(request: ResourceRequest, admitted: JsonObject): Promise<void> {
   return streamContainer(request, "attach", admitted);
 }

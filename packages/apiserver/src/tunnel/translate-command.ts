@@ -1,7 +1,7 @@
 /**
- * Between a client that speaks the newest WebSocket protocol of commands and a kubelet that speaks SPDY
- * alone. Each stream is joined with its twin, so that a slow reader holds up its own stream's writer and no
- * other.
+ * Translates between a client that speaks the newest WebSocket remote command protocol and a kubelet that
+ * speaks only SPDY. Each stream is piped to its counterpart, so that a slow reader stalls only its own
+ * stream.
  */
 import type { Readable, Writable } from "node:stream";
 import { finished } from "node:stream/promises";
@@ -27,18 +27,18 @@ import type { ResourceRequest } from "../resource-request.ts";
 import type { Kubelet } from "./kubelets.ts";
 import { askForSpdy, headerOf } from "./open-tunnel.ts";
 
-/** The reference's. */
+/** kube-apiserver's. */
 const PING_MS = 5_000;
-/** Bound: what a kubelet says of how a command ended. */
+/** Bound: the size of a kubelet's exit status message. */
 const STATUS_BYTES_MAX = 64 * 1024;
 
-/** What the client agreed on. */
+/** The options negotiated with the client. */
 export interface TranslatedCommand {
   readonly options: CommandOptions;
   readonly protocol: string;
 }
 
-/** Resolves when the command has ended and the client knows how, or one of both is gone. */
+/** Resolves when the command has ended and the client has its status, or either side is gone. */
 export async function translateCommand(
   request: ResourceRequest,
   kubelet: Kubelet,
@@ -65,7 +65,7 @@ export async function translateCommand(
     idleTimeoutMs: IDLE_TIMEOUT_MS,
   });
   exchange.endWell = () => channels.close();
-  // Compat: an empty message on the first channel of ours tells clients that the connection stands.
+  // Compat: an empty message on the first channel of ours tells clients that the connection is established.
   channels.send(options.stdout ? CHANNEL.STDOUT : CHANNEL.ERROR, Buffer.alloc(0), () => {});
   void channels.closed.then(() => connection.close());
   const tellsSuccess = headerOf(agreed, PROTOCOL_VERSION_HEADER) === SPDY_COMMAND_PROTOCOLS[0];
@@ -78,7 +78,7 @@ export async function translateCommand(
   await Promise.all([channels.closed, connection.closed]);
 }
 
-/** Resolves with the last word for the client. */
+/** Resolves with the final status for the client. */
 async function run(
   connection: SpdyConnection,
   { channels, closed }: ChannelSocket,
@@ -96,12 +96,12 @@ async function run(
     passed(stderr, channels[CHANNEL.STDERR]!, closed),
   ]);
   if (readStatus(said) !== undefined) return said;
-  // Older kubelets tell a failure in words, and nothing of a success.
+  // Older kubelets report a failure as plain text, and nothing on success.
   if (said === "" && !tellsSuccess) return statusText(exitStatus(0), true);
   return statusText(failureStatus(said || "the kubelet ended the connection before the command"), true);
 }
 
-/** Resolves when all that comes from the kubelet has gone to the client, or that one has gone. */
+/** Resolves when all of the kubelet's output has reached the client, or the client has gone. */
 async function passed(from: Readable | undefined, to: Writable, closed: Promise<void>): Promise<void> {
   if (from === undefined) return;
   from.pipe(to);

@@ -1,7 +1,7 @@
 /**
- * Admission around a write: the mutating plugins on the object that the client sent, the validating ones as a
- * callback that the store runs on what it is about to keep. Both look at a deletion once the store has found
- * the object that is to go.
+ * Admission around a write: mutating plugins run on the object that the client sent, validating ones as a
+ * callback that the store runs on what it is about to write. For a deletion both run once the store has found
+ * the object.
  */
 import type { AdmissionRequest, Operation } from "@quorate/admission";
 import {
@@ -17,15 +17,15 @@ import type { ResourceRequest } from "../resource-request.ts";
 import { traceparentOf } from "../timing/request-tracer.ts";
 import { STAGE } from "../timing/stage-times.ts";
 
-/** What a write is, for admission. */
+/** The attributes of a write, for admission. */
 export interface WriteKind {
   readonly operation: Operation;
   readonly dryRun: boolean;
   /** Kind of the body; the resource's where absent. */
   readonly kind?: GroupVersionKind;
-  /** What the client said of the write; absent for CONNECT. */
+  /** The client's options; absent for CONNECT. */
   readonly options?: JsonObject;
-  /** The name in the body of a create: what plugins make of it is the object's alone. */
+  /** The name in the body of a create; if plugins change it, only the object changes. */
   readonly name?: string | undefined;
 }
 
@@ -35,9 +35,7 @@ const OPTIONS_KINDS: Readonly<Record<Operation, string>> = {
   DELETE: "DeleteOptions",
   CONNECT: "",
 };
-/**
- * Bound: how long a write may take, whatever else its client asked for; deletions of many have no such end.
- */
+/** Bound: the timeout of a write, whatever its client requested; deletecollection has none. */
 const WRITE_MS_MAX = 34_000;
 
 /** What plugins see of a write; `oldObject` is absent for a create, `object` for a delete. */
@@ -76,7 +74,7 @@ function nameIn(object: KubernetesObject | undefined): string {
   return object?.metadata?.name ?? "";
 }
 
-/** 0 once nobody waits for an answer. */
+/** 0 once the client no longer waits. */
 function timeLeftMs({ api, exchange, info }: ResourceRequest): number {
   if (exchange.isAnswered || exchange.isClosed) return 0;
   const endsAt =
@@ -108,7 +106,7 @@ export function mutate(
   return pending === undefined ? finish() : pending.then(finish);
 }
 
-/** Puts back what a plugin has made unreadable: an old client forgets parts that it does not know. */
+/** Restores managedFields that a plugin has corrupted: an old client drops fields that it does not know. */
 function keepReadable(
   { exchange }: ResourceRequest,
   { metadata }: KubernetesObject,
@@ -123,7 +121,7 @@ function keepReadable(
   exchange.warn(`${what}; ${cause}; please fix your requests: ${why}`);
 }
 
-/** The store's context of a write, with the admission that is the store's to ask where any plugin looks. */
+/** The store's context of a write, including the admission callback if any plugin applies. */
 export function writeContext(request: ResourceRequest, write: WriteKind): WriteContext {
   const subresource = (request.subresource?.name ?? "") as SubresourceName;
   return request.writeContext(subresource, write.dryRun, lateAdmission(request, write, subresource));
@@ -141,7 +139,7 @@ function lateAdmission(
     if (!admission.mutates(target) && !admission.validates(target)) return undefined;
     return (_next, current, grace) => admitDeletion(request, write, current!, grace);
   }
-  // Safety: an update or apply may turn out to create, which other rules are about.
+  // Safety: an update or apply may turn out to create, to which other rules apply.
   if (!admission.validates(target) && !admission.validates({ ...target, operation: "CREATE" }))
     return undefined;
   return async (next, current) => {

@@ -1,7 +1,4 @@
-/**
- * Server-side apply: a PATCH that says what its manager wants of an object, and makes it where there is
- * none.
- */
+/** Server-side apply: a PATCH with its manager's desired fields, which creates the object if it is absent. */
 import { badRequest, bindNamespace, conflict, type JsonObject, type KubernetesObject } from "@quorate/object";
 import type { DecodeError } from "@quorate/schema";
 import { readConfiguration, requireConfigurationOf } from "../body/apply-body.ts";
@@ -15,7 +12,7 @@ import { mutate, type WriteKind, writeContext } from "./admit.ts";
 import { requireCreate } from "./require-create.ts";
 import { trackApply } from "./track-fields.ts";
 
-/** Answers with the object as it is stored: a 201 where it was created, a 200 else. */
+/** Responds with the object as it is stored: a 201 where it was created, otherwise a 200. */
 export async function applyObject(request: ResourceRequest): Promise<void> {
   const { api, exchange, codec, resource, kind } = request;
   const media = api.representation.negotiate(exchange, OBJECT_OFFER, codec);
@@ -50,7 +47,7 @@ export async function applyObject(request: ResourceRequest): Promise<void> {
   return api.representation.sendObject(exchange, created ? 201 : 200, object, codec, media);
 }
 
-/** What was applied as a whole object again, as if a client had sent it. */
+/** The merged result as a complete object, as if a client had sent it. */
 function completed({ api, kind }: ResourceRequest, applied: KubernetesObject): KubernetesObject {
   const { namespace = "", name = "" } = applied.metadata;
   const type = `${kind.group}/${kind.version}, Kind=${kind.kind}`;

@@ -1,8 +1,8 @@
 /**
- * componentstatuses: read by old tools, deprecated, and asked of the parts themselves. There is one here: the
- * store.
+ * componentstatuses: deprecated, read by old tools, and probed on each request. The only component here is
+ * the store.
  *
- * Deviation: the reference also probes a scheduler and a controller manager on its own machine, which we
+ * Deviation: kube-apiserver also probes a scheduler and a controller manager on its own machine, which we
  * don't run.
  */
 import { messageOf } from "@quorate/base";
@@ -14,7 +14,7 @@ import { TransientObject } from "../response/transient-object.ts";
 
 const STORE = "etcd-0";
 
-/** Answers with one component, or a 404. */
+/** Responds with one component, or a 404. */
 export async function getComponentStatus(request: ResourceRequest): Promise<void> {
   const { api, exchange, codec } = request;
   const media = api.representation.negotiate(exchange, OBJECT_OFFER);
@@ -22,7 +22,7 @@ export async function getComponentStatus(request: ResourceRequest): Promise<void
   return api.representation.sendObject(exchange, 200, await storeStatus(request), codec, media);
 }
 
-/** Answers with the list of components that the selectors choose. */
+/** Responds with the list of components that the selectors match. */
 export async function listComponentStatuses(request: ResourceRequest): Promise<void> {
   const { api, exchange, codec } = request;
   const media = api.representation.negotiate(exchange, LIST_OFFER);
@@ -35,7 +35,7 @@ export async function listComponentStatuses(request: ResourceRequest): Promise<v
   await api.representation.sendList(exchange, { items: isSelected ? [item] : [], revision: 0 }, codec, media);
 }
 
-/** Healthy where a linearizable read is answered. */
+/** Healthy if a linearizable read succeeds. */
 async function storeStatus({ api }: ResourceRequest): Promise<TransientObject> {
   let status = "True";
   let message = "ok";

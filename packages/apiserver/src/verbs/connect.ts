@@ -14,7 +14,7 @@ export type ConnectHandler = (request: ResourceRequest, options: JsonObject) => 
 
 const PORT_MAX = 65_535;
 
-/** `handler`, once admission has let the request through. Throws a 400 for a dry run or bad options. */
+/** Wraps `handler` in admission. Throws a 400 for a dry run or bad options. */
 export function connecting(handler: ConnectHandler): (request: ResourceRequest) => Promise<void> {
   return async (request) => {
     if (request.query.has("dryRun")) throw badRequest("dryRun is not supported");

@@ -1,6 +1,6 @@
 /**
- * serviceaccounts/token: a signed token for an account, bound to a pod, node or secret where the client says
- * so.
+ * serviceaccounts/token (TokenRequest): issues a service account token, optionally bound to a pod, node or
+ * Secret.
  */
 import type { TokenBindings, TokenReference } from "@quorate/auth";
 import { messageOf } from "@quorate/base";
@@ -36,10 +36,13 @@ const TOKEN_REQUEST: GroupVersionKind = {
 const DEFAULT_SECONDS = 3600;
 const SECONDS_MIN = 600;
 const SECONDS_MAX = 2 ** 32;
-/** What kubelets ask for: such tokens live longer than they say, and warn when they are used after that. */
+/**
+ * The lifetime that kubelets request: such tokens are extended, and their use after this time raises a
+ * warning.
+ */
 const WARN_ONLY_SECONDS = 3607;
 
-/** Answers with the request and the token in its status. */
+/** Responds with the request and the token in its status. */
 export async function createToken(request: ResourceRequest): Promise<void> {
   const { api, exchange, namespace, name } = request;
   const { tokens } = api;
@@ -52,7 +55,7 @@ export async function createToken(request: ResourceRequest): Promise<void> {
   const account = (await request.enterStore().get(namespace, name)).decode();
   body.spec ??= {};
   if (!hasField(body.spec, "expirationSeconds")) body.spec["expirationSeconds"] = DEFAULT_SECONDS;
-  // Compat: NodeRestriction compares the audience that a kubelet gives, or gives not, with the pod's.
+  // Compat: NodeRestriction compares the audience that a kubelet requests or omits with the pod's.
   await mutate(request, write, body, undefined);
   fillIn(request, body, account, tokens.audiences);
   requireValid(body);
@@ -116,7 +119,7 @@ function fillIn(
   body.status = { token: "", expirationTimestamp: null };
 }
 
-/** The seconds that the token is to live, which may be fewer than asked for. */
+/** The token's lifetime in seconds, which may be shorter than requested. */
 function shortened({ api, exchange }: ResourceRequest, { spec }: KubernetesObject): number {
   const seconds = numberIn(spec, "expirationSeconds");
   const { maxExpirationSeconds: max = 0 } = api.tokens!.options;

@@ -8,7 +8,9 @@ import { mutate, type WriteKind, writeContext } from "./admit.ts";
 import { readSent } from "./read-sent.ts";
 import { trackUpdate } from "./track-fields.ts";
 
-/** Safety: mutating rules must not take a client's word for these; many leave out what is being deleted. */
+/**
+ * Safety: mutating admission must not see a client's values for these; many rules skip objects being deleted.
+ */
 const SERVER_FIELDS = [
   "uid",
   "creationTimestamp",
@@ -16,7 +18,7 @@ const SERVER_FIELDS = [
   "deletionGracePeriodSeconds",
 ] as const;
 
-/** Answers with a 201 and the object as it is stored. */
+/** Responds with a 201 and the object as it is stored. */
 export async function createObject(request: ResourceRequest): Promise<void> {
   const { api, exchange, codec } = request;
   const media = api.representation.negotiate(exchange, OBJECT_OFFER, codec);

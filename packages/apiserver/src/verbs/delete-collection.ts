@@ -1,11 +1,11 @@
-/** DELETE of a collection: what the selectors choose, object by object. The answer is the list of them. */
+/** DELETE of a collection: what the selectors match, object by object. The response is the list of them. */
 import { parseListOptions } from "../request/list-options.ts";
 import type { ResourceRequest } from "../resource-request.ts";
 import { LIST_OFFER } from "../response/media-type.ts";
 import { type WriteKind, writeContext } from "./admit.ts";
 import { readDeleteOptions } from "./delete.ts";
 
-/** Answers with the list of what was to be deleted; objects that are gone already are no failure. */
+/** Responds with the list of what was to be deleted; objects that are gone already are no failure. */
 export async function deleteCollection(request: ResourceRequest): Promise<void> {
   const { api, exchange, codec } = request;
   const media = api.representation.negotiate(exchange, LIST_OFFER, codec);
@@ -15,7 +15,7 @@ export async function deleteCollection(request: ResourceRequest): Promise<void> 
   const { admit, ...context } = writeContext(request, write);
   const result = await request.enterStore().deleteCollection(list, options, {
     ...context,
-    // Compat: admission sees the options as they were given, without the time that each object gets.
+    // Compat: admission sees the options as they were given, without each object's grace period.
     admit: admit && ((next, current) => admit(next, current)),
   });
   await api.representation.sendList(exchange, result, codec, media);

@@ -25,7 +25,9 @@ import { STATUS_KIND } from "./send-success.ts";
 
 const DELETE_OPTIONS: GroupVersionKind = { group: "meta.k8s.io", version: "v1", kind: "DeleteOptions" };
 
-/** Answers with a Success Status, or with the object where it stays or its kind wants it so. */
+/**
+ * Responds with a Success Status, or with the object if it still exists or its kind returns deleted objects.
+ */
 export async function deleteObject(request: ResourceRequest): Promise<void> {
   const { api, exchange, codec, resource } = request;
   const media = api.representation.negotiate(exchange, OBJECT_OFFER, codec);
@@ -48,7 +50,7 @@ const ORPHANED_PODS =
   "child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to remove " +
   "them or set propagationPolicy=Orphan to suppress this warning";
 
-/** Reads the body, if there is one; says what a client may not expect of them. */
+/** Reads the body, if there is one; warns of surprising defaults. */
 export async function readDeleteOptions(request: ResourceRequest): Promise<ParsedDelete> {
   const parsed = await parseDeleteOptions(request);
   const { group, resource } = request.resource;
@@ -73,7 +75,9 @@ async function parseDeleteOptions(request: ResourceRequest): Promise<ParsedDelet
   return deleteOptionsFromBody(body);
 }
 
-/** Compat: a kind and version of any group are taken, as clients send those of the resource's own group. */
+/**
+ * Compat: a kind and version of any group are accepted, as clients send those of the resource's own group.
+ */
 function parseOptions({ api }: ResourceRequest, body: Body): JsonObject {
   const { bytes, encoding } = body;
   let value: JsonObject;

@@ -1,6 +1,6 @@
 /**
- * The frames of a batch of events as one buffer. Watchers of the same objects that are woken together take
- * the same frames: they share the buffer.
+ * The frames of a batch of events as one buffer. Watchers of the same objects that are woken together get the
+ * same frames: they share the buffer.
  */
 
 interface Joined {
@@ -8,7 +8,7 @@ interface Joined {
   readonly bytes: Buffer;
 }
 
-/** Only the last one: those who share it come one after the other. */
+/** Only the last buffer is cached: the watchers that share it run consecutively. */
 let last: Joined = { frames: [], bytes: Buffer.alloc(0) };
 
 /** `length` is the sum over all frames. The buffer is shared: it must not be changed. */

@@ -4,7 +4,7 @@ import type { ResourceRequest } from "../resource-request.ts";
 import { LIST_OFFER } from "../response/media-type.ts";
 import { STAGE } from "../timing/stage-times.ts";
 
-/** Answers with the list, piece by piece as the client reads. */
+/** Responds with the list, piece by piece as the client reads. */
 export async function listObjects(request: ResourceRequest): Promise<void> {
   const { exchange, codec } = request;
   const { representation } = request.api;

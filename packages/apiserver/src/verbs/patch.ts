@@ -13,7 +13,7 @@ import { mutate, type WriteKind, writeContext } from "./admit.ts";
 import { applyObject } from "./apply.ts";
 import { trackUpdate } from "./track-fields.ts";
 
-/** Answers with the patched object; tries again where somebody else was faster. */
+/** Responds with the patched object; retries on a conflict. */
 export async function patchObject(request: ResourceRequest): Promise<void> {
   const { api, exchange, codec, resource } = request;
   const type = patchTypeOf(exchange.headers["content-type"], codec.kind.patchSchema !== undefined);

@@ -1,6 +1,6 @@
 /**
- * The point in time of a get. `asOf` reads the past, which kube-apiserver shows only through list and watch,
- * so it takes one of these rights on the object's name as well as `get`.
+ * The read options of a get. `asOf` reads the past, which kube-apiserver shows only through list and watch,
+ * so it needs one of these permissions on the object's name as well as `get`.
  */
 import { type AccessAttributes, forbiddenRequest, impersonatedOn, type UserInfo } from "@quorate/auth";
 import { FieldSelector, type StatusError } from "@quorate/object";
@@ -13,7 +13,7 @@ const HINT = "asOf reads earlier revisions, which needs list or watch on this na
 /** Throws a 400 for bad parameters; rejects with a 403 where the user may not read the past. */
 export function readPointOf(request: ResourceRequest): ReadPoint | undefined | Promise<ReadPoint> {
   const point = parseReadPoint(request.query);
-  // A stale read that a test has ordered is not the client's request for the past.
+  // A stale read injected by a test is not the client's request for the past.
   if (point?.resourceVersionMatch !== "Exact" || request.exchange.faults?.asOf !== undefined) return point;
   return requireHistory(request).then(() => point);
 }

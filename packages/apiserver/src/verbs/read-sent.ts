@@ -1,6 +1,4 @@
-/**
- * The body of a create or update: read, decoded, checked and with defaults, in the version of the request.
- */
+/** The body of a create or update: read, decoded, checked and defaulted, in the version of the request. */
 import type { KubernetesObject } from "@quorate/object";
 import { bodyEncoding } from "../body/body-format.ts";
 import { type AcceptedKind, decodeObject, prepareBody } from "../body/decode-object.ts";
@@ -12,11 +10,11 @@ import type { ResourceRequest } from "../resource-request.ts";
 export interface SentObject {
   readonly object: KubernetesObject;
   readonly options: WriteOptions;
-  /** Decodes the same body once more: a write that is tried again must not start from a changed object. */
+  /** Decodes the same body once more: a retried write must not start from a changed object. */
   again(): Promise<KubernetesObject>;
 }
 
-/** `kind` is what the endpoint takes. */
+/** `kind` is what the endpoint accepts. */
 export async function readSent(
   request: ResourceRequest,
   kind: AcceptedKind,

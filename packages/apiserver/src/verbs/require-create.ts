@@ -1,6 +1,6 @@
 /**
- * Who may change an object may not yet make one: an update or apply that creates asks for the verb `create`
- * too.
+ * Permission to update does not include creating: an update or apply that creates also needs the verb
+ * `create`.
  */
 import { forbiddenRequest } from "@quorate/auth";
 import type { ResourceRequest } from "../resource-request.ts";

@@ -31,11 +31,11 @@ import { readSent } from "./read-sent.ts";
 import { otherUid } from "./update.ts";
 
 const SCALE: GroupVersionKind = { group: "autoscaling", version: "v1", kind: "Scale" };
-/** Compat: what a write starts from where a custom resource has no replicas yet. */
+/** Compat: the initial value of a write if a custom resource has no replicas yet. */
 const UNSET_REPLICAS = -(2 ** 31);
 const SCALE_OFFER: Offer = { ...OBJECT_OFFER, forms: ["", "Table"] };
 
-/** Answers with the Scale of an object. */
+/** Responds with the Scale of an object. */
 export async function getScale(request: ResourceRequest): Promise<void> {
   const media = negotiate(request);
   const point = await readPointOf(request);
@@ -43,7 +43,7 @@ export async function getScale(request: ResourceRequest): Promise<void> {
   send(request, scaleOf(request, stored.decode()), media);
 }
 
-/** Makes the wanted Scale of the current one, a copy, with its managed fields. */
+/** Computes the new Scale from a copy of the current one, with its managedFields. */
 type ChangeScale = (scale: KubernetesObject, before: KubernetesObject, now: string) => KubernetesObject;
 
 /** Sets the replicas of an object from a Scale. */
@@ -121,7 +121,7 @@ async function write(
 
 const REPLICAS_PATH = ["spec", "replicas"];
 
-/** What was stored without managed fields gets none from its Scale. */
+/** An object that was stored without managed fields gets none from its Scale. */
 function setOwnership(object: KubernetesObject, scale: KubernetesObject, path: readonly string[]): void {
   const { managedFields: entries } = object.metadata;
   const ofScale = (scale.metadata.managedFields ?? []) as unknown as Ownership;
@@ -139,7 +139,7 @@ function validateScale(request: ResourceRequest, scale: KubernetesObject, before
     throw conflict(request.ref, request.name, otherUid(uid, before.metadata.uid ?? ""));
   }
   const replicas = numberIn(scale.spec, "replicas");
-  // Custom resources are told so by their own rules, which name the field that their definition scales.
+  // Custom resources get this error from their own validation, which names their CRD's specReplicasPath.
   if (replicas >= 0 || request.resource.definedBy !== undefined) return;
   const error = invalid("spec.replicas", replicas, "must be greater than or equal to 0");
   throw invalidObject(SCALE, request.name, [error]);

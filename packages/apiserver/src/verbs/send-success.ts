@@ -1,4 +1,4 @@
-/** The answer of an action that makes no object: a Success Status. */
+/** The response of an action that creates no object: a Success Status. */
 import type { GroupVersionKind, JsonObject } from "@quorate/object";
 import type { ResourceRequest } from "../resource-request.ts";
 import type { MediaType } from "../response/media-type.ts";
@@ -6,7 +6,7 @@ import type { MediaType } from "../response/media-type.ts";
 /** The kind of a Status. */
 export const STATUS_KIND: GroupVersionKind = { group: "", version: "v1", kind: "Status" };
 
-/** 201, as the reference answers a create of a subresource. */
+/** 201, as kube-apiserver responds to a create of a subresource. */
 export function sendSuccess(request: ResourceRequest, media: MediaType): void {
   const body: JsonObject = {
     kind: "Status",

@@ -10,7 +10,7 @@ import { readSent } from "./read-sent.ts";
 import { requireCreate } from "./require-create.ts";
 import { trackUpdate } from "./track-fields.ts";
 
-/** Answers with the object as it is stored: a 201 where it was created, a 200 else. */
+/** Responds with the object as it is stored: a 201 where it was created, a 200 else. */
 export async function updateObject(request: ResourceRequest): Promise<void> {
   const { api, exchange, codec, resource } = request;
   const media = api.representation.negotiate(exchange, OBJECT_OFFER, codec);
@@ -20,7 +20,7 @@ export async function updateObject(request: ResourceRequest): Promise<void> {
     dropRepeatedOwners(exchange, object);
     return object;
   };
-  // The first try uses what was read to check the body; each further one reads it anew.
+  // The first attempt reuses the object decoded for checking the body; each retry decodes it again.
   let unused: KubernetesObject | undefined = bind(sent.object);
   const { dryRun, given } = sent.options;
   const write: WriteKind = { operation: "UPDATE", dryRun, options: given };
@@ -63,7 +63,7 @@ function requireSameUid(
   throw conflict(request.ref, request.name, otherUid(wanted, actual));
 }
 
-/** Why a write that is meant for one object of a name is not applied to another. */
+/** The error for a write whose uid precondition names another object of the same name. */
 export function otherUid(wanted: string, actual: string): string {
   return `Precondition failed: UID in precondition: ${wanted}, UID in object meta: ${actual}`;
 }

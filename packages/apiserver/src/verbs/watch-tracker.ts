@@ -1,6 +1,6 @@
 /**
- * Knows every open watch: asks each for a bookmark once a minute and once more shortly before its end, ends
- * those whose time is over, and all of them when the server stops. One timer for all.
+ * Tracks all open watches with one timer: requests a bookmark from each once a minute and shortly before its
+ * timeout, ends those that have timed out, and ends all on shutdown.
  */
 import type { Clock, Timer } from "@quorate/base";
 
@@ -12,7 +12,7 @@ const LAST_BOOKMARK_MS = 2_000;
 /** A watch as the tracker sees it. */
 export interface TrackedWatch {
   requestBookmark(): void;
-  /** Closes the stream in good order: clients watch again from where they are. */
+  /** Closes the stream cleanly: clients resume from their last resourceVersion. */
   end(): void;
 }
 

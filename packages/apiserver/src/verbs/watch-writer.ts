@@ -1,6 +1,6 @@
 /**
- * One open watch: pulls events from its cursor as fast as its client reads, and not a moment faster. Nothing
- * is queued for a slow client: it stalls where it is, and costs the others nothing.
+ * One open watch: pulls events from its cursor as fast as its client reads, and no faster. Nothing is queued
+ * for a slow client: it stalls where it is, and costs the others nothing.
  */
 
 import type { AnswerSink } from "@quorate/http2";
@@ -16,13 +16,13 @@ const JOINED_BYTES_MAX = 128 * 1024;
 /** The encoded form of an event, shared between watchers wherever it can be. */
 export type FrameEncoder = (event: WatchEvent) => Buffer;
 
-/** Who is told what a stream sends and when it is over. */
+/** Is notified of what a stream sends and when it ends. */
 export interface WatchObserver {
   sent(events: number, bytes: number): void;
-  /** Once: everything that there was when the watch began has been sent. */
+  /** Called once, when the initial events have been sent. */
   caughtUp(): void;
   closed(): void;
-  /** Instead of `closed`: an event could not be sent, and the answer is to be broken off. */
+  /** Instead of `closed`: an event could not be sent, and the response must be aborted. */
   failed(error: unknown): void;
 }
 
@@ -60,7 +60,7 @@ export class WatchWriter implements TrackedWatch {
     this.#sink.end();
   }
 
-  /** Safety: called by events of the cache and of the connection, where nobody would catch an error. */
+  /** Safety: called by events of the cache and of the connection, where nothing would catch an error. */
   readonly #pump = (): void => {
     try {
       this.#sendReady();
@@ -86,7 +86,7 @@ export class WatchWriter implements TrackedWatch {
         if (isLast) this.end();
       }
       if (!goesOn) return;
-      // Fewer than asked for: there is no more now, or the watch calls back in a moment.
+      // Fewer than requested: there are no more now, or the watch calls back in a moment.
       if (count < BATCH_EVENTS_MAX) {
         if (!this.#isCaughtUp) this.#observer.caughtUp();
         this.#isCaughtUp = true;

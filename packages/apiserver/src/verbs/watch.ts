@@ -9,7 +9,7 @@ import { type FrameEncoder, type WatchObserver, WatchWriter } from "./watch-writ
 
 const FRAME_LENGTH_BYTES = 4;
 
-/** Answers with events until the watch ends; resolves then. */
+/** Responds with events until the watch ends; resolves then. */
 export async function watchObjects(request: ResourceRequest): Promise<void> {
   const { api, exchange, codec } = request;
   const { representation } = api;
@@ -52,7 +52,7 @@ export async function watchObjects(request: ResourceRequest): Promise<void> {
   });
 }
 
-/** Bound: a client that takes its time with what a watch begins with keeps no seats from others for long. */
+/** Bound: a client that reads its initial events slowly does not hold APF seats for long. */
 function letOthersIn({ api, exchange: { ticket } }: ResourceRequest): void {
   if (ticket?.request.state !== "running") return;
   api.clock.setTimer(api.limits.requestTimeoutMs, () => ticket.end(true));
@@ -63,12 +63,12 @@ function contentTypeOf({ encoding }: MediaType): string {
   return encoding === "json" ? type : `${type};stream=watch`;
 }
 
-/** Messages have an end of their own: a protobuf frame needs no length before it. */
+/** WebSocket messages are delimited, so a protobuf frame needs no length prefix. */
 function messageEncoder(frame: FrameEncoder, { encoding }: MediaType): FrameEncoder {
   return encoding === "json" ? frame : (event) => frame(event).subarray(FRAME_LENGTH_BYTES);
 }
 
-/** Without a word of the client, watches end at different times so that they don't come back together. */
+/** Without timeoutSeconds, the timeout is jittered so that watches don't all reconnect together. */
 function lifeMs({ api }: ResourceRequest, timeoutSeconds: number | undefined): number {
   if (timeoutSeconds !== undefined) return timeoutSeconds * 1000;
   return api.limits.minRequestTimeoutSeconds * 1000 * (1 + api.random.next());

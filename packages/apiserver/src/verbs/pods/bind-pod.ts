@@ -1,6 +1,6 @@
 /**
- * pods/binding and the legacy bindings resource: the scheduler's word on where a pod runs. Once bound, always
- * bound.
+ * pods/binding and the legacy bindings resource: the scheduler assigns a pod to a node. A binding is
+ * permanent.
  */
 import {
   badRequest,
@@ -55,7 +55,7 @@ export async function bindPod(request: ResourceRequest): Promise<void> {
   sendSuccess(request, media);
 }
 
-/** Compat: the reference answers what is wrong with a target as an unclassified 500. */
+/** Compat: kube-apiserver reports an invalid target as an unclassified 500. */
 function requireTarget(binding: KubernetesObject): void {
   const target = objectIn(binding, "target");
   const kind = stringIn(target, "kind");

@@ -1,4 +1,4 @@
-/** Which budgets protect a pod, and taking one disruption from a budget. */
+/** Finds a pod's PodDisruptionBudgets, and decrements their allowed disruptions. */
 import {
   forbiddenAccess,
   formatTime,
@@ -35,7 +35,7 @@ export async function budgetsOf(stores: ObjectStores, pod: KubernetesObject): Pr
     });
 }
 
-/** Whether a pod that is not ready may go without counting as a disruption. */
+/** Whether a pod that is not ready may be evicted without counting as a disruption. */
 export function letsUnhealthyGo(budget: KubernetesObject, isReady: boolean): boolean {
   if (isReady) return false;
   if (stringIn(budget.spec, "unhealthyPodEvictionPolicy") === "AlwaysAllow") return true;

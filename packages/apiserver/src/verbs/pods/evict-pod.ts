@@ -1,7 +1,7 @@
 /**
- * pods/eviction: a deletion that disruption budgets may refuse. Pods that do not run are let go at once, the
- * others only where their budget allows one more disruption; what is taken from it is written down before the
- * pod goes.
+ * pods/eviction: a deletion that PodDisruptionBudgets may deny. Pods that are not running are deleted at
+ * once, the others only if their budget allows another disruption. The budget is decremented before the pod
+ * is deleted.
  */
 import {
   badRequest,
@@ -31,7 +31,7 @@ const EVICTION: AcceptedKind = {
   kind: "Eviction",
   olderVersions: ["v1beta1"],
 };
-/** Bound: tries against others who write to a pending pod. */
+/** Bound: attempts on conflicts with concurrent writes to a pending pod. */
 const TRIES_MAX = 20;
 
 interface Eviction {
@@ -41,7 +41,7 @@ interface Eviction {
   readonly dryRun: boolean;
 }
 
-/** Deletes the pod, or answers with a 429 where its budget says no. */
+/** Deletes the pod, or responds with a 429 if its budget denies it. */
 export async function evictPod(request: ResourceRequest): Promise<void> {
   const { api, exchange } = request;
   const media = api.representation.negotiate(exchange, PLAIN_OFFER);
@@ -67,7 +67,7 @@ async function evict(eviction: Eviction, tries = 1): Promise<void> {
   const { request, pods } = eviction;
   const pod = (await pods.get(request.namespace, request.name)).decode();
   if (isBeyondBudgets(pod)) {
-    // A pending pod may become healthy meanwhile, one that is over can't.
+    // A pending pod may become healthy meanwhile, a terminated one can't.
     const isOver = phaseOf(pod) !== "Pending" || pod.metadata.deletionTimestamp !== undefined;
     return remove(eviction, isOver ? undefined : pod.metadata.resourceVersion).catch((error: unknown) => {
       if (tries >= TRIES_MAX || !isOvertaken(eviction, error)) throw error;
@@ -101,12 +101,12 @@ async function removeUnhealthy(
   }
 }
 
-/** Whether the pod has changed meanwhile, and the client has not insisted on a version. */
+/** Whether the pod has changed meanwhile, and the client gave no resourceVersion precondition. */
 function isOvertaken({ options }: Eviction, error: unknown): boolean {
   return error instanceof StatusError && error.status.code === 409 && !options.preconditions?.resourceVersion;
 }
 
-/** Writes down why, then deletes. */
+/** Sets the DisruptionTarget condition, then deletes. */
 async function remove(eviction: Eviction, resourceVersion: string | undefined): Promise<void> {
   const { request, pods, options, dryRun } = eviction;
   const { api, namespace, name } = request;
@@ -115,7 +115,7 @@ async function remove(eviction: Eviction, resourceVersion: string | undefined): 
   if (!dryRun) {
     const change = (pod: KubernetesObject | undefined): KubernetesObject => {
       const { metadata } = pod!;
-      // Safety: another pod of the name must not be marked; the deletion below refuses.
+      // Safety: another pod of the name must not be marked; the deletion below rejects.
       if (preconditions.uid !== undefined && preconditions.uid !== metadata.uid) return pod!;
       if (preconditions.resourceVersion) metadata.resourceVersion = preconditions.resourceVersion;
       const status = pod!.status ?? {};

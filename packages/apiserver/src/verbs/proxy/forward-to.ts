@@ -1,4 +1,4 @@
-/** Forwards a request for a proxy subresource to the server that it means. */
+/** Forwards a request for a proxy subresource to its backend. */
 
 import type { JsonObject } from "@quorate/object";
 import { hostPort } from "@quorate/webhook";

@@ -5,7 +5,7 @@
  */
 import { badRequest } from "@quorate/object";
 
-/** `name`, `name:port` or `scheme:name:port`; what is not said is "". */
+/** `name`, `name:port` or `scheme:name:port`; absent parts are "". */
 export interface ProxiedName {
   readonly scheme: "" | "http" | "https";
   readonly name: string;
@@ -13,7 +13,7 @@ export interface ProxiedName {
   readonly port: string;
 }
 
-/** Throws a 400 where the name has another form; `kind` is for its text. */
+/** Throws a 400 where the name has another form; `kind` is for its message. */
 export function proxiedName(text: string, kind: string): ProxiedName {
   const parts = text.split(":");
   const [scheme, name, port] = parts.length === 3 ? parts : ["", ...parts, ""];

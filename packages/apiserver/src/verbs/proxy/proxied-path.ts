@@ -1,5 +1,5 @@
 /**
- * The path behind `/proxy`. Dot segments and empty segments are resolved before admission sees it, as
+ * The path after `/proxy`. Dot segments and empty segments are resolved before admission sees it, as
  * kube-apiserver resolves them before it forwards: what a policy allows is what the backend gets.
  *
  *   /api/v1/namespaces/a/pods/web/proxy/b/../../c%20d/?e  ->  admitted "/c d/", forwarded "/c%20d/?e"

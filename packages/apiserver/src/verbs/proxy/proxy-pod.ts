@@ -26,7 +26,7 @@ export async function proxyPod(request: ResourceRequest, options: JsonObject): P
   await forwardTo(request, options, { scheme, host, port: portOf(pod, port) ?? PORTS[scheme] });
 }
 
-/** The port that was asked for by number or name, or the first that a container has. */
+/** The port requested by number or name, or else the first container port. */
 function portOf(pod: KubernetesObject, asked: string): number | undefined {
   if (/^\d{1,5}$/.test(asked)) return Number(asked);
   const ports = objectsIn(pod.spec, "containers").flatMap((container) => objectsIn(container, "ports"));

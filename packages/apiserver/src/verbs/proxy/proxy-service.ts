@@ -16,7 +16,7 @@ import { forwardTo } from "./forward-to.ts";
 import { addressesOf } from "./pod-addresses.ts";
 import { proxiedName } from "./proxied-name.ts";
 
-/** Throws a 503 where the service has no such port, or nobody ready behind it. */
+/** Throws a 503 where the service has no such port, or no ready endpoints. */
 export async function proxyService(request: ResourceRequest, options: JsonObject): Promise<void> {
   const { api, namespace } = request;
   const { scheme, name, port } = proxiedName(request.name, "service");
@@ -28,7 +28,7 @@ export async function proxyService(request: ResourceRequest, options: JsonObject
   throw serviceUnavailable(`no endpoints available for service "${name}"`);
 }
 
-/** A port is asked for by its name, or by the number that the service has for it. */
+/** A port is requested by its name or by the Service's port number. */
 function portName(service: KubernetesObject, asked: string): string {
   if (!/^\d+$/.test(asked)) return asked;
   const found = objectsIn(service.spec, "ports").find((port) => numberIn(port, "port") === Number(asked));
@@ -37,7 +37,7 @@ function portName(service: KubernetesObject, asked: string): string {
   throw serviceUnavailable(`no service port ${Number(asked)} found for service "${name}"`);
 }
 
-/** Whoever may write endpoints must not reach more than pods through them. */
+/** Permission to write endpoints must not give access to anything but pods. */
 async function isPods(
   { api, namespace }: ResourceRequest,
   { host, target }: ServiceEndpoint,

@@ -1,4 +1,4 @@
-/** The reviews of authorization.k8s.io: may this user (the caller, or somebody named) do that? */
+/** The access reviews of authorization.k8s.io: SubjectAccessReview and its variants. */
 import type { AccessAttributes, UserInfo } from "@quorate/auth";
 import {
   badRequest,
@@ -18,19 +18,19 @@ import { readReviewSelector } from "./review-selector.ts";
 
 const ONE_OF = "exactly one of nonResourceAttributes or resourceAttributes must be specified";
 
-/** Whether the caller may. */
+/** Checks the caller's own access. */
 export function selfSubjectAccessReview(request: ResourceRequest): Promise<void> {
   return answerReview(request, (review) => decide(request, review, request.user, specErrors(review)));
 }
 
-/** Whether somebody named in the review may. */
+/** Checks the access of the user named in the review. */
 export function subjectAccessReview(request: ResourceRequest): Promise<void> {
   return answerReview(request, (review) => {
     return decide(request, review, subjectOf(review), [...specErrors(review), ...subjectErrors(review)]);
   });
 }
 
-/** Whether somebody named in the review may, in the namespace of the path alone. */
+/** Checks the access of the user named in the review, only in the path's namespace. */
 export function localSubjectAccessReview(request: ResourceRequest): Promise<void> {
   return answerReview(request, (review) => {
     const errors = [...specErrors(review), ...subjectErrors(review)];
@@ -52,7 +52,7 @@ export function selfSubjectRulesReview(request: ResourceRequest): Promise<void> 
     const namespace = stringIn(review.spec, "namespace");
     if (namespace === "") throw badRequest("no namespace on request");
     const rules = await request.api.authorizer.rulesOf(request.user, namespace);
-    // Compat: the reference answers without the question.
+    // Compat: kube-apiserver's response omits the spec.
     review.spec = {};
     review.metadata = {};
     review.status = {
@@ -79,7 +79,7 @@ async function decide(
     ...labels.errors,
     ...metadataErrors(review, request.namespace !== ""),
   ];
-  // Compat: the reference's error names no kind here.
+  // Compat: kube-apiserver's error names no kind here.
   if (errors.length > 0) throw invalidObject({ group: "authorization.k8s.io", kind: "" }, "", errors);
   const wanted = { ...attributesOf(review), fieldSelector: fields.text, labelSelector: labels.text };
   const answer = await request.api.authorizer.authorize(user, wanted);
@@ -92,7 +92,7 @@ async function decide(
   };
 }
 
-/** Nothing is kept under a name. */
+/** Reviews are not stored, so they may not have a name. */
 function metadataErrors({ metadata }: KubernetesObject, isNamespaced: boolean): FieldError[] {
   const { managedFields, namespace, ...rest } = metadata;
   // Clients in Go send a creationTimestamp of null.

@@ -5,7 +5,7 @@ import { PLAIN_OFFER } from "../../response/media-type.ts";
 import { admissionRequest, mutate, type WriteKind } from "../admit.ts";
 import { readSent } from "../read-sent.ts";
 
-/** `fill` sets the review's status, or throws where the review makes no sense. */
+/** `fill` sets the review's status, or throws if the review is invalid. */
 export async function answerReview(
   request: ResourceRequest,
   fill: (review: KubernetesObject) => void | Promise<void>,

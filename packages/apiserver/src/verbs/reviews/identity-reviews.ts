@@ -1,4 +1,4 @@
-/** The reviews of authentication.k8s.io: who am I, and whose token is this? */
+/** The reviews of authentication.k8s.io: SelfSubjectReview and TokenReview. */
 import { AuthenticationError, UNKNOWN_TOKEN, userInfoJson } from "@quorate/auth";
 import { badRequest, formatTime, type JsonObject, stringIn, stringsIn } from "@quorate/object";
 import type { ResourceRequest } from "../../resource-request.ts";
@@ -9,14 +9,14 @@ const UNKNOWN = "invalid bearer token";
 /** Who the caller is. */
 export function selfSubjectReview(request: ResourceRequest): Promise<void> {
   return answerReview(request, (review) => {
-    // Compat: the reference answers with a review of its own.
+    // Compat: kube-apiserver responds with a review of its own.
     review.metadata = {};
     review.metadata.creationTimestamp = formatTime(request.api.clock.wallMs());
     review.status = { userInfo: userInfoJson(request.user) as JsonObject };
   });
 }
 
-/** The token is shown to the same authenticators that look at requests, and to no certificate. */
+/** The token goes to the same authenticators as a request's, without any certificate. */
 export function tokenReview(request: ResourceRequest): Promise<void> {
   return answerReview(request, async (review) => {
     const token = stringIn(review.spec, "token");

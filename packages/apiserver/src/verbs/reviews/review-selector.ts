@@ -1,6 +1,6 @@
 /**
- * A selector of an access review, as a request would carry it. What can't be said so is left out, which only
- * widens the question.
+ * A selector of an access review, as a request would carry it. Terms that can't be expressed are dropped,
+ * which only widens the check.
  *
  * Safety: aggregated servers pass on their clients' keys and values; none may become a term of its own.
  */
