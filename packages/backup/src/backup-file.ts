@@ -1,6 +1,6 @@
 /**
- * Backups as files: written whole or not at all; read, whether etcd or we have written them, with their
- * checksum verified before the last record is out.
+ * Backup files, written atomically. Reads etcd's format and ours, and verifies the checksum before yielding
+ * the last record.
  */
 import { type FileHandle, open, rename, rm, stat } from "node:fs/promises";
 import { dirname } from "node:path";
@@ -14,23 +14,23 @@ import { readQuorateFile } from "./migrations/quorate-file.ts";
 /** What a backup holds. */
 export interface BackupSummary {
   readonly path: string;
-  /** Whose format it is in: etcd's database, or the one that 0.1.0 wrote. */
+  /** etcd's database format, or the one that 0.1.0 wrote. */
   readonly format: "etcd" | "quorate";
-  /** Of etcd's format the one that etcdutl finds. */
+  /** For etcd's format, the hash that etcdutl reports. */
   readonly hash: string;
   readonly revision: number;
-  /** Records of all revisions that are kept. */
+  /** Records of all retained revisions. */
   readonly records: number;
-  /** Keys that exist at the newest. */
+  /** Keys that exist at the newest revision. */
   readonly keys: number;
-  /** etcd's version that the layout is of, where it is told. */
+  /** etcd's storage version, if recorded. */
   readonly version?: string;
   readonly appliedIndex: number;
   readonly appliedTerm: number;
   readonly bytes: number;
 }
 
-/** Writes a backup beside its place, then renames it there; resolves with its size once that is durable. */
+/** Writes a backup to a temporary file and renames it; resolves with its size once that is durable. */
 export async function writeBackupFile(path: string, bytes: AsyncIterable<Uint8Array>): Promise<number> {
   const part = `${path}.part`;
   let written = 0;
@@ -55,7 +55,7 @@ export async function writeBackupFile(path: string, bytes: AsyncIterable<Uint8Ar
   }
 }
 
-/** All of it: a nearly full disk may take only a part of one write. */
+/** Retries short writes, which a nearly full disk may cause. */
 async function writeAll(file: FileHandle, bytes: Uint8Array): Promise<void> {
   for (let at = 0; at < bytes.length; ) {
     const { bytesWritten } = await file.write(bytes, at, bytes.length - at);
@@ -65,13 +65,13 @@ async function writeAll(file: FileHandle, bytes: Uint8Array): Promise<void> {
 
 /** How a backup is read. */
 export interface ReadOptions {
-  /** Takes a database that was copied from etcd's data directory, which has no checksum behind it. */
+  /** Accepts a database that was copied from etcd's data directory, which has no trailing checksum. */
   readonly skipHashCheck?: boolean;
 }
 
 /**
- * The records that a backup holds, of whichever format. Rejects with BACKUP_DAMAGED, naming the file, where
- * it is not whole; what was given out before counts for nothing then.
+ * The records of a backup in either format. Rejects with BACKUP_DAMAGED, naming the file, if it is damaged;
+ * the records yielded before must then be discarded.
  */
 export async function* readBackupFile(path: string, options: ReadOptions = {}): BackupContent {
   try {

@@ -1,6 +1,6 @@
 /**
- * Entries of etcd's log as entries of ours, at the same places: a killed etcd has not applied its last ones,
- * and who goes on as its member commits and applies them as that would have.
+ * Converts entries of etcd's Raft log to ours, at the same indexes. A killed etcd has not applied its last
+ * entries; the member that replaces it commits and applies them as etcd would have.
  */
 import { CodedError, messageOf } from "@quorate/base";
 import { raftRequest } from "@quorate/etcd-api";
@@ -19,7 +19,7 @@ export interface CarriedEntry {
 const REQUEST = 0;
 const NOTHING = Buffer.alloc(0);
 
-/** What a member had better let etcd finish itself. */
+/** The error for entries that etcd must apply itself before the migration. */
 export function cannotTakeOver(why: string): CodedError<"CANNOT_TAKE_OVER"> {
   const message =
     `${why}: start and stop that etcd once more, or save a snapshot of its cluster and make one of ours by ` +
@@ -28,9 +28,9 @@ export function cannotTakeOver(why: string): CodedError<"CANNOT_TAKE_OVER"> {
 }
 
 /**
- * The entries in our form; `hasAlarm`: whether an alarm stood before them. Throws CANNOT_TAKE_OVER for
- * changes of members, of users and of what a later etcd knows, and where etcd may have refused writes for an
- * alarm, which it does by other rules.
+ * The converted entries; `hasAlarm`: whether an alarm was active before them. Throws CANNOT_TAKE_OVER for
+ * membership changes, auth changes and requests of a later etcd, and where an alarm may have made etcd reject
+ * writes, since its rules for that differ.
  */
 export function carryEntries(entries: readonly EtcdEntry[], hasAlarm: boolean): readonly CarriedEntry[] {
   let isAlarmed = hasAlarm;
@@ -38,7 +38,7 @@ export function carryEntries(entries: readonly EtcdEntry[], hasAlarm: boolean): 
     const command = commandOf(entry);
     if (command?.op === "alarm") isAlarmed = true;
     else if (command && isAlarmed) {
-      throw cannotTakeOver(`an alarm stands, and etcd has not applied entry ${entry.index} of its log`);
+      throw cannotTakeOver(`an alarm is active, and etcd has not applied entry ${entry.index} of its log`);
     }
     const { index, term } = entry;
     return { index, term, type: "normal", data: command ? proposalOf(index, command) : NOTHING };
@@ -54,7 +54,7 @@ function commandOf({ index, type, data }: EtcdEntry): Command | undefined {
   }
 }
 
-/** Made by no member: nobody waits for the answer. */
+/** Proposed by no member: nobody waits for the response. */
 function proposalOf(index: number, command: Command): Buffer {
   return Buffer.from(encodeProposals([{ origin: 0n, counter: index, command: encodeCommand(command) }]));
 }

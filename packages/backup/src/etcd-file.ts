@@ -1,6 +1,6 @@
 /**
- * A snapshot that etcd has saved, or that we have in its format, as records of our state. Its SHA-256 is
- * checked before the first of them is out; a database that was copied from a data directory has none.
+ * Reads a snapshot in etcd's format as records of our state. Its SHA-256 is verified before the first record
+ * is yielded; a database that was copied from a data directory has none.
  */
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
@@ -18,7 +18,7 @@ export interface BackupTraits {
   readonly version?: string;
 }
 
-/** Records page by page, then what they add up to. */
+/** Yields pages of records, then returns the summary. */
 export type BackupContent = AsyncGenerator<readonly RecordBytes[], BackupTraits>;
 
 const BLOCK = 512;
@@ -54,9 +54,7 @@ function hex(hash: number): string {
   return hash.toString(16).padStart(8, "0");
 }
 
-/**
- * Compat: a file whose length is a multiple of 512 and 32 more has a checksum, as etcdutl tells them apart.
- */
+/** Compat: as in etcdutl, a file has a checksum if its length is 32 more than a multiple of 512. */
 async function checkDigest(path: string): Promise<void> {
   const { size } = await stat(path);
   if (size % BLOCK !== DIGEST_BYTES) {

@@ -1,6 +1,6 @@
 /**
- * Looks through the write-ahead log of a stopped etcd: whose it is, how far it reaches, what was voted, and
- * which entries its database may not have yet.
+ * Reads the WAL of a stopped etcd: its member and cluster IDs, last index and hard state, and the entries
+ * that its database may not have yet.
  *
  *   file    frames, then zeroes
  *   frame   length:u64 (its top byte is 0x80 and the bytes of padding), record, padding
@@ -14,28 +14,28 @@ import { CodedError, crc32c, crc32cOf } from "@quorate/base";
 import { messageFields } from "@quorate/etcd-api";
 import { isEtcdLogFile } from "./etcd-traces.ts";
 
-/** An entry as etcd keeps it. */
+/** An entry of etcd's WAL. */
 export interface EtcdEntry {
   readonly index: number;
   readonly term: number;
-  /** 0: a request; others change the members. */
+  /** 0: a normal entry; others are configuration changes. */
   readonly type: number;
   readonly data: Buffer;
 }
 
-/** What the log says. */
+/** The content of the WAL. */
 export interface EtcdLog {
   readonly memberId: bigint;
   readonly clusterId: bigint;
-  /** Index of the last entry, or of the snapshot behind which there is none. */
+  /** The index of the last entry, or of the snapshot if no entry follows it. */
   readonly lastIndex: number;
   readonly term: number;
   readonly vote: bigint;
   /** Entries up to here are known to be committed. */
   readonly commit: number;
-  /** Those behind the index that was asked for, in order. */
+  /** The entries after the requested index, in order. */
   readonly entries: readonly EtcdEntry[];
-  /** Of the entry at the index that was asked for; 0 where the log does not have it. */
+  /** The term of the entry at the requested index; 0 if the log does not have it. */
   readonly termBefore: number;
 }
 
@@ -46,7 +46,7 @@ const RECORD = { metadata: 1n, entry: 2n, hardState: 3n, crc: 4n, snapshot: 5n }
 const LENGTH_BYTES = 8;
 
 /**
- * Reads all files of the folder, one after the other, and keeps the entries behind `after`. Throws
+ * Reads all files of the folder, one after the other, and keeps the entries after `after`. Throws
  * ETCD_LOG_DAMAGED naming the file.
  */
 export async function readEtcdLog(folder: string, after: number): Promise<EtcdLog> {
@@ -99,14 +99,14 @@ function note(log: Draft, after: number, type: bigint, data: Buffer): void {
   }
 }
 
-/** An entry at an index that is there already replaces it and all behind it. */
+/** An entry at an existing index replaces that entry and all later ones. */
 function noteEntry(log: Draft, after: number, fields: Fields): void {
   const [index, term] = [Number(numberField(fields, 3)), Number(numberField(fields, 2))];
   log.lastIndex = index;
   if (index === after) log.termBefore = term;
   while (log.entries.length > 0 && log.entries.at(-1)!.index >= index) log.entries.pop();
   if (index <= after) return;
-  // The file that it lies in is not kept.
+  // Do not retain the buffer of the whole file.
   const data = Buffer.from(bytesField(fields, 4));
   log.entries.push({ index, term, type: Number(numberField(fields, 1)), data });
 }
@@ -118,8 +118,8 @@ interface LogFile {
 }
 
 /**
- * Visits the records of a file and answers with the checksum that the next one goes on from. What a crash
- * has cut short at the end of the last file was never acknowledged.
+ * Visits the records of a file and returns the checksum that the next file continues from. A torn write at
+ * the end of the last file was never acknowledged.
  */
 function readLogFile(
   { file, path, isLast }: LogFile,
@@ -139,7 +139,7 @@ function readLogFile(
     }
     const next = checked(file.subarray(begin, end), crc);
     if (!next) {
-      // Safety: only what can't be right is looked at for missing sectors, since a value may hold zeroes too.
+      // Safety: only an invalid record is checked for missing sectors, since a value may hold zeroes too.
       if (isLast && isTorn(file.subarray(begin, at), begin)) return crc;
       throw damaged(path);
     }
@@ -149,7 +149,7 @@ function readLogFile(
   return crc;
 }
 
-/** A record that fits on the checksum before it; undefined where it is not whole. */
+/** The record if it continues the checksum chain; undefined if it is damaged. */
 function checked(
   record: Buffer,
   before: number,
@@ -166,7 +166,7 @@ function checked(
   return said === crc ? { type, data, crc } : undefined;
 }
 
-/** Compat: as etcd tells a torn write, by a sector of it that holds nothing but zeroes. */
+/** Compat: like etcd, detects a torn write by a sector that holds only zeroes. */
 function isTorn(record: Buffer, offset: number): boolean {
   const sector = 512;
   for (let at = 0; at < record.length; ) {

@@ -1,4 +1,4 @@
-/** The members that an etcd database names. */
+/** Reads the membership from an etcd database. */
 import { parseJsonInt64 } from "@quorate/base";
 import type { BoltFile } from "@quorate/disk";
 import { EMPTY_CONF, type MemberAttributes, MemberBook } from "@quorate/replica";
@@ -13,8 +13,8 @@ interface MemberJson {
 }
 
 /**
- * Compat: the database's own configuration is not looked at, since after a restore it is that of the cluster
- * before. Rejects with BACKUP_DAMAGED.
+ * Compat: the database's conf state is ignored, since after a restore it is the previous cluster's. Rejects
+ * with BACKUP_DAMAGED.
  */
 export async function readEtcdMembers(file: BoltFile): Promise<MemberBook> {
   const members: (MemberAttributes & { readonly isLearner: boolean })[] = [];
@@ -38,7 +38,7 @@ function memberOf(text: string): MemberAttributes & { readonly isLearner: boolea
       return { id: BigInt(id), name: name ?? "", ...urls, isLearner: isLearner === true };
     }
   } catch {
-    // Said below.
+    // Reported below.
   }
   throw backupDamaged(`it describes a member as ${JSON.stringify(text)}`);
 }

@@ -1,6 +1,6 @@
 /**
- * The records of our state that an etcd database stands for, bucket by bucket. Its members are told apart
- * (etcd-members.ts), and its versions say nothing here.
+ * Converts an etcd database to records of our state, bucket by bucket. Its membership is read separately
+ * (etcd-members.ts), and its versions are not carried over.
  */
 import type { BoltEntry } from "@quorate/disk";
 import { messageCodec } from "@quorate/etcd-api";
@@ -28,13 +28,13 @@ const alarms = messageCodec("etcdserverpb.AlarmMember");
 const users = messageCodec("authpb.User");
 const roles = messageCodec("authpb.Role");
 
-/** Looks at each entry once; the marks are known when all were seen. */
+/** Visits each entry once; the revision marks are known after the last. */
 export class EtcdRecords {
   readonly #meta = new Map<string, Buffer>();
   readonly #auth = new Map<string, Buffer>();
   #revision = 1;
 
-  /** etcd's version that the database's layout is of; undefined before 3.6. */
+  /** The database's storage version; undefined before etcd 3.6. */
   get storageVersion(): string | undefined {
     return this.#meta.get(META.storageVersion)?.toString();
   }
@@ -99,7 +99,7 @@ export class EtcdRecords {
     const { main, sub, isTombstone } = parseRevision(bytes);
     this.#revision = Math.max(this.#revision, main);
     const kv = decoded("a key", () => keyValues.decode(value));
-    // Compat: etcdutl moves a revision on by an empty record.
+    // Compat: etcdutl bumps the revision with an empty record.
     if (kv.key.length === 0) return undefined;
     const { key, create_revision: createRevision, version, lease } = kv;
     const record = { key, value: kv.value, createRevision, modRevision: main, version, lease };

@@ -1,6 +1,6 @@
 /**
- * What etcd keeps where in its database: buckets, keys and values. `etcd-snapshot.ts` writes a state so,
- * `etcd-records.ts` reads one.
+ * The schema of etcd's bbolt database: buckets, keys and values. `etcd-snapshot.ts` writes it,
+ * `etcd-records.ts` reads it.
  *
  *   key        main:u64 '_' sub:u64 ['t' for a tombstone], big-endian   -> mvccpb.KeyValue
  *   lease      id:u64, big-endian                                        -> leasepb.Lease
@@ -50,7 +50,7 @@ const REVISION_BYTES = 17;
 const UNDERSCORE = 0x5f;
 const TOMBSTONE_MARK = 0x74;
 
-/** A position in the history as etcd writes it. */
+/** Encodes a revision as etcd does. */
 export function revisionBytes(main: number, sub: number, isTombstone = false): Buffer {
   const bytes = Buffer.allocUnsafe(isTombstone ? REVISION_BYTES + 1 : REVISION_BYTES);
   writeUint64(bytes, main, 0);
@@ -60,7 +60,7 @@ export function revisionBytes(main: number, sub: number, isTombstone = false): B
   return bytes;
 }
 
-/** The position that `revisionBytes` wrote. Throws BACKUP_DAMAGED on anything else. */
+/** The inverse of `revisionBytes`. Throws BACKUP_DAMAGED on anything else. */
 export function parseRevision(bytes: Buffer): { main: number; sub: number; isTombstone: boolean } {
   const isTombstone = bytes.length === REVISION_BYTES + 1 && bytes[REVISION_BYTES] === TOMBSTONE_MARK;
   if ((bytes.length !== REVISION_BYTES && !isTombstone) || bytes[8] !== UNDERSCORE) {
@@ -71,7 +71,7 @@ export function parseRevision(bytes: Buffer): { main: number; sub: number; isTom
   throw backupDamaged(`${bytes.toString("hex")} is no revision`);
 }
 
-/** A backup that must not be used, and why. */
+/** The error for an unusable backup. */
 export function backupDamaged(why: string): CodedError<"BACKUP_DAMAGED"> {
   return new CodedError("BACKUP_DAMAGED", `the backup can't be used: ${why}`);
 }

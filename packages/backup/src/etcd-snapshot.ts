@@ -1,9 +1,9 @@
 /**
- * The applied state as the file that `etcdctl snapshot save` keeps: etcd's own database and a SHA-256 behind
- * it. The history is walked twice as of one moment, see `writeBolt`, so neither memory nor disk has to hold
- * it a second time.
+ * Writes the applied state in the format of `etcdctl snapshot save`: a bbolt database followed by its
+ * SHA-256. The frozen history is read twice (see `writeBolt`), so neither memory nor disk holds a second
+ * copy.
  *
- * Compat: a revision that moved on without a write (a restored cluster's) is told by an empty record, as
+ * Compat: a revision that was bumped without a write (after a restore) is encoded as an empty record, as
  * etcdutl does.
  */
 import { createHash } from "node:crypto";
@@ -25,7 +25,7 @@ import {
 import { MemberBook } from "@quorate/replica";
 import { ALARM_TYPES, AUTH, BUCKET, META, PERMISSION_TYPES, revisionBytes } from "./etcd-schema.ts";
 
-/** A backup on its way: its length and its bytes. */
+/** A streamed backup: its length and its bytes. */
 export interface StateFile {
   readonly bytes: number;
   readonly chunks: AsyncIterable<Uint8Array>;
@@ -43,7 +43,7 @@ interface Walk {
 
 const PAGE_SIZE = 1_000;
 const DIGEST_BYTES = 32;
-/** Compat: 3.7 has the layout of 3.6 and opens both, while 3.6 refuses a database that says 3.7. */
+/** Compat: 3.7 has the layout of 3.6 and opens both, while 3.6 rejects a database marked 3.7. */
 const STORAGE_VERSION = "3.6.0";
 const NOTHING = Buffer.alloc(0);
 
@@ -54,7 +54,7 @@ const roles = messageCodec("authpb.Role");
 const alarms = messageCodec("etcdserverpb.AlarmMember");
 
 /**
- * The state that `history` has frozen; it is released when the chunks have been read or left. Rejects,
+ * The state that `history` has frozen; it is released when the chunks have been read or abandoned. Rejects,
  * or the chunks do before their checksum, with STATE_DAMAGED.
  */
 export async function etcdSnapshot(history: FrozenHistory, version = STORAGE_VERSION): Promise<StateFile> {
@@ -133,7 +133,7 @@ async function* withMark(pages: AsyncIterable<BoltEntry[]>, revision: number): A
 
 function revisionEntry(record: RecordBytes, isMeasuring: boolean): BoltEntry {
   const { main, sub, isTombstone, kv } = readRevision(record);
-  // Compat: a deletion has its key and nothing else.
+  // Compat: a tombstone has only its key.
   writeKeyValueFields(scratch.clear(), isTombstone ? { ...kv, modRevision: 0 } : kv);
   return [revisionBytes(main, sub, isTombstone), isMeasuring ? scratch.view : scratch.take()];
 }
@@ -266,7 +266,7 @@ function bucket(name: string, entries: readonly (readonly [string, Buffer])[]): 
   return { name, entries: onePage(entries.map(([key, value]) => [Buffer.from(key), value])) };
 }
 
-/** Walked as often as is wanted. */
+/** Can be iterated repeatedly. */
 function onePage(entries: BoltEntry[]): AsyncIterable<readonly BoltEntry[]> {
   const sorted = entries.sort(([a], [b]) => Buffer.compare(a, b));
   return {

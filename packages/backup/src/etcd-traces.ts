@@ -1,7 +1,7 @@
 /**
- * What tells of an etcd in a data directory: its database, the locks that it holds while it runs, and how far
- * it had come when its data was taken over. Etcd changes nothing of ours, nor we of its, so that either could
- * go on with old data unseen.
+ * Detects an etcd in a data directory: its database, the locks that it holds while it runs, and its position
+ * when its data was migrated. etcd and Quorate never change each other's files, so without this either could
+ * run on stale data unnoticed.
  */
 import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
@@ -9,12 +9,12 @@ import { CodedError } from "@quorate/base";
 import { BoltFile, isIntact, isLocked, parseJsonObject } from "@quorate/disk";
 import { writeFileAtomically } from "@quorate/host/write-file-atomically";
 
-/** Whether a file's name is one that etcd gives to its log. */
+/** Whether a file name is that of an etcd WAL segment. */
 export function isEtcdLogFile(name: string): boolean {
   return /^[0-9a-f]{16}-[0-9a-f]{16}\.wal$/.test(name);
 }
 
-/** How far etcd, and what was taken over of it, reached. */
+/** The positions of etcd and of our log at the time of the migration. */
 export interface TakeOver {
   /** The newest transaction of etcd's database: each start of etcd makes another. */
   readonly transaction: number;
@@ -24,7 +24,7 @@ export interface TakeOver {
 
 const NOTE = "taken-over.json";
 
-/** Where etcd keeps what it has applied. */
+/** The path of etcd's bbolt database. */
 export function databaseOf(dataDir: string): string {
   return join(dataDir, "member", "snap", "db");
 }
@@ -40,8 +40,8 @@ export async function hasEtcdLog(folder: string): Promise<boolean> {
 }
 
 /**
- * Throws DIRECTORY_LOCKED where an etcd, or a tool of its, works on database or log. Of the log it locks the
- * last file as long as it runs.
+ * Throws DIRECTORY_LOCKED if etcd or one of its tools has the database or the WAL open. A running etcd locks
+ * its last WAL segment.
  */
 export async function refuseWhileInUse(dataDir: string, logFolder: string): Promise<void> {
   const last = (await readdir(logFolder).catch(() => [])).filter(isEtcdLogFile).sort().at(-1);
@@ -53,14 +53,14 @@ export async function refuseWhileInUse(dataDir: string, logFolder: string): Prom
   throw new CodedError("DIRECTORY_LOCKED", message, { details: { path } });
 }
 
-/** Notes durably how far both reached. */
+/** Durably records both positions. */
 export async function writeTakeOver(dataDir: string, takeOver: TakeOver): Promise<void> {
   await writeFileAtomically(join(dataDir, NOTE), `${JSON.stringify(takeOver)}\n`, 0o600);
 }
 
 /**
- * What was noted, where etcd has written to its database since; undefined where it has not, or nothing was
- * taken over.
+ * The recorded positions if etcd has written to its database since; undefined if it has not, or nothing was
+ * migrated.
  */
 export async function findEtcdGoneOn(dataDir: string): Promise<TakeOver | undefined> {
   const path = join(dataDir, NOTE);

@@ -1,10 +1,10 @@
 /**
- * Makes a member's data directory of a backup: a member of a new cluster. It is made beside its place and
- * renamed, so that a crash or a damaged backup leaves nothing that could be started.
+ * Restores a backup into the data directory of a new cluster's member. The directory is built under a
+ * temporary name and renamed, so that a crash or a damaged backup leaves nothing startable.
  *
- * Safety (decision 16): the revision moves past anything that clients may have seen, the history counts as
- * compacted, and the ids of cluster and members are made of the backup too, so that the new cluster never
- * meets the old one.
+ * Safety (ADR 0016): the revision is bumped past anything that clients may have seen, the history is marked
+ * compacted, and the cluster and member IDs also depend on the backup, so that the new cluster never talks to
+ * the old one.
  */
 import { createHash } from "node:crypto";
 import { mkdir, readdir, rename, rm } from "node:fs/promises";
@@ -22,7 +22,7 @@ import {
 } from "@quorate/replica";
 import { inspectBackup, type ReadOptions, readBackupFile } from "./backup-file.ts";
 
-/** Which backup becomes which member. */
+/** The backup, and the member to restore it as. */
 export interface RestoreOptions extends ReadOptions {
   readonly file: string;
   /** Must be absent or empty. */
@@ -31,16 +31,16 @@ export interface RestoreOptions extends ReadOptions {
   /** `name=https://host:port,...`: all members of the new cluster, each restored from the same backup. */
   readonly initialCluster: string;
   readonly initialClusterToken: string;
-  /** How far the revision moves; at least 1. */
+  /** How much the revision is bumped; at least 1. */
   readonly bumpRevision?: number;
 }
 
-/** What was made. */
+/** The result of a restore. */
 export interface Restored {
   readonly dataDir: string;
   readonly clusterId: bigint;
   readonly memberId: bigint;
-  /** The revision that the new cluster goes on from. */
+  /** The revision that the new cluster starts at. */
   readonly revision: number;
 }
 
@@ -60,7 +60,7 @@ async function checkFree(path: string): Promise<void> {
   }
 }
 
-/** The members of the new cluster; the ids are of this backup and no other. */
+/** The members of the new cluster, with IDs that are unique to this backup. */
 function membersOf(options: RestoreOptions, backupHash: string): readonly MemberAttributes[] {
   const digest = createHash("sha256").update(options.initialClusterToken).update(backupHash).digest("hex");
   return parseInitialCluster(options.initialCluster).map(({ name, peerUrls }) => ({

@@ -1,12 +1,11 @@
 /**
- * Makes etcd's data directory one of ours, where a member is started on it: the same member of the same
- * cluster goes on with the same keys and revisions. So etcd is replaced by stopping it and starting us with
- * its flags, and a directory that etcdutl has restored can be started.
+ * In-place migration from etcd: converts etcd's data directory when a member is started on it. It continues
+ * as the same member of the same cluster, with the same keys and revisions. So etcd is replaced by stopping
+ * it and starting Quorate with its flags, and a directory restored by etcdutl can be started.
  *
- * Safety: etcd's database may be behind its log, which holds what this member has promised to others. Those
- * entries become entries of our log, and are applied from there. etcd's folders are read and never written;
- * the directory's identity is written last, and what a crash before that leaves is thrown away by the next
- * start.
+ * Safety: etcd's database may lag behind its WAL, which holds entries that this member has acknowledged. They
+ * are copied to our log and applied from there. etcd's files are never written; the directory's identity is
+ * written last, and the next start discards what a crash before that leaves.
  */
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -34,13 +33,13 @@ const ENTRIES_MAX = 500;
 interface Plan {
   readonly log: EtcdLog;
   readonly entries: readonly CarriedEntry[];
-  /** Where the database stands. */
+  /** The database's applied index and term. */
   readonly start: { readonly index: number; readonly term: number };
 }
 
 /**
- * Takes over what etcd has left in a directory; `name` becomes the member's, `logFolder` is where etcd had
- * its log (absent: beside its database). Rejects with a CodedError of one line that says the way out.
+ * Migrates etcd's data in a directory. `name` becomes the member's name; `logFolder` is etcd's WAL directory
+ * (default: beside its database). Rejects with a one-line CodedError that names the fix.
  */
 export async function takeOverEtcd(
   directory: DataDirectory,
@@ -86,7 +85,7 @@ async function planOf(file: BoltFile, logFolder: string): Promise<Plan> {
       `etcd's log begins at entry ${first}, and ${file.path} holds what was applied up to ${index}`,
     );
   }
-  // Before etcd 3.5 the database did not say the term.
+  // Before etcd 3.5 the database did not record the term.
   const term = appliedTerm || log.termBefore;
   if (term === 0) throw cannotTakeOver(`${file.path} does not say in which term entry ${index} was written`);
   let hasAlarm = false;
@@ -98,7 +97,7 @@ function marksOf(records: EtcdRecords): StateMarks {
   return readMarks(new Map(records.finish().map(([key, value]) => [metaNameOf(key), value])));
 }
 
-/** Removes what an interrupted try has left. The log's folder may be a link to another disk, with more. */
+/** Removes what an interrupted attempt left. The WAL directory may be a symlink to one with other files. */
 async function clear(path: string): Promise<void> {
   await rm(join(path, "state"), { recursive: true, force: true });
   const logs = join(path, "log");

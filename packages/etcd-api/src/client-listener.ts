@@ -1,8 +1,9 @@
 /**
- * One client address for gRPC and HTTP, as etcd's: HTTP/2 goes to gRPC, HTTP/1.1 to the gateway and the
- * endpoints, which HTTP/2 reaches too. Without TLS the first bytes tell; with TLS the negotiation does.
+ * One client listener for gRPC and HTTP, like etcd's: HTTP/2 goes to gRPC, HTTP/1.1 to the gateway and the
+ * HTTP endpoints, which HTTP/2 reaches too. The protocol is detected from the first bytes, or by ALPN with
+ * TLS.
  *
- * Bound: a connection that says nothing is closed after HELLO_MS; all count against the process's budget.
+ * Bound: a silent connection is closed after HELLO_MS; all count against the process's connection budget.
  */
 
 import type { Server as HttpServer } from "node:http";
@@ -20,35 +21,32 @@ import type { GrpcServer } from "./grpc/grpc-server.ts";
 const HELLO_MS = 10_000;
 const PREFACE = Buffer.from("PRI * HTTP/2.0");
 
-/** Certificates of the client surface; values are PEM. */
+/** TLS settings of the client listeners; values are PEM. */
 export interface ClientTls {
   readonly cert: string | Buffer;
   readonly key: string | Buffer;
-  /** Who signs clients' certificates. */
+  /** The CA bundle that verifies client certificates. */
   readonly clientCa?: string | Buffer;
-  /** Turn away clients without a certificate of that CA (--client-cert-auth). */
+  /** mTLS: reject clients without a certificate of that CA (--client-cert-auth). */
   readonly requireClientCertificate?: boolean;
-  /**
-   * Serial numbers of revoked certificates, in capital hex digits. Compat: etcd looks at nothing else of its
-   * list.
-   */
+  /** Serial numbers of revoked certificates, in upper-case hex. Compat: etcd uses nothing else of its CRL. */
   readonly revokedSerials?: readonly string[];
-  /** Host names of which a client's certificate needs one. */
+  /** A client certificate must have one of these host names. */
   readonly allowedHostnames?: readonly string[];
   readonly minVersion?: "TLSv1.2" | "TLSv1.3";
   readonly maxVersion?: "TLSv1.2" | "TLSv1.3";
   readonly ciphers?: string;
 }
 
-/** Where connections go; what is absent is not served at the address. */
+/** The handlers of connections; a protocol without one is not served at the address. */
 export interface ConnectionTargets {
   readonly grpc?: GrpcServer;
   readonly http?: HttpServer;
   /** Connections wait for it. */
   readonly ready?: Promise<void>;
-  /** Asked before each handshake: other certificates than those in use, if there are any. Never rejects. */
+  /** Called before each handshake: resolves with reloaded certificates if they changed. Never rejects. */
   readonly renewTls?: () => Promise<ClientTls | undefined>;
-  /** Told of handshakes that fail. */
+  /** Called when a TLS handshake fails. */
   readonly rejected?: (remote: string, error: Error) => void;
 }
 
@@ -56,7 +54,7 @@ export interface ConnectionTargets {
 export class ClientListener {
   readonly #server: TcpServer;
   readonly #sockets = new Set<Socket>();
-  /** The addresses as URLs, with the port that was really taken. */
+  /** The addresses as URLs, with the port that was actually bound. */
   readonly urls: readonly string[];
 
   private constructor(server: TcpServer, urls: readonly string[], sockets: Set<Socket>) {
@@ -98,12 +96,12 @@ export class ClientListener {
     return new ClientListener(server, urls, sockets);
   }
 
-  /** Takes no more connections. */
+  /** Stops accepting connections. */
   stop(): void {
     this.#server.close();
   }
 
-  /** Ends what is still connected. */
+  /** Closes the remaining connections. */
   destroy(): void {
     for (const socket of this.#sockets) socket.destroy();
   }
@@ -137,11 +135,13 @@ function listen(server: TcpServer, address: ListenAddress, text: string): Promis
   return new Promise((resolve, reject) => {
     server.once("error", (error: NodeJS.ErrnoException) => {
       const inUse = error.code === "EADDRINUSE";
-      const why = inUse ? "the address is in use; stop who has it or choose another" : error.message;
+      const why = inUse
+        ? "the address is in use; stop the process that has it or choose another"
+        : error.message;
       const code = inUse ? "ADDRESS_IN_USE" : "ADDRESS_UNAVAILABLE";
       reject(new CodedError(code, `can't listen on ${text}: ${why}`, { cause: error }));
     });
-    // Compat: as Go, which takes the IPv4 address of that name.
+    // Compat: like Go, use the name's IPv4 address.
     const host = address.host === "localhost" ? "127.0.0.1" : address.host;
     const where = address.path ? { path: address.path } : { host, port: address.port };
     server.listen(where, () => {
@@ -152,7 +152,7 @@ function listen(server: TcpServer, address: ListenAddress, text: string): Promis
   });
 }
 
-/** Hands a connection over to whom it is for; closes it where nobody is. */
+/** Passes a connection to its handler; closes it if there is none. */
 function deliver(targets: ConnectionTargets, socket: Socket, isHttp2: boolean): void {
   if (isHttp2 && targets.grpc) targets.grpc.accept(socket);
   else if (!isHttp2 && targets.http) targets.http.emit("connection", socket);
@@ -163,14 +163,14 @@ function deliver(targets: ConnectionTargets, socket: Socket, isHttp2: boolean): 
 const TLS_HANDSHAKE = 0x16;
 const NOTHING = Buffer.alloc(0);
 
-/** What a connection begins as; undefined while that can't be told. */
+/** The protocol of a connection by its first bytes; undefined while there are too few. */
 function kindOf(begun: Buffer): "tls" | "http2" | "http1" | undefined {
   if (begun[0] === TLS_HANDSHAKE) return "tls";
   if (!PREFACE.subarray(0, begun.length).equals(begun.subarray(0, PREFACE.length))) return "http1";
   return begun.length < PREFACE.length ? undefined : "http2";
 }
 
-/** With `secured`, connections that begin as TLS does go there. */
+/** With `secured`, TLS connections are passed to it. */
 function plainServer(targets: ConnectionTargets, secured?: (socket: Socket) => void): TcpServer {
   const begin = (socket: Socket): void => {
     if (socket.destroyed) return;
@@ -179,7 +179,7 @@ function plainServer(targets: ConnectionTargets, secured?: (socket: Socket) => v
     let begun: Buffer = NOTHING;
     const look = () => {
       const more = socket.read() as Buffer | null;
-      // Put back only once it is clear whose they are: bytes that are put back come again at once.
+      // Unshift only once the protocol is known: unshifted bytes are emitted again at once.
       if (more !== null) begun = begun.length === 0 ? more : Buffer.concat([begun, more]);
       const kind = more === null ? undefined : kindOf(begun);
       if (kind === undefined) {
@@ -199,7 +199,7 @@ function plainServer(targets: ConnectionTargets, secured?: (socket: Socket) => v
   });
 }
 
-/** A server to listen with, and the way in for connections that another one has taken. */
+/** A TLS server, and the entry point for connections that another server has accepted. */
 interface SecuredServer {
   readonly server: TcpServer;
   readonly accept: (socket: Socket) => void;

@@ -24,7 +24,7 @@ import { WatchService } from "./watch/watch-service.ts";
 /** The member, and the settings that the services depend on; defaults are etcd's. */
 export interface EtcdServicesOptions {
   readonly backend: EtcdBackend;
-  /** The common name of a client's certificate is its user where it shows no token (--client-cert-auth). */
+  /** The common name of a client's certificate is its user if it presents no token (--client-cert-auth). */
   readonly certificateNamesAreUsers?: boolean;
   readonly tokens?: TokenOptions;
   readonly electionTimeoutMs?: number;
@@ -35,7 +35,7 @@ export interface EtcdServicesOptions {
   readonly wallMs: () => number;
 }
 
-/** The methods, the gate that each call must pass before its handler, and what the metrics read. */
+/** The methods, the interceptor that runs before each handler, and what the metrics read. */
 export function etcdServices(options: EtcdServicesOptions) {
   const { backend } = options;
   const tokens = new TokenKeeper(

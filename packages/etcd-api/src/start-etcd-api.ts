@@ -1,5 +1,5 @@
 /**
- * Puts the etcd surface together: services over one member, on gRPC, the JSON gateway and the plain
+ * Assembles the etcd API server of one member: the services over gRPC, the JSON gateway and the HTTP
  * endpoints.
  */
 
@@ -21,7 +21,7 @@ import { HealthEndpoints } from "./monitoring/health-endpoints.ts";
 import type { CallGate } from "./rpc/call-gate.ts";
 import type { RpcMethod } from "./rpc/rpc-table.ts";
 
-/** What the surface is to be; defaults are etcd's. */
+/** The settings of the etcd API; defaults are etcd's. */
 export interface EtcdApiOptions {
   readonly backend: EtcdBackend;
   /** Addresses for clients. */
@@ -34,11 +34,11 @@ export interface EtcdApiOptions {
   /** Addresses for the plain endpoints only, without TLS. */
   readonly listenMetricsUrls?: readonly string[];
   readonly tls?: ClientTls;
-  /** Asked before each handshake: other certificates than those in use, if there are any. Never rejects. */
+  /** Called before each handshake: resolves with reloaded certificates if they changed. Never rejects. */
   readonly renewTls?: () => Promise<ClientTls | undefined>;
-  /** The common name of a client's certificate is its user where it shows no token (--client-cert-auth). */
+  /** The common name of a client's certificate is its user if it presents no token (--client-cert-auth). */
   readonly certificateNamesAreUsers?: boolean;
-  /** Clients are answered from when it resolves; addresses are taken at once. Metrics do not wait. */
+  /** Clients are served once it resolves; addresses are bound at once. Metrics do not wait. */
   readonly ready?: Promise<void>;
   readonly tokens?: TokenOptions;
   /** --bcrypt-cost */
@@ -47,14 +47,14 @@ export interface EtcdApiOptions {
   readonly maxRequestBytes?: number;
   readonly maxConcurrentStreams?: number;
   readonly electionTimeoutMs?: number;
-  /** Who may use HTTP from a browser; everyone where absent. */
+  /** CORS and host whitelist; default: allow all. */
   readonly httpAccess?: HttpAccess;
-  /** --metrics=extensive: the times of all methods of gRPC. */
+  /** --metrics=extensive: latency histograms of all gRPC methods. */
   readonly extensiveMetrics?: boolean;
-  /** For the metrics to tell. */
+  /** Reported in the metrics. */
   readonly features?: readonly FeatureGate[];
   readonly slowCalls?: SlowCalls;
-  /** Told of connections whose TLS handshake fails. */
+  /** Called when a TLS handshake fails. */
   readonly rejected?: (remote: string, error: Error) => void;
   /** Serve the JSON gateway. */
   readonly gateway?: boolean;
@@ -62,22 +62,22 @@ export interface EtcdApiOptions {
   readonly keepAliveTimeoutMs?: number;
 }
 
-/** A surface that serves until it is closed. */
+/** A running etcd API server. */
 export interface EtcdApi {
-  /** As given, with the ports that were really taken. */
+  /** As given, with the ports that were actually bound. */
   readonly urls: readonly string[];
   readonly metricsUrls: readonly string[];
   /** The text of /metrics. */
   metrics(): Promise<string>;
-  /** Calls under way get `graceMs` to end. */
+  /** In-flight calls get `graceMs` to finish. */
   close(graceMs?: number): Promise<void>;
 }
 
 const GRACE_MS = 500;
-/** What fragments of a watch are cut to. */
+/** Added to the request limit, gives the size of watch fragments. */
 const FRAGMENT_OVERHEAD = 512 * 1024;
 
-/** Serves etcd's API for one member. Rejects, with nothing left open, where an address can't be taken. */
+/** Serves etcd's API for one member. Rejects, with nothing left open, where an address can't be bound. */
 export async function startEtcdApi(options: EtcdApiOptions): Promise<EtcdApi> {
   const { backend } = options;
   const maxRequestBytes = options.maxRequestBytes ?? ETCD_DEFAULTS.requestBytesMax;
@@ -168,7 +168,7 @@ function gatewayOf(
   return new JsonGateway(methods, gate, metrics, Math.ceil((maxRequestBytes * 4) / 3) + FRAGMENT_OVERHEAD);
 }
 
-/** Answers what is no gRPC: the endpoints, and the gateway where there is one. */
+/** Handles requests that are not gRPC: the HTTP endpoints, and the gateway if it is enabled. */
 function httpHandler(
   access: HttpAccess,
   endpoints: HealthEndpoints,
@@ -197,7 +197,7 @@ function httpServer(handler: HttpHandler): HttpServer {
     handler(request, response);
   });
   server.on("clientError", (error: Error & { code?: string }, socket: Socket) => {
-    // Compat: as etcd, which answers nothing where no protocol that it knows is spoken.
+    // Compat: like etcd, send no response to an unknown protocol.
     if (error.code === "HPE_INVALID_METHOD") socket.destroy();
     else refuseClient(error, socket);
   });

@@ -1,4 +1,4 @@
-/** What goes into applying a command to a store, and what comes of it. */
+/** The input and the result of applying a command to a store. */
 import { CodedError } from "@quorate/base";
 import { isAuthErrorCode } from "./auth-request.ts";
 import type { CommandResponse } from "./command.ts";
@@ -12,14 +12,14 @@ export interface ApplyContext {
   readonly term: number;
 }
 
-/** What became of a command. With `deferred` the response is whole only once that has been read. */
+/** The result of a command. With `deferred` the response is complete only after that has been read. */
 export type ApplyResult =
   | { readonly ok: true; readonly response: CommandResponse; readonly deferred?: DeferredReads }
   | { readonly ok: false; readonly error: CodedError };
 
 /**
- * The result of a command that threw. Safety: only what every member finds alike is a result; a state that
- * can't be read stops the member, so any other error is thrown on.
+ * The result of a command that threw. Safety: only an error that is the same on every member is a result; any
+ * other is rethrown, since an unreadable state must stop the member.
  */
 export function refusalOf(error: unknown): ApplyResult {
   const isRefusal = error instanceof CodedError && (isKvErrorCode(error.code) || isAuthErrorCode(error.code));

@@ -1,6 +1,6 @@
 /**
- * What changes users, roles and permissions: part of the log, so passwords come as hashes, never as text. And
- * the words of etcd's auth that the ports share.
+ * The commands that change users, roles and permissions, and the auth types that the ports share. They are
+ * logged, so passwords come as hashes, never in plain text.
  */
 import { CodedError } from "@quorate/base";
 
@@ -39,13 +39,13 @@ export type AuthRequest =
       readonly rangeEnd?: Uint8Array;
     };
 
-/** Who makes a request, and the auth revision at which that was found out. */
+/** The user who makes a request, and the auth revision at which they were authenticated. */
 export interface Caller {
   readonly user: string;
   readonly authRevision: number;
 }
 
-/** etcd's auth errors; surfaces map them to its texts. */
+/** etcd's auth errors; etcd-api maps them to etcd's messages. */
 export type AuthErrorCode =
   | "ROOT_USER_NOT_EXIST"
   | "ROOT_ROLE_NOT_EXIST"
@@ -100,25 +100,25 @@ export function isAuthErrorCode(code: string): code is AuthErrorCode {
 /** JSON in which byte strings are base64. */
 export function encodeWithBytes(value: unknown): string {
   return JSON.stringify(value, function (this: Record<string, unknown>, key, shown: unknown) {
-    // A Buffer has been made something else of before it gets here.
+    // A Buffer's `toJSON` has run before the replacer sees it.
     const own = this[key];
     return own instanceof Uint8Array ? { base64: Buffer.from(own).toString("base64") } : shown;
   });
 }
 
-/** What `encodeWithBytes` was given. */
+/** The inverse of `encodeWithBytes`. */
 export function decodeWithBytes(text: string): unknown {
   return JSON.parse(text, (_key, value: { base64?: unknown } | null) =>
     typeof value?.base64 === "string" ? Buffer.from(value.base64, "base64") : value,
   );
 }
 
-/** A request as text for the log. */
+/** Serializes a request for the log. */
 export function encodeAuthRequest(request: AuthRequest): string {
   return encodeWithBytes(request);
 }
 
-/** The request of a text that `encodeAuthRequest` made. */
+/** The inverse of `encodeAuthRequest`. */
 export function decodeAuthRequest(text: string): AuthRequest {
   return decodeWithBytes(text) as AuthRequest;
 }

@@ -1,10 +1,10 @@
 /**
- * The replicated half of etcd's auth: users, roles, permissions, whether it is on, and the revision that
- * every change raises. Who a caller is (tokens, passwords, certificates) is found outside; what a caller may
- * do is decided here, at apply, so that no member lets in what another refuses.
+ * The replicated part of etcd's auth (RBAC): users, roles, permissions, whether it is enabled, and the auth
+ * revision. Authentication (tokens, passwords, certificates) happens outside; authorization happens here, at
+ * apply time, so that every member decides alike.
  *
- * etcd server/auth/store.go for the semantics: root bypasses, ranges may be covered by several permissions
- * together.
+ * etcd server/auth/store.go for the semantics: root bypasses checks, and several permissions together may
+ * cover a range.
  */
 import { equalBytes } from "@quorate/base";
 import {
@@ -19,23 +19,23 @@ import { type TextRange, textOf, textRange } from "./byte-text.ts";
 
 const ROOT = "root";
 
-/** A user as kept; roles are sorted. */
+/** A stored user; roles are sorted. */
 export interface AuthUser {
   readonly name: string;
   readonly passwordHash: string;
   readonly noPassword: boolean;
   readonly roles: readonly string[];
-  /** The auth revision of the last change that ends the user's tokens. */
+  /** The auth revision of the last change that revoked the user's tokens. */
   readonly tokensSince: number;
 }
 
-/** A role as kept; permissions are sorted by key. */
+/** A stored role; permissions are sorted by key. */
 export interface AuthRole {
   readonly name: string;
   readonly permissions: readonly Permission[];
 }
 
-/** Keeps one record; undefined removes it. */
+/** Stores one record; undefined deletes it. */
 export type AuthRecorder = (name: string, record: string | undefined) => void;
 
 interface Permitted {
@@ -64,7 +64,7 @@ export class AuthStore {
     return this.#revision;
   }
 
-  /** Takes back a record that was kept. */
+  /** Loads a stored record. */
   load(name: string, record: string): void {
     const value = decodeWithBytes(record);
     if (name === "state") {
@@ -99,7 +99,7 @@ export class AuthStore {
     return [...this.#roles.keys()].sort();
   }
 
-  /** Carries out a change, or throws one of etcd's auth errors and changes nothing. */
+  /** Applies a change, or throws one of etcd's auth errors and changes nothing. */
   apply(request: AuthRequest): void {
     switch (request.type) {
       case "enable":
@@ -165,7 +165,7 @@ export class AuthStore {
     if (!root) throw authError("ROOT_USER_NOT_EXIST");
     if (!root.roles.includes(ROOT)) throw authError("ROOT_ROLE_NOT_EXIST");
     this.#enabled = true;
-    // Compat: etcd raises the revision when auth goes off, not when it goes on.
+    // Compat: etcd raises the revision when auth is disabled, not when it is enabled.
     this.#keepState();
   }
 

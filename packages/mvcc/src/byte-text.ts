@@ -1,11 +1,11 @@
-/** Between byte strings and the latin1 text (one character a byte) that indexes hold. */
+/** Converts between bytes and the latin1 strings (one character per byte) that the indexes hold. */
 
-/** The bytes as text of the same length. */
+/** The bytes as a string of the same length. */
 export function textOf(bytes: Uint8Array): string {
   return viewOf(bytes).latin1Slice(0, bytes.length);
 }
 
-/** The text's bytes, fresh. */
+/** The string's bytes, in a new buffer. */
 export function bytesOf(text: string): Uint8Array {
   return Buffer.from(text, "latin1");
 }
@@ -15,7 +15,7 @@ function viewOf(bytes: Uint8Array): Buffer & { latin1Slice(start: number, end: n
   return buffer as Buffer & { latin1Slice(start: number, end: number): string };
 }
 
-/** A range of etcd as text bounds: [start, end), `end` undefined for no bound. */
+/** An etcd range as string bounds: [start, end), `end` undefined for no bound. */
 export interface TextRange {
   readonly start: string;
   readonly end: string | undefined;

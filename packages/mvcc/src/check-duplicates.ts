@@ -59,7 +59,7 @@ function sizeOf(ops: readonly RequestOp[]): number {
 class PathWrites {
   readonly #keys: readonly string[];
   readonly #tree: Int32Array;
-  /** A put that keeps the value or the lease needs its key to be there, so every delete counts then. */
+  /** A put with ignoreValue or ignoreLease needs its key to exist, so every delete counts then. */
   readonly #countsOpenRanges: boolean;
 
   constructor(puts: readonly PutRequest[]) {

@@ -1,7 +1,4 @@
-/**
- * The checks that etcd makes before a request is proposed: what can be seen without the state. Throws Kv
- * errors.
- */
+/** Stateless request validation, as etcd does before proposing. Throws Kv errors. */
 import { ETCD_DEFAULTS } from "@quorate/base";
 import { checkDuplicates } from "./check-duplicates.ts";
 import type { DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest } from "./kv.ts";

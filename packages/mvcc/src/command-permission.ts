@@ -1,7 +1,6 @@
 /**
- * What a caller needs for a command under auth, as etcd checks it when it applies: put and delete need write,
- * what is read back or compared needs read, a lease the right to write each of its keys, administration the
- * role root.
+ * Authorizes a command at apply time, as etcd does: put and delete need write permission, reads and compares
+ * need read permission, a lease needs write permission on each of its keys, and administration the root role.
  */
 import type { Caller } from "./auth-request.ts";
 import type { AuthStore } from "./auth-store.ts";
@@ -10,7 +9,7 @@ import type { PlainCommand } from "./command.ts";
 import type { DeleteRangeRequest, LeaseId, PutRequest, RequestOp, TxnRequest } from "./kv.ts";
 import type { LeaseBook } from "./lease-book.ts";
 
-/** Throws one of etcd's auth errors where the caller may not. */
+/** Throws one of etcd's auth errors if the caller lacks the permission. */
 export class CommandPermission {
   readonly #auth: AuthStore;
   readonly #leases: LeaseBook;
@@ -41,7 +40,7 @@ export class CommandPermission {
       case "meta-delete":
         this.#auth.checkAdmin(caller);
         break;
-      // As etcd: compaction and lease grants need no right, only a known caller.
+      // As in etcd, compaction and lease grants need no permission, only an authenticated caller.
     }
   }
 
@@ -52,7 +51,7 @@ export class CommandPermission {
     this.#ops(caller, request.failure);
   }
 
-  /** A lease may be ended, or given to more keys, by who may write all keys it has. */
+  /** Revoking a lease, or attaching a key to it, needs write permission on all of its keys. */
   checkLease(caller: Caller, id: LeaseId): void {
     if (!this.#auth.enabled) return;
     const lease = this.#leases.find(id);
@@ -71,7 +70,7 @@ export class CommandPermission {
 
   #put(caller: Caller, request: PutRequest): void {
     this.#auth.checkRange(caller, "write", request.key);
-    // Who can't revoke the lease must not tie another key to it.
+    // A caller who can't revoke the lease must not attach another key to it.
     this.checkLease(caller, request.lease ?? 0n);
     if (request.prevKv) this.#auth.checkRange(caller, "read", request.key);
   }

@@ -1,6 +1,6 @@
 /**
  * What the log carries: a plain-data union that every member applies in the same order with the same outcome.
- * Times never decide: an expired lease is a `lease-revoke` that the leader proposed.
+ * Time never decides: an expired lease is a `lease-revoke` that the leader proposed.
  */
 import type { AuthRequest, Caller } from "./auth-request.ts";
 import type {
@@ -15,10 +15,10 @@ import type {
   TxnResponse,
 } from "./kv.ts";
 
-/** A command as such; `as-user` is not nested. */
+/** A command without a caller; `as-user` does not nest. */
 export type PlainCommand = Exclude<Command, { readonly op: "as-user" }>;
 
-/** What an entry of the log asks of the state machine. */
+/** The command in a log entry. */
 export type Command =
   | { readonly op: "noop" }
   | { readonly op: "put"; readonly request: PutRequest }
@@ -27,21 +27,18 @@ export type Command =
   | { readonly op: "compact"; readonly revision: Revision }
   | { readonly op: "lease-grant"; readonly id: LeaseId; readonly ttlSeconds: number }
   | { readonly op: "lease-revoke"; readonly id: LeaseId }
-  /** The leader notes how much of long leases is left, so that a later leader does not start them anew. */
+  /** The leader records the remaining TTL of long leases, so that a later leader does not restart them. */
   | {
       readonly op: "lease-checkpoint";
       readonly leases: readonly { readonly id: LeaseId; readonly remainingSeconds: number }[];
     }
   | { readonly op: "auth"; readonly request: AuthRequest }
-  /** What a client asked for under auth: refused where the caller may not do it when it is applied. */
+  /** A client's command with its caller, who is authorized when it is applied. */
   | { readonly op: "as-user"; readonly caller: Caller; readonly command: PlainCommand }
-  /**
-   * Settings beside the key space that every member must hold alike: the secret of auth tokens, the version
-   * that a downgrade goes to.
-   */
+  /** Replicated settings outside the key space: the secret of auth tokens, the downgrade target. */
   | { readonly op: "meta-put"; readonly key: string; readonly value: Uint8Array }
   | { readonly op: "meta-delete"; readonly key: string }
-  /** NOSPACE goes on or off for the whole cluster. */
+  /** Raises or clears an alarm for the whole cluster. */
   | {
       readonly op: "alarm";
       readonly alarm: "no-space" | "corrupt";
@@ -59,7 +56,7 @@ type HeaderOnly =
   | "meta-delete"
   | "alarm";
 
-/** The answer to a command; `as-user` answers as what it holds. */
+/** The response to a command; for `as-user`, that of the inner command. */
 export type CommandResponse =
   | { [Op in HeaderOnly]: { readonly op: Op; readonly header: ResponseHeader } }[HeaderOnly]
   | { readonly op: "put"; readonly response: PutResponse }

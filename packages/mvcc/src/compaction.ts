@@ -1,20 +1,19 @@
 /**
- * The physical half of a compaction: walks the keys written since the last one in slices, and drops the
- * revisions that nobody can read any more. Starting again at the first key (after a restart, or for a higher
- * revision) is harmless.
+ * Physical compaction: walks the keys written since the last one in slices, and drops the revisions that are
+ * no longer readable. Restarting at the first key (after a restart, or for a higher revision) is harmless.
  *
- * Those who read a past revision in slices pin what can be read: nothing compacted later is dropped while
- * they do. What was compacted before still is, so that readers who always overlap never keep all history.
+ * Incremental readers of a past revision pin what is readable: nothing compacted later is dropped meanwhile.
+ * What was compacted earlier still is, so that always overlapping readers never retain all history.
  *
- *   compact 50, pin A, compact 80, pin B, compact 90; A lets go: all below 80 is dropped; B lets go: below 90
+ *   compact 50, pin A, compact 80, pin B, compact 90; A unpins: all below 80 is dropped; B unpins: below 90
  */
 import type { DropRecord, KeyHistory } from "./key-history.ts";
 import type { KeyIndex } from "./key-index.ts";
 
-/** A reader, and the compaction that it was begun at. */
+/** A reader, and the compact revision when it began. */
 interface Pin {
   readonly revision: number;
-  /** Told where the reader is ended for want of space; absent: it is not. */
+  /** Called if the reader is aborted for lack of space; absent: it can't be aborted. */
   readonly ended: (() => void) | undefined;
 }
 
@@ -25,14 +24,14 @@ const DROPS_MAX = 500;
 export class Compaction {
   readonly #index: KeyIndex;
   readonly #drop: DropRecord;
-  /** What the log has compacted; the physical half follows as the pins allow. */
+  /** The logical compact revision; physical compaction follows as the pins allow. */
   #wanted = 0;
   #revision = 0;
   /** The last compaction that was walked to its end: keys not written since have nothing to drop. */
   #finished = 0;
   /** Oldest first. */
   #pins: readonly Pin[] = [];
-  /** The key to go on from; undefined where nothing is to do. */
+  /** The key to resume at; undefined if there is nothing to do. */
   #cursor: string | undefined;
 
   constructor(index: KeyIndex, drop: DropRecord) {
@@ -54,7 +53,7 @@ export class Compaction {
     return this.#pins.length > 0 && this.#revision < this.#wanted;
   }
 
-  /** The compaction that is carried out, or was last. */
+  /** The revision of the current or last physical compaction. */
   get revision(): number {
     return this.#revision;
   }
@@ -75,7 +74,7 @@ export class Compaction {
     };
   }
 
-  /** Ends the readers that can be, where they hold anything back. */
+  /** Aborts the abortable readers that hold back a compaction. */
   endReaders(): void {
     if (!this.isHeld) return;
     const { true: over = [], false: left = [] } = Object.groupBy(this.#pins, ({ ended }) => String(!!ended));

@@ -19,7 +19,7 @@ export interface DeferredRead {
   readonly into: Extract<ResponseOp, { op: "range" | "delete-range" }>;
 }
 
-/** Keeps the history from compactions until `read` has ended, or `release` is called. */
+/** Pins the history against compaction until `read` has ended, or `release` is called. */
 export class DeferredReads {
   readonly release: () => void;
   readonly #store: StoreState;

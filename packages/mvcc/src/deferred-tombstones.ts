@@ -1,7 +1,7 @@
 /**
  * The records of a large delete that the ordered store does not have yet. A tombstone is only its key, which
  * the index has, so the delete is applied without making them: they are made in pieces afterwards, and one
- * that is read before is made on the spot.
+ * that is read earlier is made on demand.
  *
  * Safety: they reach the disk in one batch with the applied index of their entry, or not at all. No
  * compaction may take keys out of the index or the revision log before.
@@ -17,7 +17,7 @@ export class DeferredTombstones {
   readonly #log: RevisionLog;
   /** By revision: all its deletes from this sub on. */
   readonly #unwritten = new Map<number, number>();
-  /** Where `take` goes on, for each revision that it has not finished. */
+  /** Where `take` resumes, for each revision that it has not finished. */
   readonly #untaken: { readonly main: number; sub: number }[] = [];
 
   constructor(log: RevisionLog) {

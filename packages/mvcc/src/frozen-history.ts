@@ -1,14 +1,14 @@
 /**
- * All records of revisions that can be read at one moment, for those who copy them while the store goes on:
- * backups, snapshots for followers. They are read page by page, each page anew, so that neither the ordered
- * store nor memory holds an older state for as long as a copy takes.
+ * A consistent view of all readable revision records, for copying them while the store keeps running:
+ * backups, and snapshots for followers. Each page is read anew, so that neither the ordered store nor memory
+ * holds an older state for the duration of a copy.
  *
- * A record is written once, at a revision of its own, and dropped by a compaction. What comes later is told
- * by its revision, what later compactions drop is pinned. What the present compaction has yet to drop is left
- * out, whether it is still there or not: a walk that saw a put and then missed the deletion behind it would
- * bring the key back.
+ * A record is written once, at its own revision, and dropped by a compaction. Later records are recognized by
+ * their revision; what later compactions would drop is pinned. What the current compaction has yet to drop is
+ * left out, whether it is still there or not: a walk that saw a put and then missed its tombstone would
+ * resurrect the key.
  *
- * Safety: every walk ends by comparing what it has read with the state's digest, so a copy is whole or fails.
+ * Safety: every walk ends by comparing what it read with the state's digest, so a copy is complete or fails.
  */
 import { CodedError } from "@quorate/base";
 import { textOf } from "./byte-text.ts";
@@ -43,7 +43,7 @@ const SUMMED_KEYS_MAX = 2_000;
 const NO_ROOM =
   "the disk is nearly full, and the history that was copied was needed back: free some space first";
 
-/** The state's digest, how far the compaction has come, and how it is held back. */
+/** The state's digest, the compaction's progress, and how to pin it. */
 interface FrozenOptions {
   readonly sums: StateSums;
   /** Whether all that is compacted is dropped. */
@@ -62,11 +62,11 @@ export class FrozenHistory {
   readonly #unpin: () => void;
   readonly #point: StatePoint;
   readonly #sums: StateSums;
-  /** Safety: asked for in the turn of the digest, since these records are overwritten. */
+  /** Safety: requested in the same turn as the digest, since these records are overwritten. */
   readonly #others: readonly AsyncIterable<readonly RecordBytes[]>[];
   /**
-   * While a compaction is under way the state's digest also covers what it has yet to drop, so that of the
-   * copy is summed up from the key index: the key to go on from, undefined when it is complete.
+   * During a compaction the state's digest also covers what is yet to be dropped, so the copy's digest is
+   * summed from the key index. This is the key to resume at; undefined when it is complete.
    */
   #unsummedFrom: string | undefined;
   #filesChecked: Promise<void> | undefined;
@@ -92,7 +92,7 @@ export class FrozenHistory {
 
   /**
    * Pages in the order of revisions, none of them empty; `transient` as for `OrderedStore.pages`. Rejects
-   * with SNAPSHOT_BROKEN once it was ended, and at the latest behind the last page with STATE_DAMAGED.
+   * with SNAPSHOT_BROKEN once it was aborted, and at the latest after the last page with STATE_DAMAGED.
    */
   async *pages(pageSize = PAGE_SIZE, { transient = false } = {}): AsyncGenerator<readonly RecordBytes[]> {
     const end = revisionKey(this.revision + 1, 0);
@@ -117,7 +117,7 @@ export class FrozenHistory {
   }
 
   /**
-   * Pages of all other records, except that of the applied index; to be walked once. Rejects behind the last
+   * Pages of all other records, except that of the applied index; to be walked once. Rejects after the last
    * page with STATE_DAMAGED.
    */
   async *otherPages(): AsyncGenerator<readonly RecordBytes[]> {

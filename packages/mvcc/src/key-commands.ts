@@ -28,7 +28,7 @@ export interface KeyCommandsOptions {
   readonly commit: (writer: RevisionWriter) => void;
 }
 
-/** Those of one store. Each throws its refusal before it has written anything. */
+/** The key commands of one store. Each throws its errors before it has written anything. */
 export class KeyCommands {
   readonly #store: StoreState;
   readonly #options: KeyCommandsOptions;

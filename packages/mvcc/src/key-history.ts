@@ -23,7 +23,7 @@ export interface ReadPoint {
 /** The `subEnd` of a whole revision. */
 export const ALL_SUBS = 2 ** 30 - 1;
 
-/** Is told of a record that goes; `bytes` is its length, or 0 where the index does not know it. */
+/** Called for a dropped record; `bytes` is its length, or 0 if the index does not know it. */
 export type DropRecord = (main: number, sub: number, bytes: number) => void;
 
 /** A code has its record's length above the 32 bits that bit operators see, as far as a number is exact. */
@@ -31,8 +31,8 @@ const BYTES_UNIT = 2 ** 32;
 const BYTES_MAX = 2 ** 21 - 1;
 
 /**
- * One key's revisions, and what the next write of it builds on: a view of its row in the index, good until a
- * compaction takes the key out.
+ * One key's revisions, and what the next write of it builds on: a view of its row in the index, valid until a
+ * compaction removes the key.
  */
 export class KeyHistory {
   readonly row: number;
@@ -40,7 +40,7 @@ export class KeyHistory {
   readonly #place: number;
   #key: string | ((row: number) => string);
 
-  /** `key`: the text, or how to get it: most walks never ask. */
+  /** `key`: the string, or a function that returns it: most walks never need it. */
   constructor(page: RowPage, row: number, key: string | ((row: number) => string)) {
     this.row = row;
     this.#page = page;
@@ -48,7 +48,7 @@ export class KeyHistory {
     this.#key = key;
   }
 
-  /** The key as text. */
+  /** The key as a latin1 string. */
   get key(): string {
     if (typeof this.#key !== "string") this.#key = this.#key(this.row);
     return this.#key;
@@ -144,7 +144,7 @@ export class KeyHistory {
   }
 
   /**
-   * The revisions a reader can still meet once `compacted` is the compaction, up to `revision`: what members'
+   * The revisions that are still readable after a compaction at `compacted`, up to `revision`: what members'
    * hashes compare, however far each one's physical compaction has come.
    */
   readable(compacted: number, revision: number, visit: (main: number, sub: number) => void): void {
@@ -189,7 +189,7 @@ export class KeyHistory {
     return false;
   }
 
-  /** How many numbers of #older, the newest's counted behind them, a compaction makes unreadable. */
+  /** How many numbers of #older, the newest's counted after them, a compaction makes unreadable. */
   #dropped(compacted: number): number {
     const older = this.#older ?? [];
     const last = this.newestMain <= compacted ? older.length : this.#lastOlder(compacted);

@@ -14,14 +14,14 @@ import { headOf, KeyLeaf, sharedLength } from "./key-leaf.ts";
 import { KeyRows, placeOf } from "./key-rows.ts";
 import type { StepBudget } from "./step-budget.ts";
 
-/** What a put leaves of a key. */
+/** A key's state after a put. */
 interface KeyState {
   readonly createRevision: number;
   readonly version: number;
   readonly lease: bigint;
 }
 
-/** A visitor wants no more. */
+/** A visitor's signal to stop. */
 const DONE = -1;
 
 /** The last revision that the point covers wholly. */
@@ -32,12 +32,12 @@ function settledAt({ revision, subEnd }: ReadPoint): number {
 /** Keys with their histories; a key is here from its first write until a compaction drops its last record. */
 export class KeyIndex {
   readonly #rows = new KeyRows();
-  /** The first leaf stays when it is empty; all others go. */
+  /** The first leaf stays when it is empty; other empty leaves are removed. */
   readonly #leaves = [new KeyLeaf(0)];
   readonly #bounds = [""];
   readonly #leavesById: (KeyLeaf | undefined)[] = [...this.#leaves];
   readonly #freeIds: number[] = [];
-  /** Where the last search ended: the next is often for the same key, or the one behind it. */
+  /** Where the last search ended: the next is often for the same key, or the one after it. */
   #recent = 0;
 
   /** Keys with any history, tombstones included. */
@@ -97,7 +97,7 @@ export class KeyIndex {
     return count;
   }
 
-  /** Takes out a key whose history is empty. Nobody may use that history any more: its row is free. */
+  /** Removes a key whose history is empty. Nobody may use that history any more: its row is free. */
   remove(history: KeyHistory): void {
     const leaf = this.#leafOf(history.row);
     if (leaf.size > 1 || leaf === this.#leaves[0]) leaf.remove(leaf.placeOfRow(history.row));
@@ -113,8 +113,8 @@ export class KeyIndex {
   }
 
   /**
-   * Calls `visit` for each key of the range in order until it answers false. Keys whose last write was before
-   * revision `since` may be left out. No key may come or go meanwhile.
+   * Calls `visit` for each key of the range in order until it returns false. Keys whose last write was before
+   * revision `since` may be left out. No key may be added or removed meanwhile.
    */
   visit(range: TextRange, visit: (history: KeyHistory) => boolean, since = 0): void {
     if (range.single) {
@@ -130,7 +130,7 @@ export class KeyIndex {
     });
   }
 
-  /** As `visit`, in steps, between which keys may come and go. */
+  /** As `visit`, in steps, between which keys may be added and removed. */
   visitInSteps(
     range: TextRange,
     budget: StepBudget,

@@ -1,6 +1,6 @@
 /**
- * Some hundred neighbouring keys in order, each with its row, in one block of memory. What they all begin
- * with is kept once. Keys come and go as latin1 text.
+ * A few hundred adjacent keys in order, each with its row, in one block of memory, with prefix compression.
+ * Keys are passed as latin1 strings.
  *
  *   /pods/a, /pods/bc, /pods/d   ->   prefix "/pods/"   bytes "abcd"   starts [0, 1, 3, 4]
  */
@@ -16,7 +16,7 @@ const SPARE_KEYS = 8;
 const NO_NUMBERS = new Uint32Array(1);
 const NO_BYTES = Buffer.alloc(0);
 
-/** How many characters both begin with. */
+/** The length of the common prefix. */
 export function sharedLength(a: string, b: string): number {
   const most = Math.min(a.length, b.length);
   let length = 0;
@@ -24,7 +24,7 @@ export function sharedLength(a: string, b: string): number {
   return length;
 }
 
-/** The first characters, as a text of their own: a slice would keep the whole alive, and compares slowly. */
+/** The first characters, as a flat string: a slice would keep the whole alive, and compares slowly. */
 export function headOf(text: string, length: number): string {
   return textOf(bytesOf(text.slice(0, length)));
 }
@@ -33,7 +33,7 @@ export function headOf(text: string, length: number): string {
 export class KeyLeaf {
   readonly id: number;
   size = 0;
-  /** How many of its keys exist now, and a revision since which none has come or gone. */
+  /** How many of its keys exist now, and a revision since which none was created or deleted. */
   live = 0;
   liveSince = 0;
   /** A revision since which none of them was written. */
@@ -52,7 +52,7 @@ export class KeyLeaf {
     return this.size > KEYS_MAX || (this.size > 1 && this.#starts[this.size]! > BYTES_MAX);
   }
 
-  /** A key has come (1) or gone (-1) at `revision`. */
+  /** A key was created (1) or deleted (-1) at `revision`. */
   changeLive(by: number, revision: number): void {
     this.live += by;
     this.liveSince = Math.max(this.liveSince, revision);
@@ -105,7 +105,7 @@ export class KeyLeaf {
     return found < 0 ? ~found : found;
   }
 
-  /** Adds a key that is absent, at the place that `search` has told. */
+  /** Adds a key that is absent, at the place that `search` returned. */
   insert(place: number, key: string, row: number): void {
     const { size } = this;
     // One between two others shares what these do.

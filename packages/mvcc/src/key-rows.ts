@@ -1,7 +1,7 @@
 /**
- * What the index knows of each key, as rows of numbers in pages outside the heap: an object a key would fill
- * the heap at some ten million keys, and the collector's pauses would grow with them. A key keeps its row
- * for as long as it has any history; then the row is given to another.
+ * What the index knows of each key, as rows of numbers in pages outside the heap: one object per key would
+ * fill the heap at some ten million keys, and the collector's pauses would grow with them. A key keeps its
+ * row for as long as it has any history; then the row is given to another.
  */
 
 const PAGE_BITS = 10;
@@ -69,7 +69,7 @@ export class RowPage {
   }
 }
 
-/** Gives rows out and takes them back. Bound: 36 bytes for each of the most keys there were at a time. */
+/** Allocates and frees rows. Bound: 36 bytes per key, at the peak number of keys. */
 export class KeyRows {
   readonly #pages: RowPage[] = [];
   #made = 0;

@@ -1,4 +1,7 @@
-/** The errors of the Kv port, with etcd's meaning; one function, so that every provider says the same. */
+/**
+ * The errors of the Kv port, with etcd's meaning; one function, so that every provider uses the same
+ * messages.
+ */
 import { CodedError } from "@quorate/base";
 import type { KvErrorCode } from "./kv.ts";
 

@@ -61,7 +61,7 @@ export interface RangeResponse {
   /** Keys in the range, whatever the limit. */
   readonly count: number;
   /**
-   * Gives the memory of a large answer back at once, where the provider can: keys and values must not be used
+   * Frees the memory of a large response at once, if the provider can: its keys and values must not be used
    * any more.
    */
   readonly release?: () => void;
@@ -127,9 +127,9 @@ export type ResponseOp =
 
 /** Where the time of a transaction went inside the store, in milliseconds. */
 export interface CommitTimes {
-  /** From its arrival until a majority had it on disk. */
+  /** From its arrival until a quorum had it on disk. */
   readonly raftMs: number;
-  /** Of that, what the newest write of this member's own log took, each of which is synced. */
+  /** Of that, the duration of this member's last WAL write with its fsync. */
   readonly syncMs: number;
   /** From then on, until it was applied here. */
   readonly applyMs: number;
@@ -145,7 +145,7 @@ export interface TxnResponse {
 
 export interface CompactRequest {
   readonly revision: Revision;
-  /** Resolve only after the space has been given back. */
+  /** Resolve only after the physical compaction has finished. */
   readonly physical?: boolean;
 }
 
@@ -167,8 +167,8 @@ export interface WatchRequest {
   readonly noPut?: boolean;
   readonly noDelete?: boolean;
   /**
-   * Also deliver empty batches that tell the revision the watch has reached (about every 10 minutes when
-   * idle).
+   * Also deliver empty batches as progress notifications with the revision the watch has reached (about every
+   * 10 minutes when idle).
    */
   readonly progressNotify?: boolean;
 }
@@ -185,14 +185,15 @@ export interface WatchBatch {
 export interface WatchSink {
   batch(batch: WatchBatch): void;
   /**
-   * Takes the first changes of a large revision, part by part; the next `batch` has the rest. Parts that
-   * `closed` follows are void. A sink that has this may get a large revision after the response to its write.
+   * Receives the first changes of a large revision, part by part; the next `batch` has the rest. Parts
+   * followed by `closed` must be discarded. With this, a large revision may arrive after the response to its
+   * write.
    */
   part?(part: WatchBatch): void;
   /**
    * The watch is over and delivers nothing more. COMPACTED carries details.compactRevision; a provider that
-   * lost its connection says UNAVAILABLE and the owner starts again from its last revision + 1; a slow sink
-   * is told SLOW_WATCHER.
+   * lost its connection reports UNAVAILABLE and the owner resumes from its last revision + 1; a slow sink
+   * gets SLOW_WATCHER.
    */
   closed(error: Error | undefined): void;
 }
@@ -200,7 +201,7 @@ export interface WatchSink {
 export interface Watch {
   cancel(): void;
   /**
-   * Asks for a progress batch as soon as the watch is caught up. None comes for a watch that starts beyond
+   * Requests a progress batch as soon as the watch is caught up. None comes for a watch that starts beyond
    * the next revision.
    */
   requestProgress(): void;
@@ -244,9 +245,9 @@ export type KvErrorCode =
   | "CORRUPT"
   /** No leader, or the majority is gone: nothing was written. */
   | "NO_LEADER"
-  /** The answer did not come in time: the write may or may not have happened. */
+  /** The response did not come in time: the write may or may not have happened. */
   | "TIMEOUT"
-  /** The leader went while the write was under way: it may or may not have happened. */
+  /** The leader changed while the write was in flight: it may or may not have happened. */
   | "LEADER_CHANGED"
   | "TOO_MANY_REQUESTS"
   | "UNAVAILABLE"
@@ -257,17 +258,15 @@ export type KvErrorCode =
 export interface CallOptions {
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
-  /**
-   * In whose name a write is asked for, where etcd's auth is on: refused at apply where they may not do it.
-   */
+  /** The user that a write is made for under etcd's auth; it is authorized at apply time. */
   readonly caller?: Caller;
-  /** For who encodes the response of a txn or a delete anyway; providers may leave it unused. */
+  /** For callers that encode the response of a txn or delete anyway; providers may ignore it. */
   readonly takeKvs?: KvTaker;
 }
 
 /**
- * Is asked for each large list of keys in a response. What it returns is lent the keys one by one, as etcd
- * encodes them, and returns true; that `kvs` or `prevKvs` stays empty.
+ * Called for each large list of keys in a response. The function that it returns borrows the keys one by one,
+ * in etcd's encoding, and returns true; that `kvs` or `prevKvs` stays empty.
  */
 export type KvTaker = (of: ResponseOp) => (bytes: Buffer, start: number, end: number) => boolean;
 
@@ -278,7 +277,7 @@ export interface RangePiece {
   readonly isLast: boolean;
 }
 
-/** The store, whoever provides it. */
+/** The key-value store, from any provider. */
 export interface Kv {
   /**
    * A range at a given revision in pieces, of providers for which one call is cheaper than many. It ends
@@ -307,7 +306,7 @@ export interface Kv {
   leaseTimeToLive(id: LeaseId, withKeys: boolean, options?: CallOptions): Promise<LeaseStatus>;
   leases(options?: CallOptions): Promise<readonly LeaseId[]>;
 
-  /** What this member knows of itself and the cluster, from its own memory. */
+  /** This member's local view of itself and the cluster. */
   status(): Promise<KvStatus>;
   close(): Promise<void>;
 }

@@ -1,25 +1,25 @@
 /**
- * The replicated half of leases: which exist, their granted TTL, the keys attached to each. When one expires
- * is the leader's business (`LeaseExpiry`), for time must not decide what a command does.
+ * The replicated part of leases: which exist, their granted TTL, and their attached keys. The leader decides
+ * when one expires (`LeaseExpiry`), since time must not affect what a command does.
  */
 import type { LeaseId } from "./kv.ts";
 
-/** The time of what is not planned. */
+/** The time of an event that is not scheduled. */
 export const NEVER = Number.POSITIVE_INFINITY;
 
 /** A lease as all members know it. */
 export interface Lease {
   readonly id: LeaseId;
   readonly ttlSeconds: number;
-  /** What a checkpoint found to be left; 0 where there was none since the last renewal. */
+  /** The remaining TTL at the last checkpoint; 0 if there was none since the last renewal. */
   remainingSeconds: number;
-  /** Keys as latin1 text. */
+  /** Keys as latin1 strings. */
   readonly keys: Set<string>;
-  /** Not replicated, but the leader's notes (`LeaseExpiry`): here, so that a renewal is one look-up. */
+  /** Leader-local, not replicated (`LeaseExpiry`); stored here so that a renewal is one lookup. */
   endsAt: number;
   checkpointAt: number;
   isCheckpointProposed: boolean;
-  /** The follower that passed its last renewal on; 0n for none. */
+  /** The follower that forwarded its last renewal; 0n for none. */
   renewedThrough: bigint;
   /** Renewals that came in time and wait for the majority or the log. */
   waitingRenewals: number;

@@ -1,7 +1,7 @@
 /**
- * The leader's half of leases: when each ends, on the leader's own monotonic clock. Safety: a lease must
- * never end early, so a new leader gives every lease its whole TTL (or what the last checkpoint left of it)
- * and the election timeout on top, and a member that does not lead says nothing of expiry.
+ * The leader's part of leases: when each expires, on the leader's monotonic clock. Safety: a lease must never
+ * expire early, so a new leader gives every lease its full (or last checkpointed) TTL plus the election
+ * timeout, and a follower never reports expiry.
  */
 
 import type { LeaseId } from "./kv.ts";
@@ -10,16 +10,16 @@ import { type Lease, type LeaseBook, NEVER } from "./lease-book.ts";
 /** Leases that live longer than this are checkpointed that often, as in etcd. */
 const CHECKPOINT_MS = 300_000;
 
-/** When leases end, as the member that leads sees it. */
+/** Lease expiry times on the leader. */
 export class LeaseExpiry {
   readonly #book: LeaseBook;
   readonly #graceMs: (follower: bigint) => number;
-  /** No lease ends, and none is due for a checkpoint, before these: until then none is looked at. */
+  /** No lease expires or is due for a checkpoint before these, so none is scanned until then. */
   #firstEnd = NEVER;
   #firstCheckpoint = NEVER;
   #leading = false;
 
-  /** `graceMs`: how long after its end a lease is kept that was last renewed through that follower. */
+  /** `graceMs`: the grace period after expiry for a lease that was last renewed through that follower. */
   constructor(book: LeaseBook, graceMs: (follower: bigint) => number = () => 0) {
     this.#graceMs = graceMs;
     this.#book = book;
@@ -29,7 +29,7 @@ export class LeaseExpiry {
     return this.#leading;
   }
 
-  /** Begins to lead at `now` (ms): every lease lasts what is left of it and `extendMs` from here. */
+  /** Becomes leader at `now` (ms): every lease lasts its remaining TTL plus `extendMs` from then. */
   promote(now: number, extendMs: number): void {
     this.#leading = true;
     for (const lease of this.#book.all()) {
@@ -50,8 +50,8 @@ export class LeaseExpiry {
   }
 
   /**
-   * A lease is to be renewed at `now`; its TTL in seconds, 0 where it does not exist. Safety: one whose time
-   * is up stays so, since its revocation may be on its way already; its owner must not be told that it lives
+   * Renews a lease at `now`; returns its TTL in seconds, 0 if it does not exist. Safety: an expired lease
+   * stays expired, since its revocation may already be in flight; its owner must not be told that it lives
    * on.
    */
   renew(id: LeaseId, now: number, through = 0n): number {
@@ -59,13 +59,15 @@ export class LeaseExpiry {
     return lease ? this.#renew(lease, now, through) : 0;
   }
 
-  /** As `renew`, but 0 also where a checkpoint stands against it. */
+  /** As `renew`, but also returns 0 if the lease has a checkpoint. */
   renewUnlessCheckpointed(id: LeaseId, now: number, through = 0n): number {
     const lease = this.#book.find(id);
     return lease && !hasCheckpoint(lease) ? this.#renew(lease, now, through) : 0;
   }
 
-  /** Renewals came at `now` and must wait: leases that live do so until the returned function is called. */
+  /**
+   * Renewals arrived at `now` and must wait: live leases don't expire until the returned function is called.
+   */
   hold(ids: readonly LeaseId[], now: number): () => void {
     const held = ids.flatMap((id) => this.#book.find(id) ?? []).filter((one) => !this.#hasEnded(one, now));
     for (const lease of held) lease.waitingRenewals++;
@@ -74,13 +76,13 @@ export class LeaseExpiry {
     };
   }
 
-  /** Whether the log says, or is about to say, that less than its TTL is left of the lease. */
+  /** Whether a logged or proposed checkpoint gives the lease less than its full TTL. */
   isCheckpointed(id: LeaseId): boolean {
     const lease = this.#book.find(id);
     return lease !== undefined && hasCheckpoint(lease);
   }
 
-  /** The log says at `now` that the lease was renewed: its checkpoint is void. */
+  /** A renewal was logged at `now`: the lease's checkpoint is void. */
   checkpointTakenBack(id: LeaseId, now: number): void {
     const lease = this.#book.find(id);
     if (lease) lease.isCheckpointProposed = false;
@@ -109,8 +111,8 @@ export class LeaseExpiry {
   }
 
   /**
-   * What a `lease-checkpoint` should say at `now`, at most `max` leases. Empty for nearly everyone: only long
-   * leases that nobody has renewed for a while are noted.
+   * The content of a `lease-checkpoint` at `now`, at most `max` leases. Usually empty: only long leases that
+   * were not renewed for a while are included.
    */
   checkpoints(now: number, max = 500): { id: LeaseId; remainingSeconds: number }[] {
     const due: { id: LeaseId; remainingSeconds: number }[] = [];
@@ -128,7 +130,7 @@ export class LeaseExpiry {
     return due;
   }
 
-  /** When `expired` is to be asked next; undefined where no lease ends. */
+  /** When to call `expired` next; undefined if no lease expires. */
   nextEnd(): number | undefined {
     return this.#firstEnd === NEVER ? undefined : this.#firstEnd;
   }

@@ -23,7 +23,7 @@ import type { RevisionLog } from "./revision-log.ts";
 import { stateDamage } from "./state-damage.ts";
 import { decodeSums, type StateDigest, SUM_NAMES } from "./state-digest.ts";
 
-/** The numbers that a store goes on from. */
+/** The numbers that a store resumes from. */
 export interface LoadedState {
   readonly revision: number;
   readonly compactRevision: number;
@@ -93,8 +93,8 @@ export async function loadState(disk: OrderedStore, parts: StateParts): Promise<
 }
 
 /**
- * A state that has no digest yet is given one by the next batch, so it is held to what can be told without:
- * every revision behind the compaction has a record.
+ * A state without a digest gets one with the next batch. Until then only this is checked: every revision
+ * after the compact revision has a record.
  */
 function findDamage(applied: Buffer | undefined, read: StateDigest, missing: number): string | undefined {
   if (!applied) {

@@ -52,7 +52,7 @@ export class LocalKv implements kv.Kv {
 
   /**
    * A writable copy of all keys, their history and the leases, which shares what neither of the two writes.
-   * Each may outlive the other; from now on both refuse compactions with SHARED_PAST.
+   * Each may outlive the other; from now on both reject compactions with SHARED_PAST.
    */
   fork(clock: Clock): LocalKv {
     this.#checkOpen();
@@ -216,7 +216,7 @@ export class LocalKv implements kv.Kv {
     return this.#disk.write(this.#store.takeBatch().writes);
   }
 
-  /** An answer comes behind the changes that it covers, also for watches that began in the past. */
+  /** A response comes after the changes that it covers, also for watches that began in the past. */
   #catchUp(): void {
     while (!this.#closed && this.#store.watches.pump());
   }

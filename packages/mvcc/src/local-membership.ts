@@ -1,6 +1,6 @@
 /**
- * The in-memory twin of a cluster's membership, beside `LocalKv`: the same rules and refusals without any
- * member behind them. Who was added counts as started, and as caught up, once `start` says so.
+ * An in-memory Membership to go with `LocalKv`: the same rules and errors, without real members. An added
+ * member counts as started and caught up once `start` is called.
  */
 import { CodedError } from "@quorate/base";
 import type { MemberStatus } from "./kv.ts";

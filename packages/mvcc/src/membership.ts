@@ -1,7 +1,7 @@
 /**
- * The `Membership` port: who the members of the cluster are, and how that changes. What etcd's Cluster
- * service and the member commands need of whoever drives consensus. Each change is done when its promise
- * resolves, as the member that was asked sees it; one that is refused has changed nothing.
+ * The `Membership` port: lists and changes the members of the cluster, for etcd's Cluster service and the
+ * member commands. A change is visible on the called member when its promise resolves; a rejected one has
+ * changed nothing.
  */
 import { CodedError } from "@quorate/base";
 import type { CallOptions, MemberStatus } from "./kv.ts";
@@ -18,15 +18,15 @@ export interface Membership {
   /** Rejects with MEMBER_NOT_FOUND, LAST_VOTER, NOT_ENOUGH_STARTED, UNHEALTHY, CONF_CHANGE_PENDING. */
   remove(id: bigint, options?: CallOptions): Promise<void>;
   /**
-   * Puts a new member, which may have the same URLs, in the place of `id`: both or neither. Resolves with the
-   * new one, and rejects with what `add` and `remove` reject with.
+   * Atomically replaces `id` with a new member, which may have the same URLs. Resolves with the new one;
+   * rejects with the errors of `add` and `remove`.
    */
   replace(id: bigint, member: NewMember, options?: CallOptions): Promise<MemberStatus>;
   /** New peer URLs. Rejects with BAD_MEMBER_URLS, MEMBER_NOT_FOUND, PEER_URL_EXISTS. */
   update(id: bigint, peerUrls: readonly string[], options?: CallOptions): Promise<void>;
   /** A learner becomes a voter. Rejects with MEMBER_NOT_FOUND, NOT_A_LEARNER, LEARNER_NOT_READY. */
   promote(id: bigint, options?: CallOptions): Promise<void>;
-  /** Has the leader hand over to `to`; resolves when that leads. Rejects with BAD_LEADER_TRANSFEREE. */
+  /** Transfers the leadership to `to`; resolves when that leads. Rejects with BAD_LEADER_TRANSFEREE. */
   moveLeader(to: bigint, options?: CallOptions): Promise<void>;
 }
 

@@ -1,4 +1,4 @@
-/** The OrderedStore's twin in memory, for tests, simulation and clusters that need not survive a restart. */
+/** An in-memory OrderedStore, for tests, simulation and clusters that need not survive a restart. */
 import { BytePool } from "@quorate/base";
 import { bytesOf, textOf } from "./byte-text.ts";
 import type { OrderedStore, PageOptions, StoreRange, StoreWrite } from "./ordered-store.ts";

@@ -1,8 +1,8 @@
 /**
  * The `OrderedStore` port: a map of byte strings in byte order that keeps the applied state. Writes are not
  * synced one by one: the log is what is durable, and it is trimmed only below an applied index that a synced
- * write has covered. The owner ships a contract suite (`src/contract`) that runs on the memory twin and on
- * the real adapter.
+ * write has covered. The owner ships a contract suite (`src/contract`) that runs on the in-memory store and
+ * on the real adapter.
  */
 
 export type StoreWrite =
@@ -16,7 +16,7 @@ export interface StoreRange {
   readonly end?: Uint8Array;
 }
 
-/** How pages are read; what each means is said at `OrderedStore.pages`. */
+/** Options of `OrderedStore.pages`, documented there. */
 export interface PageOptions {
   readonly transient?: boolean;
   readonly once?: boolean;
@@ -49,9 +49,9 @@ export interface OrderedStore {
   getSync(key: Uint8Array): Uint8Array | undefined;
   /**
    * Pages of entries in key order, seen as of the call. At most `pageSize` (default 1,000) entries a page.
-   * Values that are `transient` are valid only until the next page is asked for: their memory is used again
+   * Values that are `transient` are valid only until the next page is requested: their memory is used again
    * at once. With `once` there is one page at most. Safety: providers keep no reader of an older state open
-   * between two pages, since stores that keep old versions for one have brought deleted records back.
+   * between two pages, since a store that retains old versions for one can resurrect deleted records.
    */
   pages(
     range: StoreRange,
@@ -64,16 +64,13 @@ export interface OrderedStore {
    */
   write(batch: readonly StoreWrite[], options?: { readonly sync?: boolean }): Promise<void>;
   /**
-   * As `write`, but nothing is done for it before the next `write`, `pages` or `close`, which takes it along:
-   * a process that ends before loses it. The bytes must stay as they are.
+   * As `write`, but nothing is done for it before the next `write`, `pages` or `close`, which flushes it: a
+   * crash before that loses it. The bytes must stay as they are.
    */
   stage(batch: readonly StoreWrite[]): void;
   /** For the function `openBatch`: of stores that can do their share of the work piece by piece. */
   openBatch?(): OpenBatch;
-  /**
-   * Gives the space of what was deleted back to the disk, by rewriting what is left; stores that do so by
-   * themselves have none.
-   */
+  /** Reclaims the space of deleted records by rewriting the rest; absent if the store does so itself. */
   reclaim?(): Promise<void>;
   /**
    * Checks the checksums of its files, before all of it is read. Rejects with STATE_DAMAGED; stores without
@@ -82,7 +79,7 @@ export interface OrderedStore {
   checkFiles?(): Promise<void>;
   /** A reader has found that records are missing or wrong; returns the STATE_DAMAGED that it is to throw. */
   reportDamage?(reason: string): Error;
-  /** Approximate bytes on disk (in memory for the twin). */
+  /** Approximate bytes on disk (or in memory). */
   sizeBytes(): Promise<number>;
   close(): Promise<void>;
 }

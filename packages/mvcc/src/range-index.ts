@@ -1,11 +1,11 @@
 /**
  * Which of many ranges hold a key: ranges in the order of their starts, as a balanced tree laid out in an
- * array, each node with the greatest end below it (an interval tree). Built anew when many ranges came or
- * went; until then new ones wait in a short list that is looked through.
+ * array, each node with the greatest end below it (an interval tree). Rebuilt after many changes; until then
+ * new ranges wait in a short list that is scanned.
  */
 import { inRange, type TextRange } from "./byte-text.ts";
 
-/** Bound: ranges looked through one by one before the tree is built anew. */
+/** Bound: ranges scanned linearly before the tree is rebuilt. */
 const RECENT_MAX = 64;
 
 interface Ranged {
@@ -52,7 +52,7 @@ export class RangeIndex<Item extends Ranged> {
     this.#stab(low, middle, key, visit);
     const item = this.#sorted[middle]!;
     if (item.range.start > key) return;
-    // What has left since the tree was built is still in it.
+    // Ranges removed since the tree was built are still in it.
     if ((item.range.end === undefined || key < item.range.end) && this.#items.has(item)) visit(item);
     this.#stab(middle + 1, high, key, visit);
   }

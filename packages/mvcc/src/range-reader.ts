@@ -15,7 +15,7 @@ import { FirstItems, sortInSteps } from "./sort-in-steps.ts";
 import { bytesCost, RECORD_COST, type StepBudget } from "./step-budget.ts";
 import type { StoreState } from "./store-state.ts";
 
-/** What a range is read under. */
+/** The context of a range read. */
 export interface RangeContext {
   /** Its revision is what "no revision" means. */
   readonly header: ResponseHeader;
@@ -23,8 +23,8 @@ export interface RangeContext {
   readonly subEnd?: number;
   readonly budget: StepBudget;
   /**
-   * Is lent the keys as etcd encodes them, and the response has none. Where it returns false the walk ends,
-   * and the rest is not counted: unless the range is filtered or sorted.
+   * Borrows the keys in etcd's encoding, and the response then has none. Returning false ends the walk
+   * without counting the rest, unless the range is filtered or sorted.
    */
   readonly take?: SpanTaker<boolean> | undefined;
 }
@@ -56,7 +56,7 @@ export function checkRangeRevision(
   if (revision > 0 && revision < store.compactRevision) {
     throw kvError("COMPACTED", { details: { compactRevision: store.compactRevision } });
   }
-  // Safety: found before a transaction writes anything, for a half of one must never be applied.
+  // Safety: checked before a transaction writes anything, since it must never be applied in part.
   if (request.sortTarget !== undefined && !SORT_TARGETS.has(request.sortTarget))
     throw kvError("INVALID_SORT_OPTION");
 }
@@ -77,7 +77,7 @@ function rankOf(value: Uint8Array): number {
   return rank;
 }
 
-/** One range, whose revision has been checked and is kept from compactions until it is read. */
+/** One range, whose revision has been checked and is pinned against compaction until it is read. */
 export class RangeReader {
   readonly #store: StoreState;
   readonly #request: RangeRequest;

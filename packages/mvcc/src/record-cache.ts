@@ -1,12 +1,12 @@
 /**
- * Records that were written or read lately: one from the ordered store costs several times what sending it
- * does. They lie one behind the other in slabs, of which the oldest goes when there are too many, and are
- * found by a table of numbers, so that the collector has no object for any of them.
+ * A cache of recently written or read records: reading one from the ordered store costs several times as much
+ * as sending it. They are packed into slabs, evicted oldest first, and indexed by a table of numbers, so that
+ * the garbage collector sees no object per record.
  *
  *   revision 7.0 -> row 7 of the table: [7, 0, position, length] -> slab position / SLAB_BYTES
  *
  * Safety: the record of a revision never changes, so nothing here goes stale; and a slab is written once, so
- * views of it stay right after it has gone.
+ * views of it stay valid after its eviction.
  */
 
 const SLAB_BYTES = 256 * 1024;
@@ -18,7 +18,7 @@ const ROW_NUMBERS = 4;
 /** Spreads the writes of one transaction over the table: an odd number of the golden ratio. */
 const SUB_STRIDE = 0x9e3779b1;
 
-/** Is shown the bytes at [start, end). */
+/** Borrows the bytes at [start, end). */
 export type SpanTaker<Result> = (bytes: Buffer, start: number, end: number) => Result;
 
 /** The records of one store, by revision. */
@@ -28,18 +28,20 @@ export class RecordCache {
   #newest = Buffer.alloc(0);
   readonly #table: Float64Array;
   readonly #rows: number;
-  /** Positions count all bytes that were ever kept; those of [#start, #end) still are. */
+  /** Positions count all bytes ever cached; those of [#start, #end) still are. */
   #start = 0;
   #end = 0;
 
-  /** Bound: `bytesMax`, rounded up to whole slabs, and an eighth more for the table; taken as it fills. */
+  /**
+   * Bound: `bytesMax`, rounded up to whole slabs, and an eighth more for the table; allocated as it fills.
+   */
   constructor(bytesMax: number) {
     this.#slabs = Array.from({ length: Math.ceil(bytesMax / SLAB_BYTES) });
     this.#rows = (this.#slabs.length * SLAB_BYTES) / BYTES_A_ROW;
     this.#table = new Float64Array(this.#rows * ROW_NUMBERS);
   }
 
-  /** What `take` makes of the record. Views hold their whole slab: who keeps them for long copies them. */
+  /** The result of `take` on the record. Views retain their whole slab: copy them to keep them for long. */
   find<Result>(main: number, sub: number, take: SpanTaker<Result>): Result | undefined {
     const table = this.#table;
     const row = this.#rowOf(main, sub);
@@ -50,7 +52,7 @@ export class RecordCache {
     return take(this.#slabs[slab % this.#slabs.length]!, at, (at + table[row + 3]!) | 0);
   }
 
-  /** Copies the record in; another one may have to go for it. */
+  /** Copies the record in, possibly evicting others. */
   keep(main: number, sub: number, record: Uint8Array): void {
     const { length } = record;
     if (length > RECORD_BYTES_MAX) return;

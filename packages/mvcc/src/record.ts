@@ -23,7 +23,7 @@ export const REVISION_KEY_BYTES = 13;
 
 export const TOMBSTONE = 1;
 
-/** Big-endian, without a bigint; the caller sees to the room. */
+/** Big-endian, without a bigint; the caller ensures the space. */
 export function writeUint64(into: Buffer, value: number, at: number): void {
   writeUint32(into, Math.floor(value / TWO_32), at);
   writeUint32(into, value >>> 0, at + 4);
@@ -93,7 +93,7 @@ export const REVISION_RECORDS = { start: Buffer.from([REVISION_TAG]), end: Buffe
 export const LEASE_RECORDS = { start: Buffer.from([LEASE_TAG]), end: Buffer.from([LEASE_TAG + 1]) };
 export const META_RECORDS = { start: Buffer.from([META_TAG]), end: Buffer.from([META_TAG + 1]) };
 export const AUTH_RECORDS = { start: Buffer.from([AUTH_TAG]), end: Buffer.from([AUTH_TAG + 1]) };
-/** All that lies before and behind the records of revisions. */
+/** Everything before and after the revision records. */
 export const OTHER_RECORDS = [{ end: REVISION_RECORDS.start }, { start: REVISION_RECORDS.end }] as const;
 
 export function numberBytes(value: number): Buffer {
@@ -134,7 +134,7 @@ export function encodeTombstone(key: Uint8Array): Buffer {
 
 const NO_VALUE = Buffer.alloc(0);
 
-/** What a watcher is shown of a delete; the key as latin1 text. */
+/** The KeyValue of a delete event; the key is a latin1 string. */
 export function deletedKey(key: string, modRevision: number): KeyValue {
   return { key: bytesOf(key), value: NO_VALUE, createRevision: 0, modRevision, version: 0, lease: 0n };
 }

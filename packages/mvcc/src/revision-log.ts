@@ -25,7 +25,7 @@ function lastMain({ mains, size }: Chunk): number {
 /** Called for each write; false ends the walk before the next one. */
 export type LogVisitor = (main: number, sub: number, tombstone: boolean, history: KeyHistory) => boolean;
 
-/** Appended by every write, trimmed by compactions; searched by halves. */
+/** Appended by every write, trimmed by compactions; binary-searched. */
 export class RevisionLog {
   readonly #index: KeyIndex;
   #chunks: Chunk[] = [];
@@ -50,7 +50,7 @@ export class RevisionLog {
     last.rows[last.size++] = history.row;
   }
 
-  /** Visits writes from `fromSub` of revision `from` on, in order, until the visitor answers false. */
+  /** Visits writes from `fromSub` of revision `from` on, in order, until the visitor returns false. */
   walk(from: number, visit: LogVisitor, fromSub = 0): void {
     const first = this.#chunkOf(from, fromSub);
     for (let at = first; at < this.#chunks.length; at++) {

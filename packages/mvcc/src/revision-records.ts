@@ -1,6 +1,6 @@
 /**
- * Where the record of a revision is found: in the batch that is still gathering, in the cache where there is
- * one, else in the ordered store. The cache has them as they are sent, so that a range is little but copying.
+ * Looks up a revision's record: in the pending batch, then in the cache if there is one, then in the ordered
+ * store. The cache holds records in wire format, so that a range is little but copying.
  */
 import { ProtoWriter, readKeyValueFields, writeKeyValueFields } from "@quorate/base";
 import type { DeferredTombstones } from "./deferred-tombstones.ts";
@@ -11,7 +11,7 @@ import { RECORD_BYTES_MAX, RecordCache, type SpanTaker } from "./record-cache.ts
 import type { LogVisitor } from "./revision-log.ts";
 import { stateDamage } from "./state-damage.ts";
 
-/** Revisions that lie in another store: see SharedPast. */
+/** Revisions that are in another store: see SharedPast. */
 export interface StorePast {
   readonly revision: number;
   recordAt(main: number, sub: number): Uint8Array;
@@ -59,7 +59,7 @@ export class RevisionRecords {
     this.#unwrittenFrom = revision + 1;
   }
 
-  /** What a client is shown of a revision. Throws as `stored` does. */
+  /** The KeyValue of a revision. Throws as `stored` does. */
   read(main: number, sub: number): KeyValue {
     const cached = this.#cache?.find(main, sub, readKeyValueFields);
     if (cached) return cached;
@@ -78,7 +78,7 @@ export class RevisionRecords {
     this.#cache.keep(kv.modRevision, sub, writeKeyValueFields(scratch.clear(), kv).view);
   }
 
-  /** Past the cache: for who checks the disk, or reads all once. Throws STATE_DAMAGED where there is none. */
+  /** Bypasses the cache, for disk checks and full scans. Throws STATE_DAMAGED if the record is missing. */
   stored(main: number, sub: number): Uint8Array {
     const record =
       (this.#deferred.isEmpty ? undefined : this.#deferred.find(main, sub)) ??

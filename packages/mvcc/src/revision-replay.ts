@@ -1,7 +1,7 @@
 /**
- * One large revision on its way to the watchers that it concerns: a single walk over its writes, in steps.
- * Sinks that take parts get them as they are read, so that the changes are never all in memory; the others
- * get one batch at the end.
+ * Delivers one large revision to the affected watchers: a single walk over its writes, in steps. Sinks that
+ * accept parts get them as they are read, so that the changes are never all in memory; the others get one
+ * batch at the end.
  */
 import type { KeyHistory } from "./key-history.ts";
 import type { Change, Revision } from "./kv.ts";
@@ -43,7 +43,7 @@ export class RevisionReplay {
     return this.#sub > 0;
   }
 
-  /** Goes on as far as the budget allows; true where all is read, and `finish` is due. */
+  /** Continues as far as the budget allows; true where all is read, and `finish` is due. */
   step(budget: StepBudget): boolean {
     const touched = new Set<Group>();
     let isCut = false;
@@ -67,7 +67,7 @@ export class RevisionReplay {
     return !isCut;
   }
 
-  /** Gives each watcher the end of the revision; `done` is told of it first. */
+  /** Gives each watcher the end of the revision; `done` is called first. */
   finish(done: (watcher: Watcher) => void): void {
     for (const { watchers, pending } of this.groups.all()) {
       const batch = { revision: this.revision, changes: pending };

@@ -1,5 +1,5 @@
 /**
- * The writes of one new revision, into the index, the revision log and the batch. Readers go by the store's
+ * The writes of one new revision, into the index, the revision log and the batch. Readers use the store's
  * revision, so they see none of them until the store commits it, however many steps that takes.
  *
  * A revision with many writes, or one that replaces many bytes, is large. From then on nothing is made for a
@@ -19,12 +19,12 @@ import type { StoreState } from "./store-state.ts";
 import type { AppliedChange } from "./watch-groups.ts";
 
 const ALL_KEYS: TextRange = { start: "", end: undefined, single: false };
-/** A look at so many keys of the index costs less than sorting and finding one. */
+/** Scanning this many keys of the index costs less than sorting and finding one. */
 const SCAN_RATIO = 32;
 /** A delete in the index alone. */
 const DELETE_COST = 2;
 
-/** One revision on its way. */
+/** One revision in progress. */
 export class RevisionWriter {
   readonly main: number;
   /** All its changes, unless it is large. */
@@ -77,7 +77,9 @@ export class RevisionWriter {
     return this.size - before;
   }
 
-  /** Takes keys from their leases. A lease that loses all is cleared: finding each key's text is slow. */
+  /**
+   * Detaches keys from their leases. A lease that loses all is cleared: finding each key's string is slow.
+   */
   *#detach(leased: ReadonlyMap<LeaseId, readonly number[]>, budget: StepBudget): Steps<void> {
     const { index, leases } = this.#store;
     for (const [id, rows] of leased) {

@@ -1,7 +1,7 @@
 /**
- * What a forked store has of the one it came from: everything up to one revision. Records are never copied.
- * A key's history enters the fork's index when a request first names the key, so that a fork costs what it
- * touches. Invariant: neither store is compacted, which makes that past immutable.
+ * The history that a forked store shares with its origin: everything up to one revision. Records are never
+ * copied. A key's history enters the fork's index when a request first names the key, so that a fork costs
+ * what it touches. Invariant: neither store is compacted, which makes that past immutable.
  *
  *   origin: a@2 b@3 | a@4      fork at 3, put b   ->   the fork's index: b@3 b@4
  */
@@ -18,7 +18,7 @@ export class SharedPast implements StorePast {
   readonly revision: Revision;
   readonly #origin: Store;
   readonly #earlier: SharedPast | undefined;
-  /** Ranges that the fork has whole: the pages of a list don't walk them again. */
+  /** Ranges that the fork has completely: the pages of a list don't walk them again. */
   readonly #taken: TextRange[] = [];
 
   /** `earlier` is the origin's own past, where it is a fork itself. */

@@ -6,7 +6,7 @@ import type { Lease } from "./lease-book.ts";
 import { sortInSteps } from "./sort-in-steps.ts";
 import { bytesCost, RECORD_COST, StepBudget } from "./step-budget.ts";
 
-/** As text; those that it has at the call. */
+/** As strings, as of the call. */
 export function sortedKeys(lease: Lease, budget: StepBudget): Steps<string[]> {
   const compare = (a: string, b: string): number => {
     budget.spend(1 + bytesCost(Math.min(a.length, b.length)));
@@ -15,7 +15,7 @@ export function sortedKeys(lease: Lease, budget: StepBudget): Steps<string[]> {
   return sortInSteps([...lease.keys], compare, budget);
 }
 
-/** As bytes; those that it has at the call. */
+/** As bytes, as of the call. */
 export function sortedKeyBytes(lease: Lease): Steps<Uint8Array[]> {
   const budget = new StepBudget();
   return bytesOfAll(sortedKeys(lease, budget), budget);

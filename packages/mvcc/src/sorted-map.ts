@@ -1,11 +1,11 @@
 /**
- * A sorted map of strings in chunks: the ordered store in memory. Keys are byte strings held as latin1 text,
- * one character a byte, so that JavaScript's comparison of strings is etcd's comparison of bytes and a Map
- * can hold them.
+ * A sorted map of strings in chunks: the ordered store in memory. Keys are byte strings held as latin1
+ * strings, one character per byte, so that JavaScript's comparison of strings is etcd's comparison of bytes
+ * and a Map can hold them.
  *
  *   chunks: [["a","b"], ["c","f"], ["g"]]      insert "d" -> [["a","b"], ["c","d","f"], ["g"]]
  *
- * A chunk splits at CHUNK_MAX and goes when it is empty: insert and delete cost O(CHUNK_MAX + number of
+ * A chunk splits at CHUNK_MAX and is removed when it is empty: insert and delete cost O(CHUNK_MAX + number of
  * chunks / CHUNK_MAX).
  */
 import { chunkOf, lowerBound } from "@quorate/base";
@@ -70,7 +70,7 @@ export class SortedMap<Value> {
   }
 
   /**
-   * Calls `visit` for the keys of [start, end) in order until it answers false; `end` undefined is no bound.
+   * Calls `visit` for the keys of [start, end) in order until it returns false; `end` undefined is no bound.
    * The map must not change meanwhile.
    */
   visit(start: string, end: string | undefined, visit: (key: string, value: Value) => boolean): void {

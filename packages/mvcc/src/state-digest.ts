@@ -7,7 +7,7 @@
  * hashed and a compaction need not read what it drops. All other records are overwritten, and an older value
  * would pass that checksum: key and value are hashed.
  *
- * Compat: the digest is stored behind the applied index, in the same value. Versions without digests read the
+ * Compat: the digest is stored after the applied index, in the same value. Versions without digests read the
  * first 16 bytes of it and overwrite it with every batch, so that they never leave a stale digest behind.
  */
 import { CRC32C_START, crc32c } from "@quorate/base";
@@ -130,7 +130,7 @@ export class StateDigest implements StateSums {
     this.#hashes.set(text, hash);
   }
 
-  /** Counts a batch in, and returns it. A revision's record that it deletes must exist. */
+  /** Adds a batch to the digest, and returns it. A revision's record that it deletes must exist. */
   update(writes: readonly StoreWrite[]): readonly StoreWrite[] {
     for (const write of writes) {
       if (write.type === "put") this.put(write.key, write.value);

@@ -1,6 +1,6 @@
 /**
- * The hash that members compare: over every record that can still be read at a revision, in the order of
- * keys, whatever each member's physical compaction has dropped so far. CRC-32C (Castagnoli), as etcd's is,
+ * HashKV, the hash that members compare: over every record that can still be read at a revision, in the order
+ * of keys, whatever each member's physical compaction has dropped so far. CRC-32C (Castagnoli), as etcd's is,
  * though over our records.
  */
 import { CRC32C_START, crc32c, crc32cOf, type Steps } from "@quorate/base";
@@ -31,14 +31,14 @@ export function* hashState(store: StoreState, revision: number): Steps<KvHash> {
 }
 
 /**
- * One walk over all keys; `step` until it answers true. Keys written meanwhile are left out by their
+ * One walk over all keys; `step` until it returns true. Keys written meanwhile are excluded by their
  * revision.
  */
 class HashWalk {
   readonly #store: StoreState;
   readonly #revision: number;
   readonly #compactRevision: number;
-  // Compat: etcd hashes the name of its bucket first, so that nothing at all has a hash too.
+  // Compat: etcd hashes the name of its bucket first, so an empty store has a hash too.
   #crc = crc32c(CRC32C_START, BUCKET);
   /** The first key that is not in #positions yet; undefined at the end. */
   #cursor: string | undefined = "";

@@ -1,7 +1,7 @@
 /**
- * The records of the applied state by what they mean, for those who carry a state over into another format or
- * take one from there. The bytes are those of record.ts; what only a running member needs of them (alarms
- * that stand, how far the log was applied) is told apart by name.
+ * Decodes and encodes the records of the applied state, for converting it from or to another format. The
+ * bytes are those of record.ts; records that only a running member needs (active alarms, the applied index)
+ * are identified by name.
  */
 import { decodeWithBytes, encodeWithBytes } from "./auth-request.ts";
 import type { AuthRole, AuthUser } from "./auth-store.ts";
@@ -27,7 +27,7 @@ import {
   TOMBSTONE,
 } from "./record.ts";
 
-/** Where each kind of record lies. */
+/** The key range of each kind of record. */
 export const STATE_RANGES = {
   revisions: REVISION_RECORDS,
   leases: LEASE_RECORDS,
@@ -35,7 +35,7 @@ export const STATE_RANGES = {
   meta: META_RECORDS,
 } as const;
 
-/** Key and value as they lie in the ordered store. */
+/** Key and value as stored in the ordered store. */
 export type RecordBytes = readonly [key: Uint8Array, value: Uint8Array];
 
 /** One write of the history; of a delete only the key counts. */
@@ -46,7 +46,7 @@ export interface RevisionRecord {
   readonly kv: KeyValue;
 }
 
-/** A lease as kept. */
+/** A stored lease. */
 export interface LeaseRecord {
   readonly id: bigint;
   readonly ttlSeconds: number;
@@ -119,7 +119,7 @@ export function writeAuth(record: AuthRecord): RecordBytes {
   }
 }
 
-/** The numbers that a state stands at. */
+/** A state's revision marks. */
 export interface StateMarks {
   readonly revision: number;
   /** 0 where nothing was compacted yet. */
@@ -156,7 +156,7 @@ export function writeMarks(marks: StateMarks): readonly RecordBytes[] {
   ];
 }
 
-/** The record of an alarm that stands. */
+/** The record of an active alarm. */
 export function writeAlarm(alarm: "no-space" | "corrupt", member: bigint): RecordBytes {
   return [metaKey(`alarm/${alarm}/${member}`), Buffer.alloc(0)];
 }

@@ -1,19 +1,19 @@
 /**
- * What becomes of a state's records when another cluster begins with them. Keys, leases and users are kept;
- * where the log stood and which alarms stood are not. Safety: the revision is moved past anything that a
- * client of the old cluster may have seen and the history before it counts as compacted, so that clients list
- * anew and never see a revision go back.
+ * Filters a state's records for a restore into a new cluster. Keys, leases and users are kept; the applied
+ * index and alarms are not. Safety: the revision is bumped past anything that a client of the old cluster may
+ * have seen, and the history before it is marked compacted, so that clients relist and never see a revision
+ * go back.
  */
 import { kvError } from "./kv-error.ts";
 import type { StoreWrite } from "./ordered-store.ts";
 import { asBuffer, decodeHeader, metaKey, numberBytes, REVISION_KEY_BYTES, readUint64 } from "./record.ts";
 
-/** How far a restored revision is moved, as etcd's documentation advises for Kubernetes. */
+/** How far a restored revision is bumped, as etcd's documentation advises for Kubernetes. */
 export const RESTORE_REVISION_BUMP = 1_000_000_000;
 
 const [REVISION, LEASE, AUTH, META] = ["r", "l", "a", "m"].map((tag) => tag.charCodeAt(0));
 
-/** Looks at each record once, in key order. */
+/** Visits each record once, in key order. */
 export class StateRestore {
   #revision = 1;
   #records = 0;
@@ -30,7 +30,7 @@ export class StateRestore {
     return this.#records;
   }
 
-  /** Where the log stood. */
+  /** The applied index of the old cluster. */
   get appliedIndex(): number {
     return this.#appliedIndex;
   }
@@ -61,7 +61,7 @@ export class StateRestore {
     const put = (name: string, value: Uint8Array): StoreWrite => ({ type: "put", key: metaKey(name), value });
     return [
       put("revision", numberBytes(revision)),
-      // The physical half is done by the first start: its mark is missing.
+      // The first start runs the physical compaction, since its mark is missing.
       put("compaction", numberBytes(revision)),
     ];
   }

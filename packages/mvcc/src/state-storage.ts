@@ -1,10 +1,10 @@
 /**
  * The StateStorage port: the applied state and its replacement by a snapshot, all or nothing. `StateFolder`
- * of the disk package is the real one, `MemoryStateStorage` its twin.
+ * of the disk package is the real one, `MemoryStateStorage` the in-memory one.
  */
 import type { OrderedStore } from "./ordered-store.ts";
 
-/** The entry of the log that a state stands at. */
+/** The last log entry that a state includes. */
 export interface StatePoint {
   readonly index: number;
   readonly term: number;
@@ -14,8 +14,8 @@ export interface StatePoint {
 export interface StagedState {
   readonly store: OrderedStore;
   /**
-   * Makes it the state in use, durably. `store` stays open; the one before is closed and dropped when
-   * everyone has had a turn to change over.
+   * Makes it the state in use, durably. `store` stays open; the previous one is closed and removed once its
+   * users have had a turn to switch.
    */
   commit(point: StatePoint): Promise<void>;
   /** Closes and removes it. */

@@ -3,7 +3,7 @@
  * run, take a few milliseconds at most, and what fits into one never yields.
  */
 
-/** What a step may cost. The unit is a look at one key of the index. */
+/** What a step may cost. The unit is a visit to one key of the index. */
 export const STEP_COST = 16_384;
 /** Reading a record, which may come from the disk; its bytes cost `bytesCost` more. */
 export const RECORD_COST = 16;
@@ -36,7 +36,7 @@ export class StepBudget {
     this.#left -= cost;
   }
 
-  /** Spends, and tells whether the caller is to yield now; the next step begins then. */
+  /** Spends, and returns whether the caller is to yield now; the next step begins then. */
   endsStep(cost = 0): boolean {
     this.#left -= cost;
     if (this.#left > 0) return false;

@@ -1,6 +1,6 @@
 /** The settings of one store. */
 
-/** What a store is told of its member. */
+/** A store's IDs and limits. */
 export interface StoreOptions {
   readonly clusterId: bigint;
   readonly memberId: bigint;
@@ -9,7 +9,7 @@ export interface StoreOptions {
    * quota.
    */
   readonly quotaBytes?: number;
-  /** Memory for records that were written or read lately; none where absent. */
+  /** The size of the record cache; absent: no cache. */
   readonly cacheBytes?: number;
   /** What one step of a large request may cost; `STEP_COST` where absent. No result depends on it. */
   readonly stepCost?: number;

@@ -1,4 +1,4 @@
-/** Reads of one store that may take many steps, while it goes on applying. */
+/** Reads of one store that may take many steps, while it keeps applying. */
 
 import { finishSteps, type Steps } from "@quorate/base";
 import type { RangeRequest, RangeResponse } from "./kv.ts";
@@ -7,7 +7,7 @@ import { checkRangeRevision, RangeReader } from "./range-reader.ts";
 import type { SpanTaker } from "./record-cache.ts";
 import type { StoreState } from "./store-state.ts";
 
-/** Each is of the revision at its first step. */
+/** Each read sees the revision at its first step. */
 export class StoreReads {
   readonly #store: StoreState;
   #isClosed = false;
@@ -46,7 +46,7 @@ export class StoreReads {
     }
   }
 
-  /** The ordered store is going: reads under way end with their next step. */
+  /** The ordered store is closing: reads in progress fail at their next step. */
   close(): void {
     this.#isClosed = true;
   }

@@ -1,7 +1,7 @@
 /**
  * The etcd state machine: applies commands in log order, atomically, large ones in steps, and serves ranges
- * at any revision that is not compacted. Writes gather in a batch that the driver hands to the ordered store
- * together with the applied index, so that a restart neither loses a command nor applies one twice.
+ * at any revision that is not compacted. Writes accumulate in a batch that the driver hands to the ordered
+ * store together with the applied index, so that a restart neither loses a command nor applies one twice.
  * Deterministic: no clock, no random.
  *
  * etcd server/storage/mvcc and server/etcdserver/apply for the semantics.
@@ -51,7 +51,7 @@ export interface StoreBatch {
   readonly appliedTerm: number;
 }
 
-/** The share of the quota below which its alarm ends. */
+/** The share of the quota below which its alarm is cleared. */
 const QUOTA_RELIEF = 0.95;
 const REFUSED_WHEN_CORRUPT = new Set([
   "put",
@@ -148,7 +148,7 @@ export class Store implements StoreState {
     return store;
   }
 
-  /** A store on an empty disk that goes on from this one's keys, which `past` stands for. */
+  /** A store on an empty disk that continues from this one's keys, which `past` represents. */
   fork(disk: OrderedStore, past: StorePast): Store {
     const store = new Store(disk, this.#options, past);
     store.#revision = past.revision;
@@ -158,7 +158,7 @@ export class Store implements StoreState {
     return store;
   }
 
-  /** Visits the writes from `fromSub` of revision `from` on, in order, until the visitor answers false. */
+  /** Visits the writes from `fromSub` of revision `from` on, in order, until the visitor returns false. */
   walk(from: Revision, visit: LogVisitor, fromSub = 0): void {
     const applied: LogVisitor = (main, ...write) => main <= this.#revision && visit(main, ...write);
     if (this.#past?.walk(from, visit, fromSub) === false) return;
@@ -214,7 +214,7 @@ export class Store implements StoreState {
 
   /**
    * As `apply`, but does one step: without a result `resume` does the next. Until the last the store shows
-   * the state before, and takes no other entry. Without `isAwaited` the response lacks what it would read.
+   * the state before, and accepts no other entry. Without `isAwaited` the response lacks what it would read.
    */
   begin(command: Command, context: ApplyContext, isAwaited: boolean): ApplyResult | undefined {
     if (context.index <= this.#appliedIndex) {
@@ -268,8 +268,9 @@ export class Store implements StoreState {
   }
 
   /**
-   * What has gathered since the last call, with the driver's `own` records, the applied index and the digest.
-   * To be handed to the ordered store at once. Safety: a write past this method is damage to the next start.
+   * The writes since the last call, with the driver's `own` records, the applied index and the digest. To be
+   * handed to the ordered store at once. Safety: the next start treats a write that bypasses this method as
+   * damage.
    */
   takeBatch(own: readonly StoreWrite[] = []): StoreBatch {
     if (this.isApplying) throw new Error("a batch was taken in the middle of a command");
@@ -316,23 +317,19 @@ export class Store implements StoreState {
   }
 
   /**
-   * Keeps what is readable now readable until the returned function is called: it is not dropped by later
-   * compactions. For those who read a past revision in slices. Bound: who pins lets go soon, as the space is
-   * not given back meanwhile.
+   * Pins what is readable now against later compactions, until the returned function is called; for
+   * incremental reads of a past revision. Bound: callers unpin soon, since no space is reclaimed meanwhile.
    */
   pin(): () => void {
     return this.#compaction.pin();
   }
 
-  /**
-   * Lets compactions drop what copies under way still need, which end with an error: for when the disk is
-   * nearly full.
-   */
+  /** Aborts the copies in progress that hold back a compaction: for when the disk is nearly full. */
   endCopies(): void {
     this.#compaction.endReaders();
   }
 
-  /** The history as it is now, to be read in pages while the store goes on. The caller releases it. */
+  /** The history as it is now, to be read in pages while the store keeps running. The caller releases it. */
   freeze(): FrozenHistory {
     if (this.isAheadOfDisk) throw kvError("UNAVAILABLE", { message: "a large write is under way" });
     return new FrozenHistory(this, this.#disk, {
@@ -443,25 +440,25 @@ export class Store implements StoreState {
   }
 
   /**
-   * Whether writes that grow a value are refused. Safety: only what was replicated decides here; how far the
+   * Whether writes that grow a value are rejected. Safety: only what was replicated decides here; how far the
    * physical compaction has come differs from member to member.
    */
   get isOutOfSpace(): boolean {
     return this.#outOfSpace;
   }
 
-  /** Whether it holds more than its quota: the driver proposes the alarm then, and later its end. */
+  /** Whether it exceeds its quota: the driver then raises the NOSPACE alarm, and later clears it. */
   get isOverQuota(): boolean {
-    // What is compacted and only kept for a copy is as good as gone.
+    // Compacted history that is only pinned for a copy does not count.
     return this.#isAbove(1) && !this.#compaction.isHeld;
   }
 
-  /** Whether it holds so much that an alarm which stands should go on: it would be raised again at once. */
+  /** Whether it holds so much that an active alarm should stay: it would be raised again at once. */
   get isNearQuota(): boolean {
     return this.#isAbove(QUOTA_RELIEF);
   }
 
-  /** Whether an alarm stands and the history has gone on growing, to twice the quota. */
+  /** Whether an alarm is active and the history has kept growing, to twice the quota. */
   get isFarOverQuota(): boolean {
     return this.#outOfSpace && this.#isAbove(2);
   }

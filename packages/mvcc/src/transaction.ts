@@ -1,7 +1,7 @@
 /**
- * One command that writes keys, at one new revision. The path through nested txns and everything that can be
- * refused is found against the state before; after that nothing fails. Writes within it see each other in
- * their order. Compares and deletes of ranges run in steps; reads beyond one step are deferred.
+ * One command that writes keys, at one new revision. The path through nested txns and every possible error
+ * are determined from the state before; after that nothing fails. Writes within it see each other in their
+ * order. Compares and deletes of ranges run in steps; reads beyond one step are deferred.
  */
 
 import type { Steps } from "@quorate/base";
@@ -66,7 +66,7 @@ export class Transaction {
     return { op: "txn", response: yield* this.#follow(path) };
   }
 
-  /** The revision that reads within it see, and the response's header says. */
+  /** The revision that reads within it see, and the response's header reports. */
   #header(): ResponseHeader {
     return this.#store.header(this.#writer.size > 0 ? this.#writer.main : this.#store.revision);
   }
@@ -111,7 +111,7 @@ export class Transaction {
     return history?.isLive ? history : undefined;
   }
 
-  /** Deviation: etcd refuses every put when it is out of space; we admit those that do not grow a value. */
+  /** Deviation: etcd rejects every put when it is out of space; we admit those that do not grow a value. */
   #checkGrowth(request: PutRequest, history: KeyHistory | undefined): void {
     const held = history ? this.#current(history).value.length : -1;
     if (request.value.length > held) throw kvError("NO_SPACE");

@@ -7,7 +7,7 @@ import type { KeyHistory } from "./key-history.ts";
 import type { Change, Revision, WatchRequest, WatchSink } from "./kv.ts";
 import { RangeIndex } from "./range-index.ts";
 
-/** A change with the history of its key, whose text finds the watchers without decoding it again. */
+/** A change with the history of its key, whose string finds the watchers without decoding it again. */
 export interface AppliedChange {
   readonly history: KeyHistory;
   readonly change: Change;
@@ -16,7 +16,7 @@ export interface AppliedChange {
   readonly beforeSub: number;
 }
 
-/** One watch, as the hub keeps it. */
+/** One watch in the hub. */
 export interface Watcher {
   readonly request: WatchRequest;
   readonly sink: WatchSink;
@@ -29,7 +29,7 @@ export interface Watcher {
   closed: boolean;
 }
 
-/** Watchers that get the same. */
+/** Watchers that get the same batches. */
 export interface Group {
   readonly id: string;
   readonly owner: WatchGroups;
@@ -61,7 +61,7 @@ export class WatchGroups {
     if (this.#ranges.size > 0) this.#ranges.stab(key, visit);
   }
 
-  /** Takes the watcher in, out of the group that it was in. */
+  /** Moves the watcher into a group. */
   join(watcher: Watcher): void {
     leaveGroup(watcher);
     const { request, range } = watcher;
@@ -90,7 +90,7 @@ export class WatchGroups {
   }
 }
 
-/** Takes a watcher out of its group, where it has one. */
+/** Removes a watcher from its group, if it has one. */
 export function leaveGroup(watcher: Watcher): void {
   const { group } = watcher;
   watcher.group = undefined;

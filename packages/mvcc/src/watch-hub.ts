@@ -1,11 +1,11 @@
 /**
  * Derives watches from applied changes. A watcher is either synced (it gets changes as they are applied) or
- * behind: then it catches up from the history in slices, and joins the synced ones once nothing is left.
- * Invariant: a watcher's `next` is the first revision it has not been given; batches carry whole revisions
- * and ascend.
+ * unsynced (behind): then it catches up from the history in slices, and joins the synced ones once nothing is
+ * left. Invariant: a watcher's `next` is the first revision it has not been given; batches carry whole
+ * revisions and ascend.
  *
  * A large revision takes the watchers that it concerns out of the synced ones, into a `RevisionReplay`; they
- * catch up from there. The others go on undisturbed.
+ * catch up from there. The others are unaffected.
  */
 import { inRange, type TextRange, textRange } from "./byte-text.ts";
 import type { Change, KeyValue, Revision, Watch, WatchBatch, WatchRequest, WatchSink } from "./kv.ts";
@@ -26,7 +26,7 @@ export interface WatchHistory {
   newBudget(): StepBudget;
 }
 
-/** Bound: ranges of a large revision that each group is held against; with more it concerns all groups. */
+/** Bound: ranges of a large revision that each group is matched against; with more it concerns all groups. */
 const RANGES_MAX = 256;
 
 /** All watches of one store. */
@@ -52,7 +52,7 @@ export class WatchHub {
     return this.#all.size;
   }
 
-  /** Watchers that catch up with the history. */
+  /** The unsynced watchers, which catch up from the history. */
   get behind(): number {
     return this.#behind.size;
   }
@@ -62,7 +62,7 @@ export class WatchHub {
     return this.#behind.size > 0 || this.#replays.size > 0;
   }
 
-  /** Whether a large revision has left watchers behind, which a compaction must not end for that. */
+  /** Whether a large revision has left watchers behind; a compaction must not cancel them for that. */
   get isLagging(): boolean {
     return this.#lagging.size > 0;
   }
@@ -91,8 +91,8 @@ export class WatchHub {
       requestProgress: () => {
         if (watcher.closed) return;
         watcher.progressAsked = true;
-        // Answered by the next pump, also where the watcher is synced: a sink is never called within a call
-        // of its owner.
+        // Handled by the next pump, also where the watcher is synced: a sink is never called within a call of
+        // its owner.
         this.#behind.add(watcher);
       },
     };
@@ -121,7 +121,7 @@ export class WatchHub {
   appliedLarge(revision: Revision, written: readonly (TextRange | string)[]): void {
     for (const old of this.#large) if (old < this.#history.compactRevision) this.#large.delete(old);
     this.#large.add(revision);
-    // Safety: a sink that takes no parts is promised the changes of a write before its response.
+    // Safety: a sink that accepts no parts is promised the changes of a write before its response.
     const atOnce = this.#newReplay(revision);
     for (const { range, watchers } of this.#synced.all()) {
       if (written.length <= RANGES_MAX && !written.some((one) => overlaps(range, one))) continue;
@@ -152,7 +152,7 @@ export class WatchHub {
     return this.hasBacklog;
   }
 
-  /** Sends every synced watcher that asked for it at its start the revision it has reached. */
+  /** Sends a progress notification to every synced watcher that was created with `progressNotify`. */
   notifyProgress(): void {
     const { revision } = this.#history;
     for (const watcher of this.#all) {
@@ -252,7 +252,7 @@ export class WatchHub {
     const kv = tombstone ? deletedKey(history.key, main) : this.#history.read(main, sub);
     budget.spend(RECORD_COST + bytesCost(kv.key.length + kv.value.length));
     const type = tombstone ? "delete" : "put";
-    // As etcd: a state before that the compaction covers is not shown, whether or not it is still there.
+    // As in etcd, a compacted `prevKv` is not shown, whether or not it is still on disk.
     const wantsBefore = write.prevKv && main > compactRevision && kv.version !== 1;
     const before = wantsBefore ? history.before(main) : undefined;
     if (!before) return { type, kv };

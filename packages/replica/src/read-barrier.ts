@@ -1,14 +1,14 @@
 /**
- * Linearizable read points. Reads that arrive while a ReadIndex round is under way share the next one, so
- * that any number of reads costs a round after the other. A round is asked again when its answer does not
- * come: the leader may have changed, or the message was lost. The response to any of these tries confirms the
- * round, since all of them began after its reads, so a round may take longer than the time between tries.
+ * Linearizable reads by ReadIndex. Reads that arrive while a round is in flight share the next one, so any
+ * number of reads costs one round at a time. A round is retried if its response does not come: the leader may
+ * have changed, or the message was lost. The response to any try confirms the round, since all tries began
+ * after its reads; so a round may take longer than the retry interval.
  */
 import { kvError } from "@quorate/mvcc";
 import type { ReadState } from "@quorate/raft";
 import { onAbort } from "./kv/abort-listener.ts";
 
-/** Bound: reads waiting; more are refused with TOO_MANY_REQUESTS. */
+/** Bound: reads waiting; more are rejected with TOO_MANY_REQUESTS. */
 const READS_MAX = 50_000;
 const RETRY_MS = 200;
 
@@ -39,12 +39,12 @@ export class ReadBarrier {
   #count = 0;
   #closed: Error | undefined;
   #failures = 0;
-  /** Rounds that were asked again for want of an answer. */
+  /** Rounds that were retried for lack of a response. */
   slowRounds = 0;
 
   /**
    * `ask` starts a ReadIndex round, or does nothing where there is no leader. Contexts must not repeat over
-   * restarts. `answered` is told of each round that is confirmed, before its point is applied.
+   * restarts. `answered` is called for each round that is confirmed, before its read index is applied.
    */
   constructor(firstContext: bigint, ask: (context: bigint) => void, answered = (_askedAt: number) => {}) {
     this.#answered = answered;
@@ -52,7 +52,7 @@ export class ReadBarrier {
     this.#ask = ask;
   }
 
-  /** Reads that were not confirmed in their time. */
+  /** Reads that timed out. */
   get failures(): number {
     return this.#failures;
   }
@@ -86,7 +86,7 @@ export class ReadBarrier {
     this.#start(now);
   }
 
-  /** The leader's answer to a round. */
+  /** The leader's ReadIndex response. */
   confirmed(state: ReadState): void {
     const triesSince = Number(BigInt.asUintN(64, this.#context - state.context));
     if (triesSince >= this.#tries.length || this.#asked.length === 0) return;
@@ -96,7 +96,7 @@ export class ReadBarrier {
     this.#answered(this.#tries.at(-1 - triesSince)!);
   }
 
-  /** Releases the reads whose point has been applied. */
+  /** Releases the reads whose read index has been applied. */
   applied(index: number): void {
     if (this.#confirmed.length === 0) return;
     const ready = this.#confirmed.filter((one) => one.index <= index);
@@ -105,13 +105,13 @@ export class ReadBarrier {
     for (const one of ready) for (const read of one.reads) this.#finish(read);
   }
 
-  /** Another leader, or none: what was asked of the old one won't be answered. */
+  /** The leader changed or is unknown: requests to the old one will get no response. */
   leaderChanged(now: number): void {
     this.#tries = [];
     if (this.#asked.length > 0) this.#start(now);
   }
 
-  /** Fails reads over their time, and asks again where an answer is overdue. */
+  /** Fails reads that timed out, and retries an overdue round. */
   tick(now: number): void {
     for (const reads of [this.#waiting, this.#asked, ...this.#confirmed.map((one) => one.reads)]) {
       for (const read of reads) {

@@ -1,6 +1,6 @@
 /**
- * Kv on a replica in the same thread. Writes are checked, proposed, and answered when applied here;
- * linearizable reads wait for a read barrier, serializable ones are answered at once.
+ * Kv on a replica in the same thread. Writes are validated, proposed, and resolved when applied here;
+ * linearizable reads wait for a read barrier (ReadIndex), serializable ones are served at once.
  */
 import {
   type CallOptions,
@@ -130,7 +130,7 @@ export class ReplicaKv implements Kv {
 
   async leaseTimeToLive(id: LeaseId, withKeys: boolean, options: CallOptions = {}): Promise<LeaseStatus> {
     const ttlSeconds = Number(await this.#replica.askLeader({ op: "lease-remaining", lease: id }, options));
-    // The keys are those of a point at least as new as the leader's answer.
+    // The keys are those of a point at least as new as the leader's response.
     await this.#replica.barrier(options);
     const read = async ({ store }: AppliedState): Promise<LeaseStatus> => {
       if (withKeys && store.isApplying) throw kvError("UNAVAILABLE");

@@ -1,4 +1,4 @@
-/** What a replica is made with, and what it tells of itself. */
+/** A replica's options and status. */
 
 import type { Clock, Random } from "@quorate/base";
 import type { StateStorage } from "@quorate/mvcc";
@@ -18,23 +18,23 @@ import type { DiskSpace } from "./upkeep/space-guard.ts";
 export interface ReplicaOptions {
   readonly id: MemberId;
   readonly clusterId: bigint;
-  /** What this member tells the others of itself. */
+  /** The name that this member publishes. */
   readonly name: string;
   readonly peerUrls: readonly string[];
   readonly clientUrls: readonly string[];
-  /** Of the data directory; the cluster is told of it, so that a member can't come back without its data. */
+  /** The data directory's ID. It is published, so that a member can't rejoin without its data. */
   readonly directoryId?: bigint;
-  /** The first members of a new cluster; absent where this member joins one. */
+  /** The initial members of a new cluster; absent where this member joins one. */
   readonly bootstrap?: readonly MemberAttributes[];
-  /** The other members are gone for good: this one goes on alone with what it has. */
+  /** The other members are permanently lost: continue as a single-member cluster with the local data. */
   readonly forceNewCluster?: boolean;
-  /** Whom to reach before the state names the members. */
+  /** The peers to connect to before the state contains the membership. */
   readonly seeds?: readonly Peer[];
   readonly log: DurableLog;
   /** What the log held; its entries don't stay in memory with the options. */
   readonly recovered: RecoveredLog;
   readonly state: StateStorage;
-  /** What `loadAppliedState` has made of it, where the caller has checked it already. */
+  /** The result of `loadAppliedState`, if the caller has already run it. */
   readonly loaded?: LoadedState;
   readonly transport: PeerTransport;
   readonly clock: Clock;
@@ -42,49 +42,49 @@ export interface ReplicaOptions {
   readonly scheduler: Scheduler;
   /** Milliseconds between ticks; a leader's heartbeat goes out with each. */
   readonly heartbeatMs?: number;
-  /** Silence of the leader that starts an election; at least five heartbeats. Absent: it is measured. */
+  /** The election timeout; at least five heartbeats. Absent: adaptive. */
   readonly electionMs?: number;
-  /** How long a request may take where its caller does not say. etcd: 5 s + 2 election timeouts. */
+  /** The default request timeout. etcd: 5 s + 2 election timeouts. */
   readonly requestTimeoutMs?: number;
   readonly trim?: LogTrimmerOptions;
-  /** Time between two notices of progress to watches that ask for them; etcd: 10 minutes. */
+  /** The interval of watch progress notifications; etcd: 10 minutes. */
   readonly progressNotifyMs?: number;
   readonly quotaBytes?: number;
-  /** Memory for records that were written or read lately; none where absent. */
+  /** The size of the record cache; absent: no cache. */
   readonly cacheBytes?: number;
-  /** Compact by itself; absent: never. */
+  /** Auto-compaction; absent: off. */
   readonly autoCompaction?: AutoCompaction;
-  /** How often the leader compares the members' data; 0 or absent: never. */
+  /** The interval of the leader's corruption check; 0 or absent: off. */
   readonly corruptCheckMs?: number;
-  /** How much room the disk has; absent: it is not watched. */
+  /** Reports free disk space; absent: it is not monitored. */
   readonly diskSpace?: () => Promise<DiskSpace>;
-  /** Refuse changes of the members that would endanger the majority: true where absent, as in etcd. */
+  /** Reject membership changes that would endanger the quorum; default: true, as in etcd. */
   readonly strictReconfigCheck?: boolean;
   /** How long a member must have been connected to count for such a change; 0 where absent. etcd: 5 s. */
   readonly healthIntervalMs?: number;
   /** False: each renewal of a lease waits for a majority, and for all before it to be applied. */
   readonly fastLeaseRenewal?: boolean;
-  /** While this member is a learner, it asks to be promoted as soon as it has caught up. */
+  /** As a learner, request promotion as soon as it has caught up. */
   readonly promoteWhenReady?: boolean;
-  /** Answers operators at the peer port. */
+  /** Handles admin calls on the peer port. */
   readonly control?: (request: unknown) => Promise<ControlAnswer>;
-  /** One line for the log. */
+  /** Logs one line. */
   readonly note?: (line: string) => void;
-  /** Who leads, told with every change; 0n where nobody is known to. */
+  /** Called on every leader change; 0n if there is no known leader. */
   readonly leaderChanged?: (leader: MemberId) => void;
-  /** The other members, told at the start and whenever they may have changed. */
+  /** Called with the other members at the start, and whenever they may have changed. */
   readonly peersChanged?: (peers: readonly Peer[]) => void;
-  /** The member can't go on: the process must end with this error. Called once. */
+  /** Reports a fatal error, with which the process must exit. Called once. */
   readonly failed: (error: Error) => void;
 }
 
-/** How long a request may take, and how it is given up. */
+/** A request's timeout and abort signal. */
 export interface RequestOptions {
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
 }
 
-/** What a member knows of itself and the others, from its own memory. */
+/** A member's local view of itself and the others. */
 export interface ReplicaStatus extends ReplicaCountsView {
   readonly id: MemberId;
   readonly clusterId: bigint;
@@ -106,15 +106,15 @@ export interface ReplicaStatus extends ReplicaCountsView {
   readonly pendingProposals: number;
   readonly isLearner: boolean;
   readonly members: readonly MemberView[];
-  /** On the leader: how far each member's log is known to reach. */
+  /** On the leader: each member's match index. */
   readonly progress: readonly { readonly id: MemberId; readonly match: number; readonly state: string }[];
   readonly alarms: readonly string[];
   /** Times that this member has seen another leader than before. */
   readonly leaderChanges: number;
-  /** Silence of a leader after which this member would give it up now. */
+  /** The current election timeout. */
   readonly electionTimeoutMs: number;
   /** Heartbeats that this member, as the leader, sent too late. */
   readonly heartbeatFailures: number;
-  /** What the connections with the others have carried. */
+  /** Peer traffic counters. */
   readonly peers: readonly PeerTrafficCounts[];
 }

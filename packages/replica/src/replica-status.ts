@@ -1,4 +1,4 @@
-/** A replica's state as others are told of it. */
+/** Builds a replica's status. */
 import type { MemoryRaftLog, RaftStatus } from "@quorate/raft";
 import type { ReplicaOptions, ReplicaStatus } from "./replica-options.ts";
 import type { AppliedState } from "./state/applier.ts";
@@ -11,12 +11,12 @@ type Counted =
   | "heartbeatFailures"
   | "electionTimeoutMs";
 
-/** On the leader: how far each member's log is known to reach; empty elsewhere. */
+/** On the leader: each member's match index; empty elsewhere. */
 export function progressOf(status: RaftStatus): ReplicaStatus["progress"] {
   return [...status.progress].map(([id, { match, state }]) => ({ id, match, state }));
 }
 
-/** What raft and the applied state say. */
+/** The status of Raft and the applied state. */
 export function statusOf(
   { id, clusterId, name, transport }: ReplicaOptions,
   raft: RaftStatus,

@@ -1,4 +1,4 @@
-/** The times of a replica, from what it was started with; defaults are etcd's. */
+/** A replica's intervals and timeouts, from its options; defaults are etcd's. */
 import { ETCD_DEFAULTS } from "@quorate/base";
 import type { ReplicaOptions } from "./replica-options.ts";
 
@@ -15,7 +15,7 @@ export interface ReplicaTimes {
   readonly electionMsMin: number;
   readonly electionTicks: number;
   readonly requestTimeoutMs: number;
-  /** How long a hand-over of the leadership may take. */
+  /** The timeout of a leadership transfer. */
   readonly transferMs: number;
 }
 

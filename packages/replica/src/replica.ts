@@ -4,7 +4,7 @@
  * `#pump`: proposals and reads go to raft, its Readies to the peers and the log, committed entries to the
  * state, a slice at a time. Its parts are put together in `wire-replica.ts`.
  *
- * Safety: messages that promise durability leave only after the log's write; answers only after the apply;
+ * Safety: messages that promise durability leave only after the log's write; responses only after the apply;
  * the log is trimmed only below what a synced write of the state covers.
  */
 import { type Clock, CodedError, hasCode, StepScheduler, type Timer } from "@quorate/base";
@@ -104,7 +104,7 @@ export class Replica {
   }
 
   /**
-   * Of a command that was applied a moment ago and had been proposed at `begunAt`, by the replica's clock.
+   * Phase timings of a command that was just applied, and was proposed at `begunAt` by the replica's clock.
    */
   commitTimes(begunAt: number): CommitTimes {
     const { applier, writer } = this.#parts;
@@ -115,9 +115,9 @@ export class Replica {
   }
 
   /**
-   * Writes a command to the log; resolves with what applying it here gave, undefined for a command of the
-   * driver. Rejects with the store's error, NO_LEADER (nothing was written), TIMEOUT or LEADER_CHANGED (it
-   * may have been).
+   * Proposes a command; resolves with the result of applying it here, undefined for a command of the driver.
+   * Rejects with the store's error, NO_LEADER (nothing was written), TIMEOUT or LEADER_CHANGED (it may have
+   * been).
    */
   async propose(
     command: LogCommand,
@@ -148,7 +148,7 @@ export class Replica {
     return read;
   }
 
-  /** Asks the leader, wherever it is, or `target` where the call is one for any member. */
+  /** Calls the leader, or `target` for a call that any member serves. */
   askLeader(
     call: LeaderCall,
     options: RequestOptions & { readonly target?: MemberId } = {},
@@ -162,7 +162,7 @@ export class Replica {
   renewLease(lease: bigint, options?: RequestOptions): Promise<number> {
     const ttl = this.#parts.leases.renewAtOnce(lease);
     if (ttl > 0) return Promise.resolve(ttl);
-    // A call has one deadline, so who brings their own travels alone.
+    // A call has one deadline, so a renewal with its own is not batched.
     if (options?.timeoutMs === undefined) return this.#parts.renewals.add(lease);
     return this.askLeader({ op: "lease-renew", lease }, options).then(Number);
   }
@@ -177,17 +177,17 @@ export class Replica {
     return this.#parts.background.compactionDone();
   }
 
-  /** Why this member can't go on, where it can't. */
+  /** The fatal error, if there was one. */
   get failure(): Error | undefined {
     return this.#failure;
   }
 
-  /** When a request must be answered, by the replica's clock. */
+  /** A request's deadline, by the replica's clock. */
   deadline(options: RequestOptions): number {
     return this.#clock.now() + (options.timeoutMs ?? this.requestTimeoutMs);
   }
 
-  /** What this member knows, from its own memory. */
+  /** This member's local status. */
   status(): ReplicaStatus {
     return {
       ...statusOf(this.options, this.#parts.raft.status(), { ...this.state, log: this.#parts.raftLog }),
@@ -205,7 +205,7 @@ export class Replica {
     this.options.scheduler.soon(() => this.#pump());
   }
 
-  /** Ends this member for a reason that its owner has found, as it ends for one of its own. */
+  /** Stops this member with a fatal error that its owner has detected. */
   fail(error: Error): void {
     this.#fail(error);
   }
@@ -215,7 +215,7 @@ export class Replica {
   }
 
   /**
-   * Stops cleanly: hands the leadership over where asked, fails what is pending with STOPPED, and closes log,
+   * Stops cleanly: transfers the leadership if requested, fails what is pending with STOPPED, and closes log,
    * state and transport.
    */
   async stop(options: { readonly transferLeadership?: boolean } = {}): Promise<void> {
@@ -253,7 +253,7 @@ export class Replica {
     this.#moveSnapshotPoint();
     this.#lastTick = this.#clock.now();
     const { voters } = this.state.membership.conf;
-    // Nobody else could win: no need to wait for silence.
+    // No other member could win: no need to wait for the election timeout.
     if (voters.length === 1 && voters[0] === this.id) this.#parts.raft.campaign();
     this.#scheduleTick();
     this.wake();
@@ -317,7 +317,7 @@ export class Replica {
       if (!goesOn) return;
       applier.run();
       background.pump();
-      // Applying may have let raft go on, a configuration change most of all.
+      // Applying may have unblocked Raft, especially a configuration change.
       const goesOnStill = this.#takeReadies();
       outbox.flush();
       if (goesOnStill && (applier.canRun || background.hasWork)) this.wake();
@@ -325,14 +325,14 @@ export class Replica {
   }
 
   /**
-   * Whether a snapshot is being installed. Nothing of raft's may overtake it then, and the state that it
-   * replaces takes nothing more; `installed` wakes the loop again.
+   * Whether a snapshot is being installed. No Ready may overtake it, and nothing more is applied to the state
+   * that it replaces; `installed` wakes the loop again.
    */
   get #isInstalling(): boolean {
     return this.#parts.snapshots.isInstalling;
   }
 
-  /** Carries out what raft has to say; false where that began, or waits for, the installing of a snapshot. */
+  /** Processes Raft's Readies; false if that started, or waits for, a snapshot installation. */
   #takeReadies(): boolean {
     while (!this.#isInstalling) {
       const ready = this.#parts.raft.take();
@@ -352,7 +352,7 @@ export class Replica {
       this.#parts.snapshots.install({ ...ready, snapshot });
       return;
     }
-    // Followers write while this member does, and have the longer way.
+    // Send first: followers write in parallel with this member, and have the longer path.
     if (ready.entries.length > 0) this.#parts.outbox.flush();
     this.#parts.writer.write(ready);
     if (ready.committed.length > 0) this.#parts.applier.push(ready.committed);
@@ -380,7 +380,7 @@ export class Replica {
     this.wake();
   }
 
-  /** An invariant that does not hold stops the member: it must not go on half changed. */
+  /** A broken invariant stops the member: it must not keep running on a partly updated state. */
   #guard(run: () => void): void {
     if (this.#stopped) return;
     try {
@@ -423,7 +423,7 @@ export class Replica {
   #fail(error: Error): void {
     if (this.#stopped) return;
     this.#failure = error;
-    // An error of the Kv port, of those whose outcome is open: what was proposed may still be carried out.
+    // A Kv error with an unknown outcome: what was proposed may still be applied.
     this.#end(kvError("STOPPED", hasCode(error, "MEMBER_REMOVED") ? { message: error.message } : {}));
     this.options.failed(error);
   }

@@ -12,8 +12,8 @@ export interface Scheduler {
 const PAUSE_MS = 1;
 
 /**
- * After a millisecond: for what nobody waits for, so that a busy sender does not wake each of many receivers
- * with every turn.
+ * Runs after a millisecond: for non-urgent work, so that a busy sender does not wake each of many receivers
+ * on every turn.
  */
 export const pausedScheduler: Scheduler = {
   soon: (run) => {
@@ -21,7 +21,7 @@ export const pausedScheduler: Scheduler = {
   },
 };
 
-/** Behind the events of this turn, so that what they ask for is done together. */
+/** Runs after this turn's events, so that their work is batched. */
 export const turnScheduler: Scheduler = {
   soon: (run) => {
     setImmediate(run);

@@ -1,6 +1,6 @@
 /**
- * Puts the parts of a replica together: who knows whom, and what each may ask of the loop in `replica.ts`. No
- * part does anything before that loop runs.
+ * Wires the parts of a replica to each other and to the loop in `replica.ts`. No part does anything before
+ * that loop runs.
  */
 
 import type { Entry, MemberId, MemoryRaftLog, Message } from "@quorate/raft";
@@ -36,39 +36,39 @@ import { BackgroundWork } from "./upkeep/background-work.ts";
 import { ReplicaCounts } from "./upkeep/replica-counts.ts";
 import { Upkeep } from "./upkeep/upkeep.ts";
 
-/** What the parts ask of the replica's loop. */
+/** What the parts need of the replica's loop. */
 export interface ReplicaLoop {
-  /** Writes a command to the log, in one term alone where that is given. */
+  /** Proposes a command, for one term only if that is given. */
   propose(command: LogCommand, onlyTerm?: number): Promise<unknown>;
   /** Resolves when all that was acknowledged before the call is applied here. */
   barrier(): Promise<void>;
-  /** Asks the leader, or `target` where that is given. */
+  /** Calls the leader, or `target` if given. */
   askLeader(call: LeaderCall, target?: MemberId): Promise<unknown>;
-  /** These entries are durable, and so is what the messages promise. */
+  /** These entries are durable, and so is the state that the messages acknowledge. */
   persisted(entries: readonly Entry[], messages: readonly Message[]): void;
   /** A configuration change is to be applied. */
   applyConf(entry: Entry, state: AppliedState): void;
-  /** The state stands at `index`. */
+  /** The state is at `index`. */
   applied(index: number): void;
   /** The members' addresses may have changed. */
   connectPeers(): void;
-  /** Carries out what raft has to say now. */
+  /** Processes Raft's pending Readies. */
   takeReadies(): void;
-  /** Everyone is to use the state that a snapshot brought. */
+  /** Switches all parts to a snapshot's state. */
   replaceState(arrived: ArrivedSnapshot): void;
   /** Runs what may break an invariant. */
   guard(run: () => void): void;
   /** There is work for the loop. */
   wake(): void;
   note(line: string): void;
-  /** The member can't go on. */
+  /** Reports a fatal error. */
   failed(error: Error): void;
 }
 
 /** The parts of one replica. */
 export type ReplicaParts = ReturnType<typeof wireReplica>;
 
-/** Makes them, on what the log and the state held. */
+/** Creates the parts from the recovered log and state. */
 export function wireReplica(
   options: ReplicaOptions,
   recovered: RecoveredReplica,

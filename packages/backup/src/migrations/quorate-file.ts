@@ -15,7 +15,7 @@ const DIGEST_BYTES = 32;
 /** Bound: a chunk of a file that is read. */
 const CHUNK_MAX = 64 * 2 ** 20;
 
-/** Rejects with BACKUP_DAMAGED before the last records are out where the file is not whole. */
+/** Rejects with BACKUP_DAMAGED before yielding the last records if the file is damaged. */
 export async function* readQuorateFile(path: string): BackupContent {
   let crc = 0;
   for await (const chunk of chunksOf(createReadStream(path, { highWaterMark: 2 ** 20 }))) {

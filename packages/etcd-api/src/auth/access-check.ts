@@ -25,7 +25,7 @@ export class AccessCheck {
   readonly #backend: EtcdBackend;
   readonly #tokens: TokenKeeper;
   readonly #trustCertificates: boolean;
-  /** Of the calls whose token has a valid signature. */
+  /** The claims of calls whose token has a valid signature. */
   readonly #claims = new WeakMap<RpcCall, TokenClaims>();
 
   constructor(backend: EtcdBackend, tokens: TokenKeeper, trustCertificates: boolean) {
@@ -51,7 +51,7 @@ export class AccessCheck {
 
   /**
    * Verifies the signature of the call's token for `callerOf`. If another member issued the token from a
-   * newer auth state than this member has, it catches up first. A bad token is refused by `callerOf`.
+   * newer auth state than this member has, it catches up first. A bad token is rejected by `callerOf`.
    */
   async verifyToken(call: RpcCall): Promise<void> {
     const token = tokenOf(call);
@@ -92,12 +92,12 @@ export class AccessCheck {
     if (!auth.enabled) return;
     const caller = this.callerOf(call);
     auth.checkRange(caller, "read", key, rangeEnd);
-    // Compat: etcd also refuses a JWT from an auth revision that the cluster has not reached.
+    // Compat: etcd also rejects a JWT from an auth revision that the cluster has not reached.
     if (caller.authRevision !== auth.revision) throw rpcError("AUTH_OLD_REVISION");
   }
 
   /**
-   * `checkRead` for a read that goes on: a watch, a streamed range, the wait for a lock. The returned
+   * `checkRead` for a long-running read: a watch, a streamed range, the wait for a lock. The returned
    * function throws once the caller has lost the permission, was deleted or got another password; it is cheap
    * while auth does not change. A token that merely expires does not end the read, as in etcd.
    */
@@ -167,7 +167,7 @@ function tokenOf(call: RpcCall): string | undefined {
   return call.header("token") ?? call.header("authorization");
 }
 
-/** How long the client of a call still waits. */
+/** The time left until the call's deadline. */
 export function timeoutOf(call: RpcCall): CallOptions {
   return call.timeoutMs === undefined ? NO_OPTIONS : { timeoutMs: call.timeoutMs };
 }

@@ -1,4 +1,7 @@
-/** etcd's Auth service: users, roles and tokens. Changes are commands; what is asked comes from the state. */
+/**
+ * etcd's Auth service: users, roles and tokens. Changes are proposed as commands; queries read the local
+ * state.
+ */
 import { randomBytes } from "node:crypto";
 import type { AuthRequest, AuthStore, Permission, PermissionType } from "@quorate/mvcc";
 import type { Partially } from "../codec/message-codec.ts";
@@ -11,7 +14,7 @@ import { type AccessCheck, timeoutOf } from "./access-check.ts";
 import type { PasswordHasher } from "./password-hash.ts";
 import type { TokenKeeper } from "./token-keeper.ts";
 
-/** Where the members keep the secret of simple tokens. */
+/** The meta key of the shared secret that signs simple tokens. */
 export const TOKEN_SECRET = "auth-token-secret";
 const SECRET_BYTES = 32;
 
@@ -90,8 +93,8 @@ export class AuthService {
   }
 
   /**
-   * One secret for all members; whose proposal comes last stands, and only tokens of the moment suffer.
-   * Safety: call it after a read barrier, or a member that lags would replace the secret that is in use.
+   * One secret for all members. The last proposal wins, which only invalidates tokens issued at that moment.
+   * Safety: call it after a read barrier, or a lagging member would replace the secret in use.
    */
   async #ensureSecret(call: RpcCall): Promise<void> {
     if (this.#backend.store().meta.has(TOKEN_SECRET)) return;
@@ -101,7 +104,8 @@ export class AuthService {
 
   async #status(call: RpcCall): Promise<Partially<pb.AuthStatusResponse>> {
     await this.#backend.kv.barrier(timeoutOf(call));
-    // Compat: anyone may ask, to learn whether to log in; a token that is shown must hold all the same.
+    // Compat: anyone may call this, to learn whether to log in; a token that is presented must still be
+    // valid.
     this.#access.callerOf(call);
     return { header: this.#header(), enabled: this.#auth.enabled, authRevision: this.#auth.revision };
   }
@@ -125,7 +129,7 @@ export class AuthService {
 
   async #userGet(message: pb.AuthUserGetRequest, call: RpcCall): Promise<Partially<pb.AuthUserGetResponse>> {
     await this.#backend.kv.barrier(timeoutOf(call));
-    // Users may look at themselves.
+    // Users may get their own record.
     const { user: caller } = this.#access.callerOf(call);
     if (caller === "" || caller !== message.name) this.#access.checkAdmin(call);
     const user = this.#auth.findUser(message.name);
@@ -163,7 +167,7 @@ export class AuthService {
 async function userAdd(message: pb.AuthUserAddRequest, passwords: PasswordHasher): Promise<AuthRequest> {
   const noPassword = message.options?.no_password === true;
   const { name, password } = message;
-  // Compat: the hash that the message has room for is what etcd's members tell each other, not for clients.
+  // Compat: the message's hash field is internal to etcd's members, not for clients.
   const passwordHash = noPassword ? "" : await passwords.hash(password);
   return { type: "user-add", name, noPassword, passwordHash };
 }
@@ -172,7 +176,7 @@ async function changePassword(
   { name, password, hashedPassword }: pb.AuthUserChangePasswordRequest,
   passwords: PasswordHasher,
 ): Promise<AuthRequest> {
-  // Compat: of a changed password etcd takes a hash as well, in base64, where there is no text.
+  // Compat: for a password change etcd also accepts a base64 hash, if there is no plain password.
   const isHash = password === "" && hashedPassword !== "";
   const passwordHash = isHash
     ? Buffer.from(hashedPassword, "base64").toString()

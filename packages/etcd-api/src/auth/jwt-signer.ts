@@ -22,7 +22,7 @@ export interface JwtOptions {
   readonly ttlSeconds?: number;
 }
 
-/** What a verified JWT says. */
+/** The claims of a verified JWT. */
 export interface JwtClaims {
   readonly user: string;
   /** The auth revision at which it was issued. */
@@ -103,7 +103,7 @@ export class JwtSigner {
   }
 }
 
-/** A key with which every token would fail is refused at the start. */
+/** A key with which every token would fail is rejected at startup. */
 function checkKey(
   method: string,
   { asymmetricKeyType: type, asymmetricKeyDetails: details }: KeyObject,

@@ -1,7 +1,7 @@
 /**
- * Passwords at rest, as etcd keeps them: bcrypt, at the cost that --bcrypt-cost says, run on the thread pool.
- * So the users of a backup can log in wherever it is restored, at etcd or here. Hashes that 0.1.0 has made
- * (scrypt, with its parameters in the text) are still known.
+ * Password hashing as in etcd: bcrypt at --bcrypt-cost, run on the thread pool. So the users of a backup can
+ * log in wherever it is restored, on etcd or on Quorate. The scrypt hashes of 0.1.0, which embed their
+ * parameters, still verify.
  */
 import { scrypt, timingSafeEqual } from "node:crypto";
 import { promisify } from "node:util";
@@ -11,9 +11,9 @@ const derive = promisify<string, Buffer, number, { N: number; r: number; p: numb
 
 /** etcd's --bcrypt-cost. */
 const BCRYPT_COST = 10;
-/** More bytes of a password than bcrypt looks at. */
+/** bcrypt ignores the bytes of a password beyond this. */
 const PASSWORD_BYTES_MAX = 72;
-/** Bound: what a record may ask of us. */
+/** Bound: the highest cost that a stored hash may demand. */
 const BCRYPT_COST_MAX = 20;
 const SCRYPT_N_MAX = 2 ** 17;
 
@@ -33,7 +33,7 @@ export function bcryptPasswords(cost?: number): PasswordHasher {
   return { hash: (password) => hashPassword(password, cost), verify: isPassword };
 }
 
-/** The text to keep. Throws PASSWORD_TOO_LONG, as etcd refuses it. */
+/** The hash to store. Throws PASSWORD_TOO_LONG, like etcd. */
 export async function hashPassword(password: string, cost = BCRYPT_COST): Promise<string> {
   if (Buffer.byteLength(password) > PASSWORD_BYTES_MAX) {
     throw new CodedError("PASSWORD_TOO_LONG", `bcrypt: password length exceeds ${PASSWORD_BYTES_MAX} bytes`);
@@ -45,7 +45,7 @@ export async function hashPassword(password: string, cost = BCRYPT_COST): Promis
 export async function isPassword(password: string, hash: string): Promise<boolean> {
   if (hash.startsWith("scrypt$")) return isScryptPassword(password, hash);
   const cost = /^\$2[abxy]\$(\d\d)\$/.exec(hash)?.[1];
-  // Compat: as Go's bcrypt, which knows no password that is cut off.
+  // Compat: like Go's bcrypt, never match a truncated password.
   if (!cost || Number(cost) > BCRYPT_COST_MAX || Buffer.byteLength(password) > PASSWORD_BYTES_MAX)
     return false;
   return (await bcrypt()).verify(password, hash);

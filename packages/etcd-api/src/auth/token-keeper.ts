@@ -1,10 +1,9 @@
 /**
- * Tokens that say who calls. Both kinds are signed and hold all that is needed, so any member takes what
- * another gave, also after a restart: "simple" ones with a secret that the members share in their state,
- * JWTs with the operator's key.
+ * Auth tokens. Both kinds are signed and self-contained, so every member accepts another's tokens, also after
+ * a restart: "simple" tokens with a secret in the replicated state, JWTs with the operator's key.
  *
- * Simple tokens last as long as they are used: a member remembers when it saw one last, as in etcd. Other
- * members, and this one after a restart, take it until 300 s after it was given.
+ * As in etcd, each use extends a simple token's TTL on that member. Other members, and this one after a
+ * restart, accept it until 300 s after it was issued.
  */
 
 import { createHmac, timingSafeEqual } from "node:crypto";
@@ -16,26 +15,26 @@ import type { JwtClaims, JwtSigner } from "./jwt-signer.ts";
 export interface TokenOptions {
   /** Signs JWTs; simple tokens where absent. */
   readonly jwt?: JwtSigner;
-  /** Of simple tokens. */
+  /** The TTL of simple tokens. */
   readonly ttlSeconds?: number;
 }
 
-/** Bound: simple tokens whose use is remembered, and JWTs whose verification is cached. */
+/** Bound: simple tokens whose last use is tracked, and JWTs whose verification is cached. */
 const REMEMBERED_MAX = 100_000;
 
 /** The signed part of a simple token. */
 interface SimpleClaims {
   readonly user: string;
-  /** The auth revision since when the user's tokens hold: an older token of theirs is void. */
+  /** The auth revision since which the user's tokens are valid; older ones are revoked. */
   readonly since: number;
   readonly expires: number;
   /** The auth revision at which it was issued; earlier releases leave it out. */
   readonly revision?: number;
 }
 
-/** What a token with a valid signature says. Whether it still holds is for `callerOf` to tell. */
+/** The claims of a token with a valid signature. `callerOf` decides whether it is still valid. */
 export interface TokenClaims extends JwtClaims {
-  /** Of a simple token. */
+  /** Set for a simple token. */
   readonly simple?: { readonly token: string; readonly since: number };
 }
 
@@ -44,7 +43,7 @@ export class TokenKeeper {
   readonly #options: TokenOptions;
   readonly #secret: () => Uint8Array | undefined;
   readonly #wallMs: () => number;
-  /** Until when tokens hold that were used here; those used last are at the end. */
+  /** The expiry of tokens that were used on this member, in LRU order. */
   readonly #used = new Map<string, number>();
   /** The oldest first. */
   readonly #verifiedJwts = new Map<string, JwtClaims>();
@@ -108,12 +107,12 @@ export class TokenKeeper {
     return { user, expires, revision: revision ?? since, simple: { token, since } };
   }
 
-  /** The caller that verified claims stand for now; undefined where the token no longer holds. */
+  /** The caller that verified claims stand for now; undefined where the token is no longer valid. */
   callerOf({ user, revision, expires, simple }: TokenClaims, auth: AuthStore): Caller | undefined {
     const nowSeconds = this.#wallMs() / 1000;
     if (!simple) return expires < nowSeconds ? undefined : { user, authRevision: revision };
     if (Math.max(expires, this.#used.get(simple.token) ?? 0) < nowSeconds) return undefined;
-    // A changed password, or a user deleted and added again, ends the tokens from before.
+    // A changed password, or a user deleted and added again, revokes the earlier tokens.
     if (auth.findUser(user)?.tokensSince !== simple.since) return undefined;
     this.#noteUse(simple.token, nowSeconds);
     return { user, authRevision: auth.revision };

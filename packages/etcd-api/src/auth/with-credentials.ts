@@ -1,6 +1,6 @@
 /**
- * What a call with credentials passes before its handler: its token is verified, which may wait for this
- * member to catch up. Calls without credentials go straight to the handler.
+ * The authentication interceptor: verifies a call's token before its handler, which may wait for this member
+ * to catch up. Calls without credentials go straight to the handler.
  */
 import { hasCode } from "@quorate/base";
 import type { RpcCall, ServiceHandlers, StreamHandler, UnaryHandler } from "../rpc/rpc-call.ts";
@@ -26,7 +26,7 @@ function wrapUnary(access: AccessCheck, handler: UnaryHandler): UnaryHandler {
       try {
         return await handler.handle(request, call);
       } catch (error) {
-        // The state machine refused a write whose caller came from an outdated auth state, so nothing was
+        // The state machine rejected a write whose caller came from an outdated auth state, so nothing was
         // written. This member has applied the change by now, and the credentials may well be valid.
         const isOutdated = hasCode(error, "USER_EMPTY") || hasCode(error, "AUTH_OLD_REVISION");
         if (!isOutdated || access.generation === generation || attempt === ATTEMPTS_MAX) throw error;

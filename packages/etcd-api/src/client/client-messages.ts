@@ -1,4 +1,4 @@
-/** Between the requests and responses of the Kv port and etcd's messages, from the client's side. */
+/** Converts between the Kv port's requests and responses and etcd's messages, on the client side. */
 import type {
   Change,
   Compare,
@@ -124,7 +124,7 @@ function opMessage(op: RequestOp): Partially<pb.RequestOp> {
   }
 }
 
-/** etcd's message that creates a watch; who sends it chooses no id. */
+/** etcd's message that creates a watch; the server chooses the watch ID. */
 export function watchMessage(request: WatchRequest): Partially<pb.WatchCreateRequest> {
   const filters: number[] = [];
   if (request.noPut) filters.push(FILTER.NOPUT);
@@ -139,7 +139,7 @@ export function watchMessage(request: WatchRequest): Partially<pb.WatchCreateReq
   };
 }
 
-/** Reads a header. Answers within a txn hold the revision only: the rest is that of `outer`, the whole. */
+/** Reads a header. Responses within a txn hold only the revision; the rest comes from `outer`. */
 export function responseHeader(
   message: pb.ResponseHeader | undefined,
   outer?: ResponseHeader,
@@ -186,7 +186,7 @@ export function deleteRangeResponse(
   return { header, deleted: message.deleted, prevKvs: message.prev_kvs.map(keyValue) };
 }
 
-/** Reads the answer to a txn. Throws where an operation was answered with nothing. */
+/** Reads a txn response. Throws if an operation has an empty response. */
 export function txnResponse(message: pb.TxnResponse, outer?: ResponseHeader): TxnResponse {
   const header = responseHeader(message.header, outer);
   const responses = message.responses.map((op) => responseOp(op, header));
@@ -200,7 +200,7 @@ function responseOp(message: pb.ResponseOp, outer: ResponseHeader): ResponseOp {
     return { op: "delete-range", response: deleteRangeResponse(message.response_delete_range, outer) };
   }
   if (message.response_txn) return { op: "txn", response: txnResponse(message.response_txn, outer) };
-  throw new Error("the store answered to an operation with nothing");
+  throw new Error("the store sent an empty response to an operation");
 }
 
 /** Reads an event. Throws where it has no key. */

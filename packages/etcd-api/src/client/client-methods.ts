@@ -1,7 +1,7 @@
 /** The methods of etcd that our client calls, with the codecs of their messages. */
 import { type MessageCodec, type MessageName, messageCodec } from "../codec/message-codec.ts";
 
-/** One method, as gRPC wants it. */
+/** One gRPC method definition. */
 export interface ClientMethod<Request extends MessageName, Response extends MessageName> {
   /** "/package.Service/Method" */
   readonly path: string;
@@ -17,7 +17,7 @@ function method<Request extends MessageName, Response extends MessageName>(
   return { path, request: messageCodec(request), response: messageCodec(response) };
 }
 
-/** By our names. */
+/** Keyed by our method names. */
 export const METHODS = {
   range: method("/etcdserverpb.KV/Range", "etcdserverpb.RangeRequest", "etcdserverpb.RangeResponse"),
   rangeStream: method(

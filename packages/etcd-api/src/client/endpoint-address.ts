@@ -1,4 +1,4 @@
-/** The addresses of an external etcd, as users write them and as gRPC wants them. */
+/** Parses the endpoints of an external etcd into gRPC targets. */
 import { CodedError } from "@quorate/base";
 
 /** One address. */
@@ -9,7 +9,7 @@ export interface EndpointAddress {
   readonly host: string;
   /** What gRPC connects to. */
   readonly target: string;
-  /** Whether TLS is spoken. */
+  /** Whether to use TLS. */
   readonly secure: boolean;
 }
 
@@ -40,7 +40,7 @@ export function parseEndpoint(text: string, hasTls: boolean): EndpointAddress {
   throw new CodedError("BAD_ENDPOINT", `${text} is not an etcd address such as https://127.0.0.1:2379`);
 }
 
-/** URLs leave out the port that is usual for their scheme, etcd's is another. */
+/** `URL` drops the scheme's default port, which is not etcd's. */
 function portOf(text: string, url: URL): string {
   if (url.port !== "") return url.port;
   const written = /:(\d+)\/?$/.exec(text.replace(/^[a-z]+:\/\//i, ""));

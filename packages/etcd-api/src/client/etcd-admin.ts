@@ -8,14 +8,14 @@ import { METHODS } from "./client-methods.ts";
 import { parseEndpoint } from "./endpoint-address.ts";
 import { EtcdConnection, type EtcdTls } from "./etcd-connection.ts";
 
-/** Where the members serve clients. */
+/** The members' client endpoints. */
 export interface EtcdAdminOptions {
   readonly endpoints: readonly string[];
   readonly tls?: EtcdTls;
   readonly timeoutMs?: number;
 }
 
-/** What one endpoint says of itself, or why it says nothing. */
+/** One endpoint's status, or the error that it failed with. */
 export interface EndpointStatus {
   readonly endpoint: string;
   readonly status?: StatusResponse;
@@ -25,7 +25,7 @@ export interface EndpointStatus {
 const TIMEOUT_MS = 10_000;
 const CONNECT_TIMEOUT_MS = 3_000;
 
-/** Calls go to the first endpoint that answers; what only the leader does goes to the leader. */
+/** Calls go to the first endpoint that responds; leader-only calls go to the leader. */
 export class EtcdAdminClient {
   readonly #options: EtcdAdminOptions;
   readonly #connections = new Map<string, Promise<EtcdConnection>>();
@@ -71,7 +71,7 @@ export class EtcdAdminClient {
     throw new CodedError("NOT_LEADER", "none of the endpoints leads: name all members by --endpoints");
   }
 
-  /** What each endpoint says. */
+  /** The status of each endpoint. */
   status(): Promise<readonly EndpointStatus[]> {
     return Promise.all(
       this.#options.endpoints.map(async (endpoint): Promise<EndpointStatus> => {
@@ -115,7 +115,7 @@ export class EtcdAdminClient {
         reasons.push(messageOf(error));
       }
     }
-    throw new CodedError("UNAVAILABLE", `no endpoint answers: ${reasons.join("; ")}`);
+    throw new CodedError("UNAVAILABLE", `no endpoint responds: ${reasons.join("; ")}`);
   }
 
   #connect(endpoint: string): Promise<EtcdConnection> {

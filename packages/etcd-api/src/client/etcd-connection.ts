@@ -1,7 +1,7 @@
 /**
- * One connection to one endpoint of an etcd. It is opened by asking the member who it is, so that what
- * listens there is known to be an etcd, and of which cluster. Once lost it stays lost: its calls fail, its
- * watches are closed, and another connection takes its place.
+ * One connection to one etcd endpoint. It opens with a Status call, which shows that the server is an etcd,
+ * and of which cluster. It never reconnects: once it is lost its calls fail, its watches are closed, and a
+ * new connection replaces it.
  */
 import { isIP } from "node:net";
 import nodeTls, { checkServerIdentity, type PeerCertificate } from "node:tls";
@@ -17,40 +17,40 @@ import type { EtcdStream } from "./etcd-stream.ts";
 import { isProgressTrusted, ProgressMark } from "./progress-mark.ts";
 import { WatchSet } from "./watch-set.ts";
 
-/** Certificates towards an etcd; values are PEM. */
+/** Client TLS settings for an etcd; values are PEM. */
 export interface EtcdTls {
-  /** Who signs the servers' certificates; absent: whom the system trusts. */
+  /** The CA bundle that verifies the servers; default: the system's CAs. */
   readonly ca?: Buffer;
-  /** What we show, both or none. */
+  /** The client certificate and its key, both or neither. */
   readonly cert?: Buffer;
   readonly key?: Buffer;
-  /** Take any certificate: connections are encrypted, but nobody is known by them. */
+  /** Skip verification: connections are encrypted, but the server is not authenticated. */
   readonly takesAny?: boolean;
 }
 
-/** How a connection is kept. */
+/** TLS, timeouts and keep-alive of a connection. */
 export interface ConnectionOptions {
   readonly clock: Clock;
   readonly tls: EtcdTls | undefined;
   readonly connectTimeoutMs: number;
   readonly keepAliveMs: number;
   readonly keepAliveTimeoutMs: number;
-  /** A key that may be written to learn how far watches have come, where the store does not tell rightly. */
+  /** A key that may be written to determine watch progress, if the store's notifications are unreliable. */
   readonly progressKey?: Uint8Array | undefined;
 }
 
-/** What bounds one call. */
+/** A call's timeout and abort signal. */
 export interface CallBounds {
   readonly timeoutMs: number;
   readonly signal?: AbortSignal;
 }
 
-/** Bound: how long a mark of progress is waited for. */
+/** Bound: the timeout of a progress mark's write. */
 const MARK_MS = 5_000;
 
-/** What TLS is told where the endpoint is an address. */
+/** The SNI name if the endpoint is an IP address. */
 const NO_NAME = "localhost";
-/** Compat: etcd answers at once instead of waiting where it knows no leader. */
+/** Compat: with this metadata etcd fails at once instead of waiting when it has no leader. */
 const REQUIRE_LEADER = "hasleader";
 
 /** One connection; `open` makes it. */
@@ -78,7 +78,7 @@ export class EtcdConnection {
       "grpc.use_local_subchannel_pool": 1,
       "grpc.service_config_disable_resolution": 1,
       "grpc.enable_channelz": 0,
-      // As Go: what listens on this machine is spoken to directly, whatever proxy is set.
+      // As in Go, connections to this machine bypass any proxy.
       ...(isLoopback(endpoint.host) ? { "grpc.enable_http_proxy": 0 } : {}),
       ...(isIP(endpoint.host) ? { "grpc.ssl_target_name_override": NO_NAME } : {}),
     });
@@ -91,7 +91,7 @@ export class EtcdConnection {
     });
   }
 
-  /** Connects and asks who is there. Rejects with an EtcdFailure. */
+  /** Connects and calls Status. Rejects with an EtcdFailure. */
   static async open(endpoint: EndpointAddress, options: ConnectionOptions): Promise<EtcdConnection> {
     const connection = new EtcdConnection(endpoint, options);
     try {
@@ -130,7 +130,7 @@ export class EtcdConnection {
     this.#onLost = run;
   }
 
-  /** Asks and resolves with the answer. Rejects with an EtcdFailure, or with the signal's reason. */
+  /** Makes a unary call. Rejects with an EtcdFailure, or with the signal's reason. */
   unary<Request extends MessageName, Response extends MessageName>(
     method: ClientMethod<Request, Response>,
     request: Encodable<Request>,
@@ -155,9 +155,7 @@ export class EtcdConnection {
     );
   }
 
-  /**
-   * Takes no more calls; those under way end by themselves, its watches are told UNAVAILABLE, or `reason`.
-   */
+  /** Accepts no more calls and lets in-flight ones finish. Its watches close with `reason` or UNAVAILABLE. */
   close(reason?: Error): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -171,7 +169,7 @@ export class EtcdConnection {
     { timeoutMs, signal }: CallBounds,
     metadata: Metadata,
   ): Promise<MessageTypes[Response]> {
-    // Nothing was sent: who has to may ask the next connection.
+    // Nothing was sent, so the caller may retry on the next connection.
     if (this.#isClosed) return Promise.reject(this.#givenUp("refused"));
     const { path, request: encoder, response: decoder } = method;
     const { clock } = this.#options;
@@ -200,8 +198,8 @@ export class EtcdConnection {
   }
 
   /**
-   * The failure behind an error of gRPC on this connection. A call that waited in vain while others were
-   * answered says nothing against the endpoint.
+   * Classifies a gRPC error of this connection. A call that timed out while others got responses does not
+   * count against the endpoint.
    */
   failure({ code, details }: ServiceError, askedAt: number): EtcdFailure {
     const failure = failureOf(this.endpoint.text, code, details ?? "");
@@ -217,7 +215,7 @@ export class EtcdConnection {
     return this.#options.clock.wallMs() + Math.max(1, timeoutMs);
   }
 
-  /** Safety: it is out of use before its watches are told, since their owners start again at once. */
+  /** Safety: it is out of use before its watches are closed, since their owners restart them at once. */
   #lose(failure: EtcdFailure): void {
     if (this.#isClosed) return;
     this.#onLost?.(failure);
@@ -244,7 +242,7 @@ function isLoopback(host: string): boolean {
 
 let authorities: Buffer | undefined;
 
-/** Whom Node trusts by itself, and whom this machine does; null: the former alone, where Node can't say. */
+/** Node's bundled CAs and the system's; null (only the bundled ones) if Node can't list them. */
 function systemAuthorities(): Buffer | null {
   const { getCACertificates: find } = nodeTls as {
     readonly getCACertificates?: (type: "default" | "system") => readonly string[];
@@ -268,10 +266,7 @@ function credentialsFor(endpoint: EndpointAddress, tls: EtcdTls | undefined): Ch
   return ChannelCredentials.createFromSecureContext(context, verify);
 }
 
-/**
- * TLS lets a client name the server it wants, but not by an address (RFC 6066): what is named there is
- * NO_NAME, and the certificate is checked against the address.
- */
+/** SNI can't carry an IP address (RFC 6066): send NO_NAME, and verify the certificate against the address. */
 function byAddress(host: string): (name: string, certificate: PeerCertificate) => Error | undefined {
   return (_name, certificate) => checkServerIdentity(host, certificate);
 }

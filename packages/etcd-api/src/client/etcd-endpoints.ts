@@ -1,10 +1,10 @@
 /**
- * The endpoints of an etcd, of which one is used at a time: the first listed that answers and knows a leader,
- * until it fails; then the next. Whoever needs a connection while there is none shares one search, and waits
- * until it finds one or the call's time is over.
+ * Failover between the endpoints of an etcd. One is used at a time: the first listed that responds and has a
+ * leader, until it fails; then the next. Callers without a connection share one search, and wait until it
+ * succeeds or their call times out.
  *
- * Safety: a second endpoint is used only where it is of the same cluster as the first. Revisions of another
- * cluster mean something else, and a cache that followed both would mix them.
+ * Safety: another endpoint is used only if it has the same cluster ID as the first. Revisions of another
+ * cluster are unrelated, and a watch cache would mix them.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import type { Clock, Random } from "@quorate/base";
@@ -15,11 +15,11 @@ import { EtcdFailure } from "./etcd-failure.ts";
 /** What the search for an endpoint needs. */
 export interface EndpointsOptions extends Omit<ConnectionOptions, "tls"> {
   readonly endpoints: readonly EndpointAddress[];
-  /** Read at each connection, so that renewed certificates are used. */
+  /** Read at each connection, so that rotated certificates are used. */
   readonly tls: (() => EtcdTls | Promise<EtcdTls>) | undefined;
   readonly random: Random;
   readonly clock: Clock;
-  /** Told when another endpoint is used, and when none answers. */
+  /** Logs a failover, and when no endpoint responds. */
   readonly note: (text: string) => void;
 }
 
@@ -27,7 +27,7 @@ export interface EndpointsOptions extends Omit<ConnectionOptions, "tls"> {
 const PAUSE_MS_MIN = 50;
 const PAUSE_MS_MAX = 2_000;
 
-/** Where the connection in use comes from, and the next one. */
+/** Provides the current connection, and fails over to the next. */
 export class EtcdEndpoints {
   readonly #options: EndpointsOptions;
   #current: EtcdConnection | undefined;
@@ -42,7 +42,7 @@ export class EtcdEndpoints {
     this.#options = options;
   }
 
-  /** How many there are to choose from. */
+  /** The number of endpoints. */
   get size(): number {
     return this.#options.endpoints.length;
   }
@@ -67,7 +67,7 @@ export class EtcdEndpoints {
     }
   }
 
-  /** What to say to a caller whose time is over: why there is no connection, or that the store is slow. */
+  /** The error for a call that timed out: why there is no connection, or that the store is slow. */
   overdue(): EtcdFailure {
     if (this.#current)
       return new EtcdFailure("TIMEOUT", "the store did not answer in time", "unknown", false);
@@ -75,10 +75,7 @@ export class EtcdEndpoints {
     return this.#lastFailure ?? new EtcdFailure("UNAVAILABLE", text, "refused", true);
   }
 
-  /**
-   * Takes the connection out of use, where it still is in use: its watches are told, others take the next
-   * endpoint.
-   */
+  /** Stops using the connection if it is still current: closes its watches and fails over. */
   leave(connection: EtcdConnection, reason: Error): void {
     if (this.#current === connection) {
       this.#current = undefined;
@@ -161,11 +158,11 @@ export class EtcdEndpoints {
   async #pause(): Promise<void> {
     const longest = Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** Math.min(this.#failedRounds - 1, 10));
     const ms = longest * (0.5 + this.#options.random.next() / 2);
-    // Unlike the clock's, this timer keeps the process: a call is under way.
+    // Unlike the clock's, this timer keeps the process alive: a call is in flight.
     await pause(ms);
   }
 
-  /** Waits for the search no longer than the caller has. */
+  /** Waits for the search, at most until the caller's timeout. */
   #within(search: Promise<EtcdConnection>, end: number, signal?: AbortSignal): Promise<EtcdConnection> {
     const { clock } = this.#options;
     return new Promise((resolve, reject) => {
@@ -188,7 +185,7 @@ export class EtcdEndpoints {
   }
 }
 
-/** The one code by which owners of watches know that they may start again. */
+/** The one error code that tells a watch's owner to restart it. */
 function unavailable(reason: Error): EtcdFailure {
   if (reason instanceof EtcdFailure && reason.code === "UNAVAILABLE") return reason;
   return new EtcdFailure("UNAVAILABLE", reason.message, "unknown", true, reason);

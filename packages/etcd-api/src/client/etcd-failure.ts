@@ -1,18 +1,18 @@
-/** What went wrong with a call to an etcd, and whether it may be made again elsewhere. */
+/** Classifies failed calls to an etcd: whether they may be retried on another endpoint. */
 import { CodedError } from "@quorate/base";
 import { codeOfRpcError, GRPC } from "../rpc/rpc-error.ts";
 
 /**
- * - `answered`: the server has decided; asking again gives the same.
- * - `refused`: nothing was done, another endpoint may do better.
- * - `unknown`: it may or may not have been done; only what may be done twice is asked again.
+ * - `answered`: the server has decided; a retry gives the same result.
+ * - `refused`: nothing was done; another endpoint may succeed.
+ * - `unknown`: it may or may not have been done; only idempotent calls are retried.
  */
 export type Outcome = "answered" | "refused" | "unknown";
 
 /** An error of the Kv port (or one of etcd's own codes, such as PERMISSION_DENIED) with its outcome. */
 export class EtcdFailure extends CodedError {
   readonly outcome: Outcome;
-  /** Whether the endpoint itself is not to be relied upon for now. */
+  /** Whether the endpoint itself is unhealthy. */
   readonly isEndpointBad: boolean;
 
   constructor(code: string, message: string, outcome: Outcome, isEndpointBad: boolean, cause?: unknown) {
@@ -22,13 +22,13 @@ export class EtcdFailure extends CodedError {
   }
 }
 
-/** As grpc-js and Go's servers say it where a message was refused for its size. */
+/** The errors of grpc-js and Go servers for an oversized message. */
 const TOO_LARGE = /larger than max|message length .* exceeds/i;
-/** As grpc-js says it where a call never left, and why. */
+/** The error of grpc-js for a call that was never sent, with the reason. */
 const NEVER_SENT =
   /^(?:No connection established\. Last error: (?:Error: )?|(?=Name resolution failed))(.*?)\.?\s*$/s;
 
-/** The failure behind what gRPC rejected a call to `endpoint` with. */
+/** Classifies the gRPC error of a call to `endpoint`. */
 export function failureOf(endpoint: string, code: number, text: string): EtcdFailure {
   const fail = (own: string, outcome: Outcome, isBad: boolean, message = `${text} (${endpoint})`) =>
     new EtcdFailure(own, message, outcome, isBad);
@@ -46,7 +46,7 @@ export function failureOf(endpoint: string, code: number, text: string): EtcdFai
       return fail(own, "unknown", true);
     case "STOPPED":
     case "UNAVAILABLE":
-      // Its member stopped, ours did not.
+      // The remote member stopped, not ours.
       return fail(code === GRPC.UNAVAILABLE ? "UNAVAILABLE" : "UNKNOWN", "unknown", true);
     default:
       return fail(own, "answered", false, text);

@@ -1,10 +1,10 @@
 /**
- * The Kv port over an external etcd. Calls go to one member at a time, over one connection that also carries
- * the watches; what comes back is held until the watches of that connection have delivered as much.
+ * The Kv port over an external etcd. Calls go to one member at a time, over the connection that also carries
+ * the watches; a response is held until those watches have delivered up to its revision.
  *
- * A read is made again on another endpoint where the first fails, within the time of the call; a write only
- * where it is certain that nothing was done. Deviation: Go's client spreads calls over all endpoints; the
- * order that Kv promises needs them to be where the watches are.
+ * A failed read is retried on another endpoint within the call's timeout; a write only if it certainly had no
+ * effect. Deviation: Go's client balances calls over all endpoints; Kv's ordering guarantee needs them on the
+ * same connection as the watches.
  */
 
 import { setTimeout as pause } from "node:timers/promises";
@@ -37,19 +37,19 @@ export interface EtcdKvOptions {
   readonly endpoints: EtcdEndpoints;
   readonly clock: Clock;
   readonly requestTimeoutMs: number;
-  /** What a barrier reads; it need not exist. */
+  /** The key that a read barrier reads; it need not exist. */
   readonly barrierKey: Uint8Array;
 }
 
-/** Whether a call may be made again where its outcome is not known. */
+/** Whether a call may be retried when its outcome is unknown. */
 type Repeat = "repeatable" | "once";
 
-/** An attempt of a read gets this part of the call's time, so that another endpoint can be asked. */
+/** One read attempt gets this fraction of the timeout, so that another endpoint can be tried. */
 const ATTEMPT_PART = 3;
 const ATTEMPT_MS_MIN = 1_000;
-/** Before a read is made again on a member that is between leaders. */
+/** The backoff before a read is retried on a member that has no leader. */
 const AGAIN_MS = 50;
-/** How long a watch waits for a connection before its owner is told. */
+/** How long a watch waits for a connection before it fails. */
 const WATCH_CONNECT_MS = 5_000;
 
 /** Kv over the endpoints of an etcd; owns them. */
@@ -186,7 +186,7 @@ export class EtcdKv implements kv.Kv {
     return header.revision;
   }
 
-  /** A call whose answer has a header: it comes behind the watches' changes up to the header's revision. */
+  /** A call whose response has a header: it resolves after the watches have delivered that revision. */
   async #call<Request extends MessageName, Response extends MessageName>(
     method: ClientMethod<Request, Response>,
     message: Encodable<Request>,
@@ -197,7 +197,7 @@ export class EtcdKv implements kv.Kv {
       async (connection, bounds) => {
         const { watches } = connection;
         const end = this.#clock.now() + bounds.timeoutMs;
-        // Safety: a watch that was asked for before there was a connection is as open as any other.
+        // Safety: a watch that was requested before there was a connection counts as open too.
         for (const pending of this.#pending) await pending.settled;
         const open = watches.now();
         if (open.length > 0) await watches.known(open, bounds.timeoutMs);

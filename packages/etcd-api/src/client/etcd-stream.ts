@@ -9,5 +9,5 @@ export type EtcdStream<Request extends MessageName, Response extends MessageName
   MessageTypes[Response]
 >;
 
-/** A stream of etcd's watch rpc. */
+/** A stream of etcd's Watch RPC. */
 export type WatchRpc = EtcdStream<"etcdserverpb.WatchRequest", "etcdserverpb.WatchResponse">;

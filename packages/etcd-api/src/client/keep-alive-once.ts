@@ -1,10 +1,10 @@
-/** Renews a lease once: etcd has a stream for it, of which this takes one message each way. */
+/** Renews a lease once, with one request and one response on a LeaseKeepAlive stream. */
 import type { ServiceError } from "@grpc/grpc-js";
 import type { LeaseKeepAliveResponse } from "../generated/etcd-types.ts";
 import { METHODS } from "./client-methods.ts";
 import type { CallBounds, EtcdConnection } from "./etcd-connection.ts";
 
-/** Resolves with the new seconds to live, 0 where the lease is gone. */
+/** Resolves with the new TTL in seconds, 0 if the lease is gone. */
 export function keepAliveOnce(
   connection: EtcdConnection,
   id: bigint,

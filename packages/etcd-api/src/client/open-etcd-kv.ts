@@ -6,30 +6,28 @@ import type { EtcdTls } from "./etcd-connection.ts";
 import { EtcdEndpoints } from "./etcd-endpoints.ts";
 import { EtcdKv } from "./etcd-kv.ts";
 
-/** Where the store is and how it is spoken to; defaults are those of etcd's client in kube-apiserver. */
+/** Endpoints, TLS and timeouts; the defaults are those of kube-apiserver's etcd client. */
 export interface EtcdKvClientOptions {
   /** Addresses of members of one cluster, in the order in which they are to be tried. */
   readonly endpoints: readonly string[];
-  /**
-   * Certificates for https endpoints; a function is asked at each connection, so that renewed files are used.
-   */
+  /** TLS for https endpoints; a function is called for each connection, so that rotated files are used. */
   readonly tls?: EtcdTls | (() => EtcdTls | Promise<EtcdTls>);
-  /** How long a call may take where it does not say. */
+  /** The default timeout of a call. */
   readonly requestTimeoutMs?: number;
   readonly connectTimeoutMs?: number;
-  /** Silence after which the connection is probed; etcd refuses less than 5 s. */
+  /** The idle time before a keep-alive ping; etcd rejects less than 5 s. */
   readonly keepAliveMs?: number;
   readonly keepAliveTimeoutMs?: number;
-  /** What a barrier reads; it need not exist, but who connects must be allowed to read it. */
+  /** The key that a read barrier reads; it need not exist, but the client must be allowed to read it. */
   readonly barrierKey?: string;
   /**
-   * A key that may be written: versions of etcd that tell of a watch's progress too early are asked that way
-   * how far it is. Where it can't be written, their word is taken.
+   * A key that may be written to determine watch progress on etcd versions that send progress notifications
+   * too early. If it can't be written, the notifications are trusted.
    */
   readonly progressKey?: string;
   readonly clock?: Clock;
   readonly random?: Random;
-  /** Told in a line when another endpoint is used, and when none answers. */
+  /** Logs a failover, and when no endpoint responds. */
   readonly note?: (text: string) => void;
 }
 
@@ -40,9 +38,8 @@ const KEEP_ALIVE_TIMEOUT_MS = 5_000;
 const PROGRESS_KEY = "quorate/watch-progress";
 
 /**
- * Opens a client; it connects when it is first used. Throws BAD_ENDPOINT where an address can't be one. Where
- * no endpoint answers, calls reject with UNAVAILABLE once their time is over, and the message says what each
- * endpoint did.
+ * Opens a client, which connects on first use. Throws BAD_ENDPOINT for an invalid address. If no endpoint
+ * responds, calls time out with UNAVAILABLE, and the message lists each endpoint's error.
  */
 export function openEtcdKv(options: EtcdKvClientOptions): Kv {
   const { tls, clock = new SystemClock() } = options;

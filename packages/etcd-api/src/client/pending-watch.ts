@@ -1,10 +1,10 @@
-/** A watch that was asked for while there was no connection: it starts on the next, or its owner is told. */
+/** A watch that was requested while there was no connection: it starts on the next one, or fails. */
 import type { Watch, WatchRequest, WatchSink } from "@quorate/mvcc";
 import type { EtcdConnection } from "./etcd-connection.ts";
 
-/** Stands for the watch from before it starts until it is over. */
+/** A proxy for the watch, from before it starts until it ends. */
 export class PendingWatch implements Watch {
-  /** Resolves when it has started, was cancelled, or its owner was told that it can't. */
+  /** Resolves when it has started, was cancelled, or has failed. */
   readonly settled: Promise<void>;
   #watch: Watch | undefined;
   #isCancelled = false;

@@ -1,12 +1,12 @@
 /**
- * How far a watch has come, where etcd's own word can't be taken: before 3.4.31, and from 3.5.0 to 3.5.12, it
- * may tell of progress ahead of the events that are covered (etcd-io/etcd#15220, #17507). Events come in
- * order, though. So a key of ours is written, and once a watch has delivered that, it has delivered all
- * before. Such watches cover the key beside what was asked for, and their owners don't see it.
+ * Watch progress for etcd versions whose progress notifications are unreliable: before 3.4.31, and from 3.5.0
+ * to 3.5.12, one may overtake the events that it covers (etcd-io/etcd#15220, #17507). Events are ordered,
+ * though. So a marker key is written: a watch that has delivered it has delivered everything before. Such
+ * watches also cover the marker key, which is hidden from their owners.
  */
 import type { Change, WatchRequest, WatchSink } from "@quorate/mvcc";
 
-/** Whether an etcd of that version tells of progress only behind the events. */
+/** Whether an etcd of that version sends progress notifications only after the events. */
 export function isProgressTrusted(version: string): boolean {
   const [major = 0, minor = 0, patch = 0] = version.split(/[.+-]/, 3).map(Number);
   if (major !== 3) return major > 3;
@@ -15,7 +15,7 @@ export function isProgressTrusted(version: string): boolean {
   return minor > 5;
 }
 
-/** Writes the key: one write for all who ask while it is under way. */
+/** Writes the marker key; concurrent callers share one write. */
 export class ProgressMark {
   readonly key: Uint8Array;
   readonly #write: () => Promise<unknown>;
@@ -26,7 +26,7 @@ export class ProgressMark {
     this.#write = write;
   }
 
-  /** Resolves with false where the store does not take it: it is full, or the key is not ours to write. */
+  /** Resolves with false if the store rejects the write: it is full, or the permission is missing. */
   write(): Promise<boolean> {
     this.#underWay ??= this.#write()
       .then(
@@ -40,7 +40,7 @@ export class ProgressMark {
   }
 }
 
-/** The request that covers `key` too, and a sink that gives `sink` what was asked for. */
+/** The request extended to `key`, and a sink that passes only the requested keys on to `sink`. */
 export function withMark(
   request: WatchRequest,
   sink: WatchSink,
@@ -62,7 +62,7 @@ export function withMark(
   const narrow: WatchSink = {
     batch: ({ revision, changes }) => {
       const wanted = changes.filter((change) => !isMark(change) && isWanted(change));
-      // The mark alone tells of progress; so does a word of the store's that is taken all the same.
+      // A batch with only the marker is progress; so is a notification of the store that is trusted anyway.
       const isProgress = changes.length === 0 || changes.some(isMark);
       if (wanted.length > 0 || isProgress) sink.batch({ revision, changes: wanted });
     },
@@ -71,7 +71,7 @@ export function withMark(
   return [wide, narrow];
 }
 
-/** As etcd says "all from the key on". */
+/** etcd's range end for "all keys from this one on". */
 const ALL_BEHIND = Buffer.of(0);
 
 function behind(key: Uint8Array): Buffer {

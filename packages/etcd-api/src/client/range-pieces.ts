@@ -11,12 +11,12 @@ import { rangeMessage, rangeResponse } from "./client-messages.ts";
 import { METHODS } from "./client-methods.ts";
 import type { EtcdConnection } from "./etcd-connection.ts";
 
-/** Asked, not told by the version: a proxy before an etcd 3.7 says 3.7, and need not stream. */
+/** Probed, not derived from the version: a proxy in front of etcd 3.7 reports 3.7 but may not stream. */
 const unable = new WeakSet<EtcdConnection>();
 
 /**
- * Ends early where the endpoint can't stream, fails, or is silent for `silenceMs`. Throws what another
- * endpoint would say too, as COMPACTED.
+ * Ends early where the endpoint can't stream, fails, or is silent for `silenceMs`. Throws errors that any
+ * endpoint would return, such as COMPACTED.
  */
 export async function* rangePieces(
   connection: EtcdConnection,
@@ -27,7 +27,7 @@ export async function* rangePieces(
   if (unable.has(connection) || connection.isClosed) return;
   const stream = connection.stream(METHODS.rangeStream);
   const cancel = (): void => stream.cancel();
-  // A cancelled stream says so when nobody reads it any more.
+  // A cancelled stream emits an error after its reader has gone.
   stream.on("error", () => {});
   stream.end(rangeMessage(request));
   let timer = clock.setTimer(silenceMs, cancel);

@@ -1,17 +1,17 @@
 /**
- * Barriers of one event-loop turn share one linearizable read. A round begins after all who share it have
- * asked, never before: what was acknowledged before a caller asked is covered.
+ * Read barriers of one event-loop turn share one linearizable read. It starts after all of them were
+ * requested, never before, so it covers every write that was acknowledged before a request.
  */
 import type { Clock } from "@quorate/base";
 import type { CallOptions, Revision } from "@quorate/mvcc";
 
-/** What a barrier is made of. */
+/** The dependencies of a barrier. */
 export interface SharedBarrierOptions {
   readonly clock: Clock;
   readonly requestTimeoutMs: number;
   /** A linearizable read. */
   readonly read: () => Promise<Revision>;
-  /** What a caller is told whose time is over. */
+  /** The error for a caller that timed out. */
   readonly overdue: () => Error;
 }
 
@@ -24,10 +24,7 @@ export class SharedBarrier {
     this.#options = options;
   }
 
-  /**
-   * Resolves with the revision read; rejects with what is overdue or the signal's reason where the caller
-   * can't wait.
-   */
+  /** Resolves with the revision read; rejects on timeout, or with the signal's reason. */
   pass({ timeoutMs = this.#options.requestTimeoutMs, signal }: CallOptions): Promise<Revision> {
     const { clock, overdue } = this.#options;
     if (signal?.aborted) return Promise.reject(signal.reason as Error);

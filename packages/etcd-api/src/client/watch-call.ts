@@ -1,10 +1,10 @@
 /**
- * One watch on a stream of etcd's watch rpc.
+ * One watch on a stream of etcd's Watch RPC.
  *
- * etcd says how far a watch has come in three ways: an event says it for its own revision, since a revision's
- * events come in one message (the header's revision may be ahead of events still to come); an idle watch is
- * told now and then; and a stream that asks is told once it is synced, else not at all, so that who asks has
- * to ask again.
+ * etcd reports a watch's progress in three ways. An event reports its own revision, since a revision's events
+ * come in one message (the header's revision may be ahead of pending events). An idle watch gets periodic
+ * progress notifications. A progress request gets a response only if the stream is synced, so it must be
+ * repeated.
  */
 
 import type { ServiceError } from "@grpc/grpc-js";
@@ -17,11 +17,11 @@ import { EtcdFailure, failureOf } from "./etcd-failure.ts";
 import type { WatchRpc } from "./etcd-stream.ts";
 import type { ProgressMark } from "./progress-mark.ts";
 
-/** What a watch is run with. */
+/** The dependencies of a watch. */
 export interface WatchCallOptions {
   readonly clock: Clock;
   readonly endpoint: string;
-  /** Tells how far the watch has come where the store's own word can't be taken. */
+  /** Determines progress if the store's notifications are unreliable. */
   readonly mark?: ProgressMark | undefined;
   /** Told when the stream failed in a way that concerns the whole connection. */
   readonly failed: (failure: EtcdFailure) => void;
@@ -34,16 +34,16 @@ interface Waiter {
   readonly resolve: () => void;
 }
 
-/** Between two questions for progress, as kube-apiserver's. */
+/** The interval between two progress requests, as in kube-apiserver. */
 const ASK_AGAIN_MS = 100;
-/** The watch id of an answer to a question for progress. */
+/** The watch ID in the response to a progress request. */
 const ANSWER_ID = -1;
-/** Events up to a mark come by themselves; only where the connection stands still another is of use. */
+/** Events up to a mark arrive by themselves; another mark only helps if the connection is stalled. */
 const MARK_AGAIN_MS = 1_000;
-/** Where a member lags behind the one that answered. */
+/** The retry delay if the member lags behind the one that responded. */
 const LAGGING_MS = 10;
 
-/** One watch and its stream; it runs from its making on. */
+/** One watch and its stream; it starts when constructed. */
 export class WatchCall implements Watch {
   /** Resolves when the store has started the watch, or it is over. */
   readonly known: Promise<void>;
@@ -59,7 +59,7 @@ export class WatchCall implements Watch {
   #progressWanted = false;
   #asking = false;
   #askTimer: Timer | undefined;
-  /** Whether the store's word is taken though it may be early, since it takes no mark. */
+  /** Whether the store rejects marks, so that its notifications are trusted though they may be early. */
   #isMarkRefused = false;
 
   constructor(stream: WatchRpc, request: WatchRequest, sink: WatchSink, options: WatchCallOptions) {
@@ -104,7 +104,7 @@ export class WatchCall implements Watch {
     this.#ask();
   }
 
-  /** Ends the watch and tells its owner why. */
+  /** Closes the watch with an error. */
   end(reason: Error): void {
     if (this.#isOver) return;
     this.#finish();
@@ -134,7 +134,7 @@ export class WatchCall implements Watch {
     if (!this.#isOver) this.#wake();
   }
 
-  /** A watch of what comes next has nothing to deliver up to where it started. */
+  /** A watch from the current revision has nothing to deliver up to its start. */
   #created(message: pb.WatchResponse): void {
     this.#isKnown = true;
     if (this.#startRevision === 0) this.#reached = message.header?.revision ?? 0;
@@ -176,7 +176,7 @@ export class WatchCall implements Watch {
     flush();
   }
 
-  /** Its owner is told what it asked for; what an answer's order needs is ours alone. */
+  /** The owner gets only the progress that it requested; progress for response ordering stays internal. */
   #progress(message: pb.WatchResponse): void {
     if (this.#options.mark && !this.#isMarkRefused) return;
     const isAnswer = message.watch_id === ANSWER_ID;
@@ -195,11 +195,11 @@ export class WatchCall implements Watch {
     const waiters = this.#waiters;
     this.#waiters = waiters.filter((waiter) => !this.hasReached(waiter.revision));
     for (const waiter of waiters) if (this.hasReached(waiter.revision)) waiter.resolve();
-    // An answer that was too old: the member lags behind the one that told the revision.
+    // A stale response: the member lags behind the one that reported the revision.
     if (this.#waiters.length > 0 && !this.#asking) this.#askAfter(LAGGING_MS);
   }
 
-  /** Events that are on their way make the question unnecessary. */
+  /** Events in flight make the progress request unnecessary. */
   #askSoon(): void {
     if (this.#asking) return;
     this.#asking = true;
@@ -241,7 +241,7 @@ export class WatchCall implements Watch {
   #failed(error: ServiceError): void {
     if (this.#isOver) return;
     const failure = failureOf(this.#options.endpoint, error.code, error.details ?? "");
-    // Whatever broke it, its owner may start again from its place, and is told so by the one code for that.
+    // Whatever the cause, the owner may resume from its last revision, which UNAVAILABLE tells it.
     const reason =
       failure.outcome === "answered"
         ? failure
@@ -262,7 +262,7 @@ function readReason(reason: string): { readonly code: number; readonly text: str
   return { code: code < 0 ? GRPC.UNKNOWN : code, text };
 }
 
-/** A reason was given by a store that answers: its connection is not broken, whatever the words. */
+/** The store responded with a reason, so its connection is healthy, whatever the message. */
 function refusalOf(endpoint: string, code: number, reason: string): EtcdFailure {
   const failure = failureOf(endpoint, code, reason);
   if (reason.startsWith("etcdserver: ") || failure.outcome === "answered") return failure;

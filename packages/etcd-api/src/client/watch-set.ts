@@ -1,6 +1,6 @@
 /**
- * The watches of one connection, each on a stream of its own: what a stream says of its progress is then
- * about that watch alone, and one that reads the past holds up no other.
+ * The watches of one connection, each on its own stream: a progress notification then concerns that watch
+ * alone, and an unsynced watch blocks no other.
  */
 import type { Clock } from "@quorate/base";
 import type { Revision, Watch, WatchRequest, WatchSink } from "@quorate/mvcc";
@@ -16,7 +16,7 @@ export interface WatchSetOptions {
   readonly failed: (failure: EtcdFailure) => void;
   readonly clock: Clock;
   readonly endpoint: string;
-  /** Where the store's word on progress can't be taken; known once the store has said who it is. */
+  /** Set if the store's progress notifications are unreliable; known after the first Status call. */
   readonly mark: () => ProgressMark | undefined;
 }
 
@@ -48,14 +48,14 @@ export class WatchSet {
     return call;
   }
 
-  /** The watches that are open now: what an answer to a call made now has to wait for. */
+  /** The watches that are open now: the response to a call made now must wait for them. */
   now(): readonly WatchCall[] {
     return this.#calls.size === 0 ? NONE : [...this.#calls];
   }
 
   /**
-   * Resolves when the store knows all of `calls`, so that what is written from now on reaches them. One that
-   * it does not know within `limitMs` is ended with UNAVAILABLE.
+   * Resolves when the store has created all of `calls`, so that later writes reach them. One that is not
+   * created within `limitMs` is closed with UNAVAILABLE.
    */
   async known(calls: readonly WatchCall[], limitMs: number): Promise<void> {
     for (const call of calls) {
@@ -70,8 +70,8 @@ export class WatchSet {
   }
 
   /**
-   * Resolves when `calls` have delivered all up to `revision`. One that does not within `limitMs` is ended
-   * instead, with UNAVAILABLE: its owner then knows that it has lost its place.
+   * Resolves when `calls` have delivered all up to `revision`. One that does not within `limitMs` is closed
+   * with UNAVAILABLE, so that its owner restarts it.
    */
   async reached(calls: readonly WatchCall[], revision: Revision, limitMs: number): Promise<void> {
     for (const call of calls) {

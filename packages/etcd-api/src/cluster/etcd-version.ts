@@ -1,21 +1,21 @@
-/** The versions of etcd that the surface is compatible with, as its clients ask for them. */
+/** The etcd versions that the API reports to clients. */
 import type { Store } from "@quorate/mvcc";
 
-/** Of the server. Compat: kube-apiserver turns features on by it. */
+/** The server version. Compat: kube-apiserver enables features by it. */
 export const VERSION = "3.7.4";
 const CLUSTER_VERSION = "3.7.0";
-/** One minor below ours: the only one that etcd goes down to. */
+/** One minor below ours: the only downgrade target that etcd allows. */
 export const DOWNGRADE_VERSION = "3.6.0";
-/** The key of the state that says a downgrade is wanted. */
+/** The meta key that records a requested downgrade. */
 export const DOWNGRADE_TARGET = "downgrade-target";
 
-/** Whether `etcdctl downgrade enable` was given, and not taken back. */
+/** Whether `etcdctl downgrade enable` was run and not cancelled. */
 export function isDowngrading({ meta }: Store): boolean {
   const target = meta.get(DOWNGRADE_TARGET);
   return target !== undefined && Buffer.from(target).toString() === DOWNGRADE_VERSION;
 }
 
-/** Of the cluster and its storage. Compat: who downgrades waits until every member names the lower one. */
+/** The cluster and storage version. Compat: a downgrade waits until every member reports the lower one. */
 export function clusterVersion(store: Store): string {
   return isDowngrading(store) ? DOWNGRADE_VERSION : CLUSTER_VERSION;
 }

@@ -1,6 +1,6 @@
 /**
- * etcd's Maintenance service: status, alarms, hashes, backups, leader transfer, and what has nothing to do
- * here.
+ * etcd's Maintenance service: status, alarms, hashes, backups, leader transfer, defragmentation (a no-op) and
+ * downgrade.
  */
 
 import { setImmediate as nextTurn } from "node:timers/promises";
@@ -59,7 +59,7 @@ export class MaintenanceService {
     };
   }
 
-  /** Alarms that stand, as etcd's messages. */
+  /** The active alarms, as etcd's messages. */
   alarms(): pb.AlarmMember[] {
     return [...this.#backend.store().alarms].map((alarm) => {
       const [type, member] = alarm.split("/");
@@ -120,8 +120,7 @@ export class MaintenanceService {
   }
 
   async #defragment(call: RpcCall): Promise<Partially<pb.DefragmentResponse>> {
-    // Compat: space is given back as it becomes free, so there is nothing to do; the command succeeds as it
-    // would.
+    // Compat: space is reclaimed continuously, so defragmentation is a no-op that succeeds.
     this.#access.checkAdmin(call);
     return {};
   }
@@ -143,7 +142,7 @@ export class MaintenanceService {
     return {
       header: this.#header(),
       hash: found.hash,
-      // Compat: etcd says -1 where nothing was compacted yet.
+      // Compat: etcd returns -1 where nothing was compacted yet.
       compact_revision: found.compactRevision || -1,
       hash_revision: found.hashRevision,
     };
@@ -199,7 +198,7 @@ export class MaintenanceService {
     const store = this.#backend.store();
     const version = minorOf(clusterVersion(store));
     if (message.action === DOWNGRADE.CANCEL) {
-      // Compat: as etcd, also where there is none under way.
+      // Compat: as in etcd, also if no downgrade is in progress.
       if (store.meta.has(DOWNGRADE_TARGET)) {
         await this.#access.propose({ op: "meta-delete", key: DOWNGRADE_TARGET }, call);
       }

@@ -13,14 +13,14 @@ import protobuf from "protobufjs/minimal.js";
 import { ENUMS, type FieldEntry, MESSAGES } from "../generated/etcd-messages.ts";
 import type { MessageTypes } from "../generated/etcd-types.ts";
 
-// Without it 64-bit fields would be read as doubles, before anyone could look at their halves.
+// Without it 64-bit fields would be read as doubles, before their two halves could be used.
 protobuf.util.Long = Long;
 protobuf.configure();
 
 /** A message's full name. */
 export type MessageName = keyof MessageTypes;
 
-/** What may be encoded: fields may be left out. */
+/** A message whose fields are all optional. */
 export type Partially<Value> = Value extends Uint8Array | bigint | string | number | boolean | undefined
   ? Value
   : Value extends readonly (infer Item)[]
@@ -38,7 +38,7 @@ export interface MessageCodec<Name extends MessageName> {
 
 type Kind = "bool" | "bytes" | "string" | "int32" | "id" | "number" | "message";
 
-/** A field, ready for the loops below. */
+/** A field, precompiled for the codec. */
 export interface FieldPlan {
   readonly name: string;
   readonly id: number;
@@ -50,7 +50,7 @@ export interface FieldPlan {
   readonly wireType: number;
 }
 
-/** A message, ready for the loops below; plans of the messages within are found when they are met. */
+/** A message, precompiled for the codec; nested messages are compiled on first use. */
 export interface MessagePlan {
   readonly fields: readonly FieldPlan[];
   readonly byId: readonly (FieldPlan | undefined)[];
@@ -93,8 +93,8 @@ export function planOf(name: string): MessagePlan {
 }
 
 /**
- * A literal of its own for each message: one place that copies objects of many shapes does so property by
- * property, at more than the cost of reading them. Safety: the names are the generated table's.
+ * Generates an object literal per message: one site that copies objects of many shapes is megamorphic, and
+ * costs more than decoding them. Safety: the names come from the generated table.
  */
 function makerOf(fields: readonly FieldPlan[]): () => Loose {
   const properties = fields.map(({ name }, at) => `${JSON.stringify(name)}: zeros[${at}]`);
@@ -272,7 +272,7 @@ function push(into: Loose, field: FieldPlan, value: unknown): void {
   else list.push(value);
 }
 
-/** Of a oneof, the last on the wire stands. */
+/** In a oneof, the last field on the wire wins. */
 function clearOneof(into: Loose, plan: MessagePlan, field: FieldPlan): void {
   for (const other of plan.fields) if (other.oneof === field.oneof) into[other.name] = undefined;
 }

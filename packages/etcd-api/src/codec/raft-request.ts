@@ -1,9 +1,9 @@
 /**
- * What an entry of etcd's own log asks for, as a command of ours, of which the same keys, revisions and
- * refusals come: for whoever goes on with the log of an etcd.
+ * Converts an entry of etcd's Raft log to a command of ours with the same keys, revisions and errors, for a
+ * member that continues an etcd's log.
  *
- * api/etcdserverpb/raft_internal.proto: an entry is a message with one request in it, and a header that says
- * who asked. As here, permissions are checked when the entry is applied.
+ * api/etcdserverpb/raft_internal.proto: an entry is a message with one request and a header that names the
+ * caller. As here, permissions are checked when the entry is applied.
  */
 import { CodedError } from "@quorate/base";
 import type { Caller, Command, PlainCommand } from "@quorate/mvcc";
@@ -11,7 +11,7 @@ import { deleteRangeRequest, putRequest, txnRequest } from "../kv/kv-messages.ts
 import { messageCodec } from "./message-codec.ts";
 import { messageFields } from "./message-fields.ts";
 
-/** Fields of the entry that say nothing of our state: ids, reads, log-ins, versions and names of members. */
+/** Fields of the entry that don't affect our state: IDs, reads, logins, versions and member names. */
 const WITHOUT_EFFECT = new Set([1, 2, 3, 1012, 1013, 1102, 1106, 1107, 1202, 1300, 1301, 1302, 9900]);
 const HEADER = 100;
 const ACTIVATE = 1;
@@ -28,7 +28,7 @@ const checkpoints = messageCodec("etcdserverpb.LeaseCheckpointRequest");
 
 type Reading = (message: Uint8Array) => PlainCommand;
 
-/** By the number of the field that is set; in the user's name those that etcd checks. */
+/** By field number; those whose permission etcd checks run as the calling user. */
 const IN_NAME: Readonly<Record<number, Reading>> = {
   4: (message) => ({ op: "put", request: putRequest(puts.decode(message)) }),
   5: (message) => ({ op: "delete-range", request: deleteRangeRequest(deletions.decode(message)) }),
@@ -55,8 +55,8 @@ const UNCHECKED: Readonly<Record<number, Reading>> = {
 };
 
 /**
- * The command that an entry's data stands for; undefined where it changes nothing that we keep. Throws
- * UNKNOWN_REQUEST for one that can't be carried over: a change of users or roles, or what a later etcd knows.
+ * The command for an entry's data; undefined if it does not affect our state. Throws UNKNOWN_REQUEST for one
+ * that can't be migrated: a change of users or roles, or a request of a later etcd.
  */
 export function raftRequest(data: Uint8Array): Command | undefined {
   let caller: Caller = { user: "", authRevision: 0 };

@@ -1,4 +1,4 @@
-/** What the head of a gRPC request says. */
+/** Parses the headers of a gRPC request. */
 
 import { lookupTable } from "@quorate/base";
 import type { HeaderField } from "@quorate/http2";
@@ -21,9 +21,9 @@ export class GrpcCall implements RpcCall {
   method = "";
   readonly path: string;
   readonly httpMethod: string;
-  /** Whether it says that it is gRPC, by its type. */
+  /** Whether its content type is gRPC. */
   readonly isGrpc: boolean;
-  /** What is wrong with the head of a call. */
+  /** The error in a call's headers, if any. */
   readonly fault: string | undefined;
   /** How messages are compressed. */
   readonly encoding: string | undefined;
@@ -77,7 +77,7 @@ export class GrpcCall implements RpcCall {
     this.#controller?.abort();
   }
 
-  /** What the client is told; beyond its deadline that is what it says itself by then. */
+  /** The error for the client; after the deadline it is the one that the client reports itself. */
   failureOf(error: unknown): RpcError {
     const failure = rpcErrorOf(error);
     if (this.#deadline === undefined || failure.code !== GRPC.UNAVAILABLE) return failure;

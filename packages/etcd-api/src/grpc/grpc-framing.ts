@@ -1,4 +1,4 @@
-/** The bytes of gRPC: messages with their length before them, and the header blocks of answers. */
+/** gRPC framing: length-prefixed messages, and the header blocks of responses. */
 import { gunzip } from "node:zlib";
 import { giveBlocks, type H2Stream, HeaderBlock } from "@quorate/http2";
 import { MessageParts } from "../rpc/message-parts.ts";
@@ -10,19 +10,19 @@ const NO_BYTES = Buffer.alloc(0);
 /** `:status: 200` and the content type. */
 export const HEADERS_BLOCK = refusalBlock(200);
 
-/** The head of an answer to what is no gRPC. */
+/** The headers of the response to a request that is not gRPC. */
 export function refusalBlock(status: number): Buffer {
   return new HeaderBlock().begin(status).field("content-type", "application/grpc").copy();
 }
 
-/** What ends an answer. */
+/** The trailers of a response. */
 export function trailersBlock(code: number, message: string): Buffer {
   const block = new HeaderBlock().clear().field("grpc-status", String(code));
   if (message !== "") block.field("grpc-message", percentEncode(message));
   return block.copy();
 }
 
-/** As gRPC wants its messages: printable ASCII as it is, all else as %XX of its UTF-8. */
+/** gRPC's percent-encoding: printable ASCII unchanged, all else as %XX of its UTF-8. */
 function percentEncode(text: string): string {
   let encoded = "";
   for (const byte of Buffer.from(text)) {
@@ -35,7 +35,7 @@ function percentEncode(text: string): string {
 /** From here on a copy costs more than another write. */
 const COPY_BYTES_MAX = 16 * 1024;
 
-/** Sends a message on a stream; its bytes are the stream's then. False: better wait. */
+/** Sends a message on a stream, which then owns its bytes. False signals backpressure. */
 export function sendMessage(stream: H2Stream, message: Buffer | MessageParts): boolean {
   const isWhole = !(message instanceof MessageParts);
   if (isWhole && message.length < COPY_BYTES_MAX) return stream.send(frameMessage(message));
@@ -49,7 +49,7 @@ export function sendMessage(stream: H2Stream, message: Buffer | MessageParts): b
   return !stream.isBlocked;
 }
 
-/** A message behind its head. */
+/** A message with its length prefix. */
 export function frameMessage(message: Uint8Array): Buffer {
   const framed = Buffer.allocUnsafe(HEAD_BYTES + message.length);
   framed[0] = 0;
@@ -59,8 +59,8 @@ export function frameMessage(message: Uint8Array): Buffer {
 }
 
 /**
- * Puts the messages of a request together. Compressed ones are opened on the thread pool, so those behind
- * them wait.
+ * Reassembles the messages of a request. Compressed ones are inflated on the thread pool, and later ones
+ * wait.
  *
  * Bound: no message is larger than `bytesMax`, compressed or not.
  */
@@ -81,7 +81,7 @@ export class MessageAssembler {
     this.#encoding = encoding;
   }
 
-  /** Hands on the messages that are whole now. Throws what ends the call. */
+  /** Emits the complete messages. An error that it throws ends the call. */
   push(chunk: Buffer, take: (message: Buffer) => void): void {
     if (this.#isPaused) this.#unreturned += chunk.length;
     else this.#stream.consumed(chunk.length);
@@ -107,7 +107,7 @@ export class MessageAssembler {
     }
   }
 
-  /** While paused, the client gets no room for more. */
+  /** While paused, the client gets no window updates. */
   setPaused(isPaused: boolean): void {
     this.#isPaused = isPaused;
     if (isPaused || this.#unreturned === 0) return;
@@ -115,7 +115,7 @@ export class MessageAssembler {
     this.#unreturned = 0;
   }
 
-  /** The request is complete: goes on when all its messages are open, or fails. */
+  /** The request is complete: continues once all its messages are decompressed, or fails. */
   finish(done: () => void, failed: (error: unknown) => void): void {
     if (this.#heldBytes > 0) {
       failed(new RpcError(GRPC.INTERNAL, "the request ends within a message"));
@@ -128,7 +128,7 @@ export class MessageAssembler {
     this.#opening.then(done).catch(failed);
   }
 
-  /** How many bytes make the message whole that has begun. */
+  /** The bytes needed to complete the current message. */
   #wanted(): number {
     const [first] = this.#held;
     if (!first || first.length >= HEAD_BYTES) return first ? HEAD_BYTES + this.#lengthAt(first, 0) : 0;
@@ -164,7 +164,7 @@ export class MessageAssembler {
     this.#isOpening = true;
     const kept = Buffer.from(message);
     this.#opening = this.#opening.then(async () => take(flag === 0 ? kept : await this.#open(kept)));
-    // Told by `finish`, or never where the client does not end its request.
+    // Reported by `finish`, or never if the client does not end its request.
     this.#opening.catch(() => {});
   }
 

@@ -1,6 +1,6 @@
 /**
- * gRPC over our HTTP/2 (PROTOCOL-HTTP2 of gRPC): runs the methods of the table; handlers know nothing of
- * it. Messages may come compressed with gzip, answers are not.
+ * A gRPC server over our HTTP/2 (gRPC's PROTOCOL-HTTP2): runs the method table; handlers are independent of
+ * the transport. Requests may be gzip-compressed; responses never are.
  */
 import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
@@ -17,14 +17,14 @@ import { GrpcCall } from "./grpc-call.ts";
 import { HEADERS_BLOCK, MessageAssembler, refusalBlock, sendMessage, trailersBlock } from "./grpc-framing.ts";
 import { GrpcStream } from "./grpc-stream.ts";
 
-/** How the server is to keep its connections. */
+/** Limits and keep-alive settings of the server. */
 export interface GrpcServerOptions {
   readonly maxRequestBytes: number;
   readonly maxConcurrentStreams: number;
   readonly keepAliveIntervalMs: number;
   readonly keepAliveTimeoutMs: number;
   readonly slowCalls?: SlowCalls;
-  /** Takes what is no gRPC; refused where absent. */
+  /** Handles requests that are not gRPC; without it they are rejected. */
   readonly http?: HttpHandler;
 }
 
@@ -38,7 +38,7 @@ export interface SlowCall {
   readonly responseBytes: number;
 }
 
-/** Who is told of calls that take longer than so many milliseconds. */
+/** A callback for calls that exceed a threshold in milliseconds. */
 export interface SlowCalls {
   readonly thresholdMs: number;
   readonly tell: (call: SlowCall) => void;
@@ -47,16 +47,16 @@ export interface SlowCalls {
 /** etcd lets a message be this much larger than the request it carries. */
 const OVERHEAD_BYTES = 512 * 1024;
 
-/** What a client may send ahead on a stream, and on all of a connection together. */
+/** The flow-control windows of a stream and of a connection. */
 const STREAM_WINDOW_BYTES = 1024 * 1024;
 const CONNECTION_WINDOW_BYTES = 16 * 1024 * 1024;
 /** Metadata of tens of KB is in use. */
 const HEADER_BYTES_MAX = 1024 * 1024;
-/** Timers take no more. */
+/** The longest delay that timers accept. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
-/** Bound: answers that wait for a client. */
+/** Bound: response bytes queued for a client. */
 const QUEUED_BYTES_MAX = 256 * 1024 * 1024;
-/** Calls that a client gives up are no flood until there are very many. */
+/** The rate limit of stream resets: cancelled calls count as a flood only in large numbers. */
 const RESETS = { burst: 20_000, rate: 2_000 };
 
 /** Serves connections that a listener hands over. */
@@ -113,7 +113,7 @@ export class GrpcServer {
     if (this.#isClosing) connection.goAway();
   }
 
-  /** Ends long calls, lets short ones under way end within `graceMs`, then closes every connection. */
+  /** Ends long-running calls, gives the others `graceMs` to finish, then closes every connection. */
   async close(graceMs: number): Promise<void> {
     this.#isClosing = true;
     for (const connection of this.#connections) connection.goAway();
@@ -203,7 +203,7 @@ export class GrpcServer {
       }, failed);
     };
     let isBegun = false;
-    // Answered once the message is whole: the client may end its side later.
+    // Respond once the message is complete: the client may half-close later.
     const take = (message: Buffer): void => {
       if (isBegun) return;
       isBegun = true;

@@ -20,7 +20,7 @@ export class GrpcStream implements MessageStream<unknown, unknown> {
   #isClosed = false;
   #isBlocked = false;
 
-  /** `pause` is told when the handler is behind, and when it is not any more. */
+  /** `pause` is called when the handler falls behind, and when it has caught up. */
   constructor(stream: H2Stream, method: RpcMethod, metrics: EtcdMetrics, pause: (isPaused: boolean) => void) {
     this.requests = new MessageQueue(pause);
     this.#stream = stream;
@@ -48,13 +48,13 @@ export class GrpcStream implements MessageStream<unknown, unknown> {
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
 
-  /** There is room again. */
+  /** The send buffer has drained. */
   noteDrained(): void {
     this.#isBlocked = false;
     for (const resolve of this.#waiting.splice(0)) resolve();
   }
 
-  /** The call is over: says how, unless the client is gone. */
+  /** Ends the call with its status, unless the client is gone. */
   finish(failure: RpcError | undefined): void {
     if (!this.#isClosed) {
       this.#answer();

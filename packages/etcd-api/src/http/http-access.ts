@@ -1,7 +1,6 @@
 /**
- * Who may use the HTTP side from a browser, as etcd's --cors and --host-whitelist say: pages of which
- * origins, and under which names of the host (a page that makes a name of its own point here must not get
- * in).
+ * CORS and DNS rebinding protection for the HTTP endpoints, as etcd's --cors and --host-whitelist: which
+ * origins and which Host headers are allowed.
  */
 
 import type { TLSSocket } from "node:tls";
@@ -16,12 +15,12 @@ export interface HttpAccess {
 const METHODS = "POST, GET, OPTIONS, PUT, DELETE";
 const HEADERS = "accept, content-type, authorization";
 
-/** True where the request is answered already: a host that is not allowed, or a browser that only asks. */
+/** True if it has responded: to a host that is not allowed, or to a CORS preflight request. */
 export function answerAccess(access: HttpAccess, request: HttpRequest, response: HttpResponse): boolean {
   const isSecure = (request.socket as Partial<TLSSocket>).encrypted === true;
   const host = (request.headers.host ?? "").replace(/:\d+$/, "").replace(/^\[|\]$/g, "");
   if (!isSecure && !allows(access.hosts, host)) {
-    const message = `the host ${JSON.stringify(host)} is not in --host-whitelist: ask for one that is`;
+    const message = `the host ${JSON.stringify(host)} is not in --host-whitelist: use one that is`;
     response.writeHead(421, { "content-type": "text/plain; charset=utf-8" }).end(`${message}\n`);
     return true;
   }

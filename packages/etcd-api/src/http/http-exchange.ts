@@ -1,6 +1,6 @@
 /**
- * Plain HTTP as the gateway and the endpoints see it: what Node makes of HTTP/1.1, and the same over HTTP/2,
- * which clients get that offer both.
+ * One request and response interface for the gateway and the HTTP endpoints: Node's for HTTP/1.1, and an
+ * adapter for HTTP/2, which clients negotiate if they offer both.
  */
 import { EventEmitter } from "node:events";
 import type { IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders } from "node:http";
@@ -27,10 +27,10 @@ export interface HttpResponse {
   once(event: "close" | "drain", listener: () => void): unknown;
 }
 
-/** Answers one request. */
+/** Handles one request. */
 export type HttpHandler = (request: HttpRequest, response: HttpResponse) => void;
 
-/** Hands a stream on as a request; what is none is reset. */
+/** Passes a stream on as a request; a malformed one is reset. */
 export function serveOverHttp2(stream: H2Stream, fields: readonly HeaderField[], handler: HttpHandler): void {
   const head = readHead(fields);
   const isCut = stream.isRemoteClosed && (head?.contentLength ?? 0) > 0;
@@ -60,7 +60,7 @@ class Http2Incoming extends Readable {
   readonly headers: IncomingHttpHeaders;
   readonly socket: Socket;
   readonly #stream: H2Stream;
-  /** Bytes that are still to come by the client's own word. */
+  /** The bytes still expected according to Content-Length. */
   #announced: number | undefined;
   #unread = 0;
 
@@ -78,7 +78,7 @@ class Http2Incoming extends Readable {
     this.headers = headers;
     this.socket = stream.connection.socket;
     this.#announced = announced;
-    // Who reads is told by its end or its closing.
+    // The reader is notified by its end or close event.
     this.on("error", () => {});
   }
 

@@ -1,6 +1,6 @@
 /**
- * etcd's JSON gateway: every method under its paths by POST. Streams answer with a JSON object a line,
- * `{"result":…}` or `{"error":…}`, and take a JSON object after the other in the body.
+ * etcd's gRPC JSON gateway: every method by POST under its paths. Streams respond with one JSON object per
+ * line, `{"result":…}` or `{"error":…}`, and accept a sequence of JSON objects as the body.
  */
 
 import type { TLSSocket } from "node:tls";
@@ -23,7 +23,7 @@ const HTTP_STATUS: readonly number[] = [
   200, 499, 500, 400, 504, 404, 409, 403, 429, 400, 409, 400, 501, 500, 503, 500, 401,
 ];
 
-/** The gateway of one surface. */
+/** The gateway of one etcd API server. */
 export class JsonGateway {
   readonly #byPath = new Map<string, RpcMethod>();
   readonly #gate: CallGate;
@@ -42,7 +42,7 @@ export class JsonGateway {
     return this.#byPath.get(path.replace(/^\/v3beta\//, "/v3/"));
   }
 
-  /** Answers a request for a method. */
+  /** Handles a request for a method. */
   async serve(method: RpcMethod, request: HttpRequest, response: HttpResponse): Promise<void> {
     if (request.method !== "POST") {
       sendError(response, new RpcError(GRPC.UNIMPLEMENTED, "Method Not Allowed"), 405);
@@ -99,7 +99,7 @@ export class JsonGateway {
         requests.end(rpcErrorOf(error));
       }
     });
-    // A body that has ended is not a client that has gone: a watch of one request goes on.
+    // The end of the body is no disconnect: a watch continues after its only request.
     request.on("end", () => {
       if (!method.entry.requestStream || method.name === "LeaseKeepAlive") requests.end();
     });
@@ -127,7 +127,7 @@ export class JsonGateway {
   }
 }
 
-/** A whole body. What is too large is still taken to its end, so that the client gets to its answer. */
+/** Reads a whole body. An oversized one is still drained, so that the client can read the error. */
 function readAll(request: HttpRequest, bytesMax: number): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let bytes = 0;

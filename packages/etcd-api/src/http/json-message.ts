@@ -1,7 +1,6 @@
 /**
  * Messages as the JSON of etcd's gateway: field names as in the .proto (camelCase is understood too), bytes
- * as base64, 64-bit numbers as strings, enums by name; zero values are left out and unknown fields passed
- * over.
+ * as base64, 64-bit numbers as strings, enums by name; zero values are left out and unknown fields ignored.
  */
 
 import { type FieldPlan, type MessagePlan, planOf } from "../codec/message-codec.ts";
@@ -111,8 +110,8 @@ function valueFromJson(field: FieldPlan, value: unknown, where: string, depth: n
 }
 
 /**
- * Compat: as the reference's gateway, which takes either alphabet but not both, and padding only where the
- * text is as long as padded text; line ends count for nothing else.
+ * Compat: like etcd's gateway, accepts either alphabet but not both, and padding only if the string has a
+ * padded length; line breaks are otherwise ignored.
  */
 function isBase64(text: string): boolean {
   const digits = text.replaceAll(/[\r\n]/g, "");

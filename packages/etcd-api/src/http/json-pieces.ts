@@ -18,7 +18,7 @@ interface Run {
   readonly inner?: number;
 }
 
-/** Gives `write` the text of a message of that type, which is in `parts`. */
+/** Passes the JSON of the message in `parts` to `write`. */
 export function* writeJsonPieces(
   type: string,
   parts: readonly Uint8Array[],

@@ -35,7 +35,7 @@ export class JsonResponses {
     this.#response = response;
   }
 
-  /** Writes a message between two texts; false: better wait for `drained`. */
+  /** Writes a message between a prefix and a suffix. False signals backpressure: wait for `drained`. */
   send(message: object, before = "", after = ""): boolean {
     const response = this.#response;
     if (!response.headersSent) response.writeHead(200, { "content-type": "application/json" });
@@ -56,7 +56,7 @@ export class JsonResponses {
     while (this.#writing) await this.#writing;
   }
 
-  /** Resolves when there is room again, or when the client is gone. */
+  /** Resolves when the send buffer has drained, or the client is gone. */
   async drained(): Promise<void> {
     await this.written();
     const response = this.#response;

@@ -1,4 +1,4 @@
-/** JSON as the gateway's clients write it: whole numbers beyond 2^53 stay what they are, as text. */
+/** Parses the JSON of gateway clients: integers beyond 2^53 are preserved as strings. */
 import { parseJsonInt64 } from "@quorate/base";
 import { GRPC, RpcError } from "../rpc/rpc-error.ts";
 

@@ -1,6 +1,6 @@
 /**
- * The bytes of the KV service's answers, written straight from the responses of the Kv port: every request
- * pays for them. A test holds them against the generated table.
+ * Encodes the KV service's responses directly from those of the Kv port, since this is the hot path. A test
+ * compares the bytes with the generated codec's.
  */
 
 import { ProtoWriter, writeKeyValueFields } from "@quorate/base";
@@ -14,7 +14,7 @@ import type {
   TxnResponse,
 } from "@quorate/mvcc";
 
-/** Field numbers with their wire types, as they stand before the values. */
+/** Protobuf tags: field number and wire type. */
 const HEADER = { itself: 0x0a, cluster: 0x08, member: 0x10, revision: 0x18, term: 0x20 } as const;
 /** Of a RangeResponse. */
 export const RANGE = { kvs: 0x12, more: 0x18, count: 0x20 } as const;
@@ -28,7 +28,7 @@ export const OPERATION = { range: 0x0a, put: 0x12, "delete-range": 0x1a, txn: 0x
 
 const scratch = new ProtoWriter();
 
-/** The answer to a put, a delete, a txn or a range. */
+/** Encodes the response to a put, delete, txn or range. */
 export function encodeAnswer(answer: ResponseOp): Buffer {
   writeHeader(scratch.clear(), answer.response.header);
   writeAnswer(scratch, answer);

@@ -1,4 +1,4 @@
-/** Between the messages of etcd's KV service and the requests and responses of the Kv port. */
+/** Converts between the messages of etcd's KV service and the Kv port's requests and responses. */
 import type {
   Compare,
   CompareResult,
@@ -51,7 +51,7 @@ export function rangeRequest(message: pb.RangeRequest): RangeRequest {
   };
 }
 
-/** A put as the Kv port asks it. */
+/** The Kv request for a put. */
 export function putRequest(message: pb.PutRequest): PutRequest {
   return {
     key: message.key,
@@ -63,12 +63,12 @@ export function putRequest(message: pb.PutRequest): PutRequest {
   };
 }
 
-/** A delete as the Kv port asks it. */
+/** The Kv request for a delete. */
 export function deleteRangeRequest(message: pb.DeleteRangeRequest): DeleteRangeRequest {
   return { key: message.key, rangeEnd: rangeEndOf(message.range_end), prevKv: message.prev_kv };
 }
 
-/** A txn as the Kv port asks it. Throws KEY_NOT_FOUND for an operation that says nothing. */
+/** The Kv request for a txn. Throws KEY_NOT_FOUND for an empty operation. */
 export function txnRequest(message: pb.TxnRequest): TxnRequest {
   return {
     compare: message.compare.map(compareOf),
@@ -102,7 +102,7 @@ function requestOp(message: pb.RequestOp): RequestOp {
     return { op: "delete-range", request: deleteRangeRequest(message.request_delete_range) };
   }
   if (message.request_txn) return { op: "txn", request: txnRequest(message.request_txn) };
-  // As etcd answers to an operation that says nothing.
+  // etcd's error for an empty operation.
   throw rpcError("KEY_NOT_FOUND");
 }
 

@@ -101,7 +101,8 @@ export class KvService {
   }
 
   async #put(message: pb.PutRequest, call: RpcCall) {
-    // Bound: each put of a key adds to its history. Kubernetes writes by transactions, which are still taken.
+    // Bound: each put of a key adds to its history. Kubernetes writes by transactions, which are still
+    // accepted.
     if (this.#backend.store().isFarOverQuota) throw rpcError("NO_SPACE");
     const response = await this.#kv.put(putRequest(message), this.#access.optionsOf(call));
     return encodeAnswer({ op: "put", response });

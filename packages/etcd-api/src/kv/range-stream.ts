@@ -1,7 +1,7 @@
 /**
- * KV.RangeStream: a range in pieces, all as of one revision. Only the last piece has a header and says what
- * there is. Bound: a piece ends with the key that fills it, and is read when it is asked for.
- * Deviation: a range with filters or another order comes in one piece, where etcd refuses it.
+ * KV.RangeStream: a range in chunks, all at one revision. Only the last chunk has a header and the totals.
+ * Bound: a chunk ends with the key that fills it, and is read on demand. Deviation: a range with filters or
+ * another sort order comes in one chunk; etcd rejects it.
  */
 
 import { readKeyValueFields, type Steps } from "@quorate/base";
@@ -13,13 +13,13 @@ import { RANGE, writeHeader, writeRange } from "./kv-encoding.ts";
 const PIECE_BYTES = 256 * 1024;
 /** The tag of a RangeStreamResponse's only field. */
 const STREAMED = 0x0a;
-/** Added to a key it is the next one that can be. */
+/** Appended to a key, gives the next possible key. */
 const ZERO = Buffer.alloc(1);
 
-/** Where one streamed range stands. */
+/** The cursor of one streamed range. */
 export class RangeStream {
   #rest: RangeRequest;
-  /** The store's when the first piece was read. */
+  /** The store's revision when the first chunk was read. */
   #revision = 0;
   #sent = 0;
   #isDone = false;

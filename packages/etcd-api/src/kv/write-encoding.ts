@@ -26,7 +26,9 @@ export class WriteEncoding {
     this.#call = call;
   }
 
-  /** For the options of the call. Throws CANCELLED, or RESOURCE_EXHAUSTED for more than a message takes. */
+  /**
+   * Passed in the call's options. Throws CANCELLED, or RESOURCE_EXHAUSTED for more than fits in a message.
+   */
   readonly takeKvs: KvTaker = (of) => {
     this.#closeList();
     const keys: MessageBuilder = new MessageBuilder(() => {

@@ -1,4 +1,6 @@
-/** etcd's Election service: of all who campaign for a name, who came first leads until its key goes. */
+/**
+ * etcd's Election service (leader election): the first to campaign for a name leads until its key is deleted.
+ */
 import type { KeyValue, ResponseHeader, WatchRequest } from "@quorate/mvcc";
 import type { AccessCheck } from "../auth/access-check.ts";
 import type { Partially } from "../codec/message-codec.ts";

@@ -5,7 +5,7 @@ import { writeHeader } from "../kv/kv-encoding.ts";
 import { MessageBuilder } from "../rpc/message-builder.ts";
 import type { MessageParts } from "../rpc/message-parts.ts";
 
-/** Field numbers with their wire types, as they stand before the values. */
+/** Protobuf tags: field number and wire type. */
 const STATUS = { id: 0x10, ttl: 0x18, grantedTtl: 0x20, keys: 0x2a } as const;
 const LEASES = { leases: 0x12, id: 0x08 } as const;
 /** Bound: items of one step. */

@@ -52,7 +52,7 @@ export class LeaseService {
   }
 
   async #revoke(message: pb.LeaseRevokeRequest, call: RpcCall): Promise<Partially<pb.LeaseRevokeResponse>> {
-    // Safety: the state machine refuses an anonymous caller only by the lease's keys, and root not at all.
+    // Safety: the state machine rejects an anonymous caller only by the lease's keys, and root not at all.
     const hasKeys = Boolean(this.#backend.store().leases.find(message.ID)?.keys.size);
     if (this.#access.isOn || !hasKeys) await this.#kv.barrier(timeoutOf(call));
     this.#access.checkKnown(call);
@@ -63,7 +63,7 @@ export class LeaseService {
   async #timeToLive(message: pb.LeaseTimeToLiveRequest, call: RpcCall) {
     const lease = await this.#kv.leaseTimeToLive(message.ID, message.keys, timeoutOf(call));
     this.#access.checkKnown(call);
-    // Compat: a lease without its keys is anyone's to ask for.
+    // Compat: anyone may query a lease without its keys.
     if (message.keys) this.#access.checkLeaseKeys(call, [message.ID]);
     return inTurns(encodeLeaseStatus(this.#backend.store().header(), lease));
   }
@@ -71,7 +71,7 @@ export class LeaseService {
   async #leases(call: RpcCall) {
     const ids = await this.#kv.leases(timeoutOf(call));
     this.#access.checkKnown(call);
-    // As etcd: who may not read the keys of all leases is not told of any.
+    // As in etcd, listing leases needs read permission on the keys of all of them.
     this.#access.checkLeaseKeys(call, ids);
     return inTurns(encodeLeases(this.#backend.store().header(), ids));
   }
@@ -85,7 +85,7 @@ export class LeaseService {
       const requests = await stream.requests.take(RENEWALS_MAX);
       if (requests.length === 0) return;
       const renewals = requests.map(({ ID }) => this.#renew(ID, call));
-      // The first failure ends the stream; those behind it are not waited for.
+      // The first failure ends the stream; later renewals are not awaited.
       if (renewals.length > 1) Promise.all(renewals).catch(() => {});
       let hasRoom = true;
       for (let at = 0; at < requests.length; at++) {
@@ -107,7 +107,7 @@ export class LeaseService {
     return this.#access.isOn ? this.#renewChecked(id, call) : this.#kv.leaseKeepAlive(id);
   }
 
-  /** As etcd: who may not write a lease's keys must not keep it alive. */
+  /** As in etcd, keeping a lease alive needs write permission on its keys. */
   async #renewChecked(id: LeaseId, call: RpcCall): Promise<number> {
     this.#access.checkKnown(call);
     this.#backend.store().permission.checkLease(this.#access.callerOf(call), id);

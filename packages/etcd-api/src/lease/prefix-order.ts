@@ -1,10 +1,10 @@
 /**
- * The key scheme that locks and elections share: who has the key of the smallest create revision under
- * `name/` is first; each other waits for the deletion of the one just before it. Keys end with their lease,
- * so that losing it gives way.
+ * The key scheme shared by locks and elections: the key with the lowest create revision under `name/` is
+ * first; each other waits for the deletion of its predecessor. Keys are attached to a lease, so its expiry
+ * releases them.
  *
- * etcd client/v3/concurrency (key.go, mutex.go, election.go) for the scheme: clients of both kinds may meet
- * on one name.
+ * The scheme is that of etcd client/v3/concurrency (key.go, mutex.go, election.go), so clients of both kinds
+ * can share a name.
  */
 import { hasCode } from "@quorate/base";
 import type { KeyValue, Kv, LeaseId, ResponseHeader, WatchBatch, WatchRequest } from "@quorate/mvcc";
@@ -14,7 +14,7 @@ import type { RpcCall } from "../rpc/rpc-call.ts";
 import { rpcError } from "../rpc/rpc-error.ts";
 import { grantLease } from "./grant-lease.ts";
 
-/** The lease that is granted for who brings none, as in etcd's sessions. */
+/** The TTL of the lease granted to a caller without one, as in etcd's sessions. */
 const SESSION_TTL_SECONDS = 60;
 
 /** A key in its place in the order. */
@@ -25,7 +25,7 @@ export interface OrderedKey {
   readonly header: ResponseHeader;
 }
 
-/** Waits and questions about the order under a name. */
+/** Queries and waits on the queue of keys under a name. */
 export class PrefixOrder {
   readonly #kv: Kv;
   readonly #access: AccessCheck;
@@ -36,8 +36,8 @@ export class PrefixOrder {
   }
 
   /**
-   * Takes a place under the name (the one it has already, where it has one) and resolves when it is first;
-   * with undefined where its key has gone meanwhile, as it does with its lease.
+   * Joins the queue under the name (idempotently) and resolves when it is first; with undefined if its key
+   * was deleted meanwhile, for example by lease expiry.
    */
   async enter(
     name: Uint8Array,
@@ -71,7 +71,7 @@ export class PrefixOrder {
       if (kvs[0]?.createRevision !== createRevision) return undefined;
       return { key, lease: own, createRevision, header: now };
     } catch (error) {
-      // Who no longer waits must not stand in the way of others. It was permitted to put this key.
+      // A caller that stops waiting must not block others. It was permitted to put this key.
       await this.#kv.deleteRange({ key }).catch(() => undefined);
       throw error;
     }

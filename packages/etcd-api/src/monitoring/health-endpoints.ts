@@ -1,4 +1,4 @@
-/** etcd's plain HTTP endpoints beside the gateway: /health, /livez, /readyz, /version and /metrics. */
+/** etcd's HTTP endpoints besides the gateway: /health, /livez, /readyz, /version and /metrics. */
 
 import { clusterVersion, VERSION } from "../cluster/etcd-version.ts";
 import type { EtcdBackend } from "../etcd-backend.ts";
@@ -7,12 +7,12 @@ import type { EtcdMetrics } from "./etcd-metrics.ts";
 
 type Check = () => Promise<string | undefined>;
 
-/** A key that nobody has: what the checks read. */
+/** A nonexistent key that the checks read. */
 const PROBE_KEY = Buffer.from("health");
-/** How long a check may take. */
+/** The timeout of a check. */
 const CHECK_MS = 5_000;
 
-/** What Go programs publish there, as far as it means something here. */
+/** /debug/vars: those of Go's expvars that apply here. */
 function debugVariables(): string {
   const { rss, heapTotal, heapUsed, external } = process.memoryUsage();
   const memstats = { Sys: rss, HeapSys: heapTotal, HeapAlloc: heapUsed, OtherSys: external };
@@ -43,7 +43,7 @@ export class HealthEndpoints {
     return { healthy: this.#healthy, unhealthy: this.#unhealthy };
   }
 
-  /** True where the path was one of these, and is answered. */
+  /** True if the path is one of these, and the response was sent. */
   async serve(request: HttpRequest, response: HttpResponse): Promise<boolean> {
     const url = new URL(request.url ?? "/", "http://member");
     const answer = await this.#answer(url);

@@ -1,13 +1,13 @@
 /**
- * What every call passes before its handler, as in etcd's interceptors: a client's version must be text, a
- * learner serves little, and who asks for a leader (`hasleader: true`) is turned away, or cut off, while
- * there is none.
+ * The checks before every handler, like etcd's interceptors: the client version must be valid UTF-8, a
+ * learner serves few methods, and a call that requires a leader (`hasleader: true`) is rejected or cancelled
+ * while there is none.
  */
 import type { EtcdBackend } from "../etcd-backend.ts";
 import type { RpcCall } from "./rpc-call.ts";
 import { type RpcError, rpcError } from "./rpc-error.ts";
 
-/** What a learner answers besides serializable ranges. */
+/** The methods that a learner serves besides serializable ranges. */
 const LEARNER_METHODS = new Set([
   "etcdserverpb.Maintenance/Status",
   "etcdserverpb.Maintenance/Snapshot",
@@ -15,11 +15,11 @@ const LEARNER_METHODS = new Set([
   "grpc.health.v1.Health/Watch",
 ]);
 
-/** What stands in headers where bytes are no UTF-8. */
+/** What invalid UTF-8 in a header decodes to. */
 const NO_UTF8 = "\ufffd";
 const POLL_MS = 200;
 
-/** The gate of one surface. */
+/** The interceptor of one etcd API server. */
 export class CallGate {
   readonly #backend: EtcdBackend;
   readonly #leaderlessMs: number;
@@ -28,15 +28,14 @@ export class CallGate {
   #leaderlessSince: number | undefined;
 
   /**
-   * Streams that need a leader are cut when there was none for `leaderlessMs` (etcd: three election
-   * timeouts).
+   * Streams that require a leader are cancelled after `leaderlessMs` without one (etcd: 3 election timeouts).
    */
   constructor(backend: EtcdBackend, leaderlessMs: number) {
     this.#backend = backend;
     this.#leaderlessMs = leaderlessMs;
   }
 
-  /** Throws where the call must not go on. */
+  /** Throws if the call is rejected. */
   check(call: RpcCall, request: unknown): void {
     const version = call.header("client-api-version");
     if (version?.includes(NO_UTF8)) throw rpcError("INVALID_CLIENT_API_VERSION");
@@ -46,7 +45,10 @@ export class CallGate {
     if (needsLeader(call) && !this.#backend.hasLeader()) throw rpcError("NO_LEADER");
   }
 
-  /** Calls `cut` when the leader stays away, where the call asks for one; the answer ends the watch. */
+  /**
+   * Calls `cut` if the call requires a leader and there is none for too long. Returns a function that stops
+   * it.
+   */
   guard(call: RpcCall, cut: (error: RpcError) => void): () => void {
     if (!needsLeader(call)) return () => {};
     this.#cutters.add(cut);

@@ -1,6 +1,6 @@
 /**
- * Builds a message that may be large, field by field, into blocks that are used again: it leaves the
- * collector neither objects nor megabytes, and is never copied as a whole. Several may be under way at once.
+ * Builds a possibly large message field by field in pooled blocks: it creates little garbage and is never
+ * copied as a whole. Several may be in progress at once.
  */
 import { ProtoWriter } from "@quorate/base";
 import { BLOCK_BYTES_MAX, takeBlock } from "@quorate/http2";
@@ -18,7 +18,7 @@ let spare: ProtoWriter | undefined;
 
 /** The error for a response beyond the limit. */
 export function responseTooLarge(): RpcError {
-  const text = `the response is larger than ${MESSAGE_BYTES_MAX} bytes: ask for fewer keys at a time`;
+  const text = `the response is larger than ${MESSAGE_BYTES_MAX} bytes: request fewer keys at a time`;
   return new RpcError(GRPC.RESOURCE_EXHAUSTED, text);
 }
 

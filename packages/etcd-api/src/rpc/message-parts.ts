@@ -1,4 +1,4 @@
-/** An encoded message that is never put together: its parts leave one after the other. */
+/** An encoded message that is never concatenated: its parts are sent one after the other. */
 
 /** The parts must stay as they are. */
 export class MessageParts {

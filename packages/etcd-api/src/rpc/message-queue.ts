@@ -1,4 +1,4 @@
-/** Messages of a client on their way to a handler that reads them one by one. */
+/** Buffers a client's messages for a handler that reads them one by one. */
 
 /** Bound: messages that wait; beyond it the source is paused. */
 const HIGH_MARK = 64;
@@ -23,7 +23,7 @@ export class MessageQueue<Message> implements AsyncIterable<Message> {
     this.#wakeReader();
   }
 
-  /** No more come; with an error, reading rejects with it, what waits is dropped. */
+  /** Ends the queue. With an error, reads reject with it and queued messages are dropped. */
   end(error?: Error): void {
     if (this.#ended) return;
     this.#ended = true;
@@ -32,7 +32,7 @@ export class MessageQueue<Message> implements AsyncIterable<Message> {
     this.#wakeReader();
   }
 
-  /** Resolves with those that wait, `max` at most, as soon as there is one; with none at the end. */
+  /** Resolves with up to `max` queued messages as soon as there is one; with none at the end. */
   async take(max: number): Promise<Message[]> {
     while (this.#messages.length === 0 && !this.#ended) await this.#arrival();
     if (this.#error) throw this.#error;

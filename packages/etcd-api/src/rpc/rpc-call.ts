@@ -1,6 +1,6 @@
 /**
- * A call, whichever way it came in: gRPC and the JSON gateway run the same handlers. A handler rejects with
- * anything; `rpcErrorOf` finds what the client is told.
+ * A call, independent of its transport: gRPC and the JSON gateway run the same handlers. A handler may reject
+ * with anything; `rpcErrorOf` maps it to the client's error.
  */
 import type { MessageParts } from "./message-parts.ts";
 import { rpcError } from "./rpc-error.ts";
@@ -9,7 +9,7 @@ import { rpcError } from "./rpc-error.ts";
 export interface RpcCall {
   /** The method as "package.Service/Method". */
   readonly method: string;
-  /** Milliseconds that the client still waits; undefined where it does not say. */
+  /** Milliseconds until the client's deadline; undefined if it has none. */
   readonly timeoutMs: number | undefined;
   /** The common name of the client's verified certificate. */
   readonly certificateName: string | undefined;
@@ -26,21 +26,21 @@ export function checkNotCancelled(call: RpcCall): void {
 
 /** What a client sends on a stream, one by one or as it has come. */
 interface Requests<Request> extends AsyncIterable<Request> {
-  /** Those that wait, `max` at most, as soon as there is one; none at the end. */
+  /** Up to `max` queued messages, as soon as there is one; none at the end. */
   take(max: number): Promise<Request[]>;
 }
 
 /** The two directions of a streaming call. */
 export interface MessageStream<Request, Response> {
-  /** Ends when the client has said all it will. */
+  /** Ends when the client half-closes. */
   readonly requests: Requests<Request>;
-  /** Sends a message, or its encoded bytes; false: better wait for `drained` before the next. */
+  /** Sends a message or its encoded bytes. False signals backpressure: wait for `drained`. */
   send(message: Response | Uint8Array | MessageParts): boolean;
-  /** Resolves when there is room again, or when the client is gone. */
+  /** Resolves when the send buffer has drained, or the client is gone. */
   drained(): Promise<void>;
 }
 
-/** One question, one answer. */
+/** One request, one response. */
 export interface UnaryHandler {
   readonly kind: "unary";
   handle(request: never, call: RpcCall): Promise<unknown>;
@@ -55,14 +55,14 @@ export interface StreamHandler {
 /** Handlers of one service by method. */
 export type ServiceHandlers = Readonly<Record<string, UnaryHandler | StreamHandler>>;
 
-/** A handler of one question. */
+/** Wraps a unary handler. */
 export function unary<Request, Response>(
   handle: (request: Request, call: RpcCall) => Promise<Response>,
 ): UnaryHandler {
   return { kind: "unary", handle: handle as UnaryHandler["handle"] };
 }
 
-/** A handler of a stream. */
+/** Wraps a streaming handler. */
 export function streaming<Request, Response>(
   handle: (stream: MessageStream<Request, Response>, call: RpcCall) => Promise<void>,
 ): StreamHandler {

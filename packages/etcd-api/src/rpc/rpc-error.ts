@@ -32,7 +32,7 @@ export const GRPC_NAMES = [
   ...["Unimplemented", "Internal", "Unavailable", "DataLoss", "Unauthenticated"],
 ] as const;
 
-/** What a client is told. */
+/** A gRPC status for the client. */
 export class RpcError extends Error {
   override readonly name: string = "RpcError";
   readonly code: number;
@@ -128,7 +128,7 @@ export function rpcError(code: keyof typeof ERRORS & string): RpcError {
   return findRpcError(code) ?? new RpcError(GRPC.UNKNOWN, `etcdserver: ${code}`);
 }
 
-/** What a client is told of anything that was thrown. */
+/** Maps anything that was thrown to the client's error. */
 export function rpcErrorOf(error: unknown): RpcError {
   if (error instanceof RpcError) return error;
   if (error instanceof CodedError) {
@@ -143,7 +143,7 @@ export function rpcErrorOf(error: unknown): RpcError {
   return new RpcError(GRPC.INTERNAL, error instanceof Error ? error.message : String(error));
 }
 
-/** Our code of what an etcd server said, for clients of one. */
+/** Our code for an etcd server's error; used by the client. */
 export function codeOfRpcError(code: number, details: string): string {
   const text = details.replace(/^etcdserver: /, "");
   for (const [name, entry] of Object.entries(ERRORS)) if (entry[1] === text) return name;

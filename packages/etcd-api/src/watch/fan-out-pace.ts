@@ -1,19 +1,19 @@
 /**
- * When the streams of a surface send their events. A message costs both sides as much as a dozen events in
- * it, so a round of many messages is followed by a rest in which the next events gather. Few watchers never
- * wait, nor does the first event after a quiet moment.
+ * Batches watch events during a large fan-out. A message costs both sides as much as a dozen events in it, so
+ * a round of many messages is followed by a pause in which the next events accumulate. A few watchers never
+ * wait, nor does the first event after an idle period.
  */
 import type { Clock } from "@quorate/base";
 
 const MESSAGES_WITHOUT_REST = 16;
 const REST_MS_A_MESSAGE = 0.25;
-/** Bound: how much later an event leaves. */
+/** Bound: the delay added to an event. */
 const REST_MS_MAX = 10;
 
-/** Sends what waits; answers with the number of messages. */
+/** Sends the pending events; returns the number of messages. */
 type Flush = () => number;
 
-/** The pace of one surface. */
+/** The pacing of one etcd API server. */
 export class FanOutPace {
   readonly #clock: Clock;
   #waiting = new Set<Flush>();

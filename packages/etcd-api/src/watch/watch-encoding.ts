@@ -1,6 +1,6 @@
 /**
- * The bytes of watch messages. Events are encoded once a batch and shared by all watches that are given it;
- * a message is those bytes behind a short head, since protobuf lets fields come in any order and number.
+ * The bytes of watch messages. Events are encoded once a batch and shared by all watches that are given it; a
+ * message is those bytes after a short header, since protobuf lets fields come in any order and number.
  */
 
 import { ProtoWriter } from "@quorate/base";
@@ -8,7 +8,7 @@ import type { Change, ResponseHeader, WatchBatch } from "@quorate/mvcc";
 import { writeHeader, writeKeyValue } from "../kv/kv-encoding.ts";
 import { MessageParts } from "../rpc/message-parts.ts";
 
-/** Field numbers with their wire types, as they stand before the values. */
+/** Protobuf tags: field number and wire type. */
 const RESPONSE = { watchId: 0x10, fragment: 0x38, events: 0x5a } as const;
 const EVENT = { type: 0x08, kv: 0x12, prevKv: 0x1a } as const;
 /** Bound: what an event's numbers, tags and lengths take. */

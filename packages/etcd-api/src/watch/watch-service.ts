@@ -51,9 +51,9 @@ export class WatchService {
         if (request.create_request) watches.create(request.create_request);
         else if (request.cancel_request) watches.cancel(request.cancel_request.watch_id);
         else if (request.progress_request) watches.requestProgress();
-        // As etcd: what asks for nothing is passed over.
+        // Like etcd, ignore an empty request.
       }
-      // A client that has asked all it will still listens.
+      // A client that has half-closed still receives events.
       await over(call.signal);
     } finally {
       watches.close();

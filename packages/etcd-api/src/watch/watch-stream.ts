@@ -3,8 +3,8 @@
  * are made once for all watches that share it. Safety: a watch's `created` goes out before its first event,
  * events keep the order of revisions, and a revision is not split unless the client allows fragments.
  *
- * Bound: what waits for a slow client is at most PENDING_BYTES_MAX; beyond it the watch lets its place go
- * and comes back to it in the history when the client has read what there was.
+ * Bound: at most PENDING_BYTES_MAX are queued for a slow client; beyond that the watch is suspended, and
+ * resumes from the history once the client has caught up.
  */
 
 import type { Kv, ResponseHeader, Watch, WatchBatch, WatchRequest } from "@quorate/mvcc";
@@ -30,7 +30,7 @@ import {
   watchBytes,
 } from "./watch-encoding.ts";
 
-/** Sizes that a stream keeps to, and where it notes its work. */
+/** A stream's size limits, and its metrics. */
 export interface WatchStreamOptions {
   /** A message of a watch with `fragment` is split where it would be larger. */
   readonly fragmentBytes: number;
@@ -46,11 +46,11 @@ const ROUND_BYTES_MAX = 2 * 2 ** 20;
 const MESSAGE_BYTES = 512 * 2 ** 10;
 /** Bound: watches of one stream. */
 const WATCHES_MAX = 100_000;
-/** One message of events in so many is timed, and counts for all. */
+/** One in so many event messages is timed, and weighted accordingly. */
 const TIMED_EVERY = 64;
 
 const FILTER = { NOPUT: 0, NODELETE: 1 } as const;
-/** What etcd's clients take for "no watch". */
+/** The ID that means "no watch" to etcd's clients. */
 const INVALID_WATCH_ID = -1;
 const FIRST_KEY = Buffer.from([0]);
 
@@ -80,7 +80,7 @@ export class WatchStream {
   readonly #options: WatchStreamOptions;
   readonly #watches = new Map<number, StreamWatch>();
   readonly #dirty = new Set<StreamWatch>();
-  /** Watches that have let their place go, or lost it, and start again once the client has caught up. */
+  /** Suspended or interrupted watches, which resume once the client has caught up. */
   readonly #resting = new Set<StreamWatch>();
   /** Watches whose progress a manual request waits for. */
   readonly #progressAwaited = new Set<StreamWatch>();
@@ -117,7 +117,7 @@ export class WatchStream {
     return events;
   }
 
-  /** Starts a watch, or says in `cancel_reason` why not. */
+  /** Creates a watch, or responds with a `cancel_reason`. */
   create(message: pb.WatchCreateRequest): void {
     const refusal = this.#refusalOf(message);
     if (refusal !== undefined) {
@@ -158,8 +158,8 @@ export class WatchStream {
   }
 
   /**
-   * Tells the client, with no watch's id, the revision that all its watches have reached; at once where they
-   * have. As in etcd, there is no response while a watch starts at a revision that is still to come.
+   * Handles a progress request: responds, without a watch ID, with the revision that all watches of the
+   * stream have reached. As in etcd, there is no response while a watch starts at a future revision.
    */
   requestProgress(): void {
     if (this.#watches.size === 0 || this.#hasFutureWatch()) return;
@@ -249,7 +249,7 @@ export class WatchStream {
     return before - this.#dirty.size;
   };
 
-  /** Forgets what waits of a watch, to read it again from the history. */
+  /** Drops a watch's pending events, to read them again from the history. */
   #letGo(watch: StreamWatch): void {
     const first = watch.pending.find((pending) => pending.batch.changes.length > 0);
     if (!first) return;
@@ -405,11 +405,11 @@ export class WatchStream {
     }
   }
 
-  /** Answers a manual request for progress once every watch has told its own. */
+  /** Responds to a progress request once every watch has reported its progress. */
   #checkProgress(): void {
     if (!this.#progressAsked || this.#blocked) return;
     if (this.#progressAwaited.size > 0 || this.#dirty.size > 0 || this.#resting.size > 0) return;
-    // Safety: a large revision may have left a watch behind since it told its own.
+    // Safety: a large revision may have left a watch behind since it reported its progress.
     if ([...this.#watches.values()].some(({ watch }) => watch?.isBehind?.())) {
       this.requestProgress();
       return;
@@ -429,7 +429,7 @@ export class WatchStream {
   }
 }
 
-/** Compat: clients take the reason apart, and etcd writes those of auth as Go writes gRPC errors. */
+/** Compat: clients parse the reason, and etcd formats auth errors as Go formats gRPC errors. */
 function authRefusal(error: RpcError): string {
   const known = error.code === GRPC.UNAUTHENTICATED || error.code === GRPC.INVALID_ARGUMENT;
   const { code, details } = known ? error : findRpcError("PERMISSION_DENIED")!;

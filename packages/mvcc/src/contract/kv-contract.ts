@@ -1,6 +1,6 @@
 /**
- * What every provider of Kv does, whatever lies between: run by the local twin here, by the replica, over the
- * worker's port and over gRPC where those live. One file a subject beside this one.
+ * The contract suite of Kv, for every provider and transport: LocalKv here; the replica, the worker's port
+ * and gRPC in their packages. Each subject has its own file beside this one.
  */
 import type { KvContractOptions } from "./kv-harness.ts";
 import { kvLeaseContract } from "./kv-lease-contract.ts";

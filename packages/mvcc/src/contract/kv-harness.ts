@@ -1,9 +1,9 @@
-/** What the suites of Kv get their key spaces from. */
+/** The harness that provides key spaces to the Kv contract suites. */
 
 import type { ContractTest } from "@quorate/base/contract-test";
 import type { Kv } from "../kv.ts";
 
-/** One empty key space, and how to be done with it. */
+/** One empty key space, and its teardown. */
 export interface KvHarness {
   readonly kv: Kv;
   /**

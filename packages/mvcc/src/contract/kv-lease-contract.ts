@@ -6,7 +6,7 @@ import { type KvContractOptions, withKv } from "./kv-harness.ts";
 export function kvLeaseContract(options: KvContractOptions): void {
   const { test } = options;
 
-  test("leases are granted, listed, looked at and revoked", (t) =>
+  test("leases are granted, listed, inspected and revoked", (t) =>
     withKv(options, async (kv) => {
       const chosen = await kv.leaseGrant({ id: 0n, ttlSeconds: 600 });
       t.true(chosen.id !== 0n);

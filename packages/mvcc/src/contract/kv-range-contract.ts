@@ -93,7 +93,7 @@ export function kvRangeContract(options: KvContractOptions): void {
       t.deepEqual(await list(kv, { ...ALL, keysOnly: true, limit: 2 }), ["a=", "b="]);
     }));
 
-  test("the past is read as it was, until it is compacted, and the future is refused", (t) =>
+  test("the past is read as it was, until it is compacted, and the future is rejected", (t) =>
     withKv(options, async (kv) => {
       await fill(kv, "a=1", "b=1", "a=2");
       await kv.deleteRange({ key: b("b") });

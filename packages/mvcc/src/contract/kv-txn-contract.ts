@@ -1,4 +1,4 @@
-/** Transactions: compares, branches, nesting, atomicity and what is refused. */
+/** Transactions: compares, branches, nesting, atomicity and what is rejected. */
 
 import { b, codeOf, text } from "@quorate/base/contract-test";
 import type { Compare, Kv, RequestOp } from "../kv.ts";
@@ -98,7 +98,7 @@ export function kvTxnContract(options: KvContractOptions): void {
       t.is(pair!.modRevision, 2);
     }));
 
-  test("a txn that is refused in any part leaves nothing behind", (t) =>
+  test("a txn that is rejected in any part leaves nothing behind", (t) =>
     withKv(options, async (kv) => {
       const refused = (...success: RequestOp[]) => codeOf(t, kv.txn({ compare: [], success, failure: [] }));
       const leased: RequestOp = { op: "put", request: { key: b("b"), value: b("1"), lease: 99n } };

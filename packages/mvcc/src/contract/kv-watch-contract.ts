@@ -1,4 +1,4 @@
-/** Watches: live, from the past, filtered, over a compaction, and in step with the answers of writes. */
+/** Watches: live, from the past, filtered, over a compaction, and ordered with the responses to writes. */
 
 import { b, type ContractAssertions, text } from "@quorate/base/contract-test";
 import type { Change, Kv, Watch, WatchBatch, WatchRequest } from "../kv.ts";
@@ -96,7 +96,7 @@ export function kvWatchContract(options: KvContractOptions): void {
       t.deepEqual(recorder.texts(), ["put a=3@4", "put a=4@5"]);
     }));
 
-  test("an answer comes behind the changes it covers, for the watches that were open", (t) =>
+  test("a response comes after the changes it covers, for the watches that were open", (t) =>
     withKv(options, async (kv) => {
       await write(kv, "a=0");
       const synced = new Recorder(kv, ALL);
@@ -158,7 +158,7 @@ export function kvWatchContract(options: KvContractOptions): void {
       t.deepEqual(atIt.texts(), ["delete b=@6"]);
     }));
 
-  test("progress is told on request, behind all that came before", (t) =>
+  test("progress is reported on request, after all earlier changes", (t) =>
     withKv(options, async (kv) => {
       const recorder = new Recorder(kv, { ...ALL, startRevision: 1 });
       await write(kv, "a=1", "a=2");

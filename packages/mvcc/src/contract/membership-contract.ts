@@ -1,13 +1,10 @@
-/**
- * What every provider of Membership does: run by the local twin here, by a replica and by those who ask
- * one.
- */
+/** The contract suite of Membership, run on LocalMembership, on a replica and on its remote clients. */
 
 import { type ContractAssertions, type ContractTest, codeOf } from "@quorate/base/contract-test";
 import type { MemberStatus } from "../kv.ts";
 import type { Membership } from "../membership.ts";
 
-/** A cluster of one or more members that vote, all started, and how to be done with it. */
+/** A cluster of one or more started voters, and its teardown. */
 export interface MembershipHarness {
   readonly membership: Membership;
   /**
@@ -76,7 +73,7 @@ export function membershipContract({ test, factory, canStart }: MembershipContra
   );
 
   test(
-    "a URL belongs to one member, however it is to come by it",
+    "a peer URL belongs to one member, whether by add, update or replace",
     on(async (t, membership) => {
       const first = await patiently(() => membership.add({ peerUrls: [url("a")], isLearner: true }));
       const second = await patiently(() => membership.add({ peerUrls: [url("b")], isLearner: true }));
@@ -84,7 +81,7 @@ export function membershipContract({ test, factory, canStart }: MembershipContra
       t.is(await codeOf(t, membership.add(taken)), "PEER_URL_EXISTS");
       t.is(await codeOf(t, membership.update(second.id, taken.peerUrls)), "PEER_URL_EXISTS");
       t.is(await codeOf(t, membership.replace(second.id, taken)), "PEER_URL_EXISTS");
-      // Its own it may keep, and whoever takes its place may have them.
+      // A member may keep its own URLs, and its replacement may take them.
       await membership.update(first.id, taken.peerUrls);
       const next = await membership.replace(first.id, taken);
       t.true(next.id !== first.id);
@@ -94,7 +91,7 @@ export function membershipContract({ test, factory, canStart }: MembershipContra
   );
 
   test(
-    "what is no peer URL is refused",
+    "an invalid peer URL is rejected",
     on(async (t, membership) => {
       const [member] = await membership.list(false);
       for (const peerUrls of [[], ["a.example"], ["ftp://a.example"], ["https://a.example/path"]]) {
@@ -109,7 +106,7 @@ export function membershipContract({ test, factory, canStart }: MembershipContra
   );
 
   test(
-    "who is no member, or not of the kind, is not changed",
+    "a change of an unknown member, or one of the wrong kind, is rejected",
     on(async (t, membership) => {
       const [voter] = await membership.list(true);
       const learner = await patiently(() => membership.add({ peerUrls: [url("a")], isLearner: true }));

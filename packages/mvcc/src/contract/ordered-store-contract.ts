@@ -1,4 +1,4 @@
-/** What every OrderedStore does: run by the memory twin here and by the real adapters where they live. */
+/** The contract suite of OrderedStore, run on the in-memory store here and on the real adapters elsewhere. */
 
 import { b, type ContractTest, text } from "@quorate/base/contract-test";
 import { type OrderedStore, openBatch, type StoreWrite } from "../ordered-store.ts";
@@ -8,7 +8,7 @@ export interface OrderedStoreContractOptions {
   readonly test: ContractTest;
   /** An empty store of its own; the suite closes it. */
   readonly factory: () => Promise<OrderedStore>;
-  /** Opens again what was closed; absent where the store forgets. */
+  /** Reopens a closed store; absent if the store is not persistent. */
   readonly reopen?: (closed: OrderedStore) => Promise<OrderedStore>;
 }
 

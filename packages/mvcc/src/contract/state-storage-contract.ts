@@ -1,4 +1,4 @@
-/** What every StateStorage does: run by the memory twin here and by the folder on disk where that lives. */
+/** The contract suite of StateStorage, run on the in-memory storage here and on the disk package's. */
 import { b, type ContractTest, text } from "@quorate/base/contract-test";
 import type { OrderedStore } from "../ordered-store.ts";
 import type { StagedState, StateStorage } from "../state-storage.ts";
@@ -8,7 +8,7 @@ export interface StateStorageContractOptions {
   readonly test: ContractTest;
   /** An empty one of its own; the suite closes it. */
   readonly factory: () => Promise<StateStorage>;
-  /** Opens again what was closed; absent where it forgets. */
+  /** Reopens a closed storage; absent if it is not persistent. */
   readonly reopen?: (closed: StateStorage) => Promise<StateStorage>;
 }
 

@@ -42,7 +42,7 @@ export class ByteReader {
   integer(): number {
     const value = this.#buffer.readDoubleLE(this.#skip(8));
     if (!Number.isSafeInteger(value)) throw malformed("a number is not a safe integer");
-    // Read as a double it would make a boxed one of every field that it ever gets into.
+    // Read as a double, it would make V8 box every field that it is ever stored in.
     return value === (value | 0) ? value | 0 : value;
   }
 
@@ -62,7 +62,7 @@ export class ByteReader {
     return this.#buffer.toString("utf8", start, start + length);
   }
 
-  /** A count of things that take at least `bytesEach` bytes: refused where they can't all be there. */
+  /** A count of items of at least `bytesEach` bytes; throws if the rest of the frame can't hold them. */
   count(bytesEach: number): number {
     const count = this.uint32();
     if (count * bytesEach > this.#end - this.#at) throw malformed("a count is larger than the frame");

@@ -1,7 +1,6 @@
 /**
- * Builds binary frames: fixed-width little-endian numbers, byte strings with their length before them.
- * Integers that are revisions, indexes or counts are float64 (exact to 2^53), ids uint64. `ByteReader` is the
- * inverse.
+ * Builds binary frames: fixed-width little-endian numbers, length-prefixed byte strings. Integers that are
+ * revisions, indexes or counts are float64 (exact to 2^53), ids uint64. `ByteReader` is the inverse.
  */
 import { CodedError } from "@quorate/base";
 
@@ -10,7 +9,7 @@ const MIN_BYTES = 1024;
 /** A growing buffer with a write position. */
 export class ByteWriter {
   #buffer: Buffer;
-  /** Its methods are instructions, where those of a Buffer are functions that check their arguments. */
+  /** DataView's methods compile to instructions, while Buffer's are calls that check their arguments. */
   #view: DataView;
   #at = 0;
 
@@ -24,7 +23,7 @@ export class ByteWriter {
     return this.#at;
   }
 
-  /** Makes room for so many bytes more at once. */
+  /** Grows the buffer once for this many more bytes. */
   reserve(bytes: number): void {
     this.#reserve(bytes);
   }
@@ -51,7 +50,7 @@ export class ByteWriter {
     this.#at = this.#buffer.writeUInt32LE(value, this.#at);
   }
 
-  /** Throws MALFORMED_FRAME on what `ByteReader` would refuse: a log must never hold what can't be read. */
+  /** Throws MALFORMED_FRAME on what `ByteReader` would reject: a log must never hold what can't be read. */
   integer(value: number): void {
     if (!Number.isSafeInteger(value))
       throw new CodedError("MALFORMED_FRAME", `${value} is not a safe integer`);
@@ -80,7 +79,7 @@ export class ByteWriter {
     this.#at += this.#buffer.write(value, this.#at);
   }
 
-  /** As it is, without a length. */
+  /** Writes bytes without a length prefix. */
   raw(value: Uint8Array): void {
     this.#reserve(value.length);
     this.#buffer.set(value, this.#at);
@@ -98,7 +97,7 @@ export class ByteWriter {
     this.#buffer.writeUInt32LE(this.#at - start, start - 4);
   }
 
-  /** Forgets what was written from `position` on. */
+  /** Discards what was written from `position` on. */
   rewind(position: number): void {
     this.#at = position;
   }

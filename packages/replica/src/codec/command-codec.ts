@@ -16,7 +16,7 @@ import { type MemberAttributes, readAttributes, writeAttributes } from "../membe
 import { ByteReader } from "./byte-reader.ts";
 import { ByteWriter } from "./byte-writer.ts";
 
-/** Changes what every member knows of a member; not part of the store's state machine. */
+/** Updates a member's replicated attributes; not part of the store's state machine. */
 export interface MemberUpdate {
   readonly op: "member-update";
   readonly member: MemberAttributes;
@@ -46,7 +46,7 @@ const ALARMS: readonly (Command & { op: "alarm" })["alarm"][] = ["no-space", "co
 // Reused: encoding a command never yields, and the bytes are copied out.
 const scratch = new ByteWriter(64 * 1024);
 
-/** The bytes of a command; the caller's own. */
+/** Encodes a command; the caller owns the bytes. */
 export function encodeCommand(command: LogCommand): Buffer {
   scratch.rewind(0);
   writeCommand(scratch, command);

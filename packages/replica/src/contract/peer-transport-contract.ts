@@ -1,4 +1,4 @@
-/** What every PeerTransport does: run over sockets and over the twin in memory. */
+/** The contract suite of PeerTransport, run over sockets and over the in-memory implementation. */
 import { setTimeout as delay } from "node:timers/promises";
 import { b, type ContractAssertions, type ContractTest, codeOf, text } from "@quorate/base/contract-test";
 import type { MemberId } from "@quorate/raft";
@@ -26,7 +26,7 @@ export interface PeerTransportContractOptions {
 
 const LOOK_MS = 5;
 
-/** A started member that keeps what it hears. */
+/** A started member that records what it receives. */
 interface Listener extends TransportEnd {
   readonly heard: PeerMessage[];
   readonly events: string[];
@@ -98,7 +98,7 @@ export function peerTransportContract({ test, factory }: PeerTransportContractOp
   );
 
   test(
-    "a state arrives with its head, and its sender hears when it was taken",
+    "a snapshot arrives with its header, and its sender is notified when it was consumed",
     between(async (t, a, c) => {
       const parts: Uint8Array[] = [];
       let taken: SnapshotHead | undefined;
@@ -113,7 +113,7 @@ export function peerTransportContract({ test, factory }: PeerTransportContractOp
   );
 
   test(
-    "who sends a state that can't be taken is told",
+    "the sender of a snapshot that can't be consumed gets an error",
     between(async (t, a, c) => {
       c.handlers.snapshot = async () => {
         throw new Error("no room");

@@ -1,4 +1,4 @@
-/** How one that wants to join learns who belongs to a cluster, and so its own id, before it is a member. */
+/** How a joining member fetches the cluster's membership, and so its own ID. */
 import { CodedError } from "@quorate/base";
 import type { ByteReader } from "../codec/byte-reader.ts";
 import type { ByteWriter } from "../codec/byte-writer.ts";
@@ -21,15 +21,15 @@ function readDescription(r: ByteReader): ClusterDescription {
   return { clusterId, members };
 }
 
-/** Asks the member at a peer URL. Rejects where it can't be reached or is none. */
+/** Fetches it from the member at a peer URL. Rejects if that is unreachable or no member. */
 export function fetchClusterDescription(url: string, tls: PeerTls | undefined): Promise<ClusterDescription> {
   return new Promise((resolve, reject) => {
     const socket = connectPeer(parsePeerUrl(url), tls, () => socket.write(encodeFrame(FRAME.describe)));
     const parser = new FrameParser();
-    socket.setTimeout(CONNECT_TIMEOUT_MS, () => socket.destroy(new Error(`no answer from ${url}`)));
+    socket.setTimeout(CONNECT_TIMEOUT_MS, () => socket.destroy(new Error(`no response from ${url}`)));
     socket.on("error", reject);
     socket.on("close", () =>
-      reject(new CodedError("UNAVAILABLE", `${url} closed the connection without an answer`)),
+      reject(new CodedError("UNAVAILABLE", `${url} closed the connection without a response`)),
     );
     socket.on("data", (chunk: Buffer) => {
       try {

@@ -1,4 +1,4 @@
-/** The operator's end of a control connection: see ControlServer. One call at a time. */
+/** The client end of a control (admin) connection: see ControlServer. One call at a time. */
 import type { Socket } from "node:net";
 import { CodedError } from "@quorate/base";
 import type { ByteReader } from "../codec/byte-reader.ts";
@@ -20,7 +20,7 @@ interface Call {
   readonly chunk: ((bytes: Buffer) => void) | undefined;
 }
 
-/** Bound: chunks that the caller has not taken yet. */
+/** Bound: chunks that the caller has not consumed yet. */
 const CHUNKS_BYTES_MAX = 8 * 1024 * 1024;
 
 /** A connection with the member at one peer URL. */
@@ -81,7 +81,7 @@ export class ControlClient {
     return this.#start(request, undefined);
   }
 
-  /** The chunks that a call gives. */
+  /** The chunks that a call streams. */
   async *chunks(request: unknown): AsyncGenerator<Buffer> {
     const queue: Buffer[] = [];
     let queued = 0;

@@ -1,6 +1,7 @@
 /**
- * Plain data as msgpack, for what is rare: status, membership, calls to the leader. Options are explicit: bytes must
- * not depend on history (records off), and 64-bit integers come back as the bigints they were.
+ * Plain data as msgpack, for infrequent messages: status, membership, calls to the leader. Options are
+ * explicit: bytes must not depend on history (records off), and 64-bit integers come back as the bigints they
+ * were.
  */
 import { CodedError, messageOf } from "@quorate/base";
 import { Packr } from "msgpackr";

@@ -1,7 +1,7 @@
 /**
- * Operators at the peer port: whoever holds a member's certificate may ask for status, change the members or take a
- * backup, also where no other surface is open. One connection, one call after the other; a call's chunks come before its
- * answer, with back-pressure.
+ * Admin calls on the peer port: any client with a peer certificate may get the status, change the membership
+ * or take a backup, even if no other API is served. A connection carries one call at a time; a call's chunks
+ * precede its response, with backpressure.
  */
 import type { Socket } from "node:net";
 import { CodedError, messageOf } from "@quorate/base";
@@ -10,7 +10,7 @@ import { encodeFrame, FRAME } from "../peers/peer-frame.ts";
 import type { ControlAnswer } from "../peers/peer-transport.ts";
 import { pack, unpack } from "./control-codec.ts";
 
-/** Answers the calls of one connection. */
+/** Serves the calls of one connection. */
 export class ControlServer {
   readonly #socket: Socket;
   readonly #answer: (request: unknown) => Promise<ControlAnswer>;
@@ -21,7 +21,7 @@ export class ControlServer {
     this.#answer = answer;
   }
 
-  /** Takes a call. Throws MALFORMED_FRAME where it can't be read. */
+  /** Handles a call. Throws MALFORMED_FRAME if it can't be decoded. */
   ask(body: ByteReader): void {
     let request: unknown;
     try {

@@ -1,8 +1,8 @@
-/** Listening to an AbortSignal without leaving anything behind on one that lives longer than the request. */
+/** Listens to an AbortSignal without leaking a listener on one that outlives the request. */
 
 const NOTHING = (): void => {};
 
-/** Calls `run` with the reason when the signal fires; the returned function ends that. */
+/** Calls `run` with the reason when the signal fires; the returned function removes the listener. */
 export function onAbort(signal: AbortSignal | undefined, run: (reason: Error) => void): () => void {
   if (!signal) return NOTHING;
   const listener = (): void => run(signal.reason as Error);

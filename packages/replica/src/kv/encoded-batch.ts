@@ -1,18 +1,18 @@
 /**
  * Watch batches in their binary form, encoded once however many connections they go to. Watchers of the same
- * range are handed the same batch, which is how they find the same bytes.
+ * range share one batch object, which is the cache key.
  */
 import type { WatchBatch } from "@quorate/mvcc";
 import { ByteWriter } from "../codec/byte-writer.ts";
 import { writeWatchBatch } from "./kv-response-codec.ts";
 
-/** Bound: bytes go with their batch. */
+/** Bound: the bytes are collected with their batch. */
 const encoded = new WeakMap<WatchBatch, Buffer>();
 let writer = new ByteWriter();
 /** A writer that a large batch has made larger than this is not kept. */
 const WRITER_BYTES_MAX = 1024 * 1024;
 
-/** The bytes of a batch, which nobody may change. */
+/** The bytes of a batch; callers must not modify them. */
 export function encodedBatch(batch: WatchBatch): Buffer {
   const known = encoded.get(batch);
   if (known) return known;

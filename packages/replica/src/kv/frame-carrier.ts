@@ -6,16 +6,16 @@ import type { MessagePort } from "node:worker_threads";
 
 /** Ordered and reliable until it closes. */
 export interface FrameCarrier {
-  /** Takes the frame over: the sender must not touch its bytes again. */
+  /** Takes ownership of the frame: the sender must not touch its bytes again. */
   send(frame: Buffer): void;
   /**
-   * Sends `head` and `body` as one frame. The body stays the sender's, who never changes it: several carriers
-   * send the same bytes. Absent where a carrier takes the memory of what it sends.
+   * Sends `head` and `body` as one frame. The sender keeps the body and never changes it, so several carriers
+   * can send the same bytes. Absent if the carrier transfers memory.
    */
   sendShared?(head: Buffer, body: Buffer): void;
   /**
-   * Gives the memory of a frame that has arrived back at once, instead of with a later collection of garbage.
-   * Absent where a frame's memory is not its own.
+   * Frees a received frame's memory at once, without waiting for the garbage collector. Absent if frames
+   * share their memory.
    */
   free?(frame: Uint8Array): void;
   /** `frame` is called for every frame in order, `closed` once when none can come any more. */

@@ -1,8 +1,8 @@
 /**
- * Serves a Kv to the other side of a carrier: the replica's end of the thread seam (decision 13). Each call
- * of a frame is started as it is read; answers and watch batches go back together once a turn.
+ * Serves a Kv over a carrier: the replica's end of the thread boundary (ADR 0013). Each call of a frame
+ * starts as it is read; responses and watch batches go back together once per turn.
  *
- * Bound: what the other side has not acknowledged. Beyond `unackedBytesMax` its watches are closed with
+ * Bound: bytes that the client has not acknowledged. Beyond `unackedBytesMax` its watches are closed with
  * SLOW_WATCHER.
  */
 import { CodedError } from "@quorate/base";
@@ -38,11 +38,11 @@ import {
 export interface KvPortOptions {
   readonly scheduler?: Scheduler;
   readonly unackedBytesMax?: number;
-  /** Several connections watch the same: a batch is encoded once for all of them. */
+  /** Encode a batch once for all connections that watch the same range. */
   readonly sharesBatches?: boolean;
-  /** When shared batches leave that no answer stands behind; absent: with their turn. */
+  /** Schedules shared batches that no response is queued behind; default: in the same turn. */
   readonly later?: Scheduler;
-  /** Answers calls that are not Kv's: status, membership, stopping. Values must be plain data. */
+  /** Handles calls that are not Kv's: status, membership, stopping. Values must be plain data. */
   readonly control?: (request: unknown) => Promise<unknown>;
 }
 
@@ -157,7 +157,7 @@ class KvPortServer {
       case "control": {
         const request = unpack(body.bytes());
         const control = this.#options.control;
-        if (!control) throw new CodedError("UNAVAILABLE", "this connection answers no control calls");
+        if (!control) throw new CodedError("UNAVAILABLE", "this connection serves no control calls");
         return control(request).then((result) => (w) => w.bytes(pack(result)));
       }
       default:

@@ -1,6 +1,6 @@
 /**
- * What the other end of a message port needs, an entry of its own: whoever only talks to a replica in another
- * thread does not read the replica.
+ * A separate entry point for the client end of a message port, so that a client of a replica in another
+ * thread does not load the replica's code.
  */
 export { MessagePortCarrier } from "./frame-carrier.ts";
 export { PortKv } from "./port-kv.ts";

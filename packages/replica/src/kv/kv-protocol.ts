@@ -1,14 +1,14 @@
 /**
- * The frames between a Kv user and the one who serves it: items of kind (1 byte), id (4), length (4), body.
- * All items of an event-loop turn travel in one frame. Ids are chosen by the user, one sequence for calls and
- * one for watches. Watch batches and answers keep the order in which the server made them, which is what
- * carries the ordering promise of `Kv` over the seam.
+ * The frames between a Kv client and server: items of kind (1 byte), id (4), length (4), body. All items of
+ * an event-loop turn travel in one frame. The client chooses the IDs, one sequence for calls and one for
+ * watches. Watch batches and responses keep the server's order, which preserves the ordering guarantee of
+ * `Kv` across threads.
  */
 import { ByteWriter } from "../codec/byte-writer.ts";
 import type { Scheduler } from "../scheduler.ts";
 import type { FrameCarrier } from "./frame-carrier.ts";
 
-/** From the user. */
+/** From the client. */
 export const REQUEST = { call: 1, cancel: 2, watch: 3, watchCancel: 4, watchProgress: 5, ack: 6 } as const;
 /** From the server. */
 export const RESPONSE = { result: 1, failure: 2, batch: 3, watchClosed: 4 } as const;
@@ -32,7 +32,7 @@ export const METHODS = [
 /** The name of a call. */
 export type Method = (typeof METHODS)[number];
 
-/** Bytes received without an acknowledgement before the user sends one. */
+/** Bytes received without an acknowledgement before the client sends one. */
 export const ACK_BYTES = 256 * 1024;
 
 /** Kind, id and length of an item. */
@@ -46,12 +46,12 @@ export class FrameOutbox {
   readonly #scheduler: Scheduler;
   readonly #later: Scheduler | undefined;
   #writer: ByteWriter | undefined;
-  /** Whether what has been collected leaves with this turn; otherwise when `later` says so. */
+  /** Whether the collected items are sent in this turn; otherwise `later` schedules them. */
   #isDue = false;
   #capacity = 4096;
   #sentBytes = 0;
 
-  /** `later` is when items leave that can wait; absent: with the others of their turn. */
+  /** `later` schedules items that can wait; default: with the others of their turn. */
   constructor(carrier: FrameCarrier, scheduler: Scheduler, later?: Scheduler) {
     this.#carrier = carrier;
     this.#scheduler = scheduler;
@@ -85,8 +85,7 @@ export class FrameOutbox {
   }
 
   /**
-   * Adds an item that can wait for one that can't, whose body is there already and is not the outbox's to
-   * change.
+   * Adds an already encoded item that may wait for the next urgent one. The outbox never changes its body.
    */
   addEncoded(kind: number, id: number, body: Buffer): void {
     if (!this.#carrier.sendShared || body.length < SHARED_BYTES_MIN) {

@@ -1,7 +1,7 @@
 /**
- * The binary form of Kv requests, shared by the log (what is proposed), the thread seam and worker sockets.
- * Absent and default fields take one bit. The form is part of the on-disk format: fields are only ever added
- * behind new flag bits.
+ * The binary form of Kv requests, shared by the log (what is proposed), the thread boundary and worker
+ * sockets. Absent and default fields take one bit. The form is part of the on-disk format: fields are only
+ * ever added behind new flag bits.
  */
 
 import { CodedError } from "@quorate/base";
@@ -27,7 +27,7 @@ const SORT_TARGETS: readonly SortTarget[] = ["key", "version", "create", "mod", 
 const COMPARE_RESULTS: readonly CompareResult[] = ["equal", "not-equal", "greater", "less"];
 const COMPARE_TARGETS: readonly Compare["target"][] = ["version", "create", "mod", "value", "lease"];
 const OPS: readonly RequestOp["op"][] = ["range", "put", "delete-range", "txn"];
-/** Bound: transactions nested deeper than this are refused when read. */
+/** Bound: transactions nested deeper than this are rejected when read. */
 const DEPTH_MAX = 64;
 
 const RANGE_END = 1;

@@ -1,7 +1,7 @@
 /**
  * The binary form of Kv responses and watch batches between threads and processes (not on disk). Keys and
- * values that are read are views into the frame: keeping one keeps the whole frame in memory, so that who
- * holds on to few of many copies them.
+ * values that are read are views into the frame: keeping one keeps the whole frame in memory, so a caller
+ * that retains only a few should copy them.
  */
 import { CodedError } from "@quorate/base";
 import type {
@@ -78,7 +78,7 @@ function readKeyValues(r: ByteReader): readonly KeyValue[] {
 
 /** Writes a range response. */
 export function writeRangeResponse(w: ByteWriter, response: RangeResponse): void {
-  // All at once: growing by and by would copy a large answer several times.
+  // Reserve once: growing gradually would copy a large response several times.
   let bytes = RANGE_BYTES_MAX;
   for (const { key, value } of response.kvs) bytes += key.length + value.length + KEY_VALUE_BYTES_MAX;
   w.reserve(bytes);
@@ -88,9 +88,7 @@ export function writeRangeResponse(w: ByteWriter, response: RangeResponse): void
   writeKeyValues(w, response.kvs);
 }
 
-/**
- * Reads a range response; throws MALFORMED_FRAME on anything else. `release` gives its frame's memory back.
- */
+/** Reads a range response; throws MALFORMED_FRAME on anything else. `release` frees its frame. */
 export function readRangeResponse(r: ByteReader, release?: () => void): RangeResponse {
   const response = { header: readHeader(r), more: r.flag(), count: r.integer(), kvs: readKeyValues(r) };
   return release ? { ...response, release } : response;
@@ -199,7 +197,7 @@ export function readWatchBatch(r: ByteReader): WatchBatch {
   return { revision, changes };
 }
 
-/** A coded error; details survive as far as JSON can say them. */
+/** A coded error; details survive as far as JSON can represent them. */
 export function writeError(w: ByteWriter, error: unknown): void {
   const coded = error instanceof CodedError ? error : undefined;
   w.text(coded?.code ?? "UNAVAILABLE");

@@ -1,7 +1,7 @@
 /**
  * Kv between processes of one machine: a Unix socket that only its owner may open, or a named pipe on
- * Windows. Who connects says the secret of this start in its first frame, since a pipe has no owner that
- * Node could set; every frame after it is as on a message port.
+ * Windows. A client sends the server's per-start secret in its first frame, since a pipe has no owner that
+ * Node could set; later frames are as on a message port.
  */
 
 import { timingSafeEqual } from "node:crypto";
@@ -15,7 +15,7 @@ import { type KvPortOptions, serveKvPort } from "./kv-port-server.ts";
 import { PortKv } from "./port-kv.ts";
 import { SocketCarrier } from "./socket-carrier.ts";
 
-/** Where a Kv is served, and what opens it. */
+/** The address of a served Kv, and its secret. */
 export interface KvSocketAddress {
   /** A file's path, or a pipe's name (`\\.\pipe\...`). */
   readonly path: string;
@@ -24,18 +24,18 @@ export interface KvSocketAddress {
 
 /** A Kv that is served to other processes. */
 export interface KvSocketServer {
-  /** Ends its connections; nothing is left of the socket's file. */
+  /** Closes its connections and removes the socket file. */
   close(): Promise<void>;
 }
 
 /** Kv of another process. */
 export interface ConnectedKv {
   readonly kv: PortKv;
-  /** Resolves when the connection has ended, by whomever. */
+  /** Resolves when either side has closed the connection. */
   readonly closed: Promise<void>;
 }
 
-/** How long who connects may take to say the secret. */
+/** The timeout for a client to send the secret. */
 const GREETING_MS = 5_000;
 
 /** Passes frames on once the first has turned out to be the secret. */
@@ -86,8 +86,8 @@ function isPipe(path: string): boolean {
 }
 
 /**
- * Serves `kv` to whoever knows the secret. A file that a killed process left at the path is removed: the
- * caller makes sure that nobody else uses it.
+ * Serves `kv` to clients that know the secret. A stale socket file at the path is removed: the caller ensures
+ * that no other process uses it.
  */
 export async function listenKvSocket(
   kv: Kv,

@@ -1,7 +1,7 @@
 /**
- * Kv over a carrier: the user's end of the thread seam. Calls of one event-loop turn leave in one frame. When
- * the carrier closes, calls under way fail with UNAVAILABLE (a write may or may not have happened) and
- * watches end so.
+ * Kv over a carrier: the client's end of the thread boundary. Calls of one event-loop turn are sent in one
+ * frame. When the carrier closes, in-flight calls and watches fail with UNAVAILABLE; a write may or may not
+ * have happened.
  */
 import { CodedError, PassingMap } from "@quorate/base";
 import type {
@@ -60,7 +60,7 @@ interface PendingCall {
   readonly release: (() => void) | undefined;
 }
 
-/** Smaller answers are left to the collector. */
+/** Smaller responses are left to the garbage collector. */
 const RELEASED_BYTES_MIN = 64 * 1024;
 
 const METHOD_NUMBER = Object.fromEntries(METHODS.map((name, number) => [name, number])) as Record<
@@ -148,7 +148,7 @@ export class PortKv implements Kv {
     return this.#call("status", undefined, (r) => readPacked(r) as KvStatus);
   }
 
-  /** A call that is not Kv's, answered by the server's `control`. Plain data both ways. */
+  /** A call that is not Kv's, handled by the server's `control`. Plain data both ways. */
   control(request: unknown): Promise<unknown> {
     return this.#call("control", (w) => w.bytes(pack(request)), readPacked);
   }
@@ -235,7 +235,7 @@ export class PortKv implements Kv {
     this.#outbox.add(REQUEST.ack, 0, (w) => w.integer(this.#ackedBytes));
   }
 
-  /** `frame` where all of it is this answer. */
+  /** `frame` is given if it holds only this response. */
   #settle(id: number, body: ByteReader, ok: boolean, frame?: Uint8Array): void {
     const call = this.#calls.get(id);
     if (!call) return;

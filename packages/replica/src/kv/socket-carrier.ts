@@ -13,7 +13,7 @@ const LENGTH_BYTES = 4;
 const COPIED_BYTES_MAX = 16 * 1024;
 const FRAME_BYTES_MAX = 1024 * 1024 * 1024;
 
-/** Puts frames together from the chunks of a stream. A frame that came in one chunk is a view of it. */
+/** Reassembles frames from the chunks of a stream. A frame that came in one chunk is a view of it. */
 class FrameAssembler {
   readonly #length = Buffer.alloc(LENGTH_BYTES);
   #lengthFilled = 0;
@@ -54,7 +54,7 @@ class FrameAssembler {
   }
 }
 
-/** One connected socket. It is closed at once where the other side breaks the form of frames. */
+/** One connected socket. It is closed at once on a framing error. */
 export class SocketCarrier implements FrameCarrier {
   readonly #socket: Socket;
 

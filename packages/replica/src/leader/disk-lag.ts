@@ -1,20 +1,21 @@
 /**
- * Whether a leader's disk is much slower than those of its followers. A leader writes beside them, so a
- * majority may commit an entry before the leader has it on its own disk. One entry at a time is timed on
- * both ways; how much later the leader was adds up for as long as it loses every time, and by far.
+ * Detects a leader whose disk is much slower than its followers'. A leader writes in parallel with them, so a
+ * quorum may commit an entry before it is on the leader's disk. One entry at a time is timed on both paths;
+ * the leader's lag accumulates for as long as it is far slower every time.
  *
- * Where all disks are slow, or no majority exists without this one, it never loses: no other would do better.
+ * If all disks are slow, or there is no quorum without this member, no lag accumulates: no other leader would
+ * do better.
  */
 import type { Ready } from "@quorate/raft";
 
-/** The leader loses by far where it takes so many times as long as the majority, and `LAG_MS_MIN` more. */
+/** The leader is far slower if it takes this many times as long as the quorum, plus `LAG_MS_MIN`. */
 const LAG_FACTOR = 3;
 const LAG_MS_MIN = 20;
-/** Commits that show the others' disks to work: one may have slipped through before a stall of all. */
+/** Commits needed to show that the others' disks work: one may have slipped through before all stalled. */
 const COMMITS_MIN = 4;
-/** Without those, the lag must be so many times as long. */
+/** Without those commits, the lag must be this many times as long. */
 const IDLE_FACTOR = 4;
-/** Bound: a member hands over at most once in this time. */
+/** Bound: at most one leadership transfer per member in this time. */
 const REST_MS = 10_000;
 
 /** The lag of one member's log, while it leads. */
@@ -34,7 +35,7 @@ export class DiskLag {
     this.#lagMsMax = lagMsMax;
   }
 
-  /** Raft's work is being handed to the disk and to the followers. */
+  /** A Ready is being passed to the disk and to the followers. */
   took(ready: Pick<Ready, "softState" | "entries" | "hardState">, isLeading: boolean): void {
     const { softState, entries, hardState } = ready;
     if (softState) this.#forget();
@@ -58,7 +59,7 @@ export class DiskLag {
     this.#committedAt = undefined;
   }
 
-  /** What was measured holds no longer: the role has changed, or the disk keeps up. */
+  /** Resets the measurement: the role has changed, or the disk keeps up. */
   #forget(): void {
     this.#index = 0;
     this.#committedAt = undefined;
@@ -66,9 +67,9 @@ export class DiskLag {
     this.#commits = 0;
   }
 
-  /** The lag in milliseconds where it is time to hand over, told once; else 0. */
+  /** The lag in milliseconds, returned once, if the leadership should be transferred; else 0. */
   takeExcess(): number {
-    // A disk that has caught up may have hung once: it is judged while it is behind.
+    // A disk that has caught up may have stalled only once: decide only while it is behind.
     if (this.#committedAt === undefined) return 0;
     const entryLagMs = this.#entryLagMs();
     const lagMs = this.#lagMs + entryLagMs;

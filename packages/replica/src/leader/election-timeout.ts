@@ -1,24 +1,24 @@
 /**
- * How much silence of its leader a follower bears, from what it has measured:
+ * The adaptive election timeout, computed from a follower's measurements:
  *
- *   max(least, heartbeat + 3 x worst delay) + 2 x (usual round trip + usual sync), at most `electionMs`
+ *   max(least, heartbeat + 3 x worst delay) + 2 x (median round trip + median sync), at most `electionMs`
  *
- * A delay is a message of the leader that came late, or a stall of this process. Round trips and syncs are
- * what an election costs: the dearer it is, the longer waiting pays. Safety never depends on this number.
+ * A delay is a late message from the leader, or a stall of this process. Round trips and fsyncs are the cost
+ * of an election: the higher it is, the longer waiting pays. Safety never depends on this number.
  */
 import type { ReplicaTimes } from "../replica-times.ts";
 
-/** The next delay may be so many times the worst that is remembered. */
+/** The next delay may be this many times the worst recorded one. */
 const DELAY_MARGIN = 3;
-/** The worst delay counts half after this time. */
+/** The half-life of the worst delay. */
 const HALF_LIFE_MS = 30_000;
-/** A delay that has come in two such spans is the machine's way, and counts half only after this time. */
+/** A delay that occurred in two such periods is recurring, and has this longer half-life. */
 const RECURRING_HALF_LIFE_MS = 900_000;
-/** A member loads and compiles code for so long: its delays of that time end with it. */
+/** Warm-up: a member loads and compiles code for this long, and those delays are forgotten afterwards. */
 const START_MS = 3000;
-/** Two outages within this time are a habit. */
+/** Two outages within this time count as recurring. */
 const HABIT_MS = 10_000;
-/** What is usual moves by at most this with a sample, so that it follows the median and no outlier. */
+/** An estimate moves by at most this per sample, so that it tracks the median and ignores outliers. */
 const STEP_MS = 2;
 
 function towards(usualMs: number, sampleMs: number): number {
@@ -32,7 +32,7 @@ export class ElectionTimeout {
   readonly #bounds: Bounds;
   #isStarting = true;
   #delayMs = 0;
-  /** How long the present span has lasted, its worst delay, and the two worst of the spans before. */
+  /** The age of the current period, its worst delay, and the two worst of earlier periods. */
   #spanMs = 0;
   #spanDelayMs = 0;
   #onceMs = 0;
@@ -53,8 +53,8 @@ export class ElectionTimeout {
   }
 
   /**
-   * Something came so much too late. What the timeout would not have borne was an outage: that counts only
-   * where it happens again, and a longer timeout would bear it.
+   * Records a delay. One above the timeout was an outage: it counts only if it recurs, and if a longer
+   * timeout would tolerate it.
    */
   delayed(ms: number): void {
     if (ms <= 0) return;
@@ -78,7 +78,7 @@ export class ElectionTimeout {
     this.#syncMs = towards(this.#syncMs, ms);
   }
 
-  /** So much time has gone by. */
+  /** Decays the recorded delays by the elapsed time. */
   age(ms: number): void {
     this.#sinceOutageMs += ms;
     this.#delayMs *= 0.5 ** (ms / HALF_LIFE_MS);

@@ -1,4 +1,4 @@
-/** Who leads, as this member knows it, and what begins and ends with that. */
+/** Tracks the current leader, and notifies the replica's parts of leader changes. */
 import type { MemberId, SoftState } from "@quorate/raft";
 import type { MemberChanges } from "../members/member-changes.ts";
 import type { ReadBarrier } from "../read-barrier.ts";
@@ -15,13 +15,13 @@ export interface KnownLeaderOptions {
   readonly leaderChanged?: (leader: MemberId) => void;
 }
 
-/** The leader of the moment. */
+/** The current leader. */
 export class KnownLeader {
   readonly #options: KnownLeaderOptions;
   #leader: MemberId = 0n;
   #leading = false;
   #leaderChanges = 0;
-  /** The last term whose leader was counted: one that is given up and heard again is no change. */
+  /** The last term whose leader was counted: a leader that timed out and came back is no change. */
   #countedTerm = 0;
   #heartbeatFailures = 0;
   #tickedMs: number | undefined;
@@ -45,7 +45,7 @@ export class KnownLeader {
     return { leaderChanges: this.#leaderChanges, heartbeatFailures: this.#heartbeatFailures };
   }
 
-  /** With every tick, so with every heartbeat. Compat: one after twice its time is a failure to each peer. */
+  /** Called on every tick. Compat: a heartbeat after twice the interval counts as a failure for each peer. */
   tick(heartbeatMs: number, peers: number): void {
     const now = this.#options.now();
     if (this.#leading && this.#tickedMs !== undefined && now - this.#tickedMs > heartbeatMs * 2)
@@ -53,7 +53,7 @@ export class KnownLeader {
     this.#tickedMs = this.#leading ? now : undefined;
   }
 
-  /** Raft says that the role or the leader changed. */
+  /** Raft reports a change of role or leader. */
   changed({ leader, role }: SoftState, term: number): void {
     const { leases, changes, reads, now } = this.#options;
     const leading = role === "leader";

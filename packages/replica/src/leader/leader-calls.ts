@@ -1,7 +1,7 @@
 /**
- * Calls that only the leader can answer (lease renewal, membership changes, handing over): carried out here
- * where this member leads, sent to the leader otherwise. They wait for a leader as writes do. A call that may
- * have reached a leader is sent again only where its operation can be repeated.
+ * Calls that only the leader can serve (lease renewal, membership changes, leadership transfer): executed
+ * locally on the leader, forwarded to it otherwise. Like writes, they wait for a leader. A call that may have
+ * reached a leader is retried only if it is idempotent.
  */
 import { type Clock, CodedError, hasCode } from "@quorate/base";
 import { kvError } from "@quorate/mvcc";
@@ -9,9 +9,9 @@ import type { MemberId } from "@quorate/raft";
 import { pack, unpackObject } from "../control/control-codec.ts";
 import type { PeerMessage } from "../peers/peer-transport.ts";
 
-/** What can be asked. Plain data, as it travels. */
+/** The requests, as plain data on the wire. */
 export type LeaderCall =
-  /** Answered with a TTL; where `more` is given, with a list of them. */
+  /** The response is a TTL, or a list of TTLs if `more` is given. */
   | { readonly op: "lease-renew"; readonly lease: bigint; readonly more?: readonly bigint[] }
   | { readonly op: "lease-remaining"; readonly lease: bigint }
   | {
@@ -20,7 +20,7 @@ export type LeaderCall =
       readonly member: bigint;
       readonly peerUrls: readonly string[];
     }
-  /** Takes a new member in and one out, through a joint configuration: both or neither. */
+  /** Atomically adds one member and removes another, through joint consensus. */
   | {
       readonly op: "replace-member";
       readonly leaving: bigint;
@@ -49,9 +49,9 @@ interface Waiting {
   readonly deadline: number;
   readonly resolve: (result: unknown) => void;
   readonly reject: (error: Error) => void;
-  /** The member that is asked; undefined: whoever leads. */
+  /** The target member; undefined: the leader. */
   readonly target: MemberId | undefined;
-  /** Whom it was sent to, 0n while it waits for a leader. */
+  /** The member that it was sent to; 0n while it waits for a leader. */
   sentTo: MemberId;
   sentAt: number;
 }
@@ -60,7 +60,7 @@ interface Waiting {
 export interface LeaderCallsOptions {
   readonly clock: Clock;
   readonly session: number;
-  /** Carries a call out on this member, which leads; `from` where another one asks. */
+  /** Executes a call on this member, the leader; `from` is set if another member forwarded it. */
   readonly carryOut: (call: LeaderCall, from?: MemberId) => Promise<unknown>;
   /** This member's id, and the leader's (0n: none). */
   readonly self: MemberId;
@@ -79,7 +79,7 @@ export class LeaderCalls {
     this.#options = options;
   }
 
-  /** Asks whoever leads, or `target`. */
+  /** Calls the leader, or `target`. */
   ask(call: LeaderCall, deadline: number, target?: MemberId): Promise<unknown> {
     if (this.#closed) return Promise.reject(this.#closed);
     if (this.#waiting.size >= CALLS_MAX) return Promise.reject(kvError("TOO_MANY_REQUESTS"));
@@ -91,7 +91,7 @@ export class LeaderCalls {
     });
   }
 
-  /** Another member asks. Throws MALFORMED_FRAME where that can't be read. */
+  /** Handles another member's call. Throws MALFORMED_FRAME if it can't be decoded. */
   asked(from: MemberId, message: PeerMessage & { kind: "ask" }): void {
     const { session, sequence } = message;
     const answer = (body: unknown): void => {
@@ -109,14 +109,14 @@ export class LeaderCalls {
     );
   }
 
-  /** Another member answers. Throws MALFORMED_FRAME where that can't be read. */
+  /** Handles another member's response. Throws MALFORMED_FRAME if it can't be decoded. */
   answered(message: PeerMessage & { kind: "answer" }): void {
     if (message.session !== this.#options.session) return;
     const waiting = this.#waiting.get(message.sequence);
     if (!waiting) return;
     const body = unpackObject(message.body) as { result?: unknown; code?: string; message?: string };
     if (body.code === "NOT_LEADER") {
-      // It was not carried out: ask whoever leads, at the next tick.
+      // It was not executed: retry with the leader at the next tick.
       waiting.sentTo = 0n;
       return;
     }
@@ -125,7 +125,7 @@ export class LeaderCalls {
     else waiting.reject(new CodedError(body.code, body.message ?? ""));
   }
 
-  /** Fails calls over their time, sends those that can be sent (again). */
+  /** Fails calls that timed out; sends or retries the others where possible. */
   tick(now: number): void {
     for (const [sequence, waiting] of [...this.#waiting]) {
       if (waiting.deadline <= now) {

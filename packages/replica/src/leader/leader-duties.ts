@@ -1,4 +1,6 @@
-/** What the leader does for the cluster on request: lease renewals, membership changes, handing over. */
+/**
+ * What the leader does for the cluster on request: lease renewals, membership changes, leadership transfer.
+ */
 import { type Clock, CodedError } from "@quorate/base";
 import { type KvHash, kvError } from "@quorate/mvcc";
 import type { MemberId } from "@quorate/raft";
@@ -12,7 +14,7 @@ import type { LeaseKeeper } from "./lease-keeper.ts";
 export interface LeaderDutiesOptions {
   readonly self: MemberId;
   readonly clock: Clock;
-  /** How long a hand-over may take. */
+  /** The timeout of a leadership transfer. */
   readonly transferMs: number;
   readonly leases: LeaseKeeper;
   readonly changes: MemberChanges;
@@ -21,13 +23,13 @@ export interface LeaderDutiesOptions {
   readonly barrier: () => Promise<void>;
   readonly hash: (revision: number) => Promise<KvHash>;
   readonly space: Pick<SpaceQuorum, "reportShort">;
-  /** Asks raft to hand over. */
+  /** Starts Raft's leadership transfer. */
   readonly transfer: (to: MemberId) => void;
 }
 
 const LOOK_MS = 10;
 
-/** The calls that LeaderCalls brings to the leader, carried out. */
+/** Executes the calls that LeaderCalls brings to the leader. */
 export class LeaderDuties {
   readonly #options: LeaderDutiesOptions;
 
@@ -35,7 +37,7 @@ export class LeaderDuties {
     this.#options = options;
   }
 
-  /** `from`: the other member that asks. Throws NOT_LEADER where this member does not lead (any more). */
+  /** `from`: the calling member. Throws NOT_LEADER where this member does not lead (any more). */
   async carryOut(call: LeaderCall, from?: MemberId): Promise<unknown> {
     const { leases, changes, leader, self, barrier, hash } = this.#options;
     if (call.op === "move-leader") return this.moveLeader(call.member);
@@ -51,7 +53,7 @@ export class LeaderDuties {
     return leases.remainingSeconds(call.lease);
   }
 
-  /** Resolves when `to` leads. Throws BAD_LEADER_TRANSFEREE, or TIMEOUT where it does not come to that. */
+  /** Resolves when `to` leads. Throws BAD_LEADER_TRANSFEREE, or TIMEOUT if the transfer does not complete. */
   async moveLeader(to: MemberId): Promise<void> {
     const { membership, self, transfer, clock, transferMs, leader } = this.#options;
     if (!membership().conf.voters.includes(to)) {
@@ -66,7 +68,7 @@ export class LeaderDuties {
     }
   }
 
-  /** Hands over to the voter among `candidates` that has most of the log. Never rejects. */
+  /** Transfers the leadership to the most up-to-date voter among `candidates`. Never rejects. */
   async handOver(
     candidates: readonly { readonly id: MemberId; readonly match: number }[],
     note: (line: string) => void,

@@ -1,13 +1,14 @@
 /**
- * The time that counts against leases: the member's monotonic clock, less the time in which it could take no
- * renewal. A renewal that waited in a socket during a stall finds its lease as it was when the stall began.
+ * The time that counts against leases: the member's monotonic clock, minus the time in which it could process
+ * no renewal. A renewal that waited in a socket during a stall finds its lease as it was when the stall
+ * began.
  *
  *   ticks at 0, 100, 3100 with a heartbeat of 100   ->   lease time 0, 100, 300
  *
  * Safety: it never runs faster than the member's clock, so no lease ends early by it.
  */
 
-/** A tick that is later than this tells of a stall; shorter delays keep no renewal from being in time. */
+/** A tick later than this indicates a stall; shorter delays make no renewal late. */
 const LATE_MS = 100;
 
 /** One member's clock for leases. */
@@ -33,7 +34,9 @@ export class LeaseClock {
     return this.at(this.#now());
   }
 
-  /** The event loop runs. `isBlocked`: renewals have waited since the last tick all the same. */
+  /**
+   * Called on every tick. `isBlocked`: renewals have been blocked since the last tick, though the loop ran.
+   */
   tick(isBlocked: boolean): void {
     const now = this.#now();
     const gapMs = now - this.#tickedAt;

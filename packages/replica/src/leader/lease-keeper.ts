@@ -1,14 +1,14 @@
 /**
- * Time for leases, on the member that leads: proposes the revocation of those that ended. A revocation is
- * proposed for the leader's own term only: a later leader has given every lease new time, and must not be
- * overtaken by an old one's opinion.
+ * Lease expiry on the leader (etcd's lessor): proposes the revocation of expired leases. A revocation is
+ * proposed for the leader's own term only: a later leader has extended every lease, and an old leader's
+ * decision must not override that.
  *
- * A renewal asks no other member. Safety: where a majority has confirmed this leader in a round begun at t,
- * any successor begins after t, and gives every lease its TTL and `extendMs`. So what is renewed here until
- * t + `extendMs` is kept by the successor without its knowing, however soon it is elected.
+ * A renewal contacts no other member. Safety: if a quorum confirmed this leader in a round begun at t, any
+ * successor begins after t, and gives every lease its TTL plus `extendMs`. So the successor honours every
+ * renewal made here until t + `extendMs`, however soon it is elected.
  *
- * A client that keeps renewing keeps its lease through a stall: leases run on a `LeaseClock`, none ends while
- * its renewal waits here, and they wait for a follower that stands still (`StalledFollowers`).
+ * A client that keeps renewing keeps its lease through a stall: leases run on a `LeaseClock`, none expires
+ * while its renewal is queued here, and they wait for a stalled follower (`StalledFollowers`).
  */
 
 import { CodedError } from "@quorate/base";
@@ -24,17 +24,17 @@ import { DurationHistogram, type DurationSummary } from "../upkeep/duration-hist
 import { LeaseClock } from "./lease-clock.ts";
 import { StalledFollowers } from "./stalled-followers.ts";
 
-/** Bound: revocations under way. */
+/** Bound: revocations in flight. */
 const REVOKES_MAX = 500;
 /** Bound: their keys, beyond those of the last lease. Other clients' writes wait behind them in the log. */
 const REVOKED_KEYS_MAX = 10_000;
 const CHECK_MS = 500;
-/** Of `extendMs` only so much is relied on: other members may have other clocks and a shorter timeout. */
+/** Only this share of `extendMs` is relied on: other members may have clock drift or a shorter timeout. */
 const TRUSTED_SHARE = 0.25;
 /** etcd's buckets of `lease_ttl_total`. */
 const TTL_BUCKETS_MS = Array.from({ length: 24 }, (_, i) => 1000 * 2 ** i);
 
-/** The time, and how to propose. */
+/** The lease keeper's timing and dependencies. */
 export interface LeaseKeeperOptions {
   readonly now: () => number;
   /** Time between two calls of `tick`. */
@@ -48,14 +48,14 @@ export interface LeaseKeeperOptions {
   readonly barrier: () => Promise<void>;
   /** Proposes in this term or fails. */
   readonly revoke: (id: LeaseId, term: number) => Promise<unknown>;
-  /** Proposes in this term or fails: what is left of long leases. */
+  /** Proposes a checkpoint of long leases' remaining TTLs, in this term only. */
   readonly checkpoint: (
     leases: readonly { readonly id: LeaseId; readonly remainingSeconds: number }[],
     term: number,
   ) => Promise<unknown>;
 }
 
-/** What became of leases on one member. Only a leader renews them and finds them expired. */
+/** One member's lease counters. Only a leader renews and expires leases. */
 export interface LeaseCounts {
   /** One for each grant. */
   readonly ttls: DurationSummary;
@@ -80,7 +80,7 @@ export class LeaseKeeper {
   #checkAt = 0;
   #revokingKeys = 0;
   #waitingCalls = 0;
-  /** The applied index at the last tick, where renewals waited for a backlog then. */
+  /** The applied index at the last tick, if renewals were waiting for the apply backlog then. */
   #blockedAt: number | undefined;
 
   constructor(store: Store, options: LeaseKeeperOptions) {
@@ -121,7 +121,7 @@ export class LeaseKeeper {
     this.#confirmation = undefined;
   }
 
-  /** A command was carried out by the store. */
+  /** The store has applied a command. */
   applied(command: PlainCommand, response: CommandResponse): void {
     if (response.op === "lease-grant") {
       this.#ttls.add(response.ttlSeconds * 1000);
@@ -134,7 +134,7 @@ export class LeaseKeeper {
     }
   }
 
-  /** Renews where nothing has to be waited for: the TTL in seconds. 0: only `renew` can tell. */
+  /** The fast path: renews without waiting and returns the TTL in seconds. 0: call `renew`. */
   renewAtOnce(id: LeaseId, through: MemberId = 0n): number {
     const now = this.#options.now();
     if (now >= this.#trustedUntil) return 0;
@@ -144,8 +144,8 @@ export class LeaseKeeper {
   }
 
   /**
-   * The TTL of each in seconds, 0 where there is none or it has ended. `through`: the follower that passes
-   * them on. Rejects with NOT_LEADER.
+   * The TTL of each in seconds, 0 if it is unknown or expired. `through`: the follower that forwards them.
+   * Rejects with NOT_LEADER.
    */
   async renew(ids: readonly LeaseId[], through: MemberId = 0n): Promise<readonly number[]> {
     if (through !== 0n) this.followers.add(through);
@@ -172,7 +172,7 @@ export class LeaseKeeper {
     if (!this.#knowsAll || now < this.#checkAt) return;
     this.#checkAt = now + CHECK_MS;
     const notes = this.#expiry.checkpoints(now);
-    // One that is lost only costs a new leader's generosity.
+    // A lost checkpoint only makes a new leader extend the lease further.
     if (notes.length > 0) this.#options.checkpoint(notes, this.#term).catch(() => {});
     for (const id of this.#expiry.expired(now, REVOKES_MAX)) {
       if (this.#revoking.size >= REVOKES_MAX) return;
@@ -203,7 +203,7 @@ export class LeaseKeeper {
   ): Promise<readonly number[]> {
     const term = this.#term;
     const barrier = this.#options.barrier();
-    // Leases that are known need the majority's word, and not what waits to be applied.
+    // Known leases only need the quorum's confirmation, not the apply backlog.
     if (this.#options.isFast) this.#confirmation ??= Promise.withResolvers();
     await Promise.race([barrier, this.#confirmation?.promise ?? barrier]);
     const ttls = ids.map((id, at) => known[at] || this.renewAtOnce(id, through));
@@ -231,7 +231,9 @@ export class LeaseKeeper {
     return this.#expiry.isLeading && this.#store.appliedTerm >= this.#term;
   }
 
-  /** Safety: what an earlier leader wrote is extended too, though it is applied after the election. */
+  /**
+   * Safety: a lease granted by an earlier leader is extended too, though it is applied after the election.
+   */
   #timeOfEntry(): number {
     return this.#clock.now() + (this.#knowsAll ? 0 : this.#options.extendMs);
   }
@@ -240,7 +242,7 @@ export class LeaseKeeper {
     const ttl = this.#expiry.renew(id, this.#clock.now(), through);
     if (ttl === 0) return 0;
     if (this.#expiry.isCheckpointed(id)) {
-      // Safety: a successor gives a lease only what its checkpoint says, so that goes before the answer.
+      // Safety: a successor gives a lease only its checkpointed TTL, so the checkpoint precedes the response.
       await this.#options.checkpoint([{ id, remainingSeconds: 0 }], term).catch((error: unknown) => {
         this.#checkLeading(term);
         throw error;

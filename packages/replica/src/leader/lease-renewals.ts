@@ -1,4 +1,4 @@
-/** Renewals on their way to the leader: those of one event-loop turn travel in one call. */
+/** Batches the lease renewals of one event-loop turn into one call to the leader. */
 import type { LeaseId } from "@quorate/mvcc";
 import type { Scheduler } from "../scheduler.ts";
 import type { LeaderCall } from "./leader-calls.ts";
@@ -11,7 +11,7 @@ interface Batch {
   readonly ttls: Promise<readonly number[]>;
 }
 
-/** The renewals that one member can't answer at once. */
+/** The renewals that one member can't serve at once. */
 export class LeaseRenewals {
   readonly #scheduler: Scheduler;
   readonly #askLeader: (call: LeaderCall) => Promise<unknown>;

@@ -1,21 +1,21 @@
 /**
- * Gives up a leader that is silent for the measured election timeout, before raft's own ticks would. That
- * begins a pre-vote only: the leader stays unless a majority has given it up.
+ * Starts a pre-vote when the leader has been silent for the adaptive election timeout, before Raft's own
+ * ticks would. The leader stays unless it has timed out on a quorum.
  *
- * Time in which this process stood still is no silence: the leader's messages may wait in the socket, or
- * the whole machine stood still and the leader with it.
+ * Time in which this process was stalled does not count: the leader's messages may be waiting in the socket,
+ * or the whole machine was paused and the leader with it.
  *
- * In the middle of a frame only raft's own, longest timeout applies: the link is slow and full then, and its
- * pauses say little of the leader.
+ * In the middle of a frame only Raft's own, longest timeout applies: the link is slow and saturated then, and
+ * its pauses say little about the leader.
  */
 import type { Clock, Timer } from "@quorate/base";
 import { type MemberId, NO_MEMBER, type Raft } from "@quorate/raft";
 import type { ReplicaTimes } from "../replica-times.ts";
 import type { ElectionTimeout } from "./election-timeout.ts";
 
-/** Between the campaigns of two voters: the one before may be gone with the leader. */
+/** The stagger between two voters' campaigns: the earlier one may have failed along with the leader. */
 const TURN_MS = 40;
-/** A timer that is later than this was held up, and the sockets with it. */
+/** A timer later than this indicates a stall, which also delayed the sockets. */
 const PUNCTUAL_MS = 10;
 
 /** What the watch needs of the replica. */
@@ -31,13 +31,13 @@ export interface SilenceWatchOptions {
   readonly note: (line: string) => void;
 }
 
-/** One member's ear for its leader. */
+/** One member's failure detector for its leader. */
 export class SilenceWatch {
   readonly #options: SilenceWatchOptions;
-  /** The term whose leader was heard last. */
+  /** The term of the last leader message. */
   #term = 0;
   #heardAt = 0;
-  /** How long this process has stood still since then. */
+  /** How long this process has been stalled since then. */
   #stalledMs = 0;
   /** When part of a frame came last, unless an append has been completed since. */
   #partAt = Number.NEGATIVE_INFINITY;
@@ -48,17 +48,17 @@ export class SilenceWatch {
     this.#options = options;
   }
 
-  /** Whether the leader was heard so lately that part of a frame would add nothing. */
+  /** Whether the leader's last message is so recent that a partial frame adds nothing. */
   get wasJustHeard(): boolean {
     const { clock, times } = this.#options;
     return this.#isFollowing && clock.now() - this.#heardAt < times.heartbeatMs / 2;
   }
 
-  /** Raft has taken an append or a heartbeat of its leader, or part of a frame as one. */
+  /** Raft has accepted an append or heartbeat from its leader, or a partial frame as one. */
   heard(what: "app" | "heartbeat" | "part"): void {
     const { clock, raft, times, timeout } = this.#options;
     const now = clock.now();
-    // A stall of this process is told by its tick, before this message or after it.
+    // The tick reports a stall of this process, before or after this message.
     const stalledMs = this.#stalledMs + Math.max(0, now - this.#tickedAt - times.heartbeatMs);
     if (raft.head.term === this.#term) timeout.delayed(now - this.#heardAt - stalledMs - times.heartbeatMs);
     this.#term = raft.head.term;
@@ -70,7 +70,7 @@ export class SilenceWatch {
     this.#timer = undefined;
   }
 
-  /** With every tick, which came `lateMs` after its time. */
+  /** Called on every tick, which was `lateMs` late. */
   tick(lateMs: number): void {
     const { clock, raft, times, timeout, roundTripMs } = this.#options;
     this.#tickedAt = clock.now();

@@ -1,13 +1,13 @@
 /**
- * Which followers may be holding renewals back because they stand still, as the leader sees it: those that
- * have fallen silent without closing their connection, and those that were so until a moment ago. A machine
- * that is gone looks the same, so leases wait for such a follower for a bounded time only.
+ * The leader's view of followers that may be holding back lease renewals because they are stalled: those that
+ * went silent without closing their connection, or recovered only a moment ago. A dead machine looks the
+ * same, so leases wait for such a follower only for a bounded time.
  */
 import type { MemberId } from "@quorate/raft";
 
-/** Bound: how long after its end a lease waits for the follower that it was last renewed through. */
+/** Bound: how long after its expiry a lease waits for the follower that it was last renewed through. */
 const GRACE_MS = 5_000;
-/** What a follower that is back gets to pass on what waited in its sockets. */
+/** The time that a recovered follower gets to forward what queued up in its sockets. */
 const CATCH_UP_MS = 1_000;
 /** A silence is a stall when so many heartbeats in a row got no response. */
 const MISSED_MAX = 3;
@@ -19,12 +19,12 @@ interface Follower {
   catchesUpUntil: number;
 }
 
-/** The followers of one leader that have passed renewals on. Times are those of the lease clock. */
+/** The followers of one leader that have forwarded renewals. Times are those of the lease clock. */
 export class StalledFollowers {
   readonly #followers = new Map<MemberId, Follower>();
   #now = 0;
 
-  /** The member passes renewals on. */
+  /** The member forwards renewals. */
   add(member: MemberId): void {
     if (this.#followers.has(member)) return;
     this.#followers.set(member, { missed: 0, isDown: false, catchesUpUntil: Number.NEGATIVE_INFINITY });
@@ -55,7 +55,7 @@ export class StalledFollowers {
     for (const follower of this.#followers.values()) follower.missed++;
   }
 
-  /** How long after its end a lease that was last renewed through the member is kept, as things stand. */
+  /** The current grace period after expiry for a lease that was last renewed through the member. */
   graceMs(member: MemberId): number {
     const follower = this.#followers.get(member);
     return follower && (isSilent(follower) || this.#now < follower.catchesUpUntil) ? GRACE_MS : 0;

@@ -1,5 +1,5 @@
-/** Where the data of log entries lies: it stays until the log is trimmed, in the order in which it came. */
+/** The memory pool for the data of log entries, which is freed in order as the log is compacted. */
 import { BytePool } from "@quorate/base";
 
-/** One for all replicas of a thread; nothing that lives otherwise belongs here. */
+/** Shared by all replicas of a thread; not for data with another lifetime. */
 export const entryPool = new BytePool();

@@ -1,4 +1,4 @@
-/** Loads the applied state that a member finds, and checks that it fits the log. Nothing is written. */
+/** Loads a member's applied state and checks that it is consistent with the log. Writes nothing. */
 import { CodedError } from "@quorate/base";
 import { type StateStorage, Store, type StoreOptions, stateDamage } from "@quorate/mvcc";
 import type { LogPoint, RecoveredLog } from "@quorate/raft";
@@ -6,21 +6,20 @@ import type { MemberAttributes } from "../members/member-attributes.ts";
 import { MemberBook } from "../members/member-book.ts";
 
 /**
- * Where a new cluster's log begins on each of its first members: they all have the first configuration
- * applied. A member that joins later has nothing at this point, so that it can't be brought along by entries
- * alone, which lack it.
+ * Where a new cluster's log begins on each initial member: they all have the initial configuration applied. A
+ * member that joins later lacks it, and no entry holds it, so that member needs a snapshot.
  */
 export const BOOTSTRAP_POINT: LogPoint = { index: 1, term: 1 };
 
-/** What a member finds. */
+/** The data on a member's disk at startup. */
 export interface FoundData {
   readonly recovered: RecoveredLog;
   readonly state: Pick<StateStorage, "store" | "installedAt">;
-  /** The first members, where this is one of them. */
+  /** The initial members, if this is one of them. */
   readonly bootstrap?: readonly MemberAttributes[];
 }
 
-/** A state that matches its digest and fits the log. */
+/** A state that matches its digest and is consistent with the log. */
 export interface LoadedState {
   readonly store: Store;
   /** Undefined before the first start has written it. */
@@ -64,7 +63,7 @@ export async function loadAppliedState(found: FoundData, storeOptions: StoreOpti
 function findInstalling({ recovered, state }: FoundData, store: Store): LogPoint | undefined {
   const point = state.installedAt;
   if (!point || recovered.start.index >= point.index) return undefined;
-  // Safety: the log is thrown away for it. Nothing is applied before that, so the state must agree.
+  // Safety: the log is discarded for the snapshot. Nothing is applied before that, so the state must match.
   if (store.appliedIndex !== point.index || store.appliedTerm !== point.term) return undefined;
   const entry = recovered.entries.find(({ index }) => index === point.index);
   return entry?.term === point.term ? undefined : point;

@@ -1,7 +1,7 @@
 /**
- * Decides which entries of the log stay in memory, and up to where it may be forgotten: only below an applied
- * index that a synced write of the state covers, and keeping enough for followers that are a little behind
- * (etcd keeps 5,000 entries of its 10,000 too).
+ * Raft log compaction: decides which entries stay in memory, and up to where the log is trimmed: only below
+ * an applied index that a synced write of the state covers, retaining enough for slightly lagging followers
+ * (like etcd, 5,000 entries of 10,000).
  */
 import type { OrderedStore } from "@quorate/mvcc";
 import type { ConfState, MemoryRaftLog } from "@quorate/raft";
@@ -9,7 +9,7 @@ import type { LogWriter } from "./log-writer.ts";
 
 /** When a trim is due and what it leaves. */
 export interface LogTrimmerOptions {
-  /** Entries behind the last trim that make the next one due. */
+  /** Entries since the last trim that trigger the next one. */
   readonly entriesMax: number;
   /** Entries that stay for slow followers. */
   readonly entriesKept: number;
@@ -21,7 +21,7 @@ export interface LogTrimmerOptions {
   readonly memoryBytesMax?: number;
 }
 
-/** Of entries in memory, where nothing else is said. */
+/** The default limit for entries in memory. */
 export const LOG_MEMORY_BYTES = 4 * 1024 * 1024;
 
 /** etcd's counts, and a bound on what a start has to read. */
@@ -32,13 +32,13 @@ export const DEFAULT_TRIM: LogTrimmerOptions = {
 };
 
 /**
- * Bound: so many times `bytesMax` may be held for a member that gets a snapshot, and this share of the state
- * more: the larger that is, the more is written while it is on its way.
+ * Bound: this many times `bytesMax`, plus this share of the state's size, may be retained for a member that
+ * receives a snapshot: the larger the state, the more is written during its transfer.
  */
 const HELD_TIMES = 6;
 const HELD_STATE_SHARE = 1 / 16;
 
-/** Of `bytesMax`, where the disk is nearly full: slow followers then get a snapshot. */
+/** The share of `bytesMax` that applies if the disk is nearly full: slow followers then get a snapshot. */
 const SHORT_SHARE = 1 / 8;
 
 /** What is trimmed: the log in memory and the durable one. */
@@ -48,7 +48,7 @@ export interface TrimmedLog {
   readonly snapshots: {
     /** The log is being replaced by a snapshot; the applied index may be that of the snapshot already. */
     readonly isInstalling: boolean;
-    /** Entries behind this one are needed by a member that gets a snapshot; undefined where none is. */
+    /** A member that receives a snapshot needs the entries after this index; undefined if there is none. */
     neededFrom(keptFrom: number): number | undefined;
   };
   readonly stateBytes: () => number;
@@ -95,7 +95,7 @@ export class LogTrimmer {
     const overBytes = log.bytes > bytesMax;
     if (applied <= 1 || (applied <= entriesMax && !overBytes)) return undefined;
     const kept = overBytes ? Math.min(entriesKept, applied >> 1) : entriesKept;
-    // A snapshot on its way holds the trim back, but not for ever: the follower then needs another.
+    // A snapshot transfer delays the trim, but not forever: the follower then needs another snapshot.
     const heldMax = bytesMax * HELD_TIMES + (isShort() ? 0 : stateBytes() * HELD_STATE_SHARE);
     const needed = log.bytes < heldMax ? snapshots.neededFrom(appliedIndex - kept) : undefined;
     const index = Math.min(needed ?? appliedIndex, appliedIndex - kept);
@@ -104,7 +104,7 @@ export class LogTrimmer {
 
   #trimTo(index: number, conf: ConfState): void {
     const { log, writer, snapshots } = this.#trimmed;
-    // Safety: a snapshot may have been installed meanwhile, or be about to be: the trim would come behind it.
+    // Safety: a snapshot may have been installed meanwhile, or be about to be: the trim would run after it.
     if (snapshots.isInstalling || index < log.firstIndex()) return;
     const term = log.term(index);
     if (term === undefined) return;

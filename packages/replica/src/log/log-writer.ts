@@ -1,6 +1,6 @@
 /**
- * Feeds the durable log, one write at a time: what raft hands over while a write is under way goes together
- * into the next one (group commit). What waits for a write is released in the order in which it came.
+ * Group commit: writes to the durable log one batch at a time, and what Raft produces during a write goes
+ * into the next one. Messages that wait for a write are released in order.
  */
 import type { DurableLog, Entry, HardState, LogPoint, Message } from "@quorate/raft";
 
@@ -14,9 +14,9 @@ interface Pending {
   readonly mustSync: boolean;
 }
 
-/** What becomes of the writes. */
+/** Callbacks for the outcome of writes. */
 export interface LogWriterHandlers {
-  /** These entries are durable, and so is what the messages promise. */
+  /** These entries are durable, and so is the state that the messages acknowledge. */
   persisted(entries: readonly Entry[], messages: readonly Message[]): void;
   /** The log can't be written any more: the member must stop. */
   failed(error: Error): void;
@@ -58,7 +58,7 @@ export class LogWriter {
     this.#handlers = handlers;
   }
 
-  /** Takes over what a Ready wants written; `messages` are released once it is. */
+  /** Queues a Ready's entries and hard state; `messages` are released once they are durable. */
   write(work: {
     readonly entries: readonly Entry[];
     readonly hardState?: HardState;
@@ -79,7 +79,7 @@ export class LogWriter {
     });
   }
 
-  /** Starts the log over behind a snapshot; `done` is called when that is durable, before `persisted`. */
+  /** Resets the log after a snapshot; `done` is called when that is durable, before `persisted`. */
   reset(
     point: LogPoint,
     work: {
@@ -98,12 +98,12 @@ export class LogWriter {
     return this.#writtenBytes;
   }
 
-  /** Gives the space of entries up to `point` back. */
+  /** Frees the space of entries up to `point`. */
   trim(point: LogPoint): void {
     this.#submit({ ...EMPTY, trim: point, mustSync: true });
   }
 
-  /** Resolves when all that was handed over is durable, or the log has failed. */
+  /** Resolves when all that was queued is durable, or the log has failed. */
   async drained(): Promise<void> {
     if (this.#lazy && !this.#failed) this.#submit({ ...EMPTY, mustSync: true });
     if (this.#writing) await new Promise<void>((resolve) => this.#idle.push(resolve));
@@ -144,9 +144,7 @@ export class LogWriter {
     for (const resolve of this.#idle.splice(0)) resolve();
   }
 
-  /**
-   * What goes into the next write. A reset forgets what is before it, so it always comes first in its own.
-   */
+  /** The next write's batch. A reset discards everything before it, so it always begins a new batch. */
   #takeGroup(): readonly Pending[] {
     let count = 0;
     let bytes = 0;

@@ -1,4 +1,4 @@
-/** What a log tells of where the members are reached, for a member whose applied state can't be read. */
+/** Extracts peer URLs from the log, for a member whose applied state is unreadable. */
 import { decodeConfChange, type Entry } from "@quorate/raft";
 import { ByteReader } from "../codec/byte-reader.ts";
 import { decodeCommand } from "../codec/command-codec.ts";

@@ -1,7 +1,6 @@
 /**
- * From what a member finds at its start (log and applied state) to what it goes on with. Finishes what a
- * crash has interrupted: the first start, or the installation of a snapshot; refuses what does not fit
- * together.
+ * Crash recovery: turns the log and applied state on disk into a member's starting state. Completes an
+ * interrupted bootstrap or snapshot installation, and rejects inconsistent data.
  */
 import type { StateStorage, Store, StoreOptions } from "@quorate/mvcc";
 import {
@@ -20,7 +19,7 @@ import { BOOTSTRAP_POINT, type LoadedState, loadAppliedState } from "./load-appl
 import { LOG_MEMORY_BYTES, type LogTrimmerOptions } from "./log-trimmer.ts";
 import { replayEntries } from "./replay-entries.ts";
 
-/** What the member finds, and what it was started with. */
+/** The member's data on disk, and its settings. */
 export interface RecoverOptions {
   readonly bootstrap?: readonly MemberAttributes[];
   readonly log: DurableLog;
@@ -28,19 +27,19 @@ export interface RecoverOptions {
   readonly state: StateStorage;
   readonly loaded?: LoadedState;
   readonly id: MemberId;
-  /** The other members are gone for good: go on alone, with all that the log holds. */
+  /** The other members are permanently lost: continue as a single-member cluster with the whole log. */
   readonly forceNewCluster?: boolean;
   readonly trim?: LogTrimmerOptions;
 }
 
-/** Log and state that fit together. */
+/** A consistent log and state. */
 export interface RecoveredReplica {
   readonly hardState: HardState;
   readonly raftLog: MemoryRaftLog;
   readonly state: AppliedState;
 }
 
-/** Throws STATE_DAMAGED where log and state do not fit together. */
+/** Throws STATE_DAMAGED where log and state are inconsistent. */
 export async function recoverReplica(
   options: RecoverOptions,
   storeOptions: StoreOptions,
@@ -70,8 +69,8 @@ function newRaftLog(log: DurableLog, start: LogPoint, { conf }: MemberBook): Mem
 }
 
 /**
- * Makes this member the only one. All entries are applied, those too that it does not know to be committed:
- * what was acknowledged may be among them.
+ * --force-new-cluster: makes this member the only one. All entries are applied, even those not known to be
+ * committed, since some may have been acknowledged.
  */
 async function goOnAlone(
   options: RecoverOptions,
@@ -93,7 +92,7 @@ async function goOnAlone(
   return { hardState, raftLog, state: { store, membership: alone, disk } };
 }
 
-/** What raft goes on with; a heartbeat goes out with every tick. */
+/** Raft's configuration; a heartbeat is sent on every tick. */
 export function raftConfigOf(id: MemberId, recovered: RecoveredReplica, electionTicks: number): RaftConfig {
   const { hardState, state } = recovered;
   const { store, membership } = state;

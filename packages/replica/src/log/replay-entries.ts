@@ -7,15 +7,14 @@ import { MemberBook } from "../members/member-book.ts";
 import { decodeProposal } from "../proposals/proposal-codec.ts";
 import { BOOTSTRAP_POINT } from "./load-applied-state.ts";
 
-/** Entries at or below the applied index change nothing; changes of the members are passed over. */
+/** Entries at or below the applied index change nothing; membership changes are skipped. */
 export function replayEntries(store: Store, entries: readonly Entry[]): void {
   for (const entry of entries) if (entry.index > store.appliedIndex) replayEntry(store, entry);
 }
 
 /**
  * Fills an empty store from a log that begins where the cluster of `members` began, with its committed
- * entries up to the first change of the members; raft applies the rest. Resolves with the entry that it
- * stands at.
+ * entries up to the first membership change; raft applies the rest. Resolves with the last applied entry.
  */
 export async function replayFromBootstrap(
   disk: OrderedStore,

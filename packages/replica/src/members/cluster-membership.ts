@@ -1,10 +1,9 @@
 /**
- * The Membership port on a replica in the same thread. The leader, wherever it is, checks a change and
- * carries it out; it is done when this member has applied it.
+ * The Membership port on a replica in the same thread. The leader validates and proposes a change; it is done
+ * when this member has applied it.
  *
- * There is no read barrier behind a change: a member that was added and does not run yet may have taken the
- * quorum with it. What is seen here also tells of a change whose answer was lost, as with a leader that
- * removes itself.
+ * No read barrier follows a change: an added member that is not running yet may have cost the quorum. The
+ * local state also reveals a change whose response was lost, as when a leader removes itself.
  */
 import { CodedError, hasCode } from "@quorate/base";
 import {
@@ -24,15 +23,15 @@ import type { MemberBook, MemberView } from "./member-book.ts";
 
 type MembershipCall = Extract<LeaderCall, { op: "change-members" | "replace-member" }>;
 
-/** What the cluster is asked to keep to, and how its members are named. */
+/** Membership limits, and how member IDs are derived. */
 export interface ClusterMembershipOptions {
-  /** --max-learners; absent: as many as there are. */
+  /** --max-learners; absent: no limit. */
   readonly learnersMax?: number;
   /** The id of a new member; absent: as etcd makes it, of its URLs and the time. */
   readonly idOf?: (peerUrls: readonly string[]) => MemberId;
 }
 
-/** How often it is looked whether a change is applied. */
+/** The interval of polling for an applied change. */
 const LOOK_MS = 5;
 
 /** The members, by the leader's calls and the applied state. */
@@ -109,7 +108,7 @@ export class ClusterMembership implements Membership {
     return this.#replica.state.membership;
   }
 
-  /** Has the leader make the change; resolves when it is seen here. */
+  /** Sends the change to the leader; resolves when it is applied here. */
   async #change(
     call: MembershipCall,
     isSeen: (book: MemberBook) => boolean,
@@ -117,21 +116,21 @@ export class ClusterMembership implements Membership {
   ): Promise<void> {
     const replica = this.#replica;
     const { clock } = replica.options;
-    // Nothing would be seen of it: the leader says why it can't be.
+    // It would have no visible effect: let the leader return the error.
     if (isSeen(this.#book)) {
       await replica.askLeader(call, options);
       return;
     }
     let refusal: unknown;
     replica.askLeader(call, options).catch((error: unknown) => {
-      // Whoever removes itself can't answer any more.
+      // A leader that removes itself can't respond any more.
       if (!hasCode(error, "STOPPED") && !hasCode(error, "LEADER_CHANGED")) refusal = error;
     });
     const leaving = call.op === "replace-member" ? call.leaving : call.change === "remove" && call.member;
     const end = replica.deadline(options);
     while (!isSeen(this.#book)) {
       if (refusal !== undefined) throw refusal;
-      // Who leaves may hear of it from the others alone, when they talk to it no more.
+      // A removed member may only learn of it when the others reject its connections.
       if (leaving === replica.id && hasCode(replica.failure, "MEMBER_REMOVED")) return;
       if (clock.now() > end) throw kvError("TIMEOUT");
       await new Promise<void>((resolve) => clock.setTimer(LOOK_MS, resolve));
@@ -140,7 +139,7 @@ export class ClusterMembership implements Membership {
 
   #freshId(peerUrls: readonly string[]): MemberId {
     const now = Math.floor(this.#replica.options.clock.wallMs() / 1000);
-    // Whoever left within this second had the same, and ids are never used again.
+    // A member removed within this second had the same ID, and IDs are never reused.
     for (let seconds = now; ; seconds++) {
       const id = memberIdOf(peerUrls, "", seconds);
       if (!this.#book.isRemoved(id)) return id;

@@ -1,4 +1,4 @@
-/** What the members know of each other beside raft's configuration, and how a static cluster gets its ids. */
+/** Member attributes (name, URLs) beyond Raft's configuration, and the IDs of a static cluster. */
 import { createHash } from "node:crypto";
 import { CodedError } from "@quorate/base";
 import type { MemberId } from "@quorate/raft";
@@ -12,7 +12,7 @@ export interface MemberAttributes {
   readonly name: string;
   readonly peerUrls: readonly string[];
   readonly clientUrls: readonly string[];
-  /** Of the data directory that it was first started with; absent or 0n until then. */
+  /** The ID of the data directory that it first started with; absent or 0n until then. */
   readonly directoryId?: bigint;
 }
 
@@ -66,10 +66,7 @@ export function parseInitialCluster(text: string): readonly InitialMember[] {
   return [...members].map(([name, peerUrls]) => ({ name, peerUrls }));
 }
 
-/**
- * A member's id as etcd makes it: of its peer URLs and the cluster's token, and of the time where it joins
- * later.
- */
+/** A member ID as etcd derives it: from the peer URLs, the cluster token and, for a later join, the time. */
 export function memberIdOf(peerUrls: readonly string[], token: string, joinedAtSeconds?: number): MemberId {
   const hash = createHash("sha1")
     .update([...peerUrls].sort().join(""))
@@ -78,7 +75,7 @@ export function memberIdOf(peerUrls: readonly string[], token: string, joinedAtS
   return hash.digest().readBigUInt64BE(0);
 }
 
-/** A cluster's id as etcd makes it: of the ids of its first members. */
+/** A cluster ID as etcd derives it: from the IDs of the initial members. */
 export function clusterIdOf(members: readonly MemberId[]): bigint {
   const hash = createHash("sha1");
   for (const id of [...members].sort((a, b) => (a < b ? -1 : a > b ? 1 : 0))) {

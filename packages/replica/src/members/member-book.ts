@@ -1,5 +1,5 @@
 /**
- * Who is in the cluster, as of the applied index: raft's configuration, the members' names and addresses, and
+ * The cluster membership as of the applied index: raft's configuration, the members' names and addresses, and
  * the ids that were removed and must never come back. Kept in the applied state, written in the same batch as
  * what changed it.
  */
@@ -11,10 +11,10 @@ import { readConf, writeConf } from "../peers/peer-codec.ts";
 import type { Peer } from "../peers/peer-transport.ts";
 import { type MemberAttributes, readAttributes, writeAttributes } from "./member-attributes.ts";
 
-/** Where in the ordered store it lies; the store's own keys start with other bytes. */
+/** Its key in the ordered store; the store's own keys start with other bytes. */
 const MEMBERSHIP_KEY = Buffer.from("d/membership");
 
-/** The configuration of a member that has not heard of its cluster yet. */
+/** The configuration of a member that has not received its cluster's yet. */
 export const EMPTY_CONF: ConfState = {
   voters: [],
   votersOutgoing: [],
@@ -23,7 +23,7 @@ export const EMPTY_CONF: ConfState = {
   autoLeave: false,
 };
 
-/** A member as a surface shows it. */
+/** A member as the APIs show it. */
 export interface MemberView extends MemberAttributes {
   readonly isLearner: boolean;
 }
@@ -44,7 +44,7 @@ export class MemberBook {
     return membership;
   }
 
-  /** That of a cluster which was described elsewhere. */
+  /** The membership of a cluster from a given description. */
   static of(conf: ConfState, members: readonly MemberAttributes[], removed: Iterable<MemberId>): MemberBook {
     const membership = MemberBook.initial(members);
     membership.#conf = conf;
@@ -120,8 +120,8 @@ export class MemberBook {
   }
 
   /**
-   * A configuration change was applied; `context` are the attributes of a member that came. Who goes is still
-   * needed, and so still connected, until a joint configuration is left.
+   * Applies a configuration change; `context` holds the attributes of an added member. A removed member is
+   * still needed, and stays connected, until the joint configuration is left.
    */
   applyChange(change: ConfChange, conf: ConfState): void {
     this.#conf = conf;
@@ -142,7 +142,7 @@ export class MemberBook {
     if (!this.#removed.has(attributes.id)) this.#members.set(attributes.id, attributes);
   }
 
-  /** A member told its name or addresses. Those of a removed member are ignored. */
+  /** Updates a member's name or URLs. Ignored for a removed member. */
   update(member: MemberAttributes): void {
     if (!this.#members.has(member.id)) return;
     this.#members.set(member.id, member);

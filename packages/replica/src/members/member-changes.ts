@@ -1,7 +1,7 @@
 /**
- * Changes of membership on the member that leads: checked against the applied membership, proposed to raft
- * one at a time, answered when applied here. One that goes through a joint configuration is answered when
- * that is left: by raft itself, and by the next leader where this one does not come to it.
+ * Membership changes on the leader: validated against the applied membership, proposed to Raft one at a time,
+ * and resolved when applied here. A joint consensus change resolves when the joint configuration is left,
+ * which Raft does itself, under the next leader if necessary.
  */
 import { CodedError } from "@quorate/base";
 import { checkUrlsAreFree, kvError } from "@quorate/mvcc";
@@ -23,7 +23,7 @@ export interface MemberChangesOptions {
   readonly self: MemberId;
   readonly membership: () => MemberBook;
   readonly raft: Raft;
-  /** Whether changes that would endanger the majority are refused. */
+  /** Whether changes that would endanger the quorum are rejected. */
   readonly strict: boolean;
   readonly isConnected: (member: MemberId) => boolean;
   /** Whether it has been connected for long enough to be relied on. */
@@ -41,7 +41,7 @@ function refused(code: string, message: string): CodedError {
   return new CodedError(code, message);
 }
 
-/** The changes of membership that this member carries out while it leads. */
+/** The changes of membership that this member executes while it leads. */
 export class MemberChanges {
   /** Learners that this member has made voters while it led. */
   promotions = 0;
@@ -57,8 +57,8 @@ export class MemberChanges {
   /** Resolves when the change is applied here. Rejects with MEMBER_EXISTS, MEMBER_NOT_FOUND, ... */
   async carryOut(call: ChangeCall | ReplaceCall): Promise<void> {
     const { raft } = this.#options;
-    // Safety: callers learn a turn later that this member was deposed. Raft would pass the change on to the
-    // new leader, checked against members that are no longer so.
+    // Safety: callers learn a turn later that this member was deposed. Raft would forward the change to the
+    // new leader, validated against a stale membership.
     if (raft.head.role !== "leader") throw refused("NOT_LEADER", "this member does not lead");
     const change = call.op === "replace-member" ? this.#replacementOf(call) : this.#changeOf(call);
     if (this.#pending || raft.proposeConfChange(change) !== "accepted") {
@@ -168,7 +168,7 @@ export class MemberChanges {
     if (this.#options.strict) run(this.#view());
   }
 
-  /** Throws MEMBER_REMOVED, MEMBER_EXISTS or PEER_URL_EXISTS for one that can't come beside `others`. */
+  /** Throws MEMBER_REMOVED, MEMBER_EXISTS or PEER_URL_EXISTS for one that conflicts with `others`. */
   #checkNew({ member, peerUrls }: Newcomer, others: readonly MemberView[]): void {
     const membership = this.#options.membership();
     const id = member.toString(16);

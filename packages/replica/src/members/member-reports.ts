@@ -1,12 +1,12 @@
 /**
- * What every member tells the cluster of itself, by proposals that are repeated until they show: its name and
- * client URLs, and the alarm that its state is over the quota or its disk too full, or not any more.
+ * What every member publishes about itself, by proposals that are retried until applied: its name and client
+ * URLs, and raising or clearing its NOSPACE alarm (state over quota, or disk nearly full).
  */
 import type { MemberId } from "@quorate/raft";
 import type { LogCommand } from "../codec/command-codec.ts";
 import type { AppliedState } from "../state/applier.ts";
 
-/** What is told, and how. */
+/** The values to publish, and how to propose them. */
 export interface MemberReportsOptions {
   readonly self: MemberId;
   readonly name: string;
@@ -22,7 +22,7 @@ export interface MemberReportsOptions {
 export class MemberReports {
   readonly #options: MemberReportsOptions;
   #underWay = false;
-  /** The revision at which the alarm was last seen to stand. */
+  /** The revision at which the alarm was last seen active. */
   #raisedAt = 0;
 
   constructor(options: MemberReportsOptions) {
@@ -45,7 +45,7 @@ export class MemberReports {
     const { self, name, clientUrls, directoryId, state } = this.#options;
     const known = state().membership.find(self);
     if (!known) return undefined;
-    // Never overwritten: it is what tells this member from one that lost its data.
+    // Never overwritten: it distinguishes this member from one that lost its data.
     if (known.directoryId && known.directoryId !== directoryId) return undefined;
     const isTold = known.name === name && known.clientUrls.join() === clientUrls.join();
     if (isTold && (known.directoryId ?? 0n) === directoryId) return undefined;
@@ -61,7 +61,7 @@ export class MemberReports {
     const isShort = diskNeedsAlarm() ?? isRaised;
     const isDue = isShort || (isRaised ? store.isNearQuota : store.isOverQuota);
     if (isDue === isRaised) return undefined;
-    // Compat: an operator who ends the alarm is believed until something is written.
+    // Compat: an alarm that the operator disarms stays off until the next write.
     if (!isRaised && !isShort && store.revision === this.#raisedAt) return undefined;
     return { op: "alarm", alarm: "no-space", member: self, raised: !isRaised };
   }

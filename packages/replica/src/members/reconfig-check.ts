@@ -1,6 +1,6 @@
 /**
- * Whether a change of the members would endanger the majority: etcd's `--strict-reconfig-check`. A cluster
- * that takes in a voter which does not run, or loses one that it needs, may never commit anything again.
+ * etcd's `--strict-reconfig-check`: whether a membership change would endanger the quorum. A cluster that
+ * adds a voter which is not running, or removes one that it needs, may never commit again.
  */
 import { CodedError } from "@quorate/base";
 import type { MemberId } from "@quorate/raft";
@@ -46,11 +46,11 @@ function unhealthy(down: readonly MemberView[]): CodedError {
 export function checkAddition(view: ReconfigView, asLearner: boolean): void {
   const voters = votersOf(view);
   const started = voters.filter(isStarted).length;
-  // From one member to two there is no other way than to wait for the second.
+  // Growing from one member to two always has to wait for the second.
   const isFirst = started === 1 && voters.length === 1;
   const needed = majority(voters.length + 1);
   if (!asLearner && !isFirst && started < needed) throw notEnough(started, needed);
-  // The one that comes is down until it has started, and counts: a learner may be promoted soon.
+  // The new member is down until it has started, and counts: a learner may be promoted soon.
   const down = voters.filter((member) => !isUp(view, member));
   const isSafe = voters.length === 1 || voters.length - down.length >= majority(voters.length + 1);
   if (!isSafe) throw unhealthy(down);
@@ -71,7 +71,7 @@ export function checkRemoval(view: ReconfigView, member: MemberView): void {
   const left = voters.filter(({ id }) => id !== member.id);
   const started = left.filter(isStarted).length;
   if (started < majority(left.length)) throw notEnough(started, majority(left.length));
-  // One that is down is part of no majority: it can go.
+  // A member that is down is part of no quorum, so it can be removed.
   if (member.id !== view.self && !view.isConnected(member.id)) return;
   const down = voters.filter((one) => !isUp(view, one));
   if (voters.length - down.length - 1 < majority(voters.length - 1)) throw unhealthy(down);

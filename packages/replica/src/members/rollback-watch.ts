@@ -2,8 +2,8 @@
  * Reports a member that has lost entries which it had acknowledged, as one does that is started on an older
  * copy of its data directory. Raft sends them again and keeps its vote safe meanwhile (`commit-floor.ts`).
  *
- * Compat: a leader of an earlier release never sends acknowledged entries again. Its follower can't catch
- * up, and stops rather than stay behind.
+ * Compat: a leader of an earlier release never sends acknowledged entries again. Its follower can't catch up,
+ * and stops instead of lagging forever.
  */
 import { CodedError } from "@quorate/base";
 import type { MemberId, Raft } from "@quorate/raft";
@@ -19,7 +19,7 @@ export interface RollbackWatchOptions {
   readonly note: (line: string) => void;
 }
 
-/** One member's watch, as a leader and as a follower. */
+/** One member's rollback detection, as a leader and as a follower. */
 export class RollbackWatch {
   readonly #options: RollbackWatchOptions;
   /** Counted in ticks, so that a stall of this process is not held against the leader. */

@@ -1,6 +1,6 @@
 /**
- * A learner that asks to be promoted as soon as it has caught up, where it was started so: the leader says
- * whether it has, and is asked again until it has.
+ * Automatic learner promotion, if enabled: the learner retries its promotion until the leader finds that it
+ * has caught up.
  */
 import type { MemberId } from "@quorate/raft";
 import type { LeaderCall } from "../leader/leader-calls.ts";
@@ -16,7 +16,7 @@ export interface SelfPromotionOptions {
 
 const RETRY_MS = 1000;
 
-/** The wish of one member. */
+/** One learner's promotion attempts. */
 export class SelfPromotion {
   readonly #options: SelfPromotionOptions;
   #nextAt = 0;
@@ -26,7 +26,7 @@ export class SelfPromotion {
     this.#options = options;
   }
 
-  /** Asks where that is due; called with every tick while there is a leader. */
+  /** Sends the request if one is due; called on every tick while there is a leader. */
   tick(now: number): void {
     const { self, membership, ask, note } = this.#options;
     if (this.#underWay || now < this.#nextAt || !membership().isLearner(self)) return;

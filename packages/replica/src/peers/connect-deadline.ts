@@ -1,16 +1,16 @@
 /**
- * The time limits of one connection attempt. Each step has its own, so that a slow lookup takes nothing from
- * TCP's handshake, nor that from those of TLS and the peer protocol, which are up to three more round trips.
+ * The timeouts of one connection attempt. Each step has its own, so that a slow DNS lookup takes no time from
+ * the TCP handshake, nor that from the TLS and peer handshakes, which are up to three more round trips.
  */
 import type { LookupFunction, Socket } from "node:net";
 import type { Clock, Timer } from "@quorate/base";
 import { ADDRESS_TIMEOUT_MS, CONNECT_TIMEOUT_MS } from "./peer-socket.ts";
 
-/** What is waited for, and how patiently. */
+/** The target of the attempt, and its base timeout. */
 export interface ConnectDeadlineOptions {
   readonly clock: Clock;
   readonly url: string;
-  /** The silence that an established connection bears: with a longer one, all limits are longer. */
+  /** The idle timeout of an established connection; all timeouts grow with it. */
   readonly silenceMs: number;
   readonly socket: () => Socket;
 }
@@ -26,7 +26,7 @@ export class ConnectDeadline {
     this.#awaitConnection(1);
   }
 
-  /** The same lookup, with the limit of the connection counted from its end. */
+  /** Wraps a lookup so that the connect timeout starts when it ends. */
   timed(lookup: LookupFunction): LookupFunction {
     return (host, options, done) => {
       const { silenceMs } = this.#options;
@@ -46,12 +46,12 @@ export class ConnectDeadline {
   }
 
   /**
-   * The system would send its SYN again after a second, then after ever longer times: a path that is free
-   * again meanwhile is found sooner by a new attempt.
+   * The kernel retransmits a SYN after a second, then with exponential backoff: a new attempt finds a
+   * recovered path sooner.
    */
   #awaitConnection(addresses: number): void {
     const { silenceMs, socket, url } = this.#options;
-    const fail = (): void => this.#fail(`no answer from ${url}`);
+    const fail = (): void => this.#fail(`no response from ${url}`);
     this.#after(addresses * Math.max(ADDRESS_TIMEOUT_MS, silenceMs / 2), () => {
       if (socket().connecting) fail();
       else this.#after(Math.max(CONNECT_TIMEOUT_MS, 1.5 * silenceMs), fail);

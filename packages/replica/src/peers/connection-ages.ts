@@ -1,4 +1,4 @@
-/** Since when this member has been connected with each other, looked at with every tick. */
+/** How long this member has been connected to each peer, sampled on every tick. */
 import type { MemberId } from "@quorate/raft";
 
 /** Ages in milliseconds of the replica's clock. */
@@ -12,7 +12,7 @@ export class ConnectionAges {
     this.#now = now;
   }
 
-  /** Looks at the members. */
+  /** Samples the connections. */
   tick(members: Iterable<MemberId>, now: number): void {
     this.#now = now;
     const known = new Set<MemberId>();
@@ -24,7 +24,7 @@ export class ConnectionAges {
     for (const member of this.#since.keys()) if (!known.has(member)) this.#since.delete(member);
   }
 
-  /** Whether the connection is there and was at every look for so long. */
+  /** Whether the connection is up, and was at every sample for this long. */
   isConnectedFor(member: MemberId, ms: number): boolean {
     if (!this.#isConnected(member)) return false;
     if (ms <= 0) return true;

@@ -19,7 +19,7 @@ export interface HostNetwork {
   readonly createServer: (accept: (socket: Socket) => void) => Server;
   readonly lookup: LookupFunction;
   /**
-   * Asks the name servers for exactly this name, without a thread, /etc/hosts or search domains. Resolves
+   * Queries the name servers for exactly this name, without a thread, /etc/hosts or search domains. Resolves
    * with no address where they know none, and rejects where they do not respond.
    */
   readonly queryDns?: (host: string) => Promise<readonly LookupAddress[]>;

@@ -4,7 +4,7 @@
  *
  * - A name has one lookup at a time, which all connection attempts share.
  * - While that is late or fails, the name's last addresses are used; without any, DNS is queried directly.
- *   A wrong address does no harm: the handshake says which member is meant.
+ *   A wrong address does no harm: the handshake names which member is meant.
  * - Names whose lookup has timed out take turns on one thread, and only when DNS responds for them again.
  */
 import type { LookupAddress, LookupOptions } from "node:dns";
@@ -12,7 +12,7 @@ import type { LookupFunction } from "node:net";
 import type { Clock } from "@quorate/base";
 import type { HostNetwork } from "./host-network.ts";
 
-/** How long an attempt waits for the system's resolver before it makes do without. */
+/** How long an attempt waits for the system's resolver before it falls back. */
 const LATE_MS = 100;
 /** A lookup that fails after so long has timed out. */
 const TIMED_OUT_MS = 1000;
@@ -28,7 +28,7 @@ interface Name {
   addresses: readonly LookupAddress[];
   /** A lookup runs, or waits for its turn. */
   isPending: boolean;
-  /** Of the last lookup, where that timed out. */
+  /** The last lookup's error, if it timed out. */
   timeout: { readonly at: number; readonly error: NodeJS.ErrnoException } | undefined;
 }
 

@@ -1,7 +1,7 @@
 /**
- * Members connected in memory: the twin of SocketPeerTransport for tests. Every frame goes through the real
- * codec. Delivery is by the Scheduler, in order; links can be cut, and a member that disappears is noticed by
- * the others as a broken connection is.
+ * An in-memory implementation of PeerTransport for tests. Every frame goes through the real codec. The
+ * Scheduler delivers in order; links can be partitioned, and a member that disappears looks like a broken
+ * connection to the others.
  */
 import { CodedError } from "@quorate/base";
 import type { MemberId } from "@quorate/raft";
@@ -32,7 +32,7 @@ export class MemoryPeerNetwork {
     this.#cut.add(`${a}-${b}`).add(`${b}-${a}`);
   }
 
-  /** Cuts a member off from all the others. */
+  /** Partitions a member from all the others. */
   isolate(id: MemberId): void {
     for (const other of this.#members.keys()) if (other !== id) this.cut(id, other);
   }
@@ -54,7 +54,7 @@ export class MemoryPeerNetwork {
     ] as const) {
       const handlers = this.#members.get(from);
       this.#scheduler.soon(() => {
-        // As with sockets, nothing arrives behind a gap before the sender has been told of it.
+        // As with sockets, nothing after a gap arrives before the sender has been notified of it.
         this.#losing.delete(`${from}-${to}`);
         handlers?.lost(to);
       });

@@ -25,7 +25,7 @@ function hasPriority(one: PeerMessage): boolean {
 
 /** The outgoing connections to one peer. */
 export class PeerChannel {
-  /** Whether the peer is connected, or lost, is a matter of this connection alone. */
+  /** This connection alone determines whether the peer is connected or lost. */
   readonly main: PeerLink;
   readonly #options: PeerLinkOptions;
   #priority: PeerLink | undefined;

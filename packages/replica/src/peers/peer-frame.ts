@@ -1,8 +1,8 @@
 /**
  * Frames on a peer connection: length of the body (4 bytes), kind (1 byte), body. A connection opens with
- * `hello`, which says who speaks to whom, and is answered by `welcome` or by `refuse` with the reason.
+ * `hello`, which names sender and receiver; the response is `welcome`, or `refuse` with the reason.
  *
- * Bound: FRAME_BYTES_MAX; whoever announces more is cut off before it is buffered.
+ * Bound: FRAME_BYTES_MAX; a peer that announces more is disconnected before anything is buffered.
  */
 import { CodedError } from "@quorate/base";
 import type { MemberId } from "@quorate/raft";
@@ -10,7 +10,7 @@ import { ByteReader } from "../codec/byte-reader.ts";
 import { ByteWriter } from "../codec/byte-writer.ts";
 import type { PeerRefusal } from "./peer-transport.ts";
 
-/** Members of different protocols refuse each other. */
+/** Members with different protocol versions reject each other. */
 export const PEER_PROTOCOL_VERSION = 1;
 /** Larger than any batch of messages that raft's limits allow. */
 export const FRAME_BYTES_MAX = 64 * 1024 * 1024;
@@ -27,33 +27,33 @@ export const FRAME = {
   snapshotEnd: 7,
   snapshotDone: 8,
   snapshotFailed: 9,
-  /** In the place of a hello: who belongs to the cluster? Answered by `description`. */
+  /** Instead of a hello: requests the membership. The response is `description`. */
   describe: 10,
   description: 11,
-  /** A call of an operator, the chunks that it gives, and its answer. */
+  /** An admin call, its chunks, and its response. */
   controlAsk: 12,
   controlChunk: 13,
   controlAnswer: 14,
-  /** How many chunks the receiver has, when a connection begins; and how many it has taken, meanwhile. */
+  /** How many chunks the receiver has, when a connection begins; and how many it has consumed, meanwhile. */
   snapshotResume: 15,
   snapshotAck: 16,
-  /** Is the other end still there? Answered by `pong`. */
+  /** A keep-alive probe. The response is `pong`. */
   ping: 17,
   pong: 18,
 } as const;
 
-/** Who speaks to whom, and what for. */
+/** The handshake: sender, receiver and purpose of a connection. */
 export interface Hello {
   readonly protocol: number;
   readonly clusterId: bigint;
   readonly from: MemberId;
   readonly to: MemberId;
   /**
-   * `control` is an operator, who is no member: cluster and ids count for nothing. `priority` carries
-   * messages beside a congested connection, to a member whose `welcome` offers that.
+   * `control` is an admin client, not a member: its IDs are ignored. `priority` carries messages beside a
+   * congested connection, to a member whose `welcome` offers that.
    */
   readonly purpose: "messages" | "snapshot" | "control" | "priority";
-  /** Of the data directory of `from`; 0n where it has none. */
+  /** The ID of the sender's data directory; 0n if it has none. */
   readonly directoryId: bigint;
 }
 
@@ -66,7 +66,7 @@ const REFUSALS: readonly PeerRefusal[] = [
   "DIRECTORY_REPLACED",
 ];
 
-/** Bound: a larger frame takes the scratch buffer with it. */
+/** Bound: the scratch buffer is released after a larger frame. */
 const SCRATCH_BYTES = 64 * 1024;
 /** Most frames are a few dozen bytes, for which memory of their own costs more than a copy. */
 let scratch = new ByteWriter(SCRATCH_BYTES);
@@ -115,7 +115,7 @@ export function readWelcome(r: ByteReader): { readonly offersPriority: boolean }
   return { offersPriority: !r.done && (r.byte() & OFFERS_PRIORITY) !== 0 };
 }
 
-/** The frame of a refusal. */
+/** The frame that rejects a connection. */
 export function encodeRefusal(refusal: PeerRefusal, reason: string): Buffer {
   return encodeFrame(FRAME.refuse, (w) => {
     w.name(REFUSALS, refusal);
@@ -123,7 +123,7 @@ export function encodeRefusal(refusal: PeerRefusal, reason: string): Buffer {
   });
 }
 
-/** Reads a refusal; throws MALFORMED_FRAME on anything else. */
+/** Reads a rejection; throws MALFORMED_FRAME on anything else. */
 export function readRefusal(r: ByteReader): { readonly refusal: PeerRefusal; readonly reason: string } {
   return { refusal: r.name(REFUSALS), reason: r.text() };
 }

@@ -1,4 +1,6 @@
-/** What a replica's transport calls: each call guarded, and its work done with the rest of the turn. */
+/**
+ * The callbacks of a replica's transport: each is guarded, and its work is batched with the rest of the turn.
+ */
 import type { MemberId } from "@quorate/raft";
 import type { MemberBook } from "../members/member-book.ts";
 import type { ReplicaOptions } from "../replica-options.ts";

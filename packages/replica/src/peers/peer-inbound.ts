@@ -1,6 +1,6 @@
 /**
- * One accepted connection of a peer: checks its `hello`, then hands on its messages or its snapshot. Whatever
- * is malformed or out of place closes the connection.
+ * One inbound peer connection: checks its `hello`, then passes on its messages or its snapshot. A malformed
+ * or unexpected frame closes the connection.
  */
 
 import type { Socket } from "node:net";
@@ -25,22 +25,20 @@ import {
 import type { PeerHandlers, PeerRefusal, SnapshotHead } from "./peer-transport.ts";
 
 const HELLO_TIMEOUT_MS = 5000;
-/**
- * Between answers that nobody asked for: while much is on its way, the sender's question is far behind in it.
- */
+/** The interval of unsolicited pongs: on a busy connection the sender's ping is queued far behind. */
 const SIGN_OF_LIFE_MS = 250;
 
-/** Who the connection is accepted by. */
+/** The accepting member. */
 export interface PeerInboundOptions {
   readonly self: MemberId;
   readonly clusterId: bigint;
   readonly clock: Clock;
   readonly handlers: PeerHandlers;
-  /** A peer has introduced itself. */
+  /** A peer has completed the handshake. */
   readonly greeted: (hello: Hello) => void;
-  /** The transfer that the peer's head begins or goes on with. */
+  /** The transfer that the peer's snapshot header begins or resumes. */
   readonly snapshot: (from: MemberId, transferId: bigint, head: SnapshotHead) => IncomingSnapshot;
-  /** Bytes came from a peer that has introduced itself. */
+  /** Bytes arrived from a peer after its handshake. */
   readonly received: (from: MemberId, bytes: number) => void;
   readonly closed: (hello: Hello | undefined) => void;
   readonly note: (reason: string) => void;
@@ -70,7 +68,7 @@ export class PeerInbound {
     });
   }
 
-  /** Undefined before the peer has introduced itself. */
+  /** Undefined before the handshake. */
   get from(): MemberId | undefined {
     return this.#hello?.from;
   }
@@ -131,7 +129,7 @@ export class PeerInbound {
     if (this.#options.clock.now() - this.#answeredAt >= SIGN_OF_LIFE_MS) this.#answer();
   }
 
-  /** With the number of the question, where there was one. */
+  /** Sends a pong, with the ping's number if there was one. */
   #answer(question?: number): void {
     this.#answeredAt = this.#options.clock.now();
     const frame =

@@ -1,4 +1,4 @@
-/** What comes from the peers, taken to where it belongs. */
+/** Dispatches incoming peer messages. */
 import { CodedError, hasCode } from "@quorate/base";
 import type { MemberId, Raft } from "@quorate/raft";
 import type { LeaderCalls } from "../leader/leader-calls.ts";
@@ -21,7 +21,7 @@ export interface PeerInboxOptions {
   readonly note: (line: string) => void;
 }
 
-/** Takes messages in; the replica guards and wakes. */
+/** Receives messages; the replica guards the calls and schedules the work. */
 export class PeerInbox {
   readonly #options: PeerInboxOptions;
 
@@ -29,10 +29,7 @@ export class PeerInbox {
     this.#options = options;
   }
 
-  /**
-   * A message that can't be read is dropped alone; whatever else is thrown is an invariant that does not
-   * hold.
-   */
+  /** A malformed message is dropped alone; any other error is a broken invariant. */
   receive(from: MemberId, messages: readonly PeerMessage[]): void {
     if (this.#options.isRemoved(from)) return;
     this.#options.followers.heard(from);
@@ -58,7 +55,7 @@ export class PeerInbox {
     return true;
   }
 
-  /** The connection with a member broke: if it led, an election starts at once (decision 10). */
+  /** The connection with a member broke: if it led, an election starts at once (ADR 0010). */
   lost(member: MemberId, leader: MemberId): void {
     const { raft, attempts } = this.#options;
     attempts.lost(member);
@@ -72,7 +69,7 @@ export class PeerInbox {
     this.#options.raft.reportUnreachable(member);
   }
 
-  /** The error that a peer's refusal ends this member with; undefined where it may be over later. */
+  /** The fatal error for a peer's rejection of this member; undefined if the rejection may be temporary. */
   fatalRefusal(by: MemberId, refusal: PeerRefusal, reason: string): CodedError | undefined {
     if (refusal === "DIRECTORY_REPLACED") {
       return new CodedError("DIRECTORY_REPLACED", `member ${by.toString(16)} refuses this member: ${reason}`);

@@ -1,8 +1,8 @@
 /**
- * The outgoing connection to one peer for messages: kept open, opened again with back-off and jitter,
- * also where the peer falls silent. While it is down messages are dropped, as raft expects of a network.
+ * The outgoing message connection to one peer. It is kept open, and reconnects with backoff and jitter when
+ * it breaks or the peer goes silent. While it is down messages are dropped, which Raft tolerates.
  *
- * Bound: bytes that the socket has not taken yet; beyond `BACKLOG_BYTES_MAX` messages are dropped.
+ * Bound: bytes queued in the socket; beyond `BACKLOG_BYTES_MAX` messages are dropped.
  */
 import type { Socket } from "node:net";
 import type { Clock, Random, Timer } from "@quorate/base";
@@ -27,7 +27,7 @@ import type { PeerMessage, PeerRefusal } from "./peer-transport.ts";
 const BACKLOG_BYTES_MAX = 64 * 1024 * 1024;
 const BACK_OFF_MIN_MS = 20;
 const BACK_OFF_MAX_MS = 1000;
-/** A connection attempt this old is made again when the peer shows that it can be reached. */
+/** A connection attempt this old is restarted when the peer proves reachable. */
 const OLD_ATTEMPT_MS = 100;
 /** A connection is congested where a ping takes so much longer than its handshake's round trip, */
 const QUEUED_MS = 50;
@@ -38,19 +38,19 @@ const PING_BEHIND_BYTES = 512 * 1024;
 /** A connection counts as congested for so long after a late ping, since the next one has yet to show it. */
 const CONGESTED_MS = 2000;
 
-/** How the connection is made and who hears of it. */
+/** Connection settings and callbacks. */
 export interface PeerLinkOptions {
   readonly hello: Hello;
-  /** Asked with each attempt. */
+  /** Called for each attempt. */
   readonly tls: () => PeerTls | undefined;
   readonly network: HostNetwork;
   readonly clock: Clock;
   readonly random: Random;
-  /** After so long without an answer the connection is made anew. */
+  /** The idle timeout, after which it reconnects. */
   readonly silenceMs: number;
   /** So many bytes of messages were handed to the connection. */
   readonly sent: (bytes: number) => void;
-  /** A question had its answer after so long. */
+  /** Reports a ping's round-trip time. */
   readonly roundTrip: (ms: number) => void;
   /** An established connection broke. */
   readonly lost: () => void;
@@ -120,7 +120,7 @@ export class PeerLink {
     return this.#connected;
   }
 
-  /** Whether the peer takes a second connection for messages that must not wait. */
+  /** Whether the peer accepts a second connection for messages that must not wait. */
   get offersPriority(): boolean {
     return this.#connected && this.#offersPriority;
   }
@@ -134,7 +134,7 @@ export class PeerLink {
     return this.#congestedUntil > 0;
   }
 
-  /** The one that the last attempt was made at. */
+  /** The URL of the last attempt. */
   get url(): string | undefined {
     return this.#urls.at((this.#nextUrl - 1) % this.#urls.length);
   }
@@ -148,8 +148,8 @@ export class PeerLink {
   }
 
   /**
-   * The peer is known to be up: try now instead of at the end of the back-off, or of an attempt or a
-   * connection that gets no answer.
+   * The peer is known to be up: reconnect now, without waiting for the backoff or for an unresponsive attempt
+   * or connection to time out.
    */
   wake(): void {
     if (this.#closed) return;
@@ -185,7 +185,7 @@ export class PeerLink {
     this.#retry?.cancel();
     this.#pulse?.stop();
     this.#connected = false;
-    // What was sent last (a hand-over of the leadership) should arrive.
+    // The last message (a leadership transfer) should still arrive.
     this.#socket?.end();
     this.#socket?.unref();
     this.#socket = undefined;
@@ -256,7 +256,7 @@ export class PeerLink {
       silenceMs,
       roundTripMs: this.#handshakeMs,
       ask: () => this.#ping(socket),
-      silent: () => socket.destroy(new Error(`it has not answered for ${silenceMs / 1000} s`)),
+      silent: () => socket.destroy(new Error(`it has not responded for ${silenceMs / 1000} s`)),
     });
   }
 
@@ -271,7 +271,7 @@ export class PeerLink {
     socket.write(encodeFrame(FRAME.ping, (w) => w.uint32(question)));
   }
 
-  /** Of answers that the peer gives unasked, as a sign of life, the time says nothing. */
+  /** Unsolicited pongs only show liveness; they give no round-trip time. */
   #answered(body: ByteReader): void {
     this.#pulse?.answered();
     if (body.done || body.uint32() !== this.#timed?.question) return;
@@ -308,7 +308,7 @@ export class PeerLink {
     const { clock, random } = this.#options;
     const delayMs = this.#backOffMs * (0.5 + random.next());
     this.#backOffMs = Math.min(BACK_OFF_MAX_MS, this.#backOffMs * 2);
-    // Counted from the attempt: one that waited in vain has been a pause itself.
+    // Counted from the attempt's start: one that timed out has already been a pause.
     const leftMs = delayMs - (clock.now() - this.#attemptedAt);
     this.#retry = clock.setTimer(Math.max(BACK_OFF_MIN_MS, leftMs), () => this.#connect());
   }

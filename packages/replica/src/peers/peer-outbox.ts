@@ -1,27 +1,28 @@
 /**
- * Collects what goes to each peer, so that the messages of a turn travel in one frame.
+ * Batches the messages to each peer, so that those of a turn travel in one frame.
  *
- * While commits follow each other closely, what no client of a follower waits for goes with the next frame to
- * it, since alone it would cost both sides a turn: the notice of a commit, and a single entry whose proposer
- * is a quorum with the leader. Safety: to raft this is a slow link; nothing is dropped or overtaken.
+ * While commits follow each other closely, messages that no client of a follower waits for are piggybacked on
+ * the next frame to it, since alone they would cost both sides a turn: a commit index update, and a single
+ * entry whose proposer forms a quorum with the leader. Safety: to Raft this is a slow link; nothing is
+ * dropped or reordered.
  */
 import type { Clock, Timer } from "@quorate/base";
 import type { MemberId, Message } from "@quorate/raft";
 import type { PeerMessage, PeerTransport } from "./peer-transport.ts";
 
-/** Bound: how long a message waits, and so how much later a follower's watchers hear of a write. */
+/** Bound: how long a message is held, and so the delay added for a follower's watchers. */
 const HOLD_MS = 5;
-/** Behind a longer pause between two commits no frame is expected soon. */
+/** After a longer pause between two commits no frame is expected soon. */
 const BUSY_MS = 5;
 /** For so long after a read a follower gets entries at once: its next read would wait for their sync. */
 const READING_MS = 1000;
 const NEVER = Number.NEGATIVE_INFINITY;
 
-/** What waits for one peer. */
+/** The queue for one peer. */
 interface Tray {
   messages: PeerMessage[];
   isDue: boolean;
-  /** The last entry that it has proposed, until it is told of that commit; else 0. */
+  /** The last entry that it proposed, until it is sent that commit index; else 0. */
   awaitedIndex: number;
   noticedAt: number;
   readAt: number;
@@ -52,7 +53,9 @@ export class PeerOutbox {
     else this.#makeDue(to, tray);
   }
 
-  /** A client of the member waits for the commit of that entry. `isQuorum`: it and the leader are one. */
+  /**
+   * A client of the member waits for the commit of that entry. `isQuorum`: it and the leader form a quorum.
+   */
   awaits(member: MemberId, index: number, isQuorum: boolean): void {
     this.#carriedIndex = isQuorum ? index : 0;
     this.#trayOf(member).awaitedIndex = index;
@@ -68,7 +71,7 @@ export class PeerOutbox {
   /** Sends all but what may wait. */
   flush(): void {
     if (this.#due.length === 0) return;
-    // Taken out first: a transport may say at once that a member is unreachable, and that may cause messages.
+    // Dequeued first: a transport may report a member unreachable at once, which may cause new messages.
     const due = this.#due;
     this.#due = [];
     for (const to of due) {
@@ -100,7 +103,7 @@ export class PeerOutbox {
     return tray;
   }
 
-  /** Also notes in the tray what the message tells of its follower. */
+  /** Also records in the queue what the message reveals about its follower. */
   #mayWait({ type, entries, commit = 0 }: Message, tray: Tray): boolean {
     if (type === "read-index-resp") tray.readAt = this.#clock.now();
     if (type !== "app") return false;

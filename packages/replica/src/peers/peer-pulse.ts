@@ -1,28 +1,28 @@
 /**
- * Whether the other end of a connection is still there. A cable that is pulled, or a machine that is gone,
- * closes nothing: what is sent waits in the kernel, which tries again after ever longer times, long after
- * the way is free. So both ends speak: one asks with every beat, the other answers.
+ * Keep-alive for a peer connection. A pulled cable or a dead machine closes nothing: the kernel retransmits
+ * with exponential backoff, until long after the path has recovered. So one end pings on every beat, and the
+ * other responds.
  *
- * Beats are counted instead of time, so that a process that stood still itself finds the answers that came
- * meanwhile before it calls the other one dead.
+ * Beats are counted instead of time, so that a process that was itself stalled reads the responses that
+ * arrived meanwhile before it declares the peer dead.
  */
 import type { Clock, Timer } from "@quorate/base";
 
-/** Beats without an answer until the other end is given up. */
+/** Beats without a response until the peer is declared dead. */
 const MISSED_MAX = 4;
 
-/** What beats, and what happens when nobody answers. */
+/** The ping and timeout callbacks. */
 export interface PeerPulseOptions {
   readonly clock: Clock;
-  /** After so long without an answer the other end is given up, within a beat (a quarter of it). */
+  /** The idle timeout; it fires within one beat (a quarter of it). */
   readonly silenceMs: number;
-  /** How long a response takes at the least. */
+  /** The minimum round-trip time. */
   readonly roundTripMs?: number;
   readonly ask: () => void;
   readonly silent: () => void;
 }
 
-/** The pulse of one connection, from its making to `stop`. */
+/** The keep-alive of one connection, from construction until `stop`. */
 export class PeerPulse {
   readonly #options: PeerPulseOptions;
   #missed = 0;
@@ -33,7 +33,7 @@ export class PeerPulse {
     this.#beat();
   }
 
-  /** Whether an answer is overdue. */
+  /** Whether a response is overdue. */
   get isDoubtful(): boolean {
     const { silenceMs, roundTripMs = 0 } = this.#options;
     return this.#missed > 1 + Math.round(roundTripMs / (silenceMs / MISSED_MAX));

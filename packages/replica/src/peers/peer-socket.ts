@@ -1,6 +1,6 @@
 /**
- * Sockets between members: mutual TLS where the cluster has certificates, plain TCP where the operator chose
- * `http://` peers (as etcd allows). Small frames go out at once, and dead peers are found by keepalive.
+ * Sockets between members: mTLS if the cluster has certificates, plain TCP where the operator chose `http://`
+ * peers (as etcd allows). Small frames go out at once, and dead peers are found by keepalive.
  */
 
 import { createServer as createPlainServer, type Server, type Socket } from "node:net";
@@ -15,33 +15,30 @@ import { CodedError, trustIntermediates } from "@quorate/base";
 import { peerConnections } from "@quorate/base/connection-budget";
 import { type HostNetwork, NODE_NETWORK } from "./host-network.ts";
 
-/** PEM texts. */
+/** Peer TLS settings; values are PEM. */
 export interface PeerTls {
   readonly cert: string | Buffer;
   readonly key: string | Buffer;
-  /** For outgoing connections, where it is another than `cert` and `key`. */
+  /** A separate certificate and key for outgoing connections. */
   readonly client?: { readonly cert: string | Buffer; readonly key: string | Buffer };
-  /** Peers must present a certificate that it signed; absent: they need none. */
+  /** The CA bundle that verifies peer certificates; absent: peers need none. */
   readonly ca?: string | Buffer;
-  /** Members made their certificates themselves: connections are encrypted, but nobody is known by them. */
+  /** Self-signed certificates: connections are encrypted, but peers are not authenticated. */
   readonly selfSigned?: boolean;
-  /**
-   * Serial numbers of revoked certificates, in capital hex digits. Compat: etcd looks at nothing else of its
-   * list.
-   */
+  /** Serial numbers of revoked certificates, in upper-case hex. Compat: etcd uses nothing else of its CRL. */
   readonly revokedSerials?: readonly string[];
-  /** Common names of which a peer's certificate needs one; empty or absent: any will do. */
+  /** A peer's certificate must have one of these common names; empty or absent: any. */
   readonly allowedNames?: readonly string[];
-  /** Host names of which a peer's certificate needs one. */
+  /** A peer's certificate must have one of these host names. */
   readonly allowedHostnames?: readonly string[];
   readonly minVersion?: "TLSv1.2" | "TLSv1.3";
   readonly maxVersion?: "TLSv1.2" | "TLSv1.3";
-  /** OpenSSL's names with colons between. */
+  /** OpenSSL's names, colon-separated. */
   readonly ciphers?: string;
 }
 
 const KEEP_ALIVE_MS = 5000;
-/** Bound: how long making a connection may take. */
+/** Bound: the connect timeout. */
 export const CONNECT_TIMEOUT_MS = 3000;
 /**
  * Bound: the wait for the first response from one address of a peer. Node's own 250 ms, for a name with
@@ -54,7 +51,7 @@ export interface PeerAddress {
   readonly host: string;
   readonly port: number;
   readonly secure: boolean;
-  /** Of a Unix socket, instead of host and port. */
+  /** The path of a Unix socket, instead of host and port. */
   readonly path?: string;
 }
 
@@ -68,7 +65,7 @@ export function parsePeerUrl(url: string): PeerAddress {
   const parsed = URL.canParse(url) ? new URL(url) : undefined;
   const secure = parsed?.protocol === "https:";
   if (!parsed || !(secure || parsed.protocol === "http:") || !parsed.port || parsed.pathname !== "/") {
-    // URL drops a port that is the scheme's own.
+    // `URL` drops the scheme's default port.
     const own = /^https?:\/\/[^/]+:(443|80)\/?$/.exec(url);
     if (!parsed || !own) {
       throw new CodedError(
@@ -134,7 +131,7 @@ function versionsOf({ minVersion = "TLSv1.2", maxVersion, ciphers = DEFAULT_CIPH
   return { minVersion, maxVersion, ciphers };
 }
 
-/** A server's certificate is good for its host, or for one of the names that are allowed instead. */
+/** A server's certificate must be valid for its host, or for one of the allowed names. */
 function checkPeer(tls: PeerTls, name: string, certificate: PeerCertificate): Error | undefined {
   if (tls.selfSigned) return undefined;
   if (isRestricted(tls)) return isAllowed(tls, certificate) ? undefined : notAllowed();
@@ -162,18 +159,18 @@ function notAllowed(): Error {
 export interface PeerListen {
   readonly host: string;
   readonly port: number;
-  /** Of a Unix socket, instead of host and port. */
+  /** The path of a Unix socket, instead of host and port. */
   readonly path?: string;
   /** False: without TLS, although there are certificates. */
   readonly secure?: boolean;
 }
 
-/** Who is given the connections of an address. */
+/** The handler of an address's connections. */
 export interface PeerListener {
   readonly accept: (socket: Socket) => void;
   readonly network?: HostNetwork;
   readonly note?: (line: string) => void;
-  /** Asked before each handshake: other certificates than those in use, if there are any. Never rejects. */
+  /** Called before each handshake: resolves with reloaded certificates if they changed. Never rejects. */
   readonly renewTls?: () => Promise<PeerTls | undefined>;
 }
 
@@ -200,7 +197,7 @@ function createPeerServer(tls: PeerTls | undefined, listener: PeerListener): Ser
     },
   );
   trustIntermediates(secured);
-  // A reset during the handshake is how a port is probed: not worth a line.
+  // A reset during the handshake is a port probe: not worth logging.
   secured.on("tlsClientError", (error: NodeJS.ErrnoException, socket: Socket) => {
     if (error.code === "ECONNRESET") return;
     note(`a peer connection from ${socket.remoteAddress} failed its TLS handshake: ${error.message}`);
@@ -223,9 +220,7 @@ function contextOf(tls: PeerTls) {
   return { cert: tls.cert, key: tls.key, ca: tls.ca, ...versionsOf(tls) };
 }
 
-/**
- * Listens for peers; with `tls` and a CA in it only those with a certificate of it get through to `accept`.
- */
+/** Listens for peers. If `tls` has a CA, only peers with a certificate from it reach `accept` (mTLS). */
 export async function listenForPeers(
   listen: PeerListen,
   tls: PeerTls | undefined,
@@ -246,7 +241,7 @@ export async function listenForPeers(
         }),
       );
     });
-    // Compat: as Go, which takes the IPv4 address of that name.
+    // Compat: like Go, use the name's IPv4 address.
     const host = listen.host === "localhost" ? "127.0.0.1" : listen.host;
     server.listen(listen.path === undefined ? { host, port: listen.port } : { path: listen.path }, () => {
       server.removeAllListeners("error");

@@ -1,8 +1,8 @@
-/** What a member's connections with the others have carried and lost, for its metrics. */
+/** Peer traffic counters for the metrics. */
 import type { MemberId } from "@quorate/raft";
 import { DurationHistogram, type DurationSummary } from "../upkeep/duration-histogram.ts";
 
-/** Of one other member, since the start. */
+/** The counters for one peer, since the start. */
 export interface PeerTrafficCounts {
   readonly id: MemberId;
   readonly isConnected: boolean;

@@ -1,7 +1,7 @@
 /**
  * The PeerTransport port: messages between the members of a cluster, unreliable as raft expects it (dropped,
- * never changed; those of one connection in order), and streams of state for a member that fell behind.
- * `SocketPeerTransport` is the real one, `MemoryPeerNetwork` its twin.
+ * never changed; those of one connection in order), and snapshot streams for a member that fell behind.
+ * `SocketPeerTransport` is the real one, `MemoryPeerNetwork` the in-memory one.
  */
 import type { MemberId, Message, SnapshotMeta } from "@quorate/raft";
 import type { MemberAttributes } from "../members/member-attributes.ts";
@@ -14,7 +14,7 @@ export type PeerMessage =
   | {
       readonly kind: "propose";
       readonly term: number;
-      /** Differs between the lives of a member. */
+      /** Changes with every restart of a member. */
       readonly session: number;
       /** Ascends within a session. */
       readonly sequence: number;
@@ -22,7 +22,7 @@ export type PeerMessage =
     }
   /** The proposals of that `propose` were not appended and never will be. */
   | { readonly kind: "refused"; readonly session: number; readonly sequence: number }
-  /** A call that only the leader can answer; `body` is packed data. */
+  /** A call that only the leader can serve; `body` is packed data. */
   | { readonly kind: "ask"; readonly session: number; readonly sequence: number; readonly body: Uint8Array }
   | {
       readonly kind: "answer";
@@ -38,7 +38,7 @@ export interface Peer {
   readonly urls: readonly string[];
 }
 
-/** What travels before the state of a snapshot. */
+/** The header of a snapshot transfer. */
 export interface SnapshotHead {
   /** The raft message that announces it; stepped into raft once the state has arrived. */
   readonly message: Message;
@@ -51,23 +51,23 @@ export interface ClusterDescription {
   readonly members: readonly MemberAttributes[];
 }
 
-/** Why a member refused a connection. */
+/** Why a member rejected a connection. */
 export type PeerRefusal =
   | "CLUSTER_MISMATCH"
   | "MEMBER_MISMATCH"
   | "MEMBER_REMOVED"
   | "PROTOCOL_MISMATCH"
-  /** It lost its data directory: what it voted and stored is forgotten, so it can't go on under its id. */
+  /** It lost its data directory, and with it its vote and log, so it can't continue under its ID. */
   | "DIRECTORY_REPLACED";
 
-/** What an operator's call gives. */
+/** The response to an admin call. */
 export interface ControlAnswer {
   readonly result: unknown;
   /** Sent before the result. */
   readonly chunks?: AsyncIterable<Uint8Array>;
 }
 
-/** What a transport calls; never within a call of its own user. */
+/** A transport's callbacks; never called synchronously from one of its own methods. */
 export interface PeerHandlers {
   receive(from: MemberId, messages: readonly PeerMessage[]): void;
   /** Part of a frame of the member's messages has arrived, and the rest is on its way. */
@@ -81,15 +81,15 @@ export interface PeerHandlers {
    * stream.
    */
   snapshot(from: MemberId, head: SnapshotHead, chunks: AsyncIterable<Uint8Array>): Promise<void>;
-  /** What this member tells one that wants to join. */
+  /** The cluster description for a joining member. */
   describe(): ClusterDescription;
-  /** Whether this member was removed from the cluster: its connections are refused. */
+  /** Whether this member was removed from the cluster: its connections are rejected. */
   isRemoved(member: MemberId): boolean;
-  /** Whether the member was known with another data directory: its connections are refused. */
+  /** Whether the member was known with another data directory: its connections are rejected. */
   isReplaced?(member: MemberId, directoryId: bigint): boolean;
-  /** Answers an operator; absent where none is served. */
+  /** Handles an admin call; absent if none are served. */
   control?(request: unknown): Promise<ControlAnswer>;
-  /** A peer refuses this member for good. */
+  /** A peer has permanently rejected this member. */
   refused(by: MemberId, refusal: PeerRefusal, reason: string): void;
 }
 
@@ -104,13 +104,13 @@ export interface PeerTransport {
    * throws. What was sent may still be lost.
    */
   send(to: MemberId, messages: readonly PeerMessage[]): boolean;
-  /** Sends a state with back-pressure; resolves when the other side has all of it and says so. */
+  /** Sends a snapshot with backpressure; resolves when the receiver has acknowledged all of it. */
   sendSnapshot(to: MemberId, head: SnapshotHead, chunks: AsyncIterable<Uint8Array>): Promise<void>;
   /** Whether messages to the member are likely to arrive. */
   isConnected(member: MemberId): boolean;
   /** The newest round trip to the member in milliseconds, 0 before the first; absent where none is timed. */
   roundTripMs?(member: MemberId): number;
-  /** What its connections have carried, one for each peer; absent where nothing is counted. */
+  /** Traffic counters, one for each peer; absent if nothing is counted. */
   traffic?(): readonly PeerTrafficCounts[];
   close(): Promise<void>;
 }

@@ -1,7 +1,7 @@
 /**
- * The PeerTransport over mutual TLS (or plain TCP where the operator chose it): one outgoing connection to
- * each peer for messages (two on a slow link, see `peer-channel.ts`), one more for each snapshot. A
- * connection of either direction that breaks is reported at once (decision 10).
+ * The PeerTransport over mTLS (or plain TCP where the operator chose it): one outgoing connection to each
+ * peer for messages (two on a slow link, see `peer-channel.ts`), one more for each snapshot. A connection of
+ * either direction that breaks is reported at once (ADR 0010).
  */
 import type { Server, Socket } from "node:net";
 import { type Clock, CodedError, type Random } from "@quorate/base";
@@ -17,24 +17,24 @@ import { listenForPeers, type PeerListen, type PeerTls, parsePeerUrl } from "./p
 import { PeerTraffic, type PeerTrafficCounts } from "./peer-traffic.ts";
 import type { Peer, PeerHandlers, PeerMessage, PeerTransport, SnapshotHead } from "./peer-transport.ts";
 
-/** Who this member is, where it listens and with what certificate. */
+/** This member's identity, listen addresses and certificates. */
 export interface SocketPeerTransportOptions {
   readonly self: MemberId;
   readonly clusterId: bigint;
   readonly listen: readonly PeerListen[];
-  /** Of this member's data directory. */
+  /** The ID of this member's data directory. */
   readonly directoryId?: bigint;
   /** Absent: plain TCP. */
   readonly tls?: PeerTls;
-  /** Asked before each handshake: other certificates than those in use, if there are any. Never rejects. */
+  /** Called before each handshake: resolves with reloaded certificates if they changed. Never rejects. */
   readonly renewTls?: () => Promise<PeerTls | undefined>;
   /** Absent: the operating system's. */
   readonly network?: HostNetwork;
   readonly clock: Clock;
   readonly random: Random;
-  /** A connection whose other end has not answered for so long is made anew; default 2 s. */
+  /** The idle timeout, after which a connection is re-established; default 2 s. */
   readonly silenceMs?: number;
-  /** One line for the log. */
+  /** Logs one line. */
   readonly note?: (line: string) => void;
 }
 
@@ -93,7 +93,7 @@ export class SocketPeerTransport implements PeerTransport {
       link.close();
       this.#links.delete(id);
     }
-    // A removed member is told so when it connects again.
+    // A removed member learns of its removal when it reconnects.
     for (const inbound of this.#inbound) {
       if (inbound.from !== undefined && this.#handlers?.isRemoved(inbound.from)) inbound.destroy();
     }
@@ -162,7 +162,7 @@ export class SocketPeerTransport implements PeerTransport {
     return { protocol: PEER_PROTOCOL_VERSION, clusterId, from: self, to, purpose, directoryId };
   }
 
-  /** What is in use from now on, where it is another. */
+  /** Reloads the TLS settings; gives the new ones if they changed. */
   async #renewed(): Promise<PeerTls | undefined> {
     const renewed = await this.#options.renewTls?.();
     if (renewed) this.#tls = renewed;
@@ -174,7 +174,7 @@ export class SocketPeerTransport implements PeerTransport {
     return new PeerChannel(peer.urls, {
       hello: this.#hello(peer.id, "messages"),
       tls: () => {
-        // Where they are others by now, the next attempt has them.
+        // If they have changed by now, the next attempt uses them.
         void this.#renewed();
         return this.#tls;
       },
@@ -193,7 +193,7 @@ export class SocketPeerTransport implements PeerTransport {
     });
   }
 
-  /** The transfer of that id, which a cut may have interrupted, or a new one. */
+  /** The transfer with that ID, which a disconnect may have interrupted, or a new one. */
   #incoming(
     handlers: PeerHandlers,
     from: MemberId,
@@ -202,7 +202,7 @@ export class SocketPeerTransport implements PeerTransport {
     const key = `${from}/${transferId}`;
     const known = this.#snapshots.get(key);
     if (known) return known;
-    // A sender that begins anew has given its last one up; a later leader overrules an earlier.
+    // A sender that starts a new transfer has abandoned its last; a later leader overrules an earlier one.
     for (const other of this.#snapshots.values()) {
       const isOverruled = other.from === from || other.head.message.term < head.message.term;
       if (isOverruled && !other.isFinished) other.fail(snapshotBroken("another one has begun"));
@@ -236,7 +236,7 @@ export class SocketPeerTransport implements PeerTransport {
       closed: (hello) => {
         this.#inbound.delete(inbound);
         if (hello?.purpose !== "messages" || this.#closed) return;
-        // One that a newer connection has taken the place of is missed by nobody.
+        // A connection that a newer one has replaced is not reported as lost.
         if (![...this.#inbound].some((other) => other.messagesFrom === hello.from)) handlers.lost(hello.from);
       },
       note: (reason) => this.#options.note?.(reason),
@@ -244,7 +244,7 @@ export class SocketPeerTransport implements PeerTransport {
     this.#inbound.add(inbound);
   }
 
-  /** A peer has connected: the connection that it had before is over, and it can be reached again. */
+  /** A peer has connected: its previous connection is obsolete, and it is reachable again. */
   #greeted(inbound: PeerInbound, from: MemberId): void {
     if (inbound.messagesFrom !== undefined) {
       for (const other of this.#inbound)

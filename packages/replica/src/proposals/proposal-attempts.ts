@@ -1,7 +1,7 @@
 /**
- * Hands proposals to the leader of a term: to raft where this member leads, to the leading member otherwise.
- * And takes those that other members hand to this one. Together with ProposalQueue this is what keeps a
- * command from being appended twice.
+ * Proposal forwarding: passes proposals to the leader of a term (to Raft, if that is this member), and
+ * accepts those that other members forward. Together with ProposalQueue this keeps a command from being
+ * appended twice.
  */
 import type { MemberId } from "@quorate/raft";
 import { decodeCommand } from "../codec/command-codec.ts";
@@ -9,24 +9,21 @@ import type { PeerMessage } from "../peers/peer-transport.ts";
 import { decodeProposal, encodeProposal, encodeProposals, splitProposals } from "./proposal-codec.ts";
 import type { Attempt, ProposalQueue } from "./proposal-queue.ts";
 
-/**
- * Bound: lives of a member whose attempts are told apart; messages of one more are not on their way any
- * more.
- */
+/** Bound: sessions (restarts) per member that are tracked; messages of older ones are no longer in flight. */
 const SESSIONS_MAX = 8;
 
 /** What the attempts need of the replica. */
 export interface ProposalAttemptsOptions {
   readonly self: MemberId;
-  /** Differs between the lives of a member. */
+  /** Changes with every restart of a member. */
   readonly session: number;
   readonly queue: ProposalQueue;
   readonly raft: () => { readonly term: number; readonly leader: MemberId; readonly role: string };
-  /** Appends to raft's log as the leader; false where raft takes nothing: it does not lead, or hands over. */
+  /** Appends to Raft's log; false if this member is not the leader, or is transferring the leadership. */
   readonly append: (entries: readonly Uint8Array[]) => boolean;
   /** The log ends with proposals of that other member. */
   readonly appendedFor: (member: MemberId) => void;
-  /** Whether the commands that wait, so many, are to go in this turn. */
+  /** Whether this many queued commands are to be sent in this turn. */
   readonly isDue: (waiting: number) => boolean;
   readonly isConnected: (member: MemberId) => boolean;
   /** False where the message was certainly not sent. */
@@ -44,19 +41,19 @@ interface ReceivedAttempt {
 export class ProposalAttempts {
   readonly #options: ProposalAttemptsOptions;
   /**
-   * The newest attempt of each life of each member, so that one that comes twice is not appended twice. Those
-   * of an earlier life may still be on their way when the next begins.
+   * The newest attempt of each session of each member, for deduplication. Attempts of an earlier session may
+   * still be in flight when the next begins.
    */
   readonly #seen = new Map<MemberId, Map<number, number>>();
   readonly #received: ReceivedAttempt[] = [];
-  /** Whom the last attempt was sent to. */
+  /** The member that the last attempt was sent to. */
   #sentTo: MemberId = 0n;
 
   constructor(options: ProposalAttemptsOptions) {
     this.#options = options;
   }
 
-  /** Attempts what waits, where there is a leader to take it. */
+  /** Sends the queued proposals if there is a leader. */
   flush(): void {
     const { queue, raft, self, isConnected, isDue } = this.#options;
     let { waiting } = queue;
@@ -68,11 +65,11 @@ export class ProposalAttempts {
     else if (leader !== 0n && leader !== self && isConnected(leader)) this.#attemptThere(leader, term);
   }
 
-  /** Another member hands its proposals to this one. */
+  /** Another member forwards its proposals to this one. */
   received(from: MemberId, attempt: PeerMessage & { kind: "propose" }): void {
     const { session, sequence } = attempt;
-    // Safety: a message that comes twice, or late, must not be appended again. One that was refused and comes
-    // again is not answered either: it is tried again in the next term.
+    // Safety: a duplicate or late message must not be appended again. A duplicate of a rejected one gets no
+    // response either: it is retried in the next term.
     if (!this.#isNew(from, session, sequence)) return;
     this.#received.push({ from, attempt, entries: readable(attempt.data) });
   }
@@ -126,7 +123,7 @@ export class ProposalAttempts {
       return this.#options.send(leader, { kind: "propose", term, session, sequence, data });
     };
     this.#sentTo = leader;
-    // Safety: first, since a leader takes attempts in the order of their numbers only.
+    // Safety: first, since a leader accepts attempts in the order of their numbers only.
     if (!queue.repeat(term, send)) return;
     for (;;) {
       const attempt = queue.takeAttempt(term);

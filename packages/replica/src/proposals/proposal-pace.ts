@@ -1,8 +1,8 @@
 /**
- * Lets proposals gather while entries are on their way. A round of messages and syncs costs what dozens of
- * commands do, and a command that comes meanwhile would wait for the next sync anyway. A lone writer never
- * waits; behind a long way or a stalled disk rounds overlap, GATHER_MS apart. Within the same bound a leader
- * waits for writers that are about to come back.
+ * Batches proposals while entries are being replicated. A round of messages and fsyncs costs as much as
+ * dozens of commands, and a command that arrives meanwhile would wait for the next fsync anyway. A lone
+ * writer never waits; with high latency or a stalled disk, rounds overlap, GATHER_MS apart. Within the same
+ * bound a leader waits for writers that are about to send their next command.
  */
 import type { Clock, Timer } from "@quorate/base";
 import { ReturningWriters } from "./returning-writers.ts";
@@ -27,8 +27,8 @@ export class ProposalPace {
   }
 
   /**
-   * Asked in every turn: whether so many commands go now. `isReplicating`: this member leads, and its rounds
-   * take other members.
+   * Called in every turn: whether this many commands are sent now. `isReplicating`: this member leads, and
+   * its rounds involve other members.
    */
   lets(waiting: number, isAppending: boolean, isReplicating: boolean): boolean {
     const now = isReplicating ? this.#clock.now() : 0;

@@ -1,15 +1,15 @@
 /**
- * This member's proposals from the request to the answer. A proposal is attempted by handing it to the leader
- * of one term, who appends it in that term or never. So an attempt of term t is known to have failed as soon
- * as an entry of a later term is applied here: everything of term t that will ever be committed has been
- * applied before it. Only then, or when the leader says that it did not append, is a proposal attempted
+ * This member's proposals from the request to the response. A proposal is attempted by handing it to the
+ * leader of one term, who appends it in that term or never. So an attempt of term t is known to have failed
+ * as soon as an entry of a later term is applied here: everything of term t that will ever be committed has
+ * been applied before it. Only then, or when the leader says that it did not append, is a proposal attempted
  * again. Nothing is ever written twice.
  *
  *   attempt in term 4 -> leader dies -> entry of term 5 is applied -> attempt again in term 5
  *
  * Where the connection broke and the leader stays, the same attempt is repeated under its number: the leader
- * drops it where it had come. Safety: a refusal of a repeated attempt says nothing about the first time, at
- * which the leader may have been in an earlier life.
+ * drops it if it had already arrived. Safety: the rejection of a repeated attempt says nothing about the
+ * first time, since the leader may have restarted in between.
  */
 
 import { kvError } from "@quorate/mvcc";
@@ -18,7 +18,7 @@ import type { LogCommand } from "../codec/command-codec.ts";
 import { onAbort } from "../kv/abort-listener.ts";
 import { type Proposal, proposalBytes } from "./proposal-codec.ts";
 
-/** Bound: proposals waiting for an answer; more are refused with TOO_MANY_REQUESTS. */
+/** Bound: pending proposals; more are rejected with TOO_MANY_REQUESTS. */
 const PENDING_MAX = 20_000;
 /** Bound: an attempt takes further proposals up to this size. */
 const ATTEMPT_BYTES = 512 * 1024;
@@ -46,7 +46,7 @@ export interface Attempt {
   readonly proposals: readonly Proposal[];
 }
 
-/** All proposals of this member that have no answer yet. */
+/** All pending proposals of this member. */
 export class ProposalQueue {
   readonly #origin: MemberId;
   readonly #pending = new Map<number, PendingProposal>();
@@ -58,10 +58,7 @@ export class ProposalQueue {
   #nextAttempt = 1;
   #closed: Error | undefined;
 
-  /**
-   * `firstCounter` must differ between the lives of a member, so that answers of an earlier one match
-   * nothing.
-   */
+  /** `firstCounter` must differ between restarts, so that entries of an earlier run match no proposal. */
   constructor(origin: MemberId, firstCounter: number) {
     this.#origin = origin;
     this.#nextCounter = firstCounter;
@@ -76,12 +73,12 @@ export class ProposalQueue {
     return this.#pending.size;
   }
 
-  /** Commands that had no answer in their time; not those that were carried out and refused. */
+  /** Commands that timed out; not those that were applied with an error. */
   get failures(): number {
     return this.#failures;
   }
 
-  /** The answer of a command, once it has been applied here. */
+  /** Resolves with a command's result once it has been applied here. */
   add(
     command: Uint8Array,
     decoded: unknown,
@@ -161,7 +158,7 @@ export class ProposalQueue {
 
   /**
    * Passes the attempts of `term` that are in doubt to `send` again, in the order of their numbers, until it
-   * says that one was not sent. False where there are more.
+   * reports that one was not sent. False where there are more.
    */
   repeat(term: number, send: (attempt: Attempt) => boolean): boolean {
     while (this.#doubtful.length > 0) {
@@ -200,10 +197,7 @@ export class ProposalQueue {
     );
   }
 
-  /**
-   * The state jumped over entries up to one of `term`: what became of attempts of that term and before is not
-   * known.
-   */
+  /** A snapshot skipped entries up to one of `term`: the outcome of attempts up to that term is unknown. */
   skippedTo(term: number): void {
     for (const proposal of [...this.#pending.values()]) {
       if (proposal.attempt === 0 || proposal.attemptTerm > term) continue;
@@ -235,7 +229,7 @@ export class ProposalQueue {
     if (proposal) this.#fail(proposal, error);
   }
 
-  /** Fails what is over its time: NO_LEADER where nothing can have been written, TIMEOUT where it can. */
+  /** Fails timed-out proposals: NO_LEADER if nothing can have been written, TIMEOUT otherwise. */
   expire(now: number): void {
     for (const proposal of [...this.#pending.values()]) {
       if (proposal.deadline > now) continue;
@@ -251,7 +245,7 @@ export class ProposalQueue {
     this.#doubtful = [];
   }
 
-  /** Leases end, and are renewed, also while other writes are refused. Bound: twice PENDING_MAX. */
+  /** Leases are revoked and renewed even while other writes are rejected. Bound: twice PENDING_MAX. */
   #hasPriority(command: LogCommand): boolean {
     const { op } = command.op === "as-user" ? command.command : command;
     return (op === "lease-revoke" || op === "lease-checkpoint") && this.#pending.size < 2 * PENDING_MAX;

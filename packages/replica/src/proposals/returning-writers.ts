@@ -1,22 +1,22 @@
 /**
- * Whether a leader waits for the writers that it has just answered. Writers who each send their
- * next command upon an answer fall into groups that take turns: each waits for the others' rounds, and all
- * pay for three rounds where one would do.
+ * Whether a leader waits for the writers that it has just responded to. Writers who each send their next
+ * command upon a response fall into groups that take turns: each waits for the others' rounds, and all pay
+ * for three rounds where one would do.
  *
  *   at once:  [a b c] [d e] [f g h] [a b c] ...        waiting:  [a b c] . [a b c d e f g h] . [a ... h]
  *
- * Bound: it waits for the time of a few rounds, and ever more seldom while that is in vain. A lone writer
- * is all there is to wait for, and a crowd fills its rounds anyway.
+ * Bound: it waits for the time of a few rounds, with backoff while that is useless. A lone writer is all
+ * there is to wait for, and many writers fill the rounds anyway.
  */
 
 /** From so many writers on, a round's own cost hardly counts. */
 const CROWD = 128;
-/** In rounds: the way to a follower's client and back is longer than that to a quorum's disks. */
+/** In rounds: the round trip to a follower's client is longer than that to a quorum's disks. */
 const PATIENCE = 3;
-/** Bound: rounds without waiting, after waits in vain. */
+/** Bound: the backoff, in rounds without waiting, after useless waits. */
 const SKIPPED_ROUNDS_MAX = 64;
 
-/** What one leader has seen of its rounds. */
+/** One leader's statistics of its rounds. */
 export class ReturningWriters {
   /** Commands that are not committed yet, and since when there are any. */
   #underWay = 0;
@@ -28,7 +28,7 @@ export class ReturningWriters {
   #skipped = 0;
   #toSkip = 0;
 
-  /** All is committed, and `waiting` commands have come meanwhile. May be told again and again. */
+  /** Everything is committed, and `waiting` commands have arrived meanwhile. Idempotent. */
   settled(waiting: number, now: number): void {
     if (this.#underWay === 0) return;
     const writers = this.#underWay + waiting;
@@ -38,7 +38,7 @@ export class ReturningWriters {
     this.#expectedUntil = now + (now - this.#begunAt) * PATIENCE;
   }
 
-  /** How much longer so many commands wait for others; 0 where they go. */
+  /** How much longer this many commands wait for others; 0: send them now. */
   waitMs(waiting: number, now: number): number {
     if (waiting >= this.#expected || now >= this.#expectedUntil) return 0;
     this.#early ||= waiting;

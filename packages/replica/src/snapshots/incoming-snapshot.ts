@@ -1,8 +1,8 @@
 /**
- * The receiving end of a snapshot's transfer, over one connection after the other where they break: chunks come in order,
- * each with a checksum, and the sender is told how many have been taken, so that it goes on from there.
+ * The receiving end of a resumable snapshot transfer: chunks arrive in order, each with a checksum, and are
+ * acknowledged once consumed, so that the sender resumes from there on a new connection.
  *
- * Bound: QUEUE_BYTES_MAX of chunks that were not taken yet; the socket is paused beyond.
+ * Bound: QUEUE_BYTES_MAX of unconsumed chunks; beyond that the socket is paused.
  */
 import type { Socket } from "node:net";
 import { crc32 } from "node:zlib";
@@ -13,14 +13,14 @@ import { encodeFrame, FRAME } from "../peers/peer-frame.ts";
 import type { SnapshotHead } from "../peers/peer-transport.ts";
 
 const QUEUE_BYTES_MAX = 4 * 1024 * 1024;
-/** Chunks taken between two words to the sender. */
+/** Chunks consumed between two acknowledgements. */
 const ACK_EVERY = 8;
-/** The sender hears this often that the receiver still works. */
+/** The interval of keep-alives to the sender. */
 const ALIVE_MS = 5000;
-/** How long a cut transfer is kept for its sender to come back, and a finished one for it to hear of it. */
+/** How long an interrupted or finished transfer is kept for its sender to reconnect. */
 export const RESUME_MS = 15_000;
 
-/** What makes a transfer fail. */
+/** The error of a failed transfer. */
 export function snapshotBroken(reason: string): CodedError<"SNAPSHOT_BROKEN"> {
   return new CodedError("SNAPSHOT_BROKEN", `the transfer of a snapshot broke: ${reason}`);
 }
@@ -34,7 +34,7 @@ export class IncomingSnapshot implements AsyncIterable<Uint8Array> {
   #socket: Socket | undefined;
   #queue: Buffer[] = [];
   #queuedBytes = 0;
-  /** Chunks received, and of those the ones that were taken. */
+  /** Chunks received, and chunks consumed. */
   #received = 0;
   #taken = 0;
   #crc = 0;
@@ -46,7 +46,7 @@ export class IncomingSnapshot implements AsyncIterable<Uint8Array> {
   #patience: Timer | undefined;
   #alive: Timer | undefined;
 
-  /** `gone` is called when nobody will ask for it any more. */
+  /** `gone` is called when the transfer can be forgotten. */
   constructor(from: MemberId, head: SnapshotHead, clock: Clock, gone: () => void) {
     this.from = from;
     this.head = head;
@@ -58,7 +58,9 @@ export class IncomingSnapshot implements AsyncIterable<Uint8Array> {
     return this.#outcome !== undefined;
   }
 
-  /** A connection carries the transfer from here on. Chunks that were received and not taken are sent again. */
+  /**
+   * Continues the transfer on a new connection. Chunks that were received but not consumed are sent again.
+   */
   attach(socket: Socket): void {
     this.#socket?.destroy();
     this.#socket = socket;
@@ -104,14 +106,14 @@ export class IncomingSnapshot implements AsyncIterable<Uint8Array> {
     this.#wake?.();
   }
 
-  /** Ends it: who takes the chunks is told. */
+  /** Fails the transfer and notifies the consumer. */
   fail(error: Error): void {
     if (this.#ended) return;
     this.#error ??= error;
     this.#wake?.();
   }
 
-  /** The state is durable, or can't be taken: the sender is told, now or when it comes back. */
+  /** The state is durable, or was rejected: the sender is notified now, or when it reconnects. */
   finish(error: unknown): void {
     this.#outcome =
       error === undefined

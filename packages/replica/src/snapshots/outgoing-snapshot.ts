@@ -1,8 +1,8 @@
 /**
- * The sending end of a snapshot's transfer: head, chunks with a checksum each, and an end with the count and the checksum
- * of all. A connection that breaks is made again, and the transfer goes on where the receiver is.
+ * The sending end of a resumable snapshot transfer: a header, chunks with a checksum each, and a trailer with
+ * the count and the total checksum. After a disconnect it reconnects and resumes at the receiver's position.
  *
- * Bound: WINDOW_BYTES of chunks that the receiver has not taken are kept for that; more are not read.
+ * Bound: WINDOW_BYTES of unacknowledged chunks are kept for that; no more are read.
  */
 import type { Socket } from "node:net";
 import { crc32 } from "node:zlib";
@@ -23,22 +23,22 @@ import type { SnapshotHead } from "../peers/peer-transport.ts";
 import { RESUME_MS, snapshotBroken } from "./incoming-snapshot.ts";
 
 const WINDOW_BYTES = 8 * 1024 * 1024;
-/** Bound: silence of the receiver, which says that it is alive while it works. */
+/** Bound: the idle timeout; the receiver sends keep-alives while it works. */
 const STALL_MS = 30_000;
 const RETRY_MS = 200;
 
-/** Where to, and how. */
+/** The receiver and the connection settings. */
 export interface SnapshotTarget {
   readonly address: PeerAddress;
   readonly tls: PeerTls | undefined;
   readonly network?: HostNetwork;
   readonly hello: Hello;
   readonly clock: Clock;
-  /** Tells this transfer from others of the same member. */
+  /** Distinguishes this transfer from others of the same member. */
   readonly transferId: bigint;
 }
 
-/** The receiver, or the source of the chunks, has said no: another connection would not help. */
+/** A permanent error of the receiver or of the chunk source: reconnecting would not help. */
 class Final extends Error {
   readonly error: Error;
 
@@ -51,7 +51,7 @@ class Final extends Error {
 /** One connection of the transfer. */
 class Connection {
   readonly socket: Socket;
-  /** Chunks that the receiver has; undefined until it has said. */
+  /** Chunks that the receiver has; undefined until it has reported. */
   resume: number | undefined;
   taken = 0;
   isWelcome = false;
@@ -61,7 +61,7 @@ class Connection {
 
   readonly #heard: () => void;
 
-  /** `heard` is called when the receiver says that it gets on. */
+  /** `heard` is called when the receiver reports progress. */
   constructor({ address, tls, network, hello }: SnapshotTarget, heard: () => void) {
     this.#heard = heard;
     this.socket = connectPeer(address, tls, () => this.socket.write(encodeHello(hello)), network);
@@ -84,7 +84,7 @@ class Connection {
     if (!this.socket.write(frame)) await this.until(() => !this.socket.writableNeedDrain);
   }
 
-  /** Resolves when it holds; rejects when the connection is gone. */
+  /** Resolves when the condition holds; rejects when the connection is lost. */
   async until(holds: () => boolean): Promise<void> {
     while (!holds()) {
       if (this.#error) throw this.#error;
@@ -124,7 +124,7 @@ export class OutgoingSnapshot {
   #first = 0;
   #crc = 0;
   #ended = false;
-  /** When the receiver was last heard to get on. */
+  /** When the receiver last reported progress. */
   #progressAt: number;
 
   constructor(target: SnapshotTarget, head: SnapshotHead, chunks: AsyncIterable<Uint8Array>) {

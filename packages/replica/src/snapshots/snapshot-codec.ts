@@ -35,7 +35,7 @@ async function* chunksOf(parts: readonly Pages[], history: FrozenHistory): Async
   yield w.takeCopy();
 }
 
-/** Fills an empty store from chunks; all of it is handed over when this resolves. */
+/** Fills an empty store from chunks; all of it is passed to the store when this resolves. */
 export async function decodeState(chunks: AsyncIterable<Uint8Array>, disk: OrderedStore): Promise<void> {
   for await (const chunk of chunks) {
     const writes: StoreWrite[] = [];

@@ -1,6 +1,5 @@
 /**
- * Snapshots of one replica, out and in: who sends, who receives, and how raft and the state get together over
- * one.
+ * Sends and receives one replica's snapshots, and coordinates their installation between Raft and the state.
  */
 import { kvError, type StateStorage, type StoreOptions } from "@quorate/mvcc";
 import type { MemberId, MemoryRaftLog, Message, Raft, Ready } from "@quorate/raft";
@@ -23,11 +22,11 @@ export interface SnapshotExchangeOptions {
   readonly counts: ReplicaCounts;
   readonly now: () => number;
   readonly storeOptions: StoreOptions;
-  /** Carries out what raft has to say now. */
+  /** Processes Raft's pending Readies. */
   readonly takeReadies: () => void;
-  /** Everyone is to use the state that has arrived. */
+  /** Switches all parts to the received state. */
   readonly replaceState: (arrived: ArrivedSnapshot) => void;
-  /** The state stands at `index`; raft goes on from there. */
+  /** The state is at `index`; Raft continues from there. */
   readonly applied: (index: number) => void;
   /** Runs what may break an invariant. */
   readonly guard: (run: () => void) => void;
@@ -78,15 +77,15 @@ export class SnapshotExchange {
     });
   }
 
-  /** Whether a snapshot is being installed: nothing else of raft's may be carried out meanwhile. */
+  /** Whether a snapshot is being installed: no other Ready may be processed meanwhile. */
   get isInstalling(): boolean {
     return this.#installer.isBusy;
   }
 
   /**
-   * Entries behind this index are needed by a member that gets a snapshot, or fetches what was written while
-   * it got one: without them it would need the next snapshot at once. Undefined where there is no such
-   * member. One that has reached `keptFrom`, behind which entries stay anyway, has caught up.
+   * The index after which entries are needed by a member that receives a snapshot, or catches up after one:
+   * without them it would need the next snapshot at once. Undefined if there is no such member. One that has
+   * reached `keptFrom`, after which entries are retained anyway, has caught up.
    */
   neededFrom(keptFrom: number): number | undefined {
     const { raft, transport } = this.#options;

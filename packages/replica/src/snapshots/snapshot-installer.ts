@@ -1,7 +1,7 @@
 /**
- * Replaces state and log by a snapshot that has arrived, in the order that a crash can't hurt: the state is
- * switched first, then the log starts over. A crash between the two is finished by the next start
- * (`recoverReplica`). While it goes on nothing else of raft's may be carried out.
+ * Replaces state and log with a received snapshot in a crash-safe order: the state is switched first, then
+ * the log is reset. After a crash between the two, the next start completes it (`recoverReplica`). No other
+ * Ready may be processed meanwhile.
  */
 import { CodedError } from "@quorate/base";
 import type { Ready, SnapshotMeta } from "@quorate/raft";
@@ -11,11 +11,11 @@ import type { ArrivedSnapshot } from "./snapshot-receiver.ts";
 /** What the installer changes of the replica. */
 export interface SnapshotInstallerOptions {
   readonly writer: LogWriter;
-  /** The state that stands at `meta`; undefined where it has not arrived. */
+  /** The received state at `meta`; undefined if it has not arrived. */
   readonly take: (meta: SnapshotMeta) => ArrivedSnapshot | undefined;
-  /** The new state is durable: everyone is to use it. */
+  /** The new state is durable: switch all parts to it. */
   readonly replaceState: (arrived: ArrivedSnapshot) => void;
-  /** The log starts over durably, raft may hear of it. */
+  /** The log's reset is durable, and may be reported to Raft. */
   readonly installed: (meta: SnapshotMeta) => void;
   readonly failed: (error: Error) => void;
 }
@@ -35,10 +35,7 @@ export class SnapshotInstaller {
     return this.#busy;
   }
 
-  /**
-   * `step` tells raft; resolves with true once what raft wants is installed, with false where it wants
-   * nothing.
-   */
+  /** `step` passes the message to Raft; resolves with true once installed, with false if Raft ignores it. */
   offer(step: () => void): Promise<boolean> {
     return new Promise((resolve) => {
       this.#decide = resolve;

@@ -1,7 +1,6 @@
 /**
- * Takes the leader's state in: into a staged store beside the one in use, with its key index built, before
- * raft hears of it. So by the time that raft wants it installed, what is left is a rename (a crash before it
- * leaves the old state).
+ * Receives the leader's snapshot into a staged store beside the one in use, and builds its key index, before
+ * Raft sees the message. So the installation is only a rename, and a crash before that leaves the old state.
  */
 import { CodedError, hasCode } from "@quorate/base";
 import {
@@ -25,7 +24,7 @@ export interface ArrivedSnapshot {
   readonly membership: MemberBook;
 }
 
-/** What the receiver asks of raft. */
+/** What the receiver needs of Raft. */
 export interface SnapshotReceiverHandlers {
   /** Index up to which this member needs no snapshot. */
   committedIndex(): number;
@@ -48,7 +47,7 @@ export class SnapshotReceiver {
     this.#handlers = handlers;
   }
 
-  /** The state that stands at `meta`, if it is here; it is the caller's from now on. */
+  /** The received state at `meta`, if any; the caller owns it from now on. */
   take(meta: SnapshotMeta): ArrivedSnapshot | undefined {
     const arrived = this.#arrived;
     if (!arrived || arrived.meta.index !== meta.index || arrived.meta.term !== meta.term) return undefined;
@@ -56,11 +55,11 @@ export class SnapshotReceiver {
     return arrived;
   }
 
-  /** Resolves when the state is installed, or is not needed; rejects where it can't be taken. */
+  /** Resolves when the state is installed, or is not needed; rejects if it can't be accepted. */
   async receive(from: MemberId, head: SnapshotHead, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const { meta } = head;
     if (meta.index <= this.#handlers.committedIndex()) {
-      // Raft tells the leader where this member stands.
+      // Raft reports this member's position to the leader.
       await this.#handlers.offer(head);
       return;
     }
@@ -73,8 +72,8 @@ export class SnapshotReceiver {
       await decodeState(chunks, staged.store);
       this.#arrived = await this.#open(meta, staged);
       const wanted = await this.#handlers.offer(head);
-      // Safety: what was taken is being installed, even where the member stops meanwhile: its file may be the
-      // one that counts already.
+      // Safety: a state that was taken is being installed, even if the member stops meanwhile: its files may
+      // already be the current ones.
       if (this.#arrived === undefined) staged = undefined;
       this.#handlers.note(
         `the snapshot at index ${meta.index} was ${wanted ? "installed" : "not needed any more"}`,
@@ -88,7 +87,7 @@ export class SnapshotReceiver {
 
   async #open(meta: SnapshotMeta, staged: StagedState): Promise<ArrivedSnapshot> {
     const disk = staged.store;
-    // Safety: everything must be durable before raft may say that it is.
+    // Safety: everything must be durable before raft may acknowledge it.
     await disk.write([], { sync: true });
     const membership = MemberBook.read((key) => disk.getSync(key));
     const store = await Store.open(disk, this.#options).catch((error: unknown) => {

@@ -1,14 +1,14 @@
 /**
  * Sends the applied state to followers that need entries which the log no longer has: one transfer a follower
- * at a time, over a connection of its own. What is sent is the state of the moment, which may be newer than
- * the point that raft named; the message says which.
+ * at a time, over a connection of its own. What is sent is the current state, which may be newer than the
+ * point that raft named; the message says which.
  */
 import type { MemberId, Message, SnapshotMeta } from "@quorate/raft";
 import type { PeerTransport } from "../peers/peer-transport.ts";
 import type { AppliedState } from "../state/applier.ts";
 import { encodeState } from "./snapshot-codec.ts";
 
-/** What becomes of the transfers. */
+/** Callbacks for the outcome of transfers. */
 export interface SnapshotSenderHandlers {
   began(to: MemberId): void;
   /** The transfer of the state at `index` ended after `ms`; raft goes on from there, or tries again. */
@@ -21,7 +21,7 @@ export interface SnapshotSenderHandlers {
 export class SnapshotSender {
   readonly #transport: PeerTransport;
   readonly #handlers: SnapshotSenderHandlers;
-  /** Index that each transfer under way stands at. */
+  /** The index of each transfer in progress. */
   readonly #active = new Map<MemberId, number>();
 
   constructor(transport: PeerTransport, handlers: SnapshotSenderHandlers) {
@@ -29,7 +29,7 @@ export class SnapshotSender {
     this.#handlers = handlers;
   }
 
-  /** Entries behind this index are still needed by a transfer under way; undefined where none is. */
+  /** A transfer in progress still needs the entries after this index; undefined if there is none. */
   oldestIndex(): number | undefined {
     let oldest: number | undefined;
     for (const index of this.#active.values()) if (oldest === undefined || index < oldest) oldest = index;

@@ -2,7 +2,7 @@
 import type { OrderedStore, Store } from "@quorate/mvcc";
 import type { MemberBook } from "../members/member-book.ts";
 
-/** What is applied to; replaced as a whole by a snapshot. */
+/** The state that entries are applied to; a snapshot replaces it as a whole. */
 export interface AppliedState {
   readonly store: Store;
   readonly membership: MemberBook;

@@ -1,8 +1,8 @@
 /**
- * Applies committed entries in order: to the store, to the membership, and to those who wait for an answer. A
- * slice is a few milliseconds long, so that heartbeats are never behind it; a large command takes as many as
- * it needs. A slice ends by handing the store's batch to the `StateWriter`, and only then are its requests
- * answered: watchers have their changes by then.
+ * The apply loop: applies committed entries in order to the store and the membership, and resolves their
+ * proposals. A slice lasts a few milliseconds, so that it never delays heartbeats; a large command takes
+ * several. A slice ends by passing the store's batch to the `StateWriter`, and only then are its responses
+ * sent: watchers have their events by then.
  */
 
 import type { ApplyResult, Command } from "@quorate/mvcc";
@@ -18,10 +18,10 @@ export type { AppliedState };
 
 /** Bound: how long a slice may take. */
 const SLICE_MS = 8;
-/** Bound: how long answers wait for watchers that catch up with the history. */
+/** Bound: how long responses wait for watchers that catch up with the history. */
 const CATCH_UP_MS = 20;
 
-/** What applying an entry means outside the state. */
+/** The side effects of applying an entry. */
 export interface ApplierHandlers {
   /** A configuration change is to be applied to raft and to the membership. */
   conf(entry: Entry, state: AppliedState): void;
@@ -45,17 +45,17 @@ interface Answer {
 /** A command that takes more than one step. */
 interface Unfinished {
   readonly command: Command;
-  /** Of its proposal, where that is this member's. */
+  /** Its proposal's counter, if this member proposed it. */
   readonly counter: number | undefined;
   readonly begunAt: number;
 }
 
-/** Whose entries these are, and what is measured. */
+/** The member's identity, and metrics callbacks. */
 export interface ApplierOptions {
   readonly self: MemberId;
   readonly proposals: ProposalQueue;
   readonly now: () => number;
-  /** The ordered store has taken a batch, after so long. */
+  /** Reports how long the ordered store took to write a batch. */
   readonly written: (ms: number) => void;
 }
 
@@ -74,9 +74,9 @@ export class Applier {
   #writer: StateWriter;
   #unfinished: Unfinished | undefined;
   #stopped = false;
-  /** When the last command was done: one look at the clock ends it and begins the next. */
+  /** When the last command finished: one clock reading ends it and begins the next. */
   #doneAt = 0;
-  /** When raft last said that entries are committed. */
+  /** When Raft last reported committed entries. */
   committedAt = 0;
 
   constructor(state: AppliedState, options: ApplierOptions, handlers: ApplierHandlers) {
@@ -103,7 +103,7 @@ export class Applier {
     return !this.#stopped && (this.#canApply || this.#writer.hasWork);
   }
 
-  /** What hands the state to the ordered store; replaced with it. */
+  /** Writes the state to the ordered store; replaced along with it. */
   get writer(): StateWriter {
     return this.#writer;
   }
@@ -165,7 +165,7 @@ export class Applier {
     this.#handlers.failed(error);
   }
 
-  /** A command that is half done is dropped with its store, which has shown and written none of it. */
+  /** A partly applied command is dropped with its store, which has neither exposed nor written any of it. */
   #close(): void {
     this.#unfinished = undefined;
     this.#state.store.reads.close();
@@ -182,7 +182,7 @@ export class Applier {
   #applySlice(answers: Answer[]): void {
     this.#doneAt = this.#now();
     const end = this.#doneAt + SLICE_MS;
-    // A long command ends its slice, so that a row of them keeps nothing from being written.
+    // A long command ends its slice, so that a series of them does not starve the writes.
     if (this.#unfinished) {
       this.#resume(this.#unfinished, end, answers);
       return;
@@ -192,7 +192,7 @@ export class Applier {
       if (entry.term > this.#lastTerm) {
         this.#lastTerm = entry.term;
         this.#proposals.termApplied(entry.term);
-        // What was lost with the last leader waits to be proposed again.
+        // Proposals that were lost with the last leader wait to be retried.
         this.#handlers.wake();
       }
       if (entry.index > this.#state.store.appliedIndex) this.#apply(entry, answers);

@@ -6,7 +6,7 @@ import { DurationHistogram, type DurationSummary } from "../upkeep/duration-hist
 const BUCKETS_MS = Array.from({ length: 20 }, (_, i) => 0.1 * 2 ** i);
 const SLOW_MS = 100;
 
-/** The times as others are told of them. */
+/** A copy of the timings for the metrics. */
 export interface ApplyCounts {
   readonly slow: number;
   readonly kinds: readonly { readonly op: string; readonly ok: boolean; readonly times: DurationSummary }[];

@@ -1,23 +1,23 @@
 /**
- * Hands what the store has gathered to the ordered store, each batch with its applied index. The records of a
- * large delete go into one batch over many turns; all that is applied meanwhile is held back and ends that
- * batch, so that the disk always has the state of one index.
+ * Writes the store's batches to the ordered store, each with its applied index. The records of a large delete
+ * go into one batch over many turns; everything applied meanwhile is held back and appended to that batch, so
+ * that the disk always holds the state of one index.
  */
 import { type OpenBatch, openBatch, type StoreWrite } from "@quorate/mvcc";
 import type { AppliedState } from "./applied-state.ts";
 
-/** Bound: bytes that are applied and that the ordered store has not taken yet; applying waits beyond it. */
+/** Bound: bytes that are applied but not yet written; beyond it the apply loop waits. */
 const UNWRITTEN_BYTES_MAX = 32 * 1024 * 1024;
 /**
- * Batches gather in the ordered store up to this size, or until the next tick: a write costs two threads a
- * turn, however small it is, and the log has what a crash loses of them.
+ * Batches accumulate in the ordered store up to this size, or until the next tick: a write costs two threads
+ * a turn, however small it is, and the log has what a crash loses of them.
  */
 const STAGED_BYTES_MAX = 128 * 1024;
 
-/** What the writer tells of. */
+/** The writer's callbacks. */
 export interface StateWriterOptions {
   readonly now: () => number;
-  /** The ordered store has taken a batch, after so long. */
+  /** Reports how long the ordered store took to write a batch. */
   readonly written: (ms: number) => void;
   /** There is room again, or more to write. */
   readonly wake: () => void;
@@ -60,7 +60,7 @@ export class StateWriter {
     this.#heldBytes += bytes;
   }
 
-  /** Hands over what has gathered, with the membership if it changed; of a large batch the next piece. */
+  /** Writes the pending batch, with the membership if it changed; of a large batch, the next piece. */
   write(): void {
     const { store, disk } = this.#state;
     if (store.isAheadOfDisk) {
@@ -76,7 +76,7 @@ export class StateWriter {
     if (this.#waiting.length > 0) for (const run of this.#waiting.splice(0)) run();
   }
 
-  /** Has the ordered store write the batches that have gathered in it. */
+  /** Flushes the batches that are staged in the ordered store. */
   writeStaged(): void {
     const bytes = this.#stagedBytes;
     if (bytes === 0) return;

@@ -1,9 +1,9 @@
 /**
- * Compacts by itself, as etcd's `--auto-compaction-mode` does: `periodic` keeps the revisions of a span of time,
- * `revision` a number of them. Every member notes what it needs, the one that leads compacts.
+ * Auto-compaction, as etcd's `--auto-compaction-mode`: `periodic` retains the revisions of a time window,
+ * `revision` a number of them. Every member samples revisions; the leader compacts.
  */
 
-/** What is kept: milliseconds of history, or so many revisions. */
+/** The retention: milliseconds of history, or a number of revisions. */
 export interface AutoCompaction {
   readonly mode: "periodic" | "revision";
   readonly retention: number;
@@ -19,20 +19,20 @@ export interface AutoCompactorOptions {
 }
 
 const HOUR_MS = 3_600_000;
-/** How often `revision` looks. */
+/** The check interval of `revision` mode. */
 const REVISION_INTERVAL_MS = 300_000;
-/** How many looks a span of time has. */
+/** Samples per retention window. */
 const LOOKS = 10;
 
-/** The plan of one member. */
+/** One member's compaction schedule. */
 export class AutoCompactor {
   readonly #options: AutoCompactorOptions;
   readonly #lookMs: number;
-  /** Revisions at the last looks, oldest first; as many as the retention has looks. */
+  /** The sampled revisions of one retention window, oldest first. */
   readonly #revisions: number[] = [];
   #nextLook: number;
   #lastCompaction: number;
-  /** What must pass until the next compaction. */
+  /** The time until the next compaction. */
   #waitMs: number;
   #compacted = 0;
 
@@ -71,7 +71,7 @@ export class AutoCompactor {
   #compact(revision: number, now: number): void {
     const { compact, note } = this.#options;
     const done = (): void => {
-      // The whole span had to pass once; from then on every hour is enough.
+      // The whole window had to pass once; from then on every hour is enough.
       this.#waitMs = Math.min(this.#waitMs, HOUR_MS);
       this.#lastCompaction = now;
       this.#compacted = revision;

@@ -1,7 +1,4 @@
-/**
- * What a replica does between requests, a little at a time: compaction, watches that catch up, progress
- * notices.
- */
+/** A replica's incremental background work: compaction, syncing unsynced watchers, progress notifications. */
 import type { Clock } from "@quorate/base";
 import type { Applier } from "../state/applier.ts";
 import { CompactionTimes } from "./compaction-times.ts";
@@ -10,7 +7,7 @@ import { CompactionTimes } from "./compaction-times.ts";
 const COMPACTION_KEYS = 32;
 /** Bound: how long a slice of it may take. */
 const COMPACTION_MS = 2;
-/** Bound: steps after which it waits until the ordered store has taken their deletions. */
+/** Bound: steps after which it waits until the ordered store has written their deletions. */
 const UNWRITTEN_STEPS_MAX = 64;
 /** About as often as etcd does. */
 const PROGRESS_NOTIFY_MS = 600_000;
@@ -26,7 +23,7 @@ export class BackgroundWork {
   #notifyAt: number;
   #compactionWaiters: (() => void)[] = [];
 
-  /** `notifyMs`: time between two notices; about etcd's where absent. */
+  /** `notifyMs`: the interval of progress notifications; default: about etcd's. */
   constructor(applier: Applier, clock: Clock, wake: () => void, notifyMs: number = PROGRESS_NOTIFY_MS) {
     this.#applier = applier;
     this.#notifyMs = notifyMs;
@@ -50,7 +47,7 @@ export class BackgroundWork {
     if (!store.isCompacting) this.close();
   }
 
-  /** Writes what was applied, and tells watches that asked for it, from time to time, how far they are. */
+  /** Flushes what was applied, and sends periodic progress notifications to watches that request them. */
   tick(now: number): void {
     this.#applier.writer.writeStaged();
     if (now < this.#notifyAt) return;
@@ -64,7 +61,7 @@ export class BackgroundWork {
     await new Promise<void>((resolve) => this.#compactionWaiters.push(resolve));
   }
 
-  /** Lets everyone go who waits. */
+  /** Releases all waiters. */
   close(): void {
     if (this.#compactionWaiters.length === 0) return;
     for (const resolve of this.#compactionWaiters.splice(0)) resolve();

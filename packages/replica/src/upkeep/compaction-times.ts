@@ -2,7 +2,7 @@
 import type { Clock } from "@quorate/base";
 import { DurationHistogram, type DurationSummary } from "./duration-histogram.ts";
 
-/** The times as others are told of them. */
+/** A copy of the timings for the metrics. */
 export interface CompactionCounts {
   readonly slices: DurationSummary;
   readonly whole: DurationSummary;
@@ -22,7 +22,7 @@ export class CompactionTimes {
     this.#clock = clock;
   }
 
-  /** Runs a slice, which says whether work is left. */
+  /** Runs and times a slice, which returns whether work is left. */
   measure(slice: () => boolean): void {
     const start = this.#clock.now();
     this.#begunAt ??= start;

@@ -1,7 +1,7 @@
 /**
- * Compares what the members hold: the hash of everything readable at one revision, which every member computes of its own
- * state. A member that differs from the majority is named in a CORRUPT alarm, under which nothing is written any more
- * until an operator has replaced it.
+ * The corruption check: compares the members' hashes of everything readable at one revision (HashKV). A
+ * member that differs from the majority gets a CORRUPT alarm, which blocks all writes until an operator has
+ * replaced it.
  */
 import type { KvHash } from "@quorate/mvcc";
 import type { MemberId } from "@quorate/raft";
@@ -27,8 +27,8 @@ export interface CorruptionCheckOptions {
 }
 
 /**
- * Those whose hash is not the majority's, among the hashes that can be compared: of the same revision and compaction.
- * Where there is no majority, those that differ from `self`.
+ * The members whose hash differs from the majority's, among those with the same revision and compact
+ * revision. Without a majority, those that differ from `self`.
  */
 export function oddOnes(hashes: readonly MemberHash[], self: MemberId): readonly MemberId[] {
   const own = hashes.find(({ id }) => id === self)?.hash;

@@ -1,4 +1,4 @@
-/** What a member counts beside what its parts know, for its metrics. */
+/** A member's metrics counters, beyond those of its parts. */
 
 import type { MemberId } from "@quorate/raft";
 import type { LeaseCounts } from "../leader/lease-keeper.ts";
@@ -16,11 +16,11 @@ export interface SnapshotCounts {
   readonly durations: DurationSummary;
 }
 
-/** The counts as others are told of them. */
+/** A copy of the counters for the metrics. */
 export interface ReplicaCountsView {
   readonly failedProposals: number;
   readonly failedReads: number;
-  /** Whether this member takes a snapshot into use at the moment. */
+  /** Whether this member is installing a snapshot. */
   readonly isInstalling: boolean;
   /** Bytes that were written to the log. */
   readonly logWrittenBytes: number;
@@ -33,7 +33,7 @@ export interface ReplicaCountsView {
   readonly leases: LeaseCounts;
   readonly applies: ApplyCounts;
   readonly compactions: CompactionCounts;
-  /** Batches that the applied state has taken. */
+  /** Batches written to the applied state. */
   readonly stateWrite: DurationSummary;
   readonly snapshotsSent: readonly SnapshotCounts[];
   readonly snapshotsReceived: readonly SnapshotCounts[];

@@ -1,18 +1,18 @@
 /**
- * Watches the free space of the disk, so that growth is refused while there still is room for deletes, for the log and
- * for going on. Short once less than the reserve is free, and not any more when a little on top of it is. What was
- * written since the last look counts as taken, several times over, until the next look says what is true: the state is
- * written behind the log, to a log of its own and then to its place.
+ * Monitors free disk space, so that growth is rejected while there is still room for deletes and for the log.
+ * Space is short once less than the reserve is free, until a little more than the reserve is free again.
+ * Bytes logged since the last check count several times over until the next one: the state is written after
+ * the WAL, first to its own log and then to its tables.
  */
 
-/** Bytes of the file system that the data directory lies on. */
+/** The size and free bytes of the data directory's file system. */
 export interface DiskSpace {
   readonly freeBytes: number;
   readonly totalBytes: number;
 }
 
 const MiB = 1024 * 1024;
-/** Looking costs a system call; where it matters it is worth one with every tick. */
+/** A check costs a system call; near the limit it runs on every tick. */
 const LOOK_MS = 1000;
 /** The reserve: so much, but no more than this share of the disk, */
 const RESERVE_BYTES = 256 * MiB;
@@ -20,14 +20,14 @@ const RESERVE_SHARE = 0.05;
 /** and no less than what the log and the state may still take (log-trimmer.ts), or half of a tiny disk. */
 const NEEDED_BYTES = 64 * MiB;
 const NEEDED_SHARE = 0.5;
-/** The log keeps the segment it writes to, so that little comes back of a tiny disk. */
+/** The log keeps its active segment, so little space is freed on a tiny disk. */
 const RELIEF = 1.05;
 /** Bytes on the disk for a byte in the log. */
 const WRITE_TIMES = 3;
-/** Below so many reserves it is looked with every tick. */
+/** Below this many reserves the disk is checked on every tick. */
 const NEAR_TIMES = 4;
 
-/** One member's look at its disk. */
+/** One member's disk space monitor. */
 export class SpaceGuard {
   readonly #look: () => Promise<DiskSpace>;
   #nextLook = 0;
@@ -45,7 +45,7 @@ export class SpaceGuard {
     return this.#isShort || this.#mayBeShort;
   }
 
-  /** Looks where that is due; called with every tick, with all bytes that the log has taken since the start. */
+  /** Checks the disk if due; called on every tick, with the total bytes written to the log. */
   tick(now: number, writtenBytes: number): void {
     const known = this.#known;
     const since = known ? (writtenBytes - known.writtenBytes) * WRITE_TIMES : 0;
@@ -64,7 +64,7 @@ export class SpaceGuard {
         this.#judge(space);
       },
       () => {
-        // A file system that does not say is not guarded.
+        // A file system that reports no size is not guarded.
         this.#underWay = false;
         this.#known = undefined;
       },

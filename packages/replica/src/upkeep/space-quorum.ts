@@ -1,18 +1,19 @@
 /**
  * The leader's view of the members' disks. A member whose disk is nearly full raises the NOSPACE alarm only
- * where the cluster can't do without it: while the connected voters that have room are a quorum, writes go
- * on. The leader also ends the alarm of a member that is stopped or removed, which can't do so itself.
+ * where the cluster can't do without it: while the connected voters that have room are a quorum, writes
+ * continue. The leader also clears the alarm of a member that is stopped or removed, which can't do so
+ * itself.
  *
- * Safety: this only decides which alarm commands are proposed. The state machine applies them as ever, so
- * members of any release, and any replay of a log, refuse the same writes.
+ * Safety: this only decides which alarm commands are proposed. The state machine applies them unchanged, so
+ * members of any release, and any replay of a log, reject the same writes.
  */
 import { type MemberId, quorumIndex } from "@quorate/raft";
 import type { LogCommand } from "../codec/command-codec.ts";
 import type { AppliedState } from "../state/applier.ts";
 
-/** A member counts as short of space for so long after it has said so; it repeats that meanwhile. */
+/** A member counts as short of space for this long after its last report, which it keeps repeating. */
 const REPORT_LASTS_MS = 3000;
-/** A member that is not connected for so long is taken for stopped. */
+/** A member that is disconnected for this long counts as stopped. */
 const STOPPED_MS = 3000;
 
 /** What the view needs of the replica. */
@@ -30,11 +31,11 @@ export interface SpaceVerdict {
   readonly hasQuorumWithRoom: boolean;
 }
 
-/** Of one member, while it leads. */
+/** One member's view while it leads. */
 export class SpaceQuorum {
   readonly #options: SpaceQuorumOptions;
   readonly #shortUntil = new Map<MemberId, number>();
-  /** Of members whose alarm stands. */
+  /** Tracked for members with an active alarm. */
   #absentSince = new Map<MemberId, number>();
   #isEnding = false;
 
@@ -42,7 +43,7 @@ export class SpaceQuorum {
     this.#options = options;
   }
 
-  /** A member says that its disk is nearly full. */
+  /** A member reports that its disk is nearly full. */
   reportShort(member: MemberId): SpaceVerdict {
     const { now, state } = this.#options;
     for (const [other, until] of this.#shortUntil) if (until <= now()) this.#shortUntil.delete(other);
@@ -51,13 +52,13 @@ export class SpaceQuorum {
     return { hasQuorumWithRoom: quorumIndex(state().membership.conf, hasRoom) >= 1 };
   }
 
-  /** Ends the alarms of members that are gone; called with every tick. */
+  /** Clears the alarms of members that are gone; called with every tick. */
   tick(isLeading: boolean): void {
     const { store, membership } = this.#options.state();
     if (store.alarms.size === 0 && this.#absentSince.size === 0) return;
     const before = this.#absentSince;
     this.#absentSince = new Map();
-    // Compat: as in etcd, an alarm for the quota stands whatever becomes of the member that raised it.
+    // Compat: as in etcd, a quota alarm stays active whatever becomes of the member that raised it.
     if (!isLeading || store.isNearQuota) return;
     const now = this.#options.now();
     for (const alarm of store.alarms) {

@@ -1,6 +1,6 @@
 /**
- * Where the disk is nearly full, compacted history is given back to it at once: the ordered store does so
- * by itself only with the writes that follow, which are then refused.
+ * Reclaims the space of compacted history at once if the disk is nearly full. Otherwise the ordered store
+ * reclaims it only during later writes, which would be rejected.
  */
 import type { AppliedState } from "../state/applier.ts";
 
@@ -11,7 +11,7 @@ export interface SpaceReclaimerOptions {
   readonly note: (line: string) => void;
 }
 
-/** Once a compaction, one at a time. */
+/** Once per compaction, one at a time. */
 export class SpaceReclaimer {
   readonly #options: SpaceReclaimerOptions;
   #underWay = false;

@@ -1,6 +1,6 @@
 /**
- * Tells the leader, again and again, that this member's disk is nearly full, and learns from it whether
- * that must stop the growth of the whole cluster (`space-quorum.ts`).
+ * Periodically reports to the leader that this member's disk is nearly full, and learns from it whether that
+ * must stop the growth of the whole cluster (`space-quorum.ts`).
  */
 import type { LeaderCall } from "../leader/leader-calls.ts";
 import type { SpaceVerdict } from "./space-quorum.ts";
@@ -27,7 +27,7 @@ export class SpaceReport {
     this.#options = options;
   }
 
-  /** Whether this member's disk calls for the alarm; undefined until the leader has said. */
+  /** Whether this member's disk calls for the alarm; undefined until the leader has responded. */
   get needsAlarm(): boolean | undefined {
     return this.#needsAlarm;
   }

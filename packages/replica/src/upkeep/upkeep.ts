@@ -1,6 +1,6 @@
 /**
- * What a member does by itself from time to time: tells the cluster of itself, asks to be promoted,
- * compacts, watches its disk, compares the members.
+ * A member's periodic maintenance: publishing its attributes, learner promotion, auto-compaction, disk space
+ * monitoring and the corruption check.
  */
 import type { KvHash, Store } from "@quorate/mvcc";
 import type { MemberId } from "@quorate/raft";
@@ -23,10 +23,10 @@ export interface UpkeepOptions {
   readonly options: ReplicaOptions;
   readonly state: () => AppliedState;
   readonly propose: (command: LogCommand) => Promise<unknown>;
-  /** Asks the leader, or `target` where that is given. */
+  /** Calls the leader, or `target` if given. */
   readonly ask: (call: LeaderCall, target?: MemberId) => Promise<unknown>;
   readonly note: (line: string) => void;
-  /** Bytes of entries that the log has taken since the start. */
+  /** Total bytes of entries written to the log. */
   readonly writtenBytes: () => number;
   readonly now: number;
 }
@@ -112,7 +112,7 @@ export class Upkeep {
     this.#corruption.tick(now, isLeading);
   }
 
-  /** The hash of this member's data at a revision, 0: the newest; between slices others get their turn. */
+  /** The hash of this member's data at a revision, 0: the newest; yields between slices. */
   hash(revision: number): Promise<KvHash> {
     const { options, state } = this.#options;
     return hashInTurns(state().store, revision, options.scheduler);
