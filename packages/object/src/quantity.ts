@@ -206,7 +206,10 @@ function interpretSuffix(suffix: string): { base: 2 | 10; exponent: number; form
   return { base: 10, exponent, format: "DecimalExponent" };
 }
 
-/** The canonical form that kube-apiserver would store: `1000m` becomes `1`. */
+/** The canonical form that kube-apiserver would store: `1000m` becomes `1`. Throws QuantityError. */
 export function canonicalQuantity(input: string | number): string {
-  return Quantity.parse(input).toString();
+  const text = Quantity.parse(input).toString();
+  // Safety: the canonical form can be beyond the bounds, and an object that held it could never be patched.
+  if (text.length > LENGTH_MAX || text.includes("e")) Quantity.parse(text);
+  return text;
 }

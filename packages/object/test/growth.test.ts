@@ -156,6 +156,10 @@ test("a 422 lists a bounded number of errors and characters, and says that there
 });
 
 test("a quantity may have thousands of digits, and no more", (t) => {
-  t.is(canonicalQuantity(`1${"0".repeat(3001)}e0`), "10e3000");
+  t.is(canonicalQuantity(`${"7".repeat(3000)}000`), `${"7".repeat(3000)}k`);
+  for (const grows of [`1${"0".repeat(3001)}e0`, "1000e1000", `${"7".repeat(4094)}.5`]) {
+    t.notThrows(() => Quantity.parse(grows));
+    t.throws(() => canonicalQuantity(grows), { code: "BadQuantity" });
+  }
   t.throws(() => Quantity.parse("1".repeat(5000)), { message: /may not be longer than 4096/ });
 });
