@@ -19,12 +19,9 @@ export async function decodeBody(response: HttpAnswer, bytesMax: number): Promis
       body = await promisify((await import("node:zlib")).gunzip)(body, { maxOutputLength: bytesMax });
     }
     if (body.length > 0 && YAML.test(response.headers.get("content-type") ?? "")) {
-      const { yaml12Scalar, yamlValues } = await import("@quorate/codec/yaml");
+      const { yamlValues } = await import("@quorate/codec/yaml");
       // Bound: aliases could make a small text a large value.
-      const [value = null, ...more] = yamlValues(body.toString("utf8"), {
-        scalar: yaml12Scalar,
-        aliasedMax: 0,
-      });
+      const [value = null, ...more] = yamlValues(body.toString("utf8"), { aliasedMax: 0 });
       if (more.length > 0) throw new Error("expected a single document in the stream, but found more");
       body = Buffer.from(JSON.stringify(value));
     }

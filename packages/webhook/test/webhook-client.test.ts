@@ -125,7 +125,7 @@ test("responses are accepted and refused as Go's client does", async (t) => {
     [`${head}content-length: 2\r\ncontent-length: 2\r\n\r\n{}`, "{}"],
     [`${chunked}0000000000000002\r\n{}\r\n0\r\n\r\n`, "{}"],
     [zipped('{"a":1}'), '{"a":1}'],
-    ["HTTP/1.1 200 OK\r\ncontent-type: application/yaml\r\ncontent-length: 5\r\n\r\na: 1\n", '{"a":1}'],
+    ["HTTP/1.1 200 OK\r\ncontent-type: application/yaml\r\ncontent-length: 6\r\n\r\na: on\n", '{"a":true}'],
     [`${head}content-length: 2\r\ncontent-length: 3\r\n\r\n{} `, /multiple Content-Length/],
     [`${chunked}2\r\n{}xx0\r\n\r\n`, /malformed chunked encoding/],
     [`${head}transfer-encoding: gzip, chunked\r\n\r\n0\r\n\r\n`, /unsupported transfer encoding/],
