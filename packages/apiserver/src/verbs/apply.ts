@@ -1,10 +1,12 @@
 /** Server-side apply: a PATCH with its manager's desired fields, which creates the object if it is absent. */
 import { badRequest, bindNamespace, conflict, type JsonObject, type KubernetesObject } from "@quorate/object";
 import type { DecodeError } from "@quorate/schema";
+import type { Api } from "../api.ts";
 import { readConfiguration, requireConfigurationOf } from "../body/apply-body.ts";
 import { check, toStorage, withDefaults } from "../body/decode-object.ts";
 import { requireName } from "../body/object-identity.ts";
 import { readBody } from "../body/read-body.ts";
+import { allowForStored } from "../body/stored-allowance.ts";
 import { parseWriteOptions } from "../request/write-options.ts";
 import type { ResourceRequest } from "../resource-request.ts";
 import { OBJECT_OFFER } from "../response/media-type.ts";
@@ -18,7 +20,8 @@ export async function applyObject(request: ResourceRequest): Promise<void> {
   const media = api.representation.negotiate(exchange, OBJECT_OFFER, codec);
   const bytes = await readBody(exchange, api.limits.bodyBytesMax);
   const options = parseWriteOptions(request.query, "PatchOptions", true);
-  const config = await readConfiguration(api, exchange, bytes, options.fieldValidation);
+  const read = (limited: Api) => readConfiguration(limited, exchange, bytes, options.fieldValidation);
+  const config = await read(api).catch((error: unknown) => allowForStored(request, error).then(read));
   requireConfigurationOf(kind, config);
   const write: WriteKind = { operation: "UPDATE", dryRun: options.dryRun, options: options.given };
   const context = writeContext(request, write);

@@ -3,6 +3,7 @@ import type { KubernetesObject } from "@quorate/object";
 import { bodyEncoding } from "../body/body-format.ts";
 import { type AcceptedKind, decodeObject, prepareBody } from "../body/decode-object.ts";
 import { readBody } from "../body/read-body.ts";
+import { allowForStored } from "../body/stored-allowance.ts";
 import { type OptionsKind, parseWriteOptions, type WriteOptions } from "../request/write-options.ts";
 import type { ResourceRequest } from "../resource-request.ts";
 
@@ -25,8 +26,13 @@ export async function readSent(
   const bytes = await readBody(exchange, api.limits.bodyBytesMax);
   const options = parseWriteOptions(request.query, optionsKind);
   const body = await prepareBody(bytes, encoding);
-  const again = () => decodeObject(api, exchange, body, kind, options.fieldValidation);
-  const object = await again();
+  let limited = api;
+  const again = () => decodeObject(limited, exchange, body, kind, options.fieldValidation);
+  const object = await again().catch(async (error: unknown) => {
+    if (optionsKind !== "UpdateOptions") throw error;
+    limited = await allowForStored(request, error);
+    return again();
+  });
   if (exchange.pacer.isLarge) await exchange.pacer.pause();
   exchange.audit?.sent(object);
   return { object, options, again };
