@@ -1,54 +1,21 @@
-/** How the members of a kubeconfig are: asked over their front doors, so that it works from anywhere. */
-import { readFile } from "node:fs/promises";
-import { request } from "node:https";
+/** The status of a kubeconfig's members, from their API servers, so that it works remotely. */
 import { CodedError, messageOf } from "@quorate/base";
-import { yamlValues } from "@quorate/codec/yaml";
+import { ApiClient, type ApiEndpoint } from "@quorate/client/api-client";
+import { readKubeconfig, readKubeconfigMembers } from "@quorate/client/kubeconfig";
 
 const TIMEOUT_MS = 3_000;
 
-/** What one member says of itself. */
+/** The status of one member. */
 export interface MemberState {
   readonly name: string;
   readonly endpoint: string;
   readonly isReady: boolean;
   readonly isLeader: boolean;
-  /** The store's revision there; absent where it does not answer. */
+  /** Its applied Raft index; absent if it is unreachable. */
   readonly appliedIndex?: number;
   readonly dbSizeBytes?: number;
-  /** Why it does not answer, or is not ready. */
+  /** Why it is unreachable or not ready. */
   readonly problem?: string;
-}
-
-interface Kubeconfig {
-  readonly clusters?: readonly {
-    readonly name: string;
-    readonly cluster: { readonly server: string; readonly "certificate-authority-data": string };
-  }[];
-  readonly users?: readonly {
-    readonly user: { readonly "client-certificate-data": string; readonly "client-key-data": string };
-  }[];
-}
-
-interface Credentials {
-  readonly ca: Buffer;
-  readonly cert: Buffer;
-  readonly key: Buffer;
-}
-
-function get(url: string, credentials: Credentials): Promise<{ status: number; body: string }> {
-  return new Promise((resolve, reject) => {
-    const sent = request(url, { ...credentials, agent: false, timeout: TIMEOUT_MS }, (response) => {
-      const chunks: Buffer[] = [];
-      response.on("data", (chunk: Buffer) => chunks.push(chunk));
-      response.on("error", reject);
-      response.on("end", () =>
-        resolve({ status: response.statusCode ?? 0, body: Buffer.concat(chunks).toString() }),
-      );
-    });
-    sent.on("timeout", () => sent.destroy(new Error(`no answer within ${TIMEOUT_MS / 1000} s`)));
-    sent.on("error", reject);
-    sent.end();
-  });
 }
 
 function metric(body: string, name: string): number | undefined {
@@ -56,52 +23,47 @@ function metric(body: string, name: string): number | undefined {
   return value === undefined ? undefined : Number(value);
 }
 
-async function readState(name: string, endpoint: string, credentials: Credentials): Promise<MemberState> {
+async function readState(name: string, server: ApiEndpoint): Promise<MemberState> {
+  const endpoint = server.url;
+  const client = new ApiClient(server, { headers: {}, timeoutMs: TIMEOUT_MS, backoffMs: [] });
   try {
     const [ready, metrics] = await Promise.all([
-      get(`${endpoint}/readyz?verbose`, credentials),
-      get(`${endpoint}/metrics`, credentials),
+      client.request({ path: "/readyz?verbose" }),
+      client.request({ path: "/metrics" }),
     ]);
     const isReady = ready.status === 200;
-    const failing = ready.body.split("\n").find((line) => line.startsWith("[-]"));
-    const appliedIndex = metric(metrics.body, "etcd_server_proposals_applied_total");
-    const dbSizeBytes = metric(metrics.body, "etcd_mvcc_db_total_size_in_bytes");
+    const failing = ready.text.split("\n").find((line) => line.startsWith("[-]"));
+    const appliedIndex = metric(metrics.text, "etcd_server_proposals_applied_total");
+    const dbSizeBytes = metric(metrics.text, "etcd_mvcc_db_total_size_in_bytes");
     return {
       name,
       endpoint,
       isReady,
-      isLeader: metric(metrics.body, "etcd_server_is_leader") === 1,
+      isLeader: metric(metrics.text, "etcd_server_is_leader") === 1,
       appliedIndex,
       dbSizeBytes,
-      problem: isReady ? undefined : (failing ?? `/readyz answers ${ready.status}`),
+      problem: isReady ? undefined : (failing ?? `/readyz returns ${ready.status}`),
     };
   } catch (error) {
-    return { name, endpoint, isReady: false, isLeader: false, problem: messageOf(error) };
+    return { name, endpoint, isReady: false, isLeader: false, problem: messageOf((error as Error).cause) };
+  } finally {
+    client.close();
   }
 }
 
-/** Asks every member of the kubeconfig. Throws KUBECONFIG_UNREADABLE where that can't be used. */
+/** Queries every member of the kubeconfig. Throws KUBECONFIG_UNREADABLE if that is unusable. */
 export async function readMemberStates(file: string): Promise<readonly MemberState[]> {
-  let config: Kubeconfig;
-  try {
-    config = yamlValues(await readFile(file, "utf8"))[0] as Kubeconfig;
-  } catch (error) {
-    const message = `${file} can't be read: ${messageOf(error)}: start a cluster first, or give --kubeconfig`;
+  const unreadable = (error: unknown): never => {
+    const message = `${messageOf(error).replace(/^--kubeconfig /, "")}: start a cluster first, or give --kubeconfig`;
     throw new CodedError("KUBECONFIG_UNREADABLE", message);
-  }
-  const clusters = config.clusters?.filter(({ name }) => name.startsWith("quorate-")) ?? [];
-  const user = config.users?.[0]?.user;
-  if (clusters.length === 0 || !user) {
+  };
+  const members = await readKubeconfigMembers(file).catch(unreadable);
+  if (members.length === 0) {
     throw new CodedError("KUBECONFIG_UNREADABLE", `${file} was not written by quorate: give its kubeconfig`);
   }
-  const bytes = (base64: string) => Buffer.from(base64, "base64");
   return Promise.all(
-    clusters.map(({ name, cluster }) =>
-      readState(name.replace(/^quorate-/, ""), cluster.server, {
-        ca: bytes(cluster["certificate-authority-data"]),
-        cert: bytes(user["client-certificate-data"]),
-        key: bytes(user["client-key-data"]),
-      }),
+    members.map(async ({ name, endpoint: url, context }) =>
+      readState(name, { ...(await readKubeconfig("--kubeconfig", file, context).catch(unreadable)), url }),
     ),
   );
 }

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ApiClient } from "@quorate/client/api-client";
 import { findResource } from "@quorate/client/find-resource";
-import { readWebhookKubeconfig } from "@quorate/server/webhook-kubeconfig";
+import { readKubeconfig } from "@quorate/client/kubeconfig";
 import test from "ava";
 import { changesOf, writersOf } from "../src/commands/history/object-changes.ts";
 import { historyOf, type ObjectState } from "../src/commands/history/object-history.ts";
@@ -16,7 +16,7 @@ test("the states of an object are told from now back to its creation, also once 
   const folder = await mkdtemp(join(tmpdir(), "quorate-history-"));
   t.teardown(() => rm(folder, { recursive: true }));
   await plane.writeKubeconfig(join(folder, "kubeconfig"));
-  const api = new ApiClient(await readWebhookKubeconfig("--kubeconfig", join(folder, "kubeconfig")));
+  const api = new ApiClient(await readKubeconfig("--kubeconfig", join(folder, "kubeconfig")));
   t.teardown(() => api.close());
   const { client } = plane;
   const { signal } = new AbortController();

@@ -3,8 +3,8 @@ import { request } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ApiClient } from "@quorate/client/api-client";
+import { readKubeconfig } from "@quorate/client/kubeconfig";
 import { makeLoginLink } from "@quorate/server/make-login-link";
-import { readWebhookKubeconfig } from "@quorate/server/webhook-kubeconfig";
 import test from "ava";
 import { startControlPlane } from "../src/index.ts";
 
@@ -38,7 +38,7 @@ test("the page is open to all, the cluster to whoever has the link first", async
   t.is((await ask("GET", "/ui/page.js")).headers["content-type"], "text/javascript; charset=utf-8");
   t.is((await ask("GET", "/ui/members")).status, 403);
   t.is((await ask("GET", "/ui/package.json")).status, 403);
-  const client = new ApiClient(await readWebhookKubeconfig("--kubeconfig", join(folder, "kubeconfig")));
+  const client = new ApiClient(await readKubeconfig("--kubeconfig", join(folder, "kubeconfig")));
   t.teardown(() => client.close());
   const options = { server: plane.url, role: "view", lastsSeconds: 3600 };
   const link = await makeLoginLink(client, options, new AbortController().signal);

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ApiClient } from "@quorate/client/api-client";
-import { readWebhookKubeconfig } from "@quorate/server/webhook-kubeconfig";
+import { readKubeconfig } from "@quorate/client/kubeconfig";
 import { startControlPlane } from "@quorate/testing/control-plane";
 import test from "ava";
 import { renderRequest, renderRequests, type ServedRequest } from "../src/commands/why/render-request.ts";
@@ -51,7 +51,7 @@ test("the command finds a request by its audit id, or says how one is kept", asy
   t.teardown(() => rm(folder, { recursive: true }));
   const file = join(folder, "kubeconfig");
   await plane.writeKubeconfig(file);
-  const client = new ApiClient(await readWebhookKubeconfig("--kubeconfig", file));
+  const client = new ApiClient(await readKubeconfig("--kubeconfig", file));
   t.teardown(() => client.close());
   const headers = { "audit-id": "why-of-this", "x-quorate-why": "1" };
   const answer = await client.request({ path: "/api/v1/namespaces", headers }, new AbortController().signal);

@@ -2,9 +2,9 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readPem } from "@quorate/cluster-pki/read-pem";
+import { parseYamlText } from "@quorate/host/read-yaml-file";
 import test, { type ExecutionContext } from "ava";
 import { readUserFile } from "../src/configuration/read-user-file.ts";
-import { parseYamlText } from "../src/configuration/read-yaml-file.ts";
 
 async function saved(t: ExecutionContext, content: string | Buffer): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), "quorate-saved-"));

@@ -8,10 +8,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import type { TLSSocket } from "node:tls";
+import { ApiClient } from "@quorate/client";
+import { readKubeconfig } from "@quorate/client/kubeconfig";
 import { issueAuthority, issueCertificate } from "@quorate/cluster-pki/authority";
 import { WebhookClient } from "@quorate/webhook";
 import test, { type ExecutionContext } from "ava";
-import { readWebhookKubeconfig } from "../src/configuration/webhook-kubeconfig.ts";
 
 const ca = await issueAuthority("ca");
 const clientPair = (commonName: string) =>
@@ -41,7 +42,7 @@ async function start(t: ExecutionContext, hosts = ["localhost"]) {
   const folder = await mkdtemp(join(tmpdir(), "quorate-kubeconfig-"));
   t.teardown(() => rm(folder, { recursive: true }));
   const write = (name: string, text: string) => writeFile(join(folder, name), text);
-  const open = async (user: object, more: object = {}) => {
+  const read = async (user: object, more: object = {}) => {
     const cluster = {
       server: `https://localhost:${port}`,
       "certificate-authority-data": btoa(ca.certificate),
@@ -52,11 +53,14 @@ async function start(t: ExecutionContext, hosts = ["localhost"]) {
       "config",
       JSON.stringify({ clusters: [{ cluster }], users: [{ name: "u", user }], contexts }),
     );
-    const client = new WebhookClient(await readWebhookKubeconfig("--flag", join(folder, "config")));
+    return readKubeconfig("--flag", join(folder, "config"));
+  };
+  const open = async (user: object, more?: object) => {
+    const client = new WebhookClient(await read(user, more));
     t.teardown(() => client.close());
     return () => client.post("{}", 30_000);
   };
-  return { port, write, open };
+  return { port, write, read, open };
 }
 
 test("a renewed token and certificate are read from their files after a 401", async (t) => {
@@ -124,4 +128,35 @@ test("a server certificate with a common name and no SAN is not trusted", async 
       message: /failed to verify certificate/,
     });
   }
+});
+
+test("the API client uses exec plugins, token files, proxy-url and impersonation", async (t) => {
+  const { port, write, read } = await start(t);
+  const tunnels: string[] = [];
+  const proxy = createProxy().on("connect", ({ url }, socket) => {
+    tunnels.push(url!);
+    socket.write("HTTP/1.1 200 OK\r\n\r\n");
+    socket
+      .on("error", () => {})
+      .pipe(connect(port, "127.0.0.1").on("error", () => {}))
+      .pipe(socket);
+  });
+  const get = async (user: object, cluster?: object) => {
+    const client = new ApiClient(await read(user, cluster));
+    return client.get("/").finally(() => client.close());
+  };
+  await write("token", "from-file\r\n");
+  const user = { tokenFile: "token", as: "jane", "as-groups": ["a", "b"] };
+  t.like(await get(user, { "proxy-url": `http://127.0.0.1:${await listen(t, proxy)}` }), {
+    authorization: "Bearer from-file",
+    "impersonate-user": "jane",
+    "impersonate-group": "a, b",
+  });
+  t.deepEqual(tunnels, [`localhost:${port}`]);
+  const apiVersion = "client.authentication.k8s.io/v1";
+  const output = JSON.stringify({ apiVersion, kind: "ExecCredential", status: { token: "from-plugin" } });
+  const exec = { apiVersion, command: "echo", args: [output] };
+  t.like(await get({ exec }), { authorization: "Bearer from-plugin" });
+  const broken = get({ exec: { apiVersion, command: "false" } });
+  await t.throwsAsync(broken, { code: "API_UNREACHABLE", message: /exec plugin false/ });
 });

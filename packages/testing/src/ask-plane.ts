@@ -1,14 +1,14 @@
-/** Asks the control plane that `quorate test-env` has started, from its command. */
+/** Calls a control endpoint of the control plane that `quorate test-env` has started. */
 import { CodedError } from "@quorate/base";
 import { type JsonObject, stringIn } from "@quorate/object";
 
-/** By the kubeconfig; without a body it is a get. */
+/** A POST with a body, otherwise a GET. */
 export async function askPlane(kubeconfig: string, path: string, body?: object): Promise<JsonObject> {
-  const [{ ApiClient }, { readWebhookKubeconfig }] = await Promise.all([
+  const [{ ApiClient }, { readKubeconfig }] = await Promise.all([
     import("@quorate/client/api-client"),
-    import("@quorate/server/webhook-kubeconfig"),
+    import("@quorate/client/kubeconfig"),
   ]);
-  const client = new ApiClient(await readWebhookKubeconfig("--kubeconfig", kubeconfig));
+  const client = new ApiClient(await readKubeconfig("--kubeconfig", kubeconfig));
   try {
     const sent = body && { method: "POST", body: JSON.stringify(body) };
     const { status, body: answer } = await client.request({ path, ...sent });

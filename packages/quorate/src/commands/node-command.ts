@@ -48,9 +48,9 @@ async function credentialsOf(
   flags: NodeFlags,
 ): Promise<Pick<NodeOptions, "api" | "tls"> & { user: ApiEndpoint }> {
   const file = resolve(flags.kubeconfig);
-  const { readWebhookKubeconfig } = await import("@quorate/server/webhook-kubeconfig");
-  const { readClusterAuthority, readMembers } = await import("@quorate/cluster-pki/user-kubeconfig");
-  const endpoint = await readWebhookKubeconfig("--kubeconfig", file);
+  const { readKubeconfig, readKubeconfigMembers } = await import("@quorate/client/kubeconfig");
+  const { readClusterAuthority } = await import("@quorate/cluster-pki/user-kubeconfig");
+  const endpoint = await readKubeconfig("--kubeconfig", file);
   const { url, ca, proxyUrl, serverName, skipsVerification } = endpoint;
   if (ca === undefined) {
     throw new CodedError("BAD_FLAGS", `--kubeconfig ${shownPath(file)} must have certificate-authority`);
@@ -59,7 +59,7 @@ async function credentialsOf(
     if (error instanceof CodedError && error.code === "NO_AUTHORITY") return undefined;
     throw error;
   });
-  const members = await readMembers(file).catch(() => []);
+  const members = await readKubeconfigMembers(file);
   const urls = members.length > 0 ? members.map(({ endpoint }) => endpoint) : [url];
   const hosts = [...new Set([flags.bindAddress, "127.0.0.1", "localhost"])];
   let own: CertificateFiles;

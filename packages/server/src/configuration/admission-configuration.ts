@@ -11,11 +11,11 @@ import {
   chosenPlugins,
 } from "@quorate/admission";
 import { CodedError, lookupTable, messageOf } from "@quorate/base";
+import { readKubeconfig, readKubeconfigUsers } from "@quorate/client/kubeconfig";
+import { readYamlFile } from "@quorate/host/read-yaml-file";
 import { isObject, type JsonObject, objectIn, objectsIn, stringIn } from "@quorate/object";
 import type { WebhookEndpoint, WebhookUsers } from "@quorate/webhook";
 import type { AdmissionFlags } from "../flags/admission-flags.ts";
-import { readYamlFile } from "./read-yaml-file.ts";
-import { readWebhookKubeconfig, readWebhookUsers } from "./webhook-kubeconfig.ts";
 
 type Configurations = Readonly<Record<string, JsonObject>>;
 
@@ -133,12 +133,12 @@ async function serversIn(
     if (path === "") return undefined;
     if (!isAbsolute(path))
       throw refused(file, `${plugin}: kubeConfigFile "${path}" must be an absolute path`);
-    return readWebhookUsers(FLAG, path);
+    return readKubeconfigUsers(FLAG, path);
   };
   const policy = objectIn(configurations["ImagePolicyWebhook"], "imagePolicy");
   const server: WebhookEndpoint | undefined =
     configurations["ImagePolicyWebhook"] &&
-    (await readWebhookKubeconfig(FLAG, resolve(dirname(file), stringIn(policy, "kubeConfigFile"))));
+    (await readKubeconfig(FLAG, resolve(dirname(file), stringIn(policy, "kubeConfigFile"))));
   return {
     webhookUsers: {
       mutating: await usersOf("MutatingAdmissionWebhook"),

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { readFile, stat } from "node:fs/promises";
 import { CodedError, messageOf, textOfFile } from "@quorate/base";
 import type { ConfigurationSource } from "@quorate/config";
-import { parseYamlText } from "./read-yaml-file.ts";
+import { parseYamlText } from "@quorate/host/read-yaml-file";
 
 /** Reads reject with BAD_FLAGS naming flag and file. */
 export function configurationSource(flag: string, path: string): ConfigurationSource {

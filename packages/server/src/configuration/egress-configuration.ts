@@ -5,8 +5,8 @@
 import type { EgressSettings } from "@quorate/apiserver";
 import { CodedError } from "@quorate/base";
 import { readTextFile } from "@quorate/host/read-text-file";
+import { readYamlFile } from "@quorate/host/read-yaml-file";
 import { fieldOf, hasField, type JsonObject, objectIn, objectsIn, stringIn } from "@quorate/object";
-import { readYamlFile } from "./read-yaml-file.ts";
 
 const FLAG = "--egress-selector-config-file";
 const NAMES = ["cluster", "controlplane", "etcd"];

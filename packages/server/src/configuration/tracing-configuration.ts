@@ -3,10 +3,10 @@
  * starts.
  */
 import { CodedError } from "@quorate/base";
+import { readYamlFile } from "@quorate/host/read-yaml-file";
 import { fieldOf, isObject, stringIn } from "@quorate/object";
 import type { TracingSettings } from "../tracing/open-tracing.ts";
 import type { CollectorAddress } from "../tracing/span-exporter.ts";
-import { readYamlFile } from "./read-yaml-file.ts";
 
 const FLAG = "--tracing-config-file";
 const VERSION = /^apiserver\.config\.k8s\.io\/v1(alpha1|beta1)?$/;

@@ -7,8 +7,8 @@ import { dirname, resolve } from "node:path";
 import type { AccessSettings } from "@quorate/apiserver";
 import type { AuditSettings } from "@quorate/audit";
 import { CodedError, messageOf } from "@quorate/base";
-import { readYamlFile } from "../configuration/read-yaml-file.ts";
-import { readWebhookKubeconfig } from "../configuration/webhook-kubeconfig.ts";
+import { readKubeconfig } from "@quorate/client/kubeconfig";
+import { readYamlFile } from "@quorate/host/read-yaml-file";
 import { type AuthorizationFlags, readAuthorizationSettings } from "./authorization-flags.ts";
 import { type EncryptionFlags, readEncryptionSettings } from "./encryption-flags.ts";
 import type { FlagRow } from "./flag-rows.ts";
@@ -148,7 +148,7 @@ async function webhookSettings(flags: AccessFlags): Promise<AuditSettings["webho
   const { auditWebhookConfigFile: file, auditWebhookTruncateEnabled: truncates } = flags;
   if (file === undefined) return undefined;
   return {
-    endpoint: await readWebhookKubeconfig("--audit-webhook-config-file", file),
+    endpoint: await readKubeconfig("--audit-webhook-config-file", file),
     mode: flags.auditWebhookMode,
     bufferEvents: flags.auditWebhookBatchBufferSize,
     eventBytesMax: truncates ? flags.auditWebhookTruncateMaxEventSize : undefined,

@@ -9,8 +9,8 @@ import {
   STANDARD_REQUEST_HEADERS,
 } from "@quorate/auth";
 import { CodedError } from "@quorate/base";
+import { readKubeconfig } from "@quorate/client/kubeconfig";
 import { readUserFile } from "../configuration/read-user-file.ts";
-import { readWebhookKubeconfig } from "../configuration/webhook-kubeconfig.ts";
 import type { FlagRow } from "./flag-rows.ts";
 import { boolean, duration, list, oneOf, texts } from "./flag-values.ts";
 import { anonymousIn, OIDC_FLAGS, type OidcFlags, readJwtSettings } from "./oidc-flags.ts";
@@ -173,7 +173,7 @@ export async function readAuthenticationSettings(
       webhookFile === undefined
         ? undefined
         : {
-            endpoint: await readWebhookKubeconfig("--authentication-token-webhook-config-file", webhookFile),
+            endpoint: await readKubeconfig("--authentication-token-webhook-config-file", webhookFile),
             version: flags.authenticationTokenWebhookVersion,
             cacheMs: flags.authenticationTokenWebhookCacheTtl,
           },

@@ -13,8 +13,8 @@ import type {
   WebhookAuthorizerSettings,
 } from "@quorate/auth";
 import { CodedError, messageOf } from "@quorate/base";
+import { readKubeconfig } from "@quorate/client/kubeconfig";
 import { configurationSource } from "../configuration/configuration-source.ts";
-import { readWebhookKubeconfig } from "../configuration/webhook-kubeconfig.ts";
 import type { FlagRow } from "./flag-rows.ts";
 import { duration, list, oneOf } from "./flag-values.ts";
 
@@ -107,7 +107,7 @@ async function webhookOf(flags: AuthorizationFlags): Promise<WebhookAuthorizerSe
   return {
     type: "Webhook",
     name: WEBHOOK_NAME,
-    endpoint: await readWebhookKubeconfig(WEBHOOK_FILE, file),
+    endpoint: await readKubeconfig(WEBHOOK_FILE, file),
     version: flags.authorizationWebhookVersion ?? "v1beta1",
     timeoutMs: WEBHOOK_TIMEOUT_MS,
     allowedTtlMs: flags.authorizationWebhookCacheAuthorizedTtl ?? ALLOWED_TTL_MS,
@@ -158,7 +158,7 @@ function withEndpoints(configured: readonly ConfiguredAuthorizer[]): Promise<Aut
     configured.map(async (one): Promise<AuthorizerSettings> => {
       if (one.type !== "Webhook") return one;
       const { kubeconfig, ...webhook } = one;
-      return { ...webhook, endpoint: await readWebhookKubeconfig(CONFIG, kubeconfig) };
+      return { ...webhook, endpoint: await readKubeconfig(CONFIG, kubeconfig) };
     }),
   );
 }

@@ -9,7 +9,7 @@ import { extname, join } from "node:path";
 import type { ManifestDocument } from "@quorate/admission";
 import { CodedError, messageOf, textOfFile } from "@quorate/base";
 import type { ConfigurationSource } from "@quorate/config";
-import { yamlContents } from "../configuration/read-yaml-file.ts";
+import { yamlContents } from "@quorate/host/read-yaml-file";
 
 const EXTENSIONS: ReadonlySet<string> = new Set([".yaml", ".yml", ".json"]);
 

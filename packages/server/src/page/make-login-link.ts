@@ -1,6 +1,7 @@
 /** Creates a one-time login link for the live page. */
 import { CodedError } from "@quorate/base";
 import { ApiClient } from "@quorate/client/api-client";
+import { readKubeconfig } from "@quorate/client/kubeconfig";
 import {
   isExpiredPageBinding,
   PAGE_ACCOUNT_NAMESPACE,
@@ -9,7 +10,6 @@ import {
   pageBindingExpiry,
 } from "@quorate/controllers/page-accounts";
 import { formatTime, type KubernetesObject, objectsIn, stringIn } from "@quorate/object";
-import { readWebhookKubeconfig } from "../configuration/webhook-kubeconfig.ts";
 import { READ_ONLY_ROLE } from "./default-role.ts";
 import { LOGIN_NAMESPACE, LOGIN_TYPE, loginName, makeCode } from "./login-secret.ts";
 import { readOnlyRules } from "./read-only-role.ts";
@@ -34,7 +34,7 @@ const APPLY = "application/apply-patch+yaml";
 
 /** The link to the server of a kubeconfig, made as its user. */
 export async function loginLinkBy(kubeconfig: string, role: string, lastsMs: number): Promise<string> {
-  const endpoint = await readWebhookKubeconfig("--kubeconfig", kubeconfig);
+  const endpoint = await readKubeconfig("--kubeconfig", kubeconfig);
   const client = new ApiClient(endpoint);
   try {
     const options = { server: new URL(endpoint.url).origin, role, lastsSeconds: Math.ceil(lastsMs / 1000) };

@@ -35,13 +35,13 @@ function parse(words: readonly string[]): readonly [resource: string, name: stri
 
 async function showHistory(words: readonly string[], flags: HistoryFlags): Promise<void> {
   const [word, name] = parse(words);
-  const [{ ApiClient }, { findResource }, { historyOf }, { readWebhookKubeconfig }] = await Promise.all([
+  const [{ ApiClient }, { findResource }, { historyOf }, { readKubeconfig }] = await Promise.all([
     import("@quorate/client/api-client"),
     import("@quorate/client/find-resource"),
     import("./object-history.ts"),
-    import("@quorate/server/webhook-kubeconfig"),
+    import("@quorate/client/kubeconfig"),
   ]);
-  const client = new ApiClient(await readWebhookKubeconfig("--kubeconfig", flags.kubeconfig));
+  const client = new ApiClient(await readKubeconfig("--kubeconfig", flags.kubeconfig));
   try {
     const { signal } = new AbortController();
     const { root, plural, isNamespaced } = await findResource(client, word, signal);

@@ -1,12 +1,8 @@
 /** Sends the same GET to every member of a kubeconfig. */
 import { messageOf } from "@quorate/base";
 import { ApiClient } from "@quorate/client/api-client";
-import { type JsonValue, objectsIn, stringIn } from "@quorate/object";
-import { readYamlFile } from "@quorate/server/read-yaml-file";
-import { readWebhookKubeconfig } from "@quorate/server/webhook-kubeconfig";
-
-/** What contexts of members begin with, as `quorate` writes them. */
-const PREFIX = "quorate-";
+import { readKubeconfig, readKubeconfigMembers } from "@quorate/client/kubeconfig";
+import type { JsonValue } from "@quorate/object";
 
 /** One member's response, or the error. */
 export interface MemberResponse {
@@ -15,22 +11,13 @@ export interface MemberResponse {
   readonly problem?: string;
 }
 
-/** The members by name: those whose contexts `quorate` has written, else whatever the file means. */
-async function contextsOf(file: string): Promise<readonly (string | undefined)[]> {
-  const names = objectsIn(await readYamlFile("--kubeconfig", file), "contexts").map((one) =>
-    stringIn(one, "name"),
-  );
-  const members = names.filter((name) => name.startsWith(PREFIX));
-  return members.length > 0 ? members : [undefined];
-}
-
 /** Works with the server of a context (absent: the current one), and closes the client. */
 export async function withContext<T>(
   file: string,
   context: string | undefined,
   work: (client: ApiClient) => Promise<T>,
 ): Promise<T> {
-  const client = new ApiClient(await readWebhookKubeconfig("--kubeconfig", file, context));
+  const client = new ApiClient(await readKubeconfig("--kubeconfig", file, context));
   try {
     return await work(client);
   } finally {
@@ -44,10 +31,10 @@ export async function queryMembers(
   path: string,
   signal: AbortSignal,
 ): Promise<readonly MemberResponse[]> {
-  const contexts = await contextsOf(file);
+  const members = (await readKubeconfigMembers(file)).filter(({ context }) => context !== undefined);
+  const servers = members.length > 0 ? members : [{ name: "server", context: undefined }];
   return Promise.all(
-    contexts.map(async (context) => {
-      const name = context?.slice(PREFIX.length) ?? "server";
+    servers.map(async ({ name, context }) => {
       try {
         return { name, answer: await withContext(file, context, (client) => client.get(path, signal)) };
       } catch (error) {

@@ -20,20 +20,15 @@ interface ReencryptFlags {
 const FAILURES_SHOWN = 10;
 
 async function reencrypt(wanted: readonly string[], flags: ReencryptFlags): Promise<void> {
-  const [
-    { ApiClient },
-    { storedResources },
-    { rewriteObjects },
-    { ProgressLine },
-    { readWebhookKubeconfig },
-  ] = await Promise.all([
-    import("@quorate/client/api-client"),
-    import("./stored-resources.ts"),
-    import("./rewrite-objects.ts"),
-    import("../../terminal/progress-line.ts"),
-    import("@quorate/server/webhook-kubeconfig"),
-  ]);
-  const client = new ApiClient(await readWebhookKubeconfig("--kubeconfig", flags.kubeconfig), {
+  const [{ ApiClient }, { storedResources }, { rewriteObjects }, { ProgressLine }, { readKubeconfig }] =
+    await Promise.all([
+      import("@quorate/client/api-client"),
+      import("./stored-resources.ts"),
+      import("./rewrite-objects.ts"),
+      import("../../terminal/progress-line.ts"),
+      import("@quorate/client/kubeconfig"),
+    ]);
+  const client = new ApiClient(await readKubeconfig("--kubeconfig", flags.kubeconfig), {
     connections: flags.requests,
   });
   const stopping = untilAskedToStop();

@@ -1,6 +1,6 @@
 /** Reads the configuration files that flags name. */
 import { CodedError, messageOf } from "@quorate/base";
-import { readTextFile } from "@quorate/host/read-text-file";
+import { readTextFile } from "./read-text-file.ts";
 
 /** A configuration file, YAML or JSON, as people save them. Throws BAD_FLAGS that names flag and file. */
 export async function readYamlFile(flag: string, file: string): Promise<unknown> {

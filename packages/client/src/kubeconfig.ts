@@ -3,6 +3,7 @@
 import { readFile } from "node:fs/promises";
 import { basename, dirname, resolve } from "node:path";
 import { CodedError, lookupTable, messageOf, textOfFile } from "@quorate/base";
+import { readYamlFile } from "@quorate/host/read-yaml-file";
 import {
   hasField,
   isTrueIn,
@@ -13,25 +14,25 @@ import {
   stringsIn,
 } from "@quorate/object";
 import type { ExecPlugin, WebhookCredential, WebhookEndpoint, WebhookUsers } from "@quorate/webhook";
-import { readYamlFile } from "./read-yaml-file.ts";
 
+const MEMBER_PREFIX = "quorate-";
 const EXEC_VERSIONS = ["client.authentication.k8s.io/v1", "client.authentication.k8s.io/v1beta1"];
 
-/** Of the current context, or another. Throws BAD_FLAGS that names flag, file and what is missing in it. */
-export async function readWebhookKubeconfig(
+/** The server and user of the current context, or of another. Throws BAD_FLAGS that names flag and file. */
+export async function readKubeconfig(
   flag: string,
   file: string,
   contextName?: string,
 ): Promise<WebhookEndpoint> {
   const config = await readYamlFile(flag, file);
-  const refuse = (what: string): never => {
+  const fail = (what: string): never => {
     throw new CodedError("BAD_FLAGS", `${flag} ${file}: ${what}`);
   };
   const find = (list: string, name: string): unknown => {
     const all = objectsIn(config, list);
     const found =
       name === "" && all.length === 1 ? all[0] : all.find((one) => stringIn(one, "name") === name);
-    return found ?? refuse(`${list} has none of the name "${name}"`);
+    return found ?? fail(`${list} has none of the name "${name}"`);
   };
   const current = contextName ?? stringIn(config, "current-context");
   const context = objectIn(find("contexts", current), "context");
@@ -39,13 +40,13 @@ export async function readWebhookKubeconfig(
   const userName = stringIn(context, "user");
   const user = userName === "" ? {} : objectIn(find("users", userName), "user");
   const url = stringIn(cluster, "server");
-  if (!/^https?:\/\/./.test(url)) refuse(`clusters[].cluster.server "${url}" must be an http or https URL`);
+  if (!/^https?:\/\/./.test(url)) fail(`clusters[].cluster.server "${url}" must be an http or https URL`);
 
   const proxyUrl = stringIn(cluster, "proxy-url");
   try {
     if (proxyUrl !== "") (await import("@quorate/webhook/find-proxy")).parseProxy(proxyUrl);
   } catch (error) {
-    refuse(`proxy-url: ${messageOf(error)}`);
+    fail(`proxy-url: ${messageOf(error)}`);
   }
   const read = readerOf(flag, file);
   const [ca, caFile] = await read.data(cluster, "certificate-authority");
@@ -54,8 +55,8 @@ export async function readWebhookKubeconfig(
   return { url, ...given, ...(await read.credential(user, clusterInfoOf(cluster, ca))), skipsVerification };
 }
 
-/** The users of a kubeconfig by name: who we are towards which webhook. Throws BAD_FLAGS. */
-export async function readWebhookUsers(flag: string, file: string): Promise<WebhookUsers> {
+/** All users by name: the credentials for admission webhooks. Throws BAD_FLAGS. */
+export async function readKubeconfigUsers(flag: string, file: string): Promise<WebhookUsers> {
   const config = await readYamlFile(flag, file);
   const { credential } = readerOf(flag, file);
   const byName: Record<string, WebhookCredential> = lookupTable();
@@ -68,17 +69,37 @@ export async function readWebhookUsers(flag: string, file: string): Promise<Webh
   return { byName, fallback: fallback === "" ? undefined : fallback };
 }
 
-/** Reads what a kubeconfig holds in itself, or in other files beside it. */
+/** A member in a kubeconfig that Quorate has written. */
+export interface KubeconfigMember {
+  readonly name: string;
+  readonly endpoint: string;
+  /** The context that selects it; undefined if that was removed. */
+  readonly context: string | undefined;
+}
+
+/** The clusters named `quorate-<member>`; none in other kubeconfigs. Throws BAD_FLAGS. */
+export async function readKubeconfigMembers(file: string): Promise<KubeconfigMember[]> {
+  const config = await readYamlFile("--kubeconfig", file);
+  return objectsIn(config, "clusters").flatMap((entry) => {
+    const name = stringIn(entry, "name");
+    if (!name.startsWith(MEMBER_PREFIX)) return [];
+    const contexts = objectsIn(config, "contexts").filter((one) => stringIn(one.context, "cluster") === name);
+    const context = stringIn(contexts.find((one) => one.name === name) ?? contexts[0], "name") || undefined;
+    return { name: name.slice(MEMBER_PREFIX.length), endpoint: stringIn(entry.cluster, "server"), context };
+  });
+}
+
+/** Reads a kubeconfig's values, whether embedded or in files relative to it. */
 function readerOf(flag: string, file: string) {
-  const refuse = (what: string): never => {
+  const fail = (what: string): never => {
     throw new CodedError("BAD_FLAGS", `${flag} ${file}: ${what}`);
   };
-  /** The text, and the file that it may be renewed in. */
+  /** The content, and the path to reload it from. */
   const fileIn = async (holder: unknown, field: string): Promise<[text?: string, path?: string]> => {
     const given = stringIn(holder, field);
     if (given === "") return [];
     const path = resolve(dirname(file), given);
-    const unreadable = (error: unknown) => refuse(`${field} ${given} can't be read: ${messageOf(error)}`);
+    const unreadable = (error: unknown) => fail(`${field} ${given} can't be read: ${messageOf(error)}`);
     return [await readFile(path).then(textOfFile, unreadable), path];
   };
   const data = async (holder: unknown, field: string): Promise<[text?: string, path?: string]> => {
@@ -87,24 +108,24 @@ function readerOf(flag: string, file: string) {
   };
   const credential = async (user: unknown, cluster?: JsonObject): Promise<WebhookCredential> => {
     if (hasField(user, "auth-provider"))
-      refuse("auth-provider is not supported: use exec, tokenFile or a certificate");
+      fail("auth-provider is not supported: use exec, tokenFile or a certificate");
     const [token = stringIn(user, "token"), tokenFile] = await fileIn(user, "tokenFile");
     const [cert, certFile] = await data(user, "client-certificate");
     const [key, keyFile] = await data(user, "client-key");
     const [username, password] = [stringIn(user, "username"), stringIn(user, "password")];
-    const impersonation = impersonationOf(user, refuse);
+    const impersonation = impersonationOf(user, fail);
     // Compat: client-go runs no plugin for a user who has other credentials.
     const runsPlugin = hasField(user, "exec") && !(token || cert || username);
     return {
       ...withoutAbsent({ token: token.trim(), tokenFile, cert, certFile, key, keyFile, username, password }),
       ...(impersonation.length > 0 && { impersonation }),
-      ...(runsPlugin && { exec: execPluginOf(objectIn(user, "exec"), dirname(file), cluster, refuse) }),
+      ...(runsPlugin && { exec: execPluginOf(objectIn(user, "exec"), dirname(file), cluster, fail) }),
     };
   };
   return { data, credential };
 }
 
-function impersonationOf(user: unknown, refuse: (what: string) => never): [string, string][] {
+function impersonationOf(user: unknown, fail: (what: string) => never): [string, string][] {
   const extra = objectIn(user, "as-user-extra");
   const headers: [string, readonly string[]][] = [
     ["impersonate-user", [stringIn(user, "as")]],
@@ -118,7 +139,7 @@ function impersonationOf(user: unknown, refuse: (what: string) => never): [strin
   const given = headers.flatMap(([name, values]) =>
     values.filter(Boolean).map((one): [string, string] => [name, one]),
   );
-  if (given.length > 0 && stringIn(user, "as") === "") refuse("as-uid, as-groups and as-user-extra need as");
+  if (given.length > 0 && stringIn(user, "as") === "") fail("as-uid, as-groups and as-user-extra need as");
   return given;
 }
 
@@ -126,13 +147,13 @@ function execPluginOf(
   exec: JsonObject,
   folder: string,
   cluster: JsonObject | undefined,
-  refuse: (what: string) => never,
+  fail: (what: string) => never,
 ): ExecPlugin {
   const [apiVersion, command] = [stringIn(exec, "apiVersion"), stringIn(exec, "command")];
-  if (!EXEC_VERSIONS.includes(apiVersion)) refuse(`exec.apiVersion must be ${EXEC_VERSIONS.join(" or ")}`);
-  if (command === "") refuse("exec.command must name a program");
+  if (!EXEC_VERSIONS.includes(apiVersion)) fail(`exec.apiVersion must be ${EXEC_VERSIONS.join(" or ")}`);
+  if (command === "") fail("exec.command must name a program");
   if (stringIn(exec, "interactiveMode") === "Always")
-    refuse("exec.interactiveMode Always is not supported: use Never");
+    fail("exec.interactiveMode Always is not supported: use Never");
   return {
     apiVersion,
     // A bare name is looked up in PATH.
@@ -146,7 +167,7 @@ function execPluginOf(
   };
 }
 
-/** What an exec plugin is told of a cluster. */
+/** The `spec.cluster` of an exec plugin's input. */
 function clusterInfoOf(cluster: JsonObject, ca: string | undefined): JsonObject {
   const told = ["server", "tls-server-name", "insecure-skip-tls-verify", "proxy-url", "disable-compression"];
   const own = objectsIn(cluster, "extensions").find(
