@@ -1,12 +1,12 @@
 /**
- * Admission as an ordered list of plugins. Stays synchronous while the plugins do, and keeps the selection of
- * plugins for each route until the rules of one change.
+ * Admission as an ordered list of plugins. Stays synchronous while the plugins do, and caches each route's
+ * plugins until a plugin's rules change.
  */
 import type { Meter } from "@quorate/metrics";
 import type { Admission, AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "./admission.ts";
 import { AdmissionMetrics, type StepWatch } from "./admission-metrics.ts";
 import { ByTarget } from "./by-target.ts";
-import { TwoRounds } from "./two-rounds.ts";
+import { ReinvocationRounds } from "./reinvocation-rounds.ts";
 
 /** One phase of a route. */
 interface Steps {
@@ -25,7 +25,7 @@ type Call = (plugin: AdmissionPlugin) => void | Promise<void>;
 /** Runs the plugins it was given, in their order. */
 export class AdmissionChain implements Admission {
   readonly #plugins: readonly AdmissionPlugin[];
-  /** Those whose rules change. */
+  /** The plugins whose rules can change. */
   readonly #changing: readonly AdmissionPlugin[];
   readonly #routes = new ByTarget((target) => this.#makeRoute(target));
   #generation = 0;
@@ -39,7 +39,7 @@ export class AdmissionChain implements Admission {
   mutate(request: AdmissionRequest): void | Promise<void> {
     const { mutating } = this.#routeOf(request);
     if (mutating.plugins.length === 0) return undefined;
-    const rounds = new TwoRounds();
+    const rounds = new ReinvocationRounds();
     const call: Call = (plugin) => plugin.mutate!(request, rounds);
     const pending = run(mutating, call, request);
     if (pending !== undefined) return finishRounds(pending, mutating, call, { rounds, request });
@@ -73,7 +73,7 @@ export class AdmissionChain implements Admission {
   }
 
   #routeOf(target: AdmissionTarget): Route {
-    // No generation ever goes down: where the sum is the same, all are.
+    // Generations never decrease, so an unchanged sum means that all are unchanged.
     let generation = 0;
     for (const plugin of this.#changing) generation += plugin.generation!;
     if (generation !== this.#generation) {
@@ -99,7 +99,7 @@ async function finishRounds(
   pending: Promise<void>,
   steps: Steps,
   call: Call,
-  { rounds, request }: { readonly rounds: TwoRounds; readonly request: AdmissionRequest },
+  { rounds, request }: { readonly rounds: ReinvocationRounds; readonly request: AdmissionRequest },
 ): Promise<void> {
   await pending;
   if (rounds.next()) await run(steps, call, request);

@@ -1,17 +1,16 @@
 /**
- * What admission counts under the reference's names: the time of each phase, and of each plugin in it. The
- * time series of a route are found once, so that a plugin that has little to do is not measured for longer
- * than it takes.
+ * Admission metrics under kube-apiserver's names: the latency of each phase and of each plugin. A route's
+ * time series are resolved once, so that measuring a cheap plugin costs less than running it.
  */
 import type { Meter, MeteredFamily } from "@quorate/metrics";
 import type { AdmissionPlugin, AdmissionRequest, Operation } from "./admission.ts";
 
-/** The reference's words for the phases. */
+/** kube-apiserver's words for the phases. */
 export type StepType = "admit" | "validate";
 
 type Distribution = { observe(value: number): void };
 
-/** Both outcomes of what is timed, in seconds. */
+/** Latency histograms in seconds, for admitted and for rejected requests. */
 interface Timed {
   readonly passed: Distribution;
   readonly rejected: Distribution;
@@ -19,7 +18,7 @@ interface Timed {
 
 const BOUNDS = [0.005, 0.025, 0.1, 0.5, 1, 2.5];
 
-/** Made once a chain. */
+/** One per chain. */
 export class AdmissionMetrics {
   readonly #steps: MeteredFamily<Distribution>;
   readonly #controllers: MeteredFamily<Distribution>;
@@ -54,14 +53,14 @@ function timedBy(family: MeteredFamily<Distribution>, labels: Readonly<Record<st
   };
 }
 
-/** A phase that has come to a plugin which takes its time. */
+/** A phase that is waiting for an asynchronous plugin. */
 interface Begun {
   readonly request: AdmissionRequest;
   readonly begunAt: number;
   readonly lastAt: number;
 }
 
-/** Runs the plugins of one phase and notes how long they take. */
+/** Runs the plugins of one phase and records their latency. */
 export class StepWatch {
   readonly #plugins: readonly AdmissionPlugin[];
   readonly #timed: readonly Timed[];
@@ -73,7 +72,7 @@ export class StepWatch {
     this.#whole = whole;
   }
 
-  /** In their order, synchronous while they are; ends with the first that refuses. */
+  /** Runs them in order, synchronously while they are synchronous; stops at the first rejection. */
   run(
     call: (plugin: AdmissionPlugin) => void | Promise<void>,
     request: AdmissionRequest,

@@ -1,6 +1,6 @@
 /**
- * How the admission plugins are set up: plain data, read from flags and files once and handed on whole, to
- * other processes too.
+ * The settings of the admission plugins: plain data, read once from flags and files, and also sent to API
+ * workers.
  */
 import { CodedError, lookupTable } from "@quorate/base";
 import type { JsonObject } from "@quorate/object";
@@ -16,18 +16,18 @@ import { readImagePolicy } from "./plugins/pods/image-policy-webhook.ts";
 import { readNodeSelectors } from "./plugins/pods/pod-node-selector.ts";
 import { readTolerationRestriction } from "./plugins/pods/pod-toleration-restriction.ts";
 
-/** What is absent is as by default. */
+/** Absent fields have their defaults. */
 export interface AdmissionSettings extends PluginChoice {
-  /** What plugins are set up with, by name, as users write it. */
+  /** Plugin configurations by plugin name, as users write them. */
   readonly configurations?: Readonly<Record<string, JsonObject>>;
-  /** Who we are towards admission webhooks. */
+  /** Client credentials for admission webhooks. */
   readonly webhookUsers?: {
     readonly mutating?: WebhookUsers | undefined;
     readonly validating?: WebhookUsers | undefined;
   };
-  /** Whom ImagePolicyWebhook asks. */
+  /** The backend of ImagePolicyWebhook. */
   readonly imagePolicyServer?: WebhookEndpoint;
-  /** How long pods stay on nodes that are gone. */
+  /** The settings of DefaultTolerationSeconds. */
   readonly tolerationSeconds?: TolerationSeconds;
   /** Whether containers may be privileged; absent: they may. */
   readonly allowsPrivileged?: boolean;
@@ -35,7 +35,9 @@ export interface AdmissionSettings extends PluginChoice {
 
 const GROUP = "apiserver.config.k8s.io";
 
-/** Of a webhook plugin: names the kubeconfig with who we are towards webhooks, and a directory with more. */
+/**
+ * Reads a webhook plugin's configuration: the kubeconfig with credentials, and a static manifest directory.
+ */
 function readWebhookAdmission(given: JsonObject): void {
   const isOld = given.apiVersion === `${GROUP}/v1alpha1`;
   const kind = isOld ? "WebhookAdmission" : "WebhookAdmissionConfiguration";
@@ -45,7 +47,7 @@ function readWebhookAdmission(given: JsonObject): void {
   requireShape(given, { plugin, kind, group: GROUP, versions, fields });
 }
 
-/** Of a policy plugin: names a directory with policies that are not stored. */
+/** Reads a policy plugin's configuration: a static manifest directory. */
 function readPolicyAdmission(plugin: ManifestPlugin): (given: JsonObject) => void {
   const shape = { kind: `${plugin}Configuration`, group: GROUP, versions: ["v1"] };
   return (given) => requireShape(given, { plugin, ...shape, fields: ["staticManifestsDir"] });
@@ -64,7 +66,7 @@ const READERS: Readonly<Record<string, (given: JsonObject) => unknown>> = lookup
   ValidatingAdmissionWebhook: readWebhookAdmission,
 });
 
-/** Throws a CodedError that says what is wrong with a plugin's configuration, or that it takes none. */
+/** Throws a CodedError if a plugin's configuration is invalid, or if the plugin accepts none. */
 export function checkPluginConfiguration(plugin: string, given: JsonObject): void {
   const read = READERS[plugin];
   if (read !== undefined) read(given);

@@ -1,11 +1,10 @@
 /**
- * The Admission port: what may still change or refuse a write after it has been authorized and decoded.
- * Mutating plugins run first, in the reference's fixed order; validating ones see what is about to be stored.
- * A deletion has no object to change: both see the one that is to go, once it is known.
+ * The Admission port: plugins that mutate or reject a write after it has been authorized and decoded.
+ * Mutating plugins run first, in kube-apiserver's fixed order; validating ones see what is about to be
+ * stored. A deletion has no object to change: both see the object to be deleted, once it is read.
  *
- * Which plugins look at a kind of request is worked out once for each (operation, resource, subresource), so
- * that a request meets only plugins which concern it. Plugins whose rules are objects of the API have a
- * `generation`, and are asked again when it goes up.
+ * The plugins for each (operation, resource, subresource) are cached, so that a request runs only those that
+ * handle it. Plugins whose rules are API objects have a `generation`; an increase invalidates that cache.
  */
 
 import type { UserInfo } from "@quorate/auth";
@@ -16,7 +15,7 @@ import type { ResourceTable } from "@quorate/schema";
 /** What a write does, as admission names it. */
 export type Operation = "CREATE" | "UPDATE" | "DELETE" | "CONNECT";
 
-/** What a plugin looks at to tell whether it is concerned: constant for a route. */
+/** What decides whether a plugin handles a request; constant for a route. */
 export interface AdmissionTarget {
   readonly operation: Operation;
   readonly resource: ResourceTable;
@@ -33,10 +32,10 @@ export interface AdmissionRequest extends AdmissionTarget {
   /** "" for a create with generateName until it is named, and for each object of a deleted collection. */
   readonly name: string;
   readonly user: UserInfo;
-  /** As it was authorized, which tells a patch from an update; absent for the server's own writes. */
+  /** As it was authorized, which distinguishes a patch from an update; absent for the server's own writes. */
   readonly verb?: string;
   readonly dryRun: boolean;
-  /** What the client said of the write: CreateOptions, UpdateOptions or DeleteOptions; absent for CONNECT. */
+  /** The request's options: CreateOptions, UpdateOptions or DeleteOptions; absent for CONNECT. */
   readonly options?: JsonObject;
   /**
    * The object in its storage version (of a custom resource: in the version of the request); absent for
@@ -46,71 +45,71 @@ export interface AdmissionRequest extends AdmissionTarget {
   readonly object: KubernetesObject | undefined;
   /** Absent for CREATE and CONNECT. Shared: must not be changed. */
   readonly oldObject: KubernetesObject | undefined;
-  /** Milliseconds until the client is told that it took too long; absent: no limit. */
+  /** Milliseconds until the request times out; absent: no limit. */
   timeLeftMs?(): number;
-  /** Adds a text to the Warning headers of the answer. */
+  /** Adds a string to the Warning headers of the response. */
   warn(text: string): void;
   /**
-   * Adds an annotation to what is recorded of the request; absent where nothing is recorded. `level`: the
-   * least at which it is kept, where that is more than metadata.
+   * Adds an audit annotation; absent if the request is not audited. `level`: the minimum audit level that
+   * records it, if higher than Metadata.
    */
   annotate?(key: string, value: string, level?: "Request"): void;
-  /** Tells webhooks which trace the request is part of; absent where it is not traced. */
+  /** The W3C trace context for webhook calls; absent if the request is not traced. */
   readonly traceparent?: string;
-  /** Whether a test has ordered that the call of a webhook fails; absent outside of tests. */
+  /** Whether fault injection makes this webhook's call fail; absent outside of tests. */
   isWebhookDown?(name: string): boolean;
-  /** Notes who has held it up until now, and for how long. */
+  /** Records which webhook or policy the request has just waited for, and how long. */
   waitedFor?(kind: "plugin" | "webhook" | "policy", name: string, ms: number): void;
 }
 
 /**
- * The rounds of mutating plugins for one write. Where a plugin that others may have to answer to has changed
- * the object, all run once more, and see that in `round`.
+ * Reinvocation of the mutating plugins for one write. If a plugin makes a change that others may need to
+ * react to, all run once more, with `round` 1.
  */
 export interface MutationRounds {
   /** 0, then 1. */
   readonly round: number;
-  /** Asks for a second round; in the second it asks for nothing. */
+  /** Requests a second round; no effect during the second. */
   repeat(): void;
-  /** What a plugin keeps from the first round for the second; made when it is first asked for. */
+  /** A plugin's state between the rounds; created on first use. */
   memoryOf<Memory>(plugin: AdmissionPlugin, make: () => Memory): Memory;
 }
 
-/** One rule; stateless but for what it caches and follows. */
+/** An admission plugin; stateless except for what it caches and watches. */
 export interface AdmissionPlugin {
   /** The name in --enable-admission-plugins. */
   readonly name: string;
   /**
-   * Goes up whenever `concerns` may answer otherwise than before; absent: it never does. Asked for several
-   * times a request.
+   * Increases whenever the result of `concerns` may change; absent: it never does. Read several times per
+   * request.
    */
   readonly generation?: number;
   concerns(target: AdmissionTarget): boolean;
-  /** Throws a StatusError to refuse. */
+  /** Throws a StatusError to reject. */
   mutate?(request: AdmissionRequest, rounds: MutationRounds): void | Promise<void>;
-  /** Throws a StatusError to refuse; must not change anything. */
+  /** Throws a StatusError to reject; must not change anything. */
   validate?(request: AdmissionRequest): void | Promise<void>;
-  /** Called once, before any request, with the place for the plugin's own metrics. */
+  /** Called once, before any request, to register the plugin's own metrics. */
   measure?(meter: Meter): void;
-  /** Resolves once it knows the rules that are stored. */
+  /** Resolves once its stored rules are loaded. */
   ready?(): Promise<void>;
-  /** Lets go of what it follows and of its connections; no request comes after it. */
+  /** Stops its watches and closes its connections; no request follows. */
   stop?(): void;
 }
 
-/** Every plugin that is on, as one. */
+/** The chain of all enabled plugins. */
 export interface Admission {
-  /** Runs the mutating plugins; undefined where all of them are done already. */
+  /** Runs the mutating plugins; undefined if all finished synchronously. */
   mutate(request: AdmissionRequest): void | Promise<void>;
   validate(request: AdmissionRequest): void | Promise<void>;
-  /** Whether any mutating plugin looks at such requests: callers skip the preparation where none does. */
+  /** Whether any mutating plugin handles such requests: callers skip the preparation where none does. */
   mutates(target: AdmissionTarget): boolean;
-  /** Whether any validating plugin looks at such requests: callers skip the preparation where none does. */
+  /** Whether any validating plugin handles such requests: callers skip the preparation where none does. */
   validates(target: AdmissionTarget): boolean;
-  /** Counts from now on, in the reference's metrics. */
+  /** Starts recording kube-apiserver's admission metrics. */
   measure?(meter: Meter): void;
-  /** Resolves once every plugin knows the rules that are stored. */
+  /** Resolves once every plugin has loaded its stored rules. */
   ready?(): Promise<void>;
-  /** For who made it, once no request comes any more. */
+  /** Called by its creator after the last request. */
   stop?(): void;
 }

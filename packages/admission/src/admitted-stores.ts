@@ -1,6 +1,6 @@
 /**
- * Object stores whose writes go through admission: for loops of ours that are clients of the API elsewhere,
- * so that webhooks, policies and plugins see there what they would see of a kube-controller-manager.
+ * Object stores whose writes pass through admission. Built-in controllers use them, so that webhooks,
+ * policies and plugins see the same writes as from a kube-controller-manager.
  */
 
 import type { UserInfo } from "@quorate/auth";
@@ -8,7 +8,7 @@ import type { JsonObject, KubernetesObject } from "@quorate/object";
 import type { DeleteOptions, ObjectStores, ResourceStore, WriteContext } from "@quorate/registry";
 import type { Admission, AdmissionRequest, Operation } from "./admission.ts";
 
-/** Gives the chain; asked for with the first write. */
+/** Returns the chain; called at the first write. */
 export type FindAdmission = () => Promise<Admission>;
 
 /** Reads go straight to the stores, writes come from `user`. */
@@ -64,7 +64,7 @@ class AdmittedStore implements ResourceStore {
   async create(object: KubernetesObject, context: WriteContext): ReturnType<ResourceStore["create"]> {
     const admission = await this.#admission();
     await admission.mutate(this.#request("CREATE", context, object, undefined));
-    return this.#store.create(object, this.#judged(admission, "CREATE", context));
+    return this.#store.create(object, this.#withAdmission(admission, "CREATE", context));
   }
 
   async update(...[namespace, name, change, context, options]: Parameters<Update>): ReturnType<Update> {
@@ -83,8 +83,8 @@ class AdmittedStore implements ResourceStore {
       await admission.mutate(this.#request(before ? "UPDATE" : "CREATE", context, next, before));
       return next;
     };
-    const judged = this.#judged(admission, "UPDATE", context);
-    return this.#store.update(namespace, name, changeAdmitted, judged, options);
+    const evaluated = this.#withAdmission(admission, "UPDATE", context);
+    return this.#store.update(namespace, name, changeAdmitted, evaluated, options);
   }
 
   async delete(
@@ -93,19 +93,19 @@ class AdmittedStore implements ResourceStore {
     options: DeleteOptions,
     context: WriteContext,
   ): ReturnType<ResourceStore["delete"]> {
-    const judged = this.#judged(await this.#admission(), "DELETE", context, options);
-    return this.#store.delete(namespace, name, options, judged);
+    const evaluated = this.#withAdmission(await this.#admission(), "DELETE", context, options);
+    return this.#store.delete(namespace, name, options, evaluated);
   }
 
   async deleteCollection(
     ...[list, options, context]: Parameters<ResourceStore["deleteCollection"]>
   ): ReturnType<ResourceStore["deleteCollection"]> {
-    const judged = this.#judged(await this.#admission(), "DELETE", context, options);
-    return this.#store.deleteCollection(list, options, judged);
+    const evaluated = this.#withAdmission(await this.#admission(), "DELETE", context, options);
+    return this.#store.deleteCollection(list, options, evaluated);
   }
 
-  /** The context with the validating plugins, or with all that look at a deletion. */
-  #judged(
+  /** The context with the validating plugins, or with all that handle a deletion. */
+  #withAdmission(
     admission: Admission,
     operation: Operation,
     context: WriteContext,
@@ -122,8 +122,11 @@ class AdmittedStore implements ResourceStore {
           const actual = current === undefined ? "CREATE" : operation;
           return admission.validate(this.#request(actual, context, next, current));
         }
-        const told = { ...options, ...(graceSeconds !== undefined && { gracePeriodSeconds: graceSeconds }) };
-        const request = this.#request("DELETE", context, undefined, current, told);
+        const effective = {
+          ...options,
+          ...(graceSeconds !== undefined && { gracePeriodSeconds: graceSeconds }),
+        };
+        const request = this.#request("DELETE", context, undefined, current, effective);
         await admission.mutate(request);
         return admission.validate(request);
       },

@@ -1,6 +1,6 @@
 /**
- * The built-in plugins as one chain, in the reference's fixed order. Flags turn single plugins on and off by
- * name; only those that are on are made.
+ * The built-in plugins as one chain, in kube-apiserver's fixed order. Flags enable and disable plugins by
+ * name; only enabled ones are created.
  */
 
 import type { Authorizer, RbacAuthorizer } from "@quorate/auth";
@@ -22,7 +22,7 @@ import type { Admission, AdmissionPlugin } from "./admission.ts";
 import { AdmissionChain } from "./admission-chain.ts";
 import type { AdmissionSettings } from "./admission-settings.ts";
 import type { ManifestSources } from "./manifests/static-manifests.ts";
-import { chosenPlugins } from "./plugin-names.ts";
+import { chosenPlugins, type PluginName } from "./plugin-names.ts";
 import { AlwaysDeny, Idle } from "./plugins/always.ts";
 import { CertificateApproval } from "./plugins/certificates/certificate-approval.ts";
 import { CertificateSigning } from "./plugins/certificates/certificate-signing.ts";
@@ -71,42 +71,42 @@ import { policyPlugins } from "./policy/policy-plugins.ts";
 import { RoleEscalation } from "./rbac/role-escalation.ts";
 import { webhookPlugins } from "./webhooks/webhook-plugins.ts";
 
-/** What the plugins work with, and which of them are on. */
+/** The dependencies and settings of the plugins. */
 export interface BuiltinAdmissionOptions extends AdmissionSettings, ServiceRoute {
   readonly stores: ObjectStores;
   readonly authorizer: Authorizer;
-  /** Whose roles bound what a user may grant; absent: whoever may write roles may grant anything. */
+  /** For RBAC escalation prevention; absent: whoever may write roles may grant anything. */
   readonly rbac?: RbacAuthorizer;
-  /** For plugins that look at objects by kind and version; without it there are none of them. */
+  /** Needed by the plugins that resolve kinds and versions; without it they are left out. */
   readonly schema?: SchemaRegistry;
-  /** Asks the webhooks of custom resources; absent: their versions differ in apiVersion alone. */
+  /** Calls CRD conversion webhooks; absent: versions of custom resources differ only in apiVersion. */
   readonly convert?: ConvertObjects;
   /** Policies and webhooks from files, by plugin. */
   readonly manifests?: ManifestSources;
-  /** Tells this server apart from others in metrics about them. */
+  /** Identifies this server in the metrics of static manifests. */
   readonly serverId?: string;
   readonly clock?: Clock;
   readonly random?: Random;
   /** Silent where absent. */
   readonly log?: Log;
-  /** What namespaces without labels ask of their pods, and who is exempt; nothing and nobody where absent. */
+  /** Pod Security defaults and exemptions; absent: privileged, without exemptions. */
   readonly podSecurity?: PodSecurityConfiguration;
 }
 
 /**
- * Throws CodedError `UnknownPlugin` for a name that no plugin has, `BadAdmissionConfiguration` for what a
- * plugin can't be set up with.
+ * Throws CodedError `UnknownPlugin` for an unknown name, `BadAdmissionConfiguration` for an invalid plugin
+ * configuration.
  */
 export function builtinAdmission(options: BuiltinAdmissionOptions): Admission {
   const { rbac, authorizer, schema, stores, enabled = [] } = options;
-  const makers = makersOf(options);
+  const factories = pluginFactories(options);
   const plugins = chosenPlugins(options).flatMap((name) => {
-    const make = makers[name];
-    if (make !== undefined) return [make()];
+    const plugin = factories[name]();
+    if (plugin !== undefined) return [plugin];
     if (!enabled.includes(name)) return [];
     throw new CodedError("UnknownPlugin", `the admission plugin ${name} needs a schema`);
   });
-  // No flag turns these off: they are part of what roles mean.
+  // No flag turns these off: in kube-apiserver they are part of validation or of the registry.
   const access = schema && new ParameterAccess(authorizer, schema, new ObjectLookup(stores));
   const claims = new ClaimAccess(authorizer, new ObjectLookup(stores));
   const signing = new PodCertificateSigning(authorizer);
@@ -117,17 +117,21 @@ export function builtinAdmission(options: BuiltinAdmissionOptions): Admission {
   );
 }
 
-type Makers = Readonly<Record<string, () => AdmissionPlugin>>;
-
-function makersOf(options: BuiltinAdmissionOptions): Makers {
+/** One factory for each name in plugin-names.ts. Those that need a schema return undefined without one. */
+function pluginFactories(
+  options: BuiltinAdmissionOptions,
+): Record<PluginName, () => AdmissionPlugin | undefined> {
   const { stores, authorizer, schema, configurations = {} } = options;
   const { clock = new SystemClock(), random = systemRandom(), log = silent } = options;
   const objects = new ObjectLookup(stores);
-  /** What a plugin is set up with; undefined where it is left to itself. */
-  const configured = <T>(name: string, read: (given: JsonObject) => T): T | undefined =>
+  /** A plugin's parsed configuration; undefined if it has none. */
+  const configured = <T>(name: PluginName, read: (given: JsonObject) => T): T | undefined =>
     configurations[name] && read(configurations[name]);
+  const policies = schema && policyPlugins({ ...options, schema, clock }, objects);
+  const webhooks = schema && webhookPlugins({ ...options, schema, clock }, objects);
   return {
     AlwaysAdmit: () => new Idle("AlwaysAdmit"),
+    NamespaceAutoProvision: () => schema && new NamespaceAutoProvision(stores, schema, clock),
     NamespaceLifecycle: () => new NamespaceLifecycle(objects),
     NamespaceExists: () => new NamespaceExists(objects),
     LimitPodHardAntiAffinityTopology: () => new LimitPodHardAntiAffinityTopology(),
@@ -154,8 +158,10 @@ function makersOf(options: BuiltinAdmissionOptions): Makers {
     ExtendedResourceToleration: () => new ExtendedResourceToleration(),
     DefaultStorageClass: () => new DefaultStorageClass(objects),
     StorageObjectInUseProtection: () => new StorageObjectInUseProtection(),
-    // Pod groups are not served by default, here and in the reference.
+    // Pod groups are not served by default, here and in kube-apiserver.
     PodGroupProtection: () => new Idle("PodGroupProtection"),
+    OwnerReferencesPermissionEnforcement: () =>
+      schema && new OwnerReferencesPermissionEnforcement(authorizer, schema),
     PersistentVolumeClaimResize: () => new PersistentVolumeClaimResize(objects),
     RuntimeClass: () => new RuntimeClass(objects),
     CertificateApproval: () => new CertificateApproval(authorizer),
@@ -167,26 +173,12 @@ function makersOf(options: BuiltinAdmissionOptions): Makers {
     PodTopologyLabels: () => new PodTopologyLabels(objects),
     NodeDeclaredFeatureValidator: () => new NodeDeclaredFeatureValidator(objects),
     PodResizeValidator: () => new PodResizeValidator(objects),
+    MutatingAdmissionPolicy: () => policies?.mutating(),
+    MutatingAdmissionWebhook: () => webhooks?.mutating(),
+    ValidatingAdmissionPolicy: () => policies?.validating(),
+    ValidatingAdmissionWebhook: () => webhooks?.validating(),
     ResourceQuota: () => new ResourceQuota(stores, clock, configured("ResourceQuota", readLimitedResources)),
     AlwaysDeny: () => new AlwaysDeny(),
     StoredOnly: () => new Idle("StoredOnly"),
-    ...(schema && makersOnSchema({ ...options, schema, clock }, objects)),
-  };
-}
-
-function makersOnSchema(
-  options: BuiltinAdmissionOptions & { readonly schema: SchemaRegistry; readonly clock: Clock },
-  objects: ObjectLookup,
-): Makers {
-  const { stores, authorizer, schema, clock } = options;
-  const policies = policyPlugins(options, objects);
-  const webhooks = webhookPlugins(options, objects);
-  return {
-    NamespaceAutoProvision: () => new NamespaceAutoProvision(stores, schema, clock),
-    OwnerReferencesPermissionEnforcement: () => new OwnerReferencesPermissionEnforcement(authorizer, schema),
-    MutatingAdmissionPolicy: () => policies.mutating(),
-    MutatingAdmissionWebhook: () => webhooks.mutating(),
-    ValidatingAdmissionPolicy: () => policies.validating(),
-    ValidatingAdmissionWebhook: () => webhooks.validating(),
   };
 }

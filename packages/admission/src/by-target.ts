@@ -1,8 +1,8 @@
-/** Something that is worked out once for each kind of request (operation, resource, subresource). */
+/** A cache with one value per (operation, resource, subresource). */
 import type { ResourceTable } from "@quorate/schema";
 import type { AdmissionTarget } from "./admission.ts";
 
-/** Bound: operations x resources x subresources; what is known of removed custom resources is collected. */
+/** Bound: operations x resources x subresources; entries of deleted CRDs are garbage collected. */
 export class ByTarget<Value> {
   readonly #make: (target: AdmissionTarget) => Value;
   #known = new WeakMap<ResourceTable, Map<string, Value>>();
@@ -27,7 +27,7 @@ export class ByTarget<Value> {
     return value;
   }
 
-  /** To be worked out anew. */
+  /** Invalidates all entries. */
   clear(): void {
     this.#known = new WeakMap();
   }

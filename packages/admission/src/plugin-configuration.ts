@@ -1,7 +1,4 @@
-/**
- * What the configurations of plugins have in common: a kind, its versions, known fields, one list of
- * faults.
- */
+/** Validation shared by plugin configurations: kind, versions, known fields, and one list of errors. */
 import { CodedError } from "@quorate/base";
 import type { JsonObject } from "@quorate/object";
 
@@ -26,7 +23,7 @@ export function requireShape(given: JsonObject, shape: ConfigurationShape): void
   requireFields(plugin, given, ["kind", "apiVersion", ...fields]);
 }
 
-/** Throws where the object has others. */
+/** Throws if the object has other fields. */
 export function requireFields(plugin: string, given: JsonObject, fields: readonly string[]): void {
   const unknown = Object.keys(given).filter((key) => !fields.includes(key));
   if (unknown.length === 0) return;
@@ -36,7 +33,7 @@ export function requireFields(plugin: string, given: JsonObject, fields: readonl
   );
 }
 
-/** An error that names all faults. */
+/** An error that names all problems. */
 export function badConfiguration(plugin: string, faults: readonly string[]): CodedError {
   return new CodedError("BadAdmissionConfiguration", `configuration of ${plugin}: ${faults.join("; ")}`);
 }

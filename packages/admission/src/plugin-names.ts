@@ -1,8 +1,11 @@
-/** The plugins by name: in which order they run, and which of them are on without a flag. */
-import { CodedError, lookupTable } from "@quorate/base";
+/**
+ * The admission plugins by name: their order, and which are enabled by default. Imports no plugin, so that
+ * flags can be validated without loading them.
+ */
+import { CodedError } from "@quorate/base";
 
-/** In the reference's fixed order; true: on by default. */
-export const ADMISSION_PLUGINS: Readonly<Record<string, boolean>> = lookupTable({
+/** In kube-apiserver's fixed order; true: on by default. */
+export const ADMISSION_PLUGINS = {
   AlwaysAdmit: false,
   NamespaceAutoProvision: false,
   NamespaceLifecycle: true,
@@ -10,7 +13,7 @@ export const ADMISSION_PLUGINS: Readonly<Record<string, boolean>> = lookupTable(
   LimitPodHardAntiAffinityTopology: false,
   LimitRanger: true,
   ServiceAccount: true,
-  // Deviation: off in the reference, where every cluster's setup turns it on.
+  // Deviation: off in kube-apiserver, where every cluster's setup turns it on.
   NodeRestriction: true,
   TaintNodesByCondition: true,
   AlwaysPullImages: false,
@@ -43,13 +46,16 @@ export const ADMISSION_PLUGINS: Readonly<Record<string, boolean>> = lookupTable(
   ValidatingAdmissionWebhook: true,
   ResourceQuota: true,
   AlwaysDeny: false,
-  // Ours alone. It warned of kinds without effect; there are none any more, but flags may name it.
+  // Not in kube-apiserver, and without effect. Compat: existing flags may still name it.
   StoredOnly: false,
-});
+} as const satisfies Record<string, boolean>;
 
-/** What flags say of plugins. */
+/** A plugin's name. builtin-admission.ts does not compile unless each has a factory. */
+export type PluginName = keyof typeof ADMISSION_PLUGINS;
+
+/** The plugins that flags enable and disable. */
 export interface PluginChoice {
-  /** Names from --enable-admission-plugins: these are on beside the default ones. */
+  /** Names from --enable-admission-plugins: enabled in addition to the default ones. */
   readonly enabled?: readonly string[];
   /** Names from --disable-admission-plugins. */
   readonly disabled?: readonly string[];
@@ -59,18 +65,21 @@ export interface PluginChoice {
  * The names of the plugins that are on, in their order. Throws CodedError `UnknownPlugin` for a name that no
  * plugin has, and for one that is in both lists.
  */
-export function chosenPlugins({ enabled = [], disabled = [] }: PluginChoice): readonly string[] {
-  const names = Object.keys(ADMISSION_PLUGINS);
+export function chosenPlugins({ enabled = [], disabled = [] }: PluginChoice): readonly PluginName[] {
+  const names = Object.keys(ADMISSION_PLUGINS) as PluginName[];
   for (const name of [...enabled, ...disabled]) {
-    if (names.includes(name)) continue;
+    if (Object.hasOwn(ADMISSION_PLUGINS, name)) continue;
     throw new CodedError(
       "UnknownPlugin",
       `no admission plugin is called "${name}"; there are ${names.join(", ")}`,
     );
   }
-  const torn = enabled.find((name) => disabled.includes(name));
-  if (torn !== undefined) {
-    throw new CodedError("UnknownPlugin", `the admission plugin ${torn} can't be both enabled and disabled`);
+  const conflicting = enabled.find((name) => disabled.includes(name));
+  if (conflicting !== undefined) {
+    throw new CodedError(
+      "UnknownPlugin",
+      `the admission plugin ${conflicting} can't be both enabled and disabled`,
+    );
   }
   return names.filter(
     (name) => enabled.includes(name) || (ADMISSION_PLUGINS[name] && !disabled.includes(name)),

@@ -1,7 +1,7 @@
 /**
- * The objects of one request in the versions that webhooks and policies ask for. What a plugin gets is in the
- * storage version; a rule that speaks of another version of the resource sees it in that one, and what it
- * changes there is turned back.
+ * The objects of one request in the versions that webhooks and policies match. What a plugin gets is in the
+ * storage version; a rule that names another version of the resource sees it in that one, and what it changes
+ * there is converted back.
  */
 import { type JsonObject, type JsonValue, jsonEqual, type KubernetesObject, setOwn } from "@quorate/object";
 import type { ConvertObjects } from "@quorate/registry";
@@ -9,7 +9,7 @@ import { apiVersionOf, type SchemaRegistry } from "@quorate/schema";
 import type { AdmissionRequest } from "./admission.ts";
 import type { MatchedResource } from "./matching/match-criteria.ts";
 
-/** Knows the versions of all kinds. Conversions of custom resources may ask their webhook. */
+/** Converts between versions of any kind. Custom resources may need their conversion webhook. */
 export class ObjectConversion {
   readonly schema: SchemaRegistry;
   readonly #convert: ConvertObjects | undefined;
@@ -39,7 +39,7 @@ export class ObjectConversion {
   }
 }
 
-/** Made for each request and plugin; converts an object once for each version. */
+/** One per request and plugin; converts an object once for each version. */
 export class RequestObjects {
   readonly #request: AdmissionRequest;
   readonly #conversion: ObjectConversion;
@@ -68,10 +68,9 @@ export class RequestObjects {
   }
 
   /**
-   * Takes over what a rule has made of the object in the version that it asked for: checked (unknown fields
-   * go), with defaults, and turned back. Gives whether that counts as a change. Throws DecodeError where a
-   * value has the wrong type; then nothing is changed. `now` is RFC 3339; `changed` may be changed and
-   * shared.
+   * Replaces the object with a mutated one in the matched version, which is pruned, defaulted and converted
+   * back. Returns whether that counts as a change. Throws DecodeError where a value has the wrong type; then
+   * nothing is changed. `now` is RFC 3339; `changed` may be changed and shared.
    */
   async replace(as: MatchedResource, changed: JsonObject, now: string): Promise<boolean> {
     const { object } = this.#request;
@@ -114,8 +113,8 @@ export class RequestObjects {
 }
 
 /**
- * Compat: the reference compares times of managed fields to the nanosecond, and reads them back by the
- * second: what somebody has come to own with this very request always differs.
+ * Compat: kube-apiserver compares times of managed fields to the nanosecond, and reads them back by the
+ * second: an entry added by this request always differs.
  */
 function isOwnedSince({ metadata }: KubernetesObject, now: string): boolean {
   return metadata?.managedFields?.some(({ time }) => time === now) ?? false;

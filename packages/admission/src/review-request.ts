@@ -1,6 +1,6 @@
 /**
- * A request as webhooks are asked about it (admission.k8s.io AdmissionRequest) and as expressions see it
- * (`request`), without its uid and objects.
+ * A request as webhooks (admission.k8s.io AdmissionRequest) and expressions (`request`) see it, without its
+ * uid and objects.
  */
 
 import { userInfoJson } from "@quorate/auth";
@@ -10,7 +10,7 @@ import type { AdmissionRequest } from "./admission.ts";
 import type { MatchedResource } from "./matching/match-criteria.ts";
 import { namespaceOf } from "./matching/namespace-lookup.ts";
 
-/** `matched`: as what the rule wants to see it. */
+/** `matched`: the resource that the rule matched. */
 export function reviewRequest(request: AdmissionRequest, { kind, resource }: MatchedResource): JsonObject {
   const { subresource, name, options } = request;
   const namespace = namespaceOf(request);

@@ -1,4 +1,4 @@
-/** Whether an admission target is a certain resource: what most plugins ask first. */
+/** Whether an admission target is a certain resource: the first check of most plugins. */
 import type { AdmissionTarget } from "./admission.ts";
 
 /** The object itself, not a subresource of it. */

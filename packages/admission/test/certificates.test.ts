@@ -3,7 +3,7 @@ import { cn, name, o, request, requestPem } from "@quorate/pki/testing";
 import type { ResourceTable } from "@quorate/schema";
 import { CertificateSigning } from "../src/plugins/certificates/certificate-signing.ts";
 import { allowing } from "./support/admission-fixture.ts";
-import { refusalOf, test, withFixture } from "./support/with-fixture.ts";
+import { rejectionOf, test, withFixture } from "./support/with-fixture.ts";
 
 /** Requests whose subjects differ in the organization. */
 const MASTERS = csr("system:masters");
@@ -27,14 +27,14 @@ test(
   withFixture(async (t, fixture) => {
     await t.notThrowsAsync(() => fixture.admit(requestFor(DEVELOPERS)));
     await t.notThrowsAsync(() => fixture.admit(requestFor(MASTERS, "example.com/own")));
-    const refusal = await refusalOf(t, () => fixture.admit(requestFor(MASTERS)));
+    const refusal = await rejectionOf(t, () => fixture.admit(requestFor(MASTERS)));
     t.is(refusal.code, 403);
     const why = "use of kubernetes.io/kube-apiserver-client signer with system:masters group is not allowed";
     t.true(refusal.message.endsWith(why));
     const hidden = csr("system:masters", `${request(name(o("developers"))).toString("base64")}: x\n\n`);
-    t.true((await refusalOf(t, () => fixture.admit(requestFor(hidden)))).message.endsWith(why));
+    t.true((await rejectionOf(t, () => fixture.admit(requestFor(hidden)))).message.endsWith(why));
     const broken = requestFor(Buffer.from("nonsense").toString("base64"));
-    t.true((await refusalOf(t, () => fixture.admit(broken))).message.includes("failed to parse CSR"));
+    t.true((await rejectionOf(t, () => fixture.admit(broken))).message.includes("failed to parse CSR"));
   }),
 );
 
@@ -47,7 +47,7 @@ test(
       const inDomain = requestFor(DEVELOPERS, "example.com/any");
       await t.notThrowsAsync(() => fixture.admit(inDomain, { ...approving, oldObject: inDomain }));
       const other = requestFor(DEVELOPERS);
-      const refusal = await refusalOf(t, () => fixture.admit(other, { ...approving, oldObject: other }));
+      const refusal = await rejectionOf(t, () => fixture.admit(other, { ...approving, oldObject: other }));
       const why =
         'user not permitted to approve requests with signerName "kubernetes.io/kube-apiserver-client"';
       t.true(refusal.message.endsWith(why));
@@ -64,7 +64,7 @@ test(
       const status = { operation: "UPDATE", subresource: "status", oldObject: old } as const;
       await t.notThrowsAsync(() => fixture.admit(old, status));
       const signed = { ...old, status: { certificate: "Yw==" } };
-      const refusal = await refusalOf(t, () => fixture.admit(signed, status));
+      const refusal = await rejectionOf(t, () => fixture.admit(signed, status));
       t.true(refusal.message.includes("user not permitted to sign requests"));
     },
     { authorizer: allowing() },
@@ -93,7 +93,7 @@ test(
       const denied = { conditions: [{ type: "Denied", status: "True" }] };
       await t.notThrowsAsync(() => write("example.com/a", denied));
       await t.notThrowsAsync(() => write("example.org/a", {}));
-      const refusal = await refusalOf(t, () => write("example.org/a", denied));
+      const refusal = await rejectionOf(t, () => write("example.org/a", denied));
       t.is(refusal.code, 422);
       t.regex(refusal.message, /spec.signerName: Forbidden: User .* is not permitted to "sign" for signer/);
     },

@@ -1,6 +1,6 @@
 import type { JsonObject, KubernetesObject } from "@quorate/object";
 import { admin, allowing } from "./support/admission-fixture.ts";
-import { refusalOf, test, withFixture } from "./support/with-fixture.ts";
+import { rejectionOf, test, withFixture } from "./support/with-fixture.ts";
 
 const claim = (parts: JsonObject): KubernetesObject => ({
   kind: "ResourceClaim",
@@ -24,7 +24,7 @@ test(
       [claim({ status }), after({})],
     ] as const) {
       t.regex(
-        (await refusalOf(t, () => admit(object, more))).message,
+        (await rejectionOf(t, () => admit(object, more))).message,
         /\].adminAccess: Forbidden: admin access/,
       );
       await admit(object, { ...more, namespace: "trusted" });
@@ -39,7 +39,7 @@ test(
     async (t, { admit }) => {
       const matchFields = [{ key: "metadata.name", operator: "In", values: ["n1"] }];
       const allocation = { nodeSelector: { nodeSelectorTerms: [{ matchFields }] } };
-      const unbound = await refusalOf(t, () => admit(claim({ status: { allocation } }), after({})));
+      const unbound = await rejectionOf(t, () => admit(claim({ status: { allocation } }), after({})));
       t.regex(unbound.message, /requires resource="resourceclaims\/binding", verb="patch"/);
       const write = (node: string, ...drivers: string[]) => {
         const extra = { "authentication.kubernetes.io/node-name": [node] };
@@ -49,10 +49,10 @@ test(
       };
       await write("n1", "nic", "gpu");
       t.regex(
-        (await refusalOf(t, () => write("n2", "nic", "gpu"))).message,
+        (await rejectionOf(t, () => write("n2", "nic", "gpu"))).message,
         /verb="\[arbitrary-node:patch\]"/,
       );
-      t.regex((await refusalOf(t, () => write("n1", "gpu"))).message, /"nic" is forbidden/);
+      t.regex((await rejectionOf(t, () => write("n1", "gpu"))).message, /"nic" is forbidden/);
     },
     { authorizer: allowing("associated-node:patch resourceclaims/driver gpu") },
   ),

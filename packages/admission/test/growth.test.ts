@@ -1,6 +1,6 @@
 /** The indexes behind the escalation check and the merge of tolerations agree with a plain search. */
 
-import { HeldRules, missingRights, type PolicyRule, ruleAllows } from "@quorate/auth";
+import { HeldRules, missingPermissions, type PolicyRule, ruleAllows } from "@quorate/auth";
 import { type JsonObject, jsonEqual } from "@quorate/object";
 import test from "ava";
 import fc from "fast-check";
@@ -72,7 +72,7 @@ test("a single right is held exactly where a rule allows its request", (t) => {
         resource: "pods",
         namespace: "",
       };
-      const isHeld = missingRights(held, [{ ...NO_RIGHTS, verbs: ["get"], ...what }]).length === 0;
+      const isHeld = missingPermissions(held, [{ ...NO_RIGHTS, verbs: ["get"], ...what }]).length === 0;
       t.is(
         isHeld,
         held.some((own) => ruleAllows(own, attributes)),

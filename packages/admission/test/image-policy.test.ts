@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import type { KubernetesObject } from "@quorate/object";
 import type { ExecutionContext } from "ava";
 import { openFixture } from "./support/admission-fixture.ts";
-import { refusalOf, test } from "./support/with-fixture.ts";
+import { rejectionOf, test } from "./support/with-fixture.ts";
 
 /** A server that lets images through whose name begins with "good", and counts what it is asked. */
 async function reviewer(t: ExecutionContext) {
@@ -46,11 +46,11 @@ test("a server says which images run; where it is gone, the configuration does",
   await strict.admit(pod("good:1"));
   await strict.admit(pod("good:1"));
   t.deepEqual(asked, ["default good:1"], "answers are kept");
-  const refused = await refusalOf(t, () => strict.admit(pod("evil")));
+  const refused = await rejectionOf(t, () => strict.admit(pod("evil")));
   t.regex(refused.message, /image policy webhook backend denied one or more images: bad image$/);
   server.close();
   server.closeAllConnections();
   await once(server, "close");
-  t.is((await refusalOf(t, () => strict.admit(pod("good:2")))).code, 403);
+  t.is((await rejectionOf(t, () => strict.admit(pod("good:2")))).code, 403);
   await lenient.admit(pod("good:2"));
 });

@@ -1,6 +1,6 @@
 import { objectsIn } from "@quorate/object";
 import { type AdmissionFixture, account, pod } from "./support/admission-fixture.ts";
-import { refusalOf, test, withFixture } from "./support/with-fixture.ts";
+import { rejectionOf, test, withFixture } from "./support/with-fixture.ts";
 
 async function addLimits(fixture: AdmissionFixture, ...limits: Record<string, unknown>[]): Promise<void> {
   await fixture.add(account("default"));
@@ -50,7 +50,7 @@ test(
       ),
     };
     for (const [text, wanted] of Object.entries(texts)) {
-      const refusal = await refusalOf(t, () => fixture.admit(wanted));
+      const refusal = await rejectionOf(t, () => fixture.admit(wanted));
       t.is(refusal.message, `pods "p" is forbidden: ${text}`);
     }
   }),
@@ -62,7 +62,7 @@ test(
     await addLimits(fixture, { type: "Pod", max: { memory: "1Gi" } });
     const half = { requests: { memory: "600Mi" }, limits: { memory: "600Mi" } };
     const containers = ["a", "b"].map((name) => ({ name, image: "i", resources: half }));
-    const refusal = await refusalOf(t, () => fixture.admit(pod({ containers })));
+    const refusal = await rejectionOf(t, () => fixture.admit(pod({ containers })));
     t.true(refusal.message.includes("maximum memory usage per Pod is 1Gi, but limit is 1200Mi"));
     const [one] = containers;
     await t.notThrowsAsync(() =>
@@ -81,7 +81,7 @@ test(
       metadata: { name: "c", namespace: "default" },
       spec: { resources: { requests: { storage: "2Gi" } } } as never,
     };
-    const refusal = await refusalOf(t, () => fixture.admit(claim));
+    const refusal = await rejectionOf(t, () => fixture.admit(claim));
     t.true(
       refusal.message.endsWith("maximum storage usage per PersistentVolumeClaim is 1Gi, but request is 2Gi"),
     );

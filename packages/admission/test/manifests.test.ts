@@ -2,7 +2,7 @@ import { builtinSchema } from "@quorate/kinds";
 import { type ManifestDocument, readManifests } from "../src/manifests/read-manifests.ts";
 import { MANIFEST_KINDS } from "../src/manifests/static-manifests.ts";
 import { configMap, enforce } from "./support/policies.ts";
-import { refusalOf, test, withFixture } from "./support/with-fixture.ts";
+import { rejectionOf, test, withFixture } from "./support/with-fixture.ts";
 
 const apiVersion = "admissionregistration.k8s.io/v1";
 const resourceRules = [{ apiGroups: ["*"], apiVersions: ["*"], operations: ["*"], resources: ["*"] }];
@@ -31,14 +31,14 @@ test(
   "policies from files hold for everything, also for policies",
   withFixture(
     async (t, fixture) => {
-      t.regex((await refusalOf(t, () => fixture.admit(configMap({}, { name: "kept" })))).message, /kept$/);
+      t.regex((await rejectionOf(t, () => fixture.admit(configMap({}, { name: "kept" })))).message, /kept$/);
       await fixture.admit(configMap());
       await enforce(fixture, "Validating", {
         name: "stored",
         spec: { validations: [{ expression: "true" }] },
       });
       const stored = policy("kept");
-      t.regex((await refusalOf(t, () => fixture.admit(stored as never))).message, /'p.static.k8s.io' with/);
+      t.regex((await rejectionOf(t, () => fixture.admit(stored as never))).message, /'p.static.k8s.io' with/);
     },
     {
       manifests: {

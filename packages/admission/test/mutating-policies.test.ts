@@ -1,6 +1,6 @@
 import type { AdmissionFixture } from "./support/admission-fixture.ts";
 import { configMap, enforce } from "./support/policies.ts";
-import { refusalOf, test, withFixture } from "./support/with-fixture.ts";
+import { rejectionOf, test, withFixture } from "./support/with-fixture.ts";
 
 const apply = (expression: string) => ({
   patchType: "ApplyConfiguration",
@@ -31,12 +31,12 @@ test(
   "a mutation that does not fit its object is refused, and nothing of it is kept",
   withFixture(async (t, fixture) => {
     await change(fixture, "unknown", apply("Object{nope: 1}"));
-    const { code, message } = await refusalOf(t, () => fixture.admit(configMap({ a: "1" })));
+    const { code, message } = await rejectionOf(t, () => fixture.admit(configMap({ a: "1" })));
     t.is(code, 403);
     const why = "failed to convert patch object to typed object: .nope: field not declared in schema";
     t.is(message, `policy 'unknown' with binding 'unknown' denied request: error applying patch: ${why}`);
     await change(fixture, "a", patch("[JSONPatch{op: 'replace', path: '/kind', value: 'Secret'}]"));
-    const other = await refusalOf(t, () => fixture.admit(configMap()));
+    const other = await rejectionOf(t, () => fixture.admit(configMap()));
     t.regex(other.message, /apiVersion and kind may not be changed$/);
   }),
 );
@@ -53,7 +53,7 @@ test(
     t.deepEqual(changed.metadata.finalizers, ["example.com/b", "example.com/a"]);
     const owner = "Object.metadata.ownerReferences{uid: 'u'}";
     await change(fixture, "owners", apply(`Object{metadata: Object.metadata{ownerReferences: [${owner}]}}`));
-    const { message } = await refusalOf(t, () => fixture.admit(configMap()));
+    const { message } = await rejectionOf(t, () => fixture.admit(configMap()));
     t.regex(message, /may not mutate atomic arrays, maps or structs: \.metadata\.ownerReferences\[0\]$/);
   }),
 );

@@ -1,11 +1,11 @@
-import { refusalOf, test, withFixture } from "./support/with-fixture.ts";
+import { rejectionOf, test, withFixture } from "./support/with-fixture.ts";
 
 const configMap = { kind: "ConfigMap", apiVersion: "v1", metadata: { name: "c" } };
 
 test(
   "nothing is created in a namespace that does not exist",
   withFixture(async (t, fixture) => {
-    const refusal = await refusalOf(t, () => fixture.admit(configMap, { namespace: "none" }));
+    const refusal = await rejectionOf(t, () => fixture.admit(configMap, { namespace: "none" }));
     t.is(refusal.code, 404);
     t.is(refusal.message, 'namespaces "none" not found');
   }),
@@ -19,7 +19,7 @@ test(
     await fixture.stores
       .store("", "namespaces")
       .delete("", "going", {}, { ...context, userName: "", userGroups: [], dryRun: false });
-    const refusal = await refusalOf(t, () => fixture.admit(configMap, { namespace: "going" }));
+    const refusal = await rejectionOf(t, () => fixture.admit(configMap, { namespace: "going" }));
     t.is(refusal.code, 403);
     t.true(refusal.message.includes("because it is being terminated"));
     t.deepEqual(refusal.causes, [
@@ -37,7 +37,7 @@ test(
   "the namespaces of the system stay",
   withFixture(async (t, fixture) => {
     const system = { kind: "Namespace", apiVersion: "v1", metadata: { name: "kube-system" } };
-    const refusal = await refusalOf(t, () => fixture.admit(system, { operation: "DELETE" }));
+    const refusal = await rejectionOf(t, () => fixture.admit(system, { operation: "DELETE" }));
     t.is(refusal.message, 'namespaces "kube-system" is forbidden: this namespace may not be deleted');
   }),
 );

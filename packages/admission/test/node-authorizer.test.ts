@@ -1,4 +1,4 @@
-import { type AccessAttributes, FollowedReferences, NodeAuthorizer, type UserInfo } from "@quorate/auth";
+import { type AccessAttributes, NodeAuthorizer, NodeReferenceInformer, type UserInfo } from "@quorate/auth";
 import { SystemClock, silent } from "@quorate/base";
 import type { KubernetesObject } from "@quorate/object";
 import test from "ava";
@@ -63,7 +63,7 @@ const volume = {
 
 test("a node reads what its pods refer to, and nothing else", async (t) => {
   const fixture = await openFixture();
-  const references = new FollowedReferences(fixture.stores, new SystemClock(), silent);
+  const references = new NodeReferenceInformer(fixture.stores, new SystemClock(), silent);
   try {
     const authorizer = new NodeAuthorizer(references);
     const may = async (who: UserInfo, what: AccessAttributes) =>

@@ -2,7 +2,7 @@ import type { UserInfo } from "@quorate/auth";
 import type { KubernetesObject } from "@quorate/object";
 import type { AdmissionRequest } from "../src/admission.ts";
 import { account, allowing, pod } from "./support/admission-fixture.ts";
-import { refusalOf, test, withFixture } from "./support/with-fixture.ts";
+import { rejectionOf, test, withFixture } from "./support/with-fixture.ts";
 
 const user: UserInfo = { name: "system:node:n1", uid: "", groups: ["system:nodes"], extra: {} };
 
@@ -21,12 +21,15 @@ test(
     const write = (object: KubernetesObject, more: Partial<AdmissionRequest> = {}) =>
       fixture.admit(object, { user, ...more });
     await t.notThrowsAsync(() => write(own));
-    t.regex((await refusalOf(t, () => write(nodeObject("n2")))).message, /not allowed to modify node "n2"/);
+    t.regex((await rejectionOf(t, () => write(nodeObject("n2")))).message, /not allowed to modify node "n2"/);
     const restricted = nodeObject("n1", { labels: { "node-restriction.kubernetes.io/tier": "gold" } });
-    t.regex((await refusalOf(t, () => write(restricted))).message, /node-restriction\.kubernetes\.io\/tier/);
+    t.regex(
+      (await rejectionOf(t, () => write(restricted))).message,
+      /node-restriction\.kubernetes\.io\/tier/,
+    );
     const tainted = nodeObject("n1", { spec: { taints: [{ key: "a", effect: "NoSchedule" }] } });
     const update = { operation: "UPDATE", oldObject: own } as const;
-    t.regex((await refusalOf(t, () => write(tainted, update))).message, /not allowed to modify taints/);
+    t.regex((await rejectionOf(t, () => write(tainted, update))).message, /not allowed to modify taints/);
     await t.notThrowsAsync(() => fixture.admit(tainted, update), "others may");
   }),
 );
@@ -49,19 +52,19 @@ test(
     const write = (object: KubernetesObject) => fixture.admit(object, { user });
     await t.notThrowsAsync(() => write(mirror({})));
     t.regex(
-      (await refusalOf(t, () => write(pod({ nodeName: "n1" })))).message,
+      (await rejectionOf(t, () => write(pod({ nodeName: "n1" })))).message,
       /can only create mirror pods/,
     );
     t.regex(
-      (await refusalOf(t, () => write(mirror({ nodeName: "n2" })))).message,
+      (await rejectionOf(t, () => write(mirror({ nodeName: "n2" })))).message,
       /spec\.nodeName set to itself/,
     );
-    t.regex((await refusalOf(t, () => write(mirror({}, [])))).message, /owner reference set to itself/);
+    t.regex((await rejectionOf(t, () => write(mirror({}, [])))).message, /owner reference set to itself/);
     const impostor = [{ ...owner, uid: "other" }];
-    t.regex((await refusalOf(t, () => write(mirror({}, impostor)))).message, /UID mismatch/);
+    t.regex((await rejectionOf(t, () => write(mirror({}, impostor)))).message, /UID mismatch/);
     const volumes = [{ name: "v", csi: { driver: "d" } }];
     t.regex(
-      (await refusalOf(t, () => write(mirror({ volumes })))).message,
+      (await rejectionOf(t, () => write(mirror({ volumes })))).message,
       /can not create pods that reference/,
     );
   }),
@@ -89,9 +92,9 @@ test(
         return fixture.admitRequest(request);
       };
       await t.notThrowsAsync(() => ask("vault"));
-      t.regex((await refusalOf(t, () => ask("vault", "other"))).message, /does not match the UID/);
+      t.regex((await rejectionOf(t, () => ask("vault", "other"))).message, /does not match the UID/);
       t.regex(
-        (await refusalOf(t, () => ask("bank"))).message,
+        (await rejectionOf(t, () => ask("bank"))).message,
         /not authorized to request tokens for audience "bank"/,
       );
     },
@@ -111,7 +114,7 @@ test(
     const oldObject = pod({ nodeName: "n2", serviceAccountName: "default" });
     for (const subresource of ["ephemeralcontainers", "resize", "binding"]) {
       const write = () => fixture.admit(oldObject, { user, operation: "UPDATE", subresource, oldObject });
-      t.regex((await refusalOf(t, write)).message, /unexpected pod subresource/);
+      t.regex((await rejectionOf(t, write)).message, /unexpected pod subresource/);
     }
   }),
 );
@@ -132,9 +135,12 @@ test(
       const ask = (more: object) => () =>
         fixture.admit({ ...kind, metadata: { name: "r" }, spec: { ...spec, ...more } }, { user });
       await t.notThrowsAsync(ask({}));
-      t.regex((await refusalOf(t, ask({ nodeUID: "x" }))).message, /spec\.nodeUID/);
-      t.regex((await refusalOf(t, ask({ serviceAccountUID: "x" }))).message, /spec\.serviceAccountUID/);
-      t.regex((await refusalOf(t, ask({ signerName: "example.com/x" }))).message, /no podCertificate volume/);
+      t.regex((await rejectionOf(t, ask({ nodeUID: "x" }))).message, /spec\.nodeUID/);
+      t.regex((await rejectionOf(t, ask({ serviceAccountUID: "x" }))).message, /spec\.serviceAccountUID/);
+      t.regex(
+        (await rejectionOf(t, ask({ signerName: "example.com/x" }))).message,
+        /no podCertificate volume/,
+      );
     },
     { authorizer: allowing("request-serviceaccounts-podcertificate-signer example.com:granted default") },
   ),
@@ -155,7 +161,7 @@ test(
       const ask = (audiences: string[]) => () =>
         fixture.admit(account("a", { spec: { boundObjectRef, audiences } }), { user, subresource: "token" });
       await t.notThrowsAsync(ask(["ebs"]));
-      t.regex((await refusalOf(t, ask(["other"]))).message, /not authorized to request tokens/);
+      t.regex((await rejectionOf(t, ask(["other"]))).message, /not authorized to request tokens/);
     },
     { authorizer: allowing() },
   ),

@@ -1,7 +1,7 @@
 import type { JsonObject, KubernetesObject } from "@quorate/object";
 import type { ExecutionContext } from "ava";
 import type { AdmissionFixture } from "./support/admission-fixture.ts";
-import { refusalOf, test, withFixture } from "./support/with-fixture.ts";
+import { rejectionOf, test, withFixture } from "./support/with-fixture.ts";
 
 function pod(spec: object = {}, metadata: object = {}): KubernetesObject {
   return {
@@ -32,7 +32,7 @@ function testPlugin(
 }
 
 const messageOf = async (t: ExecutionContext, run: () => Promise<unknown>) =>
-  (await refusalOf(t, run)).message;
+  (await rejectionOf(t, run)).message;
 
 testPlugin("AlwaysDeny", "nothing is written", async (t, { admit }) => {
   const told = 'pods "p" is forbidden: admission control is denying all modifications';
@@ -164,7 +164,7 @@ testPlugin(
       return admit(object, { namespace, operation: "UPDATE", oldObject: object });
     };
     await Promise.all([event("a"), event("a"), event("b")]);
-    const { code, message } = await refusalOf(t, () => event("a"));
+    const { code, message } = await rejectionOf(t, () => event("a"));
     t.is(code, 429);
     t.is(message, "Too many requests: limit reached on type Namespace for key a");
     await event("b");
@@ -235,7 +235,7 @@ test(
       });
     const resize = (next: KubernetesObject) =>
       admit(next, { operation: "UPDATE", subresource: "resize", oldObject: sized("1") });
-    const told = await refusalOf(t, () => resize(sized("3")));
+    const told = await rejectionOf(t, () => resize(sized("3")));
     t.regex(
       told.message,
       /node didn't have enough allocatable resources: cpu, requested: 3000, allocatable: 2000$/,

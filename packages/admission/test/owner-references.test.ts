@@ -1,6 +1,6 @@
 import type { KubernetesObject } from "@quorate/object";
 import { allowing } from "./support/admission-fixture.ts";
-import { refusalOf, test, withFixture } from "./support/with-fixture.ts";
+import { rejectionOf, test, withFixture } from "./support/with-fixture.ts";
 
 const NAME = "OwnerReferencesPermissionEnforcement";
 const plain: KubernetesObject = { kind: "ConfigMap", apiVersion: "v1", metadata: { name: "c" } };
@@ -16,7 +16,7 @@ test(
     async (t, fixture) => {
       const update = { operation: "UPDATE", oldObject: plain } as const;
       await t.notThrowsAsync(() => fixture.admit(plain, update));
-      const refusal = await refusalOf(t, () => fixture.admit(owned(false), update));
+      const refusal = await rejectionOf(t, () => fixture.admit(owned(false), update));
       t.true(refusal.message.includes("cannot set an ownerRef on a resource you can't delete"));
     },
     { authorizer: allowing(), enabled: [NAME] },
@@ -28,7 +28,7 @@ test(
   withFixture(
     async (t, fixture) => {
       await t.notThrowsAsync(() => fixture.admit(owned(false)));
-      const refusal = await refusalOf(t, () => fixture.admit(owned(true)));
+      const refusal = await rejectionOf(t, () => fixture.admit(owned(true)));
       t.true(
         refusal.message.includes("cannot set blockOwnerDeletion if an ownerReference refers to a resource"),
       );

@@ -1,6 +1,6 @@
 import { allowing } from "./support/admission-fixture.ts";
 import { enforce } from "./support/policies.ts";
-import { refusalOf, test, withFixture } from "./support/with-fixture.ts";
+import { rejectionOf, test, withFixture } from "./support/with-fixture.ts";
 
 const jane = { name: "jane", uid: "", groups: ["dev"], extra: {} };
 const apiVersion = "admissionregistration.k8s.io/v1";
@@ -16,7 +16,7 @@ test(
         spec: { paramKind: { apiVersion: "v1", kind } },
       });
       await fixture.admit(policy("ConfigMap"), { user: jane });
-      const refusal = await refusalOf(t, () => fixture.admit(policy("Secret"), { user: jane }));
+      const refusal = await rejectionOf(t, () => fixture.admit(policy("Secret"), { user: jane }));
       t.is(refusal.code, 422);
       t.regex(
         refusal.message,
@@ -32,7 +32,7 @@ test(
         spec: { policyName: "p", paramRef: { name, namespace: "default" } },
       });
       await fixture.admit(binding("limits"), { user: jane });
-      const other = await refusalOf(t, () => fixture.admit(binding("other"), { user: jane }));
+      const other = await rejectionOf(t, () => fixture.admit(binding("other"), { user: jane }));
       t.regex(other.message, /spec.paramRef: Forbidden: .* does not have "get" permission on the object/);
     },
     { authorizer: allowing("get configmaps *", "get configmaps limits") },

@@ -1,6 +1,6 @@
 import { objectsIn } from "@quorate/object";
 import { account, pod } from "./support/admission-fixture.ts";
-import { refusalOf, test, withFixture } from "./support/with-fixture.ts";
+import { rejectionOf, test, withFixture } from "./support/with-fixture.ts";
 
 const withAccount: typeof withFixture = (body, options) =>
   withFixture(async (t, fixture) => {
@@ -31,9 +31,9 @@ test(
   withAccount(async (t, fixture) => {
     await fixture.add(priorityClass("high", 1000));
     t.is((await fixture.admit(pod({ priorityClassName: "high" }))).spec!.priority, 1000);
-    const unknown = await refusalOf(t, () => fixture.admit(pod({ priorityClassName: "none" })));
+    const unknown = await rejectionOf(t, () => fixture.admit(pod({ priorityClassName: "none" })));
     t.is(unknown.message, 'pods "p" is forbidden: no PriorityClass with name none was found');
-    const wrong = await refusalOf(t, () => fixture.admit(pod({ priorityClassName: "high", priority: 5 })));
+    const wrong = await rejectionOf(t, () => fixture.admit(pod({ priorityClassName: "high", priority: 5 })));
     t.true(wrong.message.includes("the integer value of priority (5) must not be provided in pod spec"));
   }),
 );
@@ -43,7 +43,7 @@ test(
   withAccount(async (t, fixture) => {
     await fixture.add(priorityClass("first", 1, { globalDefault: true }));
     const second = priorityClass("second", 2, { globalDefault: true });
-    const refusal = await refusalOf(t, () => fixture.admit(second));
+    const refusal = await rejectionOf(t, () => fixture.admit(second));
     t.true(
       refusal.message.endsWith(
         "PriorityClass first is already marked as default. Only one default can exist",
@@ -94,11 +94,11 @@ test(
     t.deepEqual(spec!.tolerations, tolerations, "they cover those of the class");
     t.deepEqual(spec!.overhead, { memory: "64Mi" });
     t.deepEqual(spec!.nodeSelector, { runtime: "kata" });
-    const absent = await refusalOf(t, () => fixture.admit(pod({ runtimeClassName: "none" })));
+    const absent = await rejectionOf(t, () => fixture.admit(pod({ runtimeClassName: "none" })));
     t.true(absent.message.endsWith('pod rejected: RuntimeClass "none" not found'));
     const conflicting = pod({ runtimeClassName: "kata", nodeSelector: { runtime: "runc" } });
-    t.true((await refusalOf(t, () => fixture.admit(conflicting))).message.includes("conflict:"));
-    const unfounded = await refusalOf(t, () => fixture.admit(pod({ overhead: { cpu: "1" } })));
+    t.true((await rejectionOf(t, () => fixture.admit(conflicting))).message.includes("conflict:"));
+    const unfounded = await rejectionOf(t, () => fixture.admit(pod({ overhead: { cpu: "1" } })));
     t.true(unfounded.message.includes("Pod Overhead set without corresponding RuntimeClass"));
   }),
 );
@@ -112,7 +112,7 @@ test(
     const grown = pod({ nodeName: "n", overhead: { cpu: "1" }, containers });
     const resize = () =>
       fixture.admit(grown, { operation: "UPDATE", subresource: "resize", oldObject: pod() });
-    t.regex((await refusalOf(t, resize)).message, /requested: 3000, allocatable: 2000/);
+    t.regex((await rejectionOf(t, resize)).message, /requested: 3000, allocatable: 2000/);
   }),
 );
 
@@ -121,6 +121,6 @@ test(
   withAccount(async (t, fixture) => {
     const mirror = pod({ volumes: [{ name: "v", projected: { sources: [{ secret: { name: "s" } }] } }] });
     mirror.metadata.annotations = { "kubernetes.io/config.mirror": "x" };
-    t.regex((await refusalOf(t, () => fixture.admit(mirror))).message, /may not reference secrets/);
+    t.regex((await rejectionOf(t, () => fixture.admit(mirror))).message, /may not reference secrets/);
   }),
 );

@@ -1,9 +1,9 @@
 import {
   type AccessAttributes,
-  FollowedRoles,
-  missingRights,
+  missingPermissions,
   RbacAuthorizer,
   RoleIndex,
+  RoleInformer,
   ruleAllows,
   type UserInfo,
 } from "@quorate/auth";
@@ -116,16 +116,16 @@ test("what is missing is told by resource, with its verbs together", (t) => {
     rule({ verbs: ["get", "list", "watch"], apiGroups: ["apps"], resources: ["deployments"] }),
     rule({ verbs: ["get"], nonResourceURLs: ["/metrics"] }),
   ];
-  t.deepEqual(missingRights(held, asked), [
+  t.deepEqual(missingPermissions(held, asked), [
     '{APIGroups:["apps"], Resources:["deployments"], Verbs:["list" "watch"]}',
     '{NonResourceURLs:["/metrics"], Verbs:["get"]}',
   ]);
-  t.deepEqual(missingRights([...held, ...asked], asked), []);
+  t.deepEqual(missingPermissions([...held, ...asked], asked), []);
 });
 
 test("a role of more single rights than anyone can look at is refused at once", (t) => {
   const many = Array.from({ length: 300 }, (_, index) => `n${index}`);
-  const [line, ...others] = missingRights([], [rule({ verbs: many, apiGroups: many, resources: many })]);
+  const [line, ...others] = missingPermissions([], [rule({ verbs: many, apiGroups: many, resources: many })]);
   t.regex(line!, /more than 100000 single rights/);
   t.is(others.length, 0);
 });
@@ -191,7 +191,7 @@ test("the index decides as a scan of all bindings does, whatever comes and goes"
 
 test("a binding counts with the next request, and names itself in the answer", async (t) => {
   const fixture = await openFixture();
-  const roles = new FollowedRoles(fixture.stores, new SystemClock(), silent);
+  const roles = new RoleInformer(fixture.stores, new SystemClock(), silent);
   try {
     const rbac = new RbacAuthorizer(roles);
     const robot = user("system:serviceaccount:default:robot", "system:serviceaccounts");

@@ -1,6 +1,6 @@
 import type { KubernetesObject } from "@quorate/object";
 import { type AdmissionFixture, account, pod } from "./support/admission-fixture.ts";
-import { refusalOf, test, withFixture } from "./support/with-fixture.ts";
+import { rejectionOf, test, withFixture } from "./support/with-fixture.ts";
 
 async function addQuota(
   fixture: AdmissionFixture,
@@ -41,7 +41,7 @@ test(
     await fixture.admit(configMap);
     await fixture.admit(configMap);
     t.deepEqual(await usedOf(fixture), { configmaps: "2", "count/configmaps": "2" });
-    const refusal = await refusalOf(t, () => fixture.admit(configMap));
+    const refusal = await rejectionOf(t, () => fixture.admit(configMap));
     t.is(refusal.code, 403);
     const texts = "requested: count/configmaps=1, used: count/configmaps=2, limited: count/configmaps=2";
     t.is(refusal.message, `configmaps "c" is forbidden: exceeded quota: quota, ${texts}`);
@@ -73,13 +73,13 @@ test(
     await addQuota(fixture, { "requests.cpu": "1", pods: "5" });
     await fixture.admit(asking("600m"));
     t.deepEqual(await usedOf(fixture), { pods: "1", "requests.cpu": "600m" });
-    const refusal = await refusalOf(t, () => fixture.admit(asking("500m")));
+    const refusal = await rejectionOf(t, () => fixture.admit(asking("500m")));
     t.true(
       refusal.message.includes(
         "requested: requests.cpu=500m, used: requests.cpu=600m, limited: requests.cpu=1",
       ),
     );
-    const silent = await refusalOf(t, () => fixture.admit(pod()));
+    const silent = await rejectionOf(t, () => fixture.admit(pod()));
     t.true(silent.message.endsWith("failed quota: quota: must specify requests.cpu for: main"));
   }),
 );
@@ -103,7 +103,7 @@ test(
     const update = { operation: "UPDATE", oldObject: claim("3Gi") } as const;
     await t.notThrowsAsync(() => fixture.admit(claim("3Gi"), update));
     t.true(
-      (await refusalOf(t, () => fixture.admit(claim("4Gi"), update))).message.includes("exceeded quota"),
+      (await rejectionOf(t, () => fixture.admit(claim("4Gi"), update))).message.includes("exceeded quota"),
     );
   }, NO_RESIZE),
 );
@@ -146,7 +146,7 @@ test(
     await fixture.admit(claim({ name: "a", exactly: exactly("gold", "All") }));
     t.is(((await usedOf(fixture)) as Record<string, string>)[gold], "37");
     const more = claim({ name: "a", exactly: exactly("gold", "ExactCount", 4) });
-    t.true((await refusalOf(t, () => fixture.admit(more))).message.includes(`requested: ${gold}=4`));
+    t.true((await rejectionOf(t, () => fixture.admit(more))).message.includes(`requested: ${gold}=4`));
   }),
 );
 
@@ -156,7 +156,7 @@ test(
     await addQuota(fixture, { pods: "0" }, { scopes: ["BestEffort"] });
     await t.notThrowsAsync(() => fixture.admit(asking("1")));
     await t.notThrowsAsync(() => fixture.admit(configMap));
-    t.true((await refusalOf(t, () => fixture.admit(pod()))).message.includes("exceeded quota"));
+    t.true((await rejectionOf(t, () => fixture.admit(pod()))).message.includes("exceeded quota"));
   }),
 );
 
@@ -174,7 +174,7 @@ test(
   withFixture(async (t, fixture) => {
     await addQuota(fixture, { configmaps: "5" });
     await addQuota(fixture, { configmaps: "0" }, {}, "tight");
-    t.regex((await refusalOf(t, () => fixture.admit(configMap))).message, /exceeded quota: tight/);
+    t.regex((await rejectionOf(t, () => fixture.admit(configMap))).message, /exceeded quota: tight/);
     t.deepEqual(await usedOf(fixture), { configmaps: "0" });
   }),
 );
@@ -240,7 +240,7 @@ test(
     };
     await fixture.add(await fixture.admit(claim("b", ofPod)));
     t.deepEqual(await usedOf(fixture), { [named]: "2", [implied]: "4" });
-    t.regex((await refusalOf(t, () => fixture.admit(claim("c", ofPod)))).message, /exceeded quota/);
+    t.regex((await rejectionOf(t, () => fixture.admit(claim("c", ofPod)))).message, /exceeded quota/);
   }),
 );
 
@@ -253,7 +253,7 @@ test(
     const resize = (cpu: string) =>
       fixture.admit({ ...asking(cpu), status }, { operation: "UPDATE", subresource: "resize", oldObject });
     await resize("2");
-    t.regex((await refusalOf(t, () => resize("3"))).message, /requested: cpu=1,/);
+    t.regex((await rejectionOf(t, () => resize("3"))).message, /requested: cpu=1,/);
     const kind = { kind: "StorageClass", apiVersion: "storage.k8s.io/v1" };
     await fixture.add({ ...kind, metadata: { name: "s" }, provisioner: "p", allowVolumeExpansion: true });
     const claim = (storage: string): KubernetesObject => ({
@@ -262,7 +262,7 @@ test(
       status: { phase: "Bound", allocatedResources: { storage: "2Gi" } },
     });
     const grow = () => fixture.admit(claim("3Gi"), { operation: "UPDATE", oldObject: claim("1Gi") });
-    t.regex((await refusalOf(t, grow)).message, /requested: requests.storage=1Gi,/);
+    t.regex((await rejectionOf(t, grow)).message, /requested: requests.storage=1Gi,/);
   }),
 );
 
@@ -271,7 +271,7 @@ test(
   withFixture(async (t, fixture) => {
     await addQuota(fixture, { "count/bindings.example.com": "0" });
     const resource = { ...fixture.request(configMap).resource, group: "example.com", resource: "bindings" };
-    t.regex((await refusalOf(t, () => fixture.admit(configMap, { resource }))).message, /exceeded quota/);
+    t.regex((await rejectionOf(t, () => fixture.admit(configMap, { resource }))).message, /exceeded quota/);
   }),
 );
 

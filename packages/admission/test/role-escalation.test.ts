@@ -1,7 +1,7 @@
 import {
   AuthorizerList,
-  FollowedRoles,
   RbacAuthorizer,
+  RoleInformer,
   SuperuserAuthorizer,
   type UserInfo,
 } from "@quorate/auth";
@@ -10,7 +10,7 @@ import type { KubernetesObject } from "@quorate/object";
 import test from "ava";
 import { RoleEscalation } from "../src/rbac/role-escalation.ts";
 import { admin, openFixture } from "./support/admission-fixture.ts";
-import { refusalOf } from "./support/with-fixture.ts";
+import { rejectionOf } from "./support/with-fixture.ts";
 
 const API = "rbac.authorization.k8s.io/v1";
 const REF = { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole" };
@@ -30,7 +30,7 @@ function bindingTo(name: string, namespace?: string): KubernetesObject {
 
 test("nobody grants more than they have, unless allowed to escalate or bind", async (t) => {
   const fixture = await openFixture();
-  const roles = new FollowedRoles(fixture.stores, new SystemClock(), silent);
+  const roles = new RoleInformer(fixture.stores, new SystemClock(), silent);
   try {
     const rbac = new RbacAuthorizer(roles);
     const escalation = new RoleEscalation(rbac, new AuthorizerList([new SuperuserAuthorizer(), rbac]));
@@ -44,15 +44,15 @@ test("nobody grants more than they have, unless allowed to escalate or bind", as
 
     await t.notThrowsAsync(() => write(clusterRole("same", ["get"], "pods")));
     await t.notThrowsAsync(() => write(clusterRole("all", ["*"], "*"), admin));
-    const refused = await refusalOf(t, () => write(clusterRole("more", ["get", "delete"], "pods")));
+    const refused = await rejectionOf(t, () => write(clusterRole("more", ["get", "delete"], "pods")));
     t.is(refused.code, 403);
     t.true(refused.message.includes('user "ann" (groups=["system:authenticated"]) is attempting to grant'));
     t.true(refused.message.includes('{APIGroups:[""], Resources:["pods"], Verbs:["delete"]}'));
 
     const wide = clusterRole("wide", ["delete"], "pods");
     await fixture.add(wide);
-    t.is((await refusalOf(t, () => write(bindingTo("wide", "default")))).code, 403);
-    t.is((await refusalOf(t, () => write(bindingTo("absent", "default")))).code, 404);
+    t.is((await rejectionOf(t, () => write(bindingTo("wide", "default")))).code, 403);
+    t.is((await rejectionOf(t, () => write(bindingTo("absent", "default")))).code, 404);
     // The garbage collector's fields are anybody's who may write the role.
     const held = { ...wide, metadata: { ...wide.metadata, finalizers: ["example.com/held"] } };
     await t.notThrowsAsync(() => write(wide, ann, held));
@@ -61,12 +61,12 @@ test("nobody grants more than they have, unless allowed to escalate or bind", as
     await fixture.add(clusterRole("binder", ["bind"], "clusterroles", granting));
     await fixture.add(bindingTo("binder"));
     await t.notThrowsAsync(() => write(bindingTo("wide", "default")));
-    t.is((await refusalOf(t, () => write(clusterRole("more", ["delete"], "pods")))).code, 403);
+    t.is((await rejectionOf(t, () => write(clusterRole("more", ["delete"], "pods")))).code, 403);
     await fixture.add(clusterRole("of-one", ["escalate"], "clusterroles", { resourceNames: ["more"] }));
     await fixture.add(bindingTo("of-one"));
     const named = fixture.request(clusterRole("more", ["delete"], "pods"), { user: ann });
     await t.notThrowsAsync(escalation.mutate({ ...named, verb: "patch" }));
-    t.is((await refusalOf(t, () => escalation.mutate({ ...named, verb: "create" }))).code, 403);
+    t.is((await rejectionOf(t, () => escalation.mutate({ ...named, verb: "create" }))).code, 403);
     await fixture.add(clusterRole("escalator", ["escalate"], "clusterroles"));
     await fixture.add(bindingTo("escalator"));
     await t.notThrowsAsync(() => write(clusterRole("more", ["delete"], "pods")));

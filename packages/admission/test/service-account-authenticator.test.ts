@@ -6,7 +6,7 @@ import {
   ServiceAccountTokens,
   TokenAuthenticatorList,
   TokenFileAuthenticator,
-  type TokenWish,
+  type TokenSpec,
 } from "@quorate/auth";
 import { ManualClock } from "@quorate/base";
 import type { KubernetesObject } from "@quorate/object";
@@ -40,7 +40,7 @@ function open(fixture: AdmissionFixture) {
   return { clock, tokens, authenticator, judge };
 }
 
-const wishFor = ({ metadata }: KubernetesObject, more: Partial<TokenWish> = {}): TokenWish => ({
+const wishFor = ({ metadata }: KubernetesObject, more: Partial<TokenSpec> = {}): TokenSpec => ({
   namespace: "default",
   account: { name: metadata.name!, uid: metadata.uid! },
   audiences: ["https://issuer"],

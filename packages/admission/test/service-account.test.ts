@@ -1,6 +1,6 @@
 import { objectsIn } from "@quorate/object";
 import { account, pod } from "./support/admission-fixture.ts";
-import { refusalOf, test, withFixture } from "./support/with-fixture.ts";
+import { rejectionOf, test, withFixture } from "./support/with-fixture.ts";
 
 test(
   "a pod runs as the default account with its token mounted into every container",
@@ -33,7 +33,7 @@ test(
 test(
   "a pod of an account that is absent is refused",
   withFixture(async (t, fixture) => {
-    const refusal = await refusalOf(t, () => fixture.admit(pod({ serviceAccountName: "none" })));
+    const refusal = await rejectionOf(t, () => fixture.admit(pod({ serviceAccountName: "none" })));
     t.is(refusal.code, 403);
     const why = 'error looking up service account default/none: serviceaccount "none" not found';
     t.is(refusal.message, `pods "p" is forbidden: ${why}`);
@@ -70,7 +70,7 @@ test(
     await fixture.add(account("default", { metadata, secrets: [{ name: "mine" }] }));
     const using = (name: string) => pod({ volumes: [{ name: "v", secret: { secretName: name } }] });
     await t.notThrowsAsync(() => fixture.admit(using("mine")));
-    const refusal = await refusalOf(t, () => fixture.admit(using("other")));
+    const refusal = await rejectionOf(t, () => fixture.admit(using("other")));
     t.true(refusal.message.endsWith("service account default does not reference that secret"));
   }),
 );
@@ -82,7 +82,7 @@ test(
     mirror.metadata.annotations = { "kubernetes.io/config.mirror": "x" };
     const { spec } = await fixture.admit(mirror);
     t.is(spec!.serviceAccountName, undefined);
-    const refusal = await refusalOf(t, () =>
+    const refusal = await rejectionOf(t, () =>
       fixture.admit({ ...mirror, spec: { ...mirror.spec, serviceAccountName: "a" } }),
     );
     t.true(refusal.message.includes("a mirror pod may not reference service accounts"));

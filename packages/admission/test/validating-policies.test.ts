@@ -1,5 +1,5 @@
 import { configMap, enforce } from "./support/policies.ts";
-import { refusalOf, test, withFixture } from "./support/with-fixture.ts";
+import { rejectionOf, test, withFixture } from "./support/with-fixture.ts";
 
 const short = {
   expression: "object.data.size() < 2",
@@ -11,7 +11,7 @@ test(
   withFixture(async (t, fixture) => {
     await enforce(fixture, "Validating", { name: "few", spec: { validations: [short] } });
     await fixture.admit(configMap({ a: "1" }));
-    const refusal = await refusalOf(t, () => fixture.admit(configMap({ a: "1", b: "2" })));
+    const refusal = await rejectionOf(t, () => fixture.admit(configMap({ a: "1", b: "2" })));
     t.is(refusal.code, 422);
     const text = "ValidatingAdmissionPolicy 'few' with binding 'few' denied request: at most 1, not 2";
     t.is(refusal.message, `configmaps "c" is forbidden: ${text}`);
@@ -52,7 +52,7 @@ test(
     await enforce(fixture, "Validating", { name: "lenient", spec: { validations, failurePolicy: "Ignore" } });
     await fixture.admit(configMap());
     await enforce(fixture, "Validating", { name: "strict", spec: { validations } });
-    const { message } = await refusalOf(t, () => fixture.admit(configMap({ a: "1" })));
+    const { message } = await rejectionOf(t, () => fixture.admit(configMap({ a: "1" })));
     t.regex(
       message,
       /'strict' denied request: expression 'object.data.none == 'x'' resulted in error: no such key: none$/,
@@ -76,17 +76,17 @@ test(
     const byName = { paramRef: { name: "limits", parameterNotFoundAction: "Deny" } };
     await enforce(fixture, "Validating", { name: "named", spec, binding: byName });
     const counted = (data: Record<string, string>) => configMap(data, { labels: { counted: "yes" } });
-    const missing = await refusalOf(t, () => fixture.admit(counted({})));
+    const missing = await rejectionOf(t, () => fixture.admit(counted({})));
     t.regex(missing.message, /failed to configure binding: no params found for policy binding/);
     await fixture.add(configMap({ max: "1" }, { name: "limits", labels: { limit: "low" } }));
     await fixture.admit(counted({ a: "1" }));
-    t.regex((await refusalOf(t, () => fixture.admit(counted({ a: "1", b: "2" })))).message, /too many$/);
+    t.regex((await rejectionOf(t, () => fixture.admit(counted({ a: "1", b: "2" })))).message, /too many$/);
     await fixture.admit(configMap({ a: "1", b: "2" }));
     const selector = { matchLabels: { limit: "low" } };
     const bySelector = { paramRef: { selector, parameterNotFoundAction: "Allow" } };
     await enforce(fixture, "Validating", { name: "selected", spec, binding: bySelector });
     await fixture.add(configMap({ max: "0" }, { name: "stricter", labels: { limit: "low" } }));
-    t.regex((await refusalOf(t, () => fixture.admit(counted({ a: "1" })))).message, /'selected' denied/);
+    t.regex((await rejectionOf(t, () => fixture.admit(counted({ a: "1" })))).message, /'selected' denied/);
   }),
 );
 
@@ -105,7 +105,7 @@ test(
       };
       await enforce(fixture, "Validating", { spec });
       await fixture.admit(configMap(), { name: "free" });
-      t.regex((await refusalOf(t, () => fixture.admit(configMap()))).message, /may not use pods$/);
+      t.regex((await rejectionOf(t, () => fixture.admit(configMap()))).message, /may not use pods$/);
     },
     {
       authorizer: {
@@ -125,7 +125,7 @@ test(
     const resourceRules = [{ apiGroups: ["*"], apiVersions: ["*"], operations: ["*"], resources: ["*"] }];
     const spec = { matchConstraints: { resourceRules }, validations: [{ expression: "false" }] };
     await enforce(fixture, "Validating", { spec });
-    await refusalOf(t, () => fixture.admit(configMap()));
+    await rejectionOf(t, () => fixture.admit(configMap()));
     const policy = await fixture.add({
       apiVersion: "admissionregistration.k8s.io/v1",
       kind: "ValidatingAdmissionPolicyBinding",

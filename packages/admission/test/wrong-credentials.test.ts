@@ -8,7 +8,7 @@ import {
   type Credentials,
   openAuthentication,
   ServiceAccountTokens,
-  type TokenWish,
+  type TokenSpec,
 } from "@quorate/auth";
 import { ManualClock, type Random, seededRandom } from "@quorate/base";
 import type { KubernetesObject } from "@quorate/object";
@@ -70,7 +70,7 @@ test(
     await fixture.add(bootstrap("overdu", { expiration: "2025-12-31T00:00:00Z" }));
     await fixture.add(bootstrap("strang", { "auth-extra-groups": "system:masters" }));
 
-    const wish: TokenWish = {
+    const wish: TokenSpec = {
       namespace: "default",
       audiences: [ISSUER],
       expirationSeconds: 3_600,
@@ -78,7 +78,7 @@ test(
       account: { name: "robot", uid: robot.metadata.uid! },
       bindings: {},
     };
-    const issue = async (more: Partial<TokenWish> = {}, by = tokens) =>
+    const issue = async (more: Partial<TokenSpec> = {}, by = tokens) =>
       (await by.issue({ ...wish, ...more })).token;
     const right = await issue();
     const secretToken = await tokens.issueForSecret({ ...wish, secretName: "none" });

@@ -1,7 +1,7 @@
 /**
- * Objects of admissionregistration.k8s.io/v1 from files: checked and completed like objects that are written,
- * with names that no stored object can have. They may refer to nothing but each other, as they hold before
- * anything can be read from the store.
+ * Reads static manifests of admissionregistration.k8s.io/v1. They are defaulted and validated like API
+ * writes, and have names that no stored object can have. They may refer only to each other, since they apply
+ * before the store can be read.
  */
 import {
   fieldOf,
@@ -93,7 +93,7 @@ function readObject(schema: SchemaRegistry, given: JsonObject, nowMs: number): K
   const read = object as unknown as KubernetesObject;
   const problem = unsupported(read);
   if (problem !== undefined) throw new Error(`${name}: ${problem}`);
-  // The suffix is what objects of the API may not have; all else must hold.
+  // The suffix is forbidden for API objects; all other validation applies.
   const plain = { ...read, metadata: { ...read.metadata, name: name.slice(0, -SUFFIX.length) } };
   const context = {
     subresource: "",
@@ -119,7 +119,7 @@ function checked(check: () => { object: JsonObject; unknownFields: readonly stri
   }
 }
 
-/** What would need the store, or a cluster's network. */
+/** Fields that would need the store or the cluster network. */
 function unsupported({ spec, ...object }: KubernetesObject): string | undefined {
   if (hasField(spec, "paramKind")) return "spec.paramKind is not supported in files";
   if (hasField(spec, "paramRef")) return "spec.paramRef is not supported in files";

@@ -1,7 +1,7 @@
 /**
- * The admission rules that a server has from a directory, beside those that are objects of the API: they hold
- * from the first request on and nobody can change them through the API. Changed files are taken into use as a
- * whole; where one of them can't be, what was stays in force.
+ * Admission policies and webhooks from a directory, in addition to API objects. They apply from the first
+ * request, and can't be changed through the API. The directory is reloaded atomically: if any file is
+ * invalid, the previous rules stay in force.
  */
 import { type Clock, CodedError, type Log, messageOf } from "@quorate/base";
 import { ConfigurationMetrics, type ConfigurationSource, FollowedFile, hashText } from "@quorate/config";
@@ -10,7 +10,7 @@ import type { KubernetesObject } from "@quorate/object";
 import type { SchemaRegistry } from "@quorate/schema";
 import { type ManifestDocument, type ManifestObjects, readManifests } from "./read-manifests.ts";
 
-/** The kinds that a plugin takes from files. */
+/** The kinds that a plugin accepts from files. */
 export const MANIFEST_KINDS = {
   MutatingAdmissionPolicy: ["MutatingAdmissionPolicy", "MutatingAdmissionPolicyBinding"],
   MutatingAdmissionWebhook: ["MutatingWebhookConfiguration"],
@@ -18,7 +18,7 @@ export const MANIFEST_KINDS = {
   ValidatingAdmissionWebhook: ["ValidatingWebhookConfiguration"],
 } as const;
 
-/** A plugin that takes rules from files. */
+/** A plugin that supports static manifests. */
 export type ManifestPlugin = keyof typeof MANIFEST_KINDS;
 
 /** Where the files of each plugin are; the content of each source is a list of ManifestDocument. */
@@ -27,14 +27,14 @@ export type ManifestSources = Readonly<Partial<Record<ManifestPlugin, Configurat
 /** Finds the rules that a plugin has from files; undefined where it has none. */
 export type FindManifests = (plugin: ManifestPlugin) => StaticManifests | undefined;
 
-/** Each is read by the plugin that asks for it. */
+/** Each directory is loaded by the plugin that requests it. */
 export function findManifests(
   sources: ManifestSources = {},
-  ground: Omit<StaticManifestsOptions, "plugin" | "source">,
+  dependencies: Omit<StaticManifestsOptions, "plugin" | "source">,
 ): FindManifests {
   return (plugin) => {
     const source = sources[plugin];
-    return source && new StaticManifests({ ...ground, plugin, source });
+    return source && new StaticManifests({ ...dependencies, plugin, source });
   };
 }
 
@@ -50,20 +50,20 @@ export interface StaticManifestsOptions {
   readonly serverId: string;
 }
 
-/** Knows nothing until `ready`. */
+/** Empty until `ready`. */
 export class StaticManifests {
   readonly #options: StaticManifestsOptions;
   #objects: ManifestObjects = {};
   #generation = 0;
   #hash = "";
   #metrics: ConfigurationMetrics | undefined;
-  #followed: FollowedFile | undefined;
+  #reloader: FollowedFile | undefined;
 
   constructor(options: StaticManifestsOptions) {
     this.#options = options;
   }
 
-  /** Goes up with every change. */
+  /** Increases with every change. */
   get generation(): number {
     return this.#generation;
   }
@@ -90,7 +90,7 @@ export class StaticManifests {
     const { content, hash } = await source.read();
     this.#take(content);
     this.#loaded(hash);
-    this.#followed = new FollowedFile({
+    this.#reloader = new FollowedFile({
       clock,
       log,
       source,
@@ -103,7 +103,7 @@ export class StaticManifests {
   }
 
   stop(): void {
-    this.#followed?.stop();
+    this.#reloader?.stop();
   }
 
   /** Compat: the first reading counts as a reload. */

@@ -1,6 +1,6 @@
 /**
- * Which resources are the same objects under another name: all versions of a resource, and those that share
- * its place in the store (events of both groups).
+ * Equivalent resources, for matchPolicy Equivalent: all versions of a resource, and those that share its
+ * storage (events of both groups).
  */
 import type { GroupVersionKind } from "@quorate/object";
 import type { ResourceTable, SchemaRegistry } from "@quorate/schema";

@@ -1,6 +1,6 @@
 /**
- * `authorizer` of CEL expressions on top of an authorizer that may have to ask somebody first. An expression
- * doesn't wait: what can't be answered at once is found out, and the expressions run again.
+ * The `authorizer` variable of CEL expressions, on top of an authorizer that may be asynchronous. Expressions
+ * can't wait: a missing decision is fetched, and they are evaluated again.
  *
  *     const access = new ExpressionAuthorizer(authorizer, request.user);
  *     const result = await access.settle(() => evaluate(access.authorize));
@@ -11,15 +11,15 @@ import type { AuthorizationAnswer, AuthorizationQuestion, Authorize } from "@quo
 import type { AdmissionRequest } from "../admission.ts";
 import { namespaceOf } from "./namespace-lookup.ts";
 
-/** Bound: runs of the same expressions; each answers a question that the one before could not. */
+/** Bound: evaluations of the same expressions; each has a decision that the previous one lacked. */
 const RUNS_MAX = 32;
 const UNKNOWN: AuthorizationAnswer = { allowed: false, reason: "", error: "not known yet" };
 
-/** Made for each request; equal questions are asked once. */
+/** One per request; identical checks are authorized once. */
 export class ExpressionAuthorizer {
   readonly #authorizer: Authorizer;
   readonly #user: UserInfo;
-  readonly #answers = new Map<string, AuthorizationAnswer>();
+  readonly #decisions = new Map<string, AuthorizationAnswer>();
   #waiting: Promise<void>[] = [];
 
   constructor(authorizer: Authorizer, user: UserInfo) {
@@ -27,21 +27,21 @@ export class ExpressionAuthorizer {
     this.#user = user;
   }
 
-  readonly authorize: Authorize = (question) => {
-    const key = JSON.stringify(question);
-    const known = this.#answers.get(key);
+  readonly authorize: Authorize = (check) => {
+    const key = JSON.stringify(check);
+    const known = this.#decisions.get(key);
     if (known !== undefined) return known;
-    const answer = this.#authorizer.authorize(userOf(question, this.#user), attributesOf(question));
-    if (!(answer instanceof Promise)) return this.#keep(key, answer);
-    const kept = answer.then(
+    const response = this.#authorizer.authorize(userOf(check, this.#user), attributesOf(check));
+    if (!(response instanceof Promise)) return this.#keep(key, response);
+    const kept = response.then(
       (later) => void this.#keep(key, later),
-      (error: unknown) => void this.#answers.set(key, { allowed: false, reason: "", error: String(error) }),
+      (error: unknown) => void this.#decisions.set(key, { allowed: false, reason: "", error: String(error) }),
     );
     this.#waiting.push(kept);
     return UNKNOWN;
   };
 
-  /** The result of `run` once all that it asks for is known. `run` must have no effects. */
+  /** The result of `run` once all decisions that it needs are cached. `run` must have no side effects. */
   settle<Result>(run: () => Result): Result | Promise<Result> {
     const result = run();
     return this.#waiting.length === 0 ? result : this.#runAgain(run);
@@ -56,14 +56,14 @@ export class ExpressionAuthorizer {
   }
 
   #keep(key: string, { decision, reason, evaluationError }: AccessAnswer): AuthorizationAnswer {
-    const answer = { allowed: decision === "allow", reason, error: evaluationError };
-    this.#answers.set(key, answer);
-    return answer;
+    const response = { allowed: decision === "allow", reason, error: evaluationError };
+    this.#decisions.set(key, response);
+    return response;
   }
 }
 
-/** What `authorizer.requestResource` asks about. */
-export function requestQuestion(request: AdmissionRequest): AuthorizationQuestion {
+/** The attributes that `authorizer.requestResource` checks. */
+export function requestAttributes(request: AdmissionRequest): AuthorizationQuestion {
   const { resource, subresource, name } = request;
   const { group, resource: plural } = resource;
   return { group, resource: plural, subresource, namespace: namespaceOf(request), name };
@@ -80,16 +80,8 @@ function userOf({ serviceAccount }: AuthorizationQuestion, user: UserInfo): User
   };
 }
 
-function attributesOf(question: AuthorizationQuestion): AccessAttributes {
-  const {
-    verb = "",
-    path,
-    group = "",
-    resource = "",
-    subresource = "",
-    namespace = "",
-    name = "",
-  } = question;
+function attributesOf(check: AuthorizationQuestion): AccessAttributes {
+  const { verb = "", path, group = "", resource = "", subresource = "", namespace = "", name = "" } = check;
   return {
     isResource: path === undefined,
     verb,
@@ -100,7 +92,7 @@ function attributesOf(question: AuthorizationQuestion): AccessAttributes {
     namespace,
     name,
     path: path ?? "",
-    fieldSelector: question.fieldSelector,
-    labelSelector: question.labelSelector,
+    fieldSelector: check.fieldSelector,
+    labelSelector: check.labelSelector,
   };
 }

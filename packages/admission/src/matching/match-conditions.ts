@@ -1,6 +1,6 @@
 /**
- * matchConditions of webhooks and policies: CEL that must all be true for a request to be looked at. One that
- * is false settles it, whatever the others failed with; only then do failures count.
+ * matchConditions of webhooks and policies: CEL that must all be true for a request to match. One false
+ * condition decides, even if others fail; errors count only if none is false.
  */
 import type { Compiled, PolicyRun } from "@quorate/cel";
 
@@ -14,13 +14,13 @@ export interface MatchCondition {
   readonly compiled: Compiled;
 }
 
-/** What conditions say of a request. */
+/** The result of the conditions for a request. */
 export type Conditioned =
   | { readonly holds: boolean; readonly error?: undefined }
   /** None was false, and some failed: the failure policy decides. */
   | { readonly holds: false; readonly error: string };
 
-/** `run` has the values of the request, and MATCH_CONDITIONS_BUDGET. Errors are in the reference's words. */
+/** `run` has the values of the request, and MATCH_CONDITIONS_BUDGET. Errors are in kube-apiserver's words. */
 export function evaluateConditions(conditions: readonly MatchCondition[], run: PolicyRun): Conditioned {
   const errors: string[] = [];
   for (const { expression, compiled } of conditions) {
@@ -33,7 +33,7 @@ export function evaluateConditions(conditions: readonly MatchCondition[], run: P
     if (value === false) return { holds: false };
     if (error !== undefined) errors.push(`expression '${expression}' resulted in error: ${error}`);
   }
-  const told = [...new Set(errors)];
-  if (told.length === 0) return { holds: true };
-  return { holds: false, error: told.length === 1 ? told[0]! : `[${told.join(", ")}]` };
+  const reported = [...new Set(errors)];
+  if (reported.length === 0) return { holds: true };
+  return { holds: false, error: reported.length === 1 ? reported[0]! : `[${reported.join(", ")}]` };
 }

@@ -1,6 +1,6 @@
 /**
- * Which requests a webhook, a policy or a policy's binding is about, read once from its object: rules, what
- * is excluded, matchPolicy, selectors. `RequestMatcher` judges requests by it.
+ * Which requests a webhook, a policy or a policy's binding applies to, read once from its object: rules,
+ * exclusions, matchPolicy, selectors. `RequestMatcher` evaluates requests by it.
  */
 import {
   type GroupVersionKind,
@@ -14,10 +14,10 @@ import {
 import type { ResourceTable } from "@quorate/schema";
 import { type ResourceRule, resourceRulesIn } from "./resource-rule.ts";
 
-/** Immutable; what the matcher finds out is kept by its identity. */
+/** Immutable; the matcher caches results by its identity. */
 export interface MatchCriteria {
   readonly rules: readonly ResourceRule[];
-  /** No rules mean every request, as for policies; for webhooks they mean none. */
+  /** Empty rules match every request for policies, and none for webhooks. */
   readonly isOpen: boolean;
   readonly excluded: readonly ResourceRule[];
   /** matchPolicy Exact: other versions of a resource are other resources. */
@@ -26,7 +26,7 @@ export interface MatchCriteria {
   readonly objectSelector: LabelSelector;
 }
 
-/** As what a request was matched: itself, or the same resource in the version that a rule names. */
+/** The resource that matched: the request's own, or an equivalent one that a rule names. */
 export interface MatchedResource {
   readonly resource: ResourceTable;
   /** Of the body: that of the resource, or of a subresource with a kind of its own. */

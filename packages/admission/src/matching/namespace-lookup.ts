@@ -1,4 +1,4 @@
-/** Namespaces as rules look at them: decoded once for each revision, and shared. */
+/** Namespace objects for selectors and expressions: decoded once per revision, and shared. */
 import { type KubernetesObject, notFound } from "@quorate/object";
 import type { ObjectLookup, StoredObject } from "@quorate/registry";
 import type { AdmissionRequest } from "../admission.ts";

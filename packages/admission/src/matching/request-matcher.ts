@@ -1,6 +1,6 @@
 /**
- * Tells which requests a webhook or policy is about, and as which resource it wants to see them. Both share
- * it, so that a rule means the same wherever it stands.
+ * Decides which requests a webhook or policy matches, and as which equivalent resource. Both share it, so
+ * that a rule means the same in both.
  *
  *     const matcher = new RequestMatcher(schema, objects);
  *     const criteria = policyCriteria(policy.spec.matchConstraints);      // once for each stored policy
@@ -9,8 +9,8 @@
  *     if (matched === undefined) return;                                  // not about this one
  *     const object = await new RequestObjects(request, conversion).object(matched);
  *
- * What rules say of a kind of request is worked out once, until the served resources change. `match` is
- * synchronous unless it has to look at a namespace's labels.
+ * Rule results are cached per kind of request until the served resources change. `match` is synchronous
+ * unless it has to read a namespace's labels.
  */
 import type { LabelSelector } from "@quorate/object";
 import type { ObjectLookup } from "@quorate/registry";
@@ -19,17 +19,17 @@ import type { AdmissionRequest, AdmissionTarget } from "../admission.ts";
 import { equivalentResources, kindOfBody } from "./equivalent-resources.ts";
 import type { MatchCriteria, MatchedResource } from "./match-criteria.ts";
 import { isAboutNamespaces, NamespaceLookup, namespaceOf } from "./namespace-lookup.ts";
-import { isRuled, type ResourceRule, type RuledRequest } from "./resource-rule.ts";
+import { matchesRule, type ResourceRule, type RuledRequest } from "./resource-rule.ts";
 
-/** What is known of criteria, by operation and subresource; null: they are not about it. */
+/** Cached rule results by operation and subresource; null: no match. */
 type Known = Map<string, MatchedResource | null>;
 
-/** One a server, or one a plugin. */
+/** One per server, or one per plugin. */
 export class RequestMatcher {
   readonly namespaces: NamespaceLookup;
   readonly #schema: SchemaRegistry;
   #generation: number;
-  /** Criteria and tables that are gone take what is known of them along. */
+  /** Weak keys: entries are collected with their criteria and tables. */
   #known = new WeakMap<MatchCriteria, WeakMap<ResourceTable, Known>>();
   #equivalents = new WeakMap<ResourceTable, Map<string, readonly ResourceTable[]>>();
 
@@ -40,8 +40,8 @@ export class RequestMatcher {
   }
 
   /**
-   * Whether there can be requests of this kind that match: what names and selectors say is left open. A
-   * plugin that relies on it adds `schema.generation` to its own.
+   * Whether there can be requests of this kind that match, ignoring names and selectors. A plugin that relies
+   * on it adds `schema.generation` to its own.
    */
   mayMatch(criteria: MatchCriteria, target: AdmissionTarget): boolean {
     const { operation, resource, subresource } = target;
@@ -50,9 +50,7 @@ export class RequestMatcher {
     return this.#find({ ...criteria, excluded }, resource, request) !== undefined;
   }
 
-  /**
-   * Undefined where the criteria are not about the request. Rejects with a 404 where its namespace is gone.
-   */
+  /** Undefined where the criteria don't match the request. Rejects with a 404 where its namespace is gone. */
   match(
     criteria: MatchCriteria,
     request: AdmissionRequest,
@@ -103,11 +101,11 @@ export class RequestMatcher {
     request: RuledRequest,
   ): ResourceTable | undefined {
     if (rules.length === 0) return undefined;
-    if (rules.some((rule) => isRuled(rule, resource, request))) return resource;
+    if (rules.some((rule) => matchesRule(rule, resource, request))) return resource;
     if (isExact) return undefined;
     const equivalents = this.#equivalentsOf(resource, request.subresource);
     for (const rule of rules) {
-      const equivalent = equivalents.find((other) => isRuled(rule, other, request));
+      const equivalent = equivalents.find((other) => matchesRule(rule, other, request));
       if (equivalent !== undefined) return equivalent;
     }
     return undefined;
@@ -117,7 +115,7 @@ export class RequestMatcher {
     request: AdmissionRequest,
   ): Readonly<Record<string, string>> | undefined | Promise<Readonly<Record<string, string>> | undefined> {
     const { object, subresource } = request;
-    // A namespace that is being written counts as what it will be.
+    // A namespace that is being written is matched by its new labels.
     if (isAboutNamespaces(request) && subresource === "" && object !== undefined)
       return object.metadata.labels;
     return this.namespaces.get(namespaceOf(request)).then(({ metadata }) => metadata.labels);
@@ -162,7 +160,7 @@ function hasNames(rules: readonly ResourceRule[]): boolean {
   return rules.some(({ resourceNames }) => resourceNames.length > 0);
 }
 
-/** By the labels of the object as it will be, or as it was. */
+/** Matches the labels of the new or of the old object. */
 function selects(selector: LabelSelector, { object, oldObject }: AdmissionRequest): boolean {
   if (selector.isEverything) return true;
   // The options of a connection have no metadata, and so nothing to be selected by.

@@ -17,7 +17,7 @@ export interface ResourceRule {
   readonly resourceNames: readonly string[];
 }
 
-/** What a rule looks at of a request. `name` undefined: any. */
+/** What a rule checks of a request. `name` undefined: any. */
 export interface RuledRequest {
   readonly operation: string;
   readonly subresource: string;
@@ -41,8 +41,8 @@ function splitResource(text: string): readonly [string, string] {
   return slash < 0 ? [text, ""] : [text.slice(0, slash), text.slice(slash + 1)];
 }
 
-/** Whether the rule speaks of a request, were it one for `resource`. */
-export function isRuled(rule: ResourceRule, resource: ResourceTable, request: RuledRequest): boolean {
+/** Whether the rule matches the request, taken as one for `resource`. */
+export function matchesRule(rule: ResourceRule, resource: ResourceTable, request: RuledRequest): boolean {
   const { operation, subresource, name } = request;
   return (
     includes(rule.operations, operation) &&
@@ -60,7 +60,7 @@ function includes(items: readonly string[], wanted: string): boolean {
   return items.includes("*") || items.includes(wanted);
 }
 
-/** Namespaces themselves belong to the cluster. */
+/** Namespaces themselves are cluster-scoped. */
 function isInScope(scope: string, { namespaced }: ResourceTable): boolean {
   if (scope === "*") return true;
   return scope === (namespaced ? "Namespaced" : "Cluster");

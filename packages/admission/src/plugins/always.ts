@@ -1,8 +1,8 @@
-/** Plugins that look at nothing, or at everything. */
+/** AlwaysAdmit, AlwaysDeny, and plugins without effect. */
 import type { AdmissionPlugin, AdmissionRequest } from "../admission.ts";
-import { refuse } from "../refusal.ts";
+import { deny } from "../rejection.ts";
 
-/** Stands in the list of plugins for one that has nothing to do. */
+/** A plugin that does nothing. */
 export class Idle implements AdmissionPlugin {
   readonly name: string;
 
@@ -15,7 +15,7 @@ export class Idle implements AdmissionPlugin {
   }
 }
 
-/** Refuses every write: for tests of what lies around admission. */
+/** Rejects every write: for tests of the code around admission. */
 export class AlwaysDeny implements AdmissionPlugin {
   readonly name = "AlwaysDeny";
 
@@ -28,6 +28,6 @@ export class AlwaysDeny implements AdmissionPlugin {
   }
 
   validate(request: AdmissionRequest): void {
-    throw refuse(request, "admission control is denying all modifications");
+    throw deny(request, "admission control is denying all modifications");
   }
 }

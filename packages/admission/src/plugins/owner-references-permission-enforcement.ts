@@ -1,13 +1,13 @@
 /**
- * OwnerReferencesPermissionEnforcement (off by default): who changes the owners of an object must be allowed
- * to delete it, and who makes an owner wait for it must be allowed to change that owner's finalizers.
+ * OwnerReferencesPermissionEnforcement (off by default): changing an object's ownerReferences needs
+ * permission to delete it, and setting blockOwnerDeletion needs permission to update the owner's finalizers.
  */
 
 import type { AccessAttributes, Authorizer } from "@quorate/auth";
 import { jsonEqual, type KubernetesObject, type OwnerReference } from "@quorate/object";
 import { parseApiVersion, type SchemaRegistry } from "@quorate/schema";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../admission.ts";
-import { refuse } from "../refusal.ts";
+import { deny } from "../rejection.ts";
 
 /** Validates the owners of everything that is written. */
 export class OwnerReferencesPermissionEnforcement implements AdmissionPlugin {
@@ -39,7 +39,7 @@ export class OwnerReferencesPermissionEnforcement implements AdmissionPlugin {
     const { group, version, resource } = request.resource;
     const { namespace, name } = request;
     if (await this.#allows(request, { verb: "delete", group, version, resource, namespace, name })) return;
-    throw refuse(request, "cannot set an ownerRef on a resource you can't delete: , ");
+    throw deny(request, "cannot set an ownerRef on a resource you can't delete: , ");
   }
 
   async #requireFinalizers(request: AdmissionRequest, owner: OwnerReference): Promise<void> {
@@ -48,7 +48,7 @@ export class OwnerReferencesPermissionEnforcement implements AdmissionPlugin {
     const head = "cannot set blockOwnerDeletion";
     if (resource === undefined) {
       const why = `no RESTMapping found for apiVersion ${owner.apiVersion} kind ${owner.kind}`;
-      throw refuse(request, `${head} in this case because cannot find RESTMapping for it: ${why}`);
+      throw deny(request, `${head} in this case because cannot find RESTMapping for it: ${why}`);
     }
     const { group, version } = resource;
     const namespace = resource.namespaced ? request.namespace : "";
@@ -62,7 +62,7 @@ export class OwnerReferencesPermissionEnforcement implements AdmissionPlugin {
     };
     if (await this.#allows(request, wanted, "finalizers")) return;
     const why = "an ownerReference refers to a resource you can't set finalizers on: , ";
-    throw refuse(request, `${head} if ${why}`);
+    throw deny(request, `${head} if ${why}`);
   }
 
   async #allows(

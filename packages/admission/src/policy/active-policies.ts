@@ -1,6 +1,6 @@
 /**
- * The policies of one kind that are in force, and which of them a kind of request may concern: worked out
- * once for each kind of request, until a policy, a binding or the served resources change.
+ * The policies of one kind that are in force, and which of them may match a kind of request. That is cached
+ * until a policy, a binding or the served resources change.
  */
 
 import type { Meter } from "@quorate/metrics";
@@ -8,7 +8,7 @@ import type { KubernetesObject } from "@quorate/object";
 import type { ResourceTable, SchemaRegistry } from "@quorate/schema";
 import type { AdmissionTarget } from "../admission.ts";
 import { ByTarget } from "../by-target.ts";
-import { FollowedConfigurations, type FollowerGround } from "../followed-configurations.ts";
+import { ConfigurationInformer, type InformerDependencies } from "../configuration-informer.ts";
 import type { StaticManifests } from "../manifests/static-manifests.ts";
 import type { RequestMatcher } from "../matching/request-matcher.ts";
 import {
@@ -24,22 +24,22 @@ const POLICY_RESOURCES: ReadonlySet<string> = new Set([
   ...["validatingadmissionpolicies", "validatingadmissionpolicybindings"],
   ...["mutatingadmissionpolicies", "mutatingadmissionpolicybindings"],
 ]);
-/** Groups of which no request is stored: questions about who may do what. */
+/** The groups of authentication and authorization reviews, which are never stored. */
 const REVIEW_GROUPS: ReadonlySet<string> = new Set(["authentication.k8s.io", "authorization.k8s.io"]);
 
 /** Where the policies of a kind are stored, and how one is read. */
 export interface PolicySource<Program> {
-  /** That of the policies; bindings have it with `Binding` behind. */
+  /** The policies' kind; that of their bindings has the suffix `Binding`. */
   readonly kind: "MutatingAdmissionPolicy" | "ValidatingAdmissionPolicy";
   readonly policies: string;
   readonly bindings: string;
   readonly read: (object: KubernetesObject) => StoredPolicy<Program>;
 }
 
-/** Follows from its making until `stop`. */
+/** Watches from construction until `stop`. */
 export class ActivePolicies<Program> {
-  readonly #policies: FollowedConfigurations<StoredPolicy<Program>>;
-  readonly #bindings: FollowedConfigurations<StoredBinding>;
+  readonly #policies: ConfigurationInformer<StoredPolicy<Program>>;
+  readonly #bindings: ConfigurationInformer<StoredBinding>;
   readonly #manifests: StaticManifests | undefined;
   readonly #source: PolicySource<Program>;
   readonly #schema: SchemaRegistry;
@@ -53,20 +53,20 @@ export class ActivePolicies<Program> {
   );
 
   constructor(
-    ground: FollowerGround,
+    dependencies: InformerDependencies,
     schema: SchemaRegistry,
     matcher: RequestMatcher,
     source: PolicySource<Program>,
   ) {
-    this.#policies = new FollowedConfigurations(ground, source.policies, source.read);
-    this.#bindings = new FollowedConfigurations(ground, source.bindings, readBinding);
+    this.#policies = new ConfigurationInformer(dependencies, source.policies, source.read);
+    this.#bindings = new ConfigurationInformer(dependencies, source.bindings, readBinding);
     this.#source = source;
-    this.#manifests = ground.manifests?.(source.kind);
+    this.#manifests = dependencies.manifests?.(source.kind);
     this.#schema = schema;
     this.#matcher = matcher;
   }
 
-  /** Goes up whenever `concerning` may answer otherwise. */
+  /** Increases whenever the result of `concerning` may change. */
   get generation(): number {
     const stored = this.#policies.generation + this.#bindings.generation;
     return stored + (this.#manifests?.generation ?? 0) + this.#schema.generation;
@@ -92,7 +92,7 @@ export class ActivePolicies<Program> {
     this.#manifests?.stop();
   }
 
-  /** Policies that are stored don't judge policies: nobody could take back one that refuses everything. */
+  /** Stored policies don't apply to policies: one that rejects everything could never be removed. */
   #inForce({ group, resource }: ResourceTable): readonly BoundPolicy<Program>[] {
     if (REVIEW_GROUPS.has(group)) return [];
     const fromFiles = this.#fromFiles;
@@ -108,7 +108,7 @@ export class ActivePolicies<Program> {
     this.#concerning.clear();
   }
 
-  /** What they compile to is kept until they change. */
+  /** Compiled static policies are cached until their files change. */
   #readFiles(): void {
     const manifests = this.#manifests;
     if (manifests === undefined || manifests.generation === this.#filesRead) return;

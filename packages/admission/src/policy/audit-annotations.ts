@@ -1,4 +1,4 @@
-/** What validating policies leave in the audit log: values that they compute, and validations that failed. */
+/** The audit annotations of validating policies: values that they compute, and validations that failed. */
 
 /** One failed validation, as the annotation lists it. */
 export interface ValidationFailure {
@@ -21,7 +21,7 @@ const VALUE_BYTES_MAX = 10 * 1024;
 export class AuditAnnotations {
   readonly #values = new Map<string, Set<string>>();
 
-  /** Several bindings may give a key different values; equal ones stand once. */
+  /** Several bindings may give a key different values; duplicates are dropped. */
   add(key: string, value: string): void {
     const values = this.#values.get(key) ?? new Set();
     this.#values.set(key, values.add(shortened(value)));

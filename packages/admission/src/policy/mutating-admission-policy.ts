@@ -1,7 +1,6 @@
 /**
- * MutatingAdmissionPolicy: changes what is written by the rules of the stored policies, one after another,
- * each seeing what those before it have made. Runs before the webhooks; policies that ask for it run once
- * more where anybody has changed the object since.
+ * MutatingAdmissionPolicy: applies the stored policies in order, each to the result of the previous one. Runs
+ * before the webhooks. Policies with reinvocationPolicy IfNeeded run again if the object has changed since.
  */
 import { type Clock, messageOf } from "@quorate/base";
 import type { PolicyInput } from "@quorate/cel";
@@ -13,8 +12,8 @@ import type { ActivePolicies } from "./active-policies.ts";
 import { MutatingProgram } from "./mutating-program.ts";
 import { PolicyMetrics } from "./policy-metrics.ts";
 import { PolicyPace } from "./policy-pace.ts";
-import { type MutationError, mutationRefusal } from "./policy-refusal.ts";
-import { type Invocation, type PolicyGround, PolicyRequest } from "./policy-request.ts";
+import { type MutationError, mutationRejection } from "./policy-rejection.ts";
+import { type Invocation, type PolicyDependencies, PolicyRequest } from "./policy-request.ts";
 import { readPolicy, type StoredPolicy } from "./stored-policy.ts";
 
 /** How ActivePolicies reads these policies. */
@@ -26,7 +25,7 @@ export const MUTATING_POLICIES = {
     readPolicy(object, (spec) => new MutatingProgram(spec)),
 } as const;
 
-/** What the first round leaves to the second. */
+/** State passed from the first round to the second. */
 interface Memory {
   /** Policies that want to run again, as `invocationKey` names them. */
   readonly repeated: Set<string>;
@@ -40,13 +39,13 @@ interface Memory {
 export class MutatingAdmissionPolicy implements AdmissionPlugin {
   readonly name = "MutatingAdmissionPolicy";
   readonly #policies: ActivePolicies<MutatingProgram>;
-  readonly #ground: PolicyGround;
+  readonly #ground: PolicyDependencies;
   readonly #clock: Clock;
   readonly #metrics = new PolicyMetrics("mutating");
 
-  constructor(policies: ActivePolicies<MutatingProgram>, ground: PolicyGround, clock: Clock) {
+  constructor(policies: ActivePolicies<MutatingProgram>, dependencies: PolicyDependencies, clock: Clock) {
     this.#policies = policies;
-    this.#ground = ground;
+    this.#ground = dependencies;
     this.#clock = clock;
   }
 
@@ -78,12 +77,12 @@ export class MutatingAdmissionPolicy implements AdmissionPlugin {
     );
     const isRepetition = rounds.round > 0;
     if (isRepetition && !memory.hasChanged && memory.output === JSON.stringify(request.object)) return;
-    const scene = new PolicyRequest(request, this.#ground);
+    const evaluation = new PolicyRequest(request, this.#ground);
     const errors: MutationError[] = [];
-    // Which policies are asked is decided before any of them changes the object.
+    // Which policies run is decided before any of them changes the object.
     const invocations: Invocation<MutatingProgram>[] = [];
     for (const bound of this.#policies.concerning(request)) {
-      for (const invocation of await scene.invocationsOf(bound)) {
+      for (const invocation of await evaluation.invocationsOf(bound)) {
         if (!("problem" in invocation)) invocations.push(invocation);
         else errors.push({ ...invocation, message: invocation.problem, reason: "" });
       }
@@ -94,7 +93,7 @@ export class MutatingAdmissionPolicy implements AdmissionPlugin {
       if (isRepetition && !memory.repeated.has(key)) continue;
       const begunAt = performance.now();
       await pace.before(begunAt);
-      const isAsked = await this.#change(scene, invocation, errors, () => {
+      const isAsked = await this.#change(evaluation, invocation, errors, () => {
         memory.hasChanged = true;
         rounds.repeat();
       });
@@ -103,21 +102,21 @@ export class MutatingAdmissionPolicy implements AdmissionPlugin {
     }
     const isWaiting = !isRepetition && memory.repeated.size > 0 && !memory.hasChanged;
     if (isWaiting) memory.output = JSON.stringify(request.object);
-    const refusing = errors.filter(({ policy }) => !policy.isLenient);
-    if (refusing.length > 0) throw mutationRefusal(request, refusing);
+    const refusing = errors.filter(({ policy }) => !policy.failsOpen);
+    if (refusing.length > 0) throw mutationRejection(request, refusing);
   }
 
   /** Applies one policy; false where its conditions leave the request out. */
   async #change(
-    scene: PolicyRequest,
+    evaluation: PolicyRequest,
     invocation: Invocation<MutatingProgram>,
     errors: MutationError[],
     changed: () => void,
   ): Promise<boolean> {
     const { policy, binding, matched } = invocation;
     const { program } = policy;
-    const first = await scene.inputOf(invocation);
-    const { holds, error } = await scene.authorizer.settle(() => program.conditionsOn(first));
+    const first = await evaluation.inputOf(invocation);
+    const { holds, error } = await evaluation.authorizer.settle(() => program.conditionsOn(first));
     if (error !== undefined) errors.push({ policy, binding, message: error, reason: "Invalid" });
     if (!holds) return false;
     if (first.object === null) return true;
@@ -125,11 +124,11 @@ export class MutatingAdmissionPolicy implements AdmissionPlugin {
     const { schema } = this.#ground.conversion;
     const rules = schema.kindOf(kind.kind === resource.kind ? resource : kind);
     for (let index = 0; index < program.length; index++) {
-      const input = await scene.inputOf(invocation);
+      const input = await evaluation.inputOf(invocation);
       const begunAt = performance.now();
       let problem: string | undefined;
       try {
-        await this.#applyOne(scene, invocation, input, index, rules);
+        await this.#applyOne(evaluation, invocation, input, index, rules);
         changed();
       } catch (error) {
         if (error instanceof StatusError) throw error;
@@ -143,14 +142,14 @@ export class MutatingAdmissionPolicy implements AdmissionPlugin {
   }
 
   async #applyOne(
-    scene: PolicyRequest,
+    evaluation: PolicyRequest,
     { policy, matched }: Invocation<MutatingProgram>,
     input: PolicyInput,
     index: number,
     kind: Kind,
   ): Promise<void> {
-    // What an expression throws is kept: it runs again where it had to wait for the authorizer.
-    const outcome = await scene.authorizer.settle(() => {
+    // What an expression throws is captured: it runs again where it had to wait for the authorizer.
+    const outcome = await evaluation.authorizer.settle(() => {
       try {
         return { object: policy.program.change(index, input, kind.mergeType) };
       } catch (error) {
@@ -160,21 +159,21 @@ export class MutatingAdmissionPolicy implements AdmissionPlugin {
     if (outcome.object === undefined) throw outcome.error;
     if (outcome.object === input.object) return;
     requireKnownFields(outcome.object, kind);
-    await scene.objects.replace(matched, outcome.object, formatTime(this.#clock.wallMs()));
-    scene.refresh();
+    await evaluation.objects.replace(matched, outcome.object, formatTime(this.#clock.wallMs()));
+    evaluation.refresh();
   }
 }
 
 /**
- * Custom resources lose what their schema does not know; of built-in kinds it must be a mistake.
- * Deviation: the reference answers it with a 500.
+ * Unknown fields are pruned from custom resources, and are an error for built-in kinds.
+ * Deviation: kube-apiserver responds with a 500.
  */
 function requireKnownFields(object: JsonObject, kind: Kind): void {
   if (kind.versions !== undefined) return;
   const { unknownFields } = kind.check(object);
   if (unknownFields.length === 0) return;
-  const told = unknownFields.map((field) => `unknown field "${field}"`).join(", ");
-  throw new Error(`strict decoding error: ${told}`);
+  const reported = unknownFields.map((field) => `unknown field "${field}"`).join(", ");
+  throw new Error(`strict decoding error: ${reported}`);
 }
 
 /** Names a policy with its binding and parameters from one round to the next. */

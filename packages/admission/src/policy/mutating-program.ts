@@ -31,7 +31,7 @@ interface Compilation {
   readonly mutations: readonly Mutation[];
 }
 
-/** One stored policy's; compiles itself when it is first asked. */
+/** The program of one stored policy; compiled on first use. */
 export class MutatingProgram {
   readonly #spec: JsonObject;
   #compilation: Compilation | undefined;
@@ -53,7 +53,7 @@ export class MutatingProgram {
 
   /**
    * What the mutation at `index` makes of `input.object`: a new object that shares parts with it, or the same
-   * one where it changes nothing. Throws an Error with the reference's words where it can't be applied.
+   * one where it changes nothing. Throws an Error with kube-apiserver's words where it can't be applied.
    */
   change(index: number, input: PolicyInput, type: MergeType): JsonObject {
     const { scope, mutations } = this.#compiled;
@@ -82,7 +82,7 @@ function compileAll(spec: JsonObject): Compilation {
   return { scope, mutations };
 }
 
-/** A patch whose `test` fails is not applied, and nobody is told. */
+/** A patch whose `test` fails is silently skipped. */
 function patched(object: JsonObject, value: unknown): JsonObject {
   const operations = toJsonPatch(value);
   if (operations instanceof CelError) throw new Error(operations.message);
@@ -114,7 +114,7 @@ function applied(object: JsonObject, value: unknown, type: MergeType): JsonObjec
   return mergeValues(object, configuration, type);
 }
 
-/** Where a configuration speaks of parts that can only be set as a whole: it could take something away. */
+/** The atomic fields that an apply configuration sets: replacing one could remove data. */
 function atomicParts(value: unknown, { map, list }: MergeType, path: string): string[] {
   const found: string[] = [];
   if (Array.isArray(value)) {

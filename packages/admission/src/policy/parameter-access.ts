@@ -1,6 +1,6 @@
 /**
- * Who writes a policy must be allowed to read the objects that it takes its parameters from, and who writes a
- * binding those that it gives: else both would tell what is in them. No flag turns this off.
+ * Writing a policy or a binding needs permission to read the parameter objects that it refers to; otherwise
+ * it could leak their content. No flag turns this off.
  */
 
 import type { Authorizer } from "@quorate/auth";
@@ -98,7 +98,7 @@ export class ParameterAccess implements AdmissionPlugin {
     return forbidden("spec.paramRef", `${unknown} and ${who} for all groups, versions and resources`);
   }
 
-  /** What can't be told counts as everything. */
+  /** What can't be resolved counts as a wildcard. */
   #resourceOf(kind: JsonObject): typeof ANYTHING {
     const gv = parseApiVersion(stringIn(kind, "apiVersion"));
     if (gv === undefined) return ANYTHING;

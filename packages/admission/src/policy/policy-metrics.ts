@@ -1,11 +1,11 @@
-/** What policies are counted by, under the reference's names. */
+/** Admission policy metrics, under kube-apiserver's names. */
 import type { Meter, MeteredFamily } from "@quorate/metrics";
 
 type Labels = Readonly<Record<string, string>>;
 
 const BOUNDS = [0.0000005, 0.001, 0.01, 0.1, 1];
 
-/** The checks of one kind of policy; counts nothing until there is a meter. */
+/** The checks of one kind of policy; counts nothing until `measure` is called. */
 export class PolicyMetrics {
   readonly #kind: "mutating" | "validating";
   #total: MeteredFamily<{ value: number }> | undefined;

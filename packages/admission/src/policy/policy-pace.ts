@@ -1,12 +1,12 @@
 /**
- * Lets others have their turn between policies: the first request after a start may need hundreds compiled,
- * and some cost what they may.
+ * Yields to the event loop between policies: the first request after a start may compile hundreds, and some
+ * are expensive.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 
 const TURN_MS = 10;
 
-/** Made for each request. */
+/** One per request. */
 export class PolicyPace {
   #begunAt = performance.now();
 

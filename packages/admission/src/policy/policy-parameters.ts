@@ -17,7 +17,7 @@ import type { ParamKind } from "./stored-policy.ts";
 
 const FROM_CACHE = { resourceVersion: "0" } as const;
 
-/** Why a policy or a binding can't be used on a request, in the reference's words. */
+/** Why a policy or a binding can't be used on a request, in kube-apiserver's words. */
 export class PolicySetupError extends Error {}
 
 /** Finds parameters for all policies of a plugin. */
@@ -99,7 +99,7 @@ async function selected(
   return (await store.list({ namespace, labelSelector, ...FROM_CACHE })).items;
 }
 
-/** The cache may lag behind by a moment: what it does not know is asked of the store. */
+/** The cache may lag behind by a moment: a miss is read from the store. */
 async function named(
   store: ResourceStore,
   namespace: string,

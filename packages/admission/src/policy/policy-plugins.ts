@@ -1,4 +1,4 @@
-/** The plugins for admission policies, on one ground. */
+/** Creates the two admission policy plugins, with shared dependencies. */
 
 import type { Authorizer } from "@quorate/auth";
 import type { Clock, Log } from "@quorate/base";
@@ -13,7 +13,7 @@ import { MUTATING_POLICIES, MutatingAdmissionPolicy } from "./mutating-admission
 import { PolicyParameters } from "./policy-parameters.ts";
 import { VALIDATING_POLICIES, ValidatingAdmissionPolicy } from "./validating-admission-policy.ts";
 
-/** What they stand on. */
+/** Their dependencies. */
 export interface PolicyPluginOptions {
   readonly stores: ObjectStores;
   readonly schema: SchemaRegistry;
@@ -22,22 +22,22 @@ export interface PolicyPluginOptions {
   readonly log?: Log;
   /** See ObjectConversion. */
   readonly convert?: ConvertObjects;
-  /** Directories with rules that are not stored. */
+  /** Directories of static manifests. */
   readonly manifests?: ManifestSources;
-  /** Tells this server apart from others in metrics about them. */
+  /** Identifies this server in the metrics of static manifests. */
   readonly serverId?: string;
 }
 
-/** Makes the plugins; each follows its stored policies from then on. */
+/** Returns the factories; each plugin watches its policies once it is created. */
 export function policyPlugins(
   options: PolicyPluginOptions,
   objects: ObjectLookup,
 ): { mutating(): AdmissionPlugin; validating(): AdmissionPlugin } {
   const { stores, schema, authorizer, clock, convert, log = () => undefined, serverId = "" } = options;
   const manifests = findManifests(options.manifests, { schema, clock, log, serverId });
-  const follower = { stores, clock, log, manifests };
+  const informer = { stores, clock, log, manifests };
   const matcher = new RequestMatcher(schema, objects);
-  const ground = {
+  const dependencies = {
     matcher,
     parameters: new PolicyParameters(stores, schema),
     conversion: new ObjectConversion(schema, convert),
@@ -46,14 +46,14 @@ export function policyPlugins(
   return {
     mutating: () =>
       new MutatingAdmissionPolicy(
-        new ActivePolicies(follower, schema, matcher, MUTATING_POLICIES),
-        ground,
+        new ActivePolicies(informer, schema, matcher, MUTATING_POLICIES),
+        dependencies,
         clock,
       ),
     validating: () =>
       new ValidatingAdmissionPolicy(
-        new ActivePolicies(follower, schema, matcher, VALIDATING_POLICIES),
-        ground,
+        new ActivePolicies(informer, schema, matcher, VALIDATING_POLICIES),
+        dependencies,
       ),
   };
 }

@@ -1,6 +1,6 @@
 /**
- * One request as policies look at it: which of them match, with which bindings and parameters, and the values
- * that their expressions see. Everything is made when it is first needed, once for all policies.
+ * Evaluation state of one request: the matching policies with their bindings and parameters, and the
+ * variables of their expressions. Computed lazily, once for all policies.
  */
 
 import type { Authorizer } from "@quorate/auth";
@@ -8,7 +8,7 @@ import type { PolicyInput } from "@quorate/cel";
 import type { KubernetesObject } from "@quorate/object";
 import type { ResourceTable } from "@quorate/schema";
 import type { AdmissionRequest } from "../admission.ts";
-import { ExpressionAuthorizer, requestQuestion } from "../matching/expression-authorizer.ts";
+import { ExpressionAuthorizer, requestAttributes } from "../matching/expression-authorizer.ts";
 import type { MatchedResource } from "../matching/match-criteria.ts";
 import { isAboutNamespaces, namespaceOf } from "../matching/namespace-lookup.ts";
 import type { RequestMatcher } from "../matching/request-matcher.ts";
@@ -17,15 +17,15 @@ import { reviewRequest } from "../review-request.ts";
 import { type PolicyParameters, PolicySetupError } from "./policy-parameters.ts";
 import type { BoundPolicy, StoredBinding, StoredPolicy } from "./stored-policy.ts";
 
-/** What policies are judged with; the same for all requests. */
-export interface PolicyGround {
+/** The dependencies of policy evaluation; the same for all requests. */
+export interface PolicyDependencies {
   readonly matcher: RequestMatcher;
   readonly parameters: PolicyParameters;
   readonly conversion: ObjectConversion;
   readonly authorizer: Authorizer;
 }
 
-/** A policy that has to look at a request, with one set of parameters. */
+/** One evaluation of a policy, with one set of parameters. */
 export interface Invocation<Program> {
   readonly policy: StoredPolicy<Program>;
   readonly binding: StoredBinding;
@@ -33,37 +33,37 @@ export interface Invocation<Program> {
   readonly params: KubernetesObject | undefined;
 }
 
-/** A policy that can't look at a request though it should. */
+/** A matching policy that is misconfigured and can't be evaluated. */
 export interface SetupProblem<Program> {
   readonly policy: StoredPolicy<Program>;
   readonly binding: StoredBinding | undefined;
   readonly problem: string;
 }
 
-/** All that a policy has to do with a request. */
+/** All evaluations of one policy for a request. */
 export type Invocations<Program> = readonly (Invocation<Program> | SetupProblem<Program>)[];
 
 const NO_PARAMETERS: readonly undefined[] = [undefined];
 
-/** Made for each request and plugin. */
+/** One per request and plugin. */
 export class PolicyRequest {
   readonly request: AdmissionRequest;
   readonly objects: RequestObjects;
   readonly authorizer: ExpressionAuthorizer;
-  readonly #ground: PolicyGround;
+  readonly #ground: PolicyDependencies;
   #namespace: Promise<KubernetesObject> | null | undefined;
   /** Without parameters, by the resource as which a policy sees the request. */
   readonly #inputs = new Map<ResourceTable, PolicyInput>();
 
-  constructor(request: AdmissionRequest, ground: PolicyGround) {
+  constructor(request: AdmissionRequest, dependencies: PolicyDependencies) {
     this.request = request;
-    this.objects = new RequestObjects(request, ground.conversion);
-    this.authorizer = new ExpressionAuthorizer(ground.authorizer, request.user);
-    this.#ground = ground;
+    this.objects = new RequestObjects(request, dependencies.conversion);
+    this.authorizer = new ExpressionAuthorizer(dependencies.authorizer, request.user);
+    this.#ground = dependencies;
   }
 
   /**
-   * What of a policy has to look at the request, in order; at once where nothing has to be looked up. Rejects
+   * A policy's evaluations for the request, in order; synchronous if nothing has to be looked up. Rejects
    * with a 404 where the request's namespace is gone.
    */
   invocationsOf<Program>(bound: BoundPolicy<Program>): Invocations<Program> | Promise<Invocations<Program>> {
@@ -104,7 +104,7 @@ export class PolicyRequest {
     return found;
   }
 
-  /** The values of expressions, the objects in the version that the policy asked for. */
+  /** The values of expressions, the objects in the version that the policy matched. */
   inputOf({ matched, params }: Invocation<unknown>): PolicyInput | Promise<PolicyInput> {
     const known = this.#inputs.get(matched.resource);
     if (known === undefined) return this.#makeInput(matched).then((input) => ({ ...input, params }));
@@ -126,7 +126,7 @@ export class PolicyRequest {
       request: reviewRequest(request, matched),
       namespaceObject: await this.#namespace,
       authorize: this.authorizer.authorize,
-      requestResource: requestQuestion(request),
+      requestResource: requestAttributes(request),
     };
     this.#inputs.set(matched.resource, input);
     return input;

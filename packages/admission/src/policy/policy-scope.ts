@@ -26,7 +26,7 @@ function expressionsWith(hasParams: boolean, variables: readonly NamedExpression
  */
 const WITHOUT_VARIABLES = [expressionsWith(false, []), expressionsWith(true, [])] as const;
 
-/** Compiled when it is made. */
+/** Compiled on construction. */
 export class PolicyScope {
   readonly expressions: PolicyExpressions;
   readonly #conditions: readonly MatchCondition[];
@@ -46,7 +46,7 @@ export class PolicyScope {
     });
   }
 
-  /** Whether the policy is about a request. Compat: conditions see no namespace. */
+  /** Whether the policy matches a request. Compat: conditions see no namespace. */
   conditionsOn(input: PolicyInput): Conditioned {
     if (this.#conditions.length === 0) return HOLDS;
     const run = this.expressions.start({ ...input, namespaceObject: null }, MATCH_CONDITIONS_BUDGET);

@@ -1,6 +1,6 @@
 /**
- * Policies and their bindings as the plugins work with them: read once from each revision of an object. What
- * is compiled stays with the policy, and is compiled when a request first needs it.
+ * Policies and their bindings as the plugins work with them: read once from each revision of an object.
+ * Expressions are compiled lazily and cached with the policy.
  */
 import { type JsonObject, type KubernetesObject, objectIn, stringIn, stringsIn } from "@quorate/object";
 import { type MatchCriteria, policyCriteria } from "../matching/match-criteria.ts";
@@ -16,8 +16,8 @@ export interface StoredPolicy<Program> {
   readonly name: string;
   readonly criteria: MatchCriteria;
   readonly paramKind: ParamKind | undefined;
-  /** failurePolicy Ignore: whoever can't be judged passes. */
-  readonly isLenient: boolean;
+  /** failurePolicy Ignore: a request passes if the policy can't be evaluated. */
+  readonly failsOpen: boolean;
   readonly program: Program;
 }
 
@@ -25,15 +25,15 @@ export interface StoredPolicy<Program> {
 export interface StoredBinding {
   readonly name: string;
   readonly policyName: string;
-  /** Absent: all that the policy is about. */
+  /** Absent: everything that the policy matches. */
   readonly criteria: MatchCriteria | undefined;
   /** `paramRef`; absent: expressions see no parameters. */
   readonly paramRef: JsonObject | undefined;
-  /** What follows where a validation fails; empty for mutating policies. */
+  /** `validationActions`; empty for mutating policies. */
   readonly actions: readonly string[];
 }
 
-/** A policy that is in force, with what binds it. */
+/** A policy that is in force, with its bindings. */
 export interface BoundPolicy<Program> {
   readonly policy: StoredPolicy<Program>;
   readonly bindings: readonly StoredBinding[];
@@ -53,7 +53,7 @@ export function readPolicy<Program>(
       apiVersion: stringIn(paramKind, "apiVersion"),
       kind: stringIn(paramKind, "kind"),
     },
-    isLenient: stringIn(spec, "failurePolicy") === "Ignore",
+    failsOpen: stringIn(spec, "failurePolicy") === "Ignore",
     program: compile(spec),
   };
 }

@@ -1,6 +1,6 @@
 /**
- * ValidatingAdmissionPolicy: refuses, warns and notes by the rules of the stored policies. All policies look
- * at a request, and the first refusal is the one that is told.
+ * ValidatingAdmissionPolicy: denies, warns and audits by the stored policies. All matching policies are
+ * evaluated, and the client gets the first denial.
  */
 
 import type { Meter } from "@quorate/metrics";
@@ -10,8 +10,8 @@ import type { ActivePolicies } from "./active-policies.ts";
 import { AuditAnnotations, type ValidationFailure } from "./audit-annotations.ts";
 import { PolicyMetrics } from "./policy-metrics.ts";
 import { PolicyPace } from "./policy-pace.ts";
-import { type Denial, refusalOf } from "./policy-refusal.ts";
-import { type Invocation, type PolicyGround, PolicyRequest } from "./policy-request.ts";
+import { type Denial, rejectionOf } from "./policy-rejection.ts";
+import { type Invocation, type PolicyDependencies, PolicyRequest } from "./policy-request.ts";
 import { readPolicy, type StoredPolicy } from "./stored-policy.ts";
 import { type Finding, ValidatingProgram, type Verdict } from "./validating-program.ts";
 
@@ -28,12 +28,12 @@ export const VALIDATING_POLICIES = {
 export class ValidatingAdmissionPolicy implements AdmissionPlugin {
   readonly name = "ValidatingAdmissionPolicy";
   readonly #policies: ActivePolicies<ValidatingProgram>;
-  readonly #ground: PolicyGround;
+  readonly #ground: PolicyDependencies;
   readonly #metrics = new PolicyMetrics("validating");
 
-  constructor(policies: ActivePolicies<ValidatingProgram>, ground: PolicyGround) {
+  constructor(policies: ActivePolicies<ValidatingProgram>, dependencies: PolicyDependencies) {
     this.#policies = policies;
-    this.#ground = ground;
+    this.#ground = dependencies;
   }
 
   get generation(): number {
@@ -58,25 +58,25 @@ export class ValidatingAdmissionPolicy implements AdmissionPlugin {
   }
 
   async validate(request: AdmissionRequest): Promise<void> {
-    const scene = new PolicyRequest(request, this.#ground);
+    const evaluation = new PolicyRequest(request, this.#ground);
     const outcome = new Outcome(request, this.#metrics);
     const pace = new PolicyPace();
     for (const bound of this.#policies.concerning(request)) {
       const { policy } = bound;
-      const finding = scene.invocationsOf(bound);
+      const finding = evaluation.invocationsOf(bound);
       for (const invocation of finding instanceof Promise ? await finding : finding) {
         if ("problem" in invocation) {
           const { binding, problem } = invocation;
-          if (!policy.isLenient) outcome.deny({ policy, binding, message: problem, reason: "Invalid" });
+          if (!policy.failsOpen) outcome.deny({ policy, binding, message: problem, reason: "Invalid" });
           continue;
         }
-        const making = scene.inputOf(invocation);
+        const making = evaluation.inputOf(invocation);
         const input = making instanceof Promise ? await making : making;
         const begunAt = performance.now();
         const turn = pace.before(begunAt);
         if (turn !== undefined) await turn;
-        const judging = scene.authorizer.settle(() => policy.program.judge(input));
-        const verdict = judging instanceof Promise ? await judging : judging;
+        const evaluating = evaluation.authorizer.settle(() => policy.program.evaluate(input));
+        const verdict = evaluating instanceof Promise ? await evaluating : evaluating;
         request.waitedFor?.("policy", policy.name, performance.now() - begunAt);
         outcome.add(invocation, verdict, begunAt);
       }
@@ -85,7 +85,7 @@ export class ValidatingAdmissionPolicy implements AdmissionPlugin {
   }
 }
 
-/** What all policies together make of a request. */
+/** The combined result of all policies for a request. */
 class Outcome {
   readonly #request: AdmissionRequest;
   readonly #metrics: PolicyMetrics;
@@ -119,14 +119,14 @@ class Outcome {
     }
   }
 
-  /** Tells the audit log; throws the refusal, where there is one. */
+  /** Adds the audit annotations; throws the rejection, where there is one. */
   settle(): void {
     const annotate = this.#request.annotate?.bind(this.#request);
     if (annotate !== undefined) {
       this.#annotations?.publish(annotate);
       if (this.#failures !== undefined) AuditAnnotations.publishFailures(this.#failures, annotate);
     }
-    if (this.#denial !== undefined) throw refusalOf(this.#request, this.#denial);
+    if (this.#denial !== undefined) throw rejectionOf(this.#request, this.#denial);
   }
 
   #act(invocation: Invocation<unknown>, finding: Finding, seconds: number): void {

@@ -1,17 +1,17 @@
 /**
- * The expressions of a ValidatingAdmissionPolicy, and what they say of one request. Pure: what follows from a
- * verdict is the plugin's.
+ * The expressions of a ValidatingAdmissionPolicy, and their evaluation for one request. Pure: the plugin acts
+ * on the verdict.
  */
 import { COST_MAX, type Compiled, type PolicyInput, type PolicyRun } from "@quorate/cel";
 import { type JsonObject, objectsIn, stringIn } from "@quorate/object";
 import { PolicyScope } from "./policy-scope.ts";
 
-/** What came of one validation that did not simply pass. */
+/** The result of a validation that did not pass. */
 export interface Finding {
   /** The place of the validation in the policy. */
   readonly index: number;
   readonly message: string;
-  /** "" where the expression failed instead of saying no. */
+  /** "" where the expression failed instead of returning false. */
   readonly reason: string;
   /** An expression failed and the policy's failurePolicy lets it pass. */
   readonly isIgnored: boolean;
@@ -24,7 +24,7 @@ export interface AnnotationValue {
   readonly error?: string;
 }
 
-/** All that a policy says of a request with one set of parameters. */
+/** A policy's result for a request with one set of parameters. */
 export interface Verdict {
   readonly findings: readonly Finding[];
   readonly annotations: readonly AnnotationValue[];
@@ -57,21 +57,21 @@ interface Compilation {
   readonly messagesCost: number;
 }
 
-/** One stored policy's; compiles itself when it is first asked. */
+/** The program of one stored policy; compiled on first use. */
 export class ValidatingProgram {
   readonly #spec: JsonObject;
-  readonly #isLenient: boolean;
+  readonly #failsOpen: boolean;
   #compilation: Compilation | undefined;
 
   constructor(spec: JsonObject) {
     this.#spec = spec;
-    this.#isLenient = stringIn(spec, "failurePolicy") === "Ignore";
+    this.#failsOpen = stringIn(spec, "failurePolicy") === "Ignore";
   }
 
-  judge(input: PolicyInput): Verdict {
+  evaluate(input: PolicyInput): Verdict {
     const { scope, validations, annotations, messagesCost } = this.#compiled;
     const { holds, error } = scope.conditionsOn(input);
-    if (error !== undefined) return this.#isLenient ? NOTHING : this.#failed(error);
+    if (error !== undefined) return this.#failsOpen ? NOTHING : this.#failed(error);
     if (!holds) return NOTHING;
     const run = scope.start(input);
     const findings: Finding[] = [];
@@ -83,10 +83,11 @@ export class ValidatingProgram {
       else if (value !== true) findings.push({ index, message: "", reason, isIgnored: false });
     }
     const isTold = findings.some(({ message }) => message === "");
-    const told =
+    const reported =
       isTold || messagesCost > run.remaining ? this.#withMessages(findings, input, run.remaining) : findings;
-    if (annotations.length === 0) return told.length === 0 ? NOTHING : { findings: told, annotations: [] };
-    return this.#withAnnotations(told, input);
+    if (annotations.length === 0)
+      return reported.length === 0 ? NOTHING : { findings: reported, annotations: [] };
+    return this.#withAnnotations(reported, input);
   }
 
   get #compiled(): Compilation {
@@ -95,7 +96,7 @@ export class ValidatingProgram {
   }
 
   #finding(message: string, index: number): Finding {
-    return { index, message, reason: "", isIgnored: this.#isLenient };
+    return { index, message, reason: "", isIgnored: this.#failsOpen };
   }
 
   #failed(message: string): Verdict {
@@ -134,7 +135,7 @@ export class ValidatingProgram {
       const { value, error } = evaluate(expression, compiled, run);
       if (run.isOutOfBudget) return this.#failed(error!);
       if (error !== undefined) {
-        if (!this.#isLenient) values.push({ key, value: "", error });
+        if (!this.#failsOpen) values.push({ key, value: "", error });
       } else if (typeof value === "string" && value.trim() !== "") values.push({ key, value: value.trim() });
     }
     return { findings, annotations: values };
@@ -166,7 +167,7 @@ function compileAll(spec: JsonObject): Compilation {
   return { scope, validations, annotations, messagesCost };
 }
 
-/** Errors are told with their expression, but for that of the budget. */
+/** Errors include their expression, except the cost budget error. */
 export function evaluate(
   expression: string,
   { program, problem }: Compiled,
@@ -175,15 +176,15 @@ export function evaluate(
   if (program === undefined) return { value: undefined, error: `compilation error: ${problem}` };
   const { value, error } = run.evaluate(program);
   if (error === undefined) return { value };
-  const told = run.isOutOfBudget ? error : `expression '${expression}' resulted in error: ${error}`;
-  return { value: undefined, error: told };
+  const reported = run.isOutOfBudget ? error : `expression '${expression}' resulted in error: ${error}`;
+  return { value: undefined, error: reported };
 }
 
 function withoutAuthorizer({ authorize: _, ...input }: PolicyInput): PolicyInput {
   return input;
 }
 
-/** What the expression for it gave, where that is one line of text; else the fixed message; else the rule. */
+/** The result of messageExpression if it is one line; else `message`; else the expression. */
 function messageOf({ expression, message }: Validation, computed: unknown): string {
   const text = typeof computed === "string" ? computed.trim() : "";
   const isUsable = text !== "" && !text.includes("\n") && Buffer.byteLength(text) <= MESSAGE_BYTES_MAX;

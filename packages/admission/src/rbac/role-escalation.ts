@@ -1,11 +1,18 @@
 /**
- * Nobody grants more than they have: a role may hold only rights that its writer holds, and a binding may
- * name only a role whose rights its writer holds, unless the writer may `escalate` roles or `bind` that role.
- * Runs as the last mutating step, on what the other plugins have made of the object; no flag turns it off.
+ * RBAC privilege escalation prevention: a role may hold only permissions that its writer holds, and a binding
+ * may name only a role whose permissions its writer holds, unless the writer may `escalate` roles or `bind`
+ * that role. Runs as the last mutating step, on what the other plugins have made of the object; no flag turns
+ * it off.
  */
 
 import type { AccessAttributes, Authorizer, RbacAuthorizer } from "@quorate/auth";
-import { missingRights, type PolicyRule, rulesOfRole, SUPERUSER_GROUP, type UserInfo } from "@quorate/auth";
+import {
+  missingPermissions,
+  type PolicyRule,
+  rulesOfRole,
+  SUPERUSER_GROUP,
+  type UserInfo,
+} from "@quorate/auth";
 import {
   forbiddenAccess,
   goQuote,
@@ -85,7 +92,7 @@ export class RoleEscalation implements AdmissionPlugin {
   }
 
   #missing({ user, namespace }: AdmissionRequest, rules: readonly PolicyRule[]): string[] {
-    return missingRights(this.#rbac.heldRules(user, namespace).rules, rules);
+    return missingPermissions(this.#rbac.heldRules(user, namespace).rules, rules);
   }
 
   #requireHeld(request: AdmissionRequest, rules: readonly PolicyRule[]): void {
@@ -104,7 +111,7 @@ function aggregates(role: KubernetesObject): boolean {
   return objectsIn(objectIn(role, "aggregationRule"), "clusterRoleSelectors").length > 0;
 }
 
-/** What the garbage collector writes on anything, whatever it may grant. */
+/** Whether only fields that the garbage collector writes have changed; those updates are always allowed. */
 export function changesOnlyCollection(next: KubernetesObject, current: KubernetesObject): boolean {
   return jsonEqual(withoutCollection(next), withoutCollection(current));
 }

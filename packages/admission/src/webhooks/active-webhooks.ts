@@ -1,28 +1,28 @@
-/** The webhooks of all configurations of one kind, in the order in which they are asked. */
+/** The webhooks of all configurations of one kind, in call order. */
 
 import type { Meter } from "@quorate/metrics";
 import type { SchemaRegistry } from "@quorate/schema";
 import type { AdmissionTarget } from "../admission.ts";
 import { ByTarget } from "../by-target.ts";
-import { FollowedConfigurations, type FollowerGround } from "../followed-configurations.ts";
+import { ConfigurationInformer, type InformerDependencies } from "../configuration-informer.ts";
 import type { StaticManifests } from "../manifests/static-manifests.ts";
 import type { RequestMatcher } from "../matching/request-matcher.ts";
 import { type AdmissionWebhook, webhooksOf } from "./admission-webhook.ts";
 
-/** Webhooks, policies and their bindings: a stored webhook that judges them could lock everybody out. */
+/** Webhooks, policies and their bindings: a stored webhook that intercepts them could lock everybody out. */
 const RULES_GROUP = "admissionregistration.k8s.io";
-/** Questions about who somebody is and what they may do: nobody judges them. */
+/** Authentication and authorization reviews, which no webhook intercepts. */
 const REVIEW_GROUPS: ReadonlySet<string> = new Set(["authentication.k8s.io", "authorization.k8s.io"]);
 
-/** A webhook with its place among all of its kind, which audit annotations name. */
+/** A webhook with its index among all of its kind, which audit annotations name. */
 export interface PlacedWebhook {
   readonly hook: AdmissionWebhook;
   readonly index: number;
 }
 
-/** Follows from its making until `stop`. */
+/** Watches from construction until `stop`. */
 export class ActiveWebhooks {
-  readonly #configurations: FollowedConfigurations<readonly AdmissionWebhook[]>;
+  readonly #configurations: ConfigurationInformer<readonly AdmissionWebhook[]>;
   readonly #schema: SchemaRegistry;
   readonly #matcher: RequestMatcher;
   readonly #concerning = new ByTarget((target) => this.#find(target));
@@ -33,16 +33,21 @@ export class ActiveWebhooks {
   #filesRead = 0;
 
   /** `resource`: the plural name of the configurations. */
-  constructor(ground: FollowerGround, schema: SchemaRegistry, matcher: RequestMatcher, resource: string) {
+  constructor(
+    dependencies: InformerDependencies,
+    schema: SchemaRegistry,
+    matcher: RequestMatcher,
+    resource: string,
+  ) {
     const isMutating = resource.startsWith("mutating");
     const plugin = isMutating ? "MutatingAdmissionWebhook" : "ValidatingAdmissionWebhook";
-    this.#manifests = ground.manifests?.(plugin);
-    this.#configurations = new FollowedConfigurations(ground, resource, webhooksOf);
+    this.#manifests = dependencies.manifests?.(plugin);
+    this.#configurations = new ConfigurationInformer(dependencies, resource, webhooksOf);
     this.#schema = schema;
     this.#matcher = matcher;
   }
 
-  /** Goes up whenever `concerning` may answer otherwise. */
+  /** Increases whenever the result of `concerning` may change. */
   get generation(): number {
     return this.#configurations.generation + (this.#manifests?.generation ?? 0) + this.#schema.generation;
   }
@@ -80,7 +85,7 @@ export class ActiveWebhooks {
     return all.filter(({ hook }) => this.#matcher.mayMatch(hook.criteria, target));
   }
 
-  /** What is known of them is kept until they change. */
+  /** Parsed static webhooks are cached until their files change. */
   #readFiles(): void {
     const manifests = this.#manifests;
     if (manifests === undefined || manifests.generation === this.#filesRead) return;

@@ -1,6 +1,6 @@
 /**
- * What webhooks are asked and what they answer: admission.k8s.io AdmissionReview, v1 and v1beta1. An answer
- * is checked to the last field before anything is made of it.
+ * Webhook requests and responses: admission.k8s.io AdmissionReview, v1 and v1beta1. A response is fully
+ * validated before it is used.
  */
 import { isObject, type JsonObject, type JsonValue, type Status } from "@quorate/object";
 import type { ReviewVersion } from "./admission-webhook.ts";
@@ -8,8 +8,8 @@ import type { ReviewVersion } from "./admission-webhook.ts";
 const GROUP = "admission.k8s.io";
 const KIND = "AdmissionReview";
 
-/** What a webhook says. */
-export interface ReviewAnswer {
+/** A webhook's response. */
+export interface ReviewResponse {
   readonly isAllowed: boolean;
   readonly status: Partial<Status> | undefined;
   /** A JSON patch as text; "" where there is none. */
@@ -19,7 +19,7 @@ export interface ReviewAnswer {
   readonly auditAnnotations: Readonly<Record<string, string>>;
 }
 
-/** Why an answer can't be read: `call` as no answer at all, `content` as one that is wrong. */
+/** Why a response can't be read: `call` as no response at all, `content` as one that is wrong. */
 export class ReviewError extends Error {
   readonly part: "call" | "content";
 
@@ -29,8 +29,8 @@ export class ReviewError extends Error {
   }
 }
 
-/** The texts of the objects are JSON, "" where there is none. */
-export interface ReviewQuestion {
+/** The strings of the objects are JSON, "" where there is none. */
+export interface ReviewContent {
   readonly version: ReviewVersion;
   readonly uid: string;
   readonly request: JsonObject;
@@ -39,19 +39,19 @@ export interface ReviewQuestion {
 }
 
 /** The body to send. */
-export function reviewText({ version, uid, request, object, oldObject }: ReviewQuestion): string {
+export function reviewText({ version, uid, request, object, oldObject }: ReviewContent): string {
   const head = JSON.stringify({ uid, ...request }).slice(0, -1);
   const objects = `,"object":${object || "null"},"oldObject":${oldObject || "null"}`;
   return `{"kind":"${KIND}","apiVersion":"${GROUP}/${version}","request":${head}${objects}}}`;
 }
 
-/** Throws ReviewError, in the reference's words. `mutates`: whether the webhook may send a patch. */
+/** Throws ReviewError, in kube-apiserver's words. `mutates`: whether the webhook may send a patch. */
 export function readReview(
   text: string,
   version: ReviewVersion,
   uid: string,
   mutates: boolean,
-): ReviewAnswer {
+): ReviewResponse {
   const review = parse(text);
   const apiVersion = review.apiVersion ?? "";
   const kind = review.kind ?? "";
@@ -59,14 +59,14 @@ export function readReview(
   const given = fieldIn(review, "response", "AdmissionReview.response", isObject, "v1.AdmissionResponse");
   if (given === undefined) throw new ReviewError("content", "webhook response was absent");
   const status = readStatus(given);
-  const answer = readResponse(given);
-  if (version === "v1") requireRight(answer, { uid, apiVersion, kind, mutates, given });
-  const patch = mutates ? answer.patch : "";
-  const patchType = version === "v1" ? answer.patchType : "JSONPatch";
-  return { ...answer, patch, patchType, status };
+  const result = readResponse(given);
+  if (version === "v1") requireRight(result, { uid, apiVersion, kind, mutates, given });
+  const patch = mutates ? result.patch : "";
+  const patchType = version === "v1" ? result.patchType : "JSONPatch";
+  return { ...result, patch, patchType, status };
 }
 
-/** Compat: what is no JSON at all counts as a text. */
+/** Compat: what is no JSON at all counts as a string. */
 function parse(text: string): JsonObject {
   let value: unknown;
   try {
@@ -88,7 +88,7 @@ function parse(text: string): JsonObject {
   throw new ReviewError("call", `couldn't get version/kind; json parse error: ${why}`);
 }
 
-/** An answer without a kind is taken for what was asked for. */
+/** A response without a kind is assumed to have the request's. */
 function requireKind(apiVersion: string, kind: string, version: ReviewVersion): void {
   if (apiVersion === "" || kind === "" || (apiVersion === `${GROUP}/${version}` && kind === KIND)) return;
   const given = `${apiVersion.slice(apiVersion.lastIndexOf("/") + 1)}.${kind}`;
@@ -96,7 +96,7 @@ function requireKind(apiVersion: string, kind: string, version: ReviewVersion): 
   throw new ReviewError("call", why);
 }
 
-interface Response extends Omit<ReviewAnswer, "status"> {
+interface Response extends Omit<ReviewResponse, "status"> {
   readonly uid: string;
 }
 
@@ -115,7 +115,7 @@ function readResponse(given: JsonObject): Response {
   };
 }
 
-/** What a refusal says; its details are passed on as they are. */
+/** The Status of a rejection; its details are passed on unchanged. */
 function readStatus(response: JsonObject): Partial<Status> | undefined {
   const status = fieldIn(response, "status", "AdmissionResponse.response.status", isObject, "v1.Status");
   if (status === undefined) return undefined;
@@ -135,22 +135,22 @@ interface Wanted {
 }
 
 /** Compat: v1beta1 was never so strict. */
-function requireRight(answer: Response, { uid, apiVersion, kind, mutates, given }: Wanted): void {
+function requireRight(result: Response, { uid, apiVersion, kind, mutates, given }: Wanted): void {
   const fail = (why: string): never => {
     throw new ReviewError("content", why);
   };
-  if (answer.uid !== uid) fail(`expected response.uid="${uid}", got "${answer.uid}"`);
+  if (result.uid !== uid) fail(`expected response.uid="${uid}", got "${result.uid}"`);
   const gvk = `${apiVersion}, Kind=${kind}`;
   if (gvk !== `${GROUP}/v1, Kind=${KIND}`) {
     fail(`expected webhook response of ${GROUP}/v1, Kind=${KIND}, got ${apiVersion || "/"}, Kind=${kind}`);
   }
-  const hasPatch = answer.patch !== "";
+  const hasPatch = result.patch !== "";
   const hasType = given.patchType !== undefined && given.patchType !== null;
   if (!mutates && hasPatch) fail("validating webhook may not return response.patch");
   if (!mutates && hasType) fail("validating webhook may not return response.patchType");
   if (hasPatch && !hasType) fail("webhook returned response.patch but not response.patchType");
   if (!hasPatch && hasType) fail("webhook returned response.patchType but not response.patch");
-  if (hasType && answer.patchType === "") fail('webhook returned invalid response.patchType of ""');
+  if (hasType && result.patchType === "") fail('webhook returned invalid response.patchType of ""');
 }
 
 /** null counts as absent, as Go's decoder has it. */

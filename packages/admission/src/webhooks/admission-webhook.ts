@@ -20,20 +20,20 @@ const TIMEOUT_SECONDS = 10;
 
 /** Immutable; made for each revision of its configuration. */
 export class AdmissionWebhook {
-  /** Tells it apart from all others, over revisions of its configuration. */
+  /** Unique among all webhooks, and stable across revisions of its configuration. */
   readonly uid: string;
   readonly name: string;
   readonly configuration: string;
   readonly criteria: MatchCriteria;
   readonly clientConfig: JsonObject;
   readonly timeoutMs: number;
-  /** failurePolicy Ignore: requests go on where it gives no answer. */
+  /** failurePolicy Ignore: fail open if the call fails. */
   readonly failsOpen: boolean;
-  /** Whether it may be asked about a dry run. */
+  /** Whether it may be called for a dry run (`sideEffects`). */
   readonly takesDryRuns: boolean;
   /** reinvocationPolicy IfNeeded. */
   readonly isReinvoked: boolean;
-  /** The first that it takes and we know; undefined: none. */
+  /** The first version that both sides support; undefined: none. */
   readonly reviewVersion: ReviewVersion | undefined;
   /** Whether it has no matchConditions. */
   readonly isUnconditional: boolean;
@@ -84,7 +84,7 @@ export function webhooksOf(configuration: KubernetesObject): readonly AdmissionW
 
 let expressions: PolicyExpressions | undefined;
 
-/** What the conditions of all webhooks may use is the same. */
+/** One CEL environment serves the conditions of all webhooks. */
 export function conditionExpressions(): PolicyExpressions {
   expressions ??= new PolicyExpressions({ hasAuthorizer: true, isStored: true });
   return expressions;

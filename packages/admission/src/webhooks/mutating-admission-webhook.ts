@@ -1,7 +1,6 @@
 /**
- * MutatingAdmissionWebhook: servers that others run change what is about to be stored, one after another,
- * each seeing what those before it have made. Where anything changes the object after a webhook with
- * reinvocationPolicy IfNeeded has seen it, that one is asked once more.
+ * MutatingAdmissionWebhook: calls the matching webhooks in order, each with the result of the previous one. A
+ * webhook with reinvocationPolicy IfNeeded is called once more if the object has changed since.
  */
 import type { Clock } from "@quorate/base";
 import type { Meter } from "@quorate/metrics";
@@ -16,11 +15,11 @@ import {
 } from "@quorate/object";
 import { DecodeError } from "@quorate/schema";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget, MutationRounds } from "../admission.ts";
-import type { ReviewAnswer } from "./admission-review.ts";
+import type { ReviewResponse } from "./admission-review.ts";
 import type { AdmissionWebhook } from "./admission-webhook.ts";
 import type { WebhookTools } from "./validating-admission-webhook.ts";
 import type { WebhookCall } from "./webhook-caller.ts";
-import { FailedCall } from "./webhook-refusal.ts";
+import { FailedCall } from "./webhook-rejection.ts";
 import { WebhookRequest } from "./webhook-request.ts";
 
 const MUTATION = "mutation.webhook.admission.k8s.io/";
@@ -61,17 +60,17 @@ export class MutatingAdmissionWebhook implements AdmissionPlugin {
   }
 
   async mutate(request: AdmissionRequest, rounds: MutationRounds): Promise<void> {
-    const { webhooks, metrics, ground } = this.#tools;
+    const { webhooks, metrics, dependencies } = this.#tools;
     const memory = rounds.memoryOf(this, () => new Reinvocations());
     const isRepetition = rounds.round > 0;
     if (isRepetition) memory.look(request);
-    const scene = new WebhookRequest(request, ground, metrics);
+    const evaluation = new WebhookRequest(request, dependencies, metrics);
     for (const { hook, index } of webhooks.concerning(request)) {
-      const matched = await scene.match(hook);
-      // Whom the request did not concern in the first round is not asked in the second.
+      const matched = await evaluation.match(hook);
+      // A webhook that did not match in the first round is not called in the second.
       if (matched === undefined || (isRepetition && !memory.isDue(hook))) continue;
       const place = `round_${rounds.round}_index_${index}`;
-      if (await this.#change({ hook, scene, matched, mutates: true }, place)) {
+      if (await this.#change({ hook, evaluation, matched, mutates: true }, place)) {
         memory.changed();
         rounds.repeat();
       }
@@ -82,23 +81,23 @@ export class MutatingAdmissionWebhook implements AdmissionPlugin {
 
   /** Whether the webhook has changed the object. */
   async #change(call: WebhookCall, place: string): Promise<boolean> {
-    const { hook, scene } = call;
-    const { request } = scene;
+    const { hook, evaluation } = call;
+    const { request } = evaluation;
     const about = { configuration: hook.configuration, webhook: hook.name };
     let mutated = false;
     try {
-      const answered = await this.#tools.caller.call(call, async (answer) => {
-        const operations = operationsOf(hook.name, answer);
+      const responded = await this.#tools.caller.call(call, async (response) => {
+        const operations = operationsOf(hook.name, response);
         if (operations.length === 0) return;
-        mutated = await this.#apply(call, answer, operations);
-        const { patchType } = answer;
+        mutated = await this.#apply(call, response, operations);
+        const { patchType } = response;
         request.annotate?.(
           PATCH + place,
           JSON.stringify({ ...about, patch: operations.map(inOrder), patchType }),
           "Request",
         );
       });
-      if (answered === undefined) request.annotate?.(`failed-open.${MUTATION}${place}`, hook.name);
+      if (responded === undefined) request.annotate?.(`failed-open.${MUTATION}${place}`, hook.name);
     } finally {
       request.annotate?.(MUTATION + place, JSON.stringify({ ...about, mutated }));
     }
@@ -106,11 +105,11 @@ export class MutatingAdmissionWebhook implements AdmissionPlugin {
   }
 
   async #apply(
-    { hook, scene, matched }: WebhookCall,
-    { patchType }: ReviewAnswer,
+    { hook, evaluation, matched }: WebhookCall,
+    { patchType }: ReviewResponse,
     operations: readonly JsonPatchOperation[],
   ): Promise<boolean> {
-    const { object } = await scene.ask(matched);
+    const { object } = await evaluation.reviewInput(matched);
     if (object === "") {
       const what = "attempted to modify the object, which is not supported for this operation";
       throw internalError(`admission webhook ${goQuote(hook.name)} ${what}`);
@@ -125,7 +124,7 @@ export class MutatingAdmissionWebhook implements AdmissionPlugin {
       if (!isObject(changed) || changed.apiVersion !== apiVersion || changed.kind !== kind) {
         throw new PatchFailure(`the object is no ${apiVersion}, Kind=${kind} any more`);
       }
-      return await scene.replace(matched, changed, this.#clock.wallMs());
+      return await evaluation.replace(matched, changed, this.#clock.wallMs());
     } catch (error) {
       if (error instanceof PatchFailure || error instanceof DecodeError) throw internalError(error.message);
       throw error;
@@ -133,13 +132,13 @@ export class MutatingAdmissionWebhook implements AdmissionPlugin {
   }
 }
 
-/** With its fields as the reference writes them. */
+/** With its fields as kube-apiserver writes them. */
 function inOrder(operation: JsonPatchOperation): JsonPatchOperation {
   return Object.fromEntries(Object.entries(operation).sort()) as unknown as JsonPatchOperation;
 }
 
-/** Compat: an answer that is no patch is a failed call; one that can't be applied is not. */
-function operationsOf(webhook: string, { patch }: ReviewAnswer): readonly JsonPatchOperation[] {
+/** Compat: a response that is no patch is a failed call; one that can't be applied is not. */
+function operationsOf(webhook: string, { patch }: ReviewResponse): readonly JsonPatchOperation[] {
   if (patch === "") return [];
   const fail = (why: string): never => {
     throw new FailedCall(webhook, UNAVAILABLE, `received undecodable patch in webhook response: ${why}`);
@@ -161,9 +160,9 @@ function operationsOf(webhook: string, { patch }: ReviewAnswer): readonly JsonPa
   return fail(`json: cannot unmarshal ${type} into Go value of type jsonpatch.Operation`);
 }
 
-/** Which webhooks have to be asked once more about one request. */
+/** Which webhooks must be reinvoked for one request. */
 class Reinvocations {
-  /** Asked since the object was last changed. */
+  /** Called since the object was last changed. */
   readonly #asked = new Set<string>();
   readonly #due = new Set<string>();
   /** The object as the first round left it, where that matters. */

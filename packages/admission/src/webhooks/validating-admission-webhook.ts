@@ -1,20 +1,20 @@
 /**
- * ValidatingAdmissionWebhook: servers that others run judge what is about to be stored. All are asked at the
- * same time, and all are waited for; the first refusal is what the client is told.
+ * ValidatingAdmissionWebhook: calls all matching webhooks in parallel and waits for all. The client gets the
+ * first rejection.
  */
 import type { Meter } from "@quorate/metrics";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../admission.ts";
 import type { ActiveWebhooks } from "./active-webhooks.ts";
 import { requireTime, type WebhookCall, type WebhookCaller } from "./webhook-caller.ts";
 import type { WebhookMetrics } from "./webhook-metrics.ts";
-import { type WebhookGround, WebhookRequest } from "./webhook-request.ts";
+import { type WebhookDependencies, WebhookRequest } from "./webhook-request.ts";
 
-/** What both plugins work with; each has its own. */
+/** The dependencies of a webhook plugin; each plugin has its own. */
 export interface WebhookTools {
   readonly webhooks: ActiveWebhooks;
   readonly caller: WebhookCaller;
   readonly metrics: WebhookMetrics;
-  readonly ground: WebhookGround;
+  readonly dependencies: WebhookDependencies;
 }
 
 const FAILED_OPEN = "failed-open.validating.webhook.admission.k8s.io/";
@@ -51,26 +51,26 @@ export class ValidatingAdmissionWebhook implements AdmissionPlugin {
   }
 
   async validate(request: AdmissionRequest): Promise<void> {
-    const { webhooks, caller, metrics, ground } = this.#tools;
-    const scene = new WebhookRequest(request, ground, metrics);
+    const { webhooks, caller, metrics, dependencies } = this.#tools;
+    const evaluation = new WebhookRequest(request, dependencies, metrics);
     const calls: WebhookCall[] = [];
     for (const { hook } of webhooks.concerning(request)) {
-      const matched = await scene.match(hook);
-      if (matched !== undefined) calls.push({ hook, scene, matched, mutates: false });
+      const matched = await evaluation.match(hook);
+      if (matched !== undefined) calls.push({ hook, evaluation, matched, mutates: false });
     }
     if (calls.length === 0) return;
     requireTime(request);
-    const refusals: unknown[] = [];
-    const judge = async (call: WebhookCall, index: number): Promise<void> => {
+    const rejections: unknown[] = [];
+    const evaluate = async (call: WebhookCall, index: number): Promise<void> => {
       try {
-        const answered = await caller.call(call, () => undefined);
-        if (answered === undefined)
+        const responded = await caller.call(call, () => undefined);
+        if (responded === undefined)
           request.annotate?.(`${FAILED_OPEN}round_0_index_${index}`, call.hook.name);
       } catch (error) {
-        refusals.push(error);
+        rejections.push(error);
       }
     };
-    await Promise.all(calls.map(judge));
-    if (refusals.length > 0) throw refusals[0];
+    await Promise.all(calls.map(evaluate));
+    if (rejections.length > 0) throw rejections[0];
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Asks one webhook about one request, within the time that both have, and turns whatever comes of it into an
- * answer or a refusal: failurePolicy, warnings, audit annotations, metrics. Calls of one webhook are bounded.
+ * Calls one webhook for one request, within the timeouts of both, and handles the outcome: failurePolicy,
+ * warnings, audit annotations and metrics. Concurrent calls per webhook are bounded.
  */
 import { randomUUID } from "node:crypto";
 import { CodedError, type Log, messageOf } from "@quorate/base";
@@ -10,25 +10,25 @@ import { askWebhook, WebhookCallError } from "@quorate/webhook";
 import PQueue from "p-queue";
 import type { AdmissionRequest } from "../admission.ts";
 import type { MatchedResource } from "../matching/match-criteria.ts";
-import { type ReviewAnswer, ReviewError, readReview, reviewText } from "./admission-review.ts";
+import { ReviewError, type ReviewResponse, readReview, reviewText } from "./admission-review.ts";
 import type { AdmissionWebhook } from "./admission-webhook.ts";
 import type { RejectionCause, WebhookMetrics } from "./webhook-metrics.ts";
-import { FailedCall, noDryRun, WebhookRefusal } from "./webhook-refusal.ts";
+import { FailedCall, noDryRun, WebhookRejection } from "./webhook-rejection.ts";
 import type { WebhookRequest } from "./webhook-request.ts";
 
-/** Bound: calls of one webhook at a time; the others wait, and their time runs. */
+/** Bound: concurrent calls per webhook; the others wait while their timeout runs. */
 const CALLS_MAX = 1_024;
 const OK = 200;
 const BAD_REQUEST = 400;
 const UNAVAILABLE = 503;
 const CONTROL = /\p{Cc}/u;
 
-/** Which webhook is asked, and as what it sees the request. */
+/** The webhook to call, and the resource that it matched. */
 export interface WebhookCall {
   readonly hook: AdmissionWebhook;
-  readonly scene: WebhookRequest;
+  readonly evaluation: WebhookRequest;
   readonly matched: MatchedResource;
-  /** Whether the webhook may answer with a patch. */
+  /** Whether the webhook may respond with a patch. */
   readonly mutates: boolean;
 }
 
@@ -38,7 +38,7 @@ export class WebhookCaller {
   readonly #metrics: WebhookMetrics;
   readonly #log: Log;
   readonly #calls = new WeakMap<WebhookClient, PQueue>();
-  /** Webhooks whose last call failed: that is said once, not with every request. */
+  /** Webhooks whose last call failed: that is logged once, not with every request. */
   readonly #failing = new Set<string>();
 
   constructor(webhooks: ConfiguredWebhooks, metrics: WebhookMetrics, log: Log) {
@@ -48,15 +48,15 @@ export class WebhookCaller {
   }
 
   /**
-   * What `use` makes of the answer; undefined where the webhook gave none and its failurePolicy lets the
-   * request go on. Rejects with the refusal that the client gets.
+   * What `use` makes of the response; undefined where the webhook failed and fails open. Rejects with the
+   * rejection that the client gets.
    */
   async call<Result>(
     call: WebhookCall,
-    use: (answer: ReviewAnswer) => Promise<Result> | Result,
+    use: (response: ReviewResponse) => Promise<Result> | Result,
   ): Promise<{ readonly result: Result } | undefined> {
-    const { hook, scene } = call;
-    const { request } = scene;
+    const { hook, evaluation } = call;
+    const { request } = evaluation;
     const begunAt = performance.now();
     const count = (code: number, rejection?: RejectionCause) =>
       this.#metrics.called({
@@ -67,19 +67,19 @@ export class WebhookCaller {
         rejection,
       });
     try {
-      const answer = await this.#ask(call);
+      const response = await this.#send(call);
       this.#recovered(hook);
-      if (!answer.isAllowed) throw new WebhookRefusal(hook.name, answer.status);
-      const result = await use(answer);
+      if (!response.isAllowed) throw new WebhookRejection(hook.name, response.status);
+      const result = await use(response);
       count(OK);
       return { result };
     } catch (error) {
-      if (error instanceof WebhookRefusal) count(error.status.code ?? BAD_REQUEST, "no_error");
+      if (error instanceof WebhookRejection) count(error.status.code ?? BAD_REQUEST, "no_error");
       else if (!(error instanceof FailedCall)) count(0, "apiserver_internal_error");
       if (!(error instanceof FailedCall)) throw error;
       this.#failed(hook, error);
       count(error.code, hook.failsOpen ? undefined : "calling_webhook_error");
-      if (!hook.failsOpen) throw error.refusal;
+      if (!hook.failsOpen) throw error.rejection;
       this.#metrics.failedOpen(hook.name);
       requireTime(request);
       return undefined;
@@ -93,8 +93,8 @@ export class WebhookCaller {
     this.#webhooks.close();
   }
 
-  async #ask({ hook, scene, matched, mutates }: WebhookCall): Promise<ReviewAnswer> {
-    const { request } = scene;
+  async #send({ hook, evaluation, matched, mutates }: WebhookCall): Promise<ReviewResponse> {
+    const { request } = evaluation;
     if (request.dryRun && !hook.takesDryRuns) throw noDryRun(hook.name);
     const { reviewVersion: version } = hook;
     if (version === undefined) {
@@ -102,16 +102,16 @@ export class WebhookCaller {
       throw new FailedCall(hook.name, BAD_REQUEST, `could not create admission objects: ${why}`);
     }
     const uid = randomUUID();
-    const question = await scene.ask(matched);
-    const text = await this.#textFrom(hook, reviewText({ version, uid, ...question }), request);
-    const answer = readAnswer(hook.name, () => readReview(text, version, uid, mutates));
-    const { auditAnnotations, warnings } = answer;
+    const check = await evaluation.reviewInput(matched);
+    const text = await this.#textFrom(hook, reviewText({ version, uid, ...check }), request);
+    const response = readAnswer(hook.name, () => readReview(text, version, uid, mutates));
+    const { auditAnnotations, warnings } = response;
     for (const [key, value] of Object.entries(auditAnnotations)) {
       const name = `${hook.name}/${key}`;
       if (checkQualifiedName(name).length === 0) request.annotate?.(name, value);
     }
     for (const warning of warnings) if (!CONTROL.test(warning)) request.warn(warning);
-    return answer;
+    return response;
   }
 
   async #textFrom(hook: AdmissionWebhook, body: string, request: AdmissionRequest): Promise<string> {
@@ -147,11 +147,11 @@ export class WebhookCaller {
       calls = new PQueue({ concurrency: CALLS_MAX });
       this.#calls.set(client, calls);
     }
-    const ask = () => askWebhook(client, body, endsAt - performance.now(), traceparent);
-    if (calls.pending < CALLS_MAX) return calls.add(ask);
+    const reviewInput = () => askWebhook(client, body, endsAt - performance.now(), traceparent);
+    if (calls.pending < CALLS_MAX) return calls.add(reviewInput);
     const signal = AbortSignal.timeout(timeoutMs);
     try {
-      return await calls.add(ask, { signal });
+      return await calls.add(reviewInput, { signal });
     } catch (error) {
       if (error !== signal.reason) throw error;
       throw new WebhookCallError(
@@ -164,13 +164,13 @@ export class WebhookCaller {
   #failed({ name, failsOpen }: AdmissionWebhook, error: Error): void {
     if (this.#failing.has(name)) return;
     this.#failing.add(name);
-    const effect = failsOpen ? "requests go on without it" : "requests are refused";
+    const effect = failsOpen ? "requests go on without it" : "requests are rejected";
     this.#log("warn", `an admission webhook fails: ${effect}`, { webhook: name, error: messageOf(error) });
   }
 
   #recovered({ name }: AdmissionWebhook): void {
     if (this.#failing.delete(name))
-      this.#log("info", "an admission webhook answers again", { webhook: name });
+      this.#log("info", "an admission webhook responds again", { webhook: name });
   }
 }
 
@@ -181,7 +181,7 @@ export function requireTime({ timeLeftMs }: AdmissionRequest): void {
   }
 }
 
-function readAnswer(webhook: string, read: () => ReviewAnswer): ReviewAnswer {
+function readAnswer(webhook: string, read: () => ReviewResponse): ReviewResponse {
   try {
     return read();
   } catch (error) {

@@ -1,10 +1,10 @@
-/** What webhooks are counted by, under the reference's names, and whether their servers can be reached. */
+/** Admission webhook metrics, under kube-apiserver's names, and one for unreachable webhooks. */
 import type { Meter, MeteredFamily } from "@quorate/metrics";
 
-/** The reference's words for the two kinds of webhook. */
+/** kube-apiserver's words for the two kinds of webhook. */
 export type WebhookType = "admit" | "validating";
 
-/** Why a request was refused. */
+/** Why a request was rejected. */
 export type RejectionCause = "no_error" | "calling_webhook_error" | "apiserver_internal_error";
 
 type Counters = MeteredFamily<{ value: number }>;
@@ -27,7 +27,7 @@ export interface CountedCall {
   readonly operation: string;
   readonly seconds: number;
   readonly code: number;
-  /** Absent where the request goes on. */
+  /** Absent if the request was admitted. */
   readonly rejection?: RejectionCause;
 }
 
@@ -35,11 +35,11 @@ const BOUNDS = [0.005, 0.025, 0.1, 0.5, 1, 2.5, 10, 25];
 const CONDITION_BOUNDS = [0.001, 0.005, 0.01, 0.025, 0.1, 0.2, 0.25];
 const CODE_MAX = 600;
 
-/** Of one kind of webhook; counts nothing until there is a meter. */
+/** Of one kind of webhook; counts nothing until `measure` is called. */
 export class WebhookMetrics {
   readonly #type: WebhookType;
   #families: Families | undefined;
-  /** Webhooks whose servers are spared. */
+  /** Unreachable webhooks, for which requests share connection attempts. */
   readonly #spared = new Set<string>();
 
   constructor(type: WebhookType) {
@@ -65,7 +65,7 @@ export class WebhookMetrics {
       ),
       failedOpen: meter.counter(
         name("webhook_fail_open_count"),
-        "Admission webhook calls that failed and let the request go on, identified by name and type.",
+        "Admission webhook calls that failed open, identified by name and type.",
       ),
       conditionErrors: meter.counter(
         name("match_condition_evaluation_errors_total"),
@@ -117,7 +117,7 @@ export class WebhookMetrics {
     if (outcome.isOut) conditionExclusions.child(labels).value++;
   }
 
-  /** Whether the server of a webhook is spared just now. */
+  /** Records whether a webhook is unreachable now. */
   sparing(name: string, isSparing: boolean): void {
     if (this.#families === undefined || isSparing === this.#spared.has(name)) return;
     if (isSparing) this.#spared.add(name);

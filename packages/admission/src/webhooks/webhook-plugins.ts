@@ -1,4 +1,4 @@
-/** The plugins for admission webhooks, on one ground. */
+/** Creates the two admission webhook plugins, with shared dependencies. */
 
 import type { Authorizer } from "@quorate/auth";
 import type { Clock, Log } from "@quorate/base";
@@ -20,7 +20,7 @@ import { ValidatingAdmissionWebhook, type WebhookTools } from "./validating-admi
 import { WebhookCaller } from "./webhook-caller.ts";
 import { WebhookMetrics, type WebhookType } from "./webhook-metrics.ts";
 
-/** What they stand on. */
+/** Their dependencies. */
 export interface WebhookPluginOptions extends ServiceRoute {
   readonly stores: ObjectStores;
   readonly schema: SchemaRegistry;
@@ -30,18 +30,18 @@ export interface WebhookPluginOptions extends ServiceRoute {
   readonly log?: Log;
   /** See ObjectConversion. */
   readonly convert?: ConvertObjects;
-  /** Directories with rules that are not stored. */
+  /** Directories of static manifests. */
   readonly manifests?: ManifestSources;
-  /** Tells this server apart from others in metrics about them. */
+  /** Identifies this server in the metrics of static manifests. */
   readonly serverId?: string;
-  /** Who we are towards webhooks; nobody where absent. */
+  /** Client credentials for webhooks; absent: none. */
   readonly webhookUsers?: {
     readonly mutating?: WebhookUsers | undefined;
     readonly validating?: WebhookUsers | undefined;
   };
 }
 
-/** Makes the plugins; each follows its stored configurations from then on. */
+/** Returns the factories; each plugin watches its configurations once it is created. */
 export function webhookPlugins(
   options: WebhookPluginOptions,
   objects: ObjectLookup,
@@ -56,7 +56,7 @@ export function webhookPlugins(
     serverId = "",
     webhookUsers = {},
   } = options;
-  const ground = {
+  const dependencies = {
     matcher: new RequestMatcher(schema, objects),
     conversion: new ObjectConversion(schema, convert),
     authorizer,
@@ -69,12 +69,12 @@ export function webhookPlugins(
     });
     const metrics = new WebhookMetrics(type);
     const manifests = findManifests(options.manifests, { schema, clock, log, serverId });
-    const follower = { stores, clock, log, manifests };
+    const informer = { stores, clock, log, manifests };
     return {
-      webhooks: new ActiveWebhooks(follower, schema, ground.matcher, resource),
+      webhooks: new ActiveWebhooks(informer, schema, dependencies.matcher, resource),
       caller: new WebhookCaller(clients, metrics, log),
       metrics,
-      ground,
+      dependencies,
     };
   };
   const { mutating, validating } = webhookUsers;

@@ -1,6 +1,6 @@
 /**
- * One request as webhooks look at it: which of them it concerns, and what they are asked. Everything is made
- * when it is first needed, once for all webhooks.
+ * Webhook state of one request: which webhooks match, and the AdmissionRequest for each. Computed lazily,
+ * once for all webhooks.
  */
 
 import type { Authorizer } from "@quorate/auth";
@@ -12,7 +12,7 @@ import {
   objectJson,
 } from "@quorate/object";
 import type { AdmissionRequest } from "../admission.ts";
-import { ExpressionAuthorizer, requestQuestion } from "../matching/expression-authorizer.ts";
+import { ExpressionAuthorizer, requestAttributes } from "../matching/expression-authorizer.ts";
 import { evaluateConditions, MATCH_CONDITIONS_BUDGET } from "../matching/match-conditions.ts";
 import type { MatchedResource } from "../matching/match-criteria.ts";
 import type { RequestMatcher } from "../matching/request-matcher.ts";
@@ -21,44 +21,44 @@ import { reviewRequest } from "../review-request.ts";
 import { type AdmissionWebhook, conditionExpressions } from "./admission-webhook.ts";
 import type { WebhookMetrics } from "./webhook-metrics.ts";
 
-/** What webhooks are chosen with; the same for all requests. */
-export interface WebhookGround {
+/** The dependencies of webhook matching; the same for all requests. */
+export interface WebhookDependencies {
   readonly matcher: RequestMatcher;
   readonly conversion: ObjectConversion;
   readonly authorizer: Authorizer;
 }
 
-/** A question without its uid; the texts are JSON, "" where there is no object. */
-export interface Question {
+/** An AdmissionRequest without its uid; the strings are JSON, "" where there is no object. */
+export interface ReviewInput {
   readonly request: JsonObject;
   readonly object: string;
   readonly oldObject: string;
 }
 
-/** Made for each request and plugin. */
+/** One per request and plugin. */
 export class WebhookRequest {
   readonly request: AdmissionRequest;
-  readonly #ground: WebhookGround;
+  readonly #ground: WebhookDependencies;
   readonly #metrics: WebhookMetrics;
   readonly #objects: RequestObjects;
   readonly #texts = new Map<KubernetesObject, string>();
   #authorizer: ExpressionAuthorizer | undefined;
 
-  constructor(request: AdmissionRequest, ground: WebhookGround, metrics: WebhookMetrics) {
+  constructor(request: AdmissionRequest, dependencies: WebhookDependencies, metrics: WebhookMetrics) {
     this.request = request;
-    this.#ground = ground;
+    this.#ground = dependencies;
     this.#metrics = metrics;
-    this.#objects = new RequestObjects(request, ground.conversion);
+    this.#objects = new RequestObjects(request, dependencies.conversion);
   }
 
-  /** As what the webhook wants to see the request; undefined where it does not concern it. */
+  /** The resource that the webhook matches; undefined if it does not match. */
   match(hook: AdmissionWebhook): MatchedResource | undefined | Promise<MatchedResource | undefined> {
     const matched = this.#ground.matcher.match(hook.criteria, this.request);
     if (matched === undefined || (hook.isUnconditional && !(matched instanceof Promise))) return matched;
     return this.#conditioned(hook, matched);
   }
 
-  async ask(matched: MatchedResource): Promise<Question> {
+  async reviewInput(matched: MatchedResource): Promise<ReviewInput> {
     return {
       request: reviewRequest(this.request, matched),
       object: this.#textOf(await this.#objects.object(matched)),
@@ -84,10 +84,10 @@ export class WebhookRequest {
     const input = {
       object: (await this.#objects.object(matched)) ?? null,
       oldObject: (await this.#objects.oldObject(matched)) ?? null,
-      // Compat: of what the webhook sees only the kind is told, not the resource.
+      // Compat: `request` has the matched kind, but not the matched resource.
       request: reviewRequest(request, { kind: matched.kind, resource: request.resource }),
       authorize: this.#authorizer.authorize,
-      requestResource: requestQuestion(request),
+      requestResource: requestAttributes(request),
     };
     const { holds, error } = await this.#authorizer.settle(() =>
       evaluateConditions(hook.conditions, conditionExpressions().start(input, MATCH_CONDITIONS_BUDGET)),

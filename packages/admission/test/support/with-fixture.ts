@@ -21,7 +21,7 @@ export function withFixture(
 }
 
 /** The message and code of the StatusError that `run` throws. */
-export async function refusalOf(
+export async function rejectionOf(
   t: ExecutionContext,
   run: () => Promise<unknown>,
 ): Promise<{ code: number; message: string; causes: unknown }> {

@@ -1,9 +1,11 @@
-/** CertificateApproval: who approves a request for a certificate must be allowed to, for its signer. */
+/**
+ * CertificateApproval: approving a CertificateSigningRequest (CSR) needs the verb `approve` on its signer.
+ */
 
 import type { Authorizer } from "@quorate/auth";
 import { stringIn } from "@quorate/object";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 import { maySign } from "./signer-permission.ts";
 
 /** Validates writes of the approval subresource. */
@@ -24,6 +26,6 @@ export class CertificateApproval implements AdmissionPlugin {
   async validate(request: AdmissionRequest): Promise<void> {
     const signer = stringIn(request.oldObject?.spec, "signerName");
     if (await maySign(this.#authorizer, request.user, "approve", signer)) return;
-    throw refuse(request, `user not permitted to approve requests with signerName "${signer}"`);
+    throw deny(request, `user not permitted to approve requests with signerName "${signer}"`);
   }
 }

@@ -1,9 +1,11 @@
-/** CertificateSigning: who issues a certificate, or says why not, must be allowed to sign for its signer. */
+/**
+ * CertificateSigning: issuing the certificate of a CSR, or failing it, needs the verb `sign` on its signer.
+ */
 
 import type { Authorizer } from "@quorate/auth";
 import { fieldOf, jsonEqual, stringIn } from "@quorate/object";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 import { maySign } from "./signer-permission.ts";
 
 /** Validates writes of the status subresource. */
@@ -28,6 +30,6 @@ export class CertificateSigning implements AdmissionPlugin {
     if (isSame) return;
     const signer = stringIn(oldObject?.spec, "signerName");
     if (await maySign(this.#authorizer, request.user, "sign", signer)) return;
-    throw refuse(request, `user not permitted to sign requests with signerName "${signer}"`);
+    throw deny(request, `user not permitted to sign requests with signerName "${signer}"`);
   }
 }

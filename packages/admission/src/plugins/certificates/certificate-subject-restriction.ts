@@ -1,14 +1,11 @@
-/**
- * CertificateSubjectRestriction: nobody becomes a member of system:masters by asking for a client
- * certificate.
- */
+/** CertificateSubjectRestriction: rejects CSRs for client certificates in the group system:masters. */
 
 import { SUPERUSER_GROUP } from "@quorate/auth";
 import { messageOf } from "@quorate/base";
 import { stringIn } from "@quorate/object";
 import { parsePemCertificateRequest } from "@quorate/pki";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 import { isObjectOf } from "../../target.ts";
 
 const CLIENT_SIGNER = "kubernetes.io/kube-apiserver-client";
@@ -30,9 +27,9 @@ export class CertificateSubjectRestriction implements AdmissionPlugin {
       const pem = Buffer.from(stringIn(spec, "request"), "base64");
       organizations = parsePemCertificateRequest(pem).subject.organizations;
     } catch (error) {
-      throw refuse(request, `failed to parse CSR: ${messageOf(error)}`);
+      throw deny(request, `failed to parse CSR: ${messageOf(error)}`);
     }
     if (!organizations.includes(SUPERUSER_GROUP)) return;
-    throw refuse(request, `use of ${CLIENT_SIGNER} signer with ${SUPERUSER_GROUP} group is not allowed`);
+    throw deny(request, `use of ${CLIENT_SIGNER} signer with ${SUPERUSER_GROUP} group is not allowed`);
   }
 }

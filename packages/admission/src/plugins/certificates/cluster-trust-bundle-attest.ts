@@ -1,14 +1,14 @@
-/** ClusterTrustBundleAttest: who publishes certificates for a signer must be allowed to speak for it. */
+/** ClusterTrustBundleAttest: publishing a bundle for a signer needs the verb `attest` on that signer. */
 
 import type { Authorizer } from "@quorate/auth";
 import { stringIn } from "@quorate/object";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
 import { changesOnlyCollection } from "../../rbac/role-escalation.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 import { isObjectOf } from "../../target.ts";
 import { maySign } from "./signer-permission.ts";
 
-/** Looks at bundles that name a signer. */
+/** Checks bundles that name a signer. */
 export class ClusterTrustBundleAttest implements AdmissionPlugin {
   readonly name = "ClusterTrustBundleAttest";
   readonly #authorizer: Authorizer;
@@ -27,6 +27,6 @@ export class ClusterTrustBundleAttest implements AdmissionPlugin {
     const signer = stringIn(object!.spec, "signerName");
     if (signer === "" || (oldObject && changesOnlyCollection(object!, oldObject))) return;
     if (await maySign(this.#authorizer, request.user, "attest", signer)) return;
-    throw refuse(request, `user not permitted to attest for signerName "${signer}"`);
+    throw deny(request, `user not permitted to attest for signerName "${signer}"`);
   }
 }

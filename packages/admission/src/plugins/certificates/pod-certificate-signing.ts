@@ -1,6 +1,6 @@
 /**
  * Changing the status of a PodCertificateRequest needs the verb `sign` on its signer. kube-apiserver checks
- * this in its registry, so no flag turns it off and the refusal is a 422.
+ * this in its registry, so no flag turns it off and the rejection is a 422.
  */
 
 import type { Authorizer } from "@quorate/auth";

@@ -1,7 +1,8 @@
 /**
- * What a ResourceClaim needs beyond the right to write it. Administrative access to devices, which others may
- * be using, needs a label on the namespace; allocating a claim and speaking for a driver are rights of their
- * own. The reference checks these with its validation, so refusals are 422s and no flag turns them off.
+ * Extra authorization of ResourceClaims (Dynamic Resource Allocation, DRA). Administrative access to devices,
+ * which others may be using, needs a label on the namespace; allocating a claim and writing a driver's device
+ * status need separate permissions. kube-apiserver checks these with its validation, so rejections are 422s
+ * and no flag turns them off.
  */
 
 import type { AccessAttributes, Authorizer } from "@quorate/auth";
@@ -27,7 +28,7 @@ const CLAIMS = "resourceclaims";
 const TEMPLATES = "resourceclaimtemplates";
 const ADMIN_LABEL = "resource.kubernetes.io/admin-access";
 
-/** Judges new claims and templates, and the status of claims. */
+/** Evaluates new claims and templates, and the status of claims. */
 export class ClaimAccess implements AdmissionPlugin {
   readonly name = "ClaimAccess";
   readonly #authorizer: Authorizer;
@@ -66,9 +67,13 @@ export class ClaimAccess implements AdmissionPlugin {
   async #bindingErrors(request: AdmissionRequest, status: JsonObject, former: JsonObject) {
     if (["allocation", "reservedFor"].every((part) => jsonEqual(status[part], former[part]))) return [];
     const { verb = "update" } = request;
-    const refusal = await this.#refusal(request, [verb], { subresource: "binding", namespace: "", name: "" });
-    if (refusal === undefined) return [];
-    const right = `resource="${CLAIMS}/binding", verb="${verb}" permission: ${refusal}`;
+    const rejection = await this.#rejection(request, [verb], {
+      subresource: "binding",
+      namespace: "",
+      name: "",
+    });
+    if (rejection === undefined) return [];
+    const right = `resource="${CLAIMS}/binding", verb="${verb}" permission: ${rejection}`;
     return [
       forbidden("status.allocation", `changing status.allocation or status.reservedFor requires ${right}`),
     ];
@@ -76,34 +81,34 @@ export class ClaimAccess implements AdmissionPlugin {
 
   async #driverErrors(request: AdmissionRequest, status: JsonObject, former: JsonObject) {
     const errors: FieldError[] = [];
-    // What drivers have said goes with the allocation.
+    // Device statuses are removed together with the allocation.
     if (!hasField(status, "allocation")) return errors;
     const { verb = "update", namespace, user } = request;
     const verbs = [`arbitrary-node:${verb}`];
     if (runsOnAllocatedNode(user, status)) verbs.unshift(`associated-node:${verb}`);
     for (const name of changedDrivers(status, former)) {
-      const refusal = await this.#refusal(request, verbs, { subresource: "driver", namespace, name });
-      if (refusal === undefined) continue;
-      const right = `resource="${CLAIMS}/driver", verb="[${verbs.join(" ")}]" permission: ${refusal}`;
+      const rejection = await this.#rejection(request, verbs, { subresource: "driver", namespace, name });
+      if (rejection === undefined) continue;
+      const right = `resource="${CLAIMS}/driver", verb="[${verbs.join(" ")}]" permission: ${rejection}`;
       errors.push(forbidden("status.devices", `changing status.devices requires ${right}`));
     }
     return errors;
   }
 
-  /** Why the first verb is refused; undefined where any is allowed. */
-  async #refusal(
+  /** Why the first verb is rejected; undefined where any is allowed. */
+  async #rejection(
     { user, resource: { version } }: AdmissionRequest,
     verbs: readonly string[],
     what: Pick<AccessAttributes, "subresource" | "namespace" | "name">,
   ): Promise<string | undefined> {
-    let refusal: string | undefined;
+    let rejection: string | undefined;
     for (const verb of verbs) {
       const wanted = { isResource: true, verb, path: "", group: GROUP, version, resource: CLAIMS, ...what };
       const { decision, reason } = await this.#authorizer.authorize(user, wanted);
       if (decision === "allow") return undefined;
-      refusal ??= forbiddenRequest(user, wanted, reason).message;
+      rejection ??= forbiddenRequest(user, wanted, reason).message;
     }
-    return refusal;
+    return rejection;
   }
 }
 

@@ -1,7 +1,6 @@
 /**
- * EventRateLimit: bounds how many events are written, of all, in a namespace, by a user, or about one object
- * by one source. Each has a bucket that `burst` events empty and that `qps` events a second fill again;
- * Bottleneck keeps them.
+ * EventRateLimit: rate limits Event writes per server, namespace, user, or source and object. Each has a
+ * token bucket of size `burst` that refills at `qps`, implemented by Bottleneck.
  */
 
 import { BoundedCache } from "@quorate/base";
@@ -23,12 +22,12 @@ import { badConfiguration, requireShape } from "../../plugin-configuration.ts";
 
 type Scope = "Server" | "Namespace" | "User" | "SourceAndObject";
 
-/** One bound, as configured. */
+/** One configured limit. */
 export interface EventLimit {
   readonly type: Scope;
   readonly qps: number;
   readonly burst: number;
-  /** BoundedCache<string, Bottleneck> that are kept; the one that was used first goes, and is full when it comes again. */
+  /** Number of cached buckets; an evicted bucket starts full again. */
   readonly cacheSize: number;
 }
 
@@ -42,7 +41,7 @@ const SHAPE = {
   fields: ["limits"],
 };
 
-/** Whose bucket an event takes from. */
+/** The bucket key of an event, by limit type. */
 const KEYS: Readonly<Record<Scope, (request: AdmissionRequest) => string>> = {
   Server: () => "",
   Namespace: ({ namespace }) => namespace,
@@ -55,7 +54,7 @@ const KEYS: Readonly<Record<Scope, (request: AdmissionRequest) => string>> = {
   },
 };
 
-/** Throws CodedError `BadAdmissionConfiguration` that names every field in question. */
+/** Throws CodedError `BadAdmissionConfiguration` that names every invalid field. */
 export function readEventLimits(given: JsonObject): readonly EventLimit[] {
   requireShape(given, SHAPE);
   const errors: FieldError[] = [];
@@ -77,7 +76,7 @@ export function readEventLimits(given: JsonObject): readonly EventLimit[] {
   return limits;
 }
 
-/** Refuses events with a 429. */
+/** Rejects events with a 429. */
 export class EventRateLimit implements AdmissionPlugin {
   readonly name = PLUGIN;
   readonly #limits: readonly (readonly [limit: EventLimit, buckets: BoundedCache<string, Bottleneck>])[];

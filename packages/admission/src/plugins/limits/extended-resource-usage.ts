@@ -1,6 +1,6 @@
 /**
  * The devices of a ResourceClaim also count as the extended resources that their classes provide (KEP-5004),
- * so that a quota on `requests.example.com/gpu` holds whichever way they are asked for.
+ * so that a quota on `requests.example.com/gpu` holds whichever way they are requested.
  */
 
 import type { Resources } from "@quorate/kinds";

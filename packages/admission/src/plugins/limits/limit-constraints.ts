@@ -1,28 +1,28 @@
-/** The constraints of a LimitRange item on what something asks for; each gives what is wrong, or nothing. */
+/** Checks requests and limits against a LimitRange item; each check returns its violation, if any. */
 
 import type { Resources } from "@quorate/kinds";
 import { type JsonObject, Quantity, stringMapIn } from "@quorate/object";
 
-/** The two halves that a constraint looks at. */
-export interface Asked {
+/** The requests and limits that are checked. */
+export interface Requirements {
   readonly requests: Resources;
   readonly limits: Resources;
 }
 
-/** What breaks min, max and maxLimitRequestRatio of `item`, resource by resource. */
-export function brokenLimits(item: JsonObject, type: string, asked: Asked): string[] {
+/** The violations of min, max and maxLimitRequestRatio of `item`, resource by resource. */
+export function brokenLimits(item: JsonObject, type: string, requested: Requirements): string[] {
   return [
-    ...each(item, "min", (name, bound) => belowMin(type, name, bound, asked)),
-    ...each(item, "max", (name, bound) => aboveMax(type, name, bound, asked)),
-    ...each(item, "maxLimitRequestRatio", (name, bound) => aboveRatio(type, name, bound, asked)),
+    ...each(item, "min", (name, bound) => belowMin(type, name, bound, requested)),
+    ...each(item, "max", (name, bound) => aboveMax(type, name, bound, requested)),
+    ...each(item, "maxLimitRequestRatio", (name, bound) => aboveRatio(type, name, bound, requested)),
   ];
 }
 
 /** Claims have requests alone: their max bounds those. */
 export function brokenRequests(item: JsonObject, type: string, requests: Resources): string[] {
-  const asked: Asked = { requests, limits: new Map() };
+  const requested: Requirements = { requests, limits: new Map() };
   return [
-    ...each(item, "min", (name, bound) => belowMin(type, name, bound, asked)),
+    ...each(item, "min", (name, bound) => belowMin(type, name, bound, requested)),
     ...each(item, "max", (name, bound) => {
       const head = `maximum ${name} usage per ${type} is ${bound}`;
       const request = requests.get(name);
@@ -42,30 +42,35 @@ function each(
   });
 }
 
-function belowMin(type: string, name: string, bound: Quantity, asked: Asked): string | undefined {
+function belowMin(type: string, name: string, bound: Quantity, requested: Requirements): string | undefined {
   const head = `minimum ${name} usage per ${type} is ${bound}`;
-  const request = asked.requests.get(name);
-  const limit = asked.limits.get(name);
+  const request = requested.requests.get(name);
+  const limit = requested.limits.get(name);
   if (request === undefined) return `${head}.  No request is specified`;
   if (request.compare(bound) < 0) return `${head}, but request is ${request}`;
   if (limit !== undefined && limit.compare(bound) < 0) return `${head}, but limit is ${limit}`;
   return undefined;
 }
 
-function aboveMax(type: string, name: string, bound: Quantity, asked: Asked): string | undefined {
+function aboveMax(type: string, name: string, bound: Quantity, requested: Requirements): string | undefined {
   const head = `maximum ${name} usage per ${type} is ${bound}`;
-  const request = asked.requests.get(name);
-  const limit = asked.limits.get(name);
+  const request = requested.requests.get(name);
+  const limit = requested.limits.get(name);
   if (limit === undefined) return `${head}.  No limit is specified`;
   if (limit.compare(bound) > 0) return `${head}, but limit is ${limit}`;
   if (request !== undefined && request.compare(bound) > 0) return `${head}, but request is ${request}`;
   return undefined;
 }
 
-function aboveRatio(type: string, name: string, bound: Quantity, asked: Asked): string | undefined {
+function aboveRatio(
+  type: string,
+  name: string,
+  bound: Quantity,
+  requested: Requirements,
+): string | undefined {
   const head = `${name} max limit to request ratio per ${type} is ${bound}`;
-  const request = asked.requests.get(name);
-  const limit = asked.limits.get(name);
+  const request = requested.requests.get(name);
+  const limit = requested.limits.get(name);
   if (request === undefined || request.sign === 0) {
     return `${head}, but no request is specified or request is 0`;
   }

@@ -1,6 +1,6 @@
 /**
- * LimitRanger: containers that say nothing get a namespace's default requests and limits; what pods and
- * claims then ask for has to lie within its bounds.
+ * LimitRanger: sets a namespace's default requests and limits on containers that lack them, and enforces its
+ * LimitRanges on pods and PersistentVolumeClaims.
  */
 
 import { type Half, podResources, resourcesIn } from "@quorate/kinds";
@@ -15,7 +15,7 @@ import {
 } from "@quorate/object";
 import type { ObjectLookup } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 import { brokenLimits, brokenRequests } from "./limit-constraints.ts";
 
 const ANNOTATION = "kubernetes.io/limit-ranger";
@@ -25,7 +25,7 @@ const HALVES: readonly (readonly [Half, string, string])[] = [
   ["limits", "default", "limit"],
 ];
 
-/** Fills in and bounds the resources of pods, and bounds those of claims. */
+/** Defaults and validates the resources of pods, and validates those of claims. */
 export class LimitRanger implements AdmissionPlugin {
   readonly name = "LimitRanger";
   readonly #objects: ObjectLookup;
@@ -59,12 +59,12 @@ export class LimitRanger implements AdmissionPlugin {
       });
       if (broken.length === 0) continue;
       const texts = [...new Set(broken)];
-      throw refuse(request, texts.length === 1 ? texts[0]! : `[${texts.join(", ")}]`);
+      throw deny(request, texts.length === 1 ? texts[0]! : `[${texts.join(", ")}]`);
     }
   }
 
   async #rangesOf({ namespace, oldObject }: AdmissionRequest): Promise<KubernetesObject[]> {
-    // What is on its way out is let go.
+    // Objects that are being deleted are not checked.
     if (oldObject?.metadata.deletionTimestamp !== undefined) return [];
     return this.#objects.list("", "limitranges", namespace);
   }
@@ -86,7 +86,7 @@ function setDefaults(pod: KubernetesObject, range: KubernetesObject): void {
   };
 }
 
-/** What was set, in words. */
+/** Returns a description of what was set. */
 function fillIn(container: JsonObject, items: readonly JsonObject[], what: string): string[] {
   const notes: string[] = [];
   const resources: JsonObject = { ...objectIn(container, "resources") };
@@ -113,14 +113,17 @@ function fillIn(container: JsonObject, items: readonly JsonObject[], what: strin
 function brokenByPod(pod: KubernetesObject, item: JsonObject): string[] {
   const type = stringIn(item, "type");
   if (type === "Pod") {
-    const asked = { requests: podResources(pod, "requests"), limits: podResources(pod, "limits") };
-    return brokenLimits(item, type, asked);
+    const requested = { requests: podResources(pod, "requests"), limits: podResources(pod, "limits") };
+    return brokenLimits(item, type, requested);
   }
   if (type !== "Container") return [];
   const containers = [...objectsIn(pod.spec, "containers"), ...objectsIn(pod.spec, "initContainers")];
   return containers.flatMap((container) => {
-    const asked = { requests: resourcesIn(container, "requests"), limits: resourcesIn(container, "limits") };
-    return brokenLimits(item, type, asked);
+    const requested = {
+      requests: resourcesIn(container, "requests"),
+      limits: resourcesIn(container, "limits"),
+    };
+    return brokenLimits(item, type, requested);
   });
 }
 

@@ -1,13 +1,13 @@
 /**
- * Writes what requests use into the status of their quotas. One write of a namespace is under way at a time,
- * and the next is for all who came meanwhile: each on its own would lose against all others, over and over.
+ * Writes the usage of requests into ResourceQuota status. One write per namespace is in flight, and the next
+ * batches all requests that arrived meanwhile: separate writes would conflict over and over.
  */
 import type { Clock } from "@quorate/base";
 import { type Resources, resourcesOf } from "@quorate/kinds";
 import { formatTime, type KubernetesObject, StatusError, stringMapIn } from "@quorate/object";
 import type { ObjectStores, ResourceStore } from "@quorate/registry";
 import type { AdmissionRequest } from "../../admission.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 
 interface Charge {
   readonly request: AdmissionRequest;
@@ -24,7 +24,7 @@ const WRITER = {
   dryRun: false,
 } as const;
 
-/** One a server. */
+/** One per server. */
 export class QuotaCharges {
   readonly #stores: ObjectStores;
   readonly #clock: Clock;
@@ -36,7 +36,10 @@ export class QuotaCharges {
     this.#clock = clock;
   }
 
-  /** Resolves once the use is stored; rejects with a 403 where a quota has no room. Dry runs take nothing. */
+  /**
+   * Resolves once the usage is stored; rejects with a 403 where a quota has no room. Dry runs are not
+   * charged.
+   */
   charge(request: AdmissionRequest, wanted: Charge["wanted"]): Promise<void> {
     return new Promise((resolve, reject) => {
       const charge = { request, wanted, resolve, reject };
@@ -63,26 +66,26 @@ export class QuotaCharges {
     this.#waiting.delete(namespace);
   }
 
-  /** Gives the charges that fit, and rejects the others. */
+  /** Returns the charges that fit, and rejects the others. */
   async #settle(namespace: string, batch: readonly Charge[]): Promise<readonly Charge[]> {
     let left = batch;
-    // Safety: none is charged before all have room, or each refused try would use the others up.
+    // Safety: no quota is charged until all have room, or rejected attempts would exhaust the others.
     if (batch.some(({ wanted }) => wanted.size > 1)) {
       const quotas = (await this.#quotas.list({ namespace })).items.map((item) => item.decode());
-      left = rejectRefused(left, addUse(quotas, left));
+      left = rejectOverQuota(left, addUse(quotas, left));
     }
     const context = { ...WRITER, namespace, now: formatTime(this.#clock.wallMs()) };
     for (const name of new Set(left.flatMap(({ wanted }) => [...wanted.keys()]))) {
-      let refusals = new Map<Charge, unknown>();
+      let rejections = new Map<Charge, unknown>();
       const take = (quota: KubernetesObject | undefined): KubernetesObject => {
-        refusals = addUse([quota!], left);
+        rejections = addUse([quota!], left);
         return quota!;
       };
       try {
         await this.#quotas.update(namespace, name, take, context);
-        left = rejectRefused(left, refusals);
+        left = rejectOverQuota(left, rejections);
       } catch (error) {
-        // A quota that has gone meanwhile bounds nothing.
+        // A quota that was deleted meanwhile limits nothing.
         if (!(error instanceof StatusError && error.status.code === 404)) throw error;
       }
     }
@@ -90,9 +93,9 @@ export class QuotaCharges {
   }
 }
 
-/** Adds to `quotas`, in place, each charge that fits into all of them; gives why the others don't. */
+/** Adds to `quotas`, in place, each charge that fits into all of them; returns why the others don't. */
 function addUse(quotas: readonly KubernetesObject[], charges: readonly Charge[]): Map<Charge, unknown> {
-  const refusals = new Map<Charge, unknown>();
+  const rejections = new Map<Charge, unknown>();
   for (const charge of charges) {
     const { request, wanted } = charge;
     try {
@@ -102,18 +105,18 @@ function addUse(quotas: readonly KubernetesObject[], charges: readonly Charge[])
       });
       if (!request.dryRun) for (const { quota, used } of after) quota.status = { ...quota.status, used };
     } catch (error) {
-      refusals.set(charge, error);
+      rejections.set(charge, error);
     }
   }
-  return refusals;
+  return rejections;
 }
 
-function rejectRefused(charges: readonly Charge[], refusals: ReadonlyMap<Charge, unknown>): Charge[] {
-  for (const [charge, refusal] of refusals) charge.reject(refusal);
-  return charges.filter((charge) => !refusals.has(charge));
+function rejectOverQuota(charges: readonly Charge[], rejections: ReadonlyMap<Charge, unknown>): Charge[] {
+  for (const [charge, rejection] of rejections) charge.reject(rejection);
+  return charges.filter((charge) => !rejections.has(charge));
 }
 
-/** Throws a 403 that says what was wanted, what is used and what there is. */
+/** Throws a 403 with the requested, used and limited amounts. */
 function usedAfter(
   request: AdmissionRequest,
   quota: KubernetesObject,
@@ -124,7 +127,7 @@ function usedAfter(
   const hard = resourcesOf(stringMapIn(quota.status, "hard"));
   const unknown = [...wanted.keys()].filter((key) => !used.has(key)).sort();
   if (unknown.length > 0) {
-    throw refuse(request, `status unknown for quota: ${name}, resources: ${unknown.join(",")}`);
+    throw deny(request, `status unknown for quota: ${name}, resources: ${unknown.join(",")}`);
   }
   const after = new Map(used);
   for (const [key, more] of wanted) after.set(key, used.get(key)!.add(more));
@@ -132,7 +135,7 @@ function usedAfter(
   if (exceeded.length > 0) {
     const show = (list: Resources) => exceeded.map((key) => `${key}=${list.get(key)}`).join(",");
     const texts = `requested: ${show(wanted)}, used: ${show(used)}, limited: ${show(hard)}`;
-    throw refuse(request, `exceeded quota: ${name}, ${texts}`);
+    throw deny(request, `exceeded quota: ${name}, ${texts}`);
   }
   return Object.fromEntries([...after].map(([key, quantity]) => [key, String(quantity)]));
 }

@@ -1,4 +1,4 @@
-/** What a quota with scopes is about. Scopes speak of pods and of claims: other objects are in none. */
+/** ResourceQuota scopes. They match only pods and PersistentVolumeClaims. */
 
 import { resourcesIn } from "@quorate/kinds";
 import {
@@ -12,14 +12,14 @@ import {
   stringsIn,
 } from "@quorate/object";
 
-/** One thing that a quota asks of pods. */
+/** One scope or scopeSelector requirement. */
 export interface ScopeRequirement {
   readonly scope: string;
   readonly operator: string;
   readonly values: readonly string[];
 }
 
-/** Whether the quota is about the object: all its scopes hold, or it has none. */
+/** Whether the object matches all scopes of the quota; true if it has none. */
 export function isInScope(quota: KubernetesObject, object: KubernetesObject, isPod: boolean): boolean {
   const requirements = scopesOf(quota);
   if (requirements.length === 0) return true;
@@ -57,13 +57,13 @@ export function holds({ scope, operator, values }: ScopeRequirement, pod: Kubern
     case "PriorityClass":
       return matchesClass(stringIn(pod.spec, "priorityClassName"), operator, values);
     case "CrossNamespacePodAffinity":
-      return looksElsewhere(pod);
+      return hasCrossNamespaceAffinity(pod);
     default:
       return false;
   }
 }
 
-/** A claim on its way from one class to another is of both. */
+/** A claim that is changing its VolumeAttributesClass matches both classes. */
 function holdsForClaim({ scope, operator, values }: ScopeRequirement, claim: KubernetesObject): boolean {
   if (scope !== "VolumeAttributesClass") return false;
   const names = [
@@ -80,19 +80,19 @@ function matchesClass(name: string, operator: string, values: readonly string[])
   return operator === "In" ? values.includes(name) : !values.includes(name);
 }
 
-/** Nothing in it asks for CPU or memory; other resources don't count. */
+/** Nothing in it requests CPU or memory; other resources don't count. */
 export function isBestEffort({ spec }: KubernetesObject): boolean {
   const owners = [...objectsIn(spec, "containers"), ...objectsIn(spec, "initContainers"), spec as JsonObject];
   return owners.every((owner) =>
     (["requests", "limits"] as const).every((half) => {
-      const asked = resourcesIn(owner, half);
-      return ["cpu", "memory"].every((name) => (asked.get(name)?.sign ?? 0) <= 0);
+      const requested = resourcesIn(owner, half);
+      return ["cpu", "memory"].every((name) => (requested.get(name)?.sign ?? 0) <= 0);
     }),
   );
 }
 
-/** An affinity term names namespaces of its own. */
-function looksElsewhere({ spec }: KubernetesObject): boolean {
+/** CrossNamespacePodAffinity: an affinity term selects other namespaces. */
+function hasCrossNamespaceAffinity({ spec }: KubernetesObject): boolean {
   const affinity = objectIn(spec, "affinity");
   return ["podAffinity", "podAntiAffinity"].some((kind) => {
     const rules = objectIn(affinity, kind);

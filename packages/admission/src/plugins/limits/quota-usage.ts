@@ -1,6 +1,5 @@
 /**
- * What an object costs of a quota, under every name that a quota may give it: `count/<resource>`,
- * `requests.cpu`, ...
+ * An object's quota usage, under every name that a quota may give it: `count/<resource>`, `requests.cpu`, ...
  */
 
 import {
@@ -26,7 +25,7 @@ import {
 } from "@quorate/object";
 import type { ResourceTable } from "@quorate/schema";
 
-/** Behind the name of a class: how quotas call its devices. */
+/** The suffix after a DeviceClass name in quota resource names. */
 export const DEVICES_SUFFIX = ".deviceclass.resource.k8s.io/devices";
 const ONE = Quantity.ofInteger(1);
 /** Kinds that are also counted under their plain name; pods are, too, but only while they run. */
@@ -71,7 +70,7 @@ function addPod(usage: Resources, pod: KubernetesObject): void {
   }
 }
 
-/** A pod that is being resized holds the most of what it asks for, was granted and runs with. */
+/** A pod that is being resized is charged the maximum of its requested, allocated and actual resources. */
 function heldBy(pod: KubernetesObject, half: Half): Resources {
   const held = podResources(pod, half);
   const states = ["containerStatuses", "initContainerStatuses"].flatMap((key) => objectsIn(pod.status, key));
@@ -97,7 +96,7 @@ function addService(usage: Resources, service: KubernetesObject): void {
   if (isBalanced) usage.set("services.loadbalancers", ONE);
   if (!isBalanced && type !== "NodePort") return;
   const ports = objectsIn(service.spec, "ports");
-  // A balancer without node ports of its own still has those that were given to it.
+  // A LoadBalancer that allocates no node ports still uses those that are set explicitly.
   const allocates = !isBalanced || fieldOf(service.spec, "allocateLoadBalancerNodePorts") !== false;
   const count = allocates ? ports.length : ports.filter((port) => numberIn(port, "nodePort") > 0).length;
   if (count > 0) usage.set("services.nodeports", Quantity.ofInteger(count));
@@ -133,9 +132,9 @@ function addClaim(usage: Resources, claim: KubernetesObject): void {
     (hasField(claim.spec, "storageClassName") ? stringIn(claim.spec, "storageClassName") : "");
   const held = resourcesIn(claim.spec, "requests");
   raiseTo(held, resourcesOf(stringMapIn(claim.status, "allocatedResources")));
-  const asked = held.get("storage");
+  const requested = held.get("storage");
   // Whole bytes: 1.1Gi is not a whole number of them.
-  const storage = asked && Quantity.ofInteger(asked.value(), asked.format);
+  const storage = requested && Quantity.ofInteger(requested.value(), requested.format);
   if (storage !== undefined) usage.set("requests.storage", storage);
   if (className === "") return;
   const prefix = `${className}.storageclass.storage.k8s.io/`;

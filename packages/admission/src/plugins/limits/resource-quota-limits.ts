@@ -1,6 +1,6 @@
 /**
- * What of a namespace may only be used where a quota speaks of it: the configuration of ResourceQuota.
- * Without such a quota the use is refused, not unbounded.
+ * The `limitedResources` of the ResourceQuota configuration: resources that may be used only if a quota
+ * covers them. Without such a quota the request is rejected.
  */
 
 import type { Resources } from "@quorate/kinds";
@@ -14,14 +14,14 @@ import {
 } from "@quorate/object";
 import type { AdmissionRequest } from "../../admission.ts";
 import { badConfiguration, requireShape } from "../../plugin-configuration.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 import { holds, isInScope, readScope, type ScopeRequirement, scopesOf } from "./quota-scopes.ts";
 
 /** One rule of the configuration. */
 export interface LimitedResource {
   readonly group: string;
   readonly resource: string;
-  /** Parts of the names that quotas have for what is used. */
+  /** Substrings of quota resource names (`matchContains`). */
   readonly contains: readonly string[];
   readonly scopes: readonly ScopeRequirement[];
 }
@@ -30,7 +30,7 @@ const PLUGIN = "ResourceQuota";
 const SHAPE = { plugin: PLUGIN, fields: ["limitedResources"] };
 const FORMER = "resourcequota.admission.k8s.io";
 
-/** Throws CodedError `BadAdmissionConfiguration` that names every field in question. */
+/** Throws CodedError `BadAdmissionConfiguration` that names every invalid field. */
 export function readLimitedResources(given: JsonObject): readonly LimitedResource[] {
   const isFormer = String(given.apiVersion).startsWith(`${FORMER}/`);
   requireShape(
@@ -71,7 +71,7 @@ export function requireCovered(
   });
   if (open.length > 0) {
     const names = open.map(([name]) => name).sort();
-    throw refuse(request, `insufficient quota to consume: ${names.join(",")}`);
+    throw deny(request, `insufficient quota to consume: ${names.join(",")}`);
   }
   if (!isPod) return;
   const known = quotas.flatMap(scopesOf).filter((scope) => holds(scope, object));
@@ -80,5 +80,5 @@ export function requireCovered(
     .filter((one) => holds(one, object) && !known.some(({ scope }) => scope === one.scope));
   if (missing.length === 0) return;
   const texts = missing.map(({ scope, operator, values }) => `{${scope} ${operator} [${values.join(" ")}]}`);
-  throw refuse(request, `insufficient quota to match these scopes: [${texts.join(" ")}]`);
+  throw deny(request, `insufficient quota to match these scopes: [${texts.join(" ")}]`);
 }

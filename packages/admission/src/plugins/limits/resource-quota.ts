@@ -1,9 +1,9 @@
 /**
- * ResourceQuota: what is created, or grows, has to fit into every quota of its namespace that speaks of it.
- * The use is written into the quotas' status before the object is stored, so that two writes at once can't
- * both have the rest; what an object that was refused afterwards took, the quota controller gives back.
+ * ResourceQuota: a create or a growing update must fit every matching quota of its namespace. Usage is
+ * written to the quota's status before the object is stored, so that two concurrent writes can't both take
+ * the remainder. If the write then fails, the quota controller releases the usage.
  *
- * A quota counts from the moment on that its controller has filled in its status.
+ * A quota is enforced once its controller has filled in its status.
  */
 
 import { BoundedCache, type Clock } from "@quorate/base";
@@ -19,7 +19,7 @@ import {
 import type { ObjectStores } from "@quorate/registry";
 import { ObjectLookup } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 import { isObjectOf } from "../../target.ts";
 import { addExtendedResources } from "./extended-resource-usage.ts";
 import { QuotaCharges } from "./quota-charges.ts";
@@ -30,23 +30,23 @@ import { type LimitedResource, requireCovered } from "./resource-quota-limits.ts
 const UNCOUNTED: ReadonlySet<string> = new Set([
   ...["/bindings", "/events", "events.k8s.io/events", "authorization.k8s.io/localsubjectaccessreviews"],
 ]);
-/** The kinds whose use changes with an update. */
+/** The kinds whose usage changes with an update. */
 const GROWING: ReadonlySet<string> = new Set(["pods", "services", "persistentvolumeclaims"]);
-/** Compat: containers must say what they want of these, where a quota bounds them. */
+/** Compat: containers must specify these resources if a quota limits them. */
 const REQUIRED = /^(requests\.|limits\.)?(cpu|memory)$/;
-/** Bound: more than are created while one is tried again. */
+/** Bound: more Services than are created during one retry. */
 const CHARGED_SERVICES_MAX = 1_024;
 
-/** Bounds what a namespace holds. */
+/** Enforces quotas. */
 export class ResourceQuota implements AdmissionPlugin {
   readonly name = "ResourceQuota";
   readonly #charges: QuotaCharges;
   readonly #objects: ObjectLookup;
   readonly #limits: readonly LimitedResource[];
-  /** UIDs of new services: one that loses its address to another comes to admission once more. */
+  /** UIDs of new Services: one whose cluster IP allocation conflicts is retried, and is admitted again. */
   readonly #chargedServices = new BoundedCache<string, true>(CHARGED_SERVICES_MAX);
 
-  /** `limits`: what may only be used where a quota speaks of it. */
+  /** `limits`: resources that may be used only if a quota covers them. */
   constructor(stores: ObjectStores, clock: Clock, limits: readonly LimitedResource[] = []) {
     this.#limits = limits;
     this.#charges = new QuotaCharges(stores, clock);
@@ -83,7 +83,7 @@ export class ResourceQuota implements AdmissionPlugin {
     for (const quota of quotas) {
       if (!isInScope(quota, object, isPod)) continue;
       const wanted = this.#growth(request, quota, usage, isPod);
-      if (isPod) requireSaid(request, quota, object);
+      if (isPod) requireSpecified(request, quota, object);
       if (wanted.size > 0) charges.set(quota.metadata.name!, wanted);
     }
     if (charges.size > 0) await this.#chargeOnce(request, charges);
@@ -98,7 +98,7 @@ export class ResourceQuota implements AdmissionPlugin {
     if (uid) charged.set(uid, true);
   }
 
-  /** What the write adds to the use of a quota. */
+  /** What the write adds to the usage of a quota. */
   #growth(request: AdmissionRequest, quota: KubernetesObject, usage: Resources, isPod: boolean): Resources {
     const { oldObject, resource } = request;
     const hard = objectIn(quota.status, "hard");
@@ -115,7 +115,7 @@ export class ResourceQuota implements AdmissionPlugin {
   }
 }
 
-/** Other updates are no matter of quotas: a pod that is older than one can still lose its finalizers. */
+/** Other updates skip quotas: a pod that is older than one can still lose its finalizers. */
 function changesUse({ subresource, object, oldObject }: AdmissionRequest): boolean {
   if (oldObject === undefined || subresource === "resize") return true;
   return (
@@ -123,8 +123,8 @@ function changesUse({ subresource, object, oldObject }: AdmissionRequest): boole
   );
 }
 
-/** Throws a 403 where a container leaves open what the quota bounds. */
-function requireSaid(request: AdmissionRequest, quota: KubernetesObject, pod: KubernetesObject): void {
+/** Throws a 403 if a container does not specify a resource that the quota limits. */
+function requireSpecified(request: AdmissionRequest, quota: KubernetesObject, pod: KubernetesObject): void {
   if (Object.keys(objectIn(pod.spec, "resources")).length > 0) return;
   const missing: string[] = [];
   for (const key of Object.keys(objectIn(quota.status, "hard")).sort()) {
@@ -138,5 +138,5 @@ function requireSaid(request: AdmissionRequest, quota: KubernetesObject, pod: Ku
     if (containers.length > 0) missing.push(`${key} for: ${containers.join(",")}`);
   }
   if (missing.length === 0) return;
-  throw refuse(request, `failed quota: ${quota.metadata.name}: must specify ${missing.join("; ")}`);
+  throw deny(request, `failed quota: ${quota.metadata.name}: must specify ${missing.join("; ")}`);
 }

@@ -1,19 +1,19 @@
 /**
- * NamespaceLifecycle: nothing is created in a namespace that is absent (404) or on its way out (403), and the
- * namespaces that the system lives in stay. Updates and deletions are always let through, so that a
- * terminating namespace can be emptied.
+ * NamespaceLifecycle: nothing is created in a namespace that is absent (404) or terminating (403), and system
+ * namespaces can't be deleted. Updates and deletions are always let through, so that a terminating namespace
+ * can be emptied.
  */
 import { forbiddenAccess, notFound, objectIn, stringIn } from "@quorate/object";
 import type { ObjectLookup, StoredObject } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 
 const IMMORTAL: ReadonlySet<string> = new Set(["default", "kube-system", "kube-public"]);
 const NAMESPACES = { group: "", resource: "namespaces" };
-/** Reviews are answered for any namespace: whether it exists is nobody's business. */
+/** Access reviews work in any namespace, so that they don't reveal whether it exists. */
 const REVIEWS: ReadonlySet<string> = new Set(["localsubjectaccessreviews"]);
 
-/** Looks at creations in namespaces and at deletions of namespaces. */
+/** Checks creations in namespaces and deletions of namespaces. */
 export class NamespaceLifecycle implements AdmissionPlugin {
   readonly name = "NamespaceLifecycle";
   readonly #objects: ObjectLookup;
@@ -45,15 +45,15 @@ export class NamespaceLifecycle implements AdmissionPlugin {
     if (found === undefined) throw notFound(NAMESPACES, namespace);
     if (!this.#isTerminating(found)) return;
     const why = `unable to create new content in namespace ${namespace} because it is being terminated`;
-    const refusal = refuse(request, why);
-    refusal.status.details!.causes = [
+    const rejection = deny(request, why);
+    rejection.status.details!.causes = [
       {
         reason: "NamespaceTerminating",
         message: `namespace ${namespace} is being terminated`,
         field: "metadata.namespace",
       },
     ];
-    throw refusal;
+    throw rejection;
   }
 
   #isTerminating(namespace: StoredObject): boolean {

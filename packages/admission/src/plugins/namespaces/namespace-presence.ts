@@ -1,6 +1,6 @@
 /**
- * NamespaceAutoProvision makes the namespace that something is created in; NamespaceExists refuses writes in
- * one that is not there.
+ * NamespaceAutoProvision creates a missing namespace on first use; NamespaceExists rejects writes in one that
+ * does not exist.
  */
 import type { Clock } from "@quorate/base";
 import { formatTime, type KubernetesObject, notFound, StatusError } from "@quorate/object";
@@ -43,13 +43,13 @@ export class NamespaceAutoProvision implements AdmissionPlugin {
     try {
       await this.#stores.store("", "namespaces").create(object as KubernetesObject, context);
     } catch (error) {
-      // Another request was first.
+      // Another request created it first.
       if (!(error instanceof StatusError) || error.status.code !== 409) throw error;
     }
   }
 }
 
-/** Looks at all writes in namespaces. */
+/** Checks all writes in namespaces. */
 export class NamespaceExists implements AdmissionPlugin {
   readonly name = "NamespaceExists";
   readonly #objects: ObjectLookup;

@@ -1,10 +1,10 @@
-/** DenyServiceExternalIPs: nobody takes addresses for a service that it did not have before. */
+/** DenyServiceExternalIPs: rejects new `externalIPs` on Services. */
 import { stringsIn } from "@quorate/object";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 import { isObjectOf } from "../../target.ts";
 
-/** Looks at `externalIPs`. */
+/** Checks `externalIPs`. */
 export class DenyServiceExternalIPs implements AdmissionPlugin {
   readonly name = "DenyServiceExternalIPs";
 
@@ -16,6 +16,6 @@ export class DenyServiceExternalIPs implements AdmissionPlugin {
   validate(request: AdmissionRequest): void {
     const before = new Set(stringsIn(request.oldObject?.spec, "externalIPs"));
     if (stringsIn(request.object!.spec, "externalIPs").every((address) => before.has(address))) return;
-    throw refuse(request, "Use of external IPs is denied by admission control");
+    throw deny(request, "Use of external IPs is denied by admission control");
   }
 }

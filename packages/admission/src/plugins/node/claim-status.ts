@@ -1,18 +1,17 @@
-/** A kubelet tells how far a volume has grown, and changes nothing else of the claim. */
+/** A kubelet may report volume expansion in a PersistentVolumeClaim's status, and change nothing else. */
 import { jsonEqual, type KubernetesObject } from "@quorate/object";
 import type { AdmissionRequest } from "../../admission.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 
 const OWN_FIELDS = ["capacity", "conditions", "allocatedResourceStatuses", "allocatedResources"];
 
 /** Throws a 403 where more than the claim's size and conditions would change. */
 export function admitClaimStatus(node: string, request: AdmissionRequest): void {
   const { object: next, oldObject: current, operation } = request;
-  if (next === undefined || current === undefined)
-    throw refuse(request, `unexpected operation "${operation}"`);
+  if (next === undefined || current === undefined) throw deny(request, `unexpected operation "${operation}"`);
   if (jsonEqual(withoutOwnFields(next), withoutOwnFields(current))) return;
   const fields = "fields other than status.quantity and status.conditions";
-  throw refuse(request, `node "${node}" is not allowed to update ${fields}`);
+  throw deny(request, `node "${node}" is not allowed to update ${fields}`);
 }
 
 function withoutOwnFields(claim: KubernetesObject): unknown {

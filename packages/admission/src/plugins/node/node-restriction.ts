@@ -1,7 +1,6 @@
 /**
- * NodeRestriction: a kubelet writes about its own node, and shows the pods that run on it. The Node
- * authorizer lets the request through; this looks at what it carries. Users that are no nodes are not
- * concerned.
+ * NodeRestriction: limits a kubelet to its own Node and the pods bound to it. The Node authorizer allows the
+ * request; this plugin checks its content. Other users are not affected.
  */
 
 import type { Authorizer } from "@quorate/auth";
@@ -10,36 +9,28 @@ import { lookupTable } from "@quorate/base";
 import { stringIn } from "@quorate/object";
 import type { ObjectLookup } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 import { admitClaimStatus } from "./claim-status.ts";
+import type { NodeCheck, NodeCheckDependencies } from "./node-check.ts";
 import { admitOwnNode } from "./own-node.ts";
 import { admitEviction, admitPod, admitPodStatus } from "./own-pods.ts";
 import { admitCertificateRequest, admitPodCertificate, admitToken } from "./pod-credentials.ts";
 
-/** What the checks look things up with. */
-export interface NodeGround {
-  readonly objects: ObjectLookup;
-  readonly authorizer: Authorizer;
-}
-
-/** Throws a 403 unless the node may write this. */
-export type NodeCheck = (node: string, request: AdmissionRequest, ground: NodeGround) => void | Promise<void>;
-
 const LEASE_NAMESPACE = "kube-node-lease";
 
-/** By `group/resource`, with `/subresource`, or `/*` for all others; `undefined` refuses nothing. */
+/** By `group/resource`, with `/subresource`, or `/*` for all others; `undefined` rejects nothing. */
 const CHECKS: Readonly<Record<string, NodeCheck>> = lookupTable({
   "/pods": admitPod,
   "/pods/status": admitPodStatus,
   "/pods/eviction": admitEviction,
   "/pods/*": (_node, request) => {
     const allowed = "only 'status' and 'eviction' are allowed";
-    throw refuse(request, `unexpected pod subresource "${request.subresource}", ${allowed}`);
+    throw deny(request, `unexpected pod subresource "${request.subresource}", ${allowed}`);
   },
   "/nodes": admitOwnNode,
   "/nodes/status": admitOwnNode,
   "/persistentvolumeclaims": (_node, request) => {
-    throw refuse(request, "may only update PVC status");
+    throw deny(request, "may only update PVC status");
   },
   "/persistentvolumeclaims/status": admitClaimStatus,
   "/serviceaccounts/token": admitToken,
@@ -48,28 +39,28 @@ const CHECKS: Readonly<Record<string, NodeCheck>> = lookupTable({
   "certificates.k8s.io/certificatesigningrequests": admitCertificateRequest,
   "coordination.k8s.io/leases": (node, request) => {
     if (request.namespace !== LEASE_NAMESPACE) {
-      throw refuse(request, `can only access leases in the "${LEASE_NAMESPACE}" system namespace`);
+      throw deny(request, `can only access leases in the "${LEASE_NAMESPACE}" system namespace`);
     }
     if (nameOf(request) === node) return;
-    throw refuse(request, "can only access node lease with the same name as the requesting node");
+    throw deny(request, "can only access node lease with the same name as the requesting node");
   },
   "storage.k8s.io/csinodes": (node, request) => {
     if (nameOf(request) === node) return;
-    throw refuse(request, "can only access CSINode with the same name as the requesting node");
+    throw deny(request, "can only access CSINode with the same name as the requesting node");
   },
   "resource.k8s.io/resourceslices": (node, request) => {
     if (request.operation === "UPDATE") return;
     const verb = request.operation === "CREATE" ? "create" : "delete";
     const slice = request.object ?? request.oldObject;
     if (stringIn(slice?.spec, "nodeName") === node) return;
-    throw refuse(request, `can only ${verb} ResourceSlice with the same NodeName as the requesting node`);
+    throw deny(request, `can only ${verb} ResourceSlice with the same NodeName as the requesting node`);
   },
 });
 
-/** The reference's plugin; here it is on by default, since the Node authorizer is. */
+/** kube-apiserver's plugin; here it is on by default, since the Node authorizer is. */
 export class NodeRestriction implements AdmissionPlugin {
   readonly name = "NodeRestriction";
-  readonly #ground: NodeGround;
+  readonly #ground: NodeCheckDependencies;
 
   constructor(objects: ObjectLookup, authorizer: Authorizer) {
     this.#ground = { objects, authorizer };
@@ -82,7 +73,7 @@ export class NodeRestriction implements AdmissionPlugin {
   mutate(request: AdmissionRequest): void | Promise<void> {
     const node = nodeOf(request.user);
     if (node === undefined) return;
-    if (node === "") throw refuse(request, `could not determine node from user "${request.user.name}"`);
+    if (node === "") throw deny(request, `could not determine node from user "${request.user.name}"`);
     return checkOf(request)?.(node, request, this.#ground);
   }
 }

@@ -1,7 +1,7 @@
-/** A kubelet's writes to its Node: its own one, without taints, owners or labels that steer workloads. */
+/** A kubelet's writes to its Node: its own one, without taints, owners or labels that affect scheduling. */
 import { hasField, jsonEqual } from "@quorate/object";
 import type { AdmissionRequest } from "../../admission.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 
 /** Kubernetes' labels that a kubelet may set. */
 const OWN_LABELS: ReadonlySet<string> = new Set([
@@ -17,30 +17,30 @@ const OWN_LABELS: ReadonlySet<string> = new Set([
   "topology.kubernetes.io/region",
   "topology.kubernetes.io/zone",
 ]);
-/** Domains, with all below them, whose labels are a kubelet's own. */
+/** Label domains, with their subdomains, that a kubelet may set. */
 const OWN_DOMAINS = ["kubelet.kubernetes.io", "node.kubernetes.io"];
 const KUBERNETES_DOMAINS = ["kubernetes.io", "k8s.io"];
 const RESTRICTED_DOMAIN = "node-restriction.kubernetes.io";
 
-/** Throws a 403 unless the node writes about itself, and only what is its to say. */
+/** Throws a 403 unless the node writes its own Node, and only the fields that it may set. */
 export function admitOwnNode(node: string, request: AdmissionRequest): void {
   const { object: next, oldObject: current } = request;
   const name = request.name || next?.metadata.name;
-  if (name !== node) throw refuse(request, `node "${node}" is not allowed to modify node "${name}"`);
+  if (name !== node) throw deny(request, `node "${node}" is not allowed to modify node "${name}"`);
   if (next === undefined) return;
   if (
     hasField(next.spec, "configSource") &&
     !jsonEqual(next.spec?.["configSource"], current?.spec?.["configSource"])
   ) {
     const what = current ? "update configSource to a new non-nil" : "create pods with a non-nil";
-    throw refuse(request, `node "${node}" is not allowed to ${what} configSource`);
+    throw deny(request, `node "${node}" is not allowed to ${what} configSource`);
   }
   if (current !== undefined) {
     if (!jsonEqual(next.spec?.["taints"] ?? [], current.spec?.["taints"] ?? [])) {
-      throw refuse(request, `node "${node}" is not allowed to modify taints`);
+      throw deny(request, `node "${node}" is not allowed to modify taints`);
     }
     if (!jsonEqual(next.metadata.ownerReferences ?? [], current.metadata.ownerReferences ?? [])) {
-      throw refuse(request, `node "${node}" is not allowed to modify ownerReferences`);
+      throw deny(request, `node "${node}" is not allowed to modify ownerReferences`);
     }
   }
   const forbidden = forbiddenLabels(next.metadata.labels ?? {}, current?.metadata.labels ?? {});
@@ -48,7 +48,7 @@ export function admitOwnNode(node: string, request: AdmissionRequest): void {
   const who = current
     ? "is not allowed to modify labels"
     : `node "${node}" is not allowed to set the following labels`;
-  throw refuse(request, `${who}: ${forbidden.join(", ")}`);
+  throw deny(request, `${who}: ${forbidden.join(", ")}`);
 }
 
 /** Labels that differ and are not a kubelet's to change, sorted. */

@@ -1,4 +1,4 @@
-/** A kubelet's writes to pods: mirrors of what it runs from files, the status of its pods, their eviction. */
+/** A kubelet's writes to pods: mirror pods of its static pods, the status of its pods, their eviction. */
 
 import { referencesOfPod } from "@quorate/auth";
 import { lookupTable } from "@quorate/base";
@@ -13,11 +13,11 @@ import {
   stringIn,
 } from "@quorate/object";
 import type { AdmissionRequest } from "../../admission.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 import { isMirrorPod } from "../pods/mirror-pod.ts";
-import type { NodeGround } from "./node-restriction.ts";
+import type { NodeCheckDependencies } from "./node-check.ts";
 
-/** Volume types behind which stands an object of the API, with the reference's word for it. */
+/** Volume types that refer to an API object, with kube-apiserver's description. */
 const API_VOLUMES: Readonly<Record<string, string>> = lookupTable({
   configMap: "configmaps (via configmap volumes)",
   secret: "secrets (via secret volumes)",
@@ -41,60 +41,64 @@ const CLAIM_STATUSES = [
   ["nodeAllocatableResourceClaimStatuses", "node allocatable resource claim statuses"],
 ] as const;
 
-/** Only mirror pods of its own may be made, only pods on it deleted. */
-export async function admitPod(node: string, request: AdmissionRequest, ground: NodeGround): Promise<void> {
+/** A node may create only its own mirror pods, and delete only pods bound to it. */
+export async function admitPod(
+  node: string,
+  request: AdmissionRequest,
+  dependencies: NodeCheckDependencies,
+): Promise<void> {
   const { operation, object } = request;
-  if (operation === "CREATE") return admitMirror(node, request, object!, ground);
+  if (operation === "CREATE") return admitMirror(node, request, object!, dependencies);
   if (operation === "DELETE") {
-    const pod = await podOf(request, ground);
+    const pod = await podOf(request, dependencies);
     if (stringIn(pod.spec, "nodeName") === node) return;
-    throw refuse(request, `node "${node}" can only delete pods with spec.nodeName set to itself`);
+    throw deny(request, `node "${node}" can only delete pods with spec.nodeName set to itself`);
   }
   const what = `unexpected operation "${operation}"`;
-  throw refuse(request, `${what}, node "${node}" can only create and delete mirror pods`);
+  throw deny(request, `${what}, node "${node}" can only create and delete mirror pods`);
 }
 
-/** Of pods on the node, without labels and claims. */
+/** Only for pods on the node, and without changes to labels or claim statuses. */
 export function admitPodStatus(node: string, request: AdmissionRequest): void {
   const { object: next, oldObject: current } = request;
   if (next === undefined || current === undefined) {
-    throw refuse(request, `unexpected operation "${request.operation}"`);
+    throw deny(request, `unexpected operation "${request.operation}"`);
   }
   if (stringIn(current.spec, "nodeName") !== node) {
     const what = "pod status for pods with spec.nodeName set to itself";
-    throw refuse(request, `node "${node}" can only update ${what}`);
+    throw deny(request, `node "${node}" can only update ${what}`);
   }
   if (!jsonEqual(next.metadata.labels ?? {}, current.metadata.labels ?? {})) {
-    throw refuse(request, `node "${node}" cannot update labels through pod status`);
+    throw deny(request, `node "${node}" cannot update labels through pod status`);
   }
   for (const [field, what] of CLAIM_STATUSES) {
     if (jsonEqual(statusPart(next, field), statusPart(current, field))) continue;
-    throw refuse(request, `node "${node}" cannot update ${what}`);
+    throw deny(request, `node "${node}" cannot update ${what}`);
   }
 }
 
-/** Of pods on the node. */
+/** Only for pods on the node. */
 export async function admitEviction(
   node: string,
   request: AdmissionRequest,
-  ground: NodeGround,
+  dependencies: NodeCheckDependencies,
 ): Promise<void> {
-  const pod = await podOf(request, ground);
+  const pod = await podOf(request, dependencies);
   if (stringIn(pod.spec, "nodeName") === node) return;
-  throw refuse(request, `node ${node} can only evict pods with spec.nodeName set to itself`);
+  throw deny(request, `node ${node} can only evict pods with spec.nodeName set to itself`);
 }
 
 async function admitMirror(
   node: string,
   request: AdmissionRequest,
   pod: KubernetesObject,
-  { objects }: NodeGround,
+  { objects }: NodeCheckDependencies,
 ): Promise<void> {
   if (!isMirrorPod(pod)) {
     const why = 'pod does not have "kubernetes.io/config.mirror" annotation';
-    throw refuse(request, `${why}, node "${node}" can only create mirror pods`);
+    throw deny(request, `${why}, node "${node}" can only create mirror pods`);
   }
-  const onlyWith = (what: string) => refuse(request, `node "${node}" can only create pods with ${what}`);
+  const onlyWith = (what: string) => deny(request, `node "${node}" can only create pods with ${what}`);
   if (stringIn(pod.spec, "nodeName") !== node) throw onlyWith("spec.nodeName set to itself");
   const owners = objectsIn(pod.metadata, "ownerReferences");
   if (owners.length > 1) throw onlyWith("a single owner reference set to itself");
@@ -102,17 +106,17 @@ async function admitMirror(
   if (owner === undefined || !isNode(owner, node)) throw onlyWith("an owner reference set to itself");
   if (!isTrueIn(owner, "controller")) throw onlyWith("a controller owner reference set to itself");
   if (isTrueIn(owner, "blockOwnerDeletion")) {
-    throw refuse(request, `node "${node}" must not set blockOwnerDeletion on an owner reference`);
+    throw deny(request, `node "${node}" must not set blockOwnerDeletion on an owner reference`);
   }
   const own = (await objects.find("", "nodes", "", node))?.decode();
   if (own === undefined) throw notFound({ group: "", resource: "nodes" }, node);
   const uid = stringIn(owner, "uid");
   if (uid !== own.metadata.uid) {
-    throw refuse(request, `node ${node} UID mismatch: expected ${uid} got ${own.metadata.uid}`);
+    throw deny(request, `node ${node} UID mismatch: expected ${uid} got ${own.metadata.uid}`);
   }
   const reference = apiReferenceOf(pod);
   if (reference === undefined) return;
-  throw refuse(request, `node "${node}" can not create pods that reference ${reference}`);
+  throw deny(request, `node "${node}" can not create pods that reference ${reference}`);
 }
 
 function isNode(owner: JsonObject, node: string): boolean {
@@ -123,7 +127,7 @@ function isNode(owner: JsonObject, node: string): boolean {
   );
 }
 
-/** What the pod would make the node read, in the reference's words. */
+/** What the pod would make the node read, in kube-apiserver's words. */
 function apiReferenceOf(pod: KubernetesObject): string | undefined {
   const references = referencesOfPod(pod);
   for (const resource of ["serviceaccounts", "secrets", "configmaps"]) {
@@ -147,7 +151,7 @@ function statusPart(pod: KubernetesObject, field: string): unknown {
 
 async function podOf(
   { namespace, name, object }: AdmissionRequest,
-  { objects }: NodeGround,
+  { objects }: NodeCheckDependencies,
 ): Promise<KubernetesObject> {
   const podName = name || (object?.metadata.name ?? "");
   const pod = await objects.find("", "pods", namespace, podName);

@@ -1,4 +1,4 @@
-/** What a kubelet asks for on behalf of its pods: tokens of their accounts, and certificates. */
+/** A kubelet's requests on behalf of its pods: service account tokens and certificates. */
 import { messageOf } from "@quorate/base";
 import {
   hasField,
@@ -13,9 +13,9 @@ import {
 import { parsePemCertificateRequest } from "@quorate/pki";
 import type { ObjectLookup } from "@quorate/registry";
 import type { AdmissionRequest } from "../../admission.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 import { isMirrorPod } from "../pods/mirror-pod.ts";
-import type { NodeGround } from "./node-restriction.ts";
+import type { NodeCheckDependencies } from "./node-check.ts";
 
 const KUBELET_SIGNERS: ReadonlySet<string> = new Set([
   "kubernetes.io/kubelet-serving",
@@ -32,47 +32,51 @@ const MIGRATED_DRIVERS = Object.entries({
   vsphereVolume: "csi.vsphere.vmware.com",
 });
 
-/** A token must be bound to a pod on the node, for an audience that the pod asks for. */
-export async function admitToken(node: string, request: AdmissionRequest, ground: NodeGround): Promise<void> {
+/** A token must be bound to a pod on the node, for an audience that the pod requests. */
+export async function admitToken(
+  node: string,
+  request: AdmissionRequest,
+  dependencies: NodeCheckDependencies,
+): Promise<void> {
   const { object, operation, namespace } = request;
   if (operation !== "CREATE" || object === undefined) return;
   const reference = objectIn(object.spec, "boundObjectRef");
   const name = stringIn(reference, "name");
   if (stringIn(reference, "apiVersion") !== "v1" || stringIn(reference, "kind") !== "Pod" || name === "") {
-    throw refuse(request, "node requested token not bound to a pod");
+    throw deny(request, "node requested token not bound to a pod");
   }
   const uid = stringIn(reference, "uid");
-  if (uid === "") throw refuse(request, "node requested token with a pod binding without a uid");
-  const pod = await podNamed(ground, namespace, name);
+  if (uid === "") throw deny(request, "node requested token with a pod binding without a uid");
+  const pod = await podNamed(dependencies, namespace, name);
   if (pod.metadata.uid !== uid) {
     const what = `the UID in the bound object reference (${uid}) does not match the UID in record`;
-    throw refuse(request, `${what}. The object might have been deleted and then recreated`);
+    throw deny(request, `${what}. The object might have been deleted and then recreated`);
   }
   if (stringIn(pod.spec, "nodeName") !== node) {
-    throw refuse(request, "node requested token bound to a pod scheduled on a different node");
+    throw deny(request, "node requested token bound to a pod scheduled on a different node");
   }
-  await requireAudience(request, pod, ground);
+  await requireAudience(request, pod, dependencies);
 }
 
 async function requireAudience(
   request: AdmissionRequest,
   pod: KubernetesObject,
-  ground: NodeGround,
+  dependencies: NodeCheckDependencies,
 ): Promise<void> {
   const audiences = stringsIn(request.object?.spec, "audiences");
-  if (audiences.length > 1) throw refuse(request, "node may only request 0 or 1 audiences");
+  if (audiences.length > 1) throw deny(request, "node may only request 0 or 1 audiences");
   const audience = audiences[0] ?? "";
-  if (await asksForAudience(pod, audience, ground.objects)) return;
+  if (await requestsAudience(pod, audience, dependencies.objects)) return;
   const verb = "request-serviceaccounts-token-audience";
   const { user, name } = request;
-  if (await isGranted(request, ground, { verb, resource: audience, name })) return;
-  throw refuse(request, `${user.name} is not authorized to request tokens for audience "${audience}"`);
+  if (await isGranted(request, dependencies, { verb, resource: audience, name })) return;
+  throw deny(request, `${user.name} is not authorized to request tokens for audience "${audience}"`);
 }
 
-/** Whether a role lets the node ask for what the pod does not; `name` is that of the account. */
+/** Whether a role allows an audience that the pod does not request; `name` is the service account's. */
 async function isGranted(
   { user, namespace, resource: { group, version } }: AdmissionRequest,
-  { authorizer }: NodeGround,
+  { authorizer }: NodeCheckDependencies,
   what: { readonly verb: string; readonly resource: string; readonly name: string },
 ): Promise<boolean> {
   const attributes = { isResource: true, group, version, subresource: "", namespace, path: "", ...what };
@@ -80,7 +84,7 @@ async function isGranted(
 }
 
 /** By a projected token, or by the driver of a CSI volume. */
-async function asksForAudience(
+async function requestsAudience(
   pod: KubernetesObject,
   audience: string,
   objects: ObjectLookup,
@@ -93,11 +97,11 @@ async function asksForAudience(
       return true;
     const driver = await driverOf(pod, volume, objects);
     if (driver === "") continue;
-    const asked = objectsIn(
+    const requested = objectsIn(
       (await objects.find("storage.k8s.io", "csidrivers", "", driver))?.decode().spec,
       "tokenRequests",
     );
-    if (asked.some((token) => stringIn(token, "audience") === audience)) return true;
+    if (requested.some((token) => stringIn(token, "audience") === audience)) return true;
   }
   return false;
 }
@@ -119,41 +123,40 @@ function driverOfSource(source: JsonObject | undefined): string {
   return migrated?.[1] ?? stringIn(objectIn(source, "csi"), "driver");
 }
 
-/** A certificate is for a pod that runs on the node, under its account. */
+/** A certificate is for a pod that runs on the node, under its service account. */
 export async function admitPodCertificate(
   node: string,
   request: AdmissionRequest,
-  ground: NodeGround,
+  dependencies: NodeCheckDependencies,
 ): Promise<void> {
   const { object, namespace, operation } = request;
   if (operation !== "CREATE" || object === undefined)
-    throw refuse(request, `unexpected operation ${operation}`);
+    throw deny(request, `unexpected operation ${operation}`);
   const { spec } = object;
   const named = stringIn(spec, "nodeName");
   if (named !== node) {
-    throw refuse(
+    throw deny(
       request,
       `PodCertificateRequest.Spec.NodeName="${named}", which is not the requesting node "${node}"`,
     );
   }
-  const pod = await podNamed(ground, namespace, stringIn(spec, "podName"));
+  const pod = await podNamed(dependencies, namespace, stringIn(spec, "podName"));
   const who = `pod "${namespace}/${pod.metadata.name}"`;
   if (pod.metadata.uid !== stringIn(spec, "podUID"))
-    throw refuse(request, `${who} has another UID than the request says`);
-  if (stringIn(pod.spec, "nodeName") !== node)
-    throw refuse(request, `${who} is not running on node "${node}"`);
-  if (isMirrorPod(pod)) throw refuse(request, `${who} is a mirror pod`);
+    throw deny(request, `${who} has another UID than the request says`);
+  if (stringIn(pod.spec, "nodeName") !== node) throw deny(request, `${who} is not running on node "${node}"`);
+  if (isMirrorPod(pod)) throw deny(request, `${who} is a mirror pod`);
   const account = stringIn(spec, "serviceAccountName");
   if (stringIn(pod.spec, "serviceAccountName") !== account) {
-    throw refuse(request, `${who} runs under another service account than the request says`);
+    throw deny(request, `${who} runs under another service account than the request says`);
   }
   for (const [field, resource, place, name] of [
     ["nodeUID", "nodes", "", node],
     ["serviceAccountUID", "serviceaccounts", namespace, account],
   ] as const) {
-    const found = await ground.objects.find("", resource, place, name);
+    const found = await dependencies.objects.find("", resource, place, name);
     if (found?.decode().metadata.uid === stringIn(spec, field)) continue;
-    throw refuse(request, `spec.${field} is not the UID of ${resource} "${name}"`);
+    throw deny(request, `spec.${field} is not the UID of ${resource} "${name}"`);
   }
   const signer = stringIn(spec, "signerName");
   const isAsked = objectsIn(pod.spec, "volumes").some((volume) =>
@@ -163,12 +166,12 @@ export async function admitPodCertificate(
   );
   if (isAsked) return;
   const verb = "request-serviceaccounts-podcertificate-signer";
-  if (await isGranted(request, ground, { verb, resource: signer.replaceAll("/", ":"), name: account }))
+  if (await isGranted(request, dependencies, { verb, resource: signer.replaceAll("/", ":"), name: account }))
     return;
-  throw refuse(request, `${who} has no podCertificate volume for signer "${signer}"`);
+  throw deny(request, `${who} has no podCertificate volume for signer "${signer}"`);
 }
 
-/** A kubelet asks for certificates in its own name. */
+/** A kubelet may create CSRs only for its own name. */
 export function admitCertificateRequest(node: string, request: AdmissionRequest): void {
   const { object, operation } = request;
   if (operation !== "CREATE" || !KUBELET_SIGNERS.has(stringIn(object?.spec, "signerName"))) return;
@@ -177,13 +180,17 @@ export function admitCertificateRequest(node: string, request: AdmissionRequest)
     const pem = Buffer.from(stringIn(object?.spec, "request"), "base64");
     commonName = parsePemCertificateRequest(pem).subject.commonName;
   } catch (error) {
-    throw refuse(request, `unable to parse csr: ${messageOf(error)}`);
+    throw deny(request, `unable to parse csr: ${messageOf(error)}`);
   }
   if (commonName === `system:node:${node}`) return;
-  throw refuse(request, `can only create a node CSR with CN=system:node:${node}`);
+  throw deny(request, `can only create a node CSR with CN=system:node:${node}`);
 }
 
-async function podNamed({ objects }: NodeGround, namespace: string, name: string): Promise<KubernetesObject> {
+async function podNamed(
+  { objects }: NodeCheckDependencies,
+  namespace: string,
+  name: string,
+): Promise<KubernetesObject> {
   const pod = await objects.find("", "pods", namespace, name);
   if (pod === undefined) throw notFound({ group: "", resource: "pods" }, name);
   return pod.decode();

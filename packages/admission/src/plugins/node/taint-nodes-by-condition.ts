@@ -1,6 +1,6 @@
 /**
- * TaintNodesByCondition: a node starts as not ready, so that nothing is scheduled on it before it says
- * otherwise.
+ * TaintNodesByCondition: a node starts as not ready, so that nothing is scheduled on it until it reports
+ * ready.
  */
 import { objectsIn, stringIn } from "@quorate/object";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";

@@ -1,4 +1,4 @@
-/** What the level `baseline` forbids: known ways from a container to its node. */
+/** The checks of the level `baseline`, which prevent known privilege escalations. */
 import {
   goQuote,
   hasField,
@@ -83,14 +83,14 @@ export const capabilitiesBaseline: PodCheck = (pod) => {
   };
 };
 
-/** No network, processes or memory of the node's. */
+/** No hostNetwork, hostPID or hostIPC. */
 export const hostNamespaces: PodCheck = ({ spec }) => {
   const used = ["hostNetwork", "hostPID", "hostIPC"].filter((key) => isTrueIn(spec, key));
   if (used.length === 0) return undefined;
   return { reason: "host namespaces", detail: used.map((key) => `${key}=true`).join(", ") };
 };
 
-/** No files of the node. */
+/** No hostPath volumes. */
 export const hostPathVolumes: PodCheck = ({ spec }) => {
   const names = objectsIn(spec, "volumes")
     .filter((volume) => hasField(volume, "hostPath"))
@@ -99,7 +99,7 @@ export const hostPathVolumes: PodCheck = ({ spec }) => {
   return { reason: "hostPath volumes", detail: `${counted(names.length, "volume")} ${quoted(names)}` };
 };
 
-/** No ports of the node. */
+/** No host ports. */
 export const hostPorts: PodCheck = (pod) => {
   const portsOf = (container: JsonObject) =>
     objectsIn(container, "ports")
@@ -112,7 +112,7 @@ export const hostPorts: PodCheck = (pod) => {
   return { reason: "hostPort", detail: `${containersText(names)} ${what} ${ports.join(", ")}` };
 };
 
-/** Kubelets probe the pod itself, not another host for it. */
+/** Probes and lifecycle hooks must not set `host`. */
 export const hostProbesAndLifecycle: PodCheck = (pod) => {
   const hostsOf = (container: JsonObject) => {
     const lifecycle = objectIn(container, "lifecycle");
@@ -130,12 +130,12 @@ export const hostProbesAndLifecycle: PodCheck = (pod) => {
   return { reason: "probe or lifecycle host", detail: `${containersText(names)} ${what} ${quoted(hosts)}` };
 };
 
-/** The verb for what is named before it. */
+/** "uses" or "use", by the number of names. */
 export function uses(names: readonly string[]): string {
   return names.length === 1 ? "uses" : "use";
 }
 
-/** No container is the node. */
+/** No privileged containers. */
 export const privileged: PodCheck = (pod) => {
   const names = pod.namesWhere((security) => isTrueIn(security, "privileged"));
   if (names.length === 0) return undefined;
@@ -161,7 +161,7 @@ export const procMount: PodCheck = (pod) => {
 
 const SELINUX_TYPES: readonly string[] = ["", "container_t", "container_init_t", "container_kvm_t"];
 
-/** `types` are taken beside the usual ones. */
+/** `types` are allowed in addition to the default ones. */
 export function seLinuxOptions(...types: readonly string[]): PodCheck {
   const isAllowed = (type: string) => SELINUX_TYPES.includes(type) || types.includes(type);
   return (pod) => {
@@ -227,7 +227,7 @@ export function sysctls(safe: readonly string[]): PodCheck {
   };
 }
 
-/** No process of a Windows node. */
+/** No Windows HostProcess containers. */
 export const windowsHostProcess: PodCheck = (pod) => {
   const isWrong = (security: JsonObject) => isTrueIn(objectIn(security, "windowsOptions"), "hostProcess");
   const who = settersText(isWrong(pod.security), pod.namesWhere(isWrong));

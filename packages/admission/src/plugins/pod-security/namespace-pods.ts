@@ -1,6 +1,6 @@
 /**
- * Which pods of a namespace would not be taken under a new level: told when the level changes, because they
- * run on. Pods of one controller are alike, so one of each is looked at first.
+ * Finds the existing pods of a namespace that violate a new enforce level, for warnings: they keep running.
+ * Pods of one controller are alike, so one of each is checked first.
  */
 import { isTrueIn, type KubernetesObject, objectIn, stringIn, stringMapIn } from "@quorate/object";
 import type { StoredObject } from "@quorate/registry";
@@ -8,17 +8,17 @@ import { PodUnderCheck } from "./pod-under-check.ts";
 import { type LevelVersion, levelText } from "./security-policy.ts";
 import { violationsOf } from "./security-standards.ts";
 
-/** Bound: pods that are looked at. */
+/** Bound: pods that are checked. */
 const PODS_MAX = 3000;
 /** Bound: how long the client waits for it. */
 const TIME_MAX_MS = 1000;
-/** The event loop gets its turn after so many. */
+/** Yields to the event loop after this many pods. */
 const SLICE = 50;
 
-/** Looks at the pods of one namespace. */
+/** Checks the pods of one namespace. */
 export class NamespacePods {
   readonly #enforced: LevelVersion;
-  /** Not judged by the level. */
+  /** Exempt runtime classes. */
   readonly #exemptClasses: readonly string[];
   /** Monotonic milliseconds. */
   readonly #now: () => number;
@@ -33,7 +33,7 @@ export class NamespacePods {
     this.#now = now;
   }
 
-  /** What to tell who changed the level, in a fixed order. */
+  /** The warnings for the client that changed the level, in a fixed order. */
   async warnings(namespace: string, pods: readonly StoredObject[]): Promise<string[]> {
     const endsAt = this.#now() + TIME_MAX_MS;
     const further: StoredObject[] = [];

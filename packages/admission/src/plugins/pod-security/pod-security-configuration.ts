@@ -1,7 +1,4 @@
-/**
- * How the plugin PodSecurity is set up: what namespaces without labels ask for, and who is exempt. Users
- * write it as a PodSecurityConfiguration.
- */
+/** The PodSecurityConfiguration: default levels for namespaces without labels, and exemptions. */
 import { CodedError, lookupTable } from "@quorate/base";
 import {
   checkDns1123Label,
@@ -26,7 +23,7 @@ import {
   VERSION_FAULT,
 } from "./security-policy.ts";
 
-/** Checked, and complete. */
+/** Validated and defaulted. */
 export interface PodSecurityConfiguration {
   readonly defaults: SecurityPolicy;
   readonly exemptions: {
@@ -38,7 +35,7 @@ export interface PodSecurityConfiguration {
 
 const LOOSE: LevelVersion = { level: "privileged", minor: Number.POSITIVE_INFINITY };
 
-/** Asks nothing of a namespace without labels. */
+/** Namespaces without labels are `privileged`. */
 export const DEFAULT_POD_SECURITY: PodSecurityConfiguration = {
   defaults: { enforce: LOOSE, audit: LOOSE, warn: LOOSE },
   exemptions: { namespaces: [], usernames: [], runtimeClasses: [] },
@@ -53,15 +50,15 @@ const FIELDS: Readonly<Record<string, readonly string[]>> = lookupTable({
   exemptions: ["namespaces", "usernames", "runtimeClasses"],
 });
 
-/** Throws CodedError `BadPodSecurity` that names every field in question. */
+/** Throws CodedError `BadPodSecurity` that names every invalid field. */
 export function readPodSecurity(given: JsonObject): PodSecurityConfiguration {
   const { kind, apiVersion } = given;
   if (kind !== "PodSecurityConfiguration" || !VERSIONS.includes(String(apiVersion))) {
     const wanted = `PodSecurityConfiguration of ${VERSIONS[0]}`;
-    throw refused([`expected a ${wanted}, got kind "${kind ?? ""}" of "${apiVersion ?? ""}"`]);
+    throw invalidConfiguration([`expected a ${wanted}, got kind "${kind ?? ""}" of "${apiVersion ?? ""}"`]);
   }
   const faults = shapeFaults(given);
-  if (faults.length > 0) throw refused(faults);
+  if (faults.length > 0) throw invalidConfiguration(faults);
   const errors: FieldError[] = [];
   const defaults = objectIn(given, "defaults");
   const exemptions = objectIn(given, "exemptions");
@@ -100,11 +97,11 @@ export function readPodSecurity(given: JsonObject): PodSecurityConfiguration {
       usernames: list("usernames", (name) => (name === "" ? ["username must not be empty"] : [])),
     },
   };
-  if (errors.length > 0) throw refused(errors.map(textOf));
+  if (errors.length > 0) throw invalidConfiguration(errors.map(textOf));
   return configuration;
 }
 
-/** Fields that there are not, and values of another type. */
+/** Unknown fields, and values of the wrong type. */
 function shapeFaults(given: JsonObject): string[] {
   const faults: string[] = [];
   for (const [part, known] of Object.entries(FIELDS)) {
@@ -130,6 +127,6 @@ function isTexts(value: unknown): boolean {
   return Array.isArray(value) && value.every((item) => typeof item === "string");
 }
 
-function refused(faults: readonly string[]): CodedError {
+function invalidConfiguration(faults: readonly string[]): CodedError {
   return new CodedError("BadPodSecurity", `configuration of PodSecurity: ${faults.join("; ")}`);
 }

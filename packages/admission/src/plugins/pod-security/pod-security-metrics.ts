@@ -1,4 +1,4 @@
-/** What PodSecurity counts, under the reference's names. */
+/** PodSecurity metrics, under kube-apiserver's names. */
 import type { Meter, MeteredFamily } from "@quorate/metrics";
 import type { AdmissionRequest } from "../../admission.ts";
 import { type LevelVersion, levelText, type SecurityMode } from "./security-policy.ts";
@@ -8,7 +8,7 @@ type Counters = MeteredFamily<{ value: number }>;
 /** The minor version of Kubernetes that the checks are of. */
 const NEWEST_MINOR = 37;
 
-/** Counts nothing until there is a meter. */
+/** Counts nothing until `measure` is called. */
 export class PodSecurityMetrics {
   #evaluations: Counters | undefined;
   #exemptions: Counters | undefined;
@@ -17,9 +17,9 @@ export class PodSecurityMetrics {
   measure(meter: Meter): void {
     this.#evaluations = meter.counter(
       "pod_security_evaluations_total",
-      "Policies that were evaluated, without requests that are exempt or of no concern.",
+      "Number of policy evaluations, not counting exempt or ignored requests.",
     );
-    this.#exemptions = meter.counter("pod_security_exemptions_total", "Requests that are exempt.");
+    this.#exemptions = meter.counter("pod_security_exemptions_total", "Number of exempt requests.");
     for (const resource of ["pod", "controller"]) {
       for (const operation of ["create", "update"]) {
         this.#exemptions.child({ request_operation: operation, resource, subresource: "" });
@@ -27,14 +27,19 @@ export class PodSecurityMetrics {
     }
     this.#errors = meter.counter(
       "pod_security_errors_total",
-      "What kept policies from being evaluated; where it was not fatal, the strictest may have been used.",
+      "Number of errors in policy evaluation; after a non-fatal one the strictest policy may be used.",
     );
   }
 
-  evaluated(request: AdmissionRequest, mode: SecurityMode, asked: LevelVersion, isAllowed: boolean): void {
+  evaluated(
+    request: AdmissionRequest,
+    mode: SecurityMode,
+    requested: LevelVersion,
+    isAllowed: boolean,
+  ): void {
     if (this.#evaluations === undefined) return;
-    const [level = "", version = ""] = levelText(asked).split(":");
-    const isFuture = Number.isFinite(asked.minor) && asked.minor > NEWEST_MINOR;
+    const [level = "", version = ""] = levelText(requested).split(":");
+    const isFuture = Number.isFinite(requested.minor) && requested.minor > NEWEST_MINOR;
     this.#evaluations.child({
       decision: isAllowed ? "allow" : "deny",
       policy_level: level,

@@ -1,7 +1,7 @@
 /**
- * PodSecurity: pods keep to the Pod Security Standards as the labels of their namespace ask. Enforced: a pod
- * is refused; audit and warn: it is taken, and told of. Workloads are only told of: their pods are judged
- * when they come.
+ * PodSecurity: applies the Pod Security Standards that a namespace's labels select. `enforce` rejects a pod;
+ * `audit` and `warn` admit and report it. Workloads are only reported: their pods are enforced when they are
+ * created.
  */
 
 import type { Clock } from "@quorate/base";
@@ -20,15 +20,15 @@ import {
 } from "@quorate/object";
 import type { ObjectLookup } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 import { POD_TEMPLATES } from "../pods/pod-templates.ts";
 import { NamespacePods } from "./namespace-pods.ts";
 import { DEFAULT_POD_SECURITY, type PodSecurityConfiguration } from "./pod-security-configuration.ts";
 import { PodSecurityMetrics } from "./pod-security-metrics.ts";
 import { PodUnderCheck } from "./pod-under-check.ts";
 import {
-  asksNothing,
   compareLevels,
+  isFullyPrivileged,
   isSameLevel,
   isSamePolicy,
   type LabelledPolicy,
@@ -39,13 +39,13 @@ import {
 } from "./security-policy.ts";
 import { violationsOf } from "./security-standards.ts";
 
-/** These change no pod's spec. Safety: any other is judged, one that is yet to come too. */
+/** These subresources don't change a pod's spec. Safety: all others are evaluated, future ones too. */
 const HARMLESS: ReadonlySet<string> = new Set([
   ...["exec", "attach", "binding", "eviction", "log", "portforward", "proxy", "status"],
 ]);
 const ANNOTATION = "pod-security.kubernetes.io/";
 
-/** Judges pods, their workloads, and the labels of namespaces. */
+/** Evaluates pods, their workloads, and the labels of namespaces. */
 export class PodSecurity implements AdmissionPlugin {
   readonly name = "PodSecurity";
   readonly #objects: ObjectLookup;
@@ -76,12 +76,12 @@ export class PodSecurity implements AdmissionPlugin {
 
   validate(request: AdmissionRequest): Promise<void> {
     const { group, resource } = request.resource;
-    if (group === "" && resource === "namespaces") return this.#judgeNamespace(request);
-    if (group === "" && resource === "pods") return this.#judgePod(request);
-    return this.#judgeWorkload(request, POD_TEMPLATES[`${group}/${resource}`]!);
+    if (group === "" && resource === "namespaces") return this.#evaluateNamespace(request);
+    if (group === "" && resource === "pods") return this.#evaluatePod(request);
+    return this.#evaluateWorkload(request, POD_TEMPLATES[`${group}/${resource}`]!);
   }
 
-  async #judgeNamespace(request: AdmissionRequest): Promise<void> {
+  async #evaluateNamespace(request: AdmissionRequest): Promise<void> {
     const { object, oldObject, operation } = request;
     const labels = stringMapIn(object!.metadata, "labels");
     const { policy, errors } = policyOfLabels(labels, this.#configuration.defaults);
@@ -98,9 +98,9 @@ export class PodSecurity implements AdmissionPlugin {
       return;
     }
     if (this.#configuration.exemptions.namespaces.includes(request.name)) {
-      if (asksNothing(policy) || isSamePolicy(policy, this.#configuration.defaults)) return;
-      const asked = `the policy (${labelledModes(policy, labels)}) will be ignored`;
-      request.warn(`namespace "${request.name}" is exempt from Pod Security, and ${asked}`);
+      if (isFullyPrivileged(policy) || isSamePolicy(policy, this.#configuration.defaults)) return;
+      const requested = `the policy (${labelledModes(policy, labels)}) will be ignored`;
+      request.warn(`namespace "${request.name}" is exempt from Pod Security, and ${requested}`);
       return;
     }
     if (operation === "CREATE") return;
@@ -110,35 +110,41 @@ export class PodSecurity implements AdmissionPlugin {
     for (const text of await pods.warnings(request.name, stored)) request.warn(text);
   }
 
-  async #judgePod(request: AdmissionRequest): Promise<void> {
+  async #evaluatePod(request: AdmissionRequest): Promise<void> {
     if (this.#isExempt(request)) return;
-    const asked = await this.#policyOf(request.namespace);
-    if (asked === undefined) {
+    const requested = await this.#policyOf(request.namespace);
+    if (requested === undefined) {
       this.#metrics.failed(request, true);
       throw internalError(`failed to lookup namespace "${request.namespace}"`);
     }
-    if (asked.errors.length === 0 && asksNothing(asked.policy)) {
-      this.#metrics.evaluated(request, "enforce", asked.policy.enforce, true);
+    if (requested.errors.length === 0 && isFullyPrivileged(requested.policy)) {
+      this.#metrics.evaluated(request, "enforce", requested.policy.enforce, true);
       request.annotate?.(`${ANNOTATION}enforce-policy`, "privileged:latest");
       return;
     }
     const { object, oldObject, operation } = request;
     if (operation === "UPDATE" && oldObject && !hasOtherImages(object!, oldObject)) return;
-    this.#judge(request, asked, object!.metadata as unknown as JsonObject, objectIn(object, "spec"), true);
+    this.#evaluate(
+      request,
+      requested,
+      object!.metadata as unknown as JsonObject,
+      objectIn(object, "spec"),
+      true,
+    );
   }
 
-  async #judgeWorkload(request: AdmissionRequest, path: readonly string[]): Promise<void> {
+  async #evaluateWorkload(request: AdmissionRequest, path: readonly string[]): Promise<void> {
     if (this.#isExempt(request)) return;
-    const asked = await this.#policyOf(request.namespace);
-    if (asked === undefined) return;
-    const { warn, audit } = asked.policy;
-    if (asked.errors.length === 0 && warn.level === "privileged" && audit.level === "privileged") return;
+    const requested = await this.#policyOf(request.namespace);
+    if (requested === undefined) return;
+    const { warn, audit } = requested.policy;
+    if (requested.errors.length === 0 && warn.level === "privileged" && audit.level === "privileged") return;
     const template = path.reduce<JsonObject>(objectIn, request.object as unknown as JsonObject);
     if (Object.keys(template).length === 0) return;
-    this.#judge(request, asked, objectIn(template, "metadata"), objectIn(template, "spec"), false);
+    this.#evaluate(request, requested, objectIn(template, "metadata"), objectIn(template, "spec"), false);
   }
 
-  #judge(
+  #evaluate(
     request: AdmissionRequest,
     { policy, errors }: LabelledPolicy,
     metadata: JsonObject,
@@ -165,9 +171,9 @@ export class PodSecurity implements AdmissionPlugin {
     }
     if (isEnforced) {
       request.annotate?.(`${ANNOTATION}enforce-policy`, levelText(policy.enforce));
-      const refused = faultsOf(policy.enforce, pod);
-      this.#metrics.evaluated(request, "enforce", policy.enforce, refused === "");
-      if (refused !== "") throw refuse(request, `violates ${refused}`);
+      const violated = faultsOf(policy.enforce, pod);
+      this.#metrics.evaluated(request, "enforce", policy.enforce, violated === "");
+      if (violated !== "") throw deny(request, `violates ${violated}`);
     }
     const warned = faultsOf(policy.warn, pod);
     if (warned === "") return;
@@ -192,21 +198,21 @@ export class PodSecurity implements AdmissionPlugin {
   }
 }
 
-/** `PodSecurity "baseline:latest": privileged (…), …`; "" for a pod that keeps to the level. */
-function faultsOf(asked: LevelVersion, pod: PodUnderCheck): string {
-  const violations = violationsOf(asked, pod);
+/** `PodSecurity "baseline:latest": privileged (…), …`; "" for a pod that meets the level. */
+function faultsOf(requested: LevelVersion, pod: PodUnderCheck): string {
+  const violations = violationsOf(requested, pod);
   if (violations.length === 0) return "";
   const texts = violations.map(({ reason, detail }) => (detail === "" ? reason : `${reason} (${detail})`));
-  return `PodSecurity "${levelText(asked)}": ${texts.join(", ")}`;
+  return `PodSecurity "${levelText(requested)}": ${texts.join(", ")}`;
 }
 
-/** Whether pods that were taken before might not be now. */
+/** Whether pods that were admitted before might now be rejected. */
 function isTightened(next: LevelVersion, before: LevelVersion): boolean {
   if (isSameLevel(next, before) || next.level === "privileged") return false;
   return next.minor !== before.minor || compareLevels(next.level, before.level) > 0;
 }
 
-/** Whether an update runs anything that was not judged before: of a pod little else can change. */
+/** Whether an update runs anything that was not evaluated before: of a pod little else can change. */
 function hasOtherImages(next: KubernetesObject, before: KubernetesObject): boolean {
   const imagesOf = (pod: KubernetesObject, list: string) =>
     objectsIn(pod.spec, list).map((container) => stringIn(container, "image"));

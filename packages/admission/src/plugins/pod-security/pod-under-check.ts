@@ -1,13 +1,13 @@
-/** A pod, or the template of one, as the checks of the Pod Security Standards look at it. */
+/** A pod, or the template of one, prepared for the Pod Security Standards checks. */
 import { fieldOf, type JsonObject, objectIn, objectsIn, stringIn } from "@quorate/object";
 
-/** Why a check refuses a pod: in short, and what of the pod it is. */
+/** Why a check rejects a pod: a short reason and the details. */
 export interface Violation {
   readonly reason: string;
   readonly detail: string;
 }
 
-/** Undefined where the pod is as it should be. */
+/** Undefined if the pod passes. */
 export type PodCheck = (pod: PodUnderCheck) => Violation | undefined;
 
 /** Read once, then shown to every check. */
@@ -32,12 +32,12 @@ export class PodUnderCheck {
     return stringIn(objectIn(this.spec, "os"), "name") === "windows";
   }
 
-  /** Whether root in its containers is nobody on the node. */
+  /** Whether the pod runs in a user namespace (`hostUsers: false`). */
   get hasUserNamespace(): boolean {
     return fieldOf(this.spec, "hostUsers") === false;
   }
 
-  /** Names of the containers whose security context, {} where there is none, is found wrong. */
+  /** Names of the containers whose security context, {} where there is none, fails the check. */
   namesWhere(isWrong: (security: JsonObject, container: JsonObject) => boolean): string[] {
     return this.containers
       .filter((container) => isWrong(objectIn(container, "securityContext"), container))
@@ -55,17 +55,17 @@ export function settersText(isPod: boolean, names: readonly string[]): string {
   return [...(isPod ? ["pod"] : []), ...(names.length > 0 ? [containersText(names)] : [])].join(" and ");
 }
 
-/** Each text once, in order, between quotes. */
+/** The distinct strings, sorted and quoted. */
 export function quoted(texts: readonly string[]): string {
   return texts.map((text) => `"${text}"`).join(", ");
 }
 
-/** Each text once, in the order of its bytes. */
+/** The distinct strings, in byte order. */
 export function distinct(texts: Iterable<string>): string[] {
   return [...new Set(texts)].sort();
 }
 
-/** The word, as many of it. */
+/** The word in singular or plural. */
 export function counted(count: number, word: string): string {
   return count === 1 ? word : `${word}s`;
 }

@@ -1,4 +1,4 @@
-/** What the level `restricted` asks for beyond `baseline`: what a hardened pod says of itself. */
+/** The checks that the level `restricted` adds to `baseline`. */
 import {
   fieldOf,
   hasField,
@@ -31,17 +31,17 @@ const VOLUMES_KNOWN = [
   ...["photonPersistentDisk", "portworxVolume", "scaleIO", "storageos"],
 ];
 
-/** Pods of Windows can't say what the check asks for. */
+/** Skips Windows pods, which can't set the checked fields. */
 export function exceptOnWindows(check: PodCheck): PodCheck {
   return (pod) => (pod.isWindows ? undefined : check(pod));
 }
 
-/** What holds for users of the node does not for those of a user namespace. */
+/** Skips pods in a user namespace. */
 export function exceptInUserNamespace(check: PodCheck): PodCheck {
   return (pod) => (pod.hasUserNamespace ? undefined : check(pod));
 }
 
-/** No process gets more rights than its parent. */
+/** allowPrivilegeEscalation must be false. */
 export const privilegeEscalation: PodCheck = (pod) => {
   const names = pod.namesWhere((security) => fieldOf(security, "allowPrivilegeEscalation") !== false);
   if (names.length === 0) return undefined;
@@ -49,7 +49,7 @@ export const privilegeEscalation: PodCheck = (pod) => {
   return { reason: "allowPrivilegeEscalation != false", detail };
 };
 
-/** All capabilities are dropped; ports below 1024 may be asked for. */
+/** All capabilities are dropped; only NET_BIND_SERVICE may be added. */
 export const capabilitiesRestricted: PodCheck = (pod) => {
   const listIn = (security: JsonObject, key: string) => stringsIn(objectIn(security, "capabilities"), key);
   const added = (security: JsonObject) =>
@@ -69,7 +69,7 @@ export const capabilitiesRestricted: PodCheck = (pod) => {
   return { reason: "unrestricted capabilities", detail: details.join("; ") };
 };
 
-/** Volumes of the cluster only. */
+/** Only the allowed volume types. */
 export const restrictedVolumes: PodCheck = ({ spec }) => {
   const bad = objectsIn(spec, "volumes").filter(
     (volume) => !VOLUMES_ALLOWED.some((type) => hasField(volume, type)),
@@ -84,7 +84,7 @@ export const restrictedVolumes: PodCheck = ({ spec }) => {
   return { reason: "restricted volume types", detail };
 };
 
-/** Every container says that it is not root. */
+/** runAsNonRoot must be true for every container. */
 export const runAsNonRoot: PodCheck = (pod) => {
   const reason = "runAsNonRoot != true";
   const isRoot = (security: JsonObject) => fieldOf(security, "runAsNonRoot") === false;
@@ -96,14 +96,14 @@ export const runAsNonRoot: PodCheck = (pod) => {
   return { reason, detail: `pod or ${containersText(silent)} must set securityContext.runAsNonRoot=true` };
 };
 
-/** No container asks for user 0. */
+/** runAsUser must not be 0. */
 export const runAsUser: PodCheck = (pod) => {
   const isRoot = (security: JsonObject) => fieldOf(security, "runAsUser") === 0;
   const who = settersText(isRoot(pod.security), pod.namesWhere(isRoot));
   return who === "" ? undefined : { reason: "runAsUser=0", detail: `${who} must not set runAsUser=0` };
 };
 
-/** Every container says which seccomp profile it has. */
+/** Every container must have a seccomp profile. */
 export const seccompRestricted: PodCheck = (pod) => {
   const bad = seccompBaseline(pod);
   if (bad !== undefined) return bad;

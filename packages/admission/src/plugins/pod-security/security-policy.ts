@@ -1,5 +1,5 @@
 /**
- * What a namespace asks of its pods: a level and a version of the Pod Security Standards for each of three
+ * A namespace's Pod Security policy: a level and a version of the Pod Security Standards for each of three
  * modes (enforce, audit, warn), from its labels, else from the plugin's defaults.
  */
 import { type FieldError, invalid } from "@quorate/object";
@@ -15,31 +15,31 @@ export interface LevelVersion {
   readonly minor: number;
 }
 
-/** What becomes of a pod that does not keep to the level. */
+/** What happens to a pod that violates the level. */
 export type SecurityMode = "enforce" | "audit" | "warn";
 
-/** What is asked in each mode. */
+/** The level and version of each mode. */
 export type SecurityPolicy = Readonly<Record<SecurityMode, LevelVersion>>;
 
 const PREFIX = "pod-security.kubernetes.io/";
 const MODES: readonly SecurityMode[] = ["enforce", "audit", "warn"];
 const LATEST = Number.POSITIVE_INFINITY;
 
-/** Undefined for a text that is no level. */
+/** Undefined for a string that is no level. */
 export function parseLevel(text: string): SecurityLevel | undefined {
   return LEVELS.find((level) => level === text);
 }
 
-/** Undefined for a text that is no version: `latest` or `v1.<minor>`. */
+/** Undefined for a string that is no version: `latest` or `v1.<minor>`. */
 export function parseMinor(text: string): number | undefined {
   if (text === "latest") return LATEST;
   const minor = /^v1\.(\d|[1-9]\d{1,14})$/.exec(text)?.[1];
   return minor === undefined ? undefined : Number(minor);
 }
 
-/** What is wrong with a text that is no level. */
+/** The error message for an invalid level. */
 export const LEVEL_FAULT = `must be one of ${LEVELS.join(", ")}`;
-/** What is wrong with a text that is no version. */
+/** The error message for an invalid version. */
 export const VERSION_FAULT = 'must be "latest" or "v1.x"';
 
 /** `restricted:latest`, as messages name it. */
@@ -52,13 +52,13 @@ export function compareLevels(a: SecurityLevel, b: SecurityLevel): number {
   return LEVELS.indexOf(a) - LEVELS.indexOf(b);
 }
 
-/** Whether two ask for the same, version included. */
+/** Whether level and version are equal. */
 export function isSameLevel(a: LevelVersion, b: LevelVersion): boolean {
   return a.level === b.level && a.minor === b.minor;
 }
 
-/** Whether no mode asks for anything. */
-export function asksNothing(policy: SecurityPolicy): boolean {
+/** Whether all modes are `privileged`. */
+export function isFullyPrivileged(policy: SecurityPolicy): boolean {
   return MODES.every((mode) => policy[mode].level === "privileged");
 }
 
@@ -69,8 +69,8 @@ export interface LabelledPolicy {
 }
 
 /**
- * The policy of a namespace with these labels. Safety: a wrong level counts as the strictest where it is
- * enforced, and as none where it only tells.
+ * The policy of a namespace with these labels. Safety: an invalid level counts as `restricted` for enforce,
+ * and as `privileged` for audit and warn.
  */
 export function policyOfLabels(
   labels: Readonly<Record<string, string>>,
@@ -94,7 +94,7 @@ export function policyOfLabels(
   return { policy: { ...policy, warn: warnedOf(policy, labels) }, errors };
 }
 
-/** Without a word on warnings, what is enforced by a label is warned of too. */
+/** Without a warn label, the level of the enforce label is also used for warnings. */
 function warnedOf({ enforce, warn }: SecurityPolicy, labels: Readonly<Record<string, string>>): LevelVersion {
   const isEnforced = parseLevel(labels[`${PREFIX}enforce`] ?? "") !== undefined;
   if (!isEnforced || labels[`${PREFIX}warn`] !== undefined) return warn;
@@ -103,7 +103,7 @@ function warnedOf({ enforce, warn }: SecurityPolicy, labels: Readonly<Record<str
   return { level: enforce.level, minor: hasVersion ? warn.minor : enforce.minor };
 }
 
-/** What the labels of an exempt namespace ask for in vain: `enforce=restricted:latest, warn=…`. */
+/** The ignored labels of an exempt namespace: `enforce=restricted:latest, warn=…`. */
 export function labelledModes(policy: SecurityPolicy, labels: Readonly<Record<string, string>>): string {
   return MODES.filter((mode) => {
     const isLabelled = [mode, `${mode}-version`].some((name) => labels[`${PREFIX}${name}`] !== undefined);
@@ -113,7 +113,7 @@ export function labelledModes(policy: SecurityPolicy, labels: Readonly<Record<st
     .join(", ");
 }
 
-/** Whether two policies ask for the same in every mode. */
+/** Whether two policies are equal in every mode. */
 export function isSamePolicy(a: SecurityPolicy, b: SecurityPolicy): boolean {
   return MODES.every((mode) => {
     const isLoose = a[mode].level === "privileged" && b[mode].level === "privileged";

@@ -11,7 +11,7 @@ interface StandardCheck {
   readonly name: string;
   /** The check as of a minor version, oldest first. */
   readonly since: readonly (readonly [minor: number, check: PodCheck])[];
-  /** The check of `baseline` that it stands for in `restricted`. */
+  /** The check of `baseline` that it replaces in `restricted`. */
   readonly instead?: string;
 }
 
@@ -71,7 +71,7 @@ const BASELINE: readonly StandardCheck[] = [
   { name: "windowsHostProcess", since: [[0, baseline.windowsHostProcess]] },
 ];
 
-/** Made after those of `baseline`. */
+/** Run after those of `baseline`. */
 const RESTRICTED: readonly StandardCheck[] = [
   {
     name: "allowPrivilegeEscalation",
@@ -114,7 +114,7 @@ const RESTRICTED: readonly StandardCheck[] = [
   },
 ];
 
-/** Everything that a pod does against a level, in a fixed order; nothing for `privileged`. */
+/** All of a pod's violations of a level, in a fixed order; none for `privileged`. */
 export function violationsOf({ level, minor }: LevelVersion, pod: PodUnderCheck): Violation[] {
   if (level === "privileged") return [];
   const strict = level === "restricted" ? RESTRICTED.filter(({ since }) => since[0]![0] <= minor) : [];

@@ -12,7 +12,7 @@ import {
   textOf,
 } from "@quorate/object";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 import { isObjectOf } from "../../target.ts";
 import { containersOf } from "./pod-containers.ts";
 
@@ -47,11 +47,11 @@ export class AlwaysPullImages implements AdmissionPlugin {
     const wrong = policies.filter(({ policy }) => policy !== "Always");
     if (wrong.length === 0) return;
     const texts = wrong.map(({ field, policy }) => textOf(notSupported(field, policy, ["Always"])));
-    throw refuse(request, texts.length === 1 ? texts[0]! : `[${texts.join(", ")}]`);
+    throw deny(request, texts.length === 1 ? texts[0]! : `[${texts.join(", ")}]`);
   }
 }
 
-/** An update of a pod that runs what it ran before is let be. */
+/** An update without new images is left unchanged. */
 function hasNewImages({ operation, object, oldObject }: AdmissionRequest): boolean {
   if (operation !== "UPDATE") return true;
   const imagesOf = (spec: JsonObject | undefined) =>

@@ -1,6 +1,6 @@
 /**
  * DefaultTolerationSeconds: pods stay five minutes on a node that is not ready or can't be reached, unless
- * they say.
+ * they have their own tolerations.
  */
 import { type JsonObject, objectsIn, stringIn } from "@quorate/object";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
@@ -9,7 +9,7 @@ import { isObjectOf } from "../../target.ts";
 const SECONDS = 300;
 const EFFECT = "NoExecute";
 
-/** How long pods stay: --default-not-ready-toleration-seconds and its sister. */
+/** --default-not-ready-toleration-seconds and --default-unreachable-toleration-seconds. */
 export interface TolerationSeconds {
   readonly notReady?: number;
   readonly unreachable?: number;

@@ -8,7 +8,7 @@ function pathToPod({ resource: { group, resource } }: AdmissionTarget): readonly
   return group === "" && resource === "pods" ? [] : POD_TEMPLATES[`${group}/${resource}`];
 }
 
-/** Refuses with the 422 of the reference, where this is a part of validation. */
+/** Rejects with the 422 of kube-apiserver, where this is a part of validation. */
 export class DenyPrivileged implements AdmissionPlugin {
   readonly name = "DenyPrivileged";
 

@@ -1,5 +1,5 @@
 /**
- * ExtendedResourceToleration: pods that ask for an extended resource (GPUs, ...) tolerate the taint that
+ * ExtendedResourceToleration: pods that request an extended resource (GPUs, ...) tolerate the taint that
  * keeps its nodes free for them.
  */
 import { checkQualifiedName, type JsonObject, JsonSet, objectIn, objectsIn, stringIn } from "@quorate/object";
@@ -35,7 +35,7 @@ export class ExtendedResourceToleration implements AdmissionPlugin {
   }
 }
 
-/** Whether a resource is one of the cluster's own: `example.com/gpu`. */
+/** Whether it is an extended resource, like `example.com/gpu`. */
 function isExtended(name: string): boolean {
   if (!name.includes("/") || name.includes("kubernetes.io/") || name.startsWith("requests.")) return false;
   return checkQualifiedName(`requests.${name}`).length === 0;

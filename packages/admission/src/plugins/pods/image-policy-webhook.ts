@@ -1,6 +1,6 @@
 /**
- * ImagePolicyWebhook: a server that others run says which images may run (imagepolicy.k8s.io ImageReview).
- * Answers are kept for a while.
+ * ImagePolicyWebhook: an external backend decides which images may run (imagepolicy.k8s.io ImageReview).
+ * Responses are cached.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { BoundedCache, CodedError, type Log, messageOf } from "@quorate/base";
@@ -8,17 +8,17 @@ import { isTrueIn, type JsonObject, numberIn, objectIn, stringIn, stringMapIn } 
 import { WebhookClient, type WebhookEndpoint } from "@quorate/webhook";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
 import { badConfiguration, requireFields } from "../../plugin-configuration.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 import { containersOf } from "./pod-containers.ts";
 
-/** How the server is asked. */
+/** The plugin's configuration. */
 export interface ImagePolicy {
   /** Absolute, or beside the configuration. */
   readonly kubeConfigFile: string;
   readonly allowMs: number;
   readonly denyMs: number;
   readonly retryMs: number;
-  /** Whether images may run where the server gives no answer. */
+  /** `defaultAllow`: whether to fail open if the backend does not respond. */
   readonly isOpen: boolean;
 }
 
@@ -36,7 +36,7 @@ export function readImagePolicy(given: JsonObject): ImagePolicy {
   const known = ["kubeConfigFile", "allowTTL", "denyTTL", "retryBackoff", "defaultAllow"];
   requireFields(PLUGIN, policy, known);
   const faults: string[] = [];
-  /** -1 stands for nothing, 0 for the default. */
+  /** -1 means zero, 0 for the default. */
   const time = (key: string, unitMs: number, fallbackMs: number, maxMs: number): number => {
     const value = numberIn(policy, key);
     if (value === -1) return 0;
@@ -63,7 +63,7 @@ interface Verdict {
   readonly until: number;
 }
 
-/** Looks at the images of pods and of containers that are added to running ones. */
+/** Checks the images of pods and of containers that are added to running ones. */
 export class ImagePolicyWebhook implements AdmissionPlugin {
   readonly name = PLUGIN;
   readonly #policy: ImagePolicy;
@@ -93,11 +93,11 @@ export class ImagePolicyWebhook implements AdmissionPlugin {
     const spec = { containers: images.map((image) => ({ image })), annotations, namespace };
     let status: JsonObject;
     try {
-      status = await this.#judge(JSON.stringify(spec));
+      status = await this.#evaluate(JSON.stringify(spec));
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
-      this.#log("warn", "the image policy's server gives no answer", { error: messageOf(error) });
-      if (!this.#policy.isOpen) throw refuse(request, error.message);
+      this.#log("warn", "the image policy webhook does not respond", { error: messageOf(error) });
+      if (!this.#policy.isOpen) throw deny(request, error.message);
       request.annotate?.(`${AUDIT}failed-open`, "true");
       return;
     }
@@ -106,19 +106,19 @@ export class ImagePolicyWebhook implements AdmissionPlugin {
     }
     if (isTrueIn(status, "allowed")) return;
     const reason = stringIn(status, "reason");
-    const told = `image policy webhook backend denied one or more images: ${reason}`;
-    throw refuse(request, reason === "" ? "one or more images rejected by webhook backend" : told);
+    const reported = `image policy webhook backend denied one or more images: ${reason}`;
+    throw deny(request, reason === "" ? "one or more images rejected by webhook backend" : reported);
   }
 
   stop(): void {
     this.#client.close();
   }
 
-  async #judge(spec: string): Promise<JsonObject> {
+  async #evaluate(spec: string): Promise<JsonObject> {
     const known = this.#verdicts.get(spec);
     if (known !== undefined && known.until > performance.now()) return known.status;
     const body = `{"kind":"ImageReview","apiVersion":"imagepolicy.k8s.io/v1alpha1","spec":${spec}}`;
-    const status = objectIn(await this.#ask(body), "status");
+    const status = objectIn(await this.#send(body), "status");
     const { allowMs, denyMs } = this.#policy;
     const keptMs = isTrueIn(status, "allowed") ? allowMs : denyMs;
     this.#verdicts.delete(spec);
@@ -126,19 +126,19 @@ export class ImagePolicyWebhook implements AdmissionPlugin {
     return status;
   }
 
-  async #ask(body: string): Promise<unknown> {
+  async #send(body: string): Promise<unknown> {
     for (let tries = 1, waitMs = this.#policy.retryMs; ; tries++, waitMs *= RETRY_GROWTH) {
       try {
         return await this.#client.post(body, TIMEOUT_MS);
       } catch (error) {
-        if (tries === TRIES || !isPassing(error)) throw error;
+        if (tries === TRIES || !isTransient(error)) throw error;
         await pause(waitMs);
       }
     }
   }
 }
 
-/** Whether the same question may get an answer soon: the server was there, and had trouble. */
-function isPassing(error: unknown): boolean {
+/** Whether a retry may succeed: the backend was reachable and had a transient error. */
+function isTransient(error: unknown): boolean {
   return /connection reset|answered (429|500|504)/.test(messageOf(error));
 }

@@ -4,12 +4,12 @@
  */
 import { objectIn, objectsIn, stringIn } from "@quorate/object";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 import { isObjectOf } from "../../target.ts";
 
 const HOST = "kubernetes.io/hostname";
 
-/** Looks at the required terms of the anti-affinity. */
+/** Checks the required terms of the anti-affinity. */
 export class LimitPodHardAntiAffinityTopology implements AdmissionPlugin {
   readonly name = "LimitPodHardAntiAffinityTopology";
 
@@ -23,7 +23,7 @@ export class LimitPodHardAntiAffinityTopology implements AdmissionPlugin {
       const key = stringIn(term, "topologyKey");
       if (key === HOST) continue;
       const where = "affinity.PodAntiAffinity.RequiredDuringScheduling";
-      throw refuse(request, `${where} has TopologyKey ${key} but only key ${HOST} is allowed`);
+      throw deny(request, `${where} has TopologyKey ${key} but only key ${HOST} is allowed`);
     }
   }
 }

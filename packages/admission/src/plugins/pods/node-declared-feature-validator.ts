@@ -1,6 +1,6 @@
 /**
  * NodeDeclaredFeatureValidator: a running pod is not changed in a way that the kubelet of its node does not
- * know. Kubelets say in their node's status which of the newer features they have.
+ * support. Kubelets declare in their node's status which features they have.
  */
 
 import { lookupTable } from "@quorate/base";
@@ -16,7 +16,7 @@ import {
 } from "@quorate/object";
 import type { ObjectLookup } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 
 type Spec = JsonObject | undefined;
 
@@ -48,7 +48,7 @@ function memorySize(volume: JsonObject | undefined): string | undefined {
     : undefined;
 }
 
-/** Looks at updates and resizes of pods that have a node. */
+/** Checks updates and resizes of pods that have a node. */
 export class NodeDeclaredFeatureValidator implements AdmissionPlugin {
   readonly name = "NodeDeclaredFeatureValidator";
   readonly #objects: ObjectLookup;
@@ -72,12 +72,12 @@ export class NodeDeclaredFeatureValidator implements AdmissionPlugin {
 
   async #require(request: AdmissionRequest, name: string, needed: readonly string[]): Promise<void> {
     const node: KubernetesObject | undefined = (await this.#objects.find("", "nodes", "", name))?.decode();
-    if (node === undefined) throw refuse(request, `node "${name}" not found`);
+    if (node === undefined) throw deny(request, `node "${name}" not found`);
     const declared = stringsIn(node.status, "declaredFeatures");
     const missing = needed.filter((feature) => !declared.includes(feature));
     if (missing.length === 0) return;
     const features = missing.join(", ");
     const why = `pod update requires features ${features} which are not available on node "${name}"`;
-    throw refuse(request, why);
+    throw deny(request, why);
   }
 }

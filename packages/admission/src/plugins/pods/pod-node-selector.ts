@@ -1,6 +1,6 @@
 /**
  * PodNodeSelector: the pods of a namespace run on the nodes that its annotation selects, or a default for all
- * namespaces. The configuration says further which labels the pods of a namespace may select by at all.
+ * namespaces. The configuration can also list the labels that a namespace's pods may select.
  */
 import {
   checkLabelValue,
@@ -14,7 +14,7 @@ import type { ObjectLookup } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
 import { NamespaceLookup } from "../../matching/namespace-lookup.ts";
 import { badConfiguration, requireFields } from "../../plugin-configuration.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 import { isObjectOf } from "../../target.ts";
 
 type Labels = Readonly<Record<string, string>>;
@@ -65,21 +65,21 @@ export class PodNodeSelector implements AdmissionPlugin {
     if (Object.keys(allowed).length === 0) return;
     const own = Object.entries(stringMapIn(request.object!.spec, "nodeSelector"));
     if (own.every(([key, value]) => allowed[key] === value)) return;
-    throw refuse(request, "pod node label selector labels conflict with its namespace whitelist");
+    throw deny(request, "pod node label selector labels conflict with its namespace whitelist");
   }
 
-  /** What the namespace selects; refuses pods that select something else. */
+  /** What the namespace selects; rejects pods that select something else. */
   async #wantedBy(request: AdmissionRequest): Promise<Labels> {
     const { metadata } = await this.#namespaces.get(request.namespace);
     const text = metadata.annotations?.[ANNOTATION] ?? this.#selectors[DEFAULT] ?? "";
     const wanted = parseLabels(text);
     if (wanted === undefined) {
-      throw refuse(request, `invalid selector in ${ANNOTATION} of namespace ${request.namespace}: ${text}`);
+      throw deny(request, `invalid selector in ${ANNOTATION} of namespace ${request.namespace}: ${text}`);
     }
     const own = stringMapIn(request.object!.spec, "nodeSelector");
     if (Object.entries(wanted).every(([key, value]) => (ownField(own, key) ?? value) === value))
       return wanted;
-    throw refuse(request, "pod node label selector conflicts with its namespace node label selector");
+    throw deny(request, "pod node label selector conflicts with its namespace node label selector");
   }
 }
 

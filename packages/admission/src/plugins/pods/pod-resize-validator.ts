@@ -11,9 +11,9 @@ import {
 } from "@quorate/object";
 import type { ObjectLookup } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 
-/** Looks at the resize subresource. */
+/** Checks the resize subresource. */
 export class PodResizeValidator implements AdmissionPlugin {
   readonly name = "PodResizeValidator";
   readonly #objects: ObjectLookup;
@@ -32,16 +32,16 @@ export class PodResizeValidator implements AdmissionPlugin {
     const name = stringIn(pod.spec, "nodeName");
     if (name === "" || jsonEqual(pod.spec, request.oldObject?.spec)) return;
     const node = (await this.#objects.find("", "nodes", "", name))?.decode();
-    if (node === undefined) throw refuse(request, `node "${name}" not found`);
+    if (node === undefined) throw deny(request, `node "${name}" not found`);
     const system = node.metadata.labels?.["kubernetes.io/os"] ?? "linux";
     if (system !== "linux") {
       const why = `pod resize is only supported on linux nodes, node "${name}" is "${system}"`;
-      throw because("UnsupportedPlatform", refuse(request, why));
+      throw because("UnsupportedPlatform", deny(request, why));
     }
     const missing = missingOn(node, pod);
     if (missing.length === 0) return;
     const why = `node didn't have enough allocatable resources: ${missing.join("; ")}`;
-    throw because("NodeCapacity", refuse(request, why));
+    throw because("NodeCapacity", deny(request, why));
   }
 }
 
@@ -58,7 +58,7 @@ function missingOn(node: KubernetesObject, pod: KubernetesObject): string[] {
   });
 }
 
-function because(reason: string, refusal: StatusError): StatusError {
-  refusal.status.details!.causes = [{ reason, message: "" }];
-  return refusal;
+function because(reason: string, rejection: StatusError): StatusError {
+  rejection.status.details!.causes = [{ reason, message: "" }];
+  return rejection;
 }

@@ -1,18 +1,18 @@
 /**
- * PodTolerationRestriction: the pods of a namespace get its default tolerations, and may have no others
- * than it allows. Both stand in annotations of the namespace, or for all namespaces in the configuration.
+ * PodTolerationRestriction: the pods of a namespace get its default tolerations, and may have no others than
+ * it allows. Both are set in annotations of the namespace, or for all namespaces in the configuration.
  */
 import { isObject, type JsonObject, JsonSet, objectsIn, stringIn } from "@quorate/object";
 import type { ObjectLookup } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
 import { NamespaceLookup } from "../../matching/namespace-lookup.ts";
 import { badConfiguration, requireShape } from "../../plugin-configuration.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 import { isObjectOf } from "../../target.ts";
 import { isBestEffort } from "../limits/quota-scopes.ts";
 import { mergeTolerations, TolerationIndex } from "./tolerations.ts";
 
-/** For namespaces that say nothing. */
+/** For namespaces without annotations. */
 export interface TolerationRestriction {
   readonly default: readonly JsonObject[];
   readonly whitelist: readonly JsonObject[];
@@ -86,10 +86,10 @@ export class PodTolerationRestriction implements AdmissionPlugin {
     if (own.every((one) => equal.has(one) || wider.hasWider(one))) return;
     const scope = given === undefined ? "cluster" : "namespace";
     const what = "pod tolerations (possibly merged with namespace default tolerations)";
-    throw refuse(request, `${what} conflict with its ${scope} whitelist`);
+    throw deny(request, `${what} conflict with its ${scope} whitelist`);
   }
 
-  /** undefined where the namespace says nothing. */
+  /** Undefined if the namespace has no such annotation. */
   async #listOf(request: AdmissionRequest, name: string): Promise<readonly JsonObject[] | undefined> {
     const { metadata } = await this.#namespaces.get(request.namespace);
     const text = metadata.annotations?.[PREFIX + name];
@@ -99,8 +99,8 @@ export class PodTolerationRestriction implements AdmissionPlugin {
       const list: unknown = JSON.parse(text);
       if (Array.isArray(list) && list.every(isToleration)) return list as JsonObject[];
     } catch {
-      // Said below.
+      // Reported below.
     }
-    throw refuse(request, `annotation ${PREFIX}${name} of its namespace is no list of tolerations`);
+    throw deny(request, `annotation ${PREFIX}${name} of its namespace is no list of tolerations`);
   }
 }

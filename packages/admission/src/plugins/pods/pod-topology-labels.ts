@@ -5,7 +5,7 @@ import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../a
 
 const LABELS = ["topology.kubernetes.io/zone", "topology.kubernetes.io/region"];
 
-/** Labels the binding of a pod, which hands them on, or a pod that comes with its node. */
+/** Labels a Binding, which passes the labels on to its pod, or a pod created with a nodeName. */
 export class PodTopologyLabels implements AdmissionPlugin {
   readonly name = "PodTopologyLabels";
   readonly #objects: ObjectLookup;

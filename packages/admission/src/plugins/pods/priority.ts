@@ -1,10 +1,8 @@
-/**
- * Priority: a pod's class becomes a number at creation; there is at most one class for pods that name none.
- */
+/** Priority: resolves a new pod's PriorityClass to a number, and allows at most one default class. */
 import { isTrueIn, type JsonObject, type KubernetesObject, numberIn, stringIn } from "@quorate/object";
 import type { ObjectLookup } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 import { isObjectOf } from "../../target.ts";
 
 const GROUP = "scheduling.k8s.io";
@@ -14,7 +12,7 @@ const DEFAULT_PREEMPTION = "PreemptLowerPriority";
 interface Standing {
   readonly className: string;
   readonly priority: number;
-  /** "" where the class says nothing. */
+  /** "" if the class sets no preemptionPolicy. */
   readonly preemption: string;
 }
 
@@ -55,20 +53,20 @@ export class Priority implements AdmissionPlugin {
       : this.#standingOf(request, name));
     if (className !== "") spec.priorityClassName = className;
     if (typeof spec.priority === "number" && spec.priority !== priority) {
-      throw refuse(request, given("integer value of priority", spec.priority, priority));
+      throw deny(request, given("integer value of priority", spec.priority, priority));
     }
     spec.priority = priority;
     if (preemption === "") return;
     const wanted = stringIn(spec, "preemptionPolicy");
     if (wanted !== "" && wanted !== preemption) {
-      throw refuse(request, given("string value of PreemptionPolicy", wanted, preemption));
+      throw deny(request, given("string value of PreemptionPolicy", wanted, preemption));
     }
     spec.preemptionPolicy = preemption;
   }
 
   async #standingOf(request: AdmissionRequest, name: string): Promise<Standing> {
     const found = await this.#objects.find(GROUP, CLASSES, "", name);
-    if (found === undefined) throw refuse(request, `no PriorityClass with name ${name} was found`);
+    if (found === undefined) throw deny(request, `no PriorityClass with name ${name} was found`);
     const object = found.decode();
     return { className: name, priority: numberIn(object, "value"), preemption: preemptionOf(object) };
   }
@@ -83,7 +81,7 @@ export class Priority implements AdmissionPlugin {
     };
   }
 
-  /** Of several that slipped in, the lowest counts. */
+  /** If a race left several defaults, the lowest wins. */
   async #defaultClass(): Promise<KubernetesObject | undefined> {
     const classes = await this.#objects.list(GROUP, CLASSES);
     return classes
@@ -95,7 +93,7 @@ export class Priority implements AdmissionPlugin {
     const other = (await this.#defaultClass())?.metadata.name;
     if (other === undefined || (request.operation === "UPDATE" && other === object.metadata.name)) return;
     const why = "is already marked as default. Only one default can exist";
-    throw refuse(request, `PriorityClass ${other} ${why}`);
+    throw deny(request, `PriorityClass ${other} ${why}`);
   }
 }
 

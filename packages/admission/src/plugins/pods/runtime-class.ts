@@ -1,7 +1,4 @@
-/**
- * RuntimeClass: what a pod's runtime costs beyond its containers, and where it can run at all, comes from its
- * class.
- */
+/** RuntimeClass: sets a pod's overhead and scheduling constraints from its RuntimeClass. */
 import {
   hasField,
   type JsonObject,
@@ -15,7 +12,7 @@ import {
 } from "@quorate/object";
 import type { ObjectLookup } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 import { isObjectOf } from "../../target.ts";
 import { mergeTolerations } from "./tolerations.ts";
 
@@ -41,7 +38,7 @@ export class RuntimeClass implements AdmissionPlugin {
 
   validate(request: AdmissionRequest): void | Promise<void> {
     if (classNameOf(request) !== "") return this.#compare(request);
-    if (hasField(request.object!.spec, "overhead")) throw refuse(request, UNFOUNDED);
+    if (hasField(request.object!.spec, "overhead")) throw deny(request, UNFOUNDED);
   }
 
   async #take(request: AdmissionRequest): Promise<void> {
@@ -52,7 +49,7 @@ export class RuntimeClass implements AdmissionPlugin {
     if (hasField(found, "overhead")) {
       const overhead = objectIn(objectIn(found, "overhead"), "podFixed");
       const sent = objectIn(spec, "overhead");
-      if (Object.keys(sent).length > 0 && !jsonEqual(sent, overhead)) throw refuse(request, DIFFERS);
+      if (Object.keys(sent).length > 0 && !jsonEqual(sent, overhead)) throw deny(request, DIFFERS);
       spec.overhead = { ...overhead };
     }
     if (hasField(found, "scheduling")) schedule(request, spec, objectIn(found, "scheduling"));
@@ -62,17 +59,17 @@ export class RuntimeClass implements AdmissionPlugin {
     const found = await this.#classOf(request);
     const spec = request.object!.spec;
     if (!hasField(found, "overhead")) {
-      if (hasField(spec, "overhead")) throw refuse(request, UNFOUNDED);
+      if (hasField(spec, "overhead")) throw deny(request, UNFOUNDED);
       return;
     }
     const overhead = objectIn(objectIn(found, "overhead"), "podFixed");
-    if (!jsonEqual(objectIn(spec, "overhead"), overhead)) throw refuse(request, DIFFERS);
+    if (!jsonEqual(objectIn(spec, "overhead"), overhead)) throw deny(request, DIFFERS);
   }
 
   async #classOf(request: AdmissionRequest): Promise<KubernetesObject> {
     const name = classNameOf(request);
     const found = await this.#objects.find("node.k8s.io", "runtimeclasses", "", name);
-    if (found === undefined) throw refuse(request, `pod rejected: RuntimeClass "${name}" not found`);
+    if (found === undefined) throw deny(request, `pod rejected: RuntimeClass "${name}" not found`);
     return found.decode();
   }
 }
@@ -87,7 +84,7 @@ function schedule(request: AdmissionRequest, spec: JsonObject, scheduling: JsonO
     const own = ownField(selector, key);
     if (own !== undefined && own !== value) {
       const wanted = `runtimeClass.scheduling.nodeSelector[${key}] = ${value}`;
-      throw refuse(request, `conflict: ${wanted}; pod.spec.nodeSelector[${key}] = ${own}`);
+      throw deny(request, `conflict: ${wanted}; pod.spec.nodeSelector[${key}] = ${own}`);
     }
     selector[key] = value;
   }

@@ -1,6 +1,6 @@
 /**
- * ServiceAccount: every pod runs as an account of its namespace, which has to exist; where it is to talk to
- * the API, its token, the authority's certificate and the namespace are mounted into its containers.
+ * ServiceAccount: every pod runs as a service account of its namespace, which has to exist; where it is to
+ * talk to the API, its token, the CA's certificate and the namespace are mounted into its containers.
  */
 import { type Clock, parseBool, type Random } from "@quorate/base";
 import {
@@ -13,7 +13,7 @@ import {
 } from "@quorate/object";
 import type { ObjectLookup } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 import { isMirrorPod, requireHarmlessMirror } from "./mirror-pod.ts";
 import { requireMountableSecrets } from "./mountable-secrets.ts";
 
@@ -23,12 +23,12 @@ const MOUNT_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
 const TOKEN_SECONDS = 3607;
 const READ_MODE = 0o644;
 const ENFORCE_ANNOTATION = "kubernetes.io/enforce-mountable-secrets";
-/** The default account is made by a controller a moment after its namespace: it is waited for. */
+/** A controller creates the default service account shortly after its namespace, so the lookup is retried. */
 const TRIES_MAX = 10;
 const RETRY_MS = 100;
 const NAME_CHARACTERS = "bcdfghjklmnpqrstvwxz2456789";
 
-/** Fills in and checks the account of new pods. */
+/** Fills in and checks the service account of new pods. */
 export class ServiceAccount implements AdmissionPlugin {
   readonly name = "ServiceAccount";
   readonly #objects: ObjectLookup;
@@ -75,7 +75,7 @@ export class ServiceAccount implements AdmissionPlugin {
     const name = stringIn(pod.spec, "serviceAccountName");
     if (name === "") {
       const path = `${request.namespace}/${pod.metadata.name ?? ""}`;
-      throw refuse(request, `no service account specified for pod ${path}`);
+      throw deny(request, `no service account specified for pod ${path}`);
     }
     const account = await this.#account(request, name);
     const enforced = account.metadata.annotations?.[ENFORCE_ANNOTATION] ?? "";
@@ -90,7 +90,7 @@ export class ServiceAccount implements AdmissionPlugin {
       if (found !== undefined) return found.decode();
     }
     const why = `serviceaccount "${name}" not found`;
-    throw refuse(request, `error looking up service account ${request.namespace}/${name}: ${why}`);
+    throw deny(request, `error looking up service account ${request.namespace}/${name}: ${why}`);
   }
 
   #pause(ms: number): Promise<void> {

@@ -1,4 +1,4 @@
-/** Which tolerations say all that others say. */
+/** Finds tolerations that are supersets of others, and merges lists of them. */
 import { hasField, type JsonObject, JsonSet, jsonEqual, numberIn, stringIn } from "@quorate/object";
 
 /** Whether whatever `one` tolerates is tolerated by `all`. */
@@ -21,7 +21,7 @@ export function covers(all: JsonObject, one: JsonObject): boolean {
 export class TolerationIndex {
   /**
    * Of tolerations that differ in their seconds alone, the two longest that are not equal: the second is for
-   * who asks for another one than the first.
+   * lookups that exclude the first.
    */
   readonly #longest = new Map<string, JsonObject[]>();
 
@@ -62,7 +62,7 @@ function secondsOf(toleration: JsonObject): number {
   return isLimited ? numberIn(toleration, "tolerationSeconds") : Number.MAX_VALUE;
 }
 
-/** Both lists without what another toleration says as well. */
+/** Both lists, without tolerations that another one covers. */
 export function mergeTolerations(first: readonly JsonObject[], second: readonly JsonObject[]): JsonObject[] {
   const later = new TolerationIndex();
   const uncovered = [...first, ...second].reverse().filter((one) => {

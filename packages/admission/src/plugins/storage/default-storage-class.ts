@@ -1,6 +1,4 @@
-/**
- * DefaultStorageClass: a claim that names no class gets the default one. An empty name is a wish for none.
- */
+/** DefaultStorageClass: a claim that names no class gets the default one. An empty name requests no class. */
 import { hasField } from "@quorate/object";
 import type { ObjectLookup } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";

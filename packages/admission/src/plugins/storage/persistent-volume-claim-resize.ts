@@ -1,8 +1,8 @@
-/** PersistentVolumeClaimResize: a claim grows only where the class of its volume says that volumes can. */
+/** PersistentVolumeClaimResize: a claim may grow only if its StorageClass allows volume expansion. */
 import { isTrueIn, type KubernetesObject, objectIn, Quantity, stringIn } from "@quorate/object";
 import type { ObjectLookup } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
-import { refuse } from "../../refusal.ts";
+import { deny } from "../../rejection.ts";
 import { isObjectOf } from "../../target.ts";
 
 const CLASS_ANNOTATION = "volume.beta.kubernetes.io/storage-class";
@@ -10,7 +10,7 @@ const UNSUPPORTED =
   "only dynamically provisioned pvc can be resized and " +
   "the storageclass that provisions the pvc must support resize";
 
-/** Judges updates of claims. */
+/** Evaluates updates of claims. */
 export class PersistentVolumeClaimResize implements AdmissionPlugin {
   readonly name = "PersistentVolumeClaimResize";
   readonly #objects: ObjectLookup;
@@ -27,16 +27,16 @@ export class PersistentVolumeClaimResize implements AdmissionPlugin {
     const { object, oldObject } = request;
     if (!object || !oldObject || sizeOf(object).compare(sizeOf(oldObject)) <= 0) return;
     if (stringIn(oldObject.status, "phase") !== "Bound") {
-      throw refuse(request, "Only bound persistent volume claims can be expanded");
+      throw deny(request, "Only bound persistent volume claims can be expanded");
     }
     const name = classOf(object);
-    if (name === "" || name !== classOf(oldObject)) throw refuse(request, UNSUPPORTED);
+    if (name === "" || name !== classOf(oldObject)) throw deny(request, UNSUPPORTED);
     return this.#requireExpansion(request, name);
   }
 
   async #requireExpansion(request: AdmissionRequest, name: string): Promise<void> {
     const found = await this.#objects.find("storage.k8s.io", "storageclasses", "", name);
-    if (!isTrueIn(found?.decode(), "allowVolumeExpansion")) throw refuse(request, UNSUPPORTED);
+    if (!isTrueIn(found?.decode(), "allowVolumeExpansion")) throw deny(request, UNSUPPORTED);
   }
 }
 

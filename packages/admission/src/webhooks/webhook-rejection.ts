@@ -1,4 +1,4 @@
-/** What clients are told where a webhook says no, and where it says nothing that can be used. */
+/** The errors that clients get when a webhook denies a request or its call fails. */
 import {
   badRequest,
   goQuote,
@@ -10,8 +10,8 @@ import {
 
 const FIRST_FAILURE = 400;
 
-/** The refusal in the webhook's own words; without a code of a failure it is a 400. */
-export class WebhookRefusal extends StatusError {
+/** The webhook's own rejection; a code below 400 becomes 400. */
+export class WebhookRejection extends StatusError {
   constructor(webhook: string, given: Partial<Status> | undefined) {
     const { message = "", reason = "", details, code = 0, status = "" } = given ?? {};
     const head = `admission webhook ${goQuote(webhook)} denied the request`;
@@ -29,14 +29,14 @@ export class WebhookRefusal extends StatusError {
   }
 }
 
-/** A webhook that may do something is not asked what it would do. */
+/** A webhook with side effects is not called for a dry run. */
 export function noDryRun(webhook: string): StatusError {
   return badRequest(`admission webhook ${goQuote(webhook)} does not support dry run`);
 }
 
-/** The call of a webhook that gave no answer. */
+/** The call of a webhook that gave no response. */
 export class FailedCall extends Error {
-  /** Of the answer, for metrics. */
+  /** Of the response, for metrics. */
   readonly code: number;
 
   constructor(webhook: string, code: number, why: string) {
@@ -44,8 +44,8 @@ export class FailedCall extends Error {
     this.code = code;
   }
 
-  /** What the client is told where such requests are refused. */
-  get refusal(): StatusError {
+  /** The error that the client gets if the webhook fails closed. */
+  get rejection(): StatusError {
     return internalError(this.message);
   }
 }

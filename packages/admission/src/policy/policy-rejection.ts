@@ -1,12 +1,12 @@
-/** How policies refuse: as `pods "x" is forbidden: ...`, with the reason of the rule or the policy. */
+/** How policies reject: as `pods "x" is forbidden: ...`, with the reason of the rule or the policy. */
 
 import { lookupTable } from "@quorate/base";
 import { StatusError, type StatusReason } from "@quorate/object";
 import type { AdmissionRequest } from "../admission.ts";
-import { refuse } from "../refusal.ts";
+import { deny } from "../rejection.ts";
 import type { StoredBinding, StoredPolicy } from "./stored-policy.ts";
 
-/** What a validating policy refuses a request with. */
+/** What a validating policy rejects a request with. */
 export interface Denial {
   readonly policy: StoredPolicy<unknown>;
   /** Absent where the policy itself can't be used. */
@@ -22,14 +22,14 @@ const CODES: Readonly<Record<string, number>> = lookupTable({
   Unauthorized: 401,
 });
 
-/** The answer to a request that a ValidatingAdmissionPolicy refuses. */
-export function refusalOf(
+/** The response to a request that a ValidatingAdmissionPolicy rejects. */
+export function rejectionOf(
   request: AdmissionRequest,
   { policy, binding, message, reason }: Denial,
 ): StatusError {
   const by = binding === undefined ? "" : ` with binding '${binding.name}'`;
   const text = `ValidatingAdmissionPolicy '${policy.name}'${by} denied request: ${message}`;
-  const { status } = refuse(request, text);
+  const { status } = deny(request, text);
   return new StatusError({
     ...status,
     reason: reason as StatusReason,
@@ -47,13 +47,13 @@ export interface MutationError {
   readonly reason: "" | "Invalid";
 }
 
-/** The answer to a request that mutating policies should have changed. Compat: always a 403. */
-export function mutationRefusal(request: AdmissionRequest, errors: readonly MutationError[]): StatusError {
+/** The response to a request that mutating policies should have changed. Compat: always a 403. */
+export function mutationRejection(request: AdmissionRequest, errors: readonly MutationError[]): StatusError {
   const causes = errors.map(({ policy, binding, message }) => {
     const by = binding === undefined ? `"${policy.name}"` : `'${policy.name}' with binding '${binding.name}'`;
     return { message: `policy ${by} denied request: ${message}` };
   });
-  const { status } = refuse(request, "admission request denied by policy");
+  const { status } = deny(request, "admission request denied by policy");
   return new StatusError({
     ...status,
     message: causes[0]!.message,

@@ -1,8 +1,8 @@
-/** The rounds of mutating plugins for one write: a second one where a plugin asks for it, never a third. */
+/** Reinvocation of mutating plugins for one write: a second round if a plugin requests it, never a third. */
 import type { AdmissionPlugin, MutationRounds } from "./admission.ts";
 
-/** Made for each write; the chain moves it on. */
-export class TwoRounds implements MutationRounds {
+/** One per write; the chain advances it. */
+export class ReinvocationRounds implements MutationRounds {
   round = 0;
   #isRepeated = false;
   #memories: Map<AdmissionPlugin, unknown> | undefined;

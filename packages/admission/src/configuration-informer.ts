@@ -1,7 +1,7 @@
 /**
- * Objects of the API by which a plugin judges (webhook configurations, policies, bindings), each read into
- * what the plugin works with, in the order of their names. As up to date as this process's watch cache: a
- * configuration counts for the request after it was written.
+ * An informer of admission configuration objects (webhook configurations, policies, bindings), each parsed
+ * for its plugin and sorted by name. As current as this process's watch cache: a configuration applies to the
+ * next request after its write.
  */
 import type { Clock, Log } from "@quorate/base";
 import type { KubernetesObject } from "@quorate/object";
@@ -10,17 +10,17 @@ import type { FindManifests } from "./manifests/static-manifests.ts";
 
 const GROUP = "admissionregistration.k8s.io";
 
-/** What it stands on. */
-export interface FollowerGround {
+/** Its dependencies. */
+export interface InformerDependencies {
   readonly stores: ObjectStores;
   readonly clock: Clock;
   readonly log: Log;
-  /** Rules from files, for plugins that take some. */
+  /** Static manifests, for plugins that support them. */
   readonly manifests?: FindManifests;
 }
 
-/** Follows from its making until `stop`. */
-export class FollowedConfigurations<Item> {
+/** Watches from construction until `stop`. */
+export class ConfigurationInformer<Item> {
   readonly #stores: ObjectStores;
   readonly #follower: CompleteFollower;
   readonly #byName = new Map<string, Item>();
@@ -32,8 +32,12 @@ export class FollowedConfigurations<Item> {
    * `resource` is of admissionregistration.k8s.io. `read` is called once for each revision of an object, in
    * its storage version, and must not throw.
    */
-  constructor(ground: FollowerGround, resource: string, read: (object: KubernetesObject) => Item) {
-    const { stores, clock, log } = ground;
+  constructor(
+    dependencies: InformerDependencies,
+    resource: string,
+    read: (object: KubernetesObject) => Item,
+  ) {
+    const { stores, clock, log } = dependencies;
     this.#stores = stores;
     this.#follower = new CompleteFollower(
       { store: stores.store(GROUP, resource), clock, log },
@@ -50,7 +54,7 @@ export class FollowedConfigurations<Item> {
     );
   }
 
-  /** Goes up with every change. Costs a comparison where nothing at all was written since. */
+  /** Increases with every change. Costs a comparison where nothing at all was written since. */
   get generation(): number {
     const { revision } = this.#stores;
     if (revision !== this.#pulledAt) {
@@ -72,7 +76,7 @@ export class FollowedConfigurations<Item> {
     return this.#byName.get(name);
   }
 
-  /** Resolves once everything that the cache holds is known. */
+  /** Resolves once it has synced with the watch cache. */
   ready(): Promise<void> {
     return this.#follower.untilCaughtUp();
   }

@@ -1,0 +1,17 @@
+/** The signature that the checks of the NodeRestriction plugin share. */
+import type { Authorizer } from "@quorate/auth";
+import type { ObjectLookup } from "@quorate/registry";
+import type { AdmissionRequest } from "../../admission.ts";
+
+/** The dependencies of the checks. */
+export interface NodeCheckDependencies {
+  readonly objects: ObjectLookup;
+  readonly authorizer: Authorizer;
+}
+
+/** Throws a 403 unless the node may write this. */
+export type NodeCheck = (
+  node: string,
+  request: AdmissionRequest,
+  dependencies: NodeCheckDependencies,
+) => void | Promise<void>;
