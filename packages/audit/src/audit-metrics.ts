@@ -1,28 +1,31 @@
-/** What became of audit events, under the reference's names. */
+/** Audit metrics, under kube-apiserver's names. */
 import type { Meter } from "@quorate/metrics";
 
-/** A number that its holder adds to. */
+/** A counter. */
 export interface Count {
   value: number;
 }
 
-/** Of one server. */
+/** One per server. */
 export class AuditMetrics {
   readonly events: Count;
-  /** Requests that were refused because they could not be recorded. */
+  /** Requests that were rejected because they could not be recorded. */
   readonly rejected: Count;
   readonly #meter: Meter;
   readonly #levels: Record<string, Count> = {};
 
   constructor(meter: Meter) {
     this.#meter = meter;
-    this.events = meter.counter("apiserver_audit_event_total", "Audit events that were made.").child({});
+    this.events = meter.counter("apiserver_audit_event_total", "Audit events generated.").child({});
     this.rejected = meter
-      .counter("apiserver_audit_requests_rejected_total", "Requests refused for want of their audit event.")
+      .counter(
+        "apiserver_audit_requests_rejected_total",
+        "Requests rejected because they could not be audited.",
+      )
       .child({});
   }
 
-  /** Requests for which the policy has asked for this level. */
+  /** Counts requests by their audit level. */
   atLevel(level: string): Count {
     this.#levels[level] ??= this.#meter
       .counter("apiserver_audit_level_total", "Requests by the level that the audit policy gives them.")
@@ -30,7 +33,7 @@ export class AuditMetrics {
     return this.#levels[level];
   }
 
-  /** Events that were thrown away there. */
+  /** Counts the events that a backend dropped. */
   lostBy(plugin: "log" | "webhook" | "truncate"): Count {
     return this.#meter
       .counter("apiserver_audit_error_total", "Audit events that were lost.")

@@ -1,7 +1,7 @@
 /**
- * The audit policy (audit.k8s.io/v1 Policy): what is recorded of a request. The first rule that fits a
- * request counts; where none does, nothing is recorded. Users and groups are those of who asks, not of whom
- * they act as.
+ * The audit policy (audit.k8s.io/v1 Policy): what is recorded of a request. The first rule that matches a
+ * request wins; if none does, nothing is recorded. Users and groups are the authenticated user's, not the
+ * impersonated user's.
  */
 
 import type { AccessAttributes, UserInfo } from "@quorate/auth";
@@ -10,7 +10,7 @@ import { CodedError } from "@quorate/base";
 import { checkLeniently, type FieldShape } from "@quorate/config";
 import { hasField, isTrueIn, type JsonObject, objectsIn, stringIn, stringsIn } from "@quorate/object";
 
-/** How much is recorded, each with all before it. */
+/** The audit levels; each includes those before it. */
 const AUDIT_LEVELS = ["None", "Metadata", "Request", "RequestResponse"] as const;
 /** When an event is written. */
 const AUDIT_STAGES = ["RequestReceived", "ResponseStarted", "ResponseComplete", "Panic"] as const;
@@ -19,7 +19,7 @@ export type AuditLevel = (typeof AUDIT_LEVELS)[number];
 /** One of `AUDIT_STAGES`. */
 export type AuditStage = (typeof AUDIT_STAGES)[number];
 
-/** What the policy says of one request. */
+/** The level and stages that the policy gives one request. */
 export interface AuditRule {
   readonly level: AuditLevel;
   readonly omitStages: readonly string[];
@@ -66,7 +66,7 @@ const NOTHING: AuditRule = { level: "None", omitStages: [], omitManagedFields: f
 /** Immutable. */
 export class AuditPolicy {
   readonly #entries: readonly PolicyEntry[];
-  /** Of fields that count for nothing. */
+  /** Warnings about ignored fields. */
   readonly warnings: readonly string[];
 
   private constructor(entries: readonly PolicyEntry[], warnings: readonly string[]) {
@@ -81,7 +81,7 @@ export class AuditPolicy {
       const found = `apiVersion "${apiVersion}", kind "${stringIn(value, "kind")}"`;
       throw invalid(`expected apiVersion audit.k8s.io/v1 and kind Policy, found ${found}`);
     }
-    // Safety: a rule whose `users: jane` were passed over would hold for everybody.
+    // Safety: if a malformed `users: jane` were ignored, its rule would match everybody.
     const { unknown, wrong } = checkLeniently(value, SHAPE);
     if (wrong.length > 0) throw invalid(wrong.join(", "));
     const rules = objectsIn(value, "rules");

@@ -1,7 +1,7 @@
 /**
- * What is recorded of one request (audit.k8s.io/v1 Event). The parts of the chain fill in what they know;
- * an event is written at each stage that the policy wants. Bodies are kept as JSON text, and only where the
- * level asks for them: nothing above the level is ever held here.
+ * What is recorded of one request (audit.k8s.io/v1 Event). The filters of the chain fill it in; an event is
+ * written at each stage that the policy does not omit. Bodies are kept as JSON text, and only if the level
+ * includes them: nothing above the level is ever held here.
  */
 
 import type { AccessAttributes } from "@quorate/auth";
@@ -19,11 +19,11 @@ import { quoted, quotedWord } from "./quoted.ts";
 
 /** Where events go: one line of JSON each, without its line end. */
 export interface AuditSink {
-  /** Resolves once the event is kept as the backend's mode promises, false where it was lost. */
+  /** Resolves once the event is stored as the backend's mode promises, false where it was lost. */
   write(event: string): boolean | Promise<boolean>;
 }
 
-/** What is known when a request comes. */
+/** What is known when a request arrives. */
 export interface AuditedRequest {
   readonly auditId: string;
   readonly requestURI: string;
@@ -34,16 +34,16 @@ export interface AuditedRequest {
   readonly receivedAtMs: number;
 }
 
-/** What a body says of its object. */
+/** The object reference in a request body. */
 type NamedObject = Pick<ObjectMeta, "name" | "namespace" | "uid" | "resourceVersion">;
 
 const UNNAMED: NamedObject = {};
-/** Requests that took longer say how long. */
+/** Slower requests get latency annotations. */
 const SLOW_MS = 500;
 /** Bound: annotations of one event, as those of admission may be many. */
 const ANNOTATIONS_MAX = 256;
 
-/** One a recorded request; requests that the policy leaves out have none. */
+/** One per audited request; requests at level None have none. */
 export class AuditRecord {
   readonly #rule: AuditRule;
   readonly #sink: AuditSink;
@@ -53,7 +53,7 @@ export class AuditRecord {
   /** Members of a JSON object. */
   #annotations = "";
   #object: NamedObject = UNNAMED;
-  /** Parts that its events have in common, made for the first. */
+  /** The parts that its events share, built for the first. */
   #head: string | undefined;
   #asked: string | undefined;
   #objectRef: string | undefined;
@@ -80,9 +80,7 @@ export class AuditRecord {
     return this.#rule.level === "RequestResponse";
   }
 
-  /**
-   * The first value of a key counts. `level`: the least at which it is kept, where that is above metadata.
-   */
+  /** The first value of a key wins. `level`: the minimum level that records it, if above Metadata. */
   annotate(key: string, value: string, level?: "Request"): void {
     if (level === "Request" && !this.wantsRequest) return;
     const keys = this.#annotationKeys;
@@ -121,19 +119,19 @@ export class AuditRecord {
     if (this.wantsRequest) this.#requestObject = goJson(value);
   }
 
-  /** The object or list of the answer; asked for only where the level wants it. */
+  /** The object or list of the response; read only if the level includes it. */
   answeredWith(body: () => KubernetesObject): void {
     if (this.wantsResponse) this.#responseObject = this.#jsonOf(body());
   }
 
-  /** A Status as the answer. */
+  /** A Status as the response. */
   answeredStatus(status: Status): void {
     this.#status = status;
     this.#code = status.code;
     if (this.wantsResponse) this.#responseObject = goJson(status);
   }
 
-  /** The code that the client is told. */
+  /** The response code. */
   answered(code: number): void {
     this.#code = code;
   }
@@ -182,7 +180,7 @@ export class AuditRecord {
   }
 }
 
-/** Of a Status, what an event says; kind and version go without saying. */
+/** The part of a Status that an event records, without kind and apiVersion. */
 function responseStatus(status: Status | undefined, code: number | undefined): string {
   let text = ',"responseStatus":{"metadata":{}';
   if (status?.status) text += `,"status":${quotedWord(status.status)}`;

@@ -1,4 +1,4 @@
-/** The policy and the sink together: what the front door asks at the beginning of each request. */
+/** The audit policy and its sink; the API server calls it at the start of each request. */
 
 import type { Clock } from "@quorate/base";
 import { internalError } from "@quorate/object";
@@ -27,7 +27,7 @@ export class Audit {
     return rule.level === "None" ? undefined : new AuditRecord(rule, this.#sink, this.#clock, request);
   }
 
-  /** Throws a 500 for a request that must not happen because its first event was not kept. */
+  /** Throws a 500 if the request's first event could not be stored, in `blocking-strict` mode. */
   requireKept(isKept: boolean): void {
     if (isKept) return;
     if (this.#metrics) this.#metrics.rejected.value++;

@@ -1,7 +1,7 @@
-/** Other forms of an event than its whole JSON. Both read that again: only who asks for them pays. */
+/** Truncated and legacy forms of an event. Both parse its JSON again, so only their users pay for them. */
 import { goJson, goQuote, type JsonObject, numberIn, objectIn, stringIn, stringsIn } from "@quorate/object";
 
-/** The event, without its bodies where it has more bytes with them; undefined where it has even then. */
+/** The event, without its bodies if it is too large with them; undefined if it is too large even then. */
 export function truncatedEvent(text: string, bytesMax: number): string | undefined {
   if (Buffer.byteLength(text) <= bytesMax) return text;
   const { requestObject, responseObject, ...event } = JSON.parse(text) as JsonObject;

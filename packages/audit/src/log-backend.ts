@@ -1,6 +1,6 @@
 /**
- * Events as lines of a file, or of the standard output (`-`). Events of a moment are one write. What can't be
- * written is tried again with the next lines, up to a bound, and counted where it is lost.
+ * The audit log backend: events as lines of a file, or of stdout (`-`). Events close in time share one write.
+ * Failed writes are retried with the next lines, up to a bound; lost events are counted.
  */
 
 import type { Clock, Log, Timer } from "@quorate/base";
@@ -18,20 +18,20 @@ export interface AuditLogSettings extends RotationLimits {
   /** JSON where absent. */
   readonly format?: "json" | "legacy";
   /**
-   * `batch`: a request never waits; `blocking`: events are written in their turn, ahead of its answers;
-   * `blocking-strict`: besides, a request that can't be recorded fails before it does anything.
+   * `batch`: a request never waits; `blocking`: events are written in the same event loop turn, before the
+   * response; `blocking-strict`: besides, a request that can't be recorded fails before it does anything.
    */
   readonly mode: "batch" | "blocking" | "blocking-strict";
   /** Events that may wait in `batch` mode. */
   readonly bufferEvents: number;
-  /** Larger events go without their bodies; absent: all are whole. */
+  /** Larger events lose their bodies; absent: no truncation. */
   readonly eventBytesMax?: number;
 }
 
-/** Bound: bytes that wait for a disk that takes none. */
+/** Bound: bytes buffered while the disk accepts no writes. */
 const WAITING_BYTES_MAX = 64 << 20;
 const RETRY_MS = 1_000;
-/** Bound: how long events that nobody waits for are gathered: a write costs as much as ten of them. */
+/** Bound: how long events are gathered in `batch` mode; one write costs as much as ten events. */
 const GATHER_MS = 10;
 
 type Kept = (isKept: boolean) => void;
@@ -43,7 +43,7 @@ export class AuditLogBackend implements AuditSink {
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #lines = new PendingLines();
-  /** Events that wait and are not being written, and in strict mode who waits for each. */
+  /** Buffered events that are not being written, and in strict mode the waiter of each. */
   #waiting = 0;
   #kept: Kept[] = [];
   #isDue = false;
@@ -59,7 +59,7 @@ export class AuditLogBackend implements AuditSink {
     this.#log = log;
     if (settings.path === "-") return;
     this.#file = new RotatingFile(settings.path, settings, clock);
-    // Opens it for the first event, which also tells of a failure.
+    // Opens the file for the first event, which also reports a failure.
     this.#track(this.#file.append(Buffer.alloc(0)).catch(() => {}));
   }
 
@@ -76,7 +76,7 @@ export class AuditLogBackend implements AuditSink {
     return mode !== "blocking-strict" || new Promise((kept) => this.#kept.push(kept));
   }
 
-  /** Resolves once all that waits is written, or can't be. */
+  /** Resolves once the buffer is flushed, or can't be. */
   async close(): Promise<void> {
     while (this.#writing) await this.#writing;
     this.#gathering?.cancel();
@@ -123,7 +123,7 @@ export class AuditLogBackend implements AuditSink {
       this.#failed = false;
     } catch (error) {
       this.#tryLater(error);
-      // Who waits for an event is told; events that nobody waits for are tried again.
+      // Waiters are notified of the failure; events without a waiter are retried.
       if (kept.length === 0) {
         this.#waiting += events;
         return;

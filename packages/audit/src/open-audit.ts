@@ -1,4 +1,4 @@
-/** From settings to running backends. */
+/** Starts the audit backends from their settings. */
 
 import type { Clock, Log } from "@quorate/base";
 import type { Meter } from "@quorate/metrics";
@@ -20,7 +20,7 @@ export interface AuditSettings {
 /** Recording that runs until it is closed. */
 export interface OpenAudit {
   readonly audit: Audit;
-  /** Writes what waits. */
+  /** Flushes the backends. */
   close(): Promise<void>;
 }
 

@@ -1,4 +1,4 @@
-/** Lines on their way to a file, as bytes in one piece of memory that is used again. */
+/** A reusable byte buffer of lines that are waiting to be written. */
 
 const FIRST_BYTES = 64 << 10;
 /** Bound: memory that is kept while nothing waits. */

@@ -1,9 +1,9 @@
-/** Texts as JSON strings, for less than `JSON.stringify` asks for each: an event has a dozen. */
+/** Quotes strings as JSON, faster than `JSON.stringify`: an event has a dozen. */
 import { BoundedCache } from "@quorate/base";
 
 /** Printable ASCII but for quote and backslash. */
 const PLAIN = /^[ !#-[\]-~]*$/;
-/** Bound: texts that are remembered, and the length of one. */
+/** Bound: cached strings, and the length of one. */
 const WORDS_MAX = 1_000;
 const WORD_LENGTH_MAX = 256;
 
@@ -14,7 +14,7 @@ export function quoted(text: string): string {
   return PLAIN.test(text) ? `"${text}"` : JSON.stringify(text);
 }
 
-/** The same, of a text that comes again and again. */
+/** The same, cached, for a string that recurs often. */
 export function quotedWord(text: string): string {
   if (text.length > WORD_LENGTH_MAX) return JSON.stringify(text);
   let known = words.get(text);

@@ -1,6 +1,6 @@
 /**
- * A log file that several processes may write to: whole lines are appended, and once the file has reached its
- * size it is renamed with the time and a new one begun. Old ones are thrown away by age and number.
+ * A rotated log file that several processes may write to: whole lines are appended, and once the file has
+ * reached its size it is renamed with the time and a new one begun. Old ones are deleted by age and number.
  *
  *   audit.log, audit-2026-01-31T12-00-00.000.log, audit-2026-01-30T08-15-00.000.log.gz
  */
@@ -49,8 +49,7 @@ export class RotatingFile {
   }
 
   /**
-   * Appends within the call. False where `append` has to do it: open or rotate the file, or tell what is
-   * wrong with it.
+   * Appends synchronously. False where `append` has to do it: open or rotate the file, or report an error.
    */
   appendNow(lines: Buffer): boolean {
     if (this.#file === undefined || this.#isTorn) return false;
@@ -91,7 +90,7 @@ export class RotatingFile {
     const stem = this.#path.slice(0, this.#path.length - extension.length);
     const time = new Date(this.#clock.wallMs()).toISOString().slice(0, -1).replaceAll(":", "-");
     const backup = `${stem}-${time}${extension}`;
-    // Whoever comes second finds a new file under the name, and renames nothing that is full.
+    // A process that comes second finds a new file under the name, and does not rotate it.
     await rename(this.#path, backup).catch(ignoreAbsent);
     if (this.#limits.compress) await compress(backup);
     await this.#tidy(basename(stem), extension);

@@ -1,8 +1,7 @@
 /**
- * Events sent to a server, many at a time (audit.k8s.io/v1 EventList). Bottleneck holds the rate, p-queue
- * the number of calls under way; a batch that fails is sent again after a pause that doubles, and given up
- * after a few tries. What doesn't fit the buffer is lost and counted: no request waits for this server in
- * `batch` mode.
+ * The audit webhook backend: sends batches of events (audit.k8s.io/v1 EventList). Bottleneck enforces the
+ * rate limit, p-queue the concurrency. A failed batch is retried a few times with exponential backoff. Events
+ * that overflow the buffer are dropped and counted: in `batch` mode no request waits for the webhook.
  */
 
 import { type Clock, type Log, messageOf } from "@quorate/base";
@@ -17,27 +16,27 @@ export interface AuditWebhookSettings {
   readonly endpoint: WebhookEndpoint;
   readonly mode: "batch" | "blocking" | "blocking-strict";
   readonly bufferEvents: number;
-  /** Larger events go without their bodies; absent: all are whole. */
+  /** Larger events lose their bodies; absent: no truncation. */
   readonly eventBytesMax?: number;
   readonly batchEvents: number;
   /** Of the events of a batch together. */
   readonly batchBytesMax?: number;
   readonly batchWaitMs: number;
-  /** Batches a second; 0: as fast as they come. */
+  /** The rate limit in batches per second; 0: none. */
   readonly batchesPerSecond: number;
   readonly batchBurst: number;
   readonly initialBackoffMs: number;
 }
 
 const LIST_HEAD = '{"kind":"EventList","apiVersion":"audit.k8s.io/v1","metadata":{},"items":[';
-/** Bound: a batch is one text, and 400 large lists would be more than a text can hold. */
+/** Bound: a batch is one string, and 400 large lists would be more than a string can hold. */
 const BATCH_BYTES_MAX = 64 << 20;
 const CALLS_MAX = 4;
 const TRIES_MAX = 5;
 const TIMEOUT_MS = 30_000;
 const CLOSE_MS = 5_000;
 
-/** One server. */
+/** Sends to one webhook. */
 export class AuditWebhookBackend implements AuditSink {
   readonly #settings: AuditWebhookSettings;
   readonly #client: WebhookClient;
@@ -48,7 +47,7 @@ export class AuditWebhookBackend implements AuditSink {
   #events: string[] = [];
   #eventBytes = 0;
   #timer: { cancel(): void } | undefined;
-  /** Events that were taken and not yet sent or given up. */
+  /** Events that were accepted and not yet sent or dropped. */
   #held = 0;
   readonly #lost: Count;
 
@@ -88,7 +87,7 @@ export class AuditWebhookBackend implements AuditSink {
     return true;
   }
 
-  /** Sends what waits, as far as a few seconds allow. */
+  /** Flushes the buffer, for a few seconds at most. */
   async close(): Promise<void> {
     this.#sendBatch();
     await Promise.race([
@@ -124,7 +123,7 @@ export class AuditWebhookBackend implements AuditSink {
   async #post(batch: readonly string[], isTriedAgain = false): Promise<boolean> {
     const list = `${LIST_HEAD}${batch.join(",")}]}`;
     try {
-      // Compat: collectors answer "ok" or a page; the status alone says whether they have the events.
+      // Compat: collectors respond with "ok" or a page; the status alone says whether they have the events.
       const { status } = await this.#client.exchange(list, { timeoutMs: TIMEOUT_MS });
       if (status < 200 || status > 299) throw new Error(`${this.#client.origin} answered ${status}`);
       return true;

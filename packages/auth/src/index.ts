@@ -1,5 +1,6 @@
 /** Authentication, authorization, impersonation and service account tokens. */
 export { AnonymousAuthenticator, isProbe } from "./authentication/anonymous-authenticator.ts";
+export type { AuthenticationDependencies } from "./authentication/authentication-dependencies.ts";
 export type {
   AnonymousSettings,
   AuthenticationSettings,
@@ -22,7 +23,6 @@ export {
 } from "./authentication/client-certificate.ts";
 export type { FileUser } from "./authentication/file-user.ts";
 export {
-  type AuthenticationGround,
   openAuthentication,
   type RunningAuthentication,
 } from "./authentication/open-authentication.ts";
@@ -52,8 +52,8 @@ export { alwaysAllowAuthorizer } from "./authorization/always-allow-authorizer.t
 export {
   ALLOWED_TTL_MS,
   type ConfiguredAuthorizer,
-  REFUSED_TTL_MS,
   readAuthorizationConfiguration,
+  UNAUTHORIZED_TTL_MS,
 } from "./authorization/authorization-configuration.ts";
 export {
   type AuthorizationSettings,
@@ -71,18 +71,18 @@ export {
 } from "./authorization/authorizer.ts";
 export { BasicAuthorizer } from "./authorization/basic-authorizer.ts";
 export { forbiddenRequest } from "./authorization/forbidden.ts";
-export { FollowedReferences } from "./authorization/node/followed-references.ts";
 export { NodeAuthorizer } from "./authorization/node/node-authorizer.ts";
 export { nodeOf } from "./authorization/node/node-identity.ts";
+export { NodeReferenceInformer } from "./authorization/node/node-reference-informer.ts";
 export { referencesOfPod } from "./authorization/node/pod-references.ts";
 export { type AuthorizationOptions, openAuthorization } from "./authorization/open-authorization.ts";
 export { OpenPaths } from "./authorization/open-paths.ts";
-export { FollowedRoles } from "./authorization/rbac/followed-roles.ts";
 export { HeldRules } from "./authorization/rbac/held-rules.ts";
 export { type PolicyRule, ruleAllows, rulesOfRole, urlCovers } from "./authorization/rbac/policy-rule.ts";
 export { RbacAuthorizer } from "./authorization/rbac/rbac-authorizer.ts";
 export { RoleIndex } from "./authorization/rbac/role-index.ts";
-export { missingRights } from "./authorization/rbac/rule-cover.ts";
+export { RoleInformer } from "./authorization/rbac/role-informer.ts";
+export { missingPermissions } from "./authorization/rbac/rule-cover.ts";
 export { SuperuserAuthorizer } from "./authorization/superuser-authorizer.ts";
 export { impersonate, impersonatedOn } from "./impersonation/impersonation.ts";
 export { impersonates, readWantedUser } from "./impersonation/wanted-user.ts";
@@ -91,5 +91,5 @@ export type { ServiceAccountClaims, TokenBindings, TokenReference } from "./toke
 export {
   type ServiceAccountIssuer,
   ServiceAccountTokens,
-  type TokenWish,
+  type TokenSpec,
 } from "./tokens/service-account-tokens.ts";

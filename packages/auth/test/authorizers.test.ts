@@ -83,7 +83,7 @@ async function webhook(t: ExecutionContext, answer: (asked: Asked) => JsonObject
     timeoutMs: 10_000,
     onFailure: "noOpinion",
     allowedTtlMs: 300_000,
-    refusedTtlMs: 30_000,
+    unauthorizedTtlMs: 30_000,
     matchConditions: [],
     endpoint: { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/` },
   };

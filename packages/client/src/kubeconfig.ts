@@ -169,12 +169,18 @@ function execPluginOf(
 
 /** The `spec.cluster` of an exec plugin's input. */
 function clusterInfoOf(cluster: JsonObject, ca: string | undefined): JsonObject {
-  const told = ["server", "tls-server-name", "insecure-skip-tls-verify", "proxy-url", "disable-compression"];
+  const reported = [
+    "server",
+    "tls-server-name",
+    "insecure-skip-tls-verify",
+    "proxy-url",
+    "disable-compression",
+  ];
   const own = objectsIn(cluster, "extensions").find(
     ({ name }) => name === "client.authentication.k8s.io/exec",
   );
   return {
-    ...Object.fromEntries(told.map((name) => [name, cluster[name]])),
+    ...Object.fromEntries(reported.map((name) => [name, cluster[name]])),
     "certificate-authority-data": ca && Buffer.from(ca).toString("base64"),
     config: own?.extension ?? null,
   };

@@ -1,6 +1,6 @@
 /** The provider `aescbc`: a random initialization vector, then the value with PKCS #7 padding. */
 import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";
-import { type OpenedValue, TOO_SHORT, type Transformer } from "./transformer.ts";
+import { type DecryptedValue, TOO_SHORT, type Transformer } from "./transformer.ts";
 
 const BLOCK_BYTES = 16;
 
@@ -14,19 +14,19 @@ export class AesCbcTransformer implements Transformer {
     this.#algorithm = `aes-${key.length * 8}-cbc`;
   }
 
-  seal(value: Uint8Array): Uint8Array {
+  encrypt(value: Uint8Array): Uint8Array {
     const vector = randomBytes(BLOCK_BYTES);
     const cipher = createCipheriv(this.#algorithm, this.#key, vector);
     return Buffer.concat([vector, cipher.update(value), cipher.final()]);
   }
 
-  open(sealed: Uint8Array): OpenedValue {
-    if (sealed.length < BLOCK_BYTES) throw new Error(TOO_SHORT);
-    const body = sealed.subarray(BLOCK_BYTES);
+  decrypt(ciphertext: Uint8Array): DecryptedValue {
+    if (ciphertext.length < BLOCK_BYTES) throw new Error(TOO_SHORT);
+    const body = ciphertext.subarray(BLOCK_BYTES);
     if (body.length % BLOCK_BYTES !== 0) {
       throw new Error("the stored data is not a multiple of the block size");
     }
-    const cipher = createDecipheriv(this.#algorithm, this.#key, sealed.subarray(0, BLOCK_BYTES));
+    const cipher = createDecipheriv(this.#algorithm, this.#key, ciphertext.subarray(0, BLOCK_BYTES));
     cipher.setAutoPadding(false);
     const padded = Buffer.concat([cipher.update(body), cipher.final()]);
     return { value: padded.subarray(0, padded.length - paddingOf(padded)), isStale: false };

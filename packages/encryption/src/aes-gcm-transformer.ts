@@ -3,7 +3,7 @@
  * store.
  */
 import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";
-import { type OpenedValue, TOO_SHORT, type Transformer, type ValuePlace } from "./transformer.ts";
+import { type DecryptedValue, TOO_SHORT, type Transformer, type ValuePlace } from "./transformer.ts";
 
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
@@ -20,25 +20,25 @@ export class AesGcmTransformer implements Transformer {
     this.#algorithm = `aes-${key.length * 8}-gcm` as Algorithm;
   }
 
-  seal(value: Uint8Array, place: ValuePlace): Uint8Array {
+  encrypt(value: Uint8Array, place: ValuePlace): Uint8Array {
     const nonce = randomBytes(NONCE_BYTES);
     const cipher = createCipheriv(this.#algorithm, this.#key, nonce);
     cipher.setAAD(place.key);
-    const sealed = cipher.update(value);
+    const ciphertext = cipher.update(value);
     cipher.final();
-    return Buffer.concat([nonce, sealed, cipher.getAuthTag()]);
+    return Buffer.concat([nonce, ciphertext, cipher.getAuthTag()]);
   }
 
-  open(sealed: Uint8Array, place: ValuePlace): OpenedValue {
-    if (sealed.length < NONCE_BYTES) throw new Error(TOO_SHORT);
-    const end = sealed.length - TAG_BYTES;
+  decrypt(ciphertext: Uint8Array, place: ValuePlace): DecryptedValue {
+    if (ciphertext.length < NONCE_BYTES) throw new Error(TOO_SHORT);
+    const end = ciphertext.length - TAG_BYTES;
     if (end < NONCE_BYTES) throw new Error("cipher: message authentication failed");
-    const cipher = createDecipheriv(this.#algorithm, this.#key, sealed.subarray(0, NONCE_BYTES), {
+    const cipher = createDecipheriv(this.#algorithm, this.#key, ciphertext.subarray(0, NONCE_BYTES), {
       authTagLength: TAG_BYTES,
     });
     cipher.setAAD(place.key);
-    cipher.setAuthTag(sealed.subarray(end));
-    const value = cipher.update(sealed.subarray(NONCE_BYTES, end));
+    cipher.setAuthTag(ciphertext.subarray(end));
+    const value = cipher.update(ciphertext.subarray(NONCE_BYTES, end));
     try {
       cipher.final();
     } catch {

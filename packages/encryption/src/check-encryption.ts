@@ -1,4 +1,4 @@
-/** What the reference refuses in an EncryptionConfiguration, field by field. */
+/** Validates an EncryptionConfiguration as kube-apiserver does, field by field. */
 import {
   type FieldError,
   hasField,
@@ -31,7 +31,7 @@ const WITHOUT_API: ReadonlySet<string> = new Set([
   "servicenodeportallocations",
 ]);
 
-/** All findings, in the order of the file. */
+/** All field errors, in the order of the file. */
 export function checkEncryption(given: JsonObject, isReloaded: boolean): FieldError[] {
   const entries = objectsIn(given, "resources");
   if (entries.length === 0) return [required("resources", "at least one resources is required")];
@@ -127,7 +127,7 @@ function checkKeys(keys: readonly JsonObject[], field: string, sizes: readonly n
 
 function checkSecret(secret: string, field: string, sizes: readonly number[]): FieldError[] {
   if (secret === "") return [required(field, "secret is a mandatory field for a key")];
-  // Go's decoder passes over line ends.
+  // Go's decoder skips line ends.
   const text = secret.replace(/[\r\n]/g, "");
   if (!BASE64.test(text)) return [invalid(field, "REDACTED", "secrets must be base64 encoded")];
   const { length } = Buffer.from(text, "base64");
@@ -180,7 +180,7 @@ function checkEndpoint(endpoint: string, field: string): FieldError[] {
   return [invalid(field, endpoint, "invalid endpoint for kms provider, error: it is no URL")];
 }
 
-/** How long a plugin may take to answer; NaN where that is no duration. */
+/** How long a plugin may take to respond; NaN where that is no duration. */
 export function kmsTimeoutMs(kms: JsonObject): number {
   const text = stringIn(kms, "timeout");
   return text === "" ? KMS_TIMEOUT_MS : parseDuration(text) / NS_PER_MS;

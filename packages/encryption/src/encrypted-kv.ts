@@ -1,11 +1,11 @@
 /**
- * A `Kv` whose values are encrypted in the store and in the clear here: what the API server works with
- * where there is an encryption configuration. Keys, revisions and leases stay as they are, and so does the
- * order of answers and watches.
+ * A `Kv` whose values are encrypted in the store and in the clear here: what the API server works with where
+ * there is an encryption configuration. Keys, revisions and leases stay as they are, and so does the order of
+ * responses and watches.
  *
- * A value that can't be opened is handed on as it lies, and whoever reads it says that it is unreadable.
- * Where it may be readable later (a plugin answers again, the configuration has changed), the watches that
- * follow the store are told to begin anew.
+ * A value that can't be decrypted is passed on as stored, and its reader reports it as unreadable. When it
+ * may have become readable (a KMS plugin has recovered, the configuration has changed), the store's watchers
+ * are made to relist.
  */
 import { CodedError, type Log, messageOf } from "@quorate/base";
 import type {
@@ -36,16 +36,16 @@ import type {
   WatchRequest,
   WatchSink,
 } from "@quorate/mvcc";
+import { DecryptingWatch } from "./decrypting-watch.ts";
 import type { KeyResource, KeyResources } from "./key-resources.ts";
-import { isPassing } from "./kms/kms-unreachable.ts";
+import { isTransient } from "./kms/kms-unreachable.ts";
 import { mapAll } from "./map-all.ts";
-import { OpenedWatch } from "./opened-watch.ts";
-import type { OpenedValue, Transformer } from "./transformer.ts";
+import type { DecryptedValue, Transformer } from "./transformer.ts";
 import { isEncrypted } from "./transformer.ts";
 
 type Soon<Value> = Value | Promise<Value>;
 
-/** What a configuration comes down to: how the values of a resource are kept; undefined: as they are. */
+/** Finds the transformer of a resource; undefined: its values are stored unencrypted. */
 export interface TransformerFinder {
   find(resource: KeyResource): Transformer | undefined;
 }
@@ -53,14 +53,14 @@ export interface TransformerFinder {
 /** Bound: reasons that are remembered, so that each is logged once. */
 const REASONS_MAX = 100;
 
-/** On another `Kv`, which it does not close. */
+/** Wraps another `Kv`, which it does not close. */
 export class EncryptedKv implements Kv {
   readonly #kv: Kv;
   readonly #resources: Pick<KeyResources, "find">;
   readonly #log: Log;
   #rules: TransformerFinder;
   #transformers = new Map<KeyResource, Transformer | undefined>();
-  readonly #watches = new Map<OpenedWatch, { readonly watch: Watch; readonly isFeed: boolean }>();
+  readonly #watches = new Map<DecryptingWatch, { readonly watch: Watch; readonly isFeed: boolean }>();
   readonly #reasons = new Set<string>();
   #hasUnreadable = false;
 
@@ -71,7 +71,7 @@ export class EncryptedKv implements Kv {
     this.#log = log;
   }
 
-  /** From now on values are written and read by these. */
+  /** Replaces the transformers for all later reads and writes. */
   replaceRules(rules: TransformerFinder): void {
     this.#rules = rules;
     this.#transformers = new Map();
@@ -79,15 +79,15 @@ export class EncryptedKv implements Kv {
     this.rereadUnreadable();
   }
 
-  /** What could not be read may be readable now. */
+  /** Makes watchers relist, since unreadable values may be readable now. */
   rereadUnreadable(): void {
     if (!this.#hasUnreadable) return;
     this.#hasUnreadable = false;
-    for (const [opened, { watch, isFeed }] of [...this.#watches]) {
+    for (const [decrypted, { watch, isFeed }] of [...this.#watches]) {
       if (!isFeed) continue;
       watch.cancel();
-      this.#watches.delete(opened);
-      opened.closed(new CodedError("COMPACTED", "values can be read that could not be"));
+      this.#watches.delete(decrypted);
+      decrypted.closed(new CodedError("COMPACTED", "values can be read that could not be"));
     }
   }
 
@@ -100,52 +100,52 @@ export class EncryptedKv implements Kv {
     const { kvs } = await this.#kv.range({ key: bytes });
     const value = kvs[0]?.value;
     if (value === undefined) return false;
-    return (await transformer.open(value, { key: bytes, resource: resource.name })).isStale;
+    return (await transformer.decrypt(value, { key: bytes, resource: resource.name })).isStale;
   }
 
   async range(request: RangeRequest, options?: CallOptions): Promise<RangeResponse> {
-    return this.#answer(await this.#kv.range(request, options), (response) => this.#openRange(response));
+    return this.#respond(await this.#kv.range(request, options), (response) => this.#decryptRange(response));
   }
 
   async *rangePieces(request: RangeRequest & { readonly revision: Revision }): AsyncGenerator<RangePiece> {
     for await (const piece of this.#kv.rangePieces?.(request) ?? []) {
-      yield await this.#answer(piece, (sealed) => this.#openRange(sealed));
+      yield await this.#respond(piece, (ciphertext) => this.#decryptRange(ciphertext));
     }
   }
 
   async put(request: PutRequest, options?: CallOptions): Promise<PutResponse> {
-    return this.#answer(await this.#kv.put(this.#sealPut(request), options), (response) =>
+    return this.#respond(await this.#kv.put(this.#encryptPut(request), options), (response) =>
       this.#openPut(response),
     );
   }
 
   async deleteRange(request: DeleteRangeRequest, options?: CallOptions): Promise<DeleteRangeResponse> {
-    return this.#answer(await this.#kv.deleteRange(request, options), (response) =>
+    return this.#respond(await this.#kv.deleteRange(request, options), (response) =>
       this.#openDeleted(response),
     );
   }
 
   async txn(request: TxnRequest, options?: CallOptions): Promise<TxnResponse> {
-    return this.#answer(await this.#kv.txn(this.#sealTxn(request), options), (response) =>
-      this.#openTxn(response),
+    return this.#respond(await this.#kv.txn(this.#encryptTxn(request), options), (response) =>
+      this.#decryptTxn(response),
     );
   }
 
   watch(request: WatchRequest, sink: WatchSink): Watch {
-    const opened = new OpenedWatch(sink, (batch) => this.#openBatch(batch));
+    const decrypted = new DecryptingWatch(sink, (batch) => this.#decryptBatch(batch));
     const watch = this.#kv.watch(request, {
-      batch: (batch) => opened.batch(batch),
+      batch: (batch) => decrypted.batch(batch),
       closed: (error) => {
-        this.#watches.delete(opened);
-        opened.closed(error);
+        this.#watches.delete(decrypted);
+        decrypted.closed(error);
       },
     });
-    // Who asks for former states reads a piece of the history, and no more.
-    this.#watches.set(opened, { watch, isFeed: request.prevKv !== true });
+    // A watch that requests previous values reads only a part of the history.
+    this.#watches.set(decrypted, { watch, isFeed: request.prevKv !== true });
     return {
       cancel: () => {
-        this.#watches.delete(opened);
-        opened.end();
+        this.#watches.delete(decrypted);
+        decrypted.end();
         watch.cancel();
       },
       requestProgress: () => watch.requestProgress(),
@@ -153,7 +153,7 @@ export class EncryptedKv implements Kv {
   }
 
   async barrier(options?: CallOptions): Promise<Revision> {
-    return this.#answer(await this.#kv.barrier(options), (revision) => revision);
+    return this.#respond(await this.#kv.barrier(options), (revision) => revision);
   }
 
   compact(request: CompactRequest, options?: CallOptions): Promise<ResponseHeader> {
@@ -186,19 +186,19 @@ export class EncryptedKv implements Kv {
 
   async close(): Promise<void> {}
 
-  /** Opens an answer, and holds it back behind the changes that came before it. */
-  async #answer<Response>(
+  /** Decrypts a response, and delays it until earlier changes are delivered. */
+  async #respond<Response>(
     response: Response,
-    open: (response: Response) => Soon<Response>,
+    decrypt: (response: Response) => Soon<Response>,
   ): Promise<Response> {
     const before: Promise<void>[] = [];
     for (const { waiting } of this.#watches.keys()) if (waiting) before.push(waiting);
     try {
-      const opened = await open(response);
+      const decrypted = await decrypt(response);
       if (before.length > 0) await Promise.all(before);
-      return opened;
+      return decrypted;
     } catch (error) {
-      throw isPassing(error) ? new CodedError("UNAVAILABLE", messageOf(error), { cause: error }) : error;
+      throw isTransient(error) ? new CodedError("UNAVAILABLE", messageOf(error), { cause: error }) : error;
     }
   }
 
@@ -210,24 +210,24 @@ export class EncryptedKv implements Kv {
     return transformer;
   }
 
-  #sealPut(request: PutRequest): PutRequest {
+  #encryptPut(request: PutRequest): PutRequest {
     const { key, value, ignoreValue } = request;
     const resource = ignoreValue ? undefined : this.#resources.find(key);
     const transformer = resource && this.#transformerOf(resource);
     if (!transformer) return request;
-    return { ...request, value: transformer.seal(value, { key, resource: resource.name }) };
+    return { ...request, value: transformer.encrypt(value, { key, resource: resource.name }) };
   }
 
-  #sealTxn(request: TxnRequest): TxnRequest {
-    const seal = (op: RequestOp): RequestOp => {
-      if (op.op === "put") return { op: "put", request: this.#sealPut(op.request) };
-      return op.op === "txn" ? { op: "txn", request: this.#sealTxn(op.request) } : op;
+  #encryptTxn(request: TxnRequest): TxnRequest {
+    const encrypt = (op: RequestOp): RequestOp => {
+      if (op.op === "put") return { op: "put", request: this.#encryptPut(op.request) };
+      return op.op === "txn" ? { op: "txn", request: this.#encryptTxn(op.request) } : op;
     };
-    return { ...request, success: request.success.map(seal), failure: request.failure.map(seal) };
+    return { ...request, success: request.success.map(encrypt), failure: request.failure.map(encrypt) };
   }
 
-  /** Rejects, or throws, only where it may be readable soon. */
-  #open(kv: KeyValue): Soon<KeyValue> {
+  /** Rejects or throws only for a transient failure. */
+  #decrypt(kv: KeyValue): Soon<KeyValue> {
     const { key, value } = kv;
     if (value.length === 0) return kv;
     const resource = this.#resources.find(key);
@@ -236,17 +236,17 @@ export class EncryptedKv implements Kv {
       if (isEncrypted(value)) this.#hasUnreadable = true;
       return kv;
     }
-    const take = (opened: OpenedValue): KeyValue =>
-      opened.value === value ? kv : { ...kv, value: opened.value };
+    const take = (decrypted: DecryptedValue): KeyValue =>
+      decrypted.value === value ? kv : { ...kv, value: decrypted.value };
     const fail = (error: unknown): KeyValue => {
       this.#hasUnreadable = true;
-      if (isPassing(error)) throw error;
+      if (isTransient(error)) throw error;
       this.#tellOnce(resource.name, messageOf(error));
       return kv;
     };
     try {
-      const opened = transformer.open(value, { key, resource: resource.name });
-      return opened instanceof Promise ? opened.then(take, fail) : take(opened);
+      const decrypted = transformer.decrypt(value, { key, resource: resource.name });
+      return decrypted instanceof Promise ? decrypted.then(take, fail) : take(decrypted);
     } catch (error) {
       return fail(error);
     }
@@ -259,10 +259,10 @@ export class EncryptedKv implements Kv {
     this.#log("error", "failed to decrypt data", { resource, why });
   }
 
-  #openRange<Range extends RangeResponse | RangePiece>(response: Range): Soon<Range> {
+  #decryptRange<Range extends RangeResponse | RangePiece>(response: Range): Soon<Range> {
     return mapAll(
       response.kvs,
-      (kv) => this.#open(kv),
+      (kv) => this.#decrypt(kv),
       (kvs) => (kvs === response.kvs ? response : { ...response, kvs }),
     );
   }
@@ -270,7 +270,7 @@ export class EncryptedKv implements Kv {
   #openPut(response: PutResponse): Soon<PutResponse> {
     return mapAll(
       response.prevKv ? [response.prevKv] : [],
-      (kv) => this.#open(kv),
+      (kv) => this.#decrypt(kv),
       ([prevKv]) => (prevKv === undefined ? response : { ...response, prevKv }),
     );
   }
@@ -278,12 +278,12 @@ export class EncryptedKv implements Kv {
   #openDeleted(response: DeleteRangeResponse): Soon<DeleteRangeResponse> {
     return mapAll(
       response.prevKvs,
-      (kv) => this.#open(kv),
+      (kv) => this.#decrypt(kv),
       (prevKvs) => ({ ...response, prevKvs }),
     );
   }
 
-  #openTxn(response: TxnResponse): Soon<TxnResponse> {
+  #decryptTxn(response: TxnResponse): Soon<TxnResponse> {
     return mapAll(
       response.responses,
       (op) => this.#openOp(op),
@@ -293,39 +293,39 @@ export class EncryptedKv implements Kv {
 
   #openOp(op: ResponseOp): Soon<ResponseOp> {
     const whole = (response: unknown): ResponseOp => ({ op: op.op, response }) as ResponseOp;
-    const opened =
+    const decrypted =
       op.op === "range"
-        ? this.#openRange(op.response)
+        ? this.#decryptRange(op.response)
         : op.op === "put"
           ? this.#openPut(op.response)
           : op.op === "txn"
-            ? this.#openTxn(op.response)
+            ? this.#decryptTxn(op.response)
             : this.#openDeleted(op.response);
-    return opened instanceof Promise ? opened.then(whole) : whole(opened);
+    return decrypted instanceof Promise ? decrypted.then(whole) : whole(decrypted);
   }
 
-  #openBatch(batch: WatchBatch): Soon<WatchBatch> {
+  #decryptBatch(batch: WatchBatch): Soon<WatchBatch> {
     return mapAll(
       batch.changes,
-      (change) => this.#openChange(change),
+      (change) => this.#decryptChange(change),
       (changes) => (changes === batch.changes ? batch : { ...batch, changes }),
     );
   }
 
   /** Never rejects: a change can't be left out. */
-  #openChange(change: Change): Soon<Change> {
+  #decryptChange(change: Change): Soon<Change> {
     const asIs = (kv: KeyValue) => (): KeyValue => kv;
-    const open = (kv: KeyValue): Soon<KeyValue> => {
+    const decrypt = (kv: KeyValue): Soon<KeyValue> => {
       try {
-        const opened = this.#open(kv);
-        return opened instanceof Promise ? opened.catch(asIs(kv)) : opened;
+        const decrypted = this.#decrypt(kv);
+        return decrypted instanceof Promise ? decrypted.catch(asIs(kv)) : decrypted;
       } catch {
         return kv;
       }
     };
     return mapAll(
       change.prevKv ? [change.kv, change.prevKv] : [change.kv],
-      open,
+      decrypt,
       ([kv = change.kv, prevKv]) => {
         if (kv === change.kv && prevKv === change.prevKv) return change;
         return prevKv ? { ...change, kv, prevKv } : { ...change, kv };

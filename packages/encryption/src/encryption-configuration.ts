@@ -1,6 +1,6 @@
 /**
  * The file of --encryption-provider-config (EncryptionConfiguration): which resources are encrypted, by which
- * providers. Read strictly, and refused in the reference's words; no message shows a secret.
+ * providers. Decoded strictly, and validated with kube-apiserver's messages; no message shows a secret.
  */
 
 import { aggregateText, type FieldShape, readStrictly } from "@quorate/config";
@@ -28,7 +28,7 @@ export type ProviderSettings =
       readonly cacheSize: number | undefined;
     };
 
-/** An entry: its providers hold for each of its resources. */
+/** An entry: its providers apply to each of its resources. */
 export interface EncryptedResources {
   readonly resources: readonly string[];
   readonly providers: readonly ProviderSettings[];
@@ -55,13 +55,14 @@ const FORM = {
     ],
   },
 } as const satisfies Parameters<typeof readStrictly>[1];
-/** Compat: the reference takes these too, since its documentation once said so. */
+/** Compat: kube-apiserver accepts these too, since its documentation once said so. */
 const FORMER = { ...FORM, kind: "EncryptionConfig", apiVersions: ["v1"] };
 
 const KMS_V1 = "KMSv1 is deprecated and will only receive security updates going forward. Use KMSv2 instead.";
 
 /**
- * `isReloaded`: whether the file is followed. Throws an Error that names the field and what is wrong with it.
+ * `isReloaded`: whether the file is reloaded on change. Throws an Error that names the field and what is
+ * wrong with it.
  */
 export function readEncryptionConfiguration(content: unknown, isReloaded: boolean): EncryptedResources[] {
   const isFormer = stringIn(content, "kind") === FORMER.kind && stringIn(content, "apiVersion") === "v1";

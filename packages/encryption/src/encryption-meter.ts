@@ -1,11 +1,11 @@
-/** What encryption tells of itself, for the metrics of the reference. */
+/** The port through which encryption records kube-apiserver's metrics. */
 
 /** Which way a value went. */
 export type TransformationType = "from_storage" | "to_storage";
 
 /** Takes counts and durations; never throws. */
 export interface EncryptionMeter {
-  /** A value was transformed, or could not be; `status` is gRPC's where a KMS was asked. */
+  /** A value was transformed, or could not be; `status` is gRPC's where a KMS was called. */
   transformed(
     resource: string,
     type: TransformationType,
@@ -13,15 +13,15 @@ export interface EncryptionMeter {
     seconds: number,
     error: unknown,
   ): void;
-  /** A key for values was made. */
+  /** A data encryption key (DEK) was generated. */
   keyMade(seconds: number): void;
-  /** The KMS had to be asked for the key of a value. */
+  /** A miss in the DEK cache. */
   keyMissed(): void;
-  kmsAnswered(provider: string, method: string, seconds: number, error: unknown): void;
+  kmsResponded(provider: string, method: string, seconds: number, error: unknown): void;
   keyUsed(type: TransformationType, provider: string, keyId: string): void;
   keyReported(provider: string, keyId: string): void;
   badKeyReported(provider: string, error: "empty" | "too_long"): void;
-  keysKept(provider: string, count: number): void;
+  keysCached(provider: string, count: number): void;
   /** The configuration with this hash is in use. */
   configured(hash: string): void;
   reloaded(isSuccess: boolean): void;
@@ -32,11 +32,11 @@ export const noEncryptionMeter: EncryptionMeter = {
   transformed: () => {},
   keyMade: () => {},
   keyMissed: () => {},
-  kmsAnswered: () => {},
+  kmsResponded: () => {},
   keyUsed: () => {},
   keyReported: () => {},
   badKeyReported: () => {},
-  keysKept: () => {},
+  keysCached: () => {},
   configured: () => {},
   reloaded: () => {},
 };

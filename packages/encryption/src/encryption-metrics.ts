@@ -1,4 +1,4 @@
-/** What encryption at rest tells of itself, under the reference's names. */
+/** Metrics of encryption at rest, under kube-apiserver's names. */
 import { ConfigurationMetrics, hashText } from "@quorate/config";
 import type { Meter } from "@quorate/metrics";
 import type { EncryptionMeter } from "./encryption-meter.ts";
@@ -6,7 +6,7 @@ import type { EncryptionMeter } from "./encryption-meter.ts";
 const exponential = (start: number, count: number): number[] =>
   Array.from({ length: count }, (_, index) => start * 2 ** index);
 
-/** gRPC's name of what a call came to, also where it is the cause of another error. */
+/** The gRPC status name of a call's result, also if it is the cause of another error. */
 function statusOf(error: unknown): string {
   if (error === undefined) return "OK";
   for (let at: unknown = error; at instanceof Error; at = at.cause) {
@@ -15,7 +15,7 @@ function statusOf(error: unknown): string {
   return "unknown-non-grpc";
 }
 
-/** The meter of one process; `serverId` tells it apart from others. */
+/** The meter of one process; `serverId` identifies it in the labels. */
 export function encryptionMetrics(meter: Meter, serverId: string): EncryptionMeter {
   const storage = "apiserver_storage";
   const envelope = "apiserver_envelope_encryption";
@@ -27,11 +27,11 @@ export function encryptionMetrics(meter: Meter, serverId: string): EncryptionMet
   );
   const transformations = meter.counter(
     `${storage}_transformation_operations_total`,
-    "Total number of transformations, by what became of them.",
+    "Total number of transformations, by status.",
   );
   const misses = meter.counter(
     `${storage}_envelope_transformation_cache_misses_total`,
-    "Keys of values that a KMS had to be asked for.",
+    "Misses in the cache of data encryption keys (DEKs).",
   );
   const keyDurations = meter.histogram(
     `${storage}_data_key_generation_duration_seconds`,
@@ -61,9 +61,9 @@ export function encryptionMetrics(meter: Meter, serverId: string): EncryptionMet
     `${envelope}_invalid_key_id_from_status_total`,
     "Number of times an invalid keyID is returned by the Status RPC call.",
   );
-  const keysKept = meter.gauge(
+  const keysCached = meter.gauge(
     `${envelope}_dek_source_cache_size`,
-    "Keys of values that are kept, each decrypted by the KMS once.",
+    "Cached DEK sources, each decrypted once by the KMS.",
   );
   const configuration = new ConfigurationMetrics(meter, "encryption", apiserver_id_hash);
   const now = (): number => Date.now() / 1000;
@@ -75,7 +75,7 @@ export function encryptionMetrics(meter: Meter, serverId: string): EncryptionMet
     },
     keyMade: (seconds) => keyDurations.child({}).observe(seconds),
     keyMissed: () => void misses.child({}).value++,
-    kmsAnswered(provider_name, method_name, seconds, error) {
+    kmsResponded(provider_name, method_name, seconds, error) {
       kmsDurations.child({ provider_name, method_name, grpc_status_code: statusOf(error) }).observe(seconds);
     },
     keyUsed(transformation_type, provider_name, keyId) {
@@ -88,8 +88,8 @@ export function encryptionMetrics(meter: Meter, serverId: string): EncryptionMet
       keyReportedAt.child(labels).value = now();
     },
     badKeyReported: (provider_name, error) => void badKeys.child({ provider_name, error }).value++,
-    keysKept(provider_name, count) {
-      keysKept.child({ provider_name }).value = count;
+    keysCached(provider_name, count) {
+      keysCached.child({ provider_name }).value = count;
     },
     configured: (hash) => configuration.configured(hash),
     reloaded: (isSuccess) => configuration.reloaded(isSuccess),

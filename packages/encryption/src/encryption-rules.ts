@@ -1,11 +1,11 @@
 /**
- * One EncryptionConfiguration, ready to work: which providers hold for a resource, and the plugins behind
- * them. A resource's own entry goes before that of its group, and that before the one for all.
+ * One EncryptionConfiguration, loaded: the providers of each resource, and their KMS plugins. A resource's
+ * own entry takes precedence over its group's, and that over `*.*`.
  */
 import { AesCbcTransformer } from "./aes-cbc-transformer.ts";
 import { AesGcmTransformer } from "./aes-gcm-transformer.ts";
 import type { EncryptedResources, NamedKey, ProviderSettings } from "./encryption-configuration.ts";
-import type { EncryptionGround } from "./encryption-ground.ts";
+import type { EncryptionDependencies } from "./encryption-dependencies.ts";
 import type { EncryptionMeter } from "./encryption-meter.ts";
 import { ANY, type GroupResource, groupResourceText } from "./group-resource.ts";
 import { identityTransformer } from "./identity-transformer.ts";
@@ -24,17 +24,17 @@ export class EncryptionRules {
     this.plugins = plugins;
   }
 
-  /** Resolves once every plugin was asked; rejects with an Error where the configuration can't work. */
+  /** Resolves once every plugin was probed; rejects with an Error where the configuration can't work. */
   static async open(
     configuration: readonly EncryptedResources[],
-    ground: EncryptionGround,
+    dependencies: EncryptionDependencies,
   ): Promise<EncryptionRules> {
     const members = new Map<string, PrefixedTransformer[]>();
     const plugins: KmsPlugin[] = [];
     try {
       for (const { resources, providers } of configuration) {
         const own: PrefixedTransformer[] = [];
-        for (const provider of providers) own.push(await openProvider(provider, ground, plugins));
+        for (const provider of providers) own.push(await openProvider(provider, dependencies, plugins));
         for (const resource of resources) {
           members.set(resource, [...(members.get(resource) ?? []), ...own]);
         }
@@ -45,7 +45,7 @@ export class EncryptionRules {
     }
     const rules = [...members].map(
       ([resource, list]) =>
-        [resource, new PrefixTransformers(list, "no matching prefix found", ground.meter)] as const,
+        [resource, new PrefixTransformers(list, "no matching prefix found", dependencies.meter)] as const,
     );
     return new EncryptionRules(new Map(rules), plugins);
   }
@@ -67,7 +67,7 @@ export class EncryptionRules {
 
 async function openProvider(
   provider: ProviderSettings,
-  ground: EncryptionGround,
+  dependencies: EncryptionDependencies,
   plugins: KmsPlugin[],
 ): Promise<PrefixedTransformer> {
   switch (provider.kind) {
@@ -75,21 +75,21 @@ async function openProvider(
       return { prefix: "", transformer: identityTransformer };
     case "kms": {
       const { openKmsPlugin } = await import("./kms/open-kms-plugin.ts");
-      const plugin = await openKmsPlugin(provider, ground);
+      const plugin = await openKmsPlugin(provider, dependencies);
       plugins.push(plugin);
       return { prefix: `k8s:enc:kms:v2:${provider.name}:`, transformer: plugin.transformer };
     }
     case "aescbc":
-      return keyed("aescbc", "AES", provider.keys, (key) => new AesCbcTransformer(key), ground.meter);
+      return keyed("aescbc", "AES", provider.keys, (key) => new AesCbcTransformer(key), dependencies.meter);
     case "aesgcm":
-      return keyed("aesgcm", "AES", provider.keys, (key) => new AesGcmTransformer(key), ground.meter);
+      return keyed("aesgcm", "AES", provider.keys, (key) => new AesGcmTransformer(key), dependencies.meter);
     case "secretbox":
       return keyed(
         "secretbox",
         "Secretbox",
         provider.keys,
         (key) => new SecretboxTransformer(key),
-        ground.meter,
+        dependencies.meter,
       );
   }
 }

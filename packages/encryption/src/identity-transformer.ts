@@ -1,16 +1,16 @@
 /**
- * The provider `identity`: values as they are. Encrypted ones are refused, so that the next provider is
- * asked.
+ * The provider `identity`: values as they are. Encrypted ones are rejected, so that the next provider is
+ * tried.
  */
-import { isEncrypted, type OpenedValue, type Transformer } from "./transformer.ts";
+import { type DecryptedValue, isEncrypted, type Transformer } from "./transformer.ts";
 
-/** What an encrypted value meets where none was expected. */
+/** The error for an encrypted value that reaches `identity`. */
 const UNEXPECTED = "identity transformer tried to read encrypted data";
 
 /** Keeps values in the clear. */
 export const identityTransformer: Transformer = {
-  seal: (value) => value,
-  open(stored): OpenedValue {
+  encrypt: (value) => value,
+  decrypt(stored): DecryptedValue {
     if (isEncrypted(stored)) throw new Error(UNEXPECTED);
     return { value: stored, isStale: false };
   },

@@ -22,7 +22,7 @@ export class KeyResources {
     this.#root = Buffer.from(root);
     for (const { group, resource, keyPrefix, definedBy } of schema.knownResources()) {
       const prefix = keyPrefix.slice(TABLE_ROOT.length);
-      // Events of both groups lie in one place, and count for the older.
+      // Events of both API groups share their storage, and count as core Events.
       if (definedBy !== undefined || (this.#known.has(prefix) && group !== "")) continue;
       this.#known.set(prefix, resourceOf(group, resource));
     }

@@ -1,6 +1,4 @@
-/**
- * Encryption at rest of one process: the store behind its configuration, reloads, and how the plugins are.
- */
+/** Encryption at rest of one process: the encrypting Kv, configuration reloads, and KMS health checks. */
 
 import { type Clock, type Log, messageOf } from "@quorate/base";
 import {
@@ -23,11 +21,11 @@ import { KeyResources } from "./key-resources.ts";
 /** Plain data: the file of --encryption-provider-config, which holds keys in the clear. */
 export interface EncryptionSettings extends ConfigurationFile {
   readonly path: string;
-  /** Whether changes of the file are taken into use. */
+  /** Whether the file is reloaded on change. */
   readonly isReloaded: boolean;
 }
 
-/** What it stands on. */
+/** Its dependencies. */
 export interface EncryptionOptions {
   readonly kv: Kv;
   readonly schema: SchemaRegistry;
@@ -36,9 +34,9 @@ export interface EncryptionOptions {
   readonly clock: Clock;
   readonly log: Log;
   readonly meter?: Meter;
-  /** Tells this server apart from others, in metrics. */
+  /** Identifies this server in metrics. */
   readonly serverId?: string;
-  /** The file again, where it is followed. */
+  /** Reads the file for reloads. */
   readonly source: ConfigurationSource;
 }
 
@@ -46,9 +44,9 @@ export interface EncryptionOptions {
 export interface RunningEncryption {
   /** Values are in the clear here. */
   readonly kv: Kv;
-  /** Whether what lies under a key would be written in another way now. */
+  /** Whether what is stored under a key would be written in another way now. */
   isStale(key: string): Promise<boolean>;
-  /** What the health probes ask, by the reference's names. */
+  /** The health checks, under kube-apiserver's names. */
   readonly checks: readonly { readonly name: string; readonly check: () => Promise<void> }[];
   close(): void;
 }
@@ -57,16 +55,16 @@ export interface RunningEncryption {
 const GRACE_MS = 30_000;
 const RELOAD_HOOK = "start-encryption-provider-config-automatic-reload";
 
-/** Resolves once the plugins were asked; rejects with an Error where the configuration can't work. */
+/** Resolves once the plugins were probed; rejects with an Error where the configuration can't work. */
 export async function openEncryption(
   settings: EncryptionSettings,
   { kv: stored, schema, root = STORE_DEFAULTS.root, clock, log, source, ...options }: EncryptionOptions,
 ): Promise<RunningEncryption> {
   const { meter: given, serverId = "" } = options;
   const meter = given ? encryptionMetrics(given, serverId) : noEncryptionMeter;
-  const ground = { clock, log, meter, recovered: () => kv?.rereadUnreadable() };
+  const dependencies = { clock, log, meter, recovered: () => kv?.rereadUnreadable() };
   const open = ({ content }: ConfigurationFile): Promise<EncryptionRules> =>
-    EncryptionRules.open(readEncryptionConfiguration(content, settings.isReloaded), ground);
+    EncryptionRules.open(readEncryptionConfiguration(content, settings.isReloaded), dependencies);
   let kv: EncryptedKv | undefined;
   let rules = await open(settings);
   kv = new EncryptedKv(stored, new KeyResources(schema, `${root}/`), rules, log);
@@ -85,7 +83,7 @@ export async function openEncryption(
     rules = next;
     clock.setTimer(GRACE_MS, () => former.close());
   };
-  const followed = settings.isReloaded
+  const reloader = settings.isReloaded
     ? new FollowedFile({
         clock,
         log,
@@ -105,17 +103,17 @@ export async function openEncryption(
     kv,
     isStale: (key) => inUse.isStale(key),
     checks: [
-      ...(hasPlugins || followed ? [{ name: "kms-providers", check: () => checkPlugins(rules) }] : []),
-      ...(followed ? [{ name: `poststarthook/${RELOAD_HOOK}`, check: async () => {} }] : []),
+      ...(hasPlugins || reloader ? [{ name: "kms-providers", check: () => checkPlugins(rules) }] : []),
+      ...(reloader ? [{ name: `poststarthook/${RELOAD_HOOK}`, check: async () => {} }] : []),
     ],
     close: () => {
-      followed?.stop();
+      reloader?.stop();
       rules.close();
     },
   };
 }
 
-/** One after the other, as the reference does; rejects with what all that fail have said. */
+/** One after the other, as kube-apiserver does; rejects with the errors of all that fail. */
 async function checkPlugins({ plugins }: EncryptionRules): Promise<void> {
   const errors: string[] = [];
   for (const [index, plugin] of plugins.entries()) {

@@ -3,14 +3,14 @@
  *
  *   k8s:enc:aescbc:v1:key1:...   the provider's prefix, then the key's, then what its cipher makes
  *
- * A prefix may stand twice, as two providers of one kind with different keys do while keys are changed: where
- * one can't read, the next is asked.
+ * A prefix may appear twice, as two providers of one kind with different keys do during a key rotation: where
+ * one can't read, the next is tried.
  */
 import { messageOf } from "@quorate/base";
 import { aggregateText } from "@quorate/config";
 import type { EncryptionMeter } from "./encryption-meter.ts";
-import { isPassing, KmsUnreachable } from "./kms/kms-unreachable.ts";
-import { beginsWith, type OpenedValue, type Transformer, type ValuePlace } from "./transformer.ts";
+import { isTransient, KmsUnreachable } from "./kms/kms-unreachable.ts";
+import { beginsWith, type DecryptedValue, type Transformer, type ValuePlace } from "./transformer.ts";
 
 /** One of them; without a prefix it is `identity`. */
 export interface PrefixedTransformer {
@@ -28,56 +28,56 @@ export class PrefixTransformers implements Transformer {
   readonly #unknown: string;
   readonly #meter: EncryptionMeter;
 
-  /** `unknown` is said of values with none of the prefixes. */
+  /** `unknown` is the error message for a value with none of the prefixes. */
   constructor(members: readonly PrefixedTransformer[], unknown: string, meter: EncryptionMeter) {
     this.#members = members.map((member) => ({ ...member, bytes: Buffer.from(member.prefix) }));
     this.#unknown = unknown;
     this.#meter = meter;
   }
 
-  seal(value: Uint8Array, place: ValuePlace): Uint8Array {
+  encrypt(value: Uint8Array, place: ValuePlace): Uint8Array {
     const { prefix, bytes, transformer } = this.#members[0]!;
     const startMs = performance.now();
     try {
-      const sealed = transformer.seal(value, place);
+      const ciphertext = transformer.encrypt(value, place);
       this.#tell(place, "to_storage", prefix, startMs, undefined);
-      return bytes.length === 0 ? sealed : Buffer.concat([bytes, sealed]);
+      return bytes.length === 0 ? ciphertext : Buffer.concat([bytes, ciphertext]);
     } catch (error) {
       this.#tell(place, "to_storage", prefix, startMs, error);
       throw error;
     }
   }
 
-  open(sealed: Uint8Array, place: ValuePlace): OpenedValue | Promise<OpenedValue> {
-    return this.#openFrom(0, sealed, place, []);
+  decrypt(ciphertext: Uint8Array, place: ValuePlace): DecryptedValue | Promise<DecryptedValue> {
+    return this.#decryptFrom(0, ciphertext, place, []);
   }
 
-  #openFrom(
+  #decryptFrom(
     start: number,
-    sealed: Uint8Array,
+    ciphertext: Uint8Array,
     place: ValuePlace,
     errors: unknown[],
-  ): OpenedValue | Promise<OpenedValue> {
+  ): DecryptedValue | Promise<DecryptedValue> {
     const startMs = performance.now();
     for (let i = start; i < this.#members.length; i++) {
       const { prefix, bytes, transformer } = this.#members[i]!;
-      if (!beginsWith(sealed, bytes)) continue;
+      if (!beginsWith(ciphertext, bytes)) continue;
       const failed = (error: unknown): void => {
         // That a value is encrypted is no failure of `identity`.
         if (prefix === "") return;
         this.#tell(place, "from_storage", prefix, startMs, error);
         errors.push(error);
       };
-      const succeeded = (opened: OpenedValue): OpenedValue => {
+      const succeeded = (decrypted: DecryptedValue): DecryptedValue => {
         this.#tell(place, "from_storage", prefix || "identity", startMs, undefined);
-        return i === 0 || opened.isStale ? opened : { value: opened.value, isStale: true };
+        return i === 0 || decrypted.isStale ? decrypted : { value: decrypted.value, isStale: true };
       };
       try {
-        const opened = transformer.open(sealed.subarray(bytes.length), place);
-        if (!(opened instanceof Promise)) return succeeded(opened);
-        return opened.then(succeeded, (error: unknown) => {
+        const decrypted = transformer.decrypt(ciphertext.subarray(bytes.length), place);
+        if (!(decrypted instanceof Promise)) return succeeded(decrypted);
+        return decrypted.then(succeeded, (error: unknown) => {
           failed(error);
-          return this.#openFrom(i + 1, sealed, place, errors);
+          return this.#decryptFrom(i + 1, ciphertext, place, errors);
         });
       } catch (error) {
         failed(error);
@@ -93,7 +93,7 @@ export class PrefixTransformers implements Transformer {
       return error;
     }
     const text = aggregateText(errors.map(messageOf));
-    return errors.some(isPassing) ? new KmsUnreachable(text) : new Error(text);
+    return errors.some(isTransient) ? new KmsUnreachable(text) : new Error(text);
   }
 
   #tell(

@@ -1,7 +1,7 @@
 /** The provider `secretbox`: a random nonce, then the value by XSalsa20 and Poly1305. */
 import { randomBytes } from "node:crypto";
 import { xsalsa20poly1305 } from "@noble/ciphers/salsa.js";
-import { type OpenedValue, TOO_SHORT, type Transformer } from "./transformer.ts";
+import { type DecryptedValue, TOO_SHORT, type Transformer } from "./transformer.ts";
 
 const NONCE_BYTES = 24;
 const TAG_BYTES = 16;
@@ -14,14 +14,14 @@ export class SecretboxTransformer implements Transformer {
     this.#key = key;
   }
 
-  seal(value: Uint8Array): Uint8Array {
+  encrypt(value: Uint8Array): Uint8Array {
     const nonce = randomBytes(NONCE_BYTES);
     return Buffer.concat([nonce, xsalsa20poly1305(this.#key, nonce).encrypt(value)]);
   }
 
-  open(sealed: Uint8Array): OpenedValue {
-    if (sealed.length < NONCE_BYTES + TAG_BYTES) throw new Error(TOO_SHORT);
-    const box = xsalsa20poly1305(this.#key, sealed.subarray(0, NONCE_BYTES));
-    return { value: box.decrypt(sealed.subarray(NONCE_BYTES)), isStale: false };
+  decrypt(ciphertext: Uint8Array): DecryptedValue {
+    if (ciphertext.length < NONCE_BYTES + TAG_BYTES) throw new Error(TOO_SHORT);
+    const box = xsalsa20poly1305(this.#key, ciphertext.subarray(0, NONCE_BYTES));
+    return { value: box.decrypt(ciphertext.subarray(NONCE_BYTES)), isStale: false };
   }
 }

@@ -1,28 +1,28 @@
-/** The Transformer port: how values are kept in the store, one provider of the configuration each. */
+/** The Transformer port: encrypts and decrypts stored values, one transformer per provider. */
 
-/** Where a value lies. */
+/** Where a value is stored. */
 export interface ValuePlace {
   /** The whole key; ciphers that authenticate bind the value to it. */
   readonly key: Uint8Array;
-  /** As the reference writes it: `secrets`, `deployments.apps`. */
+  /** As kube-apiserver writes it: `secrets`, `deployments.apps`. */
   readonly resource: string;
 }
 
-/** A value in the clear. */
-export interface OpenedValue {
+/** A decrypted value. */
+export interface DecryptedValue {
   readonly value: Uint8Array;
   /** It would be stored in another way now: an update that changes nothing else writes it. */
   readonly isStale: boolean;
 }
 
-/** Both ways between a value and what the store holds of it; throws where it can't. */
+/** Converts between a plaintext value and its stored form; throws if it can't. */
 export interface Transformer {
-  seal(value: Uint8Array, place: ValuePlace): Uint8Array;
-  /** Asynchronous only where somebody else has to be asked for a key. */
-  open(sealed: Uint8Array, place: ValuePlace): OpenedValue | Promise<OpenedValue>;
+  encrypt(value: Uint8Array, place: ValuePlace): Uint8Array;
+  /** Asynchronous only if a key needs a KMS call. */
+  decrypt(ciphertext: Uint8Array, place: ValuePlace): DecryptedValue | Promise<DecryptedValue>;
 }
 
-/** What a value that is shorter than its cipher's head meets. */
+/** The error for a value that is shorter than its cipher's header. */
 export const TOO_SHORT = "the stored data was shorter than the required size";
 
 /** All values that are encrypted begin so. */

@@ -11,8 +11,9 @@ const secrets = { group: "", resource: "secrets", name: "secrets" };
 const cipher = new AesGcmTransformer(Buffer.alloc(32, 7));
 /** As where a KMS is asked for the key of every value. */
 const slowCipher: Transformer = {
-  seal: (value, place) => cipher.seal(value, place),
-  open: (sealed, place) => new Promise((resolve) => setImmediate(() => resolve(cipher.open(sealed, place)))),
+  encrypt: (value, place) => cipher.encrypt(value, place),
+  decrypt: (sealed, place) =>
+    new Promise((resolve) => setImmediate(() => resolve(cipher.decrypt(sealed, place)))),
 };
 
 async function harness(transformer: Transformer): Promise<KvHarness> {

@@ -46,7 +46,7 @@ test("a configuration names authorizers in their order, and keeps those that it 
   t.deepEqual(settings!.authorizers[1], { type: "RBAC", name: "rbac" });
   t.like(settings!.authorizers[0], {
     ...{ type: "Webhook", name: "hook", version: "v1", timeoutMs: 3_000, onFailure: "deny" },
-    ...{ allowedTtlMs: 0, refusedTtlMs: 5_000 },
+    ...{ allowedTtlMs: 0, unauthorizedTtlMs: 5_000 },
     endpoint: { url: "https://127.0.0.1:1/authorize", token: "t" },
   });
   const { source, read } = authorizationSource(settings);

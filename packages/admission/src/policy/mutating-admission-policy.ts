@@ -39,13 +39,13 @@ interface Memory {
 export class MutatingAdmissionPolicy implements AdmissionPlugin {
   readonly name = "MutatingAdmissionPolicy";
   readonly #policies: ActivePolicies<MutatingProgram>;
-  readonly #ground: PolicyDependencies;
+  readonly #dependencies: PolicyDependencies;
   readonly #clock: Clock;
   readonly #metrics = new PolicyMetrics("mutating");
 
   constructor(policies: ActivePolicies<MutatingProgram>, dependencies: PolicyDependencies, clock: Clock) {
     this.#policies = policies;
-    this.#ground = dependencies;
+    this.#dependencies = dependencies;
     this.#clock = clock;
   }
 
@@ -77,7 +77,7 @@ export class MutatingAdmissionPolicy implements AdmissionPlugin {
     );
     const isRepetition = rounds.round > 0;
     if (isRepetition && !memory.hasChanged && memory.output === JSON.stringify(request.object)) return;
-    const evaluation = new PolicyRequest(request, this.#ground);
+    const evaluation = new PolicyRequest(request, this.#dependencies);
     const errors: MutationError[] = [];
     // Which policies run is decided before any of them changes the object.
     const invocations: Invocation<MutatingProgram>[] = [];
@@ -121,7 +121,7 @@ export class MutatingAdmissionPolicy implements AdmissionPlugin {
     if (!holds) return false;
     if (first.object === null) return true;
     const { resource, kind } = matched;
-    const { schema } = this.#ground.conversion;
+    const { schema } = this.#dependencies.conversion;
     const rules = schema.kindOf(kind.kind === resource.kind ? resource : kind);
     for (let index = 0; index < program.length; index++) {
       const input = await evaluation.inputOf(invocation);

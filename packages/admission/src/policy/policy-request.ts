@@ -50,7 +50,7 @@ export class PolicyRequest {
   readonly request: AdmissionRequest;
   readonly objects: RequestObjects;
   readonly authorizer: ExpressionAuthorizer;
-  readonly #ground: PolicyDependencies;
+  readonly #dependencies: PolicyDependencies;
   #namespace: Promise<KubernetesObject> | null | undefined;
   /** Without parameters, by the resource as which a policy sees the request. */
   readonly #inputs = new Map<ResourceTable, PolicyInput>();
@@ -59,7 +59,7 @@ export class PolicyRequest {
     this.request = request;
     this.objects = new RequestObjects(request, dependencies.conversion);
     this.authorizer = new ExpressionAuthorizer(dependencies.authorizer, request.user);
-    this.#ground = dependencies;
+    this.#dependencies = dependencies;
   }
 
   /**
@@ -68,7 +68,7 @@ export class PolicyRequest {
    */
   invocationsOf<Program>(bound: BoundPolicy<Program>): Invocations<Program> | Promise<Invocations<Program>> {
     const { policy, bindings } = bound;
-    const matched = this.#ground.matcher.match(policy.criteria, this.request);
+    const matched = this.#dependencies.matcher.match(policy.criteria, this.request);
     if (matched === undefined) return [];
     const isPlain =
       policy.paramKind === undefined && bindings.every(({ criteria }) => criteria === undefined);
@@ -82,7 +82,7 @@ export class PolicyRequest {
   ): Promise<Invocations<Program>> {
     const matched = await matching;
     if (matched === undefined) return [];
-    const { matcher, parameters } = this.#ground;
+    const { matcher, parameters } = this.#dependencies;
     try {
       if (policy.paramKind !== undefined) parameters.resourceOf(policy.paramKind);
     } catch (error) {
@@ -119,7 +119,7 @@ export class PolicyRequest {
   async #makeInput(matched: MatchedResource): Promise<PolicyInput> {
     const { request } = this;
     const isOutside = request.namespace === "" || isAboutNamespaces(request);
-    this.#namespace ??= isOutside ? null : this.#ground.matcher.namespaces.get(request.namespace);
+    this.#namespace ??= isOutside ? null : this.#dependencies.matcher.namespaces.get(request.namespace);
     const input = {
       object: (await this.objects.object(matched)) ?? null,
       oldObject: (await this.objects.oldObject(matched)) ?? null,
@@ -137,7 +137,7 @@ export class PolicyRequest {
     { paramRef }: StoredBinding,
   ): Promise<readonly (KubernetesObject | undefined)[]> {
     if (paramKind === undefined || paramRef === undefined) return Promise.resolve(NO_PARAMETERS);
-    return this.#ground.parameters.find(paramKind, paramRef, namespaceOf(this.request));
+    return this.#dependencies.parameters.find(paramKind, paramRef, namespaceOf(this.request));
   }
 }
 

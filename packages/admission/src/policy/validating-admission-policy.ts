@@ -28,12 +28,12 @@ export const VALIDATING_POLICIES = {
 export class ValidatingAdmissionPolicy implements AdmissionPlugin {
   readonly name = "ValidatingAdmissionPolicy";
   readonly #policies: ActivePolicies<ValidatingProgram>;
-  readonly #ground: PolicyDependencies;
+  readonly #dependencies: PolicyDependencies;
   readonly #metrics = new PolicyMetrics("validating");
 
   constructor(policies: ActivePolicies<ValidatingProgram>, dependencies: PolicyDependencies) {
     this.#policies = policies;
-    this.#ground = dependencies;
+    this.#dependencies = dependencies;
   }
 
   get generation(): number {
@@ -58,7 +58,7 @@ export class ValidatingAdmissionPolicy implements AdmissionPlugin {
   }
 
   async validate(request: AdmissionRequest): Promise<void> {
-    const evaluation = new PolicyRequest(request, this.#ground);
+    const evaluation = new PolicyRequest(request, this.#dependencies);
     const outcome = new Outcome(request, this.#metrics);
     const pace = new PolicyPace();
     for (const bound of this.#policies.concerning(request)) {

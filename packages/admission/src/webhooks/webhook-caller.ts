@@ -102,8 +102,8 @@ export class WebhookCaller {
       throw new FailedCall(hook.name, BAD_REQUEST, `could not create admission objects: ${why}`);
     }
     const uid = randomUUID();
-    const check = await evaluation.reviewInput(matched);
-    const text = await this.#textFrom(hook, reviewText({ version, uid, ...check }), request);
+    const input = await evaluation.reviewInput(matched);
+    const text = await this.#textFrom(hook, reviewText({ version, uid, ...input }), request);
     const response = readAnswer(hook.name, () => readReview(text, version, uid, mutates));
     const { auditAnnotations, warnings } = response;
     for (const [key, value] of Object.entries(auditAnnotations)) {

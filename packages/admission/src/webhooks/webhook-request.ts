@@ -38,7 +38,7 @@ export interface ReviewInput {
 /** One per request and plugin. */
 export class WebhookRequest {
   readonly request: AdmissionRequest;
-  readonly #ground: WebhookDependencies;
+  readonly #dependencies: WebhookDependencies;
   readonly #metrics: WebhookMetrics;
   readonly #objects: RequestObjects;
   readonly #texts = new Map<KubernetesObject, string>();
@@ -46,14 +46,14 @@ export class WebhookRequest {
 
   constructor(request: AdmissionRequest, dependencies: WebhookDependencies, metrics: WebhookMetrics) {
     this.request = request;
-    this.#ground = dependencies;
+    this.#dependencies = dependencies;
     this.#metrics = metrics;
     this.#objects = new RequestObjects(request, dependencies.conversion);
   }
 
   /** The resource that the webhook matches; undefined if it does not match. */
   match(hook: AdmissionWebhook): MatchedResource | undefined | Promise<MatchedResource | undefined> {
-    const matched = this.#ground.matcher.match(hook.criteria, this.request);
+    const matched = this.#dependencies.matcher.match(hook.criteria, this.request);
     if (matched === undefined || (hook.isUnconditional && !(matched instanceof Promise))) return matched;
     return this.#conditioned(hook, matched);
   }
@@ -80,7 +80,7 @@ export class WebhookRequest {
     if (matched === undefined || hook.isUnconditional) return matched;
     const { request } = this;
     const begunAt = performance.now();
-    this.#authorizer ??= new ExpressionAuthorizer(this.#ground.authorizer, request.user);
+    this.#authorizer ??= new ExpressionAuthorizer(this.#dependencies.authorizer, request.user);
     const input = {
       object: (await this.#objects.object(matched)) ?? null,
       oldObject: (await this.#objects.oldObject(matched)) ?? null,

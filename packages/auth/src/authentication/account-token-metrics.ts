@@ -1,7 +1,7 @@
-/** How tokens of service accounts are used, under the reference's names. */
+/** Service account token metrics, under kube-apiserver's names. */
 import type { Meter, MeteredFamily } from "@quorate/metrics";
 
-/** By what a token is: one that lies in a secret, or one that was asked for. */
+/** By kind of token: legacy (in a Secret) or bound (TokenRequest). */
 const USES = {
   legacy: ["legacy_tokens_total", "Cumulative legacy service account tokens used"],
   manual: ["legacy_manual_token_uses_total", "Cumulative manually created legacy tokens used"],
@@ -18,7 +18,7 @@ export class AccountTokenMetrics {
   measure(meter: Meter): void {
     const families = Object.entries(USES).map(([use, [name, help]]) => {
       const family = meter.counter(`serviceaccount_${name}`, help);
-      // It is there before its first use.
+      // Exports the series before its first use.
       family.child({});
       return [use, family];
     });

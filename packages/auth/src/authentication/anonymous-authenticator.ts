@@ -1,6 +1,6 @@
 /**
- * The last authenticator: who shows no credentials is `system:anonymous`, and authorizers say what strangers
- * may do. Whoever shows wrong ones is refused instead.
+ * The last authenticator: a request without credentials is `system:anonymous`, and authorizers decide what it
+ * may do. A request with invalid credentials is rejected instead.
  */
 import type { Authenticator, Credentials } from "./authenticator.ts";
 import { ANONYMOUS_USER, UNAUTHENTICATED_GROUP, type UserInfo } from "./user-info.ts";
@@ -17,17 +17,17 @@ const anonymous: UserInfo = Object.freeze({
   extra: Object.freeze({}),
 });
 
-/** Whether a path is asked by who only wants to know how a server is. */
+/** Whether a path is a health probe or the version. */
 export function isProbe(path: string): boolean {
   return PROBES.some((open) => path === open || path.startsWith(`${open}/`));
 }
 
-/** Lets strangers ask. */
+/** Authenticates anonymous requests. */
 export class AnonymousAuthenticator implements Authenticator {
   readonly isFallback = true;
   readonly #paths: ReadonlySet<string>;
 
-  /** `paths`: the only ones that strangers may ask for, exactly so; none: any. */
+  /** `paths`: the only paths (exact matches) that allow anonymous requests; none: all. */
   constructor(paths: readonly string[] = []) {
     this.#paths = new Set(paths);
   }

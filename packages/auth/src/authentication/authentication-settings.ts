@@ -1,40 +1,40 @@
-/** Whom a front door recognises, and by what: plain data, the same in every process that serves. */
+/** The authentication settings: plain data, the same in every API server process. */
 import type { JsonObject } from "@quorate/object";
 import type { FileUser } from "./file-user.ts";
 import type { RequestHeaderSettings } from "./request-header-authenticator.ts";
 import type { TokenWebhookSettings } from "./webhook-token-authenticator.ts";
 
-/** What is absent is off, but for strangers. */
+/** Absent methods are off, except anonymous authentication. */
 export interface AuthenticationSettings {
   /** Front proxies that name users in headers. */
   readonly requestHeader?: RequestHeaderSettings;
   /** Users by name and password. */
   readonly basicUsers?: readonly FileUser[];
-  /** Users by token. */
+  /** Static tokens. */
   readonly tokenUsers?: readonly FileUser[];
-  /** Whether a token that lies in a secret ends with it; absent: it does. */
+  /** --service-account-lookup: whether a legacy token ends with its Secret; absent: true. */
   readonly secretTokensEnd?: boolean;
-  /** Whether machines may join with tokens that secrets of kube-system describe. */
+  /** Whether bootstrap tokens (Secrets in kube-system) are accepted. */
   readonly bootstrapTokens?: boolean;
-  /** Issuers whose signed tokens are taken. */
+  /** JWT and OIDC issuers. */
   readonly jwt?: JwtSettings;
-  /** A server of others that knows tokens. */
+  /** The token authentication webhook. */
   readonly webhook?: TokenWebhookSettings;
-  /** Who shows no credentials; absent: they may ask, and authorizers decide. */
+  /** Anonymous requests; absent: they are accepted, and authorizers decide. */
   readonly anonymous?: AnonymousSettings;
 }
 
 /** Issuers as flags or a file name them. */
 export interface JwtSettings {
-  /** An AuthenticationConfiguration that was checked. */
+  /** A validated AuthenticationConfiguration. */
   readonly configuration: JsonObject;
-  /** By which tokens may be signed, as JSON Web Algorithms name them. */
+  /** The accepted signing algorithms, by their JWA names. */
   readonly algorithms: readonly string[];
-  /** The file that is read again when it changes. */
+  /** The file that is reloaded on change. */
   readonly file?: { readonly path: string; readonly hash: string };
 }
 
-/** What strangers may ask for. */
+/** Where anonymous requests are accepted. */
 export interface AnonymousSettings {
   readonly enabled: boolean;
   /** The only paths; none: any. */

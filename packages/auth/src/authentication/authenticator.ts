@@ -1,11 +1,11 @@
 /**
  * The Authenticator port: from what a connection and a request carry to a user. `undefined` means "these are
- * not my credentials", an AuthenticationError "they are, and they are wrong": others are asked all the same,
- * but nobody with wrong credentials is let in as somebody without.
+ * not my credentials", an AuthenticationError "they are, and they are wrong": other authenticators still run,
+ * but invalid credentials never fall back to anonymous.
  */
 import type { IncomingHttpHeaders } from "node:http";
 import type { Meter } from "@quorate/metrics";
-import { refusedToken, type TokenRemarks, type TokenVerdict } from "./token-authenticator.ts";
+import { rejectedToken, type TokenRemarks, type TokenVerdict } from "./token-authenticator.ts";
 import type { UserInfo } from "./user-info.ts";
 
 /** The verified certificate of a connection's client, read once when its first request comes. */
@@ -21,10 +21,12 @@ export interface ClientCertificate {
   readonly notAfterMs: number;
 }
 
-/** Wrong credentials. The message is for the log and for reviews of tokens, never for who sent them. */
+/**
+ * Wrong credentials. The message is for the log and for TokenReviews, never for the client that sent them.
+ */
 export class AuthenticationError extends Error {
   override readonly name = "AuthenticationError";
-  /** Why each authenticator that knew the credentials refused them. */
+  /** Why each authenticator that recognized the credentials rejected them. */
   readonly reasons: readonly string[];
 
   constructor(...reasons: readonly string[]) {
@@ -34,43 +36,42 @@ export class AuthenticationError extends Error {
   }
 }
 
-/** All that a request shows of who it comes from. */
+/** All credentials that a request presents. */
 export interface Credentials {
-  /** Absent where the client sent none or one that no authority of users vouches for. */
+  /** Absent if the client sent none, or one that the client CA does not verify. */
   readonly certificate: ClientCertificate | undefined;
-  /** A front proxy's, which may say in headers for whom it speaks. */
+  /** A front proxy's certificate, which allows it to pass the user in headers. */
   readonly proxyCertificate?: ClientCertificate | undefined;
-  /** There is a certificate, and nobody vouches for it. */
+  /** There is a certificate, and no trusted CA verifies it. */
   readonly isCertificateUnknown?: boolean;
   readonly headers: IncomingHttpHeaders;
   /** The values of a header as they were sent; the joined ones are taken apart where it is absent. */
   valuesOf?(name: string): readonly string[];
   /** The decoded path of the request. */
   readonly path: string;
-  /** Takes what else there is to say of the credentials. */
+  /** Receives warnings and audit annotations about the credentials. */
   remark?(remarks: TokenRemarks): void;
 }
 
-/** Tells who makes a request; must not answer for credentials that it does not know. */
+/** Authenticates a request; must return undefined for credentials that it does not recognize. */
 export interface Authenticator {
-  /** Asked only where nobody has refused the credentials. */
+  /** Runs only if no authenticator has rejected the credentials. */
   readonly isFallback?: boolean;
-  /** What `WWW-Authenticate` tells those who are refused. */
+  /** The `WWW-Authenticate` header of a 401. */
   readonly challenge?: string | undefined;
-  /** Gives it the meter that its metrics are kept with. */
+  /** Registers its metrics. */
   measure?(meter: Meter): void;
-  /** Throws AuthenticationError, or rejects with it, where it knows the credentials and they are wrong. */
-  authenticate(credentials: Credentials): UserInfo | undefined | Promise<UserInfo | undefined>;
   /**
-   * Whose a token is that somebody else was shown; `wanted`: for whom it has to be meant, see
-   * TokenAudiences.
+   * Throws AuthenticationError, or rejects with it, where it recognizes the credentials and they are wrong.
    */
+  authenticate(credentials: Credentials): UserInfo | undefined | Promise<UserInfo | undefined>;
+  /** Authenticates the token of a TokenReview; `wanted`: the required audiences, see TokenAudiences. */
   judgeToken?(token: string, wanted: readonly string[]): Promise<TokenVerdict>;
 }
 
 /**
- * Asks each in turn; the first user counts. Who refuses the credentials doesn't keep others from knowing
- * them; where nobody does, all reasons are thrown as one AuthenticationError.
+ * The union authenticator: the first user wins. A rejection does not stop the others; if none accepts, all
+ * reasons are thrown as one AuthenticationError.
  */
 export class AuthenticatorList implements Authenticator {
   readonly challenge: string | undefined;
@@ -96,7 +97,7 @@ export class AuthenticatorList implements Authenticator {
       if (verdict?.user !== undefined) return verdict;
       if (verdict !== undefined) errors.push(...verdict.errors);
     }
-    return refusedToken(...errors);
+    return rejectedToken(...errors);
   }
 
   /** Stays synchronous as long as the members do. */
@@ -109,21 +110,21 @@ export class AuthenticatorList implements Authenticator {
       const member = this.#members[i]!;
       if (reasons.length > 0 && member.isFallback) continue;
       const goOn = (error?: unknown) => this.#from(i + 1, credentials, [...reasons, ...reasonsOf(error)]);
-      let answer: UserInfo | undefined | Promise<UserInfo | undefined>;
+      let result: UserInfo | undefined | Promise<UserInfo | undefined>;
       try {
-        answer = member.authenticate(credentials);
+        result = member.authenticate(credentials);
       } catch (error) {
         return goOn(error);
       }
-      if (answer instanceof Promise) return answer.then((user) => user ?? goOn(), goOn);
-      if (answer !== undefined) return answer;
+      if (result instanceof Promise) return result.then((user) => user ?? goOn(), goOn);
+      if (result !== undefined) return result;
     }
     if (reasons.length > 0) throw new AuthenticationError(...reasons);
     return undefined;
   }
 }
 
-/** Throws what is no refusal but a defect. */
+/** Rethrows errors other than AuthenticationError: they are bugs. */
 function reasonsOf(error: unknown): readonly string[] {
   if (error === undefined) return [];
   if (error instanceof AuthenticationError) return error.reasons;

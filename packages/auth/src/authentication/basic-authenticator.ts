@@ -1,13 +1,13 @@
 /**
- * Users by name and password (`Authorization: Basic ...`), from a file. Passwords lie readable in it and
- * never end, so that it is warned of where it is used.
+ * Basic authentication (`Authorization: Basic ...`) from a file. Its passwords are in plain text and never
+ * expire, so using it logs a warning.
  */
 import { createHash, timingSafeEqual } from "node:crypto";
 import { AuthenticationError, type Authenticator, type Credentials } from "./authenticator.ts";
 import { type FileUser, userOfFile } from "./file-user.ts";
 import type { UserInfo } from "./user-info.ts";
 
-/** Knows the users of the file; the last line for a name counts. */
+/** Authenticates the users of the file; the last line for a name wins. */
 export class BasicAuthenticator implements Authenticator {
   readonly challenge = 'Basic realm="kubernetes-master"';
   readonly #users: ReadonlyMap<string, { readonly secret: Buffer; readonly user: UserInfo }>;
@@ -25,7 +25,7 @@ export class BasicAuthenticator implements Authenticator {
     const [, name = "", password = ""] =
       /^([^:]*):(.*)$/s.exec(Buffer.from(encoded, "base64").toString()) ?? [];
     const known = this.#users.get(name);
-    // As long for a name that nobody has.
+    // Takes the same time for an unknown name.
     const isRight = timingSafeEqual(hashOf(password), known?.secret ?? hashOf(""));
     if (known !== undefined && isRight) return known.user;
     throw new AuthenticationError("invalid username/password combination");

@@ -1,4 +1,4 @@
-/** Users by the token in `Authorization: Bearer ...`. */
+/** Bearer token authentication (`Authorization: Bearer ...`). */
 import type { Meter } from "@quorate/metrics";
 import { AuthenticationError, type Authenticator, type Credentials } from "./authenticator.ts";
 import { type TokenAuthenticator, type TokenVerdict, UNKNOWN_TOKEN } from "./token-authenticator.ts";
@@ -8,7 +8,7 @@ const UNKNOWN = "invalid bearer token";
 const EXTRA_SPACE =
   "the provided Authorization header contains extra space before the bearer token, and is ignored";
 
-/** Shows the token of a request to those who know tokens. */
+/** Passes a request's token to the token authenticators. */
 export class BearerAuthenticator implements Authenticator {
   readonly #tokens: TokenAuthenticator;
   readonly #audiences: readonly string[];
@@ -23,7 +23,7 @@ export class BearerAuthenticator implements Authenticator {
     this.#tokens.measure?.(meter);
   }
 
-  /** Rejects with AuthenticationError for a token that nobody knows. */
+  /** Rejects with AuthenticationError for an unknown token. */
   authenticate(credentials: Credentials): undefined | Promise<UserInfo> {
     const { authorization } = credentials.headers;
     if (authorization === undefined) return undefined;
@@ -32,7 +32,7 @@ export class BearerAuthenticator implements Authenticator {
     return token ? this.#userOf(token, credentials) : undefined;
   }
 
-  /** `wanted`: for whom the token has to be meant; none: for the API server. */
+  /** `wanted`: the required audiences; none: the API server's. */
   async judgeToken(token: string, wanted: readonly string[]): Promise<TokenVerdict> {
     const shown = tokenIn(`Bearer ${token}`);
     if (!shown) return UNKNOWN_TOKEN;
@@ -51,7 +51,7 @@ export class BearerAuthenticator implements Authenticator {
   }
 }
 
-/** Undefined where the header is of another kind; "" where a space stands in the token's place. */
+/** Undefined where the header has another scheme; "" where an extra space precedes the token. */
 function tokenIn(authorization: string): string | undefined {
   const [scheme, token] = authorization.trim().split(" ", 2);
   return scheme!.toLowerCase() === "bearer" ? token : undefined;

@@ -1,6 +1,6 @@
 /**
- * Users by the tokens with which machines join a cluster: `<id>.<secret>`, each described by a Secret
- * `bootstrap-token-<id>` in kube-system that says what it is good for, until when, and for which groups.
+ * Bootstrap token authentication, with which nodes join a cluster. A token is `<id>.<secret>`; the Secret
+ * `bootstrap-token-<id>` in kube-system holds its usages, expiry and groups.
  */
 import { timingSafeEqual } from "node:crypto";
 import type { Clock } from "@quorate/base";
@@ -20,7 +20,7 @@ const TYPE = "bootstrap.kubernetes.io/token";
 const GROUP = "system:bootstrappers";
 const EXTRA_GROUP = /^system:bootstrappers:[a-z0-9:-]{0,255}[a-z0-9]$/;
 
-/** Knows the tokens that Secrets describe. */
+/** Authenticates the tokens that have such a Secret. */
 export class BootstrapTokenAuthenticator implements TokenAuthenticator {
   readonly #objects: ObjectLookup;
   readonly #clock: Clock;
@@ -33,7 +33,7 @@ export class BootstrapTokenAuthenticator implements TokenAuthenticator {
   async judgeToken(token: string, audiences: TokenAudiences): Promise<TokenVerdict> {
     const [, id = "", secret = ""] = TOKEN.exec(token) ?? [];
     if (id === "") return UNKNOWN_TOKEN;
-    // Only the cache: who guesses must not make the store work.
+    // Reads only the cache: guessed tokens must not load the store.
     const found = await this.#objects.findCached("", "secrets", "kube-system", `bootstrap-token-${id}`);
     const described = found?.decode();
     if (described === undefined || described.metadata.deletionTimestamp) return UNKNOWN_TOKEN;
@@ -50,7 +50,7 @@ export class BootstrapTokenAuthenticator implements TokenAuthenticator {
     return tokenOfAnyAudience({ ...user, extra: {} }, audiences);
   }
 
-  /** What can't be read is over. */
+  /** An expiry that can't be parsed counts as expired. */
   #isOver(expiration: string): boolean {
     return expiration !== "" && !(parseTime(expiration) > this.#clock.wallMs());
   }

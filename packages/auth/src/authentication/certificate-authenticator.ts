@@ -1,6 +1,6 @@
 /**
- * Users by client certificate: the common name is the user, the organizations are the groups. One UserInfo a
- * certificate object, so that the requests of a connection share it.
+ * Client certificate authentication (mTLS): the common name is the user, the organizations are the groups.
+ * One UserInfo per certificate object, so that the requests of a connection share it.
  */
 import type { Clock } from "@quorate/base";
 import type { Meter } from "@quorate/metrics";
@@ -36,9 +36,7 @@ export class CertificateAuthenticator implements Authenticator {
     this.#remaining = meter.histogram(name, help, REMAINING_BOUNDS).child({});
   }
 
-  /**
-   * Throws for a certificate that is no user's, names nobody, or has expired since the handshake.
-   */
+  /** Throws for a certificate that is not trusted, has no common name, or has expired since the handshake. */
   authenticate(credentials: Credentials): UserInfo | undefined {
     const { certificate } = credentials;
     if (certificate === undefined) {

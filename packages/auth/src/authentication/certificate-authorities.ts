@@ -1,6 +1,6 @@
 /**
  * A CA bundle, and whether a client's chain leads to it. TLS verifies with all CAs of a port at once; here
- * the CAs of users are told apart from those of front proxies, who may speak for any user.
+ * the CAs of users are distinguished from those of front proxies, which may assert any user.
  */
 import type { X509Certificate } from "node:crypto";
 import { decodePem, nodeCertificateOf } from "@quorate/pki";
@@ -22,7 +22,7 @@ export class CertificateAuthorities {
 
   /**
    * Whether signatures lead from `chain[0]` through the following certificates to one of the CAs. `isValid`
-   * judges each such path, from the leaf to the CA, as DER; only signatures and names are checked here.
+   * evaluates each such path, from the leaf to the CA, as DER; only signatures and names are checked here.
    */
   verifies(chain: readonly X509Certificate[], isValid: (path: readonly Buffer[]) => boolean): boolean {
     const path: Buffer[] = [];

@@ -1,7 +1,7 @@
 /**
  * Reads the client certificate of a TLS connection. OpenSSL has verified it against all CAs of the port
  * (`requestCert`, not `rejectUnauthorized`), so a bad certificate gets a 401 Status and not a broken
- * handshake. OpenSSL refuses some certificates that kube-apiserver accepts: those are verified again here, by
+ * handshake. OpenSSL rejects some certificates that kube-apiserver accepts: those are verified again here, by
  * Go's rules.
  */
 import type { X509Certificate } from "node:crypto";
@@ -12,7 +12,7 @@ import type { CertificateAuthorities } from "./certificate-authorities.ts";
 import { groupsOfCertificate } from "./kubelet-client.ts";
 
 const UID_ATTRIBUTE = "1.3.6.1.4.1.57683.2";
-/** Bound: signatures that a stranger can have verified. */
+/** Bound: signature checks that an unauthenticated client can cause. */
 const CHAIN_LENGTH_MAX = 16;
 
 /** The part of a TLS socket that is read here; a socket behind an HTTP/2 session offers it too. */
@@ -22,17 +22,17 @@ export type CertifiedSocket = Pick<TLSSocket, "authorized" | "getPeerCertificate
 export interface TrustedAuthorities {
   readonly users: CertificateAuthorities;
   readonly proxies: CertificateAuthorities;
-  /** The handshake trusted exactly `users`, so what it accepted needs no second look. */
+  /** The handshake trusted exactly `users`, so what it accepted needs no second check. */
   readonly isHandshakeEnough: boolean;
 }
 
-/** What a connection's client has shown. */
+/** The certificate that a client presented. */
 export interface ShownCertificate {
-  /** Where an authority of users vouches for it. */
+  /** Set if the client CA verifies it. */
   readonly certificate: ClientCertificate | undefined;
-  /** Where an authority of front proxies does. */
+  /** Set if the front proxy CA verifies it. */
   readonly proxyCertificate: ClientCertificate | undefined;
-  /** There is one, and nobody vouches for it. */
+  /** There is one, and no trusted CA verifies it. */
   readonly isCertificateUnknown: boolean;
 }
 
@@ -43,7 +43,7 @@ const NONE: ShownCertificate = {
 };
 const UNKNOWN: ShownCertificate = { ...NONE, isCertificateUnknown: true };
 
-/** Whose CA has signed the client's certificate, and what it says. */
+/** Reads the client's certificate, and which CA bundle verifies it. */
 export function readShownCertificate(
   socket: CertifiedSocket,
   authorities: TrustedAuthorities,
@@ -65,7 +65,7 @@ export function readShownCertificate(
   };
 }
 
-/** Undefined where it names its subject in a way that nobody can rely on. */
+/** Undefined if its subject is ambiguous or malformed. */
 function describe(shown: DetailedPeerCertificate): ClientCertificate | undefined {
   const subject = shown.subject as unknown as Record<string, string | string[]>;
   const uids = listOf(subject[UID_ATTRIBUTE]);
@@ -81,7 +81,7 @@ function describe(shown: DetailedPeerCertificate): ClientCertificate | undefined
   };
 }
 
-/** The certificate and those behind it, as far as the client sent them or the port knows them. */
+/** The certificate and its issuers, as far as the client sent them or the port trusts them. */
 function chainOf(shown: DetailedPeerCertificate): X509Certificate[] {
   const seen = new Set<DetailedPeerCertificate>();
   // The last is its own issuer.

@@ -1,4 +1,4 @@
-/** Users that a file names, each with what it shows: the lines of --token-auth-file and --basic-auth-file. */
+/** The users of --token-auth-file and --basic-auth-file, each with its credential. */
 import { type UserInfo, withAuthenticatedGroup } from "./user-info.ts";
 
 /** One line. */
@@ -10,7 +10,7 @@ export interface FileUser {
   readonly groups: readonly string[];
 }
 
-/** Whom a line names. */
+/** The UserInfo of a line. */
 export function userOfFile({ name, uid, groups }: FileUser): UserInfo {
   return withAuthenticatedGroup({ name, uid, groups, extra: {} });
 }

@@ -7,7 +7,7 @@ import type { IncomingHttpHeaders } from "node:http";
 /** The values of one header, by its name in lower case; none where it was not sent. */
 export type HeaderValues = (name: string) => readonly string[];
 
-/** For who has the joined headers alone. */
+/** For callers that have only the joined headers. */
 export function joinedValues(headers: IncomingHttpHeaders): HeaderValues {
   return (name) => {
     const value = headers[name];
@@ -18,7 +18,7 @@ export function joinedValues(headers: IncomingHttpHeaders): HeaderValues {
 
 /**
  * The extra attributes of a user, by the rest of each header's name that begins with one of the prefixes. The
- * rest is percent-encoded, for names of headers know few characters.
+ * rest is percent-encoded, since header names allow few characters.
  */
 export function extraFromHeaders(
   headers: IncomingHttpHeaders,

@@ -1,7 +1,6 @@
 /**
- * Users named by a front proxy that has authenticated them itself: it shows a certificate of an authority of
- * its own, and says in headers who asks. An aggregated API server and the API server behind it know each
- * other in the same way.
+ * Request header (front proxy) authentication: a proxy with a certificate of the front proxy CA passes the
+ * user in headers. API aggregation passes users to aggregated API servers in the same way.
  */
 
 import type { IncomingHttpHeaders } from "node:http";
@@ -10,9 +9,9 @@ import { AuthenticationError, type Authenticator, type Credentials } from "./aut
 import { extraFromHeaders, type HeaderValues, joinedValues } from "./header-values.ts";
 import { type UserInfo, withAuthenticatedGroup } from "./user-info.ts";
 
-/** What --requestheader-* say. Names of headers in any letter case. */
+/** The --requestheader-* flags. Header names are case-insensitive. */
 export interface RequestHeaderSettings {
-  /** Of the proxies' authority; its text travels with the other certificates, as it may be renewed. */
+  /** The front proxy CA's file; its PEM is passed with the other certificates, since it may be reloaded. */
   readonly caFile: string;
   /** Common names that a proxy may have; none: any. */
   readonly allowedNames: readonly string[];
@@ -35,7 +34,7 @@ type HeaderNames = Pick<
   "usernameHeaders" | "uidHeaders" | "groupHeaders" | "extraHeadersPrefix"
 >;
 
-/** Believes the headers of who shows a proxy's certificate, and nobody else's. */
+/** Trusts the headers only if the client presents a front proxy certificate. */
 export class RequestHeaderAuthenticator implements Authenticator {
   readonly #allowedNames: readonly string[];
   readonly #names: HeaderNames;
@@ -73,8 +72,8 @@ export class RequestHeaderAuthenticator implements Authenticator {
 }
 
 /**
- * Takes the headers away by which a proxy names a user, so that nobody behind the API server believes what a
- * client has written into them. `settings`: names beside the standard ones.
+ * Removes the front proxy headers, so that no backend trusts what a client has written into them. `settings`:
+ * names in addition to the standard ones.
  */
 export class RequestHeaderRemoval {
   readonly #names: ReadonlySet<string>;

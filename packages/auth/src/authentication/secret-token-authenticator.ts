@@ -1,7 +1,6 @@
 /**
- * Users by the token that lies in a Secret of a service account (type kubernetes.io/service-account-token).
- * It has no end and no audience of its own: it is good as long as the Secret holds it and the account is
- * there.
+ * Authenticates legacy service account tokens (Secrets of type kubernetes.io/service-account-token). They
+ * have no expiry and no audience: one is valid while its Secret holds it and the service account exists.
  */
 import { timingSafeEqual } from "node:crypto";
 import { BoundedCache, type Clock, type Log } from "@quorate/base";
@@ -12,10 +11,10 @@ import { ObjectLookup } from "@quorate/registry";
 import { LEGACY_ISSUER, readLegacyClaims, type SecretToken } from "../tokens/service-account-claims.ts";
 import { type ServiceAccountTokens, serviceAccountUser } from "../tokens/service-account-tokens.ts";
 import { AccountTokenMetrics } from "./account-token-metrics.ts";
-import { audiencesOf, fittingAudiences } from "./fitting-audiences.ts";
+import { audiencesOf, matchingAudiences } from "./matching-audiences.ts";
 import { ACCOUNTS_GROUP } from "./service-account-authenticator.ts";
 import {
-  refusedToken,
+  rejectedToken,
   type TokenAudiences,
   type TokenAuthenticator,
   type TokenRemarks,
@@ -33,28 +32,28 @@ const USE_REQUESTS =
 const DAY_MS = 86_400_000;
 const NOTED_MAX = 10_000;
 
-/** What the authenticator stands on. */
-export interface SecretTokenGround {
+/** The authenticator's dependencies. */
+export interface SecretTokenDependencies {
   readonly stores: ObjectStores;
   readonly clock: Clock;
   readonly log: Log;
 }
 
-/** Recognises the tokens of secrets; has no opinion on others. */
+/** Authenticates legacy tokens; has no opinion on others. */
 export class SecretTokenAuthenticator implements TokenAuthenticator {
   readonly #tokens: ServiceAccountTokens;
-  readonly #ground: SecretTokenGround;
+  readonly #dependencies: SecretTokenDependencies;
   readonly #objects: ObjectLookup;
   readonly #isLookedUp: boolean;
   readonly #metrics = new AccountTokenMetrics();
-  /** Secrets whose use this process has noted, with the day. */
+  /** Secrets whose last use this process has recorded, with the day. */
   readonly #noted = new BoundedCache<string, string>(NOTED_MAX);
 
-  /** `isLookedUp`: false takes every token that was ever signed, whatever became of its secret. */
-  constructor(tokens: ServiceAccountTokens, ground: SecretTokenGround, isLookedUp = true) {
+  /** `isLookedUp`: false accepts every correctly signed token, even if its Secret is deleted. */
+  constructor(tokens: ServiceAccountTokens, dependencies: SecretTokenDependencies, isLookedUp = true) {
     this.#tokens = tokens;
-    this.#ground = ground;
-    this.#objects = new ObjectLookup(ground.stores);
+    this.#dependencies = dependencies;
+    this.#objects = new ObjectLookup(dependencies.stores);
     this.#isLookedUp = isLookedUp;
   }
 
@@ -65,25 +64,25 @@ export class SecretTokenAuthenticator implements TokenAuthenticator {
   async judgeToken(token: string, audiences: TokenAudiences): Promise<TokenVerdict> {
     if (this.#tokens.issuerOf(token) !== LEGACY_ISSUER) return UNKNOWN_TOKEN;
     const { claims, error } = await this.#tokens.read(token);
-    if (claims === undefined) return refusedToken(error);
-    const fitting = fittingAudiences(audiencesOf(claims), audiences);
-    if (typeof fitting === "string") return refusedToken(fitting);
+    if (claims === undefined) return rejectedToken(error);
+    const fitting = matchingAudiences(audiencesOf(claims), audiences);
+    if (typeof fitting === "string") return rejectedToken(fitting);
     this.#metrics.used("legacy");
     const described = readLegacyClaims(claims);
     const { namespace, account, secretName } = described;
     const name = serviceAccountUser(namespace, account.name);
     const isWhole = [namespace, account.name, account.uid, secretName].every((text) => text !== "");
-    if (!isWhole || stringIn(claims, "sub") !== name) return refusedToken("sub claim is invalid");
-    const looked = this.#isLookedUp ? await this.#look(token, described) : {};
-    if (typeof looked === "string") return refusedToken(looked);
+    if (!isWhole || stringIn(claims, "sub") !== name) return rejectedToken("sub claim is invalid");
+    const looked = this.#isLookedUp ? await this.#validate(token, described) : {};
+    if (typeof looked === "string") return rejectedToken(looked);
     const groups = [ACCOUNTS_GROUP, `${ACCOUNTS_GROUP}:${namespace}`];
     const annotations = { [ANNOTATION]: name, ...looked.annotations };
     const user = { name, uid: account.uid, groups, extra: {} };
     return { user, audiences: fitting, errors: [], ...looked, annotations };
   }
 
-  /** Why the token is no longer good, or what there is to say of it. */
-  async #look(
+  /** Why the token is no longer valid, or else its warnings and annotations. */
+  async #validate(
     token: string,
     { namespace, account, secretName }: SecretToken,
   ): Promise<string | TokenRemarks> {
@@ -119,9 +118,9 @@ export class SecretTokenAuthenticator implements TokenAuthenticator {
       : { annotations: { [`${ANNOTATION}-manual-secret`]: secretName } };
   }
 
-  /** The day of the last use, by which it is seen which tokens nobody needs. */
+  /** Labels the Secret with the day of its last use, which shows unused tokens. */
   async #noteUse({ metadata }: KubernetesObject): Promise<void> {
-    const { stores, clock, log } = this.#ground;
+    const { stores, clock, log } = this.#dependencies;
     const { namespace = "", name = "", uid = "", labels } = metadata;
     const now = clock.wallMs();
     const day = (ms: number): string => formatTime(ms).slice(0, 10);

@@ -1,6 +1,6 @@
 /**
- * Users by service account token. A token is as good as what it names: the account, and the pod, node or
- * secret that it is bound to, must still be there, each with the uid that the token says.
+ * Authenticates bound service account tokens. The service account, and the pod, node or secret that the token
+ * is bound to, must still exist with the UIDs in the token.
  */
 import type { Clock } from "@quorate/base";
 import type { Meter } from "@quorate/metrics";
@@ -9,9 +9,9 @@ import type { ObjectStores, StoredObject } from "@quorate/registry";
 import { ObjectLookup } from "@quorate/registry";
 import { type ServiceAccountTokens, serviceAccountUser } from "../tokens/service-account-tokens.ts";
 import { AccountTokenMetrics } from "./account-token-metrics.ts";
-import { audiencesOf, fittingAudiences } from "./fitting-audiences.ts";
+import { audiencesOf, matchingAudiences } from "./matching-audiences.ts";
 import {
-  refusedToken,
+  rejectedToken,
   type TokenAudiences,
   type TokenAuthenticator,
   type TokenVerdict,
@@ -19,20 +19,17 @@ import {
 } from "./token-authenticator.ts";
 import { type UserInfo, withAuthenticatedGroup } from "./user-info.ts";
 
-/** Groups of every service account; a namespace's has its name behind a colon. */
+/** Groups of every service account; the group of a namespace appends `:<namespace>`. */
 export const ACCOUNTS_GROUP = "system:serviceaccounts";
 const EXTRA = "authentication.kubernetes.io/";
-/**
- * Clocks may differ by so much; and who is on its way out may use its token this much longer, to end what it
- * does.
- */
+/** Allowed clock skew, and also how long a token stays valid after its object's deletion timestamp. */
 const LEEWAY_MS = 60_000;
 const INVALIDATED = "service account token has been invalidated";
 
-/** What an object says of its own. */
+/** The identity and lifetime of an object. */
 interface Life {
   readonly uid: string | undefined;
-  /** When it was deleted, or is to be. */
+  /** Its deletionTimestamp. */
   readonly endMs: number;
 }
 
@@ -44,7 +41,7 @@ export class ServiceAccountAuthenticator implements TokenAuthenticator {
   readonly #metrics = new AccountTokenMetrics();
   /** By the claims of their tokens. */
   readonly #users = new WeakMap<JsonObject, UserInfo>();
-  /** Of what tokens name: reading all of a pod for each request would cost more than the rest of it. */
+  /** Cached per bound object: decoding a whole pod for each request would cost more than the request. */
   readonly #lives = new WeakMap<StoredObject, Life>();
 
   constructor(tokens: ServiceAccountTokens, stores: ObjectStores, clock: Clock) {
@@ -61,11 +58,11 @@ export class ServiceAccountAuthenticator implements TokenAuthenticator {
   async judgeToken(token: string, audiences: TokenAudiences): Promise<TokenVerdict> {
     if (!this.#tokens.issuers.has(this.#tokens.issuerOf(token) ?? "")) return UNKNOWN_TOKEN;
     const { claims, error } = await this.#tokens.read(token);
-    if (claims === undefined) return refusedToken(error);
-    const fitting = fittingAudiences(audiencesOf(claims), audiences);
-    if (typeof fitting === "string") return refusedToken(fitting);
+    if (claims === undefined) return rejectedToken(error);
+    const fitting = matchingAudiences(audiencesOf(claims), audiences);
+    if (typeof fitting === "string") return rejectedToken(fitting);
     const why = this.#whyNotNow(claims) ?? (await this.#whyNotAlive(objectIn(claims, "kubernetes.io")));
-    if (why !== undefined) return refusedToken(why);
+    if (why !== undefined) return rejectedToken(why);
     let user = this.#users.get(claims);
     if (user === undefined) {
       user = withAuthenticatedGroup(userOf(claims));
@@ -106,7 +103,7 @@ export class ServiceAccountAuthenticator implements TokenAuthenticator {
     return this.#isGone(account) ? `service account ${namespace}/${name} has been deleted` : undefined;
   }
 
-  /** `what` the token is bound to. */
+  /** `what`: the kind of object that the token is bound to. */
   async #whyNotThere(what: string, namespace: string, reference: unknown): Promise<string | undefined> {
     const uid = stringIn(reference, "uid");
     const object = await this.#find(`${what}s`, namespace, stringIn(reference, "name"));
@@ -133,7 +130,10 @@ export class ServiceAccountAuthenticator implements TokenAuthenticator {
     return this.#clock.wallMs() > endMs + LEEWAY_MS;
   }
 
-  /** A kubelet's token lives on for a year, but who still uses an old one has not read the new. */
+  /**
+   * An extended token is valid for a year, but using it after `warnafter` means that the client does not
+   * reload it.
+   */
   #remarksOn(claims: JsonObject): Pick<TokenVerdict, "annotations"> {
     const warnAfter = numberIn(objectIn(claims, "kubernetes.io"), "warnafter");
     const seconds = Math.floor(this.#clock.wallMs() / 1000) - warnAfter;

@@ -1,59 +1,58 @@
 /**
- * The TokenAuthenticator port: whose a bearer token is, and for whom it is meant. A TokenReview names the
- * audiences that the token has to be meant for, and learns which of them fit; a request to the API server has
- * to show one that is meant for the API server.
+ * The TokenAuthenticator port: a bearer token's user and audiences. A TokenReview names the audiences that it
+ * accepts, and gets those that match; a request to the API server needs the API server's audience.
  */
 import type { Meter } from "@quorate/metrics";
 import type { UserInfo } from "./user-info.ts";
 
-/** Who a token may be meant for. */
+/** The audiences of a token check. */
 export interface TokenAudiences {
-  /** One of these at least. */
+  /** The token must have at least one of these. */
   readonly wanted: readonly string[];
-  /** The API server's own: all that tokens without audiences are good for. */
+  /** The API server's audiences, which tokens without an audience are assumed to have. */
   readonly own: readonly string[];
 }
 
-/** What else there is to say of a token. */
+/** Warnings and audit annotations about a token. */
 export interface TokenRemarks {
-  /** For who uses it. */
+  /** For the client. */
   readonly warnings?: readonly string[];
   /** For the audit log. */
   readonly annotations?: Readonly<Record<string, string>>;
 }
 
-/** What is known of a token. */
+/** The result of authenticating a token. */
 export interface TokenVerdict extends TokenRemarks {
-  /** Absent where the token is nobody's, or not meant for what was asked. */
+  /** Absent if the token is unknown, invalid, or has none of the wanted audiences. */
   readonly user?: UserInfo;
-  /** Those wanted that the token is meant for. */
+  /** The wanted audiences that the token has. */
   readonly audiences: readonly string[];
-  /** Why there is no user; none where nobody knows the token. */
+  /** Why there is no user; empty if no authenticator recognized the token. */
   readonly errors: readonly string[];
 }
 
-/** Knows tokens of one kind; says `UNKNOWN_TOKEN` of all others. */
+/** Authenticates tokens of one kind; returns `UNKNOWN_TOKEN` for all others. */
 export interface TokenAuthenticator {
-  /** Gives it the meter that its metrics are kept with. */
+  /** Registers its metrics. */
   measure?(meter: Meter): void;
   judgeToken(token: string, audiences: TokenAudiences): TokenVerdict | Promise<TokenVerdict>;
 }
 
-/** The verdict on a token that is not of the kind that an authenticator knows. */
+/** The result for a token that an authenticator does not recognize. */
 export const UNKNOWN_TOKEN: TokenVerdict = Object.freeze({ audiences: [], errors: [] });
 
-/** The verdict on a token that is known and wrong. */
-export function refusedToken(...errors: readonly string[]): TokenVerdict {
+/** The result for a token that is recognized and invalid. */
+export function rejectedToken(...errors: readonly string[]): TokenVerdict {
   return { audiences: [], errors };
 }
 
-/** The verdict on the token of a user that says nothing of audiences: it is good for the API server's own. */
+/** The result for a valid token without audiences: it has the API server's. */
 export function tokenOfAnyAudience(user: UserInfo, { wanted, own }: TokenAudiences): TokenVerdict {
   const audiences = wanted.filter((audience) => own.includes(audience));
   return wanted.length > 0 && audiences.length === 0 ? UNKNOWN_TOKEN : { user, audiences, errors: [] };
 }
 
-/** Asks each in turn; the first user counts. Who refuses a token doesn't keep others from knowing it. */
+/** The union of token authenticators: the first user wins. A rejection does not stop the others. */
 export class TokenAuthenticatorList implements TokenAuthenticator {
   readonly #members: readonly TokenAuthenticator[];
 
@@ -68,11 +67,11 @@ export class TokenAuthenticatorList implements TokenAuthenticator {
   async judgeToken(token: string, audiences: TokenAudiences): Promise<TokenVerdict> {
     const errors: string[] = [];
     for (const member of this.#members) {
-      const answer = member.judgeToken(token, audiences);
-      const verdict = answer instanceof Promise ? await answer : answer;
+      const result = member.judgeToken(token, audiences);
+      const verdict = result instanceof Promise ? await result : result;
       if (verdict.user !== undefined) return verdict;
       errors.push(...verdict.errors);
     }
-    return errors.length === 0 ? UNKNOWN_TOKEN : refusedToken(...errors);
+    return errors.length === 0 ? UNKNOWN_TOKEN : rejectedToken(...errors);
   }
 }

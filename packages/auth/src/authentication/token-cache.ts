@@ -1,21 +1,21 @@
 /**
- * Remembers for a while whose a token is, for authenticators that have to work for it or to ask others. Who
- * comes with the same token meanwhile waits for the same answer.
+ * Caches the results of a token authenticator that is expensive or remote. Concurrent requests with the same
+ * token share one call.
  */
 import { createHash } from "node:crypto";
 import { BoundedCache, type Clock } from "@quorate/base";
 import type { Meter, MeteredFamily } from "@quorate/metrics";
 import type { TokenAudiences, TokenAuthenticator, TokenVerdict } from "./token-authenticator.ts";
 
-/** How long verdicts are remembered. Those with errors never are: they may be another's outage. */
+/** The TTLs of results. Errors are never cached: they may come from an outage. */
 export interface TokenCacheTimes {
   readonly successMs: number;
-  /** Of tokens that nobody knows. */
+  /** The TTL for unknown tokens. */
   readonly unknownMs: number;
 }
 
-/** Bound: verdicts that are kept; the one that came first goes. */
-const KNOWN_MAX = 32_768;
+/** Bound: cached results. */
+const CACHE_SIZE_MAX = 32_768;
 const PREFIX = "authentication_token_cache";
 const BOUNDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
@@ -31,8 +31,8 @@ export class TokenCache implements TokenAuthenticator {
   readonly #authenticator: TokenAuthenticator;
   readonly #clock: Clock;
   readonly #times: TokenCacheTimes;
-  /** By the hash of token and audiences, so that no token lies here readable. */
-  readonly #known = new BoundedCache<string, { verdict: TokenVerdict; untilMs: number }>(KNOWN_MAX);
+  /** Keyed by a hash of token and audiences, so that no token is held in plain text. */
+  readonly #cache = new BoundedCache<string, { verdict: TokenVerdict; untilMs: number }>(CACHE_SIZE_MAX);
   readonly #asking = new Map<string, Promise<TokenVerdict>>();
   #families: Families | undefined;
 
@@ -45,19 +45,26 @@ export class TokenCache implements TokenAuthenticator {
   measure(meter: Meter): void {
     this.#authenticator.measure?.(meter);
     this.#families = {
-      requests: meter.counter(`${PREFIX}_request_total`, "Tokens that were looked up."),
-      durations: meter.histogram(`${PREFIX}_request_duration_seconds`, "How long that took.", BOUNDS),
-      fetches: meter.counter(`${PREFIX}_fetch_total`, "Tokens that authenticators were asked about."),
-      active: meter.gauge(`${PREFIX}_active_fetch_count`, "Tokens that they are being asked about."),
+      requests: meter.counter(`${PREFIX}_request_total`, "Lookups in the token cache."),
+      durations: meter.histogram(
+        `${PREFIX}_request_duration_seconds`,
+        "Latency of token cache lookups.",
+        BOUNDS,
+      ),
+      fetches: meter.counter(`${PREFIX}_fetch_total`, "Token cache misses that called an authenticator."),
+      active: meter.gauge(
+        `${PREFIX}_active_fetch_count`,
+        "Authenticator calls in flight for the token cache.",
+      ),
     };
   }
 
   async judgeToken(token: string, audiences: TokenAudiences): Promise<TokenVerdict> {
     const startedAt = this.#clock.now();
     const key = keyOf(token, audiences.wanted);
-    const known = this.#known.get(key);
+    const known = this.#cache.get(key);
     const isHit = known !== undefined && startedAt < known.untilMs;
-    const verdict = isHit ? known.verdict : await this.#ask(key, token, audiences);
+    const verdict = isHit ? known.verdict : await this.#call(key, token, audiences);
     const labels = { status: isHit ? "hit" : "miss" };
     const families = this.#families;
     if (families) {
@@ -67,13 +74,13 @@ export class TokenCache implements TokenAuthenticator {
     return verdict;
   }
 
-  /** Forgets all, for authenticators that have changed. */
+  /** Empties the cache after the authenticators have changed. */
   clear(): void {
-    this.#known.clear();
+    this.#cache.clear();
     this.#asking.clear();
   }
 
-  #ask(key: string, token: string, audiences: TokenAudiences): Promise<TokenVerdict> {
+  #call(key: string, token: string, audiences: TokenAudiences): Promise<TokenVerdict> {
     let asking = this.#asking.get(key);
     if (asking === undefined) {
       asking = this.#fetch(key, token, audiences);
@@ -92,7 +99,7 @@ export class TokenCache implements TokenAuthenticator {
     if (active) active.value++;
     try {
       const verdict = await this.#authenticator.judgeToken(token, audiences);
-      // What was asked before all was forgotten is not to be kept.
+      // Don't cache the result of a call that began before `clear`.
       if (this.#asking.has(key)) this.#keep(key, verdict);
       const status = verdict.errors.length > 0 ? "error" : "ok";
       if (this.#families) this.#families.fetches.child({ status }).value++;
@@ -106,7 +113,7 @@ export class TokenCache implements TokenAuthenticator {
     if (verdict.errors.length > 0) return;
     const ttlMs = verdict.user === undefined ? this.#times.unknownMs : this.#times.successMs;
     if (ttlMs <= 0) return;
-    this.#known.set(key, { verdict, untilMs: this.#clock.now() + ttlMs });
+    this.#cache.set(key, { verdict, untilMs: this.#clock.now() + ttlMs });
   }
 }
 

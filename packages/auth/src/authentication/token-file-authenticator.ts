@@ -1,4 +1,4 @@
-/** Users by the tokens of a file that was read at the start. */
+/** Static token authentication, from a file that is read at the start. */
 import { type FileUser, userOfFile } from "./file-user.ts";
 import {
   type TokenAudiences,
@@ -9,7 +9,7 @@ import {
 } from "./token-authenticator.ts";
 import type { UserInfo } from "./user-info.ts";
 
-/** Knows the tokens of the file; the last line for a token counts. */
+/** Authenticates the tokens of the file; the last line for a token wins. */
 export class TokenFileAuthenticator implements TokenAuthenticator {
   readonly #users: ReadonlyMap<string, UserInfo>;
 

@@ -1,6 +1,6 @@
 /**
- * Who makes a request, as authenticators say it and authorizers, admission and reviews read it. Immutable and
- * shared by all requests of a connection.
+ * The user of a request, as authenticators return it and authorizers, admission and reviews read it.
+ * Immutable and shared by all requests of a connection.
  */
 
 export interface UserInfo {
@@ -10,7 +10,7 @@ export interface UserInfo {
   readonly extra: Readonly<Record<string, readonly string[]>>;
 }
 
-/** Who shows no credentials. */
+/** The user of a request without credentials. */
 export const ANONYMOUS_USER = "system:anonymous";
 /** Every user that an authenticator has accepted is in this group. */
 export const AUTHENTICATED_GROUP = "system:authenticated";
@@ -25,14 +25,17 @@ export function boundNodeOf({ extra }: UserInfo): string | undefined {
   return nodes?.length === 1 ? nodes[0] : undefined;
 }
 
-/** The user as a member of `system:authenticated`, unless the groups say already which of the two it is. */
+/**
+ * The user as a member of `system:authenticated`, unless it is already in that group or in
+ * `system:unauthenticated`.
+ */
 export function withAuthenticatedGroup(user: UserInfo): UserInfo {
   const { name, groups } = user;
   const isKnown = groups.includes(AUTHENTICATED_GROUP) || groups.includes(UNAUTHENTICATED_GROUP);
   return isKnown || name === ANONYMOUS_USER ? user : { ...user, groups: [...groups, AUTHENTICATED_GROUP] };
 }
 
-/** authentication.k8s.io/v1 UserInfo, empty parts left out as the reference does. */
+/** authentication.k8s.io/v1 UserInfo, empty parts left out as kube-apiserver does. */
 export function userInfoJson(user: UserInfo): {
   username?: string;
   uid?: string;

@@ -1,31 +1,30 @@
 /**
- * Users by tokens that a server of others knows: it is asked by a TokenReview. Its answers are remembered by
- * who asks it.
+ * Webhook token authentication: sends a TokenReview to an external server. The caller caches the responses.
  */
 
 import { type Clock, messageOf } from "@quorate/base";
 import { isTrueIn, objectIn, stringIn, stringsIn } from "@quorate/object";
 import { retryPauseMs, WebhookClient, type WebhookEndpoint } from "@quorate/webhook";
 import {
-  refusedToken,
+  rejectedToken,
   type TokenAudiences,
   type TokenAuthenticator,
   type TokenVerdict,
   UNKNOWN_TOKEN,
 } from "./token-authenticator.ts";
 
-/** What --authentication-token-webhook-* say. */
+/** The --authentication-token-webhook-* flags. */
 export interface TokenWebhookSettings {
   readonly endpoint: WebhookEndpoint;
-  /** Of authentication.k8s.io. */
+  /** The API version of authentication.k8s.io. */
   readonly version: "v1" | "v1beta1";
-  /** How long answers count. */
+  /** How long responses are cached. */
   readonly cacheMs: number;
 }
 
 const TIMEOUT_MS = 30_000;
 
-/** One server; `close` gives its connections back. */
+/** One webhook; `close` closes its connections. */
 export class WebhookTokenAuthenticator implements TokenAuthenticator {
   readonly #client: WebhookClient;
   readonly #version: string;
@@ -40,19 +39,19 @@ export class WebhookTokenAuthenticator implements TokenAuthenticator {
   async judgeToken(token: string, { wanted, own }: TokenAudiences): Promise<TokenVerdict> {
     let status: unknown;
     try {
-      status = objectIn(await this.#ask(token, wanted), "status");
+      status = objectIn(await this.#call(token, wanted), "status");
     } catch (error) {
-      return refusedToken(messageOf(error));
+      return rejectedToken(messageOf(error));
     }
     const given = stringsIn(status, "audiences");
     const audiences = wanted.filter((audience) => (given.length > 0 ? given : own).includes(audience));
     if (wanted.length > 0 && audiences.length === 0) return UNKNOWN_TOKEN;
     if (!isTrueIn(status, "authenticated")) {
       const why = stringIn(status, "error");
-      return why === "" ? UNKNOWN_TOKEN : refusedToken(why);
+      return why === "" ? UNKNOWN_TOKEN : rejectedToken(why);
     }
     const user = objectIn(status, "user");
-    if (stringIn(user, "username") === "") return refusedToken("the webhook's answer names no user");
+    if (stringIn(user, "username") === "") return rejectedToken("the webhook's response names no user");
     const extra = objectIn(user, "extra");
     return {
       user: {
@@ -70,7 +69,7 @@ export class WebhookTokenAuthenticator implements TokenAuthenticator {
     this.#client.close();
   }
 
-  async #ask(token: string, wanted: readonly string[]): Promise<unknown> {
+  async #call(token: string, wanted: readonly string[]): Promise<unknown> {
     const body = JSON.stringify({
       kind: "TokenReview",
       apiVersion: `authentication.k8s.io/${this.#version}`,

@@ -1,5 +1,5 @@
 /**
- * The authorization mode `AlwaysDeny`. Compat: like the reference's it has no opinion, whatever its name
+ * The authorization mode `AlwaysDeny`. Compat: like kube-apiserver's it has no opinion, whatever its name
  * says.
  */
 import type { AccessAnswer, AccessRules, Authorizer } from "./authorizer.ts";

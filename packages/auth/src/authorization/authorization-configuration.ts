@@ -1,6 +1,6 @@
 /**
- * The file of --authorization-config (AuthorizationConfiguration): authorizers in their order, read
- * strictly and refused in the reference's words.
+ * The file of --authorization-config (AuthorizationConfiguration): authorizers in their order, decoded
+ * strictly and validated with kube-apiserver's messages.
  */
 
 import { aggregateText, type ConfigurationForm, type FieldShape, readStrictly } from "@quorate/config";
@@ -33,14 +33,14 @@ const FORM: ConfigurationForm = {
 };
 
 const NS_PER_MS = 1e6;
-/** How long a webhook's consent is kept by default. */
+/** The default cache TTL of a webhook's responses that allow. */
 export const ALLOWED_TTL_MS = 300_000;
-/** The same of its refusal. */
-export const REFUSED_TTL_MS = 30_000;
+/** The default cache TTL of its other responses. */
+export const UNAUTHORIZED_TTL_MS = 30_000;
 
 /**
- * `required`: types that have to stay in the file, since they were there at the start; no others that follow
- * objects may come. Throws an Error that names the fields and what is wrong with them.
+ * `required`: types that have to stay in the file, since they were there at the start; Node and RBAC can't be
+ * added by a reload. Throws an Error that names the fields and what is wrong with them.
  */
 export function readAuthorizationConfiguration(
   content: unknown,
@@ -78,7 +78,7 @@ function authorizerOf(given: JsonObject): ConfiguredAuthorizer {
     version: stringIn(webhook, "subjectAccessReviewVersion") as "v1" | "v1beta1",
     timeoutMs: durationMs(webhook, "timeout"),
     allowedTtlMs: ttlMs("authorizedTTL", "cacheAuthorizedRequests", ALLOWED_TTL_MS),
-    refusedTtlMs: ttlMs("unauthorizedTTL", "cacheUnauthorizedRequests", REFUSED_TTL_MS),
+    unauthorizedTtlMs: ttlMs("unauthorizedTTL", "cacheUnauthorizedRequests", UNAUTHORIZED_TTL_MS),
     onFailure: stringIn(webhook, "failurePolicy") === "Deny" ? "deny" : "noOpinion",
     matchConditions: objectsIn(webhook, "matchConditions").map((one) => stringIn(one, "expression")),
   };

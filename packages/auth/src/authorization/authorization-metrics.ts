@@ -1,4 +1,4 @@
-/** What authorizers count, under the reference's names. */
+/** Authorization metrics, under kube-apiserver's names. */
 import type { Meter, MeteredFamily } from "@quorate/metrics";
 
 type Numbers = MeteredFamily<{ value: number }>;
@@ -7,10 +7,10 @@ type Times = MeteredFamily<{ observe(value: number): void }>;
 const SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 const MATCH_SECONDS = [0.001, 0.005, 0.01, 0.025, 0.1, 0.2, 0.25];
 
-/** What one webhook tells of itself. */
+/** The metrics of one webhook. */
 export interface WebhookMeter {
   answered(result: "success" | "timeout" | "error", seconds: number): void;
-  /** It did not answer, and the next authorizer is asked. */
+  /** The call failed, and the next authorizer decides. */
   failedOpen(result: "timeout" | "error"): void;
   /** Its match conditions were evaluated. */
   matched(seconds: number, matches: boolean, isFailure: boolean): void;
@@ -51,7 +51,7 @@ export class AuthorizationMetrics {
     );
     this.#exclusions = meter.counter(
       `${prefix}_match_condition_exclusions_total`,
-      "Requests for which an authorizer was not asked because a match condition was false.",
+      "Requests for which an authorizer was skipped because a match condition was false.",
     );
     this.#matchTimes = meter.histogram(
       `${prefix}_match_condition_evaluation_seconds`,
@@ -60,7 +60,7 @@ export class AuthorizationMetrics {
     );
   }
 
-  /** The number of an authorizer's decisions; its owner counts. */
+  /** The counter of an authorizer's decisions. */
   decisions(type: string, name: string, decision: "allowed" | "denied"): { value: number } {
     return this.#decisions.child({ type, name, decision });
   }

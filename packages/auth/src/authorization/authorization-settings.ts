@@ -1,45 +1,43 @@
-/**
- * Who decides what users may do, in which order: plain data, of flags or of an AuthorizationConfiguration.
- */
+/** The authorizer chain: plain data, from flags or from an AuthorizationConfiguration. */
 import type { WebhookEndpoint } from "@quorate/webhook";
 import type { AbacPolicy } from "./abac/abac-policy.ts";
 
-/** An authorizer that is part of the server; its name is its type in lower case. */
+/** A built-in authorizer; its name is its type in lower case. */
 export interface OwnAuthorizerSettings {
   readonly type: "AlwaysAllow" | "AlwaysDeny" | "ABAC" | "RBAC" | "Node";
   readonly name: string;
 }
 
-/** A server of others that is asked. */
+/** A webhook authorizer. */
 export interface WebhookAuthorizerSettings {
   readonly type: "Webhook";
   readonly name: string;
   readonly endpoint: WebhookEndpoint;
-  /** Of the SubjectAccessReviews that it is sent. */
+  /** The API version of the SubjectAccessReviews sent to it. */
   readonly version: "v1" | "v1beta1";
   readonly timeoutMs: number;
-  /** How long its answers count; 0: for one request. */
+  /** How long its responses are cached; 0: not at all. */
   readonly allowedTtlMs: number;
-  readonly refusedTtlMs: number;
-  /** What counts where it does not answer. */
+  readonly unauthorizedTtlMs: number;
+  /** The failure policy. */
   readonly onFailure: "noOpinion" | "deny";
-  /** CEL: it is asked only where all of them hold. */
+  /** CEL: it is called only if all of them are true. */
   readonly matchConditions: readonly string[];
 }
 
 /** One authorizer of the list. */
 export type AuthorizerSettings = OwnAuthorizerSettings | WebhookAuthorizerSettings;
 
-/** The list, after the superusers' group, which goes first. */
+/** The chain; the check for `system:masters` always comes first. */
 export interface AuthorizationSettings {
   readonly authorizers: readonly AuthorizerSettings[];
   /** Of ABAC. */
   readonly policies?: readonly AbacPolicy[];
-  /** The AuthorizationConfiguration, which is followed. */
+  /** The AuthorizationConfiguration, which is reloaded on change. */
   readonly file?: { readonly path: string; readonly hash: string };
 }
 
-/** What holds without a word: kubelets by what their pods need, everybody by roles. */
+/** The default: Node, then RBAC. */
 export const DEFAULT_AUTHORIZATION: AuthorizationSettings = {
   authorizers: [
     { type: "Node", name: "node" },
@@ -47,5 +45,5 @@ export const DEFAULT_AUTHORIZATION: AuthorizationSettings = {
   ],
 };
 
-/** All types, in the reference's order. */
+/** All types, in kube-apiserver's order. */
 export const AUTHORIZATION_MODES = ["AlwaysAllow", "AlwaysDeny", "ABAC", "Webhook", "RBAC", "Node"] as const;

@@ -1,11 +1,11 @@
 /**
  * The Authorizer port. An authorizer allows, denies, or has no opinion; a list of them takes the first that
- * decides, and nobody's opinion is a refusal. Answers are shared constants where they can be: this runs on
- * every request.
+ * decides, and the request is forbidden if none does. Results are shared constants where they can be: this
+ * runs on every request.
  */
 import type { UserInfo } from "../authentication/user-info.ts";
 
-/** What a request wants to do. The front door's RequestInfo has this shape. */
+/** What a request wants to do. The API server's RequestInfo has this shape. */
 export interface AccessAttributes {
   readonly isResource: boolean;
   /**
@@ -20,7 +20,7 @@ export interface AccessAttributes {
   readonly name: string;
   /** The decoded path; what counts where `isResource` is false. */
   readonly path: string;
-  /** Of a list, a watch or a deletion of many, as the client wrote it. */
+  /** Of a list, a watch or a deletecollection, as the client wrote it. */
   readonly fieldSelector?: string;
   readonly labelSelector?: string;
 }
@@ -28,11 +28,11 @@ export interface AccessAttributes {
 /** noOpinion leaves the decision to the next. */
 export type Decision = "allow" | "deny" | "noOpinion";
 
-/** A decision with its reason, which a 403 tells. */
+/** A decision with its reason, which appears in a 403. */
 export interface AccessAnswer {
   readonly decision: Decision;
   readonly reason: string;
-  /** What kept the authorizer from looking at everything. */
+  /** An error that prevented a complete evaluation. */
   readonly evaluationError?: string;
 }
 
@@ -58,21 +58,21 @@ export interface AccessRules {
   readonly evaluationError?: string;
 }
 
-/** Never throws to refuse; an error of its own is a reason in the answer. */
+/** Never throws to reject; an error of its own is a reason in the result. */
 export interface Authorizer {
-  /** Stands before its reasons where several had no opinion. */
+  /** Prefixes its reasons if several authorizers had no opinion. */
   readonly name?: string;
   authorize(user: UserInfo, attributes: AccessAttributes): AccessAnswer | Promise<AccessAnswer>;
   /** What the user may do in a namespace, for SelfSubjectRulesReview. */
   rulesOf(user: UserInfo, namespace: string): AccessRules | Promise<AccessRules>;
 }
 
-/** The shared answer of who can not say. */
+/** The shared result for no opinion, without a reason. */
 export const NO_OPINION: AccessAnswer = Object.freeze({ decision: "noOpinion", reason: "" });
-/** The shared answer of who allows without a word. */
+/** The shared result for allow, without a reason. */
 export const ALLOW: AccessAnswer = Object.freeze({ decision: "allow", reason: "" });
 
-/** The first that decides counts, else what all of them said; rules are those of all. */
+/** The union authorizer: the first decision wins, else all reasons are joined. It lists the rules of all. */
 export class AuthorizerList implements Authorizer {
   readonly #members: readonly Authorizer[];
 
@@ -94,15 +94,15 @@ export class AuthorizerList implements Authorizer {
     let said = before;
     for (let i = start; i < this.#members.length; i++) {
       const member = this.#members[i]!;
-      const answer = member.authorize(user, attributes);
-      if (answer instanceof Promise) {
-        return answer.then((later) => {
+      const result = member.authorize(user, attributes);
+      if (result instanceof Promise) {
+        return result.then((later) => {
           if (later.decision !== "noOpinion") return later;
           return this.#from(i + 1, user, attributes, join(said, later, member.name));
         });
       }
-      if (answer.decision !== "noOpinion") return answer;
-      said = join(said, answer, member.name);
+      if (result.decision !== "noOpinion") return result;
+      said = join(said, result, member.name);
     }
     return said;
   }
@@ -119,14 +119,14 @@ export class AuthorizerList implements Authorizer {
   }
 }
 
-/** Two answers without an opinion, with the reasons of both. */
+/** Joins two results without an opinion, keeping both reasons. */
 function join(before: AccessAnswer, next: AccessAnswer, name: string | undefined): AccessAnswer {
   if (next.reason === "" && next.evaluationError === undefined) return before;
-  const told = next.reason === "" || name === undefined ? next.reason : `${name}: ${next.reason}`;
+  const reported = next.reason === "" || name === undefined ? next.reason : `${name}: ${next.reason}`;
   const errors = [before.evaluationError, next.evaluationError].filter((error) => error !== undefined);
   return {
     decision: "noOpinion",
-    reason: [before.reason, told].filter((reason) => reason !== "").join("\n"),
+    reason: [before.reason, reported].filter((reason) => reason !== "").join("\n"),
     evaluationError: errors.length === 0 ? undefined : errors.join(", "),
   };
 }

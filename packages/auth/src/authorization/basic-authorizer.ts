@@ -1,5 +1,5 @@
 /**
- * What everybody may do before there is a policy: the rules of the reference's bootstrap roles
+ * What everybody may do before there is a policy: the rules of kube-apiserver's bootstrap roles
  * system:discovery and system:basic-user (authenticated users) and system:public-info-viewer (all). They stay
  * true once RBAC reads them from its objects.
  */

@@ -1,4 +1,4 @@
-/** What the reference refuses in an AuthorizationConfiguration, field by field. */
+/** Validates an AuthorizationConfiguration as kube-apiserver does, field by field. */
 import { statSync } from "node:fs";
 import { isAbsolute } from "node:path";
 import { messageOf } from "@quorate/base";
@@ -25,7 +25,7 @@ const CONDITIONS_MAX = 64;
 const SECOND_NS = 1e9;
 const TIMEOUT_NS_MAX = 30 * SECOND_NS;
 
-/** All findings, in the order of the file. */
+/** All field errors, in the order of the file. */
 export function checkAuthorization(given: JsonObject): FieldError[] {
   const authorizers = objectsIn(given, "authorizers");
   if (authorizers.length === 0) {
@@ -63,7 +63,7 @@ function checkName(name: string, field: string, names: Set<string>): FieldError[
   return [invalid(field, name, `authorizer name is invalid: ${problems.join(", ")}`)];
 }
 
-/** Compat: the reference leaves `webhook` out of the fields' names. */
+/** Compat: kube-apiserver leaves `webhook` out of the fields' names. */
 function checkWebhook(webhook: JsonObject, at: string): FieldError[] {
   const errors = [
     ...checkTimeout(webhook, at),
@@ -91,7 +91,7 @@ function checkTimeout(webhook: JsonObject, at: string): FieldError[] {
   return [invalid(field, durationText(text, ns), "must be > 0s and <= 30s")];
 }
 
-/** Nothing stands for the default. */
+/** An empty value means the default. */
 function checkTtl(webhook: JsonObject, at: string, name: string): FieldError[] {
   const text = stringIn(webhook, name);
   const ns = text === "" ? 0 : parseDuration(text);

@@ -3,7 +3,7 @@ import type { UserInfo } from "../authentication/user-info.ts";
 import type { AuthorizationMetrics } from "./authorization-metrics.ts";
 import type { AccessAnswer, AccessAttributes, AccessRules, Authorizer } from "./authorizer.ts";
 
-/** As the one inside. */
+/** Decides as the wrapped authorizer does. */
 export class CountedAuthorizer implements Authorizer {
   readonly name: string;
   readonly #inner: Authorizer;
@@ -18,17 +18,17 @@ export class CountedAuthorizer implements Authorizer {
   }
 
   authorize(user: UserInfo, attributes: AccessAttributes): AccessAnswer | Promise<AccessAnswer> {
-    const answer = this.#inner.authorize(user, attributes);
-    return answer instanceof Promise ? answer.then((later) => this.#count(later)) : this.#count(answer);
+    const result = this.#inner.authorize(user, attributes);
+    return result instanceof Promise ? result.then((later) => this.#count(later)) : this.#count(result);
   }
 
   rulesOf(user: UserInfo, namespace: string): AccessRules | Promise<AccessRules> {
     return this.#inner.rulesOf(user, namespace);
   }
 
-  #count(answer: AccessAnswer): AccessAnswer {
-    if (answer.decision === "allow") this.#allowed.value++;
-    else if (answer.decision === "deny") this.#denied.value++;
-    return answer;
+  #count(result: AccessAnswer): AccessAnswer {
+    if (result.decision === "allow") this.#allowed.value++;
+    else if (result.decision === "deny") this.#denied.value++;
+    return result;
   }
 }

@@ -1,9 +1,9 @@
-/** The 403 of a refused request, in the reference's words. */
+/** The 403 of a rejected request, in kube-apiserver's words. */
 import { forbiddenAccess, goQuote, type StatusError } from "@quorate/object";
 import type { UserInfo } from "../authentication/user-info.ts";
 import type { AccessAttributes } from "./authorizer.ts";
 
-/** `reason` is what the authorizer said; empty where it said nothing. */
+/** `reason` is the authorizer's, and may be empty. */
 export function forbiddenRequest(user: UserInfo, wanted: AccessAttributes, reason: string): StatusError {
   const what = forbiddenText(user, wanted);
   const why = reason === "" ? what : `${what}: ${reason}`;

@@ -1,6 +1,6 @@
 /**
- * The authorizers of one process in their order, by the settings, and again whenever the file behind them
- * changes. Requests under way keep the list that they began with.
+ * Builds the authorizer chain of one process, and rebuilds it when --authorization-config changes. Requests
+ * in flight keep the chain that they began with.
  */
 import type { Clock, Log } from "@quorate/base";
 import {
@@ -28,17 +28,17 @@ import { CountedAuthorizer } from "./counted-authorizer.ts";
 import { SuperuserAuthorizer } from "./superuser-authorizer.ts";
 import { WebhookAuthorizer } from "./webhook/webhook-authorizer.ts";
 
-/** What the list is made of, besides its settings. */
+/** The dependencies of the chain. */
 export interface AuthorizationOptions {
   readonly clock: Clock;
   readonly log: Log;
   readonly meter: Meter;
-  /** Tells this server apart from others, in metrics. */
+  /** Identifies this server in metrics. */
   readonly serverId: string;
-  /** Those that follow objects; they outlive every change of the list. */
+  /** The authorizers with informers; they outlive reloads of the chain. */
   readonly rbac: Authorizer;
   readonly node: Authorizer;
-  /** Reads the file again, where there is one, and what it refers to. */
+  /** Reloads the file, where there is one, and what it refers to. */
   readonly source?: ConfigurationSource;
   readonly read?: (file: ConfigurationFile) => Promise<readonly AuthorizerSettings[]>;
 }
@@ -53,7 +53,7 @@ interface OpenList {
   readonly webhooks: readonly WebhookAuthorizer[];
 }
 
-/** Requests that began with a former list may still ask its webhooks. */
+/** Requests that began with the previous chain may still call its webhooks. */
 const GRACE_MS = 60_000;
 
 /** Throws an Error where the settings can't work. */
@@ -61,14 +61,14 @@ export function openAuthorization(
   settings: AuthorizationSettings,
   options: AuthorizationOptions,
 ): RunningAuthorization {
-  return new FollowedAuthorization(settings, options);
+  return new ReloadedAuthorization(settings, options);
 }
 
-class FollowedAuthorization implements RunningAuthorization {
+class ReloadedAuthorization implements RunningAuthorization {
   readonly #settings: AuthorizationSettings;
   readonly #options: AuthorizationOptions;
   readonly #metrics: AuthorizationMetrics;
-  readonly #followed: FollowedFile | undefined;
+  readonly #reloader: FollowedFile | undefined;
   #current: OpenList;
 
   constructor(settings: AuthorizationSettings, options: AuthorizationOptions) {
@@ -76,7 +76,7 @@ class FollowedAuthorization implements RunningAuthorization {
     this.#options = options;
     this.#metrics = new AuthorizationMetrics(options.meter);
     this.#current = this.#open(settings.authorizers);
-    this.#followed = this.#follow();
+    this.#reloader = this.#follow();
   }
 
   authorize(user: UserInfo, attributes: AccessAttributes): AccessAnswer | Promise<AccessAnswer> {
@@ -88,11 +88,11 @@ class FollowedAuthorization implements RunningAuthorization {
   }
 
   close(): void {
-    this.#followed?.stop();
+    this.#reloader?.stop();
     for (const webhook of this.#current.webhooks) webhook.close();
   }
 
-  /** The order in which authorizers are asked: the first that decides counts. */
+  /** The order of the authorizers: the first decision wins. */
   #open(authorizers: readonly AuthorizerSettings[]): OpenList {
     const webhooks: WebhookAuthorizer[] = [];
     const members = authorizers.map((one) => {

@@ -1,4 +1,4 @@
-/** Paths that are open to everybody: they show nothing of the cluster, or ask for a secret themselves. */
+/** Paths that need no authorization: they expose no cluster data, or check a secret themselves. */
 import type { UserInfo } from "../authentication/user-info.ts";
 import {
   type AccessAnswer,
@@ -8,7 +8,7 @@ import {
   type Authorizer,
 } from "./authorizer.ts";
 
-/** Allows them, and leaves everything else to another. */
+/** Allows them, and delegates everything else. */
 export class OpenPaths implements Authorizer {
   readonly #paths: ReadonlySet<string>;
   readonly #others: Authorizer;

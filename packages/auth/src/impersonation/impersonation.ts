@@ -1,16 +1,16 @@
 /**
- * Whether a user may act as another, and as whom the request then runs (KEP-5284). The narrow ways are
- * tried first, each with its own verbs; the general verb `impersonate` last.
+ * Authorizes impersonation, and returns the impersonated user. The modes of constrained impersonation
+ * (KEP-5284) are tried first, each with its own verbs; the general verb `impersonate` last.
  *
- *   way              for                               the identity takes
- *   associated-node  the node that its account's pod is on  impersonate:<way> nodes *
- *   arbitrary-node   any node                          impersonate:<way> nodes
- *   serviceaccount   a service account                 impersonate:<way> serviceaccounts
- *   user-info        anybody else                      impersonate:<way> users, groups, uids, userextras
+ *   mode             for                               the identity takes
+ *   associated-node  the node of the requester's pod   impersonate:<mode> nodes *
+ *   arbitrary-node   any node                          impersonate:<mode> nodes
+ *   serviceaccount   a service account                 impersonate:<mode> serviceaccounts
+ *   user-info        anybody else                      impersonate:<mode> users, groups, uids, userextras
  *   (general)        anybody                           impersonate users, groups, uids, userextras
  *
- * Each way but the general one takes `impersonate-on:<way>:<verb>` on what is requested, too.
- * The narrow ways never lead to `system:masters`.
+ * Each constrained mode also needs `impersonate-on:<mode>:<verb>` on what is requested. Constrained modes
+ * never allow `system:masters`.
  */
 import { checkDns1123Label, checkDns1123Subdomain, type StatusError } from "@quorate/object";
 import {
@@ -24,7 +24,7 @@ import type { AccessAttributes, Authorizer } from "../authorization/authorizer.t
 import { forbiddenRequest } from "../authorization/forbidden.ts";
 import type { WantedUser } from "./wanted-user.ts";
 
-/** As whom a request runs. */
+/** The impersonated user. */
 export interface Impersonated {
   readonly user: UserInfo;
   /** The verb that allowed it, `impersonate:user-info` for example; "" for the general one. */
@@ -40,7 +40,7 @@ const AUTHENTICATION = "authentication.k8s.io";
 const ANONYMOUS = "system:anonymous";
 const NODE = /^system:node:(.+)$/;
 const ACCOUNT = /^system:serviceaccount:([^:]+):([^:]+)$/;
-/** From so many groups or extra values on, a right on the name `*` stands for all of them. */
+/** From so many groups or extra values on, a permission on the name `*` stands for all of them. */
 const MANY = 4;
 const EXTRA_KEY = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?\/[^A-Z]+$/;
 
@@ -58,19 +58,19 @@ const WAYS: readonly Way[] = [
   { name: "user-info", fits: ({ name }) => nodeOf(name) === undefined && accountOf(name) === undefined },
 ];
 
-/** Throws the first 403 where no way is open; `attributes` are those of the request itself. */
+/** Throws the first 403 if no mode allows it; `attributes` are those of the request itself. */
 export async function impersonate(
   authorizer: Authorizer,
   requester: UserInfo,
   wanted: WantedUser,
   attributes: AccessAttributes,
 ): Promise<Impersonated> {
-  let refusal: StatusError | undefined;
+  let rejection: StatusError | undefined;
   const may = async (who: UserInfo, needed: readonly AccessAttributes[]): Promise<boolean> => {
     for (const one of needed) {
       const { decision, reason, evaluationError } = await authorizer.authorize(who, one);
       if (decision === "allow") continue;
-      refusal ??= forbiddenRequest(who, one, [evaluationError, reason].filter(Boolean).join(": "));
+      rejection ??= forbiddenRequest(who, one, [evaluationError, reason].filter(Boolean).join(": "));
       return false;
     }
     return true;
@@ -83,7 +83,7 @@ export async function impersonate(
     if (!(await may(who, [impersonatedOn(constraint, attributes)]))) continue;
     const denied = forbiddenParts(wanted);
     if (denied !== undefined) {
-      refusal ??= forbiddenRequest(
+      rejection ??= forbiddenRequest(
         who,
         permission(constraint, AUTHENTICATION, denied.resource, ""),
         denied.why,
@@ -97,7 +97,7 @@ export async function impersonate(
   if (await may(requester, identityOf(wanted, "impersonate", false))) {
     return { user: userOf(wanted, false), constraint: "" };
   }
-  throw refusal;
+  throw rejection;
 }
 
 /** What a requester needs to make a request under a constraint such as `impersonate:user-info`. */
@@ -148,7 +148,7 @@ function isNameOnly({ uid, groups, extra }: WantedUser): boolean {
   return uid === "" && groups.length === 0 && Object.keys(extra).length === 0;
 }
 
-/** What the narrow ways never allow. */
+/** What the constrained modes never allow. */
 function forbiddenParts({ groups, extra }: WantedUser): { resource: string; why: string } | undefined {
   if (groups.includes("")) {
     return { resource: "groups", why: "impersonating the empty string group is not allowed" };
@@ -193,7 +193,7 @@ function permission(verb: string, group: string, resource: string, name: string)
   return { isResource: true, verb, ...what, path: "" };
 }
 
-/** Groups that are named are the whole truth, but for the one that tells users from strangers. */
+/** Explicit groups are used as given, plus the group that marks the user as authenticated or anonymous. */
 function userOf({ name, uid, groups: named, extra }: WantedUser, isNarrow: boolean): UserInfo {
   const groups = [...named];
   const account = accountOf(name);

@@ -1,9 +1,9 @@
-/** Acting as somebody else: whom the Impersonate-* headers of a request name, exactly as they say it. */
+/** Parses the Impersonate-* headers of a request, without changing their values. */
 import type { IncomingHttpHeaders } from "node:http";
 import { badRequest, goQuote } from "@quorate/object";
 import { extraFromHeaders, type HeaderValues, joinedValues } from "../authentication/header-values.ts";
 
-/** What the headers say; what they don't is empty. */
+/** The values of the headers; absent ones are empty. */
 export interface WantedUser {
   readonly name: string;
   readonly uid: string;
@@ -36,7 +36,7 @@ export function readWantedUser(
     name: sentValues(`${PREFIX}user`)[0] ?? "",
     uid: sentValues(`${PREFIX}uid`)[0] ?? "",
     groups: sentValues(`${PREFIX}group`),
-    // Safety: permissions are asked for by value, so a key must not lose its empty one.
+    // Safety: permissions are checked per value, so a key must not lose its empty one.
     extra: extraFromHeaders(headers, [EXTRA_PREFIX], sentValues),
   };
   if (wanted.name !== "") return wanted;

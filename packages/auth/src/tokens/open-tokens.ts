@@ -1,4 +1,4 @@
-/** The tokens of service accounts as flags want them: signed by keys of this process, or by a program. */
+/** Sets up service account tokens, signed with local keys or by an external signer. */
 import { CodedError, type Log } from "@quorate/base";
 import { ServiceAccountTokens, type ServiceAccountTokensOptions } from "./service-account-tokens.ts";
 

@@ -1,4 +1,4 @@
-/** What a service account token says: registered claims, and ours under `kubernetes.io`. */
+/** The claims of a service account token: registered claims, and ours under `kubernetes.io`. */
 
 /** An object that a token names. */
 export interface TokenReference {
@@ -6,7 +6,7 @@ export interface TokenReference {
   readonly uid: string;
 }
 
-/** The objects that a token stands and falls with. */
+/** The objects that a token is bound to. */
 export interface TokenBindings {
   readonly pod?: TokenReference;
   readonly node?: TokenReference;
@@ -23,26 +23,26 @@ export interface ServiceAccountClaims {
   readonly "kubernetes.io": TokenBindings & {
     readonly namespace: string;
     readonly serviceaccount: TokenReference;
-    /** From here on a use of the token is worth a warning. */
+    /** Using the token after this time causes a warning. */
     readonly warnafter?: number;
   };
   readonly nbf: number;
   readonly sub: string;
 }
 
-/** Who issues the tokens that lie in secrets. */
+/** The issuer of legacy tokens. */
 export const LEGACY_ISSUER = "kubernetes/serviceaccount";
 
 const LEGACY = "kubernetes.io/serviceaccount/";
 
-/** A token that lies in a secret, and lives as long as that. */
+/** A legacy token, which is valid as long as its Secret exists. */
 export interface SecretToken {
   readonly namespace: string;
   readonly account: TokenReference;
   readonly secretName: string;
 }
 
-/** What such a token says. */
+/** The claims of a legacy token. */
 export function legacyClaims({ namespace, account, secretName }: SecretToken): Record<string, string> {
   return {
     iss: LEGACY_ISSUER,

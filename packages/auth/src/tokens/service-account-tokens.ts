@@ -1,6 +1,6 @@
 /**
- * The tokens of service accounts: who issues them, for whom, and how long they live. Whether what a token
- * names still exists is the authenticators' business.
+ * Issues and verifies service account tokens: issuer, audiences and lifetime. The authenticators check
+ * whether the bound objects still exist.
  */
 import { randomUUID } from "node:crypto";
 import type { Clock } from "@quorate/base";
@@ -16,21 +16,21 @@ import { TokenKeyRing, type TokenKeyTexts } from "./token-key-ring.ts";
 import type { SignedClaims } from "./token-reader.ts";
 import type { TokenSigner } from "./token-signer.ts";
 
-/** How tokens are issued: what the flags --service-account-* and --api-audiences say. */
+/** The flags --service-account-* and --api-audiences. */
 export interface ServiceAccountIssuer {
-  /** What `iss` says: the first of --service-account-issuer. */
+  /** The `iss` claim: the first of --service-account-issuer. */
   readonly issuer: string;
   /** Further issuers that are accepted. */
   readonly otherIssuers?: readonly string[];
   /** Of the API server; all issuers where absent. */
   readonly audiences?: readonly string[];
-  /** Where others are told to find the keys; where this server is reached, where absent. */
+  /** The published JWKS URI; absent: this server's address. */
   readonly jwksUri?: string;
-  /** Longer lives are shortened; absent: nobody's. */
+  /** Longer lifetimes are capped; absent: no limit. */
   readonly maxExpirationSeconds?: number;
-  /** Whether kubelets' tokens live on for a year, with a warning; absent: they do. */
+  /** Whether projected tokens are extended to a year, with a warning; absent: true. */
   readonly extendsExpiration?: boolean;
-  /** Of a program that signs in place of keys (--service-account-signing-endpoint). */
+  /** The socket of the external signer (--service-account-signing-endpoint). */
   readonly signingSocket?: string;
 }
 
@@ -39,8 +39,8 @@ export interface ServiceAccountTokensOptions extends ServiceAccountIssuer, Token
   readonly clock: Clock;
 }
 
-/** What a token is to say. */
-export interface TokenWish {
+/** The content of a token to issue. */
+export interface TokenSpec {
   readonly namespace: string;
   readonly account: TokenReference;
   readonly audiences: readonly string[];
@@ -50,7 +50,7 @@ export interface TokenWish {
   readonly bindings: TokenBindings;
 }
 
-/** A token as it is handed out, and the id that tells it apart in the audit log. */
+/** A token as it is handed out, and the id that identifies it in the audit log. */
 export interface IssuedToken {
   readonly token: string;
   readonly id: string;
@@ -87,12 +87,12 @@ export class ServiceAccountTokens {
     this.#clock = options.clock;
   }
 
-  /** Takes other keys from now on. Throws as the constructor, and keeps the old ones then. */
+  /** Replaces the keys. Throws as the constructor does, and then keeps the old ones. */
   renewKeys(keys: TokenKeyTexts): void {
     if (this.#signer instanceof TokenKeyRing) this.#signer.renew(keys);
   }
 
-  /** How long pods' tokens live where they are good for longer than they say. */
+  /** The real lifetime of extended tokens. */
   get extendedSeconds(): number {
     return Math.min(EXTENDED_SECONDS, this.#signer.longestSeconds ?? EXTENDED_SECONDS);
   }
@@ -105,7 +105,7 @@ export class ServiceAccountTokens {
     this.#signer.close?.();
   }
 
-  async issue(wish: TokenWish): Promise<IssuedToken> {
+  async issue(wish: TokenSpec): Promise<IssuedToken> {
     const now = Math.floor(this.#clock.wallMs() / 1000);
     const { namespace, account, bindings, warnAfterSeconds } = wish;
     const claims: ServiceAccountClaims = {
@@ -126,19 +126,19 @@ export class ServiceAccountTokens {
     return { token: await this.#signer.sign(claims), id: claims.jti };
   }
 
-  /** The token that a secret of an account holds: it ends with the secret, and has no audience of its own. */
+  /** A legacy token for a Secret: it has no expiry and no audience. */
   issueForSecret(token: SecretToken): Promise<string> {
     return this.#signer.sign(legacyClaims(token));
   }
 
-  /** Whose a token says it is, whoever has signed it; undefined where it is no JWT. */
+  /** A token's unverified issuer; undefined if it is not a JWT. */
   issuerOf(token: string): string | undefined {
     return this.#signer.issuerOf(token);
   }
 
   /**
-   * What a token says that was signed by a key of ours, whoever issued it and however old it is; the same
-   * object as long as the token is in use.
+   * The claims of a token signed by one of our keys, without checking issuer or expiry; the same object while
+   * the token is cached.
    */
   read(token: string): Promise<SignedClaims> {
     return this.#signer.read(token);

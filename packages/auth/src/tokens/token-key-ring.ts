@@ -5,7 +5,7 @@ import { TokenKey } from "./token-keys.ts";
 import { type SignedClaims, TokenReader } from "./token-reader.ts";
 import type { TokenSigner } from "./token-signer.ts";
 
-/** PEM texts; each may have several keys. */
+/** PEM strings; each may have several keys. */
 export interface TokenKeyTexts {
   /** The first key signs. */
   readonly signingKey: string;
@@ -23,7 +23,7 @@ export class TokenKeyRing implements TokenSigner {
     this.renew(texts);
   }
 
-  /** Takes other keys from now on; changes nothing where it throws. */
+  /** Replaces the keys; changes nothing if it throws. */
   renew({ signingKey, otherKeys = [] }: TokenKeyTexts): void {
     const signers = TokenKey.all(signingKey);
     const signer = signers.find((key) => key.private !== undefined);

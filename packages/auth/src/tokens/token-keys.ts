@@ -1,6 +1,6 @@
 /**
  * The keys of service account tokens: one signs, all verify. A key is named by the hash of its public part,
- * as the reference names it, so that every member publishes the same key set.
+ * as kube-apiserver names it, so that every member publishes the same key set.
  */
 import { createHash, createPrivateKey, createPublicKey, type KeyObject } from "node:crypto";
 import { CodedError, lookupTable, messageOf } from "@quorate/base";
@@ -14,7 +14,7 @@ const CURVES: Readonly<Record<string, TokenAlgorithm>> = lookupTable({
   secp384r1: "ES384",
   secp521r1: "ES512",
 });
-/** What stands beside a key in files that OpenSSL writes. */
+/** The parameter blocks that OpenSSL writes next to a key. */
 const PARAMETERS = "EC PARAMETERS";
 
 /** One key, for verifying and, where it has a private part, for signing. */
@@ -25,8 +25,8 @@ export class TokenKey {
   readonly private: KeyObject | undefined;
 
   /**
-   * Reads a PEM of either half; `name` is what tokens call it, where others have named it. Throws CodedError
-   * `BadTokenKey` that says what is wrong with it.
+   * Reads a PEM public or private key; `name` is its key ID, if an external signer has assigned one. Throws
+   * CodedError `BadTokenKey` that says what is wrong with it.
    */
   constructor(pem: string, name?: string) {
     try {
@@ -40,7 +40,7 @@ export class TokenKey {
     this.id = name ?? createHash("sha256").update(der).digest("base64url");
   }
 
-  /** All keys of a text, which may have several, and certificates among them. */
+  /** All keys of a string, which may have several, and certificates among them. */
   static all(pem: string): TokenKey[] {
     let blocks: string[];
     try {

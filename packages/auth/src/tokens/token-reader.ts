@@ -1,6 +1,6 @@
 /**
- * Reads signed tokens of service accounts (JWT): whose signature it is, not whether the claims still hold.
- * Tokens come with every request of a client, so that what was read is kept.
+ * Verifies the signatures of service account tokens (JWT); it does not validate the claims. Results are
+ * cached, since a client sends its token with every request.
  */
 import { createHash } from "node:crypto";
 import { BoundedCache } from "@quorate/base";
@@ -8,49 +8,49 @@ import type { JsonObject } from "@quorate/object";
 import { compactVerify, errors } from "jose";
 import type { TokenKey } from "./token-keys.ts";
 
-/** What a token says, or why nobody has to believe it. */
+/** A token's claims, or why its signature is not valid. */
 export type SignedClaims =
   | { readonly claims: JsonObject; readonly error?: undefined }
   | { readonly claims?: undefined; readonly error: string };
 
-/** Bound: tokens whose claims are kept; the one that came first goes. */
-const KNOWN_MAX = 10_000;
+/** Bound: tokens whose claims are cached. */
+const CACHE_SIZE_MAX = 10_000;
 
-/** Knows the tokens that one of its keys has signed. */
+/** Verifies tokens with its keys. */
 export class TokenReader {
   #keys: ReadonlyMap<string, TokenKey> = new Map();
   /** By the hash of the whole token. */
-  readonly #known = new BoundedCache<string, SignedClaims>(KNOWN_MAX);
-  /** Several authenticators ask about one token after another. */
+  readonly #cache = new BoundedCache<string, SignedClaims>(CACHE_SIZE_MAX);
+  /** Several authenticators check the same token in a row. */
   #last = { token: "", hash: "" };
 
-  /** By their names. */
+  /** By key ID. */
   get keys(): ReadonlyMap<string, TokenKey> {
     return this.#keys;
   }
 
-  /** Knows tokens by other keys from now on. */
+  /** Replaces the keys. */
   renew(keys: readonly TokenKey[]): void {
     this.#keys = new Map(keys.map((key) => [key.id, key]));
-    this.#known.clear();
+    this.#cache.clear();
   }
 
-  /** Whose a token says it is, whoever has signed it; undefined where it is no JWT. */
+  /** A token's unverified issuer; undefined if it is not a JWT. */
   issuerOf(token: string): string | undefined {
-    const known = this.#known.get(this.#hashOf(token))?.claims;
+    const known = this.#cache.get(this.#hashOf(token))?.claims;
     return known === undefined ? unverifiedIssuer(token) : issuerIn(known);
   }
 
-  /** What a token says that one of the keys has signed; the same object as long as it is known. */
+  /** The claims of a token that one of the keys has signed; the same object while it is cached. */
   async read(token: string): Promise<SignedClaims> {
     const hash = this.#hashOf(token);
-    const known = this.#known.get(hash);
+    const known = this.#cache.get(hash);
     if (known !== undefined) return known;
     const keys = this.#keys;
     const read = await this.#verify(token);
-    // What was signed by a key that has gone meanwhile is not to be kept.
+    // Don't cache a token whose key was removed meanwhile.
     if (read.claims === undefined || keys !== this.#keys) return read;
-    this.#known.set(hash, read);
+    this.#cache.set(hash, read);
     return read;
   }
 
@@ -68,22 +68,22 @@ export class TokenReader {
     let error = "invalid signature, no keys found";
     for (const key of keys) {
       try {
-        // Safety: the algorithm is the key's; what the token says of it only has to agree.
+        // Safety: the key determines the algorithm; the token's `alg` only has to agree.
         const { payload } = await compactVerify(token, key.public, { algorithms: [key.algorithm] });
         const claims = parseObject(Buffer.from(payload).toString("utf8"));
         if (claims === undefined) return { error: "the claims are no JSON object" };
         const malformed = findMalformedClaim(claims);
         return malformed === undefined ? { claims } : { error: `the claim ${malformed} is of a wrong type` };
-      } catch (refusal) {
-        if (!(refusal instanceof errors.JOSEError)) throw refusal;
-        error = refusal.message;
+      } catch (rejection) {
+        if (!(rejection instanceof errors.JOSEError)) throw rejection;
+        error = rejection.message;
       }
     }
     return { error };
   }
 }
 
-/** Whose a token says it is, before anybody has looked at its signature; undefined where it is no JWT. */
+/** A token's unverified issuer; undefined if it is not a JWT. */
 export function unverifiedIssuer(token: string): string | undefined {
   return issuerIn(unverifiedClaims(token) ?? {});
 }
@@ -98,13 +98,13 @@ function issuerIn({ iss: issuer }: JsonObject): string | undefined {
   return typeof issuer === "string" ? issuer : undefined;
 }
 
-/** What a token says, before anybody has looked at its signature; undefined where it is no JWT. */
+/** A token's unverified claims; undefined if it is not a JWT. */
 function unverifiedClaims(token: string): JsonObject | undefined {
   const parts = token.split(".", 4);
   return parts.length === 3 ? parseObject(Buffer.from(parts[1]!, "base64url").toString("utf8")) : undefined;
 }
 
-/** What a token calls the key that has signed it; "" where it does not say. */
+/** The `kid` of a token's header; "" if it has none. */
 export function keyNameOf(token: string): string {
   const head = token.slice(0, Math.max(token.indexOf("."), 0));
   const name = parseObject(Buffer.from(head, "base64url").toString("utf8"))?.["kid"];

@@ -1,19 +1,19 @@
-/** The TokenSigner port: what signs the tokens of service accounts, and knows them again. */
+/** The TokenSigner port: signs and verifies service account tokens. */
 import type { Meter } from "@quorate/metrics";
 import type { TokenKey } from "./token-keys.ts";
 import type { SignedClaims } from "./token-reader.ts";
 
-/** Keys in this process, or a program that has them. */
+/** Local keys, or an external signer. */
 export interface TokenSigner {
-  /** What others may verify tokens with. */
+  /** The public keys to publish. */
   readonly keys: readonly TokenKey[];
-  /** Tokens must not live longer; absent: any life will do. */
+  /** The maximum token lifetime; absent: no limit. */
   readonly longestSeconds?: number;
   /** The signed token. */
   sign(claims: object): Promise<string>;
-  /** Whose a token says it is, whoever has signed it; undefined where it is no JWT. */
+  /** A token's unverified issuer; undefined if it is not a JWT. */
   issuerOf(token: string): string | undefined;
-  /** What a token says that one of the keys has signed; the same object as long as it is known. */
+  /** The claims of a token that one of the keys has signed; the same object while it is cached. */
   read(token: string): Promise<SignedClaims>;
   measure?(meter: Meter): void;
   close?(): void;

@@ -1,4 +1,4 @@
-/** What a KMS may say of a key: everything of it is stored beside each value, so it is bounded. */
+/** Validates what a KMS plugin returns for a key: all of it is stored with each value, so it is bounded. */
 import { checkDns1123Subdomain } from "@quorate/object";
 import type { Annotations, EncryptedObject } from "./kms-messages.ts";
 
@@ -6,7 +6,7 @@ const KEY_ID_BYTES_MAX = 1024;
 const SOURCE_BYTES_MAX = 1024;
 const ANNOTATION_BYTES_MAX = 32 * 1024;
 
-/** Throws an Error in the reference's words. */
+/** Throws an Error in kube-apiserver's words. */
 export function checkKmsKey(
   key: Pick<EncryptedObject, "keyId" | "source" | "annotations" | "sourceType">,
 ): void {

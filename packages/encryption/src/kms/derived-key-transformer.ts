@@ -1,13 +1,13 @@
 /**
- * One seed, and a key of its own for each write (HKDF-SHA-256, expand only): so that a seed may serve for
- * ever where a single key would wear out.
+ * Derives a new key from one seed for each write (HKDF-SHA-256, expand only), so that a seed never reaches
+ * AES-GCM's limit of uses per key.
  *
  *   32 random bytes   -> with the seed, the key
  *   nonce, value, tag -> AES-GCM by that key
  */
 import { createHmac, randomBytes } from "node:crypto";
 import { AesGcmTransformer } from "../aes-gcm-transformer.ts";
-import { type OpenedValue, TOO_SHORT, type Transformer, type ValuePlace } from "../transformer.ts";
+import { type DecryptedValue, TOO_SHORT, type Transformer, type ValuePlace } from "../transformer.ts";
 
 const INFO_BYTES = 32;
 /** The first block of HKDF is as long as the key. */
@@ -27,14 +27,14 @@ export class DerivedKeyTransformer implements Transformer {
     this.#seed = seed;
   }
 
-  seal(value: Uint8Array, place: ValuePlace): Uint8Array {
+  encrypt(value: Uint8Array, place: ValuePlace): Uint8Array {
     const info = randomBytes(INFO_BYTES);
-    return Buffer.concat([info, this.#by(info).seal(value, place)]);
+    return Buffer.concat([info, this.#by(info).encrypt(value, place)]);
   }
 
-  open(sealed: Uint8Array, place: ValuePlace): OpenedValue {
-    if (sealed.length < INFO_BYTES) throw new Error(TOO_SHORT);
-    return this.#by(sealed.subarray(0, INFO_BYTES)).open(sealed.subarray(INFO_BYTES), place);
+  decrypt(ciphertext: Uint8Array, place: ValuePlace): DecryptedValue {
+    if (ciphertext.length < INFO_BYTES) throw new Error(TOO_SHORT);
+    return this.#by(ciphertext.subarray(0, INFO_BYTES)).decrypt(ciphertext.subarray(INFO_BYTES), place);
   }
 
   #by(info: Uint8Array): AesGcmTransformer {

@@ -4,7 +4,7 @@
  */
 import protobuf from "protobufjs/minimal.js";
 
-/** What a plugin adds to a key; it is stored in the clear. */
+/** A plugin's annotations of a key; stored unencrypted. */
 export type Annotations = Readonly<Record<string, Uint8Array>>;
 
 type Kind = "bytes" | "text" | "number" | "annotations";
@@ -77,7 +77,7 @@ function readField(reader: protobuf.Reader, kind: Kind, before: unknown): unknow
 
 const ENTRY = codecOf<{ key: string; value: Uint8Array }>(["key", "text"], ["value", "bytes"]);
 
-/** What a plugin says of itself. */
+/** A plugin's version, health and key ID. */
 export interface StatusResponse {
   readonly version: string;
   readonly healthz: string;
@@ -97,7 +97,7 @@ export interface EncryptResponse {
   readonly annotations: Annotations;
 }
 
-/** An encrypted key, with all that the plugin said of it. */
+/** An encrypted key, with its key ID and annotations. */
 export interface DecryptRequest {
   readonly ciphertext: Uint8Array;
   readonly uid: string;
@@ -110,7 +110,7 @@ export interface DecryptResponse {
   readonly plaintext: Uint8Array;
 }
 
-/** A value as it lies in the store: its key lies beside it, encrypted by the KMS. */
+/** A stored value (envelope encryption): the data, and its DEK source encrypted by the KMS. */
 export interface EncryptedObject {
   readonly data: Uint8Array;
   readonly keyId: string;

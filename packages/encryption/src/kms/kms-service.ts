@@ -1,4 +1,4 @@
-/** A key management plugin, by gRPC over its Unix socket (k8s.io/kms, v2). */
+/** The client of a KMS v2 plugin, by gRPC over its Unix socket (k8s.io/kms). */
 import { type Client, Metadata, type ServiceError, status } from "@grpc/grpc-js";
 import { codeName, connectToPlugin } from "@quorate/config";
 import type { EncryptionMeter } from "../encryption-meter.ts";
@@ -20,15 +20,15 @@ export interface KmsEndpoint {
   readonly timeoutMs: number;
 }
 
-/** Answers that may be others soon. */
-const PASSING: ReadonlySet<number> = new Set([
+/** Transient gRPC status codes. */
+const TRANSIENT: ReadonlySet<number> = new Set([
   status.CANCELLED,
   status.DEADLINE_EXCEEDED,
   status.RESOURCE_EXHAUSTED,
   status.UNAVAILABLE,
 ]);
 
-/** Rejects with KmsUnreachable where the plugin does not answer in time, else with what it says. */
+/** Rejects with KmsUnreachable where the plugin does not respond in time, else with its error. */
 export class KmsService {
   readonly #endpoint: KmsEndpoint;
   readonly #meter: EncryptionMeter;
@@ -68,9 +68,9 @@ export class KmsService {
     const { name, timeoutMs } = this.#endpoint;
     const startMs = performance.now();
     return new Promise((resolve, reject) => {
-      const done = (answer: ServiceError | null, value?: Response): void => {
-        const error = answer ? failureOf(answer) : undefined;
-        this.#meter.kmsAnswered(name, path, (performance.now() - startMs) / 1000, error);
+      const done = (reply: ServiceError | null, value?: Response): void => {
+        const error = reply ? failureOf(reply) : undefined;
+        this.#meter.kmsResponded(name, path, (performance.now() - startMs) / 1000, error);
         if (error) reject(error);
         else resolve(value!);
       };
@@ -85,7 +85,7 @@ export class KmsService {
 function failureOf({ code, details }: ServiceError): Error {
   const grpcStatus = codeName(code);
   const text = `rpc error: code = ${grpcStatus} desc = ${details}`;
-  const error = PASSING.has(code) ? new KmsUnreachable(text) : new Error(text);
+  const error = TRANSIENT.has(code) ? new KmsUnreachable(text) : new Error(text);
   return Object.assign(error, { grpcStatus });
 }
 

@@ -1,11 +1,11 @@
-/** A key management service that does not answer: what it is asked for may be had later. */
+/** The transient error of a KMS plugin that does not respond. */
 
-/** Thrown where a value can't be opened now, and may be soon. */
+/** Thrown where a value can't be decrypted now, and may be soon. */
 export class KmsUnreachable extends Error {
   override readonly name = "KmsUnreachable";
 }
 
-/** Whether it is worth to try again. */
-export function isPassing(error: unknown): boolean {
+/** Whether a retry may succeed. */
+export function isTransient(error: unknown): boolean {
   return error instanceof KmsUnreachable;
 }

@@ -1,6 +1,6 @@
-/** One key management plugin of a configuration, with the loop that follows it. */
+/** One KMS plugin of a configuration, with its status polling. */
 import type { ProviderSettings } from "../encryption-configuration.ts";
-import type { EncryptionGround } from "../encryption-ground.ts";
+import type { EncryptionDependencies } from "../encryption-dependencies.ts";
 import { KmsService } from "./kms-service.ts";
 import { KmsTransformer } from "./kms-transformer.ts";
 import { ReadKeys } from "./read-keys.ts";
@@ -10,15 +10,15 @@ import { WriteKeys } from "./write-keys.ts";
 export interface KmsPlugin {
   readonly name: string;
   readonly transformer: KmsTransformer;
-  /** Rejects with the reason where it is not well. */
+  /** Rejects with the reason where it is unhealthy. */
   check(): Promise<void>;
   close(): void;
 }
 
-/** Resolves once the plugin was asked for its key, whether it answered or not. */
+/** Resolves after the first probe of the plugin, successful or not. */
 export async function openKmsPlugin(
   settings: Extract<ProviderSettings, { kind: "kms" }>,
-  { clock, log, meter, recovered }: EncryptionGround,
+  { clock, log, meter, recovered }: EncryptionDependencies,
 ): Promise<KmsPlugin> {
   const { name } = settings;
   const service = new KmsService(settings, meter);

@@ -1,6 +1,6 @@
 /**
- * The keys of stored values, as the KMS has decrypted them: there is one for each start of a server and each
- * key of the KMS, so that few calls open everything.
+ * The cache of decrypted DEK sources. There is one for each server start and KMS key, so a few calls decrypt
+ * everything.
  */
 import { randomUUID } from "node:crypto";
 import { BoundedCache, type Clock } from "@quorate/base";
@@ -10,18 +10,16 @@ import type { Transformer } from "../transformer.ts";
 import { DerivedKeyTransformer } from "./derived-key-transformer.ts";
 import type { EncryptedObject } from "./kms-messages.ts";
 import type { KmsService } from "./kms-service.ts";
-import { isPassing, KmsUnreachable } from "./kms-unreachable.ts";
+import { isTransient, KmsUnreachable } from "./kms-unreachable.ts";
 
-/** Bound: keys kept; the oldest is evicted. */
+/** Bound: cached keys; the oldest is evicted. */
 const KEYS_MAX = 10_000;
-/**
- * A plugin that does not answer is left alone for so long, so that who waits does not wait for each value.
- */
+/** An unresponsive plugin is not called for this long, so that a reader does not wait once per value. */
 const PAUSE_MS = 1_000;
 
 type StoredKey = Omit<EncryptedObject, "data">;
 
-/** By what is stored of them. */
+/** Keyed by their encrypted form. */
 export class ReadKeys {
   readonly #name: string;
   readonly #service: Pick<KmsService, "decrypt">;
@@ -38,7 +36,7 @@ export class ReadKeys {
     this.#meter = meter;
   }
 
-  /** A promise only where the KMS has to be asked. */
+  /** A promise only on a cache miss. */
   find(stored: StoredKey): Transformer | Promise<Transformer> {
     const id = idOf(stored);
     const known = this.#keys.get(id);
@@ -51,28 +49,28 @@ export class ReadKeys {
     return asked;
   }
 
-  /** A key that was made here needs not to be asked for. */
+  /** Caches a key that was generated here, which saves a KMS call. */
   keep(stored: StoredKey, transformer: Transformer): void {
     this.#keep(idOf(stored), transformer);
   }
 
   #keep(id: string, transformer: Transformer): void {
     this.#keys.set(id, transformer);
-    this.#meter.keysKept(this.#name, this.#keys.size);
+    this.#meter.keysCached(this.#name, this.#keys.size);
   }
 
   async #ask(id: string, { source, keyId, annotations, sourceType }: StoredKey): Promise<Transformer> {
     if (this.#clock.now() < this.#pausedUntilMs) {
-      throw new KmsUnreachable(`kmsv2 Provider ${this.#name} does not answer`);
+      throw new KmsUnreachable(`kmsv2 Provider ${this.#name} does not respond`);
     }
     this.#meter.keyMissed();
     let key: Uint8Array;
     try {
       key = await this.#service.decrypt({ ciphertext: source, uid: randomUUID(), keyId, annotations });
     } catch (error) {
-      if (isPassing(error)) this.#pausedUntilMs = this.#clock.now() + PAUSE_MS;
+      if (isTransient(error)) this.#pausedUntilMs = this.#clock.now() + PAUSE_MS;
       const text = `failed to decrypt DEK, error: ${(error as Error).message}`;
-      throw isPassing(error) ? new KmsUnreachable(text) : new Error(text, { cause: error });
+      throw isTransient(error) ? new KmsUnreachable(text) : new Error(text, { cause: error });
     }
     const transformer = sourceType === 1 ? new DerivedKeyTransformer(key) : new AesGcmTransformer(key);
     this.#keep(id, transformer);

@@ -1,8 +1,8 @@
 /**
- * The key with which values are written by a KMS. The plugin is asked how it is every minute, every ten
- * seconds while it fails; once it names another key id, a new seed is made and encrypted by it. A plugin that
- * fails leaves the seed in use for three minutes, then writes are refused: whoever has changed the key of the
- * KMS knows that nothing is written by the old one after that time.
+ * The DEK seed with which new values are encrypted, and its rotation. The plugin's status is polled every
+ * minute, or every ten seconds while it fails. When its key ID changes, a new seed is generated and encrypted
+ * by it. If the plugin fails, the seed stays in use for three minutes, and then writes are rejected: so three
+ * minutes after a KMS key rotation nothing is written with the old key.
  */
 import { randomBytes, randomUUID } from "node:crypto";
 import { type Clock, type Log, messageOf, type Timer } from "@quorate/base";
@@ -17,35 +17,35 @@ import type { KmsService } from "./kms-service.ts";
 const LOOK_MS = 60_000;
 const LOOK_FAILING_MS = 10_000;
 const USABLE_MS = 180_000;
-/** How long an answer counts for who asks whether the plugin is well. */
+/** How long a status is cached for health checks. */
 const KNOWN_MS = 20_000;
 const KNOWN_FAILING_MS = 3_000;
 const API_VERSIONS: ReadonlySet<string> = new Set(["v2", "v2beta1"]);
 
-/** A seed that values are encrypted with, and what is stored of it beside them. */
+/** A seed that values are encrypted with, and its encrypted form, which is stored with them. */
 export interface WriteKey {
   readonly transformer: Transformer;
   readonly stored: Omit<EncryptedObject, "data">;
 }
 
-/** What it stands on. */
+/** Its dependencies. */
 export interface WriteKeysOptions {
   readonly name: string;
   readonly service: Pick<KmsService, "status" | "encrypt">;
   readonly clock: Clock;
   readonly log: Log;
   readonly meter: EncryptionMeter;
-  /** The plugin answers again after it did not. */
+  /** Called when an unreachable plugin responds again. */
   readonly recovered?: () => void;
 }
 
-/** Follows the plugin from `start` until `stop`. */
+/** Polls the plugin from `start` until `stop`. */
 export class WriteKeys {
   readonly #options: WriteKeysOptions;
   #key: WriteKey | undefined;
   #usableUntilMs = 0;
   #version = "";
-  #failure: string | undefined = "it was not asked yet";
+  #failure: string | undefined = "it was not probed yet";
   #knownUntilMs = 0;
   #asking: Promise<void> | undefined;
   #timer: Timer | undefined;
@@ -71,7 +71,7 @@ export class WriteKeys {
     return this.#key;
   }
 
-  /** Resolves once the plugin was asked for the first time, however it answered. */
+  /** Resolves after the first probe, successful or not. */
   async start(): Promise<void> {
     await this.check().catch(() => {});
     this.#schedule();
@@ -82,7 +82,7 @@ export class WriteKeys {
     this.#timer?.cancel();
   }
 
-  /** Rejects with the reason where the plugin is not well. */
+  /** Rejects with the reason where the plugin is unhealthy. */
   async check(): Promise<void> {
     if (this.#options.clock.now() >= this.#knownUntilMs) {
       this.#asking ??= this.#ask().finally(() => {
@@ -139,27 +139,27 @@ export class WriteKeys {
       errors.push(`got invalid KMSv2 KeyID: ${wrong.text}`);
     } else {
       meter.keyReported(name, keyId);
-      await this.#follow(keyId).catch((error: unknown) => errors.push(messageOf(error)));
+      await this.#rotate(keyId).catch((error: unknown) => errors.push(messageOf(error)));
     }
     if (errors.length > 0) {
       throw new Error(`kmsv2 Provider ${name} is not healthy, error: ${aggregateText(errors)}`);
     }
   }
 
-  /** Makes a new seed where the plugin has another key than the one in use. */
-  async #follow(keyId: string): Promise<void> {
+  /** Generates a new seed if the plugin's key ID has changed. */
+  async #rotate(keyId: string): Promise<void> {
     const { clock, meter, service } = this.#options;
-    // The time begins before the plugin is asked: it is an upper bound.
+    // The time begins before the plugin is called: it is an upper bound.
     const usableUntilMs = clock.now() + USABLE_MS;
     if (this.keyId !== keyId) {
       const startMs = performance.now();
       const seed = randomBytes(SEED_BYTES);
       meter.keyMade((performance.now() - startMs) / 1000);
-      const sealed = await service.encrypt({ plaintext: seed, uid: randomUUID() });
-      const { ciphertext: source, annotations } = sealed;
-      const stored = { keyId: sealed.keyId, source, annotations, sourceType: 1 };
+      const ciphertext = await service.encrypt({ plaintext: seed, uid: randomUUID() });
+      const { ciphertext: source, annotations } = ciphertext;
+      const stored = { keyId: ciphertext.keyId, source, annotations, sourceType: 1 };
       checkKmsKey(stored);
-      if (sealed.keyId !== keyId) {
+      if (ciphertext.keyId !== keyId) {
         throw new Error("failed to rotate DEK: the plugin encrypts with another key than its status names");
       }
       this.#key = { transformer: new DerivedKeyTransformer(seed), stored };

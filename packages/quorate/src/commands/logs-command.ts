@@ -25,7 +25,7 @@ interface Line {
 
 /** What is new in all files, the oldest first. */
 async function readNew(followers: readonly LogFollower[]): Promise<string[]> {
-  const files = await Promise.all(followers.map((follower) => follower.read()));
+  const files = await Promise.all(followers.map((informer) => informer.read()));
   const lines = files.flatMap((texts) => {
     let ts = "";
     return texts.map((text): Line => {

@@ -75,7 +75,7 @@ export function renderMembers(members: readonly AdminMember[]): string {
 
 /** Retries the promotion until the learner has caught up. */
 async function promoteWhenReady(admin: ClusterAdmin, member: AdminMember): Promise<void> {
-  for (let told = false; ; ) {
+  for (let reported = false; ; ) {
     try {
       await admin.promote(member.id);
       return;
@@ -84,8 +84,8 @@ async function promoteWhenReady(admin: ClusterAdmin, member: AdminMember): Promi
       if (hasCode(error, "NOT_A_LEARNER")) return;
       if (!hasCode(error, "LEARNER_NOT_READY") && !hasCode(error, "NOT_ENOUGH_STARTED")) throw error;
     }
-    if (!told) say("Waiting until it has started and caught up (Ctrl-C leaves it a learner) ...");
-    told = true;
+    if (!reported) say("Waiting until it has started and caught up (Ctrl-C leaves it a learner) ...");
+    reported = true;
     await delay(LOOK_MS);
   }
 }

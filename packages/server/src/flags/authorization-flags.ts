@@ -103,7 +103,7 @@ async function webhookOf(flags: AuthorizationFlags): Promise<WebhookAuthorizerSe
   if (file === undefined) {
     refuse(`authorization-mode Webhook's authorization config file not passed: give ${WEBHOOK_FILE}`);
   }
-  const { ALLOWED_TTL_MS, REFUSED_TTL_MS } = await import("@quorate/auth");
+  const { ALLOWED_TTL_MS, UNAUTHORIZED_TTL_MS } = await import("@quorate/auth");
   return {
     type: "Webhook",
     name: WEBHOOK_NAME,
@@ -111,7 +111,7 @@ async function webhookOf(flags: AuthorizationFlags): Promise<WebhookAuthorizerSe
     version: flags.authorizationWebhookVersion ?? "v1beta1",
     timeoutMs: WEBHOOK_TIMEOUT_MS,
     allowedTtlMs: flags.authorizationWebhookCacheAuthorizedTtl ?? ALLOWED_TTL_MS,
-    refusedTtlMs: flags.authorizationWebhookCacheUnauthorizedTtl ?? REFUSED_TTL_MS,
+    unauthorizedTtlMs: flags.authorizationWebhookCacheUnauthorizedTtl ?? UNAUTHORIZED_TTL_MS,
     onFailure: "noOpinion",
     matchConditions: [],
   };

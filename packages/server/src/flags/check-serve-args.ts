@@ -29,18 +29,18 @@ export function checkServeArgs(args: readonly string[]): void {
     if (!(error instanceof CommanderError)) throw error;
     const why = error.message.replace(/^error: /, "");
     const hint = error.code === "commander.excessArguments" ? "" : " (quorate serve --help lists them)";
-    throw refusal(`${why}${hint}`);
+    throw rejection(`${why}${hint}`);
   }
   for (const option of command.options) {
     const isGiven = command.getOptionValueSource(option.attributeName()) === "cli";
     const other = OF_EACH_MEMBER[option.long ?? ""];
     if (!isGiven || other === undefined) continue;
     const way = other === "" ? "leave it out" : `give ${other} in front of the --`;
-    throw refusal(`${option.long} is set for each of them: ${way}`);
+    throw rejection(`${option.long} is set for each of them: ${way}`);
   }
   checkApiserverFlags(command.opts());
 }
 
-function refusal(message: string): CodedError<"BAD_FLAGS"> {
+function rejection(message: string): CodedError<"BAD_FLAGS"> {
   return new CodedError("BAD_FLAGS", `flags for the members: ${message}`);
 }

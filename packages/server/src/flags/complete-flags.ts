@@ -220,8 +220,8 @@ function credentialFilesOf(flags: ServeFlags, made: ClusterCertificates | undefi
       ? { certFile: flags.tlsCertFile, keyFile: flags.tlsPrivateKeyFile! }
       : made!.members[0]!.serving,
     namedServing: namedServingOf(flags),
-    clientAuthorityFile: flags.clientCaFile ?? made!.caFile,
-    rootAuthorityFile: flags.rootCaFile,
+    clientCaFile: flags.clientCaFile ?? made!.caFile,
+    rootCaFile: flags.rootCaFile,
     tokenKeys: flags.serviceAccountSigningEndpoint
       ? undefined
       : {

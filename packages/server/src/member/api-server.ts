@@ -16,13 +16,13 @@ import {
 import { openAudit } from "@quorate/audit";
 import {
   DEFAULT_AUTHORIZATION,
-  FollowedReferences,
-  FollowedRoles,
   NodeAuthorizer,
+  NodeReferenceInformer,
   OpenPaths,
   openAuthorization,
   openServiceAccountTokens,
   RbacAuthorizer,
+  RoleInformer,
 } from "@quorate/auth";
 import type { Clock, Log, Random } from "@quorate/base";
 import type { ServiceAccountKeys } from "@quorate/cluster-pki/read-credentials";
@@ -82,15 +82,15 @@ export interface ApiServerHandle {
 /** The object stores that an API server of these settings serves. */
 export function openStores(
   settings: ApiServerSettings,
-  ground: Pick<ApiServerDependencies, "kv" | "schema" | "clock" | "random" | "encryption"> & {
+  dependencies: Pick<ApiServerDependencies, "kv" | "schema" | "clock" | "random" | "encryption"> & {
     readonly imports: ImportGuard;
   },
   image?: CacheImage,
 ): ObjectStores {
   const { keyPrefix, eventTtlSeconds, serviceRanges, nodePorts } = settings;
-  const { schema, clock, random, encryption } = ground;
+  const { schema, clock, random, encryption } = dependencies;
   const stores: ObjectStores = openObjectStores({
-    kv: encryption?.kv ?? ground.kv,
+    kv: encryption?.kv ?? dependencies.kv,
     image,
     schema,
     clock,
@@ -101,7 +101,7 @@ export function openStores(
     nodePorts,
     convert: (request) => convertByWebhook(webhooks, request),
     isStale: encryption?.isStale,
-    requireWritable: ground.imports.requireWritable,
+    requireWritable: dependencies.imports.requireWritable,
   });
   const webhooks = new ConfiguredWebhooks(new ObjectLookup(stores), serviceRouteOf(settings, stores, random));
   return stores;
@@ -110,14 +110,14 @@ export function openStores(
 /** Resolves once the port is open. The stores are ready. */
 export async function openApiServer(
   settings: ApiServerSettings,
-  ground: ApiServerDependencies,
+  dependencies: ApiServerDependencies,
 ): Promise<ApiServerHandle> {
-  const { kv, schema, stores, clock, random, log, encryption, metrics } = ground;
-  const { storeMetrics, collectMetrics, collectFlows, collectRequests, members } = ground;
+  const { kv, schema, stores, clock, random, log, encryption, metrics } = dependencies;
+  const { storeMetrics, collectMetrics, collectFlows, collectRequests, members } = dependencies;
   const state: ApiServerState = { isBootstrapped: false, isStopping: false };
-  const roles = new FollowedRoles(stores, clock, log);
+  const roles = new RoleInformer(stores, clock, log);
   const rbac = new RbacAuthorizer(roles);
-  const references = new FollowedReferences(stores, clock, log);
+  const references = new NodeReferenceInformer(stores, clock, log);
   const authorizer = openAuthorization(settings.access?.authorization ?? DEFAULT_AUTHORIZATION, {
     clock,
     log,
@@ -143,7 +143,7 @@ export async function openApiServer(
     return closed;
   };
   await roles.ready();
-  const admission = await openAdmission(settings, ground, { authorizer, rbac });
+  const admission = await openAdmission(settings, dependencies, { authorizer, rbac });
   const authentication = settings.access?.authentication ?? {};
   const { requestHeader } = authentication;
   const tokens =
@@ -167,7 +167,7 @@ export async function openApiServer(
     tokens,
     audit: audit?.audit,
     authorizer: page ? new OpenPaths(page.OPEN_PAGE_PATHS, authorizer) : authorizer,
-    endpoints: [...pageEndpoints, ...(ground.endpoints ?? [])],
+    endpoints: [...pageEndpoints, ...(dependencies.endpoints ?? [])],
     admission,
     clock,
     random,
@@ -178,9 +178,9 @@ export async function openApiServer(
     collectMetrics,
     collectFlows,
     collectRequests,
-    collectActivity: ground.collectActivity,
+    collectActivity: dependencies.collectActivity,
     tracer,
-    faults: ground.faults,
+    faults: dependencies.faults,
   }).catch((error: unknown) => {
     void close();
     throw error;

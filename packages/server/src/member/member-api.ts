@@ -51,9 +51,9 @@ export interface MemberStore {
 
 /** Throws CERTIFICATE_INVALID naming flag, file and fix. */
 export async function readCredentials({ files, apiServer }: MemberOptions): Promise<MemberCredentials> {
-  const { namedServing, rootAuthorityFile, proxyClient, tokenKeys } = files;
+  const { namedServing, rootCaFile, proxyClient, tokenKeys } = files;
   const serving = await readKeyPair(files.serving, ["--tls-cert-file", "--tls-private-key-file"]);
-  const clientCa = await readAuthorities(files.clientAuthorityFile, "--client-ca-file");
+  const clientCa = await readAuthorities(files.clientCaFile, "--client-ca-file");
   const requestHeader = apiServer.access?.authentication?.requestHeader;
   return {
     tls: {
@@ -66,9 +66,7 @@ export async function readCredentials({ files, apiServer }: MemberOptions): Prom
         (await readKeyPair(proxyClient, ["--proxy-client-cert-file", "--proxy-client-key-file"])),
       kubelet: await readKubeletTls(files.kubelets),
     },
-    rootCertificate: rootAuthorityFile
-      ? await readAuthorities(rootAuthorityFile, "--root-ca-file")
-      : clientCa,
+    rootCertificate: rootCaFile ? await readAuthorities(rootCaFile, "--root-ca-file") : clientCa,
     serviceAccountKeys: tokenKeys
       ? await readServiceAccountKeys(tokenKeys)
       : { signingKey: "", otherKeys: [] },

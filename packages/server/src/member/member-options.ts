@@ -21,9 +21,9 @@ export interface CredentialFiles {
   readonly serving: KeyPairFiles;
   /** SNI certificates; the first that matches the server name is used. */
   readonly namedServing: readonly NamedKeyPairFiles[];
-  readonly clientAuthorityFile: string;
+  readonly clientCaFile: string;
   /** CA of the serving certificates, for pods; the clients' CA where absent. */
-  readonly rootAuthorityFile?: string;
+  readonly rootCaFile?: string;
   /** Service account key files; absent: an external signer is used. */
   readonly tokenKeys?: TokenKeyFiles;
   /** The client certificate for aggregated API servers; absent: none. */

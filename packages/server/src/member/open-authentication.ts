@@ -1,7 +1,11 @@
 /** Builds the authenticator chain of one API server process from its settings. */
 
 import { egressConnect, type HostMetrics } from "@quorate/apiserver";
-import { type AuthenticationGround, openAuthentication, type RunningAuthentication } from "@quorate/auth";
+import {
+  type AuthenticationDependencies,
+  openAuthentication,
+  type RunningAuthentication,
+} from "@quorate/auth";
 import { ConfigurationMetrics, hashText } from "@quorate/config";
 import { configurationSource } from "../configuration/configuration-source.ts";
 import { AUTHENTICATION_CONFIG } from "../flags/oidc-flags.ts";
@@ -10,7 +14,7 @@ import type { ApiServerSettings } from "./api-server-settings.ts";
 /** Reloads --authentication-config on change, if it is given. */
 export function openAuthenticationOf(
   { access, egress, serverId }: ApiServerSettings,
-  dependencies: Pick<AuthenticationGround, "stores" | "clock" | "log" | "tokens">,
+  dependencies: Pick<AuthenticationDependencies, "stores" | "clock" | "log" | "tokens">,
   metrics: HostMetrics,
 ): Promise<RunningAuthentication> {
   const settings = access?.authentication ?? {};

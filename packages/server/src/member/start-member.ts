@@ -174,6 +174,6 @@ function settled(): Promise<undefined> {
 async function reasonOf(replica: RunningReplica, error: Error): Promise<Error> {
   // Its store ends a moment before its thread has reported why.
   const isEnding = hasCode(error, "STOPPED");
-  const told = isEnding ? delay(LAST_WORD_MS, undefined, { ref: false }) : settled();
-  return (await Promise.race([replica.exited, told])) ?? error;
+  const reported = isEnding ? delay(LAST_WORD_MS, undefined, { ref: false }) : settled();
+  return (await Promise.race([replica.exited, reported])) ?? error;
 }

@@ -60,10 +60,10 @@ const CHECKS: Readonly<Record<string, NodeCheck>> = lookupTable({
 /** kube-apiserver's plugin; here it is on by default, since the Node authorizer is. */
 export class NodeRestriction implements AdmissionPlugin {
   readonly name = "NodeRestriction";
-  readonly #ground: NodeCheckDependencies;
+  readonly #dependencies: NodeCheckDependencies;
 
   constructor(objects: ObjectLookup, authorizer: Authorizer) {
-    this.#ground = { objects, authorizer };
+    this.#dependencies = { objects, authorizer };
   }
 
   concerns(target: AdmissionTarget): boolean {
@@ -74,7 +74,7 @@ export class NodeRestriction implements AdmissionPlugin {
     const node = nodeOf(request.user);
     if (node === undefined) return;
     if (node === "") throw deny(request, `could not determine node from user "${request.user.name}"`);
-    return checkOf(request)?.(node, request, this.#ground);
+    return checkOf(request)?.(node, request, this.#dependencies);
   }
 }
 

@@ -1,4 +1,4 @@
-/** What the reference refuses in an AuthenticationConfiguration, field by field. */
+/** Validates an AuthenticationConfiguration as kube-apiserver does, field by field. */
 import { X509Certificate } from "node:crypto";
 import type { Program } from "@quorate/cel";
 import {
@@ -28,7 +28,7 @@ const EMAIL_IS_VERIFIED =
   "claimMappings.extra[*].valueExpression or claimValidationRules[*].expression when " +
   "claims.email is used in claimMappings.username.expression";
 
-/** All findings, in the order of the file. `ownIssuers` are those of service accounts. */
+/** All field errors, in the order of the file. `ownIssuers` are those of service accounts. */
 export function checkJwtConfiguration(given: JsonObject, ownIssuers: readonly string[]): FieldError[] {
   const issuers = objectsIn(given, "jwt");
   if (issuers.length > ISSUERS_MAX) return [tooMany("jwt", issuers.length, ISSUERS_MAX)];
@@ -48,26 +48,26 @@ export function checkJwtConfiguration(given: JsonObject, ownIssuers: readonly st
   const conditions = objectsIn(anonymous, "conditions");
   if (!isTrueIn(anonymous, "enabled") && conditions.length > 0) {
     const why = "enabled should be set to true when conditions are defined";
-    // Compat: the reference shows them by their names in Go.
+    // Compat: kube-apiserver shows them by their names in Go.
     const shown = conditions.map((condition) => ({ Path: stringIn(condition, "path") }));
     errors.push(invalid("anonymous.conditions", shown, why));
   }
   return errors;
 }
 
-/** Tells a value that was there before. */
+/** Reports a duplicate value. */
 function repeated(known: Set<string>, value: string, field: string): FieldError[] {
   if (known.has(value)) return [duplicate(field, value)];
   known.add(value);
   return [];
 }
 
-/** The findings about one issuer. */
+/** The field errors about one issuer. */
 class IssuerCheck {
   readonly #given: JsonObject;
   readonly #at: string;
   readonly #errors: FieldError[] = [];
-  /** Of all expressions that may look at `email_verified`. */
+  /** Of all expressions that may read `email_verified`. */
   readonly #programs: Program[] = [];
 
   constructor(given: JsonObject, at: string) {
@@ -179,7 +179,7 @@ class IssuerCheck {
     else if (expression !== "") {
       this.#unset(mapping, "prefix", at, NOT_WITH_EXPRESSION);
       const program = this.#compile(expression, `${at}.expression`, "claims", false);
-      // Compat: groups may look at an address that nobody has verified.
+      // Compat: groups may use an unverified email address.
       if (!isRequired) this.#programs.pop();
       return program;
     } else if (claim === "" && isRequired) this.#errors.push(required(at, NEITHER));

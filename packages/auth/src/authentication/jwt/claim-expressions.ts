@@ -1,6 +1,6 @@
 /**
- * The expressions of an AuthenticationConfiguration: what they may ask, and what they give. `claims` are
- * those of a token, `user` is whom they were made into.
+ * The CEL expressions of an AuthenticationConfiguration. `claims` are the token's claims, and `user` is the
+ * user that they were mapped to.
  */
 import {
   BOOL,
@@ -40,7 +40,7 @@ export type CompiledExpression =
   | { readonly program: Program; readonly problem?: undefined }
   | { readonly program?: undefined; readonly problem: string };
 
-/** Compiles what reads `variable`; a rule has to say yes or no. */
+/** Compiles an expression over `variable`; a rule must return a bool. */
 export function compileExpression(
   expression: string,
   variable: keyof typeof ENVIRONMENTS,
@@ -52,14 +52,14 @@ export function compileExpression(
   return { program: compiled.program };
 }
 
-/** A compiled expression that was checked before. */
+/** A compiled expression that was validated before. */
 export function programOf(expression: string, variable: keyof typeof ENVIRONMENTS, isRule: boolean): Program {
   const { program, problem } = compileExpression(expression, variable, isRule);
   if (program === undefined) throw new Error(problem);
   return program;
 }
 
-/** What an expression gives as plain JSON; throws an Error that shows the expression. */
+/** An expression's result as plain JSON; throws an Error that shows the expression. */
 export function evaluate(program: Program, variables: Readonly<Record<string, unknown>>): unknown {
   const { value, error } = program.run(variables);
   if (error !== undefined) throw new Error(`expression '${program.source}' resulted in error: ${error}`);
@@ -73,8 +73,7 @@ export function userValue({ name, uid, groups, extra }: UserInfo): JsonObject {
 
 /**
  * JSON as these expressions see it. All numbers are doubles. Names with dots, dashes and slashes can be
- * written as fields (`claims.example__dot__com`): each is there a second time, where nobody sees it who
- * counts or lists.
+ * written as fields (`claims.example__dot__com`): each gets an alias that is not enumerable.
  */
 export function forExpressions(value: unknown): unknown {
   if (Number.isInteger(value)) return new Double(value as number);

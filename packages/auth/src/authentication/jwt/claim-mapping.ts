@@ -1,7 +1,4 @@
-/**
- * Makes a user of a token's claims, as an issuer's `claimMappings` say, by claim and prefix or by
- * expression.
- */
+/** Maps a token's claims to a user by the issuer's `claimMappings`: by claim and prefix, or by expression. */
 import type { Program } from "@quorate/cel";
 import { type JsonObject, objectIn, objectsIn, stringIn } from "@quorate/object";
 import type { UserInfo } from "../user-info.ts";
@@ -22,7 +19,7 @@ export interface TokenClaims {
   readonly readable: unknown;
 }
 
-/** The mappings of one issuer, checked before. */
+/** The mappings of one issuer, already validated. */
 export class ClaimMapping {
   readonly #username: Mapping;
   readonly #groups: Mapping;
@@ -78,7 +75,7 @@ export class ClaimMapping {
     if (program) return evaluated("group", program, token, (value) => textsOf(value));
     if (claim === "" || !Object.hasOwn(token.claims, claim)) return [];
     const value = token.claims[claim];
-    // Compat: some use a claim like `role`, which is one text.
+    // Compat: some use a claim like `role`, which is one string.
     const groups = typeof value === "string" ? [value] : (value ?? []);
     if (Array.isArray(groups) && groups.every((group) => typeof group === "string" || group === null)) {
       return groups.map((group) => prefix + (group ?? ""));
@@ -148,7 +145,7 @@ function textOnly(what: string): (value: unknown) => string {
   };
 }
 
-/** Empty texts are none. */
+/** Empty strings are dropped. */
 function textsOf(value: unknown, source = ""): string[] {
   const texts = value === null ? [] : typeof value === "string" ? [value] : value;
   if (!Array.isArray(texts) || !texts.every((text) => typeof text === "string"))

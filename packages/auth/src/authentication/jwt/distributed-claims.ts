@@ -1,6 +1,6 @@
 /**
- * Claims that a token doesn't hold itself but says where they are (OpenID Connect Core 1.0, section 5.6.2):
- * issuers do so for users in very many groups. The place answers with another signed token.
+ * Distributed claims, which a token refers to by URL (OpenID Connect Core 1.0, section 5.6.2): issuers use
+ * them for users in very many groups. The endpoint responds with another signed token.
  */
 import { type JsonObject, objectIn, stringIn } from "@quorate/object";
 import { type DocumentRoute, getDocument } from "@quorate/webhook";
@@ -9,13 +9,13 @@ import { unverifiedIssuer } from "../../tokens/token-reader.ts";
 const NAMES = "_claim_names";
 const SOURCES = "_claim_sources";
 
-/** How the answers are asked for and checked. */
+/** How the responses are fetched and verified. */
 export interface DistributedClaimsOptions extends DocumentRoute {
-  /** The claims of a token of any issuer that is meant for us; rejects where it can't be believed. */
+  /** The claims of a token of any issuer with our audience; rejects if it can't be verified. */
   readonly read: (issuer: string, token: string) => Promise<JsonObject>;
 }
 
-/** The claims with `claim` among them, where they say that it is elsewhere; rejects with an Error. */
+/** The claims with `claim` resolved, if it is distributed; rejects with an Error. */
 export async function withDistributedClaim(
   claims: JsonObject,
   claim: string,

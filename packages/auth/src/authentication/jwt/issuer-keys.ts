@@ -1,7 +1,7 @@
 /**
- * The public keys of an issuer of tokens, found by OpenID discovery. It may come up later than this server,
- * and may run on this very cluster: it is asked until it answers. Keys are read again for a token that
- * no known key verifies, and now and then, so that keys which have gone are forgotten.
+ * The public keys (JWKS) of a token issuer, found by OIDC discovery. The issuer may start after this server,
+ * or run on this cluster, so discovery is retried until it succeeds. Keys are fetched again for a token that
+ * no cached key verifies, and periodically, so that removed keys are dropped.
  */
 
 import { setTimeout as pause } from "node:timers/promises";
@@ -11,29 +11,29 @@ import { type DocumentRoute, getDocument } from "@quorate/webhook";
 import { decodeProtectedHeader } from "jose";
 import { findPayload, type IssuerKey, parseKeySet } from "./key-set.ts";
 
-/** Where an issuer is, and who vouches for it. */
+/** An issuer's URLs and CA bundle. */
 export interface IssuerPlace extends DocumentRoute {
-  /** As its tokens say it. */
+  /** The `iss` of its tokens. */
   readonly url: string;
-  /** Of the discovery document, where that lies elsewhere. */
+  /** Of the discovery document, where it is not under `url`. */
   readonly discoveryUrl?: string;
 }
 
-/** What the keys stand on. */
+/** Its dependencies. */
 export interface IssuerKeysOptions {
   readonly clock: Clock;
   readonly log: Log;
-  /** Told of each key set, undefined where it could not be read. */
+  /** Called with each key set; with undefined if the fetch failed. */
   readonly fetched?: (keySet: string | undefined) => void;
 }
 
 const DISCOVERY = "/.well-known/openid-configuration";
 const AGAIN_MS = 10_000;
 const REFRESH_MS = 10 * 60_000;
-/** Bound: wrong tokens make the issuer be asked no more often than this. */
+/** Bound: invalid tokens cause at most one fetch in this time. */
 const COOLDOWN_MS = 200;
 
-/** Looks for the keys from `start` on, until `stop`. */
+/** Fetches the keys from `start` until `stop`. */
 export class IssuerKeys {
   readonly #place: IssuerPlace;
   readonly #options: IssuerKeysOptions;
@@ -52,14 +52,14 @@ export class IssuerKeys {
     this.#options = options;
   }
 
-  /** Why tokens can't be checked yet; undefined once they can. */
+  /** Why tokens can't be verified yet; undefined once they can. */
   get problem(): string | undefined {
     return this.#keysUrl === undefined ? this.#problem : undefined;
   }
 
-  /** Resolves after the first try, whatever came of it. */
+  /** Resolves after the first attempt, successful or not. */
   start(): Promise<void> {
-    this.#looking ??= this.#look();
+    this.#looking ??= this.#validate();
     return this.#looking;
   }
 
@@ -98,10 +98,10 @@ export class IssuerKeys {
     return this.#nextFetch;
   }
 
-  async #look(): Promise<void> {
+  async #validate(): Promise<void> {
     try {
       const keysUrl = await this.#discover();
-      // Where that fails the first token asks again.
+      // If this fails, the first token retries.
       await this.#fetch(keysUrl).catch(() => {});
       this.#keysUrl = keysUrl;
       this.#schedule(REFRESH_MS, () => this.#refresh());
@@ -114,7 +114,7 @@ export class IssuerKeys {
         });
       }
       this.#problem = problem;
-      this.#schedule(AGAIN_MS, () => this.#look());
+      this.#schedule(AGAIN_MS, () => this.#validate());
     }
   }
 
@@ -150,7 +150,7 @@ export class IssuerKeys {
   }
 
   async #refresh(): Promise<void> {
-    // What is known stays in use while the issuer is away.
+    // Cached keys stay in use while the issuer is unreachable.
     await this.#reload().catch(() => {});
     this.#schedule(REFRESH_MS, () => this.#refresh());
   }

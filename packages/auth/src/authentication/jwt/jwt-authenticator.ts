@@ -1,6 +1,6 @@
 /**
- * Users by the signed tokens of one issuer (JSON Web Tokens, as OpenID Connect has them): who has signed
- * them, for whom and until when they are good, who the claims make of them, and what rules ask of both.
+ * JWT (OIDC) authentication for one issuer: verifies signature, audience and validity period, maps the claims
+ * to a user, and applies the claim and user validation rules.
  */
 import { type Clock, type Log, messageOf } from "@quorate/base";
 import type { Program } from "@quorate/cel";
@@ -8,7 +8,7 @@ import { goQuote, type JsonObject, objectIn, objectsIn, stringIn, stringsIn } fr
 import type { Connect, DocumentRoute } from "@quorate/webhook";
 import { unverifiedIssuer } from "../../tokens/token-reader.ts";
 import {
-  refusedToken,
+  rejectedToken,
   type TokenAudiences,
   type TokenAuthenticator,
   type TokenVerdict,
@@ -23,11 +23,11 @@ import { IssuerKeys } from "./issuer-keys.ts";
 import type { JwtMetrics } from "./jwt-metrics.ts";
 import { readRegisteredClaims } from "./registered-claims.ts";
 
-/** What issuers' authenticators share. */
-export interface JwtGround {
+/** The dependencies that all JWT authenticators share. */
+export interface JwtDependencies {
   readonly clock: Clock;
   readonly log: Log;
-  /** By which tokens may be signed. */
+  /** The accepted signing algorithms. */
   readonly algorithms: readonly string[];
   readonly metrics: JwtMetrics;
   /** For issuers of `egressSelectorType: cluster`. */
@@ -41,12 +41,12 @@ interface Rule {
 
 const NBF_LEEWAY_MS = 60_000;
 const OTHER_ISSUERS_MAX = 16;
-/** Of a Date. */
+/** The largest time that a Date can hold. */
 const TIME_MS_MAX = 8.64e15;
 /** Google's tokens may leave the scheme out. */
 const GOOGLE = "https://accounts.google.com";
 
-/** The issuer that a token names, as configurations do, before anybody has looked at its signature. */
+/** A token's unverified issuer, spelled as in configurations. */
 export function issuerOfToken(token: string): string | undefined {
   return withScheme(unverifiedIssuer(token));
 }
@@ -55,28 +55,29 @@ function withScheme(issuer: string | undefined): string | undefined {
   return `https://${issuer}` === GOOGLE ? GOOGLE : issuer;
 }
 
-/** Knows the tokens of its issuer. */
+/** Authenticates the tokens of its issuer. */
 export class JwtAuthenticator implements TokenAuthenticator {
   readonly issuer: string;
-  readonly #ground: JwtGround;
+  readonly #dependencies: JwtDependencies;
   readonly #route: DocumentRoute;
   readonly #audiences: readonly string[];
   readonly #keys: IssuerKeys;
-  /** Of issuers that claims are elsewhere at. */
+  /** The keys of the issuers of distributed claims. */
   readonly #otherKeys = new Map<string, IssuerKeys>();
   readonly #mapping: ClaimMapping;
   readonly #requiredClaims: readonly (readonly [name: string, value: string])[];
   readonly #claimRules: readonly Rule[];
   readonly #userRules: readonly Rule[];
 
-  /** `given`: an entry of `jwt`, checked before. */
-  constructor(given: JsonObject, ground: JwtGround) {
+  /** `given`: an entry of `jwt`, already validated. */
+  constructor(given: JsonObject, dependencies: JwtDependencies) {
     const issuer = objectIn(given, "issuer");
     this.issuer = stringIn(issuer, "url");
-    this.#ground = ground;
+    this.#dependencies = dependencies;
     this.#route = {
       authority: stringIn(issuer, "certificateAuthority") || undefined,
-      connect: stringIn(issuer, "egressSelectorType") === "cluster" ? ground.connectInCluster : undefined,
+      connect:
+        stringIn(issuer, "egressSelectorType") === "cluster" ? dependencies.connectInCluster : undefined,
     };
     this.#audiences = stringsIn(issuer, "audiences");
     this.#keys = this.#keysOf(this.issuer, stringIn(issuer, "discoveryURL"));
@@ -89,13 +90,13 @@ export class JwtAuthenticator implements TokenAuthenticator {
     this.#userRules = rulesOf(objectsIn(given, "userValidationRules"), "user");
   }
 
-  /** Why its tokens can't be checked; undefined where they can. */
+  /** Why its tokens can't be verified; undefined where they can. */
   get problem(): string | undefined {
     const { problem } = this.#keys;
     return problem && `oidc: authenticator for issuer ${goQuote(this.issuer)} is not healthy: ${problem}`;
   }
 
-  /** Resolves once the issuer was asked for its keys, whatever it said. */
+  /** Resolves after the first attempt to fetch the keys, successful or not. */
   start(): Promise<void> {
     return this.#keys.start();
   }
@@ -106,15 +107,15 @@ export class JwtAuthenticator implements TokenAuthenticator {
 
   async judgeToken(token: string, audiences: TokenAudiences): Promise<TokenVerdict> {
     if (issuerOfToken(token) !== this.issuer) return UNKNOWN_TOKEN;
-    const { clock, metrics } = this.#ground;
+    const { clock, metrics } = this.#dependencies;
     const startedAt = clock.now();
     try {
       const user = await this.#userOf(token);
-      metrics.judged(this.issuer, true, clock.now() - startedAt);
+      metrics.authenticated(this.issuer, true, clock.now() - startedAt);
       return tokenOfAnyAudience(user, audiences);
     } catch (error) {
-      metrics.judged(this.issuer, false, clock.now() - startedAt);
-      return refusedToken(messageOf(error));
+      metrics.authenticated(this.issuer, false, clock.now() - startedAt);
+      return rejectedToken(messageOf(error));
     }
   }
 
@@ -139,9 +140,9 @@ export class JwtAuthenticator implements TokenAuthenticator {
     return user;
   }
 
-  /** The claims of a token that the issuer has signed, for us, and for now. */
+  /** The claims of a token with a valid signature, audience and validity period. */
   async #read(keys: IssuerKeys, issuer: string, token: string): Promise<JsonObject> {
-    const payload = await keys.verify(token, this.#ground.algorithms);
+    const payload = await keys.verify(token, this.#dependencies.algorithms);
     const claims = JSON.parse(payload.toString("utf8")) as JsonObject;
     const { audiences, expiresAtMs, notBeforeMs, ...registered } = readRegisteredClaims(claims);
     const named = withScheme(registered.issuer);
@@ -154,7 +155,7 @@ export class JwtAuthenticator implements TokenAuthenticator {
       const expected = this.#audiences.length === 1 ? goQuote(this.#audiences[0]!) : `in ${wanted}`;
       throw new Error(`oidc: expected audience ${expected} got ${got}`);
     }
-    const now = this.#ground.clock.wallMs();
+    const now = this.#dependencies.clock.wallMs();
     if (expiresAtMs < now) {
       throw new Error(`oidc: token is expired (Token Expiry: ${timeText(expiresAtMs)})`);
     }
@@ -181,7 +182,7 @@ export class JwtAuthenticator implements TokenAuthenticator {
   }
 
   #keysOf(url: string, discoveryUrl: string): IssuerKeys {
-    const { clock, log, metrics } = this.#ground;
+    const { clock, log, metrics } = this.#dependencies;
     return new IssuerKeys(
       { url, discoveryUrl: discoveryUrl || undefined, ...this.#route },
       { clock, log, fetched: (keySet) => metrics.keysFetched(url, keySet) },

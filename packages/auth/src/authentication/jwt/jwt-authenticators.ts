@@ -1,7 +1,6 @@
 /**
- * The issuers whose tokens are taken, and how they change with their file: a new configuration counts once
- * all of its issuers could be asked for their keys, and until then, or where it is no good, the former one
- * does.
+ * The set of JWT authenticators, and its reload. A new configuration takes effect once all of its issuers are
+ * healthy; until then, or if it is invalid, the previous one stays.
  */
 import { messageOf } from "@quorate/base";
 import { aggregateText } from "@quorate/config";
@@ -13,27 +12,27 @@ import {
   type TokenVerdict,
   UNKNOWN_TOKEN,
 } from "../token-authenticator.ts";
-import { issuerOfToken, JwtAuthenticator, type JwtGround } from "./jwt-authenticator.ts";
+import { issuerOfToken, JwtAuthenticator, type JwtDependencies } from "./jwt-authenticator.ts";
 
 /** Requests that began with a former configuration may still use its issuers. */
 const GRACE_MS = 60_000;
 const HEALTHY_WITHIN_MS = 60_000;
 const LOOK_AGAIN_MS = 1_000;
 
-/** All issuers of one configuration at a time; each token is of one at most. */
+/** All issuers of one configuration at a time; a token matches at most one. */
 export class JwtAuthenticators implements TokenAuthenticator {
-  readonly #ground: JwtGround;
+  readonly #dependencies: JwtDependencies;
   #issuers: ReadonlyMap<string, JwtAuthenticator>;
 
-  /** Takes an AuthenticationConfiguration that was checked, and begins to look for keys. */
-  constructor(configuration: JsonObject, ground: JwtGround) {
-    this.#ground = ground;
+  /** Takes a validated AuthenticationConfiguration, and starts fetching keys. */
+  constructor(configuration: JsonObject, dependencies: JwtDependencies) {
+    this.#dependencies = dependencies;
     this.#issuers = this.#open(configuration);
     for (const issuer of this.#issuers.values()) void issuer.start();
   }
 
   measure(meter: Meter): void {
-    this.#ground.metrics.measure(meter);
+    this.#dependencies.metrics.measure(meter);
   }
 
   judgeToken(token: string, audiences: TokenAudiences): TokenVerdict | Promise<TokenVerdict> {
@@ -41,9 +40,9 @@ export class JwtAuthenticators implements TokenAuthenticator {
     return issuer?.judgeToken(token, audiences) ?? UNKNOWN_TOKEN;
   }
 
-  /** Resolves once the configuration is in use; rejects with the reason where that doesn't come in time. */
+  /** Resolves once the configuration is in use; rejects with the reason after a timeout. */
   async replace(configuration: JsonObject): Promise<void> {
-    const { clock, metrics } = this.#ground;
+    const { clock, metrics } = this.#dependencies;
     const next = this.#open(configuration);
     try {
       await Promise.all([...next.values()].map((issuer) => issuer.start()));
@@ -71,7 +70,7 @@ export class JwtAuthenticators implements TokenAuthenticator {
   }
 
   #open(configuration: JsonObject): ReadonlyMap<string, JwtAuthenticator> {
-    const all = objectsIn(configuration, "jwt").map((one) => new JwtAuthenticator(one, this.#ground));
+    const all = objectsIn(configuration, "jwt").map((one) => new JwtAuthenticator(one, this.#dependencies));
     return new Map(all.map((issuer) => [issuer.issuer, issuer]));
   }
 }

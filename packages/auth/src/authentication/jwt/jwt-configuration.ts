@@ -1,6 +1,6 @@
 /**
- * The file of --authentication-config (AuthenticationConfiguration): which issuers' tokens are taken, who
- * their claims make of somebody, and what strangers may ask for.
+ * Reads --authentication-config (AuthenticationConfiguration): JWT issuers, claim mappings and anonymous
+ * access.
  */
 
 import { aggregateText, readStrictly } from "@quorate/config";
@@ -36,14 +36,14 @@ const FORM = {
   },
 } as const satisfies Parameters<typeof readStrictly>[1];
 
-/** Checks a configuration that flags came down to. Throws an Error that names the fields. */
+/** Validates a configuration built from the --oidc-* flags. Throws an Error that names the fields. */
 export function requireJwtConfiguration(given: JsonObject, ownIssuers: readonly string[]): JsonObject {
   const errors = checkJwtConfiguration(given, ownIssuers);
   if (errors.length === 0) return given;
   throw new Error(`invalid authentication configuration: ${aggregateText(errors.map(textOf))}`);
 }
 
-/** The checked content of a file. `ownIssuers` are those of service accounts. Throws as above. */
+/** The validated content of a file. `ownIssuers` are those of service accounts. Throws as above. */
 export function readJwtConfiguration(content: unknown, ownIssuers: readonly string[]): JsonObject {
   return requireJwtConfiguration(readStrictly(content, FORM), ownIssuers);
 }

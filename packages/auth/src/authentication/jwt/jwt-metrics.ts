@@ -1,4 +1,4 @@
-/** What authenticators of issuers tell of themselves, under the reference's names. */
+/** JWT authenticator metrics, under kube-apiserver's names. */
 import { hashText } from "@quorate/config";
 import type { Meter, MeteredFamily } from "@quorate/metrics";
 
@@ -11,14 +11,14 @@ interface Families {
   readonly keySet: MeteredFamily<{ value: number }>;
 }
 
-/** Of all issuers; what happens before there is a meter is told once there is one. */
+/** Shared by all issuers; what happens before `measure` is recorded then. */
 export class JwtMetrics {
   readonly #serverHash: string;
   #families: Families | undefined;
   /** The last key set of each issuer. */
   readonly #keySets = new Map<string, { readonly hash: string | undefined; readonly at: number }>();
 
-  /** `serverId` tells this server apart from others. */
+  /** `serverId` identifies this server in the labels. */
   constructor(serverId: string) {
     this.#serverHash = hashText(serverId);
   }
@@ -27,7 +27,7 @@ export class JwtMetrics {
     this.#families = {
       latency: meter.histogram(
         `${PREFIX}_latency_seconds`,
-        "Latency of jwt authentication operations in seconds, for tokens that are not remembered.",
+        "Latency of jwt authentication operations in seconds, for tokens that are not cached.",
         LATENCY_BOUNDS,
       ),
       fetchedAt: meter.gauge(
@@ -44,13 +44,13 @@ export class JwtMetrics {
     for (const issuer of this.#keySets.keys()) this.#tellKeySets(issuer);
   }
 
-  /** A token of the issuer was looked at. */
-  judged(issuer: string, isSuccess: boolean, durationMs: number): void {
+  /** Records one authentication of a token. */
+  authenticated(issuer: string, isSuccess: boolean, durationMs: number): void {
     const labels = { result: isSuccess ? "success" : "failure", jwt_issuer_hash: hashText(issuer) };
     this.#families?.latency.child(labels).observe(durationMs / 1000);
   }
 
-  /** The keys of the issuer were asked for; undefined: in vain. */
+  /** Records a JWKS fetch; undefined: it failed. */
   keysFetched(issuer: string, keySet: string | undefined): void {
     this.#keySets.set(issuer, { hash: keySet && hashText(keySet), at: Date.now() / 1000 });
     this.#tellKeySets(issuer);
@@ -72,7 +72,7 @@ export class JwtMetrics {
     });
     const { hash, at } = this.#keySets.get(issuer)!;
     fetchedAt.child({ result: hash ? "success" : "failure", ...labelsOf(issuer) }).value = at;
-    // The hash is a label: the former one must go.
+    // The hash is a label, so the previous series must be removed.
     keySet.reset?.();
     for (const [one, last] of this.#keySets) {
       if (last.hash !== undefined) keySet.child({ ...labelsOf(one), hash: last.hash }).value = 1;

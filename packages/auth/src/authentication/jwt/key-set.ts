@@ -1,6 +1,6 @@
 /**
  * An issuer's JSON Web Key Set, used as go-oidc uses it: every key with the token's `kid` is tried, or all
- * where it names none. A key's `use`, `key_ops` and `alg` are not looked at.
+ * where it names none. A key's `use`, `key_ops` and `alg` are not checked.
  */
 import { createPublicKey, type JsonWebKey, type KeyObject } from "node:crypto";
 import { fieldOf, objectsIn, stringIn } from "@quorate/object";

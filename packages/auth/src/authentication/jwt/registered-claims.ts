@@ -1,6 +1,6 @@
 /**
- * The claims that say for whom and when a token is valid, read as go-oidc's struct reads them: names match in
- * any case, a time may be a number in a string, and a claim of another type refuses the token. Safety: a
+ * The registered JWT claims (audience, validity period), read as go-oidc's struct reads them: names match in
+ * any case, a time may be a number in a string, and a claim of another type rejects the token. Safety: a
  * claim that can't be read never counts as absent.
  */
 import { isObject, type JsonObject, type JsonValue } from "@quorate/object";

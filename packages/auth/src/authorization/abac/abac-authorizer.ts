@@ -1,4 +1,4 @@
-/** The authorization mode `ABAC`: the first policy of a file that fits allows; none denies. */
+/** The authorization mode `ABAC`: the first policy of a file that matches allows; it never denies. */
 import type { UserInfo } from "../../authentication/user-info.ts";
 import {
   type AccessAnswer,
@@ -51,7 +51,7 @@ export class AbacAuthorizer implements Authorizer {
   }
 }
 
-/** Both have to fit where both are given. */
+/** If both a user and a group are given, both must match. */
 function isAbout({ user, group }: AbacPolicy, { name, groups }: UserInfo): boolean {
   if (user === "" && group === "") return false;
   return (user === "" || covers(user, name)) && (group === "" || group === "*" || groups.includes(group));

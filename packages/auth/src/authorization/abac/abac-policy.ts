@@ -1,6 +1,6 @@
 /**
  * The file of --authorization-policy-file: a policy a line, `abac.authorization.kubernetes.io/v1beta1`, or in
- * the older form without a kind. Empty lines and those that begin with `#` count for nothing.
+ * the older form without a kind. Empty lines and those that begin with `#` are ignored.
  *
  *   {"apiVersion": "abac.authorization.kubernetes.io/v1beta1", "kind": "Policy",
  *    "spec": {"user": "jane", "namespace": "dev", "resource": "pods", "apiGroup": "*", "readonly": true}}
@@ -10,7 +10,7 @@ import { type ConfigurationForm, readStrictly } from "@quorate/config";
 import { isTrueIn, type JsonObject, objectIn, stringIn } from "@quorate/object";
 import { AUTHENTICATED_GROUP } from "../../authentication/user-info.ts";
 
-/** Whom it concerns and what it allows; "" fits nothing, `*` everything. */
+/** A subject and what it may do; "" matches nothing, `*` everything. */
 export interface AbacPolicy {
   readonly user: string;
   readonly group: string;
@@ -65,7 +65,7 @@ function policyOf(value: unknown): AbacPolicy {
   };
 }
 
-/** What the older form leaves out fits everything. */
+/** What the older form leaves out matches everything. */
 function formerPolicy(value: unknown): AbacPolicy {
   if (typeof value !== "object" || value === null || Array.isArray(value)) throw new Error("it is no object");
   const given = value as JsonObject;

@@ -1,6 +1,6 @@
 /**
- * What a kubelet may do: read what the pods on its node refer to, write about itself. `NodeRestriction` looks
- * at the objects that it writes. Never denies: roles may give a node more.
+ * The Node authorizer: a kubelet may read what the pods on its node refer to, and write its own objects.
+ * `NodeRestriction` checks the objects that it writes. Never denies: roles may give a node more.
  */
 
 import { lookupTable } from "@quorate/base";
@@ -25,8 +25,8 @@ export interface ReferenceSource {
 }
 
 type Answer = AccessAnswer | Promise<AccessAnswer>;
-/** How requests for one resource are judged. */
-type Judge = (authorizer: NodeAuthorizer, node: string, wanted: AccessAttributes) => Answer;
+/** How requests for one resource are evaluated. */
+type Rule = (authorizer: NodeAuthorizer, node: string, wanted: AccessAttributes) => Answer;
 
 const LEASE_NAMESPACE = "kube-node-lease";
 const OWN_VERBS: ReadonlySet<string> = new Set(["get", "create", "update", "patch", "delete"]);
@@ -35,7 +35,7 @@ const WRITING: ReadonlySet<string> = new Set(["create", "update", "patch"]);
 const SLICE_VERBS = "get, watch, list, create, update, patch, delete, deletecollection";
 
 /** By `group/resource`; what is not here follows `NODE_RULES`. */
-const JUDGES: Readonly<Record<string, Judge>> = lookupTable({
+const RESOURCE_RULES: Readonly<Record<string, Rule>> = lookupTable({
   "/secrets": readNamespaced,
   "/configmaps": readNamespaced,
   "/persistentvolumeclaims": (authorizer, node, wanted) => {
@@ -62,7 +62,7 @@ const JUDGES: Readonly<Record<string, Judge>> = lookupTable({
     const what = name === "" ? "all nodes" : `'${name}'`;
     return because(`node '${node}' cannot read ${what}, only its own Node object`);
   },
-  "/pods": judgePod,
+  "/pods": authorizePod,
   "resource.k8s.io/resourceclaims": getOne,
   "resource.k8s.io/resourceslices": (authorizer, node, wanted) => {
     const { verb, subresource } = wanted;
@@ -103,7 +103,7 @@ const JUDGES: Readonly<Record<string, Judge>> = lookupTable({
   },
 });
 
-/** The reference's authorization mode `Node`. */
+/** kube-apiserver's authorization mode `Node`. */
 export class NodeAuthorizer implements Authorizer {
   readonly name = "node";
   readonly #source: ReferenceSource;
@@ -116,8 +116,8 @@ export class NodeAuthorizer implements Authorizer {
     const node = nodeOf(user);
     if (node === undefined) return NO_OPINION;
     if (node === "") return because(`unknown node for user ${JSON.stringify(user.name)}`);
-    const judge = wanted.isResource ? JUDGES[`${wanted.group}/${wanted.resource}`] : undefined;
-    if (judge !== undefined) return judge(this, node, wanted);
+    const evaluate = wanted.isResource ? RESOURCE_RULES[`${wanted.group}/${wanted.resource}`] : undefined;
+    if (evaluate !== undefined) return evaluate(this, node, wanted);
     return NODE_RULES.some((rule) => ruleAllows(rule, wanted)) ? ALLOW : NO_OPINION;
   }
 
@@ -132,11 +132,11 @@ export class NodeAuthorizer implements Authorizer {
   related(node: string, wanted: AccessAttributes): Answer {
     if (wanted.name === "") return because("No Object name found");
     const references = this.#source.references();
-    const judge = (known: NodeReferences): AccessAnswer =>
+    const evaluate = (known: NodeReferences): AccessAnswer =>
       known.reaches(node, `${wanted.resource}/${wanted.namespace}/${wanted.name}`)
         ? ALLOW
         : because(`no relationship found between node '${node}' and this object`);
-    return references instanceof Promise ? references.then(judge) : judge(references);
+    return references instanceof Promise ? references.then(evaluate) : evaluate(references);
   }
 }
 
@@ -153,12 +153,12 @@ function readNamespaced(authorizer: NodeAuthorizer, node: string, wanted: Access
   return authorizer.related(node, wanted);
 }
 
-function judgePod(authorizer: NodeAuthorizer, node: string, wanted: AccessAttributes): Answer {
+function authorizePod(authorizer: NodeAuthorizer, node: string, wanted: AccessAttributes): Answer {
   const { verb, subresource, name } = wanted;
   if (subresource === "status") return verb === "update" || verb === "patch" ? ALLOW : NO_OPINION;
   if (subresource === "eviction") return verb === "create" ? ALLOW : NO_OPINION;
   if (subresource !== "") return NO_OPINION;
-  // Mirror pods; NodeRestriction sees to it that they are, and the node's own.
+  // Mirror pods; NodeRestriction checks that they are, and that they are the node's own.
   if (verb === "create" || verb === "delete") return ALLOW;
   if (verb === "get") return authorizer.related(node, wanted);
   if (!READING.has(verb)) return NO_OPINION;
@@ -173,7 +173,7 @@ function selects({ fieldSelector = "" }: AccessAttributes, field: string, value:
     const { requirements } = parseFieldSelector(fieldSelector);
     return requirements.some((one) => one.field === field && one.operator === "=" && one.value === value);
   } catch {
-    // The list itself refuses it, with the reason.
+    // The list itself rejects it, with the reason.
     return false;
   }
 }

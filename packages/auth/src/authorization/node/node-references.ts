@@ -1,5 +1,5 @@
 /**
- * Which objects a node may read because something on it refers to them.
+ * The Node authorizer's graph: the objects that a node may read because something on it refers to them.
  *
  *   pod dev/web on n1 with secret `key` and claim `data`; volume pv1 bound to that claim, mounted with `ceph`
  *     secrets/dev/key                      -> n1, by the pod

@@ -1,5 +1,5 @@
 /**
- * What every kubelet may do with resources that are not divided by node: the rest of the reference's role
+ * What every kubelet may do with resources that are not divided by node: the rest of kube-apiserver's role
  * `system:node`.
  */
 import type { PolicyRule } from "../rbac/policy-rule.ts";
@@ -14,7 +14,7 @@ function rule(
   return { verbs, apiGroups, resources, resourceNames: [], nonResourceURLs: [] };
 }
 
-/** In no order that matters. */
+/** The order does not matter. */
 export const NODE_RULES: readonly PolicyRule[] = [
   rule(["create"], ["authentication.k8s.io"], ["tokenreviews"]),
   rule(["create"], ["authorization.k8s.io"], ["subjectaccessreviews", "localsubjectaccessreviews"]),

@@ -1,4 +1,4 @@
-/** Everything of the API that a pod refers to, and that its node therefore has to read. */
+/** All API objects that a pod refers to, and that its node therefore has to read. */
 
 import { lookupTable } from "@quorate/base";
 import {
@@ -11,7 +11,7 @@ import {
 } from "@quorate/object";
 
 const CONTAINER_LISTS = ["initContainers", "containers", "ephemeralContainers"];
-/** Volume types that name a secret of the pod's namespace: where it stands. */
+/** Volume types that name a secret of the pod's namespace, with the field that names it. */
 const SECRET_OF_VOLUME: Readonly<Record<string, (source: JsonObject) => string>> = lookupTable({
   azureFile: (source) => stringIn(source, "secretName"),
   cephfs: (source) => stringIn(objectIn(source, "secretRef"), "name"),
@@ -70,7 +70,7 @@ function addVolume(pod: KubernetesObject, volume: JsonObject, add: Add): void {
   }
 }
 
-/** Claims of a template have their names in the status, once they are made. */
+/** Claims of a template have their names in the status, once they are created. */
 function addClaims(pod: KubernetesObject, add: Add): void {
   for (const claim of objectsIn(pod.spec, "resourceClaims"))
     add("resourceclaims", stringIn(claim, "resourceClaimName"));

@@ -1,7 +1,7 @@
 /** The secrets that a kubelet needs to mount a persistent volume. */
 import { hasField, type JsonObject, type KubernetesObject, objectIn, stringIn } from "@quorate/object";
 
-/** Types whose `secretRef` names a secret; without a namespace it lies in the claim's. */
+/** Types whose `secretRef` names a secret; without a namespace it is in the claim's. */
 const WITH_SECRET_REF = ["cephfs", "cinder", "flexVolume", "iscsi", "rbd", "scaleIO", "storageos"];
 /** Secrets of CSI that the node side uses; those of controllers are not for kubelets. */
 const CSI_REFS = ["nodePublishSecretRef", "nodeStageSecretRef", "nodeExpandSecretRef"];

@@ -1,5 +1,5 @@
 /**
- * The rules that a user holds, indexed for the escalation check, which asks about every single right of a
+ * The rules that a user holds, indexed for the escalation check, which looks up every single permission of a
  * role: a search through all rules for each would take quadratic time.
  */
 import { addToGroup } from "@quorate/object";

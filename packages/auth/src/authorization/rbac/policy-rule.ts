@@ -1,6 +1,6 @@
 /**
- * One rule of a Role or ClusterRole, and what it allows: the reference's matching of verbs, groups, resources
- * (`pods/log`, `*`, `*` + `/scale`), names and paths.
+ * One rule of a Role or ClusterRole, and what it allows: kube-apiserver's matching of verbs, groups,
+ * resources (`pods/log`, `*`, `*` + `/scale`), names and paths.
  */
 import { type KubernetesObject, objectsIn, stringsIn } from "@quorate/object";
 import type { AccessAttributes } from "../authorizer.ts";
@@ -42,7 +42,7 @@ function hasOrAll(list: readonly string[], value: string): boolean {
   return false;
 }
 
-/** Whether a path of a rule takes in another: `/logs/*` covers `/logs/a` and `/logs/b/*`. */
+/** Whether a path of a rule covers another: `/logs/*` covers `/logs/a` and `/logs/b/*`. */
 export function urlCovers(url: string, path: string): boolean {
   if (!url.endsWith("*")) return url === path;
   let end = url.length;

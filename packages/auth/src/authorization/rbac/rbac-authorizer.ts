@@ -1,7 +1,7 @@
 /**
- * Decides by Roles and ClusterRoles and their bindings. Rights only add up, so the first rule that fits
- * allows; it never denies. Before a cluster has any binding the bootstrap rights hold (`BasicAuthorizer`), so
- * that probes and discovery answer from the first moment on.
+ * The RBAC authorizer: decides by Roles and ClusterRoles and their bindings. Permissions are additive, so the
+ * first rule that matches allows; it never denies. Before a cluster has any binding the bootstrap permissions
+ * apply (`BasicAuthorizer`), so that probes and discovery work from the start.
  */
 
 import { aggregateText } from "@quorate/config";
@@ -19,7 +19,7 @@ import { BasicAuthorizer } from "../basic-authorizer.ts";
 import { type PolicyRule, ruleAllows } from "./policy-rule.ts";
 import type { Binding, Grant, RoleIndex } from "./role-index.ts";
 
-/** Where the authorizer finds today's roles. */
+/** Where the authorizer finds the current roles. */
 export interface RoleSource {
   readonly index: RoleIndex;
 }
@@ -44,7 +44,7 @@ export class RbacAuthorizer implements Authorizer {
   authorize(user: UserInfo, wanted: AccessAttributes): AccessAnswer {
     const { index } = this.#roles;
     if (index.isEmpty) return this.#beforeRoles.authorize(user, wanted);
-    let answer: AccessAnswer | undefined;
+    let result: AccessAnswer | undefined;
     let missing: Set<string> | undefined;
     const visit = (grant: Grant): boolean => {
       const { rules } = grant.binding.role;
@@ -55,13 +55,13 @@ export class RbacAuthorizer implements Authorizer {
       }
       for (const rule of rules) {
         if (!ruleAllows(rule, wanted)) continue;
-        answer = grant.answer;
+        result = grant.answer;
         return true;
       }
       return false;
     };
-    if (index.visit(user, "", visit)) return answer!;
-    if (wanted.namespace !== "" && index.visit(user, wanted.namespace, visit)) return answer!;
+    if (index.visit(user, "", visit)) return result!;
+    if (wanted.namespace !== "" && index.visit(user, wanted.namespace, visit)) return result!;
     return missing === undefined
       ? NO_OPINION
       : { decision: "noOpinion", reason: `RBAC: ${aggregateText(missing)}` };

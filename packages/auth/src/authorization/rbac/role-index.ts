@@ -1,9 +1,9 @@
 /**
- * Who has which role, by subject, so that a decision looks at the bindings of one user and no others.
+ * An index of RBAC bindings by subject, so that a decision checks the bindings of one user and no others.
  *
  *   RoleBinding dev/edit: group devs, account dev/robot -> Role dev/writer
  *     groups  devs                           dev -> { that binding's grant to the group }
- *     users   system:serviceaccount:dev:robot  dev -> { its grant to the account }
+ *     users   system:serviceaccount:dev:robot  dev -> { its grant to the service account }
  *
  * Bindings point at a slot of their role, which is filled and emptied as the role comes and goes.
  */
@@ -23,7 +23,7 @@ interface RoleSlot {
 /** What a binding gives to one of its subjects. */
 export interface Grant {
   readonly binding: Binding;
-  /** The shared answer where one of its rules allows. */
+  /** The shared result where one of its rules allows. */
   readonly answer: AccessAnswer;
 }
 
@@ -45,14 +45,14 @@ type Holders = Map<string, Map<string, Set<Grant>>>;
 
 const NO_GRANTS: ReadonlySet<Grant> = new Set();
 
-/** Roles and bindings as last told; not thread safe, never waits. */
+/** Roles and bindings as last reported by the informers; synchronous. */
 export class RoleIndex {
   readonly #users: Holders = new Map();
   readonly #groups: Holders = new Map();
   readonly #roles = new Map<string, RoleSlot>();
   readonly #bindings = new Map<string, Placed>();
 
-  /** Whether there is no binding at all, as before a cluster's first roles are made. */
+  /** Whether there is no binding at all, as before a cluster's first roles are created. */
   get isEmpty(): boolean {
     return this.#bindings.size === 0;
   }
@@ -115,7 +115,7 @@ export class RoleIndex {
   }
 
   /**
-   * Calls `visit` with what the user holds in a namespace ("": in the whole cluster) until it gives true. A
+   * Calls `visit` with what the user holds in a namespace ("": in the whole cluster) until it returns true. A
    * binding that names the user twice is visited twice.
    */
   visit(user: UserInfo, namespace: string, visit: (grant: Grant) => boolean): boolean {

@@ -1,23 +1,23 @@
 /**
- * Whether somebody who holds some rules holds others too: what a user may grant is what the user has. Rules
- * that are asked for are taken apart into single rights (one verb on one resource of one group, of one name
- * or of all), and each has to be held by one rule.
+ * Whether one set of RBAC rules covers another, for escalation prevention. The requested rules are split into
+ * single permissions (one verb on one resource of one group, for one name or all), and each must be covered
+ * by one held rule.
  */
 import { goQuote } from "@quorate/object";
 import { HeldRules } from "./held-rules.ts";
 import type { PolicyRule } from "./policy-rule.ts";
 
-/** Bound: rights that one role may fall apart into before it is refused unlooked at. */
+/** Bound: single permissions of one role; a role with more is rejected without a check. */
 const RIGHTS_MAX = 100_000;
 /** Bound: comparisons with the entries of held rules, likewise. */
 const COMPARISONS_MAX = 2_000_000;
-/** Bound: missing rights that are told. */
+/** Bound: missing permissions that are reported. */
 const TOLD_MAX = 1_000;
 
 const NONE: readonly string[] = [];
 
-/** What is missing, a line each and sorted, as an error message tells it; empty where all is held. */
-export function missingRights(held: readonly PolicyRule[], wanted: readonly PolicyRule[]): string[] {
+/** The missing permissions, one per line and sorted, for the error message; empty if all are held. */
+export function missingPermissions(held: readonly PolicyRule[], wanted: readonly PolicyRule[]): string[] {
   const names = new Map<string, { readonly right: PolicyRule; readonly verbs: string[] }>();
   const others: string[] = [];
   const own = new HeldRules(held);
@@ -78,6 +78,6 @@ function rightText(right: PolicyRule): string {
     ["ResourceNames", right.resourceNames],
     ["Verbs", right.verbs],
   ];
-  const told = parts.filter(([, values]) => values.length > 0);
-  return `{${told.map(([name, values]) => `${name}:[${values.map(goQuote).join(" ")}]`).join(", ")}}`;
+  const reported = parts.filter(([, values]) => values.length > 0);
+  return `{${reported.map(([name, values]) => `${name}:[${values.map(goQuote).join(" ")}]`).join(", ")}}`;
 }

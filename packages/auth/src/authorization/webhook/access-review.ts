@@ -1,5 +1,5 @@
 /**
- * A SubjectAccessReview (authorization.k8s.io) as the reference asks it of a webhook, and what is answered.
+ * The SubjectAccessReview (authorization.k8s.io) that kube-apiserver sends to a webhook, and its response.
  */
 
 import { lookupTable } from "@quorate/base";
@@ -36,7 +36,7 @@ const LABEL_OPERATORS: Readonly<Record<string, string>> = lookupTable({
   "!": "DoesNotExist",
 });
 
-/** In the order of the reference's fields, so that equal questions have equal texts. */
+/** In the order of kube-apiserver's fields, so that equal requests have equal strings. */
 export function accessReviewSpec(user: UserInfo, wanted: AccessAttributes): AccessReviewSpec {
   const { isResource, verb, path } = wanted;
   const about = isResource
@@ -67,7 +67,7 @@ function resourceAttributes(wanted: AccessAttributes): unknown {
   };
 }
 
-/** Selectors only narrow what is asked for: one that can't be read is left out. */
+/** Selectors only narrow the request: one that can't be read is left out. */
 function requirementsOf(
   text: string | undefined,
   read: (text: string) => readonly SelectorRequirement[],
@@ -99,7 +99,7 @@ function withoutEmpty(texts: Readonly<Record<string, string>>): Record<string, s
   return Object.fromEntries(Object.entries(texts).filter(([, text]) => text !== ""));
 }
 
-/** The body of a question; v1beta1 has another name for the groups. */
+/** The body of a request; v1beta1 has another name for the groups. */
 export function accessReviewText(spec: AccessReviewSpec, version: "v1" | "v1beta1"): string {
   const rename = ([name, value]: [string, unknown]) => [name === "groups" ? "group" : name, value] as const;
   const inVersion = version === "v1" ? spec : Object.fromEntries(Object.entries(spec).map(rename));
@@ -112,13 +112,13 @@ export function accessReviewText(spec: AccessReviewSpec, version: "v1" | "v1beta
   });
 }
 
-/** What a webhook's answer comes to; throws an Error where it is none. */
-export function readAccessReview(answer: unknown): AccessAnswer {
-  const kind = stringIn(answer, "kind");
-  if (typeof answer !== "object" || answer === null || (kind !== "" && kind !== "SubjectAccessReview")) {
-    throw new Error(`the answer is no SubjectAccessReview${kind === "" ? "" : ` but a ${kind}`}`);
+/** The decision in a webhook's response; throws an Error if the response is invalid. */
+export function readAccessReview(result: unknown): AccessAnswer {
+  const kind = stringIn(result, "kind");
+  if (typeof result !== "object" || result === null || (kind !== "" && kind !== "SubjectAccessReview")) {
+    throw new Error(`the response is no SubjectAccessReview${kind === "" ? "" : ` but a ${kind}`}`);
   }
-  const status = objectIn(answer, "status");
+  const status = objectIn(result, "status");
   const reason = stringIn(status, "reason");
   const isAllowed = isTrueIn(status, "allowed");
   if (!isTrueIn(status, "denied")) return { decision: isAllowed ? "allow" : "noOpinion", reason };

@@ -1,4 +1,4 @@
-/** CEL expressions that say of which requests a webhook is asked (`matchConditions`). */
+/** The CEL `matchConditions` that decide for which requests an authorization webhook is called. */
 import { ACCESS_REVIEW, BOOL, compile, Environment, type Program } from "@quorate/cel";
 import { aggregateText } from "@quorate/config";
 import { type JsonObject, objectIn, stringIn, stringsIn } from "@quorate/object";
@@ -7,7 +7,7 @@ import type { AccessReviewSpec } from "./access-review.ts";
 const TEXTS = ["namespace", "verb", "group", "version", "resource", "subresource", "name"];
 const environment = new Environment({ variables: { request: ACCESS_REVIEW }, isStored: true });
 
-/** The program, or why there is none in the reference's words. */
+/** The program, or why there is none in kube-apiserver's words. */
 export function compileCondition(
   expression: string,
 ): { readonly program: Program; readonly problem?: undefined } | { readonly problem: string } {
@@ -18,7 +18,7 @@ export function compileCondition(
   return { problem: `must evaluate to bool but got ${resultType}` };
 }
 
-/** What the conditions say of a request; `error` where one failed and none is false. */
+/** The result of the conditions; `error` where one failed and none is false. */
 export interface Match {
   readonly matches: boolean;
   readonly error?: string;
@@ -55,7 +55,7 @@ export class MatchConditions {
   }
 }
 
-/** Expressions find empty texts where the question leaves them out. */
+/** Expressions find empty strings where the request leaves them out. */
 function withAllTexts(spec: AccessReviewSpec): JsonObject {
   const resource = spec["resourceAttributes"] as JsonObject | undefined;
   const other = spec["nonResourceAttributes"] as JsonObject | undefined;

@@ -1,7 +1,6 @@
 /**
- * The authorization mode `Webhook`: a server of others is asked by SubjectAccessReviews. It may allow, refuse
- * for good, or leave it to the next authorizer. Its answers count for a while; where it has none after some
- * tries, the settings say whether the request is refused.
+ * The authorization mode `Webhook`: sends SubjectAccessReviews to an external server, which may allow, deny
+ * or have no opinion. Responses are cached. If it still fails after retries, its failure policy decides.
  */
 
 import { type Clock, hasCode, messageOf } from "@quorate/base";
@@ -23,11 +22,11 @@ import {
   accessReviewText,
   readAccessReview,
 } from "./access-review.ts";
-import { AnswerCache } from "./answer-cache.ts";
+import { DecisionCache } from "./decision-cache.ts";
 import { MatchConditions } from "./match-conditions.ts";
 
-/** Bound: answers kept, and the length of what a client says in a question that is kept. */
-const ANSWERS_MAX = 8_192;
+/** Bound: cached responses, and the size of client-controlled attributes in a cached request. */
+const DECISIONS_MAX = 8_192;
 const SAID_MAX = 10_000;
 
 const NO_RULES: AccessRules = {
@@ -37,14 +36,14 @@ const NO_RULES: AccessRules = {
   evaluationError: "webhook authorizer does not support user rule resolution",
 };
 
-/** One webhook; `close` gives its connections back. */
+/** One webhook; `close` closes its connections. */
 export class WebhookAuthorizer implements Authorizer {
   readonly #settings: WebhookAuthorizerSettings;
   readonly #clock: Clock;
   readonly #meter: WebhookMeter;
   readonly #client: WebhookClient;
   readonly #conditions: MatchConditions;
-  readonly #answers: AnswerCache<AccessAnswer>;
+  readonly #decisions: DecisionCache<AccessAnswer>;
 
   /** Throws an Error where a match condition does not compile. */
   constructor(settings: WebhookAuthorizerSettings, clock: Clock, metrics: AuthorizationMetrics) {
@@ -53,7 +52,7 @@ export class WebhookAuthorizer implements Authorizer {
     this.#meter = metrics.ofWebhook(settings.name);
     this.#conditions = new MatchConditions(settings.matchConditions);
     this.#client = new WebhookClient(settings.endpoint);
-    this.#answers = new AnswerCache(clock, ANSWERS_MAX);
+    this.#decisions = new DecisionCache(clock, DECISIONS_MAX);
   }
 
   authorize(user: UserInfo, wanted: AccessAttributes): AccessAnswer | Promise<AccessAnswer> {
@@ -65,8 +64,8 @@ export class WebhookAuthorizer implements Authorizer {
       if (error !== undefined) return this.#failed(error);
       if (!matches) return NO_OPINION;
     }
-    const question = JSON.stringify(spec);
-    return this.#answers.find(question) ?? this.#ask(question, spec, wanted);
+    const review = JSON.stringify(spec);
+    return this.#decisions.find(review) ?? this.#call(review, spec, wanted);
   }
 
   rulesOf(): AccessRules {
@@ -77,19 +76,19 @@ export class WebhookAuthorizer implements Authorizer {
     this.#client.close();
   }
 
-  async #ask(question: string, spec: AccessReviewSpec, wanted: AccessAttributes): Promise<AccessAnswer> {
-    const { version, allowedTtlMs, refusedTtlMs, onFailure } = this.#settings;
+  async #call(review: string, spec: AccessReviewSpec, wanted: AccessAttributes): Promise<AccessAnswer> {
+    const { version, allowedTtlMs, unauthorizedTtlMs, onFailure } = this.#settings;
     const body = accessReviewText(spec, version);
     for (let tries = 1; ; tries++) {
       const startMs = performance.now();
       const tell = (result: "success" | "timeout" | "error") =>
         this.#meter.answered(result, (performance.now() - startMs) / 1000);
       try {
-        const answer = readAccessReview(await this.#client.post(body, this.#settings.timeoutMs));
+        const response = readAccessReview(await this.#client.post(body, this.#settings.timeoutMs));
         tell("success");
-        const ttlMs = answer.decision === "allow" ? allowedTtlMs : refusedTtlMs;
-        if (saidLength(wanted) < SAID_MAX) this.#answers.keep(question, answer, ttlMs);
-        return answer;
+        const ttlMs = response.decision === "allow" ? allowedTtlMs : unauthorizedTtlMs;
+        if (saidLength(wanted) < SAID_MAX) this.#decisions.keep(review, response, ttlMs);
+        return response;
       } catch (error) {
         const result = isLate(error) ? "timeout" : "error";
         tell(result);

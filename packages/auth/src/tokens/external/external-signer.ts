@@ -1,7 +1,6 @@
 /**
- * Has tokens of service accounts signed by a program beside this server, which alone knows the private key
- * (k8s.io/externaljwt, v1). It is asked for the public ones now and then, and for a token whose key is not
- * known.
+ * The external JWT signer (k8s.io/externaljwt, v1): a separate program holds the private key and signs
+ * service account tokens. Its public keys are fetched periodically, and for a token with an unknown key ID.
  */
 import { createPublicKey } from "node:crypto";
 import { existsSync } from "node:fs";
@@ -22,15 +21,15 @@ import {
 } from "./signer-messages.ts";
 import { SignerMetrics } from "./signer-metrics.ts";
 
-/** What a signer stands on. */
-export interface ExternalSignerGround {
+/** The signer's dependencies. */
+export interface ExternalSignerDependencies {
   readonly clock: Clock;
   readonly log: Log;
 }
 
 const NAME_LENGTH_MAX = 1024;
 const LONGEST_SECONDS_MIN = 600;
-/** How long it may take to come up, and to answer later on. */
+/** The timeouts of its start, and of later calls. */
 const START_MS = 60_000;
 const CALL_MS = 10_000;
 const AGAIN_MS = 10_000;
@@ -40,7 +39,7 @@ const NO_MESSAGE = Buffer.alloc(0);
 
 /** One program on one socket. */
 export class ExternalSigner implements TokenSigner {
-  readonly #ground: ExternalSignerGround;
+  readonly #dependencies: ExternalSignerDependencies;
   readonly #client: Client;
   readonly #metadata = new Metadata({ waitForReady: true });
   readonly #metrics = new SignerMetrics();
@@ -51,16 +50,18 @@ export class ExternalSigner implements TokenSigner {
   #isClosed = false;
   longestSeconds = 0;
 
-  private constructor(socket: string, ground: ExternalSignerGround) {
-    this.#ground = ground;
+  private constructor(socket: string, dependencies: ExternalSignerDependencies) {
+    this.#dependencies = dependencies;
     this.#client = connectToPlugin(socket);
   }
 
-  /** Resolves once its keys are known; throws CodedError `SIGNER_UNUSABLE` where they can't be had. */
-  static async open(socket: string, ground: ExternalSignerGround): Promise<ExternalSigner> {
-    const signer = new ExternalSigner(socket, ground);
+  /** Resolves once its keys are fetched; throws CodedError `SIGNER_UNUSABLE` where they can't be. */
+  static async open(socket: string, dependencies: ExternalSignerDependencies): Promise<ExternalSigner> {
+    const signer = new ExternalSigner(socket, dependencies);
     if (!socket.startsWith("@") && !existsSync(socket)) {
-      ground.log("warn", "no signer of service account tokens is there yet; it has a minute", { socket });
+      dependencies.log("warn", "no signer of service account tokens is there yet; it has a minute", {
+        socket,
+      });
     }
     try {
       await signer.#fetchKeys(START_MS);
@@ -111,9 +112,7 @@ export class ExternalSigner implements TokenSigner {
     this.#client.close();
   }
 
-  /**
-   * Safety: a token that says more of itself than who has signed it might be read in another way elsewhere.
-   */
+  /** Safety: a token with additional header fields might be interpreted differently elsewhere. */
   async #requireHeader(header: string): Promise<void> {
     const fields: unknown = JSON.parse(Buffer.from(header, "base64url").toString("utf8"));
     if (!isObject(fields) || Object.keys(fields).some((name) => !HEADER_FIELDS.includes(name))) {
@@ -135,11 +134,11 @@ export class ExternalSigner implements TokenSigner {
 
   async #findKey(name: string): Promise<void> {
     if (name === "" || this.#reader.keys.has(name)) return;
-    // What is known already says that the token's key is not.
+    // The cached keys don't include the token's key.
     await this.#fetchKeys(CALL_MS).catch(() => {});
   }
 
-  /** Who comes while they are being fetched waits for the same answer. */
+  /** Concurrent callers share one fetch. */
   #fetchKeys(timeoutMs: number): Promise<void> {
     this.#fetching ??= this.#fetchOnce(timeoutMs).finally(() => {
       this.#fetching = undefined;
@@ -148,7 +147,7 @@ export class ExternalSigner implements TokenSigner {
   }
 
   async #fetchOnce(timeoutMs: number): Promise<void> {
-    const { clock, log } = this.#ground;
+    const { clock, log } = this.#dependencies;
     let againMs = AGAIN_MS;
     try {
       const { keys, knownAt, refreshSeconds } = await this.#call(
@@ -165,7 +164,7 @@ export class ExternalSigner implements TokenSigner {
       againMs = refreshSeconds * 1000;
     } catch (error) {
       this.#metrics.fetched(error, 0, 0);
-      log("warn", "the keys of service account tokens can't be fetched; those that are known stay", {
+      log("warn", "the keys of service account tokens can't be fetched; the cached ones stay", {
         why: messageOf(error),
       });
       throw error;
@@ -186,12 +185,12 @@ export class ExternalSigner implements TokenSigner {
     const path = `/v1.ExternalJWTSigner/${method}`;
     const startMs = performance.now();
     return new Promise((resolve, reject) => {
-      const done = (failure: ServiceError | null, answer?: Answer): void => {
+      const done = (failure: ServiceError | null, result?: Answer): void => {
         const code = codeName(failure?.code ?? 0);
         this.#metrics.answered(path, code, (performance.now() - startMs) / 1000);
         const text = `rpc error: code = ${code} desc = ${failure?.details}`;
         if (failure) reject(Object.assign(new Error(text), { grpcStatus: code }));
-        else resolve(answer!);
+        else resolve(result!);
       };
       const options = { deadline: Date.now() + timeoutMs };
       const encode = (bytes: Buffer) => bytes;

@@ -1,10 +1,9 @@
 /**
- * The messages of a program that signs tokens (k8s.io/externaljwt, v1), as far as one side reads the
- * other's.
+ * The protobuf messages of the external JWT signer (k8s.io/externaljwt, v1), as far as they are used here.
  */
 import protobuf from "protobufjs/minimal.js";
 
-/** The first and the last part of a signed token, as they stand in it. */
+/** The header and the signature of a JWT, as encoded in it. */
 export interface SignedParts {
   readonly header: string;
   readonly signature: string;
@@ -15,14 +14,14 @@ export interface SignerKey {
   readonly name: string;
   /** Its public half (SubjectPublicKeyInfo). */
   readonly der: Uint8Array;
-  /** For tokens of former days: others are not told of it. */
+  /** Excluded from OIDC discovery; verifies only legacy tokens. */
   readonly isHidden: boolean;
 }
 
 /** All keys that verify. */
 export interface SignerKeys {
   readonly keys: readonly SignerKey[];
-  /** When the program knew them, seconds since 1970. */
+  /** When the signer loaded them, in seconds since the epoch. */
   readonly knownAt: number;
   readonly refreshSeconds: number;
 }
@@ -66,15 +65,15 @@ export function decodeSignResponse(bytes: Uint8Array): SignedParts {
 export function decodeKeysResponse(bytes: Uint8Array): SignerKeys {
   const reader = protobuf.Reader.create(bytes);
   const keys: SignerKey[] = [];
-  const answer = { keys, knownAt: 0, refreshSeconds: 0 };
+  const result = { keys, knownAt: 0, refreshSeconds: 0 };
   readFields(reader, reader.len, (field) => {
     if (field === 1) keys.push(readKey(reader, reader.uint32() + reader.pos));
-    else if (field === 2) answer.knownAt = readSeconds(reader, reader.uint32() + reader.pos);
-    else if (field === 3) answer.refreshSeconds = Number(reader.int64());
+    else if (field === 2) result.knownAt = readSeconds(reader, reader.uint32() + reader.pos);
+    else if (field === 3) result.refreshSeconds = Number(reader.int64());
     else return false;
     return true;
   });
-  return answer;
+  return result;
 }
 
 /** The longest life of a token, in seconds. */

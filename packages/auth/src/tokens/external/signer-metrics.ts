@@ -1,4 +1,4 @@
-/** What becomes of questions to a program that signs tokens, under the reference's names. */
+/** External JWT signer metrics, under kube-apiserver's names. */
 import type { Meter, MeteredFamily } from "@quorate/metrics";
 
 const PREFIX = "apiserver_externaljwt";
@@ -19,11 +19,15 @@ export class SignerMetrics {
 
   measure(meter: Meter): void {
     this.#families = {
-      durations: meter.histogram(`${PREFIX}_request_duration_seconds`, "How long the signer took.", BOUNDS),
-      fetches: meter.counter(`${PREFIX}_fetch_keys_request_total`, "How often it was asked for its keys."),
-      signed: meter.counter(`${PREFIX}_sign_request_total`, "How often it was asked for a token."),
-      fetchedAt: meter.gauge(`${PREFIX}_fetch_keys_success_timestamp`, "When it last gave its keys.", "max"),
-      knownAt: meter.gauge(`${PREFIX}_fetch_keys_data_timestamp`, "When it knew them itself.", "max"),
+      durations: meter.histogram(
+        `${PREFIX}_request_duration_seconds`,
+        "Latency of calls to the signer.",
+        BOUNDS,
+      ),
+      fetches: meter.counter(`${PREFIX}_fetch_keys_request_total`, "Key fetches from the external signer."),
+      signed: meter.counter(`${PREFIX}_sign_request_total`, "Sign requests to the external signer."),
+      fetchedAt: meter.gauge(`${PREFIX}_fetch_keys_success_timestamp`, "Time of the last key fetch.", "max"),
+      knownAt: meter.gauge(`${PREFIX}_fetch_keys_data_timestamp`, "Time the signer loaded its keys.", "max"),
     };
     if (this.#last) this.fetched(...this.#last);
   }
@@ -32,7 +36,7 @@ export class SignerMetrics {
     this.#families?.durations.child({ method, code }).observe(seconds);
   }
 
-  /** `error` is why not; the times are seconds since 1970. */
+  /** `error` is why the fetch failed; times are seconds since the epoch. */
   fetched(error: unknown, at: number, knownAt: number): void {
     const families = this.#families;
     this.#last = [error, at, knownAt];

@@ -96,13 +96,13 @@ async function tail(given: string | undefined, flags: TailFlags): Promise<void> 
     }
     for (const line of found) show(line);
   }
-  const follower = new LogFollower(path, end);
-  for (const line of count === 0 || follow ? await follower.read() : []) show(line);
+  const informer = new LogFollower(path, end);
+  for (const line of count === 0 || follow ? await informer.read() : []) show(line);
   while (follow) {
     await delay(LOOK_MS);
-    for (const line of await follower.read()) show(line);
+    for (const line of await informer.read()) show(line);
   }
-  await follower.close();
+  await informer.close();
 }
 
 function tailCommand(): Command {

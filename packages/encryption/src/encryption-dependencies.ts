@@ -1,12 +1,12 @@
-/** What the providers of a configuration work with. */
+/** The dependencies of the encryption providers. */
 import type { Clock, Log } from "@quorate/base";
 import type { EncryptionMeter } from "./encryption-meter.ts";
 
-/** Ports, and who wants to hear of plugins. */
-export interface EncryptionGround {
+/** The ports, and a callback for KMS plugins. */
+export interface EncryptionDependencies {
   readonly clock: Clock;
   readonly log: Log;
   readonly meter: EncryptionMeter;
-  /** A plugin that did not answer does again. */
+  /** Called when an unreachable plugin responds again. */
   readonly recovered: () => void;
 }

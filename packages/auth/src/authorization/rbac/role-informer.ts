@@ -7,8 +7,8 @@ const GROUP = "rbac.authorization.k8s.io";
 const ROLES = ["clusterroles", "roles"];
 const BINDINGS = ["clusterrolebindings", "rolebindings"];
 
-/** Follows from its making until `stop`. */
-export class FollowedRoles {
+/** Watches from construction until `stop`. */
+export class RoleInformer {
   readonly #index = new RoleIndex();
   readonly #stores: ObjectStores;
   readonly #followers: readonly CompleteFollower[];
@@ -44,22 +44,22 @@ export class FollowedRoles {
     ];
   }
 
-  /** Resolves once everything that the cache holds is known. */
+  /** Resolves once it has synced with the watch cache. */
   async ready(): Promise<void> {
-    await Promise.all(this.#followers.map((follower) => follower.untilCaughtUp()));
+    await Promise.all(this.#followers.map((informer) => informer.untilCaughtUp()));
   }
 
-  /** Up to date with this process's cache: a binding counts for the request after it was written. */
+  /** Up to date with this process's cache: a binding applies to the next request after its write. */
   get index(): RoleIndex {
     const { revision } = this.#stores;
     if (revision !== this.#pulledAt) {
-      for (const follower of this.#followers) follower.pull();
+      for (const informer of this.#followers) informer.pull();
       this.#pulledAt = revision;
     }
     return this.#index;
   }
 
   stop(): void {
-    for (const follower of this.#followers) follower.stop();
+    for (const informer of this.#followers) informer.stop();
   }
 }

@@ -1,20 +1,20 @@
 /**
- * A watch whose changes are decrypted on their way. Where a key has to be asked for, that change and all
- * behind it wait, so that their order stays; else nothing waits.
+ * A watch whose changes are decrypted on their way. If a key needs a KMS call, that change and all later ones
+ * wait, which keeps their order; else nothing waits.
  */
 import type { WatchBatch, WatchSink } from "@quorate/mvcc";
 
-/** Between the store's watch and who asked for it. */
-export class OpenedWatch implements WatchSink {
+/** Sits between the store's watch and its consumer. */
+export class DecryptingWatch implements WatchSink {
   readonly #sink: WatchSink;
-  readonly #open: (batch: WatchBatch) => WatchBatch | Promise<WatchBatch>;
+  readonly #decrypt: (batch: WatchBatch) => WatchBatch | Promise<WatchBatch>;
   #waiting: Promise<void> | undefined;
   #isOver = false;
 
-  /** `open` never rejects. */
-  constructor(sink: WatchSink, open: (batch: WatchBatch) => WatchBatch | Promise<WatchBatch>) {
+  /** `decrypt` never rejects. */
+  constructor(sink: WatchSink, decrypt: (batch: WatchBatch) => WatchBatch | Promise<WatchBatch>) {
     this.#sink = sink;
-    this.#open = open;
+    this.#decrypt = decrypt;
   }
 
   /** Resolves once what has come so far is handed on; undefined where nothing waits. */
@@ -23,9 +23,9 @@ export class OpenedWatch implements WatchSink {
   }
 
   batch(batch: WatchBatch): void {
-    const opened = this.#open(batch);
-    if (this.#waiting === undefined && !(opened instanceof Promise)) this.#sink.batch(opened);
-    else this.#behind(async () => this.#sink.batch(await opened));
+    const decrypted = this.#decrypt(batch);
+    if (this.#waiting === undefined && !(decrypted instanceof Promise)) this.#sink.batch(decrypted);
+    else this.#behind(async () => this.#sink.batch(await decrypted));
   }
 
   closed(error: Error | undefined): void {

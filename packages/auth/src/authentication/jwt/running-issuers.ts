@@ -1,34 +1,34 @@
-/** The configured issuers of tokens, followed through their file, with a memory for what was checked. */
+/** The configured JWT issuers behind a token cache, reloaded when their file changes. */
 
 import { FollowedFile } from "@quorate/config";
 import { jsonEqual, objectIn } from "@quorate/object";
+import type { AuthenticationDependencies } from "../authentication-dependencies.ts";
 import type { JwtSettings } from "../authentication-settings.ts";
-import type { AuthenticationGround } from "../open-authentication.ts";
 import type { TokenAuthenticator } from "../token-authenticator.ts";
 import { TokenCache } from "../token-cache.ts";
 import { JwtAuthenticators } from "./jwt-authenticators.ts";
 import { readJwtConfiguration } from "./jwt-configuration.ts";
 import { JwtMetrics } from "./jwt-metrics.ts";
 
-/** As long as the reference remembers whose a token is. */
-const REMEMBERED_MS = 10_000;
+/** The TTL of kube-apiserver's token cache. */
+const CACHE_TTL_MS = 10_000;
 
-/** Issuers that are asked until `close`. */
+/** The issuers in use until `close`. */
 export interface RunningIssuers {
   readonly authenticator: TokenAuthenticator;
   close(): void;
 }
 
-/** Begins to look for their keys. */
-export function followIssuers(
+/** Starts fetching their keys. */
+export function startIssuers(
   { configuration, algorithms, file }: JwtSettings,
-  { clock, log, tokens, serverId = "", source, reloads, connectInCluster }: AuthenticationGround,
+  { clock, log, tokens, serverId = "", source, reloads, connectInCluster }: AuthenticationDependencies,
 ): RunningIssuers {
   const metrics = new JwtMetrics(serverId);
   const issuers = new JwtAuthenticators(configuration, { clock, log, algorithms, metrics, connectInCluster });
-  const cache = new TokenCache(issuers, clock, { successMs: REMEMBERED_MS, unknownMs: 0 });
+  const cache = new TokenCache(issuers, clock, { successMs: CACHE_TTL_MS, unknownMs: 0 });
   if (file) reloads?.configured(file.hash);
-  const followed =
+  const reloader =
     file && source
       ? new FollowedFile({
           clock,
@@ -54,7 +54,7 @@ export function followIssuers(
   return {
     authenticator: cache,
     close: () => {
-      followed?.stop();
+      reloader?.stop();
       issuers.close();
     },
   };

@@ -1,18 +1,18 @@
-/** For whom signed tokens are meant, and whether that is who has to be meant. */
+/** Audience checks of signed tokens. */
 import { fieldOf, goQuote, type JsonObject, stringsIn } from "@quorate/object";
 import type { TokenAudiences } from "./token-authenticator.ts";
 
-/** The audiences that claims name, which may be one text or a list. */
+/** The `aud` claim, which may be one string or a list. */
 export function audiencesOf(claims: JsonObject): readonly string[] {
   const given = fieldOf(claims, "aud");
   return typeof given === "string" ? [given] : stringsIn(claims, "aud");
 }
 
 /**
- * Those wanted that `named` fit, or why there are none. A token that names nobody is meant for the API
- * server.
+ * The wanted audiences that are in `named`, or an error if none is. A token without an audience has the API
+ * server's.
  */
-export function fittingAudiences(
+export function matchingAudiences(
   named: readonly string[],
   { wanted, own }: TokenAudiences,
 ): readonly string[] | string {

@@ -1,6 +1,6 @@
 /**
  * Keeps `NodeReferences` equal to what the watch cache holds of pods, volumes, attachments, slices and
- * certificate requests. Nothing is followed before the first kubelet asks: a server without nodes pays
+ * certificate requests. The informers start with the first kubelet request: a server without nodes pays
  * nothing.
  */
 import type { Clock, Log } from "@quorate/base";
@@ -19,7 +19,7 @@ interface Part {
   readonly remove?: (references: NodeReferences, key: string) => void;
 }
 
-/** An object that says itself on which node it is, and refers to nothing else. */
+/** An object that names its node, and refers to nothing else. */
 function placed(group: string, resource: string): Part {
   return {
     group,
@@ -38,9 +38,9 @@ const PARTS: readonly Part[] = [
     resource: "pods",
     set: (references, key, pod) => {
       const node = stringIn(pod.spec, "nodeName");
-      // It may have replaced a pod of its name while the watch was away.
+      // It may have replaced a pod of its name while the watch was disconnected.
       if (node === "") return references.removeSource(key);
-      // Safety: nodes make mirror pods themselves, and must not give themselves rights by them.
+      // Safety: nodes create mirror pods themselves, and must not gain permissions through them.
       const isMirror = pod.metadata.annotations?.[MIRROR] !== undefined;
       const inNamespace = (reference: string): string => {
         const slash = reference.indexOf("/");
@@ -69,8 +69,8 @@ const PARTS: readonly Part[] = [
   placed("certificates.k8s.io", "podcertificaterequests"),
 ];
 
-/** Follows from the first question until `stop`. */
-export class FollowedReferences {
+/** Watches from the first request until `stop`. */
+export class NodeReferenceInformer {
   readonly #references = new NodeReferences();
   readonly #stores: ObjectStores;
   readonly #clock: Clock;
@@ -84,20 +84,20 @@ export class FollowedReferences {
     this.#log = log;
   }
 
-  /** Up to date with this process's cache; a promise only for the first who ask. */
+  /** Up to date with this process's cache; a promise only until the first sync. */
   references(): NodeReferences | Promise<NodeReferences> {
     this.#followers ??= PARTS.map((part) => this.#follow(part));
     if (!this.#isReady) return this.#load(this.#followers);
-    for (const follower of this.#followers) follower.pull();
+    for (const informer of this.#followers) informer.pull();
     return this.#references;
   }
 
   stop(): void {
-    for (const follower of this.#followers ?? []) follower.stop();
+    for (const informer of this.#followers ?? []) informer.stop();
   }
 
   async #load(followers: readonly CompleteFollower[]): Promise<NodeReferences> {
-    await Promise.all(followers.map((follower) => follower.untilCaughtUp()));
+    await Promise.all(followers.map((informer) => informer.untilCaughtUp()));
     this.#isReady = true;
     return this.#references;
   }
