@@ -160,10 +160,15 @@ function checked(
   } catch {
     return undefined;
   }
-  const [type, said, data] = [numberField(fields, 1), Number(numberField(fields, 2)), bytesField(fields, 3)];
-  if (type === RECORD.crc) return before === 0 || said === before ? { type, data, crc: said } : undefined;
+  const [type, storedCrc, data] = [
+    numberField(fields, 1),
+    Number(numberField(fields, 2)),
+    bytesField(fields, 3),
+  ];
+  if (type === RECORD.crc)
+    return before === 0 || storedCrc === before ? { type, data, crc: storedCrc } : undefined;
   const crc = crc32cOf(crc32c(~before, data));
-  return said === crc ? { type, data, crc } : undefined;
+  return storedCrc === crc ? { type, data, crc } : undefined;
 }
 
 /** Compat: like etcd, detects a torn write by a sector that holds only zeroes. */

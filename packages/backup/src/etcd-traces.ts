@@ -43,7 +43,7 @@ export async function hasEtcdLog(folder: string): Promise<boolean> {
  * Throws DIRECTORY_LOCKED if etcd or one of its tools has the database or the WAL open. A running etcd locks
  * its last WAL segment.
  */
-export async function refuseWhileInUse(dataDir: string, logFolder: string): Promise<void> {
+export async function checkNotInUse(dataDir: string, logFolder: string): Promise<void> {
   const last = (await readdir(logFolder).catch(() => [])).filter(isEtcdLogFile).sort().at(-1);
   const paths = [databaseOf(dataDir), ...(last === undefined ? [] : [join(logFolder, last)])];
   const locked = await Promise.all(paths.map(isLocked));
@@ -62,7 +62,7 @@ export async function writeTakeOver(dataDir: string, takeOver: TakeOver): Promis
  * The recorded positions if etcd has written to its database since; undefined if it has not, or nothing was
  * migrated.
  */
-export async function findEtcdGoneOn(dataDir: string): Promise<TakeOver | undefined> {
+export async function findEtcdWritesSince(dataDir: string): Promise<TakeOver | undefined> {
   const path = join(dataDir, NOTE);
   const bytes = await readFile(path).catch(() => undefined);
   if (bytes === undefined || !(await hasEtcdDatabase(dataDir))) return undefined;

@@ -1,7 +1,7 @@
 /**
- * Reads a bbolt file, a page at a time, believing nothing of it: numbers and lengths are checked against the
- * page and the file, and keys must ascend over the whole bucket, so a damaged file is refused and never
- * followed in a circle.
+ * Reads a bbolt file page by page as untrusted input: numbers and lengths are checked against the page and
+ * the file, and keys must ascend over the whole bucket, so a damaged file is rejected and never causes a
+ * loop.
  */
 import { type FileHandle, open } from "node:fs/promises";
 import { CodedError, compareBytes, messageOf } from "@quorate/base";
@@ -22,12 +22,12 @@ import { type DiskErrorCode, diskError } from "./disk-error.ts";
 /** Bound: levels of a tree, buckets within buckets not counted. */
 const DEPTH_MAX = 32;
 const PAGE_SIZES = Array.from({ length: 7 }, (_, i) => 1024 << i);
-/** Bound: one page with what it goes on over, as bbolt's largest value and more. */
+/** Bound: one page with its overflow pages; above bbolt's largest value. */
 const PAGE_BYTES_MAX = 2 ** 31 - 1;
 
 interface Bucket {
   readonly root: number;
-  /** The only page of a bucket that lies within its element. */
+  /** The only page of an inline bucket. */
   readonly inline: Buffer | undefined;
 }
 
@@ -50,7 +50,7 @@ export class BoltFile {
     this.#meta = meta;
   }
 
-  /** Opens the file as its newest whole transaction left it. Throws FILE_DAMAGED naming it. */
+  /** Opens the file as its newest complete transaction left it. Throws FILE_DAMAGED naming it. */
   static async open(path: string): Promise<BoltFile> {
     const file = await open(path, "r").catch((error: unknown) => {
       throw diskError(error, "opening", path);
@@ -78,12 +78,12 @@ export class BoltFile {
     return [...this.#buckets.keys()];
   }
 
-  /** The number of the newest transaction: it grows with every start of etcd, and every write. */
+  /** The newest transaction ID: it grows with every start of etcd, and every write. */
   get transaction(): number {
     return this.#meta.transaction;
   }
 
-  /** Bytes of all pages, which is what the file's own library calls its size. */
+  /** Bytes of all pages, which is what bbolt calls its size. */
   get bytes(): number {
     return this.#meta.pageCount * this.#meta.pageBytes;
   }
@@ -140,8 +140,8 @@ export class BoltFile {
     const { pageBytes, pageCount } = this.#meta;
     if (id < 2 || id >= pageCount) throw damaged(this.path, `page ${id} is named and not there`);
     const first = await this.#read(id, 1);
-    const { id: said, overflow } = readPageHeader(first);
-    if (said !== id) throw damaged(this.path, `page ${id} says that it is page ${said}`);
+    const { id: headerId, overflow } = readPageHeader(first);
+    if (headerId !== id) throw damaged(this.path, `page ${id} says that it is page ${headerId}`);
     if (overflow === 0) return first;
     if (id + overflow >= pageCount || (overflow + 1) * pageBytes > PAGE_BYTES_MAX) {
       throw damaged(this.path, `page ${id} goes on behind the end`);
@@ -185,7 +185,7 @@ function damaged(path: string, why: string): CodedError<DiskErrorCode> {
   return new CodedError("FILE_DAMAGED", `${path} is damaged: ${why}`, { details: { path } });
 }
 
-/** The second meta page is found by trying the sizes of pages, where the first is gone. */
+/** If the first meta page is damaged, the second is found by trying page sizes. */
 async function newestMeta(file: FileHandle): Promise<BoltMeta | undefined> {
   const read = async (at: number): Promise<BoltMeta | undefined> => {
     const head = Buffer.alloc(128);

@@ -12,11 +12,11 @@
  * go.etcd.io/bbolt v1.4, internal/common.
  */
 
-/** What this version writes; files with others are read. */
+/** The page size that this version writes; files with others are read too. */
 export const BOLT_PAGE_BYTES = 4096;
-/** What every page and every element begins with. */
+/** The size of a page header. */
 export const PAGE_HEADER_BYTES = 16;
-/** What stands for one entry, or one page below, before the keys. */
+/** The size of a leaf or branch element. */
 export const ELEMENT_BYTES = 16;
 /** A bucket's value: the page of its root and its sequence. */
 export const BUCKET_BYTES = 16;
@@ -34,16 +34,16 @@ const CHECKSUM_AT = 56;
 /** Key and value of one element. */
 export type BoltEntry = readonly [key: Uint8Array, value: Uint8Array];
 
-/** The first bytes of a page. */
+/** A page header. */
 export interface PageHeader {
   readonly id: number;
   readonly flags: number;
   readonly count: number;
-  /** Further pages that this one goes on over. */
+  /** The number of overflow pages that follow. */
   readonly overflow: number;
 }
 
-/** What a meta page says of the file. */
+/** The content of a meta page. */
 export interface BoltMeta {
   readonly pageBytes: number;
   readonly rootPage: number;

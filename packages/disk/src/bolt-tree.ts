@@ -1,11 +1,11 @@
 /**
  * Builds one bucket of a bbolt file from entries in key order: leaves are filled one after the other, and
- * each page is named in a branch above once it is out, so pages leave in the order of their numbers and no
- * more than one page of each level is in memory.
+ * each page is linked from a branch above once it is written, so pages are emitted in the order of their
+ * numbers and no more than one page of each level is in memory.
  *
  *   entries a b c | d e f | g     ->     pages 3 (a b c)  4 (d e f)  5 (g)  6 (branch a:3 d:4 g:5), root 6
  *
- * Invariant: a branch names at least two pages, as bbolt's rebalancing relies on.
+ * Invariant: a branch has at least two pages, as bbolt's rebalancing relies on.
  */
 import { compareBytes } from "@quorate/base";
 import {
@@ -19,9 +19,9 @@ import {
   writePageHeader,
 } from "./bolt-format.ts";
 
-/** Where pages go: numbers are given in order, and a page is made only where it is wanted. */
+/** The page allocator: numbers are assigned in order, and a page is encoded only if it is needed. */
 export interface BoltSink {
-  /** Takes `pages` pages; returns the number of the first. `encode` gets them filled with zeros. */
+  /** Allocates `pages` pages; returns the number of the first. `encode` gets them filled with zeros. */
   add(pages: number, encode: (id: number, page: Buffer) => void): number;
 }
 
@@ -44,7 +44,7 @@ export class BoltTree {
   #leaf: BoltEntry[] = [];
   #leafBytes = PAGE_HEADER_BYTES;
   #last: Uint8Array | undefined;
-  /** Pages that no branch names yet, level by level, the lowest first. */
+  /** Pages that have no parent yet, level by level, the lowest first. */
   readonly #levels: { children: Child[]; bytes: number }[] = [];
 
   /** `holdsBuckets`: the values are those of buckets, as in a file's root. */
@@ -53,9 +53,7 @@ export class BoltTree {
     this.#elementFlags = holdsBuckets ? BUCKET_ELEMENT : 0;
   }
 
-  /**
-   * Takes the next entry; its bytes must stay as they are until its leaf is full. Throws on a wrong order.
-   */
+  /** Adds the next entry; its bytes must stay as they are until its leaf is full. Throws on a wrong order. */
   add(key: Uint8Array, value: Uint8Array): void {
     if (this.#last && compareBytes(this.#last, key) >= 0) throw new Error("keys of a bucket must ascend");
     this.#last = key;

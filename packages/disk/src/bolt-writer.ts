@@ -30,16 +30,16 @@ export interface BoltLayout {
 
 const FREELIST_PAGE = 2;
 const FIRST_PAGE = 3;
-/** Even, so that it stands in page 0; the other meta page has the one before. */
+/** Even, so that it is written to page 0; the other meta page has the one before. */
 const TRANSACTION = 2;
-/** Bound: bytes that gather before they leave. */
+/** Bound: bytes buffered before they are emitted. */
 const CHUNK_BYTES = 256 * 1024;
 
 /** Counts pages, and keeps what is encoded until it is taken. */
 class Pages implements BoltSink {
   readonly #encodes: boolean;
   #next = FIRST_PAGE;
-  /** Pages are encoded in place; behind `#bytes` it holds zeros. */
+  /** Pages are encoded in place; after `#bytes` it holds zeros. */
   #chunk = Buffer.alloc(0);
   #bytes = 0;
 
@@ -115,8 +115,8 @@ export async function measureBolt(buckets: Iterable<BoltBucket>): Promise<BoltLa
 
 /**
  * The file's bytes. `buckets` must hold what they held when `layout` was measured: rejects with
- * SNAPSHOT_BROKEN where they do not, after the bytes are out, so whoever takes them must not count them as
- * whole before the end.
+ * SNAPSHOT_BROKEN where they do not, after the bytes were emitted, so the consumer must not treat them as
+ * complete before the end.
  */
 export async function* writeBolt(buckets: Iterable<BoltBucket>, layout: BoltLayout): AsyncGenerator<Buffer> {
   const pages = new Pages(true);

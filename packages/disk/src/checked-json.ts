@@ -1,6 +1,6 @@
 /**
  * The small JSON files of a data directory, with a checksum as their last field: a flipped bit in a number
- * leaves valid JSON. Compat: earlier versions pass over that field, and write the file without it.
+ * leaves valid JSON. Compat: earlier versions ignore that field, and write the file without it.
  */
 import { crc32 } from "node:zlib";
 

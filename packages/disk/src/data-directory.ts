@@ -3,7 +3,7 @@
  * state.
  *
  *   member.json       format version, cluster id, member id, name, and an id of the directory itself
- *   lock/, member.pid a LevelDB whose lock dies with the process, and whom to name to the one who is refused
+ *   lock/, member.pid a LevelDB whose lock dies with the process, and the holder's pid for error messages
  *   log/              segments of the write-ahead log
  *   state/            state.json and the LevelDB folder that it names
  */
@@ -24,7 +24,7 @@ import { NodeFileSystem } from "./node-file-system.ts";
 import { StateFolder } from "./state-folder.ts";
 import { WriteAheadLog, type WriteAheadLogOptions } from "./write-ahead-log.ts";
 
-/** Which directory, on what, and with how much memory. */
+/** The directory's path, file system and memory limits. */
 export interface DataDirectoryOptions {
   readonly path: string;
   readonly fs?: FileSystem;
@@ -76,7 +76,7 @@ export class DataDirectory {
     this.#identity = whole;
   }
 
-  /** Opens the log of the directory's member, or of the one that it is to become. */
+  /** Opens the log of the directory's member, or of its future member. */
   openLog(
     options: Partial<WriteAheadLogOptions> = {},
     identity: Pick<DirectoryIdentity, "clusterId" | "memberId"> = this.#identity!,
@@ -100,8 +100,8 @@ export class DataDirectory {
   }
 
   /**
-   * Gives the lock back; log and state are closed by their owners before. With `asFound`, for a start that is
-   * refused, the lock's own files are put back as they were.
+   * Releases the lock; log and state must be closed first. With `asFound`, for a failed start, the lock's own
+   * files are restored.
    */
   close({ asFound = false } = {}): Promise<void> {
     return this.#lock.release(asFound);

@@ -1,6 +1,6 @@
 /**
  * The lock that keeps a second process out of a data directory: an empty LevelDB in `lock/`, whose lock on
- * the file LOCK dies with the process, and `member.pid`, which names the process to whoever is refused.
+ * the file LOCK dies with the process, and `member.pid`, which names the process in error messages.
  *
  * Safety: LOCK is never removed, and never opened here: a process loses its lock when it closes any
  * descriptor of the file.
@@ -42,7 +42,7 @@ function contentsOf(directory: string): ReadonlyMap<string, Buffer> {
     try {
       contents.set(path, readFileSync(path));
     } catch {
-      // Absent or unreadable: there is nothing to put back.
+      // Absent or unreadable: there is nothing to restore.
     }
   }
   return contents;
@@ -63,7 +63,7 @@ export class DirectoryLock {
   /** Throws DIRECTORY_LOCKED. */
   static async take(fs: FileSystem, path: string): Promise<DirectoryLock> {
     const found = contentsOf(path);
-    // LevelDB begins a new LOG before it asks for the lock.
+    // LevelDB begins a new LOG before it takes the lock.
     const isHeld = found.has(join(path, PID_FILE)) && (await isListedAsLocked(lockFileOf(path)));
     if (isHeld) throw await directoryLocked(fs, path);
     const store = await openOrRemake(path).catch(async (error: unknown) => {
@@ -78,7 +78,7 @@ export class DirectoryLock {
     return new DirectoryLock(path, store, found);
   }
 
-  /** With `asFound`, its files are put back as they were before it was taken. */
+  /** With `asFound`, its files are restored to how they were before it was taken. */
   async release(asFound: boolean): Promise<void> {
     try {
       rmSync(join(this.#path, PID_FILE), { force: true });
@@ -87,7 +87,7 @@ export class DirectoryLock {
         for (const [path, content] of this.#found) writeFileSync(path, content, { mode: 0o600 });
       }
     } catch {
-      // Whatever these files hold, the next start gets on with it.
+      // The next start copes with whatever these files hold.
     }
     await this.#store.close();
   }

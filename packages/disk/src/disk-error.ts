@@ -1,6 +1,6 @@
 /**
  * Errors of the disk with stable codes. Every message is one line that names the file (and the offset where
- * there is one) and the way out, since it is what an operator reads when a member refuses to start.
+ * there is one) and the fix, since it is what an operator reads when a member refuses to start.
  */
 import { CodedError, messageOf } from "@quorate/base";
 
@@ -21,16 +21,16 @@ export type DiskErrorCode =
   | "DIRECTORY_MISMATCH"
   /** Any other failed read, write or sync. Never retried: what the disk holds is unknown after it. */
   | "DISK_FAILED"
-  /** A database file of etcd's is not what it should be. */
+  /** An etcd database file is damaged. */
   | "FILE_DAMAGED"
   | "LOG_CLOSED";
 
-/** What a refused start because of damage ends in: the only safe way back is through the other members. */
+/** The advice for a start that failed on damage: the only safe recovery is through the other members. */
 export const REPLACE_MEMBER =
   "move this data directory away, remove the member from the cluster and add it again as a new one; " +
   "a cluster of one member is restored from its last snapshot";
 
-/** STATE_DAMAGED for a file or folder. `details.problem` is the message without the way out. */
+/** STATE_DAMAGED for a file or folder. `details.problem` is the message without the fix. */
 export function fileDamaged(path: string, reason: string, cause?: unknown): CodedError<DiskErrorCode> {
   const problem = `${path} is damaged: ${reason}`;
   return new CodedError("STATE_DAMAGED", `${problem}; ${REPLACE_MEMBER}`, {

@@ -1,7 +1,7 @@
 /** How much room the file system of a folder has left for this process. */
 import { statfs } from "node:fs/promises";
 
-/** What the system tells of a file system; versions of Node before 24.5 leave `frsize` out. */
+/** The result of statfs; versions of Node before 24.5 leave `frsize` out. */
 export interface FileSystemNumbers {
   readonly bavail: number;
   readonly blocks: number;
@@ -10,8 +10,8 @@ export interface FileSystemNumbers {
 }
 
 /**
- * POSIX counts blocks in `frsize`; `bsize` is what a read had best ask for, and larger on virtiofs and the
- * mounts of Docker Desktop.
+ * POSIX counts blocks in `frsize`; `bsize` is the preferred I/O size, and larger on virtiofs and the mounts
+ * of Docker Desktop.
  */
 export function spaceOf({ bavail, blocks, bsize, frsize }: FileSystemNumbers): {
   readonly freeBytes: number;
@@ -21,7 +21,7 @@ export function spaceOf({ bavail, blocks, bsize, frsize }: FileSystemNumbers): {
   return { freeBytes: bavail * block, totalBytes: blocks * block };
 }
 
-/** Bytes free for an ordinary user, and in all. Rejects where the system does not say. */
+/** Bytes free for an ordinary user, and in all. Rejects if the system does not report them. */
 export async function diskSpaceOf(
   folder: string,
 ): Promise<{ readonly freeBytes: number; readonly totalBytes: number }> {

@@ -5,7 +5,7 @@
  *   frames of entries 1-3, 4, 5-9; then an append of 7   ->   1-3, 4, 5-6, 7
  */
 
-/** A frame on the disk, and the entries of it that count. */
+/** A frame on disk, and those of its entries that are still valid. */
 export interface EntryPlace {
   readonly first: number;
   readonly last: number;
@@ -21,7 +21,7 @@ export interface EntryPlace {
 export class EntryPlaces {
   #places: EntryPlace[] = [];
 
-  /** Entries at or behind the first of these are replaced. */
+  /** Entries at or after the first of these are replaced. */
   add(place: EntryPlace): void {
     const places = this.#places;
     for (let last = places.at(-1); last && last.last >= place.first; last = places.at(-1)) {
@@ -31,7 +31,7 @@ export class EntryPlaces {
     places.push(place);
   }
 
-  /** Forgets the frames that hold nothing behind `index`. */
+  /** Forgets the frames that hold nothing after `index`. */
   trim(index: number): void {
     let count = 0;
     while (count < this.#places.length && this.#places[count]!.last <= index) count++;

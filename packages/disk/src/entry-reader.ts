@@ -1,7 +1,6 @@
 /**
- * Reads entries of the log back from its segments, for those who are too far behind for what is in memory.
- * Each frame is checked as at the opening of the log: what does not match is damage, and never reaches
- * anybody.
+ * Reads log entries back from the WAL segments, for followers that lag behind the in-memory log. Each frame
+ * is verified as when the log is opened: a mismatch is damage, and is never passed on.
  */
 import { CodedError } from "@quorate/base";
 import type { Entry } from "@quorate/raft";
@@ -11,7 +10,7 @@ import type { FileSystem } from "./file-system.ts";
 import { payloadOf } from "./log-frame.ts";
 import { decodeRecords, type LogRecord } from "./log-record.ts";
 
-/** A frame as it lies on the disk. */
+/** A frame's location on disk. */
 export type FramePlace = Omit<EntryPlace, "first" | "last">;
 
 /** Knows what the durable frames hold. */
@@ -19,7 +18,7 @@ export class EntryReader {
   readonly #fs: FileSystem;
   readonly #pathOf: (segment: number) => string;
   readonly #places = new EntryPlaces();
-  /** The frame that was read last, while there is more in it than was asked for. */
+  /** The frame that was read last, while there is more in it than was requested. */
   #open: { readonly place: EntryPlace; readonly entries: readonly Entry[] } | undefined;
 
   constructor(fs: FileSystem, pathOf: (segment: number) => string) {
@@ -32,7 +31,7 @@ export class EntryReader {
     if (record.kind === "reset") this.#places.clear();
     else if (record.kind === "trim") this.#places.trim(record.point.index);
     else if (record.kind === "entries" && record.entries.length > 0) {
-      // One record may hold entries and, behind them, what replaces some of them.
+      // One record may hold entries and, after them, what replaces some of them.
       const first = record.entries.reduce(
         (least, { index }) => Math.min(least, index),
         Number.MAX_SAFE_INTEGER,
@@ -77,7 +76,7 @@ export class EntryReader {
   }
 }
 
-/** As they stand behind each other in the end, from the first on. */
+/** The frame's entries in their final order, after replacements. */
 function entriesIn(payload: Buffer): readonly Entry[] {
   const entries: Entry[] = [];
   for (const record of decodeRecords(payload)) {

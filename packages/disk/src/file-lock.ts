@@ -1,6 +1,6 @@
 /**
  * Whether another program holds a lock on a file, for programs that lock what they use, as etcd does. Node
- * can't ask the system for it; what it has is LevelDB, which locks the file LOCK of its folder.
+ * has no API for file locks, so this uses LevelDB, which locks the file LOCK of its folder.
  */
 import { mkdtemp, open, readFile, realpath, rm, stat, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -29,7 +29,7 @@ async function isUnreadable(path: string): Promise<boolean> {
 }
 
 /**
- * Linux tells of all locks: `1: FLOCK  ADVISORY  WRITE 4711 08:01:1234 0 EOF`, with the device and the inode.
+ * Linux lists all locks: `1: FLOCK  ADVISORY  WRITE 4711 08:01:1234 0 EOF`, with the device and the inode.
  */
 export async function isListedAsLocked(path: string): Promise<boolean> {
   const file = await stat(path, { bigint: true }).catch(() => undefined);
@@ -62,7 +62,7 @@ async function isRefused(path: string): Promise<boolean> {
     await (await lockThroughLink(path, folder)).close();
     return false;
   } catch (error) {
-    // Who may not write the file can't lock it, and can't tell.
+    // Without write permission the file can't be locked, so the result is unknown.
     return hasCode(error, "DIRECTORY_LOCKED");
   } finally {
     await rm(folder, { recursive: true, force: true });

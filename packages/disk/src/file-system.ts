@@ -1,7 +1,7 @@
 /**
  * The FileSystem port: the few operations that the log and the data directory need, so that a simulator can
- * run the production code on simulated disks. `NodeFileSystem` is the real one, `MemoryFileSystem` its twin
- * with `crash()`.
+ * run the production code on simulated disks. `NodeFileSystem` is the real one, `MemoryFileSystem` the
+ * in-memory one with `crash()`.
  *
  * Durability: written bytes are durable after `datasync`, a created, renamed or removed name after
  * `syncFolder` of its folder. Nothing else is promised. Failures carry the system's code (`ENOENT`, `ENOSPC`,
@@ -29,8 +29,8 @@ export interface FileSystem {
   /** The whole content, undefined where there is no such file. */
   readFile(path: string): Promise<Uint8Array | undefined>;
   /**
-   * Up to `length` bytes of a file from `position`; fewer only at its end. For what was written a while ago
-   * and nearly always lies in the system's cache: the caller waits.
+   * Up to `length` bytes of a file from `position`; fewer only at its end. Blocks, so it is only for data
+   * that is nearly always in the page cache.
    */
   readSync(path: string, position: number, length: number): Uint8Array;
   /** Names in the folder, sorted; empty where there is no such folder. */

@@ -1,8 +1,8 @@
-/** How much the files of a folder take, whatever comes and goes while it is counted. */
+/** The total size of a folder's files, tolerating files that are added or removed meanwhile. */
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 
-/** A large state has thousands, and each answer waits a turn. Bound: what the log queues behind. */
+/** A large state has thousands, and each stat takes a turn. Bound: what WAL writes queue behind. */
 const FILES_AT_ONCE = 128;
 
 /** The sum of the sizes of the files directly in `folder`; 0 where there is none. */

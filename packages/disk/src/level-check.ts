@@ -2,9 +2,9 @@
  * Checks the files of a LevelDB before LevelDB reads them, and changes none: CURRENT, the manifest that it
  * names, and that manifest's tables. The write logs are `level-log-repair.ts`'s.
  *
- * Safety: LevelDB takes a manifest that is cut short for an older version of the store, and deletes the
- * tables that this version does not name. The older version's tables or its write log are gone by then, which
- * is how it is told from an append that a crash interrupted.
+ * Safety: LevelDB mistakes a truncated manifest for an older version of the store, and deletes the tables
+ * that this version does not name. The older version's tables or its write log are gone by then, which is how
+ * it is distinguished from an append that a crash interrupted.
  */
 import { open, readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,7 +1,7 @@
 /**
- * The files of a LevelDB as they were before it was opened, so that a start which is refused can put them
- * back. LevelDB can't be opened without writing, but it changes no file that it needs: it writes new ones and
- * deletes the old. A hard link therefore keeps a file at no cost.
+ * The files of a LevelDB as they were before it was opened, so that a failed start can restore them. LevelDB
+ * can't be opened without writing, but it changes no file that it needs: it writes new ones and deletes the
+ * old. A hard link therefore keeps a file at no cost.
  *
  * Nothing here is synced or needed after a crash: the folder itself is a valid store at every moment.
  */
@@ -9,7 +9,7 @@ import { copyFileSync, linkSync, mkdirSync, readdirSync, renameSync, rmSync } fr
 import { join } from "node:path";
 import type { FileSystem } from "./file-system.ts";
 
-/** Ends the name of the folder with the links. */
+/** The suffix of the folder with the hard links. */
 export const CHECKPOINT_SUFFIX = ".checkpoint";
 
 /** One checkpoint; it is either restored or dropped. */

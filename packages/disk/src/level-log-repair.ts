@@ -1,12 +1,12 @@
 /**
- * Looks through LevelDB's write logs before LevelDB does. They are not synced write by write, so a machine
- * that lost its power may have kept later pages and lost earlier ones; LevelDB would drop what is between
- * without a word, and leave a hole in the applied state.
+ * Scans LevelDB's write logs before LevelDB does. They are not synced write by write, so after a power
+ * failure later pages may have survived and earlier ones not; LevelDB would silently drop what is between,
+ * and leave a hole in the applied state.
  *
- * The logs are cut at the hole instead. Safety: the applied index lies in every batch and so goes back with
- * the cut, and the write-ahead log has the rest: it is trimmed only below what `syncLevelLogs` has made
- * durable. Where it does not reach back so far, this was no lost power but damage, and the state is
- * rebuilt or refused.
+ * The logs are truncated at the hole instead. Safety: every batch includes the applied index, which so goes
+ * back with the truncation, and the WAL has the rest: it is trimmed only below what `syncLevelLogs` has made
+ * durable. If the WAL does not reach back that far, the cause was damage and not a power failure, and the
+ * state is rebuilt or the start fails.
  */
 import { open, readdir, readFile, truncate } from "node:fs/promises";
 import { join } from "node:path";
@@ -51,14 +51,14 @@ async function nonEmpty(paths: readonly string[]): Promise<readonly string[]> {
   return paths.filter((_, i) => sizes[i]! > 0);
 }
 
-/** Cuts the logs where they have a hole; answers with where that was. */
+/** Truncates the logs at a hole; returns where that was. */
 export async function repairLevelLogs(folder: string): Promise<LevelLogCut | undefined> {
   const cut = await findLevelLogCut(folder);
   if (cut) await cutLevelLogs(cut);
   return cut;
 }
 
-/** Carries a cut out, durably. */
+/** Durably truncates the logs. */
 export async function cutLevelLogs(cut: LevelLogCut): Promise<void> {
   // The newest first: a crash in between leaves the hole to be found again.
   for (const path of [...cut.later].reverse()) await cutFile(path, 0);
@@ -80,7 +80,7 @@ async function syncFile(path: string): Promise<void> {
 }
 
 /**
- * Makes all that LevelDB has taken durable. Safety: LevelDB's own sync covers its newest log only, not the
+ * Makes all that LevelDB has accepted durable. Safety: LevelDB's own sync covers its newest log only, not the
  * one before, whose content may still be on its way into a table.
  */
 export async function syncLevelLogs(folder: string, onSync?: (path: string) => void): Promise<void> {

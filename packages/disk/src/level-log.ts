@@ -44,7 +44,7 @@ export interface LevelLogRecord {
   readonly end: number;
 }
 
-/** The records from the start of the log up to the first that is not whole. */
+/** The records from the start of the log up to the first that is incomplete or damaged. */
 export function* levelLogRecords(bytes: Buffer): Generator<LevelLogRecord> {
   let parts: Buffer[] = [];
   let start = 0;
@@ -74,13 +74,11 @@ export interface LevelLogScan {
   readonly goodBytes: number;
   /** The sequence that the next batch must have; undefined where nothing is known of it. */
   readonly nextSequence: bigint | undefined;
-  /** Whether good fragments follow behind `goodBytes`: what is between is a hole. */
+  /** Whether good fragments follow after `goodBytes`: what is between is a hole. */
   readonly hasLater: boolean;
 }
 
-/**
- * Looks through a write log; `expected` is the sequence that its first batch must have, where that is known.
- */
+/** Scans a write log; `expected` is the sequence that its first batch must have, where that is known. */
 export function scanLevelLog(bytes: Buffer, expected: bigint | undefined): LevelLogScan {
   let nextSequence = expected;
   let goodBytes = 0;
@@ -101,7 +99,7 @@ export function hasHole(bytes: Buffer): boolean {
 }
 
 /**
- * Whether a fragment is whole behind the first bad one from `from` on: where that says that it ends, or in a
+ * Whether a fragment is whole after the first bad one from `from` on: where that says that it ends, or in a
  * later block.
  */
 function hasLaterFragment(bytes: Buffer, from: number): boolean {

@@ -1,9 +1,9 @@
 /**
- * What LevelDB's manifest tells: a log of edits, each of which names tables that came and went since the
+ * Parses LevelDB's manifest: a log of edits, each of which names tables that were added and deleted since the
  * store was opened, with the first and the last key of each.
  *
- * LevelDB's doc/impl.md and db/version_edit.cc: fields of a tag and what it takes. A key there is the key
- * that was written, and 8 bytes: the kind in the lowest (0: a deletion), the sequence above it.
+ * LevelDB's doc/impl.md and db/version_edit.cc: tagged fields. A key there is the key that was written, and 8
+ * bytes: the kind in the lowest (0: a deletion), the sequence above it.
  */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -15,7 +15,7 @@ const DELETION = 0;
 const LOG_NUMBER = 2;
 const DELETED_TABLE = 6;
 const NEW_TABLE = 7;
-/** The fields of an edit by their tags: `n` a number, `t` a text. */
+/** The fields of an edit by their tags: `n` a number, `t` a string. */
 const EDIT_FIELDS: Readonly<Record<number, string>> = {
   1: "t",
   [LOG_NUMBER]: "n",
@@ -50,7 +50,7 @@ export async function readManifest(folder: string): Promise<Buffer> {
   return readFile(join(folder, current.trim() || "MANIFEST")).catch(() => Buffer.alloc(0));
 }
 
-/** The files that the edits of a manifest come to. */
+/** The files that result from a manifest's edits. */
 export interface LevelVersion {
   /** The oldest write log that is still needed; undefined where the manifest does not say. */
   readonly logNumber: number | undefined;
@@ -72,7 +72,7 @@ export function versionOf(manifest: Buffer): LevelVersion {
   return { logNumber, tables };
 }
 
-/** Keys of whose deletion a manifest tells: those that a table began or ended with. */
+/** Keys whose deletion the manifest shows: those that a table began or ended with. */
 export function deletedAtTableEnds(manifest: Buffer): readonly Buffer[] {
   const found: Buffer[] = [];
   for (const { tag, values } of fieldsOf(manifest)) {

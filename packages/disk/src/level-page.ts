@@ -1,13 +1,13 @@
-/** One page out of LevelDB, by an iterator that lives for nothing else. */
+/** Reads one page from LevelDB, with an iterator that lives only for that. */
 import type { Level } from "level";
 
 /** Bound: bytes in one page, however large the values are. */
 const PAGE_BYTES = 1024 * 1024;
 
-/** [start, end), or what of it lies behind `after`. */
+/** [start, end), or the part of it after `after`. */
 type Bounds = Readonly<Record<"start" | "end" | "after", Buffer | undefined>>;
 
-/** The method by which the LevelDB binding provides `nextv`; it reads also behind an abort. */
+/** The method by which the LevelDB binding provides `nextv`; it also reads after an abort. */
 interface NativeIterator {
   _nextv(size: number): Promise<unknown>;
 }

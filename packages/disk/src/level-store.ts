@@ -1,18 +1,19 @@
 /**
  * The OrderedStore on LevelDB, every value with a checksum. Reads are synchronous and see writes that are
- * still on their way: those lie in an overlay until LevelDB has them. One batch is under way at a time, since
- * LevelDB's pool of threads keeps no order; what arrives meanwhile, or was staged, goes together in the next,
- * each key once.
+ * still in flight: those are held in an overlay until LevelDB has them. One batch is in flight at a time,
+ * since LevelDB's thread pool keeps no order; what arrives meanwhile, or was staged, goes together in the
+ * next, each key once.
  *
  * Safety: no iterator lives while a write is under way, since each pins an older state and the LevelDB that
  * we have (1.20, google/leveldb#320) may bring back deleted records then. A compaction that must keep two
  * versions of a key for such a reader can end one table between them; a later one that takes the first table
- * alone drops or moves the newer version, the deletion, and the older one counts again. While nothing is
- * written, an iterator pins the newest state, which is what a compaction without readers goes by too. So a
- * page is read as a write is made: alone, from opening the iterator to closing it. See docs/adr/0024.
+ * alone drops or moves the newer version, the deletion, and the older one becomes visible again. While
+ * nothing is written, an iterator pins the newest state, which is what a compaction without readers goes by
+ * too. So a page is read as a write is made: alone, from opening the iterator to closing it. See
+ * docs/adr/0024.
  *
- * Bound: memory is the write buffer (twice, while one is being written out), the block cache and the
- * indexes of open tables; the overlay is bounded by who applies, waiting for the promises.
+ * Bound: memory is the write buffer (twice, while one is being written out), the block cache and the indexes
+ * of open tables; the overlay is bounded by the applier, which waits for the promises.
  */
 import { CodedError, hasCode } from "@quorate/base";
 import type { OpenBatch, OrderedStore, PageOptions, StoreRange, StoreWrite } from "@quorate/mvcc";
@@ -22,13 +23,13 @@ import { folderBytes } from "./folder-bytes.ts";
 import { checkOpenTables } from "./level-check.ts";
 import { syncLevelLogs } from "./level-log-repair.ts";
 import { readPage } from "./level-page.ts";
-import { openValue, sealValue } from "./sealed-value.ts";
 import { keyText, StoreWalk } from "./store-walk.ts";
+import { appendChecksum, verifyChecksum } from "./value-checksum.ts";
 
 type Pair = readonly [Uint8Array, Uint8Array];
 type Database = Level<Buffer, Buffer>;
 type Batch = ChainedBatch<Database, Buffer, Buffer>;
-/** What LevelDB has and other stores of the family don't. */
+/** LevelDB's methods beyond the abstract-level interface. */
 interface Compactable {
   compactRange(start: Buffer, end: Buffer): Promise<void>;
 }
@@ -39,7 +40,7 @@ export interface LevelStoreOptions {
   readonly cacheBytes?: number;
   /** Of one table on disk. */
   readonly tableBytes?: number;
-  /** Told of each file and folder that a synced write has made durable. */
+  /** Called for each file and folder that a synced write has made durable. */
   readonly onSync?: (path: string) => void;
   /** The folder that messages name, where this one is a copy of it. */
   readonly shownAs?: string;
@@ -55,7 +56,7 @@ const FIRST_KEY = Buffer.alloc(1);
  */
 const OPEN_TABLES_MAX = 4000;
 
-/** The last write of each key, by the key's text. */
+/** The last write of each key, by the key as a string. */
 type Overlay = Map<string, StoreWrite>;
 
 /** Runs alone, when all that was written before it is in LevelDB. */
@@ -99,7 +100,7 @@ function levelError(error: unknown, doing: string, path: string): CodedError<Dis
 
 /** Applied state on disk; one process and one instance a folder. */
 export class LevelStore implements OrderedStore {
-  /** Told of all damage that is found; returns the error for whoever was reading or writing. */
+  /** Called for all damage that is found; returns the error for the failed read or write. */
   onDamage: ((error: Error) => Error) | undefined;
   readonly #database: Database;
   readonly #folder: string;
@@ -108,12 +109,12 @@ export class LevelStore implements OrderedStore {
   /** What goes with the next batch, and the batch under way. */
   #staged: Overlay = new Map();
   #underWay: Overlay | undefined;
-  /** The outcome of the next batch, once somebody has asked for one. */
+  /** The outcome of the next batch, once one was requested. */
   #next: PromiseWithResolvers<void> | undefined;
   #isNextSynced = false;
   /** What an `OpenBatch` has gathered for the next batch. */
   #opened: Batch | undefined;
-  /** Walks under way, which show what was there when they began. Weak, since some are left halfway. */
+  /** Iterations in progress, which show the state at their start. Weak, since some are abandoned. */
   readonly #walks = new Set<WeakRef<StoreWalk>>();
   readonly #reads: WaitingRead[] = [];
   #running = false;
@@ -166,7 +167,7 @@ export class LevelStore implements OrderedStore {
   stage(batch: readonly StoreWrite[]): void {
     for (const write of batch) {
       const key = keyText(write.key);
-      if (this.#walks.size > 0) this.#tellWalks(key, write);
+      if (this.#walks.size > 0) this.#notifyWalks(key, write);
       this.#staged.set(key, write);
     }
   }
@@ -204,7 +205,7 @@ export class LevelStore implements OrderedStore {
   }
 
   async reclaim(): Promise<void> {
-    // Behind what is still on its way.
+    // Ordered after the writes still in flight.
     await this.write([]);
     // Safety: a compaction does not verify what it reads, and gives what it writes new checksums.
     await this.checkFiles();
@@ -234,14 +235,14 @@ export class LevelStore implements OrderedStore {
 
   async close(): Promise<void> {
     if (this.#closed) return;
-    // The log has what can't be written any more.
+    // The WAL has what can't be written any more.
     if (this.#staged.size > 0) this.write([]).catch(() => {});
     this.#closed = true;
     if (this.#running) await new Promise<void>((resolve) => this.#idle.push(resolve));
     await this.#database.close();
   }
 
-  #tellWalks(key: string, write: StoreWrite): void {
+  #notifyWalks(key: string, write: StoreWrite): void {
     for (const reference of this.#walks) {
       const walk = reference.deref();
       if (!walk || walk.isOver) this.#walks.delete(reference);
@@ -250,7 +251,7 @@ export class LevelStore implements OrderedStore {
   }
 
   #unseal(key: Uint8Array, sealed: Buffer): Buffer {
-    const value = openValue(key, sealed);
+    const value = verifyChecksum(key, sealed);
     if (value) return value;
     const name = asBuffer(key).toString("hex");
     throw fileDamaged(this.#shownAs, `the value of ${name} does not match its checksum`);
@@ -337,11 +338,12 @@ export class LevelStore implements OrderedStore {
 }
 
 /** Safety: a chained batch has copied a value by the time `put` returns. */
-const sealRoom = Buffer.allocUnsafeSlow(64 * 1024);
+const checksumBuffer = Buffer.allocUnsafeSlow(64 * 1024);
 
 function fill(batch: Batch, writes: Iterable<StoreWrite>): Batch {
   for (const write of writes) {
-    if (write.type === "put") batch.put(asBuffer(write.key), sealValue(write.key, write.value, sealRoom));
+    if (write.type === "put")
+      batch.put(asBuffer(write.key), appendChecksum(write.key, write.value, checksumBuffer));
     else batch.del(asBuffer(write.key));
   }
   return batch;

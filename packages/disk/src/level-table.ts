@@ -3,7 +3,7 @@
  * for Node has no option to verify them: it skips what it can't parse, and aborts the process on some of it.
  *
  * LevelDB's doc/table_format.md: data blocks, meta blocks, the metaindex, the index, and a footer with the
- * handles (offset, size) of the last two. Behind each block stand its compression (1) and a masked crc32c
+ * handles (offset, size) of the last two. Each block is followed by its compression (1) and a masked crc32c
  * (4).
  */
 import { maskedCrc } from "./level-log.ts";

@@ -1,15 +1,17 @@
 /**
- * Frames: what one durable batch looks like in a log segment, and how the end of a segment is told from
- * damage.
+ * Frames: what one durable batch looks like in a log segment, and how the end of a segment is distinguished
+ * from damage.
  *
- *   0 payload crc32 | 4 payload length | 8 header crc of the frame before | 12 sequence in the segment, from 1
+ *   0 payload crc32 | 4 payload length | 8 header crc of the frame before | 12 sequence in the segment, from
+ * 1
  *   16 segment number | 20 empty sectors from the payload on | 24 crc32 of the 24 bytes before | 28 payload
  *   zeros up to 8n-1 | 0xA5
  *
  * A frame is written by one write, and the next only after it is durable. So whatever a crash leaves of the
- * last frame is a prefix of it, or lacks whole sectors: that is a torn tail, never acknowledged, and is cut.
- * A sector that is missing reads as zeros, as does one that was written so: the header says how many were.
- * A frame which does not match and can't be explained so, or which a later good frame follows, is damage.
+ * last frame is a prefix of it, or lacks whole sectors: that is a torn tail, never acknowledged, and is
+ * truncated. A sector that is missing reads as zeros, as does one that was written so: the header says how
+ * many were. A frame which does not match and can't be explained so, or which a later good frame follows, is
+ * damage.
  */
 import { crc32 } from "node:zlib";
 
@@ -18,14 +20,14 @@ export const FRAME_HEADER_BYTES = 28;
 const TRAILER = 0xa5;
 const SECTOR_BYTES = 512;
 
-/** Where a frame stands: the chain value and numbers that it must carry. */
+/** A frame's place in the chain: the chain value and numbers that it must carry. */
 export interface FrameLink {
   readonly segment: number;
   readonly sequence: number;
   readonly previousCrc: number;
 }
 
-/** What stands at a position of a segment. */
+/** What was read at a position of a segment. */
 export type FrameRead =
   | { readonly kind: "frame"; readonly payload: Buffer; readonly end: number; readonly crc: number }
   /** Nothing but zeros, or a write that did not finish: the log ends here. */
@@ -61,7 +63,7 @@ function isZero(bytes: Buffer, start: number, end: number): boolean {
   return true;
 }
 
-/** Of how many of the sectors that [start, end) touches it holds only zeros; `bytes` stand at `position`. */
+/** How many of the sectors that [start, end) touches hold only zeros; `bytes` begin at `position`. */
 function emptySectors(bytes: Buffer, start: number, end: number, position = 0): number {
   let count = 0;
   for (let at = start; at < end; ) {

@@ -1,10 +1,11 @@
 /**
- * Records: what the payload of a log frame consists of, one after the other: kind (1 byte), length (4),
- * body. All numbers are little-endian; indexes and terms are float64 (safe integers), ids uint64.
+ * Records: what the payload of a log frame consists of, one after the other: kind (1 byte), length (4), body.
+ * All numbers are little-endian; indexes and terms are float64 (safe integers), ids uint64.
  *
  *   header    first in every segment: format, cluster, member, trim point, last point, hard state
- *   reset     the log is empty and starts behind a point (a snapshot was installed)
- *   entries   count, then for each: index, term, kind, length, data; an index already there replaces all from it on
+ *   reset     the log is empty and starts after a point (a snapshot was installed)
+ *   entries   count, then for each: index, term, kind, length, data; an index already there replaces all from
+ * it on
  *   hard      term, vote, commit
  *   trim      entries up to a point are no longer needed
  */
@@ -13,7 +14,7 @@ import type { Entry, HardState, LogBatch, LogPoint } from "@quorate/raft";
 import type { DiskErrorCode } from "./disk-error.ts";
 import { FRAME_HEADER_BYTES, frameBytes } from "./log-frame.ts";
 
-/** The format that this version writes; later ones are refused. */
+/** The format that this version writes; later ones are rejected. */
 export const LOG_FORMAT_VERSION = 1;
 const RECORD_HEADER_BYTES = 5;
 const ENTRY_HEADER_BYTES = 21;

@@ -1,7 +1,7 @@
 /**
- * Rebuilds what a member remembers from the records of its segments, in order, and refuses what can't be
- * true: an entry that leaves a gap, a term that goes back, a trimmed point behind entries that are no longer
- * there.
+ * Rebuilds a member's log and hard state from the records of its segments, in order, and rejects
+ * inconsistencies: an entry that leaves a gap, a term that goes back, a trimmed point behind entries that are
+ * no longer there.
  *
  *   header(last 7) entries(8,9) entries(9') trim(8)   ->   start 8, entries [9'], last 9'
  */
@@ -14,13 +14,13 @@ function inconsistent(reason: string): CodedError<DiskErrorCode> {
   return new CodedError<DiskErrorCode>("LOG_INCONSISTENT", reason);
 }
 
-/** Feeds on records; holds the log as of the last of them. */
+/** Consumes records; holds the log as of the last of them. */
 export class LogReplay {
   hardState: HardState = { term: 0, vote: 0n, commit: 0 };
   trim: LogPoint = { index: 0, term: 0 };
   last: LogPoint = { index: 0, term: 0 };
   header: SegmentHeader | undefined;
-  /** Entries at hand are those behind this index; what lies before was in deleted segments. */
+  /** The available entries are those after this index; earlier ones were in deleted segments. */
   #availableFrom = 0;
   #entries: Entry[] = [];
 
@@ -85,7 +85,7 @@ export class LogReplay {
     this.last = { index: entry.index, term: entry.term };
   }
 
-  /** The result; throws LOG_INCONSISTENT where entries behind the trimmed point are missing. */
+  /** The result; throws LOG_INCONSISTENT where entries after the trimmed point are missing. */
   recovered(): RecoveredLog {
     if (this.#availableFrom > this.trim.index) {
       throw inconsistent(

@@ -1,11 +1,11 @@
-/** `member.json`, which says whose data directory it is. */
+/** `member.json`: the identity of a data directory. */
 import { join } from "node:path";
 import { CodedError } from "@quorate/base";
 import { isIntact, parseJsonObject, withChecksum } from "./checked-json.ts";
 import { type DiskErrorCode, diskError, fileDamaged } from "./disk-error.ts";
 import { type FileSystem, writeFileAtomically } from "./file-system.ts";
 
-/** The format that this version writes; later ones are refused. */
+/** The format that this version writes; later ones are rejected. */
 export const DIRECTORY_FORMAT_VERSION = 1;
 const MEMBER_FILE = "member.json";
 
@@ -16,8 +16,8 @@ export interface DirectoryIdentity {
   readonly memberId: bigint;
   readonly name: string;
   /**
-   * Drawn when the directory is made. The cluster knows it, so that a member that comes back under its id
-   * without its data is told from the one that it was. 0n in a directory that has none.
+   * Random, chosen when the directory is created. The cluster records it, to detect a member that comes back
+   * under its ID without its data. 0n in a directory that has none.
    */
   readonly directoryId: bigint;
 }

@@ -17,7 +17,7 @@ interface Inode {
   readonly dirty: Set<number>;
 }
 
-/** What an operation may be failed with by a test: return an error to throw it. */
+/** Fault injection for tests: return an error to make the operation throw it. */
 export type FaultHook = (
   operation: "open" | "read" | "write" | "datasync" | "truncate" | "rename" | "remove" | "sync-folder",
   path: string,
@@ -39,9 +39,9 @@ function grown(bytes: Uint8Array, size: number): Uint8Array {
   return larger;
 }
 
-/** The twin of NodeFileSystem for tests and the simulator. */
+/** The in-memory counterpart of NodeFileSystem, for tests and the simulator. */
 export class MemoryFileSystem implements FileSystem {
-  /** Asked before every operation. */
+  /** Called before every operation. */
   fault: FaultHook | undefined;
   #names = new Map<string, Inode>();
   readonly #durableNames = new Map<string, Inode>();
@@ -76,7 +76,7 @@ export class MemoryFileSystem implements FileSystem {
     this.#names.get(path)?.dirty.clear();
   }
 
-  /** The current content of a file, for tests to look at; undefined where absent. */
+  /** The current content of a file, for tests to inspect; undefined where absent. */
   peek(path: string): Uint8Array | undefined {
     const inode = this.#names.get(path);
     return inode?.bytes.slice(0, inode.size);

@@ -62,7 +62,7 @@ class NodeFile implements OpenFile {
     return filled === length ? bytes : bytes.subarray(0, filled);
   }
 
-  /** Fills `bytes` from `position`; answers with how many there were. */
+  /** Fills `bytes` from `position`; returns how many there were. */
   async readInto(bytes: Buffer, position: number): Promise<number> {
     let filled = 0;
     while (filled < bytes.length) {

@@ -8,7 +8,7 @@ import { type FileSystem, writeFileAtomically } from "./file-system.ts";
 /** Its name. */
 export const STATE_FILE = "state.json";
 
-/** What it says. */
+/** Its content. */
 export interface StateFile {
   readonly folder: number;
   readonly snapshot: StatePoint | null;

@@ -1,7 +1,7 @@
 /**
- * Where the applied state lies: numbered LevelDB folders of which `state.json` names the one in use. A
- * snapshot from the leader is filled into a new folder and taken over by replacing that one file, so that a
- * crash at any point leaves the old state or the new, whole.
+ * The applied state on disk: numbered LevelDB folders of which `state.json` names the one in use. A snapshot
+ * from the leader is filled into a new folder and activated by replacing that one file, so that a crash at
+ * any point leaves the old state or the new, whole.
  *
  * Invariant: nothing is removed before the state in use has been accepted, and a state that is closed without
  * that is left as it was found.
@@ -40,12 +40,12 @@ export class StateFolder {
   #isFileWritten = false;
   #store!: LevelStore;
   #checkpoint: LevelCheckpoint | undefined;
-  /** What takes back the changes of opening, the last one first; empty once the state is accepted. */
+  /** Undo steps for the changes of opening, the last one first; empty once the state is accepted. */
   #undo: (() => Promise<void>)[] = [];
   #staged = 0;
   /** Resolves when the state before the present one is gone. */
   #retired: Promise<void> = Promise.resolve();
-  /** Where opening has cut the state's logs behind a hole that a power failure left. */
+  /** Where opening has truncated the state's logs, at a hole that a power failure left. */
   cut: LevelLogCut | undefined;
   /** What was found where accepting has rewritten a state that may have hidden dropped records. */
   rewrite: LevelRewrite | undefined;
@@ -80,8 +80,8 @@ export class StateFolder {
   }
 
   /**
-   * Replaces a state that can't be opened by one that `fill` writes and checks; `fill` resolves with the
-   * entry that it stands at. The damaged one stays until the new one is durable, and where `fill` rejects.
+   * Replaces a state that can't be opened by one that `fill` writes and checks; `fill` resolves with its last
+   * applied entry. The damaged one stays until the new one is durable, and where `fill` rejects.
    */
   static async rebuild(
     fs: FileSystem,
@@ -229,7 +229,7 @@ export class StateFolder {
     const before = (await this.#fs.readFile(join(this.#path, STATE_FILE)))!;
     const deleted = [...(this.#file.deleted ?? []), ...(await deletedRecordsOf(this.path))];
     await this.#name({ ...this.#file, deleted });
-    // Only once the manifest that tells of them is back.
+    // Only once the manifest that records them is restored.
     if (this.#checkpoint)
       this.#undo.unshift(() => writeFileAtomically(this.#fs, this.#path, STATE_FILE, before));
   }
@@ -241,8 +241,8 @@ export class StateFolder {
   }
 
   /**
-   * Changes over to a copy of the state in the next folder, without the deleted records. Where there is no
-   * room for it the state stays as it is, and the next start tries again.
+   * Switches to a copy of the state in the next folder, without the deleted records. Where there is no room
+   * for it the state stays as it is, and the next start tries again.
    */
   async #rewrite(): Promise<void> {
     const space = await diskSpaceOf(this.#path).catch(() => ({ freeBytes: Number.POSITIVE_INFINITY }));

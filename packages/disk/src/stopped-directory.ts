@@ -32,7 +32,7 @@ export interface StateCopy {
   readonly installedAt: StatePoint | undefined;
   /** Where a start would cut the state's own logs. */
   readonly cut: LevelLogCut | undefined;
-  /** Whether a start would rewrite it, and how many records that were back it would drop. */
+  /** Whether a start would rewrite it, and how many resurrected records it would drop. */
   readonly isRewriteDue: boolean;
   readonly dropped: number;
 }
@@ -71,7 +71,7 @@ export class StoppedDirectory {
     try {
       directory.#open.push(await lockThroughLink(lockFileOf(path), scratch));
     } catch (error) {
-      // Who may not write the file, as on a read-only mount, can't lock it.
+      // Without write permission, as on a read-only mount, the file can't be locked.
       if (!hasCode(error, "DIRECTORY_LOCKED")) return directory;
       await directory.close();
       throw await directoryLocked(fs, path);

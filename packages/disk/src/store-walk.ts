@@ -1,12 +1,12 @@
 /**
- * A walk over a range as of the moment it was asked for, though it is read page by page and the range is
- * written to meanwhile: what a write replaces ahead of the walk is kept until the walk has come by.
+ * A consistent iteration over a range as of the call, though it is read page by page while the range is
+ * written to: what a write replaces ahead of the walk is kept until the walk has passed it.
  *
  *   a=1 b=1 c=1; page 1 shows a; then b is deleted, bb and c are written;
  *   page 2 reads bb and c, and shows b=1 c=1
  *
- * Bound: memory is what is replaced ahead of the walk. Who walks for long over much that is rewritten asks
- * for one page after the other instead, as FrozenState of the mvcc package does.
+ * Bound: memory is what is replaced ahead of the walk. A long walk over a busy range should request one page
+ * at a time instead, as FrozenHistory of the mvcc package does.
  */
 import type { StoreRange } from "@quorate/mvcc";
 
@@ -18,13 +18,13 @@ export function keyText(key: Uint8Array): string {
   return bytes.toString("latin1");
 }
 
-/** The place of one walk. */
+/** The cursor of one walk. */
 export class StoreWalk {
-  /** Nobody goes on with it. */
+  /** The walk is finished or abandoned. */
   isOver = false;
   readonly #start: string;
   readonly #end: string | undefined;
-  /** The last key that is behind the walk. */
+  /** The last key that the walk has passed. */
   #after: string | undefined;
   /** Values as the walk has to show them, of keys ahead that were written since; undefined: none. */
   readonly #replaced = new Map<string, Uint8Array | undefined>();
@@ -34,7 +34,7 @@ export class StoreWalk {
     this.#end = range.end && keyText(range.end);
   }
 
-  /** The key behind which the next page begins; undefined: at the start of the range. */
+  /** The key after which the next page begins; undefined: at the start of the range. */
   get after(): Buffer | undefined {
     return this.#after === undefined ? undefined : Buffer.from(this.#after, "latin1");
   }
@@ -44,7 +44,7 @@ export class StoreWalk {
     const isAhead = this.#after === undefined ? key >= this.#start : key > this.#after;
     if (!isAhead || (this.#end !== undefined && key >= this.#end) || this.#replaced.has(key)) return;
     const value = current();
-    // Whoever wrote it may change the bytes by now.
+    // The writer may change the bytes by now.
     this.#replaced.set(key, value && Buffer.from(value));
   }
 

@@ -1,4 +1,4 @@
-/** Reads LevelDB's numbers of variable length, and byte strings behind their length. */
+/** Reads LevelDB's varints and length-prefixed byte strings. */
 export class VarintReader {
   readonly #bytes: Buffer;
   offset = 0;

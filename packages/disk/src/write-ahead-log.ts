@@ -1,10 +1,10 @@
 /**
- * The write-ahead log: numbered segments of frames, each frame one batch made durable by one `fdatasync`.
- * Segments are filled with zeros ahead of the writes, so that a sync has no file size to record. Opening
- * replays every segment, cuts a torn tail, and stops with an error on anything else that does not match
- * (decision 4).
+ * The write-ahead log (WAL): numbered segments of frames, each frame one batch made durable by one
+ * `fdatasync`. Segments are preallocated with zeros ahead of the writes, so that a sync has no file size to
+ * record. Opening replays every segment, truncates a torn tail, and stops with an error on anything else that
+ * does not match (ADR 0004).
  *
- * Invariant: bytes behind the last frame are zeros or not there. A failed write or sync closes the log for
+ * Invariant: bytes after the last frame are zeros or not there. A failed write or sync closes the log for
  * good: what the disk holds is unknown after it, so it is never retried.
  */
 import { BytePool, CodedError, messageOf } from "@quorate/base";
@@ -22,7 +22,7 @@ const PREALLOCATE_BYTES = 1024 * 1024;
 /** Of the newest entries that opening finds. */
 const OWN_BYTES = 4 * 1024 * 1024;
 
-/** Where the log lies, whose it is, and how its files grow. */
+/** The log's folder and owner, and how its files grow. */
 export interface WriteAheadLogOptions {
   readonly fs: FileSystem;
   readonly folder: string;
@@ -32,13 +32,13 @@ export interface WriteAheadLogOptions {
   readonly segmentBytes?: number;
   /** How far ahead of the writes the file is filled with zeros. */
   readonly preallocateBytes?: number;
-  /** Look, but change nothing; appending is refused until `beginWriting`. */
+  /** Changes nothing on disk; appends are rejected until `beginWriting`. */
   readonly readOnly?: boolean;
 }
 
 interface Segment {
   readonly number: number;
-  /** Last entry before this segment: those before are not needed once the trim point is here or behind it. */
+  /** Last entry before this segment: those before are not needed once the trim point is at or after it. */
   readonly lastBefore: number;
 }
 
@@ -48,7 +48,7 @@ function segmentName(number: number): string {
 
 /**
  * The entries, the newest with bytes of their own: they stay in memory. The older ones are views into their
- * segments, which go when nobody needs them any more.
+ * segments, which are collected once unused.
  */
 function withOwnBytes(entries: readonly Entry[]): readonly Entry[] {
   const pool = new BytePool();
@@ -68,7 +68,7 @@ export class WriteAheadLog {
   readonly #options: WriteAheadLogOptions;
   readonly #segmentBytes: number;
   readonly #preallocateBytes: number;
-  /** Kept: V8 answers every few fresh megabytes with a collection of its whole heap. */
+  /** Reused: V8 collects its whole heap after every few freshly allocated megabytes. */
   #zeros: Buffer | undefined;
   readonly #reader: EntryReader;
   #segments: Segment[] = [];
@@ -101,7 +101,7 @@ export class WriteAheadLog {
     return { log, recovered };
   }
 
-  /** Cuts a torn tail and makes what was read durable; once, for a log that was opened `readOnly`. */
+  /** Truncates a torn tail and makes what was read durable; once, for a log that was opened `readOnly`. */
   async beginWriting(): Promise<void> {
     const { folder } = this.#options;
     const last = this.#last;
@@ -125,7 +125,9 @@ export class WriteAheadLog {
     return last ? `${this.#options.folder}/${segmentName(last.number)}` : this.#options.folder;
   }
 
-  /** Bytes of a torn tail that opening has cut: a write that a crash interrupted, never acknowledged. */
+  /**
+   * Bytes of a torn tail that opening has truncated: a write that a crash interrupted, never acknowledged.
+   */
   get tornBytes(): number {
     return this.#tornBytes;
   }
@@ -276,9 +278,9 @@ export class WriteAheadLog {
     this.#file = await this.#fs.open(path);
     this.#allocated = torn ? position : bytes.length;
     if (torn) await this.#file.truncate(position);
-    // Safety: a process that was killed before its sync leaves records in the cache of the system, whole to
-    // read and not durable; after a sync that failed they even count as clean, and another sync does nothing.
-    // So they are written again. From here on they count as logged.
+    // Safety: a process that was killed before its sync leaves records in the page cache, readable but not
+    // durable; after a sync that failed they even count as clean, and another sync does nothing. So they are
+    // written again. From here on they count as logged.
     await this.#file.write(0, bytes.subarray(0, position));
     await this.#file.datasync();
     // Safety: likewise, a name may be there that is not durable yet.
@@ -317,7 +319,7 @@ export class WriteAheadLog {
   async #write({ frame, length }: UnsealedFrame): Promise<FramePlace> {
     const position = this.#position;
     const end = this.#position + frame.length;
-    // Safety: zeros on their way to this range would overwrite the frame.
+    // Safety: a preallocation in flight to this range would overwrite the frame.
     if (end > this.#allocated && this.#extending) await this.#extending;
     const crc = sealFrame(frame, length, this.#link, this.#position);
     const file = this.#file!;
@@ -333,7 +335,7 @@ export class WriteAheadLog {
     return { segment, position, bytes: frame.length, crc };
   }
 
-  /** Fills the file with zeros ahead of the writes, aside of them. */
+  /** Preallocates the file with zeros ahead of the writes, concurrently with them. */
   #extend(file: OpenFile): void {
     const ahead = this.#allocated - this.#position;
     if (this.#extending || ahead * 2 > this.#preallocateBytes || this.#allocated >= this.#segmentBytes)
@@ -343,7 +345,7 @@ export class WriteAheadLog {
     this.#extending = file.write(start, this.#zeros).then(
       () => {
         this.#extending = undefined;
-        // Only now: what lies behind `#allocated` waits for the zeros on their way there.
+        // Only now: writes beyond `#allocated` wait for the zeros in flight.
         this.#allocated = start + this.#preallocateBytes;
       },
       (error: unknown) => {
@@ -373,7 +375,7 @@ export class WriteAheadLog {
     }
   }
 
-  /** Deletes, oldest first, the segments that hold nothing behind the trim point. */
+  /** Deletes, oldest first, the segments that hold nothing after the trim point. */
   async #deleteSegments(): Promise<void> {
     let deleted = false;
     while (this.#segments.length > 1 && this.#segments[1]!.lastBefore <= this.#replay.trim.index) {

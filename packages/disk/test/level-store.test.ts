@@ -6,7 +6,7 @@ import type { StoreWrite } from "@quorate/mvcc";
 import test from "ava";
 import { Level } from "level";
 import { LevelStore } from "../src/level-store.ts";
-import { sealValue } from "../src/sealed-value.ts";
+import { appendChecksum } from "../src/value-checksum.ts";
 
 const bytes = (text: string) => Buffer.from(text);
 const put = (key: string, value: string): StoreWrite => ({
@@ -72,12 +72,12 @@ test("a value that was changed on the disk is refused with STATE_DAMAGED, not se
     keyEncoding: "buffer",
     valueEncoding: "buffer",
   });
-  const sealed = sealValue(bytes("a"), bytes("value"));
+  const sealed = appendChecksum(bytes("a"), bytes("value"));
   sealed[1]! ^= 16;
   await raw.batch([
     { type: "put", key: bytes("a"), value: sealed },
-    { type: "put", key: bytes("b"), value: sealValue(bytes("b"), bytes("whole")) },
-    { type: "put", key: bytes("c"), value: sealValue(bytes("b"), bytes("of another key")) },
+    { type: "put", key: bytes("b"), value: appendChecksum(bytes("b"), bytes("whole")) },
+    { type: "put", key: bytes("c"), value: appendChecksum(bytes("b"), bytes("of another key")) },
   ]);
   await raw.close();
   const store = await LevelStore.open(join(folder, "db"));

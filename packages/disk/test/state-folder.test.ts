@@ -5,8 +5,8 @@ import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
 import { Level } from "level";
 import { NodeFileSystem } from "../src/node-file-system.ts";
-import { sealValue } from "../src/sealed-value.ts";
 import { StateFolder } from "../src/state-folder.ts";
+import { appendChecksum } from "../src/value-checksum.ts";
 
 const COUNT = 600;
 const SIZES = { writeBufferBytes: 2 ** 18, tableBytes: 2 ** 20 };
@@ -39,7 +39,7 @@ async function heldState(t: ExecutionContext, isBack: boolean): Promise<string> 
   };
   const put = (index: number) => {
     const key = keyOf(index);
-    return level.put(key, sealValue(key, randomBytes(4052)));
+    return level.put(key, appendChecksum(key, randomBytes(4052)));
   };
   for (let index = 0; index < COUNT; index++) await put(index);
   const reader = level.iterator();

@@ -6,7 +6,7 @@ import { ETCD_DEFAULTS } from "@quorate/base";
 import { AccessCheck } from "./auth/access-check.ts";
 import { AuthService, TOKEN_SECRET } from "./auth/auth-service.ts";
 import type { PasswordHasher } from "./auth/password-hash.ts";
-import { TokenKeeper, type TokenOptions } from "./auth/token-keeper.ts";
+import { type TokenOptions, TokenProvider } from "./auth/token-provider.ts";
 import { withCredentials } from "./auth/with-credentials.ts";
 import { ClusterService } from "./cluster/cluster-service.ts";
 import { MaintenanceService } from "./cluster/maintenance-service.ts";
@@ -17,7 +17,7 @@ import { LeaseService } from "./lease/lease-service.ts";
 import { LockService } from "./lease/lock-service.ts";
 import { HealthService } from "./monitoring/health-service.ts";
 import { ServiceTimes } from "./monitoring/service-times.ts";
-import { CallGate } from "./rpc/call-gate.ts";
+import { CallInterceptor } from "./rpc/call-interceptor.ts";
 import { rpcTable } from "./rpc/rpc-table.ts";
 import { WatchService } from "./watch/watch-service.ts";
 
@@ -38,13 +38,16 @@ export interface EtcdServicesOptions {
 /** The methods, the interceptor that runs before each handler, and what the metrics read. */
 export function etcdServices(options: EtcdServicesOptions) {
   const { backend } = options;
-  const tokens = new TokenKeeper(
+  const tokens = new TokenProvider(
     options.tokens ?? {},
     () => backend.store().meta.get(TOKEN_SECRET),
     options.wallMs,
   );
   const access = new AccessCheck(backend, tokens, options.certificateNamesAreUsers === true);
-  const gate = new CallGate(backend, 3 * (options.electionTimeoutMs ?? ETCD_DEFAULTS.electionMs));
+  const interceptor = new CallInterceptor(
+    backend,
+    3 * (options.electionTimeoutMs ?? ETCD_DEFAULTS.electionMs),
+  );
   const times = new ServiceTimes();
   const watches = new WatchService(backend, access, {
     fragmentBytes: options.fragmentBytes,
@@ -66,5 +69,5 @@ export function etcdServices(options: EtcdServicesOptions) {
     ),
     "grpc.health.v1.Health": new HealthService(() => backend.hasLeader()).handlers(),
   });
-  return { methods, gate, watches, times };
+  return { methods, interceptor, watches, times };
 }

@@ -8,17 +8,17 @@ import type { Socket } from "node:net";
 import { ETCD_DEFAULTS } from "@quorate/base";
 import { isEnding, letArrive, nodeHttp, noteHttp1Request, refuseClient } from "@quorate/http2";
 import { bcryptPasswords } from "./auth/password-hash.ts";
-import type { TokenOptions } from "./auth/token-keeper.ts";
+import type { TokenOptions } from "./auth/token-provider.ts";
 import { ClientListener, type ClientTls, type ConnectionTargets } from "./client-listener.ts";
 import type { EtcdBackend } from "./etcd-backend.ts";
 import { etcdServices } from "./etcd-services.ts";
 import { GrpcServer, type SlowCalls } from "./grpc/grpc-server.ts";
-import { answerAccess, type HttpAccess } from "./http/http-access.ts";
+import { type HttpAccess, handleAccessControl } from "./http/http-access.ts";
 import type { HttpHandler, HttpRequest, HttpResponse } from "./http/http-exchange.ts";
 import { JsonGateway } from "./http/json-gateway.ts";
 import { EtcdMetrics, type FeatureGate } from "./monitoring/etcd-metrics.ts";
 import { HealthEndpoints } from "./monitoring/health-endpoints.ts";
-import type { CallGate } from "./rpc/call-gate.ts";
+import type { CallInterceptor } from "./rpc/call-interceptor.ts";
 import type { RpcMethod } from "./rpc/rpc-table.ts";
 
 /** The settings of the etcd API; defaults are etcd's. */
@@ -81,7 +81,7 @@ const FRAGMENT_OVERHEAD = 512 * 1024;
 export async function startEtcdApi(options: EtcdApiOptions): Promise<EtcdApi> {
   const { backend } = options;
   const maxRequestBytes = options.maxRequestBytes ?? ETCD_DEFAULTS.requestBytesMax;
-  const { methods, gate, watches, times } = etcdServices({
+  const { methods, interceptor, watches, times } = etcdServices({
     ...options,
     fragmentBytes: maxRequestBytes + FRAGMENT_OVERHEAD,
     passwords: bcryptPasswords(options.bcryptCost),
@@ -95,7 +95,8 @@ export async function startEtcdApi(options: EtcdApiOptions): Promise<EtcdApi> {
   });
   const endpoints = new HealthEndpoints(backend, metrics);
   const httpAccess = options.httpAccess ?? { origins: ["*"], hosts: ["*"] };
-  const gateway = options.gateway === false ? undefined : gatewayOf(methods, gate, metrics, maxRequestBytes);
+  const gateway =
+    options.gateway === false ? undefined : gatewayOf(methods, interceptor, metrics, maxRequestBytes);
   const httpUrls = options.listenHttpUrls ?? [];
   const withGateway = httpHandler(httpAccess, endpoints, gateway);
   const withoutGateway = httpHandler(httpAccess, endpoints, undefined);
@@ -106,13 +107,13 @@ export async function startEtcdApi(options: EtcdApiOptions): Promise<EtcdApi> {
     keepAliveIntervalMs: options.keepAliveIntervalMs ?? ETCD_DEFAULTS.keepAliveIntervalMs,
     keepAliveTimeoutMs: options.keepAliveTimeoutMs ?? ETCD_DEFAULTS.keepAliveTimeoutMs,
   };
-  const grpc = new GrpcServer(methods, gate, metrics, {
+  const grpc = new GrpcServer(methods, interceptor, metrics, {
     ...serverOptions,
     http: httpUrls.length > 0 ? undefined : withGateway,
   });
   // HTTP/2 where no gRPC is served.
-  const http2 = new GrpcServer([], gate, metrics, { ...serverOptions, http: withGateway });
-  const plainHttp2 = new GrpcServer([], gate, metrics, { ...serverOptions, http: withoutGateway });
+  const http2 = new GrpcServer([], interceptor, metrics, { ...serverOptions, http: withGateway });
+  const plainHttp2 = new GrpcServer([], interceptor, metrics, { ...serverOptions, http: withoutGateway });
   const http = httpServer(withGateway);
   const plain = httpServer(withoutGateway);
   const listeners: ClientListener[] = [];
@@ -121,7 +122,7 @@ export async function startEtcdApi(options: EtcdApiOptions): Promise<EtcdApi> {
     http.closeIdleConnections();
     plain.closeIdleConnections();
     await Promise.all([grpc, http2, plainHttp2].map((server) => server.close(graceMs)));
-    gate.close();
+    interceptor.close();
     for (const listener of listeners) listener.destroy();
   };
   try {
@@ -160,12 +161,17 @@ function addressOf(url: string): string {
 
 function gatewayOf(
   methods: readonly RpcMethod[],
-  gate: CallGate,
+  interceptor: CallInterceptor,
   metrics: EtcdMetrics,
   maxRequestBytes: number,
 ) {
   // Base64 takes a third more.
-  return new JsonGateway(methods, gate, metrics, Math.ceil((maxRequestBytes * 4) / 3) + FRAGMENT_OVERHEAD);
+  return new JsonGateway(
+    methods,
+    interceptor,
+    metrics,
+    Math.ceil((maxRequestBytes * 4) / 3) + FRAGMENT_OVERHEAD,
+  );
 }
 
 /** Handles requests that are not gRPC: the HTTP endpoints, and the gateway if it is enabled. */
@@ -175,7 +181,7 @@ function httpHandler(
   gateway: JsonGateway | undefined,
 ): HttpHandler {
   const serve = async (request: HttpRequest, response: HttpResponse) => {
-    if (answerAccess(access, request, response)) return;
+    if (handleAccessControl(access, request, response)) return;
     const path = (request.url ?? "/").split("?")[0]!;
     const method = gateway?.find(path);
     if (gateway && method) await gateway.serve(method, request, response);

@@ -4,7 +4,7 @@ import test from "ava";
 import fc from "fast-check";
 import protobuf from "protobufjs/minimal.js";
 import { messageCodec } from "../src/codec/message-codec.ts";
-import { encodeAnswer } from "../src/kv/kv-encoding.ts";
+import { encodeKvResponse } from "../src/kv/kv-encoding.ts";
 import { headerMessage } from "../src/kv/kv-messages.ts";
 import { encodeRange } from "../src/kv/range-encoding.ts";
 import { MessageParts } from "../src/rpc/message-parts.ts";
@@ -65,7 +65,7 @@ test("answers have the same bytes as by the table", (t) => {
   fc.assert(
     fc.property(txnOf(fc.oneof(plain, txnOf(plain))), (answer) => {
       const message = txnMessage(answer.response, headerMessage(answer.response.header));
-      t.true(encodeAnswer(answer).equals(messageCodec("etcdserverpb.TxnResponse").encode(message)));
+      t.true(encodeKvResponse(answer).equals(messageCodec("etcdserverpb.TxnResponse").encode(message)));
     }),
     RUNS,
   );
@@ -134,7 +134,7 @@ test("a range is the same from the cache, from the disk, and from a cache that i
   const ways = [{}, { revision: 300 }, { keysOnly: true }, { limit: 9, sortTarget: "mod" }] as const;
   for (const way of ways) {
     const request = { key: Buffer.from("k"), rangeEnd: Buffer.from("l"), ...way };
-    const wanted = encodeAnswer({ op: "range", response: stores[0]!.range(request) });
+    const wanted = encodeKvResponse({ op: "range", response: stores[0]!.range(request) });
     for (const store of stores) {
       const encoded = encodeRange(store, request);
       t.true(wanted.equals(encoded instanceof MessageParts ? Buffer.concat(encoded.parts) : encoded));

@@ -4,7 +4,7 @@ import test from "ava";
 import { messageCodec } from "../src/codec/message-codec.ts";
 import { toJson } from "../src/http/json-message.ts";
 import { writeJsonPieces } from "../src/http/json-pieces.ts";
-import { encodeAnswer } from "../src/kv/kv-encoding.ts";
+import { encodeKvResponse } from "../src/kv/kv-encoding.ts";
 import { WriteEncoding } from "../src/kv/write-encoding.ts";
 import type { MessageParts } from "../src/rpc/message-parts.ts";
 import type { RpcCall } from "../src/rpc/rpc-call.ts";
@@ -48,7 +48,7 @@ test("a large txn response in parts, and its JSON in pieces, are those of the wh
   const whole = (await filled()).apply(LARGE, { index: 2, term: 1 });
   const { decode } = messageCodec(TXN_RESPONSE);
   const wanted =
-    whole.ok && JSON.stringify(toJson(TXN_RESPONSE, decode(encodeAnswer(whole.response as ResponseOp))));
+    whole.ok && JSON.stringify(toJson(TXN_RESPONSE, decode(encodeKvResponse(whole.response as ResponseOp))));
   const { parts } = await encodeLarge(new AbortController().signal);
   t.true(JSON.stringify(toJson(TXN_RESPONSE, decode(Buffer.concat(parts)))) === wanted);
   const pieces: string[] = [];

@@ -22,7 +22,8 @@ export type ApplyResult =
  * other is rethrown, since an unreadable state must stop the member.
  */
 export function refusalOf(error: unknown): ApplyResult {
-  const isRefusal = error instanceof CodedError && (isKvErrorCode(error.code) || isAuthErrorCode(error.code));
-  if (isRefusal) return { ok: false, error };
+  const isCommandError =
+    error instanceof CodedError && (isKvErrorCode(error.code) || isAuthErrorCode(error.code));
+  if (isCommandError) return { ok: false, error };
   throw error;
 }

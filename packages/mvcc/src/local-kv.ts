@@ -208,8 +208,8 @@ export class LocalKv implements kv.Kv {
     _op: Op,
     { caller }: kv.CallOptions = {},
   ): Promise<Extract<CommandResponse, { op: Op }>> {
-    const answer = await this.propose(caller ? { op: "as-user", caller, command } : command);
-    return answer as Extract<CommandResponse, { op: Op }>;
+    const reply = await this.propose(caller ? { op: "as-user", caller, command } : command);
+    return reply as Extract<CommandResponse, { op: Op }>;
   }
 
   #flush(): Promise<void> {

@@ -53,7 +53,7 @@ export interface StoreBatch {
 
 /** The share of the quota below which its alarm is cleared. */
 const QUOTA_RELIEF = 0.95;
-const REFUSED_WHEN_CORRUPT = new Set([
+const REJECTED_WHEN_CORRUPT = new Set([
   "put",
   "delete-range",
   "txn",
@@ -375,7 +375,7 @@ export class Store implements StoreState {
   }
 
   #carryOutPlain(command: PlainCommand, isAwaited: boolean): CommandResponse | Steps<ApplyResult> {
-    if (this.alarms.size > 0 && REFUSED_WHEN_CORRUPT.has(command.op)) this.#checkCorrupt();
+    if (this.alarms.size > 0 && REJECTED_WHEN_CORRUPT.has(command.op)) this.#checkCorrupt();
     switch (command.op) {
       case "noop":
         return { op: "noop", header: this.header() };

@@ -13,7 +13,7 @@ export class CommitFloor {
   #index = 0;
   #term = 0;
 
-  /** Takes in an append or a heartbeat of a leader. */
+  /** Raises the floor from a leader's append or heartbeat. */
   raise({ commit = 0, index = 0, logTerm = 0 }: Message): void {
     if (commit > this.#index) this.#index = commit;
     if (index <= commit && logTerm > this.#term) this.#term = logTerm;

@@ -1,13 +1,14 @@
 /**
- * Configuration changes: one step is made at once, several through a joint configuration (dissertation 4.3,
- * etcd's confchange). Also their bytes in the log.
+ * Configuration changes: one step is made at once, several through joint consensus (dissertation 4.3, etcd's
+ * confchange). Also their bytes in the log.
  *
- *   {voters 1 2 3}  add-voter 4, remove 1  ->  {voters 2 3 4, outgoing 1 2 3, autoLeave}  leave  ->  {voters 2 3 4}
+ *   {voters 1 2 3}  add-voter 4, remove 1  ->  {voters 2 3 4, outgoing 1 2 3, autoLeave}  leave  ->  {voters
+ * 2 3 4}
  */
 import { CodedError } from "@quorate/base";
 import type { ConfChange, ConfState, MemberId } from "./message.ts";
 
-/** The configuration of a member that has not heard of its cluster yet. */
+/** The configuration of a member that has not received its cluster's yet. */
 export const NO_CONF: ConfState = {
   voters: [],
   votersOutgoing: [],

@@ -1,6 +1,6 @@
 /**
  * The state that all roles share, and the transitions between roles. What a role does is functions on it
- * (`step-follower.ts`, `step-leader.ts`, `election.ts`, `replication.ts`); `Raft` is the surface.
+ * (`step-follower.ts`, `step-leader.ts`, `election.ts`, `replication.ts`); `Raft` is the public interface.
  * Invariant: `term` never goes back, `vote` changes only with it or from none.
  */
 import type { Random } from "@quorate/base";
@@ -36,10 +36,10 @@ export class Core {
   vote: MemberId;
   role: Role = "follower";
   leader: MemberId = NO_MEMBER;
-  /** Who was heard to lead in this term, also after `leader` was given up. */
+  /** The leader of this term, remembered also after `leader` was reset. */
   termLeader: MemberId = NO_MEMBER;
   readonly floor = new CommitFloor();
-  /** The index that the last append was rejected at; 0 where it was taken. */
+  /** The index that the last append was rejected at; 0 where it was accepted. */
   rejectedIndex = 0;
   /** An entry that the leader's last heartbeat counted on and that is not in the log; else 0. */
   lostIndex = 0;
@@ -57,10 +57,10 @@ export class Core {
   /** Campaigns that follow each other quickly, after the leader's connection broke. */
   hurriedCampaigns = 0;
   /**
-   * A pre-vote that came while the leader was thought to be there: answered if it turns out that it is not.
+   * A pre-vote that arrived while the leader was presumed alive: it gets a response if the leader is lost.
    */
   earlyPreVote: Message | undefined;
-  /** Member that leadership is being handed to. */
+  /** The target of the leadership transfer in progress. */
   transferee: MemberId = NO_MEMBER;
   /** The last conf entry that may not be applied yet: no other may be proposed before it is. */
   pendingConfIndex = 0;
@@ -107,16 +107,17 @@ export class Core {
       context: draft.context,
       force: draft.force,
     };
-    // Safety: these promise that something is on stable storage: the vote, the term, or the entries. The
-    // answer to a pre-vote promises nothing.
+    // Safety: these promise that something is on stable storage: the vote, the term, or the entries. A
+    // pre-vote response promises nothing.
     const promises = draft.type === "app-resp" || draft.type === "vote-resp" || draft.to === this.id;
     (promises ? this.afterPersist : this.messages).push(message);
   }
 
   /**
-   * Followers wait little longer than they must: pre-votes that cross are told apart (`answerVote`), and
-   * whoever failed waits for a time that is spread as wide as it is long. A candidate in a hurry waits for
-   * two members' disks, a pre-candidate for an answer only; both wait for the round trip as well.
+   * The randomized election timeout. Followers wait little longer than they must: crossing pre-votes are
+   * tie-broken (`handleVoteRequest`), and after a failed campaign the timeout is spread as wide as it is long. A
+   * hurried candidate waits for two members' disks, a pre-candidate only for a response; both also wait for
+   * the round trip.
    */
   resetElectionTimeout(): void {
     const { electionTicks } = this.config;
@@ -128,8 +129,8 @@ export class Core {
   }
 
   /**
-   * After a vote, also in a hurry: the candidate waits for two disks, this member's among them. Whoever
-   * campaigned against it before it can lead would only make both begin anew.
+   * After a vote, also in a hurry: the candidate waits for two disks, this member's among them. A rival
+   * campaign before it can lead would only make both start over.
    */
   leaveTimeToCandidate(): void {
     this.electionTimeout = Math.max(this.electionTimeout, this.config.electionTicks + this.roundTripTicks);

@@ -1,6 +1,6 @@
 /**
  * The DurableLog port: what a member must not forget. `WriteAheadLog` of the disk package is the real one
- * (over a memory file system also the twin).
+ * (tests run it over an in-memory file system).
  */
 import type { Entry, HardState } from "./message.ts";
 
@@ -10,15 +10,15 @@ export interface LogPoint {
   readonly term: number;
 }
 
-/** One durable step, carried out in the order of the fields. */
+/** One durable step, executed in the order of the fields. */
 export interface LogBatch {
-  /** Forget everything and start behind this point: a snapshot was installed. */
+  /** Discard everything and start after this point: a snapshot was installed. */
   readonly reset?: LogPoint;
-  /** To append; an index already there replaces it and all behind it. */
+  /** To append; an existing index replaces that entry and all later ones. */
   readonly entries: readonly Entry[];
   readonly hardState?: HardState;
   /**
-   * Entries up to here are no longer needed; nothing where the log begins behind it already. Files that hold
+   * Entries up to here are no longer needed; no effect if the log already begins after it. Files that hold
    * only such are deleted after the write.
    */
   readonly trim?: LogPoint;

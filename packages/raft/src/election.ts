@@ -1,16 +1,16 @@
 /**
- * Campaigns and votes (sections 5.2, 5.4.1, 9.6; dissertation 4.2.3 for the leader's lease against
- * disruption).
+ * Leader election: campaigns and votes (sections 5.2, 5.4.1, 9.6; dissertation 4.2.3 for the leader lease
+ * against disruption).
  */
 import type { Core } from "./core.ts";
 import { type Message, NO_MEMBER } from "./message.ts";
 import { allVoters, voteResult } from "./quorum.ts";
 import { broadcastAppend } from "./replication.ts";
 
-/** Why a member asks for votes: to find out whether it would win, to win, or since it was told to take over. */
+/** Why a member requests votes: a pre-vote, an election, or a leadership transfer. */
 export type CampaignKind = "pre-vote" | "vote" | "transfer";
 
-/** Starts a campaign where this member may: with a pre-vote unless leadership was handed over. */
+/** Starts a campaign where this member may: with a pre-vote unless this is a leadership transfer. */
 export function hup(core: Core, kind: CampaignKind): void {
   if (core.role === "leader" || !core.isPromotable) return;
   if (hasUnappliedConfChange(core) || isBelowFloor(core)) return;
@@ -68,7 +68,7 @@ export function countVote(core: Core, message: Message): void {
   }
 }
 
-/** Whether a vote request is to be ignored because a leader was heard of within the election timeout. */
+/** Whether a vote request is to be ignored because a leader was heard from within the election timeout. */
 export function holdsLease(core: Core): boolean {
   return core.leader !== NO_MEMBER && core.electionElapsed < core.config.electionTicks;
 }
@@ -97,8 +97,8 @@ function mayLead(core: Core, message: Message): boolean {
   return core.log.isUpToDate(message.index ?? 0, message.logTerm ?? 0);
 }
 
-/** Answers a vote or pre-vote request of our term or a later one. */
-export function answerVote(core: Core, message: Message): void {
+/** Responds to a vote or pre-vote request of our term or a later one. */
+export function handleVoteRequest(core: Core, message: Message): void {
   const pre = message.type === "pre-vote";
   const type = pre ? "pre-vote-resp" : "vote-resp";
   // Safety: a term that has had a leader needs no vote, and this member may have forgotten that it gave one.
@@ -107,7 +107,7 @@ export function answerVote(core: Core, message: Message): void {
     (core.vote === NO_MEMBER && core.termLeader === NO_MEMBER) ||
     (pre && message.term > core.term);
   if (isFree && mayLead(core, message) && !crosses(core, message)) {
-    // The answer to a pre-vote carries the term asked for: ours may be lower and would be ignored.
+    // A pre-vote response carries the requested term: ours may be lower and would be ignored.
     core.send({ type, to: message.from, term: message.term });
     if (!pre) {
       core.vote = message.from;

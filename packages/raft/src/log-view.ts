@@ -98,10 +98,7 @@ export class LogView {
     return this.#snapshot ?? this.#reader.snapshot();
   }
 
-  /**
-   * Appends behind (index, term) if that matches; answers with the last new index, undefined where it does
-   * not match.
-   */
+  /** Appends after (index, term) if that matches; returns the last new index, undefined on a mismatch. */
   maybeAppend(index: number, term: number, commit: number, entries: readonly Entry[]): number | undefined {
     if (!this.matches(index, term)) return undefined;
     const last = index + entries.length;
@@ -119,7 +116,7 @@ export class LogView {
     return last;
   }
 
-  /** Adds entries, dropping whatever stands at or behind the first of them. */
+  /** Adds entries, dropping existing ones at or after the first of them. */
   append(entries: readonly Entry[]): void {
     const first = entries[0];
     if (!first) return;
@@ -191,7 +188,8 @@ export class LogView {
   }
 
   /**
-   * Storage has everything up to (index, term). An answer about entries that were replaced since is ignored.
+   * Storage has everything up to (index, term). An acknowledgement of entries that were replaced since is
+   * ignored.
    */
   stableTo(index: number, term: number): void {
     const at = index - this.#offset;

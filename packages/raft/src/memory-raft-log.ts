@@ -85,7 +85,7 @@ export class MemoryRaftLog implements RaftLogReader {
     return this.#trimmed.index + this.#diskBytes.length + 1;
   }
 
-  /** Of the entry at a place of all that there are. */
+  /** The size of the entry at a position, on disk or in memory. */
   #bytesOf(place: number): number {
     return this.#diskBytes[place] ?? this.#entries[place - this.#diskBytes.length]!.data.length;
   }
@@ -109,7 +109,7 @@ export class MemoryRaftLog implements RaftLogReader {
   }
 
   /**
-   * Adds entries; the first one's index and all behind it are replaced. Throws LOG_GAP where one would be
+   * Adds entries; the first one's index and all later ones are replaced. Throws LOG_GAP where one would be
    * left.
    */
   append(entries: readonly Entry[]): void {
@@ -130,7 +130,7 @@ export class MemoryRaftLog implements RaftLogReader {
     }
   }
 
-  /** Forgets all behind the first `keep` entries. */
+  /** Drops all after the first `keep` entries. */
   #cut(keep: number): void {
     const kept = Math.max(0, keep - this.#diskBytes.length);
     for (let at = kept; at < this.#entries.length; at++) this.#count(this.#entries[at]!, -1);
@@ -162,12 +162,12 @@ export class MemoryRaftLog implements RaftLogReader {
     if (count > 0) this.#entries = this.#entries.slice(count);
   }
 
-  /** The state machine stands at `meta`: a snapshot for a follower would be made of that. */
+  /** The state machine is at `meta`: a snapshot for a follower would be made of that. */
   setSnapshotPoint(meta: SnapshotMeta): void {
     this.#snapshotPoint = meta;
   }
 
-  /** Drops the entries up to and with `index`, which must be applied and durable in the state. */
+  /** Drops the entries up to and including `index`, which must be applied and durable in the state. */
   trimTo(index: number, conf: ConfState): void {
     const term = this.term(index);
     if (index <= this.#trimmed.index) return;

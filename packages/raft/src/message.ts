@@ -1,6 +1,6 @@
 /**
- * The values that raft speaks in: log entries, configurations, messages between members, and `Ready`, the
- * work that a driver carries out. They are plain data, so that a transport may encode them as it likes.
+ * Raft's data types: log entries, configurations, messages between members, and `Ready`, the work that a
+ * driver executes. They are plain data, so that a transport may encode them as it likes.
  *
  * Asynchronous storage writes are the only mode: whatever must be on stable storage before others may rely on
  * it leaves in `Ready` together with the messages (`afterPersist`) that promise it, and those are delivered
@@ -32,9 +32,7 @@ export interface HardState {
   readonly commit: number;
 }
 
-/**
- * Who votes and who only listens. While `votersOutgoing` is not empty the configuration is joint (section 6).
- */
+/** The voters and learners. While `votersOutgoing` is not empty the configuration is joint (section 6). */
 export interface ConfState {
   readonly voters: readonly MemberId[];
   readonly votersOutgoing: readonly MemberId[];
@@ -46,7 +44,8 @@ export interface ConfState {
 }
 
 /**
- * The point that a snapshot stands at. The state itself is the driver's business: raft never sees its bytes.
+ * A snapshot's last included entry and configuration. The state itself is the driver's business: raft never
+ * sees its bytes.
  */
 export interface SnapshotMeta {
   readonly index: number;
@@ -58,7 +57,7 @@ export interface SnapshotMeta {
 export type ConfChangeType = "add-voter" | "add-learner" | "remove";
 
 /**
- * One change of configuration: several steps at once are carried out through a joint configuration. No steps
+ * One change of configuration: several steps at once go through joint consensus. A change without steps
  * leaves a joint configuration. `context` belongs to the driver (the member's name and addresses).
  */
 export interface ConfChange {
@@ -66,7 +65,7 @@ export interface ConfChange {
   readonly context: Uint8Array;
 }
 
-/** What members say to each other, and a member to itself. */
+/** The messages between members, and from a member to itself. */
 export type MessageType =
   | "app" // entries, or an empty one as a probe; carries prev index/term and commit
   | "app-resp"
@@ -91,13 +90,13 @@ export interface Message {
   readonly to: MemberId;
   readonly term: number;
   /**
-   * `app`: index of the entry before `entries`; `app-resp`: last index that matches (or the refused one);
+   * `app`: index of the entry before `entries`; `app-resp`: last index that matches (or the rejected one);
    * votes: last index.
    */
   readonly index?: number;
-  /** Term of the entry at `index`. `read-index`: the term in which its first sender asked. */
+  /** Term of the entry at `index`. `read-index`: the term in which its original sender requested it. */
   readonly logTerm?: number;
-  /** An `app` without any list tells the commit alone, and is answered only where it does not fit. */
+  /** An `app` without a list only updates the commit index, and gets a response only if it is rejected. */
   readonly entries?: readonly Entry[];
   readonly commit?: number;
   /** `heartbeat-resp`: the follower lacks the entry at the heartbeat's `commit`. */
@@ -106,18 +105,18 @@ export interface Message {
   readonly rejectHint?: number;
   readonly snapshot?: SnapshotMeta;
   /**
-   * `read-index` and its answer: the request's own number. `heartbeat` and its answer: the round of reads
-   * that the answer confirms, where there is one.
+   * `read-index` and its response: the request's own number. `heartbeat` and its response: the round of reads
+   * that the response confirms, where there is one.
    */
   readonly context?: bigint;
-  /** `vote`: the leader handed over, so that a belief in it holds no vote back. */
+  /** `vote`: this is a leadership transfer, so the leader lease must not block the vote. */
   readonly force?: boolean;
 }
 
 /** What a member is in its term. */
 export type Role = "follower" | "pre-candidate" | "candidate" | "leader";
 
-/** What a driver shows, and need not remember. */
+/** Volatile state that a driver exposes and need not persist. */
 export interface SoftState {
   readonly role: Role;
   /** 0n where none is known. */
@@ -130,7 +129,7 @@ export interface LostEntries {
   readonly acknowledgedIndex: number;
 }
 
-/** A read may be answered once the state machine has applied `index`. */
+/** A read may be served once the state machine has applied `index`. */
 export interface ReadState {
   readonly index: number;
   readonly context: bigint;
@@ -147,9 +146,9 @@ export interface Ready {
   readonly softState?: SoftState;
   /** Set only when it changed. */
   readonly hardState?: HardState;
-  /** To append; an index already in the log replaces it and all behind it. */
+  /** To append; an existing index replaces that entry and all later ones. */
   readonly entries: readonly Entry[];
-  /** A snapshot to install before anything behind it: replaces the whole log and the state machine. */
+  /** A snapshot to install before anything after it: replaces the whole log and the state machine. */
   readonly snapshot?: SnapshotMeta;
   readonly messages: readonly Message[];
   readonly afterPersist: readonly Message[];

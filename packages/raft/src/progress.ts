@@ -1,8 +1,8 @@
 /**
  * What a leader knows of one follower's log, and how fast it may send to it.
  *
- *   probe      one append at a time, until the follower's answer tells where the logs meet
- *   replicate  appends stream ahead of their answers, bounded by count and bytes
+ *   probe      one append at a time, until the follower's response shows where the logs match
+ *   replicate  appends stream ahead of their responses, bounded by count and bytes
  *   snapshot   nothing but the snapshot, until it is installed or failed
  */
 
@@ -12,13 +12,13 @@ export type ProgressState = "probe" | "replicate" | "snapshot";
 /** On a slow link a probe of this size, repeated with every heartbeat, would pile up. */
 const LARGE_PROBE_BYTES = 16 * 1024;
 
-/** How many appends, and how many bytes of them, may be on their way to one follower. */
+/** How many appends, and how many bytes of them, may be in flight to one follower. */
 export interface InflightLimits {
   readonly messagesMax: number;
   readonly bytesMax: number;
 }
 
-/** Appends that have been sent and not answered, oldest first. */
+/** Appends in flight, oldest first. */
 class Inflights {
   readonly #limits: InflightLimits;
   #sent: { readonly lastIndex: number; readonly bytes: number }[] = [];
@@ -62,16 +62,16 @@ export class Progress {
   next: number;
   state: ProgressState = "probe";
   /** The commit that the last append carried. */
-  toldCommit = 0;
+  sentCommit = 0;
   /** Index of the snapshot under way, in state `snapshot`. */
   pendingSnapshot = 0;
-  /** Heard of since the last check of the quorum. */
+  /** Heard from since the last CheckQuorum. */
   recentActive = false;
   isLearner: boolean;
   readonly inflights: Inflights;
-  /** No append goes out until something is heard: after a probe, or while the window is full. */
+  /** No append goes out until a response arrives: after a probe, or while the window is full. */
   paused = false;
-  /** A probe with large entries is on its way: until its response, further probes carry none. */
+  /** A probe with large entries is in flight: until its response, further probes carry none. */
   hasLargeProbe = false;
 
   constructor(next: number, isLearner: boolean, limits: InflightLimits) {
@@ -89,7 +89,7 @@ export class Progress {
   }
 
   becomeProbe(): void {
-    // After a snapshot it went on from there, even if the answer about it was lost.
+    // After a snapshot it continues from there, even if the response to that was lost.
     const from = this.state === "snapshot" ? Math.max(this.match, this.pendingSnapshot) : this.match;
     this.#enter("probe");
     this.next = from + 1;
@@ -123,7 +123,7 @@ export class Progress {
     }
   }
 
-  /** The follower has everything up to `index`; false for an answer that tells nothing new. */
+  /** The follower has everything up to `index`; false for a stale response. */
   maybeUpdate(index: number): boolean {
     if (index <= this.match) return false;
     this.match = index;
@@ -132,7 +132,7 @@ export class Progress {
     return true;
   }
 
-  /** The follower refused an append after `rejected`; false for a refusal that is out of date. */
+  /** The follower rejected an append after `rejected`; false for a stale rejection. */
   maybeDecrease(rejected: number, hint: number): boolean {
     if (this.state === "replicate") {
       if (rejected <= this.match) return false;

@@ -56,7 +56,7 @@ export function allVoters(conf: ConfState): MemberId[] {
   return [...new Set([...conf.voters, ...conf.votersOutgoing])];
 }
 
-/** Everybody who gets the log. */
+/** All voters and learners. */
 export function allMembers(conf: ConfState): MemberId[] {
   return [...new Set([...conf.voters, ...conf.votersOutgoing, ...conf.learners, ...conf.learnersNext])];
 }

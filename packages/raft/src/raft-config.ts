@@ -1,7 +1,7 @@
-/** What a member's raft is made with. Times are in ticks: the driver decides how long one lasts. */
+/** The configuration of a member's Raft. Times are in ticks: the driver decides how long one lasts. */
 import type { ConfState, HardState, MemberId } from "./message.ts";
 
-/** The member, what it remembers, and its limits. */
+/** The member, its persisted state, and its limits. */
 export interface RaftConfig {
   readonly id: MemberId;
   readonly hardState: HardState;
@@ -14,7 +14,7 @@ export interface RaftConfig {
   readonly heartbeatTicks: number;
   /** Bytes of entries in one append. */
   readonly entryBytesMax?: number;
-  /** Appends, and their bytes, under way to one follower. */
+  /** Appends, and their bytes, in flight to one follower. */
   readonly inflightMessagesMax?: number;
   readonly inflightBytesMax?: number;
   /** Bytes of proposals that are not committed yet; more are dropped. */

@@ -1,5 +1,6 @@
 /**
- * The surface of consensus: messages and ticks in, `Ready` out. Pure: the same inputs give the same outputs.
+ * The public interface of Raft: messages and ticks in, `Ready` out. Pure: the same inputs give the same
+ * outputs.
  *
  * Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", and Ongaro's dissertation;
  * pre-vote and check-quorum as in etcd-io/raft, asynchronous storage writes as the only mode.
@@ -7,7 +8,7 @@
 import type { Random } from "@quorate/base";
 import { changedConf, encodeConfChange, isJoint } from "./conf-change.ts";
 import { Core, EMPTY } from "./core.ts";
-import { answerVote, holdsLease, hup } from "./election.ts";
+import { handleVoteRequest, holdsLease, hup } from "./election.ts";
 import {
   type ConfChange,
   type ConfState,
@@ -26,6 +27,7 @@ import type { RaftConfig } from "./raft-config.ts";
 import type { RaftLogReader } from "./raft-log-reader.ts";
 import {
   broadcastAppend,
+  broadcastCommit,
   broadcastHeartbeat,
   isAlone,
   isQuorumWith,
@@ -34,7 +36,6 @@ import {
   releasePostponedReads,
   requestRead,
   sendAppend,
-  tellCommit,
 } from "./replication.ts";
 import { stepCandidate, stepFollower } from "./step-follower.ts";
 import { mayProposeConfChange, type ProposeResult, propose, stepLeader } from "./step-leader.ts";
@@ -72,16 +73,16 @@ const HURRIED_CAMPAIGNS = 4;
 /** The consensus of one member. */
 export class Raft {
   readonly #core: Core;
-  #saidSoftState: SoftState;
-  #saidHardState: HardState;
+  #reportedSoftState: SoftState;
+  #reportedHardState: HardState;
 
   constructor(config: RaftConfig, log: RaftLogReader, random: Random) {
     this.#core = new Core(config, log, random);
-    this.#saidSoftState = { role: "follower", leader: NO_MEMBER };
-    this.#saidHardState = config.hardState;
+    this.#reportedSoftState = { role: "follower", leader: NO_MEMBER };
+    this.#reportedHardState = config.hardState;
   }
 
-  /** Takes in a message of another member, or of the member itself (those of `afterPersist`). */
+  /** Handles a message of another member, or of the member itself (those of `afterPersist`). */
   step(message: Message): void {
     const core = this.#core;
     if (message.type === "storage-append-resp") {
@@ -94,7 +95,7 @@ export class Raft {
       olderTerm(core, message);
       return;
     }
-    if (message.type === "vote" || message.type === "pre-vote") answerVote(core, message);
+    if (message.type === "vote" || message.type === "pre-vote") handleVoteRequest(core, message);
     else if (core.role === "leader") stepLeader(core, message);
     else if (core.role === "follower") stepFollower(core, message);
     else stepCandidate(core, message);
@@ -104,7 +105,7 @@ export class Raft {
   #newerTerm(message: Message): boolean {
     const core = this.#core;
     if (message.type === "vote" || message.type === "pre-vote") {
-      // A member that was cut off must not bring down a leader that others hear of (dissertation 4.2.3).
+      // A partitioned member must not depose a leader that the others still hear from (dissertation 4.2.3).
       if (message.force !== true && holdsLease(core)) {
         if (message.type === "pre-vote") core.earlyPreVote = message;
         return false;
@@ -123,8 +124,8 @@ export class Raft {
       core.log.stableSnapshotTo(message.snapshot.index);
       core.log.appliedTo(message.snapshot.index);
     }
-    // Safety: an answer of an earlier term may be about entries that have been replaced since by ones alike
-    // in index.
+    // Safety: a response of an earlier term may be about entries that were since replaced at the same
+    // indexes.
     if (message.term < core.term) return;
     if ((message.index ?? 0) > 0) core.log.stableTo(message.index!, message.logTerm ?? 0);
   }
@@ -137,23 +138,23 @@ export class Raft {
       this.#tickLeader();
       return;
     }
-    this.#answerEarlyPreVote();
+    this.#respondToEarlyPreVote();
     if (core.electionElapsed < core.electionTimeout || !core.isPromotable) return;
     core.electionElapsed = 0;
-    // A leader that fell silent: what goes wrong with the first campaign is made good soon.
+    // The leader timed out: if the first campaign fails, it is retried soon.
     if (core.leader !== NO_MEMBER) core.hurriedCampaigns = HURRIED_CAMPAIGNS;
-    // Also where this member may not campaign: a leader that it still believed in would hold its vote back.
+    // Also if this member may not campaign: the old leader's lease would block its vote.
     core.leader = NO_MEMBER;
     hup(core, "pre-vote");
   }
 
-  /** Another one found out a moment earlier that the leader is gone. */
-  #answerEarlyPreVote(): void {
+  /** Responds to a pre-vote of a member that noticed the leader's loss a moment earlier. */
+  #respondToEarlyPreVote(): void {
     const core = this.#core;
     const early = core.earlyPreVote;
     if (!early || holdsLease(core)) return;
     core.earlyPreVote = undefined;
-    if (early.term > core.term && early.from !== core.leader) answerVote(core, early);
+    if (early.term > core.term && early.from !== core.leader) handleVoteRequest(core, early);
   }
 
   #tickLeader(): void {
@@ -165,7 +166,7 @@ export class Raft {
         core.becomeFollower(core.term, NO_MEMBER);
         return;
       }
-      // The one that was to take over did not in time: go on leading.
+      // The leadership transfer timed out: keep leading.
       core.transferee = NO_MEMBER;
     }
     if (core.heartbeatElapsed >= core.config.heartbeatTicks) {
@@ -175,7 +176,7 @@ export class Raft {
   }
 
   /**
-   * Proposes data, one entry each; a follower passes them on to the leader. "accepted" is no promise of a
+   * Proposes data, one entry each; a follower forwards them to the leader. "accepted" is no promise of a
    * commit.
    */
   propose(data: readonly Uint8Array[]): ProposeResult {
@@ -184,7 +185,7 @@ export class Raft {
 
   /**
    * Proposes a change of configuration. "dropped" where this member leads and another change is under way; a
-   * leader that it was passed on to appends an empty entry in its place then.
+   * leader that it was forwarded to appends an empty entry in its place then.
    */
   proposeConfChange(change: ConfChange): ProposeResult {
     const data = encodeConfChange(change);
@@ -202,8 +203,8 @@ export class Raft {
   }
 
   /**
-   * The driver applies a committed change; must be called for every conf entry, in order. Answers with the
-   * new configuration.
+   * The driver applies a committed change; must be called for every conf entry, in order. Returns the new
+   * configuration.
    */
   applyConfChange(change: ConfChange): ConfState {
     const core = this.#core;
@@ -226,7 +227,9 @@ export class Raft {
     return core.conf;
   }
 
-  /** Answered by a ReadState with the same context, or never (the caller times out and asks anew). */
+  /**
+   * Requests a ReadIndex. The result is a ReadState with the same context, or nothing (the caller retries).
+   */
   readIndex(context: bigint): void {
     const core = this.#core;
     if (core.role === "leader") requestRead(core, { from: core.id, context });
@@ -235,7 +238,7 @@ export class Raft {
     }
   }
 
-  /** Asks that `to` takes over. */
+  /** Starts a leadership transfer to `to`. */
   transferLeadership(to: MemberId): void {
     const core = this.#core;
     const message: Message = { type: "transfer-leader", from: to, to: core.leader, term: 0 };
@@ -248,15 +251,15 @@ export class Raft {
   }
 
   /**
-   * The driver takes the leader for gone. Forgets it, so that its lease holds no vote back, and campaigns:
-   * the voters one after the other by rank, a tick or two apart, so that they do not split the vote. Answers
-   * with the number of voters whose turn this member waits for.
+   * The driver considers the leader lost. Forgets it, so that its lease blocks no vote, and campaigns: the
+   * voters one after the other by rank, a tick or two apart, to avoid a split vote. Returns the number of
+   * voters whose turn this member waits for.
    */
   loseLeader(member: MemberId): number {
     const core = this.#core;
     if (core.leader !== member || core.role === "leader") return 0;
     core.becomeFollower(core.term, NO_MEMBER);
-    this.#answerEarlyPreVote();
+    this.#respondToEarlyPreVote();
     if (!core.isPromotable || core.role !== "follower") return 0;
     core.hurriedCampaigns = HURRIED_CAMPAIGNS;
     const rank = allVoters(core.conf)
@@ -283,24 +286,24 @@ export class Raft {
     if (core.role === "leader" && progress) progress.recentActive = true;
     if (member !== core.termLeader) return false;
     // Safety: the same as a late copy of an earlier heartbeat. It commits nothing and confirms no read, and
-    // its response keeps the leader's check of its quorum content.
+    // its response satisfies the leader's CheckQuorum.
     this.step({ type: "heartbeat", from: member, to: core.id, term: core.term, commit: 0 });
     return true;
   }
 
-  /** A message to the member could not be delivered: it is probed until it answers again. */
+  /** A message to the member could not be delivered: it is probed until it responds again. */
   reportUnreachable(member: MemberId): void {
     const progress = this.#core.progress.get(member);
     if (this.#core.role === "leader" && progress?.state === "replicate") progress.becomeProbe();
   }
 
-  /** The stream of a snapshot ended; the follower's own answer tells what it has. */
+  /** The stream of a snapshot ended; the follower's own response shows what it has. */
   reportSnapshot(member: MemberId, ok: boolean): void {
     const progress = this.#core.progress.get(member);
     if (this.#core.role !== "leader" || progress?.state !== "snapshot") return;
     if (!ok) progress.pendingSnapshot = 0;
     progress.becomeProbe();
-    // The next append waits for the follower's answer, or for a heartbeat's.
+    // The next append waits for the follower's response, or for a heartbeat's.
     progress.paused = true;
   }
 
@@ -320,19 +323,19 @@ export class Raft {
   /** The work since the last call; undefined where there is none. */
   take(): Ready | undefined {
     const core = this.#core;
-    if (core.role === "leader") tellCommit(core);
+    if (core.role === "leader") broadcastCommit(core);
     const softState: SoftState = { role: core.role, leader: core.leader };
     const softChanged =
-      softState.role !== this.#saidSoftState.role || softState.leader !== this.#saidSoftState.leader;
+      softState.role !== this.#reportedSoftState.role || softState.leader !== this.#reportedSoftState.leader;
     const hardState = core.hardState();
-    const said = this.#saidHardState;
-    const voteChanged = hardState.term !== said.term || hardState.vote !== said.vote;
-    const hardChanged = voteChanged || hardState.commit !== said.commit;
+    const reported = this.#reportedHardState;
+    const voteChanged = hardState.term !== reported.term || hardState.vote !== reported.vote;
+    const hardChanged = voteChanged || hardState.commit !== reported.commit;
     const snapshot = core.log.takeSnapshot();
     const entries = core.log.takeUnstable();
     const mustSync = entries.length > 0 || snapshot !== undefined || voteChanged;
     if (mustSync && core.log.hasUnstable) {
-      // What the member tells itself once the write is durable.
+      // The member's messages to itself, delivered once the write is durable.
       const { lastIndex: index, lastTerm: logTerm } = core.log;
       core.send({ type: "storage-append-resp", to: core.id, index, logTerm, snapshot });
     }
@@ -353,8 +356,8 @@ export class Raft {
     core.messages = [];
     core.afterPersist = [];
     core.readStates = [];
-    if (softChanged) this.#saidSoftState = softState;
-    if (hardChanged) this.#saidHardState = hardState;
+    if (softChanged) this.#reportedSoftState = softState;
+    if (hardChanged) this.#reportedHardState = hardState;
     return {
       softState: softChanged ? softState : undefined,
       hardState: hardChanged ? hardState : undefined,
@@ -376,12 +379,12 @@ export class Raft {
     core.uncommittedBytes = Math.max(0, core.uncommittedBytes - bytes);
   }
 
-  /** The little of `status` that is looked at all the time. */
+  /** The cheap part of `status`, for the hot path. */
   get head(): { readonly term: number; readonly leader: MemberId; readonly role: Role } {
     return this.#core;
   }
 
-  /** Whether entries are on their way: a leader's to a quorum, a follower's to its own disk. */
+  /** Whether entries are in flight: a leader's to a quorum, a follower's to its own disk. */
   get isAppending(): boolean {
     const { role, log } = this.#core;
     return role === "leader" ? log.committed < log.lastIndex : log.hasUnstable;
@@ -444,11 +447,10 @@ export class Raft {
   }
 }
 
-/** A message of an earlier term: mostly ignored; a sender that is behind is told of our term. */
+/** A message of an earlier term: mostly ignored; a stale sender is sent our term. */
 function olderTerm(core: Core, message: Message): void {
   if (message.type === "heartbeat" || message.type === "app") {
-    // A leader that was cut off, or a member whose term we passed while it was not heard: our term brings it
-    // along.
+    // A partitioned leader, or a member whose term we passed while it was unreachable: our term updates it.
     core.send({ type: "app-resp", to: message.from });
   } else if (message.type === "pre-vote") {
     core.send({ type: "pre-vote-resp", to: message.from, reject: true });

@@ -1,10 +1,10 @@
 /**
  * ReadIndex requests that wait for a quorum to confirm the leader (section 6.4). Each heartbeat round carries
- * a number; a quorum that answered round n confirms every request of round n and before.
+ * a number; a quorum that acknowledged round n confirms every request of round n and before.
  */
 import type { MemberId } from "./message.ts";
 
-/** A read point that somebody asks for. */
+/** A ReadIndex request. */
 export interface ReadRequest {
   readonly from: MemberId;
   readonly context: bigint;
@@ -48,7 +48,7 @@ export class ReadQueue {
     this.#waiting.push({ ...request, index, round: ++this.#round });
   }
 
-  /** A member answered the heartbeat of a round. */
+  /** A member acknowledged the heartbeat of a round. */
   ack(member: MemberId, round: number): void {
     if (round > (this.#acked.get(member) ?? 0)) this.#acked.set(member, round);
   }
@@ -57,7 +57,7 @@ export class ReadQueue {
     return this.#acked.get(member) ?? 0;
   }
 
-  /** Removes and answers with the requests confirmed by `round`. */
+  /** Removes and returns the requests confirmed by `round`. */
   confirmed(round: number): readonly Waiting[] {
     let count = 0;
     while (count < this.#waiting.length && this.#waiting[count]!.round <= round) count++;

@@ -1,11 +1,11 @@
-/** The leader's sending and counting (sections 5.3, 5.4.2): appends, snapshots, commit, confirmed reads. */
+/** Log replication on the leader (sections 5.3, 5.4.2): appends, snapshots, commit, confirmed reads. */
 import type { Core } from "./core.ts";
 import type { MemberId } from "./message.ts";
 import type { Progress } from "./progress.ts";
 import { allMembers, quorumIndex } from "./quorum.ts";
 import type { ReadRequest } from "./read-queue.ts";
 
-/** Sends what a follower lacks; `evenEmpty` also tells it nothing new, to move its commit or as a probe. */
+/** Sends what a follower lacks; with `evenEmpty` also an empty append, to move its commit or as a probe. */
 export function sendAppend(core: Core, to: MemberId, evenEmpty = true): boolean {
   const progress = core.progress.get(to);
   if (!progress || progress.isPaused || to === core.id) return false;
@@ -18,7 +18,7 @@ export function sendAppend(core: Core, to: MemberId, evenEmpty = true): boolean 
     : core.log.entries(progress.next, core.log.lastIndex + 1, core.config.entryBytesMax);
   if (entries.length === 0 && !evenEmpty) return false;
   core.send({ type: "app", to, index: previous, logTerm, entries, commit: core.log.committed });
-  progress.toldCommit = core.log.committed;
+  progress.sentCommit = core.log.committed;
   let bytes = 0;
   for (const entry of entries) bytes += entry.data.length;
   progress.sent(entries.length, bytes);
@@ -34,24 +34,24 @@ function sendSnapshot(core: Core, to: MemberId, progress: Progress): boolean {
   return true;
 }
 
-/** Sends every follower what it lacks, or where the commit stands. */
+/** Sends every follower what it lacks, or the commit index. */
 export function broadcastAppend(core: Core): void {
   for (const member of core.progress.keys()) if (member !== core.id) sendAppend(core, member);
 }
 
 /**
- * Tells where the commit stands to those whom no append has told yet. Called once for all messages of a turn:
- * what is proposed in it carries the commit along.
+ * Sends the commit index to followers that no append has carried it to yet. Called once for all messages of a
+ * turn: the appends of its proposals carry the commit along.
  */
-export function tellCommit(core: Core): void {
+export function broadcastCommit(core: Core): void {
   const { log } = core;
   for (const [member, progress] of core.progress) {
-    if (progress.toldCommit >= log.committed || member === core.id) continue;
+    if (progress.sentCommit >= log.committed || member === core.id) continue;
     if (progress.state !== "replicate" || progress.next <= log.lastIndex) {
       sendAppend(core, member);
       continue;
     }
-    // It has been sent everything, and answers that: one more answer would only cost both sides a turn.
+    // It has been sent everything, and will respond to that: one more response would cost both sides a turn.
     core.send({
       type: "app",
       to: member,
@@ -59,7 +59,7 @@ export function tellCommit(core: Core): void {
       logTerm: log.lastTerm,
       commit: log.committed,
     });
-    progress.toldCommit = log.committed;
+    progress.sentCommit = log.committed;
   }
 }
 
@@ -73,7 +73,7 @@ export function broadcastHeartbeat(core: Core): void {
   }
 }
 
-/** Moves the commit on where a quorum has an entry of this term; true where it moved. */
+/** Advances the commit index if a quorum has an entry of this term; true where it moved. */
 export function maybeCommit(core: Core): boolean {
   const index = quorumIndex(core.conf, (member) => core.progress.get(member)?.match ?? 0);
   if (!Number.isFinite(index) || index <= core.log.committed) return false;
@@ -83,15 +83,15 @@ export function maybeCommit(core: Core): boolean {
   return true;
 }
 
-/** Whether an entry of the present term is committed: before that a leader knows no read point. */
+/** Whether an entry of the present term is committed: before that a leader knows no read index. */
 export function hasCommittedInTerm(core: Core): boolean {
   return core.log.term(core.log.committed) === core.term;
 }
 
-/** Takes a read request in, at the leader; `askedIn`: the term of the follower that asks, if it says. */
-export function requestRead(core: Core, request: ReadRequest, askedIn?: number): void {
+/** Handles a ReadIndex request on the leader; `requestTerm`: the requesting follower's term, if it sent one. */
+export function requestRead(core: Core, request: ReadRequest, requestTerm?: number): void {
   if (isAlone(core)) {
-    if (hasCommittedInTerm(core)) answerRead(core, request, core.log.committed);
+    if (hasCommittedInTerm(core)) respondToRead(core, request, core.log.committed);
     else core.reads.postpone(request);
     return;
   }
@@ -101,8 +101,8 @@ export function requestRead(core: Core, request: ReadRequest, askedIn?: number):
   }
   // Safety: a round shows that a quorum was still in this term after the read began. The follower was when it
   // asked, the leader is now: where the two are a quorum, there is nothing more to learn.
-  if (askedIn === core.term && isQuorumWith(core, request.from)) {
-    answerRead(core, request, core.log.committed);
+  if (requestTerm === core.term && isQuorumWith(core, request.from)) {
+    respondToRead(core, request, core.log.committed);
     return;
   }
   core.reads.add(request, core.log.committed);
@@ -120,15 +120,15 @@ export function isAlone(core: Core): boolean {
   return voters.length === 1 && votersOutgoing.length === 0 && voters[0] === core.id;
 }
 
-/** Answers the reads that a quorum has confirmed. */
-export function answerConfirmedReads(core: Core): void {
+/** Responds to the reads that a quorum has confirmed. */
+export function respondToConfirmedReads(core: Core): void {
   const round = quorumIndex(core.conf, (member) =>
     member === core.id ? Number.MAX_SAFE_INTEGER : core.reads.ackedRound(member),
   );
-  for (const read of core.reads.confirmed(round)) answerRead(core, read, read.index);
+  for (const read of core.reads.confirmed(round)) respondToRead(core, read, read.index);
 }
 
-function answerRead(core: Core, request: ReadRequest, index: number): void {
+function respondToRead(core: Core, request: ReadRequest, index: number): void {
   if (request.from === core.id) core.readStates.push({ index, context: request.context });
   else core.send({ type: "read-index-resp", to: request.from, index, context: request.context });
 }
@@ -139,14 +139,14 @@ export function releasePostponedReads(core: Core): void {
   const postponed = core.reads.takePostponed();
   if (postponed.length === 0) return;
   if (isAlone(core)) {
-    for (const request of postponed) answerRead(core, request, core.log.committed);
+    for (const request of postponed) respondToRead(core, request, core.log.committed);
     return;
   }
   for (const request of postponed) core.reads.add(request, core.log.committed);
   broadcastHeartbeat(core);
 }
 
-/** Whether a quorum was heard of since the last check; forgets what it knew. */
+/** CheckQuorum: whether a quorum was heard from since the last check. Resets the activity flags. */
 export function quorumIsActive(core: Core): boolean {
   const active = quorumIndex(core.conf, (member) =>
     member === core.id || core.progress.get(member)?.recentActive ? 1 : 0,

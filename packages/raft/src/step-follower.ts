@@ -5,13 +5,13 @@ import { countVote, hup } from "./election.ts";
 import { type Message, NO_MEMBER, type SnapshotMeta } from "./message.ts";
 import { allMembers, isVoter } from "./quorum.ts";
 
-/** Takes a message in while votes are being asked for. */
+/** Handles a message as a candidate or pre-candidate. */
 export function stepCandidate(core: Core, message: Message): void {
   switch (message.type) {
     case "app":
     case "heartbeat":
     case "snap":
-      // A leader of our term exists: whoever asked for votes follows it.
+      // A leader of our term exists: a candidate becomes its follower.
       core.becomeFollower(message.term, message.from);
       stepFollower(core, message);
       break;
@@ -24,7 +24,7 @@ export function stepCandidate(core: Core, message: Message): void {
   }
 }
 
-/** Takes a message in while somebody else leads, or nobody. */
+/** Handles a message as a follower. */
 export function stepFollower(core: Core, message: Message): void {
   switch (message.type) {
     case "app":
@@ -42,7 +42,7 @@ export function stepFollower(core: Core, message: Message): void {
     case "prop":
     case "read-index":
     case "transfer-leader":
-      // Passed on once: the leader takes it, or its sender times out.
+      // Forwarded once: the leader accepts it, or its sender times out.
       if (core.leader !== NO_MEMBER && core.leader !== message.from) forward(core, message);
       break;
     case "timeout-now":
@@ -144,8 +144,8 @@ function restores(core: Core, snapshot: SnapshotMeta): boolean {
   if (snapshot.index <= core.log.committed) return false;
   if (!allMembers(snapshot.conf).includes(core.id)) return false;
   if (core.log.matches(snapshot.index, snapshot.term)) {
-    // We have the entries: only the commit moves. A member that is not a voter here yet takes the snapshot
-    // all the same.
+    // We have the entries: only the commit moves. A member that is not a voter here yet accepts the snapshot
+    // anyway.
     if (isVoter(core.conf, core.id) || !isVoter(snapshot.conf, core.id)) {
       core.log.commitTo(snapshot.index);
       return false;

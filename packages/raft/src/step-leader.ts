@@ -4,18 +4,18 @@ import { type Core, EMPTY } from "./core.ts";
 import { type Entry, type Message, NO_MEMBER } from "./message.ts";
 import { isVoter } from "./quorum.ts";
 import {
-  answerConfirmedReads,
   broadcastAppend,
   maybeCommit,
   releasePostponedReads,
   requestRead,
+  respondToConfirmedReads,
   sendAppend,
 } from "./replication.ts";
 
-/** What became of a proposal; "accepted" is no promise of a commit. */
+/** The outcome of a proposal; "accepted" is no promise of a commit. */
 export type ProposeResult = "accepted" | "no-leader" | "dropped";
 
-/** Takes a message in while this member leads. */
+/** Handles a message as the leader. */
 export function stepLeader(core: Core, message: Message): void {
   switch (message.type) {
     case "prop":
@@ -28,7 +28,7 @@ export function stepLeader(core: Core, message: Message): void {
       appended(core, message);
       break;
     case "heartbeat-resp":
-      heartbeatAnswered(core, message);
+      handleHeartbeatResponse(core, message);
       break;
     case "transfer-leader":
       transfer(core, message);
@@ -38,7 +38,9 @@ export function stepLeader(core: Core, message: Message): void {
   }
 }
 
-/** Appends proposals as the leader; "dropped" while leadership is handed over or too much is uncommitted. */
+/**
+ * Appends proposals as the leader; "dropped" during a leadership transfer or while too much is uncommitted.
+ */
 export function propose(core: Core, drafts: readonly Pick<Entry, "type" | "data">[]): ProposeResult {
   if (core.transferee !== NO_MEMBER || !core.progress.has(core.id)) return "dropped";
   const checked = drafts.map((draft, at) => {
@@ -83,9 +85,9 @@ function appended(core: Core, message: Message): void {
   if (index > core.log.lastIndex) return;
   const wasPaused = progress.isPaused;
   const isNew = progress.maybeUpdate(index);
-  // An answer that only repeats what is known still ends the probe that it answers.
-  const probeAnswered = progress.state === "probe" && progress.match === index;
-  if (!isNew && !probeAnswered) return;
+  // A response that only repeats what is known still ends its probe.
+  const handleProbeResponse = progress.state === "probe" && progress.match === index;
+  if (!isNew && !handleProbeResponse) return;
   if (message.from !== core.id) {
     if (progress.state === "probe") progress.becomeReplicate();
     else if (progress.state === "snapshot" && progress.match + 1 >= core.log.firstIndex) {
@@ -106,7 +108,7 @@ function appended(core: Core, message: Message): void {
   }
 }
 
-function heartbeatAnswered(core: Core, message: Message): void {
+function handleHeartbeatResponse(core: Core, message: Message): void {
   const progress = core.progress.get(message.from);
   if (!progress) return;
   progress.recentActive = true;
@@ -115,7 +117,7 @@ function heartbeatAnswered(core: Core, message: Message): void {
   if (progress.match < core.log.lastIndex || progress.state === "probe") sendAppend(core, message.from);
   if (message.context === undefined) return;
   core.reads.ack(message.from, Number(message.context));
-  answerConfirmedReads(core);
+  respondToConfirmedReads(core);
 }
 
 function transfer(core: Core, message: Message): void {

@@ -32,7 +32,7 @@ export {
 export { type PeerTls, parsePeerUrl } from "./peers/peer-socket.ts";
 export type { PeerTrafficCounts } from "./peers/peer-traffic.ts";
 export type {
-  ControlAnswer,
+  ControlResponse,
   Peer,
   PeerHandlers,
   PeerMessage,

@@ -29,7 +29,7 @@ interface Confirmed {
 /** The reads of one member. */
 export class ReadBarrier {
   readonly #ask: (context: bigint) => void;
-  readonly #answered: (askedAt: number) => void;
+  readonly #onConfirmed: (askedAt: number) => void;
   #waiting: Read[] = [];
   #asked: Read[] = [];
   #context: bigint;
@@ -44,10 +44,10 @@ export class ReadBarrier {
 
   /**
    * `ask` starts a ReadIndex round, or does nothing where there is no leader. Contexts must not repeat over
-   * restarts. `answered` is called for each round that is confirmed, before its read index is applied.
+   * restarts. `onConfirmed` is called for each round that is confirmed, before its read index is applied.
    */
-  constructor(firstContext: bigint, ask: (context: bigint) => void, answered = (_askedAt: number) => {}) {
-    this.#answered = answered;
+  constructor(firstContext: bigint, ask: (context: bigint) => void, onConfirmed = (_askedAt: number) => {}) {
+    this.#onConfirmed = onConfirmed;
     this.#context = firstContext;
     this.#ask = ask;
   }
@@ -93,7 +93,7 @@ export class ReadBarrier {
     this.#confirmed.push({ index: state.index, reads: this.#asked });
     this.#asked = [];
     // Safety: leases count from the start of the try that was confirmed, not from a later one.
-    this.#answered(this.#tries.at(-1 - triesSince)!);
+    this.#onConfirmed(this.#tries.at(-1 - triesSince)!);
   }
 
   /** Releases the reads whose read index has been applied. */

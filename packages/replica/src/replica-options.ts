@@ -8,7 +8,7 @@ import type { LogTrimmerOptions } from "./log/log-trimmer.ts";
 import type { MemberAttributes } from "./members/member-attributes.ts";
 import type { MemberView } from "./members/member-book.ts";
 import type { PeerTrafficCounts } from "./peers/peer-traffic.ts";
-import type { ControlAnswer, Peer, PeerTransport } from "./peers/peer-transport.ts";
+import type { ControlResponse, Peer, PeerTransport } from "./peers/peer-transport.ts";
 import type { Scheduler } from "./scheduler.ts";
 import type { AutoCompaction } from "./upkeep/auto-compactor.ts";
 import type { ReplicaCountsView } from "./upkeep/replica-counts.ts";
@@ -67,7 +67,7 @@ export interface ReplicaOptions {
   /** As a learner, request promotion as soon as it has caught up. */
   readonly promoteWhenReady?: boolean;
   /** Handles admin calls on the peer port. */
-  readonly control?: (request: unknown) => Promise<ControlAnswer>;
+  readonly control?: (request: unknown) => Promise<ControlResponse>;
   /** Logs one line. */
   readonly note?: (line: string) => void;
   /** Called on every leader change; 0n if there is no known leader. */

@@ -123,13 +123,13 @@ export class Replica {
     command: LogCommand,
     options: RequestOptions & { readonly onlyTerm?: number; readonly takeKvs?: KvTaker } = {},
   ): Promise<CommandResponse | undefined> {
-    const answer = this.#parts.proposals.add(encodeCommand(command), command, {
+    const pending = this.#parts.proposals.add(encodeCommand(command), command, {
       deadline: this.deadline(options),
       signal: options.signal,
       onlyTerm: options.onlyTerm,
     });
     this.wake();
-    const response = (await answer) as CommandResponse | DeferredReads | undefined;
+    const response = (await pending) as CommandResponse | DeferredReads | undefined;
     return response instanceof DeferredReads ? this.steps.run(response.read(options.takeKvs)) : response;
   }
 
@@ -153,9 +153,9 @@ export class Replica {
     call: LeaderCall,
     options: RequestOptions & { readonly target?: MemberId } = {},
   ): Promise<unknown> {
-    const answer = this.#parts.calls.ask(call, this.deadline(options), options.target);
+    const pending = this.#parts.calls.ask(call, this.deadline(options), options.target);
     this.wake();
-    return answer;
+    return pending;
   }
 
   /** Renews a lease at the leader; resolves with its TTL in seconds, 0 where it is gone. */

@@ -11,14 +11,14 @@ import { ElectionTimeout } from "./leader/election-timeout.ts";
 import { KnownLeader } from "./leader/known-leader.ts";
 import { type LeaderCall, LeaderCalls } from "./leader/leader-calls.ts";
 import { LeaderDuties } from "./leader/leader-duties.ts";
-import { LeaseKeeper } from "./leader/lease-keeper.ts";
+import { LeaderFailureDetector } from "./leader/leader-failure-detector.ts";
 import { LeaseRenewals } from "./leader/lease-renewals.ts";
-import { SilenceWatch } from "./leader/silence-watch.ts";
+import { Lessor } from "./leader/lessor.ts";
 import { DEFAULT_TRIM, LogTrimmer } from "./log/log-trimmer.ts";
 import { LogWriter } from "./log/log-writer.ts";
 import { type RecoveredReplica, raftConfigOf } from "./log/recover-replica.ts";
 import { MemberChanges } from "./members/member-changes.ts";
-import { RollbackWatch } from "./members/rollback-watch.ts";
+import { RollbackDetector } from "./members/rollback-detector.ts";
 import { ConnectionAges } from "./peers/connection-ages.ts";
 import { PeerInbox } from "./peers/peer-inbox.ts";
 import { PeerOutbox } from "./peers/peer-outbox.ts";
@@ -93,7 +93,7 @@ export function wireReplica(
   );
 
   const timeout = new ElectionTimeout(times);
-  const silence = new SilenceWatch({
+  const silence = new LeaderFailureDetector({
     clock,
     raft,
     times,
@@ -134,7 +134,7 @@ export function wireReplica(
     },
   });
 
-  const leases = new LeaseKeeper(recovered.state.store, {
+  const leases = new Lessor(recovered.state.store, {
     now,
     heartbeatMs: times.heartbeatMs,
     hasBacklog: (): boolean => applier.backlog > 0,
@@ -212,7 +212,7 @@ export function wireReplica(
     carryOut: (call, from) => duties.carryOut(call, from),
     send: (to, message) => outbox.add(to, message),
   });
-  const rollback = new RollbackWatch({ raft, heartbeatMs: times.heartbeatMs, isConnected, note });
+  const rollback = new RollbackDetector({ raft, heartbeatMs: times.heartbeatMs, isConnected, note });
   const inbox = new PeerInbox({
     self,
     raft,

@@ -1,6 +1,6 @@
 import type { MemoryOrderedStore } from "@quorate/mvcc";
 import test from "ava";
-import { type MemberHash, oddOnes } from "../src/upkeep/corruption-check.ts";
+import { divergentMembers, type MemberHash } from "../src/upkeep/corruption-check.ts";
 import { TestCluster } from "./cluster-fixture.ts";
 
 const bytes = (text: string) => Buffer.from(text);
@@ -13,16 +13,20 @@ function hashes(...found: readonly (number | undefined)[]): readonly MemberHash[
 }
 
 test("the one that differs from the majority is the odd one, also where it leads", (t) => {
-  t.deepEqual(oddOnes(hashes(7, 7, 7), 1n), []);
-  t.deepEqual(oddOnes(hashes(7, 7, 8), 1n), [3n]);
-  t.deepEqual(oddOnes(hashes(8, 7, 7), 1n), [1n]);
-  t.deepEqual(oddOnes(hashes(8, 7, undefined), 1n), [2n], "without a majority the leader is believed");
-  t.deepEqual(oddOnes(hashes(7, undefined, undefined), 1n), []);
+  t.deepEqual(divergentMembers(hashes(7, 7, 7), 1n), []);
+  t.deepEqual(divergentMembers(hashes(7, 7, 8), 1n), [3n]);
+  t.deepEqual(divergentMembers(hashes(8, 7, 7), 1n), [1n]);
+  t.deepEqual(
+    divergentMembers(hashes(8, 7, undefined), 1n),
+    [2n],
+    "without a majority the leader is believed",
+  );
+  t.deepEqual(divergentMembers(hashes(7, undefined, undefined), 1n), []);
 });
 
 test("hashes of another compaction are not compared", (t) => {
   const other = { id: 4n, hash: { hash: 1, hashRevision: 9, compactRevision: 5 } };
-  t.deepEqual(oddOnes([...hashes(7, 7, 7), other], 1n), []);
+  t.deepEqual(divergentMembers([...hashes(7, 7, 7), other], 1n), []);
 });
 
 test("a member whose data was changed is named in a CORRUPT alarm, and writes are refused", async (t) => {

@@ -80,7 +80,8 @@ function frameOf(random: Random): Buffer {
         writeSnapshotHead(w, headOf(random));
       }),
     () => encodeFrame(FRAME.snapshotChunk, (w) => w.bytes(bytesOf(random, 100))),
-    () => encodeFrame(FRAME.controlAsk, (w) => w.bytes(pack(pick<unknown>(random, null, 1, { op: "x" })))),
+    () =>
+      encodeFrame(FRAME.controlRequest, (w) => w.bytes(pack(pick<unknown>(random, null, 1, { op: "x" })))),
     () => encodeFrame(frame, (w) => w.bytes(bytesOf(random, 30))),
     () => encodeFrame(frame),
   )();

@@ -1,4 +1,4 @@
-/** What every FileSystem does: run on the system's own and on its twin in memory. */
+/** The contract suite of FileSystem, run on the real and on the in-memory implementation. */
 import { b, type ContractTest, codeOf, text } from "@quorate/base/contract-test";
 import { type FileSystem, writeFileAtomically } from "../file-system.ts";
 
@@ -41,7 +41,7 @@ export function fileSystemContract({ test, factory }: FileSystemContractOptions)
     t.is((await fs.readFile(path))?.length, 8);
   });
 
-  test("what is absent is told by undefined, an empty list or ENOENT", async (t) => {
+  test("what is absent is reported as undefined, an empty list or ENOENT", async (t) => {
     const { fs, folder } = await factory();
     t.is(await fs.readFile(`${folder}/none`), undefined);
     t.deepEqual(await fs.list(`${folder}/none`), []);

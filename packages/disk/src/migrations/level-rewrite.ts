@@ -1,12 +1,11 @@
 /**
- * Rewrites a state that was written while readers pinned older versions of it (see level-store.ts), as 0.1.0
- * did until it no longer held any. Such a state may hide older versions of deleted records where a later
- * compaction would let them count again. Read from end to end it shows the newest version of each key, so a
- * copy has nothing hidden.
+ * Rewrites a state that was written while readers pinned older versions of it (see level-store.ts), as early
+ * 0.1.0 did. Such a state may hide older versions of deleted records, which a later LevelDB compaction would
+ * resurrect. Read from end to end it shows the newest version of each key, so a copy has nothing hidden.
  *
- * Some may count again already. A table must have ended with the deletion for that, and the manifest of the
- * process that wrote the state still names such keys: they are left out. Only records of revisions are looked
- * at, which are written once and never again after their deletion; see packages/mvcc/src/record.ts.
+ * Some may already be resurrected. For that a table must have ended with the deletion, and the manifest of
+ * the process that wrote the state still names such keys: they are left out. Only revision records are
+ * considered, which are written once and never again after their deletion; see packages/mvcc/src/record.ts.
  */
 import type { StoreWrite } from "@quorate/mvcc";
 import { deletedAtTableEnds, readManifest } from "../level-manifest.ts";
@@ -14,27 +13,30 @@ import type { LevelStore } from "../level-store.ts";
 import { keyText } from "../store-walk.ts";
 
 const REVISION_TAG = "r".charCodeAt(0);
-/** Its value loses the digest behind the index and the term, which may count what is left out. */
+/** Its value loses the digest after the index and the term, which may count records that are left out. */
 const APPLIED_KEY = Buffer.from("mapplied");
 const POINT_BYTES = 16;
 
 /** What a rewrite has found. */
 export interface LevelRewrite {
   readonly records: number;
-  /** Keys and values of records that had been deleted and were back; they are gone again. */
+  /** Keys and values of resurrected records that were dropped again. */
   readonly dropped: readonly (readonly [Buffer, Buffer])[];
 }
 
 /**
- * Keys, in hexadecimal, of records of which the manifest says that they were deleted. To be called before the
- * store in `folder` is opened, which begins another manifest.
+ * The keys, in hex, of records that the manifest shows as deleted. Call it before the store in `folder` is
+ * opened, which begins a new manifest.
  */
 export async function deletedRecordsOf(folder: string): Promise<readonly string[]> {
   const keys = deletedAtTableEnds(await readManifest(folder));
   return [...new Set(keys.filter((key) => key[0] === REVISION_TAG).map((key) => key.toString("hex")))];
 }
 
-/** Leaves in `store` what a rewrite would; resolves with how many of the `deleted` records were back. */
+/**
+ * Leaves in `store` what a rewrite would; resolves with how many of the `deleted` records had been
+ * resurrected.
+ */
 export async function dropRecords(store: LevelStore, deleted: readonly string[]): Promise<number> {
   const back = [...new Set(deleted)]
     .map((hex) => Buffer.from(hex, "hex"))

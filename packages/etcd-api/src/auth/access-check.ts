@@ -13,7 +13,7 @@ import type { Caller, CallOptions, CommandResponse, LeaseId, PlainCommand } from
 import type { EtcdBackend } from "../etcd-backend.ts";
 import type { RpcCall } from "../rpc/rpc-call.ts";
 import { rpcError } from "../rpc/rpc-error.ts";
-import type { TokenClaims, TokenKeeper } from "./token-keeper.ts";
+import type { TokenClaims, TokenProvider } from "./token-provider.ts";
 
 /** The caller of a call without credentials, and of every call while auth is off here. */
 const ANONYMOUS: Caller = { user: "", authRevision: 0 };
@@ -23,12 +23,12 @@ const AS_ANONYMOUS = { caller: ANONYMOUS } as const;
 /** The auth checks of one etcd API server. */
 export class AccessCheck {
   readonly #backend: EtcdBackend;
-  readonly #tokens: TokenKeeper;
+  readonly #tokens: TokenProvider;
   readonly #trustCertificates: boolean;
   /** The claims of calls whose token has a valid signature. */
   readonly #claims = new WeakMap<RpcCall, TokenClaims>();
 
-  constructor(backend: EtcdBackend, tokens: TokenKeeper, trustCertificates: boolean) {
+  constructor(backend: EtcdBackend, tokens: TokenProvider, trustCertificates: boolean) {
     this.#backend = backend;
     this.#tokens = tokens;
     this.#trustCertificates = trustCertificates;

@@ -12,7 +12,7 @@ import { type RpcCall, type ServiceHandlers, unary } from "../rpc/rpc-call.ts";
 import { rpcError } from "../rpc/rpc-error.ts";
 import { type AccessCheck, timeoutOf } from "./access-check.ts";
 import type { PasswordHasher } from "./password-hash.ts";
-import type { TokenKeeper } from "./token-keeper.ts";
+import type { TokenProvider } from "./token-provider.ts";
 
 /** The meta key of the shared secret that signs simple tokens. */
 export const TOKEN_SECRET = "auth-token-secret";
@@ -24,10 +24,10 @@ const PERMISSION_TYPES: readonly PermissionType[] = ["read", "write", "readwrite
 export class AuthService {
   readonly #backend: EtcdBackend;
   readonly #access: AccessCheck;
-  readonly #tokens: TokenKeeper;
+  readonly #tokens: TokenProvider;
   readonly #passwords: PasswordHasher;
 
-  constructor(backend: EtcdBackend, access: AccessCheck, tokens: TokenKeeper, passwords: PasswordHasher) {
+  constructor(backend: EtcdBackend, access: AccessCheck, tokens: TokenProvider, passwords: PasswordHasher) {
     this.#backend = backend;
     this.#access = access;
     this.#tokens = tokens;

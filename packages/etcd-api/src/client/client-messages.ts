@@ -165,19 +165,19 @@ function keyValue(message: pb.KeyValue): KeyValue {
   };
 }
 
-/** Reads the answer to a range; keys and values are views of the message. */
+/** Reads the response to a range; keys and values are views of the message. */
 export function rangeResponse(message: pb.RangeResponse, outer?: ResponseHeader): RangeResponse {
   const { more, count } = message;
   return { header: responseHeader(message.header, outer), kvs: message.kvs.map(keyValue), more, count };
 }
 
-/** Reads the answer to a put. */
+/** Reads the response to a put. */
 export function putResponse(message: pb.PutResponse, outer?: ResponseHeader): PutResponse {
   const header = responseHeader(message.header, outer);
   return message.prev_kv ? { header, prevKv: keyValue(message.prev_kv) } : { header };
 }
 
-/** Reads the answer to a delete. */
+/** Reads the response to a delete. */
 export function deleteRangeResponse(
   message: pb.DeleteRangeResponse,
   outer?: ResponseHeader,

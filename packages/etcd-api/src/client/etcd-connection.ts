@@ -25,7 +25,7 @@ export interface EtcdTls {
   readonly cert?: Buffer;
   readonly key?: Buffer;
   /** Skip verification: connections are encrypted, but the server is not authenticated. */
-  readonly takesAny?: boolean;
+  readonly insecureSkipVerify?: boolean;
 }
 
 /** TLS, timeouts and keep-alive of a connection. */
@@ -64,7 +64,7 @@ export class EtcdConnection {
   #mark: ProgressMark | undefined;
   #onLost: ((failure: EtcdFailure) => void) | undefined;
   #isClosed = false;
-  #answeredAt = Number.NEGATIVE_INFINITY;
+  #respondedAt = Number.NEGATIVE_INFINITY;
 
   private constructor(endpoint: EndpointAddress, options: ConnectionOptions) {
     this.endpoint = endpoint;
@@ -182,13 +182,13 @@ export class EtcdConnection {
         request,
         metadata,
         { deadline: this.#deadline(timeoutMs) },
-        (error: ServiceError | null, answer?: MessageTypes[Response]) => {
+        (error: ServiceError | null, reply?: MessageTypes[Response]) => {
           signal?.removeEventListener("abort", abort);
           if (signal?.aborted) reject(signal.reason as Error);
           else if (error) reject(this.failure(error, askedAt));
           else {
-            this.#answeredAt = clock.now();
-            resolve(answer!);
+            this.#respondedAt = clock.now();
+            resolve(reply!);
           }
         },
       );
@@ -203,7 +203,7 @@ export class EtcdConnection {
    */
   failure({ code, details }: ServiceError, askedAt: number): EtcdFailure {
     const failure = failureOf(this.endpoint.text, code, details ?? "");
-    if (code !== GRPC.DEADLINE_EXCEEDED || this.#answeredAt <= askedAt) return failure;
+    if (code !== GRPC.DEADLINE_EXCEEDED || this.#respondedAt <= askedAt) return failure;
     return new EtcdFailure(failure.code, failure.message, failure.outcome, false);
   }
 
@@ -240,16 +240,16 @@ function isLoopback(host: string): boolean {
   );
 }
 
-let authorities: Buffer | undefined;
+let systemCaBundle: Buffer | undefined;
 
 /** Node's bundled CAs and the system's; null (only the bundled ones) if Node can't list them. */
-function systemAuthorities(): Buffer | null {
+function systemCas(): Buffer | null {
   const { getCACertificates: find } = nodeTls as {
     readonly getCACertificates?: (type: "default" | "system") => readonly string[];
   };
   if (find === undefined) return null;
-  authorities ??= Buffer.from([...find("default"), ...find("system")].join("\n"));
-  return authorities;
+  systemCaBundle ??= Buffer.from([...find("default"), ...find("system")].join("\n"));
+  return systemCaBundle;
 }
 
 function credentialsFor(endpoint: EndpointAddress, tls: EtcdTls | undefined): ChannelCredentials {
@@ -257,11 +257,11 @@ function credentialsFor(endpoint: EndpointAddress, tls: EtcdTls | undefined): Ch
   const { host } = endpoint;
   const known = isIP(host) ? { checkServerIdentity: byAddress(host) } : {};
   const any = { rejectUnauthorized: false, checkServerIdentity: () => undefined };
-  const verify = tls?.takesAny ? any : known;
+  const verify = tls?.insecureSkipVerify ? any : known;
   const { ca, cert, key } = tls ?? {};
   if ((cert === undefined) !== (key === undefined))
     throw new Error("a certificate and its key need each other");
-  if (!ca) return ChannelCredentials.createSsl(systemAuthorities(), key, cert, verify);
+  if (!ca) return ChannelCredentials.createSsl(systemCas(), key, cert, verify);
   const context = nodeTls.createSecureContext({ ca, cert, key, allowPartialTrustChain: true });
   return ChannelCredentials.createFromSecureContext(context, verify);
 }

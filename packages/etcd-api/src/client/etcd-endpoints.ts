@@ -70,8 +70,8 @@ export class EtcdEndpoints {
   /** The error for a call that timed out: why there is no connection, or that the store is slow. */
   overdue(): EtcdFailure {
     if (this.#current)
-      return new EtcdFailure("TIMEOUT", "the store did not answer in time", "unknown", false);
-    const text = "no endpoint of the store answered in time";
+      return new EtcdFailure("TIMEOUT", "the store did not respond in time", "unknown", false);
+    const text = "no endpoint of the store responded in time";
     return this.#lastFailure ?? new EtcdFailure("UNAVAILABLE", text, "refused", true);
   }
 
@@ -121,7 +121,7 @@ export class EtcdEndpoints {
     if (leaderless && !leaderless.isClosed && !this.#closed) return this.#use(leaderless);
     this.#failedRounds++;
     if (this.#closed) throw this.#closed;
-    const text = `no endpoint of the store answers: ${failures.join("; ")}`;
+    const text = `no endpoint of the store responds: ${failures.join("; ")}`;
     if (this.#failedRounds === 1) this.#options.note(text);
     this.#lastFailure = new EtcdFailure("UNAVAILABLE", text, "refused", true);
     throw this.#lastFailure;

@@ -58,7 +58,7 @@ function transportFailure(endpoint: string, code: number, text: string): EtcdFai
     new EtcdFailure(own, `${message} (${endpoint})`, outcome, isBad);
   switch (code) {
     case GRPC.DEADLINE_EXCEEDED:
-      return fail("TIMEOUT", "the store did not answer in time", "unknown", true);
+      return fail("TIMEOUT", "the store did not respond in time", "unknown", true);
     case GRPC.RESOURCE_EXHAUSTED:
       if (TOO_LARGE.test(text)) return fail("REQUEST_TOO_LARGE", text, "answered", false);
       return fail("TOO_MANY_REQUESTS", text, "answered", false);

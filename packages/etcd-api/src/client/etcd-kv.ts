@@ -142,8 +142,8 @@ export class EtcdKv implements kv.Kv {
     options?: kv.CallOptions,
   ): Promise<kv.LeaseStatus> {
     const message = { ID: id, keys: withKeys };
-    const answer = await this.#call(METHODS.leaseTimeToLive, message, "repeatable", options);
-    return { id, ttlSeconds: answer.TTL, grantedTtlSeconds: answer.grantedTTL, keys: answer.keys };
+    const reply = await this.#call(METHODS.leaseTimeToLive, message, "repeatable", options);
+    return { id, ttlSeconds: reply.TTL, grantedTtlSeconds: reply.grantedTTL, keys: reply.keys };
   }
 
   async leases(options?: kv.CallOptions): Promise<readonly kv.LeaseId[]> {
@@ -201,24 +201,24 @@ export class EtcdKv implements kv.Kv {
         for (const pending of this.#pending) await pending.settled;
         const open = watches.now();
         if (open.length > 0) await watches.known(open, bounds.timeoutMs);
-        const answer = await connection.unary(method, message, {
+        const reply = await connection.unary(method, message, {
           ...bounds,
           timeoutMs: end - this.#clock.now(),
         });
-        const revision = (answer as { header?: { revision: number } }).header?.revision ?? 0;
+        const revision = (reply as { header?: { revision: number } }).header?.revision ?? 0;
         if (open.length > 0) await watches.reached(open, revision, Math.max(1, end - this.#clock.now()));
-        return answer;
+        return reply;
       },
       repeat,
       options,
     );
   }
 
-  async #attempts<Answer>(
-    attempt: (connection: EtcdConnection, bounds: Bounds) => Promise<Answer>,
+  async #attempts<Reply>(
+    attempt: (connection: EtcdConnection, bounds: Bounds) => Promise<Reply>,
     repeat: Repeat,
     { timeoutMs = this.#options.requestTimeoutMs, signal }: kv.CallOptions = {},
-  ): Promise<Answer> {
+  ): Promise<Reply> {
     const end = this.#clock.now() + timeoutMs;
     for (;;) {
       signal?.throwIfAborted();

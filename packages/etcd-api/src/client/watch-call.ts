@@ -35,9 +35,9 @@ interface Waiter {
 }
 
 /** The interval between two progress requests, as in kube-apiserver. */
-const ASK_AGAIN_MS = 100;
+const PROGRESS_RETRY_MS = 100;
 /** The watch ID in the response to a progress request. */
-const ANSWER_ID = -1;
+const PROGRESS_WATCH_ID = -1;
 /** Events up to a mark arrive by themselves; another mark only helps if the connection is stalled. */
 const MARK_AGAIN_MS = 1_000;
 /** The retry delay if the member lags behind the one that responded. */
@@ -58,9 +58,9 @@ export class WatchCall implements Watch {
   #waiters: Waiter[] = [];
   #progressWanted = false;
   #asking = false;
-  #askTimer: Timer | undefined;
+  #progressTimer: Timer | undefined;
   /** Whether the store rejects marks, so that its notifications are trusted though they may be early. */
-  #isMarkRefused = false;
+  #isMarkRejected = false;
 
   constructor(stream: WatchRpc, request: WatchRequest, sink: WatchSink, options: WatchCallOptions) {
     this.#stream = stream;
@@ -91,7 +91,7 @@ export class WatchCall implements Watch {
     if (this.hasReached(revision)) return Promise.resolve();
     return new Promise((resolve) => {
       this.#waiters.push({ revision, resolve });
-      this.#askSoon();
+      this.#requestProgressSoon();
     });
   }
 
@@ -114,7 +114,7 @@ export class WatchCall implements Watch {
   #finish(): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    this.#askTimer?.cancel();
+    this.#progressTimer?.cancel();
     this.#stream.cancel();
     this.#setKnown();
     this.#options.ended();
@@ -178,12 +178,12 @@ export class WatchCall implements Watch {
 
   /** The owner gets only the progress that it requested; progress for response ordering stays internal. */
   #progress(message: pb.WatchResponse): void {
-    if (this.#options.mark && !this.#isMarkRefused) return;
-    const isAnswer = message.watch_id === ANSWER_ID;
+    if (this.#options.mark && !this.#isMarkRejected) return;
+    const isProgressResponse = message.watch_id === PROGRESS_WATCH_ID;
     this.#reached = Math.max(this.#reached, message.header?.revision ?? 0);
-    if (isAnswer) {
+    if (isProgressResponse) {
       this.#asking = false;
-      this.#askTimer?.cancel();
+      this.#progressTimer?.cancel();
       if (!this.#progressWanted) return;
       this.#progressWanted = false;
     }
@@ -196,20 +196,20 @@ export class WatchCall implements Watch {
     this.#waiters = waiters.filter((waiter) => !this.hasReached(waiter.revision));
     for (const waiter of waiters) if (this.hasReached(waiter.revision)) waiter.resolve();
     // A stale response: the member lags behind the one that reported the revision.
-    if (this.#waiters.length > 0 && !this.#asking) this.#askAfter(LAGGING_MS);
+    if (this.#waiters.length > 0 && !this.#asking) this.#requestProgressAfter(LAGGING_MS);
   }
 
   /** Events in flight make the progress request unnecessary. */
-  #askSoon(): void {
+  #requestProgressSoon(): void {
     if (this.#asking) return;
     this.#asking = true;
     setImmediate(() => {
       this.#asking = false;
-      this.#askIfNeeded();
+      this.#requestProgressIfNeeded();
     });
   }
 
-  #askIfNeeded(): void {
+  #requestProgressIfNeeded(): void {
     if (this.#waiters.length > 0 || this.#progressWanted) this.#ask();
   }
 
@@ -217,24 +217,24 @@ export class WatchCall implements Watch {
     if (this.#isOver || this.#asking) return;
     this.#asking = true;
     const { mark } = this.#options;
-    if (mark && !this.#isMarkRefused) {
+    if (mark && !this.#isMarkRejected) {
       void mark.write().then((isTaken) => {
         if (isTaken || this.#isOver) return;
-        this.#isMarkRefused = true;
-        this.#askAfter(0);
+        this.#isMarkRejected = true;
+        this.#requestProgressAfter(0);
       });
-      this.#askAfter(MARK_AGAIN_MS);
+      this.#requestProgressAfter(MARK_AGAIN_MS);
       return;
     }
     this.#stream.write({ progress_request: {} });
-    this.#askAfter(ASK_AGAIN_MS);
+    this.#requestProgressAfter(PROGRESS_RETRY_MS);
   }
 
-  #askAfter(delayMs: number): void {
-    this.#askTimer?.cancel();
-    this.#askTimer = this.#options.clock.setTimer(delayMs, () => {
+  #requestProgressAfter(delayMs: number): void {
+    this.#progressTimer?.cancel();
+    this.#progressTimer = this.#options.clock.setTimer(delayMs, () => {
       this.#asking = false;
-      this.#askIfNeeded();
+      this.#requestProgressIfNeeded();
     });
   }
 

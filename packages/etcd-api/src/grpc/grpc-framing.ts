@@ -8,10 +8,10 @@ const HEAD_BYTES = 5;
 const NO_BYTES = Buffer.alloc(0);
 
 /** `:status: 200` and the content type. */
-export const HEADERS_BLOCK = refusalBlock(200);
+export const HEADERS_BLOCK = errorHeadersBlock(200);
 
 /** The headers of the response to a request that is not gRPC. */
-export function refusalBlock(status: number): Buffer {
+export function errorHeadersBlock(status: number): Buffer {
   return new HeaderBlock().begin(status).field("content-type", "application/grpc").copy();
 }
 

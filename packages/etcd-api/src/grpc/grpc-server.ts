@@ -8,13 +8,19 @@ import type { H2Stream, HeaderField } from "@quorate/http2";
 import { H2Connection } from "@quorate/http2";
 import { type HttpHandler, serveOverHttp2 } from "../http/http-exchange.ts";
 import type { EtcdMetrics } from "../monitoring/etcd-metrics.ts";
-import type { CallGate } from "../rpc/call-gate.ts";
+import type { CallInterceptor } from "../rpc/call-interceptor.ts";
 import { MessageParts } from "../rpc/message-parts.ts";
 import type { StreamHandler, UnaryHandler } from "../rpc/rpc-call.ts";
 import { GRPC, RpcError, rpcError, rpcErrorOf } from "../rpc/rpc-error.ts";
 import type { RpcMethod } from "../rpc/rpc-table.ts";
 import { GrpcCall } from "./grpc-call.ts";
-import { HEADERS_BLOCK, MessageAssembler, refusalBlock, sendMessage, trailersBlock } from "./grpc-framing.ts";
+import {
+  errorHeadersBlock,
+  HEADERS_BLOCK,
+  MessageAssembler,
+  sendMessage,
+  trailersBlock,
+} from "./grpc-framing.ts";
 import { GrpcStream } from "./grpc-stream.ts";
 
 /** Limits and keep-alive settings of the server. */
@@ -62,7 +68,7 @@ const RESETS = { burst: 20_000, rate: 2_000 };
 /** Serves connections that a listener hands over. */
 export class GrpcServer {
   readonly #methods = new Map<string, RpcMethod>();
-  readonly #gate: CallGate;
+  readonly #interceptor: CallInterceptor;
   readonly #metrics: EtcdMetrics;
   readonly #options: GrpcServerOptions;
   readonly #connections = new Set<H2Connection>();
@@ -73,12 +79,12 @@ export class GrpcServer {
 
   constructor(
     methods: readonly RpcMethod[],
-    gate: CallGate,
+    interceptor: CallInterceptor,
     metrics: EtcdMetrics,
     options: GrpcServerOptions,
   ) {
     for (const method of methods) this.#methods.set(`/${method.fullName}`, method);
-    this.#gate = gate;
+    this.#interceptor = interceptor;
     this.#metrics = metrics;
     this.#options = options;
   }
@@ -145,7 +151,7 @@ export class GrpcServer {
     }
     const isPost = call.httpMethod === "POST";
     if (!call.isGrpc || !isPost || call.fault !== undefined) {
-      stream.respond(refusalBlock(!isPost ? 405 : call.isGrpc ? 400 : 415));
+      stream.respond(errorHeadersBlock(!isPost ? 405 : call.isGrpc ? 400 : 415));
       stream.end({ trailers: trailersBlock(GRPC.INTERNAL, call.fault ?? "invalid gRPC request") });
       return;
     }
@@ -188,7 +194,7 @@ export class GrpcServer {
     const begin = (message: Buffer): void => {
       const request = decode(method, message);
       const requestBytes = message.length;
-      this.#gate.check(call, request);
+      this.#interceptor.check(call, request);
       handler.handle(request as never, call).then((response) => {
         if (isOver) return;
         isOver = true;
@@ -275,7 +281,7 @@ export class GrpcServer {
     const expire = () => finish(new RpcError(GRPC.DEADLINE_EXCEEDED, "context deadline exceeded"));
     const timer =
       timeoutMs === undefined ? undefined : setTimeout(expire, Math.min(timeoutMs, TIMER_MS_MAX)).unref();
-    const unguard = this.#gate.guard(call, finish);
+    const unguard = this.#interceptor.guard(call, finish);
     this.#streams.add(finish);
     stream.listener = {
       data: (chunk, isLast) => {
@@ -295,7 +301,7 @@ export class GrpcServer {
       drained: () => messages.noteDrained(),
     };
     try {
-      this.#gate.check(call, undefined);
+      this.#interceptor.check(call, undefined);
     } catch (error) {
       finish(error);
       return;

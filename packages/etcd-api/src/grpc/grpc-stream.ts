@@ -16,7 +16,7 @@ export class GrpcStream implements MessageStream<unknown, unknown> {
   readonly #method: RpcMethod;
   readonly #metrics: EtcdMetrics;
   #waiting: (() => void)[] = [];
-  #isAnswering = false;
+  #hasSentHeaders = false;
   #isClosed = false;
   #isBlocked = false;
 
@@ -36,7 +36,7 @@ export class GrpcStream implements MessageStream<unknown, unknown> {
 
   send(message: unknown): boolean {
     if (this.#isClosed) return true;
-    this.#answer();
+    this.#sendHeaders();
     this.#metrics.sent(this.#method);
     const bytes = message instanceof MessageParts ? message : this.#method.response.encode(message as object);
     this.#isBlocked = !sendMessage(this.#stream, bytes);
@@ -57,7 +57,7 @@ export class GrpcStream implements MessageStream<unknown, unknown> {
   /** Ends the call with its status, unless the client is gone. */
   finish(failure: RpcError | undefined): void {
     if (!this.#isClosed) {
-      this.#answer();
+      this.#sendHeaders();
       const trailers = trailersBlock(failure?.code ?? GRPC.OK, failure?.details ?? "");
       this.#stream.end({ trailers });
     }
@@ -71,9 +71,9 @@ export class GrpcStream implements MessageStream<unknown, unknown> {
     this.noteDrained();
   }
 
-  #answer(): void {
-    if (this.#isAnswering) return;
-    this.#isAnswering = true;
+  #sendHeaders(): void {
+    if (this.#hasSentHeaders) return;
+    this.#hasSentHeaders = true;
     this.#stream.respond(HEADERS_BLOCK);
   }
 }

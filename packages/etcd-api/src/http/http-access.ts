@@ -16,7 +16,11 @@ const METHODS = "POST, GET, OPTIONS, PUT, DELETE";
 const HEADERS = "accept, content-type, authorization";
 
 /** True if it has responded: to a host that is not allowed, or to a CORS preflight request. */
-export function answerAccess(access: HttpAccess, request: HttpRequest, response: HttpResponse): boolean {
+export function handleAccessControl(
+  access: HttpAccess,
+  request: HttpRequest,
+  response: HttpResponse,
+): boolean {
   const isSecure = (request.socket as Partial<TLSSocket>).encrypted === true;
   const host = (request.headers.host ?? "").replace(/:\d+$/, "").replace(/^\[|\]$/g, "");
   if (!isSecure && !allows(access.hosts, host)) {

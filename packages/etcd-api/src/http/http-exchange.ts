@@ -13,7 +13,7 @@ const CONTINUE = new HeaderBlock().begin(100).copy();
 /** A request with its body. */
 export type HttpRequest = Readable & Pick<IncomingMessage, "method" | "url" | "headers" | "socket">;
 
-/** Its answer; Node's `ServerResponse` is one. */
+/** Its response; Node's `ServerResponse` is one. */
 export interface HttpResponse {
   readonly headersSent: boolean;
   readonly destroyed: boolean;

@@ -7,7 +7,7 @@ import type { TLSSocket } from "node:tls";
 import { guardStream } from "@quorate/base";
 import { readableText } from "@quorate/http2";
 import type { EtcdMetrics } from "../monitoring/etcd-metrics.ts";
-import type { CallGate } from "../rpc/call-gate.ts";
+import type { CallInterceptor } from "../rpc/call-interceptor.ts";
 import { MessageQueue } from "../rpc/message-queue.ts";
 import type { MessageStream, RpcCall } from "../rpc/rpc-call.ts";
 import { GRPC, RpcError, rpcErrorOf } from "../rpc/rpc-error.ts";
@@ -26,13 +26,18 @@ const HTTP_STATUS: readonly number[] = [
 /** The gateway of one etcd API server. */
 export class JsonGateway {
   readonly #byPath = new Map<string, RpcMethod>();
-  readonly #gate: CallGate;
+  readonly #interceptor: CallInterceptor;
   readonly #metrics: EtcdMetrics;
   readonly #bodyBytesMax: number;
 
-  constructor(methods: readonly RpcMethod[], gate: CallGate, metrics: EtcdMetrics, bodyBytesMax: number) {
+  constructor(
+    methods: readonly RpcMethod[],
+    interceptor: CallInterceptor,
+    metrics: EtcdMetrics,
+    bodyBytesMax: number,
+  ) {
     for (const method of methods) for (const path of method.entry.paths) this.#byPath.set(path, method);
-    this.#gate = gate;
+    this.#interceptor = interceptor;
     this.#metrics = metrics;
     this.#bodyBytesMax = bodyBytesMax;
   }
@@ -72,12 +77,12 @@ export class JsonGateway {
     call: RpcCall,
   ): Promise<void> {
     const message = fromJson(method.entry.request, await this.#body(request));
-    this.#gate.check(call, message);
+    this.#interceptor.check(call, message);
     if (method.handler.kind !== "unary") return;
-    const answer = (await method.handler.handle(message as never, call)) as object;
-    if (!isLarge(answer)) return sendJson(response, 200, jsonOf(method, answer));
+    const reply = (await method.handler.handle(message as never, call)) as object;
+    if (!isLarge(reply)) return sendJson(response, 200, jsonOf(method, reply));
     const body = new JsonResponses(method, response);
-    body.send(answer);
+    body.send(reply);
     await body.written();
     response.end();
   }
@@ -89,7 +94,7 @@ export class JsonGateway {
     call: HttpCall,
   ): Promise<void> {
     if (method.handler.kind !== "stream") return;
-    this.#gate.check(call, undefined);
+    this.#interceptor.check(call, undefined);
     const requests = new MessageQueue<object>((paused) => (paused ? request.pause() : request.resume()));
     const splitter = new JsonSplitter(this.#bodyBytesMax);
     guardStream(request).on("data", (chunk: Buffer) => {
@@ -110,7 +115,7 @@ export class JsonGateway {
       send: (message) => body.send(message, '{"result":', "}\n"),
       drained: () => body.drained(),
     };
-    const cut = this.#gate.guard(call, (error) => requests.end(error));
+    const cut = this.#interceptor.guard(call, (error) => requests.end(error));
     try {
       await method.handler.handle(stream, call);
     } finally {

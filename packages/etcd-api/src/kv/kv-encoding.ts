@@ -29,22 +29,22 @@ export const OPERATION = { range: 0x0a, put: 0x12, "delete-range": 0x1a, txn: 0x
 const scratch = new ProtoWriter();
 
 /** Encodes the response to a put, delete, txn or range. */
-export function encodeAnswer(answer: ResponseOp): Buffer {
-  writeHeader(scratch.clear(), answer.response.header);
-  writeAnswer(scratch, answer);
+export function encodeKvResponse(result: ResponseOp): Buffer {
+  writeHeader(scratch.clear(), result.response.header);
+  writeKvResponse(scratch, result);
   return scratch.take();
 }
 
-/** As `encodeAnswer`, also of one within a txn, but without the responses of a txn. */
-export function encodeWithoutOps(answer: ResponseOp, isOutermost: boolean): Buffer {
-  if (isOutermost) writeHeader(scratch.clear(), answer.response.header);
-  else writeInnerHeader(scratch.clear(), answer);
-  if (answer.op === "txn") writeTxn(scratch, { ...answer.response, responses: [] });
-  else writeAnswer(scratch, answer);
+/** As `encodeKvResponse`, also of one within a txn, but without the responses of a txn. */
+export function encodeWithoutOps(result: ResponseOp, isOutermost: boolean): Buffer {
+  if (isOutermost) writeHeader(scratch.clear(), result.response.header);
+  else writeInnerHeader(scratch.clear(), result);
+  if (result.op === "txn") writeTxn(scratch, { ...result.response, responses: [] });
+  else writeKvResponse(scratch, result);
   return scratch.take();
 }
 
-/** The first field of every answer. */
+/** The first field of every response. */
 export function writeHeader(w: ProtoWriter, header: ResponseHeader): void {
   const start = w.begin(HEADER.itself);
   w.idField(HEADER.cluster, header.clusterId);
@@ -61,14 +61,14 @@ export function writeKeyValue(w: ProtoWriter, kv: KeyValue, tag: number = RANGE.
   w.end(start);
 }
 
-/** What follows the header of a range's answer. */
+/** What follows the header of a range response. */
 export function writeRange(w: ProtoWriter, { kvs, more, count }: Omit<RangeResponse, "header">): void {
   for (const kv of kvs) writeKeyValue(w, kv);
   w.numberField(RANGE.more, more ? 1 : 0);
   w.numberField(RANGE.count, count);
 }
 
-function writeAnswer(w: ProtoWriter, { op, response }: ResponseOp): void {
+function writeKvResponse(w: ProtoWriter, { op, response }: ResponseOp): void {
   if (op === "put") writePut(w, response);
   else if (op === "txn") writeTxn(w, response);
   else if (op === "range") writeRange(w, response);
@@ -86,19 +86,19 @@ function writeDelete(w: ProtoWriter, { deleted, prevKvs }: DeleteRangeResponse):
 
 function writeTxn(w: ProtoWriter, { succeeded, responses }: TxnResponse): void {
   w.numberField(TXN.succeeded, succeeded ? 1 : 0);
-  for (const answer of responses) {
+  for (const result of responses) {
     const item = w.begin(TXN.responses);
-    const operation = w.begin(OPERATION[answer.op]);
-    writeInnerHeader(w, answer);
-    writeAnswer(w, answer);
+    const operation = w.begin(OPERATION[result.op]);
+    writeInnerHeader(w, result);
+    writeKvResponse(w, result);
     w.end(operation);
     w.end(item);
   }
 }
 
-/** As etcd: the header of an answer within a txn holds the revision only, that of a nested txn nothing. */
-function writeInnerHeader(w: ProtoWriter, answer: ResponseOp): void {
+/** As in etcd, a response's header within a txn holds only the revision; a nested txn's is empty. */
+function writeInnerHeader(w: ProtoWriter, result: ResponseOp): void {
   const header = w.begin(HEADER.itself);
-  if (answer.op !== "txn") w.numberField(HEADER.revision, answer.response.header.revision);
+  if (result.op !== "txn") w.numberField(HEADER.revision, result.response.header.revision);
   w.end(header);
 }

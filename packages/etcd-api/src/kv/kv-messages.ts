@@ -106,7 +106,7 @@ function requestOp(message: pb.RequestOp): RequestOp {
   throw rpcError("KEY_NOT_FOUND");
 }
 
-/** The header of an answer. */
+/** The header of a response. */
 export function headerMessage(header: ResponseHeader): Partially<pb.ResponseHeader> {
   return {
     cluster_id: header.clusterId,

@@ -18,7 +18,7 @@ import {
   unary,
 } from "../rpc/rpc-call.ts";
 import { rpcError } from "../rpc/rpc-error.ts";
-import { encodeAnswer } from "./kv-encoding.ts";
+import { encodeKvResponse } from "./kv-encoding.ts";
 import { deleteRangeRequest, headerMessage, putRequest, rangeRequest, txnRequest } from "./kv-messages.ts";
 import { encodeRange, encodeRangeInSteps } from "./range-encoding.ts";
 import { RangeStream } from "./range-stream.ts";
@@ -105,7 +105,7 @@ export class KvService {
     // accepted.
     if (this.#backend.store().isFarOverQuota) throw rpcError("NO_SPACE");
     const response = await this.#kv.put(putRequest(message), this.#access.optionsOf(call));
-    return encodeAnswer({ op: "put", response });
+    return encodeKvResponse({ op: "put", response });
   }
 
   async #deleteRange(message: pb.DeleteRangeRequest, call: RpcCall) {

@@ -8,7 +8,7 @@ import { inTurns } from "../rpc/in-turns.ts";
 import { asField, MESSAGE_BYTES_MAX, MessageBuilder, responseTooLarge } from "../rpc/message-builder.ts";
 import { MessageParts } from "../rpc/message-parts.ts";
 import { checkNotCancelled, type RpcCall } from "../rpc/rpc-call.ts";
-import { DELETE, encodeAnswer, encodeWithoutOps, OPERATION, RANGE, TXN } from "./kv-encoding.ts";
+import { DELETE, encodeKvResponse, encodeWithoutOps, OPERATION, RANGE, TXN } from "./kv-encoding.ts";
 import { keysInto } from "./range-encoding.ts";
 
 /** Bound: previous values of puts that are encoded in one piece. */
@@ -39,10 +39,10 @@ export class WriteEncoding {
     return keysInto(keys, of.op === "range" ? RANGE.kvs : DELETE.prevKvs);
   };
 
-  encode(answer: ResponseOp): Buffer | Promise<MessageParts> {
+  encode(result: ResponseOp): Buffer | Promise<MessageParts> {
     this.#closeList();
-    if (!this.#taken && previousBytes(answer) <= PREVIOUS_BYTES_MAX) return encodeAnswer(answer);
-    return inTurns(this.#partsOf(answer, true));
+    if (!this.#taken && previousBytes(result) <= PREVIOUS_BYTES_MAX) return encodeKvResponse(result);
+    return inTurns(this.#partsOf(result, true));
   }
 
   #closeList(): void {
@@ -54,9 +54,9 @@ export class WriteEncoding {
     this.#open = undefined;
   }
 
-  *#partsOf(answer: ResponseOp, isOutermost: boolean): Steps<MessageParts> {
-    const parts = [[encodeWithoutOps(answer, isOutermost)], this.#taken?.get(answer.response)?.parts ?? []];
-    for (const op of answer.op === "txn" ? answer.response.responses : []) {
+  *#partsOf(result: ResponseOp, isOutermost: boolean): Steps<MessageParts> {
+    const parts = [[encodeWithoutOps(result, isOutermost)], this.#taken?.get(result.response)?.parts ?? []];
+    for (const op of result.op === "txn" ? result.response.responses : []) {
       parts.push(asField(TXN.responses, asField(OPERATION[op.op], yield* this.#partsOf(op, false))).parts);
       yield;
     }
@@ -66,9 +66,9 @@ export class WriteEncoding {
   }
 }
 
-function previousBytes(answer: ResponseOp): number {
-  if (answer.op === "put") return answer.response.prevKv?.value.length ?? 0;
+function previousBytes(result: ResponseOp): number {
+  if (result.op === "put") return result.response.prevKv?.value.length ?? 0;
   let bytes = 0;
-  if (answer.op === "txn") for (const op of answer.response.responses) bytes += previousBytes(op);
+  if (result.op === "txn") for (const op of result.response.responses) bytes += previousBytes(op);
   return bytes;
 }

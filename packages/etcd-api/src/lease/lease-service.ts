@@ -13,7 +13,7 @@ import { type MessageStream, type RpcCall, type ServiceHandlers, streaming, unar
 import { grantLease } from "./grant-lease.ts";
 import { encodeLeaseStatus, encodeLeases } from "./lease-encoding.ts";
 
-/** Bound: renewals of one stream that are under way. */
+/** Bound: renewals of one stream that are in flight. */
 const RENEWALS_MAX = 1_000;
 /** The tags of a LeaseKeepAliveResponse. */
 const RENEWED = { id: 0x10, ttl: 0x18 } as const;

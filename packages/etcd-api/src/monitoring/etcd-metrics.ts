@@ -9,7 +9,7 @@ import type { RpcCall } from "../rpc/rpc-call.ts";
 import { GRPC, GRPC_NAMES } from "../rpc/rpc-error.ts";
 import type { RpcMethod } from "../rpc/rpc-table.ts";
 import { durations, histogramText, type Series } from "./durations.ts";
-import { addMemberGauges, type SurfaceCounts } from "./member-gauges.ts";
+import { type ApiCounts, addMemberGauges } from "./member-gauges.ts";
 import type { ServiceTimes } from "./service-times.ts";
 
 /** Methods whose requests etcd times, beside all of Auth. */
@@ -27,7 +27,7 @@ export interface FeatureGate {
 }
 
 interface MetricsOptions {
-  readonly counts: () => SurfaceCounts;
+  readonly counts: () => ApiCounts;
   readonly times: ServiceTimes;
   readonly isExtensive: boolean;
   readonly features: readonly FeatureGate[];

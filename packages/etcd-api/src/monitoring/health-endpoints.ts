@@ -38,7 +38,7 @@ export class HealthEndpoints {
     };
   }
 
-  /** Answers of /health. */
+  /** Responses of /health. */
   get counts(): { readonly healthy: number; readonly unhealthy: number } {
     return { healthy: this.#healthy, unhealthy: this.#unhealthy };
   }
@@ -46,11 +46,11 @@ export class HealthEndpoints {
   /** True if the path is one of these, and the response was sent. */
   async serve(request: HttpRequest, response: HttpResponse): Promise<boolean> {
     const url = new URL(request.url ?? "/", "http://member");
-    const answer = await this.#answer(url);
-    if (!answer) return false;
+    const reply = await this.#handle(url);
+    if (!reply) return false;
     const isGet = request.method === "GET" || request.method === "HEAD";
     const { status, type, body } = isGet
-      ? answer
+      ? reply
       : { status: 405, type: "text/plain", body: "Method Not Allowed\n" };
     response.writeHead(status, {
       "content-type": type,
@@ -61,7 +61,7 @@ export class HealthEndpoints {
     return true;
   }
 
-  async #answer(url: URL): Promise<{ status: number; type: string; body: string } | undefined> {
+  async #handle(url: URL): Promise<{ status: number; type: string; body: string } | undefined> {
     const path = url.pathname.replace(/(.)\/$/, "$1");
     if (path === "/version") {
       const version = clusterVersion(this.#backend.store());

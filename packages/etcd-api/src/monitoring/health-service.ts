@@ -44,11 +44,11 @@ export class HealthService {
     call: RpcCall,
   ): Promise<void> {
     const { service } = await onlyRequest(stream);
-    let told: number | undefined;
+    let lastSent: number | undefined;
     while (!call.signal.aborted) {
       const status = service === "" ? this.#status() : STATUS.SERVICE_UNKNOWN;
-      if (status !== told) stream.send({ status });
-      told = status;
+      if (status !== lastSent) stream.send({ status });
+      lastSent = status;
       await delay(POLL_MS, undefined, { signal: call.signal, ref: false }).catch(() => undefined);
     }
   }

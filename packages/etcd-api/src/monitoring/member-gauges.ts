@@ -6,7 +6,7 @@ import type { EtcdBackend } from "../etcd-backend.ts";
 const ALL = Uint8Array.of(0);
 
 /** What a surface counts besides what it reads from the member. */
-export interface SurfaceCounts {
+export interface ApiCounts {
   readonly watchStreams: number;
   readonly watches: number;
   readonly eventsSent: number;
@@ -20,7 +20,7 @@ export interface SurfaceCounts {
 }
 
 /** Adds the gauges of a member to a registry. */
-export function addMemberGauges(registry: Registry, backend: EtcdBackend, counts: () => SurfaceCounts): void {
+export function addMemberGauges(registry: Registry, backend: EtcdBackend, counts: () => ApiCounts): void {
   const registers = [registry];
   const gauge = (name: string, help: string, read: () => number | Promise<number>) =>
     new Gauge({

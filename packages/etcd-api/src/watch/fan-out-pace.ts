@@ -5,10 +5,10 @@
  */
 import type { Clock } from "@quorate/base";
 
-const MESSAGES_WITHOUT_REST = 16;
-const REST_MS_A_MESSAGE = 0.25;
+const MESSAGES_WITHOUT_PAUSE = 16;
+const PAUSE_MS_PER_MESSAGE = 0.25;
 /** Bound: the delay added to an event. */
-const REST_MS_MAX = 10;
+const PAUSE_MS_MAX = 10;
 
 /** Sends the pending events; returns the number of messages. */
 type Flush = () => number;
@@ -36,8 +36,8 @@ export class FanOutPace {
     this.#waiting = new Set();
     let messages = 0;
     for (const flush of waiting) messages += flush();
-    this.#isPlanned = messages > MESSAGES_WITHOUT_REST || this.#waiting.size > 0;
+    this.#isPlanned = messages > MESSAGES_WITHOUT_PAUSE || this.#waiting.size > 0;
     if (this.#isPlanned)
-      this.#clock.setTimer(Math.min(REST_MS_MAX, messages * REST_MS_A_MESSAGE), this.#round);
+      this.#clock.setTimer(Math.min(PAUSE_MS_MAX, messages * PAUSE_MS_PER_MESSAGE), this.#round);
   };
 }

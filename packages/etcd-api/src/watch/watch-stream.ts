@@ -129,7 +129,7 @@ export class WatchStream {
     try {
       checkPermitted = this.#access.authorizeStream(this.#call, request.key, request.rangeEnd);
     } catch (error) {
-      this.#refuse(authRefusal(rpcErrorOf(error)));
+      this.#refuse(authCancelReason(rpcErrorOf(error)));
       return;
     }
     const id = message.watch_id !== 0 ? message.watch_id : this.#chooseId();
@@ -430,7 +430,7 @@ export class WatchStream {
 }
 
 /** Compat: clients parse the reason, and etcd formats auth errors as Go formats gRPC errors. */
-function authRefusal(error: RpcError): string {
+function authCancelReason(error: RpcError): string {
   const known = error.code === GRPC.UNAUTHENTICATED || error.code === GRPC.INVALID_ARGUMENT;
   const { code, details } = known ? error : findRpcError("PERMISSION_DENIED")!;
   return `rpc error: code = ${GRPC_NAMES[code]} desc = ${details}`;

@@ -74,8 +74,8 @@ export function kvTxnContract(options: KvContractOptions): void {
         failure: [get("a"), put("a", "1"), get("a"), del("b"), get("b")],
       });
       t.false(response.succeeded);
-      const counts = response.responses.map((answer) =>
-        answer.op === "range" ? answer.response.count : answer.op,
+      const counts = response.responses.map((reply) =>
+        reply.op === "range" ? reply.response.count : reply.op,
       );
       t.deepEqual(counts, [0, "put", 1, "delete-range", 0]);
     }));
@@ -122,8 +122,8 @@ export function kvTxnContract(options: KvContractOptions): void {
           success: [put("a", value)],
           failure: [get("a")],
         });
-      const answers = await Promise.all(Array.from({ length: 16 }, (_, i) => create(String(i))));
-      t.is(answers.filter((answer) => answer.succeeded).length, 1);
+      const replies = await Promise.all(Array.from({ length: 16 }, (_, i) => create(String(i))));
+      t.is(replies.filter((reply) => reply.succeeded).length, 1);
       t.is((await kv.range({ key: b("a") })).kvs[0]!.version, 1);
     }));
 }

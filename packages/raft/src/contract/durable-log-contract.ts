@@ -1,4 +1,4 @@
-/** What every DurableLog does, whatever it writes to: run by the write-ahead log where that lives. */
+/** The contract suite of DurableLog, run on the write-ahead log in the disk package. */
 import { b, type ContractTest } from "@quorate/base/contract-test";
 import type { DurableLog, LogBatch, RecoveredLog } from "../durable-log.ts";
 import type { Entry, HardState } from "../message.ts";
@@ -12,7 +12,7 @@ export interface OpenedLog {
 /** How the suite gets its logs. */
 export interface DurableLogContractOptions {
   readonly test: ContractTest;
-  /** Opens the log of a place, the first time an empty one; places are told apart by their numbers. */
+  /** Opens the log with that number; it is empty the first time. */
   readonly open: (place: number) => Promise<OpenedLog>;
 }
 
@@ -30,7 +30,7 @@ const shown = (all: readonly Entry[]): string => all.map(({ index, term }) => `$
 /** Declares the suite's tests. */
 export function durableLogContract({ test, open }: DurableLogContractOptions): void {
   let places = 0;
-  /** Writes batches to a new log, and tells what a later start finds. */
+  /** Writes batches to a new log, and returns what a later start finds. */
   const written = async (...batches: LogBatch[]): Promise<RecoveredLog> => {
     const place = ++places;
     const { log } = await open(place);
@@ -57,7 +57,7 @@ export function durableLogContract({ test, open }: DurableLogContractOptions): v
     t.deepEqual([found.hardState.term, found.hardState.vote, found.hardState.commit], [1, 3n, 2]);
   });
 
-  test("an entry at an index that is there replaces it and all behind it", async (t) => {
+  test("an entry at an index that is there replaces it and all later ones", async (t) => {
     const found = await written({ entries: entries(1, 5, 1) }, { entries: [entry(3, 2)] });
     t.is(shown(found.entries), "1/1 2/1 3/2");
   });

@@ -9,7 +9,7 @@ import {
   FRAME,
   FrameParser,
   PEER_PROTOCOL_VERSION,
-  readRefusal,
+  readRejection,
 } from "../peers/peer-frame.ts";
 import { CONNECT_TIMEOUT_MS, connectPeer, type PeerTls, parsePeerUrl } from "../peers/peer-socket.ts";
 import { pack, unpack } from "./control-codec.ts";
@@ -56,7 +56,7 @@ export class ControlClient {
         reject(error);
         client.#end(error);
       };
-      socket.setTimeout(CONNECT_TIMEOUT_MS, () => failed("no answer"));
+      socket.setTimeout(CONNECT_TIMEOUT_MS, () => failed("no response"));
       socket.on("error", (error) => failed(error.message));
       socket.on("close", () => failed("the connection was closed"));
       const parser = new FrameParser();
@@ -66,7 +66,7 @@ export class ControlClient {
             if (kind === FRAME.welcome) {
               socket.setTimeout(silenceMs);
               resolve(client);
-            } else if (kind === FRAME.refuse) failed(readRefusal(body).reason);
+            } else if (kind === FRAME.refuse) failed(readRejection(body).reason);
             else client.#frame(kind, body);
           });
         } catch (error) {
@@ -121,13 +121,13 @@ export class ControlClient {
     if (this.#closed) return Promise.reject(this.#closed);
     return new Promise((resolve, reject) => {
       this.#call = { resolve, reject, chunk };
-      this.#socket.write(encodeFrame(FRAME.controlAsk, (w) => w.bytes(pack(request))));
+      this.#socket.write(encodeFrame(FRAME.controlRequest, (w) => w.bytes(pack(request))));
     });
   }
 
   #frame(kind: number, body: ByteReader): void {
     if (kind === FRAME.controlChunk) this.#call?.chunk?.(Buffer.from(body.bytes()));
-    if (kind !== FRAME.controlAnswer) return;
+    if (kind !== FRAME.controlResponse) return;
     const call = this.#call;
     this.#call = undefined;
     const outcome = unpack(Buffer.from(body.bytes())) as {

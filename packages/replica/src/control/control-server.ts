@@ -7,18 +7,18 @@ import type { Socket } from "node:net";
 import { CodedError, messageOf } from "@quorate/base";
 import type { ByteReader } from "../codec/byte-reader.ts";
 import { encodeFrame, FRAME } from "../peers/peer-frame.ts";
-import type { ControlAnswer } from "../peers/peer-transport.ts";
+import type { ControlResponse } from "../peers/peer-transport.ts";
 import { pack, unpack } from "./control-codec.ts";
 
 /** Serves the calls of one connection. */
 export class ControlServer {
   readonly #socket: Socket;
-  readonly #answer: (request: unknown) => Promise<ControlAnswer>;
+  readonly #handler: (request: unknown) => Promise<ControlResponse>;
   #last: Promise<void> = Promise.resolve();
 
-  constructor(socket: Socket, answer: (request: unknown) => Promise<ControlAnswer>) {
+  constructor(socket: Socket, handler: (request: unknown) => Promise<ControlResponse>) {
     this.#socket = socket;
-    this.#answer = answer;
+    this.#handler = handler;
   }
 
   /** Handles a call. Throws MALFORMED_FRAME if it can't be decoded. */
@@ -35,7 +35,7 @@ export class ControlServer {
   async #carryOut(request: unknown): Promise<void> {
     let outcome: unknown;
     try {
-      const { result, chunks } = await this.#answer(request);
+      const { result, chunks } = await this.#handler(request);
       for await (const chunk of chunks ?? []) {
         await this.#write(encodeFrame(FRAME.controlChunk, (w) => w.bytes(chunk)));
       }
@@ -43,7 +43,7 @@ export class ControlServer {
     } catch (error) {
       outcome = { code: (error as CodedError).code ?? "INTERNAL", message: messageOf(error) };
     }
-    await this.#write(encodeFrame(FRAME.controlAnswer, (w) => w.bytes(pack(outcome)))).catch(() => {});
+    await this.#write(encodeFrame(FRAME.controlResponse, (w) => w.bytes(pack(outcome)))).catch(() => {});
   }
 
   async #write(frame: Buffer): Promise<void> {

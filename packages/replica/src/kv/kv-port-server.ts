@@ -97,15 +97,15 @@ class KvPortServer {
       };
       this.#calls.set(id, abort);
       this.#start(method, body, options).then(
-        (write) => this.#answer(id, RESPONSE.result, write),
-        (error: unknown) => this.#answer(id, RESPONSE.failure, (w) => writeError(w, error)),
+        (write) => this.#respond(id, RESPONSE.result, write),
+        (error: unknown) => this.#respond(id, RESPONSE.failure, (w) => writeError(w, error)),
       );
     } catch (error) {
-      this.#answer(id, RESPONSE.failure, (w) => writeError(w, error));
+      this.#respond(id, RESPONSE.failure, (w) => writeError(w, error));
     }
   }
 
-  #answer(id: number, kind: number, write: WriteResult): void {
+  #respond(id: number, kind: number, write: WriteResult): void {
     this.#calls.delete(id);
     this.#outbox.add(kind, id, write);
   }

@@ -36,7 +36,7 @@ export interface ConnectedKv {
 }
 
 /** The timeout for a client to send the secret. */
-const GREETING_MS = 5_000;
+const HANDSHAKE_MS = 5_000;
 
 /** Passes frames on once the first has turned out to be the secret. */
 class GuardedCarrier implements FrameCarrier {
@@ -47,7 +47,7 @@ class GuardedCarrier implements FrameCarrier {
   constructor(socket: Socket, secret: Uint8Array, admitted: (carrier: FrameCarrier) => void) {
     this.#inner = new SocketCarrier(socket);
     let isKnown = false;
-    socket.setTimeout(GREETING_MS, () => socket.destroy());
+    socket.setTimeout(HANDSHAKE_MS, () => socket.destroy());
     this.#inner.start(
       (frame) => {
         if (isKnown) return this.#receive(frame);

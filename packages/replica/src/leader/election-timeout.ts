@@ -17,7 +17,7 @@ const RECURRING_HALF_LIFE_MS = 900_000;
 /** Warm-up: a member loads and compiles code for this long, and those delays are forgotten afterwards. */
 const START_MS = 3000;
 /** Two outages within this time count as recurring. */
-const HABIT_MS = 10_000;
+const RECURRENCE_MS = 10_000;
 /** An estimate moves by at most this per sample, so that it tracks the median and ignores outliers. */
 const STEP_MS = 2;
 
@@ -65,7 +65,7 @@ export class ElectionTimeout {
     if (heartbeatMs + ms > this.ms) {
       const sinceMs = this.#sinceOutageMs;
       this.#sinceOutageMs = 0;
-      if (sinceMs > HABIT_MS) return;
+      if (sinceMs > RECURRENCE_MS) return;
     }
     this.#delayMs = ms;
   }

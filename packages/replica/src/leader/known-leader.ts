@@ -2,12 +2,12 @@
 import type { MemberId, SoftState } from "@quorate/raft";
 import type { MemberChanges } from "../members/member-changes.ts";
 import type { ReadBarrier } from "../read-barrier.ts";
-import type { LeaseKeeper } from "./lease-keeper.ts";
+import type { Lessor } from "./lessor.ts";
 
 /** The parts of a replica that care who leads. */
 export interface KnownLeaderOptions {
   readonly self: MemberId;
-  readonly leases: LeaseKeeper;
+  readonly leases: Lessor;
   readonly changes: MemberChanges;
   readonly reads: ReadBarrier;
   readonly now: () => number;

@@ -8,7 +8,7 @@ import type { MemberBook } from "../members/member-book.ts";
 import type { MemberChanges } from "../members/member-changes.ts";
 import type { SpaceQuorum } from "../upkeep/space-quorum.ts";
 import type { LeaderCall } from "./leader-calls.ts";
-import type { LeaseKeeper } from "./lease-keeper.ts";
+import type { Lessor } from "./lessor.ts";
 
 /** What the duties need of the replica. */
 export interface LeaderDutiesOptions {
@@ -16,7 +16,7 @@ export interface LeaderDutiesOptions {
   readonly clock: Clock;
   /** The timeout of a leadership transfer. */
   readonly transferMs: number;
-  readonly leases: LeaseKeeper;
+  readonly leases: Lessor;
   readonly changes: MemberChanges;
   readonly membership: () => MemberBook;
   readonly leader: () => MemberId;

@@ -42,10 +42,10 @@ export class LeaseRenewals {
 
   async #send(ids: readonly LeaseId[]): Promise<readonly number[]> {
     const more = ids.slice(1);
-    const answer = await this.#askLeader({ op: "lease-renew", lease: ids[0]!, more });
-    if (Array.isArray(answer)) return answer as number[];
+    const response = await this.#askLeader({ op: "lease-renew", lease: ids[0]!, more });
+    if (Array.isArray(response)) return response as number[];
     // Compat: a leader of an earlier release knows no `more`, and has renewed the first alone.
     const rest = await Promise.all(more.map((lease) => this.#askLeader({ op: "lease-renew", lease })));
-    return [answer, ...rest].map(Number);
+    return [response, ...rest].map(Number);
   }
 }

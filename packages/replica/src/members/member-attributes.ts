@@ -16,12 +16,12 @@ export interface MemberAttributes {
   readonly directoryId?: bigint;
 }
 
-function writeTexts(w: ByteWriter, texts: readonly string[]): void {
+function writeStrings(w: ByteWriter, texts: readonly string[]): void {
   w.uint32(texts.length);
   for (const text of texts) w.text(text);
 }
 
-function readTexts(r: ByteReader): readonly string[] {
+function readStrings(r: ByteReader): readonly string[] {
   const texts: string[] = [];
   for (let left = r.count(4); left > 0; left--) texts.push(r.text());
   return texts;
@@ -31,14 +31,14 @@ function readTexts(r: ByteReader): readonly string[] {
 export function writeAttributes(w: ByteWriter, member: MemberAttributes): void {
   w.id(member.id);
   w.text(member.name);
-  writeTexts(w, member.peerUrls);
-  writeTexts(w, member.clientUrls);
+  writeStrings(w, member.peerUrls);
+  writeStrings(w, member.clientUrls);
   w.id(member.directoryId ?? 0n);
 }
 
 /** Reads a member's attributes; throws MALFORMED_FRAME on anything else. */
 export function readAttributes(r: ByteReader): MemberAttributes {
-  const [id, name, peerUrls, clientUrls] = [r.id(), r.text(), readTexts(r), readTexts(r)];
+  const [id, name, peerUrls, clientUrls] = [r.id(), r.text(), readStrings(r), readStrings(r)];
   const directoryId = r.id();
   return { id, name, peerUrls, clientUrls, ...(directoryId === 0n ? undefined : { directoryId }) };
 }

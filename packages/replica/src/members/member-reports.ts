@@ -47,8 +47,8 @@ export class MemberReports {
     if (!known) return undefined;
     // Never overwritten: it distinguishes this member from one that lost its data.
     if (known.directoryId && known.directoryId !== directoryId) return undefined;
-    const isTold = known.name === name && known.clientUrls.join() === clientUrls.join();
-    if (isTold && (known.directoryId ?? 0n) === directoryId) return undefined;
+    const isPublished = known.name === name && known.clientUrls.join() === clientUrls.join();
+    if (isPublished && (known.directoryId ?? 0n) === directoryId) return undefined;
     const directory = directoryId === 0n ? undefined : { directoryId };
     return { op: "member-update", member: { ...known, name, clientUrls, ...directory } };
   }

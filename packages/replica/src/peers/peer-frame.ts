@@ -8,7 +8,7 @@ import { CodedError } from "@quorate/base";
 import type { MemberId } from "@quorate/raft";
 import { ByteReader } from "../codec/byte-reader.ts";
 import { ByteWriter } from "../codec/byte-writer.ts";
-import type { PeerRefusal } from "./peer-transport.ts";
+import type { PeerRejection } from "./peer-transport.ts";
 
 /** Members with different protocol versions reject each other. */
 export const PEER_PROTOCOL_VERSION = 1;
@@ -31,9 +31,9 @@ export const FRAME = {
   describe: 10,
   description: 11,
   /** An admin call, its chunks, and its response. */
-  controlAsk: 12,
+  controlRequest: 12,
   controlChunk: 13,
-  controlAnswer: 14,
+  controlResponse: 14,
   /** How many chunks the receiver has, when a connection begins; and how many it has consumed, meanwhile. */
   snapshotResume: 15,
   snapshotAck: 16,
@@ -58,7 +58,7 @@ export interface Hello {
 }
 
 const PURPOSES: readonly Hello["purpose"][] = ["messages", "snapshot", "control", "priority"];
-const REFUSALS: readonly PeerRefusal[] = [
+const REJECTIONS: readonly PeerRejection[] = [
   "CLUSTER_MISMATCH",
   "MEMBER_MISMATCH",
   "MEMBER_REMOVED",
@@ -116,16 +116,16 @@ export function readWelcome(r: ByteReader): { readonly offersPriority: boolean }
 }
 
 /** The frame that rejects a connection. */
-export function encodeRefusal(refusal: PeerRefusal, reason: string): Buffer {
+export function encodeRejection(refusal: PeerRejection, reason: string): Buffer {
   return encodeFrame(FRAME.refuse, (w) => {
-    w.name(REFUSALS, refusal);
+    w.name(REJECTIONS, refusal);
     w.text(reason);
   });
 }
 
 /** Reads a rejection; throws MALFORMED_FRAME on anything else. */
-export function readRefusal(r: ByteReader): { readonly refusal: PeerRefusal; readonly reason: string } {
-  return { refusal: r.name(REFUSALS), reason: r.text() };
+export function readRejection(r: ByteReader): { readonly refusal: PeerRejection; readonly reason: string } {
+  return { refusal: r.name(REJECTIONS), reason: r.text() };
 }
 
 /** Cuts a stream of bytes into frames. */

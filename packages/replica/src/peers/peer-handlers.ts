@@ -46,7 +46,7 @@ export function peerHandlers(parts: PeerHandlersOptions): PeerHandlers {
     isReplaced: (member, directoryId) => membership().isReplaced(member, directoryId),
     control: options.control,
     refused: (by, refusal, reason) => {
-      const fatal = inbox.fatalRefusal(by, refusal, reason);
+      const fatal = inbox.fatalRejection(by, refusal, reason);
       if (fatal) failed(fatal);
     },
   };

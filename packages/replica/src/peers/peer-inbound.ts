@@ -14,7 +14,7 @@ import { type IncomingSnapshot, snapshotBroken } from "../snapshots/incoming-sna
 import { readPeerMessages, readSnapshotHead } from "./peer-codec.ts";
 import {
   encodeFrame,
-  encodeRefusal,
+  encodeRejection,
   encodeWelcome,
   FRAME,
   FrameParser,
@@ -22,7 +22,7 @@ import {
   PEER_PROTOCOL_VERSION,
   readHello,
 } from "./peer-frame.ts";
-import type { PeerHandlers, PeerRefusal, SnapshotHead } from "./peer-transport.ts";
+import type { PeerHandlers, PeerRejection, SnapshotHead } from "./peer-transport.ts";
 
 const HELLO_TIMEOUT_MS = 5000;
 /** The interval of unsolicited pongs: on a busy connection the sender's ping is queued far behind. */
@@ -52,7 +52,7 @@ export class PeerInbound {
   #hello: Hello | undefined;
   #snapshot: IncomingSnapshot | undefined;
   #control: ControlServer | undefined;
-  #answeredAt = 0;
+  #respondedAt = 0;
 
   constructor(socket: Socket, options: PeerInboundOptions) {
     this.#socket = socket;
@@ -109,8 +109,8 @@ export class PeerInbound {
       if (kind !== FRAME.hello)
         throw new CodedError("MALFORMED_FRAME", "malformed frame: a hello was expected");
       this.#greet(readHello(body));
-    } else if (kind === FRAME.ping) this.#answer(body.done ? undefined : body.uint32());
-    else if (kind === FRAME.controlAsk && this.#control) this.#control.ask(body);
+    } else if (kind === FRAME.ping) this.#sendPong(body.done ? undefined : body.uint32());
+    else if (kind === FRAME.controlRequest && this.#control) this.#control.ask(body);
     else if (kind === FRAME.messages && (hello.purpose === "messages" || hello.purpose === "priority")) {
       this.#options.handlers.receive(hello.from, readPeerMessages(body));
     } else if (kind === FRAME.snapshotHead && hello.purpose === "snapshot" && !this.#snapshot) {
@@ -126,14 +126,14 @@ export class PeerInbound {
   }
 
   #showLife(): void {
-    if (this.#options.clock.now() - this.#answeredAt >= SIGN_OF_LIFE_MS) this.#answer();
+    if (this.#options.clock.now() - this.#respondedAt >= SIGN_OF_LIFE_MS) this.#sendPong();
   }
 
   /** Sends a pong, with the ping's number if there was one. */
-  #answer(question?: number): void {
-    this.#answeredAt = this.#options.clock.now();
+  #sendPong(pingId?: number): void {
+    this.#respondedAt = this.#options.clock.now();
     const frame =
-      question === undefined ? encodeFrame(FRAME.pong) : encodeFrame(FRAME.pong, (w) => w.uint32(question));
+      pingId === undefined ? encodeFrame(FRAME.pong) : encodeFrame(FRAME.pong, (w) => w.uint32(pingId));
     this.#socket.write(frame);
   }
 
@@ -142,7 +142,7 @@ export class PeerInbound {
     if (refusal) {
       const [code, reason] = refusal;
       this.#options.note(`refused member ${hello.from.toString(16)}: ${reason}`);
-      this.#socket.end(encodeRefusal(code, reason));
+      this.#socket.end(encodeRejection(code, reason));
       return;
     }
     this.#hello = hello;
@@ -155,7 +155,7 @@ export class PeerInbound {
     } else if (hello.purpose !== "priority") greeted(hello);
   }
 
-  #refusalOf(hello: Hello): readonly [PeerRefusal, string] | undefined {
+  #refusalOf(hello: Hello): readonly [PeerRejection, string] | undefined {
     const { self, clusterId, handlers } = this.#options;
     if (hello.protocol !== PEER_PROTOCOL_VERSION) {
       return [

@@ -2,11 +2,11 @@
 import { CodedError, hasCode } from "@quorate/base";
 import type { MemberId, Raft } from "@quorate/raft";
 import type { LeaderCalls } from "../leader/leader-calls.ts";
-import type { SilenceWatch } from "../leader/silence-watch.ts";
+import type { LeaderFailureDetector } from "../leader/leader-failure-detector.ts";
 import type { StalledFollowers } from "../leader/stalled-followers.ts";
-import type { RollbackWatch } from "../members/rollback-watch.ts";
+import type { RollbackDetector } from "../members/rollback-detector.ts";
 import type { ProposalAttempts } from "../proposals/proposal-attempts.ts";
-import type { PeerMessage, PeerRefusal } from "./peer-transport.ts";
+import type { PeerMessage, PeerRejection } from "./peer-transport.ts";
 
 /** The parts of a replica that peers speak to. */
 export interface PeerInboxOptions {
@@ -14,8 +14,8 @@ export interface PeerInboxOptions {
   readonly raft: Raft;
   readonly attempts: ProposalAttempts;
   readonly calls: LeaderCalls;
-  readonly silence: SilenceWatch;
-  readonly rollback: RollbackWatch;
+  readonly silence: LeaderFailureDetector;
+  readonly rollback: RollbackDetector;
   readonly followers: StalledFollowers;
   readonly isRemoved: (member: MemberId) => boolean;
   readonly note: (line: string) => void;
@@ -70,7 +70,7 @@ export class PeerInbox {
   }
 
   /** The fatal error for a peer's rejection of this member; undefined if the rejection may be temporary. */
-  fatalRefusal(by: MemberId, refusal: PeerRefusal, reason: string): CodedError | undefined {
+  fatalRejection(by: MemberId, refusal: PeerRejection, reason: string): CodedError | undefined {
     if (refusal === "DIRECTORY_REPLACED") {
       return new CodedError("DIRECTORY_REPLACED", `member ${by.toString(16)} refuses this member: ${reason}`);
     }

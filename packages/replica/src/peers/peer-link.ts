@@ -17,12 +17,12 @@ import {
   FRAME,
   FrameParser,
   type Hello,
-  readRefusal,
+  readRejection,
   readWelcome,
 } from "./peer-frame.ts";
-import { PeerPulse } from "./peer-pulse.ts";
+import { PeerKeepAlive } from "./peer-keep-alive.ts";
 import { connectPeer, type PeerTls, parsePeerUrl } from "./peer-socket.ts";
-import type { PeerMessage, PeerRefusal } from "./peer-transport.ts";
+import type { PeerMessage, PeerRejection } from "./peer-transport.ts";
 
 const BACKLOG_BYTES_MAX = 64 * 1024 * 1024;
 const BACK_OFF_MIN_MS = 20;
@@ -54,7 +54,7 @@ export interface PeerLinkOptions {
   readonly roundTrip: (ms: number) => void;
   /** An established connection broke. */
   readonly lost: () => void;
-  readonly refused: (refusal: PeerRefusal, reason: string) => void;
+  readonly refused: (refusal: PeerRejection, reason: string) => void;
   /** For the log: why the peer can't be reached, once per change of reason. */
   readonly note: (reason: string) => void;
 }
@@ -95,15 +95,15 @@ export class PeerLink {
   /** Closed by `wake`, so its end says nothing about the peer. */
   #abandoned: Socket | undefined;
   #connected = false;
-  #pulse: PeerPulse | undefined;
+  #keepAlive: PeerKeepAlive | undefined;
   #attemptedAt = 0;
   #helloAt = 0;
   #backOffMs = BACK_OFF_MIN_MS;
   #retry: Timer | undefined;
   #closed = false;
-  #question = 0;
+  #pingId = 0;
   /** The ping that is timed, and whether much was sent ahead of it. */
-  #timed: { readonly question: number; readonly at: number; readonly isBehindMuch: boolean } | undefined;
+  #timed: { readonly pingId: number; readonly at: number; readonly isBehindMuch: boolean } | undefined;
   #bytesSinceTimed = 0;
   #handshakeMs = 0;
   #congestedUntil = 0;
@@ -160,7 +160,7 @@ export class PeerLink {
       return;
     }
     const isOld = this.#options.clock.now() - this.#attemptedAt >= OLD_ATTEMPT_MS;
-    const isInVain = this.#connected ? this.#pulse?.isDoubtful : this.#socket?.connecting && isOld;
+    const isInVain = this.#connected ? this.#keepAlive?.isDoubtful : this.#socket?.connecting && isOld;
     if (!isInVain) return;
     this.#abandoned = this.#socket;
     this.#socket?.destroy();
@@ -183,7 +183,7 @@ export class PeerLink {
   close(): void {
     this.#closed = true;
     this.#retry?.cancel();
-    this.#pulse?.stop();
+    this.#keepAlive?.stop();
     this.#connected = false;
     // The last message (a leadership transfer) should still arrive.
     this.#socket?.end();
@@ -225,9 +225,9 @@ export class PeerLink {
             deadline.cancel();
             this.#offersPriority = readWelcome(body).offersPriority;
             this.#welcomed(socket);
-          } else if (kind === FRAME.pong) this.#answered(body);
+          } else if (kind === FRAME.pong) this.#handlePong(body);
           else if (kind === FRAME.refuse) {
-            const { refusal, reason } = readRefusal(body);
+            const { refusal, reason } = readRejection(body);
             this.#note(reason);
             this.#options.refused(refusal, reason);
           }
@@ -251,7 +251,7 @@ export class PeerLink {
     const { clock, silenceMs } = this.#options;
     this.#handshakeMs = clock.now() - this.#helloAt;
     this.#timed = undefined;
-    this.#pulse = new PeerPulse({
+    this.#keepAlive = new PeerKeepAlive({
       clock,
       silenceMs,
       roundTripMs: this.#handshakeMs,
@@ -261,20 +261,20 @@ export class PeerLink {
   }
 
   #ping(socket: Socket): void {
-    const question = ++this.#question;
+    const pingId = ++this.#pingId;
     // One at a time is timed, to its own response: a round trip may be longer than a beat.
     if (!this.#timed) {
       const isBehindMuch = this.#bytesSinceTimed >= QUEUED_BYTES;
-      this.#timed = { question, at: this.#options.clock.now(), isBehindMuch };
+      this.#timed = { pingId, at: this.#options.clock.now(), isBehindMuch };
       this.#bytesSinceTimed = 0;
     }
-    socket.write(encodeFrame(FRAME.ping, (w) => w.uint32(question)));
+    socket.write(encodeFrame(FRAME.ping, (w) => w.uint32(pingId)));
   }
 
   /** Unsolicited pongs only show liveness; they give no round-trip time. */
-  #answered(body: ByteReader): void {
-    this.#pulse?.answered();
-    if (body.done || body.uint32() !== this.#timed?.question) return;
+  #handlePong(body: ByteReader): void {
+    this.#keepAlive?.answered();
+    if (body.done || body.uint32() !== this.#timed?.pingId) return;
     const now = this.#options.clock.now();
     this.#options.roundTrip(now - this.#timed.at);
     this.#judgePing(now);
@@ -292,8 +292,8 @@ export class PeerLink {
     const wasConnected = this.#connected;
     this.#socket = undefined;
     this.#connected = false;
-    this.#pulse?.stop();
-    this.#pulse = undefined;
+    this.#keepAlive?.stop();
+    this.#keepAlive = undefined;
     this.#retryLater();
     if (wasConnected) this.#options.lost();
     else if (this.#lastReason === "" && socket !== this.#abandoned) {

@@ -19,7 +19,7 @@ const READING_MS = 1000;
 const NEVER = Number.NEGATIVE_INFINITY;
 
 /** The queue for one peer. */
-interface Tray {
+interface PeerQueue {
   messages: PeerMessage[];
   isDue: boolean;
   /** The last entry that it proposed, until it is sent that commit index; else 0. */
@@ -34,7 +34,7 @@ export class PeerOutbox {
   readonly #transport: Pick<PeerTransport, "send">;
   readonly #clock: Clock;
   readonly #wake: () => void;
-  readonly #trays = new Map<MemberId, Tray>();
+  readonly #queues = new Map<MemberId, PeerQueue>();
   #due: MemberId[] = [];
   /** An entry that needs no follower but its proposer to be committed. */
   #carriedIndex = 0;
@@ -47,10 +47,10 @@ export class PeerOutbox {
   }
 
   add(to: MemberId, message: PeerMessage): void {
-    const tray = this.#trayOf(to);
-    tray.messages.push(message);
-    if (message.kind === "raft" && this.#mayWait(message.message, tray)) this.#hold(to, tray);
-    else this.#makeDue(to, tray);
+    const queue = this.#queueOf(to);
+    queue.messages.push(message);
+    if (message.kind === "raft" && this.#mayWait(message.message, queue)) this.#hold(to, queue);
+    else this.#makeDue(to, queue);
   }
 
   /**
@@ -58,14 +58,14 @@ export class PeerOutbox {
    */
   awaits(member: MemberId, index: number, isQuorum: boolean): void {
     this.#carriedIndex = isQuorum ? index : 0;
-    this.#trayOf(member).awaitedIndex = index;
+    this.#queueOf(member).awaitedIndex = index;
   }
 
   /** Sends at once, with what waits for that peer; false where it was certainly not sent. */
   sendNow(to: MemberId, message: PeerMessage): boolean {
-    const tray = this.#trayOf(to);
-    tray.messages.push(message);
-    return this.#send(to, tray);
+    const queue = this.#queueOf(to);
+    queue.messages.push(message);
+    return this.#send(to, queue);
   }
 
   /** Sends all but what may wait. */
@@ -75,22 +75,22 @@ export class PeerOutbox {
     const due = this.#due;
     this.#due = [];
     for (const to of due) {
-      const tray = this.#trays.get(to);
-      if (tray?.isDue) this.#send(to, tray);
+      const queue = this.#queues.get(to);
+      if (queue?.isDue) this.#send(to, queue);
     }
   }
 
   /** Sends all and forgets the peers: before connections are closed. */
   drain(): void {
-    const trays = [...this.#trays];
-    this.#trays.clear();
-    for (const [to, tray] of trays) if (tray.messages.length > 0) this.#send(to, tray);
+    const queues = [...this.#queues];
+    this.#queues.clear();
+    for (const [to, queue] of queues) if (queue.messages.length > 0) this.#send(to, queue);
   }
 
-  #trayOf(member: MemberId): Tray {
-    let tray = this.#trays.get(member);
-    if (!tray) {
-      tray = {
+  #queueOf(member: MemberId): PeerQueue {
+    let queue = this.#queues.get(member);
+    if (!queue) {
+      queue = {
         messages: [],
         isDue: false,
         awaitedIndex: 0,
@@ -98,44 +98,44 @@ export class PeerOutbox {
         readAt: NEVER,
         timer: undefined,
       };
-      this.#trays.set(member, tray);
+      this.#queues.set(member, queue);
     }
-    return tray;
+    return queue;
   }
 
   /** Also records in the queue what the message reveals about its follower. */
-  #mayWait({ type, entries, commit = 0 }: Message, tray: Tray): boolean {
-    if (type === "read-index-resp") tray.readAt = this.#clock.now();
+  #mayWait({ type, entries, commit = 0 }: Message, queue: PeerQueue): boolean {
+    if (type === "read-index-resp") queue.readAt = this.#clock.now();
     if (type !== "app") return false;
     const now = this.#clock.now();
-    const isSpare = !tray.isDue && tray.awaitedIndex === 0 && now - tray.noticedAt <= BUSY_MS;
-    if (commit >= tray.awaitedIndex) tray.awaitedIndex = 0;
+    const isSpare = !queue.isDue && queue.awaitedIndex === 0 && now - queue.noticedAt <= BUSY_MS;
+    if (commit >= queue.awaitedIndex) queue.awaitedIndex = 0;
     if (entries === undefined) {
-      tray.noticedAt = now;
+      queue.noticedAt = now;
       return isSpare;
     }
     const isCarried = entries.length === 1 && entries[0]!.index === this.#carriedIndex;
-    return isSpare && isCarried && now - tray.readAt > READING_MS;
+    return isSpare && isCarried && now - queue.readAt > READING_MS;
   }
 
-  #hold(to: MemberId, tray: Tray): void {
-    tray.timer ??= this.#clock.setTimer(HOLD_MS, () => {
-      this.#makeDue(to, tray);
+  #hold(to: MemberId, queue: PeerQueue): void {
+    queue.timer ??= this.#clock.setTimer(HOLD_MS, () => {
+      this.#makeDue(to, queue);
       this.#wake();
     });
   }
 
-  #makeDue(to: MemberId, tray: Tray): void {
-    if (!tray.isDue) this.#due.push(to);
-    tray.isDue = true;
+  #makeDue(to: MemberId, queue: PeerQueue): void {
+    if (!queue.isDue) this.#due.push(to);
+    queue.isDue = true;
   }
 
-  #send(to: MemberId, tray: Tray): boolean {
-    const { messages } = tray;
-    tray.messages = [];
-    tray.isDue = false;
-    tray.timer?.cancel();
-    tray.timer = undefined;
+  #send(to: MemberId, queue: PeerQueue): boolean {
+    const { messages } = queue;
+    queue.messages = [];
+    queue.isDue = false;
+    queue.timer?.cancel();
+    queue.timer = undefined;
     return this.#transport.send(to, messages);
   }
 }

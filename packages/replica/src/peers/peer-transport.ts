@@ -52,7 +52,7 @@ export interface ClusterDescription {
 }
 
 /** Why a member rejected a connection. */
-export type PeerRefusal =
+export type PeerRejection =
   | "CLUSTER_MISMATCH"
   | "MEMBER_MISMATCH"
   | "MEMBER_REMOVED"
@@ -61,7 +61,7 @@ export type PeerRefusal =
   | "DIRECTORY_REPLACED";
 
 /** The response to an admin call. */
-export interface ControlAnswer {
+export interface ControlResponse {
   readonly result: unknown;
   /** Sent before the result. */
   readonly chunks?: AsyncIterable<Uint8Array>;
@@ -88,9 +88,9 @@ export interface PeerHandlers {
   /** Whether the member was known with another data directory: its connections are rejected. */
   isReplaced?(member: MemberId, directoryId: bigint): boolean;
   /** Handles an admin call; absent if none are served. */
-  control?(request: unknown): Promise<ControlAnswer>;
+  control?(request: unknown): Promise<ControlResponse>;
   /** A peer has permanently rejected this member. */
-  refused(by: MemberId, refusal: PeerRefusal, reason: string): void;
+  refused(by: MemberId, refusal: PeerRejection, reason: string): void;
 }
 
 /** The connections of one member with the others. */

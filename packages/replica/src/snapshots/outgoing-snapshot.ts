@@ -16,7 +16,7 @@ import {
   FRAME,
   FrameParser,
   type Hello,
-  readRefusal,
+  readRejection,
 } from "../peers/peer-frame.ts";
 import { connectPeer, type PeerAddress, type PeerTls } from "../peers/peer-socket.ts";
 import type { SnapshotHead } from "../peers/peer-transport.ts";
@@ -103,7 +103,7 @@ class Connection {
     } else if (kind === FRAME.snapshotDone) this.isDone = true;
     else if (kind === FRAME.snapshotFailed) {
       this.#fail(new Final(snapshotBroken(`the receiver says: ${body.text()}`)));
-    } else if (kind === FRAME.refuse) this.#fail(new Final(snapshotBroken(readRefusal(body).reason)));
+    } else if (kind === FRAME.refuse) this.#fail(new Final(snapshotBroken(readRejection(body).reason)));
     this.#wake?.();
   }
 

@@ -37,7 +37,7 @@ export interface ApplierHandlers {
   wake(): void;
 }
 
-interface Answer {
+interface Reply {
   readonly counter: number;
   readonly result: ApplyResult | undefined;
 }
@@ -134,11 +134,11 @@ export class Applier {
   /** Applies a slice of what waits. */
   run(): void {
     if (!this.canRun) return;
-    const answers: Answer[] = [];
+    const replies: Reply[] = [];
     const { store } = this.#state;
     const before = store.appliedIndex;
     try {
-      if (this.#canApply) this.#applySlice(answers);
+      if (this.#canApply) this.#applySlice(replies);
       this.#writer.write();
       if (store.appliedIndex === before) return;
       this.#pumpWatches();
@@ -146,7 +146,7 @@ export class Applier {
       this.#fail(error as Error);
       return;
     }
-    for (const answer of answers) this.#answer(answer);
+    for (const reply of replies) this.#respond(reply);
     this.#handlers.applied(store.appliedIndex);
   }
 
@@ -172,19 +172,19 @@ export class Applier {
     this.#writer.close();
   }
 
-  #answer({ counter, result }: Answer): void {
+  #respond({ counter, result }: Reply): void {
     if (!result) this.#proposals.resolve(counter, undefined);
     else if (!result.ok) this.#proposals.reject(counter, result.error);
     else if (result.deferred && !this.#proposals.find(counter)) result.deferred.release();
     else this.#proposals.resolve(counter, result.deferred ?? result.response);
   }
 
-  #applySlice(answers: Answer[]): void {
+  #applySlice(replies: Reply[]): void {
     this.#doneAt = this.#now();
     const end = this.#doneAt + SLICE_MS;
     // A long command ends its slice, so that a series of them does not starve the writes.
     if (this.#unfinished) {
-      this.#resume(this.#unfinished, end, answers);
+      this.#resume(this.#unfinished, end, replies);
       return;
     }
     while (this.#at < this.#queue.length) {
@@ -195,7 +195,7 @@ export class Applier {
         // Proposals that were lost with the last leader wait to be retried.
         this.#handlers.wake();
       }
-      if (entry.index > this.#state.store.appliedIndex) this.#apply(entry, answers);
+      if (entry.index > this.#state.store.appliedIndex) this.#apply(entry, replies);
       if (this.#unfinished || this.#doneAt >= end) break;
     }
     if (this.#at === this.#queue.length) {
@@ -204,7 +204,7 @@ export class Applier {
     }
   }
 
-  #apply(entry: Entry, answers: Answer[]): void {
+  #apply(entry: Entry, replies: Reply[]): void {
     const { store } = this.#state;
     if (entry.type === "conf") {
       this.#handlers.conf(entry, this.#state);
@@ -223,33 +223,33 @@ export class Applier {
       this.#state.membership.update(command.member);
       store.skip(entry);
       this.#handlers.membershipChanged();
-      if (own) answers.push({ counter: proposal.counter, result: undefined });
+      if (own) replies.push({ counter: proposal.counter, result: undefined });
       return;
     }
     const counter = own && proposal.counter;
     this.#writer.applying(entry.data.length);
     const result = store.begin(command, entry, own !== undefined);
-    if (result) this.#finish({ command, counter, begunAt: this.#doneAt }, result, answers);
+    if (result) this.#finish({ command, counter, begunAt: this.#doneAt }, result, replies);
     else {
       this.#unfinished = { command, counter, begunAt: this.#doneAt };
       if (own) this.#proposals.applying(proposal.counter);
     }
   }
 
-  #resume(unfinished: Unfinished, end: number, answers: Answer[]): void {
+  #resume(unfinished: Unfinished, end: number, replies: Reply[]): void {
     const { store } = this.#state;
     let result = store.resume();
     while (!result && this.#now() < end) result = store.resume();
     if (!result) return;
     this.#unfinished = undefined;
-    this.#finish(unfinished, result, answers);
+    this.#finish(unfinished, result, replies);
   }
 
-  #finish({ command, counter, begunAt }: Unfinished, result: ApplyResult, answers: Answer[]): void {
+  #finish({ command, counter, begunAt }: Unfinished, result: ApplyResult, replies: Reply[]): void {
     this.#doneAt = this.#now();
     this.times.add(command, result.ok, this.#doneAt - begunAt);
     this.#handlers.command(command, result);
-    if (counter !== undefined) answers.push({ counter, result });
+    if (counter !== undefined) replies.push({ counter, result });
   }
 
   #pumpWatches(): void {

@@ -22,15 +22,15 @@ const HOUR_MS = 3_600_000;
 /** The check interval of `revision` mode. */
 const REVISION_INTERVAL_MS = 300_000;
 /** Samples per retention window. */
-const LOOKS = 10;
+const SAMPLES = 10;
 
 /** One member's compaction schedule. */
 export class AutoCompactor {
   readonly #options: AutoCompactorOptions;
-  readonly #lookMs: number;
+  readonly #sampleMs: number;
   /** The sampled revisions of one retention window, oldest first. */
   readonly #revisions: number[] = [];
-  #nextLook: number;
+  #nextCheck: number;
   #lastCompaction: number;
   /** The time until the next compaction. */
   #waitMs: number;
@@ -39,17 +39,17 @@ export class AutoCompactor {
   constructor(options: AutoCompactorOptions, now: number) {
     const { mode, retention } = options.keep;
     this.#options = options;
-    this.#lookMs = mode === "revision" ? REVISION_INTERVAL_MS : Math.min(retention, HOUR_MS) / LOOKS;
+    this.#sampleMs = mode === "revision" ? REVISION_INTERVAL_MS : Math.min(retention, HOUR_MS) / SAMPLES;
     this.#waitMs = retention;
-    this.#nextLook = now + this.#lookMs;
+    this.#nextCheck = now + this.#sampleMs;
     this.#lastCompaction = now;
     if (mode === "periodic") this.#revisions.push(options.revision());
   }
 
   /** Compacts where that is due; called with every tick. */
   tick(now: number, isLeading: boolean): void {
-    if (now < this.#nextLook) return;
-    this.#nextLook = now + this.#lookMs;
+    if (now < this.#nextCheck) return;
+    this.#nextCheck = now + this.#sampleMs;
     const { mode, retention } = this.#options.keep;
     const revision =
       mode === "revision" ? this.#options.revision() - retention : this.#periodicRevision(now, isLeading);
@@ -65,7 +65,7 @@ export class AutoCompactor {
 
   #look(retention: number): void {
     this.#revisions.push(this.#options.revision());
-    if (this.#revisions.length > Math.floor(retention / this.#lookMs) + 1) this.#revisions.shift();
+    if (this.#revisions.length > Math.floor(retention / this.#sampleMs) + 1) this.#revisions.shift();
   }
 
   #compact(revision: number, now: number): void {

@@ -30,7 +30,7 @@ export interface CorruptionCheckOptions {
  * The members whose hash differs from the majority's, among those with the same revision and compact
  * revision. Without a majority, those that differ from `self`.
  */
-export function oddOnes(hashes: readonly MemberHash[], self: MemberId): readonly MemberId[] {
+export function divergentMembers(hashes: readonly MemberHash[], self: MemberId): readonly MemberId[] {
   const own = hashes.find(({ id }) => id === self)?.hash;
   if (!own) return [];
   const comparable = hashes.filter(
@@ -82,7 +82,7 @@ export class CorruptionCheck {
   async #run(): Promise<void> {
     const { self, alarm, note } = this.#options;
     const hashes = await this.compare();
-    for (const id of oddOnes(hashes, self)) {
+    for (const id of divergentMembers(hashes, self)) {
       note(`member ${id.toString(16)} holds other data than the majority: replace it`);
       await alarm(id);
     }

@@ -1,7 +1,7 @@
 /** A member's metrics counters, beyond those of its parts. */
 
 import type { MemberId } from "@quorate/raft";
-import type { LeaseCounts } from "../leader/lease-keeper.ts";
+import type { LeaseCounts } from "../leader/lessor.ts";
 import type { ApplyCounts } from "../state/apply-times.ts";
 import type { CompactionCounts } from "./compaction-times.ts";
 import { DurationHistogram, type DurationSummary } from "./duration-histogram.ts";

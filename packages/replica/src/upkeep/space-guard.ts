@@ -30,7 +30,7 @@ const NEAR_TIMES = 4;
 /** One member's disk space monitor. */
 export class SpaceGuard {
   readonly #look: () => Promise<DiskSpace>;
-  #nextLook = 0;
+  #nextCheck = 0;
   #underWay = false;
   #isShort = false;
   #mayBeShort = false;
@@ -53,9 +53,9 @@ export class SpaceGuard {
     const reserve = known ? reserveOf(known.totalBytes) : 0;
     this.#mayBeShort = mayBeLeft < reserve;
     const isNear = mayBeLeft < NEAR_TIMES * reserve;
-    if (this.#underWay || (now < this.#nextLook && !isNear)) return;
+    if (this.#underWay || (now < this.#nextCheck && !isNear)) return;
     this.#underWay = true;
-    this.#nextLook = now + LOOK_MS;
+    this.#nextCheck = now + LOOK_MS;
     this.#look().then(
       (space) => {
         this.#underWay = false;

@@ -1,7 +1,7 @@
 /** ClusterAdmin over the members' peer ports. Needs only the cluster's peer certificates. */
 import { CodedError, messageOf } from "@quorate/base";
 import { ControlClient, type MemberView, type PeerTls, type ReplicaStatus } from "@quorate/replica";
-import type { OperatorRequest } from "../replica/answer-operator.ts";
+import type { AdminRequest } from "../replica/handle-admin-request.ts";
 import { RemoteMembership } from "../replica/remote-membership.ts";
 import type { AdminMember, AdminStatus, ClusterAdmin } from "./cluster-admin.ts";
 
@@ -58,7 +58,7 @@ export class PeerAdmin implements ClusterAdmin {
   }
 
   async *backup(): AsyncGenerator<Uint8Array> {
-    const request: OperatorRequest = { op: "backup" };
+    const request: AdminRequest = { op: "backup" };
     yield* (await this.#connected()).chunks(request);
   }
 
@@ -87,7 +87,7 @@ export class PeerAdmin implements ClusterAdmin {
     let client: ControlClient | undefined;
     try {
       client = await ControlClient.open(endpoint, this.#options.tls);
-      const request: OperatorRequest = { op: "status" };
+      const request: AdminRequest = { op: "status" };
       const status = (await client.ask(request)) as ReplicaStatus;
       const { term, lastIndex, appliedIndex, revision, dbSizeBytes, logWrite } = status;
       const role = status.isLearner

@@ -29,9 +29,9 @@ export interface IdentityPlan {
 type Ids = Omit<MemberIdentity, "directoryId">;
 
 /** Bound: how long a new member of a new cluster waits for the others' responses. */
-const ASK_MS = 2000;
+const DESCRIBE_TIMEOUT_MS = 2000;
 
-const WAY_OUT = 'put a new one in its place with "quorate member replace"';
+const REPLACE_ADVICE = 'put a new one in its place with "quorate member replace"';
 
 function cannotJoin(why: string): CodedError<"CANNOT_JOIN"> {
   return new CodedError("CANNOT_JOIN", `this member can't join the cluster: ${why}`);
@@ -76,12 +76,12 @@ async function newIdentity(plan: IdentityPlan): Promise<Ids> {
     if (own.directoryId) {
       throw cannotJoin(
         `${url} says that member ${plan.name} has already been bootstrapped, ` +
-          `but its data directory is empty: ${WAY_OUT}`,
+          `but its data directory is empty: ${REPLACE_ADVICE}`,
       );
     }
     ids = { id: own.id, clusterId };
   });
-  const tired = new Promise<void>((resolve) => setTimeout(resolve, ASK_MS).unref());
+  const tired = new Promise<void>((resolve) => setTimeout(resolve, DESCRIBE_TIMEOUT_MS).unref());
   await Promise.race([Promise.all(asked), tired]);
   return ids;
 }
@@ -101,7 +101,7 @@ async function findIdentity(plan: IdentityPlan): Promise<Ids> {
       if (own?.directoryId) {
         const id = own.id.toString(16);
         throw cannotJoin(
-          `member ${id} was started before, and its data directory is not this one: ${WAY_OUT}`,
+          `member ${id} was started before, and its data directory is not this one: ${REPLACE_ADVICE}`,
         );
       }
       if (own) return { id: own.id, clusterId: description.clusterId };

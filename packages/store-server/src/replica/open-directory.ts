@@ -6,7 +6,7 @@ import { readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { CodedError } from "@quorate/base";
 import { DataDirectory } from "@quorate/disk";
-import { leaveEtcdLog, placeLog } from "../store/log-place.ts";
+import { leaveEtcdLog, placeLog } from "../store/wal-dir.ts";
 import type { ReplicaSettings } from "./replica-settings.ts";
 
 type Settings = Pick<ReplicaSettings, "dataDir" | "name" | "walDir">;
@@ -33,13 +33,13 @@ async function exists(path: string): Promise<boolean> {
 
 async function takeOver(settings: Settings, note: (line: string) => void): Promise<DataDirectory> {
   const { dataDir, walDir, name } = settings;
-  const [{ takeOverEtcd }, { hasEtcdLog, refuseWhileInUse }] = await Promise.all([
+  const [{ takeOverEtcd }, { hasEtcdLog, checkNotInUse }] = await Promise.all([
     import("@quorate/backup/take-over-etcd"),
     import("@quorate/backup/etcd-traces"),
   ]);
   const isElsewhere = walDir !== undefined && (await hasEtcdLog(walDir));
   const logFolder = isElsewhere ? walDir : join(dataDir, "member", "wal");
-  await refuseWhileInUse(dataDir, logFolder);
+  await checkNotInUse(dataDir, logFolder);
   const before = new Set(await readdir(dataDir));
   let directory: DataDirectory | undefined;
   try {
@@ -66,8 +66,8 @@ async function openAgain(
   note: (line: string) => void,
 ): Promise<DataDirectory | undefined> {
   const { dataDir } = settings;
-  const { findEtcdGoneOn } = await import("@quorate/backup/etcd-traces");
-  const before = await findEtcdGoneOn(dataDir);
+  const { findEtcdWritesSince } = await import("@quorate/backup/etcd-traces");
+  const before = await findEtcdWritesSince(dataDir);
   if (!before) return undefined;
   const directory = await DataDirectory.open({ path: dataDir });
   try {

@@ -21,7 +21,7 @@ import {
   storeOptionsOf,
   turnScheduler,
 } from "@quorate/replica";
-import { answerOperator } from "./answer-operator.ts";
+import { handleAdminRequest } from "./handle-admin-request.ts";
 import { identifyMember, type MemberIdentity } from "./member-identity.ts";
 import { openDirectory } from "./open-directory.ts";
 import { openState, withRestartAdvice } from "./open-state.ts";
@@ -179,7 +179,7 @@ export async function openReplica(settings: ReplicaSettings, hooks: ReplicaHooks
       trim: { entriesMax: snapshotCount + entriesKept, entriesKept, bytesMax: LOG_BYTES_MAX },
       control: async (request) => {
         if (!opened) throw new CodedError("UNAVAILABLE", "the member is starting");
-        return answerOperator(opened, request);
+        return handleAdminRequest(opened, request);
       },
       note: hooks.note,
       leaderChanged: hooks.leaderChanged,

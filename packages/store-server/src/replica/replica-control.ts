@@ -26,10 +26,13 @@ export type ReplicaRequest =
   | { readonly op: "move-leader"; readonly id: bigint };
 
 /** The response to a request: the status, the resulting member list, or nothing. */
-export type ReplicaAnswer = ReplicaStatus | readonly MemberView[] | null;
+export type ReplicaResponse = ReplicaStatus | readonly MemberView[] | null;
 
 /** Executes a request on the replica's thread. */
-export async function answerControl(open: OpenReplica, request: ReplicaRequest): Promise<ReplicaAnswer> {
+export async function handleControlRequest(
+  open: OpenReplica,
+  request: ReplicaRequest,
+): Promise<ReplicaResponse> {
   const { replica } = open;
   const membership = new ClusterMembership(replica);
   switch (request.op) {

@@ -17,13 +17,13 @@ import {
   untilPublished,
 } from "@quorate/replica";
 import { openReplica } from "./open-replica.ts";
-import { answerControl, type OpenReplica, type ReplicaRequest } from "./replica-control.ts";
+import { handleControlRequest, type OpenReplica, type ReplicaRequest } from "./replica-control.ts";
 import type { ReplicaWorkerData, ReplicaWorkerMessage } from "./start-replica.ts";
 
 const { settings, surface, socket, port } = workerData as ReplicaWorkerData;
 
 /** The shutdown grace period for in-flight etcd requests. */
-const SURFACE_GRACE_MS = 1_000;
+const API_GRACE_MS = 1_000;
 
 function tell(message: ReplicaWorkerMessage): void {
   parentPort?.postMessage(message);
@@ -43,14 +43,14 @@ async function openMember(): Promise<OpenReplica> {
   });
   if (!surface) return open;
   try {
-    const { openEtcdSurface } = await import("../store/etcd-surface.ts");
-    const api = await openEtcdSurface(open.replica, surface, untilPublished(open.replica), {
+    const { openEtcdApi } = await import("../store/open-etcd-api.ts");
+    const api = await openEtcdApi(open.replica, surface, untilPublished(open.replica), {
       note: (line) => tell({ type: "note", line }),
     });
     return {
       replica: open.replica,
       stop: async (options) => {
-        await api.close(SURFACE_GRACE_MS);
+        await api.close(API_GRACE_MS);
         await open.stop(options);
       },
     };
@@ -89,7 +89,7 @@ async function main(): Promise<void> {
   }
   const { replica } = open;
   serveKvPort(new ReplicaKv(replica), new MessagePortCarrier(port), {
-    control: async (request) => answerControl(open, request as ReplicaRequest),
+    control: async (request) => handleControlRequest(open, request as ReplicaRequest),
     sharesBatches: socket !== undefined,
     later: socket && pausedScheduler,
   });

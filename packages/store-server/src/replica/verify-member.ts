@@ -51,10 +51,10 @@ export interface DirectoryFindings {
 }
 
 type OpenLog = Awaited<ReturnType<StoppedDirectory["readLog"]>>;
-type StateFindings = Pick<DirectoryFindings, "state" | "revived" | "content">;
+type StateReport = Pick<DirectoryFindings, "state" | "revived" | "content">;
 
 const NO_LOG = { segments: 0, firstIndex: 0, lastIndex: 0, term: 0, commit: 0, tornBytes: 0 };
-const NO_STATE: StateFindings = {
+const NO_STATE: StateReport = {
   state: { entries: 0, bytes: 0, dropped: 0 },
   revived: [],
   content: undefined,
@@ -111,7 +111,7 @@ async function verifyState(
   directory: StoppedDirectory,
   opened: OpenLog | undefined,
   problems: string[],
-): Promise<StateFindings> {
+): Promise<StateReport> {
   const copy = await directory.openState();
   const { clusterId, memberId } = directory.identity;
   if (copy.cut) {

@@ -57,7 +57,7 @@ export async function discoverCluster(
 
 /** Reads the files. Throws BAD_FLAGS naming the flag. */
 export async function readDiscovery(flags: DiscoveryFlags): Promise<DiscoveryConfig> {
-  const { token, endpoints, caFile, certFile, keyFile, isPlain, takesAny } = flags;
+  const { token, endpoints, caFile, certFile, keyFile, isPlain, insecureSkipVerify } = flags;
   const { connectTimeoutMs, requestTimeoutMs } = flags;
   const read = (path: string, flag: string): Promise<Buffer> =>
     readFile(path).catch((error: unknown) => {
@@ -67,7 +67,7 @@ export async function readDiscovery(flags: DiscoveryFlags): Promise<DiscoveryCon
     ca: caFile ? await read(caFile, "--discovery-cacert") : undefined,
     cert: certFile ? await read(certFile, "--discovery-cert") : undefined,
     key: keyFile ? await read(keyFile, "--discovery-key") : undefined,
-    takesAny,
+    insecureSkipVerify,
   };
   const isSecure = !isPlain || caFile || certFile || keyFile;
   return { token, endpoints, tls: isSecure ? tls : undefined, connectTimeoutMs, requestTimeoutMs };
@@ -153,7 +153,7 @@ class Discovery {
   }
 
   /** Retries with backoff while the service is unavailable. */
-  async #retried<Answer>(ask: () => Promise<Answer>): Promise<Answer> {
+  async #retried<Result>(ask: () => Promise<Result>): Promise<Result> {
     for (let pauseMs = RETRY_MS; ; pauseMs = Math.min(pauseMs * 2, RETRY_MS_MAX)) {
       try {
         return await ask();

@@ -15,7 +15,7 @@ export interface ExternalEtcd {
 /** The names of the flags that set them, for error messages. */
 export interface ExternalEtcdFlags {
   readonly servers: string;
-  readonly authority: string;
+  readonly ca: string;
   readonly certificate: string;
   readonly key: string;
 }
@@ -23,7 +23,7 @@ export interface ExternalEtcdFlags {
 /** kube-apiserver's names. */
 export const ETCD_FLAGS: ExternalEtcdFlags = {
   servers: "--etcd-servers",
-  authority: "--etcd-cafile",
+  ca: "--etcd-cafile",
   certificate: "--etcd-certfile",
   key: "--etcd-keyfile",
 };
@@ -31,7 +31,7 @@ export const ETCD_FLAGS: ExternalEtcdFlags = {
 /** etcdctl's names. */
 export const ENDPOINT_FLAGS: ExternalEtcdFlags = {
   servers: "--endpoints",
-  authority: "--cacert",
+  ca: "--cacert",
   certificate: "--cert",
   key: "--key",
 };
@@ -67,7 +67,7 @@ export async function openExternalEtcd(
 
 async function tlsOf(etcd: ExternalEtcd, flags: ExternalEtcdFlags): Promise<EtcdTls> {
   const { caFile, certFile, keyFile } = etcd;
-  const ca = caFile === undefined ? undefined : await readAuthorities(caFile, flags.authority);
+  const ca = caFile === undefined ? undefined : await readAuthorities(caFile, flags.ca);
   const pair =
     certFile === undefined || keyFile === undefined
       ? undefined

@@ -14,7 +14,7 @@ export function stageOf(feature: string): "ALPHA" | "BETA" {
 
 /** The effective feature gates. Throws BAD_FLAGS for unknown or conflicting ones. */
 export function readFeatures(values: GivenFlags): Readonly<Record<string, boolean>> {
-  const said: Record<string, boolean> = lookupTable();
+  const explicit: Record<string, boolean> = lookupTable();
   const given = values.list("feature-gates");
   for (const part of given) {
     const [name = "", value] = part.split("=").map((one) => one.trim());
@@ -24,11 +24,12 @@ export function readFeatures(values: GivenFlags): Readonly<Record<string, boolea
       refuse(`invalid value of ${name}=${value}, err: strconv.ParseBool: invalid syntax`);
     const isKnown = name === "AllAlpha" || name === "AllBeta" || Object.hasOwn(FEATURES, name);
     if (!isKnown) refuse(`unrecognized feature gate: ${name}`);
-    said[name] = isOn;
+    explicit[name] = isOn;
   }
   const features: Record<string, boolean> = {};
   for (const [name, initial] of Object.entries(FEATURES)) {
-    features[name] = said[name] ?? (stageOf(name) === "BETA" ? said.AllBeta : said.AllAlpha) ?? initial;
+    features[name] =
+      explicit[name] ?? (stageOf(name) === "BETA" ? explicit.AllBeta : explicit.AllAlpha) ?? initial;
   }
   for (const [flag, feature] of Object.entries(EXPERIMENTAL_FEATURES)) {
     if (!values.isGiven(flag)) continue;

@@ -24,7 +24,7 @@ export interface FlagSpec {
 export interface ParsedFlags {
   readonly given: ReadonlyMap<string, string>;
   readonly rest: readonly string[];
-  readonly helpAsked: boolean;
+  readonly helpRequested: boolean;
 }
 
 /** Parses a duration like "1h30m" or "100ms" to milliseconds; undefined if invalid. */
@@ -83,7 +83,7 @@ export function parseGoFlags(
   specs: Readonly<Record<string, FlagSpec>>,
 ): ParsedFlags {
   const given = new Map<string, string>();
-  let helpAsked = false;
+  let helpRequested = false;
   let at = 0;
   while (at < args.length) {
     const argument = args[at]!;
@@ -99,7 +99,7 @@ export function parseGoFlags(
     const spec = Object.hasOwn(specs, name) ? specs[name] : undefined;
     if (!spec) {
       if (name === "help" || name === "h") {
-        helpAsked = true;
+        helpRequested = true;
         continue;
       }
       throw refused(`flag provided but not defined: -${name}`);
@@ -118,5 +118,5 @@ export function parseGoFlags(
     }
     given.set(name, value);
   }
-  return { given, rest: args.slice(at), helpAsked };
+  return { given, rest: args.slice(at), helpRequested };
 }

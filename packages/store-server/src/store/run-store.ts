@@ -18,8 +18,8 @@ import { tuneEngine } from "@quorate/host/tune-engine";
 import { untilPublished } from "@quorate/replica";
 import { openReplica, type ReplicaHooks } from "../replica/open-replica.ts";
 import type { OpenReplica } from "../replica/replica-control.ts";
-import { openEtcdSurface } from "./etcd-surface.ts";
 import { stageOf } from "./feature-gates.ts";
+import { openEtcdApi } from "./open-etcd-api.ts";
 import { logSlowCall, logStart } from "./start-lines.ts";
 import { refuse, type StoreConfig } from "./store-config.ts";
 import type { StoreLog } from "./store-log.ts";
@@ -36,7 +36,7 @@ const HEALTH_INTERVAL_MS = 5_000;
 /** A store that runs. */
 interface RunningStore {
   readonly open: OpenReplica;
-  readonly surface: EtcdApi;
+  readonly api: EtcdApi;
 }
 
 /** Runs until a signal or a failure; resolves never, the process ends. */
@@ -110,7 +110,7 @@ async function start(
   );
   const ready = untilPublished(open.replica);
   try {
-    const surface = await openEtcdSurface(
+    const api = await openEtcdApi(
       open.replica,
       {
         listenUrls: config.listenClientUrls,
@@ -145,12 +145,12 @@ async function start(
           log.warn("rejected connection on client endpoint", { "remote-addr": remote, error }),
       },
     );
-    logStart(open, surface, config, log);
+    logStart(open, api, config, log);
     void ready.then(() => {
-      logReady(surface, log);
+      logReady(api, log);
       return tellServiceManager("READY=1");
     });
-    return { open, surface };
+    return { open, api };
   } catch (error) {
     await open.stop();
     throw error;
@@ -183,9 +183,9 @@ function logNote(line: string, log: StoreLog): void {
   else log.info(line, { caller });
 }
 
-function logReady(surface: EtcdApi, log: StoreLog): void {
+function logReady(api: EtcdApi, log: StoreLog): void {
   log.info("ready to serve client requests");
-  for (const url of surface.urls) {
+  for (const url of api.urls) {
     const address = url.replace(/^[a-z]+:\/\//, "");
     if (/^(https|unixs):/.test(url)) {
       log.info("serving client traffic securely", { traffic: "grpc+http", address });
@@ -202,11 +202,11 @@ function logReady(surface: EtcdApi, log: StoreLog): void {
 function untilSignal(): Promise<NodeJS.Signals> {
   if (!isAtTerminal) process.on("SIGHUP", () => {});
   return new Promise((resolve) => {
-    let isAsked = false;
+    let isStopping = false;
     for (const signal of ["SIGINT", "SIGTERM"] as const) {
       process.on(signal, () => {
-        if (isAsked) process.exit(FAILED);
-        isAsked = true;
+        if (isStopping) process.exit(FAILED);
+        isStopping = true;
         resolve(signal);
       });
     }
@@ -219,7 +219,7 @@ const SIGNAL_NAMES: Readonly<Partial<Record<NodeJS.Signals, string>>> = {
 };
 
 async function endBySignal(
-  { open, surface }: RunningStore,
+  { open, api }: RunningStore,
   signal: NodeJS.Signals,
   config: StoreConfig,
   log: StoreLog,
@@ -233,7 +233,7 @@ async function endBySignal(
   };
   log.info("received signal; shutting down", { signal: SIGNAL_NAMES[signal] });
   log.info("closing etcd server", about);
-  await surface.close(GRACE_MS);
+  await api.close(GRACE_MS);
   await open.stop({ transferLeadership: true });
   log.info("closed etcd server", about);
   // As in etcd, the parent process sees termination by the signal.
@@ -241,13 +241,13 @@ async function endBySignal(
   process.kill(process.pid, signal);
 }
 
-async function endFailed({ open, surface }: RunningStore, error: Error, log: StoreLog): Promise<never> {
+async function endFailed({ open, api }: RunningStore, error: Error, log: StoreLog): Promise<never> {
   const isRemoved = hasCode(error, "MEMBER_REMOVED");
   const code = error instanceof CodedError ? error.code : "INTERNAL";
   if (isRemoved)
     log.warn("server error", { error: "the member has been permanently removed from the cluster" });
   else log.fatal("the member can't go on", { error: failureLine(error), code });
   if (isRemoved) log.warn("data-dir used by this member must be removed");
-  await Promise.race([surface.close(0).then(() => open.stop()), delay(GRACE_MS)]);
+  await Promise.race([api.close(0).then(() => open.stop()), delay(GRACE_MS)]);
   process.exit(isRemoved ? 0 : FAILED);
 }

@@ -41,12 +41,7 @@ export function logSettings(config: StoreConfig, log: StoreLog): void {
 }
 
 /** Once it listens. */
-export function logStart(
-  { replica }: OpenReplica,
-  surface: EtcdApi,
-  config: StoreConfig,
-  log: StoreLog,
-): void {
+export function logStart({ replica }: OpenReplica, api: EtcdApi, config: StoreConfig, log: StoreLog): void {
   log.info("starting local member", {
     "local-member-id": replica.id,
     "cluster-id": replica.options.clusterId,
@@ -56,8 +51,8 @@ export function logStart(
     "initial-advertise-peer-urls": config.advertisePeerUrls,
     "listen-peer-urls": config.listenPeerUrls,
     "advertise-client-urls": config.advertiseClientUrls,
-    "listen-client-urls": surface.urls,
-    "listen-metrics-urls": surface.metricsUrls,
+    "listen-client-urls": api.urls,
+    "listen-metrics-urls": api.metricsUrls,
   });
 }
 

@@ -76,7 +76,7 @@ export interface DiscoveryFlags {
   readonly keyFile: string | undefined;
   /** No TLS, where none of the files is given. */
   readonly isPlain: boolean;
-  readonly takesAny: boolean;
+  readonly insecureSkipVerify: boolean;
   readonly connectTimeoutMs: number;
   readonly requestTimeoutMs: number;
 }
@@ -175,7 +175,7 @@ function discoveryOf(values: GivenFlags): DiscoveryFlags | undefined {
     certFile: file("cert"),
     keyFile: file("key"),
     isPlain: values.bool("discovery-insecure-transport"),
-    takesAny: values.bool("discovery-insecure-skip-tls-verify"),
+    insecureSkipVerify: values.bool("discovery-insecure-skip-tls-verify"),
     connectTimeoutMs: values.milliseconds("discovery-dial-timeout"),
     requestTimeoutMs: values.milliseconds("discovery-request-timeout"),
   };

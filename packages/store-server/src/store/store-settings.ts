@@ -44,7 +44,7 @@ export async function readStoreSettings(
     process.stderr.write(`${messageOf(error)}\n${USAGE_LINES}`);
     return USAGE;
   }
-  if (parsed.helpAsked) {
+  if (parsed.helpRequested) {
     process.stdout.write(helpText());
     return 0;
   }

@@ -41,7 +41,7 @@ async function readRevoked(path: string, flag: string): Promise<string[]> {
 }
 
 /** The self-signed key pair in `folder`, generated for `hosts` if absent. */
-async function selfMade(
+async function selfSignedPair(
   folder: string,
   hosts: readonly string[],
   years: number,
@@ -81,7 +81,7 @@ export async function readClientTls(
   let pair: KeyPairPem | undefined;
   if (certFile) pair = await readPair(certFile, keyFile!, "");
   else if (config.auto) {
-    pair = await selfMade(options.folder, hostsOf(options.urls), config.validityYears, options.log);
+    pair = await selfSignedPair(options.folder, hostsOf(options.urls), config.validityYears, options.log);
   }
   if (!pair) return undefined;
   return {
@@ -112,7 +112,12 @@ export async function readPeerTls(
   };
   if (!certFile) {
     if (!config.auto) return undefined;
-    const pair = await selfMade(options.folder, hostsOf(options.urls), config.validityYears, options.log);
+    const pair = await selfSignedPair(
+      options.folder,
+      hostsOf(options.urls),
+      config.validityYears,
+      options.log,
+    );
     return { ...pair, selfSigned: true, ...versions };
   }
   if (config.auto) options.log.warn("ignoring peer auto TLS since certs given");

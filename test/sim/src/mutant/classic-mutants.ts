@@ -117,7 +117,7 @@ const READS: readonly Mutant[] = [
       edit(
         "raft/src/replication.ts",
         "  core.reads.add(request, core.log.committed);\n  broadcastHeartbeat(core);",
-        "  answerRead(core, request, core.log.committed);",
+        "  respondToRead(core, request, core.log.committed);",
       ),
     ],
   },
@@ -132,7 +132,7 @@ const READS: readonly Mutant[] = [
         "  const isActive = (id: MemberId) => id === core.id || core.progress.get(id)?.recentActive;\n" +
           "  const active = (id: MemberId) => (isActive(id) ? 1 : 0);\n" +
           "  if (quorumIndex(core.conf, active) >= 1)\n" +
-          "    return answerRead(core, request, core.log.committed);\n" +
+          "    return respondToRead(core, request, core.log.committed);\n" +
           "  core.reads.add(request, core.log.committed);\n  broadcastHeartbeat(core);",
       ),
     ],
@@ -370,8 +370,8 @@ const STATE: readonly Mutant[] = [
     edits: [
       edit(
         "replica/src/wire-replica.ts",
-        "new LeaseKeeper(recovered.state.store, {\n    now,",
-        "new LeaseKeeper(recovered.state.store, {\n    now: () => clock.wallMs(),",
+        "new Lessor(recovered.state.store, {\n    now,",
+        "new Lessor(recovered.state.store, {\n    now: () => clock.wallMs(),",
       ),
     ],
   },

@@ -3,7 +3,7 @@
  * own code where a fault has damaged it. And the two control calls that such a member makes at the others.
  */
 import { hasCode } from "@quorate/base";
-import { type ControlAnswer, loadAppliedState, type Replica } from "@quorate/replica";
+import { type ControlResponse, loadAppliedState, type Replica } from "@quorate/replica";
 import { type RebuildOptions, rebuildState } from "@quorate/store-server/rebuild-state";
 import { type StateRequest, sendState } from "@quorate/store-server/state-transfer";
 import type { SimStateStorage } from "./sim-state-storage.ts";
@@ -33,7 +33,7 @@ export async function rebuildIfDamaged(
 }
 
 /** Responds to `status` and `state`. */
-export async function answerControl(replica: Replica, request: unknown): Promise<ControlAnswer> {
+export async function handleControlRequest(replica: Replica, request: unknown): Promise<ControlResponse> {
   const asked = request as StateRequest | { readonly op: "status" };
   return asked.op === "state"
     ? { result: null, chunks: sendState(replica, asked) }

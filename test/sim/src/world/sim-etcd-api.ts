@@ -64,7 +64,7 @@ export class SimEtcdApi {
 
   /** Calls a unary method of `etcdserverpb`, such as `KV/Put`. Never rejects. */
   call<Response>(name: string, message: object, token?: string): Promise<CallResult<Response>> {
-    const { methods, gate } = this.#services;
+    const { methods, interceptor } = this.#services;
     const { fullName, handler, request, response } = methods.find(
       (method) => method.fullName === `etcdserverpb.${name}`,
     )!;
@@ -77,7 +77,7 @@ export class SimEtcdApi {
     };
     return this.#enter(async () => {
       const decoded = request.decode(request.encode(message));
-      gate.check(call, decoded);
+      interceptor.check(call, decoded);
       const result = await handler.handle(decoded as never, call);
       return response.decode(response.encode(result as object)) as Response;
     });

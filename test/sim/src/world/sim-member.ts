@@ -17,7 +17,7 @@ import {
 import type { Profile } from "../profile.ts";
 import { Life } from "./life.ts";
 import type { Machine } from "./machine.ts";
-import { answerControl, rebuildIfDamaged } from "./open-state.ts";
+import { handleControlRequest, rebuildIfDamaged } from "./open-state.ts";
 import { SimClock } from "./sim-clock.ts";
 import { SimEtcdApi } from "./sim-etcd-api.ts";
 import { SimFileSystem } from "./sim-file-system.ts";
@@ -206,7 +206,7 @@ export class SimMember {
         // So little that followers are often served from the disk.
         memoryBytesMax: 512,
       },
-      control: async (request) => answerControl(replica, request),
+      control: async (request) => handleControlRequest(replica, request),
       corruptCheckMs: profile.corruptCheckMs,
       strictReconfigCheck: profile.strictReconfigCheck,
       ...(profile.keptRevisions > 0

@@ -1,11 +1,11 @@
 import type { AuthStore } from "@quorate/mvcc";
 import test from "ava";
-import { TokenKeeper } from "../src/auth/token-keeper.ts";
+import { TokenProvider } from "../src/auth/token-provider.ts";
 
 test("a simple token holds as long as it is used, and ends some time after", async (t) => {
   const auth = { revision: 7, findUser: () => ({ tokensSince: 3 }) } as unknown as AuthStore;
   let nowMs = 1_000_000;
-  const keeper = new TokenKeeper(
+  const keeper = new TokenProvider(
     { ttlSeconds: 10 },
     () => Buffer.from("secret"),
     () => nowMs,

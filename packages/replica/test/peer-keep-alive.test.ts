@@ -1,11 +1,11 @@
 import { ManualClock } from "@quorate/base";
 import test from "ava";
-import { PeerPulse } from "../src/peers/peer-pulse.ts";
+import { PeerKeepAlive } from "../src/peers/peer-keep-alive.ts";
 
 function openPulse(silenceMs = 2000) {
   const clock = new ManualClock();
   const seen = { asked: 0, isSilent: false };
-  const pulse = new PeerPulse({
+  const pulse = new PeerKeepAlive({
     clock,
     silenceMs,
     ask: () => seen.asked++,

@@ -20,7 +20,7 @@ const NO_UTF8 = "\ufffd";
 const POLL_MS = 200;
 
 /** The interceptor of one etcd API server. */
-export class CallGate {
+export class CallInterceptor {
   readonly #backend: EtcdBackend;
   readonly #leaderlessMs: number;
   readonly #cutters = new Set<(error: RpcError) => void>();

@@ -1,12 +1,12 @@
 import test from "ava";
-import { RollbackWatch } from "../src/members/rollback-watch.ts";
+import { RollbackDetector } from "../src/members/rollback-detector.ts";
 
 function openWatch() {
   const head = { term: 2, leader: 0xabn, role: "follower" as const };
   const raft = { head, lostIndex: 29, takeLostEntries: () => [] };
   const lines: string[] = [];
   const note = (line: string) => lines.push(line);
-  const watch = new RollbackWatch({ raft, heartbeatMs: 100, isConnected: () => true, note });
+  const watch = new RollbackDetector({ raft, heartbeatMs: 100, isConnected: () => true, note });
   const pass = (ms: number): void => {
     for (let left = ms; left > 0; left -= 100) {
       watch.check();

@@ -3,18 +3,18 @@
  * to a member that rebuilds its state.
  */
 import { CodedError } from "@quorate/base";
-import type { ControlAnswer } from "@quorate/replica";
-import { answerControl, type OpenReplica, type ReplicaRequest } from "./replica-control.ts";
+import type { ControlResponse } from "@quorate/replica";
+import { handleControlRequest, type OpenReplica, type ReplicaRequest } from "./replica-control.ts";
 import type { StateRequest } from "./state-transfer.ts";
 
 /** A call; ids are member ids. */
-export type OperatorRequest =
+export type AdminRequest =
   | Exclude<ReplicaRequest, { op: "stop" }>
   /** Streams a backup in chunks. */
   | { readonly op: "backup" }
   | StateRequest;
 
-const OPS: readonly OperatorRequest["op"][] = [
+const OPS: readonly AdminRequest["op"][] = [
   "status",
   "members",
   "member-add",
@@ -28,14 +28,14 @@ const OPS: readonly OperatorRequest["op"][] = [
 ];
 
 /** Executes a request. Rejects with UNKNOWN_REQUEST for an unknown one. */
-export async function answerOperator(open: OpenReplica, request: unknown): Promise<ControlAnswer> {
-  const asked = request as OperatorRequest;
+export async function handleAdminRequest(open: OpenReplica, request: unknown): Promise<ControlResponse> {
+  const asked = request as AdminRequest;
   if (!OPS.includes(asked?.op)) throw new CodedError("UNKNOWN_REQUEST", "the member knows no such request");
   if (asked.op === "state") {
     const { sendState } = await import("./state-transfer.ts");
     return { result: null, chunks: sendState(open.replica, asked) };
   }
-  if (asked.op !== "backup") return { result: await answerControl(open, asked) };
+  if (asked.op !== "backup") return { result: await handleControlRequest(open, asked) };
   const { replica } = open;
   // Everything that was acknowledged before the call is in the backup.
   await replica.barrier();

@@ -12,7 +12,7 @@ import type { MemberId, Raft } from "@quorate/raft";
 const RESEND_MS = 10_000;
 
 /** What the watch needs of the replica. */
-export interface RollbackWatchOptions {
+export interface RollbackDetectorOptions {
   readonly raft: Pick<Raft, "head" | "lostIndex" | "takeLostEntries">;
   readonly heartbeatMs: number;
   readonly isConnected: (member: MemberId) => boolean;
@@ -20,13 +20,13 @@ export interface RollbackWatchOptions {
 }
 
 /** One member's rollback detection, as a leader and as a follower. */
-export class RollbackWatch {
-  readonly #options: RollbackWatchOptions;
+export class RollbackDetector {
+  readonly #options: RollbackDetectorOptions;
   /** Counted in ticks, so that a stall of this process is not held against the leader. */
   #waitedMs = 0;
   #isReported = false;
 
-  constructor(options: RollbackWatchOptions) {
+  constructor(options: RollbackDetectorOptions) {
     this.#options = options;
   }
 

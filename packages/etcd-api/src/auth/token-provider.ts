@@ -39,7 +39,7 @@ export interface TokenClaims extends JwtClaims {
 }
 
 /** Issues and verifies tokens. */
-export class TokenKeeper {
+export class TokenProvider {
   readonly #options: TokenOptions;
   readonly #secret: () => Uint8Array | undefined;
   readonly #wallMs: () => number;

@@ -35,7 +35,7 @@ const TRUSTED_SHARE = 0.25;
 const TTL_BUCKETS_MS = Array.from({ length: 24 }, (_, i) => 1000 * 2 ** i);
 
 /** The lease keeper's timing and dependencies. */
-export interface LeaseKeeperOptions {
+export interface LessorOptions {
   readonly now: () => number;
   /** Time between two calls of `tick`. */
   readonly heartbeatMs: number;
@@ -65,9 +65,9 @@ export interface LeaseCounts {
 }
 
 /** The leases of one store, as their leader sees them. */
-export class LeaseKeeper {
+export class Lessor {
   readonly followers = new StalledFollowers();
-  readonly #options: LeaseKeeperOptions;
+  readonly #options: LessorOptions;
   readonly #clock: LeaseClock;
   readonly #revoking = new Set<LeaseId>();
   readonly #ttls = new DurationHistogram(TTL_BUCKETS_MS);
@@ -83,7 +83,7 @@ export class LeaseKeeper {
   /** The applied index at the last tick, if renewals were waiting for the apply backlog then. */
   #blockedAt: number | undefined;
 
-  constructor(store: Store, options: LeaseKeeperOptions) {
+  constructor(store: Store, options: LessorOptions) {
     this.#options = options;
     this.#clock = new LeaseClock(options.now, options.heartbeatMs);
     this.#store = store;

@@ -1,13 +1,13 @@
 /**
- * Values in LevelDB carry a checksum of key and value behind them: LevelDB does not verify its blocks when it
- * reads them, so that without it a flipped bit on the disk would be served as data.
+ * Values in LevelDB end with a checksum of key and value: LevelDB does not verify its blocks when it reads
+ * them, so that without it a flipped bit on the disk would be served as data.
  */
 import { crc32 } from "node:zlib";
 
 const CHECKSUM_BYTES = 4;
 
 /** The value with its checksum: a copy, in `room` where it fits. */
-export function sealValue(key: Uint8Array, value: Uint8Array, room?: Buffer): Buffer {
+export function appendChecksum(key: Uint8Array, value: Uint8Array, room?: Buffer): Buffer {
   const bytes = value.length + CHECKSUM_BYTES;
   const sealed = room && bytes <= room.length ? room.subarray(0, bytes) : Buffer.allocUnsafe(bytes);
   sealed.set(value);
@@ -16,7 +16,7 @@ export function sealValue(key: Uint8Array, value: Uint8Array, room?: Buffer): Bu
 }
 
 /** The value without its checksum, a view; undefined where it does not match. */
-export function openValue(key: Uint8Array, sealed: Buffer): Buffer | undefined {
+export function verifyChecksum(key: Uint8Array, sealed: Buffer): Buffer | undefined {
   const length = sealed.length - CHECKSUM_BYTES;
   if (length < 0) return undefined;
   const value = sealed.subarray(0, length);

@@ -17,7 +17,7 @@ import { replicaBackend } from "./replica-backend.ts";
 import type { EtcdSurfaceSettings } from "./surface-settings.ts";
 
 /** Callbacks from the etcd API to its owner. */
-export interface SurfaceHooks extends Pick<EtcdApiOptions, "slowCalls" | "rejected" | "renewTls"> {
+export interface EtcdApiHooks extends Pick<EtcdApiOptions, "slowCalls" | "rejected" | "renewTls"> {
   /** Logs one line. */
   readonly note?: (line: string) => void;
 }
@@ -40,11 +40,11 @@ function renewalOf(
  * Binds the addresses at once and serves clients once `ready` resolves. Rejects with a one-line CodedError if
  * an address can't be bound or a key can't be read.
  */
-export function openEtcdSurface(
+export function openEtcdApi(
   replica: Replica,
   settings: EtcdSurfaceSettings,
   ready: Promise<void>,
-  { note = () => {}, ...hooks }: SurfaceHooks = {},
+  { note = () => {}, ...hooks }: EtcdApiHooks = {},
 ): Promise<EtcdApi> {
   const { txnOpsMax, requestBytesMax, learnersMax } = settings;
   return startEtcdApi({

@@ -12,7 +12,7 @@ import type { Clock, Timer } from "@quorate/base";
 const MISSED_MAX = 4;
 
 /** The ping and timeout callbacks. */
-export interface PeerPulseOptions {
+export interface PeerKeepAliveOptions {
   readonly clock: Clock;
   /** The idle timeout; it fires within one beat (a quarter of it). */
   readonly silenceMs: number;
@@ -23,12 +23,12 @@ export interface PeerPulseOptions {
 }
 
 /** The keep-alive of one connection, from construction until `stop`. */
-export class PeerPulse {
-  readonly #options: PeerPulseOptions;
+export class PeerKeepAlive {
+  readonly #options: PeerKeepAliveOptions;
   #missed = 0;
   #timer: Timer | undefined;
 
-  constructor(options: PeerPulseOptions) {
+  constructor(options: PeerKeepAliveOptions) {
     this.#options = options;
     this.#beat();
   }

@@ -2,8 +2,8 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { MemoryOrderedStore, type PlainCommand, Store } from "@quorate/mvcc";
 import test from "ava";
 import type { LeaderCall } from "../src/leader/leader-calls.ts";
-import { LeaseKeeper } from "../src/leader/lease-keeper.ts";
 import { LeaseRenewals } from "../src/leader/lease-renewals.ts";
+import { Lessor } from "../src/leader/lessor.ts";
 import { turnScheduler } from "../src/scheduler.ts";
 
 /** The leader of term 1 with lease 1; time, barriers and commits are the test's. */
@@ -18,7 +18,7 @@ async function leading(ttlSeconds: number, isFast = true, heartbeatMs = Number.P
   };
   const propose = (command: PlainCommand) =>
     new Promise<void>((resolve) => commits.push(() => resolve(apply(command))));
-  const keeper: LeaseKeeper = new LeaseKeeper(store, {
+  const keeper: Lessor = new Lessor(store, {
     now: () => clock.now,
     heartbeatMs,
     hasBacklog: () => clock.hasBacklog,

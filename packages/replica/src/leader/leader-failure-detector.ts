@@ -19,7 +19,7 @@ const TURN_MS = 40;
 const PUNCTUAL_MS = 10;
 
 /** What the watch needs of the replica. */
-export interface SilenceWatchOptions {
+export interface LeaderFailureDetectorOptions {
   readonly clock: Clock;
   readonly raft: Pick<Raft, "head" | "loseLeader" | "campaign">;
   readonly times: ReplicaTimes;
@@ -32,8 +32,8 @@ export interface SilenceWatchOptions {
 }
 
 /** One member's failure detector for its leader. */
-export class SilenceWatch {
-  readonly #options: SilenceWatchOptions;
+export class LeaderFailureDetector {
+  readonly #options: LeaderFailureDetectorOptions;
   /** The term of the last leader message. */
   #term = 0;
   #heardAt = 0;
@@ -44,7 +44,7 @@ export class SilenceWatch {
   #tickedAt = 0;
   #timer: Timer | undefined;
 
-  constructor(options: SilenceWatchOptions) {
+  constructor(options: LeaderFailureDetectorOptions) {
     this.#options = options;
   }
 
