@@ -87,7 +87,7 @@ export class Exchange {
     this.headers = request.headers;
   }
 
-  get isAnswered(): boolean {
+  get hasResponded(): boolean {
     return this.statusCode !== 0;
   }
 
@@ -113,20 +113,20 @@ export class Exchange {
   }
 
   /** Sends the whole response. Does nothing where one was sent already or the client is gone. */
-  answer(status: number, contentType: string, body: Buffer, extra?: OutgoingHttpHeaders): void {
-    if (this.isAnswered) return;
+  respond(status: number, contentType: string, body: Buffer, extra?: OutgoingHttpHeaders): void {
+    if (this.hasResponded) return;
     const headers = this.#headers(contentType, extra);
     headers["content-length"] = body.length;
     this.bytesSent = body.length;
     const isEmpty = this.method === "HEAD" || body.length === 0;
-    if (!this.#respond(status, headers, isEmpty) || isEmpty) return;
+    if (!this.#sendHeaders(status, headers, isEmpty) || isEmpty) return;
     this.sink.end(body);
   }
 
   /** A response without a body: 304, 301. */
-  answerEmpty(status: number, extra?: OutgoingHttpHeaders): void {
-    if (this.isAnswered) return;
-    this.#respond(status, this.#headers("", extra), true);
+  respondEmpty(status: number, extra?: OutgoingHttpHeaders): void {
+    if (this.hasResponded) return;
+    this.#sendHeaders(status, this.#headers("", extra), true);
   }
 
   /**
@@ -134,8 +134,8 @@ export class Exchange {
    * response was sent already or the client is gone.
    */
   begin(status: number, contentType: string, extra?: OutgoingHttpHeaders): AnswerSink | undefined {
-    if (this.isAnswered) return undefined;
-    if (!this.#respond(status, this.#headers(contentType, extra), false)) return undefined;
+    if (this.hasResponded) return undefined;
+    if (!this.#sendHeaders(status, this.#headers(contentType, extra), false)) return undefined;
     return this.sink;
   }
 
@@ -143,7 +143,7 @@ export class Exchange {
    * Upgrades the connection to another protocol; undefined where a response was begun or the client is gone.
    */
   switchProtocol(): SwitchedConnection | undefined {
-    if (this.isAnswered) return undefined;
+    if (this.hasResponded) return undefined;
     const connection = this.request.switchProtocol?.();
     if (connection === undefined) return undefined;
     this.#began(SWITCHED);
@@ -159,7 +159,7 @@ export class Exchange {
     this.request.abort();
   }
 
-  #respond(status: number, headers: OutgoingHttpHeaders, isEmpty: boolean): boolean {
+  #sendHeaders(status: number, headers: OutgoingHttpHeaders, isEmpty: boolean): boolean {
     this.#began(status);
     return this.responder.respond(status, headers, isEmpty);
   }

@@ -13,7 +13,7 @@ const GRACE_MS = 10_000;
 /** How long tunnels may take to end by themselves: a copy that is almost done. */
 const TUNNEL_MS = 2_000;
 /** How long clients may take to read the last responses and to close their connections. */
-const LAST_WORDS_MS = 500;
+const LINGER_MS = 500;
 
 /** Runs one server, once. */
 export class ServerLifecycle {
@@ -62,13 +62,13 @@ export class ServerLifecycle {
   async #stop(listener: SecureListener, { graceMs = GRACE_MS }: StopOptions = {}): Promise<void> {
     this.#isStopping = true;
     const drained = this.#inFlight.drain();
-    const closed = listener.refuseNew();
+    const closed = listener.stopAccepting();
     this.#watches.close();
     await this.#within(drained, Math.min(TUNNEL_MS, graceMs / 2));
     this.#inFlight.endTunnels();
     await this.#within(drained, graceMs);
     this.#inFlight.abortAll();
-    await this.#within(closed, LAST_WORDS_MS);
+    await this.#within(closed, LINGER_MS);
     listener.destroyAll();
     await closed;
   }

@@ -28,7 +28,7 @@ import { WatchMetrics } from "./metrics/watch-metrics.ts";
 import { BackendPool, type Connect } from "./proxy/backend-pool.ts";
 import { Representation } from "./response/representation.ts";
 import { ServerLifecycle } from "./server-lifecycle.ts";
-import { KeptRecords } from "./timing/kept-records.ts";
+import { RequestRecords } from "./timing/request-records.ts";
 import { connectThroughKubelets } from "./tunnel/connect-through-kubelets.ts";
 import { DEFAULT_KUBELET_SETTINGS } from "./tunnel/kubelet-settings.ts";
 import { dial, Kubelets } from "./tunnel/kubelets.ts";
@@ -59,8 +59,8 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
     const collected = { collectFlows, collectRequests, collectActivity };
     return serverRoutes({ options, api, registry, readiness, ...collected, address: () => address });
   };
-  const kept = new KeptRecords();
-  const requests = () => kept.all();
+  const records = new RequestRecords();
+  const requests = () => records.all();
   const collectRequests = options.collectRequests ?? (() => Promise.resolve(requests()));
   const activity = new ActivityFilter(clock);
   const collectActivity = options.collectActivity ?? (() => Promise.resolve(activity.look()));
@@ -72,7 +72,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
     flows && (options.collectFlows ?? (() => Promise.resolve([flowView(flows.control, clock)])));
   const chain = await defaultChain(options, {
     ...{ api, registry, flows, loadRoutes },
-    ...{ inFlight, activity, kept, connections, certificates },
+    ...{ inFlight, activity, records, connections, certificates },
   });
   const read = options.servesCbor ? await cborReader(limits) : (request: RequestStream) => request;
   const serve = (request: RequestStream) => void chain.run(new Exchange(read(request), clock));
@@ -113,7 +113,7 @@ async function cborReader({ bodyBytesMax }: Limits): Promise<(request: RequestSt
   return (request) => translated(request, bodyBytesMax);
 }
 
-interface Ground {
+interface ApiDependencies {
   readonly services: ApiServices;
   readonly proxyClient: () => ProxyClient | undefined;
   readonly options: ApiServerOptions;
@@ -122,7 +122,7 @@ interface Ground {
   readonly registry: Registry;
 }
 
-function makeApi({ options, limits, log, registry, services, proxyClient }: Ground): Api {
+function makeApi({ options, limits, log, registry, services, proxyClient }: ApiDependencies): Api {
   const { schema, stores, admission, authorizer, clock, random, proxying: settings = {} } = options;
   const watches = new WatchTracker(clock);
   const egress = egressConnect(options.egress);

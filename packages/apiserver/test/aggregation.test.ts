@@ -7,7 +7,7 @@ import anyTest, { type TestFn } from "ava";
 import { identityHeaders } from "../src/aggregation/identity-headers.ts";
 import { RemoteServers } from "../src/index.ts";
 import { Backend } from "../src/proxy/backend.ts";
-import { readAnswer } from "../src/proxy/read-answer.ts";
+import { readResponse } from "../src/proxy/read-response.ts";
 import { ApiClient, type Json } from "./support/api-client.ts";
 import { issueAuthority, issueCertificate } from "./support/certificates.ts";
 import { type ExtensionServer, GROUP, startExtensionServer } from "./support/extension-server.ts";
@@ -92,7 +92,7 @@ test("a server is believed by its authority, and by the name of its service", as
   const ask = async (changed: object) => {
     const backend = new Backend({ host: "127.0.0.1", port: extension.port, tls: { ...tls, ...changed } });
     t.teardown(() => backend.close());
-    return (await readAnswer(backend, request, { limitMs: 60_000, bytesMax: 1e6 })).status;
+    return (await readResponse(backend, request, { limitMs: 60_000, bytesMax: 1e6 })).status;
   };
   t.is(await ask({}), 200);
   await t.throwsAsync(ask({ serverName: "toys.other.svc" }), { message: /toys\.other\.svc/ });

@@ -3,7 +3,7 @@ import { constants } from "node:http2";
 import { connect as connectTcp } from "node:net";
 import { connect as connectTls, type TLSSocket } from "node:tls";
 import type { ExecutionContext } from "ava";
-import { ApiClient, answerOf } from "./support/api-client.ts";
+import { ApiClient, responseOf } from "./support/api-client.ts";
 import { CONFIG_MAPS, configMap } from "./support/objects.ts";
 import { type ServerContext, testWithServer } from "./support/with-server.ts";
 
@@ -87,7 +87,7 @@ test("a body that never ends is a 504 at the request's deadline", async (t: Cont
     "content-type": "application/json",
   });
   stream.write('{"kind":');
-  const answer = await answerOf(stream);
+  const answer = await responseOf(stream);
   t.is(answer.status, 504);
   t.is(answer.json.reason, "Timeout");
   client.close();

@@ -90,7 +90,7 @@ for (const proxyCa of [undefined, proxies.pem]) {
       request.socket.destroy();
     });
     const port = await listener.listen("127.0.0.1", 0);
-    t.teardown(() => void listener.refuseNew());
+    t.teardown(() => void listener.stopAccepting());
     for (const [title, chain, expected] of CASES) {
       user = "no request";
       const client = {
@@ -111,7 +111,7 @@ test("a client can't swap its verified certificate by renegotiating", async (t) 
   const tls = { cert: serving.pem, key: keyOf(serving), clientCa: root.pem };
   const listener = new SecureListener(tls, DEFAULT_LIMITS, () => t.fail());
   const port = await listener.listen("127.0.0.1", 0);
-  t.teardown(() => void listener.refuseNew());
+  t.teardown(() => void listener.stopAccepting());
   const socket = connect({ host: "127.0.0.1", port, rejectUnauthorized: false, maxVersion: "TLSv1.2" });
   t.teardown(() => socket.destroy());
   await once(socket, "secureConnect");

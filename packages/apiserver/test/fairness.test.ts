@@ -2,7 +2,7 @@ import { once } from "node:events";
 import type { ClientHttp2Stream } from "node:http2";
 import { ALLOW, type Authorizer, NO_OPINION, SUPERUSER_GROUP } from "@quorate/auth";
 import type { ExecutionContext } from "ava";
-import { ApiClient, answerOf } from "./support/api-client.ts";
+import { ApiClient, responseOf } from "./support/api-client.ts";
 import { CONFIG_MAPS, configMap, PROTOBUF } from "./support/objects.ts";
 import { type ServerContext, testWithServer } from "./support/with-server.ts";
 
@@ -114,7 +114,7 @@ test("what finds no seat waits, then is refused, and both say why", async (t: Co
   const { json } = await admin.get(`${FLOWS}/prioritylevelconfigurations/jane`);
   await untilClassified(jane, json.metadata.uid);
   const first = slowWrite(jane, "first");
-  const held = answerOf(first.stream);
+  const held = responseOf(first.stream);
   const running = async () => {
     const { text } = await admin.get(`${DUMPS}/dump_requests`);
     return text.split("\n").filter((line) => line.startsWith("jane,")).length;
@@ -152,7 +152,7 @@ test("names of others are told to those who may see them elsewhere", async (t: C
   const joe = await clientOf(t.context, "O=ops, CN=joe");
   await untilClassified(joe, json.metadata.uid);
   const first = slowWrite(joe, "of-joe");
-  const held = answerOf(first.stream);
+  const held = responseOf(first.stream);
   const state = async () => {
     const views = (await admin.get(`${DUMPS}/state`)).json;
     return views[0].levels.find(({ name }: { name: string }) => name === "joe");
@@ -172,7 +172,7 @@ test("a client that goes while it waits leaves nothing behind", async (t: Contex
   const { json } = await admin.get(`${FLOWS}/prioritylevelconfigurations/ann`);
   await untilClassified(ann, json.metadata.uid);
   const first = slowWrite(ann, "of-ann");
-  const held = answerOf(first.stream);
+  const held = responseOf(first.stream);
   const inLine = async () => {
     const { text } = await admin.get(`${DUMPS}/dump_priority_levels`);
     return /^ann, .*$/m.exec(text)![0].split(/, */);

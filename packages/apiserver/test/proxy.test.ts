@@ -15,7 +15,7 @@ import { DEFAULT_LIMITS } from "../src/limits.ts";
 import { Backend } from "../src/proxy/backend.ts";
 import { forward } from "../src/proxy/forward.ts";
 import { sendStatus } from "../src/response/send-status.ts";
-import { ApiClient, answerOf } from "./support/api-client.ts";
+import { ApiClient, responseOf } from "./support/api-client.ts";
 import { type Issued, issueAuthority, issueCertificate } from "./support/certificates.ts";
 
 type Protocol = "plain" | "https" | "h2";
@@ -74,7 +74,7 @@ async function proxied(
   t.teardown(() => {
     client.close();
     backend.close();
-    void door.refuseNew();
+    void door.stopAccepting();
     door.destroyAll();
     server.close();
   });
@@ -152,7 +152,7 @@ for (const protocol of ["plain", "https", "h2"] as const) {
       connection = socket;
     });
     const stream = client.open("GET", "/");
-    await t.throwsAsync(answerOf(stream));
+    await t.throwsAsync(responseOf(stream));
   });
 }
 
@@ -186,7 +186,7 @@ test("a server that refuses a body early is heard", async (t) => {
   });
   const stream = client.session.request({ ":method": "POST", ":path": "/" });
   stream.write("begin");
-  t.like(await answerOf(stream), { status: 413, text: "too much" });
+  t.like(await responseOf(stream), { status: 413, text: "too much" });
 });
 
 test("a server that is away is a 503 that says why", async (t) => {
@@ -272,7 +272,7 @@ test("a server may be reached by another way than TCP from here", async (t) => {
     },
   });
   const call = await tunnelled.open({ method: "GET", path: "/", headers: { host: "x" }, hasBody: false });
-  t.is(await text((await call.answer).body), "ok");
+  t.is(await text((await call.response).body), "ok");
   tunnelled.close();
   t.true(server.listening);
 });
@@ -281,7 +281,7 @@ test("an answer over HTTP/2 that has come whole before anybody reads it is read 
   const { backend } = await proxied(t, "h2", (_request, response) => response.end("all of it"));
   const ask = async () => {
     const call = await backend.open({ method: "GET", path: "/", headers: { host: "a" }, hasBody: false });
-    return call.answer;
+    return call.response;
   };
   const first = await ask();
   // On one connection, later answers come behind the end of the first.

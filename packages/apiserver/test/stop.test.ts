@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import test from "ava";
-import { ApiClient, answerOf } from "./support/api-client.ts";
+import { ApiClient, responseOf } from "./support/api-client.ts";
 import { CONFIG_MAPS, configMap } from "./support/objects.ts";
 import { startTestServer } from "./support/test-server.ts";
 
@@ -17,7 +17,7 @@ test("a stop lets a request end, ends watches, says GOAWAY and takes no new conn
     ":path": CONFIG_MAPS,
     "content-type": "application/json",
   });
-  const answer = answerOf(writing);
+  const answer = responseOf(writing);
   writing.write(body.subarray(0, 10));
   await client.get("/readyz");
   const watchEnded = once(watch, "close");
@@ -39,7 +39,7 @@ test("a request that does not end in its grace is broken off", async (t) => {
   const { server, ca, admin } = started;
   const client = new ApiClient(server.url, ca, admin);
   const stream = client.session.request({ ":method": "POST", ":path": CONFIG_MAPS });
-  const outcome = answerOf(stream).then(
+  const outcome = responseOf(stream).then(
     ({ status }) => status,
     () => "broken off",
   );

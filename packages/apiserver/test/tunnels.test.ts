@@ -79,7 +79,7 @@ function openWebSocket({ started }: Context, path: string, protocol: string, who
   return socket;
 }
 
-async function refusalOf(socket: WebSocket): Promise<string> {
+async function denialOf(socket: WebSocket): Promise<string> {
   socket.on("error", () => {});
   const [, answer] = (await once(socket, "unexpected-response")) as [unknown, IncomingMessage];
   return `${answer.statusCode} ${await text(answer)}`;
@@ -164,7 +164,7 @@ test("who may read pods may not run commands in them, whatever the method", asyn
   const { started } = t.context;
   const reader = await started.issue("CN=reader");
   const socket = openWebSocket(t.context, "new/exec?stdout=1&command=ls", "v5.channel.k8s.io", reader);
-  t.regex(await refusalOf(socket), /^403 .*"reason":"Forbidden"/);
+  t.regex(await denialOf(socket), /^403 .*"reason":"Forbidden"/);
 });
 
 test("what can't be connected says why", async (t) => {
@@ -197,7 +197,7 @@ test("what can't be connected says why", async (t) => {
     `500 Get "https://127.0.0.1:1/containerLogs/default/quiet/main": ${why}`,
   );
   const socket = openWebSocket(t.context, "quiet/exec?stdout=1&command=ls", "v5.channel.k8s.io");
-  t.true((await refusalOf(socket)).includes(`"message":"error dialing backend: ${why}"`));
+  t.true((await denialOf(socket)).includes(`"message":"error dialing backend: ${why}"`));
 });
 
 test("a log is read with the client's options, and wrong ones are refused", async (t) => {

@@ -1,4 +1,4 @@
-import { answerOf } from "./support/api-client.ts";
+import { responseOf } from "./support/api-client.ts";
 import { CONFIG_MAPS, configMap, DEPLOYMENTS, deployment } from "./support/objects.ts";
 import { testWithServer } from "./support/with-server.ts";
 
@@ -44,7 +44,7 @@ test("a client that waits to be asked for its body is asked", async (t) => {
     expect: "100-continue",
   });
   stream.once("continue", () => stream.end(JSON.stringify(configMap("asked"))));
-  t.is((await answerOf(stream)).status, 201);
+  t.is((await responseOf(stream)).status, 201);
 });
 
 test("a dry run answers like a create and keeps nothing", async (t) => {

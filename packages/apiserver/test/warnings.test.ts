@@ -1,5 +1,5 @@
 import { request as httpsRequest } from "node:https";
-import { KnowledgeAgeFilter } from "../src/chain/knowledge-age-filter.ts";
+import { StaleCacheFilter } from "../src/chain/stale-cache-filter.ts";
 import type { Exchange } from "../src/exchange.ts";
 import { Warnings } from "../src/response/warnings.ts";
 import { CONFIG_MAPS, configMap } from "./support/objects.ts";
@@ -69,8 +69,8 @@ test("a field of any name is warned of, in both protocols, and the server lives 
 test("answers from old knowledge say how old it is", (t) => {
   const said: string[] = [];
   const exchange = { warn: (text: string) => said.push(text) } as unknown as Exchange;
-  new KnowledgeAgeFilter({ ageMs: () => 0 }).apply(exchange);
+  new StaleCacheFilter({ ageMs: () => 0 }).apply(exchange);
   t.deepEqual(said, []);
-  new KnowledgeAgeFilter({ ageMs: () => 41_200 }).apply(exchange);
-  t.deepEqual(said, ["no contact to a majority: what this member knows, roles too, may be 42 s old"]);
+  new StaleCacheFilter({ ageMs: () => 41_200 }).apply(exchange);
+  t.deepEqual(said, ["no quorum: this member's caches, including roles, may be 42 s old"]);
 });

@@ -19,7 +19,7 @@ function open(
 }
 
 /** The status and body of a handshake that was answered with something else. */
-async function refusalOf(socket: WebSocket): Promise<{ status: number | undefined; json: Json }> {
+async function denialOf(socket: WebSocket): Promise<{ status: number | undefined; json: Json }> {
   socket.on("error", () => {});
   const [, answer] = (await once(socket, "unexpected-response")) as [unknown, IncomingMessage];
   let text = "";
@@ -60,11 +60,11 @@ test("a watch in protobuf has binary messages, without a length before them", as
 
 test("what is refused, or is no watch, is answered as ever", async (t) => {
   const { started } = t.context;
-  const wrong = await refusalOf(open(started, `${CONFIG_MAPS}?watch=true&resourceVersion=x`));
+  const wrong = await denialOf(open(started, `${CONFIG_MAPS}?watch=true&resourceVersion=x`));
   t.is(wrong.status, 400);
   t.is(wrong.json.kind, "Status");
-  const list = await refusalOf(open(started, "/api/v1/namespaces"));
+  const list = await denialOf(open(started, "/api/v1/namespaces"));
   t.is(list.status, 200);
   t.is(list.json.kind, "NamespaceList");
-  t.is((await refusalOf(open(started, "/api/v1/nope"))).status, 404);
+  t.is((await denialOf(open(started, "/api/v1/nope"))).status, 404);
 });

@@ -14,7 +14,7 @@ import type { RequestInfo } from "../request/request-info.ts";
 import type { WatchTracker } from "../verbs/watch-tracker.ts";
 import type { ApiServices } from "./api-services.ts";
 import { identityHeaders } from "./identity-headers.ts";
-import { refuseRedirect } from "./refuse-redirect.ts";
+import { rejectRedirect } from "./reject-redirect.ts";
 import type { RemoteApi } from "./remote-api.ts";
 import type { RemoteClient } from "./remote-client.ts";
 
@@ -96,8 +96,8 @@ export class Aggregator {
             "x-forwarded-proto": "https",
           }),
         },
-        answerMs: !info.isResource ? DISCOVERY_MS : undefined,
-        rewrite: refusesRedirects ? refuseRedirect : undefined,
+        responseTimeoutMs: !info.isResource ? DISCOVERY_MS : undefined,
+        rewrite: refusesRedirects ? rejectRedirect : undefined,
       });
     } finally {
       done?.();
@@ -118,7 +118,7 @@ export class Aggregator {
     const watch = {
       requestBookmark: () => {},
       end: () => {
-        if (!exchange.isAnswered || exchange.statusCode === 101) exchange.abort();
+        if (!exchange.hasResponded || exchange.statusCode === 101) exchange.abort();
         else if (!exchange.isClosed) exchange.sink.end();
       },
     };

@@ -16,7 +16,7 @@ export type ApiServiceChanged = (
 
 /** One instance per server; watches until `stop`. */
 export class ApiServices {
-  readonly #follower: CompleteFollower;
+  readonly #informer: CompleteFollower;
   readonly #priorities = new Map<string, ApiPriority>();
   /** By the APIService's name. */
   readonly #remotes = new Map<string, RemoteApi>();
@@ -26,7 +26,7 @@ export class ApiServices {
 
   constructor(stores: ObjectStores, clock: Clock, log: Log) {
     const store = stores.store("apiregistration.k8s.io", "apiservices");
-    this.#follower = new CompleteFollower(
+    this.#informer = new CompleteFollower(
       { store, clock, log },
       { set: (_key, object) => this.#set(object), remove: (key) => this.#remove(key.slice(1)) },
     );
@@ -64,16 +64,16 @@ export class ApiServices {
 
   /** Resolves once all stored APIServices are loaded: before that their groups would seem not to exist. */
   ready(): Promise<void> {
-    return this.#follower.untilCaughtUp();
+    return this.#informer.untilCaughtUp();
   }
 
   /** Applies the watch cache's pending changes synchronously. */
   pull(): void {
-    this.#follower.pull();
+    this.#informer.pull();
   }
 
   stop(): void {
-    this.#follower.stop();
+    this.#informer.stop();
   }
 
   #set(object: StoredObject): void {

@@ -7,7 +7,7 @@ import { hostPort } from "@quorate/webhook";
 import type { Backend } from "../proxy/backend.ts";
 import type { BackendPool } from "../proxy/backend-pool.ts";
 import type { ProxySettings } from "../proxy/proxy-settings.ts";
-import { type ReadAnswer, readAnswer } from "../proxy/read-answer.ts";
+import { type BufferedResponse, readResponse } from "../proxy/read-response.ts";
 import { identityHeaders } from "./identity-headers.ts";
 import type { RemoteApi } from "./remote-api.ts";
 import { ServiceResolver } from "./service-resolver.ts";
@@ -29,7 +29,7 @@ export interface RemoteClientOptions {
 }
 
 /** One request. */
-export interface RemoteQuestion {
+export interface RemoteRequest {
   /** GET where absent. */
   readonly method?: "GET" | "DELETE";
   readonly path: string;
@@ -42,7 +42,7 @@ export interface RemoteQuestion {
 }
 
 /** Bound: responses are buffered whole. */
-const ANSWER_BYTES_MAX = 64 << 20;
+const RESPONSE_BYTES_MAX = 64 << 20;
 
 /** Stateless apart from its dependencies. */
 export class RemoteClient {
@@ -62,8 +62,8 @@ export class RemoteClient {
   }
 
   /** Rejects if there is no response in time. */
-  async ask(remote: RemoteApi, question: RemoteQuestion): Promise<ReadAnswer> {
-    const { method = "GET", path, user, accept = "application/json", etag, limitMs } = question;
+  async send(remote: RemoteApi, options: RemoteRequest): Promise<BufferedResponse> {
+    const { method = "GET", path, user, accept = "application/json", etag, limitMs } = options;
     const backend = await this.backendOf(remote);
     const headers = {
       host: hostPort(backend.address),
@@ -72,6 +72,6 @@ export class RemoteClient {
       ...identityHeaders(user),
     };
     const request = { method, path, headers, hasBody: false };
-    return readAnswer(backend, request, { limitMs, bytesMax: ANSWER_BYTES_MAX });
+    return readResponse(backend, request, { limitMs, bytesMax: RESPONSE_BYTES_MAX });
   }
 }

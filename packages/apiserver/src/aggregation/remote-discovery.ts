@@ -6,9 +6,9 @@
 import { SUPERUSER_GROUP, type UserInfo } from "@quorate/auth";
 import type { Clock } from "@quorate/base";
 import { isObject, type JsonObject, objectIn, objectsIn, stringIn, stringsIn } from "@quorate/object";
-import type { ReadAnswer } from "../proxy/read-answer.ts";
+import type { BufferedResponse } from "../proxy/read-response.ts";
 import type { Aggregator } from "./aggregator.ts";
-import { KeptDocuments } from "./kept-documents.ts";
+import { DocumentCache } from "./document-cache.ts";
 import type { RemoteApi } from "./remote-api.ts";
 
 const LIMIT_MS = 5_000;
@@ -28,17 +28,17 @@ type Listed = JsonObject | undefined;
 
 /** One instance per server. */
 export class RemoteDiscovery {
-  readonly #aggregated: KeptDocuments<Listed>;
-  readonly #older: KeptDocuments<JsonObject>;
+  readonly #aggregated: DocumentCache<Listed>;
+  readonly #older: DocumentCache<JsonObject>;
 
   constructor(aggregator: Aggregator, clock: Clock) {
     const about = { user: AGGREGATOR_USER, limitMs: LIMIT_MS };
-    this.#aggregated = new KeptDocuments(aggregator.client, clock, {
-      question: () => ({ ...about, path: "/apis", accept: AGGREGATED }),
+    this.#aggregated = new DocumentCache(aggregator.client, clock, {
+      request: () => ({ ...about, path: "/apis", accept: AGGREGATED }),
       read: readAggregated,
     });
-    this.#older = new KeptDocuments(aggregator.client, clock, {
-      question: ({ group, version }) => ({
+    this.#older = new DocumentCache(aggregator.client, clock, {
+      request: ({ group, version }) => ({
         ...about,
         path: `/apis/${group}/${version}`,
         accept: "application/json",
@@ -60,7 +60,7 @@ export class RemoteDiscovery {
   }
 }
 
-function readAggregated({ status, headers, bytes }: ReadAnswer, { group, version }: RemoteApi): Listed {
+function readAggregated({ status, headers, bytes }: BufferedResponse, { group, version }: RemoteApi): Listed {
   if (status === 503) throw new Error("the server is unavailable");
   const type = headers["content-type"] ?? "";
   if (status !== 200 || !type.includes("as=APIGroupDiscoveryList") || !type.includes("v=v2"))
@@ -83,8 +83,8 @@ function completed(resource: JsonObject): JsonObject {
   };
 }
 
-function readOlder({ status, bytes }: ReadAnswer, { version }: RemoteApi): JsonObject {
-  if (status !== 200) throw new Error(`the server answered ${status}`);
+function readOlder({ status, bytes }: BufferedResponse, { version }: RemoteApi): JsonObject {
+  if (status !== 200) throw new Error(`the server responded with ${status}`);
   const resources = new Map<string, JsonObject>();
   const entries = objectsIn(JSON.parse(bytes.toString()), "resources");
   for (const entry of entries) {

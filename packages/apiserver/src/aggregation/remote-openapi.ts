@@ -3,9 +3,9 @@ import type { Clock } from "@quorate/base";
 import type { JsonObject } from "@quorate/object";
 import { objectIn, stringIn } from "@quorate/object";
 import { type ForeignSpec, specOfPaths } from "@quorate/openapi";
-import type { ReadAnswer } from "../proxy/read-answer.ts";
+import type { BufferedResponse } from "../proxy/read-response.ts";
 import type { Aggregator } from "./aggregator.ts";
-import { KeptDocuments } from "./kept-documents.ts";
+import { DocumentCache } from "./document-cache.ts";
 
 /** Bound: how long a client waits for the documents of a server that is slow. */
 const LIMIT_MS = 10_000;
@@ -14,20 +14,20 @@ const USER = { name: "system:aggregator", uid: "", groups: [], extra: {} };
 /** One instance per server; servers that do not respond are left out of the documents. */
 export class RemoteOpenApi {
   readonly #aggregator: Aggregator;
-  readonly #v2: KeptDocuments<ForeignSpec>;
-  readonly #v3: KeptDocuments<string>;
+  readonly #v2: DocumentCache<ForeignSpec>;
+  readonly #v3: DocumentCache<string>;
 
   constructor(aggregator: Aggregator, clock: Clock) {
     this.#aggregator = aggregator;
     const about = { user: USER, limitMs: LIMIT_MS, accept: "application/json" };
-    this.#v2 = new KeptDocuments(aggregator.client, clock, {
-      question: () => ({ ...about, path: "/openapi/v2" }),
-      read: (answer, { group, version }) => specOfPaths(parse(answer), `/apis/${group}/${version}/`),
+    this.#v2 = new DocumentCache(aggregator.client, clock, {
+      request: () => ({ ...about, path: "/openapi/v2" }),
+      read: (result, { group, version }) => specOfPaths(parse(result), `/apis/${group}/${version}/`),
     });
-    this.#v3 = new KeptDocuments(aggregator.client, clock, {
-      question: () => ({ ...about, path: "/openapi/v3" }),
-      read: (answer, { group, version }) => {
-        const listed = objectIn(objectIn(parse(answer), "paths"), `apis/${group}/${version}`);
+    this.#v3 = new DocumentCache(aggregator.client, clock, {
+      request: () => ({ ...about, path: "/openapi/v3" }),
+      read: (result, { group, version }) => {
+        const listed = objectIn(objectIn(parse(result), "paths"), `apis/${group}/${version}`);
         return stringIn(listed, "serverRelativeURL");
       },
     });
@@ -44,18 +44,18 @@ export class RemoteOpenApi {
     return new Map(all.flatMap(({ path, document }) => (document === "" ? [] : [[path, document]])));
   }
 
-  async #all<T>(documents: KeptDocuments<T>): Promise<{ readonly path: string; readonly document: T }[]> {
+  async #all<T>(documents: DocumentCache<T>): Promise<{ readonly path: string; readonly document: T }[]> {
     const available = this.#aggregator.services.remotes().filter(({ isAvailable }) => isAvailable);
-    const answers = await Promise.allSettled(available.map((remote) => documents.of(remote)));
-    return answers.flatMap((answer, i) => {
+    const results = await Promise.allSettled(available.map((remote) => documents.of(remote)));
+    return results.flatMap((result, i) => {
       const { group, version } = available[i]!;
       const path = `apis/${group}/${version}`;
-      return answer.status === "fulfilled" ? [{ path, document: answer.value }] : [];
+      return result.status === "fulfilled" ? [{ path, document: result.value }] : [];
     });
   }
 }
 
-function parse({ status, bytes }: ReadAnswer): JsonObject {
-  if (status !== 200) throw new Error(`the server answered ${status}`);
+function parse({ status, bytes }: BufferedResponse): JsonObject {
+  if (status !== 200) throw new Error(`the server responded with ${status}`);
   return JSON.parse(bytes.toString()) as JsonObject;
 }

@@ -93,18 +93,18 @@ export class RemoteServers {
     const path = `${rootOf(remote)}/namespaces/${encodeURIComponent(namespace)}/${resource}`;
     const about = { user: NAMESPACE_CONTROLLER, limitMs: DELETION_MS };
     const list = async (): Promise<KubernetesObject[]> => {
-      const { status, bytes } = await this.#client.ask(remote, { ...about, path });
+      const { status, bytes } = await this.#client.send(remote, { ...about, path });
       if (status !== 200) throw new Error(`GET ${path}: ${status}`);
       return objectsIn(JSON.parse(bytes.toString()), "items") as unknown as KubernetesObject[];
     };
     const found = await list();
     if (found.length === 0) return found;
     const all = `${path}?propagationPolicy=Background`;
-    const { status } = await this.#client.ask(remote, { ...about, method: "DELETE", path: all });
+    const { status } = await this.#client.send(remote, { ...about, method: "DELETE", path: all });
     if (status === 405) {
       // The server has no deletecollection: delete one by one.
       for (const { metadata } of found) {
-        await this.#client.ask(remote, { ...about, method: "DELETE", path: `${path}/${metadata.name}` });
+        await this.#client.send(remote, { ...about, method: "DELETE", path: `${path}/${metadata.name}` });
       }
     } else if (status >= 300) throw new Error(`DELETE ${path}: ${status}`);
     return list();
@@ -122,8 +122,8 @@ export class RemoteServers {
 
   async #listResources(remote: RemoteApi): Promise<readonly RemoteResource[]> {
     const about = { user: AGGREGATOR_USER, limitMs: LIMIT_MS };
-    const { status, bytes } = await this.#client.ask(remote, { ...about, path: rootOf(remote) });
-    if (status !== 200) throw new Error(`the server answered ${status}`);
+    const { status, bytes } = await this.#client.send(remote, { ...about, path: rootOf(remote) });
+    if (status !== 200) throw new Error(`the server responded with ${status}`);
     const { group, version } = remote;
     return objectsIn(JSON.parse(bytes.toString()) as JsonObject, "resources")
       .filter((entry) => entry.namespaced === true && !stringIn(entry, "name").includes("/"))
@@ -138,8 +138,8 @@ export class RemoteServers {
     const fail = (why: string): never => {
       throw new Error(`failing or missing response from ${url}: ${why}`);
     };
-    const question = { path, user: AGGREGATOR_USER, limitMs: LIMIT_MS };
-    const { status } = await this.#client.ask(remote, question).catch((error) => fail(messageOf(error)));
+    const request = { path, user: AGGREGATOR_USER, limitMs: LIMIT_MS };
+    const { status } = await this.#client.send(remote, request).catch((error) => fail(messageOf(error)));
     if (status < 200 || status > 299) fail(`bad status from ${url}: ${status}`);
   }
 }

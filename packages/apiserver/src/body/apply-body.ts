@@ -41,9 +41,9 @@ export async function readConfiguration(
     return value;
   const repeated = (yaml ?? (await parse(api, text))).repeated;
   if (repeated === undefined) return value;
-  const refuse = (all: string) =>
+  const reject = (all: string) =>
     badRequest(`error strict decoding patch: error converting YAML to JSON: ${all}`);
-  report(exchange, [repeated], validation, refuse);
+  report(exchange, [repeated], validation, reject);
   return value;
 }
 

@@ -160,10 +160,10 @@ export async function decodeObject(
   if (pacer.isLarge) await pacer.pause();
   const { object, unknownFields } = check(api, value, kind, (message) => unhandled(kind, kind, message));
   if (json !== undefined) rememberSentRawExtensions(object, json);
-  const found = strictFindings(unknownFields, duplicates);
-  const findings = repeated === undefined ? found : [repeated, ...found];
-  if (findings.length > 0) {
-    report(exchange, findings, validation, (all) => unhandled(kind, kind, `strict decoding error: ${all}`));
+  const found = strictErrors(unknownFields, duplicates);
+  const errors = repeated === undefined ? found : [repeated, ...found];
+  if (errors.length > 0) {
+    report(exchange, errors, validation, (all) => unhandled(kind, kind, `strict decoding error: ${all}`));
   }
   if (pacer.isLarge) await pacer.pause();
   return withDefaults(api, object, kind);
@@ -174,14 +174,14 @@ export function check(
   api: Api,
   value: JsonObject,
   kind: GroupVersionKind,
-  refuse: (message: string, error: DecodeError) => Error,
+  reject: (message: string, error: DecodeError) => Error,
   isApplied = false,
 ): { object: JsonObject; unknownFields: readonly string[] } {
   keepReset(value);
   try {
     return api.schema.kindOf(kind).check(value, isApplied);
   } catch (error) {
-    if (error instanceof DecodeError) throw refuse(error.message, error);
+    if (error instanceof DecodeError) throw reject(error.message, error);
     throw error;
   }
 }
@@ -194,7 +194,7 @@ function keepReset({ metadata }: JsonObject): void {
 }
 
 /** The field validation errors, with kube-apiserver's messages, unknown fields first. */
-export function strictFindings(
+export function strictErrors(
   unknownFields: readonly string[],
   duplicates: readonly string[],
 ): readonly string[] {
@@ -208,19 +208,19 @@ export function strictFindings(
 /** Warns, ignores or throws, according to fieldValidation. */
 export function report(
   exchange: Exchange,
-  findings: readonly string[],
+  errors: readonly string[],
   validation: FieldValidation,
-  refuse: (all: string) => Error,
+  reject: (all: string) => Error,
 ): void {
-  if (validation === "Strict") throw refuse(findings.join(", "));
+  if (validation === "Strict") throw reject(errors.join(", "));
   if (validation !== "Warn") return;
-  for (const finding of findings) for (const line of linesOf(finding)) exchange.warn(line);
+  for (const problem of errors) for (const line of linesOf(problem)) exchange.warn(line);
 }
 
 /** The YAML parser reports a list below a heading: each line becomes a warning. */
-function linesOf(finding: string): readonly string[] {
-  if (!finding.includes("\n")) return [finding];
-  return finding.split("\n  ").slice(1);
+function linesOf(problem: string): readonly string[] {
+  if (!problem.includes("\n")) return [problem];
+  return problem.split("\n  ").slice(1);
 }
 
 /** Fills in defaults, in place; `object` has been checked. */

@@ -28,7 +28,7 @@ import type { Exchange } from "../exchange.ts";
 import type { FieldValidation } from "../request/write-options.ts";
 import { mediaName } from "./body-format.ts";
 import { jsonText } from "./body-text.ts";
-import { check, report, strictFindings, withDefaults } from "./decode-object.ts";
+import { check, report, strictErrors, withDefaults } from "./decode-object.ts";
 import { duplicateFields } from "./duplicate-fields.ts";
 import { goJsonError } from "./go-json-error.ts";
 import { requireShallow } from "./json-depth.ts";
@@ -59,7 +59,7 @@ export class PatchBody {
   readonly #text: string;
   readonly #validation: FieldValidation;
   /** The field validation errors of the patch itself. */
-  readonly #ownFindings: readonly string[];
+  readonly #ownErrors: readonly string[];
   /** Whether managed fields may be changed in place. */
   readonly #changesOwnership: boolean;
   #unused: unknown;
@@ -82,7 +82,7 @@ export class PatchBody {
     requireShape(patch.type, this.#unused);
     if (patch.type === "json") decodeJsonPatch(this.#unused);
     this.#changesOwnership = patch.type === "json" || namesOwnership(this.#unused);
-    this.#ownFindings = this.#validation === "Ignore" ? [] : this.#findingsIn(this.#unused, members);
+    this.#ownErrors = this.#validation === "Ignore" ? [] : this.#errorsIn(this.#unused, members);
   }
 
   /**
@@ -117,19 +117,19 @@ export class PatchBody {
   decode(patched: JsonValue): KubernetesObject {
     const { kind } = this.#kind;
     if (typeof patched !== "object" || patched === null || Array.isArray(patched)) {
-      throw this.#refuse(patched, `the patched value is no ${kind}`);
+      throw this.#reject(patched, `the patched value is not a ${kind}`);
     }
     const apiVersion = apiVersionOf(this.#kind.group, this.#kind.version);
     if (patched.kind !== kind || patched.apiVersion !== apiVersion) {
-      throw this.#refuse(patched, `a patch can't change kind and apiVersion of a ${kind} of ${apiVersion}`);
+      throw this.#reject(patched, `a patch can't change kind and apiVersion of a ${kind} of ${apiVersion}`);
     }
     const checked = check(this.#api, patched, this.#kind, (message, error) =>
-      this.#refuse(patched, this.#type === "strategic" ? error.restoreMessage : message),
+      this.#reject(patched, this.#type === "strategic" ? error.restoreMessage : message),
     );
-    const findings = [...this.#ownFindings, ...strictFindings(checked.unknownFields, [])];
-    if (findings.length > 0) {
-      const refuse = (all: string) => this.#refuse(patched, `strict decoding error: ${all}`);
-      report(this.#exchange, findings, this.#validation, refuse);
+    const errors = [...this.#ownErrors, ...strictErrors(checked.unknownFields, [])];
+    if (errors.length > 0) {
+      const reject = (all: string) => this.#reject(patched, `strict decoding error: ${all}`);
+      report(this.#exchange, errors, this.#validation, reject);
     }
     return withDefaults(this.#api, checked.object, this.#kind);
   }
@@ -164,14 +164,14 @@ export class PatchBody {
     }
   }
 
-  #findingsIn(patch: unknown, members: number): readonly string[] {
-    const duplicates = strictFindings([], duplicateFields(this.#text, patch, members));
+  #errorsIn(patch: unknown, members: number): readonly string[] {
+    const duplicates = strictErrors([], duplicateFields(this.#text, patch, members));
     if (this.#type !== "json") return duplicates;
-    return [...strictFindings(unknownMembers(patch), []), ...duplicates].map((text) => `json patch ${text}`);
+    return [...strictErrors(unknownMembers(patch), []), ...duplicates].map((text) => `json patch ${text}`);
   }
 
   /** For a strategic patch kube-apiserver's message shows the patch, for the others the patched object. */
-  #refuse(patched: unknown, why: string): StatusError {
+  #reject(patched: unknown, why: string): StatusError {
     const shown = this.#type === "strategic" ? goValueText(this.#parse()) : JSON.stringify(patched);
     return invalidObject({ group: "", kind: "" }, "", [invalid("patch", shown, why)]);
   }

@@ -51,14 +51,14 @@ class CborRequest implements RequestStream {
   readonly #request: RequestStream;
   readonly #sends: boolean;
   readonly #bodyBytesMax: number;
-  readonly #answer: CborAnswer | undefined;
+  readonly #response: CborResponse | undefined;
 
   constructor(request: RequestStream, sends: string | undefined, takes: boolean, bodyBytesMax: number) {
     this.#request = request;
     this.#sends = sends !== undefined;
     this.#bodyBytesMax = bodyBytesMax;
-    this.#answer = takes ? new CborAnswer(request) : undefined;
-    this.sink = this.#answer ?? request.sink;
+    this.#response = takes ? new CborResponse(request) : undefined;
+    this.sink = this.#response ?? request.sink;
     const headers = { ...request.headers };
     if (sends !== undefined) {
       headers["content-type"] = sends;
@@ -112,11 +112,11 @@ class CborRequest implements RequestStream {
   }
 
   respond(status: number, headers: OutgoingHttpHeaders, isWhole: boolean): boolean {
-    if (this.#answer === undefined || isWhole || headers["content-type"] !== "application/json") {
-      this.#answer?.passOn();
+    if (this.#response === undefined || isWhole || headers["content-type"] !== "application/json") {
+      this.#response?.passOn();
       return this.#request.respond(status, headers, isWhole);
     }
-    return this.#answer.begin(status, headers);
+    return this.#response.begin(status, headers);
   }
 
   abort(): void {
@@ -175,7 +175,7 @@ interface Begun {
 }
 
 /** Turns an answer: each line of a watch as it comes, anything else when it is whole. */
-class CborAnswer implements AnswerSink {
+class CborResponse implements AnswerSink {
   readonly #request: RequestStream;
   readonly #chunks: Buffer[] = [];
   #begun: Begun | undefined;

@@ -54,7 +54,7 @@ export class AuditFilter implements Filter {
 }
 
 /** Runs before authentication. */
-export class RefusalAuditFilter implements Filter {
+export class FailedAuthenticationAuditFilter implements Filter {
   readonly #audit: Audit;
   readonly #clock: Clock;
 

@@ -49,21 +49,21 @@ export class AuthenticationFilter implements Filter {
   apply(exchange: Exchange): void | Promise<void> {
     const { authenticator, certificates, clock } = this.#options;
     const startedAt = clock.now();
-    let answer: UserInfo | undefined | Promise<UserInfo | undefined>;
+    let outcome: UserInfo | undefined | Promise<UserInfo | undefined>;
     try {
-      answer = authenticator.authenticate(new RequestCredentials(exchange, certificates.of(exchange)));
+      outcome = authenticator.authenticate(new RequestCredentials(exchange, certificates.of(exchange)));
     } catch (error) {
       return this.#fail(exchange, startedAt, error);
     }
-    if (!(answer instanceof Promise)) return this.#settle(exchange, startedAt, answer);
-    return answer.then(
+    if (!(outcome instanceof Promise)) return this.#settle(exchange, startedAt, outcome);
+    return outcome.then(
       (user) => this.#settle(exchange, startedAt, user),
       (error: unknown) => this.#fail(exchange, startedAt, error),
     );
   }
 
   #settle(exchange: Exchange, startedAt: number, user: UserInfo | undefined): void {
-    if (user === undefined) this.#refuse(exchange, startedAt, "failure");
+    if (user === undefined) this.#reject(exchange, startedAt, "failure");
     const { metrics, clock } = this.#options;
     metrics.count("success", clock.now() - startedAt, user);
     const { headers, request } = exchange;
@@ -78,10 +78,10 @@ export class AuthenticationFilter implements Filter {
   #fail(exchange: Exchange, startedAt: number, error: unknown): never {
     if (!(error instanceof AuthenticationError)) throw error;
     this.#options.log("debug", "unable to authenticate the request", { why: error.message });
-    this.#refuse(exchange, startedAt, "error");
+    this.#reject(exchange, startedAt, "error");
   }
 
-  #refuse(exchange: Exchange, startedAt: number, result: AuthenticationResult): never {
+  #reject(exchange: Exchange, startedAt: number, result: AuthenticationResult): never {
     const { authenticator, metrics, clock } = this.#options;
     metrics.count(result, clock.now() - startedAt);
     const { challenge } = authenticator;

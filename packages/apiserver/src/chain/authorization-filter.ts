@@ -18,26 +18,26 @@ export class AuthorizationFilter implements Filter {
   }
 
   apply(exchange: Exchange): void | Promise<void> {
-    const answer = this.#authorizer.authorize(exchange.user!, exchange.info);
-    if (answer instanceof Promise) return answer.then((later) => require(exchange, later));
-    return require(exchange, answer);
+    const result = this.#authorizer.authorize(exchange.user!, exchange.info);
+    if (result instanceof Promise) return result.then((later) => require(exchange, later));
+    return require(exchange, result);
   }
 }
 
-function require(exchange: Exchange, answer: AccessAnswer): void {
+function require(exchange: Exchange, result: AccessAnswer): void {
   const { audit } = exchange;
-  const { decision, evaluationError } = answer;
+  const { decision, evaluationError } = result;
   if (decision !== "allow" && evaluationError !== undefined) {
     audit?.annotate("authorization.k8s.io/reason", "internal error");
     throw internalError(evaluationError);
   }
   if (audit !== undefined) {
-    audit.annotate("authorization.k8s.io/decision", answer.decision === "allow" ? "allow" : "forbid");
-    audit.annotate("authorization.k8s.io/reason", answer.reason);
+    audit.annotate("authorization.k8s.io/decision", result.decision === "allow" ? "allow" : "forbid");
+    audit.annotate("authorization.k8s.io/reason", result.reason);
   }
-  if (answer.decision === "allow") {
-    exchange.timing.allowedBy = answer.reason;
+  if (result.decision === "allow") {
+    exchange.timing.allowedBy = result.reason;
     return;
   }
-  throw forbiddenRequest(exchange.user!, exchange.info, answer.reason);
+  throw forbiddenRequest(exchange.user!, exchange.info, result.reason);
 }

@@ -32,6 +32,6 @@ export class CorsFilter implements Filter {
     const { origin } = exchange.headers;
     if (!origin || !this.#origins.some((allowed) => allowed.test(origin) === true)) return;
     exchange.addHeaders({ "access-control-allow-origin": origin, ...ALLOWED });
-    if (exchange.method === "OPTIONS") exchange.answerEmpty(NO_CONTENT);
+    if (exchange.method === "OPTIONS") exchange.respondEmpty(NO_CONTENT);
   }
 }

@@ -21,8 +21,8 @@ export class DeadlineFilter implements Filter {
   apply(exchange: Exchange): void {
     if (isLongRunning(exchange.info)) return;
     const asked = exchange.query.text1("timeout");
-    const askedMs = asked === "" ? 0 : this.#parse(asked);
-    const limitMs = askedMs > 0 && askedMs < this.#limitMs ? askedMs : this.#limitMs;
+    const requestedMs = asked === "" ? 0 : this.#parse(asked);
+    const limitMs = requestedMs > 0 && requestedMs < this.#limitMs ? requestedMs : this.#limitMs;
     exchange.deadlineAt = this.#clock.now() + limitMs;
   }
 

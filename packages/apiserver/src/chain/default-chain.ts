@@ -13,25 +13,25 @@ import type { FixedRoutes } from "../endpoints/fixed-routes.ts";
 import type { RunningFlows } from "../flow/start-flows.ts";
 import { AuthenticationMetrics } from "../metrics/authentication-metrics.ts";
 import { RequestMetrics } from "../metrics/request-metrics.ts";
-import type { KeptRecords } from "../timing/kept-records.ts";
+import type { RequestRecords } from "../timing/request-records.ts";
 import type { ActivityFilter } from "./activity-filter.ts";
-import { AuditFilter, RefusalAuditFilter } from "./audit-filter.ts";
+import { AuditFilter, FailedAuthenticationAuditFilter } from "./audit-filter.ts";
 import { auditIdFilter } from "./audit-id-filter.ts";
 import { AuthenticationFilter } from "./authentication-filter.ts";
 import { AuthorizationFilter } from "./authorization-filter.ts";
-import { ConcurrencyFilter } from "./concurrency-filter.ts";
 import { DeadlineFilter } from "./deadline-filter.ts";
 import { DispatchFilter } from "./dispatch-filter.ts";
-import { FairnessFilter } from "./fairness-filter.ts";
 import { FaultFilter } from "./fault-filter.ts";
 import { GoawayFilter } from "./goaway-filter.ts";
 import { HandlerChain } from "./handler-chain.ts";
 import { ImpersonationFilter } from "./impersonation-filter.ts";
 import type { InFlightFilter } from "./in-flight-filter.ts";
-import { KnowledgeAgeFilter } from "./knowledge-age-filter.ts";
+import { MaxInFlightFilter } from "./max-in-flight-filter.ts";
 import { MetricsFilter } from "./metrics-filter.ts";
 import { PanicGuard } from "./panic-guard.ts";
+import { PriorityAndFairnessFilter } from "./priority-and-fairness-filter.ts";
 import { RequestInfoFilter } from "./request-info-filter.ts";
+import { StaleCacheFilter } from "./stale-cache-filter.ts";
 import { TimingFilter } from "./timing-filter.ts";
 import { transportSecurityFilter } from "./transport-security-filter.ts";
 
@@ -44,7 +44,7 @@ export interface ChainDependencies {
   readonly loadRoutes: () => Promise<FixedRoutes>;
   readonly inFlight: InFlightFilter;
   readonly activity: ActivityFilter;
-  readonly kept: KeptRecords;
+  readonly records: RequestRecords;
   readonly connections: ConnectionTimes;
   readonly certificates: ConnectionCertificates;
 }
@@ -54,7 +54,7 @@ export async function defaultChain(
   options: ApiServerOptions,
   shared: ChainDependencies,
 ): Promise<HandlerChain> {
-  const { api, registry, flows, kept, connections, certificates } = shared;
+  const { api, registry, flows, records, connections, certificates } = shared;
   const { clock, limits, log, authenticator, authorizer } = api;
   const { audit, tracer, faults, requestHeaders } = options;
   const { corsOrigins, transportSecurity } = options.rules ?? {};
@@ -68,22 +68,22 @@ export async function defaultChain(
   const filters = [
     new RequestInfoFilter(options.schema), // WithRequestInfo
     auditIdFilter, // WithAuditInit
-    new TimingFilter({ kept, clock, connections, slowMs: limits.slowRequestMs }), // WithLatencyTrackers
+    new TimingFilter({ records, clock, connections, slowMs: limits.slowRequestMs }), // WithLatencyTrackers
     new MetricsFilter(requestMetrics),
     shared.inFlight, // WithWaitGroup, WithTimeoutForNonLongRunningRequests
     limits.goawayChance > 0 && new GoawayFilter(limits.goawayChance, api.random), // WithProbabilisticGoaway
     new DeadlineFilter(clock, limits.requestTimeoutMs), // WithRequestDeadline
     !!transportSecurity && transportSecurityFilter(transportSecurity), // WithHSTS
     cors && new cors.CorsFilter(corsOrigins), // WithCORS
-    audit && new RefusalAuditFilter(audit, clock), // WithFailedAuthenticationAudit
+    audit && new FailedAuthenticationAuditFilter(audit, clock), // WithFailedAuthenticationAudit
     new AuthenticationFilter(authentication), // WithAuthentication
     tracing && new tracing.TracingFilter(tracer, { clock, connections }), // WithTracing
     audit && new AuditFilter(audit, clock), // WithAudit
-    new KnowledgeAgeFilter(options.stores),
+    new StaleCacheFilter(options.stores),
     new ImpersonationFilter(authorizer), // WithConstrainedImpersonation
     flows // WithPriorityAndFairness, or else WithMaxInFlightLimit
-      ? new FairnessFilter({ ...options, ...flows, requestTimeoutMs: limits.requestTimeoutMs })
-      : new ConcurrencyFilter(limits.readingInFlightMax, limits.mutatingInFlightMax),
+      ? new PriorityAndFairnessFilter({ ...options, ...flows, requestTimeoutMs: limits.requestTimeoutMs })
+      : new MaxInFlightFilter(limits.readingInFlightMax, limits.mutatingInFlightMax),
     new AuthorizationFilter(authorizer), // WithAuthorization
     faults && new FaultFilter(faults, clock),
     shared.activity,

@@ -7,7 +7,7 @@ import type { ResourceDispatcher } from "../dispatch/resource-dispatcher.ts";
 import type { FixedRoutes } from "../endpoints/fixed-routes.ts";
 import type { Exchange } from "../exchange.ts";
 import { hasApiRoot } from "../request/request-info.ts";
-import { answerPageNotFound } from "../response/page-not-found.ts";
+import { sendPageNotFound } from "../response/page-not-found.ts";
 import { STAGE } from "../timing/stage-times.ts";
 import type { Filter } from "./filter.ts";
 
@@ -28,7 +28,7 @@ export class DispatchFilter implements Filter {
 
   apply(exchange: Exchange): void | Promise<void> {
     const { info } = exchange;
-    if (info.isResource && !hasApiRoot(info)) return answerPageNotFound(exchange);
+    if (info.isResource && !hasApiRoot(info)) return sendPageNotFound(exchange);
     const remote = this.#aggregator.find(info);
     if (remote !== undefined) {
       exchange.timing.enter(STAGE.forwarding);

@@ -4,8 +4,8 @@
  */
 import type { Clock } from "@quorate/base";
 import type { Exchange } from "../exchange.ts";
+import { dropResponse } from "../faults/drop-response.ts";
 import type { FaultSource } from "../faults/fault-source.ts";
-import { loseAnswer } from "../faults/lose-answer.ts";
 import { RequestQuery } from "../request/request-query.ts";
 import { STAGE } from "../timing/stage-times.ts";
 import type { Filter } from "./filter.ts";
@@ -36,7 +36,7 @@ export class FaultFilter implements Filter {
     if (faults === undefined) return;
     exchange.faults = faults;
     const { refusal, asOf, delayMs, lostAnswer } = faults;
-    if (lostAnswer) exchange.responder = loseAnswer(exchange.request, lostAnswer.instead);
+    if (lostAnswer) exchange.responder = dropResponse(exchange.request, lostAnswer.instead);
     if (refusal) throw refusal;
     if (asOf !== undefined) exchange.query = queryAsOf(exchange.query, asOf);
     if (delayMs) return new Promise((resolve) => void this.#clock.setTimer(delayMs, resolve));

@@ -28,7 +28,7 @@ export class HandlerChain {
         if (filter.stage !== undefined) exchange.timing.enter(filter.stage);
         const pending = filter.apply(exchange);
         if (pending !== undefined) await pending;
-        if (exchange.isAnswered) break;
+        if (exchange.hasResponded) break;
       }
     } catch (error) {
       this.#guard.handle(exchange, error);

@@ -18,7 +18,7 @@ export class PanicGuard {
   /** The rest of the request's body is rejected. */
   handle(exchange: Exchange, error: unknown): void {
     try {
-      this.#answer(exchange, error);
+      this.#respond(exchange, error);
       exchange.request.refuseBody();
     } catch (defect) {
       this.#report(exchange, defect);
@@ -26,8 +26,8 @@ export class PanicGuard {
     }
   }
 
-  #answer(exchange: Exchange, error: unknown): void {
-    if (exchange.isAnswered) {
+  #respond(exchange: Exchange, error: unknown): void {
+    if (exchange.hasResponded) {
       if (!(error instanceof StatusError)) this.#report(exchange, error);
       // Compat: a response that is aborted midway must not look complete.
       if (!exchange.isClosed && !exchange.sink.writableEnded) exchange.abort();

@@ -4,8 +4,8 @@
  */
 import type { Exchange } from "../exchange.ts";
 import { isLongRunning } from "../request/request-info.ts";
-import type { KeptRecords } from "../timing/kept-records.ts";
-import { type RecordGround, recordOf } from "../timing/request-record.ts";
+import { type RecordDependencies, recordOf } from "../timing/request-record.ts";
+import type { RequestRecords } from "../timing/request-records.ts";
 import type { Filter } from "./filter.ts";
 
 /** A request with this header, whatever its value, is recorded regardless of its duration. */
@@ -13,8 +13,8 @@ const WHY_HEADER = "x-quorate-why";
 const US_PER_MS = 1_000;
 
 /** The filter's dependencies. */
-export interface TimingOptions extends RecordGround {
-  readonly kept: KeptRecords;
+export interface TimingOptions extends RecordDependencies {
+  readonly records: RequestRecords;
   /** The threshold of slow requests; 0: all are recorded. */
   readonly slowMs: number;
 }
@@ -30,16 +30,16 @@ export class TimingFilter implements Filter {
   }
 
   apply(exchange: Exchange): void {
-    if (exchange.headers[WHY_HEADER] !== undefined) exchange.timing.isFollowed = true;
+    if (exchange.headers[WHY_HEADER] !== undefined) exchange.timing.isRecordRequested = true;
   }
 
   finish(exchange: Exchange): void {
     const tookUs = exchange.timing.settle();
-    if (tookUs < this.#slowUs && !exchange.timing.isFollowed) return;
+    if (tookUs < this.#slowUs && !exchange.timing.isRecordRequested) return;
     const isLong = isLongRunning(exchange.info);
     const isSlow = (isLong ? tookUs - exchange.timing.answerUs : tookUs) >= this.#slowUs;
-    if (!isSlow && !exchange.timing.isFollowed) return;
-    const { kept } = this.#options;
-    kept.keep(recordOf(exchange, tookUs, { ...this.#options, isLongRunning: isLong }), isSlow);
+    if (!isSlow && !exchange.timing.isRecordRequested) return;
+    const { records } = this.#options;
+    records.keep(recordOf(exchange, tookUs, { ...this.#options, isLongRunning: isLong }), isSlow);
   }
 }

@@ -6,7 +6,7 @@
 import { SUPERUSER_GROUP } from "@quorate/auth";
 import type { Exchange } from "../exchange.ts";
 import { isLongRunning } from "../request/request-info.ts";
-import { type RecordGround, recordOf } from "../timing/request-record.ts";
+import { type RecordDependencies, recordOf } from "../timing/request-record.ts";
 import { type RequestTracer, traceparentOf } from "../timing/request-tracer.ts";
 import type { Filter } from "./filter.ts";
 
@@ -15,11 +15,11 @@ const MONITORING_GROUP = "system:monitoring";
 /** Lets the tracer sample every request. */
 export class TracingFilter implements Filter {
   readonly #tracer: RequestTracer;
-  readonly #ground: RecordGround;
+  readonly #dependencies: RecordDependencies;
 
-  constructor(tracer: RequestTracer, ground: RecordGround) {
+  constructor(tracer: RequestTracer, dependencies: RecordDependencies) {
     this.#tracer = tracer;
-    this.#ground = ground;
+    this.#dependencies = dependencies;
   }
 
   apply(exchange: Exchange): void {
@@ -36,8 +36,8 @@ export class TracingFilter implements Filter {
   finish(exchange: Exchange): void {
     const { trace } = exchange.timing;
     if (trace === undefined) return;
-    const ground = { ...this.#ground, isLongRunning: isLongRunning(exchange.info) };
-    this.#tracer.ended(spanName(exchange), recordOf(exchange, exchange.timing.settle(), ground), trace);
+    const dependencies = { ...this.#dependencies, isLongRunning: isLongRunning(exchange.info) };
+    this.#tracer.ended(spanName(exchange), recordOf(exchange, exchange.timing.settle(), dependencies), trace);
   }
 }
 

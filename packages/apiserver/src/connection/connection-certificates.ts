@@ -22,10 +22,10 @@ const NONE: ShownCertificate = {
 /** Reads the certificate of a connection once; forgotten with the connection. */
 export class ConnectionCertificates {
   #known = new WeakMap<object, ShownCertificate>();
-  #authorities: TrustedAuthorities;
+  #cas: TrustedAuthorities;
 
   constructor(tls: Pick<TlsMaterial, "clientCa" | "proxyCa">) {
-    this.#authorities = readAuthorities(tls, tls.proxyCa === undefined);
+    this.#cas = readAuthorities(tls, tls.proxyCa === undefined);
   }
 
   of(exchange: Exchange): ShownCertificate {
@@ -34,7 +34,7 @@ export class ConnectionCertificates {
     if (known === undefined) {
       // A closed connection has no certificate any more; its requests get no response either.
       if (socket.destroyed) return NONE;
-      known = readShownCertificate(socket as TLSSocket as CertifiedSocket, this.#authorities);
+      known = readShownCertificate(socket as TLSSocket as CertifiedSocket, this.#cas);
       this.#known.set(socket, known);
     }
     return known;
@@ -42,7 +42,7 @@ export class ConnectionCertificates {
 
   /** Open connections stay authenticated only if the new CAs verify their certificates too. */
   renew(tls: Pick<TlsMaterial, "clientCa" | "proxyCa">): void {
-    this.#authorities = readAuthorities(tls, false);
+    this.#cas = readAuthorities(tls, false);
     this.#known = new WeakMap();
   }
 }

@@ -45,7 +45,8 @@ const KEEP_ALIVE_MS = 30_000;
 /** How often connections are checked for the header timeout. */
 const CHECK_EVERY_MS = 5_000;
 const MEGABYTE = 1024 * 1024;
-const PLAIN_ANSWER = "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n";
+const PLAIN_HTTP_RESPONSE =
+  "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n";
 
 /** Optional settings of a listener. */
 export interface ListenerOptions {
@@ -123,7 +124,7 @@ export class SecureListener {
     });
     // An error in a handshake or mid-connection affects only that connection.
     server.on("tlsClientError", (error: Error & { code?: string }, socket) => {
-      if (error.code === "ERR_SSL_HTTP_REQUEST") this.#answerPlain(socket);
+      if (error.code === "ERR_SSL_HTTP_REQUEST") this.#respondToPlainHttp(socket);
       socket.destroy();
     });
     server.on("clientError", refuseClient);
@@ -163,7 +164,7 @@ export class SecureListener {
    * Stops accepting connections and sends GOAWAY to HTTP/2 clients. Resolves when the last connection has
    * closed.
    */
-  refuseNew(): Promise<void> {
+  stopAccepting(): Promise<void> {
     const closed = new Promise<void>((resolve) => {
       this.#server.close(() => resolve());
     });
@@ -196,10 +197,10 @@ export class SecureListener {
   }
 
   /** Responds to plain HTTP on this port with the message of Go's server. */
-  #answerPlain({ remoteAddress, remotePort }: TLSSocket): void {
+  #respondToPlainHttp({ remoteAddress, remotePort }: TLSSocket): void {
     for (const socket of this.#sockets) {
       if (socket.remotePort !== remotePort || socket.remoteAddress !== remoteAddress) continue;
-      socket.write(PLAIN_ANSWER);
+      socket.write(PLAIN_HTTP_RESPONSE);
       return;
     }
   }

@@ -3,7 +3,7 @@ import type { ResourceTable } from "@quorate/schema";
 import type { Api } from "../api.ts";
 import type { Exchange } from "../exchange.ts";
 import { ResourceRequest } from "../resource-request.ts";
-import { answerNothingInGroup } from "../response/page-not-found.ts";
+import { sendNotFoundInGroup } from "../response/page-not-found.ts";
 import { STAGE } from "../timing/stage-times.ts";
 import { getRoute } from "./route-table.ts";
 
@@ -38,7 +38,7 @@ export class ResourceDispatcher {
     }
     exchange.resource = schema.findResource(info.group, info.version, info.resource);
     if (exchange.resource !== undefined) return this.#dispatchTo(exchange.resource, exchange);
-    answerNothingInGroup(exchange, schema, info.group);
+    sendNotFoundInGroup(exchange, schema, info.group);
   }
 
   #dispatchTo(resource: ResourceTable, exchange: Exchange): void | Promise<void> {

@@ -9,7 +9,7 @@ import type { SchemaRegistry } from "@quorate/schema";
 import type { MergedDiscovery } from "../aggregation/merged-discovery.ts";
 import { parseAccept } from "../request/accept.ts";
 import { CONTENT_TYPES, DOCUMENT_OFFER, type Offer, PLAIN_OFFER } from "../response/media-type.ts";
-import { answerNothingInGroup } from "../response/page-not-found.ts";
+import { sendNotFoundInGroup } from "../response/page-not-found.ts";
 import type { Representation } from "../response/representation.ts";
 import { CachedDocument } from "./cached-document.ts";
 import type { RouteContext, Routes } from "./fixed-routes.ts";
@@ -97,13 +97,13 @@ export class DiscoveryRoutes {
 
   #serveGroup(ctx: RouteContext, group: string): void {
     const body = this.#merged.isBuiltin ? apiGroup(this.#schema, group) : this.#merged.group(group);
-    if (body === undefined) answerNothingInGroup(ctx.state.exchange, this.#schema, group);
+    if (body === undefined) sendNotFoundInGroup(ctx.state.exchange, this.#schema, group);
     else this.#send(ctx, "APIGroup", body, PLAIN_OFFER);
   }
 
   #serveVersion(ctx: RouteContext, group: string, version: string): void {
     const body = apiResourceList(this.#schema, group, version);
-    if (body === undefined) answerNothingInGroup(ctx.state.exchange, this.#schema, group);
+    if (body === undefined) sendNotFoundInGroup(ctx.state.exchange, this.#schema, group);
     else this.#send(ctx, "APIResourceList", body, PLAIN_OFFER);
   }
 

@@ -9,7 +9,7 @@ import { nodeHttp } from "@quorate/http2";
 import { methodNotAllowed } from "@quorate/object";
 import Koa, { type Next, type ParameterizedContext } from "koa";
 import type { Exchange } from "../exchange.ts";
-import { answerPageNotFound } from "../response/page-not-found.ts";
+import { sendPageNotFound } from "../response/page-not-found.ts";
 
 /** `ctx.state` of every route. */
 export interface RouteState {
@@ -58,9 +58,9 @@ export class FixedRoutes {
   constructor(add: (router: Routes) => void) {
     add(this.#router);
     const app = new Koa<RouteState>();
-    app.use(answer);
+    app.use(sendRouteResponse);
     app.use(this.#router.routes());
-    app.use(refuse);
+    app.use(rejectUnrouted);
     this.#handle = app.callback();
   }
 
@@ -73,7 +73,7 @@ export class FixedRoutes {
 }
 
 /** Sends what the routes have left on `ctx`: bytes, a string, an object as JSON, or a status alone. */
-async function answer(ctx: RouteContext, next: Next): Promise<void> {
+async function sendRouteResponse(ctx: RouteContext, next: Next): Promise<void> {
   const { req } = ctx;
   if (!(req instanceof RoutedRequest)) throw new Error("fixed routes are served by their own requests");
   // Koa would write to Node's response, which leads nowhere here.
@@ -92,8 +92,8 @@ function send(exchange: Exchange, { status, body, response }: RouteContext): voi
   const type = String(headers["content-type"] ?? "");
   delete headers["content-type"];
   delete headers["content-length"];
-  if (body === undefined || body === null) exchange.answerEmpty(status, headers);
-  else exchange.answer(status, type, bytesOf(body), headers);
+  if (body === undefined || body === null) exchange.respondEmpty(status, headers);
+  else exchange.respond(status, type, bytesOf(body), headers);
 }
 
 function bytesOf(body: unknown): Buffer {
@@ -102,7 +102,7 @@ function bytesOf(body: unknown): Buffer {
 }
 
 /** Called if no route has responded. */
-function refuse(ctx: RouteContext): void {
+function rejectUnrouted(ctx: RouteContext): void {
   if (ctx.matched.length > 0) throw methodNotAllowed();
-  answerPageNotFound(ctx.state.exchange);
+  sendPageNotFound(ctx.state.exchange);
 }

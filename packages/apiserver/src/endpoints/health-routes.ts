@@ -6,7 +6,7 @@
 import { type Clock, type Log, messageOf } from "@quorate/base";
 import type { HealthCheck, HealthProbe } from "../api-server-options.ts";
 import type { HealthMetrics } from "../metrics/health-metrics.ts";
-import { answerPageNotFound, PLAIN_TEXT as TEXT } from "../response/page-not-found.ts";
+import { sendPageNotFound, PLAIN_TEXT as TEXT } from "../response/page-not-found.ts";
 import type { RouteContext, Routes } from "./fixed-routes.ts";
 
 const PROBES: readonly HealthProbe[] = ["healthz", "livez", "readyz"];
@@ -65,7 +65,7 @@ export class HealthRoutes {
       texts.push(`warn: some health checks cannot be excluded: no matches for ${names}`);
     }
     if (failures.length > 0) {
-      this.#tell(probe, failures);
+      this.#report(probe, failures);
       send(ctx, 500, `${texts.join("\n")}\n${probe} check failed\n`);
       return;
     }
@@ -75,18 +75,18 @@ export class HealthRoutes {
 
   async #serveOne(ctx: RouteContext, probe: HealthProbe, name: string): Promise<void> {
     const check = this.#checksOf(probe).find((candidate) => candidate.name === name);
-    if (check === undefined) return answerPageNotFound(ctx.state.exchange);
+    if (check === undefined) return sendPageNotFound(ctx.state.exchange);
     const failure = await this.#failureOf(check);
     if (failure === undefined) {
       send(ctx, 200, "ok");
       return;
     }
-    this.#tell(probe, [`${name}: ${failure}`]);
+    this.#report(probe, [`${name}: ${failure}`]);
     send(ctx, 500, "internal server error: reason withheld\n");
   }
 
   /** Logs one line per probe, however many checks fail: they often share a cause. */
-  #tell(probe: HealthProbe, failures: readonly string[]): void {
+  #report(probe: HealthProbe, failures: readonly string[]): void {
     this.#log("warn", "health check failed", { probe, failures });
   }
 
@@ -103,7 +103,7 @@ export class HealthRoutes {
 
   #inTime(pending: Promise<void>): Promise<void> {
     return new Promise((resolve, reject) => {
-      const late = () => reject(new Error(`no answer within ${CHECK_TIMEOUT_MS} ms`));
+      const late = () => reject(new Error(`no response within ${CHECK_TIMEOUT_MS} ms`));
       const timer = this.#clock.setTimer(CHECK_TIMEOUT_MS, late);
       pending.then(resolve, reject).finally(() => timer.cancel());
     });

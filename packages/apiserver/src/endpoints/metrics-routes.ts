@@ -26,7 +26,7 @@ export function addMetrics(router: Routes, sources: MetricsSources): void {
       return (await give?.()) ?? "";
     } catch (error) {
       // Partial metrics are better than none.
-      log("warn", "the host's metrics can't be had", { error: messageOf(error) });
+      log("warn", "the host's metrics are unavailable", { error: messageOf(error) });
       return "";
     }
   };

@@ -44,9 +44,9 @@ export function explainWait(
     `own=${ownWaiting}`,
     ...(reason === undefined ? [] : [`refused=${reason}`]),
   ];
-  const answer = authorizer.authorize(exchange.user!, SEEING_ALL);
+  const result = authorizer.authorize(exchange.user!, SEEING_ALL);
   // Compat: kube-apiserver hides these names from clients. An asynchronous authorization is not awaited.
-  if (!(answer instanceof Promise) && answer.decision === "allow") {
+  if (!(result instanceof Promise) && result.decision === "allow") {
     const heaviest = flow.level.heaviestClient();
     parts.push(`level=${quoted(flow.level.name)}`);
     if (heaviest) parts.push(`behind=${quoted(heaviest.name)}`);

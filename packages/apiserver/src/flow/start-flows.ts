@@ -6,10 +6,10 @@ import type { Registry } from "prom-client";
 import type { Limits } from "../limits.ts";
 import { registerFlowMetrics } from "../metrics/flow-metrics.ts";
 import { ReadWriteUse } from "../metrics/read-write-use.ts";
-import { FollowedFlows } from "./followed-flows.ts";
+import { FlowConfigInformer } from "./flow-config-informer.ts";
 
 /** Its dependencies. */
-export interface FlowGround {
+export interface FlowDependencies {
   readonly stores: ObjectStores;
   readonly clock: Clock;
   readonly log: Log;
@@ -28,8 +28,8 @@ export interface RunningFlows {
 const SEATS_MAX = 1_000_000;
 
 /** Resolves once the stored configuration is in effect; undefined if APF is disabled. */
-export async function startFlows(ground: FlowGround): Promise<RunningFlows | undefined> {
-  const { stores, clock, log, registry, limits } = ground;
+export async function startFlows(dependencies: FlowDependencies): Promise<RunningFlows | undefined> {
+  const { stores, clock, log, registry, limits } = dependencies;
   const seats = limits.readingInFlightMax + limits.mutatingInFlightMax;
   if (!limits.isFair || seats <= 0 || seats > SEATS_MAX) return undefined;
   const { seatPart: part, requestBytesMax: bytesMax } = limits;
@@ -41,14 +41,14 @@ export async function startFlows(ground: FlowGround): Promise<RunningFlows | und
     () => levels().reduce((sum, { bounds }) => sum + bounds.nominal, 0),
   );
   registerFlowMetrics(registry, control, use, clock);
-  const followed = new FollowedFlows(control, stores, clock, log);
-  await followed.ready();
+  const informer = new FlowConfigInformer(control, stores, clock, log);
+  await informer.ready();
   control.start();
   return {
     control,
     use,
     stop: () => {
-      followed.stop();
+      informer.stop();
       control.stop();
     },
   };

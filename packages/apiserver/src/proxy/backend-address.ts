@@ -36,10 +36,10 @@ export const HEADER_BYTES_MAX = 1024 * 1024;
 const DIAL_MS = 30_000;
 
 /** Node's client calls this on every connection, even one that is not a socket. */
-function withTimeout(ground: Duplex): Duplex {
-  const asked = ground as Duplex & { setTimeout?: () => Duplex };
-  asked.setTimeout ??= () => ground;
-  return ground;
+function withTimeout(transport: Duplex): Duplex {
+  const asked = transport as Duplex & { setTimeout?: () => Duplex };
+  asked.setTimeout ??= () => transport;
+  return transport;
 }
 
 /** Makes connections to one server. */
@@ -57,23 +57,23 @@ export class Dialler {
   /** `protocols` are offered by ALPN. Rejects where there is no connection in time. */
   async dial(protocols: readonly string[]): Promise<Duplex> {
     const { host, port, connect } = this.#address;
-    const ground = await connect?.();
+    const transport = await connect?.();
     // Its user gets errors through its own listener; afterwards, an error without a listener would end the
     // process.
-    ground?.on("error", () => {});
-    if (ground !== undefined && this.#context === undefined) return withTimeout(ground);
-    const open = () => (this.#context ? this.#secure(protocols, ground) : connectPlain({ host, port }));
-    return this.#opened(ground ? open() : clientConnections.connect(open));
+    transport?.on("error", () => {});
+    if (transport !== undefined && this.#context === undefined) return withTimeout(transport);
+    const open = () => (this.#context ? this.#secure(protocols, transport) : connectPlain({ host, port }));
+    return this.#opened(transport ? open() : clientConnections.connect(open));
   }
 
-  #secure(protocols: readonly string[], ground: Duplex | undefined): Socket {
+  #secure(protocols: readonly string[], transport: Duplex | undefined): Socket {
     const { host, port, tls = {} } = this.#address;
     const { serverName } = tls;
     return connectSecure({
       checkServerIdentity: checkSubjectAltNames,
       host,
       port,
-      socket: ground,
+      socket: transport,
       ...(serverName !== undefined && isIP(serverName) === 0 && { servername: serverName }),
       secureContext: this.#context,
       rejectUnauthorized: !tls.skipsVerification,

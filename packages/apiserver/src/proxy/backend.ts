@@ -11,7 +11,7 @@ import { nodeHttp } from "@quorate/http2";
 import { hostPort } from "@quorate/webhook";
 import { type BackendAddress, Dialler, HEADER_BYTES_MAX } from "./backend-address.ts";
 import { Http2Sessions } from "./http2-sessions.ts";
-import { KeptSockets } from "./kept-sockets.ts";
+import { KeepAliveAgent } from "./keep-alive-agent.ts";
 
 const NOTHING = Buffer.alloc(0);
 
@@ -26,7 +26,7 @@ export interface BackendRequest {
 }
 
 /** The backend's response. */
-export interface BackendAnswer {
+export interface BackendResponse {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   /** The receiver must read or destroy it. */
@@ -40,9 +40,9 @@ export interface BackendCall {
   /** Where the body goes; to be ended where there is one. */
   readonly body: Writable;
   /** Rejects if no response arrives. */
-  readonly answer: Promise<BackendAnswer>;
+  readonly response: Promise<BackendResponse>;
   /** It was sent on a reused connection, which may have closed at that moment. */
-  readonly isOnKept: boolean;
+  readonly isOnReused: boolean;
   abort(): void;
 }
 
@@ -55,7 +55,7 @@ export interface BackendSwitch {
   readonly rawHeaders: readonly string[];
 }
 
-function answerOf(message: IncomingMessage): BackendAnswer {
+function responseOf(message: IncomingMessage): BackendResponse {
   return {
     status: message.statusCode!,
     headers: message.headers,
@@ -84,7 +84,7 @@ export class Backend {
   readonly address: BackendAddress;
   readonly #dialler: Dialler;
   readonly #sessions = new Http2Sessions();
-  readonly #sockets: KeptSockets;
+  readonly #sockets: KeepAliveAgent;
   /** Determines the protocols offered by ALPN; the first connection shows which one the server speaks. */
   #speaksHttp1: boolean;
   #first: Promise<void> | undefined;
@@ -94,16 +94,16 @@ export class Backend {
   constructor(address: BackendAddress) {
     this.address = address;
     this.#dialler = new Dialler(address);
-    this.#sockets = new KeptSockets(this.#dialler);
+    this.#sockets = new KeepAliveAgent(this.#dialler);
     this.#speaksHttp1 = address.tls === undefined;
   }
 
   /** Rejects where there is no connection. */
   async open(request: BackendRequest): Promise<BackendCall> {
-    for (let isOnKept = true; ; isOnKept = false) {
+    for (let isOnReused = true; ; isOnReused = false) {
       if (this.#isClosed) throw new Error(`connections to ${hostPort(this.address)} are closed`);
       const session = this.#sessions.free();
-      if (session !== undefined) return this.#overHttp2(session, request, isOnKept);
+      if (session !== undefined) return this.#overHttp2(session, request, isOnReused);
       if (this.#speaksHttp1) return this.#overHttp1(request);
       // Shared by concurrent requests.
       this.#first ??= this.#connect().finally(() => {
@@ -114,7 +114,7 @@ export class Backend {
   }
 
   /** Requests a protocol upgrade; resolves with the response if the server declines. */
-  async upgrade({ method, path, headers }: BackendRequest): Promise<BackendSwitch | BackendAnswer> {
+  async upgrade({ method, path, headers }: BackendRequest): Promise<BackendSwitch | BackendResponse> {
     const socket = await this.#dialler.dial(["http/1.1"]);
     return new Promise((resolve, reject) => {
       const request = nodeHttp.request({
@@ -128,8 +128,8 @@ export class Backend {
       guardStream(request).on("upgrade", ({ rawHeaders }, _socket, head) =>
         resolve({ socket, head, rawHeaders }),
       );
-      request.on("response", (answer) => {
-        resolve(answerOf(answer));
+      request.on("response", (response) => {
+        resolve(responseOf(response));
       });
       request.on("error", (error) => {
         socket.destroy();
@@ -166,20 +166,20 @@ export class Backend {
   #overHttp2(
     session: NonNullable<ReturnType<Http2Sessions["free"]>>,
     { method, path, headers, hasBody }: BackendRequest,
-    isOnKept: boolean,
+    isOnReused: boolean,
   ): BackendCall {
     const { host, ...others } = headers;
     const head = { ":method": method, ":path": path, ":scheme": "https", ":authority": String(host) };
     const stream = session.request({ ...head, ...others }, !hasBody);
-    const answer = new Promise<BackendAnswer>((resolve, reject) => {
-      guardStream(stream).on("response", ({ ":status": status, ...answered }) => {
+    const response = new Promise<BackendResponse>((resolve, reject) => {
+      guardStream(stream).on("response", ({ ":status": status, ...received }) => {
         const isWhole = () => stream.rstCode === constants.NGHTTP2_NO_ERROR;
-        resolve({ status: status!, headers: answered, body: bodyOf(stream), isWhole });
+        resolve({ status: status!, headers: received, body: bodyOf(stream), isWhole });
       });
       stream.on("error", reject);
-      stream.on("close", () => reject(new Error("the server ended the stream without an answer")));
+      stream.on("close", () => reject(new Error("the server ended the stream without a response")));
     });
-    return { body: stream, answer, isOnKept, abort: () => stream.close(constants.NGHTTP2_CANCEL) };
+    return { body: stream, response, isOnReused, abort: () => stream.close(constants.NGHTTP2_CANCEL) };
   }
 
   #overHttp1({ method, path, headers, hasBody }: BackendRequest): BackendCall {
@@ -192,20 +192,20 @@ export class Backend {
       setHost: false,
       maxHeaderSize: HEADER_BYTES_MAX,
     });
-    const answer = new Promise<BackendAnswer>((resolve, reject) => {
+    const response = new Promise<BackendResponse>((resolve, reject) => {
       guardStream(request).on("response", (message) => {
-        resolve(answerOf(message));
+        resolve(responseOf(message));
       });
       request.on("error", reject);
-      request.on("close", () => reject(new Error("the server closed the connection without an answer")));
+      request.on("close", () => reject(new Error("the server closed the connection without a response")));
     });
     // Node's flushHeaders would write them as UTF-8 a second time.
     if (hasBody) request.write(NOTHING);
     else request.end();
     return {
       body: request,
-      answer,
-      get isOnKept() {
+      response,
+      get isOnReused() {
         return request.reusedSocket;
       },
       abort: () => request.destroy(),

@@ -4,16 +4,16 @@
  */
 import { serviceUnavailable } from "@quorate/object";
 import type { Exchange } from "../exchange.ts";
-import type { Backend, BackendAnswer, BackendRequest } from "./backend.ts";
+import type { Backend, BackendRequest, BackendResponse } from "./backend.ts";
 import { joinConnections } from "./join-connections.ts";
-import { sendAnswer } from "./send-answer.ts";
+import { sendResponse } from "./send-response.ts";
 
 /** Resolves when both connections have ended, or the server's rejection is sent. */
 export async function forwardUpgrade(
   exchange: Exchange,
   backend: Backend,
   asked: BackendRequest,
-  rewrite?: (answer: BackendAnswer) => BackendAnswer | Promise<BackendAnswer>,
+  rewrite?: (response: BackendResponse) => BackendResponse | Promise<BackendResponse>,
 ): Promise<void> {
   const { upgrade } = exchange.headers;
   const result = await backend.upgrade({
@@ -26,7 +26,7 @@ export async function forwardUpgrade(
       body.destroy();
       throw serviceUnavailable(`invalid upgrade response: status code ${status}`);
     }
-    await sendAnswer(exchange, rewrite ? await rewrite(result) : result);
+    await sendResponse(exchange, rewrite ? await rewrite(result) : result);
     return;
   }
   const client = exchange.switchProtocol();

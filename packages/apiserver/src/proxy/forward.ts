@@ -6,10 +6,10 @@ import type { OutgoingHttpHeaders } from "node:http";
 import { messageOf, startTimer } from "@quorate/base";
 import { StatusError, serviceUnavailable } from "@quorate/object";
 import type { Exchange } from "../exchange.ts";
-import type { Backend, BackendAnswer, BackendCall, BackendRequest } from "./backend.ts";
+import type { Backend, BackendCall, BackendRequest, BackendResponse } from "./backend.ts";
 import { forwardUpgrade } from "./forward-upgrade.ts";
 import { requestHeaders } from "./forwarded-headers.ts";
-import { sendAnswer } from "./send-answer.ts";
+import { sendResponse } from "./send-response.ts";
 
 /** How the backend request differs from the client's. */
 export interface Forwarding {
@@ -18,9 +18,9 @@ export interface Forwarding {
   /** Added to the client's, or replacing them; names in lower case. */
   readonly headers?: OutgoingHttpHeaders;
   /** The timeout for the response headers. */
-  readonly answerMs?: number;
+  readonly responseTimeoutMs?: number;
   /** Changes a response before it is sent, for example its links. */
-  readonly rewrite?: (answer: BackendAnswer) => BackendAnswer | Promise<BackendAnswer>;
+  readonly rewrite?: (response: BackendResponse) => BackendResponse | Promise<BackendResponse>;
 }
 
 /** Methods that may be retried if a reused connection closes under them. */
@@ -69,9 +69,9 @@ class Forwarded {
     const leave = (): void => this.#call?.abort();
     sink.on("close", leave);
     try {
-      const answer = await this.#inTime(this.#answer());
+      const response = await this.#inTime(this.#send());
       const { rewrite } = this.#forwarding;
-      await sendAnswer(this.#exchange, rewrite ? await rewrite(answer) : answer);
+      await sendResponse(this.#exchange, rewrite ? await rewrite(response) : response);
     } catch (error) {
       this.#call?.abort();
       throw error;
@@ -85,7 +85,7 @@ class Forwarded {
     }
   }
 
-  async #answer(): Promise<BackendAnswer> {
+  async #send(): Promise<BackendResponse> {
     for (let isFirst = true; ; isFirst = false) {
       const call = await this.#backend.open(this.#asked);
       this.#call = call;
@@ -94,10 +94,10 @@ class Forwarded {
       if (this.#exchange.isClosed) call.abort();
       else if (!this.#isSent) this.#sendBody(call);
       try {
-        return await call.answer;
+        return await call.response;
       } catch (error) {
         const { method, hasBody } = this.#asked;
-        const mayRepeat = isFirst && !hasBody && REPEATABLE.has(method) && call.isOnKept;
+        const mayRepeat = isFirst && !hasBody && REPEATABLE.has(method) && call.isOnReused;
         if (!mayRepeat || this.#exchange.isClosed) throw error;
       }
     }
@@ -119,17 +119,17 @@ class Forwarded {
     });
   }
 
-  async #inTime(answer: Promise<BackendAnswer>): Promise<BackendAnswer> {
-    const { answerMs } = this.#forwarding;
-    if (answerMs === undefined) return answer;
-    const late = new Error(`no answer within ${answerMs / 1000} s`);
+  async #inTime(response: Promise<BackendResponse>): Promise<BackendResponse> {
+    const { responseTimeoutMs } = this.#forwarding;
+    if (responseTimeoutMs === undefined) return response;
+    const late = new Error(`no response within ${responseTimeoutMs / 1000} s`);
     const tooLate = Promise.withResolvers<never>();
-    const timer = startTimer(answerMs, () => tooLate.reject(late));
+    const timer = startTimer(responseTimeoutMs, () => tooLate.reject(late));
     try {
-      return await Promise.race([answer, tooLate.promise]);
+      return await Promise.race([response, tooLate.promise]);
     } finally {
       timer.cancel();
-      answer.catch(() => {});
+      response.catch(() => {});
     }
   }
 }

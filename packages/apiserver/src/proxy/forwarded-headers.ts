@@ -37,7 +37,7 @@ export function requestHeaders(exchange: Exchange): OutgoingHttpHeaders {
 }
 
 /** The backend's response headers that the client gets. */
-export function answerHeaders(headers: IncomingHttpHeaders): OutgoingHttpHeaders {
+export function responseHeaders(headers: IncomingHttpHeaders): OutgoingHttpHeaders {
   const dropped = namedByConnection(headers);
   const forwarded: OutgoingHttpHeaders = {};
   for (const name in headers) {

@@ -81,7 +81,7 @@ class Session {
     this.#heard = heard;
     if (!isSilent) return;
     if (this.#isAsked) {
-      this.connection.destroy(new Error("the server does not answer any more"));
+      this.connection.destroy(new Error("the server stopped responding"));
       return;
     }
     this.#isAsked = true;

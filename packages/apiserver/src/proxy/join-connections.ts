@@ -9,7 +9,7 @@ import { startTimer } from "@quorate/base";
 import { passBytes } from "./pass-bytes.ts";
 
 /** How long a connection may linger after its peer is gone. */
-const LAST_WORDS_MS = 10_000;
+const LINGER_MS = 10_000;
 
 /** A connection, with the bytes already read from it. */
 export interface JoinedConnection {
@@ -32,7 +32,7 @@ function pass({ socket: from, head }: JoinedConnection, to: Duplex): Promise<voi
       resolve();
       if (!from.readableEnded) to.destroy();
       else if (!to.destroyed) {
-        const timer = startTimer(LAST_WORDS_MS, () => to.destroy(), false);
+        const timer = startTimer(LINGER_MS, () => to.destroy(), false);
         to.once("close", () => timer.cancel());
       }
     };

@@ -9,7 +9,7 @@
 import { pipeline, type Readable, Transform } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { guardStream, lookupTable } from "@quorate/base";
-import type { BackendAnswer } from "./backend.ts";
+import type { BackendResponse } from "./backend.ts";
 
 /** The origin of a page. */
 export interface PageSource {
@@ -64,15 +64,15 @@ export function proxiedLink(link: string, { prefix, hosts }: PageSource): string
 }
 
 /** The response with its links changed. Pages in an encoding other than gzip are left alone. */
-export async function rewriteLinks(answer: BackendAnswer, source: PageSource): Promise<BackendAnswer> {
-  const { location, "content-type": type = "", "content-encoding": encoding = "" } = answer.headers;
+export async function rewriteLinks(response: BackendResponse, source: PageSource): Promise<BackendResponse> {
+  const { location, "content-type": type = "", "content-encoding": encoding = "" } = response.headers;
   if (location !== undefined) {
-    return { ...answer, headers: { ...answer.headers, location: proxiedLink(location, source) } };
+    return { ...response, headers: { ...response.headers, location: proxiedLink(location, source) } };
   }
   const isPage = /^\s*text\/html\s*(;|$)/i.test(type);
-  if (!isPage || (encoding !== "" && encoding !== "gzip")) return answer;
-  const { "content-length": _length, "content-encoding": _encoding, ...headers } = answer.headers;
-  return { ...answer, headers, body: await rewritten(answer.body, encoding === "gzip", source) };
+  if (!isPage || (encoding !== "" && encoding !== "gzip")) return response;
+  const { "content-length": _length, "content-encoding": _encoding, ...headers } = response.headers;
+  return { ...response, headers, body: await rewritten(response.body, encoding === "gzip", source) };
 }
 
 async function rewritten(body: Readable, isZipped: boolean, source: PageSource): Promise<Readable> {

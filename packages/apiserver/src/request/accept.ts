@@ -12,7 +12,7 @@ export interface AcceptClause {
 }
 
 /** Bound: cached Accept headers; beyond it the cache is cleared. */
-const REMEMBERED_MAX = 512;
+const CACHED_MAX = 512;
 /** Bound: clauses of one header, and parameters of one clause, that are read. */
 const CLAUSES_MAX = 64;
 
@@ -27,7 +27,7 @@ export function parseAccept(header: string): readonly AcceptClause[] {
     .map(parseClause)
     .filter((clause) => clause !== undefined)
     .sort((a, b) => b.q - a.q);
-  if (remembered.size >= REMEMBERED_MAX) remembered.clear();
+  if (remembered.size >= CACHED_MAX) remembered.clear();
   remembered.set(header, clauses);
   return clauses;
 }

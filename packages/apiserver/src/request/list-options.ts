@@ -74,7 +74,7 @@ export function parseListOptions(
   if (query.has("sendInitialEvents")) {
     errors.push(forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list"));
   }
-  refuse(errors);
+  reject(errors);
   return {
     namespace,
     ...selection,
@@ -123,7 +123,7 @@ export function parseWatchOptions(
     errors.push(notSupported("resourceVersionMatch", match, ["NotOlderThan"]));
   }
   if (query.text1("continue") !== "") errors.push(forbidden("continue", "continue is forbidden for watch"));
-  refuse(errors);
+  reject(errors);
   return {
     options: {
       namespace,
@@ -203,6 +203,6 @@ function checkResourceVersion(text: string): void {
   throw badRequest(`invalid resource version: resourceVersion: Invalid value: ${goQuote(text)}: ${why}`);
 }
 
-function refuse(errors: readonly FieldError[]): void {
+function reject(errors: readonly FieldError[]): void {
   if (errors.length > 0) throw invalidObject({ group: "meta.k8s.io", kind: "ListOptions" }, "", errors);
 }

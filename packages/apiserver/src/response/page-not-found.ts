@@ -13,12 +13,12 @@ const PAGE = Buffer.from("404 page not found\n");
 /**
  * For an unknown version or resource: throws a 404 Status in a built-in group, otherwise sends the plain 404.
  */
-export function answerNothingInGroup(exchange: Exchange, schema: SchemaRegistry, group: string): void {
+export function sendNotFoundInGroup(exchange: Exchange, schema: SchemaRegistry, group: string): void {
   if (schema.findGroup(group) !== undefined) throw resourceNotFound();
-  answerPageNotFound(exchange);
+  sendPageNotFound(exchange);
 }
 
 /** Sends the plain 404. */
-export function answerPageNotFound(exchange: Exchange): void {
-  exchange.answer(404, PLAIN_TEXT, PAGE, { "x-content-type-options": "nosniff" });
+export function sendPageNotFound(exchange: Exchange): void {
+  exchange.respond(404, PLAIN_TEXT, PAGE, { "x-content-type-options": "nosniff" });
 }

@@ -14,7 +14,7 @@ const LISTS_MAX = 8;
 const BYTES_MIN = 128 << 10;
 const BYTES_MAX = 32 << 20;
 /** A list is evicted after this long without a request, or up to twice that. */
-const KEPT_MS = 1_000;
+const TTL_MS = 1_000;
 
 /** The items of a list in one encoding, and what closes it. */
 export interface ListBody {
@@ -89,13 +89,13 @@ export class RepeatedLists {
       lists.splice(unread, 1);
     }
     lists.unshift(new RepeatedList(form, items, body));
-    this.#timer ??= this.#clock.setTimer(KEPT_MS, this.#forget);
+    this.#timer ??= this.#clock.setTimer(TTL_MS, this.#forget);
   }
 
   readonly #forget = (): void => {
     this.#lists = this.#lists.filter(({ isWanted, readers }) => isWanted || readers > 0);
     for (const list of this.#lists) list.isWanted = false;
-    this.#timer = this.#lists.length > 0 ? this.#clock.setTimer(KEPT_MS, this.#forget) : undefined;
+    this.#timer = this.#lists.length > 0 ? this.#clock.setTimer(TTL_MS, this.#forget) : undefined;
   };
 }
 

@@ -89,9 +89,9 @@ export class Representation {
     const contentType = CONTENT_TYPES[media.encoding];
     const bytes = this.#objectBytes(exchange, stored, codec, media);
     if (isLargeYaml(bytes, media)) {
-      return largeYamlBody(bytes).then((body) => exchange.answer(status, contentType, body));
+      return largeYamlBody(bytes).then((body) => exchange.respond(status, contentType, body));
     }
-    return exchange.answer(
+    return exchange.respond(
       status,
       contentType,
       media.encoding === "protobuf" ? bytes : objectBody(bytes, media),
@@ -139,7 +139,7 @@ export class Representation {
   ): void {
     if (kind.kind === "Status") exchange.audit?.answeredStatus(value as unknown as Status);
     else exchange.audit?.answeredWith(() => value as KubernetesObject);
-    exchange.answer(status, CONTENT_TYPES[media.encoding], this.valueBytes(exchange, kind, value, media));
+    exchange.respond(status, CONTENT_TYPES[media.encoding], this.valueBytes(exchange, kind, value, media));
   }
 
   /** Such an object as it is sent. */
@@ -232,7 +232,7 @@ export class Representation {
   #sendWhole(exchange: Exchange, media: MediaType, body: Buffer): Promise<void> | void {
     const contentType = CONTENT_TYPES[media.encoding];
     const gzip = takesGzip(exchange, body.length, this.#gzipThresholdBytes);
-    if (!gzip && body.length <= BLOCK_BYTES_MAX) return exchange.answer(200, contentType, body);
+    if (!gzip && body.length <= BLOCK_BYTES_MAX) return exchange.respond(200, contentType, body);
     exchange.ticket?.holds(body.length);
     // Sent in pieces, so that the request lasts while its client reads and other requests can run.
     return sendChunks(exchange, 200, { contentType, chunks: piecesOf(body), length: body.length, gzip });

@@ -24,11 +24,10 @@ export function sendStatus(exchange: Exchange, error: StatusError): void {
   if (status.details?.retryAfterSeconds) extra["retry-after"] = String(status.details.retryAfterSeconds);
   if (status.code === 429 && extra["retry-after"] === undefined) extra["retry-after"] = "1";
   // Compat: the 406 of a route is always indented.
-  const isRouteRefusal = status.code === 406 && status.details !== undefined;
-  const pretty =
-    isRouteRefusal || wantsPretty(exchange.query.text1("pretty"), exchange.headers["user-agent"]);
+  const isRouteError = status.code === 406 && status.details !== undefined;
+  const pretty = isRouteError || wantsPretty(exchange.query.text1("pretty"), exchange.headers["user-agent"]);
   const json = Buffer.from(goJson(status));
-  exchange.answer(
+  exchange.respond(
     status.code,
     CONTENT_TYPES[media.encoding],
     // JSON is YAML too, and thousands of causes would take the YAML writer seconds.

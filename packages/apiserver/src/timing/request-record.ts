@@ -71,7 +71,7 @@ const TOKEN = /([?&]access_token=)[^&]*/g;
 export function recordOf(
   exchange: Exchange,
   tookUs: number,
-  { clock, connections, isLongRunning }: RecordGround & { readonly isLongRunning: boolean },
+  { clock, connections, isLongRunning }: RecordDependencies & { readonly isLongRunning: boolean },
 ): RequestRecord {
   const { request, headers, user, ticket, timing } = exchange;
   const connection = connections.of(request.socket, timing.startedAt);
@@ -105,7 +105,7 @@ export function recordOf(
 }
 
 /** The inputs of a record besides the exchange. */
-export interface RecordGround {
+export interface RecordDependencies {
   readonly clock: Clock;
   readonly connections: ConnectionTimes;
 }

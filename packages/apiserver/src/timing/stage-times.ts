@@ -64,8 +64,8 @@ export class StageTimes {
   cacheUs = 0;
   forwardingUs = 0;
   answerUs = 0;
-  /** The client asked for a record of this request, however fast it is. */
-  isFollowed = false;
+  /** The client requested a record of this request, however fast it is. */
+  isRecordRequested = false;
   /** Absent if the request is not traced. */
   trace: TraceContext | undefined;
   /** The admission plugins, webhooks and policies that it waited for; absent if none. */
@@ -109,7 +109,7 @@ export class StageTimes {
 
   /** Records a call that took `ms` and has just ended. */
   waitedFor(kind: RecordedCall["kind"], name: string, ms: number): void {
-    if (ms < NOTED_MS && !this.isFollowed && this.trace === undefined) return;
+    if (ms < NOTED_MS && !this.isRecordRequested && this.trace === undefined) return;
     this.calls ??= [];
     if (this.calls.length < CALLS_MAX) this.calls.push({ kind, name, startMs: this.elapsedMs - ms, ms });
   }

@@ -27,7 +27,7 @@ export function connectThroughKubelets(
     if (pod === undefined) return otherwise(host, port);
     const kubelet = await kubelets.find(stringIn(pod.spec, "nodeName"));
     const { namespace, name } = pod.metadata;
-    const answer = await kubelet.backend().upgrade({
+    const response = await kubelet.backend().upgrade({
       method: "POST",
       path: `/portForward/${namespace}/${name}`,
       headers: {
@@ -38,12 +38,12 @@ export function connectThroughKubelets(
       },
       hasBody: false,
     });
-    if ("status" in answer) {
-      answer.body.destroy();
-      throw new Error(`the kubelet of ${name} forwards nothing: status code ${answer.status}`);
+    if ("status" in response) {
+      response.body.destroy();
+      throw new Error(`the kubelet of ${name} rejected port forwarding: status code ${response.status}`);
     }
-    if (answer.head.length > 0) answer.socket.unshift(answer.head);
-    const connection = new SpdyConnection(answer.socket, { isServer: false });
+    if (response.head.length > 0) response.socket.unshift(response.head);
+    const connection = new SpdyConnection(response.socket, { isServer: false });
     const headers = { port: String(port), requestid: "0" };
     const error = await connection.open({ ...headers, streamtype: "error" });
     error.end();

@@ -5,7 +5,7 @@ import { joinConnections } from "../proxy/join-connections.ts";
 import type { ResourceRequest } from "../resource-request.ts";
 import { wantsWebSocket } from "../response/web-socket-sink.ts";
 import type { Kubelet } from "./kubelets.ts";
-import { askForSpdy, joinKubelet, requireCreation, requireUpgrade } from "./open-tunnel.ts";
+import { joinKubelet, requestSpdy, requireCreation, requireUpgrade } from "./open-tunnel.ts";
 import { podOf, requireNode } from "./pod-target.ts";
 
 /** Resolves when the client has closed all its connections. */
@@ -35,7 +35,7 @@ async function unwrapTunnel(
   path: string,
   protocol: string,
 ): Promise<void> {
-  const agreed = await askForSpdy(request, kubelet, path, [tunnelledProtocol(protocol)!]);
+  const agreed = await requestSpdy(request, kubelet, path, [tunnelledProtocol(protocol)!]);
   if (agreed === undefined) return;
   const { exchange } = request;
   const client = exchange.switchProtocol();

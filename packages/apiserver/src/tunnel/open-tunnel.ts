@@ -7,7 +7,7 @@ import { PROTOCOL_VERSION_HEADER, SPDY_PROTOCOL } from "@quorate/streams";
 import type { BackendSwitch } from "../proxy/backend.ts";
 import { forwardUpgrade } from "../proxy/forward-upgrade.ts";
 import { requestHeaders } from "../proxy/forwarded-headers.ts";
-import { sendAnswer } from "../proxy/send-answer.ts";
+import { sendResponse } from "../proxy/send-response.ts";
 import type { ResourceRequest } from "../resource-request.ts";
 import { dialFailure } from "./dial-failure.ts";
 import type { Kubelet } from "./kubelets.ts";
@@ -21,8 +21,8 @@ const OF_WEB_SOCKET = /^sec-websocket-/;
  */
 export async function requireCreation({ api, info, user, ref, name }: ResourceRequest): Promise<void> {
   if (info.verb === "create") return;
-  const answer = await api.authorizer.authorize(user, { ...info, verb: "create" });
-  if (answer.decision !== "allow") throw forbiddenAccess(ref, name, answer.reason);
+  const result = await api.authorizer.authorize(user, { ...info, verb: "create" });
+  if (result.decision !== "allow") throw forbiddenAccess(ref, name, result.reason);
 }
 
 /** Throws a 400 unless the request is an upgrade. */
@@ -38,7 +38,9 @@ export async function joinKubelet(request: ResourceRequest, kubelet: Kubelet, pa
     const asked = { method: exchange.method, path, headers, hasBody: false };
     await forwardUpgrade(exchange, kubelet.backend(), asked);
   } catch (error) {
-    throw exchange.isAnswered || error instanceof StatusError ? error : dialFailure(error, kubelet.authority);
+    throw exchange.hasResponded || error instanceof StatusError
+      ? error
+      : dialFailure(error, kubelet.authority);
   }
 }
 
@@ -52,7 +54,7 @@ export function headerOf({ rawHeaders }: BackendSwitch, name: string): string | 
  * Requests a SPDY upgrade from a kubelet for a WebSocket client. Undefined if the kubelet declines: the
  * client has then received its response.
  */
-export async function askForSpdy(
+export async function requestSpdy(
   { exchange }: ResourceRequest,
   kubelet: Kubelet,
   path: string,
@@ -80,6 +82,6 @@ export async function askForSpdy(
       throw dialFailure(error, kubelet.authority);
     });
   if (!("status" in result)) return result;
-  await sendAnswer(exchange, result);
+  await sendResponse(exchange, result);
   return undefined;
 }

@@ -29,7 +29,7 @@ export async function proxyNode(request: ResourceRequest, options: JsonObject): 
   await forward(exchange, kubelet.backendAt(address), {
     path: `${url.path || "/"}${url.query}`,
     headers: { host: kubelet.authority },
-    rewrite: (answer) => rewriteLinks(answer, source),
+    rewrite: (response) => rewriteLinks(response, source),
   });
 }
 

@@ -3,12 +3,12 @@ import { Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { badRequest, unclassified } from "@quorate/object";
 import { acceptWebSocket, closeWebSocket, offeredProtocols, sendMessage } from "@quorate/streams";
-import type { BackendAnswer } from "../proxy/backend.ts";
-import { sendAnswer } from "../proxy/send-answer.ts";
+import type { BackendResponse } from "../proxy/backend.ts";
+import { sendResponse } from "../proxy/send-response.ts";
 import type { ResourceRequest } from "../resource-request.ts";
 import { wantsWebSocket } from "../response/web-socket-sink.ts";
 import { dialFailureText } from "./dial-failure.ts";
-import { kubeletRefusal } from "./kubelet-refusal.ts";
+import { kubeletError } from "./kubelet-error.ts";
 import type { Kubelet } from "./kubelets.ts";
 import { logQuery } from "./log-options.ts";
 import { containerOf, nodeOf, podOf } from "./pod-target.ts";
@@ -24,28 +24,28 @@ export async function readLog(request: ResourceRequest): Promise<void> {
   const container = containerOf(pod, query.text1("container"));
   const node = nodeOf(pod);
   if (node === "") {
-    exchange.answerEmpty(204);
+    exchange.respondEmpty(204);
     return;
   }
   const kubelet = await api.kubelets.find(node);
   const path = `/containerLogs/${request.namespace}/${pod.metadata.name}/${container}`;
-  const answer = await ask(request, kubelet, asked === "" ? path : `${path}?${asked}`);
-  if (answer.status < 200 || answer.status > 206) {
-    throw await kubeletRefusal(answer.status, answer.body, request.name);
+  const response = await requestLog(request, kubelet, asked === "" ? path : `${path}?${asked}`);
+  if (response.status < 200 || response.status > 206) {
+    throw await kubeletError(response.status, response.body, request.name);
   }
   if (wantsWebSocket(exchange)) {
-    await sendMessages(request, answer);
+    await sendMessages(request, response);
     return;
   }
   exchange.endWell = () => exchange.sink.end();
-  await sendAnswer(exchange, { ...answer, status: 200, headers: { "content-type": "text/plain" } });
+  await sendResponse(exchange, { ...response, status: 200, headers: { "content-type": "text/plain" } });
 }
 
-async function ask(
+async function requestLog(
   { exchange, query }: ResourceRequest,
   kubelet: Kubelet,
   path: string,
-): Promise<BackendAnswer> {
+): Promise<BackendResponse> {
   const backend = kubelet.backend(query.isTrue("insecureSkipTLSVerifyBackend"));
   const headers = { host: kubelet.authority, "user-agent": "quorate" };
   try {
@@ -54,7 +54,7 @@ async function ask(
     const leave = (): void => call.abort();
     exchange.sink.on("close", leave);
     try {
-      return await call.answer;
+      return await call.response;
     } finally {
       exchange.sink.off("close", leave);
     }
@@ -65,7 +65,7 @@ async function ask(
 }
 
 /** Compat: browsers read a log over a WebSocket, a message for each piece. */
-async function sendMessages({ exchange }: ResourceRequest, { body }: BackendAnswer): Promise<void> {
+async function sendMessages({ exchange }: ResourceRequest, { body }: BackendResponse): Promise<void> {
   const offered = offeredProtocols(exchange);
   const protocol = offered.length === 0 ? "" : offered.find((name) => WEB_SOCKET_PROTOCOLS.includes(name));
   if (protocol === undefined) {

@@ -25,7 +25,7 @@ import {
 } from "@quorate/streams";
 import type { ResourceRequest } from "../resource-request.ts";
 import type { Kubelet } from "./kubelets.ts";
-import { askForSpdy, headerOf } from "./open-tunnel.ts";
+import { headerOf, requestSpdy } from "./open-tunnel.ts";
 
 /** kube-apiserver's. */
 const PING_MS = 5_000;
@@ -45,7 +45,7 @@ export async function translateCommand(
   path: string,
   { options, protocol }: TranslatedCommand,
 ): Promise<void> {
-  const agreed = await askForSpdy(request, kubelet, path, SPDY_COMMAND_PROTOCOLS);
+  const agreed = await requestSpdy(request, kubelet, path, SPDY_COMMAND_PROTOCOLS);
   if (agreed === undefined) return;
   const { socket, head } = agreed;
   if (head.length > 0) socket.unshift(head);
@@ -68,8 +68,8 @@ export async function translateCommand(
   // Compat: an empty message on the first channel of ours tells clients that the connection is established.
   channels.send(options.stdout ? CHANNEL.STDOUT : CHANNEL.ERROR, Buffer.alloc(0), () => {});
   void channels.closed.then(() => connection.close());
-  const tellsSuccess = headerOf(agreed, PROTOCOL_VERSION_HEADER) === SPDY_COMMAND_PROTOCOLS[0];
-  const status = await run(connection, channels, options, tellsSuccess).catch((error: unknown) =>
+  const reportsSuccess = headerOf(agreed, PROTOCOL_VERSION_HEADER) === SPDY_COMMAND_PROTOCOLS[0];
+  const status = await run(connection, channels, options, reportsSuccess).catch((error: unknown) =>
     statusText(failureStatus(messageOf(error)), true),
   );
   await Promise.race([ended(channels.channels[CHANNEL.ERROR], status), channels.closed]);
@@ -83,7 +83,7 @@ async function run(
   connection: SpdyConnection,
   { channels, closed }: ChannelSocket,
   options: CommandOptions,
-  tellsSuccess: boolean,
+  reportsSuccess: boolean,
 ): Promise<string> {
   const command: OpenedCommand = await openCommand(connection, options);
   const { stdin, stdout, stderr, resize, error } = command;
@@ -97,7 +97,7 @@ async function run(
   ]);
   if (readStatus(said) !== undefined) return said;
   // Older kubelets report a failure as plain text, and nothing on success.
-  if (said === "" && !tellsSuccess) return statusText(exitStatus(0), true);
+  if (said === "" && !reportsSuccess) return statusText(exitStatus(0), true);
   return statusText(failureStatus(said || "the kubelet ended the connection before the command"), true);
 }
 

@@ -76,7 +76,7 @@ function nameIn(object: KubernetesObject | undefined): string {
 
 /** 0 once the client no longer waits. */
 function timeLeftMs({ api, exchange, info }: ResourceRequest): number {
-  if (exchange.isAnswered || exchange.isClosed) return 0;
+  if (exchange.hasResponded || exchange.isClosed) return 0;
   const endsAt =
     info.verb === "deletecollection"
       ? exchange.deadlineAt

@@ -54,13 +54,13 @@ export async function applyObject(request: ResourceRequest): Promise<void> {
 function completed({ api, kind }: ResourceRequest, applied: KubernetesObject): KubernetesObject {
   const { namespace = "", name = "" } = applied.metadata;
   const type = `${kind.group}/${kind.version}, Kind=${kind.kind}`;
-  const refuse = (_message: string, error: DecodeError): Error => {
+  const reject = (_message: string, error: DecodeError): Error => {
     const why = `unable to convert unstructured object to ${type}: ${error.restoreMessage}`;
     return badRequest(
       `failed to convert new object (${namespace}/${name}; ${type}) to proper version: ${why}`,
     );
   };
-  const { object } = check(api, applied as unknown as JsonObject, kind, refuse, true);
+  const { object } = check(api, applied as unknown as JsonObject, kind, reject, true);
   return withDefaults(api, object, kind);
 }
 

@@ -65,12 +65,12 @@ async function parseDeleteOptions(request: ResourceRequest): Promise<ParsedDelet
   const bytes = await readBody(exchange, api.limits.bodyBytesMax);
   if (bytes.length === 0) return deleteOptionsFromQuery(request.query);
   const encoding = bodyEncoding(exchange.headers["content-type"]);
-  const refuse = (message: string) =>
+  const reject = (message: string) =>
     badRequest(`DeleteOptions in version "v1" cannot be handled as a DeleteOptions: ${message}`);
   const body =
     encoding === "protobuf"
       ? decodeBinaryOptions(request, bytes)
-      : check(api, parseOptions(request, await prepareBody(bytes, encoding)), DELETE_OPTIONS, refuse).object;
+      : check(api, parseOptions(request, await prepareBody(bytes, encoding)), DELETE_OPTIONS, reject).object;
   exchange.audit?.sentValue({ kind: DELETE_OPTIONS.kind, apiVersion: "meta.k8s.io/v1", ...body });
   return deleteOptionsFromBody(body);
 }

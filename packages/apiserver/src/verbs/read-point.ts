@@ -22,13 +22,13 @@ async function requireHistory(request: ResourceRequest): Promise<void> {
   const { info, name, namespace } = request;
   const byName = new FieldSelector([{ field: "metadata.name", operator: "=", value: name }]);
   const whole = { ...info, subresource: "", namespace, fieldSelector: byName.toString() };
-  const refusal = await refusalOf(request, { ...whole, verb: "list" });
+  const refusal = await denialOf(request, { ...whole, verb: "list" });
   if (refusal === undefined) return;
   // `watch/namespaces/NAME` is authorized inside that namespace.
-  if (await refusalOf(request, { ...whole, verb: "watch", namespace: info.namespace })) throw refusal;
+  if (await denialOf(request, { ...whole, verb: "watch", namespace: info.namespace })) throw refusal;
 }
 
-async function refusalOf(
+async function denialOf(
   { api, exchange, user }: ResourceRequest,
   wanted: AccessAttributes,
 ): Promise<StatusError | undefined> {

@@ -60,7 +60,7 @@ export class ApiClient {
     headers: Record<string, string> = {},
   ): Promise<Answer> {
     const stream = this.open(method, path, body, headers);
-    return answerOf(stream);
+    return responseOf(stream);
   }
 
   open(
@@ -100,7 +100,7 @@ export class ApiClient {
   }
 }
 
-export function answerOf(stream: ClientHttp2Stream): Promise<Answer> {
+export function responseOf(stream: ClientHttp2Stream): Promise<Answer> {
   return new Promise((resolve, reject) => {
     let headers: IncomingHttpHeaders = {};
     const chunks: Buffer[] = [];

@@ -71,16 +71,16 @@ function assign(pod: KubernetesObject, binding: KubernetesObject, nowMs: number)
   const { name = "", uid, resourceVersion } = pod.metadata;
   const wanted = binding.metadata;
   if (wanted.uid && wanted.uid !== uid) {
-    throw refuse(name, otherUid(wanted.uid, uid ?? ""));
+    throw reject(name, otherUid(wanted.uid, uid ?? ""));
   }
   if (wanted.resourceVersion && wanted.resourceVersion !== resourceVersion) throw conflict(POD_REF, name);
   if (pod.metadata.deletionTimestamp) {
-    throw refuse(name, `pod ${name} is being deleted, cannot be assigned to a host`);
+    throw reject(name, `pod ${name} is being deleted, cannot be assigned to a host`);
   }
   const bound = stringIn(pod.spec, "nodeName");
-  if (bound !== "") throw refuse(name, `pod ${name} is already assigned to node "${bound}"`);
+  if (bound !== "") throw reject(name, `pod ${name} is already assigned to node "${bound}"`);
   if (listIn(pod.spec, "schedulingGates").length > 0) {
-    throw refuse(name, `pod ${name} has non-empty .spec.schedulingGates`);
+    throw reject(name, `pod ${name} has non-empty .spec.schedulingGates`);
   }
   pod.spec ??= {};
   pod.spec.nodeName = stringIn(objectIn(binding, "target"), "name");
@@ -95,6 +95,6 @@ function assign(pod: KubernetesObject, binding: KubernetesObject, nowMs: number)
 
 const POD_REF = { group: "", resource: "pods" };
 
-function refuse(name: string, why: string): Error {
+function reject(name: string, why: string): Error {
   return conflict(BINDING_REF, name, why);
 }

@@ -96,7 +96,7 @@ function requireAllowance({ metadata, status }: KubernetesObject): void {
     throw forbidden(name, "too many pending evictions not confirmed by PDB controller");
   }
   if (allowed > 0) return;
-  throw budgetRefusal(noneAllowed(name, status), 0);
+  throw budgetViolation(noneAllowed(name, status), 0);
 }
 
 function noneAllowed(name: string, status: JsonObject | undefined): string {
@@ -124,11 +124,11 @@ function forbidden(name: string, why: string): Error {
 
 /** 429 of a budget whose state is not known yet. */
 export function budgetBusy(name: string): Error {
-  return budgetRefusal(`The disruption budget ${name} is still being processed by the server.`, 10);
+  return budgetViolation(`The disruption budget ${name} is still being processed by the server.`, 10);
 }
 
 /** 429 with the cause that clients look for. */
-function budgetRefusal(message: string, retryAfterSeconds: number): Error {
+function budgetViolation(message: string, retryAfterSeconds: number): Error {
   const error = tooManyRequests(
     "Cannot evict pod as it would violate the pod's disruption budget.",
     retryAfterSeconds,

@@ -21,7 +21,7 @@ const ROOT_METHODS: ReadonlySet<string> = new Set(["GET", "HEAD"]);
 export function redirectToRoot(exchange: Exchange, { prefix, path, query }: ProxiedPath): boolean {
   if (path !== "" || !ROOT_METHODS.has(exchange.method) || exchange.request.upgradesTo !== undefined)
     return false;
-  exchange.answerEmpty(301, { location: `${prefix}/${query}` });
+  exchange.respondEmpty(301, { location: `${prefix}/${query}` });
   return true;
 }
 
@@ -41,6 +41,6 @@ export async function forwardTo(
   await forward(exchange, backend, {
     path: `${path || "/"}${query}`,
     headers: { "x-forwarded-uri": `${prefix}${path}` },
-    rewrite: (answer) => rewriteLinks(answer, source),
+    rewrite: (response) => rewriteLinks(response, source),
   });
 }

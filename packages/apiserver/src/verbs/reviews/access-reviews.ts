@@ -13,26 +13,26 @@ import {
   stringsIn,
 } from "@quorate/object";
 import type { ResourceRequest } from "../../resource-request.ts";
-import { answerReview } from "./answer-review.ts";
 import { readReviewSelector } from "./review-selector.ts";
+import { serveReview } from "./serve-review.ts";
 
 const ONE_OF = "exactly one of nonResourceAttributes or resourceAttributes must be specified";
 
 /** Checks the caller's own access. */
 export function selfSubjectAccessReview(request: ResourceRequest): Promise<void> {
-  return answerReview(request, (review) => decide(request, review, request.user, specErrors(review)));
+  return serveReview(request, (review) => decide(request, review, request.user, specErrors(review)));
 }
 
 /** Checks the access of the user named in the review. */
 export function subjectAccessReview(request: ResourceRequest): Promise<void> {
-  return answerReview(request, (review) => {
+  return serveReview(request, (review) => {
     return decide(request, review, subjectOf(review), [...specErrors(review), ...subjectErrors(review)]);
   });
 }
 
 /** Checks the access of the user named in the review, only in the path's namespace. */
 export function localSubjectAccessReview(request: ResourceRequest): Promise<void> {
-  return answerReview(request, (review) => {
+  return serveReview(request, (review) => {
     const errors = [...specErrors(review), ...subjectErrors(review)];
     const namespace = stringIn(objectIn(review.spec, "resourceAttributes"), "namespace");
     if (hasField(review.spec, "resourceAttributes") && namespace !== request.namespace) {
@@ -48,7 +48,7 @@ export function localSubjectAccessReview(request: ResourceRequest): Promise<void
 
 /** What the caller may do in a namespace. */
 export function selfSubjectRulesReview(request: ResourceRequest): Promise<void> {
-  return answerReview(request, async (review) => {
+  return serveReview(request, async (review) => {
     const namespace = stringIn(review.spec, "namespace");
     if (namespace === "") throw badRequest("no namespace on request");
     const rules = await request.api.authorizer.rulesOf(request.user, namespace);
@@ -82,12 +82,12 @@ async function decide(
   // Compat: kube-apiserver's error names no kind here.
   if (errors.length > 0) throw invalidObject({ group: "authorization.k8s.io", kind: "" }, "", errors);
   const wanted = { ...attributesOf(review), fieldSelector: fields.text, labelSelector: labels.text };
-  const answer = await request.api.authorizer.authorize(user, wanted);
-  const evaluationError = [answer.evaluationError, fields.ignored, labels.ignored].filter(Boolean).join("; ");
+  const result = await request.api.authorizer.authorize(user, wanted);
+  const evaluationError = [result.evaluationError, fields.ignored, labels.ignored].filter(Boolean).join("; ");
   review.status = {
-    allowed: answer.decision === "allow",
-    ...(answer.decision === "deny" ? { denied: true } : {}),
-    ...(answer.reason === "" ? {} : { reason: answer.reason }),
+    allowed: result.decision === "allow",
+    ...(result.decision === "deny" ? { denied: true } : {}),
+    ...(result.reason === "" ? {} : { reason: result.reason }),
     ...(evaluationError === "" ? {} : { evaluationError }),
   };
 }

@@ -2,13 +2,13 @@
 import { AuthenticationError, UNKNOWN_TOKEN, userInfoJson } from "@quorate/auth";
 import { badRequest, formatTime, type JsonObject, stringIn, stringsIn } from "@quorate/object";
 import type { ResourceRequest } from "../../resource-request.ts";
-import { answerReview } from "./answer-review.ts";
+import { serveReview } from "./serve-review.ts";
 
 const UNKNOWN = "invalid bearer token";
 
 /** Who the caller is. */
 export function selfSubjectReview(request: ResourceRequest): Promise<void> {
-  return answerReview(request, (review) => {
+  return serveReview(request, (review) => {
     // Compat: kube-apiserver responds with a review of its own.
     review.metadata = {};
     review.metadata.creationTimestamp = formatTime(request.api.clock.wallMs());
@@ -18,7 +18,7 @@ export function selfSubjectReview(request: ResourceRequest): Promise<void> {
 
 /** The token goes to the same authenticators as a request's, without any certificate. */
 export function tokenReview(request: ResourceRequest): Promise<void> {
-  return answerReview(request, async (review) => {
+  return serveReview(request, async (review) => {
     const token = stringIn(review.spec, "token");
     if (token === "") throw badRequest("token is required for TokenReview in authentication");
     const judged = await request.api.authenticator.judgeToken?.(token, stringsIn(review.spec, "audiences"));

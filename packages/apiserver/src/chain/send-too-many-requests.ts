@@ -9,8 +9,12 @@ import type { Exchange } from "../exchange.ts";
 const BODY = Buffer.from("Too many requests, please try again later.\n");
 
 /** Sends a 429 with this Retry-After. The rest of the request body is not read. */
-export function refuseMany(exchange: Exchange, retryAfterSeconds: number, extra?: OutgoingHttpHeaders): void {
-  exchange.answer(429, "text/plain; charset=utf-8", BODY, {
+export function sendTooManyRequests(
+  exchange: Exchange,
+  retryAfterSeconds: number,
+  extra?: OutgoingHttpHeaders,
+): void {
+  exchange.respond(429, "text/plain; charset=utf-8", BODY, {
     "retry-after": String(retryAfterSeconds),
     "x-content-type-options": "nosniff",
     ...extra,

@@ -8,7 +8,7 @@ import type { RequestRecord } from "./request-record.ts";
 const RECORDS_MAX = 500;
 
 /** The records of one process. */
-export class KeptRecords {
+export class RequestRecords {
   readonly #slow = new Ring();
   readonly #asked = new Ring();
 

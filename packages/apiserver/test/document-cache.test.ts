@@ -1,6 +1,6 @@
 import { ManualClock } from "@quorate/base";
 import test from "ava";
-import { KeptDocuments } from "../src/aggregation/kept-documents.ts";
+import { DocumentCache } from "../src/aggregation/document-cache.ts";
 import { type RemoteApi, remoteApiOf } from "../src/aggregation/remote-api.ts";
 
 const service = { namespace: "a", name: "b" };
@@ -19,13 +19,13 @@ test("a document is kept for a minute, and an older one is given while it is fet
   const clock = new ManualClock();
   let body = "1";
   let asked = 0;
-  const ask = async () => {
+  const send = async () => {
     asked++;
     if (body === "") throw new Error("away");
     return { status: 200, headers: {}, bytes: Buffer.from(body) };
   };
-  const documents = new KeptDocuments({ ask }, clock, {
-    question: () => ({ path: "/", user: USER, limitMs: 1 }),
+  const documents = new DocumentCache({ send }, clock, {
+    request: () => ({ path: "/", user: USER, limitMs: 1 }),
     read: ({ bytes }) => ({ text: bytes.toString() }),
   });
   const first = await documents.of(remote);

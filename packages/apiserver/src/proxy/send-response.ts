@@ -3,26 +3,26 @@
 import { guardStream } from "@quorate/base";
 import type { AnswerSink } from "@quorate/http2";
 import type { Exchange } from "../exchange.ts";
-import type { BackendAnswer } from "./backend.ts";
-import { answerHeaders } from "./forwarded-headers.ts";
+import type { BackendResponse } from "./backend.ts";
+import { responseHeaders } from "./forwarded-headers.ts";
 
 const EMPTY_STATUSES: ReadonlySet<number> = new Set([204, 304]);
 
 /** Sends the response to the client; resolves when it is sent or the client gone. */
-export async function sendAnswer(exchange: Exchange, answer: BackendAnswer): Promise<void> {
-  const { status, headers, body } = answer;
-  const forwarded = answerHeaders(headers);
+export async function sendResponse(exchange: Exchange, response: BackendResponse): Promise<void> {
+  const { status, headers, body } = response;
+  const forwarded = responseHeaders(headers);
   if (exchange.method === "HEAD" || EMPTY_STATUSES.has(status)) {
-    exchange.answerEmpty(status, forwarded);
+    exchange.respondEmpty(status, forwarded);
     body.resume();
     return;
   }
   const sink = exchange.begin(status, "", forwarded);
   if (sink === undefined) body.destroy();
-  else await pump(exchange, answer, sink);
+  else await pump(exchange, response, sink);
 }
 
-function pump(exchange: Exchange, { body, isWhole }: BackendAnswer, sink: AnswerSink): Promise<void> {
+function pump(exchange: Exchange, { body, isWhole }: BackendResponse, sink: AnswerSink): Promise<void> {
   return new Promise((resolve) => {
     let isEnded = false;
     const flow = (): void => {

@@ -16,7 +16,7 @@ import type { ReadWriteUse } from "../metrics/read-write-use.ts";
 import { isLongRunning, isReading } from "../request/request-info.ts";
 import { STAGE } from "../timing/stage-times.ts";
 import type { Filter } from "./filter.ts";
-import { refuseMany } from "./refuse-many.ts";
+import { sendTooManyRequests } from "./send-too-many-requests.ts";
 
 /** The longest queue wait, whatever the request's timeout. */
 const WAIT_MS_MAX = 60_000;
@@ -35,7 +35,7 @@ export interface FairnessOptions {
 }
 
 /** Acquires and releases seats. */
-export class FairnessFilter implements Filter {
+export class PriorityAndFairnessFilter implements Filter {
   readonly stage = STAGE.queue;
   readonly #options: FairnessOptions;
 
@@ -60,7 +60,7 @@ export class FairnessFilter implements Filter {
     exchange.ticket = ticket;
     if (request.initialSeats > 1) exchange.audit?.annotate("quorate.io/seats", String(request.initialSeats));
     if (request.state === "running") ticket.begin();
-    else if (request.state === "refused") this.#refuse(exchange, ticket);
+    else if (request.state === "refused") this.#reject(exchange, ticket);
     else return this.#wait(exchange, ticket);
   }
 
@@ -88,7 +88,7 @@ export class FairnessFilter implements Filter {
     sink.off("close", gone);
     if (request.state !== "running") {
       if (exchange.isClosed) exchange.abort();
-      else this.#refuse(exchange, ticket);
+      else this.#reject(exchange, ticket);
       return;
     }
     ticket.begin();
@@ -97,9 +97,9 @@ export class FairnessFilter implements Filter {
     exchange.audit?.annotate("apiserver.latency.k8s.io/apf-queue-wait", waited);
   }
 
-  #refuse(exchange: Exchange, ticket: FlowTicket): void {
+  #reject(exchange: Exchange, ticket: FlowTicket): void {
     const { authorizer, clock } = this.#options;
-    refuseMany(exchange, ticket.flow.level.retryAfter.seconds, {
+    sendTooManyRequests(exchange, ticket.flow.level.retryAfter.seconds, {
       [FLOW_HEADER]: explainWait(authorizer, exchange, ticket, clock.now()),
     });
   }

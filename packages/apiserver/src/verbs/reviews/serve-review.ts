@@ -6,7 +6,7 @@ import { admissionRequest, mutate, type WriteKind } from "../admit.ts";
 import { readSent } from "../read-sent.ts";
 
 /** `fill` sets the review's status, or throws if the review is invalid. */
-export async function answerReview(
+export async function serveReview(
   request: ResourceRequest,
   fill: (review: KubernetesObject) => void | Promise<void>,
 ): Promise<void> {

@@ -14,18 +14,18 @@ const GROUP = "flowcontrol.apiserver.k8s.io";
 const BURST_MS = 10;
 
 /** Watches from its construction until `stop`. */
-export class FollowedFlows {
+export class FlowConfigInformer {
   readonly #control: FlowControl;
   readonly #clock: Clock;
   readonly #schemas = new Map<string, FlowSchema>();
   readonly #levels = new Map<string, PriorityLevel>();
-  readonly #followers: readonly CompleteFollower[];
+  readonly #informers: readonly CompleteFollower[];
   #pending: Timer | undefined;
 
   constructor(control: FlowControl, stores: ObjectStores, clock: Clock, log: Log) {
     this.#control = control;
     this.#clock = clock;
-    this.#followers = [
+    this.#informers = [
       new CompleteFollower(
         { store: stores.store(GROUP, "flowschemas"), clock, log },
         {
@@ -59,13 +59,13 @@ export class FollowedFlows {
 
   /** Resolves once what the cache holds is in effect. */
   async ready(): Promise<void> {
-    await Promise.all(this.#followers.map((follower) => follower.untilCaughtUp()));
+    await Promise.all(this.#informers.map((informer) => informer.untilCaughtUp()));
     if (this.#pending) this.#apply();
   }
 
   stop(): void {
     this.#pending?.cancel();
-    for (const follower of this.#followers) follower.stop();
+    for (const informer of this.#informers) informer.stop();
   }
 
   #changed(): void {

@@ -3,7 +3,7 @@ import type { RequestStream } from "@quorate/http2";
 import type { StatusError } from "@quorate/object";
 
 /** A responder that sends the error `instead` in place of any response, or without one aborts the request. */
-export function loseAnswer(request: RequestStream, instead?: StatusError): Pick<RequestStream, "respond"> {
+export function dropResponse(request: RequestStream, instead?: StatusError): Pick<RequestStream, "respond"> {
   return {
     respond() {
       if (instead === undefined) request.abort();

@@ -3,7 +3,7 @@ import type { Readable } from "node:stream";
 import { badRequest, goQuote, internalError, StatusError, type StatusReason } from "@quorate/object";
 
 /** Bound: bytes read of an error response. */
-const REFUSAL_BYTES_MAX = 50_000;
+const ERROR_BYTES_MAX = 50_000;
 
 const TOLD: Readonly<Record<number, readonly [StatusReason, string]>> = {
   401: ["Unauthorized", "the server has asked for the client to provide credentials"],
@@ -21,11 +21,11 @@ const TOLD: Readonly<Record<number, readonly [StatusReason, string]>> = {
 };
 
 /** `name` is the pod whose log was requested. */
-export async function kubeletRefusal(code: number, body: Readable, name: string): Promise<StatusError> {
+export async function kubeletError(code: number, body: Readable, name: string): Promise<StatusError> {
   let text = "";
   for await (const piece of body) {
     text += String(piece);
-    if (text.length >= REFUSAL_BYTES_MAX) break;
+    if (text.length >= ERROR_BYTES_MAX) break;
   }
   if (code === 500) return internalError(text);
   if (code === 400) return badRequest(text);

@@ -9,7 +9,7 @@ import type { Exchange } from "../exchange.ts";
 import type { Filter } from "./filter.ts";
 
 /** Warns of stale caches; costs nothing while the store responds. */
-export class KnowledgeAgeFilter implements Filter {
+export class StaleCacheFilter implements Filter {
   readonly #stores: Pick<ObjectStores, "ageMs">;
 
   constructor(stores: Pick<ObjectStores, "ageMs">) {
@@ -20,6 +20,6 @@ export class KnowledgeAgeFilter implements Filter {
     const ageMs = this.#stores.ageMs();
     if (ageMs === 0) return;
     const seconds = Math.ceil(ageMs / 1_000);
-    exchange.warn(`no contact to a majority: what this member knows, roles too, may be ${seconds} s old`);
+    exchange.warn(`no quorum: this member's caches, including roles, may be ${seconds} s old`);
   }
 }

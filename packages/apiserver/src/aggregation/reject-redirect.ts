@@ -1,14 +1,14 @@
 /** An aggregated API server must not redirect clients, which would send their credentials elsewhere. */
 import { Readable } from "node:stream";
-import type { BackendAnswer } from "../proxy/backend.ts";
+import type { BackendResponse } from "../proxy/backend.ts";
 
 const REFUSAL = "the backend attempted to redirect this request, which is not permitted";
 
 /** Returns the response, or a 502 instead of a redirect. */
-export function refuseRedirect(answer: BackendAnswer): BackendAnswer {
-  const { status, headers } = answer;
-  if (status < 300 || status > 399 || headers.location === undefined) return answer;
-  answer.body.destroy();
+export function rejectRedirect(response: BackendResponse): BackendResponse {
+  const { status, headers } = response;
+  if (status < 300 || status > 399 || headers.location === undefined) return response;
+  response.body.destroy();
   return {
     status: 502,
     headers: { "content-type": "text/plain; charset=utf-8", "content-length": String(REFUSAL.length) },

@@ -4,40 +4,40 @@ import { startTimer } from "@quorate/base";
 import type { Backend, BackendCall, BackendRequest } from "./backend.ts";
 
 /** A response with its body. */
-export interface ReadAnswer {
+export interface BufferedResponse {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly bytes: Buffer;
 }
 
 /** Bound: of one response. */
-export interface AnswerLimits {
+export interface ResponseLimits {
   readonly limitMs: number;
   readonly bytesMax: number;
 }
 
 /** Rejects where there is no whole response within the limits. */
-export async function readAnswer(
+export async function readResponse(
   backend: Backend,
   request: BackendRequest,
-  { limitMs, bytesMax }: AnswerLimits,
-): Promise<ReadAnswer> {
+  { limitMs, bytesMax }: ResponseLimits,
+): Promise<BufferedResponse> {
   const late = Promise.withResolvers<never>();
   let call: BackendCall | undefined;
   let isOver = false;
-  const timer = startTimer(limitMs, () => late.reject(new Error(`no answer within ${limitMs / 1000} s`)));
+  const timer = startTimer(limitMs, () => late.reject(new Error(`no response within ${limitMs / 1000} s`)));
   const asked = (async () => {
     call = await backend.open(request);
     if (isOver) call.abort();
-    const { status, headers, body, isWhole } = await call.answer;
+    const { status, headers, body, isWhole } = await call.response;
     const chunks: Buffer[] = [];
     let length = 0;
     for await (const chunk of body) {
       length += (chunk as Buffer).length;
-      if (length > bytesMax) throw new Error(`the answer is larger than ${bytesMax} bytes`);
+      if (length > bytesMax) throw new Error(`the response is larger than ${bytesMax} bytes`);
       chunks.push(chunk as Buffer);
     }
-    if (!isWhole()) throw new Error("the answer broke off");
+    if (!isWhole()) throw new Error("the response was truncated");
     return { status, headers, bytes: Buffer.concat(chunks) };
   })();
   try {

@@ -4,35 +4,35 @@
  */
 import { createHash } from "node:crypto";
 import { type Clock, messageOf } from "@quorate/base";
-import type { ReadAnswer } from "../proxy/read-answer.ts";
+import type { BufferedResponse } from "../proxy/read-response.ts";
 import type { RemoteApi } from "./remote-api.ts";
-import type { RemoteClient, RemoteQuestion } from "./remote-client.ts";
+import type { RemoteClient, RemoteRequest } from "./remote-client.ts";
 
 const FRESH_MS = 60_000;
 const FIRST_PAUSE_MS = 500;
 
 /** The client that sends the requests. */
-type Asker = Pick<RemoteClient, "ask">;
+type Requester = Pick<RemoteClient, "send">;
 
 /** The request for a document, and how its response is parsed. */
 export interface DocumentKind<T> {
-  readonly question: (remote: RemoteApi) => Omit<RemoteQuestion, "etag">;
+  readonly request: (remote: RemoteApi) => Omit<RemoteRequest, "etag">;
   /** Throws if the response is unusable. */
-  readonly read: (answer: ReadAnswer, remote: RemoteApi) => T;
+  readonly read: (response: BufferedResponse, remote: RemoteApi) => T;
 }
 
-interface Kept<T> {
+interface Cached<T> {
   readonly etag: string | undefined;
   /** Of the whole response. */
   readonly digest: string;
   readonly document: T;
 }
 
-class KeptDocument<T> {
-  readonly #ask: (etag: string | undefined) => Promise<ReadAnswer>;
-  readonly #read: (answer: ReadAnswer) => T;
+class CachedEntry<T> {
+  readonly #send: (etag: string | undefined) => Promise<BufferedResponse>;
+  readonly #read: (response: BufferedResponse) => T;
   readonly #clock: Clock;
-  #kept: Kept<T> | undefined;
+  #cached: Cached<T> | undefined;
   #pending: Promise<T> | undefined;
   #dueAt = Number.NEGATIVE_INFINITY;
   #pauseMs = 0;
@@ -40,11 +40,11 @@ class KeptDocument<T> {
 
   constructor(
     clock: Clock,
-    ask: (etag: string | undefined) => Promise<ReadAnswer>,
-    read: (answer: ReadAnswer) => T,
+    send: (etag: string | undefined) => Promise<BufferedResponse>,
+    read: (response: BufferedResponse) => T,
   ) {
     this.#clock = clock;
-    this.#ask = ask;
+    this.#send = send;
     this.#read = read;
   }
 
@@ -57,17 +57,17 @@ class KeptDocument<T> {
       this.#pending.catch(() => {});
     }
     if (this.#failure !== undefined) throw this.#failure;
-    return this.#kept?.document ?? this.#pending!;
+    return this.#cached?.document ?? this.#pending!;
   }
 
   async #fetch(): Promise<T> {
     try {
-      const answer = await this.#ask(this.#kept?.etag);
-      this.#kept = this.#taken(answer);
+      const response = await this.#send(this.#cached?.etag);
+      this.#cached = this.#taken(response);
       this.#pauseMs = 0;
       this.#failure = undefined;
       this.#dueAt = this.#clock.now() + FRESH_MS;
-      return this.#kept.document;
+      return this.#cached.document;
     } catch (error) {
       this.#pauseMs = Math.min(Math.max(this.#pauseMs * 2, FIRST_PAUSE_MS), FRESH_MS);
       this.#dueAt = this.#clock.now() + this.#pauseMs;
@@ -80,23 +80,23 @@ class KeptDocument<T> {
    * An unchanged document keeps its identity even if the server sends no ETag: derived documents depend on
    * that.
    */
-  #taken(answer: ReadAnswer): Kept<T> {
-    const kept = this.#kept;
-    if (answer.status === 304 && kept !== undefined) return kept;
-    const { etag } = answer.headers;
-    const digest = createHash("sha256").update(`${answer.status} `).update(answer.bytes).digest("hex");
-    return { etag, digest, document: kept?.digest === digest ? kept.document : this.#read(answer) };
+  #taken(response: BufferedResponse): Cached<T> {
+    const cached = this.#cached;
+    if (response.status === 304 && cached !== undefined) return cached;
+    const { etag } = response.headers;
+    const digest = createHash("sha256").update(`${response.status} `).update(response.bytes).digest("hex");
+    return { etag, digest, document: cached?.digest === digest ? cached.document : this.#read(response) };
   }
 }
 
 /** Documents of one kind, of all servers; evicted with the APIService that they belong to. */
-export class KeptDocuments<T> {
-  readonly #client: Asker;
+export class DocumentCache<T> {
+  readonly #client: Requester;
   readonly #clock: Clock;
   readonly #kind: DocumentKind<T>;
-  readonly #documents = new WeakMap<RemoteApi, KeptDocument<T>>();
+  readonly #documents = new WeakMap<RemoteApi, CachedEntry<T>>();
 
-  constructor(client: Asker, clock: Clock, kind: DocumentKind<T>) {
+  constructor(client: Requester, clock: Clock, kind: DocumentKind<T>) {
     this.#client = client;
     this.#clock = clock;
     this.#kind = kind;
@@ -106,11 +106,11 @@ export class KeptDocuments<T> {
   of(remote: RemoteApi): Promise<T> {
     let document = this.#documents.get(remote);
     if (document === undefined) {
-      const { question, read } = this.#kind;
-      document = new KeptDocument(
+      const { request, read } = this.#kind;
+      document = new CachedEntry(
         this.#clock,
-        (etag) => this.#client.ask(remote, { ...question(remote), etag }),
-        (answer) => read(answer, remote),
+        (etag) => this.#client.send(remote, { ...request(remote), etag }),
+        (response) => read(response, remote),
       );
       this.#documents.set(remote, document);
     }

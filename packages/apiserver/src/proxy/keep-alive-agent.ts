@@ -11,7 +11,7 @@ const IDLE_MS = 90_000;
 type Created = (error: Error | null, socket: Duplex) => void;
 
 /** Node's agent, using connections that we dial. */
-export class KeptSockets extends nodeHttp.Agent {
+export class KeepAliveAgent extends nodeHttp.Agent {
   readonly #dialler: Dialler;
   readonly #spare: Duplex[] = [];
   #isRetired = false;

@@ -7,12 +7,12 @@ import { SUPERUSER_GROUP } from "@quorate/auth";
 import type { Exchange } from "../exchange.ts";
 import { isLongRunning, isReading } from "../request/request-info.ts";
 import type { Filter } from "./filter.ts";
-import { refuseMany } from "./refuse-many.ts";
+import { sendTooManyRequests } from "./send-too-many-requests.ts";
 
 const RETRY_AFTER_SECONDS = 1;
 
 /** Counts the requests in flight. */
-export class ConcurrencyFilter implements Filter {
+export class MaxInFlightFilter implements Filter {
   readonly #readingMax: number;
   readonly #mutatingMax: number;
   readonly #reading = new Set<Exchange>();
@@ -28,7 +28,7 @@ export class ConcurrencyFilter implements Filter {
     const isRead = isReading(exchange.info);
     const running = isRead ? this.#reading : this.#mutating;
     if (running.size < (isRead ? this.#readingMax : this.#mutatingMax)) running.add(exchange);
-    else refuseMany(exchange, RETRY_AFTER_SECONDS);
+    else sendTooManyRequests(exchange, RETRY_AFTER_SECONDS);
   }
 
   finish(exchange: Exchange): void {
