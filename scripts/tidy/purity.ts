@@ -30,7 +30,7 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   // To read a certificate and a key and to compare them is computing.
   "packages/kinds/src/core/config/tls-key-pair.ts": ["node:crypto"],
   // Discovery names stored versions by a hash.
-  "packages/crd/src/custom-definition.ts": ["node:crypto"],
+  "packages/crd/src/compiled-crd.ts": ["node:crypto"],
   // A flow's queues follow from a hash of its name.
   "packages/flow/src/shuffle-shard.ts": ["node:crypto"],
 };

@@ -1,6 +1,6 @@
 /**
- * One version of a custom resource as a Kind. What its schema asks for is compiled when it is first needed.
- * Verbs work on objects of this version; the stores turn what is stored into it and back (`refit`).
+ * One version of a custom resource as a Kind. Its schema is compiled on first use. Handlers work on objects
+ * of this version; the registry converts stored objects to it and back (`refit`).
  */
 import {
   type JsonObject,
@@ -12,7 +12,8 @@ import {
   setOwn,
 } from "@quorate/object";
 import type { CheckedObject, Kind, KindStrategy, KindVersions, Printer, ScaleAccess } from "@quorate/schema";
-import type { CustomDefinition } from "./custom-definition.ts";
+import { type RuleNode, ruleTree } from "./cel-rule-tree.ts";
+import type { CustomDefinition } from "./compiled-crd.ts";
 import { customMergeType } from "./custom-merge-type.ts";
 import { type ColumnProps, customPrinter } from "./custom-printer.ts";
 import { customScale, type ScaleProps } from "./custom-scale.ts";
@@ -20,7 +21,6 @@ import { CustomStrategy } from "./custom-strategy.ts";
 import { fillDefaults } from "./fill-defaults.ts";
 import { metadataMergeType, metadataReader, storedMetadataReader } from "./metadata-reader.ts";
 import { type ReadMetadata, ValueReader } from "./read-value.ts";
-import { type RuleNode, ruleTree } from "./rule-tree.ts";
 import { SchemaNode } from "./schema-node.ts";
 import type { SchemaProps } from "./schema-props.ts";
 
@@ -34,9 +34,9 @@ interface VersionPlan {
 const KEEPS_ALL: SchemaProps = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
 const NO_SCALE: ScaleProps = { specReplicasPath: ".spec.replicas", statusReplicasPath: ".status.replicas" };
 
-/** A kind that a definition describes. */
+/** A kind that a CRD describes. */
 export class CustomKind implements Kind, KindVersions {
-  readonly definition: CustomDefinition;
+  readonly crd: CustomDefinition;
   readonly version: string;
   readonly apiVersion: string;
   readonly patchSchema: PatchSchema | undefined = undefined;
@@ -48,20 +48,20 @@ export class CustomKind implements Kind, KindVersions {
   #mergeType: MergeType | undefined;
   #rules: RuleNode | undefined;
 
-  constructor(definition: CustomDefinition, version: string) {
-    this.definition = definition;
+  constructor(crd: CustomDefinition, version: string) {
+    this.crd = crd;
     this.version = version;
-    this.apiVersion = `${definition.group}/${version}`;
+    this.apiVersion = `${crd.group}/${version}`;
   }
 
-  /** The rules of the schema; undefined where it has none. */
+  /** The schema's CEL rules; undefined if it has none. */
   get rules(): RuleNode | undefined {
     if (!this.node.hasRules) return undefined;
     this.#rules ??= ruleTree(this.readSchema() ?? {}, true);
     return this.#rules;
   }
 
-  /** What holds for objects of this version. */
+  /** The compiled schema of this version. */
   get node(): SchemaNode {
     return this.plan.node;
   }
@@ -73,11 +73,11 @@ export class CustomKind implements Kind, KindVersions {
 
   check(value: unknown, isApplied = false): CheckedObject {
     const given = value as JsonObject;
-    this.#readMetadata ??= metadataReader(this.definition.schema);
+    this.#readMetadata ??= metadataReader(this.crd.schema);
     const unknownFields = this.#readMetadata(given, "");
     const { kind, apiVersion, metadata } = given;
     const object: JsonObject = { kind, apiVersion, metadata, ...given };
-    const keepsAll = this.definition.preservesUnknown;
+    const keepsAll = this.crd.preservesUnknown;
     const reader = new ValueReader(this.#readMetadata, { keepsAll, keepsNulls: isApplied });
     reader.root(object, this.node);
     return { object, unknownFields: unknownFields.concat(reader.unknown.sort()) };
@@ -88,7 +88,7 @@ export class CustomKind implements Kind, KindVersions {
   }
 
   get mergeType(): MergeType {
-    this.#mergeType ??= customMergeType(this.node, metadataMergeType(this.definition.schema));
+    this.#mergeType ??= customMergeType(this.node, metadataMergeType(this.crd.schema));
     return this.#mergeType;
   }
 
@@ -109,9 +109,7 @@ export class CustomKind implements Kind, KindVersions {
     return value === undefined || value === null ? "" : String(value);
   }
 
-  /**
-   * The stores do the rest: this is for those who look at an object of another version without a word to it.
-   */
+  /** For callers that read an object of another version directly; the registry does the full conversion. */
   fromStorage(object: KubernetesObject): KubernetesObject {
     return object.apiVersion === this.apiVersion ? object : { ...object, apiVersion: this.apiVersion };
   }
@@ -131,15 +129,15 @@ export class CustomKind implements Kind, KindVersions {
   }
 
   get storedAs(): string {
-    return `${this.definition.group}/${this.definition.storageVersion}`;
+    return `${this.crd.group}/${this.crd.storageVersion}`;
   }
 
   get webhook(): JsonObject | undefined {
-    return this.definition.webhook;
+    return this.crd.webhook;
   }
 
   get isTerminating(): boolean {
-    return this.definition.isTerminating;
+    return this.crd.isTerminating;
   }
 
   get addsToWritten(): boolean {
@@ -148,14 +146,14 @@ export class CustomKind implements Kind, KindVersions {
   }
 
   find(apiVersion: string): CustomKind | undefined {
-    return this.definition.findKind(apiVersion.slice(apiVersion.indexOf("/") + 1));
+    return this.crd.findKind(apiVersion.slice(apiVersion.indexOf("/") + 1));
   }
 
   refit(object: JsonObject, fillsDefaults: boolean): boolean {
-    this.#readStored ??= storedMetadataReader(this.definition.schema);
+    this.#readStored ??= storedMetadataReader(this.crd.schema);
     const isMended = fillsDefaults && this.#readStored(object, "").length > 0;
     const { kind, apiVersion, metadata, ...rest } = object;
-    const reader = new ValueReader(this.#readStored, { keepsAll: this.definition.preservesUnknown });
+    const reader = new ValueReader(this.#readStored, { keepsAll: this.crd.preservesUnknown });
     reader.root(rest, this.node);
     const isFilled = fillsDefaults && fillDefaults(rest, this.node);
     if (!reader.hasDropped && reader.unknown.length === 0 && !isFilled && !isMended) return false;
@@ -165,21 +163,21 @@ export class CustomKind implements Kind, KindVersions {
     return true;
   }
 
-  /** The schema as the definition has it now, descriptions included; nobody keeps it. */
+  /** The schema as currently stored in the CRD, with descriptions; not cached. */
   readSchema(): SchemaProps | undefined {
-    return schemaOf(this.definition.readVersion(this.version));
+    return schemaOf(this.crd.readVersion(this.version));
   }
 
   /** The paths that field selectors may name. */
   selectableFields(): readonly string[] {
-    const resource = this.definition.resources.find((one) => one.version === this.version);
+    const resource = this.crd.resources.find((one) => one.version === this.version);
     return resource?.fieldSelectors ?? [];
   }
 
   #read(): VersionPlan {
-    const version = this.definition.readVersion(this.version) ?? {};
+    const version = this.crd.readVersion(this.version) ?? {};
     const schema = schemaOf(version);
-    const keepsAll = this.definition.preservesUnknown || schema === undefined;
+    const keepsAll = this.crd.preservesUnknown || schema === undefined;
     const subresources = version.subresources as { scale?: ScaleProps } | undefined;
     return {
       node: new SchemaNode(keepsAll ? { ...schema, ...KEEPS_ALL } : schema),

@@ -1,6 +1,6 @@
 /**
- * What managed fields and server-side apply ask of a custom resource's schema: the MergeType port of package
- * object. Unknown fields, once they are preserved, are so in all that lies below.
+ * A custom resource's schema as managed fields and server-side apply need it: the MergeType port of package
+ * object. Where unknown fields are preserved, they are preserved at every level below.
  */
 
 import { lookupTable } from "@quorate/base";
@@ -45,8 +45,8 @@ class NodeMergeType implements MergeType {
     this.#metadata = metadata;
     this.#isWhole = isWhole;
     const type = node.types.length === 1 ? node.types[0]! : "";
-    // Texts with a format are compared as they are, whatever they stand for.
-    const isText = type === "string" && !node.isPlainText;
+    // Strings with a format are compared literally.
+    const isText = type === "string" && !node.isPlainString;
     this.scalar = type === "" || isText ? "untyped" : SCALARS[type];
     this.list = type === "" || type === "array" ? this.#listType() : undefined;
     this.map = type === "" || type === "object" ? this.#mapType() : undefined;
@@ -69,12 +69,12 @@ class NodeMergeType implements MergeType {
   }
 
   #mapType(): MergeMap {
-    const { further, takesFurther, properties, mapType } = this.#node;
-    const isFree = takesFurther ?? (this.#keepsAll || (properties === undefined && !this.#isWhole));
+    const { additional, allowsAdditional, properties, mapType } = this.#node;
+    const isFree = allowsAdditional ?? (this.#keepsAll || (properties === undefined && !this.#isWhole));
     const field = (name: string) => this.#field(name);
     const element = (): MergeType | undefined => {
-      if (further === undefined) return isFree ? FREE_JSON : undefined;
-      this.#items ??= this.#of(further);
+      if (additional === undefined) return isFree ? FREE_JSON : undefined;
+      this.#items ??= this.#of(additional);
       return this.#items;
     };
     return {

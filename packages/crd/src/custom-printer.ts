@@ -1,4 +1,4 @@
-/** The table of a custom resource: its name, then the columns that its definition names. */
+/** Server-side printing of a custom resource: its name, then the CRD's `additionalPrinterColumns`. */
 import {
   ageOf,
   type ColumnDefinition,

@@ -1,4 +1,4 @@
-/** The scale of a custom resource: replicas and selector where its definition says that they lie. */
+/** The scale subresource of a custom resource: replicas and selector at the paths that its CRD names. */
 import {
   badRequest,
   type FieldError,
@@ -21,7 +21,7 @@ export interface ScaleProps {
 
 const INT32_MAX = 2 ** 31 - 1;
 
-/** Reads and writes the replicas of objects by the paths of a definition. */
+/** Reads and writes the replicas of objects by the paths of a CRD. */
 export function customScale(scale: ScaleProps): ScaleAccess {
   const replicas = partsOf(scale.specReplicasPath);
   const statusReplicas = partsOf(scale.statusReplicasPath);
@@ -57,7 +57,7 @@ export function customScale(scale: ScaleProps): ScaleAccess {
   };
 }
 
-/** Findings about the fields that a scale shows; `isStatus`: only those of the status. */
+/** Field errors of the fields that a scale shows; `isStatus`: only those of the status. */
 export function validateScale(scale: ScaleProps, object: KubernetesObject, isStatus: boolean): FieldError[] {
   const errors: FieldError[] = [];
   for (const path of isStatus
@@ -79,7 +79,7 @@ export function validateScale(scale: ScaleProps, object: KubernetesObject, isSta
   return errors;
 }
 
-/** Why nothing can lie at the path: a part of it is there and has no fields. */
+/** Why the path can't be resolved: a part of it exists and is not an object. */
 function whyNoWay(object: KubernetesObject, parts: readonly string[]): string {
   for (let i = 1; i < parts.length; i++) {
     const value = valueAt(object, parts.slice(0, i));

@@ -1,7 +1,6 @@
 /**
- * What the stores ask of a custom resource before they write: the generic preparation and metadata rules,
- * then the schema, the objects inside, keys that stand twice, and last the rules, which are only asked about
- * an object whose shape is right.
+ * The strategy of a custom resource: generic preparation and metadata validation, then the schema, embedded
+ * resources, duplicate list keys, and last the CEL rules, which run only on a well-formed object.
  */
 import {
   checkQualifiedName,
@@ -13,15 +12,15 @@ import {
 } from "@quorate/object";
 import type { KindStrategy, StrategyContext, SubresourceName } from "@quorate/schema";
 import { customRules, RuleStrategy } from "@quorate/schema";
-import { addFindings } from "./add-findings.ts";
+import { addErrors } from "./add-errors.ts";
 import type { CustomKind } from "./custom-kind.ts";
 import { validateScale } from "./custom-scale.ts";
 import { validateEmbedded } from "./embedded-objects.ts";
 import { duplicateItems } from "./list-items.ts";
-import { runRules } from "./run-rules.ts";
+import { runRules } from "./run-cel-rules.ts";
 import { validateValue } from "./validate-value.ts";
 
-/** Findings that keep rules from being asked: they might stumble over a wrong shape. */
+/** Errors that prevent the CEL rules from running: they could fail on a malformed object. */
 const BLOCKING: ReadonlySet<FieldErrorType> = new Set([
   "NotSupported",
   "Required",
@@ -40,14 +39,14 @@ export class CustomStrategy implements KindStrategy {
   readonly #generic: KindStrategy;
 
   constructor(kind: CustomKind) {
-    const { definition, version } = kind;
+    const { crd, version } = kind;
     this.#kind = kind;
-    const resource = definition.resources.find((one) => one.version === version);
+    const resource = crd.resources.find((one) => one.version === version);
     this.#generic = new RuleStrategy(
       {
-        group: definition.group,
-        kind: definition.kind,
-        namespaced: definition.namespaced,
+        group: crd.group,
+        kind: crd.kind,
+        namespaced: crd.namespaced,
         hasStatus: resource?.hasStatus ?? false,
       },
       customRules,
@@ -106,7 +105,7 @@ export class CustomStrategy implements KindStrategy {
     const { rules, node } = this.#kind;
     if (rules === undefined) return errors;
     if (errors.some(({ type }) => BLOCKING.has(type))) errors.push(invalid("<nil>", null, NOT_CHECKED));
-    else addFindings(errors, runRules(rules, node, object, old));
+    else addErrors(errors, runRules(rules, node, object, old));
     return errors;
   }
 }

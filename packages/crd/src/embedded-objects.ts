@@ -1,4 +1,4 @@
-/** Whole objects inside of objects (`x-kubernetes-embedded-resource`) must say what they are. */
+/** Validation of embedded resources (`x-kubernetes-embedded-resource`): kind, apiVersion and metadata. */
 import {
   checkDns1035Label,
   type FieldError,
@@ -9,12 +9,12 @@ import {
   required,
 } from "@quorate/object";
 import { parseApiVersion, pathSegmentName, validateMetadata } from "@quorate/schema";
-import { addFindings } from "./add-findings.ts";
+import { addErrors } from "./add-errors.ts";
 import type { SchemaNode } from "./schema-node.ts";
 
 const MIXED_CASE = "may have mixed case, but should otherwise match: ";
 
-/** Findings about kind, apiVersion and metadata of the objects inside of `value`; `path` is its own. */
+/** Field errors of kind, apiVersion and metadata of the objects inside of `value`; `path` is its own. */
 export function validateEmbedded(
   node: SchemaNode | undefined,
   value: JsonValue | undefined,
@@ -24,7 +24,7 @@ export function validateEmbedded(
   if (Array.isArray(value)) {
     const found: FieldError[] = [];
     for (const [i, item] of value.entries()) {
-      addFindings(found, validateEmbedded(node.items, item, `${path}[${i}]`));
+      addErrors(found, validateEmbedded(node.items, item, `${path}[${i}]`));
     }
     return found;
   }
@@ -32,7 +32,7 @@ export function validateEmbedded(
   for (const key in value) {
     const property = node.properties?.get(key);
     const name = property === undefined ? `${path}[${key}]` : path === "" ? key : `${path}.${key}`;
-    addFindings(errors, validateEmbedded(property ?? node.further, value[key], name));
+    addErrors(errors, validateEmbedded(property ?? node.additional, value[key], name));
   }
   return errors;
 }

@@ -1,10 +1,10 @@
 /**
- * Paths to fields as definitions write them (`selectableFields`, `fieldPath` of rules): names after dots, or
+ * Paths to fields as CRDs write them (`selectableFields`, `fieldPath` of rules): names after dots, or
  * in quotes and brackets. A path must lead to something that the schema has.
  */
 import { CodedError, lookupTable } from "@quorate/base";
 import { ownField } from "@quorate/object";
-import { furtherOf, type SchemaProps } from "./schema-props.ts";
+import { additionalPropertiesOf, type SchemaProps } from "./schema-props.ts";
 
 /** Where a path leads. */
 export interface FoundField {
@@ -41,7 +41,7 @@ export function findField(text: string, schema: SchemaProps, takesBrackets: bool
     if (isNamed && ownField(found?.properties, name) === undefined)
       throw bad("does not refer to a valid field");
     path = isNamed ? (path === "" ? name : `${path}.${name}`) : `${path}[${name}]`;
-    found = isNamed ? found!.properties![name] : furtherOf(found!);
+    found = isNamed ? found!.properties![name] : additionalPropertiesOf(found!);
     if (token === ".") continue;
     const end = tokens[++i];
     if (end === undefined) throw bad("unexpected end of JSON path");

@@ -10,7 +10,9 @@ const ADDED_MIB_MAX = 8;
 /** Quotes, colon and comma. */
 const FIELD_LENGTH = 4;
 
-/** Fills in what `value` leaves out; gives whether there was anything. Throws a 413 where it is too much. */
+/**
+ * Fills in what `value` leaves out; returns whether there was anything. Throws a 413 where it is too much.
+ */
 export function fillDefaults(value: JsonValue | undefined, node: SchemaNode | undefined): boolean {
   const filling = new Filling();
   filling.value(value, node);
@@ -35,8 +37,8 @@ class Filling {
 
   #object(object: JsonObject, node: SchemaNode): void {
     for (const property of node.defaulted!) this.#field(object, property.name, property.node);
-    if (node.further === undefined) return;
-    for (const key in object) if (!node.properties?.has(key)) this.#field(object, key, node.further);
+    if (node.additional === undefined) return;
+    for (const key in object) if (!node.properties?.has(key)) this.#field(object, key, node.additional);
   }
 
   #field(object: JsonObject, name: string, node: SchemaNode): void {

@@ -1,13 +1,14 @@
-/** CustomResourceDefinitions: their validation, and the kinds that they define. */
-export { hasUsableBundle } from "./conversion-trust.ts";
-export { CustomDefinition, hasCondition } from "./custom-definition.ts";
+/** CustomResourceDefinitions (CRDs): their validation, and the custom resources that they define. */
+
+export { CustomDefinition, hasCondition } from "./compiled-crd.ts";
+export { hasUsableBundle } from "./conversion-ca-bundle.ts";
+export { approvalCondition, type DefinitionCondition } from "./crd-approval.ts";
+export { validateCrdStatus } from "./crd-names.ts";
+export { structuralCondition } from "./crd-schema-validation.ts";
+export { validateCrd } from "./crd-validation.ts";
+export { crdWarnings } from "./crd-warnings.ts";
 export { CustomKind } from "./custom-kind.ts";
 export { customScale } from "./custom-scale.ts";
-export { approvalCondition, type DefinitionCondition } from "./definition-approval.ts";
-export { validateDefinitionStatus } from "./definition-names.ts";
-export { validateDefinition } from "./definition-rules.ts";
-export { structuralCondition } from "./definition-schema-rules.ts";
-export { definitionWarnings } from "./definition-warnings.ts";
 export { compileJsonPath } from "./json-path.ts";
-export { furtherOf, itemsOf, type SchemaProps } from "./schema-props.ts";
-export { findFormat } from "./text-formats.ts";
+export { additionalPropertiesOf, itemsOf, type SchemaProps } from "./schema-props.ts";
+export { findFormat } from "./string-formats.ts";

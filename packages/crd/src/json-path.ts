@@ -157,7 +157,7 @@ function ordered(test: (a: string | number, b: string | number) => boolean): Com
     (typeof a === "number" || typeof a === "string") && typeof a === typeof b && test(a, b as never);
 }
 
-/** A text in quotes, a number, a boolean, or a path. */
+/** A string in quotes, a number, a boolean, or a path. */
 function operand(text: string): JsonPath {
   const quoted = /^(["'])(.*)\1$/s.exec(text);
   const value = quoted ? quoted[2]!.replace(/\\(.)/g, "$1") : plainValue(text);

@@ -1,4 +1,6 @@
-/** Items of lists that are told apart: by their keys (`map`), or as they are (`set`). */
+/**
+ * Lists whose items have an identity (`x-kubernetes-list-type`): their keys (`map`) or their value (`set`).
+ */
 import {
   canonicalJson,
   duplicate,
@@ -11,7 +13,7 @@ import {
   ownField,
   setOwn,
 } from "@quorate/object";
-import { addFindings, FINDINGS_MAX } from "./add-findings.ts";
+import { addErrors, CRD_ERRORS_MAX } from "./add-errors.ts";
 import type { SchemaNode } from "./schema-node.ts";
 
 /** Lists up to this length are searched item by item. */
@@ -36,13 +38,13 @@ export function itemFinder(
   return (item) => (isObject(item) ? byKeys.get(canonicalJson(keysOf(item, keys))) : undefined);
 }
 
-/** Whether an update has left a value as it was: items that are told apart by keys may have moved. */
+/** Whether an update left a value unchanged; items of a map list may have been reordered. */
 export function isUnchanged(node: SchemaNode | undefined, value?: JsonValue, old?: JsonValue): boolean {
   if (!node?.hasKeyedLists) return jsonEqual(value, old);
   if (isObject(value) && isObject(old)) {
     const keys = Object.keys(value);
     const isKept = (key: string) =>
-      isUnchanged(node.properties?.get(key) ?? node.further, value[key], ownField(old, key));
+      isUnchanged(node.properties?.get(key) ?? node.additional, value[key], ownField(old, key));
     return keys.length === Object.keys(old).length && keys.every(isKept);
   }
   if (jsonEqual(value, old)) return true;
@@ -51,28 +53,28 @@ export function isUnchanged(node: SchemaNode | undefined, value?: JsonValue, old
   return value.length === old.length && value.every((item) => isUnchanged(node.items, item, find(item)));
 }
 
-/** Items that stand twice where they may not. */
+/** Errors for duplicate items of sets and map lists. */
 export function duplicateItems(node: SchemaNode, value: JsonValue | undefined): FieldError[] {
   return mayRepeat(node, value) ? duplicatesIn(node, value, "") : [];
 }
 
-/** Whether it is worth a closer look: most lists have items whose keys are different texts. */
+/** Whether a full check is needed: in most lists the keys are distinct strings. */
 function mayRepeat(node: SchemaNode | undefined, value: JsonValue | undefined): boolean {
   if (!node?.hasKeyedLists || typeof value !== "object" || value === null) return false;
   if (Array.isArray(value)) {
     const { listType, listMapKeys, items } = node;
-    if (listType === "set" && !areDifferentTexts(value)) return true;
-    if (listType === "map" && !areDifferentTexts(value, listMapKeys[0])) return true;
+    if (listType === "set" && !areDistinctStrings(value)) return true;
+    if (listType === "map" && !areDistinctStrings(value, listMapKeys[0])) return true;
     return items?.hasKeyedLists === true && value.some((item) => mayRepeat(items, item));
   }
   for (const key in value) {
-    if (mayRepeat(node.properties?.get(key) ?? node.further, value[key])) return true;
+    if (mayRepeat(node.properties?.get(key) ?? node.additional, value[key])) return true;
   }
   return false;
 }
 
 /** `key`: of objects that have this one; items with one key different need no look at the others. */
-function areDifferentTexts(list: readonly JsonValue[], key?: string): boolean {
+function areDistinctStrings(list: readonly JsonValue[], key?: string): boolean {
   const seen = new Set<string>();
   for (const item of list) {
     const text = key === undefined ? item : isObject(item) ? item[key] : undefined;
@@ -92,9 +94,9 @@ function duplicatesIn(
   if (Array.isArray(value)) {
     const own =
       node.listType === "set" ? inSet(value, path) : node.listType === "map" ? inMap(node, value, path) : [];
-    const errors = own.slice(0, FINDINGS_MAX);
-    for (let i = 0; i < value.length && errors.length < FINDINGS_MAX && node.items?.hasKeyedLists; i++) {
-      addFindings(errors, duplicatesIn(node.items, value[i], `${path}[${i}]`));
+    const errors = own.slice(0, CRD_ERRORS_MAX);
+    for (let i = 0; i < value.length && errors.length < CRD_ERRORS_MAX && node.items?.hasKeyedLists; i++) {
+      addErrors(errors, duplicatesIn(node.items, value[i], `${path}[${i}]`));
     }
     return errors;
   }
@@ -102,7 +104,7 @@ function duplicatesIn(
   for (const key in value) {
     const property = node.properties?.get(key);
     const name = property === undefined ? `${path}[${key}]` : path === "" ? key : `${path}.${key}`;
-    addFindings(errors, duplicatesIn(property ?? node.further, value[key], name));
+    addErrors(errors, duplicatesIn(property ?? node.additional, value[key], name));
   }
   return errors;
 }
@@ -130,7 +132,7 @@ function keysOf(item: JsonObject | null, names: readonly string[]): JsonObject {
   return keys;
 }
 
-/** Places of values that stand here for the second time; the third is not told of. */
+/** Indexes of second occurrences; later ones are not reported. */
 function repeated(values: readonly JsonValue[]): number[] {
   if (values.length < 2) return [];
   const times = new Map<string, number>();

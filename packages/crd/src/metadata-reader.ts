@@ -1,4 +1,6 @@
-/** Reads the metadata of objects whose own schema says nothing of it, as the table of ObjectMeta does. */
+/**
+ * Decodes the metadata of custom and embedded resources as ObjectMeta, which their schemas do not describe.
+ */
 
 import { invalid, isObject, type JsonObject, type JsonValue, type MergeType, textOf } from "@quorate/object";
 import type { SchemaRegistry, TypeTable } from "@quorate/schema";
@@ -7,7 +9,7 @@ import type { ReadMetadata } from "./read-value.ts";
 
 const OBJECT_META = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
 
-/** Compat: of several values of a wrong type, the first by name is told of. */
+/** Compat: of several values of a wrong type, the first by name is reported. */
 function check(type: TypeTable, value: JsonValue, resolve: (ref: string) => TypeTable): CheckedObject {
   try {
     return checkObject(type, value, resolve);
@@ -40,7 +42,7 @@ export function metadataReader(schema: SchemaRegistry): ReadMetadata {
 
 /**
  * Reads stored metadata in place: a field of a wrong type is dropped, so that the object can still be read
- * and written. Metadata with nothing to drop stays as it lies.
+ * and written. Metadata with nothing to drop is left unchanged.
  */
 export function storedMetadataReader(schema: SchemaRegistry): ReadMetadata {
   const read = metadataReader(schema);

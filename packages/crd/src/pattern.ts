@@ -1,6 +1,6 @@
 /**
- * Regular expressions of schemas: those of RE2, which no text can make slow. Most are simple enough that
- * JavaScript's own, which are much faster, say the same of short plain texts.
+ * The `pattern` of a schema: RE2 syntax, which no input can make slow. Most patterns are simple enough that
+ * JavaScript's much faster RegExp gives the same result on short ASCII strings.
  */
 import { CelError, compileRegex } from "@quorate/cel";
 
@@ -11,9 +11,7 @@ export interface Pattern {
   test(text: string): boolean;
 }
 
-/**
- * Bounds: characters of texts that JavaScript's expressions look at, and what lets those go back and forth.
- */
+/** Bound: the length of strings given to RegExp, and the constructs that make it backtrack. */
 const PLAIN_MAX = 64;
 const REPEATS_MAX = 2;
 const OPTIONS_MAX = 2;
@@ -23,7 +21,7 @@ const PLAIN = /^[ -~]*$/;
 const SIMPLE =
   /^(?:[\w ,:;@#%&=!"'<>/~`.^$)-]|\((?:\?:)?|\\[dw.\-/\\+*?()[\]{}^$|]|\[\^?(?:[^\\[\]]|\\[dw.\-/\\+*?^$])+\]|[*+?]|\{\d+(?:,\d*)?\})*$/;
 
-/** Compiles an expression when it is first asked for; one that is broken fits nothing. */
+/** Compiles a pattern on first use; an invalid one matches nothing. */
 export function compilePattern(source: string): Pattern {
   let regex: ReturnType<typeof compileRegex> | undefined;
   let quick: RegExp | undefined;
@@ -46,7 +44,7 @@ export function patternError(source: string): string | undefined {
   return regex instanceof CelError ? regex.message : undefined;
 }
 
-/** JavaScript's twin of an expression that begins at the start and can't make it take long. */
+/** The equivalent RegExp of a pattern that is anchored at the start and can't backtrack for long. */
 function quickPattern(source: string): RegExp | undefined {
   if (!source.startsWith("^") || !SIMPLE.test(source) || !isTame(source)) return undefined;
   try {

@@ -1,13 +1,14 @@
 /**
- * Reads decoded JSON by a schema, in place: what the schema does not know is dropped and reported, and so is
- * null where it is neither allowed nor replaced by a default. Whole objects inside an object
- * (`x-kubernetes-embedded-resource`) keep their kind and apiVersion, and their metadata is read as such.
+ * Pruning: reads decoded JSON by a schema, in place. Unknown fields are dropped and reported, and so is null
+ * where it is neither allowed nor replaced by a default. Embedded resources
+ * (`x-kubernetes-embedded-resource`) keep their kind and apiVersion, and their metadata is read as
+ * ObjectMeta.
  */
 import { ERRORS_MAX, type JsonObject, type JsonValue } from "@quorate/object";
 import type { SchemaNode } from "./schema-node.ts";
 
 /**
- * Reads the metadata of an object in place; gives the paths that it dropped. Throws where it can't be read.
+ * Reads the metadata of an object in place; returns the paths that it dropped. Throws where it can't be read.
  */
 export type ReadMetadata = (object: JsonObject, path: string) => readonly string[];
 
@@ -24,7 +25,7 @@ export class ValueReader {
   readonly #keepsNulls: boolean;
   readonly #path: (string | number)[] = [];
 
-  /** `keepsAll`: nothing but metadata is pruned, at any depth, as definitions of old ask. */
+  /** `keepsAll`: nothing but metadata is pruned, at any depth, as in legacy CRDs. */
   constructor(readMetadata: ReadMetadata, { keepsAll = false, keepsNulls = false } = {}) {
     this.#keepsAll = keepsAll;
     this.#keepsNulls = keepsAll || keepsNulls;
@@ -66,7 +67,7 @@ export class ValueReader {
     for (const key in object) {
       if (isWhole && TYPE_FIELDS.has(key)) continue;
       const child = node?.properties?.get(key);
-      if (child === undefined && !node?.takesFurther) {
+      if (child === undefined && !node?.allowsAdditional) {
         if (keeps || this.#keepsAll) continue;
         const isReported = this.unknown.length <= ERRORS_MAX && !(isRoot && TYPE_FIELDS.has(key));
         if (isReported) this.unknown.push(this.#pathOf(key));
@@ -74,7 +75,7 @@ export class ValueReader {
         delete object[key];
         continue;
       }
-      const known = child ?? node?.further;
+      const known = child ?? node?.additional;
       const value = object[key]!;
       if (value === null && !this.#keepsNulls) {
         if (known === undefined || known.nullable || known.defaultValue !== undefined) continue;

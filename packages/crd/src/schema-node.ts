@@ -1,18 +1,18 @@
 /**
  * A custom resource's schema, compiled: what reading, defaulting and validating need, without descriptions.
- * One node a value, made from the definition's text when the kind is first used; immutable.
+ * One node a value, made from the CRD's text when the kind is first used; immutable.
  *
  * Flags say what a node or anything below it has, so that whole branches are passed over.
  */
 import { JsonSet, type JsonValue } from "@quorate/object";
 import { compilePattern, type Pattern } from "./pattern.ts";
-import { furtherOf, itemsOf, type RuleProps, type SchemaProps } from "./schema-props.ts";
-import { type FormatCheck, findFormat } from "./text-formats.ts";
+import { additionalPropertiesOf, itemsOf, type RuleProps, type SchemaProps } from "./schema-props.ts";
+import { type FormatCheck, findFormat } from "./string-formats.ts";
 
 const NO_TYPES: readonly string[] = [];
 const INT_OR_STRING: readonly string[] = ["integer", "string"];
 
-/** Limits of numbers, texts, lists and objects. */
+/** Limits of numbers, strings, lists and objects. */
 export interface ValueLimits {
   readonly minimum: number | undefined;
   readonly exclusiveMinimum: boolean;
@@ -28,7 +28,7 @@ export interface ValueLimits {
   readonly maxProperties: number | undefined;
 }
 
-/** Schemas that a value must, or must not, fit besides. */
+/** The logical junctors: `allOf`, `anyOf`, `oneOf` and `not`. */
 export interface Junctors {
   readonly allOf: readonly SchemaNode[] | undefined;
   readonly anyOf: readonly SchemaNode[] | undefined;
@@ -36,20 +36,20 @@ export interface Junctors {
   readonly not: SchemaNode | undefined;
 }
 
-/** What holds for one value. */
+/** The compiled schema of one value. */
 export class SchemaNode {
   /** Allowed JSON types; none: any. */
   readonly types: readonly string[];
   readonly nullable: boolean;
   readonly format: string;
   readonly checkFormat: FormatCheck | undefined;
-  /** A text of which the schema says no format, or base64. */
-  readonly isPlainText: boolean;
+  /** A string without a format, or with the base64 format. */
+  readonly isPlainString: boolean;
   readonly properties: ReadonlyMap<string, SchemaNode> | undefined;
   /** Whether other properties than those above are allowed by `additionalProperties`. */
-  readonly takesFurther: boolean | undefined;
-  /** What holds for them. */
-  readonly further: SchemaNode | undefined;
+  readonly allowsAdditional: boolean | undefined;
+  /** The schema of additional properties. */
+  readonly additional: SchemaNode | undefined;
   readonly items: SchemaNode | undefined;
   readonly required: readonly string[] | undefined;
   readonly enum: readonly JsonValue[] | undefined;
@@ -64,7 +64,7 @@ export class SchemaNode {
   readonly listMapKeys: readonly string[];
   readonly mapType: string | undefined;
   readonly rules: readonly RuleProps[] | undefined;
-  /** Here or below: defaults, lists whose items are told apart, whole objects, rules. */
+  /** Here or below: defaults, set or map lists, embedded resources, CEL rules. */
   readonly hasDefaults: boolean;
   readonly hasKeyedLists: boolean;
   readonly hasEmbedded: boolean;
@@ -79,12 +79,12 @@ export class SchemaNode {
     this.nullable = props.nullable === true;
     this.format = enforcedFormat(props, this.types);
     this.checkFormat = this.format === "" ? undefined : findFormat(this.format);
-    this.isPlainText = !props.format || props.format === "byte";
+    this.isPlainString = !props.format || props.format === "byte";
     this.properties = nodesByName(props.properties);
-    const further = furtherOf(props);
-    this.takesFurther =
+    const additional = additionalPropertiesOf(props);
+    this.allowsAdditional =
       props.additionalProperties === undefined ? undefined : props.additionalProperties !== false;
-    this.further = further && new SchemaNode(further);
+    this.additional = additional && new SchemaNode(additional);
     const items = itemsOf(props);
     this.items = items && new SchemaNode(items);
     this.required = filled(props.required);
@@ -111,9 +111,9 @@ export class SchemaNode {
     this.hasRules = this.rules !== undefined || this.#some((node) => node.hasRules);
   }
 
-  /** What holds for a property of this value. */
+  /** The schema of a property of this value. */
   child(name: string): SchemaNode | undefined {
-    return this.properties?.get(name) ?? this.further;
+    return this.properties?.get(name) ?? this.additional;
   }
 
   /** Whether `enum` names the value. */
@@ -127,7 +127,7 @@ export class SchemaNode {
   }
 
   #some(test: (node: SchemaNode) => boolean): boolean {
-    if (this.further !== undefined && test(this.further)) return true;
+    if (this.additional !== undefined && test(this.additional)) return true;
     if (this.items !== undefined && test(this.items)) return true;
     if (this.properties === undefined) return false;
     for (const node of this.properties.values()) if (test(node)) return true;
@@ -140,7 +140,7 @@ function typesOf(props: SchemaProps): readonly string[] {
   return props.type ? [props.type] : NO_TYPES;
 }
 
-/** Formats that a type does not have are documentation. */
+/** A format that does not apply to the type is only documentation. */
 function enforcedFormat({ format = "" }: SchemaProps, types: readonly string[]): string {
   if (format === "") return "";
   const type = types.length === 1 ? types[0] : "";

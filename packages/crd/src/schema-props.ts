@@ -1,6 +1,6 @@
 /**
- * The schema of a custom resource as its definition holds it: apiextensions' JSONSchemaProps, after the
- * decoder has checked it.
+ * The schema of a custom resource as its CRD holds it: apiextensions' JSONSchemaProps, after the decoder has
+ * checked it.
  */
 import type { JsonValue } from "@quorate/object";
 
@@ -14,7 +14,7 @@ export interface RuleProps {
   readonly optionalOldSelf?: boolean;
 }
 
-/** JSONSchemaProps. Fields that no schema of a resource may have are there to be refused. */
+/** JSONSchemaProps. Fields that no CRD may use are listed so that validation can reject them. */
 export interface SchemaProps {
   readonly id?: string;
   readonly $schema?: string;
@@ -62,16 +62,16 @@ export interface SchemaProps {
   readonly "x-kubernetes-validations"?: readonly RuleProps[];
 }
 
-/** The schema of all items; a list of schemas is refused where definitions are validated. */
+/** The schema of all items; CRD validation rejects a list of schemas. */
 export function itemsOf(props: SchemaProps): SchemaProps | undefined {
   const { items } = props;
   return items === undefined || Array.isArray(items) ? undefined : (items as SchemaProps);
 }
 
-/** The schema of further properties, where there is one. */
-export function furtherOf(props: SchemaProps): SchemaProps | undefined {
-  const further = props.additionalProperties;
-  return typeof further === "object" ? further : undefined;
+/** The schema of additional properties, where there is one. */
+export function additionalPropertiesOf(props: SchemaProps): SchemaProps | undefined {
+  const additional = props.additionalProperties;
+  return typeof additional === "object" ? additional : undefined;
 }
 
 /** Calls back for every schema inside of `props`, itself first; ends where `visit` says true. */
@@ -81,7 +81,7 @@ export function someSchema(props: SchemaProps | undefined, visit: (props: Schema
   const { items, additionalItems, dependencies } = props;
   const lists = [props.allOf, props.anyOf, props.oneOf, Array.isArray(items) ? items : undefined];
   const maps = [props.properties, props.patternProperties, props.definitions, dependencies];
-  const singles = [itemsOf(props), props.not, furtherOf(props), additionalItems];
+  const singles = [itemsOf(props), props.not, additionalPropertiesOf(props), additionalItems];
   return (
     singles.some((one) => typeof one === "object" && someSchema(one, visit)) ||
     lists.some((list) => list?.some((one: SchemaProps) => someSchema(one, visit))) ||

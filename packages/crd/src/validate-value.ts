@@ -1,12 +1,12 @@
 /**
- * Validates decoded JSON against a compiled schema, with the findings that the reference has. A value that is
- * right costs no allocation: paths are put together for findings alone.
+ * Validates decoded JSON against a compiled OpenAPI schema, with kube-apiserver's field errors. A valid value
+ * costs no allocation: paths are built only for errors.
  *
- * Updates are lenient with what was there: findings about a part that is as it was are dropped, where the old
- * part can be told (by field name, by the keys of a list's items).
+ * Ratcheting: on update, errors in an unchanged part are dropped, if the old part can be correlated (by field
+ * name, or by the keys of a map list).
  *
- * Where none of several schemas fits (`anyOf`, `oneOf`), the findings of the one are shown that had most
- * checks passed; `#matches` counts those as the reference does.
+ * If no alternative of `anyOf` or `oneOf` matches, the errors of the one that passed most checks are
+ * reported; `#matches` counts them as kube-apiserver does.
  */
 import {
   type FieldError,
@@ -21,17 +21,17 @@ import {
   tooMany,
   typeInvalid,
 } from "@quorate/object";
-import { FINDINGS_MAX } from "./add-findings.ts";
+import { CRD_ERRORS_MAX } from "./add-errors.ts";
+import { isCertainlyValid } from "./fast-validation.ts";
 import { isUnchanged, itemFinder } from "./list-items.ts";
 import type { Junctors, SchemaNode, ValueLimits } from "./schema-node.ts";
-import { surelyFits } from "./surely-fits.ts";
 
 const INT32 = 2 ** 31;
 const INT64 = 2 ** 63;
 
 /**
- * Findings of a value. `old`: what it was before an update; undefined for a new one. `prefix`: the field that
- * the value is.
+ * Field errors of a value. `old`: what it was before an update; undefined for a new one. `prefix`: the field
+ * that the value is.
  */
 export function validateValue(
   node: SchemaNode,
@@ -39,20 +39,20 @@ export function validateValue(
   old: JsonValue | undefined,
   prefix = "",
 ): FieldError[] {
-  if (surelyFits(node, value)) return [];
+  if (isCertainlyValid(node, value)) return [];
   const validation = new Validation(prefix);
   validation.value(node, value, old);
   return [...new Map(validation.errors.map(({ text, error }) => [text, error])).values()];
 }
 
-interface Finding {
+interface ValueError {
   readonly error: FieldError;
-  /** What tells findings apart: each is reported once. */
+  /** Identifies an error, so that each is reported once. */
   readonly text: string;
 }
 
 class Validation {
-  errors: Finding[] = [];
+  errors: ValueError[] = [];
   readonly #prefix: string;
   readonly #path: (string | number)[] = [];
   #matches = 0;
@@ -63,8 +63,8 @@ class Validation {
 
   value(node: SchemaNode, value: JsonValue, old: JsonValue | undefined): void {
     const before = this.errors.length;
-    // Safety: those are only dropped for a part that is as it was, and this value lies in that part.
-    if (before >= FINDINGS_MAX) return;
+    // Safety: errors are ratcheted only for an unchanged part, and this value is within that part.
+    if (before >= CRD_ERRORS_MAX) return;
     if (value === null) this.#null(node);
     else this.#present(node, value, old);
     if (this.errors.length === before || old === undefined || !isUnchanged(node, value, old)) return;
@@ -79,7 +79,7 @@ class Validation {
   }
 
   #present(node: SchemaNode, value: Exclude<JsonValue, null>, old: JsonValue | undefined): void {
-    // What the reference counts for every value, whatever its schema says.
+    // What kube-apiserver counts for every value, whatever its schema says.
     this.#matches += 4;
     if (node.types.length > 0 || node.format !== "") this.#type(node, value);
     if (node.junctors !== undefined) this.#junctors(node.junctors, value);
@@ -104,7 +104,7 @@ class Validation {
     else this.#matches++;
   }
 
-  /** `isOld`: findings about it would be forgotten. */
+  /** `isOld`: its errors would be ratcheted. */
   #text({ limits, format, checkFormat }: SchemaNode, value: string, isOld: boolean): void {
     this.#matches++;
     if (limits !== undefined && !isOld) this.#textLimits(limits, value);
@@ -114,7 +114,7 @@ class Validation {
   }
 
   #textLimits({ minLength, maxLength, pattern }: ValueLimits, value: string): void {
-    // Texts have as many characters as code units, or fewer.
+    // Strings have as many characters as code units, or fewer.
     if (maxLength !== undefined && value.length > maxLength && [...value].length > maxLength) {
       this.#add(tooLong(this.#field(), maxLength), `${this.#name()} is longer than ${maxLength}`);
     } else if (minLength !== undefined && isShorter(value, minLength)) {
@@ -162,7 +162,7 @@ class Validation {
     this.#matches += 2;
     if (items !== undefined) {
       const find = listType === "map" && Array.isArray(old) ? itemFinder(old, listMapKeys) : undefined;
-      for (let i = 0; i < value.length && this.errors.length < FINDINGS_MAX; i++) {
+      for (let i = 0; i < value.length && this.errors.length < CRD_ERRORS_MAX; i++) {
         const item = value[i]!;
         this.#path.push(i);
         this.value(items, item, find?.(item));
@@ -179,20 +179,20 @@ class Validation {
 
   #object(node: SchemaNode, value: JsonObject, given: JsonValue | undefined): void {
     this.#matches++;
-    const { properties, further, takesFurther, limits } = node;
+    const { properties, additional, allowsAdditional, limits } = node;
     const old = isObject(given) ? given : undefined;
     if (limits !== undefined) this.#objectLimits(limits, value);
     for (const key in value) {
-      const child = properties?.get(key) ?? further;
+      const child = properties?.get(key) ?? additional;
       if (child === undefined) {
-        if (takesFurther === false) {
+        if (allowsAdditional === false) {
           const text = `${this.#name()}.${key} in body is a forbidden property`;
           this.#add(invalid(this.#field(), key, text), text);
         }
         continue;
       }
       this.#path.push(key);
-      // What an object says of its kind is never what it was: it comes in another version.
+      // kind and apiVersion never count as unchanged: the old object may be of another version.
       const isTypeField = this.#path.length === 1 && (key === "kind" || key === "apiVersion");
       this.value(child, value[key]!, isTypeField ? undefined : ownField(old, key));
       this.#path.pop();
@@ -273,7 +273,7 @@ class Validation {
     this.#plain(`"${this.#name()}" must validate all the schemas (allOf)${none}`);
   }
 
-  /** What a schema says to a value, apart from all else. Never lenient: it may be one that must not fit. */
+  /** Validates a value against one alternative in isolation. No ratcheting: the schema may be under `not`. */
   #trial(node: SchemaNode, value: JsonValue): Trial {
     const { errors } = this;
     const matches = this.#matches;
@@ -298,7 +298,7 @@ class Validation {
     this.#add(error, `${this.#name()} ${detail}`);
   }
 
-  /** `given` is the type that the value has, or the text that has not the format. */
+  /** `given` is the value's type, or the string that does not have the format. */
   #wrongType(wanted: string, given: string): void {
     const message = `${this.#name()} in body must be of type ${wanted}: ${JSON.stringify(given)}`;
     this.#add(typeInvalid(this.#field(), given, message), message);
@@ -314,13 +314,13 @@ class Validation {
     this.#add(tooMany(this.#field(), count, max), text);
   }
 
-  /** Compat: findings about several schemas at once name no field. */
+  /** Compat: field errors about several schemas at once name no field. */
   #plain(message: string): void {
     this.#add(invalid(this.#prefix || "<nil>", "", message), message);
   }
 
   #add(error: FieldError, text: string): void {
-    if (this.errors.length < FINDINGS_MAX) this.errors.push({ error, text });
+    if (this.errors.length < CRD_ERRORS_MAX) this.errors.push({ error, text });
   }
 
   /** The value in messages: its path from where validation began. */
@@ -355,7 +355,7 @@ function enumDetail(values: readonly JsonValue[]): string {
 }
 
 interface Trial {
-  readonly errors: Finding[];
+  readonly errors: ValueError[];
   readonly matches: number;
 }
 

@@ -1,5 +1,5 @@
 /**
- * Fills in what the reference's defaulting fills in, for every kind of the tables: first the struct's own
+ * Fills in what kube-apiserver's defaulting fills in, for every kind of the tables: first the struct's own
  * function, then plain default values that the tables carry, then the structs inside, from the outside in.
  *
  * Branches that can't reach anything with a default (metadata, most statuses) are never visited.
@@ -77,7 +77,7 @@ function planOf(type: TypeTable, resolve: Resolve): DefaultsPlan {
   return plan;
 }
 
-/** A zero as default says something for pointers only; an empty struct gets its own from its own fields. */
+/** A zero default matters only for pointers; an empty struct gets its defaults from its fields. */
 function plainDefault(field: FieldTable): JsonValue | undefined {
   const value = field.openApiDefault as JsonValue | undefined;
   if (typeof value === "object" && value !== null) return Object.keys(value).length === 0 ? undefined : value;

@@ -17,10 +17,12 @@ import resourceTables from "@quorate/schema/resources.json" with { type: "json" 
 import typeTables from "@quorate/schema/types.json" with { type: "json" };
 import { tableKind } from "./table-kind.ts";
 
-/** Which versions are served; without a word of the caller those that the reference serves by default. */
+/** Selects the served versions; by default those that kube-apiserver enables by default. */
 export interface BuiltinSchemaOptions {
   readonly isEnabled?: (group: string, version: string, enabledByDefault: boolean) => boolean;
-  /** Of the versions that are there, what is not served: its objects stay, and the server works with them. */
+  /**
+   * Resources of enabled versions that are not served: their objects stay stored, and are used internally.
+   */
   readonly isHidden?: (resource: ResourceTable) => boolean;
 }
 

@@ -23,8 +23,8 @@ const CONVERSIONS: Readonly<Record<string, Conversion>> = lookupTable(
 
 /**
  * The object in another version; the same object where it is that version already. `object` is decoded and
- * normalised and is not changed; the result is normalised and may share parts with it.
- * Throws CodedError `UnknownKind`, or `NoConversion` where the versions differ and nobody knows how.
+ * normalised and is not changed; the result is normalised and may share parts with it. Throws CodedError
+ * `UnknownKind`, or `NoConversion` where the versions differ and no conversion is registered.
  */
 export function convert(
   schema: SchemaRegistry,

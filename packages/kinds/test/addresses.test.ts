@@ -31,33 +31,33 @@ function about(errors: readonly { field: string }[], field: string): string[] {
   return errors.filter((error) => error.field.startsWith(field)).map((error) => textOf(error as never));
 }
 
-test("addresses that can be read in two ways are refused with what is wrong with them", (t) => {
+test("addresses that can be read in two ways are rejected with what is wrong with them", (t) => {
   const strategy = strategyOf("Service");
-  const findings = (externalIPs: string[]) =>
+  const errorsOf = (externalIPs: string[]) =>
     about(strategy.validateCreate(service({ externalIPs }), context), "spec.externalIPs").map((text) =>
       text.slice(text.lastIndexOf(": ") + 2),
     );
-  t.deepEqual(findings(["192.0.2.1", "2001:db8::1", "2001:DB8::1"]), []);
-  t.deepEqual(findings(["192.0.02.1"]), ["must not have leading 0s"]);
-  t.deepEqual(findings(["::ffff:192.0.2.1"]), ["must not be an IPv4-mapped IPv6 address"]);
+  t.deepEqual(errorsOf(["192.0.2.1", "2001:db8::1", "2001:DB8::1"]), []);
+  t.deepEqual(errorsOf(["192.0.02.1"]), ["must not have leading 0s"]);
+  t.deepEqual(errorsOf(["::ffff:192.0.2.1"]), ["must not be an IPv4-mapped IPv6 address"]);
   const none = "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)";
   for (const text of ["192.0.2", "192.0.2.256", "1:2:3:4:5:6:7::8", "2001::db8::1", "fe80::1%eth0"]) {
-    t.deepEqual(findings([text]), [none], text);
+    t.deepEqual(errorsOf([text]), [none], text);
   }
 });
 
-test("networks with leading zeros, in other clothes or with bits of hosts are refused", (t) => {
+test("networks with leading zeros, in other clothes or with bits of hosts are rejected", (t) => {
   const strategy = strategyOf("Service");
-  const findings = (range: string) =>
+  const errorsOf = (range: string) =>
     about(
       strategy.validateCreate(service({ loadBalancerSourceRanges: [range] }), context),
       "spec.LoadBalancerSourceRanges",
     ).map((text) => text.slice(text.lastIndexOf(": ") + 2));
-  for (const text of ["10.0.0.0/8", " 0.0.0.0/0 ", "2001:DB8::/32"]) t.deepEqual(findings(text), [], text);
-  t.deepEqual(findings("10.0.0.0/08"), ["must not have leading 0s in IP or prefix length"]);
-  t.deepEqual(findings("::ffff:10.0.0.0/104"), ["must not have an IPv4-mapped IPv6 address"]);
-  t.deepEqual(findings("10.0.0.1/31"), ["must not have bits set beyond the prefix length"]);
-  t.deepEqual(findings("10.0.0.0/33"), ["must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)"]);
+  for (const text of ["10.0.0.0/8", " 0.0.0.0/0 ", "2001:DB8::/32"]) t.deepEqual(errorsOf(text), [], text);
+  t.deepEqual(errorsOf("10.0.0.0/08"), ["must not have leading 0s in IP or prefix length"]);
+  t.deepEqual(errorsOf("::ffff:10.0.0.0/104"), ["must not have an IPv4-mapped IPv6 address"]);
+  t.deepEqual(errorsOf("10.0.0.1/31"), ["must not have bits set beyond the prefix length"]);
+  t.deepEqual(errorsOf("10.0.0.0/33"), ["must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)"]);
 });
 
 test("what an older server took may be kept by an update", (t) => {
@@ -91,14 +91,14 @@ test("odd spellings that are valid are warned of, with the spelling to use", (t)
 
 test("an IPAddress is named by its canonical text", (t) => {
   const strategy = strategyOf("IPAddress");
-  const findings = (name: string) => {
+  const errorsOf = (name: string) => {
     const spec = { parentRef: { resource: "services", name: "a", namespace: "b" } };
     const object = { kind: "IPAddress", apiVersion: "networking.k8s.io/v1", metadata: { name }, spec };
     return strategy.validateCreate(object as unknown as KubernetesObject, context).map(textOf);
   };
-  t.deepEqual(findings("192.0.2.1"), []);
-  t.deepEqual(findings("2001:db8::1"), []);
-  t.deepEqual(findings("2001:db8:0::1"), [
+  t.deepEqual(errorsOf("192.0.2.1"), []);
+  t.deepEqual(errorsOf("2001:db8::1"), []);
+  t.deepEqual(errorsOf("2001:db8:0::1"), [
     'metadata.name: Invalid value: "2001:db8:0::1": must be in canonical form ("2001:db8::1")',
   ]);
 });

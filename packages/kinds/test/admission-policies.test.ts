@@ -35,7 +35,7 @@ function validating(spec: object, current?: object): string[] {
   return found.map((error) => textOf(error).split("\n")[0]!);
 }
 
-test("what does not compile is refused with the compiler's words", (t) => {
+test("what does not compile is rejected with the compiler's words", (t) => {
   const compiled = (expression: string, more: object = {}) =>
     validating({ validations: [{ expression }], ...more });
   const at = "spec.validations[0].expression: Invalid value:";
@@ -129,7 +129,7 @@ test("bindings name a policy, its parameters and what is done", (t) => {
   t.regex(textOf(validateMutatingBinding(binding(good, "a.static.k8s.io"))[0]!), /are reserved for static/);
 });
 
-test("more expressions than anybody reads are refused before they are compiled", (t) => {
+test("more expressions than anybody reads are rejected before they are compiled", (t) => {
   const validations = Array.from({ length: 5_000 }, (_, i) => ({ expression: `object.a == ${i}` }));
   const found = validating({ validations });
   t.is(found.length, 1);

@@ -19,14 +19,14 @@ function configuration(...webhooks: object[]): KubernetesObject {
 }
 
 /** What is wrong with one webhook, its fields without `webhooks[0]`. */
-function findings(webhook: object, before?: object): string[] {
+function errorsOf(webhook: object, before?: object): string[] {
   const found = validateWebhooks(configuration(webhook), before && configuration(before));
   return found.map((error) => textOf(error).split("\n")[0]!.replace("webhooks[0].", ""));
 }
 
 test("a webhook is at a plain HTTPS address or a service", (t) => {
   const form = "; desired format: https://host[/path]";
-  const at = (url: string) => findings({ clientConfig: { url } });
+  const at = (url: string) => errorsOf({ clientConfig: { url } });
   t.deepEqual(at("https://[::1]:1/a"), []);
   t.deepEqual(at("https:///a"), [`clientConfig.url: Invalid value: "": host must be specified${form}`]);
   t.deepEqual(at("https://a:b@c/d?e=f#g"), [
@@ -35,11 +35,11 @@ test("a webhook is at a plain HTTPS address or a service", (t) => {
     'clientConfig.url: Invalid value: "e=f": query parameters are not permitted in the URL',
   ]);
   t.regex(at("https://a:b/")[0]!, /^clientConfig.url: Required value: url must be a valid URL: /);
-  t.deepEqual(findings({ clientConfig: { service: { name: "s", namespace: "n", path: "/a/b/" } } }), []);
-  t.deepEqual(findings({ clientConfig: { service: { name: "s", namespace: "n", path: "/a//b" } } }), [
+  t.deepEqual(errorsOf({ clientConfig: { service: { name: "s", namespace: "n", path: "/a/b/" } } }), []);
+  t.deepEqual(errorsOf({ clientConfig: { service: { name: "s", namespace: "n", path: "/a//b" } } }), [
     'clientConfig.service.path: Invalid value: "/a//b": segment[1] may not be empty',
   ]);
-  t.deepEqual(findings({ clientConfig: { service: { name: "s" }, url: "https://a" } }), [
+  t.deepEqual(errorsOf({ clientConfig: { service: { name: "s" }, url: "https://a" } }), [
     "clientConfig: Required value: exactly one of url or service is required",
   ]);
 });
@@ -49,15 +49,15 @@ test("what an older server has accepted may stay, and may not come anew", (t) =>
     ...{ sideEffects: "Unknown", admissionReviewVersions: ["v2"] },
     matchConditions: [{ name: "a", expression: "object.a +" }],
   };
-  t.is(findings(odd).length, 3);
-  t.deepEqual(findings(odd, odd), []);
-  t.is(findings({ sideEffects: "Maybe" }, odd).length, 1);
+  t.is(errorsOf(odd).length, 3);
+  t.deepEqual(errorsOf(odd, odd), []);
+  t.is(errorsOf({ sideEffects: "Maybe" }, odd).length, 1);
   const twins = validateWebhooks(configuration({}, {}));
   t.deepEqual(twins.map(textOf), ['webhooks[1].name: Duplicate value: "a.example.com"']);
   t.deepEqual(validateWebhooks(configuration({}, {}), configuration({}, {})), []);
 });
 
-test("a name like those of files is refused for a new configuration only", (t) => {
+test("a name like those of files is rejected for a new configuration only", (t) => {
   const named = { ...configuration({}), metadata: { name: "a.static.k8s.io" } };
   t.regex(validateWebhooks(named).map(textOf).join(), /^metadata.name: .* reserved for static/);
   t.deepEqual(validateWebhooks(named, named), []);

@@ -85,7 +85,7 @@ test("kubectl takes over what it has applied from the client's side, and nobody 
   t.is(error.message, 'Apply failed with 1 conflict: conflict with "bob" using v1: .data.a');
 });
 
-test("a scale maps the owner of the replicas to where a definition keeps them, and back", (t) => {
+test("a scale maps the owner of the replicas to where a CRD keeps them, and back", (t) => {
   const statusReplicasPath = ".status.replicas";
   const path = customScale({ specReplicasPath: ".spec.size.wanted", statusReplicasPath }).replicasPath!;
   const wanted = { "f:spec": { "f:size": { "f:wanted": {} } } };

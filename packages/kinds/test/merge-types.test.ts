@@ -14,7 +14,7 @@ function typeAt(group: string, version: string, kind: string, path: string): Mer
   return type;
 }
 
-test("lists say how their items are told apart", (t) => {
+test("lists say how their items are reported apart", (t) => {
   const relations = (path: string) => {
     const { list } = typeAt("apps", "v1", "Deployment", path);
     return [list?.relation, list?.keys];

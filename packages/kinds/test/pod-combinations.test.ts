@@ -1,13 +1,13 @@
 import type { JsonObject } from "@quorate/object";
-import { Findings } from "@quorate/schema";
+import { FieldErrors } from "@quorate/schema";
 import test from "ava";
 import { completePodResources } from "../src/core/pod/pod-level-resources.ts";
 import { validateCombinations } from "../src/core/pod/validation/combinations.ts";
 
 function faults(spec: JsonObject): string[] {
-  const findings = new Findings();
-  validateCombinations(spec, "spec", findings);
-  return findings.list.map(({ field }) => field);
+  const errorsOf = new FieldErrors();
+  validateCombinations(spec, "spec", errorsOf);
+  return errorsOf.list.map(({ field }) => field);
 }
 
 test("a pod has nothing that its system or its namespaces rule out", (t) => {

@@ -93,7 +93,7 @@ function lengthOf(length: number): Buffer {
   return length < 128 ? Buffer.from([length]) : Buffer.from([(length & 127) | 128, length >> 7]);
 }
 
-test("every cut of a message is refused or read, never more", (t) => {
+test("every cut of a message is rejected or read, never more", (t) => {
   const bytes = encodeProtobuf(schema, configMap, small);
   for (let end = 0; end < bytes.length; end++) {
     try {

@@ -15,10 +15,10 @@ const context: StrategyContext = {
 };
 
 type Part = Record<string, unknown>;
-/** `[group/Kind, spec, status before, status asked for, findings]` */
-type Case = readonly [kind: string, spec: Part, before: Part, asked: Part, findings: readonly string[]];
+/** `[group/Kind, spec, status before, status asked for, field errors]` */
+type Case = readonly [kind: string, spec: Part, before: Part, asked: Part, errorsOf: readonly string[]];
 
-/** The findings of a status that is written in the place of another. */
+/** The field errors of a status that is written in the place of another. */
 function findingsOf([kindPath, spec, before, asked]: Case): string[] {
   const [group, kind] = kindPath.split("/") as [string, string];
   const table = [...schema.resources()].find((one) => one.group === group && one.kind === kind)!;
@@ -294,8 +294,8 @@ const cases: readonly Case[] = [
 ];
 
 for (const [index, one] of cases.entries()) {
-  const [kind, , , , findings] = one;
-  const becomes = findings.length > 0 ? "refused" : "taken";
+  const [kind, , , , errorsOf] = one;
+  const becomes = errorsOf.length > 0 ? "refused" : "taken";
   test(`${index + 1}: the status of a ${kind.split("/")[1]} is ${becomes}`, (t) => {
     t.deepEqual(findingsOf(one), one[4]);
   });

@@ -24,7 +24,7 @@ function strategyOf(group: string, version: string, kind: string): KindStrategy 
 const object = (kind: string, apiVersion: string, spec: object, metadata: object = {}) =>
   ({ kind, apiVersion, metadata: { name: "a", namespace: "ns", ...metadata }, spec }) as KubernetesObject;
 
-test("a job without labels has those of its pods, as it has when the reference reads it", (t) => {
+test("a job without labels has those of its pods, as it has when kube-apiserver reads it", (t) => {
   const strategy = strategyOf("batch", "v1", "Job");
   const bare = object("Job", "batch/v1", { template: {} }, { uid: "u" });
   strategy.prepareForCreate(bare, context);
@@ -73,7 +73,7 @@ test("what an autoscaler scales has a group, but for replication controllers and
   t.is(strategy.validateUpdate(scaler("Deployment", "v1"), old, context).length, 1);
 });
 
-test("findings of quotas, slices and classes have the reference's texts and order", (t) => {
+test("field errors of quotas, slices and classes have kube-apiserver's texts and order", (t) => {
   const found = (group: string, kind: string, given: object) => {
     const all = {
       metadata: { name: "a", namespace: group === "storage.k8s.io" ? "" : "ns" },
@@ -106,7 +106,7 @@ test("findings of quotas, slices and classes have the reference's texts and orde
   );
 });
 
-test("what a storage class is made for can't be changed, and the finding leaves the value out", (t) => {
+test("what a storage class is made for can't be changed, and the error leaves the value out", (t) => {
   const given = (provisioner: string) =>
     ({
       ...object("StorageClass", "storage.k8s.io/v1", {}, { namespace: "", resourceVersion: "1", uid: "u" }),

@@ -64,7 +64,7 @@ test("a bundle of nobody has no colon in its name", (t) => {
   ]);
 });
 
-test("a bundle holds certificates of authorities, each once", (t) => {
+test("a bundle holds CA certificates, each once", (t) => {
   const found = (text: string) => details(bundle("a", text)).join();
   t.is(found(""), "spec.trustBundle: at least one trust anchor must be provided");
   t.is(found("what is no certificate"), "spec.trustBundle: at least one trust anchor must be provided");
@@ -78,16 +78,16 @@ test("a bundle holds certificates of authorities, each once", (t) => {
 test("an update reads only certificates that are new, and leaves the signer", (t) => {
   const stored = bundle("a", "as it was taken once");
   stored.metadata.resourceVersion = "1";
-  const findings = (next: KubernetesObject) =>
+  const errorsOf = (next: KubernetesObject) =>
     strategy
       .validateUpdate({ ...next, metadata: stored.metadata }, stored, context)
       .map(({ field }) => field);
-  t.deepEqual(findings(stored), []);
-  t.deepEqual(findings(bundle("a", "other")), ["spec.trustBundle"]);
-  t.deepEqual(findings(bundle("a", "as it was taken once", "a.b/c")), ["spec.signerName"]);
+  t.deepEqual(errorsOf(stored), []);
+  t.deepEqual(errorsOf(bundle("a", "other")), ["spec.trustBundle"]);
+  t.deepEqual(errorsOf(bundle("a", "as it was taken once", "a.b/c")), ["spec.signerName"]);
 });
 
-test("a signer's name is a domain and a path, and the finding says which part is wrong", (t) => {
+test("a signer's name is a domain and a path, and the error says which part is wrong", (t) => {
   const found = (signer: string) =>
     details(bundle(`${signer.replaceAll("/", ":")}:a`, pem(AUTHORITY), signer)).join();
   t.is(

@@ -29,7 +29,7 @@ test("a pod that nothing is odd about has no warnings", (t) => {
   t.deepEqual(warningsOf(pod({ containers: [{ name: "a", ports }, { name: "b" }] })), []);
 });
 
-test("a name that is no DNS label is told of on create, with the finding in Go's brackets", (t) => {
+test("a name that is no DNS label is reported on create, with the error in Go's brackets", (t) => {
   const [warning, ...others] = warningsOf(pod({}, { name: "a.b" }));
   t.is(
     warning,
@@ -39,7 +39,7 @@ test("a name that is no DNS label is told of on create, with the finding in Go's
   t.deepEqual(others, []);
 });
 
-test("ports that meet, names that hide, fractions of a byte and empty selectors are told of", (t) => {
+test("ports that meet, names that hide, fractions of a byte and empty selectors are reported", (t) => {
   const env = [
     { name: "A", value: "1" },
     { name: "A", value: "$(A)2" },
@@ -84,7 +84,7 @@ test("a template warns on create and where its generation changes, at its own pa
   t.deepEqual(warningsOf(deployment(2), deployment(2)), []);
 });
 
-test("deprecated parts of other kinds are told of", (t) => {
+test("deprecated parts of other kinds are reported", (t) => {
   const csiDriver = {
     apiVersion: "storage.k8s.io/v1",
     kind: "CSIDriver",
@@ -112,7 +112,7 @@ test("deprecated parts of other kinds are told of", (t) => {
   t.deepEqual(warningsOf(secret), ["tls: failed to find any PEM data in certificate input"]);
 });
 
-test("a key that is not that of its certificate is told of, as a TLS server would", (t) => {
+test("a key that is not that of its certificate is reported, as a TLS server would", (t) => {
   const read = (name: string) => readFileSync(new URL(`fixtures/tls/${name}`, import.meta.url), "utf8");
   const [certificate, key] = [read("server.crt"), read("server.key")];
   const { privateKey: other } = generateKeyPairSync("ed25519");
@@ -164,7 +164,7 @@ test("a key that is not that of its certificate is told of, as a TLS server woul
   }
 });
 
-test("the deprecated annotation of a service account is told of when it comes", (t) => {
+test("the deprecated annotation of a service account is reported when it comes", (t) => {
   const annotations = { "kubernetes.io/enforce-mountable-secrets": "false" };
   const account = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "a", annotations } };
   t.regex(warningsOf(account).join(), /deprecated in v1.32/);

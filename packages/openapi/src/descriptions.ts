@@ -1,7 +1,6 @@
 /**
- * The texts of OpenAPI: descriptions of types and fields, and the published schemas of types with an encoding
- * of their own. Only OpenAPI needs them, so the (large) file is read when OpenAPI is first asked for and kept
- * from then on.
+ * The descriptions of types and fields, and the published schemas of types with their own encoding. Only
+ * OpenAPI needs them, so the large file is loaded on the first OpenAPI request and then cached.
  */
 import type { JsonObject } from "@quorate/object";
 import type { TypeName } from "@quorate/schema";
@@ -13,7 +12,7 @@ interface DescriptionFile {
   readonly leaves: Readonly<Record<string, { readonly v3: JsonObject; readonly v2?: JsonObject }>>;
 }
 
-/** Texts by type and field. */
+/** Descriptions by type and field. */
 export class Descriptions {
   readonly #file: DescriptionFile;
 
@@ -22,8 +21,8 @@ export class Descriptions {
   }
 
   /**
-   * Texts of a type: its own first, then one for each own field in the order of the tables; "" where there is
-   * none.
+   * Descriptions of a type: its own first, then one for each own field in the order of the tables; "" where
+   * there is none.
    */
   textsOf(type: TypeName): readonly string[] {
     const numbers = this.#file.types[type];

@@ -1,7 +1,7 @@
 /**
- * Messages of gnostic's OpenAPI documents, written of their JSON form by tables of fields. What a field's
- * message needs beyond JSON (a map as a list of named entries, a choice of two messages) is said by its
- * writer. All goes last to first, as the writer does.
+ * Encodes the JSON form of an OpenAPI document as gnostic's protobuf messages, driven by field tables. A
+ * field's writer adds what JSON lacks (a map as a list of named entries, a oneof of two messages). Everything
+ * is written last to first, as BackwardWriter requires.
  */
 import type { JsonObject, JsonValue } from "@quorate/object";
 import type { BackwardWriter } from "@quorate/schema";
@@ -81,7 +81,7 @@ export const any: FieldWriter = (writer, number, value) =>
 export const anys: FieldWriter = (writer, number, value) =>
   reversed(value as JsonValue[], (one) => any(writer, number, one));
 
-/** A message; the table is asked for late, so that tables may name each other. */
+/** A message; the table is resolved lazily, so that tables may name each other. */
 export function message(table: () => MessageTable): FieldWriter {
   return (writer, number, value) =>
     nested(writer, number, () => writeMessage(writer, table(), value as JsonObject));

@@ -1,8 +1,9 @@
 /** OpenAPI v2 and v3 documents, and discovery. */
+
+export { type ForeignSpec, specOfPaths } from "./aggregated-spec.ts";
 export { loadDescriptions } from "./descriptions.ts";
 export { aggregatedDiscovery } from "./discovery/aggregated-discovery.ts";
 export { apiGroup, apiGroupList, apiResourceList, apiVersions } from "./discovery/legacy-discovery.ts";
-export { type ForeignSpec, specOfPaths } from "./foreign-spec.ts";
 export { openApiV2Document, openApiV2Text } from "./openapi-v2.ts";
 export { openApiV2Protobuf } from "./openapi-v2-protobuf.ts";
 export { openApiV3Document, openApiV3Paths, openApiV3Text } from "./openapi-v3.ts";

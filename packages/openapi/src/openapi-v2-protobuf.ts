@@ -1,5 +1,5 @@
 /**
- * The OpenAPI v2 document as protobuf, in gnostic's openapi.v2 messages: what kubectl asks for where it
+ * The OpenAPI v2 document as protobuf, in gnostic's openapi.v2 messages: what kubectl requests when it
  * validates kinds that no OpenAPI v3 document has, such as a List.
  */
 import type { JsonObject, JsonValue } from "@quorate/object";

@@ -1,17 +1,19 @@
 /**
  * OpenAPI v2: one document for everything that is served, for clients older than v3. Parameters that occur
- * again and again are said once (`#/parameters/<name>-<hash of their text>`).
+ * again and again are declared once (`#/parameters/<name>-<hash of their text>`).
  */
 
 import { lookupTable } from "@quorate/base";
 import type { JsonObject } from "@quorate/object";
 import type { SchemaRegistry } from "@quorate/schema";
+import { type ForeignSpec, joinAggregatedSpecs } from "./aggregated-spec.ts";
 import type { Descriptions } from "./descriptions.ts";
-import { type ForeignSpec, joinForeignSpecs } from "./foreign-spec.ts";
+import { groupOperations, ROOT_DOCUMENTS, rootOperation } from "./discovery-operations.ts";
 import { kindNames } from "./kind-names.ts";
-import { groupOperations, type Operation, operationsOf, ROOT_DOCUMENTS, rootOperation } from "./operation.ts";
+import type { Operation } from "./operation.ts";
 import { byPath, entries } from "./pieces.ts";
 import { PRETTY_TEXT, QueryTexts } from "./query-texts.ts";
+import { operationsOf } from "./resource-operations.ts";
 import { referenceTo, SchemaCollector } from "./schema-model.ts";
 
 const INFO = { title: "Kubernetes", version: "1.37" };
@@ -25,7 +27,11 @@ const PRODUCED: Readonly<Record<Operation["media"], readonly string[]>> = {
   json: ["application/json"],
   keys: ["application/jwk-set+json"],
 };
-const ANSWERS: Readonly<Record<string, string>> = lookupTable({ 200: "OK", 201: "Created", 202: "Accepted" });
+const RESPONSES: Readonly<Record<string, string>> = lookupTable({
+  200: "OK",
+  201: "Created",
+  202: "Accepted",
+});
 const SECURITY = {
   BearerToken: {
     description: "Bearer Token authentication",
@@ -36,8 +42,8 @@ const SECURITY = {
 };
 
 /**
- * The text of the document, in pieces: whoever joins them can let other work in between. `others` are parts
- * of other servers' documents.
+ * Yields the document's JSON in chunks, so that the caller can run other work in between. `others` are parts
+ * of aggregated API servers' documents.
  */
 export function* openApiV2Text(
   schema: SchemaRegistry,
@@ -55,7 +61,7 @@ export function* openApiV2Text(
   yield `{"swagger":"2.0","info":${JSON.stringify(INFO)},"paths":{`;
   yield* entries(byPath(operations), (list) => writer.path(list));
   const own = { definitions: collector.schemas, parameters: writer.shared };
-  const foreign = joinForeignSpecs(own, others);
+  const foreign = joinAggregatedSpecs(own, others);
   yield* more(foreign.paths);
   yield '},"definitions":{';
   yield* entries(own.definitions, (model) => model);
@@ -93,7 +99,7 @@ class PathWriter {
     this.#texts = texts;
   }
 
-  /** Parameters that all operations of a path have are said once for the path. */
+  /** Parameters that all operations of a path have are declared once for the path. */
   path(operations: readonly Operation[]): JsonObject {
     const parameters = operations.map((operation) => this.#parameters(operation));
     const shared = parameters[0]!.filter((item) => parameters.every((list) => list.includes(item)));
@@ -118,9 +124,9 @@ class PathWriter {
     out.operationId = operation.id;
     if (parameters.length > 0) out.parameters = [...parameters];
     const responses: JsonObject = {};
-    for (const [code, model] of Object.entries(operation.answers)) {
+    for (const [code, model] of Object.entries(operation.responses)) {
       const schema = model === "string" ? { type: "string" } : this.#collector.reference(model);
-      responses[code] = { description: ANSWERS[code]!, schema };
+      responses[code] = { description: RESPONSES[code]!, schema };
     }
     responses["401"] = { description: "Unauthorized" };
     out.responses = responses;

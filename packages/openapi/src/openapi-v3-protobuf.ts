@@ -29,7 +29,7 @@ const schema = referable(() => SCHEMA);
 const parameters = repeated(referable(() => PARAMETER));
 const content = namedMap(message(() => MEDIA_TYPE));
 
-/** DefaultType has no form for objects and lists: it is empty then, as the reference's. */
+/** DefaultType has no form for objects and lists: it is empty then, as kube-apiserver's. */
 const defaultValue: FieldWriter = (writer, number, value) =>
   nested(writer, number, () => {
     if (typeof value === "number") double(writer, 1, value);

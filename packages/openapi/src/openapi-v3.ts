@@ -1,16 +1,17 @@
 /**
- * OpenAPI v3: one document for each group/version and a few for discovery, built from the tables when asked
- * for.
+ * OpenAPI v3: one document for each group/version and a few for discovery, built from the tables on request.
  */
 
 import { lookupTable } from "@quorate/base";
 import type { JsonObject } from "@quorate/object";
 import { parseApiVersion, type SchemaRegistry } from "@quorate/schema";
 import type { Descriptions } from "./descriptions.ts";
+import { groupOperations, ROOT_DOCUMENTS, rootOperation } from "./discovery-operations.ts";
 import { kindNames } from "./kind-names.ts";
-import { groupOperations, type Operation, operationsOf, ROOT_DOCUMENTS, rootOperation } from "./operation.ts";
+import type { Operation } from "./operation.ts";
 import { byPath, entries } from "./pieces.ts";
 import { PRETTY_TEXT, QueryTexts } from "./query-texts.ts";
+import { operationsOf } from "./resource-operations.ts";
 import { SchemaCollector } from "./schema-model.ts";
 
 /** `info.version` of the documents: the release they describe. */
@@ -37,7 +38,11 @@ const SECURITY = {
     in: "header",
   },
 };
-const ANSWERS: Readonly<Record<string, string>> = lookupTable({ 200: "OK", 201: "Created", 202: "Accepted" });
+const RESPONSES: Readonly<Record<string, string>> = lookupTable({
+  200: "OK",
+  201: "Created",
+  202: "Accepted",
+});
 
 /**
  * The paths under `/openapi/v3/`, sorted: `api`, `api/v1`, `apis`, `apis/apps`, `apis/apps/v1`, ...,
@@ -53,8 +58,8 @@ export function openApiV3Paths(schema: SchemaRegistry): string[] {
 }
 
 /**
- * The text of the document behind one of `openApiV3Paths`, in pieces: whoever joins them can let other work
- * in between, as no piece takes long to make. Undefined for any other path.
+ * Yields the JSON of the document at one of `openApiV3Paths` in chunks that are quick to make, so that the
+ * caller can run other work in between. Undefined for any other path.
  */
 export function openApiV3Text(
   schema: SchemaRegistry,
@@ -120,7 +125,7 @@ class PathWriter {
     this.#texts = texts;
   }
 
-  /** Parameters that all operations of a path have are said once for the path. */
+  /** Parameters that all operations of a path have are declared once for the path. */
   path(operations: readonly Operation[]): JsonObject {
     const parameters = operations.map((operation) => this.#parameters(operation));
     const shared = parameters[0]!.filter((item) => parameters.every((list) => list.includes(item)));
@@ -143,10 +148,10 @@ class PathWriter {
     if (parameters.length > 0) out.parameters = [...parameters];
     if (operation.body !== undefined) out.requestBody = this.#body(operation.body);
     const responses: JsonObject = {};
-    for (const [code, model] of Object.entries(operation.answers)) {
+    for (const [code, model] of Object.entries(operation.responses)) {
       const schema = model === "string" ? { type: "string" } : this.#collector.reference(model);
       responses[code] = {
-        description: ANSWERS[code]!,
+        description: RESPONSES[code]!,
         content: this.#content(MEDIA[operation.media], schema),
       };
     }

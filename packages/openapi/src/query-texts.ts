@@ -1,5 +1,6 @@
 /**
- * Texts of query parameters: those of the options type's fields, and of `pretty`, which belongs to no type.
+ * Descriptions of query parameters: those of the options type's fields, and of `pretty`, which belongs to no
+ * type.
  */
 import type { SchemaRegistry } from "@quorate/schema";
 import type { Descriptions } from "./descriptions.ts";
@@ -10,7 +11,7 @@ export const PRETTY_TEXT =
   "If 'true', then the output is pretty printed. Defaults to 'false' unless the user-agent indicates a browser or " +
   "command-line HTTP tool (curl and wget).";
 
-/** Texts of parameters by options type and name. */
+/** Descriptions of parameters by options type and name. */
 export class QueryTexts {
   readonly #schema: SchemaRegistry;
   readonly #descriptions: Descriptions;

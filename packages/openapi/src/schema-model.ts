@@ -1,17 +1,17 @@
 /**
- * A struct of the tables as an OpenAPI schema, in the two dialects that are published: v3 (defaults, `allOf`
- * around a reference with company) and v2 (no defaults, company beside the reference).
+ * A struct of the tables as an OpenAPI schema, in both published dialects: v3 (with defaults; a `$ref` with
+ * siblings is wrapped in `allOf`) and v2 (no defaults; siblings stay beside the `$ref`).
  */
 import type { JsonObject, JsonValue } from "@quorate/object";
 import type { FieldTable, SchemaRegistry, TypeName, TypeTable, ValueTable } from "@quorate/schema";
 import {
-  type DefinedModel,
-  definedModelName,
-  definedModels,
+  type CrdModel,
+  crdModelName,
+  crdModels,
   listModel,
   objectModel,
   type SharedProperties,
-} from "./defined-models.ts";
+} from "./crd-models.ts";
 import type { Descriptions } from "./descriptions.ts";
 
 /** The OpenAPI version that is written. */
@@ -34,7 +34,7 @@ export class SchemaCollector {
   readonly #descriptions: Descriptions;
   readonly #dialect: Dialect;
   readonly #kinds: ReadonlyMap<TypeName, readonly JsonObject[]>;
-  readonly #defined: ReadonlyMap<TypeName, DefinedModel>;
+  readonly #defined: ReadonlyMap<TypeName, CrdModel>;
 
   constructor(
     schema: SchemaRegistry,
@@ -46,7 +46,7 @@ export class SchemaCollector {
     this.#descriptions = descriptions;
     this.#dialect = dialect;
     this.#kinds = kinds;
-    this.#defined = definedModels(schema);
+    this.#defined = crdModels(schema);
   }
 
   /** Adds a model unless it is there, and gives a reference to it. */
@@ -54,19 +54,19 @@ export class SchemaCollector {
     if (!Object.hasOwn(this.schemas, model)) {
       this.schemas[model] = {};
       this.schemas[model] =
-        this.#leaf(model) ?? this.#definedModel(model) ?? this.#struct(this.#schema.resolve(model));
+        this.#leaf(model) ?? this.#crdModel(model) ?? this.#struct(this.#schema.resolve(model));
     }
     return referenceTo(model, this.#dialect);
   }
 
-  #definedModel(name: TypeName): JsonObject | undefined {
+  #crdModel(name: TypeName): JsonObject | undefined {
     const model = this.#defined.get(name);
     if (model === undefined) return undefined;
     const { kind, isList } = model;
     const shared = this.#sharedProperties(isList ? "ConfigMapList" : "ConfigMap");
     if (!isList) return objectModel(kind, shared, this.#dialect);
-    const { group, kind: itemKind } = kind.definition;
-    const item = definedModelName({ group, version: kind.version, kind: itemKind });
+    const { group, kind: itemKind } = kind.crd;
+    const item = crdModelName({ group, version: kind.version, kind: itemKind });
     return listModel(kind, shared, this.reference(item));
   }
 
@@ -106,7 +106,8 @@ export class SchemaCollector {
   }
 
   /**
-   * Texts of own fields come in the order of the table; embedded fields have theirs with the embedded struct.
+   * Descriptions of own fields come in the order of the table; embedded fields have theirs with the embedded
+   * struct.
    */
   #textsOf(type: TypeTable): { own: string; fields: Map<string, string> } {
     const texts = this.#descriptions.textsOf(type.name);

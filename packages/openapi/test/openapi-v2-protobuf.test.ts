@@ -14,7 +14,7 @@ function encode(document: JsonObject): Buffer {
   }
 }
 
-test("the protobuf document has every path, definition and parameter of the JSON one, in its order", async (t) => {
+test("the protobuf document has every path, CRD and parameter of the JSON one, in its order", async (t) => {
   const document = openApiV2Document(builtinSchema(), await loadDescriptions());
   const root = fieldsOf(encode(document));
   t.is(root.get(1)![0]!.toString(), "2.0");
@@ -27,24 +27,24 @@ test("the protobuf document has every path, definition and parameter of the JSON
   t.deepEqual(names(root.get(10)![0]!, 1), Object.keys(document["parameters"] as JsonObject));
 });
 
-test("a definition keeps its kinds, fields, references and required fields", async (t) => {
+test("a CRD keeps its kinds, fields, references and required fields", async (t) => {
   const document = openApiV2Document(builtinSchema(), await loadDescriptions());
   const name = "io.k8s.api.core.v1.PodList";
-  const definition = (document["definitions"] as JsonObject)[name] as JsonObject;
+  const crd = (document["definitions"] as JsonObject)[name] as JsonObject;
   const root = fieldsOf(encode(document));
   const entry = fieldsOf(root.get(9)![0]!)
     .get(1)!
     .find((one) => first(one, 1).toString() === name)!;
   const schema = fieldsOf(first(entry, 2));
-  t.is(schema.get(4)![0]!.toString(), definition["description"] as string);
+  t.is(schema.get(4)![0]!.toString(), crd["description"] as string);
   t.deepEqual(
     schema.get(19)!.map((field) => field.toString()),
-    definition["required"],
+    crd["required"],
   );
   t.is(first(schema.get(22)![0]!, 1).toString(), "object");
   const extension = schema.get(31)![0]!;
   t.is(first(extension, 1).toString(), "x-kubernetes-group-version-kind");
-  t.deepEqual(JSON.parse(first(extension, 2, 2).toString()), definition["x-kubernetes-group-version-kind"]);
+  t.deepEqual(JSON.parse(first(extension, 2, 2).toString()), crd["x-kubernetes-group-version-kind"]);
   const items = fieldsOf(schema.get(25)![0]!)
     .get(1)!
     .find((field) => first(field, 1).toString() === "items")!;

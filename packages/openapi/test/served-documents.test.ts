@@ -32,7 +32,7 @@ for (const [path, digest] of Object.entries(digests.discovery)) {
   });
 }
 
-test("OpenAPI v3 has the reference's documents and no others", (t) => {
+test("OpenAPI v3 has kube-apiserver's documents and no others", (t) => {
   t.deepEqual(openApiV3Paths(schema), Object.keys(digests.openapi).sort());
 });
 

@@ -1,7 +1,7 @@
 /**
- * What one struct gets filled in, as a function on its JSON. Defaulters see objects that `checkObject` has
- * normalised: absent means zero (or nil), so two words suffice: `fillNil` for Go pointers, where an explicit
- * zero counts as given, and `fillZero` for plain values, where it does not.
+ * Defaulting functions, one for each struct, on its JSON. They see objects that `checkObject` has normalised:
+ * absent means zero (or nil), so two helpers suffice: `fillNil` for Go pointers, where an explicit zero
+ * counts as set, and `fillZero` for plain values, where it does not.
  */
 import type { JsonObject, JsonValue } from "@quorate/object";
 
@@ -22,7 +22,7 @@ export function fillNil(object: JsonObject, field: string, value: JsonValue): vo
   if (object[field] === undefined || object[field] === null) object[field] = value;
 }
 
-/** Sets the field where it is absent, empty text, 0 or false. */
+/** Sets the field where it is absent, an empty string, 0 or false. */
 export function fillZero(object: JsonObject, field: string, value: JsonValue): void {
   if (!object[field]) object[field] = value;
 }

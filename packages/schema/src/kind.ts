@@ -185,9 +185,9 @@ export interface ResourceTable {
   readonly defaultGracePeriod?: number;
   /** Served without any --runtime-config. */
   readonly enabledByDefault: boolean;
-  /** Text of the Warning header that every answer of a deprecated resource carries. */
+  /** Text of the Warning header that every response for a deprecated resource carries. */
   readonly deprecation?: string;
-  /** Set for custom resources: their kind, as the definition says. Others are found by name in the tables. */
+  /** Set for custom resources: their kind, as the CRD says. Others are found by name in the tables. */
   readonly definedBy?: Kind;
 }
 

@@ -1,6 +1,6 @@
 /**
- * What managed fields and server-side apply ask of a type, read from the kind tables: the MergeType port of
- * package object. The facts are those that the reference reads from its own OpenAPI document.
+ * What managed fields and server-side apply need from a type, read from the kind tables: the MergeType port
+ * of package object. The facts are those that kube-apiserver reads from its own OpenAPI document.
  */
 import {
   ATOMIC_JSON,
@@ -41,7 +41,7 @@ const SCALARS: Partial<Readonly<Record<ValueType, MergeType>>> = {
 
 const known = new WeakMap<TypeTable, StructMergeType>();
 
-/** The merge type of a struct; made once. */
+/** The merge type of a struct; cached. */
 export function mergeTypeOf(type: TypeTable, resolve: Resolve): MergeType {
   let merge = known.get(type);
   if (merge === undefined) {
@@ -127,7 +127,7 @@ class FieldList implements MergeList {
 
 const NO_KEYS: readonly string[] = [];
 
-/** The list's own word, or that of strategic merge patch; a list of which nothing is said is atomic. */
+/** The declared list type, else the one implied by the patch strategy; otherwise the list is atomic. */
 function relationOf(field: FieldTable | undefined): Pick<MergeList, "relation" | "keys"> {
   if (field?.listType !== undefined) return { relation: field.listType, keys: field.listMapKeys ?? NO_KEYS };
   if (!field?.patchStrategy?.includes("merge")) return { relation: "atomic", keys: NO_KEYS };

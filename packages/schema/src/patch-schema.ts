@@ -1,5 +1,6 @@
 /**
- * What strategic merge patch asks of a type, read from the kind tables: the PatchSchema port of package object.
+ * What strategic merge patch needs from a type, read from the kind tables: the PatchSchema port of package
+ * object.
  */
 import { type PatchField, type PatchSchema, unknownPatchField } from "@quorate/object";
 import type { FieldTable, TypeName, TypeTable, ValueTable } from "./kind.ts";
@@ -9,7 +10,7 @@ type Resolve = (ref: TypeName) => TypeTable;
 const NO_STRATEGIES: readonly string[] = [];
 const known = new WeakMap<TypeTable, StructPatchSchema>();
 
-/** The patch schema of a struct; made once. */
+/** The patch schema of a struct; cached. */
 export function patchSchemaOf(type: TypeTable, resolve: Resolve): PatchSchema {
   let schema = known.get(type);
   if (schema === undefined) {

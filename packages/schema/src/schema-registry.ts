@@ -1,11 +1,11 @@
 /**
  * All kinds that a server knows: the built-in ones from the generated tables, custom resources added and
- * removed at run time. Lookups are maps; iteration is in the reference's order (group priority, then version
+ * removed at run time. Lookups are maps; iteration is in kube-apiserver's order (group priority, then version
  * preference).
  */
 import { CodedError } from "@quorate/base";
 import { type GroupVersionKind, ownField } from "@quorate/object";
-import { withDefined } from "./defined-groups.ts";
+import { withCrdResources } from "./crd-groups.ts";
 import type { GroupTable, KindTable, ResourceTable, TypeName, TypeTable, VersionTable } from "./kind.ts";
 import type { Kind } from "./served-kind.ts";
 
@@ -19,7 +19,7 @@ export interface SchemaTables {
   findStruct(name: TypeName): TypeTable | undefined;
   /** Built-in resources that are known, stored and yet not served; absent: none. */
   isHidden?(resource: ResourceTable): boolean;
-  /** What the tables say of a kind; asked for once a kind. */
+  /** Makes the Kind of a built-in kind; called once for each. */
   kindOf(schema: SchemaRegistry, name: GroupVersionKind): Kind;
 }
 
@@ -44,11 +44,14 @@ export class SchemaRegistry {
   readonly #resourcesByKind = new Map<string, ResourceTable>();
   /** Of the tables, by group, version and kind. */
   readonly #kinds = new Map<string, Kind>();
-  /** The same by who asks: resources and constants, so that a request joins no names. */
+  /**
+   * The same by the identity of the caller's key (a resource or constant), so that a request builds no
+   * string.
+   */
   readonly #kindsByName = new WeakMap<GroupVersionKind, Kind>();
-  /** Custom resources by their definition's name. */
+  /** Custom resources by their CRD's name. */
   readonly #defined = new Map<string, readonly ResourceTable[]>();
-  /** Made when asked for: definitions come by the hundred. */
+  /** Built lazily: CRDs can be added by the hundred. */
   #groups: readonly GroupTable[] | undefined;
   #generation = 0;
 
@@ -62,9 +65,9 @@ export class SchemaRegistry {
     return this.#generation;
   }
 
-  /** Groups with their versions, in the reference's order; "" (core) first. */
+  /** Groups with their versions, in kube-apiserver's order; "" (core) first. */
   groups(): readonly GroupTable[] {
-    this.#groups ??= withDefined(this.#servedGroups(), this.definedResources());
+    this.#groups ??= withCrdResources(this.#servedGroups(), this.definedResources());
     return this.#groups;
   }
 
@@ -72,12 +75,12 @@ export class SchemaRegistry {
     return this.groups().find((candidate) => candidate.group === group);
   }
 
-  /** Every served resource of every version, in the reference's order. */
+  /** Every served resource of every version, in kube-apiserver's order. */
   *resources(): IterableIterator<ResourceTable> {
     for (const group of this.groups()) for (const version of group.versions) yield* version.resources;
   }
 
-  /** With those that are not served: for who looks after what is stored. */
+  /** Includes those that are not served, for code that maintains stored objects. */
   *knownResources(): IterableIterator<ResourceTable> {
     yield* this.resources();
     yield* this.#hidden.values();
@@ -99,8 +102,8 @@ export class SchemaRegistry {
   }
 
   /**
-   * Everything that the generic verbs ask of a kind. A resource brings its own where it is a custom one, so
-   * that a request sees one state of its definition from end to end. Where there is no such kind, its use
+   * Everything that the generic handlers need from a kind. A resource brings its own where it is a custom
+   * one, so that a request sees one state of its CRD from end to end. Where there is no such kind, its use
    * throws CodedError `UnknownKind`.
    */
   kindOf(name: GroupVersionKind | ResourceTable): Kind {
@@ -154,22 +157,22 @@ export class SchemaRegistry {
   }
 
   /**
-   * Replaces the resources that a definition brings, one for each served version; none removes it. Versions
-   * that are built in are left out: no definition takes the place of what the server itself serves.
+   * Replaces the resources of a CRD, one for each served version; an empty list removes it. Built-in versions
+   * are left out: a CRD never replaces what the server itself serves.
    */
-  setDefinedResources(definition: string, given: readonly ResourceTable[]): void {
+  setDefinedResources(crd: string, given: readonly ResourceTable[]): void {
     const resources = given.filter(({ group, version }) => !this.#isBuiltin(group, version));
-    const former = this.#defined.get(definition);
+    const former = this.#defined.get(crd);
     if (former === undefined && resources.length === 0) return;
     if (former !== undefined) this.#forget(former);
-    if (resources.length === 0) this.#defined.delete(definition);
-    else this.#defined.set(definition, resources);
+    if (resources.length === 0) this.#defined.delete(crd);
+    else this.#defined.set(crd, resources);
     this.#index(resources);
     this.#groups = undefined;
     this.#generation++;
   }
 
-  /** The resources that definitions bring. */
+  /** The resources of all CRDs. */
   *definedResources(): IterableIterator<ResourceTable> {
     for (const resources of this.#defined.values()) yield* resources;
   }

@@ -1,7 +1,7 @@
 /**
- * Everything that the generic verbs ask of a kind, in one object: reading, defaults, patches, columns,
- * fields that selectors know, scale, conversion, rules. Two providers make them: the generated tables
- * (`table-kind.ts`) and custom resources' definitions. Nobody looks anything of this up by group and kind.
+ * Everything that the generic handlers need from a kind, in one object: decoding, defaults, patches, columns,
+ * selectable fields, scale, conversion, strategy. There are two providers: the generated tables
+ * (`table-kind.ts` in package kinds) and CRDs. No caller looks any of this up by group and kind.
  */
 import type {
   ColumnDefinition,
@@ -50,19 +50,19 @@ export interface ScaleAccess {
   readonly replicasPath?: readonly string[];
 }
 
-/** One kind in one version. Immutable; a changed definition makes another one. */
+/** One kind in one version. Immutable; a changed CRD makes another one. */
 export interface Kind {
   /**
-   * Checks decoded JSON and gives it as it is kept, without what the kind does not know. The input may be
-   * changed and shared. Throws DecodeError at the first value of a wrong type. `isApplied`: it is the outcome
-   * of an apply, in which a custom resource's nulls stay, for validation to refuse.
+   * Checks decoded JSON and returns it in stored form, without unknown fields. The input may be changed and
+   * shared. Throws DecodeError at the first value of a wrong type. `isApplied`: it is the result of an apply,
+   * in which a custom resource's nulls stay, for validation to reject.
    */
   check(value: unknown, isApplied?: boolean): CheckedObject;
   /** Fills in defaults, in place; `object` has been checked. */
   applyDefaults(object: JsonObject, context: DefaultsContext): void;
-  /** What strategic merge patches go by; undefined: the kind takes none. */
+  /** The schema for strategic merge patch; undefined if the kind does not support it. */
   readonly patchSchema: PatchSchema | undefined;
-  /** What managed fields and server-side apply go by. */
+  /** The schema for managed fields and server-side apply. */
   readonly mergeType: MergeType;
   readonly hasProtobuf: boolean;
   readonly printer: Printer;
@@ -90,16 +90,15 @@ export interface KindVersions {
   readonly storedAs: string;
   /** `spec.conversion.webhook`; undefined: versions differ in apiVersion alone. */
   readonly webhook: JsonObject | undefined;
-  /** The definition is being deleted: nothing new is taken. */
+  /** The CRD is being deleted: creates are rejected. */
   readonly isTerminating: boolean;
   /** Whether objects that were just written are shown with more than was stored: a status with defaults. */
   readonly addsToWritten: boolean;
-  /** The same of another version; undefined where the definition has none of this name. */
+  /** The same of another version; undefined where the CRD has none of this name. */
   find(apiVersion: string): (Kind & KindVersions) | undefined;
   /**
-   * Fits an object of this version that was stored earlier to the schema as it is now, in place; gives
-   * whether anything was changed. `fillsDefaults`: false for an object that has just come from another
-   * version.
+   * Prunes and defaults a stored object of this version by the current schema, in place; returns whether
+   * anything changed. `fillsDefaults`: false for an object that has just been converted from another version.
    */
   refit(object: JsonObject, fillsDefaults: boolean): boolean;
 }

@@ -11,7 +11,7 @@ import {
 } from "@quorate/object";
 import { ageCell, type CellPrinter, nameOf } from "../generic/columns.ts";
 
-/** The cells of a configuration of webhooks, in the order of its columns. */
+/** The cells of a webhook configuration, in the order of its columns. */
 export const webhookConfigurationCells: CellPrinter = (object, nowMs) => [
   nameOf(object),
   listIn(object, "webhooks").length,

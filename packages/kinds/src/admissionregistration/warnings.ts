@@ -1,4 +1,4 @@
-/** Rules of webhooks that name what no webhook is ever asked about. */
+/** Warnings of webhook rules that match resources for which webhooks are never called. */
 import { type KubernetesObject, objectsIn, stringsIn } from "@quorate/object";
 
 const REVIEWS = {

@@ -1,4 +1,4 @@
-/** Defaults of CustomResourceDefinitions (CRDs). */
+/** Defaults of CRDs. */
 import type { JsonObject } from "@quorate/object";
 import { type Defaulters, fillNil, fillZero, isEmptyAt, listAt, objectOrNew } from "@quorate/schema";
 import { defaultServicePort } from "../generic/defaults.ts";

@@ -1,6 +1,6 @@
 /** The kinds of the apiextensions.k8s.io API group. */
 
-import { validateDefinition, validateDefinitionStatus } from "@quorate/crd";
+import { validateCrd, validateCrdStatus } from "@quorate/crd";
 import type { ApiGroup } from "../api-group.ts";
 import { customResourceDefinitionCells } from "./columns.ts";
 import { apiextensionsDefaults } from "./defaults.ts";
@@ -12,9 +12,9 @@ export const apiextensionsGroup: ApiGroup = {
   kinds: {
     CustomResourceDefinition: {
       ...crdStrategy,
-      validate: (object) => validateDefinition(object, undefined),
-      validateUpdate: validateDefinition,
-      validateStatus: validateDefinitionStatus,
+      validate: (object) => validateCrd(object, undefined),
+      validateUpdate: validateCrd,
+      validateStatus: validateCrdStatus,
       columns: "Name/name Scope Versions Created_At:date Group* Kind* ShortNames* Established:boolean*",
       cells: customResourceDefinitionCells,
     },

@@ -1,4 +1,4 @@
-/** Create and update strategies of Deployments, ReplicaSets, StatefulSets, DaemonSets and ControllerRevisions. */
+/** Create and update strategies of Deployments, StatefulSets and DaemonSets. */
 import { type JsonObject, jsonEqual, type KubernetesObject, objectIn } from "@quorate/object";
 import { type KindRules, labelName } from "@quorate/schema";
 import { ownPart } from "../generic/strategy.ts";
@@ -17,7 +17,7 @@ export function nameClaimTemplates(object: KubernetesObject): void {
   });
 }
 
-/** Counts changes of the spec; its name is a label. */
+/** The generation follows the spec; the name is a DNS label. */
 export const statefulSetStrategy: KindRules = {
   generationOf: ["spec"],
   checkName: labelName,
@@ -25,7 +25,7 @@ export const statefulSetStrategy: KindRules = {
   prepareUpdate: nameClaimTemplates,
 };
 
-/** Deployments count changes of their annotations too; a status write keeps the labels. */
+/** Changed annotations also increment the generation; a status update keeps the labels. */
 export const deploymentStrategy: KindRules = {
   generationOf: ["spec"],
   prepareUpdate(next, current) {

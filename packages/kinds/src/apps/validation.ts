@@ -11,7 +11,7 @@ import {
   objectsIn,
   stringIn,
 } from "@quorate/object";
-import { Findings } from "@quorate/schema";
+import { FieldErrors } from "@quorate/schema";
 import { validateClaimSpec } from "../core/persistent-volume/claim-spec-validation.ts";
 import { isEmptySelector, validateLabelSelector } from "../generic/validation.ts";
 import {
@@ -22,182 +22,178 @@ import {
   validateTemplate,
 } from "../generic/workload/validation.ts";
 
-/** 5 and "50%" -> 5 and 50: whether anything is asked for at all. */
+/** 5 and "50%" -> 5 and 50: only used to compare with zero. */
 function amountOf(value: unknown): number {
   if (typeof value === "number") return value;
   return typeof value === "string" ? Number.parseInt(value, 10) || 0 : 0;
 }
 
 export function validateDeployment(object: KubernetesObject): FieldError[] {
-  const findings = new Findings();
+  const errors = new FieldErrors();
   const spec = object.spec ?? {};
-  findings.nonNegative(spec, "replicas", "spec");
-  validateSelector(spec, "deployment", findings);
-  validateTemplate(spec, "ReplicaSet", findings);
-  validateDeploymentStrategy(spec, findings);
-  findings.nonNegative(spec, "minReadySeconds", "spec");
-  findings.nonNegative(spec, "revisionHistoryLimit", "spec");
+  errors.nonNegative(spec, "replicas", "spec");
+  validateSelector(spec, "deployment", errors);
+  validateTemplate(spec, "ReplicaSet", errors);
+  validateDeploymentStrategy(spec, errors);
+  errors.nonNegative(spec, "minReadySeconds", "spec");
+  errors.nonNegative(spec, "revisionHistoryLimit", "spec");
   if (hasField(spec, "progressDeadlineSeconds")) {
-    findings.nonNegative(spec, "progressDeadlineSeconds", "spec");
+    errors.nonNegative(spec, "progressDeadlineSeconds", "spec");
     const seconds = numberIn(spec, "progressDeadlineSeconds");
     if (seconds <= numberIn(spec, "minReadySeconds")) {
-      findings.invalid("spec.progressDeadlineSeconds", seconds, "must be greater than minReadySeconds");
+      errors.invalid("spec.progressDeadlineSeconds", seconds, "must be greater than minReadySeconds");
     }
   }
-  return findings.list;
+  return errors.list;
 }
 
-function validateDeploymentStrategy(spec: JsonObject, findings: Findings): void {
+function validateDeploymentStrategy(spec: JsonObject, errors: FieldErrors): void {
   const strategy = objectIn(spec, "strategy");
   const type = stringIn(strategy, "type");
   const field = "spec.strategy";
   if (type === "Recreate") {
     if (hasField(strategy, "rollingUpdate")) {
-      findings.forbidden(`${field}.rollingUpdate`, "may not be specified when strategy `type` is 'Recreate'");
+      errors.forbidden(`${field}.rollingUpdate`, "may not be specified when strategy `type` is 'Recreate'");
     }
   } else if (type === "RollingUpdate") {
     if (!hasField(strategy, "rollingUpdate")) {
-      findings.required(`${field}.rollingUpdate`, "this should be defaulted and never be nil");
+      errors.required(`${field}.rollingUpdate`, "this should be defaulted and never be nil");
       return;
     }
     const update = objectIn(strategy, "rollingUpdate");
     const unavailable = fieldOf(update, "maxUnavailable");
     const surge = fieldOf(update, "maxSurge");
-    findings.intOrPercent(`${field}.rollingUpdate.maxUnavailable`, unavailable);
-    findings.intOrPercent(`${field}.rollingUpdate.maxSurge`, surge);
+    errors.intOrPercent(`${field}.rollingUpdate.maxUnavailable`, unavailable);
+    errors.intOrPercent(`${field}.rollingUpdate.maxSurge`, surge);
     if (amountOf(unavailable) === 0 && amountOf(surge) === 0) {
       const text = "may not be 0 when `maxSurge` is 0";
-      findings.invalid(`${field}.rollingUpdate.maxUnavailable`, unavailable ?? 0, text);
+      errors.invalid(`${field}.rollingUpdate.maxUnavailable`, unavailable ?? 0, text);
     }
-    findings.notMoreThan100Percent(`${field}.rollingUpdate.maxUnavailable`, unavailable);
-  } else findings.notSupported(field, strategy, ["Recreate", "RollingUpdate"]);
+    errors.notMoreThan100Percent(`${field}.rollingUpdate.maxUnavailable`, unavailable);
+  } else errors.notSupported(field, strategy, ["Recreate", "RollingUpdate"]);
 }
 
-/** A changed selector is refused after everything else. */
+/** Adds the error for a changed selector after all others. */
 export function withImmutableSelector(
   validate: (object: KubernetesObject) => FieldError[],
 ): (next: KubernetesObject, current: KubernetesObject) => FieldError[] {
   return (next, current) => {
-    const findings = new Findings();
-    findings.immutable(fieldOf(next.spec, "selector"), fieldOf(current.spec, "selector"), "spec.selector");
-    return [...validate(next), ...findings.list];
+    const errors = new FieldErrors();
+    errors.immutable(fieldOf(next.spec, "selector"), fieldOf(current.spec, "selector"), "spec.selector");
+    return [...validate(next), ...errors.list];
   };
 }
 
 export function validateReplicaSet(object: KubernetesObject): FieldError[] {
-  const findings = new Findings();
+  const errors = new FieldErrors();
   const spec = object.spec ?? {};
-  findings.nonNegative(spec, "replicas", "spec");
-  findings.nonNegative(spec, "minReadySeconds", "spec");
-  validateSelector(spec, "deployment", findings);
-  validateTemplate(spec, "ReplicaSet", findings);
-  return findings.list;
+  errors.nonNegative(spec, "replicas", "spec");
+  errors.nonNegative(spec, "minReadySeconds", "spec");
+  validateSelector(spec, "deployment", errors);
+  validateTemplate(spec, "ReplicaSet", errors);
+  return errors.list;
 }
 
 export function validateDaemonSet(object: KubernetesObject): FieldError[] {
-  const findings = new Findings();
+  const errors = new FieldErrors();
   const spec = object.spec ?? {};
   if (hasField(spec, "selector")) {
-    validateLabelSelector(objectIn(spec, "selector"), "spec.selector", findings);
+    validateLabelSelector(objectIn(spec, "selector"), "spec.selector", errors);
     if (isEmptySelector(objectIn(spec, "selector"))) {
-      findings.invalid(
-        "spec.selector",
-        objectIn(spec, "selector"),
-        "empty selector is invalid for daemonset",
-      );
+      errors.invalid("spec.selector", objectIn(spec, "selector"), "empty selector is invalid for daemonset");
     }
-  } else findings.required("spec.selector");
-  validateTemplate(spec, "DaemonSet", findings);
-  findings.nonNegative(spec, "minReadySeconds", "spec");
-  validateDaemonStrategy(spec, findings);
-  findings.nonNegative(spec, "revisionHistoryLimit", "spec");
-  return findings.list;
+  } else errors.required("spec.selector");
+  validateTemplate(spec, "DaemonSet", errors);
+  errors.nonNegative(spec, "minReadySeconds", "spec");
+  validateDaemonStrategy(spec, errors);
+  errors.nonNegative(spec, "revisionHistoryLimit", "spec");
+  return errors.list;
 }
 
-function validateDaemonStrategy(spec: JsonObject, findings: Findings): void {
+function validateDaemonStrategy(spec: JsonObject, errors: FieldErrors): void {
   const strategy = objectIn(spec, "updateStrategy");
   const field = "spec.updateStrategy";
   const type = stringIn(strategy, "type");
   if (type === "OnDelete") return;
   if (type !== "RollingUpdate") {
-    findings.notSupported(field, strategy, ["RollingUpdate", "OnDelete"]);
+    errors.notSupported(field, strategy, ["RollingUpdate", "OnDelete"]);
     return;
   }
   if (!hasField(strategy, "rollingUpdate")) {
-    findings.required(`${field}.rollingUpdate`);
+    errors.required(`${field}.rollingUpdate`);
     return;
   }
   const update = objectIn(strategy, "rollingUpdate");
   const path = `${field}.rollingUpdate`;
   for (const key of ["maxUnavailable", "maxSurge"])
-    findings.intOrPercent(`${path}.${key}`, fieldOf(update, key));
+    errors.intOrPercent(`${path}.${key}`, fieldOf(update, key));
   for (const key of ["maxUnavailable", "maxSurge"]) {
-    findings.notMoreThan100Percent(`${path}.${key}`, fieldOf(update, key));
+    errors.notMoreThan100Percent(`${path}.${key}`, fieldOf(update, key));
   }
   const unavailable = amountOf(fieldOf(update, "maxUnavailable"));
   const surge = amountOf(fieldOf(update, "maxSurge"));
   if (unavailable !== 0 && surge !== 0) {
     const text = "may not be set when maxUnavailable is non-zero";
-    findings.invalid(`${path}.maxSurge`, fieldOf(update, "maxSurge"), text);
+    errors.invalid(`${path}.maxSurge`, fieldOf(update, "maxSurge"), text);
   } else if (unavailable === 0 && surge === 0) {
-    findings.required(`${path}.maxUnavailable`, "cannot be 0 when maxSurge is 0");
+    errors.required(`${path}.maxUnavailable`, "cannot be 0 when maxSurge is 0");
   }
 }
 
 export function validateStatefulSet(object: KubernetesObject): FieldError[] {
-  const findings = new Findings();
+  const errors = new FieldErrors();
   const spec = object.spec ?? {};
-  validateStatefulSpec(spec, findings);
+  validateStatefulSpec(spec, errors);
   objectsIn(spec, "volumeClaimTemplates").forEach((claim, index) => {
-    validateClaimSpec(objectIn(claim, "spec"), `spec.volumeClaimTemplates[${index}].spec`, findings);
+    validateClaimSpec(objectIn(claim, "spec"), `spec.volumeClaimTemplates[${index}].spec`, errors);
   });
-  return findings.list;
+  return errors.list;
 }
 
-function validateStatefulSpec(spec: JsonObject, findings: Findings): void {
+function validateStatefulSpec(spec: JsonObject, errors: FieldErrors): void {
   const management = stringIn(spec, "podManagementPolicy");
-  if (management === "") findings.required("spec.podManagementPolicy");
+  if (management === "") errors.required("spec.podManagementPolicy");
   else if (management !== "OrderedReady" && management !== "Parallel") {
-    findings.invalid("spec.podManagementPolicy", management, "must be 'OrderedReady' or 'Parallel'");
+    errors.invalid("spec.podManagementPolicy", management, "must be 'OrderedReady' or 'Parallel'");
   }
-  validateStatefulStrategy(spec, findings);
-  findings.nonNegative(spec, "replicas", "spec");
-  findings.nonNegative(spec, "minReadySeconds", "spec");
-  if (hasField(spec, "ordinals")) findings.nonNegative(objectIn(spec, "ordinals"), "start", "spec.ordinals");
-  findings.optionalText(spec, "serviceName", "spec", checkDns1123Label);
+  validateStatefulStrategy(spec, errors);
+  errors.nonNegative(spec, "replicas", "spec");
+  errors.nonNegative(spec, "minReadySeconds", "spec");
+  if (hasField(spec, "ordinals")) errors.nonNegative(objectIn(spec, "ordinals"), "start", "spec.ordinals");
+  errors.optionalString(spec, "serviceName", "spec", checkDns1123Label);
   const retention = objectIn(spec, "persistentVolumeClaimRetentionPolicy");
   for (const key of ["whenDeleted", "whenScaled"]) {
     const at = "spec.persistentVolumeClaimRetentionPolicy";
-    findings.oneOf(retention, key, at, ["Retain", "Delete"], { optional: true });
+    errors.oneOf(retention, key, at, ["Retain", "Delete"], { optional: true });
   }
-  validateSelector(spec, "statefulset", findings);
-  validateTemplate(withClaimVolumes(spec), "StatefulSet", findings);
+  validateSelector(spec, "statefulset", errors);
+  validateTemplate(withClaimVolumes(spec), "StatefulSet", errors);
 }
 
-function validateStatefulStrategy(spec: JsonObject, findings: Findings): void {
+function validateStatefulStrategy(spec: JsonObject, errors: FieldErrors): void {
   const strategy = objectIn(spec, "updateStrategy");
   const field = "spec.updateStrategy";
   const type = stringIn(strategy, "type");
-  if (type === "") findings.required(field);
+  if (type === "") errors.required(field);
   else if (type === "OnDelete") {
     if (hasField(strategy, "rollingUpdate")) {
       const value = objectIn(strategy, "rollingUpdate");
-      findings.invalid(`${field}.rollingUpdate`, value, "only allowed for updateStrategy 'RollingUpdate'");
+      errors.invalid(`${field}.rollingUpdate`, value, "only allowed for updateStrategy 'RollingUpdate'");
     }
   } else if (type === "RollingUpdate") {
     const update = objectIn(strategy, "rollingUpdate");
-    findings.nonNegative(update, "partition", `${field}.rollingUpdate`);
+    errors.nonNegative(update, "partition", `${field}.rollingUpdate`);
     if (hasField(update, "maxUnavailable")) {
       const path = `${field}.rollingUpdate.maxUnavailable`;
       const value = fieldOf(update, "maxUnavailable");
-      findings.intOrPercent(path, value);
-      if (amountOf(value) === 0) findings.invalid(path, value, "cannot be 0");
-      findings.notMoreThan100Percent(path, value);
+      errors.intOrPercent(path, value);
+      if (amountOf(value) === 0) errors.invalid(path, value, "cannot be 0");
+      errors.notMoreThan100Percent(path, value);
     }
-  } else findings.invalid(field, strategy, "must be 'RollingUpdate' or 'OnDelete'");
+  } else errors.invalid(field, strategy, "must be 'RollingUpdate' or 'OnDelete'");
 }
 
-/** Mounts of a template may name the claims that the set makes; a claim of a volume's name takes its place. */
+/** Volume mounts may name the volumeClaimTemplates; a claim replaces a volume of the same name. */
 function withClaimVolumes(spec: JsonObject): JsonObject {
   const claims = objectsIn(spec, "volumeClaimTemplates").map((claim) =>
     stringIn(objectIn(claim, "metadata"), "name"),
@@ -215,31 +211,31 @@ function withClaimVolumes(spec: JsonObject): JsonObject {
 
 const STATEFUL_FIXED = ["selector", "volumeClaimTemplates", "serviceName", "podManagementPolicy"];
 
-/** What the pods of a set are known by stays; claims that were taken once are not looked at again. */
+/** The fields that identify the pods are immutable; existing claim templates are not validated again. */
 export function validateStatefulSetUpdate(next: KubernetesObject, current: KubernetesObject): FieldError[] {
-  const findings = new Findings();
-  validateStatefulSpec(next.spec ?? {}, findings);
+  const errors = new FieldErrors();
+  validateStatefulSpec(next.spec ?? {}, errors);
   for (const key of STATEFUL_FIXED) {
-    findings.immutable(fieldOf(next.spec, key), fieldOf(current.spec, key), `spec.${key}`);
+    errors.immutable(fieldOf(next.spec, key), fieldOf(current.spec, key), `spec.${key}`);
   }
-  return findings.list;
+  return errors.list;
 }
 
-function validateRevisionNumber(object: KubernetesObject, findings: Findings): void {
+function validateRevisionNumber(object: KubernetesObject, errors: FieldErrors): void {
   const revision = numberIn(object, "revision");
-  if (revision < 0) findings.invalid("revision", revision, "must be greater than or equal to 0");
+  if (revision < 0) errors.invalid("revision", revision, "must be greater than or equal to 0");
 }
 
 /** A revision is data, an object. */
 export function validateControllerRevision(revision: KubernetesObject): FieldError[] {
-  const findings = new Findings();
-  validateRevisionNumber(revision, findings);
+  const errors = new FieldErrors();
+  validateRevisionNumber(revision, errors);
   const data = fieldOf(revision, "data");
-  if (data === undefined || data === null) findings.required("data", "data is mandatory");
+  if (data === undefined || data === null) errors.required("data", "data is mandatory");
   else if (typeof data !== "object" || Array.isArray(data)) {
-    findings.required("data", "data must be a valid JSON object");
+    errors.required("data", "data must be a valid JSON object");
   }
-  return findings.list;
+  return errors.list;
 }
 
 /** The data of a revision never changes. */
@@ -247,10 +243,10 @@ export function validateControllerRevisionUpdate(
   next: KubernetesObject,
   current: KubernetesObject,
 ): FieldError[] {
-  const findings = new Findings();
-  validateRevisionNumber(next, findings);
-  findings.immutable(fieldOf(next, "data"), fieldOf(current, "data"), "data");
-  return findings.list;
+  const errors = new FieldErrors();
+  validateRevisionNumber(next, errors);
+  errors.immutable(fieldOf(next, "data"), fieldOf(current, "data"), "data");
+  return errors.list;
 }
 
 /** No count is negative, and collisionCount never decreases. */

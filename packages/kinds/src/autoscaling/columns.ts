@@ -15,7 +15,7 @@ import { ageCell, type CellPrinter, nameOf } from "../generic/columns.ts";
 const METRICS_MAX = 2;
 const UNKNOWN = "<unknown>";
 
-/** The field of a metric in which its source lies. */
+/** The field that holds a metric's source. */
 const SOURCES: Readonly<Record<string, string>> = lookupTable({
   External: "external",
   Pods: "pods",

@@ -1,6 +1,6 @@
 /**
- * HorizontalPodAutoscaler: autoscaling/v1 knows CPU utilization only, so what else v2 says goes into
- * annotations of the v1 object and back.
+ * Conversion of HorizontalPodAutoscalers: autoscaling/v1 has only CPU utilization, so the other v2 fields
+ * round-trip through annotations.
  */
 
 import { type JsonObject, type JsonValue, setOwn } from "@quorate/object";
@@ -105,7 +105,7 @@ function textOf(schema: SchemaRegistry, type: string, items: readonly JsonObject
 }
 
 /**
- * What an annotation holds; undefined where it is absent or can't be read, which the reference ignores, too.
+ * What an annotation holds; undefined where it is absent or can't be read, which kube-apiserver ignores, too.
  */
 function listFrom(
   schema: SchemaRegistry,
@@ -124,7 +124,7 @@ function listFrom(
 }
 
 /**
- * Compat: the annotation holds the reference's internal type, whose fields are capitalised and never left
+ * Compat: the annotation holds kube-apiserver's internal type, whose fields are capitalised and never left
  * out.
  */
 function behaviorToKept(behavior: JsonObject): JsonObject {

@@ -1,5 +1,5 @@
 /**
- * Defaults of autoscaling/v2 and v1. The v1 target of 80 % CPU comes from conversion, as in the reference.
+ * Defaults of autoscaling/v2 and v1. The v1 target of 80 % CPU comes from conversion, as in kube-apiserver.
  */
 import type { JsonObject } from "@quorate/object";
 import { type Defaulters, fillNil, isEmptyAt, objectAt, objectOrNew } from "@quorate/schema";

@@ -1,6 +1,6 @@
 /**
- * CertificateSigningRequests: who asks is taken from the request, the spec never changes again, approvals change only
- * through their subresource, and conditions get their times from the server.
+ * Strategy of CertificateSigningRequests (CSRs): the requester is the authenticated user, the spec is
+ * immutable, approvals change only through their subresource, and the server timestamps the conditions.
  */
 
 import { hasField, type JsonObject, type KubernetesObject, objectsIn, stringIn } from "@quorate/object";

@@ -1,11 +1,11 @@
 /** Validation of Leases. */
 import { type FieldError, hasField, type KubernetesObject } from "@quorate/object";
-import { Findings } from "@quorate/schema";
+import { FieldErrors } from "@quorate/schema";
 
 export function validateLease(object: KubernetesObject): FieldError[] {
-  const findings = new Findings();
+  const errors = new FieldErrors();
   const { spec } = object;
-  if (hasField(spec, "leaseDurationSeconds")) findings.positive(spec, "leaseDurationSeconds", "spec");
-  if (hasField(spec, "leaseTransitions")) findings.nonNegative(spec, "leaseTransitions", "spec");
-  return findings.list;
+  if (hasField(spec, "leaseDurationSeconds")) errors.positive(spec, "leaseDurationSeconds", "spec");
+  if (hasField(spec, "leaseTransitions")) errors.nonNegative(spec, "leaseTransitions", "spec");
+  return errors.list;
 }

@@ -3,7 +3,7 @@
 import { jsonEqual } from "@quorate/object";
 import type { KindRules } from "@quorate/schema";
 
-/** Everything but the metadata counts, and the labels do too. */
+/** Changes of the labels and of everything outside the metadata increment the generation. */
 export const endpointSliceStrategy: KindRules = {
   generationOf: ["addressType", "endpoints", "ports"],
   prepareUpdate(next, current) {

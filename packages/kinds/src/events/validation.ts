@@ -1,6 +1,6 @@
 /**
- * Rules of Events. Those of the core group are taken as they always were; those of events.k8s.io are checked
- * strictly, and once written only their series goes on. Both are seen in the form that is stored.
+ * Validation of Events. core/v1 events are validated leniently; events.k8s.io events strictly, and after
+ * creation only their series may change. Both are validated in the stored (core/v1) form.
  */
 import { lookupTable } from "@quorate/base";
 import {
@@ -14,7 +14,7 @@ import {
   objectIn,
   stringIn,
 } from "@quorate/object";
-import { Findings } from "@quorate/schema";
+import { FieldErrors } from "@quorate/schema";
 
 const LIMITS = ["reportingInstance", "action", "reason"];
 const TEXT_MAX = 128;
@@ -40,34 +40,34 @@ function textOf(event: KubernetesObject, key: string): string {
   return typeof value === "string" ? value : "";
 }
 
-/** What holds for every event; `reporter` is what the request's version calls the controller. */
-function validateAnyEvent(event: KubernetesObject, reporter: string): Findings {
-  const findings = new Findings();
+/** Checks common to all events; `reporter` is the name of the controller field in the request's version. */
+function validateAnyEvent(event: KubernetesObject, reporter: string): FieldErrors {
+  const errors = new FieldErrors();
   const involved = stringIn(read(event, "involvedObject"), "namespace");
   const { namespace = "" } = event.metadata;
   const isNew = hasField(event, "eventTime");
   const own = isNew ? ["default", "kube-system"] : ["", "default"];
-  // A new event may stand elsewhere than what it is about.
+  // A new-style event may be in another namespace than its object.
   const isApart = involved === "" ? !own.includes(namespace) : !isNew && involved !== namespace;
   if (isApart) {
-    findings.invalid("involvedObject.namespace", involved, "does not match event.namespace");
+    errors.invalid("involvedObject.namespace", involved, "does not match event.namespace");
   }
-  if (isNew) validateReport(event, reporter, findings);
-  return findings;
+  if (isNew) validateReport(event, reporter, errors);
+  return errors;
 }
 
 /** Events with an eventTime are of the new kind: reporter, action and reason are needed. */
-function validateReport(event: KubernetesObject, reporter: string, findings: Findings): void {
+function validateReport(event: KubernetesObject, reporter: string, errors: FieldErrors): void {
   const component = textOf(event, "reportingComponent");
-  if (component === "") findings.required(reporter);
-  findings.qualifiedName(reporter, component);
+  if (component === "") errors.required(reporter);
+  errors.qualifiedName(reporter, component);
   for (const key of LIMITS) {
     const value = textOf(event, key);
-    if (value === "") findings.required(key);
-    if (value.length > TEXT_MAX) findings.invalid(key, "", `can have at most ${TEXT_MAX} characters`);
+    if (value === "") errors.required(key);
+    if (value.length > TEXT_MAX) errors.invalid(key, "", `can have at most ${TEXT_MAX} characters`);
   }
   const tooLong = textOf(event, "message").length > NOTE_MAX;
-  if (tooLong) findings.invalid("message", "", `can have at most ${NOTE_MAX} characters`);
+  if (tooLong) errors.invalid("message", "", `can have at most ${NOTE_MAX} characters`);
 }
 
 /** An event of the core group, new or changed. */
@@ -75,11 +75,11 @@ export function validateCoreEvent(event: KubernetesObject): FieldError[] {
   return validateAnyEvent(event, "reportingComponent").list;
 }
 
-function validateSeries(event: KubernetesObject, findings: Findings): void {
+function validateSeries(event: KubernetesObject, errors: FieldErrors): void {
   if (!hasField(event, "series")) return;
   const series = objectIn(event, "series");
-  if (numberIn(series, "count") < 2) findings.invalid("series.count", "", "should be at least 2");
-  if (!hasField(series, "lastObservedTime")) findings.required("series.lastObservedTime");
+  if (numberIn(series, "count") < 2) errors.invalid("series.count", "", "should be at least 2");
+  if (!hasField(series, "lastObservedTime")) errors.required("series.lastObservedTime");
 }
 
 function isGiven(value: unknown): boolean {
@@ -87,19 +87,19 @@ function isGiven(value: unknown): boolean {
   return typeof value !== "object" || Object.keys(value).length > 0;
 }
 
-/** A new event of events.k8s.io: the fields of old are not for it. */
+/** A new event of events.k8s.io: the deprecated fields may not be set. */
 export function validateNewEvent(event: KubernetesObject): FieldError[] {
-  const findings = validateAnyEvent(event, "reportingController");
-  validateSeries(event, findings);
-  if (!hasField(event, "eventTime")) findings.required("eventTime");
+  const errors = validateAnyEvent(event, "reportingController");
+  validateSeries(event, errors);
+  if (!hasField(event, "eventTime")) errors.required("eventTime");
   const type = stringIn(event, "type");
   if (type !== "Normal" && type !== "Warning") {
-    findings.invalid("type", "", `has invalid value: ${type}`);
+    errors.invalid("type", "", `has invalid value: ${type}`);
   }
   for (const key of ["firstTimestamp", "lastTimestamp", "count", "source"]) {
-    if (isGiven(read(event, key))) findings.invalid(key, "", "needs to be unset");
+    if (isGiven(read(event, key))) errors.invalid(key, "", "needs to be unset");
   }
-  return findings.list;
+  return errors.list;
 }
 
 const FIXED = [
@@ -120,16 +120,16 @@ const FIXED = [
 
 /** Of an event of events.k8s.io only the series changes. */
 export function validateNewEventUpdate(next: KubernetesObject, current: KubernetesObject): FieldError[] {
-  const findings = validateAnyEvent(next, "reportingController");
+  const errors = validateAnyEvent(next, "reportingController");
   if (!jsonEqual(fieldOf(next, "series") ?? null, fieldOf(current, "series") ?? null)) {
-    validateSeries(next, findings);
+    validateSeries(next, errors);
   }
   for (const name of FIXED) {
     const key = name === "reportingController" ? "reportingComponent" : name;
     const [now, before] = [read(next, key), read(current, key)];
-    if (isGiven(now) || isGiven(before)) findings.immutable(plain(now), plain(before), name);
+    if (isGiven(now) || isGiven(before)) errors.immutable(plain(now), plain(before), name);
   }
-  return findings.list;
+  return errors.list;
 }
 
 /** Empty objects are written by some and left out by others. */

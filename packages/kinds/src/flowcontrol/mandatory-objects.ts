@@ -1,4 +1,4 @@
-/** The flow schemas and priority levels that always are there, and that nobody may change but for a part. */
+/** The mandatory FlowSchemas and PriorityLevelConfigurations: they always exist and are mostly immutable. */
 
 import { lookupTable } from "@quorate/base";
 import { type FieldError, invalid, type JsonObject, jsonEqual, type KubernetesObject } from "@quorate/object";
@@ -31,14 +31,14 @@ const CATCH_ALL_LEVEL: JsonObject = {
   limited: { nominalConcurrencyShares: 5, limitResponse: { type: "Reject" }, lendablePercent: 0 },
 };
 
-/** Findings about a mandatory flow schema that differs from what it must be. */
+/** Field errors of a mandatory flow schema that differs from what it must be. */
 export function validateMandatorySchema({ metadata, spec = {} }: KubernetesObject): FieldError[] {
   const { name = "" } = metadata;
   if (!Object.hasOwn(SCHEMAS, name) || jsonEqual(spec, SCHEMAS[name])) return [];
   return [invalid("spec", spec, `spec of '${name}' must equal the fixed value`)];
 }
 
-/** Findings about a mandatory level that differs; what `exempt` says of its shares is free. */
+/** Errors if a mandatory priority level differs from its fixed spec; the shares of `exempt` may change. */
 export function validateMandatoryLevel({ metadata, spec = {} }: KubernetesObject): FieldError[] {
   if (metadata.name === "exempt") {
     const { exempt: _, ...rest } = spec;

@@ -1,4 +1,4 @@
-/** Rules of FlowSchemas and PriorityLevelConfigurations: what priority and fairness works with. */
+/** Validation of FlowSchemas and PriorityLevelConfigurations, for API Priority and Fairness (APF). */
 import {
   checkDns1123Label,
   checkDns1123Subdomain,
@@ -13,7 +13,7 @@ import {
   stringIn,
   stringsIn,
 } from "@quorate/object";
-import { Findings } from "@quorate/schema";
+import { FieldErrors } from "@quorate/schema";
 import type { StatusValidator } from "../generic/validation.ts";
 import { validateMandatoryLevel, validateMandatorySchema } from "./mandatory-objects.ts";
 
@@ -24,54 +24,54 @@ const ALL = "*";
 /** A schema names its level, its place in the order and the requests that it is for. */
 export function validateFlowSchema(schema: KubernetesObject): FieldError[] {
   const { metadata, spec = {} } = schema;
-  const findings = new Findings();
+  const errors = new FieldErrors();
   const precedence = numberIn(spec, "matchingPrecedence");
   const at = "spec.matchingPrecedence";
-  if (precedence <= 0) findings.invalid(at, precedence, "must be a positive value");
+  if (precedence <= 0) errors.invalid(at, precedence, "must be a positive value");
   if (precedence > PRECEDENCE_MAX) {
-    findings.invalid(at, precedence, `must not be greater than ${PRECEDENCE_MAX}`);
+    errors.invalid(at, precedence, `must not be greater than ${PRECEDENCE_MAX}`);
   }
   if (precedence === 1 && metadata.name !== "exempt") {
-    findings.invalid(at, precedence, "only the schema named 'exempt' may have matchingPrecedence 1");
+    errors.invalid(at, precedence, "only the schema named 'exempt' may have matchingPrecedence 1");
   }
-  validateDistinguisher(spec, findings);
+  validateDistinguisher(spec, errors);
   const level = stringIn(objectIn(spec, "priorityLevelConfiguration"), "name");
   const levelPath = "spec.priorityLevelConfiguration.name";
-  if (level === "") findings.required(levelPath, "must reference a priority level");
-  else findings.text(levelPath, level, checkDns1123Subdomain);
+  if (level === "") errors.required(levelPath, "must reference a priority level");
+  else errors.string(levelPath, level, checkDns1123Subdomain);
   objectsIn(spec, "rules").forEach((rule, index) => {
-    validateRule(rule, `spec.rules[${index}]`, findings);
+    validateRule(rule, `spec.rules[${index}]`, errors);
   });
-  return [...findings.list, ...validateMandatorySchema(schema)];
+  return [...errors.list, ...validateMandatorySchema(schema)];
 }
 
-function validateDistinguisher(spec: JsonObject, findings: Findings): void {
+function validateDistinguisher(spec: JsonObject, errors: FieldErrors): void {
   if (!hasField(spec, "distinguisherMethod")) return;
   const type = stringIn(objectIn(spec, "distinguisherMethod"), "type");
   const methods = ["ByNamespace", "ByUser"];
-  // Compat: the whole method is shown, as the reference's own type has it.
+  // Compat: the whole method is shown, as kube-apiserver's own type has it.
   if (methods.includes(type)) return;
-  findings.notSupported("spec.distinguisherMethod.type", { Type: type }, methods);
+  errors.notSupported("spec.distinguisherMethod.type", { Type: type }, methods);
 }
 
-function validateRule(rule: JsonObject, field: string, findings: Findings): void {
+function validateRule(rule: JsonObject, field: string, errors: FieldErrors): void {
   const subjects = objectsIn(rule, "subjects");
   if (subjects.length === 0) {
-    findings.required(`${field}.subjects`, "subjects must contain at least one value");
+    errors.required(`${field}.subjects`, "subjects must contain at least one value");
   }
   subjects.forEach((subject, index) => {
-    validateSubject(subject, `${field}.subjects[${index}]`, findings);
+    validateSubject(subject, `${field}.subjects[${index}]`, errors);
   });
   const resources = objectsIn(rule, "resourceRules");
   const others = objectsIn(rule, "nonResourceRules");
   if (resources.length + others.length === 0) {
-    findings.required(field, "at least one of resourceRules and nonResourceRules has to be non-empty");
+    errors.required(field, "at least one of resourceRules and nonResourceRules has to be non-empty");
   }
   resources.forEach((one, index) => {
-    validateResourceRule(one, `${field}.resourceRules[${index}]`, findings);
+    validateResourceRule(one, `${field}.resourceRules[${index}]`, errors);
   });
   others.forEach((one, index) => {
-    validateNonResourceRule(one, `${field}.nonResourceRules[${index}]`, findings);
+    validateNonResourceRule(one, `${field}.nonResourceRules[${index}]`, errors);
   });
 }
 
@@ -81,91 +81,91 @@ const SUBJECTS = [
   ["Group", "group"],
 ] as const;
 
-/** Exactly the part that is named after the kind is there. */
-function validateSubject(subject: JsonObject, field: string, findings: Findings): void {
+/** Only the field named after the subject's kind is set. */
+function validateSubject(subject: JsonObject, field: string, errors: FieldErrors): void {
   const kind = stringIn(subject, "kind");
   const own = SUBJECTS.find(([name]) => name === kind);
   if (!own) {
-    findings.notSupported(`${field}.kind`, kind, ["Group", "ServiceAccount", "User"]);
+    errors.notSupported(`${field}.kind`, kind, ["Group", "ServiceAccount", "User"]);
     return;
   }
   const path = `${field}.${own[1]}`;
   if (!hasField(subject, own[1])) {
-    findings.required(path, `${own[1]} is required when subject kind is '${kind}'`);
-  } else if (kind === "ServiceAccount") validateAccount(objectIn(subject, own[1]), path, findings);
-  else findings.requiredText(objectIn(subject, own[1]), "name", path);
+    errors.required(path, `${own[1]} is required when subject kind is '${kind}'`);
+  } else if (kind === "ServiceAccount") validateAccount(objectIn(subject, own[1]), path, errors);
+  else errors.requiredString(objectIn(subject, own[1]), "name", path);
   for (const [name, key] of SUBJECTS) {
     if (name === kind || !hasField(subject, key)) continue;
-    findings.forbidden(`${field}.${key}`, `${key} is forbidden when subject kind is not '${name}'`);
+    errors.forbidden(`${field}.${key}`, `${key} is forbidden when subject kind is not '${name}'`);
   }
 }
 
-function validateAccount(account: JsonObject, field: string, findings: Findings): void {
+function validateAccount(account: JsonObject, field: string, errors: FieldErrors): void {
   const name = stringIn(account, "name");
-  if (name === "") findings.required(`${field}.name`);
-  else if (name !== ALL) findings.text(`${field}.name`, name, checkDns1123Subdomain);
+  if (name === "") errors.required(`${field}.name`);
+  else if (name !== ALL) errors.string(`${field}.name`, name, checkDns1123Subdomain);
   const namespace = stringIn(account, "namespace");
-  if (namespace !== "") findings.text(`${field}.namespace`, namespace, checkDns1123Label);
-  else findings.required(`${field}.namespace`, "must specify namespace for service account");
+  if (namespace !== "") errors.string(`${field}.namespace`, namespace, checkDns1123Label);
+  else errors.required(`${field}.namespace`, "must specify namespace for service account");
 }
 
-/** Where everything is meant, nothing else may stand beside it. Tells whether it is. */
+/** `*` must be the only entry of its list. Returns whether the list has it. */
 function validateWildcard(
   values: readonly string[],
   field: string,
   what: string,
-  findings: Findings,
+  errors: FieldErrors,
 ): boolean {
   if (!values.includes(ALL)) return false;
-  if (values.length > 1) findings.invalid(field, values, `if '*' is present, must not specify other ${what}`);
+  if (values.length > 1) errors.invalid(field, values, `if '*' is present, must not specify other ${what}`);
   return true;
 }
 
-function validateVerbs(rule: JsonObject, field: string, findings: Findings): void {
+function validateVerbs(rule: JsonObject, field: string, errors: FieldErrors): void {
   const verbs = stringsIn(rule, "verbs");
   const path = `${field}.verbs`;
-  if (verbs.length === 0) findings.required(path, "verbs must contain at least one value");
-  else if (validateWildcard(verbs, path, "verbs", findings)) return;
-  else if (!verbs.every((verb) => VERBS.includes(verb))) findings.notSupported(path, verbs, VERBS);
+  if (verbs.length === 0) errors.required(path, "verbs must contain at least one value");
+  else if (validateWildcard(verbs, path, "verbs", errors)) return;
+  else if (!verbs.every((verb) => VERBS.includes(verb))) errors.notSupported(path, verbs, VERBS);
 }
 
-function validateResourceRule(rule: JsonObject, field: string, findings: Findings): void {
-  validateVerbs(rule, field, findings);
+function validateResourceRule(rule: JsonObject, field: string, errors: FieldErrors): void {
+  validateVerbs(rule, field, errors);
   for (const [key, what, words] of [
     ["apiGroups", "api group", "api groups"],
     ["resources", "resource", "resources"],
   ] as const) {
     const values = stringsIn(rule, key);
     const path = `${field}.${key}`;
-    if (values.length === 0) findings.required(path, `resource rules must supply at least one ${what}`);
-    else validateWildcard(values, path, words, findings);
+    if (values.length === 0) errors.required(path, `resource rules must supply at least one ${what}`);
+    else validateWildcard(values, path, words, errors);
   }
-  validateNamespaces(rule, `${field}.namespaces`, findings);
+  validateNamespaces(rule, `${field}.namespaces`, errors);
 }
 
-function validateNamespaces(rule: JsonObject, path: string, findings: Findings): void {
+function validateNamespaces(rule: JsonObject, path: string, errors: FieldErrors): void {
   const namespaces = stringsIn(rule, "namespaces");
   if (namespaces.length === 0 && !isTrueIn(rule, "clusterScope")) {
     const text = "resource rules that are not cluster scoped must supply at least one namespace";
-    findings.required(path, text);
-  } else if (!validateWildcard(namespaces, path, "namespaces", findings)) {
+    errors.required(path, text);
+  } else if (!validateWildcard(namespaces, path, "namespaces", errors)) {
     namespaces.forEach((namespace, index) => {
       for (const text of checkDns1123Label(namespace)) {
         const whole = `each member of this list must be '*' or a DNS-1123 label; ${text}`;
-        findings.invalid(`${path}[${index}]`, namespace, whole);
+        errors.invalid(`${path}[${index}]`, namespace, whole);
       }
     });
   }
 }
 
-function validateNonResourceRule(rule: JsonObject, field: string, findings: Findings): void {
-  validateVerbs(rule, field, findings);
+function validateNonResourceRule(rule: JsonObject, field: string, errors: FieldErrors): void {
+  validateVerbs(rule, field, errors);
   const urls = stringsIn(rule, "nonResourceURLs");
   const path = `${field}.nonResourceURLs`;
-  if (urls.length === 0) findings.required(path, "nonResourceURLs must contain at least one value");
-  else if (!validateWildcard(urls, path, "non-resource URLs", findings)) {
+  if (urls.length === 0) errors.required(path, "nonResourceURLs must contain at least one value");
+  else if (!validateWildcard(urls, path, "non-resource URLs", errors)) {
     urls.forEach((url, index) => {
-      findings.text(`${path}[${index}]`, url, checkUrlPath);
+      errors.string(`${path}[${index}]`, url, checkUrlPath);
     });
   }
 }
@@ -181,87 +181,87 @@ function checkUrlPath(path: string): string[] {
   return isSuffix ? [] : ["wildcard can only do suffix matching"];
 }
 
-/** A level is exempt, which only the one of that name may be, or it has limits. */
+/** A level is Limited or Exempt; only the one named `exempt` may be Exempt. */
 export function validatePriorityLevel(level: KubernetesObject): FieldError[] {
   const { metadata, spec = {} } = level;
-  const findings = new Findings();
+  const errors = new FieldErrors();
   const type = stringIn(spec, "type");
   if ((metadata.name === "exempt") !== (type === "Exempt")) {
-    findings.invalid("spec.type", type, "must be 'Exempt' if and only if `name` is 'exempt'");
+    errors.invalid("spec.type", type, "must be 'Exempt' if and only if `name` is 'exempt'");
   }
   if (type === "Exempt" && hasField(spec, "exempt")) {
-    validateShares(objectIn(spec, "exempt"), "spec.exempt", findings);
+    validateShares(objectIn(spec, "exempt"), "spec.exempt", errors);
   }
-  if (type === "Limited" && hasField(spec, "limited")) validateLimited(objectIn(spec, "limited"), findings);
-  validateUnion(spec, "spec", { Exempt: "exempt", Limited: "limited" }, "limited", findings);
-  return [...findings.list, ...validateMandatoryLevel(level)];
+  if (type === "Limited" && hasField(spec, "limited")) validateLimited(objectIn(spec, "limited"), errors);
+  validateUnion(spec, "spec", { Exempt: "exempt", Limited: "limited" }, "limited", errors);
+  return [...errors.list, ...validateMandatoryLevel(level)];
 }
 
-/** Only the part of the type may be there; `needed` must be, where it is the part of the type. */
+/** Only the member for the type may be set; it is required if it is `needed`. */
 function validateUnion(
   holder: JsonObject,
   field: string,
   parts: Readonly<Record<string, string>>,
   needed: string,
-  findings: Findings,
+  errors: FieldErrors,
 ): void {
   const type = stringIn(holder, "type");
   if (type !== "" && !Object.hasOwn(parts, type)) {
-    findings.notSupported(`${field}.type`, type, Object.keys(parts).sort());
+    errors.notSupported(`${field}.type`, type, Object.keys(parts).sort());
   }
   for (const [name, part] of Object.entries(parts)) {
     if (part === "") continue;
-    if (name !== type && hasField(holder, part)) findings.forbidden(`${field}.${part}`, "");
-    if (name === type && part === needed && !hasField(holder, part)) findings.required(`${field}.${part}`);
+    if (name !== type && hasField(holder, part)) errors.forbidden(`${field}.${part}`, "");
+    if (name === type && part === needed && !hasField(holder, part)) errors.required(`${field}.${part}`);
   }
-  if (type === "") findings.required(`${field}.type`);
+  if (type === "") errors.required(`${field}.type`);
 }
 
-function validateShares(holder: JsonObject, field: string, findings: Findings): void {
+function validateShares(holder: JsonObject, field: string, errors: FieldErrors): void {
   const shares = numberIn(holder, "nominalConcurrencyShares");
   if (shares < 0) {
-    findings.invalid(`${field}.nominalConcurrencyShares`, shares, "must be a non-negative integer");
+    errors.invalid(`${field}.nominalConcurrencyShares`, shares, "must be a non-negative integer");
   }
   const lendable = numberIn(holder, "lendablePercent");
   if (lendable >= 0 && lendable <= 100) return;
-  findings.invalid(`${field}.lendablePercent`, lendable, "must be between 0 and 100, inclusive");
+  errors.invalid(`${field}.lendablePercent`, lendable, "must be between 0 and 100, inclusive");
 }
 
-function validateLimited(limited: JsonObject, findings: Findings): void {
-  validateShares(limited, "spec.limited", findings);
+function validateLimited(limited: JsonObject, errors: FieldErrors): void {
+  validateShares(limited, "spec.limited", errors);
   const borrowing = numberIn(limited, "borrowingLimitPercent");
   if (borrowing < 0) {
     const text = "if specified, must be a non-negative integer";
-    findings.invalid("spec.limited.borrowingLimitPercent", borrowing, text);
+    errors.invalid("spec.limited.borrowingLimitPercent", borrowing, text);
   }
   const response = objectIn(limited, "limitResponse");
   const at = "spec.limited.limitResponse";
   if (stringIn(response, "type") === "Queue" && hasField(response, "queuing")) {
-    validateQueuing(objectIn(response, "queuing"), `${at}.queuing`, findings);
+    validateQueuing(objectIn(response, "queuing"), `${at}.queuing`, errors);
   }
-  validateUnion(response, at, { Queue: "queuing", Reject: "" }, "queuing", findings);
+  validateUnion(response, at, { Queue: "queuing", Reject: "" }, "queuing", errors);
 }
 
 const QUEUES_MAX = 10_000_000;
-/** Bits of the hash that deals the hands. */
+/** Bits of the hash that shuffle sharding uses. */
 const HASH_BITS = 60;
 
-function validateQueuing(queuing: JsonObject, field: string, findings: Findings): void {
+function validateQueuing(queuing: JsonObject, field: string, errors: FieldErrors): void {
   const queues = numberIn(queuing, "queues");
   const handSize = numberIn(queuing, "handSize");
   const length = numberIn(queuing, "queueLengthLimit");
-  if (length <= 0) findings.invalid(`${field}.queueLengthLimit`, length, "must be positive");
-  if (queues <= 0) findings.invalid(`${field}.queues`, queues, "must be positive");
+  if (length <= 0) errors.invalid(`${field}.queueLengthLimit`, length, "must be positive");
+  if (queues <= 0) errors.invalid(`${field}.queues`, queues, "must be positive");
   else if (queues > QUEUES_MAX) {
-    findings.invalid(`${field}.queues`, queues, `must not be greater than ${QUEUES_MAX}`);
+    errors.invalid(`${field}.queues`, queues, `must not be greater than ${QUEUES_MAX}`);
   }
   const at = `${field}.handSize`;
-  if (handSize <= 0) findings.invalid(at, handSize, "must be positive");
+  if (handSize <= 0) errors.invalid(at, handSize, "must be positive");
   else if (handSize > queues) {
-    findings.invalid(at, handSize, `should not be greater than queues (${queues})`);
+    errors.invalid(at, handSize, `should not be greater than queues (${queues})`);
   } else if (entropyBits(queues, handSize) > HASH_BITS) {
     const needed = `required entropy bits of deckSize ${queues} and handSize ${handSize}`;
-    findings.invalid(at, handSize, `${needed} should not be greater than ${HASH_BITS}`);
+    errors.invalid(at, handSize, `${needed} should not be greater than ${HASH_BITS}`);
   }
 }
 
@@ -269,16 +269,16 @@ function entropyBits(deckSize: number, handSize: number): number {
   return Math.ceil(Math.log2(deckSize) * handSize);
 }
 
-/** Conditions of one type each. */
+/** Each condition has a type, and no type repeats. */
 export const validateFlowControlStatus: StatusValidator = ({ status }) => {
-  const findings = new Findings();
+  const errors = new FieldErrors();
   const types = new Set<string>();
   objectsIn(status, "conditions").forEach((condition, index) => {
     const at = `status.conditions[${index}].type`;
     const type = stringIn(condition, "type");
-    if (types.has(type)) findings.duplicate(at, type);
+    if (types.has(type)) errors.duplicate(at, type);
     types.add(type);
-    if (type === "") findings.required(at);
+    if (type === "") errors.required(at);
   });
-  return findings.list;
+  return errors.list;
 };

@@ -1,6 +1,6 @@
 /**
- * The vocabulary of printer columns: a printer gives the cells of one object, in the order of its kind's columns.
- * Texts for what is absent are the reference's: `<none>`, `<unset>`, `<unknown>`.
+ * Building blocks of printer columns: a printer returns the cells of one object in column order. The
+ * placeholders for absent values are kube-apiserver's: `<none>`, `<unset>`, `<unknown>`.
  */
 import { ageOf, type JsonObject, type KubernetesObject, objectsIn, stringIn } from "@quorate/object";
 

@@ -17,7 +17,7 @@ import {
   stringMapIn,
   stringsIn,
 } from "@quorate/object";
-import type { Findings } from "@quorate/schema";
+import type { FieldErrors } from "@quorate/schema";
 
 const STATUSES = ["False", "True", "Unknown"];
 const REASON = "[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?";
@@ -26,27 +26,27 @@ const REASON_BYTES_MAX = 1024;
 const MESSAGE_BYTES_MAX = 32 * 1024;
 
 /** Each has a type of its own, a status, a time and a reason. */
-export function validateConditions(holder: JsonObject, field: string, findings: Findings): void {
+export function validateConditions(holder: JsonObject, field: string, errors: FieldErrors): void {
   const types = new Set<string>();
   objectsIn(holder, "conditions").forEach((condition, index) => {
     const at = `${field}.conditions[${index}]`;
     const type = stringIn(condition, "type");
-    if (types.has(type)) findings.duplicate(at, type);
+    if (types.has(type)) errors.duplicate(at, type);
     types.add(type);
-    if (type === "") findings.required(`${at}.type`, "is required");
-    else findings.text(`${at}.type`, type, checkQualifiedName);
-    findings.oneOf(condition, "status", at, STATUSES);
+    if (type === "") errors.required(`${at}.type`, "is required");
+    else errors.string(`${at}.type`, type, checkQualifiedName);
+    errors.oneOf(condition, "status", at, STATUSES);
     const generation = numberIn(condition, "observedGeneration");
     if (generation < 0) {
-      findings.invalid(`${at}.observedGeneration`, generation, "must be greater than or equal to zero");
+      errors.invalid(`${at}.observedGeneration`, generation, "must be greater than or equal to zero");
     }
-    if (!hasField(condition, "lastTransitionTime")) findings.required(`${at}.lastTransitionTime`);
-    findings.requiredText(condition, "reason", at, checkReason);
+    if (!hasField(condition, "lastTransitionTime")) errors.required(`${at}.lastTransitionTime`);
+    errors.requiredString(condition, "reason", at, checkReason);
     if (Buffer.byteLength(stringIn(condition, "reason")) > REASON_BYTES_MAX) {
-      findings.tooLong(`${at}.reason`, REASON_BYTES_MAX);
+      errors.tooLong(`${at}.reason`, REASON_BYTES_MAX);
     }
     if (Buffer.byteLength(stringIn(condition, "message")) > MESSAGE_BYTES_MAX) {
-      findings.tooLong(`${at}.message`, MESSAGE_BYTES_MAX);
+      errors.tooLong(`${at}.message`, MESSAGE_BYTES_MAX);
     }
   });
 }
@@ -62,7 +62,10 @@ function checkReason(reason: string): string[] {
   ];
 }
 
-/** The findings that are not about a text of `kept`. */
+/**
+ * Drops the errors about values in `kept`. An update may keep addresses and CIDRs that the object already
+ * has: an older server may have accepted them under laxer rules.
+ */
 export function withoutExistingValues(
   errors: readonly FieldError[],
   kept: ReadonlySet<string>,
@@ -71,30 +74,35 @@ export function withoutExistingValues(
 }
 
 /** Checks the selector in `holder[key]`, where there is one. */
-export function validateSelectorIn(holder: JsonObject, key: string, field: string, findings: Findings): void {
-  if (hasField(holder, key)) validateLabelSelector(objectIn(holder, key), `${field}.${key}`, findings);
+export function validateSelectorIn(
+  holder: JsonObject,
+  key: string,
+  field: string,
+  errors: FieldErrors,
+): void {
+  if (hasField(holder, key)) validateLabelSelector(objectIn(holder, key), `${field}.${key}`, errors);
 }
 
-export function validateLabelSelector(selector: JsonObject, field: string, findings: Findings): void {
-  findings.labels(stringMapIn(selector, "matchLabels"), `${field}.matchLabels`);
+export function validateLabelSelector(selector: JsonObject, field: string, errors: FieldErrors): void {
+  errors.labels(stringMapIn(selector, "matchLabels"), `${field}.matchLabels`);
   objectsIn(selector, "matchExpressions").forEach((expression, index) => {
-    validateRequirement(expression, `${field}.matchExpressions[${index}]`, findings);
+    validateRequirement(expression, `${field}.matchExpressions[${index}]`, errors);
   });
 }
 
-function validateRequirement(expression: JsonObject, field: string, findings: Findings): void {
+function validateRequirement(expression: JsonObject, field: string, errors: FieldErrors): void {
   const operator = stringIn(expression, "operator");
   const values = stringsIn(expression, "values");
   const counted = valueCountErrors(operator, values.length, field);
-  if (counted !== undefined) findings.addAll(counted);
-  else findings.invalid(`${field}.operator`, operator, "not a valid selector operator");
-  findings.qualifiedName(`${field}.key`, stringIn(expression, "key"));
+  if (counted !== undefined) errors.addAll(counted);
+  else errors.invalid(`${field}.operator`, operator, "not a valid selector operator");
+  errors.qualifiedName(`${field}.key`, stringIn(expression, "key"));
   values.forEach((value, index) => {
-    findings.text(`${field}.values[${index}]`, value, checkLabelValue);
+    errors.string(`${field}.values[${index}]`, value, checkLabelValue);
   });
 }
 
-/** Whether the selector asks for anything. */
+/** Whether the selector has no requirements. */
 export function isEmptySelector(selector: JsonObject): boolean {
   return (
     Object.keys(objectIn(selector, "matchLabels")).length === 0 &&
@@ -102,7 +110,9 @@ export function isEmptySelector(selector: JsonObject): boolean {
   );
 }
 
-/** Whether the requirement at `field` has the values that its operator asks; undefined for an unknown one. */
+/**
+ * Checks that the requirement has the number of values its operator needs; undefined for an unknown operator.
+ */
 export function valueCountErrors(operator: string, count: number, field: string): FieldError[] | undefined {
   const at = `${field}.values`;
   if (operator === "In" || operator === "NotIn") {
@@ -114,14 +124,14 @@ export function valueCountErrors(operator: string, count: number, field: string)
     : [forbidden(at, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'")];
 }
 
-/** Findings of a status that takes the place of another. */
+/** Returns the field errors of a status update. */
 export type StatusValidator = (next: KubernetesObject, current: KubernetesObject) => FieldError[];
 
-/** Addresses that were there before are not looked at again. */
+/** Addresses that were already present are not validated again. */
 export function validateNewIps(
   ips: readonly (readonly [field: string, ip: string])[],
   before: JsonSet,
-  findings: Findings,
+  errors: FieldErrors,
 ): void {
-  for (const [field, ip] of ips) if (!before.has(ip)) findings.text(field, ip, checkIp);
+  for (const [field, ip] of ips) if (!before.has(ip)) errors.string(field, ip, checkIp);
 }

@@ -6,7 +6,7 @@ import type { KindRules } from "@quorate/schema";
 /** Bound: warnings about one list, of which a response has room for some dozens. */
 const LIST_WARNINGS_MAX = 200;
 
-/** Warnings of each text of the list at `field`. */
+/** Warnings of each string of the list at `field`. */
 export function listWarnings(
   texts: readonly string[],
   field: string,

@@ -68,7 +68,7 @@ export const serviceCidrCells: CellPrinter = (object, nowMs) => [
   ageCell(object, nowMs),
 ];
 
-/** Compat: the reference has a third cell without a column. */
+/** Compat: kube-apiserver has a third cell without a column. */
 export const ipAddressCells: CellPrinter = (object, nowMs) => {
   const parent = objectIn(object.spec, "parentRef");
   let text = "<none>";

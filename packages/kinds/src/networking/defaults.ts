@@ -1,4 +1,4 @@
-/** Defaults of Ingresses, IngressClasses, NetworkPolicies, IPAddresses and ServiceCIDRs. */
+/** Defaults of NetworkPolicies and IngressClasses. */
 import type { JsonObject } from "@quorate/object";
 import { type Defaulters, fillNil, isEmptyAt, objectAt, objectOrNew } from "@quorate/schema";
 

@@ -1,4 +1,4 @@
-/** Warnings of Ingresses, IngressClasses, NetworkPolicies, IPAddresses and ServiceCIDRs. */
+/** Warnings of Ingresses and NetworkPolicies. */
 import {
   cidrWarnings,
   hasField,
@@ -11,7 +11,7 @@ import {
 } from "@quorate/object";
 import { listWarnings, type Warnings } from "../generic/warnings.ts";
 
-/** Of both directions, those that come in first. */
+/** Ingress rules first, then egress rules. */
 export function networkPolicyWarnings({ spec }: KubernetesObject): string[] {
   return [...blockWarnings(spec, "ingress", "from"), ...blockWarnings(spec, "egress", "to")];
 }

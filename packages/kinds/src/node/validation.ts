@@ -10,31 +10,31 @@ import {
   stringIn,
   stringMapIn,
 } from "@quorate/object";
-import { Findings } from "@quorate/schema";
+import { FieldErrors } from "@quorate/schema";
 import { validateTolerations } from "../core/pod/validation/scheduling.ts";
 
 export function validateRuntimeClass(object: KubernetesObject): FieldError[] {
-  const findings = new Findings();
+  const errors = new FieldErrors();
   const handler = stringIn(object, "handler");
-  if (handler === "") findings.required("handler");
-  else findings.text("handler", handler, checkDns1123Label);
+  if (handler === "") errors.required("handler");
+  else errors.string("handler", handler, checkDns1123Label);
   if (hasField(object, "scheduling")) {
     const scheduling = objectIn(object, "scheduling");
-    findings.labels(stringMapIn(scheduling, "nodeSelector"), "scheduling.nodeSelector");
+    errors.labels(stringMapIn(scheduling, "nodeSelector"), "scheduling.nodeSelector");
     const tolerations = objectsIn(scheduling, "tolerations");
-    validateTolerations(scheduling, "scheduling", findings);
+    validateTolerations(scheduling, "scheduling", errors);
     const seen = new JsonSet();
     tolerations.forEach((toleration, index) => {
       if (!seen.add(toleration)) {
-        findings.duplicate(`scheduling.tolerations[${index}]`, toleration);
+        errors.duplicate(`scheduling.tolerations[${index}]`, toleration);
       }
     });
   }
-  return findings.list;
+  return errors.list;
 }
 
 export function validateRuntimeClassUpdate(next: KubernetesObject, current: KubernetesObject): FieldError[] {
-  const findings = new Findings();
-  findings.immutable(stringIn(next, "handler"), stringIn(current, "handler"), "handler");
-  return findings.list;
+  const errors = new FieldErrors();
+  errors.immutable(stringIn(next, "handler"), stringIn(current, "handler"), "handler");
+  return errors.list;
 }

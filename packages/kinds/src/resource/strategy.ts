@@ -1,9 +1,9 @@
-/** Create and update strategies of the kinds of Dynamic Resource Allocation (DRA). */
+/** Strategy of DeviceTaintRules (Dynamic Resource Allocation). */
 
 import { objectIn, stringIn } from "@quorate/object";
 import type { KindRules } from "@quorate/schema";
 
-/** A new effect starts a new time. */
+/** Changing the effect resets timeAdded, unless the client changed that too. */
 export const deviceTaintRuleStrategy: KindRules = {
   generationOf: ["spec"],
   statusResetsMetadata: true,

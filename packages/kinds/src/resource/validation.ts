@@ -1,22 +1,22 @@
 /** Validation of the kinds of Dynamic Resource Allocation (DRA). */
 
 import { hasField, type JsonObject, JsonSet, objectIn, objectsIn, stringIn } from "@quorate/object";
-import { Findings } from "@quorate/schema";
+import { FieldErrors } from "@quorate/schema";
 import { type StatusValidator, validateConditions } from "../generic/validation.ts";
 
 const TAINT_CONDITIONS_MAX = 8;
 
 /** Validates the conditions and their number. */
 export const validateDeviceTaintRuleStatus: StatusValidator = ({ status }) => {
-  const findings = new Findings();
-  validateConditions(status ?? {}, "status", findings);
+  const errors = new FieldErrors();
+  validateConditions(status ?? {}, "status", errors);
   const count = objectsIn(status, "conditions").length;
-  if (count > TAINT_CONDITIONS_MAX) findings.tooMany("status.conditions", count, TAINT_CONDITIONS_MAX);
-  return findings.list;
+  if (count > TAINT_CONDITIONS_MAX) errors.tooMany("status.conditions", count, TAINT_CONDITIONS_MAX);
+  return errors.list;
 };
 
 /** Drivers report on devices that the claim has. */
-function validateDevices(status: JsonObject, findings: Findings): void {
+function validateDevices(status: JsonObject, errors: FieldErrors): void {
   const idOf = (device: JsonObject) =>
     ["driver", "pool", "device", "shareID"].map((key) => stringIn(device, key));
   const results = objectsIn(objectIn(objectIn(status, "allocation"), "devices"), "results");
@@ -28,11 +28,11 @@ function validateDevices(status: JsonObject, findings: Findings): void {
     const [Driver, Pool, Device, ShareID] = id;
     const shown = { Driver, Pool, Device, ShareID };
     if (!allocated.has(id)) {
-      findings.invalid(at, shown, "must be an allocated device in the claim");
+      errors.invalid(at, shown, "must be an allocated device in the claim");
     }
-    if (seen.has(id.join("/"))) findings.duplicate(at, shown);
+    if (seen.has(id.join("/"))) errors.duplicate(at, shown);
     seen.add(id.join("/"));
-    validateConditions(device, at, findings);
+    validateConditions(device, at, errors);
   });
 }
 
@@ -40,29 +40,29 @@ const RESERVED_MAX = 256;
 
 /** Validates consumers and device statuses; an allocation is immutable while it is set. */
 export const validateResourceClaimStatus: StatusValidator = (next, current) => {
-  const findings = new Findings();
+  const errors = new FieldErrors();
   const { status } = next;
   const at = "status.reservedFor";
   const consumers = objectsIn(status, "reservedFor");
   const seen = new Set<string>();
-  if (consumers.length > RESERVED_MAX) findings.tooMany(at, consumers.length, RESERVED_MAX);
+  if (consumers.length > RESERVED_MAX) errors.tooMany(at, consumers.length, RESERVED_MAX);
   consumers.forEach((consumer, index) => {
-    for (const key of ["resource", "name", "uid"]) findings.requiredText(consumer, key, `${at}[${index}]`);
+    for (const key of ["resource", "name", "uid"]) errors.requiredString(consumer, key, `${at}[${index}]`);
     const uid = stringIn(consumer, "uid");
-    if (seen.has(uid)) findings.duplicate(`${at}[${index}]`, uid);
+    if (seen.has(uid)) errors.duplicate(`${at}[${index}]`, uid);
     seen.add(uid);
   });
-  validateDevices(status ?? {}, findings);
+  validateDevices(status ?? {}, errors);
   const before = new JsonSet(objectsIn(current.status, "reservedFor"));
   const isNew = consumers.some((consumer) => !before.has(consumer));
   if (consumers.length > 0 && !hasField(status, "allocation")) {
-    findings.forbidden(at, "may not be specified when `allocated` is not set");
+    errors.forbidden(at, "may not be specified when `allocated` is not set");
   } else if (isNew && next.metadata.deletionTimestamp) {
     const when = "while `deallocationRequested` or `deletionTimestamp` are set";
-    findings.forbidden(at, `new entries may not be added ${when}`);
+    errors.forbidden(at, `new entries may not be added ${when}`);
   }
   if (hasField(status, "allocation") && hasField(current.status, "allocation")) {
-    findings.immutable(status?.allocation, current.status?.allocation, "status.allocation");
+    errors.immutable(status?.allocation, current.status?.allocation, "status.allocation");
   }
-  return findings.list;
+  return errors.list;
 };

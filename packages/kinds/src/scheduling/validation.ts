@@ -8,7 +8,7 @@ import {
   numberIn,
   stringIn,
 } from "@quorate/object";
-import { Findings } from "@quorate/schema";
+import { FieldErrors } from "@quorate/schema";
 
 const PRIORITY_MAX = 1_000_000_000;
 const SYSTEM_CLASSES: Readonly<Record<string, number>> = lookupTable({
@@ -17,38 +17,38 @@ const SYSTEM_CLASSES: Readonly<Record<string, number>> = lookupTable({
 });
 
 export function validatePriorityClass(object: KubernetesObject): FieldError[] {
-  const findings = new Findings();
+  const errors = new FieldErrors();
   const { name = "" } = object.metadata;
   const value = numberIn(object, "value");
   if (name.startsWith("system-")) {
     if (SYSTEM_CLASSES[name] !== value) {
       const why = SYSTEM_CLASSES[name] === undefined ? `${name} is not a known system priority class` : "";
       const text = "priority class names with 'system-' prefix are reserved for system use only. error: ";
-      findings.forbidden(
+      errors.forbidden(
         "metadata.name",
         text + (why || `value of ${name} PriorityClass must be ${SYSTEM_CLASSES[name]}`),
       );
     }
   } else if (value > PRIORITY_MAX) {
-    findings.forbidden("value", `maximum allowed value of a user defined priority is ${PRIORITY_MAX}`);
+    errors.forbidden("value", `maximum allowed value of a user defined priority is ${PRIORITY_MAX}`);
   }
   const policy = stringIn(object, "preemptionPolicy");
-  if (policy === "" && hasField(object, "preemptionPolicy")) findings.required("preemptionPolicy");
+  if (policy === "" && hasField(object, "preemptionPolicy")) errors.required("preemptionPolicy");
   if (policy !== "" && policy !== "PreemptLowerPriority" && policy !== "Never") {
-    findings.notSupported("preemptionPolicy", policy, ["PreemptLowerPriority", "Never"]);
+    errors.notSupported("preemptionPolicy", policy, ["PreemptLowerPriority", "Never"]);
   }
-  return findings.list;
+  return errors.list;
 }
 
 export function validatePriorityClassUpdate(next: KubernetesObject, current: KubernetesObject): FieldError[] {
-  const findings = new Findings();
+  const errors = new FieldErrors();
   if (numberIn(next, "value") !== numberIn(current, "value")) {
-    findings.forbidden("value", "may not be changed in an update.");
+    errors.forbidden("value", "may not be changed in an update.");
   }
-  findings.immutable(
+  errors.immutable(
     fieldOf(next, "preemptionPolicy"),
     fieldOf(current, "preemptionPolicy"),
     "preemptionPolicy",
   );
-  return findings.list;
+  return errors.list;
 }

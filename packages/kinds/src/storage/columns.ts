@@ -16,7 +16,7 @@ import { ageCell, type CellPrinter, nameOf } from "../generic/columns.ts";
 const DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class";
 const BETA_DEFAULT_CLASS = "storageclass.beta.kubernetes.io/is-default-class";
 
-/** The class that claims without one get: of several defaults the youngest, of equally old ones the first by name. */
+/** The class that claims without one get: the newest of the default classes, then the first by name. */
 function effectiveDefaultClass(classes: readonly KubernetesObject[]): string {
   let best: KubernetesObject | undefined;
   for (const candidate of classes) {

@@ -1,4 +1,4 @@
-/** Create and update strategies of StorageClasses, VolumeAttachments and the CSI kinds. */
+/** Create and update strategy of CSIDrivers. */
 import type { KindRules } from "@quorate/schema";
 
 /** Compat: a CSIDriver has no generation until its spec changes. */

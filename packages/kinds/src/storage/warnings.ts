@@ -1,4 +1,4 @@
-/** Warnings of StorageClasses, VolumeAttachments and the CSI kinds. */
+/** Warnings of StorageClasses and CSIDrivers. */
 
 import { fieldOf, hasField, jsonEqual, objectsIn, stringIn } from "@quorate/object";
 import { nodeLabelMessage } from "../core/node/deprecated-labels.ts";

@@ -1,24 +1,24 @@
 /** Validation of StorageVersionMigrations. */
 
 import { type KubernetesObject, objectsIn, stringIn } from "@quorate/object";
-import { Findings, IMMUTABLE } from "@quorate/schema";
+import { FieldErrors, IMMUTABLE } from "@quorate/schema";
 import { type StatusValidator, validateConditions } from "../generic/validation.ts";
 
 /** resourceVersion is set once; Succeeded and Failed exclude each other and are final. */
 export const validateMigrationStatus: StatusValidator = (next, current) => {
-  const findings = new Findings();
+  const errors = new FieldErrors();
   const version = stringIn(next.status, "resourceVersion");
   const before = stringIn(current.status, "resourceVersion");
   const at = "status.resourceVersion";
   if (version !== "" && !/^[1-9]\d*$/.test(version)) {
-    findings.invalid(at, version, `resource version is not well formed: ${version}`);
+    errors.invalid(at, version, `resource version is not well formed: ${version}`);
   }
-  validateConditions(next.status ?? {}, "status", findings);
-  if (before !== "" && version !== before) findings.invalid(at, version, IMMUTABLE);
+  validateConditions(next.status ?? {}, "status", errors);
+  if (before !== "" && version !== before) errors.invalid(at, version, IMMUTABLE);
   const isTrue = ({ status }: KubernetesObject, type: string) =>
     objectsIn(status, "conditions").some((item) => item.type === type && item.status === "True");
   const say = (text: string) =>
-    findings.invalid("status.conditions", objectsIn(next.status, "conditions"), text);
+    errors.invalid("status.conditions", objectsIn(next.status, "conditions"), text);
   if (isTrue(next, "Succeeded") && isTrue(next, "Failed")) {
     say("Both success and failed conditions cannot be true at the same time");
   }
@@ -27,5 +27,5 @@ export const validateMigrationStatus: StatusValidator = (next, current) => {
       say(`${name} condition cannot be set to false once it is true`);
     }
   }
-  return findings.list;
+  return errors.list;
 };

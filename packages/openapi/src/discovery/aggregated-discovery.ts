@@ -12,7 +12,7 @@ import type {
 
 /**
  * `/api` lists the core group only, `/apis` all the others. `others` are APIGroupDiscovery items of groups
- * that are served by somebody else; they come last.
+ * that aggregated API servers serve; they come last.
  */
 export function aggregatedDiscovery(
   schema: SchemaRegistry,
@@ -29,7 +29,7 @@ export function aggregatedDiscovery(
   };
 }
 
-/** The resources that definitions bring. */
+/** The resources of CRDs. */
 type Defined = ReadonlySet<ResourceTable>;
 
 function groupItem(group: GroupTable, defined: Defined): JsonObject {
@@ -48,7 +48,7 @@ function versionItem(version: VersionTable, defined: Defined): JsonObject {
 }
 
 /**
- * Compat: the reference leaves group and version of a kind empty where they are the resource's own, but not
+ * Compat: kube-apiserver leaves group and version of a kind empty where they are the resource's own, but not
  * for custom ones.
  */
 function kindOf(one: GroupVersionKind, isNamed: boolean): JsonObject {

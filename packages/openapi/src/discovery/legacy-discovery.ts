@@ -1,6 +1,6 @@
 /**
  * The unaggregated discovery documents: APIVersions, APIGroupList, APIGroup, APIResourceList. Plain objects
- * with the reference's fields in its order.
+ * with kube-apiserver's fields in its order.
  */
 import type { JsonObject } from "@quorate/object";
 import type { GroupTable, ResourceTable, SubresourceTable } from "@quorate/schema";
@@ -18,7 +18,9 @@ export function apiVersions(schema: SchemaRegistry, addresses: ServerAddressByCl
   return { kind: "APIVersions", versions, serverAddressByClientCIDRs: addresses };
 }
 
-/** The body of `/apis`: every group but the core one. `others` are groups served by somebody else. */
+/**
+ * The body of `/apis`: every group but the core one. `others` are groups served by aggregated API servers.
+ */
 export function apiGroupList(schema: SchemaRegistry, others: readonly JsonObject[] = []): JsonObject {
   const groups = schema.groups().filter((group) => group.group !== "");
   return { kind: "APIGroupList", apiVersion: "v1", groups: [...groups.map(groupEntry), ...others] };
@@ -43,7 +45,7 @@ export function apiResourceList(
     ...resource.subresources.map((subresource) => subresourceEntry(resource, subresource)),
   ]);
   const groupVersion = apiVersionOf(group, version);
-  // Compat: the core group's list, as APIVersions, has no apiVersion in the reference.
+  // Compat: the core group's list, as APIVersions, has no apiVersion in kube-apiserver.
   if (group === "") return { kind: "APIResourceList", groupVersion, resources };
   return { kind: "APIResourceList", apiVersion: "v1", groupVersion, resources };
 }

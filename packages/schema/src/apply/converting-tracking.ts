@@ -1,7 +1,7 @@
 /**
- * Managed fields of a custom resource whose versions only a webhook can turn into each other. The rules are
- * synchronous and change nothing before their end: where they need a conversion they are left, the webhook is
- * asked, and they start again with its answer at hand. Where all managers have one version nobody is asked.
+ * Managed fields of a custom resource with a conversion webhook. Field tracking is synchronous and changes
+ * nothing until it finishes: when it needs a conversion it is aborted, the webhook is called, and it starts
+ * again with the response cached. If all managers use one version, the webhook is not called.
  */
 import {
   hasField,
@@ -14,12 +14,12 @@ import { FieldTracking, type FieldWriter, setManagedFields } from "./field-track
 
 type Convert = (object: KubernetesObject, apiVersion: string) => Promise<KubernetesObject>;
 
-/** Leaves the rules: they need what `ask` brings. */
+/** Aborts field tracking until `request` has fetched the conversion. */
 class Unconverted {
-  readonly ask: () => Promise<void>;
+  readonly request: () => Promise<void>;
 
-  constructor(ask: () => Promise<void>) {
-    this.ask = ask;
+  constructor(request: () => Promise<void>) {
+    this.request = request;
   }
 }
 
@@ -27,8 +27,8 @@ class Unconverted {
 export class ConvertingTracking {
   readonly #tracking: FieldTracking;
   readonly #convert: Convert;
-  /** By the version that was wanted and the text of the object. */
-  readonly #answers = new Map<string, JsonObject>();
+  /** Webhook responses, by target version and the object's JSON. */
+  readonly #responses = new Map<string, JsonObject>();
 
   constructor({ version }: FieldTracking, subresource: string, convert: Convert) {
     this.#tracking = new FieldTracking({ ...this.#view(version), blank: () => version.blank() }, subresource);
@@ -45,7 +45,7 @@ export class ConvertingTracking {
     }
   }
 
-  /** Rejects where the webhook fails: nobody could tell what is in conflict. */
+  /** Rejects if the webhook fails: conflicts could not be determined. */
   apply(...given: Parameters<FieldTracking["apply"]>): Promise<KubernetesObject> {
     return this.#run(() => this.#tracking.apply(...given));
   }
@@ -57,7 +57,7 @@ export class ConvertingTracking {
         return rules();
       } catch (error) {
         if (!(error instanceof Unconverted)) throw error;
-        await error.ask();
+        await error.request();
       }
     }
   }
@@ -74,14 +74,14 @@ export class ConvertingTracking {
   #converted(object: JsonObject, apiVersion: string): JsonObject {
     if (object.apiVersion === apiVersion) return object;
     const { kind: _kind, apiVersion: _from, metadata = {}, ...content } = object;
-    // Compat: webhooks are not asked about an object with nothing in it.
+    // Compat: the webhook is not called for an empty object.
     if (Object.keys(content).length === 0 && !hasField(metadata, "name")) return { ...object, apiVersion };
     const key = apiVersion + JSON.stringify(object);
-    const answer = this.#answers.get(key);
-    if (answer !== undefined) return answer;
+    const response = this.#responses.get(key);
+    if (response !== undefined) return response;
     throw new Unconverted(async () => {
       const whole = { ...object, metadata } as unknown as KubernetesObject;
-      this.#answers.set(key, (await this.#convert(whole, apiVersion)) as unknown as JsonObject);
+      this.#responses.set(key, (await this.#convert(whole, apiVersion)) as unknown as JsonObject);
     });
   }
 }

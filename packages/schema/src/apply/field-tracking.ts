@@ -1,6 +1,6 @@
 /**
- * Managed fields of a resource, or of one of its subresources, in the version of a request: what an update
- * or an applied configuration makes of them. The rules are those of package object; this knows the kind.
+ * Field tracking (managedFields) for updates and server-side apply of a resource or subresource, in the
+ * request's version. Package object has the algorithm; this supplies the kind.
  */
 import {
   type Application,
@@ -39,9 +39,9 @@ import { ignoredFields, systemFields } from "./ignored-fields.ts";
 const BEFORE_FIRST_APPLY = "before-first-apply";
 const UNKNOWN = "unknown";
 
-/** Who writes, and when. */
+/** The field manager and the time of a write. */
 export interface FieldWriter {
-  /** "" is somebody unknown. */
+  /** "" is an unknown manager. */
   readonly manager: string;
   /** RFC 3339, whole seconds. */
   readonly now: string;
@@ -49,7 +49,7 @@ export interface FieldWriter {
 
 const known = new WeakMap<ResourceTable, Map<string, FieldTracking>>();
 
-/** The managed fields of a resource (`subresource` "") or of one of its parts; made once. */
+/** The managed fields of a resource (`subresource` "") or of of a subresource; cached. */
 export function fieldTracking(
   schema: SchemaRegistry,
   resource: ResourceTable,
@@ -68,7 +68,7 @@ export function fieldTracking(
   return tracking;
 }
 
-/** A version of which an object without anything in it can be had. */
+/** A version that can produce an empty object. */
 export interface TrackedVersion extends MergeVersion {
   blank(): JsonObject;
   /** See KindStrategy. */
@@ -131,7 +131,7 @@ export class FieldTracking {
     this.#version.settle?.(next);
     const stored = live?.metadata.managedFields;
     const ownership = this.#ownershipBefore(stored, next.metadata.managedFields);
-    // What was stored without managed fields goes on so, until somebody applies to it.
+    // An object stored without managed fields gets none until the first apply.
     if (ownership.length === 0 && live !== undefined) {
       delete next.metadata.managedFields;
       return;
@@ -151,7 +151,7 @@ export class FieldTracking {
   /**
    * The live object with the configuration applied, and its managed fields; `live` itself where nothing has
    * changed. The result may share parts with both; it is neither checked nor has it defaults. Throws a 409
-   * that names who is in the way, a 400 where the configuration does not fit its kind.
+   * that names the conflicting managers, a 400 where the configuration does not fit its kind.
    */
   apply(
     live: KubernetesObject | undefined,
@@ -214,7 +214,7 @@ export class FieldTracking {
     return next;
   }
 
-  /** Deviation: what the reference answers as a 500 without a reason is the client's to mend: a 400. */
+  /** Deviation: kube-apiserver returns a 500 without a reason; this is a client error, so we return 400. */
   #requireFitting(config: JsonObject): void {
     const why = configurationError(config, this.#version.type);
     if (why === undefined) return;
@@ -225,7 +225,9 @@ export class FieldTracking {
     throw badRequest(`failed to create typed patch object (${object}): ${why}`);
   }
 
-  /** What a client sends counts where it can be read: that is how managed fields are changed by hand. */
+  /**
+   * Managed fields that the client sends are used if they can be parsed: that is how they are edited by hand.
+   */
   #ownershipBefore(
     stored: readonly ManagedFieldsEntry[] | undefined,
     given: readonly ManagedFieldsEntry[] | undefined,
@@ -243,7 +245,7 @@ export class FieldTracking {
     return { manager: manager || UNKNOWN, operation, apiVersion, subresource: this.#subresource };
   }
 
-  /** An object of the kind that nobody has put anything into: what a new one is compared to. */
+  /** An empty object of the kind, which a new object is compared to. */
   get #blankObject(): JsonObject {
     this.#blank ??= this.#version.blank();
     return this.#blank;
@@ -300,7 +302,7 @@ class KindVersion implements TrackedVersion {
   other(apiVersion: string): MergeVersion | undefined {
     const resource = this.#find(apiVersion);
     if (resource !== undefined) return fieldTracking(this.#schema, resource, this.#subresource).version;
-    // Managers keep their fields while a definition has their version, served or not.
+    // Managers keep their fields while a CRD has their version, served or not.
     const definedBy = this.kind.versions?.find(apiVersion);
     if (definedBy?.apiVersion !== apiVersion) return undefined;
     const unserved = { ...this.#resource, ...parseApiVersion(apiVersion), definedBy };

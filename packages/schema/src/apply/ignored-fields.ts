@@ -1,6 +1,6 @@
 /**
- * The fields that managed fields say nothing of: what the server sets itself, and the parts of an object
- * that a write can't change, because they belong to another subresource.
+ * The fields that managedFields never lists: those that the server sets, and those that a write can't change
+ * because they belong to another subresource (kube-apiserver's reset fields).
  */
 
 import { lookupTable } from "@quorate/base";
@@ -40,7 +40,7 @@ const METADATA_KEPT_BY_STATUS: ReadonlySet<string> = new Set([
   "storagemigration.k8s.io/StorageVersionMigration",
 ]);
 
-/** By group, kind and subresource: what else than the rule says can't be changed there. */
+/** By group, kind and subresource: exceptions to the general rule. */
 const SPECIAL: Readonly<Record<string, readonly string[]>> = lookupTable({
   "/Namespace finalize": ["status"],
   "/Pod status": ["spec", "metadata.deletionTimestamp", "metadata.ownerReferences"],
@@ -70,7 +70,7 @@ function newFields(): Fields {
   ]);
 }
 
-/** What a write of the object (`""`) or of one of its parts says nothing of. */
+/** The fields that are not tracked for a write of the object (`""`) or of a subresource. */
 export function ignoredFields(resource: ResourceTable, subresource: string): IgnoredFields {
   const fields = newFields();
   for (const path of resetPaths(resource, subresource)) ignore(fields, path.split("."));

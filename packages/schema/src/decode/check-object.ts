@@ -1,5 +1,5 @@
 /**
- * Reads decoded JSON as a type of the tables and gives the object as the reference would write it again:
+ * Reads decoded JSON as a type of the tables and gives the object as kube-apiserver would write it again:
  * wrong JSON types are refused, unknown fields dropped and reported, nulls and empty omitempty values left
  * out, zero values of required fields filled in, quantities, times and base64 in canonical text, fields and
  * map keys in order.
@@ -34,9 +34,9 @@ export interface CheckedObject {
   readonly unknownFields: readonly string[];
 }
 
-/** Bound: structs nested deeper than this are refused (only JSONSchemaProps can nest at all). */
+/** Bound: structs nested deeper than this are rejected (only JSONSchemaProps can nest at all). */
 const DEPTH_MAX = 1000;
-/** Bound: the reference reports no more than this. */
+/** Bound: kube-apiserver reports no more than this. */
 const UNKNOWN_FIELDS_MAX = 100;
 const NONE = Symbol("left out");
 

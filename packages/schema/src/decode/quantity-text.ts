@@ -1,5 +1,5 @@
 /**
- * Quantities in JSON: which input the reference keeps as it is, which it rewrites to the canonical text.
+ * Quantities in JSON: which input kube-apiserver keeps as it is, which it rewrites to the canonical text.
  *
  * Compat: a decimal is kept verbatim when its exponent is a multiple of three and its digits neither end in
  * `000` nor start with `0` (so `1.500` stays, `1000m` becomes `1`); a binary one without fraction when its
@@ -13,7 +13,7 @@ const BINARY = /^[+-]?0*(\d{1,9})(?:Ki|Mi|Gi)$/;
 const INT64_DIGITS = 18;
 
 /**
- * The text that is stored; throws QuantityError with the reference's message where the input is no quantity.
+ * The text that is stored; throws QuantityError with kube-apiserver's message where the input is no quantity.
  */
 export function quantityText(input: string | number): string {
   const text = typeof input === "number" ? String(input) : input.trim();

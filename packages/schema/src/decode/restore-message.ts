@@ -1,5 +1,5 @@
 /**
- * Why a value does not fit, in the words of the reference's converter from maps to objects: it reads what a
+ * Why a value does not fit, in the words of kube-apiserver's converter from maps to objects: it reads what a
  * strategic merge patch leaves, and never sees JSON.
  */
 import * as plan from "./type-plan.ts";
@@ -15,7 +15,7 @@ export function restoreMessage(code: number, value: unknown, goType: string): st
   const given = goKind(value);
   const shape = SHAPES.get(code);
   if (shape !== undefined) return `cannot restore ${shape} ${given}`;
-  // Go can make a string of an integer, so that this pair gets as far as being refused by name.
+  // Go can convert an integer to a string, so this pair gets as far as the error that names the types.
   const isConvertible = code === plan.STRING && given === "int64";
   return isConvertible ? `cannot convert int64 to ${goType}` : `unrecognized type: ${goWord(code, goType)}`;
 }

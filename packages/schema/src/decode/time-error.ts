@@ -1,5 +1,5 @@
 /**
- * What Go's time parser says about a text that is no RFC 3339 time: which part of the layout did not match,
+ * What Go's time parser says about a string that is no RFC 3339 time: which part of the layout did not match,
  * or which number is out of range. Only called when reading has failed.
  */
 import { lookupTable } from "@quorate/base";

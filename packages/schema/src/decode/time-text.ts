@@ -71,8 +71,8 @@ export function canonicalTime(text: string): string | undefined {
 const SIX_DIGITS = /:\d\d\.\d{6}(?:Z|[+-]\d\d:\d\d)$/;
 
 /**
- * The canonical text of a MicroTime, undefined where `text` is none. Six digits are required, as the
- * reference does.
+ * The canonical text of a MicroTime, undefined where `text` is none. Six digits are required, as
+ * kube-apiserver does.
  */
 export function canonicalMicroTime(text: string): string | undefined {
   const instant = SIX_DIGITS.test(text) ? parseInstant(text) : undefined;

@@ -1,6 +1,6 @@
 /**
  * A TypeTable prepared for the decoder: number codes instead of words, references resolved, and what is
- * written when a field is absent. Made on first use and kept as long as its table.
+ * written when a field is absent. Made on first use and cached as long as its table.
  */
 import type { FieldTable, TypeName, TypeTable, ValueTable, ValueType } from "../kind.ts";
 

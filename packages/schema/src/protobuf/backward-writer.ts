@@ -5,7 +5,7 @@
  */
 
 const START_BYTES = 16 << 10;
-/** Texts up to this length are copied here, for less than two calls into Node. */
+/** Strings up to this length are copied here, for less than two calls into Node. */
 const SHORT_MAX = 48;
 const TWO_32 = 0x1_0000_0000;
 

@@ -21,7 +21,7 @@ import {
   type Resolve,
 } from "./proto-plan.ts";
 
-/** Bound: messages nested deeper than this are refused (only JSONSchemaProps can nest at all). */
+/** Bound: messages nested deeper than this are rejected (only JSONSchemaProps can nest at all). */
 const DEPTH_MAX = 1000;
 
 /** Reads a whole message, into `object` where one is given. Throws CodedError `BadProtobuf`. */

@@ -1,6 +1,6 @@
 /**
- * An object as a protobuf message, byte for byte as the reference's generated code writes it: plain scalars,
- * texts and structs always (zero where absent), pointers, lists and maps only when they are there, fields
+ * An object as a protobuf message, byte for byte as kube-apiserver's generated code writes it: plain scalars,
+ * strings and structs always (zero where absent), pointers, lists and maps only when they are there, fields
  * ascending, map entries by key.
  */
 import { type JsonObject, type JsonValue, parseDuration, rawExtensionText } from "@quorate/object";
@@ -14,7 +14,7 @@ const TAG_2_BYTES = 0x12;
 const TAG_3_BYTES = 0x1a;
 const TAG_1_VARINT = 0x08;
 const TAG_2_VARINT = 0x10;
-/** Where the reference's zero time would be: written as an empty message. */
+/** Where kube-apiserver's zero time would be: written as an empty message. */
 const ZERO_TIME = "0001-01-01T00:00:00Z";
 
 /** The message of a decoded, normalised object, without envelope. The caller owns the bytes. */

@@ -54,7 +54,7 @@ export function wrapProtobuf(gvk: GroupVersionKind, message: Uint8Array): Buffer
 /** Encoding and type of the content, both empty. */
 const ENVELOPE_TAIL = Buffer.from([TAG_3_BYTES, 0, TAG_4_BYTES, 0]);
 
-/** What stands before a message of so many bytes. */
+/** What comes before a message of so many bytes. */
 function envelopeHead(gvk: GroupVersionKind, messageBytes: number): Buffer {
   const writer = new BackwardWriter();
   writer.unsigned(messageBytes);
@@ -135,7 +135,7 @@ export function decodeProtobuf(
   return checkObject(type, object, resolve).object;
 }
 
-/** What stands around the items of a list, and the bytes of all together. */
+/** What surrounds the items of a list, and the bytes of all together. */
 export interface ProtobufListFrame {
   readonly head: Buffer;
   readonly tail: Buffer;
@@ -172,7 +172,7 @@ function itemHeadBytes(length: number): number {
   return bytes;
 }
 
-/** Writes the tag of `items` and the length of one; gives the place behind it. */
+/** Writes the tag of `items` and the length of one; returns the place behind it. */
 export function writeItemHead(into: Buffer, at: number, length: number): number {
   let place = at;
   into[place++] = TAG_2_BYTES;

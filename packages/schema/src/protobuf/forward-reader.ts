@@ -103,7 +103,7 @@ export class ForwardReader {
     return bytes;
   }
 
-  /** Passes over a value of a field that nobody knows. */
+  /** Passes over a value of a field that is unknown. */
   skip(wire: number, end: number): void {
     if (wire === VARINT) while (this.#byte(end) >= 0x80);
     else if (wire === FIXED64) this.#skip(8, end);

@@ -1,26 +1,24 @@
 /**
- * What a kind adds to the generic strategy. A kind's file exports one `KindRules`; what it leaves out is
- * generic. All functions are pure; `prepare…` change their first argument in place.
+ * What a kind adds to the generic strategy: one `KindRules` a kind; what it leaves out is generic. All
+ * functions are pure; `prepare…` change their first argument in place.
  */
 import type { FieldError, KubernetesObject } from "@quorate/object";
 import type { NameCheck } from "../validation/metadata.ts";
 import type { StrategyContext, SubresourceName } from "./kind-strategy.ts";
 
 export interface KindRules {
-  /** RFC 1123 subdomain where it says nothing. */
+  /** The default is an RFC 1123 subdomain. */
   readonly checkName?: NameCheck;
-  /** Instead of `checkName`, where the rest of an object says what its name may be. */
+  /** Instead of `checkName`, if the valid names depend on the rest of the object. */
   checkNameOf?(object: KubernetesObject): NameCheck;
-  /**
-   * Top-level fields whose change counts up metadata.generation, `*` for all; none: the kind has none.
-   */
+  /** Top-level fields whose change increments metadata.generation, `*` for all; absent: no generation. */
   readonly generationOf?: readonly string[];
   /** The client's status is kept on create (nodes). */
   readonly keepsStatus?: boolean;
   /** New objects have no status, where others get their kind's zero one. */
   readonly startsWithoutStatus?: boolean;
   /** Finalizers need no domain in their name. */
-  readonly takesAnyFinalizer?: boolean;
+  readonly allowsAnyFinalizer?: boolean;
   /** A status write takes labels, annotations, owners and finalizers from the current object. */
   readonly statusResetsMetadata?: boolean;
   /** See KindStrategy. */
@@ -36,13 +34,13 @@ export interface KindRules {
       (next: KubernetesObject, current: KubernetesObject, context: StrategyContext) => void
     >
   >;
-  /** Findings beyond the metadata, on create and, unless `validateUpdate` is given, on update. */
+  /** Field errors beyond the metadata, on create and, unless `validateUpdate` is given, on update. */
   validate?(object: KubernetesObject, context: StrategyContext): FieldError[];
-  /** Findings of an update of the object itself, instead of `validate`. */
+  /** Field errors of an update of the object itself, instead of `validate`. */
   validateUpdate?(next: KubernetesObject, current: KubernetesObject, context: StrategyContext): FieldError[];
-  /** Findings of a write of the status. */
+  /** Field errors of a write of the status. */
   validateStatus?(next: KubernetesObject, current: KubernetesObject): FieldError[];
-  /** Findings of a write of another subresource, and of the status without `validateStatus`. */
+  /** Field errors of a write of another subresource, and of the status without `validateStatus`. */
   validateSubresource?(
     next: KubernetesObject,
     current: KubernetesObject,

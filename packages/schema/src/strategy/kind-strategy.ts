@@ -1,6 +1,6 @@
 /**
  * What a kind does beyond its tables, as pure functions on decoded objects in their storage-independent
- * form. The generic store (package registry) calls them in this order, the reference's order:
+ * form. The generic store (package registry) calls them in this order, kube-apiserver's order:
  *   create: prepareForCreate -> validateCreate;  update: prepareForUpdate -> validateUpdate.
  * A kind without a strategy file of its own gets the generic one (status reset where it has a status
  * subresource, generation counted where it has a spec, metadata validated).
@@ -43,12 +43,9 @@ export interface KindStrategy {
   prepareForUpdate(next: KubernetesObject, current: KubernetesObject, context: StrategyContext): void;
   validateCreate(object: KubernetesObject, context: StrategyContext): FieldError[];
   validateUpdate(next: KubernetesObject, current: KubernetesObject, context: StrategyContext): FieldError[];
-  /**
-   * Puts what a client may write in several ways where the object keeps it, in place, before anybody is said
-   * to own its fields.
-   */
+  /** Normalises, in place, what a client may write in several ways, before field ownership is recorded. */
   settle?(object: KubernetesObject): void;
-  /** Texts for the Warning header. */
+  /** Messages for the Warning header. */
   warnings?(
     object: KubernetesObject,
     current: KubernetesObject | undefined,

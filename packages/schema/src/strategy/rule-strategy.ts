@@ -1,8 +1,10 @@
-/** The generic rules of all kinds, steered by those of one: of a built-in kind or `customRules`. */
+/**
+ * The generic strategy of all kinds, extended by one kind's `KindRules`: a built-in one's or `customRules`.
+ */
 import type { FieldError, KubernetesObject, ObjectMeta } from "@quorate/object";
 import { ERROR_CHARACTERS_MAX, ERRORS_MAX, JsonSet, meansSame } from "@quorate/object";
 import type { ResourceTable } from "../kind.ts";
-import { collectErrors } from "../validation/findings.ts";
+import { collectErrors } from "../validation/field-errors.ts";
 import {
   pathSegmentName,
   subdomainName,
@@ -14,12 +16,14 @@ import type { KindRules } from "./kind-rules.ts";
 import type { KindStrategy, StrategyContext, SubresourceName } from "./kind-strategy.ts";
 import { zeroStatus } from "./zero-status.ts";
 
-/** Custom resources: the status subresource is reset where it is on, everything but the metadata counts. */
+/**
+ * Custom resources: status is reset if it is a subresource; any change outside the metadata is a generation.
+ */
 export const customRules: KindRules = {
   generationOf: ["*"],
   statusResetsMetadata: true,
   startsWithoutStatus: true,
-  takesAnyFinalizer: true,
+  allowsAnyFinalizer: true,
 };
 
 const EXTENSION_GROUPS: ReadonlySet<string> = new Set([
@@ -44,8 +48,8 @@ export type StrategyResource = Pick<ResourceTable, "group" | "kind" | "namespace
 export class RuleStrategy implements KindStrategy {
   readonly #resource: StrategyResource;
   readonly #rules: KindRules;
-  /** Extension groups and custom resources don't ask finalizers for a domain. */
-  readonly #takesAnyFinalizer: boolean;
+  /** Finalizers of the extension groups and of custom resources need no domain. */
+  readonly #allowsAnyFinalizer: boolean;
   readonly graceSeconds?: KindStrategy["graceSeconds"];
   readonly defaultPropagation?: "Orphan" | "Background";
   readonly settle?: KindStrategy["settle"];
@@ -53,13 +57,13 @@ export class RuleStrategy implements KindStrategy {
   constructor(resource: StrategyResource, rules: KindRules) {
     this.#resource = resource;
     this.#rules = rules;
-    this.#takesAnyFinalizer = rules.takesAnyFinalizer === true || EXTENSION_GROUPS.has(resource.group);
+    this.#allowsAnyFinalizer = rules.allowsAnyFinalizer === true || EXTENSION_GROUPS.has(resource.group);
     if (rules.graceSeconds) this.graceSeconds = rules.graceSeconds;
     if (rules.settle) this.settle = rules.settle;
     if (rules.defaultPropagation) this.defaultPropagation = rules.defaultPropagation;
   }
 
-  /** What stands in the spec is told to who writes the spec. */
+  /** Warnings about the spec go only to clients that write the spec. */
   warnings(
     object: KubernetesObject,
     current: KubernetesObject | undefined,
@@ -116,7 +120,7 @@ export class RuleStrategy implements KindStrategy {
     const { checkNameOf, checkName = subdomainName, validate } = this.#rules;
     const check = checkNameOf?.(object) ?? checkName;
     let errors = validateMetadata(object.metadata, this.#resource.namespaced, check);
-    if (!this.#takesAnyFinalizer && object.metadata.finalizers) {
+    if (!this.#allowsAnyFinalizer && object.metadata.finalizers) {
       errors = errors.concat(validateFinalizerNames(object.metadata.finalizers, "metadata.finalizers"));
     }
     return validate ? errors.concat(collectErrors(() => validate(object, context))) : errors;
@@ -167,7 +171,7 @@ function changed(next: KubernetesObject, current: KubernetesObject, fields: read
   return false;
 }
 
-/** What the server has set stays, whatever the client sends (an own uid that differs is refused later). */
+/** Fields that the server set stay, whatever the client sends (a different uid is rejected later). */
 function keepSystemMetadata(next: ObjectMeta, current: ObjectMeta): void {
   if (!next.uid && current.uid) next.uid = current.uid;
   if (current.creationTimestamp) next.creationTimestamp = current.creationTimestamp;

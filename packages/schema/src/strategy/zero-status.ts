@@ -1,6 +1,6 @@
 /**
- * The status that a new object of each kind starts with: empty, with the zero values of the fields that Go always
- * writes. A test compares it with the kind tables.
+ * The status that a new object of each kind starts with: empty, with the zero values of the fields that Go
+ * always writes. A test compares it with the kind tables.
  */
 
 import { lookupTable } from "@quorate/base";

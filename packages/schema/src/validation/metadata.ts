@@ -1,6 +1,6 @@
 /**
- * Metadata rules of every kind, in the reference's order of findings: names, namespace, labels, annotations, owners,
- * finalizers, managed fields; on update also what may not change.
+ * Validation of ObjectMeta, in kube-apiserver's order of errors: names, namespace, labels, annotations, owner
+ * references, finalizers, managed fields; on update also the immutable fields.
  */
 import {
   checkDns1123Label,
@@ -116,7 +116,7 @@ function validateGeneration(meta: ObjectMeta, errors: FieldError[]): void {
   }
 }
 
-/** Keys and values of labels, wherever they stand. */
+/** Validates the keys and values of a label map. */
 export function validateLabels(
   labels: Readonly<Record<string, string>> | undefined,
   field: string,

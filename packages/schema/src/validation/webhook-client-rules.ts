@@ -1,4 +1,6 @@
-/** Rules of where webhooks are and which reviews they take, the same for admission and for conversion. */
+/**
+ * Validation of a webhook's clientConfig and review versions, for admission and conversion webhooks alike.
+ */
 import {
   checkDns1035Label,
   checkDns1123Subdomain,

@@ -1,6 +1,6 @@
 /**
- * The types of whole objects as CEL expressions can be checked against them, read from the kind tables or from
- * a definition's schema. A field's type is made when an expression names it: types may contain themselves.
+ * The types of whole objects as CEL expressions can be checked against them, read from the kind tables or
+ * from a CRD's schema. A field's type is made when an expression names it: types may contain themselves.
  */
 
 import {

@@ -1,6 +1,6 @@
 /**
- * Checks the validations of a policy against the types of what it is about. Expressions see objects untyped, so
- * that a mistyped field only fails once there is a request; these warnings tell it before.
+ * Type checking of a ValidatingAdmissionPolicy against the kinds that it matches. At run time objects are
+ * untyped, so a misspelt field fails only on a request; these warnings report it earlier.
  */
 
 import { PolicyExpressions, type Type } from "@quorate/cel";
@@ -27,7 +27,7 @@ export interface ExpressionWarning {
 const KINDS_MAX = 10;
 const COMPILED_PREFIX = "compilation failed: ";
 
-/** What does not fit the kinds that a ValidatingAdmissionPolicy names; rules with `*` name none. */
+/** Type errors for the kinds that a ValidatingAdmissionPolicy names; rules with `*` name none. */
 export function policyWarnings(schema: SchemaRegistry, policy: KubernetesObject): ExpressionWarning[] {
   const { spec = {} } = policy;
   const validations = objectsIn(spec, "validations");

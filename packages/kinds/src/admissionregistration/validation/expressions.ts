@@ -1,4 +1,4 @@
-/** The expressions of an admission policy while it is validated: its variables, and what may use them. */
+/** Compiles the CEL expressions of an admission policy during validation, with the policy's variables. */
 
 import { type Compiled, type ExpressionUse, PolicyExpressions } from "@quorate/cel";
 import {
@@ -9,7 +9,7 @@ import {
   objectsIn,
   stringIn,
 } from "@quorate/object";
-import type { Findings } from "@quorate/schema";
+import type { FieldErrors } from "@quorate/schema";
 
 const IDENTIFIER = /^[_a-zA-Z][_a-zA-Z0-9]*$/;
 const RESERVED: ReadonlySet<string> = new Set(
@@ -23,24 +23,24 @@ const CHARACTERS_MAX = 250_000;
 /** What the shortest expression counts. */
 const CHARACTERS_MIN = 100;
 
-/** The compiler refuses longer ones unread, and says so. */
+/** The compiler rejects longer expressions with its own error, without parsing them. */
 const COMPILED_MAX = 100_000;
 
-const counted = new WeakMap<Findings, number>();
+const counted = new WeakMap<FieldErrors, number>();
 
 /**
- * Whether one more expression of the object that the findings are about may be compiled. The first that may
- * not is a finding, the others are passed over.
+ * Whether the budget of the object being validated allows one more expression. The first one over the budget
+ * is an error; later ones are skipped.
  */
-export function mayCompile(field: string, expression: string, findings: Findings): boolean {
-  const before = counted.get(findings) ?? 0;
+export function mayCompile(field: string, expression: string, errors: FieldErrors): boolean {
+  const before = counted.get(errors) ?? 0;
   const length = expression.length > COMPILED_MAX ? 0 : expression.length;
   const now = before + Math.max(length, CHARACTERS_MIN);
-  counted.set(findings, now);
+  counted.set(errors, now);
   if (now <= CHARACTERS_MAX) return true;
   if (before <= CHARACTERS_MAX) {
     const most = `all expressions together may not be more than ${CHARACTERS_MAX} characters`;
-    findings.list.push({
+    errors.list.push({
       type: "TooLong",
       field,
       detail: `${most}, each counted as at least ${CHARACTERS_MIN}`,
@@ -51,7 +51,7 @@ export function mayCompile(field: string, expression: string, findings: Findings
 
 /** Compiles the expressions of a policy with its variables, which it checks first. */
 export class SpecExpressions {
-  readonly #findings: Findings;
+  readonly #errors: FieldErrors;
   readonly #fresh: PolicyExpressions;
   readonly #newest: () => PolicyExpressions;
   /** Expressions that the stored policy has, each with what it is for. */
@@ -60,22 +60,22 @@ export class SpecExpressions {
   constructor(
     spec: JsonObject,
     current: JsonObject | undefined,
-    findings: Findings,
+    errors: FieldErrors,
     alwaysHasVariables = false,
   ) {
-    this.#findings = findings;
+    this.#errors = errors;
     this.#stored = storedExpressions(current);
     const given = objectsIn(spec, "variables");
     const places = given.flatMap((variable, i) => {
       const at = `spec.variables[${i}]`;
       const name = stringIn(variable, "name");
-      if (name.trim() === "") findings.required(`${at}.name`, "name is not specified");
+      if (name.trim() === "") errors.required(`${at}.name`, "name is not specified");
       else if (!IDENTIFIER.test(name) || RESERVED.has(name)) {
-        findings.invalid(`${at}.name`, name, "must be a valid CEL identifier");
+        errors.invalid(`${at}.name`, name, "must be a valid CEL identifier");
       }
       const expression = stringIn(variable, "expression");
-      if (expression.trim() === "") findings.required(`${at}.expression`, "expression is not specified");
-      else if (mayCompile(`${at}.expression`, expression, findings)) {
+      if (expression.trim() === "") errors.required(`${at}.expression`, "expression is not specified");
+      else if (mayCompile(`${at}.expression`, expression, errors)) {
         return [{ name, expression, at: `${at}.expression` }];
       }
       return [];
@@ -97,15 +97,15 @@ export class SpecExpressions {
     });
   }
 
-  /** `text` is what the policy says, `expression` the part of it that counts. */
+  /** `text` is the field's value, `expression` the part of it that is compiled. */
   check(use: ExpressionUse, field: string, text: string, expression = text): void {
-    if (!mayCompile(field, expression, this.#findings)) return;
+    if (!mayCompile(field, expression, this.#errors)) return;
     const known = this.#stored.has(`${use} ${text}`) ? this.#newest() : this.#fresh;
     this.#report(field, use === "annotation" ? text : expression, known.compileFor(use, expression));
   }
 
   #report(field: string, expression: string, compiled: Compiled): void {
-    reportProblem(field, expression, compiled, this.#findings);
+    reportProblem(field, expression, compiled, this.#errors);
   }
 }
 
@@ -127,15 +127,15 @@ function storedExpressions(spec: JsonObject | undefined): Set<string> {
   return found;
 }
 
-/** Says what is wrong with an expression, where anything is. */
+/** Reports the compilation error of an expression, if any. */
 export function reportProblem(
   field: string,
   expression: string,
   compiled: Compiled,
-  findings: Findings,
+  errors: FieldErrors,
 ): void {
   const { problem } = compiled;
   if (problem === undefined) return;
-  if (compiled.cannotStart) findings.list.push(internalFieldError(field, problem));
-  else findings.invalid(field, expression, problem);
+  if (compiled.cannotStart) errors.list.push(internalFieldError(field, problem));
+  else errors.invalid(field, expression, problem);
 }

@@ -1,5 +1,6 @@
 /**
- * Rules of what policies and webhooks are matched by: operations and resources, selectors, match conditions.
+ * Validation of what policies and webhooks are matched by: operations and resources, selectors, match
+ * conditions.
  */
 
 import { PolicyExpressions } from "@quorate/cel";
@@ -13,7 +14,7 @@ import {
   stringIn,
   stringsIn,
 } from "@quorate/object";
-import type { Findings } from "@quorate/schema";
+import type { FieldErrors } from "@quorate/schema";
 import { validateSelectorIn } from "../../generic/validation.ts";
 import { mayCompile, reportProblem } from "./expressions.ts";
 
@@ -21,16 +22,16 @@ const OPERATIONS = ["*", "CONNECT", "CREATE", "DELETE", "UPDATE"];
 const CONDITIONS_MAX = 64;
 
 /** A rule of operations, groups, versions and resources. */
-export function validateRuleWithOperations(rule: JsonObject, field: string, findings: Findings): void {
+export function validateRuleWithOperations(rule: JsonObject, field: string, errors: FieldErrors): void {
   const operations = stringsIn(rule, "operations");
-  if (operations.length === 0) findings.required(`${field}.operations`);
+  if (operations.length === 0) errors.required(`${field}.operations`);
   if (operations.length > 1 && operations.includes("*")) {
     const text = "if '*' is present, must not specify other operations";
-    findings.invalid(`${field}.operations`, operations, text);
+    errors.invalid(`${field}.operations`, operations, text);
   }
   operations.forEach((operation, index) => {
     if (!OPERATIONS.includes(operation)) {
-      findings.notSupported(`${field}.operations[${index}]`, operation, OPERATIONS);
+      errors.notSupported(`${field}.operations[${index}]`, operation, OPERATIONS);
     }
   });
   for (const [key, what] of [
@@ -38,28 +39,28 @@ export function validateRuleWithOperations(rule: JsonObject, field: string, find
     ["apiVersions", "API versions"],
   ] as const) {
     const values = stringsIn(rule, key);
-    if (values.length === 0) findings.required(`${field}.${key}`);
+    if (values.length === 0) errors.required(`${field}.${key}`);
     if (values.length > 1 && values.includes("*")) {
-      findings.invalid(`${field}.${key}`, values, `if '*' is present, must not specify other ${what}`);
+      errors.invalid(`${field}.${key}`, values, `if '*' is present, must not specify other ${what}`);
     }
   }
   stringsIn(rule, "apiVersions").forEach((version, index) => {
-    if (version === "") findings.required(`${field}.apiVersions[${index}]`);
+    if (version === "") errors.required(`${field}.apiVersions[${index}]`);
   });
-  validateResources(stringsIn(rule, "resources"), `${field}.resources`, findings);
-  findings.oneOf(rule, "scope", field, ["*", "Cluster", "Namespaced"], { optional: true, pointer: true });
+  validateResources(stringsIn(rule, "resources"), `${field}.resources`, errors);
+  errors.oneOf(rule, "scope", field, ["*", "Cluster", "Namespaced"], { optional: true, pointer: true });
 }
 
 /** Resources and subresources, none of which may be covered by another one's `*`. */
-function validateResources(resources: readonly string[], field: string, findings: Findings): void {
-  if (resources.length === 0) findings.required(field);
+function validateResources(resources: readonly string[], field: string, errors: FieldErrors): void {
+  if (resources.length === 0) errors.required(field);
   const allOf = new Set<string>();
   const ofAll = new Set<string>();
   let isPlainLast = false;
   resources.forEach((text, index) => {
     const at = `${field}[${index}]`;
     if (text === "") {
-      findings.required(at);
+      errors.required(at);
       return;
     }
     const slash = text.indexOf("/");
@@ -70,29 +71,29 @@ function validateResources(resources: readonly string[], field: string, findings
     }
     const [resource, subresource] = [text.slice(0, slash), text.slice(slash + 1)];
     if (allOf.has(resource)) {
-      findings.invalid(at, text, `if '${resource}/*' is present, must not specify ${text}`);
+      errors.invalid(at, text, `if '${resource}/*' is present, must not specify ${text}`);
     }
     if (ofAll.has(subresource)) {
-      findings.invalid(at, text, `if '*/${subresource}' is present, must not specify ${text}`);
+      errors.invalid(at, text, `if '*/${subresource}' is present, must not specify ${text}`);
     }
     if (subresource === "*") allOf.add(resource);
     if (resource === "*") ofAll.add(subresource);
   });
   if (resources.length > 1 && resources.includes("*/*")) {
-    findings.invalid(field, resources, "if '*/*' is present, must not specify other resources");
+    errors.invalid(field, resources, "if '*/*' is present, must not specify other resources");
   }
   if (resources.includes("*") && isPlainLast) {
     const text = "if '*' is present, must not specify other resources without subresources";
-    findings.invalid(field, resources, text);
+    errors.invalid(field, resources, text);
   }
 }
 
 /** `matchConstraints` of a policy, `matchResources` of a binding. */
-export function validateMatchResources(resources: JsonObject, field: string, findings: Findings): void {
-  findings.oneOf(resources, "matchPolicy", field, ["Equivalent", "Exact"], { pointer: true });
+export function validateMatchResources(resources: JsonObject, field: string, errors: FieldErrors): void {
+  errors.oneOf(resources, "matchPolicy", field, ["Equivalent", "Exact"], { pointer: true });
   for (const key of ["namespaceSelector", "objectSelector"]) {
-    if (!hasField(resources, key)) findings.required(`${field}.${key}`);
-    validateSelectorIn(resources, key, field, findings);
+    if (!hasField(resources, key)) errors.required(`${field}.${key}`);
+    validateSelectorIn(resources, key, field, errors);
   }
   for (const key of ["resourceRules", "excludeResourceRules"]) {
     objectsIn(resources, key).forEach((rule, index) => {
@@ -100,10 +101,10 @@ export function validateMatchResources(resources: JsonObject, field: string, fin
       const names = stringsIn(rule, "resourceNames");
       const seen = new JsonSet();
       names.forEach((name, i) => {
-        findings.text(`${at}.resourceNames[${i}]`, name, checkPathSegment);
-        if (!seen.add(name)) findings.duplicate(`${at}.resourceNames[${i}]`, name);
+        errors.string(`${at}.resourceNames[${i}]`, name, checkPathSegment);
+        if (!seen.add(name)) errors.duplicate(`${at}.resourceNames[${i}]`, name);
       });
-      validateRuleWithOperations(rule, at, findings);
+      validateRuleWithOperations(rule, at, errors);
     });
   }
 }
@@ -115,17 +116,17 @@ export interface ConditionOptions {
   readonly stored?: ReadonlySet<string>;
 }
 
-/** `matchConditions` of a policy or a webhook. They know no variables here. */
+/** `matchConditions` of a policy or a webhook. Variables are not available to them. */
 export function validateMatchConditions(
   holder: JsonObject,
   field: string,
-  findings: Findings,
+  errors: FieldErrors,
   { hasParams = false, stored = new Set() }: ConditionOptions = {},
 ): void {
   const conditions = objectsIn(holder, "matchConditions");
   if (conditions.length === 0) return;
   const at = `${field}.matchConditions`;
-  if (conditions.length > CONDITIONS_MAX) findings.tooMany(at, conditions.length, CONDITIONS_MAX);
+  if (conditions.length > CONDITIONS_MAX) errors.tooMany(at, conditions.length, CONDITIONS_MAX);
   const options = { hasParams, hasAuthorizer: true };
   const fresh = new PolicyExpressions(options);
   const newest = new PolicyExpressions({ ...options, isStored: true });
@@ -133,21 +134,21 @@ export function validateMatchConditions(
   conditions.forEach((condition, index) => {
     const text = stringIn(condition, "expression");
     const expression = text.trim();
-    if (expression === "") findings.required(`${at}[${index}].expression`);
-    else if (mayCompile(`${at}[${index}].expression`, expression, findings)) {
+    if (expression === "") errors.required(`${at}[${index}].expression`);
+    else if (mayCompile(`${at}[${index}].expression`, expression, errors)) {
       const compiled = (stored.has(text) ? newest : fresh).compileFor("condition", expression);
-      reportProblem(`${at}[${index}].expression`, expression, compiled, findings);
+      reportProblem(`${at}[${index}].expression`, expression, compiled, errors);
     }
     const name = stringIn(condition, "name");
-    if (name === "") findings.required(`${at}[${index}].name`);
-    else findings.qualifiedName(`${at}[${index}].name`, name);
-    if (name !== "" && names.has(name)) findings.duplicate(`${at}[${index}].name`, name);
+    if (name === "") errors.required(`${at}[${index}].name`);
+    else errors.qualifiedName(`${at}[${index}].name`, name);
+    if (name !== "" && names.has(name)) errors.duplicate(`${at}[${index}].name`, name);
     names.add(name);
   });
 }
 
 /** `paramRef` of a binding, where there is one. */
-export function validateParamRef(spec: JsonObject, field: string, findings: Findings): void {
+export function validateParamRef(spec: JsonObject, field: string, errors: FieldErrors): void {
   if (!hasField(spec, "paramRef")) return;
   const ref = objectIn(spec, "paramRef");
   const at = `${field}.paramRef`;
@@ -155,11 +156,11 @@ export function validateParamRef(spec: JsonObject, field: string, findings: Find
   const isSelected = hasField(ref, "selector");
   const exclusive = "name and selector are mutually exclusive";
   if (name !== "") {
-    findings.text(`${at}.name`, name, checkPathSegment);
-    if (isSelected) findings.forbidden(`${at}.name`, exclusive);
+    errors.string(`${at}.name`, name, checkPathSegment);
+    if (isSelected) errors.forbidden(`${at}.name`, exclusive);
   }
-  validateSelectorIn(ref, "selector", at, findings);
-  if (isSelected && name !== "") findings.forbidden(`${at}.selector`, exclusive);
-  if (!isSelected && name === "") findings.required(at, "one of name or selector must be specified");
-  findings.oneOf(ref, "parameterNotFoundAction", at, ["Deny", "Allow"]);
+  validateSelectorIn(ref, "selector", at, errors);
+  if (isSelected && name !== "") errors.forbidden(`${at}.selector`, exclusive);
+  if (!isSelected && name === "") errors.required(at, "one of name or selector must be specified");
+  errors.oneOf(ref, "parameterNotFoundAction", at, ["Deny", "Allow"]);
 }

@@ -1,13 +1,13 @@
-/** What tells policies and webhook configurations of files from those of the API. */
+/** The name suffix of policies and webhook configurations that are loaded from static manifests. */
 import type { KubernetesObject } from "@quorate/object";
-import type { Findings } from "@quorate/schema";
+import type { FieldErrors } from "@quorate/schema";
 
 const STATIC_SUFFIX = ".static.k8s.io";
 
-/** Names of configurations that come from files are not for objects. */
-export function validateStaticSuffix({ metadata }: KubernetesObject, findings: Findings): void {
+/** Objects created through the API may not use the suffix. */
+export function validateStaticSuffix({ metadata }: KubernetesObject, errors: FieldErrors): void {
   const { name = "" } = metadata;
   if (!name.endsWith(STATIC_SUFFIX)) return;
   const what = "reserved for static manifest-based configurations and cannot be managed via the API";
-  findings.invalid("metadata.name", name, `names ending with "${STATIC_SUFFIX}" are ${what}`);
+  errors.invalid("metadata.name", name, `names ending with "${STATIC_SUFFIX}" are ${what}`);
 }

@@ -1,4 +1,4 @@
-/** Rules of MutatingWebhookConfigurations and ValidatingWebhookConfigurations. */
+/** Validation of MutatingWebhookConfigurations and ValidatingWebhookConfigurations. */
 import {
   checkDns1123Subdomain,
   type FieldError,
@@ -12,7 +12,7 @@ import {
   stringIn,
   stringsIn,
 } from "@quorate/object";
-import { Findings, validateReviewVersions, validateWebhookTarget } from "@quorate/schema";
+import { FieldErrors, validateReviewVersions, validateWebhookTarget } from "@quorate/schema";
 import { validateSelectorIn } from "../../generic/validation.ts";
 import { validateMatchConditions, validateRuleWithOperations } from "./match-resources.ts";
 import { validateStaticSuffix } from "./static-suffix.ts";
@@ -32,18 +32,18 @@ interface Accepted {
 
 /** Both kinds; only mutating webhooks have a reinvocation policy. */
 export function validateWebhooks(object: KubernetesObject, old?: KubernetesObject): FieldError[] {
-  const findings = new Findings();
+  const errors = new FieldErrors();
   const accepted = acceptedIn(objectsIn(old, "webhooks"), objectsIn(object, "webhooks"));
   const names = new Set<string>();
   objectsIn(object, "webhooks").forEach((hook, index) => {
     const at = `webhooks[${index}]`;
-    validateWebhook(hook, at, accepted, findings);
+    validateWebhook(hook, at, accepted, errors);
     const name = stringIn(hook, "name");
-    if (names.has(name) && name !== "" && !accepted.hasTwins) findings.duplicate(`${at}.name`, name);
+    if (names.has(name) && name !== "" && !accepted.hasTwins) errors.duplicate(`${at}.name`, name);
     names.add(name);
   });
-  if (old === undefined) validateStaticSuffix(object, findings);
-  return findings.list;
+  if (old === undefined) validateStaticSuffix(object, errors);
+  return errors.list;
 }
 
 function acceptedIn(old: readonly JsonObject[], next: readonly JsonObject[]): Accepted {
@@ -60,40 +60,40 @@ function acceptedIn(old: readonly JsonObject[], next: readonly JsonObject[]): Ac
   };
 }
 
-function validateWebhook(hook: JsonObject, field: string, accepted: Accepted, findings: Findings): void {
-  validateName(stringIn(hook, "name"), `${field}.name`, findings);
+function validateWebhook(hook: JsonObject, field: string, accepted: Accepted, errors: FieldErrors): void {
+  validateName(stringIn(hook, "name"), `${field}.name`, errors);
   objectsIn(hook, "rules").forEach((rule, index) => {
-    validateRuleWithOperations(rule, `${field}.rules[${index}]`, findings);
+    validateRuleWithOperations(rule, `${field}.rules[${index}]`, errors);
   });
   const pointer = { optional: true, pointer: true };
-  findings.oneOf(hook, "failurePolicy", field, ["Fail", "Ignore"], pointer);
-  findings.oneOf(hook, "matchPolicy", field, ["Equivalent", "Exact"], pointer);
+  errors.oneOf(hook, "failurePolicy", field, ["Fail", "Ignore"], pointer);
+  errors.oneOf(hook, "matchPolicy", field, ["Equivalent", "Exact"], pointer);
   const effects = accepted.hasEffects ? ALL_EFFECTS : HARMLESS;
   if (!hasField(hook, "sideEffects")) {
-    findings.required(`${field}.sideEffects`, `must specify one of ${effects.join(", ")}`);
-  } else findings.oneOf(hook, "sideEffects", field, effects, pointer);
+    errors.required(`${field}.sideEffects`, `must specify one of ${effects.join(", ")}`);
+  } else errors.oneOf(hook, "sideEffects", field, effects, pointer);
   const seconds = numberIn(hook, "timeoutSeconds");
   if (hasField(hook, "timeoutSeconds") && (seconds < 1 || seconds > TIMEOUT_SECONDS_MAX)) {
     const text = `the timeout value must be between 1 and ${TIMEOUT_SECONDS_MAX} seconds`;
-    findings.invalid(`${field}.timeoutSeconds`, seconds, text);
+    errors.invalid(`${field}.timeoutSeconds`, seconds, text);
   }
-  validateSelectorIn(hook, "namespaceSelector", field, findings);
-  validateSelectorIn(hook, "objectSelector", field, findings);
-  findings.oneOf(hook, "reinvocationPolicy", field, ["IfNeeded", "Never"], pointer);
-  findings.addAll(validateWebhookTarget(objectIn(hook, "clientConfig"), `${field}.clientConfig`));
+  validateSelectorIn(hook, "namespaceSelector", field, errors);
+  validateSelectorIn(hook, "objectSelector", field, errors);
+  errors.oneOf(hook, "reinvocationPolicy", field, ["IfNeeded", "Never"], pointer);
+  errors.addAll(validateWebhookTarget(objectIn(hook, "clientConfig"), `${field}.clientConfig`));
   if (!accepted.hasSameConditions) {
-    validateMatchConditions(hook, field, findings, { stored: accepted.expressions });
+    validateMatchConditions(hook, field, errors, { stored: accepted.expressions });
   }
   const options = { isLenient: accepted.hasOddVersions, isNamed: true };
   const versions = stringsIn(hook, "admissionReviewVersions");
-  findings.addAll(validateReviewVersions(versions, `${field}.admissionReviewVersions`, options));
+  errors.addAll(validateReviewVersions(versions, `${field}.admissionReviewVersions`, options));
 }
 
-function validateName(name: string, field: string, findings: Findings): void {
+function validateName(name: string, field: string, errors: FieldErrors): void {
   const bad = checkDns1123Subdomain(name);
-  if (name === "") findings.required(field);
-  else if (bad.length > 0) findings.invalid(field, name, bad.join(","));
+  if (name === "") errors.required(field);
+  else if (bad.length > 0) errors.invalid(field, name, bad.join(","));
   else if (name.split(".").length < 3) {
-    findings.invalid(field, name, "should be a domain with at least three segments separated by dots");
+    errors.invalid(field, name, "should be a domain with at least three segments separated by dots");
   }
 }

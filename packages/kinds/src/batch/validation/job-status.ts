@@ -1,6 +1,6 @@
 /**
- * What a job's status may say, and how it may change. A rule counts only where what it is about has changed:
- * a status that was stored before, or that a change of the spec has made wrong, holds up no other update.
+ * Validation of a Job's status and its transitions. A rule applies only if its fields changed: a stored
+ * status, even one that a spec change made invalid, does not block other updates.
  */
 import {
   type FieldError,
@@ -18,12 +18,12 @@ import {
   stringIn,
   stringsIn,
 } from "@quorate/object";
-import { Findings, IMMUTABLE } from "@quorate/schema";
+import { FieldErrors, IMMUTABLE } from "@quorate/schema";
 import { checkIndexes, sharedIndex } from "./job-indexes.ts";
 
 const COUNTS = ["active", "succeeded", "failed", "ready", "terminating"];
 
-/** A job's status with the questions that rules ask. */
+/** A Job's status, with the predicates that the rules use. */
 class JobState {
   readonly spec: JsonObject;
   readonly status: JsonObject;
@@ -61,14 +61,14 @@ class JobState {
 
 /** One update of a job's status. */
 class JobStatusUpdate {
-  readonly #findings: Findings;
+  readonly #errors: FieldErrors;
   readonly #next: JobState;
   readonly #current: JobState;
 
-  constructor(next: JobState, current: JobState, findings: Findings) {
+  constructor(next: JobState, current: JobState, errors: FieldErrors) {
     this.#next = next;
     this.#current = current;
-    this.#findings = findings;
+    this.#errors = errors;
   }
 
   run(): void {
@@ -81,7 +81,7 @@ class JobStatusUpdate {
   }
 
   #condition(detail: string): void {
-    this.#findings.invalid("status.conditions", omitted, detail);
+    this.#errors.invalid("status.conditions", omitted, detail);
   }
 
   #changed(...keys: string[]): boolean {
@@ -96,19 +96,19 @@ class JobStatusUpdate {
 
   #checkCounts(): void {
     const { status } = this.#next;
-    for (const key of COUNTS) this.#findings.nonNegative(status, key, "status");
+    for (const key of COUNTS) this.#errors.nonNegative(status, key, "status");
     const seen = new Set<string>();
     for (const part of ["succeeded", "failed"]) {
       stringsIn(objectIn(status, "uncountedTerminatedPods"), part).forEach((uid, index) => {
         const at = `status.uncountedTerminatedPods.${part}[${index}]`;
-        if (uid === "") this.#findings.invalid(at, uid, "must not be empty");
-        else if (seen.has(uid)) this.#findings.duplicate(at, uid);
+        if (uid === "") this.#errors.invalid(at, uid, "must not be empty");
+        else if (seen.has(uid)) this.#errors.duplicate(at, uid);
         seen.add(uid);
       });
     }
   }
 
-  /** What goes with the conditions that end a job. */
+  /** Checks the terminal conditions and what they require. */
   #checkEnd(): void {
     const next = this.#next;
     const isComplete = next.is("Complete");
@@ -123,15 +123,15 @@ class JobStatusUpdate {
     if (this.#turned("Complete") || this.#changed("completionTime")) {
       if (time !== "" && !isComplete) {
         const why = "cannot set completionTime when there is no Complete=True condition";
-        this.#findings.invalid(at, time, why);
+        this.#errors.invalid(at, time, why);
       }
       if (time === "" && isComplete)
-        this.#findings.required(at, "completionTime is required for Complete jobs");
+        this.#errors.required(at, "completionTime is required for Complete jobs");
     }
     const start = next.text("startTime");
     if (this.#changed("startTime", "completionTime") && start !== "" && time !== "") {
       if (parseTime(time) < parseTime(start)) {
-        this.#findings.invalid(at, time, "must be equal to or after `startTime`");
+        this.#errors.invalid(at, time, "must be equal to or after `startTime`");
       }
     }
     if ((this.#turned("Failed") || this.#changed("failedIndexes")) && next.is("Failed")) {
@@ -144,22 +144,22 @@ class JobStatusUpdate {
     }
   }
 
-  /** Nothing runs any more in a job that has ended. */
+  /** A finished Job has no running pods. */
   #checkFinished(): void {
     const next = this.#next;
     const hasEnded = next.isFinished !== this.#current.isFinished;
     const asks = (key: string) => next.isFinished && (hasEnded || this.#changed(key));
     if (asks("active") && next.number("active") > 0) {
-      this.#findings.invalid("status.active", next.number("active"), "active>0 is invalid for finished job");
+      this.#errors.invalid("status.active", next.number("active"), "active>0 is invalid for finished job");
     }
     const isEmpty = isTrueIn(next.spec, "suspend") && fieldOf(next.spec, "completions") === 0;
     if (asks("startTime") && !isEmpty && !next.has("startTime")) {
-      this.#findings.required("status.startTime", "startTime is required for finished job");
+      this.#errors.required("status.startTime", "startTime is required for finished job");
     }
     const uncounted = objectIn(next.status, "uncountedTerminatedPods");
     const count = stringsIn(uncounted, "failed").length + stringsIn(uncounted, "succeeded").length;
     if (asks("uncountedTerminatedPods") && count > 0) {
-      this.#findings.invalid("status.uncountedTerminatedPods", uncounted, "must be empty for finished job");
+      this.#errors.invalid("status.uncountedTerminatedPods", uncounted, "must be empty for finished job");
     }
   }
 
@@ -170,7 +170,7 @@ class JobStatusUpdate {
     const completed = next.text("completedIndexes");
     const failed = next.text("failedIndexes");
     const say = (key: string, detail: string) =>
-      this.#findings.invalid(`status.${key}`, next.text(key), detail);
+      this.#errors.invalid(`status.${key}`, next.text(key), detail);
     const parse = (key: string) => {
       const fault = checkIndexes(next.text(key), completions!);
       if (fault !== undefined) say(key, `error parsing ${key}: ${fault}`);
@@ -195,11 +195,11 @@ class JobStatusUpdate {
     const hasEnded = next.isFinished !== this.#current.isFinished;
     if (next.isFinished && next.number("terminating") > 0 && (hasEnded || this.#changed("terminating"))) {
       const why = "terminating>0 is invalid for finished job";
-      this.#findings.invalid("status.terminating", next.number("terminating"), why);
+      this.#errors.invalid("status.terminating", next.number("terminating"), why);
     }
     const hasMore = next.has("ready") && next.number("ready") > next.number("active");
     if (this.#changed("ready", "active") && hasMore) {
-      this.#findings.invalid("status.ready", next.number("ready"), "cannot set more ready pods than active");
+      this.#errors.invalid("status.ready", next.number("ready"), "cannot set more ready pods than active");
     }
     const isMet = next.is("SuccessCriteriaMet");
     if (isMet && next.is("Failed")) {
@@ -214,22 +214,22 @@ class JobStatusUpdate {
     }
   }
 
-  /** What never goes back. */
+  /** Checks the fields that can't be reverted. */
   #checkChanges(): void {
     const [next, current] = [this.#next, this.#current];
     for (const type of ["Failed", "Complete", "FailureTarget"]) {
       if (current.is(type) && !next.is(type))
         this.#condition(`cannot disable the terminal ${type}=True condition`);
     }
-    // Jobs with as many completions as pods at a time may be scaled down.
+    // Jobs whose completions equal their parallelism may be scaled down.
     const isElastic =
       next.isIndexed && fieldOf(next.spec, "completions") === fieldOf(next.spec, "parallelism");
     for (const key of isElastic ? ["failed"] : ["failed", "succeeded"]) {
       if (next.number(key) >= current.number(key)) continue;
-      this.#findings.invalid(`status.${key}`, next.number(key), `cannot decrease the ${key} counter`);
+      this.#errors.invalid(`status.${key}`, next.number(key), `cannot decrease the ${key} counter`);
     }
     if (next.has("completionTime") && current.has("completionTime") && this.#changed("completionTime")) {
-      this.#findings.invalid("status.completionTime", next.text("completionTime"), IMMUTABLE);
+      this.#errors.invalid("status.completionTime", next.text("completionTime"), IMMUTABLE);
     }
     const isResumed = current.is("Suspended") && next.is("Suspended", "False");
     if (
@@ -239,7 +239,7 @@ class JobStatusUpdate {
       !isTrueIn(next.spec, "suspend")
     ) {
       const why = "field is immutable for unsuspended job once set";
-      this.#findings.invalid("status.startTime", fieldOf(next.status, "startTime") ?? null, why);
+      this.#errors.invalid("status.startTime", fieldOf(next.status, "startTime") ?? null, why);
     }
     if (current.is("SuccessCriteriaMet") && !next.is("SuccessCriteriaMet")) {
       this.#condition("cannot disable the SuccessCriteriaMet=True condition");
@@ -250,9 +250,9 @@ class JobStatusUpdate {
   }
 }
 
-/** Findings of a job's new status. */
+/** Field errors of a job's new status. */
 export function validateJobStatus(next: KubernetesObject, current: KubernetesObject): FieldError[] {
-  const findings = new Findings();
-  new JobStatusUpdate(new JobState(next), new JobState(current), findings).run();
-  return findings.list;
+  const errors = new FieldErrors();
+  new JobStatusUpdate(new JobState(next), new JobState(current), errors).run();
+  return errors.list;
 }

@@ -13,7 +13,7 @@ import {
   stringIn,
   stringMapIn,
 } from "@quorate/object";
-import { Findings, POINTER } from "@quorate/schema";
+import { FieldErrors, POINTER } from "@quorate/schema";
 import { validatePodTemplate } from "../../core/pod/validation/pod.ts";
 import { validateLabelSelector } from "../../generic/validation.ts";
 import { matches } from "../../generic/workload/validation.ts";
@@ -33,26 +33,26 @@ const PARALLELISM_MAX = 100_000;
 const MANAGED_BY_MAX = 63;
 
 export function validateJob(object: KubernetesObject): FieldError[] {
-  const findings = new Findings();
-  validateGeneratedSelector(object, findings);
-  validatePodNames(object, findings);
-  validateJobSpec(object.spec ?? {}, "spec", findings, true);
-  return findings.list;
+  const errors = new FieldErrors();
+  validateGeneratedSelector(object, errors);
+  validatePodNames(object, errors);
+  validateJobSpec(object.spec ?? {}, "spec", errors, true);
+  return errors.list;
 }
 
 /** The last of the pods has the longest name. */
-function validatePodNames({ metadata, spec }: KubernetesObject, findings: Findings): void {
+function validatePodNames({ metadata, spec }: KubernetesObject, errors: FieldErrors): void {
   const completions = numberIn(spec, "completions");
   if (stringIn(spec, "completionMode") !== "Indexed" || completions <= 0) return;
   const { name = "" } = metadata;
   const longest = `${name}-${completions - 1}`;
   if (checkDns1123Label(longest).length === 0) return;
   const text = `will not able to create pod with invalid DNS label: ${longest}`;
-  findings.invalid("metadata.name", name, text);
+  errors.invalid("metadata.name", name, text);
 }
 
-/** The labels that the server makes may not be contradicted. */
-function validateGeneratedSelector(job: KubernetesObject, findings: Findings): void {
+/** The generated labels may not be contradicted. */
+function validateGeneratedSelector(job: KubernetesObject, errors: FieldErrors): void {
   if (isTrueIn(job.spec, "manualSelector") || !hasField(job.spec, "selector")) return;
   const template = objectIn(objectIn(job.spec, "template"), "metadata");
   const labels = stringMapIn(template, "labels");
@@ -65,12 +65,12 @@ function validateGeneratedSelector(job: KubernetesObject, findings: Findings): v
   ];
   for (const [key, value] of expected) {
     const field = "spec.template.metadata.labels";
-    if (labels[key] === undefined) findings.required(`${field}[${key}]`, `must be '${value}'`);
-    else if (labels[key] !== value) findings.invalid(`${field}[${key}]`, labels, `must be '${value}'`);
+    if (labels[key] === undefined) errors.required(`${field}[${key}]`, `must be '${value}'`);
+    else if (labels[key] !== value) errors.invalid(`${field}[${key}]`, labels, `must be '${value}'`);
   }
   const selector = objectIn(job.spec, "selector");
   if (!matches(selector, Object.fromEntries(expected))) {
-    findings.invalid("spec.selector", selector, "`selector` not auto-generated");
+    errors.invalid("spec.selector", selector, "`selector` not auto-generated");
   }
 }
 
@@ -78,89 +78,89 @@ function validateGeneratedSelector(job: KubernetesObject, findings: Findings): v
 export function validateJobSpec(
   spec: JsonObject,
   field: string,
-  findings: Findings,
+  errors: FieldErrors,
   withSelector: boolean,
 ): void {
-  for (const key of COUNTS) findings.nonNegative(spec, key, field);
+  for (const key of COUNTS) errors.nonNegative(spec, key, field);
   if (hasField(spec, "maxFailedIndexes") && !hasField(spec, "backoffLimitPerIndex")) {
-    findings.required(`${field}.backoffLimitPerIndex`, "when maxFailedIndexes is specified");
+    errors.required(`${field}.backoffLimitPerIndex`, "when maxFailedIndexes is specified");
   }
   if (hasField(spec, "managedBy")) {
-    findings.domainPath(`${field}.managedBy`, stringIn(spec, "managedBy"));
+    errors.domainPath(`${field}.managedBy`, stringIn(spec, "managedBy"));
     if (stringIn(spec, "managedBy").length > MANAGED_BY_MAX) {
-      findings.tooLong(`${field}.managedBy`, MANAGED_BY_MAX);
+      errors.tooLong(`${field}.managedBy`, MANAGED_BY_MAX);
     }
   }
-  validateCompletionMode(spec, field, findings);
-  if (hasField(spec, "podFailurePolicy")) validateFailurePolicy(spec, `${field}.podFailurePolicy`, findings);
-  validatePodReplacement(spec, field, findings);
+  validateCompletionMode(spec, field, errors);
+  if (hasField(spec, "podFailurePolicy")) validateFailurePolicy(spec, `${field}.podFailurePolicy`, errors);
+  validatePodReplacement(spec, field, errors);
   const template = objectIn(spec, "template");
-  validatePodTemplate(template, `${field}.template`, findings);
-  validateJobRestart(spec, `${field}.template.spec.restartPolicy`, findings);
+  validatePodTemplate(template, `${field}.template`, errors);
+  validateJobRestart(spec, `${field}.template.spec.restartPolicy`, errors);
   if (!withSelector) return;
-  if (!hasField(spec, "selector")) findings.required(`${field}.selector`);
+  if (!hasField(spec, "selector")) errors.required(`${field}.selector`);
   else {
     const selector = objectIn(spec, "selector");
-    validateLabelSelector(selector, `${field}.selector`, findings);
+    validateLabelSelector(selector, `${field}.selector`, errors);
     const labels = stringMapIn(objectIn(template, "metadata"), "labels");
     if (!matches(selector, labels)) {
       const path = `${field}.template.metadata.labels`;
-      findings.invalid(path, labels, "`selector` does not match template `labels`");
+      errors.invalid(path, labels, "`selector` does not match template `labels`");
     }
   }
 }
 
-function validateCompletionMode(spec: JsonObject, field: string, findings: Findings): void {
+function validateCompletionMode(spec: JsonObject, field: string, errors: FieldErrors): void {
   const mode = stringIn(spec, "completionMode");
   const modes = ["NonIndexed", "Indexed"];
-  findings.oneOf(spec, "completionMode", field, modes, POINTER);
+  errors.oneOf(spec, "completionMode", field, modes, POINTER);
   if (mode !== "Indexed") {
     const isPlain = !hasField(spec, "completionMode") || modes.includes(mode);
     for (const key of ["backoffLimitPerIndex", "maxFailedIndexes"]) {
       if (isPlain && hasField(spec, key)) {
-        findings.invalid(`${field}.${key}`, numberIn(spec, key), "requires indexed completion mode");
+        errors.invalid(`${field}.${key}`, numberIn(spec, key), "requires indexed completion mode");
       }
     }
     if (hasField(spec, "successPolicy")) {
       const policy = objectIn(spec, "successPolicy");
-      findings.invalid(`${field}.successPolicy`, policy, "requires indexed completion mode");
+      errors.invalid(`${field}.successPolicy`, policy, "requires indexed completion mode");
     }
     return;
   }
   if (!hasField(spec, "completions")) {
-    findings.required(`${field}.completions`, "when completion mode is Indexed");
+    errors.required(`${field}.completions`, "when completion mode is Indexed");
   } else if (hasField(spec, "successPolicy")) {
-    validateSuccessPolicy(spec, `${field}.successPolicy`, findings);
+    validateSuccessPolicy(spec, `${field}.successPolicy`, errors);
   }
   const parallelism = numberIn(spec, "parallelism");
   if (parallelism > PARALLELISM_MAX) {
     const text = `must be less than or equal to ${PARALLELISM_MAX} when completion mode is Indexed`;
-    findings.invalid(`${field}.parallelism`, parallelism, text);
+    errors.invalid(`${field}.parallelism`, parallelism, text);
   }
   const failed = numberIn(spec, "maxFailedIndexes");
   if (hasField(spec, "completions") && failed > numberIn(spec, "completions")) {
-    findings.invalid(`${field}.maxFailedIndexes`, failed, "must be less than or equal to completions");
+    errors.invalid(`${field}.maxFailedIndexes`, failed, "must be less than or equal to completions");
   }
 }
 
-function validatePodReplacement(spec: JsonObject, field: string, findings: Findings): void {
+function validatePodReplacement(spec: JsonObject, field: string, errors: FieldErrors): void {
   const policy = stringIn(spec, "podReplacementPolicy");
   if (!hasField(spec, "podReplacementPolicy")) return;
   const path = `${field}.podReplacementPolicy`;
   if (hasField(spec, "podFailurePolicy")) {
-    if (policy !== "Failed") findings.notSupported(path, policy, ["Failed"]);
+    if (policy !== "Failed") errors.notSupported(path, policy, ["Failed"]);
   } else if (policy !== "Failed" && policy !== "TerminatingOrFailed") {
-    findings.notSupported(path, policy, ["Failed", "TerminatingOrFailed"]);
+    errors.notSupported(path, policy, ["Failed", "TerminatingOrFailed"]);
   }
 }
 
-function validateJobRestart(spec: JsonObject, field: string, findings: Findings): void {
+function validateJobRestart(spec: JsonObject, field: string, errors: FieldErrors): void {
   const policy = stringIn(objectIn(objectIn(spec, "template"), "spec"), "restartPolicy");
-  if (policy === "Always" || policy === "") findings.required(field, 'valid values: "OnFailure", "Never"');
+  if (policy === "Always" || policy === "") errors.required(field, 'valid values: "OnFailure", "Never"');
   else if (policy !== "OnFailure" && policy !== "Never") {
-    findings.notSupported(field, policy, ["OnFailure", "Never"]);
+    errors.notSupported(field, policy, ["OnFailure", "Never"]);
   } else if (hasField(spec, "podFailurePolicy") && policy !== "Never") {
-    findings.invalid(field, policy, 'only "Never" is supported when podFailurePolicy is specified');
+    errors.invalid(field, policy, 'only "Never" is supported when podFailurePolicy is specified');
   }
 }
 
@@ -173,24 +173,24 @@ const JOB_FIXED = [
 ];
 
 export function validateJobUpdate(next: KubernetesObject, current: KubernetesObject): FieldError[] {
-  const findings = new Findings();
+  const errors = new FieldErrors();
   const spec = next.spec ?? {};
   const old = current.spec ?? {};
-  validateJobSpec(spec, "spec", findings, true);
-  validateCompletionsUpdate(spec, old, findings);
-  findings.immutable(fieldOf(spec, "selector"), fieldOf(old, "selector"), "spec.selector");
-  validateTemplateUpdate(next, current, findings);
-  for (const key of JOB_FIXED) findings.immutable(fieldOf(spec, key), fieldOf(old, key), `spec.${key}`);
-  return findings.list;
+  validateJobSpec(spec, "spec", errors, true);
+  validateCompletionsUpdate(spec, old, errors);
+  errors.immutable(fieldOf(spec, "selector"), fieldOf(old, "selector"), "spec.selector");
+  validateTemplateUpdate(next, current, errors);
+  for (const key of JOB_FIXED) errors.immutable(fieldOf(spec, key), fieldOf(old, key), `spec.${key}`);
+  return errors.list;
 }
 
-function validateCompletionsUpdate(spec: JsonObject, old: JsonObject, findings: Findings): void {
+function validateCompletionsUpdate(spec: JsonObject, old: JsonObject, errors: FieldErrors): void {
   const completions = fieldOf(spec, "completions");
   if (jsonEqual(completions, fieldOf(old, "completions"))) return;
   const path = "spec.completions";
   if (stringIn(spec, "completionMode") !== "Indexed") {
-    findings.invalid(path, completions ?? null, "field is immutable");
+    errors.invalid(path, completions ?? null, "field is immutable");
   } else if (completions !== undefined && completions !== fieldOf(spec, "parallelism")) {
-    findings.invalid(path, completions, "can only be modified in tandem with spec.parallelism");
+    errors.invalid(path, completions, "can only be modified in tandem with spec.parallelism");
   }
 }

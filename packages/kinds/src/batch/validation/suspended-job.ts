@@ -1,6 +1,6 @@
 /**
- * What may change of a job's pods: nothing, but while it is suspended and none of them is left; its next ones
- * may then be steered to other nodes and ask for other resources.
+ * A Job's pod template is immutable, except while the Job is suspended and has no pods: then its scheduling
+ * directives and resources may change.
  */
 import {
   fieldOf,
@@ -13,30 +13,30 @@ import {
   objectIn,
   objectsIn,
 } from "@quorate/object";
-import { type Findings, IMMUTABLE } from "@quorate/schema";
+import { type FieldErrors, IMMUTABLE } from "@quorate/schema";
 
 const STEERING = ["nodeSelector", "tolerations", "schedulingGates"];
 const CONTAINERS = ["containers", "initContainers"];
 
-/** One finding where the template has changed in what may not. */
+/** Reports one error if an immutable part of the template has changed. */
 export function validateTemplateUpdate(
   next: KubernetesObject,
   current: KubernetesObject,
-  findings: Findings,
+  errors: FieldErrors,
 ): void {
   const template = objectIn(next.spec, "template");
   const old = objectIn(current.spec, "template");
   if (!mayChange(current)) {
-    if (!jsonEqual(template, old)) findings.invalid("spec.template", template, IMMUTABLE);
+    if (!jsonEqual(template, old)) errors.invalid("spec.template", template, IMMUTABLE);
     return;
   }
   const podSpec = objectIn(template, "spec");
   const oldSpec = objectIn(old, "spec");
   if (jsonEqual(withOldParts(podSpec, oldSpec), oldSpec)) return;
-  findings.invalid("spec.template.spec", podSpec, IMMUTABLE);
+  errors.invalid("spec.template.spec", podSpec, IMMUTABLE);
 }
 
-/** Whether the job is suspended, and has either never begun or let all its pods go. */
+/** Whether the Job is suspended, and either never started or has no pods left. */
 function mayChange({ spec, status }: KubernetesObject): boolean {
   if (!isTrueIn(spec, "suspend") || numberIn(status, "active") > 0) return false;
   if (!hasField(status, "startTime")) return true;
@@ -45,7 +45,7 @@ function mayChange({ spec, status }: KubernetesObject): boolean {
   );
 }
 
-/** The pod with everything that may change as it was before. */
+/** The pod with all mutable parts reset to their old values. */
 function withOldParts(podSpec: JsonObject, old: JsonObject): JsonObject {
   const changed = { ...podSpec };
   for (const key of STEERING) setOrDelete(changed, key, fieldOf(old, key));
@@ -67,7 +67,7 @@ function withOldParts(podSpec: JsonObject, old: JsonObject): JsonObject {
   return changed;
 }
 
-/** Only the part about nodes may change; without any other part it may come and go as a whole. */
+/** Only nodeAffinity may change; an affinity with nothing else may be added or removed as a whole. */
 function affinityOf(podSpec: JsonObject, old: JsonObject): JsonObject | undefined {
   const { nodeAffinity: _, ...rest } = objectIn(podSpec, "affinity");
   const before = fieldOf(objectIn(old, "affinity"), "nodeAffinity");

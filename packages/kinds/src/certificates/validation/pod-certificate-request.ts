@@ -1,4 +1,4 @@
-/** Rules of the spec of a PodCertificateRequest, which must prove that the kubelet holds the key. */
+/** Validation of the spec of a PodCertificateRequest, which must prove that the kubelet holds the key. */
 import {
   checkQualifiedName,
   type FieldError,
@@ -16,7 +16,7 @@ import {
   parseCertificateRequest,
   verifySignature,
 } from "@quorate/pki";
-import { ANNOTATIONS_BYTES_MAX, Findings } from "@quorate/schema";
+import { ANNOTATIONS_BYTES_MAX, FieldErrors } from "@quorate/schema";
 import { validateSignerName } from "./signer-name.ts";
 
 /** The shortest lifetime of a pod certificate. */
@@ -31,48 +31,48 @@ const IDENTITIES = [
   ["nodeName", "nodeUID"],
 ] as const;
 
-/** The longest lifetime that may be asked of a signer: less for those of Kubernetes itself. */
+/** The longest lifetime that may be requested from a signer: less for those of Kubernetes itself. */
 export function lifetimeSecondsMax(signer: string): number {
   return /^([^/]*\.)?kubernetes\.io(\/|$)/.test(signer) ? DAY_SECONDS : 91 * DAY_SECONDS;
 }
 
 /** Annotations for a signer: domain-prefixed keys, and no larger than those of an object. */
-export function validateUserAnnotations(annotations: JsonObject, field: string, findings: Findings): void {
+export function validateUserAnnotations(annotations: JsonObject, field: string, errors: FieldErrors): void {
   let bytes = 0;
   for (const key of Object.keys(annotations)) {
     bytes += Buffer.byteLength(key) + Buffer.byteLength(stringIn(annotations, key));
     const [why] = checkQualifiedName(key.toLowerCase());
     const detail =
       why ?? (key.includes("/") ? undefined : 'must be a domain-prefixed key (such as "acme.io/foo")');
-    if (detail !== undefined) findings.invalid(field, key.toLowerCase(), detail);
+    if (detail !== undefined) errors.invalid(field, key.toLowerCase(), detail);
   }
-  if (bytes > ANNOTATIONS_BYTES_MAX) findings.tooLong(field, ANNOTATIONS_BYTES_MAX);
+  if (bytes > ANNOTATIONS_BYTES_MAX) errors.tooLong(field, ANNOTATIONS_BYTES_MAX);
 }
 
-/** Findings of a new request. */
+/** Field errors of a new request. */
 export function validatePodCertificateRequest({ spec = {} }: KubernetesObject): FieldError[] {
-  const findings = new Findings();
+  const errors = new FieldErrors();
   const signer = stringIn(spec, "signerName");
-  validateSignerName(signer, "spec.signerName", findings);
+  validateSignerName(signer, "spec.signerName", errors);
   const annotations = objectIn(spec, "unverifiedUserAnnotations");
-  validateUserAnnotations(annotations, "spec.unverifiedUserAnnotations", findings);
+  validateUserAnnotations(annotations, "spec.unverifiedUserAnnotations", errors);
   for (const [name, uid] of IDENTITIES) {
-    findings.subdomain(`spec.${name}`, stringIn(spec, name));
+    errors.subdomain(`spec.${name}`, stringIn(spec, name));
     const bytes = Buffer.byteLength(stringIn(spec, uid));
-    if (bytes === 0) findings.invalid(`spec.${uid}`, "", "must not be empty");
-    if (bytes > UID_BYTES_MAX) findings.tooLong(`spec.${uid}`, UID_BYTES_MAX);
+    if (bytes === 0) errors.invalid(`spec.${uid}`, "", "must not be empty");
+    if (bytes > UID_BYTES_MAX) errors.tooLong(`spec.${uid}`, UID_BYTES_MAX);
   }
   if (!hasField(spec, "maxExpirationSeconds")) {
-    findings.required("spec.maxExpirationSeconds", "must be set");
-    return findings.list;
+    errors.required("spec.maxExpirationSeconds", "must be set");
+    return errors.list;
   }
   const [seconds, max] = [numberIn(spec, "maxExpirationSeconds"), lifetimeSecondsMax(signer)];
   if (seconds < LIFETIME_SECONDS_MIN || seconds > max) {
     const detail = `must be in the range [${LIFETIME_SECONDS_MIN}, ${max}]`;
-    findings.invalid("spec.maxExpirationSeconds", seconds, detail);
+    errors.invalid("spec.maxExpirationSeconds", seconds, detail);
   }
-  validateStub(spec, findings);
-  return findings.list;
+  validateStub(spec, errors);
+  return errors.list;
 }
 
 /** The spec is immutable and not validated again. */
@@ -80,49 +80,49 @@ export function validatePodCertificateRequestUpdate(
   next: KubernetesObject,
   current: KubernetesObject,
 ): FieldError[] {
-  const findings = new Findings();
-  findings.immutable(next.spec, current.spec, "spec");
-  return findings.list;
+  const errors = new FieldErrors();
+  errors.immutable(next.spec, current.spec, "spec");
+  return errors.list;
 }
 
-/** The stub CSR of a request; undefined, with a finding, if it can't be parsed. */
-export function stubRequestOf(spec: JsonObject, findings: Findings): CertificateRequest | undefined {
+/** The stub CSR of a request; undefined, with an error, if it can't be parsed. */
+export function stubRequestOf(spec: JsonObject, errors: FieldErrors): CertificateRequest | undefined {
   try {
     return parseCertificateRequest(Buffer.from(stringIn(spec, "stubPKCS10Request"), "base64"));
   } catch {
-    findings.invalid(STUB, omitted, "must be a valid PKCS#10 CSR");
+    errors.invalid(STUB, omitted, "must be a valid PKCS#10 CSR");
     return undefined;
   }
 }
 
-function validateStub(spec: JsonObject, findings: Findings): void {
+function validateStub(spec: JsonObject, errors: FieldErrors): void {
   const bytes = Buffer.byteLength(stringIn(spec, "stubPKCS10Request"), "base64");
   if (bytes === 0) {
     const detail = "exactly one of (stubPKCS10Request) or (pkixPublicKey, proofOfPossession) must be set";
-    findings.invalid("spec", omitted, detail);
+    errors.invalid("spec", omitted, detail);
     return;
   }
   if (bytes > STUB_BYTES_MAX) {
-    findings.tooLong(STUB, STUB_BYTES_MAX);
+    errors.tooLong(STUB, STUB_BYTES_MAX);
     return;
   }
-  const request = stubRequestOf(spec, findings);
-  if (!request || !validateKeyType(request.publicKey, findings)) return;
+  const request = stubRequestOf(spec, errors);
+  if (!request || !validateKeyType(request.publicKey, errors)) return;
   try {
     verifySignature(request, request.publicKey);
   } catch {
-    findings.invalid(STUB, omitted, "invalid signature");
+    errors.invalid(STUB, omitted, "invalid signature");
   }
 }
 
-function validateKeyType({ type, bits }: PublicKey, findings: Findings): boolean {
+function validateKeyType({ type, bits }: PublicKey, errors: FieldErrors): boolean {
   const modulusBits = Math.ceil(bits / 8) * 8;
   if (type === "unknown") {
-    findings.invalid(STUB, omitted, "unknown public key type; supported types are Ed25519, ECDSA, and RSA");
+    errors.invalid(STUB, omitted, "unknown public key type; supported types are Ed25519, ECDSA, and RSA");
   } else if (type === "ecdsa" && bits < 256) {
-    findings.invalid(STUB, `curve P-${bits}`, "elliptic public keys must use curve P256, P384, or P521");
+    errors.invalid(STUB, `curve P-${bits}`, "elliptic public keys must use curve P256, P384, or P521");
   } else if (type === "rsa" && modulusBits !== 3072 && modulusBits !== 4096) {
-    findings.invalid(STUB, `${modulusBits}-bit modulus`, "RSA keys must have modulus size 3072 or 4096");
+    errors.invalid(STUB, `${modulusBits}-bit modulus`, "RSA keys must have modulus size 3072 or 4096");
   } else return true;
   return false;
 }

@@ -1,6 +1,6 @@
 /**
- * Rules of the status of a PodCertificateRequest: it is written once, as Issued, Denied or Failed, and an
- * issued certificate is for the requested key and lifetime. Who may write it is checked in admission.
+ * Validation of the status of a PodCertificateRequest: it is written once, as Issued, Denied or Failed, and
+ * an issued certificate is for the requested key and lifetime. Who may write it is checked in admission.
  */
 import {
   type FieldError,
@@ -14,7 +14,7 @@ import {
   stringIn,
 } from "@quorate/object";
 import { type Certificate, decodePem, maybeParseCertificate } from "@quorate/pki";
-import { Findings } from "@quorate/schema";
+import { FieldErrors } from "@quorate/schema";
 import { validateConditions } from "../../generic/validation.ts";
 import { LIFETIME_SECONDS_MIN, stubRequestOf } from "./pod-certificate-request.ts";
 
@@ -34,62 +34,62 @@ function outcomeOf(status: JsonObject): string | undefined {
   return OUTCOMES.find((type) => conditions.some((one) => one.type === type && one.status === "True"));
 }
 
-/** Findings of a write of the status at the time `nowMs`. */
+/** Field errors of a write of the status at the time `nowMs`. */
 export function validatePodCertificateStatus(
   { status = {} }: KubernetesObject,
   { spec = {}, status: stored = {} }: KubernetesObject,
   nowMs: number,
 ): FieldError[] {
-  const findings = new Findings();
+  const errors = new FieldErrors();
   if (meansSame(status, stored)) return [];
-  validateOutcomes(status, findings);
-  validateConditions(status, "status", findings);
-  if (findings.list.length > 0) return findings.list;
+  validateOutcomes(status, errors);
+  validateConditions(status, "status", errors);
+  if (errors.list.length > 0) return errors.list;
   const outcome = outcomeOf(status);
-  const refuse = (detail: string) => findings.invalid("status", omitted, detail);
+  const refuse = (detail: string) => errors.invalid("status", omitted, detail);
   if (outcomeOf(stored)) refuse("immutable after PodCertificateRequest is issued, denied, or failed");
   else if (!outcome) refuse('status is immutable unless transitioning to "Issued", "Denied", or "Failed"');
-  else if (outcome === "Issued") validateIssued(spec, status, nowMs, findings);
+  else if (outcome === "Issued") validateIssued(spec, status, nowMs, errors);
   else if (!meansSame(status, { conditions: status.conditions })) {
     refuse("non-condition status fields must be empty when denying or failing the PodCertificateRequest");
   }
-  return findings.list;
+  return errors.list;
 }
 
-function validateOutcomes(status: JsonObject, findings: Findings): void {
+function validateOutcomes(status: JsonObject, errors: FieldErrors): void {
   let count = 0;
   objectsIn(status, "conditions").forEach((condition, index) => {
     const at = `status.conditions.[${index}]`;
     const type = stringIn(condition, "type");
     if (!OUTCOMES.includes(type)) {
-      findings.notSupported(`${at}.type`, type, OUTCOMES);
+      errors.notSupported(`${at}.type`, type, OUTCOMES);
       return;
     }
     if (++count > 1) {
       const detail = 'There may be at most one condition with type "Issued", "Denied", or "Failed"';
-      findings.invalid(`${at}.type`, type, detail);
+      errors.invalid(`${at}.type`, type, detail);
     }
     if (condition.status !== "True")
-      findings.notSupported(`${at}.status`, stringIn(condition, "status"), ["True"]);
+      errors.notSupported(`${at}.status`, stringIn(condition, "status"), ["True"]);
   });
 }
 
-function validateIssued(spec: JsonObject, status: JsonObject, nowMs: number, findings: Findings): void {
+function validateIssued(spec: JsonObject, status: JsonObject, nowMs: number, errors: FieldErrors): void {
   const chain = stringIn(status, "certificateChain");
   if (Buffer.byteLength(chain) > CHAIN_BYTES_MAX) {
-    findings.tooLong(CHAIN, CHAIN_BYTES_MAX);
+    errors.tooLong(CHAIN, CHAIN_BYTES_MAX);
     return;
   }
   const leaf = leafOf(chain);
   if (typeof leaf === "string") {
-    findings.invalid(CHAIN, chain, leaf);
+    errors.invalid(CHAIN, chain, leaf);
     return;
   }
-  validateNames(leaf, findings);
-  const key = stubRequestOf(spec, findings)?.publicKey;
+  validateNames(leaf, errors);
+  const key = stubRequestOf(spec, errors)?.publicKey;
   if (!key) return;
   if (!key.der.equals(leaf.publicKey.der)) {
-    findings.invalid(CHAIN, chain, "leaf certificate was not issued to the requested public key");
+    errors.invalid(CHAIN, chain, "leaf certificate was not issued to the requested public key");
     return;
   }
   for (const [field, detail] of [
@@ -97,14 +97,14 @@ function validateIssued(spec: JsonObject, status: JsonObject, nowMs: number, fin
     ["notAfter", "consistent with the issued certificate"],
     ["beginRefreshAt", "in the range [notbefore+10min, notafter-10min]"],
   ] as const) {
-    if (!hasField(status, field)) findings.required(`status.${field}`, `must be present and ${detail}`);
+    if (!hasField(status, field)) errors.required(`status.${field}`, `must be present and ${detail}`);
   }
-  if (findings.list.length > 0) return;
+  if (errors.list.length > 0) return;
   const problem = timeProblem(leaf, status, numberIn(spec, "maxExpirationSeconds"), nowMs);
   if (!problem) return;
   const [field, detail] = problem;
   const lifetimeNs = (leaf.notAfterMs - leaf.notBeforeMs) * 1e6;
-  findings.invalid(`status.${field}`, field === "certificateChain" ? lifetimeNs : status[field], detail);
+  errors.invalid(`status.${field}`, field === "certificateChain" ? lifetimeNs : status[field], detail);
 }
 
 /** The first certificate, or what is wrong with the chain. */
@@ -120,17 +120,17 @@ function leafOf(chain: string): Certificate | string {
   return leaf ?? "issued certificate chain must contain at least one certificate";
 }
 
-function validateNames({ dnsNames, emailAddresses }: Certificate, findings: Findings): void {
+function validateNames({ dnsNames, emailAddresses }: Certificate, errors: FieldErrors): void {
   for (const name of dnsNames) {
-    if (name === "") findings.invalid(CHAIN, name, "leaf certificate should not contain empty DNSName");
+    if (name === "") errors.invalid(CHAIN, name, "leaf certificate should not contain empty DNSName");
     if (name.includes(".."))
-      findings.invalid(CHAIN, name, "leaf certificate's DNSName should not contain '..'");
+      errors.invalid(CHAIN, name, "leaf certificate's DNSName should not contain '..'");
     if (name.startsWith(".") || name.endsWith(".")) {
-      findings.invalid(CHAIN, name, "leaf certificate's DNSName should not start or end with '.'");
+      errors.invalid(CHAIN, name, "leaf certificate's DNSName should not start or end with '.'");
     }
   }
   for (const address of emailAddresses.filter((one) => !EMAIL_ADDRESS.test(one))) {
-    findings.invalid(CHAIN, address, "leaf certificate should not contain invalid EmailAddress");
+    errors.invalid(CHAIN, address, "leaf certificate should not contain invalid EmailAddress");
   }
 }
 

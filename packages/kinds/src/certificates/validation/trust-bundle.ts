@@ -1,7 +1,7 @@
-/** Rules of ClusterTrustBundles: a bundle of a signer is named after it, and its entries are CAs. */
+/** Validation of ClusterTrustBundles: a bundle of a signer is named after it, and its entries are CAs. */
 import { type FieldError, type KubernetesObject, stringIn } from "@quorate/object";
 import { decodePem, isCaEntry, type PemBlock } from "@quorate/pki";
-import { Findings, type NameCheck, subdomainName } from "@quorate/schema";
+import { FieldErrors, type NameCheck, subdomainName } from "@quorate/schema";
 import { validateSignerName } from "./signer-name.ts";
 
 /** Bound: all certificates of a bundle together. */
@@ -27,50 +27,50 @@ export function trustBundleName(object: KubernetesObject): NameCheck {
   };
 }
 
-/** Findings beyond the metadata. */
+/** Field errors beyond the metadata. */
 export function validateTrustBundle(object: KubernetesObject): FieldError[] {
-  const findings = new Findings();
-  validateSigner(object, findings);
-  validateCertificates(stringIn(object.spec, "trustBundle"), findings);
-  return findings.list;
+  const errors = new FieldErrors();
+  validateSigner(object, errors);
+  validateCertificates(stringIn(object.spec, "trustBundle"), errors);
+  return errors.list;
 }
 
-/** Certificates that were taken once are not read again. */
+/** Unchanged certificates are not parsed again. */
 export function validateTrustBundleUpdate(next: KubernetesObject, current: KubernetesObject): FieldError[] {
-  const findings = new Findings();
-  validateSigner(next, findings);
+  const errors = new FieldErrors();
+  validateSigner(next, errors);
   const bundle = stringIn(next.spec, "trustBundle");
-  if (bundle !== stringIn(current.spec, "trustBundle")) validateCertificates(bundle, findings);
+  if (bundle !== stringIn(current.spec, "trustBundle")) validateCertificates(bundle, errors);
   const field = "spec.signerName";
-  findings.immutable(stringIn(next.spec, "signerName"), stringIn(current.spec, "signerName"), field);
-  return findings.list;
+  errors.immutable(stringIn(next.spec, "signerName"), stringIn(current.spec, "signerName"), field);
+  return errors.list;
 }
 
-function validateSigner({ spec }: KubernetesObject, findings: Findings): void {
+function validateSigner({ spec }: KubernetesObject, errors: FieldErrors): void {
   const signer = stringIn(spec, "signerName");
-  if (signer !== "") validateSignerName(signer, "spec.signerName", findings);
+  if (signer !== "") validateSignerName(signer, "spec.signerName", errors);
 }
 
-function validateCertificates(bundle: string, findings: Findings): void {
+function validateCertificates(bundle: string, errors: FieldErrors): void {
   if (Buffer.byteLength(bundle) > BUNDLE_BYTES_MAX) {
-    findings.tooLong(FIELD, BUNDLE_BYTES_MAX);
+    errors.tooLong(FIELD, BUNDLE_BYTES_MAX);
     return;
   }
   const seen = new Map<string, number[]>();
-  const before = findings.list.length;
+  const before = errors.list.length;
   [...decodePem(bundle)].forEach((block, index) => {
-    if (findings.list.length - before >= BAD_ENTRIES_MAX) return;
+    if (errors.list.length - before >= BAD_ENTRIES_MAX) return;
     const problem = problemOf(block, bundle.length);
-    if (problem !== undefined) findings.invalid(FIELD, OMITTED, `entry ${index} ${problem}`);
+    if (problem !== undefined) errors.invalid(FIELD, OMITTED, `entry ${index} ${problem}`);
     const entry = block.bytes.toString("latin1");
     if (seen.has(entry)) seen.get(entry)!.push(index);
     else seen.set(entry, [index]);
   });
-  if (findings.list.length > before) return;
-  if (seen.size === 0) findings.invalid(FIELD, OMITTED, "at least one trust anchor must be provided");
+  if (errors.list.length > before) return;
+  if (seen.size === 0) errors.invalid(FIELD, OMITTED, "at least one trust anchor must be provided");
   for (const indices of seen.values()) {
     if (indices.length < 2) continue;
-    findings.invalid(FIELD, OMITTED, `duplicate trust anchor (indices [${indices.join(" ")}])`);
+    errors.invalid(FIELD, OMITTED, `duplicate trust anchor (indices [${indices.join(" ")}])`);
   }
 }
 

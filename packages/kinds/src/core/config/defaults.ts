@@ -1,4 +1,4 @@
-/** Defaults of ConfigMaps and Secrets. */
+/** Defaults of Secrets. */
 import { type Defaulters, fillZero } from "@quorate/schema";
 
 /** Defaulters by OpenAPI model name. */

@@ -1,4 +1,4 @@
-/** Create and update strategies of ConfigMaps and Secrets. */
+/** Create and update strategy of Secrets. */
 import { type KubernetesObject, setOwn, stringMapIn } from "@quorate/object";
 import type { KindRules } from "@quorate/schema";
 

@@ -1,12 +1,12 @@
 /**
- * What is wrong with a certificate and its private key, in the words of the reference, which reads them as a
- * TLS server does: the first certificate counts, whatever else stands between the blocks does not.
+ * Checks a certificate and its private key as Go's TLS server does, with kube-apiserver's messages: only the
+ * first certificate counts, and text between PEM blocks is ignored.
  */
 
 import { createPrivateKey, createPublicKey, type KeyObject } from "node:crypto";
 import { decodePem, nodeCertificateOf } from "@quorate/pki";
 
-/** The first finding; undefined where the key is that of the first certificate. */
+/** The first error; undefined where the key is that of the first certificate. */
 export function keyPairProblem(certificates: string, key: string): string | undefined {
   const blocks = [...decodePem(certificates)];
   const leaf = blocks.find(({ type }) => type === "CERTIFICATE");
@@ -43,7 +43,7 @@ function noKey(types: readonly string[]): string {
   return `tls: failed to find PEM block with type ending in "PRIVATE KEY" in key input ${skipped}`;
 }
 
-/** What Go reads; more kinds of keys are known here. */
+/** The key types that Go accepts; Node knows more. */
 const KEY_TYPES: readonly (string | undefined)[] = ["rsa", "ec", "ed25519"];
 const CURVES: readonly (string | undefined)[] = ["secp224r1", "prime256v1", "secp384r1", "secp521r1"];
 

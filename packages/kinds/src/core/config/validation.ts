@@ -11,56 +11,56 @@ import {
   stringIn,
   stringMapIn,
 } from "@quorate/object";
-import { Findings } from "@quorate/schema";
+import { FieldErrors } from "@quorate/schema";
 
 /** Bound: all values of a ConfigMap or Secret together. */
 const DATA_BYTES_MAX = 1024 * 1024;
 
-/** The length of what base64 text stands for, without decoding it. */
+/** The decoded length of a base64 string, without decoding it. */
 function decodedLength(base64: string): number {
   const padding = base64.endsWith("==") ? 2 : base64.endsWith("=") ? 1 : 0;
   return Math.floor((base64.length * 3) / 4) - padding;
 }
 
 export function validateConfigMap(object: KubernetesObject): FieldError[] {
-  const findings = new Findings();
+  const errors = new FieldErrors();
   const data = stringMapIn(object, "data");
   const binary = stringMapIn(object, "binaryData");
   let bytes = 0;
   for (const [key, value] of Object.entries(data)) {
-    findings.text(`data[${key}]`, key, checkConfigKey);
+    errors.string(`data[${key}]`, key, checkConfigKey);
     if (Object.hasOwn(binary, key)) {
-      findings.invalid(`data[${key}]`, key, "duplicate of key present in binaryData");
+      errors.invalid(`data[${key}]`, key, "duplicate of key present in binaryData");
     }
     bytes += Buffer.byteLength(value);
   }
   for (const [key, value] of Object.entries(binary)) {
-    findings.text(`binaryData[${key}]`, key, checkConfigKey);
+    errors.string(`binaryData[${key}]`, key, checkConfigKey);
     bytes += decodedLength(value);
   }
-  if (bytes > DATA_BYTES_MAX) findings.tooLong("", DATA_BYTES_MAX);
-  return findings.list;
+  if (bytes > DATA_BYTES_MAX) errors.tooLong("", DATA_BYTES_MAX);
+  return errors.list;
 }
 
-/** Once immutable, always, and with it the data. */
+/** Once `immutable` is true, neither it nor the data may change. */
 function validateImmutable(
   next: KubernetesObject,
   current: KubernetesObject,
   keys: readonly string[],
-  findings: Findings,
+  errors: FieldErrors,
 ): void {
   if (!isTrueIn(current, "immutable")) return;
   const text = "field is immutable when `immutable` is set";
-  if (!isTrueIn(next, "immutable")) findings.forbidden("immutable", text);
+  if (!isTrueIn(next, "immutable")) errors.forbidden("immutable", text);
   for (const key of keys) {
-    if (!jsonEqual(fieldOf(next, key), fieldOf(current, key))) findings.forbidden(key, text);
+    if (!jsonEqual(fieldOf(next, key), fieldOf(current, key))) errors.forbidden(key, text);
   }
 }
 
 export function validateConfigMapUpdate(next: KubernetesObject, current: KubernetesObject): FieldError[] {
-  const findings = new Findings();
-  validateImmutable(next, current, ["data", "binaryData"], findings);
-  return [...findings.list, ...validateConfigMap(next)];
+  const errors = new FieldErrors();
+  validateImmutable(next, current, ["data", "binaryData"], errors);
+  return [...errors.list, ...validateConfigMap(next)];
 }
 
 const SERVICE_ACCOUNT_NAME = "kubernetes.io/service-account.name";
@@ -74,47 +74,47 @@ const SECRET_KEYS: Readonly<Record<string, readonly string[]>> = lookupTable({
 });
 
 export function validateSecret(object: KubernetesObject): FieldError[] {
-  const findings = new Findings();
+  const errors = new FieldErrors();
   const data = stringMapIn(object, "data");
   let bytes = 0;
   for (const [key, value] of Object.entries(data)) {
-    findings.text(`data[${key}]`, key, checkConfigKey);
+    errors.string(`data[${key}]`, key, checkConfigKey);
     bytes += decodedLength(value);
   }
-  if (bytes > DATA_BYTES_MAX) findings.tooLong("data", DATA_BYTES_MAX);
+  if (bytes > DATA_BYTES_MAX) errors.tooLong("data", DATA_BYTES_MAX);
   const type = stringIn(object, "type");
   if (type === "kubernetes.io/service-account-token") {
     if (!object.metadata.annotations?.[SERVICE_ACCOUNT_NAME]) {
-      findings.required(`metadata.annotations[${SERVICE_ACCOUNT_NAME}]`);
+      errors.required(`metadata.annotations[${SERVICE_ACCOUNT_NAME}]`);
     }
   } else if (type === "kubernetes.io/basic-auth") {
     if (!Object.hasOwn(data, "username") && !Object.hasOwn(data, "password")) {
-      findings.required("data[username]");
-      findings.required("data[password]");
+      errors.required("data[username]");
+      errors.required("data[password]");
     }
   } else {
     for (const key of SECRET_KEYS[type] ?? []) {
       const isEmptyKey = type === "kubernetes.io/ssh-auth" && data[key] === "";
-      if (!Object.hasOwn(data, key) || isEmptyKey) findings.required(`data[${key}]`);
-      else if (type.startsWith("kubernetes.io/dockerc")) validateDockerConfig(data[key]!, key, findings);
+      if (!Object.hasOwn(data, key) || isEmptyKey) errors.required(`data[${key}]`);
+      else if (type.startsWith("kubernetes.io/dockerc")) validateDockerConfig(data[key]!, key, errors);
     }
   }
-  return findings.list;
+  return errors.list;
 }
 
-function validateDockerConfig(base64: string, key: string, findings: Findings): void {
+function validateDockerConfig(base64: string, key: string, errors: FieldErrors): void {
   try {
     const value: unknown = JSON.parse(Buffer.from(base64, "base64").toString("utf8"));
     if (typeof value === "object" && value !== null && !Array.isArray(value)) return;
   } catch {
-    // Falls through: the text of the reference's JSON parser is all that is missing.
+    // Falls through: the text of kube-apiserver's JSON parser is all that is missing.
   }
-  findings.invalid(`data[${key}]`, "<secret contents redacted>", "must be a JSON object");
+  errors.invalid(`data[${key}]`, "<secret contents redacted>", "must be a JSON object");
 }
 
 export function validateSecretUpdate(next: KubernetesObject, current: KubernetesObject): FieldError[] {
-  const findings = new Findings();
-  findings.immutable(stringIn(next, "type"), stringIn(current, "type"), "type");
-  validateImmutable(next, current, ["data"], findings);
-  return [...findings.list, ...validateSecret(next)];
+  const errors = new FieldErrors();
+  errors.immutable(stringIn(next, "type"), stringIn(current, "type"), "type");
+  validateImmutable(next, current, ["data"], errors);
+  return [...errors.list, ...validateSecret(next)];
 }

@@ -1,4 +1,4 @@
-/** Warnings of ConfigMaps and Secrets. */
+/** Warnings of Secrets. */
 
 import { stringMapIn } from "@quorate/object";
 import type { Warnings } from "../../generic/warnings.ts";

@@ -1,6 +1,6 @@
 /**
- * Namespaces: Active at birth with the `kubernetes` finalizer, which only the finalize subresource takes
- * away, and always labelled with their name.
+ * Strategy of Namespaces: created Active with the `kubernetes` finalizer, which only the finalize subresource
+ * removes, and always labelled with their name.
  */
 import { type KubernetesObject, stringsIn } from "@quorate/object";
 import { type KindRules, labelName } from "@quorate/schema";

@@ -6,38 +6,38 @@ import {
   stringIn,
   stringsIn,
 } from "@quorate/object";
-import { Findings } from "@quorate/schema";
+import { FieldErrors } from "@quorate/schema";
 
 /** Finalizers of a namespace's spec: a domain of their own, or the one of Kubernetes. */
-function validateSpecFinalizers(object: KubernetesObject, withIndex: boolean, findings: Findings): void {
+function validateSpecFinalizers(object: KubernetesObject, withIndex: boolean, errors: FieldErrors): void {
   stringsIn(object.spec, "finalizers").forEach((name, index) => {
     const at = withIndex ? `spec.finalizers[${index}]` : "spec.finalizers";
-    findings.text(at, name, checkQualifiedName);
+    errors.string(at, name, checkQualifiedName);
     if (!name.includes("/") && name !== "kubernetes" && name !== "orphan" && name !== "foregroundDeletion") {
-      findings.invalid(at, name, "name is neither a standard finalizer name nor is it fully qualified");
+      errors.invalid(at, name, "name is neither a standard finalizer name nor is it fully qualified");
     }
   });
 }
 
 export function validateNamespace(object: KubernetesObject): FieldError[] {
-  const findings = new Findings();
-  validateSpecFinalizers(object, false, findings);
-  return findings.list;
+  const errors = new FieldErrors();
+  validateSpecFinalizers(object, false, errors);
+  return errors.list;
 }
 
 export function validateNamespaceSubresource(next: KubernetesObject, subresource: string): FieldError[] {
-  const findings = new Findings();
-  if (subresource === "finalize") validateSpecFinalizers(next, true, findings);
+  const errors = new FieldErrors();
+  if (subresource === "finalize") validateSpecFinalizers(next, true, errors);
   else {
     const phase = stringIn(next.status, "phase");
     if (!next.metadata.deletionTimestamp) {
       if (phase !== "Active") {
-        findings.invalid("status.Phase", phase, "may only be 'Active' if `deletionTimestamp` is empty");
+        errors.invalid("status.Phase", phase, "may only be 'Active' if `deletionTimestamp` is empty");
       }
     } else if (phase !== "Terminating") {
       const text = "may only be 'Terminating' if `deletionTimestamp` is not empty";
-      findings.invalid("status.Phase", phase, text);
+      errors.invalid("status.Phase", phase, text);
     }
   }
-  return findings.list;
+  return errors.list;
 }

@@ -7,7 +7,7 @@ function nodeStatus(status: JsonObject): void {
   if (capacity !== undefined) fillNil(status, "allocatable", { ...capacity });
 }
 
-/** The list of ranges and the single one are kept in step; the single one wins. */
+/** podCIDRs and podCIDR are kept in sync; podCIDR wins. */
 function nodeSpec(spec: JsonObject): void {
   const ranges = Array.isArray(spec.podCIDRs) ? spec.podCIDRs : [];
   if (spec.podCIDR && ranges[0] !== spec.podCIDR) spec.podCIDRs = [spec.podCIDR];

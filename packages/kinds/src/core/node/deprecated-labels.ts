@@ -1,4 +1,4 @@
-/** Labels of nodes that were renamed or mean nothing any more, and what is said where one is asked for. */
+/** Deprecated node labels, and the warnings for selectors that use them. */
 import { type JsonObject, objectsIn, stringIn } from "@quorate/object";
 
 const MESSAGES: ReadonlyMap<string, string> = new Map([
@@ -24,7 +24,7 @@ const MESSAGES: ReadonlyMap<string, string> = new Map([
   ["node-role.kubernetes.io/master", 'use "node-role.kubernetes.io/control-plane" instead'],
 ]);
 
-/** Why a label should not be asked for; undefined for all others. */
+/** The deprecation message of a label; undefined if it is not deprecated. */
 export function nodeLabelMessage(key: string): string | undefined {
   return MESSAGES.get(key);
 }

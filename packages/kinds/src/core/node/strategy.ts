@@ -3,10 +3,10 @@
 import { hasField } from "@quorate/object";
 import type { KindRules } from "@quorate/schema";
 
-/** Nodes bring their own status when they register. */
+/** A Node keeps the status that it registers with. */
 export const nodeStrategy: KindRules = {
   keepsStatus: true,
-  /** Kubelets are not configured that way any more. */
+  /** Dynamic kubelet configuration has been removed. */
   prepareCreate(node) {
     if (hasField(node.spec, "configSource")) delete node.spec?.configSource;
     if (hasField(node.status, "config")) delete node.status?.config;

@@ -16,7 +16,7 @@ function modesText(modes: readonly string[]): string {
     .join(",");
 }
 
-/** The annotation of old clients comes before the field. */
+/** The legacy annotation takes precedence over the field. */
 function classOf(object: KubernetesObject): string {
   return object.metadata.annotations?.[BETA_CLASS] ?? stringIn(object.spec, "storageClassName");
 }

@@ -1,4 +1,4 @@
-/** PersistentVolumes and -Claims: phases, transition times, and the two spellings of a claim's data source. */
+/** Strategies of PersistentVolumes and PersistentVolumeClaims: phases, transition times, data sources. */
 
 import { fieldOf, hasField, type JsonObject, objectIn, stringIn } from "@quorate/object";
 import type { KindRules } from "@quorate/schema";

@@ -15,7 +15,7 @@ import {
   stringMapIn,
   stringsIn,
 } from "@quorate/object";
-import { Findings, POINTER } from "@quorate/schema";
+import { FieldErrors, POINTER } from "@quorate/schema";
 import type { StatusValidator } from "../../generic/validation.ts";
 import { validateAmount } from "../pod/validation/resources.ts";
 import { validateNodeSelector } from "../pod/validation/scheduling.ts";
@@ -25,32 +25,32 @@ import { VOLUME_MODES, validateAccessModes, validateClaimSpec } from "./claim-sp
 const RECLAIM = ["Delete", "Recycle", "Retain"];
 
 export function validatePersistentVolume(object: KubernetesObject): FieldError[] {
-  const findings = new Findings();
+  const errors = new FieldErrors();
   const spec = object.spec ?? {};
   const modes = stringsIn(spec, "accessModes");
-  if (modes.length === 0) findings.required("spec.accessModes");
-  validateAccessModes(modes, "spec.accessModes", findings);
-  validateCapacity(spec, findings);
-  findings.oneOf(spec, "persistentVolumeReclaimPolicy", "spec", RECLAIM, { optional: true });
+  if (modes.length === 0) errors.required("spec.accessModes");
+  validateAccessModes(modes, "spec.accessModes", errors);
+  validateCapacity(spec, errors);
+  errors.oneOf(spec, "persistentVolumeReclaimPolicy", "spec", RECLAIM, { optional: true });
   const affinity = objectIn(spec, "nodeAffinity");
   if (hasField(affinity, "required")) {
-    validateNodeSelector(objectIn(affinity, "required"), "spec.nodeAffinity.required", findings);
+    validateNodeSelector(objectIn(affinity, "required"), "spec.nodeAffinity.required", errors);
   } else if (hasField(spec, "nodeAffinity")) {
-    findings.required("spec.nodeAffinity.required", "must specify required node constraints");
+    errors.required("spec.nodeAffinity.required", "must specify required node constraints");
   }
-  validatePersistentSource(spec, "spec", findings);
+  validatePersistentSource(spec, "spec", errors);
   if (hasField(spec, "local") && !hasField(affinity, "required")) {
-    findings.required("spec.nodeAffinity", "Local volume requires node affinity");
+    errors.required("spec.nodeAffinity", "Local volume requires node affinity");
   }
   const isRoot = /^\/+$/.test(stringIn(objectIn(spec, "hostPath"), "path"));
   if (isRoot && stringIn(spec, "persistentVolumeReclaimPolicy") === "Recycle") {
     const text = "may not be 'recycle' for a hostPath mount of '/'";
-    findings.forbidden("spec.persistentVolumeReclaimPolicy", text);
+    errors.forbidden("spec.persistentVolumeReclaimPolicy", text);
   }
-  findings.optionalText(spec, "storageClassName", "spec", checkDns1123Subdomain);
-  findings.oneOf(spec, "volumeMode", "spec", VOLUME_MODES, POINTER);
-  validateMountOptions(object, findings);
-  return findings.list;
+  errors.optionalString(spec, "storageClassName", "spec", checkDns1123Subdomain);
+  errors.oneOf(spec, "volumeMode", "spec", VOLUME_MODES, POINTER);
+  validateMountOptions(object, errors);
+  return errors.list;
 }
 
 const MOUNT_OPTIONS = "volume.beta.kubernetes.io/mount-options";
@@ -70,26 +70,26 @@ const SOURCES_WITH_MOUNT_OPTIONS = [
   "photonPersistentDisk",
 ];
 
-/** Of the annotation; the field of the spec is taken from every source. */
-function validateMountOptions({ metadata, spec = {} }: KubernetesObject, findings: Findings): void {
+/** Checks the annotation only; spec.mountOptions is accepted for every source. */
+function validateMountOptions({ metadata, spec = {} }: KubernetesObject, errors: FieldErrors): void {
   if (metadata.annotations?.[MOUNT_OPTIONS] === undefined) return;
-  if (findings.countSet(spec, SOURCES_WITH_MOUNT_OPTIONS) > 0) return;
+  if (errors.countSet(spec, SOURCES_WITH_MOUNT_OPTIONS) > 0) return;
   const field = `metadata.annotations.${MOUNT_OPTIONS}`;
-  findings.forbidden(field, "may not specify mount options for this volume type");
+  errors.forbidden(field, "may not specify mount options for this volume type");
 }
 
-function validateCapacity(spec: JsonObject, findings: Findings): void {
+function validateCapacity(spec: JsonObject, errors: FieldErrors): void {
   const capacity = objectIn(spec, "capacity");
   const names = Object.keys(capacity);
-  if (names.length === 0) findings.required("spec.capacity");
+  if (names.length === 0) errors.required("spec.capacity");
   if (!hasField(capacity, "storage") || names.length > 1) {
-    findings.notSupported("spec.capacity", names.length === 0 ? null : capacity, ["storage"]);
+    errors.notSupported("spec.capacity", names.length === 0 ? null : capacity, ["storage"]);
   }
   for (const name of names) {
     const amount = Quantity.parse(capacity[name] as string);
     const path = `spec.capacity[${name}]`;
-    if (amount.sign < 0) findings.invalid(path, Number(amount.value()), "must be a valid resource quantity");
-    if (amount.sign <= 0) findings.invalid(path, amount.toString(), "must be greater than zero");
+    if (amount.sign < 0) errors.invalid(path, Number(amount.value()), "must be a valid resource quantity");
+    if (amount.sign <= 0) errors.invalid(path, amount.toString(), "must be greater than zero");
   }
 }
 
@@ -97,21 +97,21 @@ export function validatePersistentVolumeUpdate(
   next: KubernetesObject,
   current: KubernetesObject,
 ): FieldError[] {
-  const findings = new Findings();
+  const errors = new FieldErrors();
   const changed = PERSISTENT_SOURCE_KEYS.filter(
     (key) => !jsonEqual(sourceOf(next, current, key), fieldOf(current.spec, key)),
   );
   if (changed.length > 0) {
     const list = changed.map((key) => `spec.${key}`).join(", ");
     const text = `spec.persistentvolumesource is immutable after creation\nchanged: ${list}`;
-    findings.forbidden("spec.persistentvolumesource", text);
+    errors.forbidden("spec.persistentvolumesource", text);
   }
-  findings.immutable(fieldOf(next.spec, "volumeMode"), fieldOf(current.spec, "volumeMode"), "volumeMode");
+  errors.immutable(fieldOf(next.spec, "volumeMode"), fieldOf(current.spec, "volumeMode"), "volumeMode");
   const affinity = fieldOf(current.spec, "nodeAffinity");
   if (affinity !== undefined) {
-    findings.immutable(fieldOf(next.spec, "nodeAffinity"), affinity, "nodeAffinity");
+    errors.immutable(fieldOf(next.spec, "nodeAffinity"), affinity, "nodeAffinity");
   }
-  return [...validatePersistentVolume(next), ...findings.list];
+  return [...validatePersistentVolume(next), ...errors.list];
 }
 
 /** A secret for expansion may be added to a CSI volume later. */
@@ -124,15 +124,15 @@ function sourceOf(next: KubernetesObject, current: KubernetesObject, key: string
 }
 
 export function validateClaim(object: KubernetesObject): FieldError[] {
-  const findings = new Findings();
-  validateClaimSpec(object.spec ?? {}, "spec", findings);
-  return findings.list;
+  const errors = new FieldErrors();
+  validateClaimSpec(object.spec ?? {}, "spec", errors);
+  return errors.list;
 }
 
 /** A bound claim may grow and change its attributes class, nothing else; an unbound one may be bound. */
 export function validateClaimUpdate(next: KubernetesObject, current: KubernetesObject): FieldError[] {
-  const findings = new Findings();
-  validateClaimSpec(next.spec ?? {}, "spec", findings);
+  const errors = new FieldErrors();
+  validateClaimSpec(next.spec ?? {}, "spec", errors);
   const old = current.spec ?? {};
   const munged = cloneJson(next.spec ?? {});
   const isBound = stringIn(next.status, "phase") === "Bound";
@@ -150,11 +150,11 @@ export function validateClaimUpdate(next: KubernetesObject, current: KubernetesO
       .sort()
       .map((key) => `spec.${key}`)
       .join(", ");
-    findings.forbidden("spec", `spec is immutable after creation except ${allowed}\nchanged: ${list}`);
+    errors.forbidden("spec", `spec is immutable after creation except ${allowed}\nchanged: ${list}`);
   }
-  validateShrink(next, current, findings);
-  findings.immutable(fieldOf(next.spec, "volumeMode"), fieldOf(old, "volumeMode"), "volumeMode");
-  return findings.list;
+  validateShrink(next, current, errors);
+  errors.immutable(fieldOf(next.spec, "volumeMode"), fieldOf(old, "volumeMode"), "volumeMode");
+  return errors.list;
 }
 
 function copyField(to: JsonObject, from: JsonObject, key: string): void {
@@ -167,13 +167,13 @@ function storageOf(holder: unknown, part: string): Quantity {
   return value === undefined ? Quantity.zero : Quantity.parse(value as string);
 }
 
-function validateShrink(next: KubernetesObject, current: KubernetesObject, findings: Findings): void {
+function validateShrink(next: KubernetesObject, current: KubernetesObject, errors: FieldErrors): void {
   const size = storageOf(objectIn(next.spec, "resources"), "requests");
   const before = storageOf(objectIn(current.spec, "resources"), "requests");
   if (size.compare(before) >= 0) return;
   const path = "spec.resources.requests.storage";
   const capacity = storageOf(current.status, "capacity");
-  if (size.compare(capacity) <= 0) findings.forbidden(path, "field can not be less than status.capacity");
+  if (size.compare(capacity) <= 0) errors.forbidden(path, "field can not be less than status.capacity");
 }
 
 const RESIZES = [
@@ -183,12 +183,12 @@ const RESIZES = [
 
 /** Validates the capacity, allocated resources and resize states of a PersistentVolumeClaim. */
 export const validateClaimStatus: StatusValidator = (next) => {
-  const findings = new Findings();
+  const errors = new FieldErrors();
   const { status } = next;
   const notNegative = (value: unknown, at: string) => {
     const amount = Quantity.parse(value as string);
     if (amount.sign >= 0) return true;
-    findings.invalid(at, Number(amount.value()), "must be a valid resource quantity");
+    errors.invalid(at, Number(amount.value()), "must be a valid resource quantity");
     return false;
   };
   for (const [name, value] of Object.entries(objectIn(status, "capacity"))) {
@@ -196,25 +196,25 @@ export const validateClaimStatus: StatusValidator = (next) => {
   }
   const statuses = "status.allocatedResourceStatuses";
   for (const [name, state] of Object.entries(stringMapIn(status, "allocatedResourceStatuses"))) {
-    validateClaimResource(name, statuses, findings);
-    // Compat: the finding shows the resource where the state belongs.
-    if (!RESIZES.includes(state)) findings.notSupported(statuses, name, RESIZES);
+    validateClaimResource(name, statuses, errors);
+    // Compat: the error shows the resource name instead of the state.
+    if (!RESIZES.includes(state)) errors.notSupported(statuses, name, RESIZES);
   }
   const allocated = "status.allocatedResources";
   for (const [name, value] of Object.entries(objectIn(status, "allocatedResources"))) {
-    if (!validateClaimResource(name, allocated, findings)) continue;
+    if (!validateClaimResource(name, allocated, errors)) continue;
     const at = `${allocated}[${name}]`;
-    if (notNegative(value, at)) validateAmount("storage", value, at, findings);
+    if (notNegative(value, at)) validateAmount("storage", value, at, errors);
   }
-  return findings.list;
+  return errors.list;
 };
 
-function validateClaimResource(name: string, field: string, findings: Findings): boolean {
-  const before = findings.list.length;
-  findings.text(field, name, checkQualifiedName);
+function validateClaimResource(name: string, field: string, errors: FieldErrors): boolean {
+  const before = errors.list.length;
+  errors.string(field, name, checkQualifiedName);
   const isNative = !name.includes("/") || name.includes("kubernetes.io/");
-  if (findings.list.length === before && isNative && name !== "storage") {
-    findings.notSupported(field, name, ["storage"]);
+  if (errors.list.length === before && isNative && name !== "storage") {
+    errors.notSupported(field, name, ["storage"]);
   }
-  return findings.list.length === before;
+  return errors.list.length === before;
 }

@@ -8,7 +8,7 @@ import { OLD_VOLUMES } from "../pod/warnings.ts";
 
 const STORAGE_CLASS = "volume.beta.kubernetes.io/storage-class";
 const MOUNT_OPTIONS = "volume.beta.kubernetes.io/mount-options";
-/** Of PersistentVolumes, in the reference's order. */
+/** Of PersistentVolumes, in kube-apiserver's order. */
 const OLD_VOLUME_TYPES = ["cephfs", "photonPersistentDisk", "scaleIO", "storageOS", "glusterfs", "rbd"];
 
 /** Warns of deprecated annotations, node labels, volume types and the Recycle policy. */

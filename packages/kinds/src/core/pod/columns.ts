@@ -109,7 +109,7 @@ function countRestarts(container: JsonObject, into: { restarts: number; lastRest
     into.lastRestart = finished;
 }
 
-/** Returns whether an init container still holds the others back; its reason is the pod's. */
+/** Returns whether an init container still blocks the others; its reason is the pod's. */
 function readInitContainers(
   pod: KubernetesObject,
   sidecars: ReadonlySet<string>,

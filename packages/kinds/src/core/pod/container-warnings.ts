@@ -1,4 +1,4 @@
-/** Warnings of the containers of a pod: names that hide others, ports that meet, fractions of a byte. */
+/** Warnings of a pod's containers: duplicate names, conflicting ports, fractional bytes. */
 import {
   addToGroup,
   hasField,
@@ -15,14 +15,14 @@ interface Placed {
   readonly field: string;
 }
 
-/** Init containers first, as the reference visits them. */
+/** Init containers first, as kube-apiserver visits them. */
 function placedContainers(spec: JsonObject, field: string): readonly Placed[] {
   return ["initContainers", "containers", "ephemeralContainers"].flatMap((list) =>
     objectsIn(spec, list).map((container, index) => ({ container, field: `${field}.${list}[${index}]` })),
   );
 }
 
-/** Warnings of all containers of the pod whose spec stands at `field`. */
+/** Warnings of all containers of the pod whose spec is at `field`. */
 export function containerWarnings(spec: JsonObject, field: string): string[] {
   const placed = placedContainers(spec, field);
   return [
@@ -44,7 +44,7 @@ function fractionWarnings(container: JsonObject, field: string): string[] {
   );
 }
 
-/** Says where an amount of bytes is no whole number. */
+/** Warns of a fractional number of bytes. */
 export function byteFraction(amounts: JsonObject, name: string, field: string): string[] {
   if (!hasField(amounts, name)) return [];
   const quantity = Quantity.parse(amounts[name] as string);
@@ -62,7 +62,7 @@ function envWarnings(container: JsonObject, field: string): string[] {
     }
     const value = stringIn(item, "value");
     const reference = `$(${name})`;
-    // One that builds on the value before is meant.
+    // A redefinition that refers to the earlier value is intended.
     if (!hasField(item, "valueFrom") && value !== reference && value.includes(reference)) return [];
     const hides = `hides previous definition of "${name}", which may be dropped when using apply`;
     return [`${field}.env[${index}]: ${hides}`];
@@ -108,7 +108,7 @@ function portWarnings(placed: readonly Placed[]): string[] {
   return warnings;
 }
 
-/** How two entries of one port and protocol get into each other's way. */
+/** How two entries with the same port and protocol conflict. */
 function portRelation(port: JsonObject, other: JsonObject): string {
   const [ip, otherIp] = [stringIn(port, "hostIP"), stringIn(other, "hostIP")];
   const [host, otherHost] = [numberIn(port, "hostPort"), numberIn(other, "hostPort")];

@@ -20,7 +20,7 @@ function pod(object: JsonObject): void {
   }
 }
 
-/** On pods only, not on templates: what is limited and not requested is requested. */
+/** On pods only, not on templates: a missing request defaults to the limit. */
 function requestsFromLimits(container: JsonObject): void {
   const resources = objectAt(container, "resources");
   const limits = resources && objectAt(resources, "limits");
@@ -39,7 +39,7 @@ function hostPorts(container: JsonObject): void {
   for (const port of listAt(container, "ports")) fillZero(port, "hostPort", port.containerPort ?? 0);
 }
 
-/** The list of addresses and the single one are kept in step; the single one wins. */
+/** The list of IPs and the single IP are kept in sync; the single one wins. */
 function podStatus(status: JsonObject): void {
   const ip = status.podIP;
   const first = listAt(status, "podIPs")[0];

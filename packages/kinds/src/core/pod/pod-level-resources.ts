@@ -1,4 +1,4 @@
-/** Resources that a pod names for all its containers together (KEP-2837): gaps are filled in. */
+/** Defaulting of pod-level resources (KEP-2837). */
 
 import { hasField, type JsonObject, objectIn, objectsIn } from "@quorate/object";
 import { containerResources, isPodLevel, type Resources, resourcesIn } from "./resource-lists.ts";

@@ -1,4 +1,4 @@
-/** The quality-of-service class of a pod, computed once when it is created. */
+/** The quality-of-service (QoS) class of a pod, computed once when it is created. */
 import { hasField, type JsonObject, objectIn, objectsIn, Quantity } from "@quorate/object";
 
 export type QosClass = "Guaranteed" | "Burstable" | "BestEffort";

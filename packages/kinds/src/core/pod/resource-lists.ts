@@ -1,4 +1,4 @@
-/** Sums and maxima of resource lists (`{ cpu: "100m", memory: "1Gi" }`), and what a whole pod asks for. */
+/** Sums and maxima of resource lists (`{ cpu: "100m", memory: "1Gi" }`), and what a whole pod requests. */
 import {
   type JsonObject,
   type KubernetesObject,
@@ -11,10 +11,10 @@ import {
 
 /** Quantities by resource name. */
 export type Resources = Map<string, Quantity>;
-/** Which half of a container's resources. */
+/** Requests or limits. */
 export type Half = "requests" | "limits";
 
-/** Whether a pod may ask for the resource as a whole. */
+/** Whether the resource may be set at pod level. */
 export function isPodLevel(name: string): boolean {
   return name === "cpu" || name === "memory" || name.startsWith("hugepages-");
 }
@@ -43,9 +43,8 @@ export function raiseTo(into: Resources, other: Resources): void {
 }
 
 /**
- * What a pod's containers ask for: their sum, or the most that an init container needs where that is
- * more. Init containers that go on running count with the containers and beside the init containers after
- * them.
+ * The total of a pod's containers: their sum, or the peak of an init container if that is more. Sidecars
+ * (restartable init containers) count with the containers and with the init containers after them.
  */
 export function containerResources(spec: JsonObject | undefined, half: Half): Resources {
   const total: Resources = new Map();
@@ -70,7 +69,7 @@ export function containerResources(spec: JsonObject | undefined, half: Half): Re
   return total;
 }
 
-/** What a pod asks for: what it says itself, else what its containers do. */
+/** The resources of a pod: its pod-level resources, else those of its containers. */
 export function podResources(pod: KubernetesObject, half: Half): Resources {
   const total = containerResources(pod.spec, half);
   for (const [name, quantity] of resourcesIn(pod.spec, half)) if (isPodLevel(name)) total.set(name, quantity);

@@ -1,6 +1,7 @@
 /**
- * Pods: phase and QoS class at birth, the scheduling gate's condition, label keys merged into affinity and
- * spread selectors, the writes of status, ephemeralcontainers and resize, and the grace period of a deletion.
+ * Strategy of Pods: phase and QoS class on create, the scheduling gate's condition, label keys merged into
+ * affinity and spread selectors, the writes of status, ephemeralcontainers and resize, and the grace period
+ * of a deletion.
  */
 
 import {
@@ -113,7 +114,7 @@ function resizedContainers(asked: JsonObject, spec: JsonObject, list: string): J
   const wanted = new Map(objectsIn(asked, list).map((item) => [stringIn(item, "name"), item]));
   return objectsIn(spec, list).map((container) => {
     const other = wanted.get(stringIn(container, "name"));
-    // Of the others nothing runs any more, or not yet.
+    // Init containers that are not sidecars have finished or not yet started.
     const isRunning = list === "containers" || stringIn(container, "restartPolicy") === "Always";
     if (!other || !isRunning) return container;
     const resized: JsonObject = { ...container, resources: objectIn(other, "resources") };

@@ -1,6 +1,6 @@
 /**
- * Warnings of a pod, and of the template of one: what is valid and still not what anybody wants. Texts and order are
- * the reference's.
+ * Warnings of pods and pod templates: what is valid but probably unintended. Messages and their order are
+ * kube-apiserver's.
  */
 import { lookupTable } from "@quorate/base";
 import {
@@ -29,7 +29,7 @@ const ANNOTATIONS: Readonly<Record<string, string>> = lookupTable({
 });
 const SECCOMP = "seccomp.security.alpha.kubernetes.io/pod";
 
-/** What is said of old kinds of volumes, of a pod's and of PersistentVolumes alike. */
+/** Messages for deprecated and removed volume types, in pods and PersistentVolumes. */
 export const OLD_VOLUMES: Readonly<Record<string, string>> = lookupTable({
   photonPersistentDisk: "deprecated in v1.11, non-functional in v1.16+",
   gitRepo: "deprecated in v1.11, and disabled by default in v1.33+",
@@ -190,7 +190,7 @@ export function podStatusWarnings({ status }: KubernetesObject): string[] {
 
 /** Warnings of a new Pod's name and spec; updates get none. */
 export const podWarnings: Warnings = (object, current) => {
-  // Compat: those who update pods are no people.
+  // Compat: pod updates come from controllers, so they get no warnings.
   if (current) return [];
   return [...nameWarnings(object, "the Pod's hostname"), ...podSpecWarnings(object)];
 };

@@ -3,7 +3,7 @@
 import { fieldOf, objectIn } from "@quorate/object";
 import { ageCell, type CellPrinter, nameOf } from "../../generic/columns.ts";
 
-/** Limits (`limits.…`) stand in a column of their own. */
+/** Limits (`limits.…`) have a column of their own. */
 export const resourceQuotaCells: CellPrinter = (object, nowMs) => {
   const hard = objectIn(object.status, "hard");
   const used = objectIn(object.status, "used");

@@ -1,7 +1,7 @@
 /** Create and update strategies of ReplicationControllers. */
 import type { KindRules } from "@quorate/schema";
 
-/** Replication controllers keep their pods on deletion unless the client says otherwise. */
+/** Deleting a ReplicationController orphans its pods by default. */
 export const replicationControllerStrategy: KindRules = {
   generationOf: ["spec"],
   defaultPropagation: "Orphan",

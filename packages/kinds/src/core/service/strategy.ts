@@ -1,6 +1,6 @@
 /**
- * Services: values that the server has allocated survive an update that leaves them out, values that the new
- * type has no use for are dropped unless the client changed them. The allocation itself is the registry's.
+ * Strategy of Services: allocated values survive an update that omits them; values that the new type does not
+ * use are dropped unless the client changed them. The registry does the allocation itself.
  */
 
 import {
@@ -35,7 +35,7 @@ export const serviceStrategy: KindRules = {
   },
 };
 
-/** No traffic comes to a name. What is no policy is left for validation to find. */
+/** An ExternalName Service has no internal traffic policy. Invalid values are left for validation. */
 function dropInternalTraffic(spec: JsonObject): void {
   const isKnown = ["Cluster", "Local"].includes(stringIn(spec, "internalTrafficPolicy"));
   if (isKnown && !needsClusterIp(spec)) delete spec.internalTrafficPolicy;
@@ -91,7 +91,7 @@ function keepNodePorts(spec: JsonObject, old: JsonObject): void {
   }
 }
 
-/** Load balancers may do without. */
+/** A LoadBalancer may opt out of node ports. */
 function wantsNodePorts(spec: JsonObject): boolean {
   return needsNodePort(spec) && fieldOf(spec, "allocateLoadBalancerNodePorts") !== false;
 }

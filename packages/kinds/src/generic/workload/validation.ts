@@ -11,57 +11,57 @@ import {
   stringIn,
   stringMapIn,
 } from "@quorate/object";
-import { Findings } from "@quorate/schema";
+import { FieldErrors } from "@quorate/schema";
 import { validatePodTemplate } from "../../core/pod/validation/pod.ts";
 import { isEmptySelector, type StatusValidator, validateLabelSelector } from "../validation.ts";
 
 /** kube-apiserver's message for a template that the selector does not select. */
 export const SELECTOR_MISMATCH = "`selector` does not match template `labels`";
 
-/** The selector is there, asks for something, and selects what the template makes. */
-export function validateSelector(spec: JsonObject, kind: string, findings: Findings): void {
+/** The selector is set, valid and not empty. */
+export function validateSelector(spec: JsonObject, kind: string, errors: FieldErrors): void {
   const field = "spec.selector";
   if (!hasField(spec, "selector")) {
-    findings.required(field);
+    errors.required(field);
     return;
   }
   const selector = objectIn(spec, "selector");
-  validateLabelSelector(selector, field, findings);
-  if (isEmptySelector(selector)) findings.invalid(field, selector, `empty selector is invalid for ${kind}`);
+  validateLabelSelector(selector, field, errors);
+  if (isEmptySelector(selector)) errors.invalid(field, selector, `empty selector is invalid for ${kind}`);
 }
 
 /** Validates a workload's pod template, and that the selector matches its labels. */
-export function validateTemplate(spec: JsonObject, kind: string, findings: Findings): void {
+export function validateTemplate(spec: JsonObject, kind: string, errors: FieldErrors): void {
   const template = objectIn(spec, "template");
   const labels = stringMapIn(objectIn(template, "metadata"), "labels");
   const field = "spec.template";
   const selector = objectIn(spec, "selector");
-  // Compat: a selector that is missing matches nothing, one that is empty was found out before.
+  // Compat: a missing selector matches nothing; an empty one has already been reported.
   const isMissing = !hasField(spec, "selector");
   const isReadable = isMissing || isReadableSelector(selector);
   const unreadable = UNREADABLE[kind];
-  if (!isReadable && unreadable !== undefined) findings.invalid("spec.selector", selector, unreadable);
+  if (!isReadable && unreadable !== undefined) errors.invalid("spec.selector", selector, unreadable);
   if (isMissing || (isReadable && !isEmptySelector(selector) && !matches(selector, labels))) {
     const found = Object.keys(labels).length === 0 ? null : labels;
-    findings.invalid(`${field}.metadata.labels`, found, SELECTOR_MISMATCH);
+    errors.invalid(`${field}.metadata.labels`, found, SELECTOR_MISMATCH);
   }
-  validatePodTemplate(template, field, findings);
-  validateAlwaysRestarts(template, kind, findings);
+  validatePodTemplate(template, field, errors);
+  validateAlwaysRestarts(template, kind, errors);
 }
 
-/** Compat: what is said of a selector that can't be read, beside what is wrong in it. */
+/** Compat: the additional message for a selector that can't be parsed. */
 const UNREADABLE: Readonly<Record<string, string>> = lookupTable({
   ReplicaSet: "invalid label selector",
   StatefulSet: "",
 });
 
 function isReadableSelector(selector: JsonObject): boolean {
-  const findings = new Findings();
-  validateLabelSelector(selector, "", findings);
-  return findings.list.length === 0;
+  const errors = new FieldErrors();
+  validateLabelSelector(selector, "", errors);
+  return errors.list.length === 0;
 }
 
-/** A selector with a bad operator has been found out before. */
+/** An invalid operator has already been reported. */
 export function matches(selector: JsonObject, labels: Readonly<Record<string, string>>): boolean {
   try {
     return labelSelectorFrom(selector as LabelSelectorSpec).matches(labels);
@@ -71,18 +71,18 @@ export function matches(selector: JsonObject, labels: Readonly<Record<string, st
 }
 
 /** The pods of a long-running workload have restartPolicy Always and no deadline. */
-export function validateAlwaysRestarts(template: JsonObject, kind: string, findings: Findings): void {
+export function validateAlwaysRestarts(template: JsonObject, kind: string, errors: FieldErrors): void {
   const podSpec = objectIn(template, "spec");
   const field = "spec.template.spec";
   if (stringIn(podSpec, "restartPolicy") !== "Always") {
-    findings.notSupported(`${field}.restartPolicy`, stringIn(podSpec, "restartPolicy"), ["Always"]);
+    errors.notSupported(`${field}.restartPolicy`, stringIn(podSpec, "restartPolicy"), ["Always"]);
   }
   if (hasField(podSpec, "activeDeadlineSeconds")) {
-    findings.forbidden(`${field}.activeDeadlineSeconds`, `activeDeadlineSeconds in ${kind} is not Supported`);
+    errors.forbidden(`${field}.activeDeadlineSeconds`, `activeDeadlineSeconds in ${kind} is not Supported`);
   }
 }
 
-/** The numbers of a workload's status that can't exceed another one, with the words for it. */
+/** The counts of a workload's status that can't exceed another count, each with its message. */
 type CountBounds = readonly (readonly [key: string, other: string, text: string])[];
 
 /** kube-apiserver's message for a count above status.replicas. */
@@ -94,27 +94,27 @@ export const AVAILABLE_WITHIN_READY: CountBounds[number] = [
   "cannot be greater than readyReplicas",
 ];
 
-/** No count is negative, none exceeds what it is a part of, and collisions only add up. */
+/** No count is negative or exceeds its bound, and collisionCount never decreases. */
 export function statusCountsValidator(keys: readonly string[], bounds: CountBounds): StatusValidator {
   return (next, current) => {
-    const findings = new Findings();
+    const errors = new FieldErrors();
     const { status } = next;
-    for (const key of keys) findings.nonNegative(status, key, "status");
+    for (const key of keys) errors.nonNegative(status, key, "status");
     for (const [key, other, text] of bounds) {
       const count = numberIn(status, key);
-      if (count > numberIn(status, other)) findings.invalid(`status.${key}`, count, text);
+      if (count > numberIn(status, other)) errors.invalid(`status.${key}`, count, text);
     }
     const collisions = numberIn(status, "collisionCount");
     if (
       hasField(current.status, "collisionCount") &&
       collisions < numberIn(current.status, "collisionCount")
     ) {
-      findings.invalid("status.collisionCount", collisions, "cannot be decremented");
+      errors.invalid("status.collisionCount", collisions, "cannot be decremented");
     }
-    return findings.list;
+    return errors.list;
   };
 }
-/** Replication controllers have no pods that end. */
+/** Also used for ReplicationControllers, which have no terminatingReplicas. */
 export const validateReplicaSetStatus = statusCountsValidator(
   [
     ...["replicas", "fullyLabeledReplicas", "readyReplicas", "availableReplicas", "observedGeneration"],

@@ -7,7 +7,7 @@ function isSame(object: KubernetesObject, current: KubernetesObject | undefined)
   return current !== undefined && current.metadata.generation === object.metadata.generation;
 }
 
-/** A kind whose pods come from the template in `at`. */
+/** Warnings of a kind whose pod template `at` returns. */
 export function templateWarnings(
   at: (object: KubernetesObject) => JsonObject,
   field: string,

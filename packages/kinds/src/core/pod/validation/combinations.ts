@@ -1,13 +1,13 @@
 /**
- * Fields of a pod that are right by themselves and do not go together. Safety: the Pod Security Standards ask
- * less of pods for Windows and of those with users of their own, and quotas believe a pod's own resources.
+ * Validation of pod fields that are valid alone but not together. Safety: the Pod Security Standards are
+ * relaxed for Windows pods and pods with user namespaces, and quotas trust pod-level resources.
  */
 import { hasField, isTrueIn, type JsonObject, objectIn, objectsIn, stringIn } from "@quorate/object";
-import type { Findings } from "@quorate/schema";
+import type { FieldErrors } from "@quorate/schema";
 import { containerResources, resourcesIn } from "../resource-lists.ts";
 
 const PROFILES = ["appArmorProfile", "seLinuxOptions", "seccompProfile"];
-/** By a pod's system: what its security context, its spec and its containers' contexts can't have. */
+/** By pod OS: the fields that its security context, its spec and its containers' contexts can't have. */
 const FOREIGN = {
   windows: {
     why: "cannot be set for a windows pod",
@@ -41,29 +41,29 @@ const FOREIGN = {
     container: ["windowsOptions"],
   },
 };
-/** Settings of the kernel that would be the host's own where the pod shares this namespace with it. */
+/** Sysctls that would affect the host if the pod shares this namespace with it. */
 const SYSCTLS = Object.entries({
   hostNetwork: /^net[./]/,
   hostIPC: /^(kernel[./](sem|shm(all|max|mni|_rmid_forced)?|msg(max|mnb|mni)?)$|fs[./]mqueue[./])/,
 });
-/** Compat: the reference names two of them with a capital. */
+/** Compat: kube-apiserver names two of them with a capital. */
 const HOST_FIELDS = Object.entries({ hostNetwork: "hostNetwork", hostPID: "HostPID", hostIPC: "HostIPC" });
 
-/** Of new pods and of templates. A stored pod can't mend these fields, and must be able to end. */
-export function validateCombinations(spec: JsonObject, field: string, findings: Findings): void {
-  if (hasField(spec, "resources")) validateOwnResources(spec, `${field}.resources`, findings);
+/** For new pods and templates only: a stored pod can't change these fields, and must be able to terminate. */
+export function validateCombinations(spec: JsonObject, field: string, errors: FieldErrors): void {
+  if (hasField(spec, "resources")) validateOwnResources(spec, `${field}.resources`, errors);
   objectsIn(spec.securityContext, "sysctls").forEach((sysctl, index) => {
     const name = stringIn(sysctl, "name");
     const [shared] = SYSCTLS.find(([key, names]) => isTrueIn(spec, key) && names.test(name)) ?? [];
     const at = `${field}.securityContext.sysctls[${index}].name`;
-    if (shared) findings.invalid(at, name, `may not be specified when '${shared}' is true`);
+    if (shared) errors.invalid(at, name, `may not be specified when '${shared}' is true`);
   });
-  if (spec.hostUsers === false) validateOwnUsers(spec, field, findings);
+  if (spec.hostUsers === false) validateOwnUsers(spec, field, errors);
   const system = stringIn(spec.os, "name");
   if (system !== "linux" && system !== "windows") return;
   const foreign = FOREIGN[system];
   const forbid = (holder: unknown, at: string, keys: readonly string[]) => {
-    for (const key of keys) if (hasField(holder, key)) findings.forbidden(`${at}.${key}`, foreign.why);
+    for (const key of keys) if (hasField(holder, key)) errors.forbidden(`${at}.${key}`, foreign.why);
   };
   forbid(spec.securityContext, `${field}.securityContext`, foreign.context);
   forbid(spec, field, foreign.spec);
@@ -78,32 +78,32 @@ function containersOf(spec: JsonObject, field: string): (readonly [JsonObject, s
   );
 }
 
-function validateOwnUsers(spec: JsonObject, field: string, findings: Findings): void {
+function validateOwnUsers(spec: JsonObject, field: string, errors: FieldErrors): void {
   const why = "when `hostUsers` is false";
-  for (const [key, name] of HOST_FIELDS) if (isTrueIn(spec, key)) findings.forbidden(`${field}.${name}`, why);
+  for (const [key, name] of HOST_FIELDS) if (isTrueIn(spec, key)) errors.forbidden(`${field}.${name}`, why);
   for (const [container, at] of containersOf(spec, field)) {
-    if (objectsIn(container, "volumeDevices").length > 0) findings.forbidden(`${at}.volumeDevices`, why);
+    if (objectsIn(container, "volumeDevices").length > 0) errors.forbidden(`${at}.volumeDevices`, why);
   }
 }
 
-function validateOwnResources(spec: JsonObject, field: string, findings: Findings): void {
+function validateOwnResources(spec: JsonObject, field: string, errors: FieldErrors): void {
   if (stringIn(spec.os, "name") === "windows") {
-    findings.forbidden(field, "may not be set for a windows pod");
+    errors.forbidden(field, "may not be set for a windows pod");
     return;
   }
   if (hasField(objectIn(spec, "resources"), "claims")) {
-    findings.forbidden(`${field}.claims`, "claims may not be set for Resources at pod-level");
+    errors.forbidden(`${field}.claims`, "claims may not be set for Resources at pod-level");
   }
   const [limits, summed] = [resourcesIn(spec, "limits"), containerResources(spec, "requests")];
   for (const [name, request] of resourcesIn(spec, "requests")) {
     const [limit, sum] = [limits.get(name), summed.get(name)];
     if (limit && request.compare(limit) > 0) {
       const why = `must be less than or equal to ${name} limit of ${limit}`;
-      findings.invalid(`${field}.requests`, `${request}`, why);
+      errors.invalid(`${field}.requests`, `${request}`, why);
     }
     if (sum && sum.compare(request) > 0) {
       const why = `must be greater than or equal to aggregate container requests of ${sum}`;
-      findings.invalid(`${field}.requests[${name}]`, `${request}`, why);
+      errors.invalid(`${field}.requests[${name}]`, `${request}`, why);
     }
   }
   objectsIn(spec, "containers").forEach((container, index) => {
@@ -111,7 +111,7 @@ function validateOwnResources(spec: JsonObject, field: string, findings: Finding
       const limit = limits.get(name);
       if (limit === undefined || own.compare(limit) <= 0) continue;
       const why = `must be less than or equal to pod limits of ${limit}`;
-      findings.invalid(`${field}.containers[${index}][${name}].limits`, `${own}`, why);
+      errors.invalid(`${field}.containers[${index}][${name}].limits`, `${own}`, why);
     }
   });
 }

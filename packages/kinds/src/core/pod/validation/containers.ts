@@ -1,4 +1,4 @@
-/** Rules of containers, init containers and ephemeral containers. */
+/** Validation of containers, init containers and ephemeral containers. */
 import {
   checkPortName,
   hasField,
@@ -10,7 +10,7 @@ import {
   objectsIn,
   stringIn,
 } from "@quorate/object";
-import { type Findings, POINTER } from "@quorate/schema";
+import { type FieldErrors, POINTER } from "@quorate/schema";
 import { validateEnv } from "./env.ts";
 import { validateLifecycle, validateProbes } from "./probes.ts";
 import { validateResources } from "./resources.ts";
@@ -35,26 +35,26 @@ export function validateContainers(
   spec: JsonObject,
   scope: ContainerScope,
   field: string,
-  findings: Findings,
+  errors: FieldErrors,
 ): void {
   const path = `${field}.containers`;
   const containers = objectsIn(spec, "containers");
-  if (containers.length === 0) findings.required(path);
+  if (containers.length === 0) errors.required(path);
   const names = new Set<string>();
   containers.forEach((container, index) => {
     const at = `${path}[${index}]`;
-    validateContainer(container, scope, at, findings);
+    validateContainer(container, scope, at, errors);
     const name = stringIn(container, "name");
-    if (names.has(name)) findings.duplicate(`${at}.name`, name);
+    if (names.has(name)) errors.duplicate(`${at}.name`, name);
     names.add(name);
     if (hasField(container, "lifecycle")) {
-      validateLifecycle(objectIn(container, "lifecycle"), scope.grace, `${at}.lifecycle`, findings);
+      validateLifecycle(objectIn(container, "lifecycle"), scope.grace, `${at}.lifecycle`, errors);
     }
-    validateProbes(container, scope.grace, at, findings);
-    findings.oneOf(container, "restartPolicy", at, RESTART_POLICIES, POINTER);
+    validateProbes(container, scope.grace, at, errors);
+    errors.oneOf(container, "restartPolicy", at, RESTART_POLICIES, POINTER);
   });
-  checkHostPorts(containers, path, findings);
-  validateInitContainers(spec, names, scope, `${field}.initContainers`, findings);
+  checkHostPorts(containers, path, errors);
+  validateInitContainers(spec, names, scope, `${field}.initContainers`, errors);
 }
 
 const INIT_FORBIDDEN = ["lifecycle", "livenessProbe", "readinessProbe", "startupProbe"];
@@ -64,26 +64,26 @@ function validateInitContainers(
   names: Set<string>,
   scope: ContainerScope,
   field: string,
-  findings: Findings,
+  errors: FieldErrors,
 ): void {
   objectsIn(spec, "initContainers").forEach((container, index) => {
     const at = `${field}[${index}]`;
-    validateContainer(container, scope, at, findings);
-    findings.oneOf(container, "restartPolicy", at, RESTART_POLICIES, POINTER);
+    validateContainer(container, scope, at, errors);
+    errors.oneOf(container, "restartPolicy", at, RESTART_POLICIES, POINTER);
     const name = stringIn(container, "name");
-    if (names.has(name)) findings.duplicate(`${at}.name`, name);
+    if (names.has(name)) errors.duplicate(`${at}.name`, name);
     else if (name !== "") names.add(name);
-    checkHostPorts([container], field, findings);
+    checkHostPorts([container], field, errors);
     if (stringIn(container, "restartPolicy") === "Always") {
       if (hasField(container, "lifecycle")) {
-        validateLifecycle(objectIn(container, "lifecycle"), scope.grace, `${at}.lifecycle`, findings);
+        validateLifecycle(objectIn(container, "lifecycle"), scope.grace, `${at}.lifecycle`, errors);
       }
-      validateProbes(container, scope.grace, at, findings);
+      validateProbes(container, scope.grace, at, errors);
       return;
     }
     for (const key of INIT_FORBIDDEN) {
       if (hasField(container, key)) {
-        findings.forbidden(`${at}.${key}`, "may not be set for init containers without restartPolicy=Always");
+        errors.forbidden(`${at}.${key}`, "may not be set for init containers without restartPolicy=Always");
       }
     }
   });
@@ -101,7 +101,7 @@ export function validateEphemeralContainers(
   spec: JsonObject,
   scope: ContainerScope,
   field: string,
-  findings: Findings,
+  errors: FieldErrors,
 ): void {
   const names = new Set<string>();
   const targets = new Set<string>();
@@ -113,17 +113,17 @@ export function validateEphemeralContainers(
   }
   objectsIn(spec, "ephemeralContainers").forEach((container, index) => {
     const at = `${field}.ephemeralContainers[${index}]`;
-    validateContainer(container, scope, at, findings);
+    validateContainer(container, scope, at, errors);
     const name = stringIn(container, "name");
-    if (names.has(name)) findings.duplicate(`${at}.name`, name);
+    if (names.has(name)) errors.duplicate(`${at}.name`, name);
     else if (name !== "") names.add(name);
     const target = stringIn(container, "targetContainerName");
-    if (target !== "" && !targets.has(target)) findings.notFound(`${at}.targetContainerName`, target);
+    if (target !== "" && !targets.has(target)) errors.notFound(`${at}.targetContainerName`, target);
     for (const [key, text] of EPHEMERAL_FORBIDDEN) {
-      if (hasField(container, key)) findings.forbidden(`${at}.${key}`, text);
+      if (hasField(container, key)) errors.forbidden(`${at}.${key}`, text);
     }
     if (Object.keys(objectIn(container, "resources")).length > 0) {
-      findings.forbidden(`${at}.resources`, "field is not supported for ephemeral containers");
+      errors.forbidden(`${at}.resources`, "field is not supported for ephemeral containers");
     }
   });
 }
@@ -132,73 +132,73 @@ function validateContainer(
   container: JsonObject,
   scope: ContainerScope,
   field: string,
-  findings: Findings,
+  errors: FieldErrors,
 ): void {
   const name = stringIn(container, "name");
-  if (name === "") findings.required(`${field}.name`);
-  else findings.label(`${field}.name`, name);
-  if (stringIn(container, "image") === "") findings.required(`${field}.image`);
-  findings.oneOf(container, "terminationMessagePolicy", field, MESSAGE_POLICIES);
-  validatePorts(container, `${field}.ports`, findings);
-  validateEnv(container, field, findings);
-  validateMounts(container, scope, `${field}.volumeMounts`, findings);
-  validateDevices(container, scope, `${field}.volumeDevices`, findings);
-  findings.oneOf(container, "imagePullPolicy", field, PULL_POLICIES);
-  validateResources(objectIn(container, "resources"), scope.claims, `${field}.resources`, findings);
-  validateResizePolicy(container, `${field}.resizePolicy`, findings);
+  if (name === "") errors.required(`${field}.name`);
+  else errors.label(`${field}.name`, name);
+  if (stringIn(container, "image") === "") errors.required(`${field}.image`);
+  errors.oneOf(container, "terminationMessagePolicy", field, MESSAGE_POLICIES);
+  validatePorts(container, `${field}.ports`, errors);
+  validateEnv(container, field, errors);
+  validateMounts(container, scope, `${field}.volumeMounts`, errors);
+  validateDevices(container, scope, `${field}.volumeDevices`, errors);
+  errors.oneOf(container, "imagePullPolicy", field, PULL_POLICIES);
+  validateResources(objectIn(container, "resources"), scope.claims, `${field}.resources`, errors);
+  validateResizePolicy(container, `${field}.resizePolicy`, errors);
   if (hasField(container, "securityContext")) {
     const context = objectIn(container, "securityContext");
-    validateContainerSecurity(context, scope.hostUsers, `${field}.securityContext`, findings);
+    validateContainerSecurity(context, scope.hostUsers, `${field}.securityContext`, errors);
   }
 }
 
-function validateResizePolicy(container: JsonObject, field: string, findings: Findings): void {
+function validateResizePolicy(container: JsonObject, field: string, errors: FieldErrors): void {
   const seen = new Set<string>();
   objectsIn(container, "resizePolicy").forEach((policy, index) => {
     const resource = stringIn(policy, "resourceName");
     const restart = stringIn(policy, "restartPolicy");
-    if (seen.has(resource)) findings.duplicate(`${field}[${index}]`, resource);
+    if (seen.has(resource)) errors.duplicate(`${field}[${index}]`, resource);
     seen.add(resource);
-    if (resource === "") findings.required(field);
+    if (resource === "") errors.required(field);
     else if (resource !== "cpu" && resource !== "memory") {
-      findings.notSupported(field, resource, ["cpu", "memory"]);
+      errors.notSupported(field, resource, ["cpu", "memory"]);
     }
-    if (restart === "") findings.required(field);
+    if (restart === "") errors.required(field);
     else if (restart !== "NotRequired" && restart !== "RestartContainer") {
-      findings.notSupported(field, restart, ["NotRequired", "RestartContainer"]);
+      errors.notSupported(field, restart, ["NotRequired", "RestartContainer"]);
     }
   });
 }
 
-function validatePorts(container: JsonObject, field: string, findings: Findings): void {
+function validatePorts(container: JsonObject, field: string, errors: FieldErrors): void {
   const names = new Set<string>();
   objectsIn(container, "ports").forEach((port, index) => {
     const at = `${field}[${index}]`;
     const name = stringIn(port, "name");
     if (name !== "") {
       const bad = checkPortName(name);
-      for (const text of bad) findings.invalid(`${at}.name`, name, text);
-      if (bad.length === 0 && names.has(name)) findings.duplicate(`${at}.name`, name);
+      for (const text of bad) errors.invalid(`${at}.name`, name, text);
+      if (bad.length === 0 && names.has(name)) errors.duplicate(`${at}.name`, name);
       names.add(name);
     }
     const number = numberIn(port, "containerPort");
-    if (number === 0) findings.required(`${at}.containerPort`);
-    else findings.portNumber(`${at}.containerPort`, number);
+    if (number === 0) errors.required(`${at}.containerPort`);
+    else errors.portNumber(`${at}.containerPort`, number);
     const hostPort = numberIn(port, "hostPort");
-    if (hostPort !== 0) findings.portNumber(`${at}.hostPort`, hostPort);
-    findings.oneOf(port, "protocol", at, PROTOCOLS);
+    if (hostPort !== 0) errors.portNumber(`${at}.hostPort`, hostPort);
+    errors.oneOf(port, "protocol", at, PROTOCOLS);
   });
 }
 
-/** Two containers can't have the same port of the node. */
-function checkHostPorts(containers: readonly JsonObject[], field: string, findings: Findings): void {
+/** Two containers can't use the same hostPort. */
+function checkHostPorts(containers: readonly JsonObject[], field: string, errors: FieldErrors): void {
   const taken = new Set<string>();
   containers.forEach((container, index) => {
     objectsIn(container, "ports").forEach((port, portIndex) => {
       const hostPort = numberIn(port, "hostPort");
       if (hostPort === 0) return;
       const key = `${stringIn(port, "protocol")}/${stringIn(port, "hostIP")}/${hostPort}`;
-      if (taken.has(key)) findings.duplicate(`${field}[${index}].ports[${portIndex}].hostPort`, key);
+      if (taken.has(key)) errors.duplicate(`${field}[${index}].ports[${portIndex}].hostPort`, key);
       taken.add(key);
     });
   });
@@ -208,7 +208,7 @@ function validateMounts(
   container: JsonObject,
   scope: ContainerScope,
   field: string,
-  findings: Findings,
+  errors: FieldErrors,
 ): void {
   const paths = new Set<string>();
   const devices = objectsIn(container, "volumeDevices");
@@ -218,53 +218,53 @@ function validateMounts(
     const at = `${field}[${index}]`;
     const name = stringIn(mount, "name");
     const path = stringIn(mount, "mountPath");
-    if (name === "") findings.required(`${at}.name`);
-    if (!scope.volumes.has(name)) findings.notFound(`${at}.name`, name);
-    if (path === "") findings.required(`${at}.mountPath`);
-    if (paths.has(path)) findings.invalid(`${at}.mountPath`, path, "must be unique");
+    if (name === "") errors.required(`${at}.name`);
+    if (!scope.volumes.has(name)) errors.notFound(`${at}.name`, name);
+    if (path === "") errors.required(`${at}.mountPath`);
+    if (paths.has(path)) errors.invalid(`${at}.mountPath`, path, "must be unique");
     paths.add(path);
     if (deviceNames.has(name)) {
-      findings.invalid(`${at}.name`, name, "must not already exist in volumeDevices");
+      errors.invalid(`${at}.name`, name, "must not already exist in volumeDevices");
     }
     if (devicePaths.has(path)) {
-      findings.invalid(`${at}.mountPath`, path, "must not already exist as a path in volumeDevices");
+      errors.invalid(`${at}.mountPath`, path, "must not already exist as a path in volumeDevices");
     }
-    validatePropagation(mount, container, `${field}.mountPropagation`, findings);
+    validatePropagation(mount, container, `${field}.mountPropagation`, errors);
     const subPath = stringIn(mount, "subPath");
-    if (subPath !== "") validateDescendingPath(subPath, `${field}.subPath`, findings);
+    if (subPath !== "") validateDescendingPath(subPath, `${field}.subPath`, errors);
     const expression = stringIn(mount, "subPathExpr");
     if (expression === "") return;
     if (subPath !== "") {
-      findings.invalid(`${at}.subPathExpr`, expression, "subPathExpr and subPath are mutually exclusive");
+      errors.invalid(`${at}.subPathExpr`, expression, "subPathExpr and subPath are mutually exclusive");
     }
-    validateDescendingPath(expression, `${field}.subPathExpr`, findings);
+    validateDescendingPath(expression, `${field}.subPathExpr`, errors);
   });
 }
 
 const PROPAGATIONS = ["Bidirectional", "HostToContainer", "None"];
 
-/** Compat: the finding names the list, not the mount. */
+/** Compat: the error names the list, not the mount. */
 function validatePropagation(
   mount: JsonObject,
   container: JsonObject,
   field: string,
-  findings: Findings,
+  errors: FieldErrors,
 ): void {
   if (!hasField(mount, "mountPropagation")) return;
   const propagation = stringIn(mount, "mountPropagation");
-  if (!PROPAGATIONS.includes(propagation)) findings.notSupported(field, propagation, PROPAGATIONS);
+  if (!PROPAGATIONS.includes(propagation)) errors.notSupported(field, propagation, PROPAGATIONS);
   if (propagation !== "Bidirectional" || isTrueIn(objectIn(container, "securityContext"), "privileged")) {
     return;
   }
   const text = "Bidirectional mount propagation is available only to privileged containers";
-  findings.forbidden(field, text);
+  errors.forbidden(field, text);
 }
 
 function validateDevices(
   container: JsonObject,
   scope: ContainerScope,
   field: string,
-  findings: Findings,
+  errors: FieldErrors,
 ): void {
   const paths = new Set<string>();
   const names = new Set<string>();
@@ -272,12 +272,12 @@ function validateDevices(
     const at = `${field}[${index}]`;
     const name = stringIn(device, "name");
     const path = stringIn(device, "devicePath");
-    if (name === "") findings.required(`${at}.name`);
-    if (names.has(name)) findings.invalid(`${at}.name`, name, "must be unique");
-    if (name !== "" && !scope.volumes.has(name)) findings.notFound(`${at}.name`, name);
+    if (name === "") errors.required(`${at}.name`);
+    if (names.has(name)) errors.invalid(`${at}.name`, name, "must be unique");
+    if (name !== "" && !scope.volumes.has(name)) errors.notFound(`${at}.name`, name);
     names.add(name);
-    if (path === "") findings.required(`${at}.devicePath`);
-    if (paths.has(path)) findings.invalid(`${at}.devicePath`, path, "must be unique");
+    if (path === "") errors.required(`${at}.devicePath`);
+    if (paths.has(path)) errors.invalid(`${at}.devicePath`, path, "must be unique");
     paths.add(path);
   });
 }

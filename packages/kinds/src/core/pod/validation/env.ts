@@ -1,4 +1,4 @@
-/** Rules of environment variables and of the downward API's field and resource references. */
+/** Validation of environment variables and of the downward API's field and resource references. */
 
 import { lookupTable } from "@quorate/base";
 import {
@@ -13,7 +13,7 @@ import {
   Quantity,
   stringIn,
 } from "@quorate/object";
-import type { Findings } from "@quorate/schema";
+import type { FieldErrors } from "@quorate/schema";
 
 const VOLUME_FIELDS = [
   "metadata.annotations",
@@ -47,28 +47,28 @@ class FieldReferences {
     this.#supported = supported;
   }
 
-  check(reference: JsonObject, field: string, findings: Findings): void {
+  check(reference: JsonObject, field: string, errors: FieldErrors): void {
     const path = stringIn(reference, "fieldPath");
-    if (stringIn(reference, "apiVersion") === "") findings.required(`${field}.apiVersion`);
-    else if (path === "") findings.required(`${field}.fieldPath`);
-    else this.#checkPath(path, field, findings);
+    if (stringIn(reference, "apiVersion") === "") errors.required(`${field}.apiVersion`);
+    else if (path === "") errors.required(`${field}.fieldPath`);
+    else this.#checkPath(path, field, errors);
   }
 
-  #checkPath(path: string, field: string, findings: Findings): void {
+  #checkPath(path: string, field: string, errors: FieldErrors): void {
     const match = /^(.*)\['([^']*)'\]$/.exec(path);
     if (match) {
       const key = match[1] === "metadata.annotations" ? match[2]!.toLowerCase() : match[2]!;
       if (match[1] === "metadata.annotations" || match[1] === "metadata.labels") {
-        findings.text(field, key, checkQualifiedName);
+        errors.string(field, key, checkQualifiedName);
       } else {
         const text = `error converting fieldPath: field label does not support subscript: ${path}`;
-        findings.invalid(`${field}.fieldPath`, path, text);
+        errors.invalid(`${field}.fieldPath`, path, text);
       }
     } else if (!CONVERTIBLE.has(path)) {
       const text = `error converting fieldPath: field label not supported: ${path}`;
-      findings.invalid(`${field}.fieldPath`, path, text);
+      errors.invalid(`${field}.fieldPath`, path, text);
     } else if (!this.#supported.includes(path)) {
-      findings.notSupported(`${field}.fieldPath`, path, this.#supported);
+      errors.notSupported(`${field}.fieldPath`, path, this.#supported);
     }
   }
 }
@@ -88,16 +88,16 @@ const RESOURCES = [
 
 /** References to requests and limits of a container. */
 class ResourceReferences {
-  check(reference: JsonObject, field: string, findings: Findings, inVolume: boolean): void {
+  check(reference: JsonObject, field: string, errors: FieldErrors, inVolume: boolean): void {
     const name = stringIn(reference, "resource");
-    if (inVolume && stringIn(reference, "containerName") === "") findings.required(`${field}.containerName`);
-    else if (name === "") findings.required(`${field}.resource`);
+    if (inVolume && stringIn(reference, "containerName") === "") errors.required(`${field}.containerName`);
+    else if (name === "") errors.required(`${field}.resource`);
     else if (!RESOURCES.includes(name) && !/^(limits|requests)\.hugepages-/.test(name)) {
-      findings.notSupported(`${field}.resource`, name, RESOURCES);
-    } else this.#checkDivisor(reference, name, field, findings);
+      errors.notSupported(`${field}.resource`, name, RESOURCES);
+    } else this.#checkDivisor(reference, name, field, errors);
   }
 
-  #checkDivisor(reference: JsonObject, name: string, field: string, findings: Findings): void {
+  #checkDivisor(reference: JsonObject, name: string, field: string, errors: FieldErrors): void {
     const divisor = reference.divisor;
     if (divisor === undefined || divisor === null) return;
     const amount = Quantity.parse(divisor as string);
@@ -109,7 +109,7 @@ class ResourceReferences {
     if (name.endsWith("storage")) kind = "local ephemeral storage";
     const list = isCpu ? "1m and 1" : allowed.join(", ");
     const text = `only divisor's values ${list} are supported with the ${isCpu ? "cpu" : kind} resource`;
-    findings.invalid(`${field}.divisor`, name, text);
+    errors.invalid(`${field}.divisor`, name, text);
   }
 }
 
@@ -119,18 +119,18 @@ export const RESOURCE_FIELDS: ResourceReferences = new ResourceReferences();
 
 const SOURCES = ["fieldRef", "resourceFieldRef", "configMapKeyRef", "secretKeyRef", "fileKeyRef"] as const;
 
-export function validateEnv(container: JsonObject, field: string, findings: Findings): void {
+export function validateEnv(container: JsonObject, field: string, errors: FieldErrors): void {
   objectsIn(container, "env").forEach((variable, index) => {
     const path = `${field}.env[${index}]`;
     const name = stringIn(variable, "name");
-    if (name === "") findings.required(`${path}.name`);
-    else findings.text(`${path}.name`, name, checkEnvName);
-    if (hasField(variable, "valueFrom")) validateValueFrom(variable, `${path}.valueFrom`, findings);
+    if (name === "") errors.required(`${path}.name`);
+    else errors.string(`${path}.name`, name, checkEnvName);
+    if (hasField(variable, "valueFrom")) validateValueFrom(variable, `${path}.valueFrom`, errors);
   });
-  validateEnvFrom(container, `${field}.envFrom`, findings);
+  validateEnvFrom(container, `${field}.envFrom`, errors);
 }
 
-function validateValueFrom(variable: JsonObject, field: string, findings: Findings): void {
+function validateValueFrom(variable: JsonObject, field: string, errors: FieldErrors): void {
   const source = objectIn(variable, "valueFrom");
   let count = 0;
   for (const key of SOURCES) {
@@ -138,39 +138,39 @@ function validateValueFrom(variable: JsonObject, field: string, findings: Findin
     count++;
     const path = `${field}.${key}`;
     const reference = objectIn(source, key);
-    if (key === "fieldRef") ENV_FIELD_REFERENCES.check(reference, path, findings);
-    else if (key === "resourceFieldRef") RESOURCE_FIELDS.check(reference, path, findings, false);
-    else if (key !== "fileKeyRef") validateKeyReference(reference, path, findings);
+    if (key === "fieldRef") ENV_FIELD_REFERENCES.check(reference, path, errors);
+    else if (key === "resourceFieldRef") RESOURCE_FIELDS.check(reference, path, errors, false);
+    else if (key !== "fileKeyRef") validateKeyReference(reference, path, errors);
   }
   if (count === 0) {
     const all = "`fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`";
-    findings.invalid(field, "", `must specify one of: ${all}`);
+    errors.invalid(field, "", `must specify one of: ${all}`);
   } else if (stringIn(variable, "value") !== "") {
-    findings.invalid(field, "", "may not be specified when `value` is not empty");
-  } else if (count > 1) findings.invalid(field, "", "may not have more than one field specified at a time");
+    errors.invalid(field, "", "may not be specified when `value` is not empty");
+  } else if (count > 1) errors.invalid(field, "", "may not have more than one field specified at a time");
 }
 
-function validateKeyReference(reference: JsonObject, field: string, findings: Findings): void {
-  findings.text(`${field}.name`, stringIn(reference, "name"), checkDns1123Subdomain);
+function validateKeyReference(reference: JsonObject, field: string, errors: FieldErrors): void {
+  errors.string(`${field}.name`, stringIn(reference, "name"), checkDns1123Subdomain);
   const key = stringIn(reference, "key");
-  if (key === "") findings.required(`${field}.key`);
-  else findings.text(`${field}.key`, key, checkConfigKey);
+  if (key === "") errors.required(`${field}.key`);
+  else errors.string(`${field}.key`, key, checkConfigKey);
 }
 
-function validateEnvFrom(container: JsonObject, field: string, findings: Findings): void {
+function validateEnvFrom(container: JsonObject, field: string, errors: FieldErrors): void {
   objectsIn(container, "envFrom").forEach((source, index) => {
     const path = `${field}[${index}]`;
     const prefix = stringIn(source, "prefix");
-    if (prefix !== "") findings.text(`${path}.prefix`, prefix, checkEnvName);
+    if (prefix !== "") errors.string(`${path}.prefix`, prefix, checkEnvName);
     let count = 0;
     for (const key of ["configMapRef", "secretRef"]) {
       if (!hasField(source, key)) continue;
       count++;
       const name = stringIn(objectIn(source, key), "name");
-      if (name === "") findings.required(`${path}.${key}.name`);
-      else findings.text(`${path}.${key}.name`, name, checkDns1123Subdomain);
+      if (name === "") errors.required(`${path}.${key}.name`);
+      else errors.string(`${path}.${key}.name`, name, checkDns1123Subdomain);
     }
-    if (count === 0) findings.invalid(field, "", "must specify one of: `configMapRef` or `secretRef`");
-    else if (count > 1) findings.invalid(field, "", "may not have more than one field specified at a time");
+    if (count === 0) errors.invalid(field, "", "must specify one of: `configMapRef` or `secretRef`");
+    else if (count > 1) errors.invalid(field, "", "may not have more than one field specified at a time");
   });
 }

@@ -1,4 +1,4 @@
-/** Rules of probes and lifecycle handlers. */
+/** Validation of probes and lifecycle handlers. */
 import {
   checkHttpHeaderName,
   fieldOf,
@@ -10,7 +10,7 @@ import {
   stringIn,
   stringsIn,
 } from "@quorate/object";
-import type { Findings } from "@quorate/schema";
+import type { FieldErrors } from "@quorate/schema";
 
 const HANDLERS = ["exec", "httpGet", "tcpSocket", "grpc", "sleep"] as const;
 
@@ -19,21 +19,21 @@ export function validateProbes(
   container: JsonObject,
   grace: number | undefined,
   field: string,
-  findings: Findings,
+  errors: FieldErrors,
 ): void {
   for (const key of ["livenessProbe", "readinessProbe", "startupProbe"] as const) {
     if (!hasField(container, key)) continue;
     const probe = objectIn(container, key);
     const path = `${field}.${key}`;
-    validateProbe(probe, grace, path, findings);
+    validateProbe(probe, grace, path, errors);
     if (key === "readinessProbe") {
       if (hasField(probe, "terminationGracePeriodSeconds")) {
         const seconds = numberIn(probe, "terminationGracePeriodSeconds");
         const text = "must not be set for readinessProbes";
-        findings.invalid(`${path}.terminationGracePeriodSeconds`, seconds, text);
+        errors.invalid(`${path}.terminationGracePeriodSeconds`, seconds, text);
       }
     } else if (numberIn(probe, "successThreshold") !== 1) {
-      findings.invalid(`${path}.successThreshold`, numberIn(probe, "successThreshold"), "must be 1");
+      errors.invalid(`${path}.successThreshold`, numberIn(probe, "successThreshold"), "must be 1");
     }
   }
 }
@@ -42,9 +42,9 @@ function validateProbe(
   probe: JsonObject,
   grace: number | undefined,
   field: string,
-  findings: Findings,
+  errors: FieldErrors,
 ): void {
-  validateHandler(probe, grace, field, findings);
+  validateHandler(probe, grace, field, errors);
   for (const key of [
     "initialDelaySeconds",
     "timeoutSeconds",
@@ -52,10 +52,10 @@ function validateProbe(
     "successThreshold",
     "failureThreshold",
   ]) {
-    findings.nonNegative(probe, key, field);
+    errors.nonNegative(probe, key, field);
   }
   if (hasField(probe, "terminationGracePeriodSeconds")) {
-    findings.positive(probe, "terminationGracePeriodSeconds", field);
+    errors.positive(probe, "terminationGracePeriodSeconds", field);
   }
 }
 
@@ -63,31 +63,31 @@ export function validateLifecycle(
   lifecycle: JsonObject,
   grace: number | undefined,
   field: string,
-  findings: Findings,
+  errors: FieldErrors,
 ): void {
   for (const key of ["postStart", "preStop"]) {
     if (hasField(lifecycle, key)) {
-      validateHandler(objectIn(lifecycle, key), grace, `${field}.${key}`, findings);
+      validateHandler(objectIn(lifecycle, key), grace, `${field}.${key}`, errors);
     }
   }
 }
 
-/** Exactly one way to do it. */
+/** Exactly one handler type is set. */
 function validateHandler(
   holder: JsonObject,
   grace: number | undefined,
   field: string,
-  findings: Findings,
+  errors: FieldErrors,
 ): void {
   let count = 0;
   for (const key of HANDLERS) {
     if (!hasField(holder, key)) continue;
     const path = `${field}.${key}`;
-    if (count > 0) findings.forbidden(path, "may not specify more than 1 handler type");
-    else validateAction(key, objectIn(holder, key), grace, path, findings);
+    if (count > 0) errors.forbidden(path, "may not specify more than 1 handler type");
+    else validateAction(key, objectIn(holder, key), grace, path, errors);
     count++;
   }
-  if (count === 0) findings.required(field, "must specify a handler type");
+  if (count === 0) errors.required(field, "must specify a handler type");
 }
 
 function validateAction(
@@ -95,30 +95,30 @@ function validateAction(
   action: JsonObject,
   grace: number | undefined,
   field: string,
-  findings: Findings,
+  errors: FieldErrors,
 ): void {
   if (key === "exec") {
-    if (stringsIn(action, "command").length === 0) findings.required(`${field}.command`);
-  } else if (key === "httpGet") validateHttpGet(action, field, findings);
-  else if (key === "tcpSocket") findings.portNumberOrName(`${field}.port`, fieldOf(action, "port"));
-  else if (key === "grpc") findings.portNumber(`${field}.port`, numberIn(action, "port"));
+    if (stringsIn(action, "command").length === 0) errors.required(`${field}.command`);
+  } else if (key === "httpGet") validateHttpGet(action, field, errors);
+  else if (key === "tcpSocket") errors.portNumberOrName(`${field}.port`, fieldOf(action, "port"));
+  else if (key === "grpc") errors.portNumber(`${field}.port`, numberIn(action, "port"));
   else {
     const seconds = numberIn(action, "seconds");
     if (grace !== undefined && (seconds < 0 || seconds > grace)) {
       const text = `must be non-negative and less than terminationGracePeriodSeconds (${grace})`;
-      findings.invalid(field, seconds, text);
+      errors.invalid(field, seconds, text);
     }
   }
 }
 
-function validateHttpGet(action: JsonObject, field: string, findings: Findings): void {
-  if (stringIn(action, "path") === "") findings.required(`${field}.path`);
-  findings.portNumberOrName(`${field}.port`, fieldOf(action, "port"));
+function validateHttpGet(action: JsonObject, field: string, errors: FieldErrors): void {
+  if (stringIn(action, "path") === "") errors.required(`${field}.path`);
+  errors.portNumberOrName(`${field}.port`, fieldOf(action, "port"));
   const scheme = stringIn(action, "scheme");
   if (scheme !== "HTTP" && scheme !== "HTTPS") {
-    findings.notSupported(`${field}.scheme`, scheme, ["HTTP", "HTTPS"]);
+    errors.notSupported(`${field}.scheme`, scheme, ["HTTP", "HTTPS"]);
   }
   for (const header of objectsIn(action, "httpHeaders")) {
-    findings.text(`${field}.httpHeaders`, stringIn(header, "name"), checkHttpHeaderName);
+    errors.string(`${field}.httpHeaders`, stringIn(header, "name"), checkHttpHeaderName);
   }
 }

@@ -1,4 +1,4 @@
-/** What a running pod's resources may become: more or less CPU and memory of the containers that run on. */
+/** Validation of in-place pod resize: only CPU and memory of long-running containers may change. */
 import {
   type FieldError,
   fieldOf,
@@ -11,7 +11,7 @@ import {
   Quantity,
   stringIn,
 } from "@quorate/object";
-import { Findings } from "@quorate/schema";
+import { FieldErrors } from "@quorate/schema";
 import { qosClassOf } from "../qos.ts";
 import { validatePodSpec } from "./pod.ts";
 
@@ -19,59 +19,63 @@ const MIRROR = "kubernetes.io/config.mirror";
 const ONLY = "only cpu and memory resources are mutable";
 const PARTS = ["requests", "limits"] as const;
 
-/** Findings of a write of `resize`. */
+/** Field errors of a write of `resize`. */
 export function validateResize(next: KubernetesObject, current: KubernetesObject): FieldError[] {
-  const findings = new Findings();
+  const errors = new FieldErrors();
   const refuse = (what: string) => {
-    findings.forbidden("", `${what} pods cannot be resized`);
-    return findings.list;
+    errors.forbidden("", `${what} pods cannot be resized`);
+    return errors.list;
   };
   if (current.metadata.annotations?.[MIRROR] !== undefined) return refuse("static");
   if (stringIn(objectIn(current.spec, "os"), "name") === "windows") return refuse("windows");
-  validatePodSpec(next.spec ?? {}, "spec", findings, true);
+  validatePodSpec(next.spec ?? {}, "spec", errors, true);
   const before = stringIn(current.status, "qosClass") || qosClassOf(current.spec ?? {});
   if (qosClassOf(next.spec ?? {}) !== before) {
-    findings.invalid("spec", before, "Pod QOS Class may not change as a result of resizing");
+    errors.invalid("spec", before, "Pod QOS Class may not change as a result of resizing");
   }
   const running = objectsIn(current.status, "containerStatuses").find((item) =>
     hasField(objectIn(item, "state"), "running"),
   );
   if (running !== undefined && !hasField(running, "resources")) {
-    findings.forbidden("spec", "Pod running on node without support for resize");
+    errors.forbidden("spec", "Pod running on node without support for resize");
   }
-  validateInitContainers(next, current, findings);
+  validateInitContainers(next, current, errors);
   objectsIn(current.spec, "containers").forEach((old, index) => {
     const container = objectsIn(next.spec, "containers")[index] ?? {};
-    validateRemoved(container, old, `spec.containers[${index}].resources`, findings);
-    if (!isSameButSize(container, old)) findings.forbidden("spec", ONLY);
+    validateRemoved(container, old, `spec.containers[${index}].resources`, errors);
+    if (!isSameButSize(container, old)) errors.forbidden("spec", ONLY);
   });
-  return findings.list;
+  return errors.list;
 }
 
-/** Only those that run beside the others can be resized. */
-function validateInitContainers(next: KubernetesObject, current: KubernetesObject, findings: Findings): void {
+/** Only sidecars (restartable init containers) can be resized. */
+function validateInitContainers(
+  next: KubernetesObject,
+  current: KubernetesObject,
+  errors: FieldErrors,
+): void {
   objectsIn(current.spec, "initContainers").forEach((old, index) => {
     const container = objectsIn(next.spec, "initContainers")[index] ?? {};
     const at = `spec.initContainers[${index}]`;
     if (stringIn(container, "restartPolicy") !== "Always") {
       if (!jsonEqual(container, old)) {
-        findings.forbidden("spec", "resources for non-sidecar init containers are immutable");
+        errors.forbidden("spec", "resources for non-sidecar init containers are immutable");
       }
       return;
     }
-    validateRemoved(container, old, `${at}.resources`, findings);
+    validateRemoved(container, old, `${at}.resources`, errors);
     if (!isSameButSize(container, old)) {
-      findings.forbidden(at, "only cpu and memory resources for init or sidecar containers are mutable");
+      errors.forbidden(at, "only cpu and memory resources for init or sidecar containers are mutable");
     }
   });
 }
 
-function validateRemoved(container: JsonObject, old: JsonObject, field: string, findings: Findings): void {
+function validateRemoved(container: JsonObject, old: JsonObject, field: string, errors: FieldErrors): void {
   for (const part of PARTS) {
     const now = objectIn(objectIn(container, "resources"), part);
     const before = objectIn(objectIn(old, "resources"), part);
     const isRemoved = Object.keys(before).some((name) => !hasField(now, name));
-    if (isRemoved) findings.forbidden(`${field}.${part}`, `resource ${part} cannot be removed`);
+    if (isRemoved) errors.forbidden(`${field}.${part}`, `resource ${part} cannot be removed`);
   }
 }
 

@@ -1,4 +1,6 @@
-/** Rules of resource names and amounts: requests and limits of containers, quotas, ranges, capacities. */
+/**
+ * Validation of resource names and amounts: requests and limits of containers, quotas, ranges, capacities.
+ */
 
 import {
   checkQualifiedName,
@@ -11,7 +13,7 @@ import {
   Quantity,
   stringIn,
 } from "@quorate/object";
-import type { Findings } from "@quorate/schema";
+import type { FieldErrors } from "@quorate/schema";
 
 const STANDARD: ReadonlySet<string> = new Set([
   "cpu",
@@ -63,39 +65,39 @@ function isExtended(name: string): boolean {
 }
 
 /** A standard name, or one with a domain. */
-export function validateResourceName(name: string, field: string, findings: Findings): boolean {
+export function validateResourceName(name: string, field: string, errors: FieldErrors): boolean {
   const bad = checkQualifiedName(name);
-  for (const text of bad) findings.invalid(field, name, text);
+  for (const text of bad) errors.invalid(field, name, text);
   if (bad.length > 0) return false;
   if (name.includes("/") || STANDARD.has(name) || isHugePages(name)) return true;
-  findings.invalid(field, name, "must be a standard resource type or fully qualified");
+  errors.invalid(field, name, "must be a standard resource type or fully qualified");
   return false;
 }
 
-/** A name of what a container can ask for. */
-export function validateContainerResourceName(name: string, field: string, findings: Findings): void {
-  validateResourceName(name, field, findings);
+/** A resource name that a container may request. */
+export function validateContainerResourceName(name: string, field: string, errors: FieldErrors): void {
+  validateResourceName(name, field, errors);
   if (name.includes("/") || CONTAINER.has(name) || isHugePages(name)) return;
-  findings.invalid(field, name, "must be a standard resource for containers");
+  errors.invalid(field, name, "must be a standard resource for containers");
 }
 
 /** An amount that may not be negative; counts and extended resources are whole numbers. */
-export function validateAmount(name: string, value: unknown, field: string, findings: Findings): void {
+export function validateAmount(name: string, value: unknown, field: string, errors: FieldErrors): void {
   const amount = Quantity.parse(value as string | number);
-  if (amount.sign < 0) findings.invalid(field, amount.toString(), "must be greater than or equal to 0");
+  if (amount.sign < 0) errors.invalid(field, amount.toString(), "must be greater than or equal to 0");
   if ((WHOLE.has(name) || isExtended(name)) && amount.milliValue() % 1000n !== 0n) {
-    findings.invalid(field, amount.toString(), "must be an integer");
+    errors.invalid(field, amount.toString(), "must be an integer");
   }
 }
 
-function validateContainerAmount(name: string, value: unknown, field: string, findings: Findings): void {
-  validateContainerResourceName(name, field, findings);
-  validateAmount(name, value, field, findings);
+function validateContainerAmount(name: string, value: unknown, field: string, errors: FieldErrors): void {
+  validateContainerResourceName(name, field, errors);
+  validateAmount(name, value, field, errors);
   if (!isHugePages(name)) return;
   const amount = Quantity.parse(value as string);
   const page = parsePageSize(name);
   if (page !== undefined && amount.value() % page !== 0n) {
-    findings.invalid(field, amount.toString(), `${amount} is not positive integer multiple of ${name}`);
+    errors.invalid(field, amount.toString(), `${amount} is not positive integer multiple of ${name}`);
   }
 }
 
@@ -114,23 +116,23 @@ export function validateResources(
   resources: JsonObject,
   claims: ReadonlySet<string>,
   field: string,
-  findings: Findings,
+  errors: FieldErrors,
 ): void {
   const limits = objectIn(resources, "limits");
   const requests = objectIn(resources, "requests");
   for (const [name, value] of Object.entries(limits)) {
-    validateContainerAmount(name, value, `${field}.limits[${name}]`, findings);
+    validateContainerAmount(name, value, `${field}.limits[${name}]`, errors);
   }
   for (const [name, value] of Object.entries(requests)) {
-    validateContainerAmount(name, value, `${field}.requests[${name}]`, findings);
+    validateContainerAmount(name, value, `${field}.requests[${name}]`, errors);
     const limit = ownField(limits, name);
-    if (limit !== undefined) validatePair(name, value, limit, field, findings);
+    if (limit !== undefined) validatePair(name, value, limit, field, errors);
     else if (isHugePages(name) || isExtended(name)) {
-      findings.required(`${field}.limits`, "Limit must be set for non overcommitable resources");
+      errors.required(`${field}.limits`, "Limit must be set for non overcommitable resources");
     }
   }
-  validateHugePages(limits, requests, field, findings);
-  validateClaims(resources, claims, field, findings);
+  validateHugePages(limits, requests, field, errors);
+  validateClaims(resources, claims, field, errors);
 }
 
 function validatePair(
@@ -138,17 +140,17 @@ function validatePair(
   request: unknown,
   limit: unknown,
   field: string,
-  findings: Findings,
+  errors: FieldErrors,
 ): void {
   const asked = Quantity.parse(request as string);
   const most = Quantity.parse(limit as string);
   const order = asked.compare(most);
   if (order !== 0 && (isHugePages(name) || isExtended(name))) {
     const text = `must be equal to ${name} limit of ${most}`;
-    findings.invalid(`${field}.requests`, asked.toString(), text);
+    errors.invalid(`${field}.requests`, asked.toString(), text);
   } else if (order > 0) {
     const text = `must be less than or equal to ${name} limit of ${most}`;
-    findings.invalid(`${field}.requests`, asked.toString(), text);
+    errors.invalid(`${field}.requests`, asked.toString(), text);
   }
 }
 
@@ -156,12 +158,12 @@ function validateHugePages(
   limits: JsonObject,
   requests: JsonObject,
   field: string,
-  findings: Findings,
+  errors: FieldErrors,
 ): void {
   const names = [...Object.keys(limits), ...Object.keys(requests)];
   if (!names.some(isHugePages)) return;
   if (!names.some((name) => name === "cpu" || name === "memory")) {
-    findings.forbidden(field, "HugePages require cpu or memory");
+    errors.forbidden(field, "HugePages require cpu or memory");
   }
 }
 
@@ -169,7 +171,7 @@ function validateClaims(
   resources: JsonObject,
   claims: ReadonlySet<string>,
   field: string,
-  findings: Findings,
+  errors: FieldErrors,
 ): void {
   if (listIn(resources, "claims").length === 0) return;
   const seen = new Set<string>();
@@ -177,14 +179,14 @@ function validateClaims(
     const name = stringIn(claim, "name");
     const path = `${field}.claims[${index}]`;
     if (name === "") {
-      findings.required(path);
+      errors.required(path);
       return;
     }
     const key = hasField(claim, "request") ? `${name}/${stringIn(claim, "request")}` : name;
-    if (seen.has(key)) findings.duplicate(path, key);
+    if (seen.has(key)) errors.duplicate(path, key);
     seen.add(key);
     if (claims.has(name)) return;
-    findings.notFound(path, name, unknownClaimText(claims));
+    errors.notFound(path, name, unknownClaimText(claims));
   });
 }
 

@@ -1,4 +1,4 @@
-/** What a pod's status may say: kubelets and schedulers write it, and some of it never goes back. */
+/** Validation of a pod's status, which kubelets and schedulers write; some of it can't be reverted. */
 import {
   checkDns1123Subdomain,
   checkQualifiedName,
@@ -16,7 +16,7 @@ import {
   parseIp,
   stringIn,
 } from "@quorate/object";
-import { Findings } from "@quorate/schema";
+import { FieldErrors } from "@quorate/schema";
 import { validateNewIps } from "../../../generic/validation.ts";
 
 const SYSTEM_CONDITIONS = ["PodScheduled", "Ready", "Initialized"];
@@ -31,52 +31,52 @@ const UID_MAX = 2 ** 32 - 1;
 const GID_MAX = 2 ** 31 - 1;
 const HEALTH = ["Healthy", "Unhealthy", "Unknown"];
 
-/** Findings of a pod's new status. */
+/** Field errors of a pod's new status. */
 export function validatePodStatus(next: KubernetesObject, current: KubernetesObject): FieldError[] {
-  const findings = new Findings();
+  const errors = new FieldErrors();
   const status = next.status ?? {};
   const before = current.status ?? {};
-  validateConditions(status, findings);
-  validateNomination(next, current, findings);
+  validateConditions(status, errors);
+  validateNomination(next, current, errors);
   const generation = numberIn(status, "observedGeneration");
-  if (generation < 0) findings.invalid("status.observedGeneration", generation, GENERATION);
-  findings.immutable(fieldOf(status, "qosClass"), fieldOf(before, "qosClass"), "status.qosClass");
-  validateRestarts(status, before, next.spec ?? {}, findings);
-  validateClaims(status, next.spec ?? {}, findings);
-  validateIps(status, before, ["podIP", "podIPs"], findings);
-  validateIps(status, before, ["hostIP", "hostIPs"], findings);
-  validateUsers(status, stringIn(objectIn(next.spec, "os"), "name") || "linux", findings);
-  validateAllocated(status, next.spec ?? {}, findings);
-  return findings.list;
+  if (generation < 0) errors.invalid("status.observedGeneration", generation, GENERATION);
+  errors.immutable(fieldOf(status, "qosClass"), fieldOf(before, "qosClass"), "status.qosClass");
+  validateRestarts(status, before, next.spec ?? {}, errors);
+  validateClaims(status, next.spec ?? {}, errors);
+  validateIps(status, before, ["podIP", "podIPs"], errors);
+  validateIps(status, before, ["hostIP", "hostIPs"], errors);
+  validateUsers(status, stringIn(objectIn(next.spec, "os"), "name") || "linux", errors);
+  validateAllocated(status, next.spec ?? {}, errors);
+  return errors.list;
 }
 
-function validateConditions(status: JsonObject, findings: Findings): void {
+function validateConditions(status: JsonObject, errors: FieldErrors): void {
   objectsIn(status, "conditions").forEach((condition, index) => {
     const at = `status.conditions[${index}]`;
     const generation = numberIn(condition, "observedGeneration");
-    if (generation < 0) findings.invalid(`${at}.observedGeneration`, generation, GENERATION);
+    if (generation < 0) errors.invalid(`${at}.observedGeneration`, generation, GENERATION);
     const type = stringIn(condition, "type");
-    if (!SYSTEM_CONDITIONS.includes(type)) findings.text(`${at}.Type`, type, checkQualifiedName);
+    if (!SYSTEM_CONDITIONS.includes(type)) errors.string(`${at}.Type`, type, checkQualifiedName);
   });
 }
 
-/** A node that is kept free for the pod: another one may be named until the pod has its own. */
-function validateNomination(next: KubernetesObject, current: KubernetesObject, findings: Findings): void {
+/** nominatedNodeName may change until the pod is bound to a node. */
+function validateNomination(next: KubernetesObject, current: KubernetesObject, errors: FieldErrors): void {
   const at = "status.nominatedNodeName";
   const name = stringIn(next.status, "nominatedNodeName");
   if (name === "" || name === stringIn(current.status, "nominatedNodeName")) return;
-  findings.text(at, name, checkDns1123Subdomain);
+  errors.string(at, name, checkDns1123Subdomain);
   if (stringIn(current.spec, "nodeName") !== "") {
-    findings.forbidden(at, "may not be set on pods that are already bound to a node");
+    errors.forbidden(at, "may not be set on pods that are already bound to a node");
   }
 }
 
-/** A container that has ended runs again only where its policy says so. */
+/** A terminated container may run again only if its restart policy allows it. */
 function validateRestarts(
   status: JsonObject,
   before: JsonObject,
   spec: JsonObject,
-  findings: Findings,
+  errors: FieldErrors,
 ): void {
   const all = [...objectsIn(spec, "initContainers"), ...objectsIn(spec, "containers")];
   const restartsAll = all
@@ -99,7 +99,7 @@ function validateRestarts(
       const exitCode = numberIn(objectIn(ended, "terminated"), "exitCode");
       if (!isEphemeral && container !== undefined && mayRestart(container, spec, exitCode)) return;
       const why = "may not be transitioned to non-terminated state";
-      findings.forbidden(`status.${list}[${index}].state`, why);
+      errors.forbidden(`status.${list}[${index}].state`, why);
     });
   }
 }
@@ -118,27 +118,27 @@ function mayRestart(container: JsonObject, spec: JsonObject, exitCode: number): 
   return policy === "OnFailure" ? exitCode !== 0 : policy !== "Never";
 }
 
-function validateClaims(status: JsonObject, spec: JsonObject, findings: Findings): void {
+function validateClaims(status: JsonObject, spec: JsonObject, errors: FieldErrors): void {
   const known = firstByName(objectsIn(spec, "resourceClaims"));
   const seen = new Set<string>();
   objectsIn(status, "resourceClaimStatuses").forEach((claim, index) => {
     const at = `status.resourceClaimStatuses[${index}]`;
     const name = stringIn(claim, "name");
     if (!known.has(name)) {
-      findings.invalid(`${at}.name`, name, "must match the name of an entry in `spec.resourceClaims`");
+      errors.invalid(`${at}.name`, name, "must match the name of an entry in `spec.resourceClaims`");
     }
-    if (seen.has(name)) findings.duplicate(`${at}.name`, name);
+    if (seen.has(name)) errors.duplicate(`${at}.name`, name);
     seen.add(name);
-    findings.pointedText(claim, "resourceClaimName", at, checkDns1123Subdomain);
+    errors.pointerString(claim, "resourceClaimName", at, checkDns1123Subdomain);
   });
 }
 
-/** One address of each family, the first also by itself. */
+/** At most one IP of each family; the first is also in the single field. */
 function validateIps(
   status: JsonObject,
   before: JsonObject,
   [one, all]: readonly [string, string],
-  findings: Findings,
+  errors: FieldErrors,
 ): void {
   const at = `status.${all}`;
   const isPod = one === "podIP";
@@ -148,51 +148,51 @@ function validateIps(
   const checkFirst = () => {
     const first = ips[0];
     if (first !== undefined && first !== single) {
-      findings.invalid(`${at}[0].ip`, first, `must be equal to \`${one}\``);
+      errors.invalid(`${at}[0].ip`, first, `must be equal to \`${one}\``);
     }
   };
   if (!isPod) checkFirst();
   validateNewIps(
     ips.map((ip, index) => [`${at}[${index}]`, ip]),
     new JsonSet(ipsOf(before)),
-    findings,
+    errors,
   );
   const families = new Set(ips.map((ip) => parseIp(ip)?.length));
   if (ips.length > 1 && (families.size !== 2 || ips.length > 2)) {
-    findings.invalid(at, objectsIn(status, all), "may specify no more than one IP for each IP family");
+    errors.invalid(at, objectsIn(status, all), "may specify no more than one IP for each IP family");
   }
   if (!isPod) return;
   if ((single !== "") !== ips.length > 0) {
     const why = "podIP and podIPs must either both be set or both be unset";
-    findings.invalid(at, objectsIn(status, all), why);
+    errors.invalid(at, objectsIn(status, all), why);
   } else checkFirst();
 }
 
-function validateUsers(status: JsonObject, os: string, findings: Findings): void {
+function validateUsers(status: JsonObject, os: string, errors: FieldErrors): void {
   for (const list of Object.keys(STATUS_LISTS)) {
     objectsIn(status, list).forEach((container, index) => {
       const user = objectIn(container, "user");
       if (!hasField(user, "linux")) return;
       const at = `status.${list}[${index}].user.linux`;
       const linux = objectIn(user, "linux");
-      if (os === "windows") findings.forbidden(at, "cannot be set for a windows pod");
+      if (os === "windows") errors.forbidden(at, "cannot be set for a windows pod");
       else if (os === "linux") {
-        validateId(`${at}.uid`, numberIn(linux, "uid"), UID_MAX, findings);
-        validateId(`${at}.gid`, numberIn(linux, "gid"), GID_MAX, findings);
+        validateId(`${at}.uid`, numberIn(linux, "uid"), UID_MAX, errors);
+        validateId(`${at}.gid`, numberIn(linux, "gid"), GID_MAX, errors);
         listIn(linux, "supplementalGroups").forEach((gid, place) => {
-          validateId(`${at}.supplementalGroups[${place}]`, Number(gid), GID_MAX, findings);
+          validateId(`${at}.supplementalGroups[${place}]`, Number(gid), GID_MAX, errors);
         });
       }
     });
   }
 }
 
-function validateId(field: string, id: number, max: number, findings: Findings): void {
-  if (id < 0 || id > max) findings.invalid(field, id, `must be between 0 and ${max}, inclusive`);
+function validateId(field: string, id: number, max: number, errors: FieldErrors): void {
+  if (id < 0 || id > max) errors.invalid(field, id, `must be between 0 and ${max}, inclusive`);
 }
 
-/** Devices that a container has, with their health. */
-function validateAllocated(status: JsonObject, spec: JsonObject, findings: Findings): void {
+/** A container's allocated devices and their health. */
+function validateAllocated(status: JsonObject, spec: JsonObject, errors: FieldErrors): void {
   for (const [list, containers] of Object.entries(STATUS_LISTS)) {
     let specs: Map<string, JsonObject> | undefined;
     objectsIn(status, list).forEach((item, index) => {
@@ -200,7 +200,7 @@ function validateAllocated(status: JsonObject, spec: JsonObject, findings: Findi
       if (allocated.length === 0) return;
       const at = `status.${list}[${index}].allocatedResourcesStatus`;
       if (containers === "ephemeralContainers") {
-        findings.forbidden(at, "must not be specified in container status");
+        errors.forbidden(at, "must not be specified in container status");
         return;
       }
       specs ??= firstByName(objectsIn(spec, containers));
@@ -210,9 +210,9 @@ function validateAllocated(status: JsonObject, spec: JsonObject, findings: Findi
         const isKnown = name.startsWith("claim:") || hasField(requestsOf(container), name);
         if (container !== undefined && !isKnown) {
           const why = "must match one of the container's resource requests";
-          findings.invalid(`${at}[${place}].name`, name, why);
+          errors.invalid(`${at}[${place}].name`, name, why);
         }
-        validateHealth(resource, `${at}[${place}].resources`, findings);
+        validateHealth(resource, `${at}[${place}].resources`, errors);
       });
     });
   }
@@ -222,14 +222,14 @@ function requestsOf(container: JsonObject | undefined): JsonObject {
   return objectIn(objectIn(container, "resources"), "requests");
 }
 
-function validateHealth(resource: JsonObject, field: string, findings: Findings): void {
+function validateHealth(resource: JsonObject, field: string, errors: FieldErrors): void {
   const seen = new Set<string>();
   objectsIn(resource, "resources").forEach((device, index) => {
     const at = `${field}[${index}]`;
     const health = stringIn(device, "health");
     const id = stringIn(device, "resourceID");
-    if (!HEALTH.includes(health)) findings.notSupported(`${at}.health`, health, HEALTH);
-    if (seen.has(id)) findings.duplicate(`${at}.resourceID`, id);
+    if (!HEALTH.includes(health)) errors.notSupported(`${at}.health`, health, HEALTH);
+    if (seen.has(id)) errors.duplicate(`${at}.resourceID`, id);
     seen.add(id);
   });
 }

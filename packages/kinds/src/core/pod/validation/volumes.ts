@@ -1,6 +1,6 @@
 /**
- * Rules of volumes: names, exactly one source each, and what each kind of source needs. `volumeSources` is shared by
- * pods and persistent volumes.
+ * Validation of volumes: names, exactly one source each, and what each kind of source needs. `volumeSources`
+ * is shared by pods and persistent volumes.
  */
 
 import { lookupTable } from "@quorate/base";
@@ -16,7 +16,7 @@ import {
   objectsIn,
   stringIn,
 } from "@quorate/object";
-import type { Findings } from "@quorate/schema";
+import type { FieldErrors } from "@quorate/schema";
 import { validateClaimSpec } from "../../persistent-volume/claim-spec-validation.ts";
 import {
   validatePodCertificateProjection,
@@ -24,32 +24,32 @@ import {
 } from "./certificate-projections.ts";
 import { DOWNWARD_FIELDS, RESOURCE_FIELDS } from "./env.ts";
 
-type SourceCheck = (source: JsonObject, field: string, findings: Findings) => void;
+type SourceCheck = (source: JsonObject, field: string, errors: FieldErrors) => void;
 
 function needs(...keys: string[]): SourceCheck {
-  return (source, field, findings) => {
-    for (const key of keys) findings.requiredText(source, key, field);
+  return (source, field, errors) => {
+    for (const key of keys) errors.requiredString(source, key, field);
   };
 }
 
 /** A path inside a directory: relative, and never up. */
-export function validateDescendingPath(path: string, field: string, findings: Findings): void {
-  if (path.startsWith("/")) findings.invalid(field, path, "must be a relative path");
-  if (path.split("/").includes("..")) findings.invalid(field, path, "must not contain '..'");
+export function validateDescendingPath(path: string, field: string, errors: FieldErrors): void {
+  if (path.startsWith("/")) errors.invalid(field, path, "must be a relative path");
+  if (path.split("/").includes("..")) errors.invalid(field, path, "must not contain '..'");
 }
 
 /** As validateDescendingPath, and the first part may not start with two dots. */
-function validateNonReservedPath(path: string, field: string, findings: Findings): void {
-  validateDescendingPath(path, field, findings);
+function validateNonReservedPath(path: string, field: string, errors: FieldErrors): void {
+  validateDescendingPath(path, field, errors);
   if (path.startsWith("..") && !path.startsWith("../")) {
-    findings.invalid(field, path, "must not start with '..'");
+    errors.invalid(field, path, "must not start with '..'");
   }
 }
 
-const hostPath: SourceCheck = (source, field, findings) => {
+const hostPath: SourceCheck = (source, field, errors) => {
   const path = stringIn(source, "path");
-  if (path === "") findings.required(`${field}.path`);
-  else if (path.split("/").includes("..")) findings.invalid(`${field}.path`, path, "must not contain '..'");
+  if (path === "") errors.required(`${field}.path`);
+  else if (path.split("/").includes("..")) errors.invalid(`${field}.path`, path, "must not contain '..'");
   const types = [
     "",
     "BlockDevice",
@@ -61,59 +61,59 @@ const hostPath: SourceCheck = (source, field, findings) => {
     "Socket",
   ];
   const type = stringIn(source, "type");
-  if (!types.includes(type)) findings.notSupported(`${field}.type`, type, types);
+  if (!types.includes(type)) errors.notSupported(`${field}.type`, type, types);
 };
 
 const MODE_TEXT = "must be a number between 0 and 0777 (octal), both inclusive";
 
-function validateMode(holder: JsonObject, key: string, field: string, findings: Findings): void {
+function validateMode(holder: JsonObject, key: string, field: string, errors: FieldErrors): void {
   if (!hasField(holder, key)) return;
   const mode = numberIn(holder, key);
-  if (mode < 0 || mode > 0o777) findings.invalid(`${field}.${key}`, mode, MODE_TEXT);
+  if (mode < 0 || mode > 0o777) errors.invalid(`${field}.${key}`, mode, MODE_TEXT);
 }
 
-function validateItems(source: JsonObject, field: string, findings: Findings): void {
+function validateItems(source: JsonObject, field: string, errors: FieldErrors): void {
   objectsIn(source, "items").forEach((item, index) => {
     const path = `${field}.items[${index}]`;
-    findings.requiredText(item, "key", path);
-    if (stringIn(item, "path") === "") findings.required(`${path}.path`);
-    else validateNonReservedPath(stringIn(item, "path"), `${path}.path`, findings);
-    validateMode(item, "mode", path, findings);
+    errors.requiredString(item, "key", path);
+    if (stringIn(item, "path") === "") errors.required(`${path}.path`);
+    else validateNonReservedPath(stringIn(item, "path"), `${path}.path`, errors);
+    validateMode(item, "mode", path, errors);
   });
 }
 
-const secret: SourceCheck = (source, field, findings) => {
-  findings.requiredText(source, "secretName", field);
-  validateMode(source, "defaultMode", field, findings);
-  validateItems(source, field, findings);
+const secret: SourceCheck = (source, field, errors) => {
+  errors.requiredString(source, "secretName", field);
+  validateMode(source, "defaultMode", field, errors);
+  validateItems(source, field, errors);
 };
 
-const configMap: SourceCheck = (source, field, findings) => {
-  findings.requiredText(source, "name", field);
-  validateMode(source, "defaultMode", field, findings);
-  validateItems(source, field, findings);
+const configMap: SourceCheck = (source, field, errors) => {
+  errors.requiredString(source, "name", field);
+  validateMode(source, "defaultMode", field, errors);
+  validateItems(source, field, errors);
 };
 
-/** Compat: the reference names the source, not the item. */
-function validateDownwardItems(source: JsonObject, path: string, findings: Findings): void {
+/** Compat: kube-apiserver names the source, not the item. */
+function validateDownwardItems(source: JsonObject, path: string, errors: FieldErrors): void {
   for (const item of objectsIn(source, "items")) {
-    if (stringIn(item, "path") === "") findings.required(`${path}.path`);
-    else validateNonReservedPath(stringIn(item, "path"), `${path}.path`, findings);
-    validateMode(item, "mode", path, findings);
+    if (stringIn(item, "path") === "") errors.required(`${path}.path`);
+    else validateNonReservedPath(stringIn(item, "path"), `${path}.path`, errors);
+    validateMode(item, "mode", path, errors);
     const byField = hasField(item, "fieldRef");
     const byResource = hasField(item, "resourceFieldRef");
     if (byField && byResource) {
-      findings.invalid(path, "resource", "fieldRef and resourceFieldRef can not be specified simultaneously");
-    } else if (byField) DOWNWARD_FIELDS.check(objectIn(item, "fieldRef"), `${path}.fieldRef`, findings);
+      errors.invalid(path, "resource", "fieldRef and resourceFieldRef can not be specified simultaneously");
+    } else if (byField) DOWNWARD_FIELDS.check(objectIn(item, "fieldRef"), `${path}.fieldRef`, errors);
     else if (byResource) {
-      RESOURCE_FIELDS.check(objectIn(item, "resourceFieldRef"), `${path}.resourceFieldRef`, findings, true);
-    } else findings.required(path, "one of fieldRef and resourceFieldRef is required");
+      RESOURCE_FIELDS.check(objectIn(item, "resourceFieldRef"), `${path}.resourceFieldRef`, errors, true);
+    } else errors.required(path, "one of fieldRef and resourceFieldRef is required");
   }
 }
 
-const downwardApi: SourceCheck = (source, field, findings) => {
-  validateMode(source, "defaultMode", field, findings);
-  validateDownwardItems(source, field, findings);
+const downwardApi: SourceCheck = (source, field, errors) => {
+  validateMode(source, "defaultMode", field, errors);
+  validateDownwardItems(source, field, errors);
 };
 
 const PROJECTIONS = [
@@ -121,16 +121,16 @@ const PROJECTIONS = [
   ...["clusterTrustBundle", "podCertificate"],
 ];
 
-const projected: SourceCheck = (source, field, findings) => {
-  validateMode(source, "defaultMode", field, findings);
+const projected: SourceCheck = (source, field, errors) => {
+  validateMode(source, "defaultMode", field, errors);
   objectsIn(source, "sources").forEach((part, index) => {
     const path = `${field}.sources[${index}]`;
     let count = 0;
     for (const key of PROJECTIONS) {
       if (!hasField(part, key)) continue;
       if (++count > 1)
-        findings.forbidden(`${path}.${key}`, "may not specify more than 1 volume type per source");
-      else validateProjection(key, objectIn(part, key), `${path}.${key}`, findings, field);
+        errors.forbidden(`${path}.${key}`, "may not specify more than 1 volume type per source");
+      else validateProjection(key, objectIn(part, key), `${path}.${key}`, errors, field);
     }
   });
 };
@@ -142,58 +142,58 @@ function validateProjection(
   key: string,
   part: JsonObject,
   field: string,
-  findings: Findings,
+  errors: FieldErrors,
   volumeField: string,
 ): void {
   if (key === "secret" || key === "configMap") {
-    findings.requiredText(part, "name", field);
-    validateItems(part, field, findings);
-  } else if (key === "downwardAPI") validateDownwardItems(part, field, findings);
+    errors.requiredString(part, "name", field);
+    validateItems(part, field, errors);
+  } else if (key === "downwardAPI") validateDownwardItems(part, field, errors);
   else if (key === "serviceAccountToken") {
     const seconds = numberIn(part, "expirationSeconds");
     const path = `${field}.expirationSeconds`;
     if (seconds < TOKEN_SECONDS_MIN)
-      findings.invalid(path, seconds, "may not specify a duration less than 10 minutes");
+      errors.invalid(path, seconds, "may not specify a duration less than 10 minutes");
     if (seconds > TOKEN_SECONDS_MAX)
-      findings.invalid(path, seconds, "may not specify a duration larger than 2^32 seconds");
+      errors.invalid(path, seconds, "may not specify a duration larger than 2^32 seconds");
     // Compat: the path of a token is named without its source.
-    if (stringIn(part, "path") === "") findings.required(`${volumeField}.path`);
-    else validateNonReservedPath(stringIn(part, "path"), `${volumeField}.path`, findings);
+    if (stringIn(part, "path") === "") errors.required(`${volumeField}.path`);
+    else validateNonReservedPath(stringIn(part, "path"), `${volumeField}.path`, errors);
   } else if (key === "clusterTrustBundle") {
-    validateTrustBundleProjection(part, field, findings, validateNonReservedPath);
-  } else validatePodCertificateProjection(part, field, findings, validateNonReservedPath);
+    validateTrustBundleProjection(part, field, errors, validateNonReservedPath);
+  } else validatePodCertificateProjection(part, field, errors, validateNonReservedPath);
 }
 
-const emptyDir: SourceCheck = (source, field, findings) => {
+const emptyDir: SourceCheck = (source, field, errors) => {
   if (String(fieldOf(source, "sizeLimit") ?? "").startsWith("-")) {
-    findings.forbidden(`${field}.sizeLimit`, "SizeLimit field must be a valid resource quantity");
+    errors.forbidden(`${field}.sizeLimit`, "SizeLimit field must be a valid resource quantity");
   }
 };
 
-const csi: SourceCheck = (source, field, findings) => {
-  findings.driverName(`${field}.driver`, stringIn(source, "driver"));
+const csi: SourceCheck = (source, field, errors) => {
+  errors.driverName(`${field}.driver`, stringIn(source, "driver"));
 };
 
-const nfs: SourceCheck = (source, field, findings) => {
-  findings.requiredText(source, "server", field);
+const nfs: SourceCheck = (source, field, errors) => {
+  errors.requiredString(source, "server", field);
   const path = stringIn(source, "path");
-  if (path === "") findings.required(`${field}.path`);
-  if (!path.startsWith("/")) findings.invalid(`${field}.path`, path, "must be an absolute path");
+  if (path === "") errors.required(`${field}.path`);
+  if (!path.startsWith("/")) errors.invalid(`${field}.path`, path, "must be an absolute path");
 };
 
-const ephemeral: SourceCheck = (source, field, findings) => {
+const ephemeral: SourceCheck = (source, field, errors) => {
   if (!hasField(source, "volumeClaimTemplate")) {
-    findings.required(`${field}.volumeClaimTemplate`);
+    errors.required(`${field}.volumeClaimTemplate`);
     return;
   }
   const template = objectIn(source, "volumeClaimTemplate");
-  validateClaimSpec(objectIn(template, "spec"), `${field}.volumeClaimTemplate.spec`, findings);
+  validateClaimSpec(objectIn(template, "spec"), `${field}.volumeClaimTemplate.spec`, errors);
 };
 
-const local: SourceCheck = (source, field, findings) => {
+const local: SourceCheck = (source, field, errors) => {
   const path = stringIn(source, "path");
-  if (path === "") findings.required(`${field}.path`);
-  else if (path.split("/").includes("..")) findings.invalid(`${field}.path`, path, "must not contain '..'");
+  if (path === "") errors.required(`${field}.path`);
+  else if (path.split("/").includes("..")) errors.invalid(`${field}.path`, path, "must not contain '..'");
 };
 
 const ISCSI_NAMES: Readonly<Record<string, RegExp>> = lookupTable({
@@ -208,16 +208,16 @@ function checkIscsiName(name: string): string[] {
   return form.test(name) ? [] : ["must be valid format"];
 }
 
-const image: SourceCheck = (source, field, findings) => {
-  findings.requiredText(source, "reference", field);
-  findings.oneOf(source, "pullPolicy", field, ["Always", "IfNotPresent", "Never"]);
+const image: SourceCheck = (source, field, errors) => {
+  errors.requiredString(source, "reference", field);
+  errors.oneOf(source, "pullPolicy", field, ["Always", "IfNotPresent", "Never"]);
 };
 
-const iscsi: SourceCheck = (source, field, findings) => {
-  findings.requiredText(source, "targetPortal", field);
-  findings.requiredText(source, "iqn", field, checkIscsiName);
+const iscsi: SourceCheck = (source, field, errors) => {
+  errors.requiredString(source, "targetPortal", field);
+  errors.requiredString(source, "iqn", field, checkIscsiName);
   const lun = numberIn(source, "lun");
-  if (lun < 0 || lun > 255) findings.invalid(`${field}.lun`, lun, "must be between 0 and 255, inclusive");
+  if (lun < 0 || lun > 255) errors.invalid(`${field}.lun`, lun, "must be between 0 and 255, inclusive");
 };
 
 const ignored: SourceCheck = () => {};
@@ -229,7 +229,7 @@ const CSI_SECRETS = [
   "nodeExpandSecretRef",
 ];
 
-/** The sources that a pod's volume may have, in the reference's order. */
+/** The sources that a pod's volume may have, in kube-apiserver's order. */
 const POD_SOURCES: readonly (readonly [string, SourceCheck])[] = [
   ["emptyDir", emptyDir],
   ["hostPath", hostPath],
@@ -288,14 +288,14 @@ const PERSISTENT_SOURCES: readonly (readonly [string, SourceCheck])[] = [
   ["storageos", ignored],
   [
     "csi",
-    (source, field, findings) => {
-      csi(source, field, findings);
-      findings.requiredText(source, "volumeHandle", field);
+    (source, field, errors) => {
+      csi(source, field, errors);
+      errors.requiredString(source, "volumeHandle", field);
       for (const key of CSI_SECRETS) {
         if (!hasField(source, key)) continue;
         const secret = objectIn(source, key);
-        findings.requiredText(secret, "name", `${field}.${key}`, checkDns1123Subdomain);
-        findings.requiredText(secret, "namespace", `${field}.${key}`, checkDns1123Label);
+        errors.requiredString(secret, "name", `${field}.${key}`, checkDns1123Subdomain);
+        errors.requiredString(secret, "namespace", `${field}.${key}`, checkDns1123Label);
       }
     },
   ],
@@ -308,39 +308,39 @@ function validateSources(
   holder: JsonObject,
   sources: readonly (readonly [string, SourceCheck])[],
   field: string,
-  findings: Findings,
+  errors: FieldErrors,
 ): void {
   let count = 0;
   for (const [key, check] of sources) {
     if (!hasField(holder, key)) continue;
     const path = `${field}.${key}`;
-    if (++count > 1) findings.forbidden(path, "may not specify more than 1 volume type");
-    else check(objectIn(holder, key), path, findings);
+    if (++count > 1) errors.forbidden(path, "may not specify more than 1 volume type");
+    else check(objectIn(holder, key), path, errors);
   }
-  if (count === 0) findings.required(field, "must specify a volume type");
+  if (count === 0) errors.required(field, "must specify a volume type");
 }
 
-export function validatePersistentSource(spec: JsonObject, field: string, findings: Findings): void {
-  validateSources(spec, PERSISTENT_SOURCES, field, findings);
+export function validatePersistentSource(spec: JsonObject, field: string, errors: FieldErrors): void {
+  validateSources(spec, PERSISTENT_SOURCES, field, errors);
 }
 
-/** The volumes of a pod; returns those that are right, by name, for the mounts that follow. */
+/** The volumes of a pod; returns the valid ones, by name, for the mounts that follow. */
 export function validateVolumes(
   spec: JsonObject,
   field: string,
-  findings: Findings,
+  errors: FieldErrors,
 ): Map<string, JsonObject> {
   const volumes = new Map<string, JsonObject>();
   if (listIn(spec, "volumes").length === 0) return volumes;
   objectsIn(spec, "volumes").forEach((volume, index) => {
     const path = `${field}.volumes[${index}]`;
-    const before = findings.list.length;
-    validateSources(volume, POD_SOURCES, path, findings);
+    const before = errors.list.length;
+    validateSources(volume, POD_SOURCES, path, errors);
     const name = stringIn(volume, "name");
-    if (name === "") findings.required(`${path}.name`);
-    else findings.label(`${path}.name`, name);
-    if (volumes.has(name)) findings.duplicate(`${path}.name`, name);
-    if (findings.list.length === before) volumes.set(name, volume);
+    if (name === "") errors.required(`${path}.name`);
+    else errors.label(`${path}.name`, name);
+    if (volumes.has(name)) errors.duplicate(`${path}.name`, name);
+    if (errors.list.length === before) volumes.set(name, volume);
   });
   return volumes;
 }

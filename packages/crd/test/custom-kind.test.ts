@@ -1,6 +1,6 @@
 import type { JsonObject, KubernetesObject } from "@quorate/object";
 import test from "ava";
-import { CONTEXT, findings, kindOf, texts, updateFindings, widget, widgets } from "./support/defined-kind.ts";
+import { CONTEXT, errorsOf, kindOf, texts, updateErrors, widget, widgets } from "./support/widgets.ts";
 
 const object = (properties: JsonObject, more: JsonObject = {}): JsonObject => ({
   type: "object",
@@ -51,7 +51,7 @@ test("defaults come from the outside in, and only where nothing is", (t) => {
   t.deepEqual(read.spec, { list: [{ on: true }, { on: false }], outer: { inner: 1 } });
 });
 
-test("findings name the field, the value and what is wrong, as the reference does", (t) => {
+test("field errors name the field, the value and what is wrong, as kube-apiserver does", (t) => {
   const spec = object(
     {
       size: { type: "integer", minimum: 1, format: "int32" },
@@ -63,32 +63,32 @@ test("findings name the field, the value and what is wrong, as the reference doe
     { required: ["size"] },
   );
   const kind = kindOf(widgets(spec));
-  t.deepEqual(findings(kind, { size: 1, name: "abc", when: "2026-12-18T00:00:00Z" }), []);
-  t.deepEqual(findings(kind, {}), ["spec.size: Required value"]);
-  t.deepEqual(findings(kind, { size: 0, name: "A", color: "green", when: "now", hosts: ["a", "b"] }), [
+  t.deepEqual(errorsOf(kind, { size: 1, name: "abc", when: "2026-12-18T00:00:00Z" }), []);
+  t.deepEqual(errorsOf(kind, {}), ["spec.size: Required value"]);
+  t.deepEqual(errorsOf(kind, { size: 0, name: "A", color: "green", when: "now", hosts: ["a", "b"] }), [
     "spec.size: Invalid value: 0: spec.size in body should be greater than or equal to 1",
     "spec.name: Invalid value: \"A\": spec.name in body should match '^[a-z]+$'",
     'spec.color: Unsupported value: "green": supported values: "red", "blue"',
     'spec.when: Invalid value: "now": spec.when in body must be of type date-time: "now"',
     "spec.hosts: Too many: 2: must have at most 1 item",
   ]);
-  t.deepEqual(findings(kind, { size: "1", name: "abcd" }), [
+  t.deepEqual(errorsOf(kind, { size: "1", name: "abcd" }), [
     'spec.size: Invalid value: "string": spec.size in body must be of type integer: "string"',
     "spec.name: Too long: may not be more than 3 bytes",
   ]);
 });
 
-test("of several schemas the findings of the nearest are shown", (t) => {
+test("of several schemas the field errors of the nearest are shown", (t) => {
   const spec = object(
     { a: { type: "string" }, b: { type: "string" } },
     { oneOf: [{ required: ["a"] }, { required: ["b"] }] },
   );
   const kind = kindOf(widgets(spec));
-  t.deepEqual(findings(kind, { a: "1" }), []);
-  t.deepEqual(findings(kind, { a: "1", b: "2" }), [
+  t.deepEqual(errorsOf(kind, { a: "1" }), []);
+  t.deepEqual(errorsOf(kind, { a: "1", b: "2" }), [
     '<nil>: Invalid value: "": "spec" must validate one and only one schema (oneOf). Found 2 valid alternatives',
   ]);
-  t.deepEqual(findings(kind, {}), [
+  t.deepEqual(errorsOf(kind, {}), [
     '<nil>: Invalid value: "": "spec" must validate one and only one schema (oneOf). Found none valid',
     "spec.a: Required value",
   ]);
@@ -104,14 +104,11 @@ test("an update may leave alone what was wrong before, told apart by the keys of
   };
   const kind = kindOf(widgets(object({ list, other: { type: "string" } })));
   const before = { list: [{ name: "a", size: 9 }] };
-  t.deepEqual(
-    updateFindings(kind, before, { list: [{ name: "b" }, { name: "a", size: 9 }], other: "x" }),
-    [],
-  );
-  t.deepEqual(updateFindings(kind, before, { list: [{ name: "a", size: 8 }] }), [
+  t.deepEqual(updateErrors(kind, before, { list: [{ name: "b" }, { name: "a", size: 9 }], other: "x" }), []);
+  t.deepEqual(updateErrors(kind, before, { list: [{ name: "a", size: 8 }] }), [
     "spec.list[0].size: Invalid value: 8: spec.list[0].size in body should be less than or equal to 5",
   ]);
-  t.deepEqual(updateFindings(kind, before, { list: [{ name: "c" }, { name: "c" }] }), [
+  t.deepEqual(updateErrors(kind, before, { list: [{ name: "c" }, { name: "c" }] }), [
     'spec.list[1]: Duplicate value: {"name":"c"}',
   ]);
 });
@@ -134,17 +131,15 @@ test("rules see the old value, choose their words, and wait until the shape is r
     { "x-kubernetes-validations": rules, required: ["min", "max"] },
   );
   const kind = kindOf(widgets(spec));
-  t.deepEqual(findings(kind, { min: 1, max: 2 }), []);
-  t.deepEqual(findings(kind, { min: 3, max: 2 }), ["spec: Invalid value: not 3 to 2"]);
-  t.deepEqual(findings(kind, { min: 3 }), [
+  t.deepEqual(errorsOf(kind, { min: 1, max: 2 }), []);
+  t.deepEqual(errorsOf(kind, { min: 3, max: 2 }), ["spec: Invalid value: not 3 to 2"]);
+  t.deepEqual(errorsOf(kind, { min: 3 }), [
     "spec.max: Required value",
     "<nil>: Invalid value: null: some validation rules were not checked because the object was invalid; " +
       "correct the existing errors to complete validation",
   ]);
-  t.deepEqual(updateFindings(kind, { min: 1, max: 2 }, { min: 2, max: 2 }), [
-    "spec.min: Forbidden: min stays",
-  ]);
-  t.deepEqual(updateFindings(kind, { min: 3, max: 2 }, { min: 3, max: 2 }), [], "it was so before");
+  t.deepEqual(updateErrors(kind, { min: 1, max: 2 }, { min: 2, max: 2 }), ["spec.min: Forbidden: min stays"]);
+  t.deepEqual(updateErrors(kind, { min: 3, max: 2 }, { min: 3, max: 2 }), [], "it was so before");
 });
 
 test("a status write is judged by the schema of the status alone", (t) => {
@@ -164,7 +159,7 @@ test("a status write is judged by the schema of the status alone", (t) => {
   ]);
 });
 
-test("columns are read by their paths, the scale where the definition says", (t) => {
+test("columns are read by their paths, the scale where the CRD says", (t) => {
   const additionalPrinterColumns = [
     { name: "Ready", type: "string", jsonPath: '.status.conditions[?(@.type=="Ready")].status' },
     { name: "Size", type: "integer", jsonPath: ".spec.size" },
@@ -187,7 +182,7 @@ test("columns are read by their paths, the scale where the definition says", (t)
 
 test("a pattern that would stall others is answered at once", (t) => {
   const kind = kindOf(widgets(object({ a: { type: "string", pattern: "^(a+)+$" } })));
-  t.is(findings(kind, { a: `${"a".repeat(50_000)}!` }).length, 1);
+  t.is(errorsOf(kind, { a: `${"a".repeat(50_000)}!` }).length, 1);
 });
 
 test("a list by keys that no longer fits may change its order, and nothing else", (t) => {
@@ -201,8 +196,8 @@ test("a list by keys that no longer fits may change its order, and nothing else"
   const spec = (...names: string[]) => ({ list: names.map((name) => ({ name })) });
   for (const limit of [{ maxItems: 1 }, { "x-kubernetes-validations": [{ rule: "size(self) < 2" }] }]) {
     const kind = kindOf(widgets(object({ list: { ...list, ...limit } })));
-    t.deepEqual(updateFindings(kind, spec("a", "b"), spec("b", "a")), []);
-    t.is(updateFindings(kind, spec("a", "b"), spec("b", "c")).length, 1);
+    t.deepEqual(updateErrors(kind, spec("a", "b"), spec("b", "a")), []);
+    t.is(updateErrors(kind, spec("a", "b"), spec("b", "c")).length, 1);
   }
 });
 
@@ -211,7 +206,7 @@ test("wrong metadata of an embedded object is named by its path", (t) => {
   t.throws(() => kind.check(widget({ metadata: { name: 1 } })), { message: /^spec.metadata: Invalid value/ });
 });
 
-test("a null that an apply leaves is refused, unless a default takes its place", (t) => {
+test("a null that an apply leaves is rejected, unless a default takes its place", (t) => {
   const kind = kindOf(widgets(object({ part: object({}), size: { type: "integer", default: 1 } })));
   const applied = kind.check(widget({ part: null, size: null }), true).object;
   kind.applyDefaults(applied, CONTEXT);
@@ -224,16 +219,16 @@ test("what an update leaves as it was does not make other alternatives fit", (t)
   const mode = (name: string) => ({ properties: { mode: { enum: [name] } } });
   const properties = { mode: { type: "string" }, size: { type: "integer" } };
   const update = (junctor: JsonObject) =>
-    updateFindings(kindOf(widgets(object(properties, junctor))), { mode: "a", size: 1 }, { mode: "a" });
+    updateErrors(kindOf(widgets(object(properties, junctor))), { mode: "a", size: 1 }, { mode: "a" });
   t.deepEqual(update({ oneOf: [mode("a"), mode("b")] }), []);
   t.deepEqual(update({ not: mode("b") }), []);
   t.regex(update({ anyOf: [{ required: ["size"] }, mode("b")] }).join(), /at least one schema/);
 });
 
-test("a definition of old keeps unknown fields at every depth", (t) => {
-  const definition = widgets(object({ known: object({}) }));
-  definition.spec!.preserveUnknownFields = true;
-  const kind = kindOf(definition);
+test("a legacy CRD keeps unknown fields at every depth", (t) => {
+  const crd = widgets(object({ known: object({}) }));
+  crd.spec!.preserveUnknownFields = true;
+  const kind = kindOf(crd);
   const spec = { known: { a: 1 }, b: 2 };
   t.deepEqual(kind.check(widget(structuredClone(spec))).object.spec, spec);
   t.false(kind.versions!.refit(widget(spec), true));
@@ -243,7 +238,7 @@ test("names that JavaScript's objects inherit are fields like any other", (t) =>
   const scale = { specReplicasPath: ".spec.__proto__.leaked", statusReplicasPath: ".status.n" };
   const spec = object({ valueOf: { type: "string", default: "x" } }, { required: ["constructor"] });
   const kind = kindOf(widgets(spec, { subresources: { scale } }));
-  t.deepEqual(findings(kind, {}), ["spec.constructor: Required value"]);
+  t.deepEqual(errorsOf(kind, {}), ["spec.constructor: Required value"]);
   const made = widget({});
   kind.applyDefaults(made, CONTEXT);
   kind.scale.write(made as unknown as KubernetesObject, 3);
@@ -259,13 +254,13 @@ test("stored metadata of a wrong type is dropped, also of objects inside", (t) =
   t.false(kind.versions!.refit(stored, true));
 });
 
-test("of very many faults the first are told, and old ones hide no new one", (t) => {
+test("of very many faults the first are reported, and old ones hide no new one", (t) => {
   const list = (items: JsonObject) => ({ type: "array", items });
   const short = list({ type: "string", maxLength: 1 });
   const whole = list(object({}, { "x-kubernetes-embedded-resource": true }));
   const kind = kindOf(widgets(object({ a: short, b: short, whole })));
   const a = Array(500).fill("long");
-  t.is(findings(kind, { a }).length, 100);
-  t.is(findings(kind, { whole: Array(70_000).fill({}) }).length, 100);
-  t.regex(updateFindings(kind, { a }, { a, b: ["long"] }).join(), /^spec.b\[0]: Too long/);
+  t.is(errorsOf(kind, { a }).length, 100);
+  t.is(errorsOf(kind, { whole: Array(70_000).fill({}) }).length, 100);
+  t.regex(updateErrors(kind, { a }, { a, b: ["long"] }).join(), /^spec.b\[0]: Too long/);
 });

@@ -1,4 +1,4 @@
-/** The names of a custom resource: those that its definition asks for, and those that it was given. */
+/** Validation of a CRD's names: `spec.names` and `status.acceptedNames`. */
 import {
   checkDns1035Label,
   type FieldError,
@@ -12,8 +12,8 @@ import {
 
 const MIXED = "may have mixed case, but should otherwise match: ";
 
-/** What is wrong with those that are there; `field` is where they stand. */
-export function definitionNameErrors(names: JsonObject, field: string): FieldError[] {
+/** Validates the names that are set; `field` is their path. */
+export function crdNameErrors(names: JsonObject, field: string): FieldError[] {
   const errors: FieldError[] = [];
   const check = (key: string, name: string, isKind = false) => {
     if (name === "") return;
@@ -36,7 +36,7 @@ export function definitionNameErrors(names: JsonObject, field: string): FieldErr
   return errors;
 }
 
-/** Findings of a definition's new status. */
-export function validateDefinitionStatus({ status }: KubernetesObject): FieldError[] {
-  return definitionNameErrors(objectIn(status, "acceptedNames"), "status.acceptedNames");
+/** Field errors of a CRD's new status. */
+export function validateCrdStatus({ status }: KubernetesObject): FieldError[] {
+  return crdNameErrors(objectIn(status, "acceptedNames"), "status.acceptedNames");
 }

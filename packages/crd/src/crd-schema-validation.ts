@@ -1,4 +1,4 @@
-/** All rules of one schema in a definition, in the order in which the reference asks them. */
+/** Runs all checks of one CRD schema, in kube-apiserver's order. */
 import {
   type FieldError,
   forbidden,
@@ -10,17 +10,17 @@ import {
   objectsIn,
   textOf,
 } from "@quorate/object";
-import { addFindings, FINDINGS_MAX } from "./add-findings.ts";
-import { validateDefaults } from "./default-rules.ts";
-import type { DefinitionCondition } from "./definition-approval.ts";
-import { validateRules } from "./definition-rule-costs.ts";
-import { goSchema } from "./go-definition.ts";
+import { addErrors, CRD_ERRORS_MAX } from "./add-errors.ts";
+import { validateRules } from "./cel-rule-costs.ts";
+import type { DefinitionCondition } from "./crd-approval.ts";
+import { validateDefaults } from "./default-validation.ts";
+import { goSchema } from "./go-crd.ts";
 import { SchemaNode } from "./schema-node.ts";
 import { type SchemaProps, someSchema } from "./schema-props.ts";
-import { validateSchema } from "./schema-rules.ts";
-import { validateStructural } from "./structural-rules.ts";
+import { validateSchema } from "./schema-validation.ts";
+import { validateStructural } from "./structural-schema.ts";
 
-/** What else matters for a schema. */
+/** The parts of the CRD that affect the validation of a schema. */
 export interface SchemaCircumstances {
   /** Whether a version with this schema has the status subresource. */
   readonly hasStatus: boolean;
@@ -30,7 +30,7 @@ export interface SchemaCircumstances {
   readonly mayBeLoose: boolean;
 }
 
-/** What a schema may not have at its root beside a status subresource: its status is validated by itself. */
+/** Not allowed at the root of a schema with a status subresource, whose status is validated on its own. */
 const NOT_AT_ROOT = [
   ...[
     "id",
@@ -56,15 +56,15 @@ const UNSUPPORTED = [
   ...["id", "$schema", "$ref", "patternProperties", "dependencies", "additionalItems", "definitions"],
 ] as readonly (keyof SchemaProps)[];
 
-/** Findings about the schema of a version; `path` is that of what holds it. */
-export function validateDefinitionSchema(
+/** Field errors of the schema of a version; `path` is that of what holds it. */
+export function validateCrdSchema(
   schema: SchemaProps,
   path: string,
   { hasStatus, before, mayBeLoose }: SchemaCircumstances,
 ): FieldError[] {
   const at = `${path}.openAPIV3Schema`;
   const errors: FieldError[] = hasStatus ? rootErrors(schema, at) : [];
-  // What was accepted once is not judged anew: most updates change something else.
+  // An unchanged schema is not validated again: most updates change something else.
   if (before !== undefined && jsonEqual(schema as JsonObject, before as JsonObject)) return errors;
   if (schema.nullable) errors.push(forbidden(`${at}.nullable`, "nullable cannot be true at the root"));
   let isStructural = false;
@@ -73,19 +73,19 @@ export function validateDefinitionSchema(
     const structural = validateStructural(schema, at);
     const found = structural.length > 0 ? structural : validateDefaults(new SchemaNode(schema), at);
     isStructural = found.length === 0;
-    addFindings(errors, found);
+    addErrors(errors, found);
   }
   const others = validateSchema(schema, at);
-  addFindings(errors, others);
+  addErrors(errors, others);
   if (errors.length === 0 && !mayBeLoose && someSchema(schema, ({ $schema }) => Boolean($schema))) {
     return [invalid(at, "", "OpenAPIV3Schema 'schema' is not supported")];
   }
-  if (!isStructural || errors.length >= FINDINGS_MAX) return errors;
+  if (!isStructural || errors.length >= CRD_ERRORS_MAX) return errors;
   const faulty = others.map(({ field }) => field);
   return errors.concat(validateRules(schema, at, faulty));
 }
 
-/** Schemas of old that were not structural may stay so, until one of them uses an extension. */
+/** Legacy schemas that were not structural may stay so, until one of them uses an extension. */
 export function mayStayLoose(
   before: readonly (SchemaProps | undefined)[],
   after: readonly (SchemaProps | undefined)[],
@@ -108,15 +108,17 @@ function rootErrors(schema: SchemaProps, path: string): FieldError[] {
   return [invalid(path, goSchema(schema), `only [${AT_ROOT}] fields are allowed ${where}`)];
 }
 
-/** What a definition of old, which keeps unknown fields, lacks to be structural; undefined where it is. */
-export function structuralCondition(definition: KubernetesObject): DefinitionCondition | undefined {
-  // New ones are refused unless they are structural.
-  if (!isTrueIn(definition.spec, "preserveUnknownFields")) return undefined;
+/**
+ * The NonStructuralSchema condition of a legacy CRD that preserves unknown fields; undefined if structural.
+ */
+export function structuralCondition(crd: KubernetesObject): DefinitionCondition | undefined {
+  // New CRDs are rejected unless they are structural.
+  if (!isTrueIn(crd.spec, "preserveUnknownFields")) return undefined;
   const errors = [invalid("spec.preserveUnknownFields", true, "must be false")];
-  objectsIn(definition.spec, "versions").forEach((version, i) => {
+  objectsIn(crd.spec, "versions").forEach((version, i) => {
     const schema = (version.schema as { openAPIV3Schema?: SchemaProps } | undefined)?.openAPIV3Schema;
     if (schema === undefined) return;
-    addFindings(errors, validateStructural(schema, `spec.versions[${i}].schema.openAPIV3Schema`));
+    addErrors(errors, validateStructural(schema, `spec.versions[${i}].schema.openAPIV3Schema`));
   });
   const texts = errors.map(textOf);
   const message = texts.length === 1 ? texts[0]! : `[${texts.join(", ")}]`;

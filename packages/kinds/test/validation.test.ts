@@ -16,7 +16,7 @@ const context: StrategyContext = {
 
 type Body = Record<string, unknown>;
 
-/** The findings of a new object, each as `field: what is wrong`. */
+/** The field errors of a new object, each as `field: what is wrong`. */
 function findingsOf(group: string, kind: string, body: Body, name = "a"): string[] {
   const table = [...schema.resources()].find(
     (one) => one.group === group && one.version === "v1" && one.kind === kind,
@@ -28,7 +28,7 @@ function findingsOf(group: string, kind: string, body: Body, name = "a"): string
     .map(textOf);
 }
 
-/** The findings of a change from one body to another. */
+/** The field errors of a change from one body to another. */
 function changesOf(group: string, kind: string, before: Body, after: Body): string[] {
   const table = [...schema.resources()].find(
     (one) => one.group === group && one.version === "v1" && one.kind === kind,
@@ -39,7 +39,7 @@ function changesOf(group: string, kind: string, before: Body, after: Body): stri
   return strategyFor(table).validateUpdate(object(after), object(before), context).map(textOf);
 }
 
-/** `[what is wrong with it, the object's body, the findings]`; the first body is a valid one. */
+/** `[what is wrong with it, the object's body, the field errors]`; the first body is a valid one. */
 type Case = readonly [string, Body, readonly string[]];
 
 function check(
@@ -463,7 +463,7 @@ test("what stateful sets and revisions are known by stays", (t) => {
   );
 });
 
-test("what is there but empty is a finding of its own", (t) => {
+test("what is there but empty is an error of its own", (t) => {
   const roleFindings = findingsOf("rbac.authorization.k8s.io", "ClusterRole", {
     rules: [],
     aggregationRule: { clusterRoleSelectors: [{ matchLabels: { "a b": "c" } }] },
@@ -482,7 +482,7 @@ test("what is there but empty is a finding of its own", (t) => {
   ]);
 });
 
-test("two ports of a service with one number are told in the reference's form", (t) => {
+test("two ports of a service with one number are reported in kube-apiserver's form", (t) => {
   const port = { protocol: "TCP", port: 80, targetPort: 80 };
   const ports = ["a", "b"].map((name) => ({ ...port, name }));
   const spec = { type: "ClusterIP", sessionAffinity: "None", internalTrafficPolicy: "Cluster", ports };

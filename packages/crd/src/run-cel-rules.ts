@@ -1,7 +1,6 @@
 /**
- * Asks the rules of a schema about an object. All of them share a budget; a rule that costs too much ends the
- * validation. On updates a rule that says nothing of the old value is not held against a part that is as it
- * was.
+ * Evaluates the CEL rules of a schema on an object. They share one cost budget; exceeding it ends the
+ * validation. Ratcheting: on update, a rule without `oldSelf` does not fail for an unchanged value.
  */
 
 import {
@@ -15,12 +14,12 @@ import {
   ownField,
   required,
 } from "@quorate/object";
-import type { CompiledRule } from "./compiled-rule.ts";
+import type { RuleNode } from "./cel-rule-tree.ts";
+import type { CompiledRule } from "./compiled-cel-rule.ts";
 import { isUnchanged, itemFinder } from "./list-items.ts";
-import type { RuleNode } from "./rule-tree.ts";
 import type { SchemaNode } from "./schema-node.ts";
 
-/** Bound: the reference's costs of one expression, and of all expressions of a request. */
+/** Bound: kube-apiserver's cost limits for one expression, and for all expressions of a request. */
 const CALL_MAX = 1_000_000;
 const BUDGET = 10_000_000;
 const MESSAGE_BYTES_MAX = 5 * 1024;
@@ -29,16 +28,16 @@ const OUT_OF_BUDGET =
 const LIMIT = "operation cancelled: actual cost limit exceeded";
 const STOPPED = "no further validation rules will be run due to call cost exceeds limit for";
 
-/** A value with what it was, where that can be told. */
+/** A value with its old value, if they can be correlated. */
 interface Correlated {
   readonly node: SchemaNode | undefined;
   readonly value: JsonValue;
   readonly old: JsonValue;
-  /** Found out once: every item of a list may ask. */
+  /** Computed once: every item of a list may need it. */
   isUnchanged?: boolean;
 }
 
-/** What decides whether a finding is about something that an update has left as it was. */
+/** Decides whether an error is ratcheted: dropped because the update did not change the value. */
 interface Ratchet {
   readonly here: Correlated | undefined;
   readonly above: Correlated | undefined;
@@ -46,7 +45,7 @@ interface Ratchet {
 
 const NO_RATCHET: Ratchet = { here: undefined, above: undefined };
 
-/** Findings about a whole object; `old` is what an update replaces. */
+/** Field errors of a whole object; `old` is what an update replaces. */
 export function runRules(
   rules: RuleNode,
   node: SchemaNode,
@@ -59,7 +58,9 @@ export function runRules(
   return run.errors;
 }
 
-/** What the rules of a schema say of its own defaults, as kept values and as new ones; `path` is its own. */
+/**
+ * Evaluates the rules on the schema's own defaults, as unchanged and as new values; `path` is the schema's.
+ */
 export function runRulesOnDefaults(rules: RuleNode, path: string): FieldError[] {
   const run = new RuleRun();
   const walk = (node: RuleNode, at: string): void => {
@@ -129,10 +130,10 @@ class RuleRun {
       const next = isTypeField ? NO_RATCHET : below(ratchet, value[name], was, name);
       this.value(property, value[name], was, at, next);
     }
-    if (node.further === undefined) return;
+    if (node.additional === undefined) return;
     for (const key in value) {
       const was = old && ownField(old, key);
-      this.value(node.further, value[key], was, `${path}[${key}]`, below(ratchet, value[key]!, was, key));
+      this.value(node.additional, value[key], was, `${path}[${key}]`, below(ratchet, value[key]!, was, key));
     }
   }
 
@@ -169,7 +170,7 @@ class RuleRun {
     this.#budget -= cost;
     if (error !== undefined) {
       this.#isOver = error.startsWith(LIMIT);
-      fail(whyNoAnswer(error, ruleText(compiled)));
+      fail(evaluationError(error, ruleText(compiled)));
       return;
     }
     if (result === true) return;
@@ -184,10 +185,10 @@ class RuleRun {
       return;
     }
     const shown = schema.type === "object" || schema.type === "array" ? omitted : value;
-    this.errors.push(finding(at, shown, message.text, props.reason));
+    this.errors.push(fieldError(at, shown, message.text, props.reason));
   }
 
-  /** What the rule's own expression says, or else its fixed text. */
+  /** The result of the rule's `messageExpression`, or else its fixed message. */
   #message(
     compiled: CompiledRule,
     variables: Readonly<Record<string, unknown>>,
@@ -219,7 +220,7 @@ function ruleText({ props }: CompiledRule): string {
   return (props.message || props.rule).trim();
 }
 
-function whyNoAnswer(error: string, rule: string): string {
+function evaluationError(error: string, rule: string): string {
   if (error.startsWith("no such overload")) {
     const why = "call arguments did not match a supported operator, function or macro signature for rule";
     return `'${error}': ${why}: ${rule}`;
@@ -230,7 +231,7 @@ function whyNoAnswer(error: string, rule: string): string {
   return `${error} evaluating rule: ${rule}`;
 }
 
-function finding(field: string, value: unknown, detail: string, reason: string | undefined): FieldError {
+function fieldError(field: string, value: unknown, detail: string, reason: string | undefined): FieldError {
   switch (reason) {
     case "FieldValueForbidden":
       return forbidden(field, detail);
@@ -248,7 +249,8 @@ function below(ratchet: Ratchet, value?: JsonValue, old?: JsonValue, key?: strin
   const { here } = ratchet;
   if (here === undefined) return ratchet;
   const isKnown = old !== undefined && value !== undefined;
-  const node = key === undefined ? here.node?.items : (here.node?.properties?.get(key) ?? here.node?.further);
+  const node =
+    key === undefined ? here.node?.items : (here.node?.properties?.get(key) ?? here.node?.additional);
   return { here: isKnown ? { node, value, old } : undefined, above: here };
 }
 

@@ -1,12 +1,12 @@
-/** Groups and versions as discovery lists them, once definitions have brought theirs. */
+/** Merges the groups and versions of CRDs into the built-in ones, in discovery order. */
 
 import type { GroupTable, ResourceTable, VersionTable } from "./kind.ts";
 import { compareVersions } from "./version-order.ts";
 
 /**
- * The given groups with the resources of definitions: new groups by name at the end, new versions in order.
+ * The given groups with the resources of CRDs: new groups by name at the end, new versions in order.
  */
-export function withDefined(
+export function withCrdResources(
   groups: readonly GroupTable[],
   resources: Iterable<ResourceTable>,
 ): readonly GroupTable[] {

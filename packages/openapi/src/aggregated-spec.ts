@@ -1,6 +1,6 @@
 /**
- * Parts of OpenAPI v2 documents that other servers serve, to be one document with ours. Models and
- * parameters of one name that differ get a new name, so that each path keeps what its server means.
+ * Merges the OpenAPI v2 documents of aggregated API servers into ours. Models and parameters that share a
+ * name but differ are renamed, so that each path keeps its own server's meaning.
  */
 import {
   isObject,
@@ -22,7 +22,7 @@ export interface ForeignSpec {
 const REFERENCE = /^#\/(definitions|parameters)\/(.+)$/;
 type Section = "definitions" | "parameters";
 
-/** What a document says of the paths that begin with `prefix`. */
+/** The paths of a document that begin with `prefix`, with what they refer to. */
 export function specOfPaths(document: JsonObject, prefix: string): ForeignSpec {
   const paths = Object.entries(objectIn(document, "paths")).filter(([path]) => path.startsWith(prefix));
   const spec = { paths: Object.fromEntries(paths) as JsonObject, definitions: {}, parameters: {} };
@@ -39,7 +39,7 @@ export function specOfPaths(document: JsonObject, prefix: string): ForeignSpec {
 }
 
 /** All of them as one, in names that fit to `own`, which holds what our own paths refer to. */
-export function joinForeignSpecs(
+export function joinAggregatedSpecs(
   own: Omit<ForeignSpec, "paths">,
   specs: readonly ForeignSpec[],
 ): ForeignSpec {

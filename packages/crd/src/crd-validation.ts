@@ -1,6 +1,6 @@
 /**
- * What a definition of a custom resource must say. Findings name fields as the reference does: what all
- * versions have alike (and that of a single version) stands above them, as if it were written once.
+ * Validation of CRDs. Errors use the field paths of kube-apiserver's internal type: a part that is the same
+ * in all versions (or belongs to the only version) is reported at the top level of the spec.
  */
 import {
   checkDns1035Label,
@@ -20,15 +20,15 @@ import {
   tooMany,
 } from "@quorate/object";
 import { IMMUTABLE } from "@quorate/schema";
-import { addFindings } from "./add-findings.ts";
-import { validateConversion } from "./conversion-rules.ts";
-import { bundleErrors } from "./conversion-trust.ts";
-import { hasCondition } from "./custom-definition.ts";
-import { approvalErrors } from "./definition-approval.ts";
-import { definitionNameErrors } from "./definition-names.ts";
-import { mayStayLoose, validateDefinitionSchema } from "./definition-schema-rules.ts";
+import { addErrors } from "./add-errors.ts";
+import { hasCondition } from "./compiled-crd.ts";
+import { bundleErrors } from "./conversion-ca-bundle.ts";
+import { validateConversion } from "./conversion-validation.ts";
+import { approvalErrors } from "./crd-approval.ts";
+import { crdNameErrors } from "./crd-names.ts";
+import { mayStayLoose, validateCrdSchema } from "./crd-schema-validation.ts";
 import { findField } from "./field-path.ts";
-import { goVersions } from "./go-definition.ts";
+import { goVersions } from "./go-crd.ts";
 import { type SchemaProps, someSchema } from "./schema-props.ts";
 
 const SCOPES = ["Cluster", "Namespaced"];
@@ -38,7 +38,7 @@ const SELECTABLE_TYPES: ReadonlySet<string> = new Set(["string", "boolean", "int
 const SELECTABLE_MAX = 8;
 const WARNING_MAX = 256;
 
-/** Parts of a version that are named above the versions where all have them alike. */
+/** Parts of a version that are reported at the top level if they are the same in all versions. */
 const PARTS = {
   schema: "validation",
   subresources: "subresources",
@@ -47,24 +47,21 @@ const PARTS = {
 } as const;
 type Part = keyof typeof PARTS;
 
-/** Findings about a new definition, or (with `current`) a changed one; its metadata is checked elsewhere. */
-export function validateDefinition(
-  definition: KubernetesObject,
-  current: KubernetesObject | undefined,
-): FieldError[] {
-  const spec = definition.spec ?? {};
+/** Field errors of a new CRD, or (with `current`) a changed one; its metadata is checked elsewhere. */
+export function validateCrd(crd: KubernetesObject, current: KubernetesObject | undefined): FieldError[] {
+  const spec = crd.spec ?? {};
   const errors: FieldError[] = [];
   if (current === undefined) {
-    const { name = "" } = definition.metadata;
+    const { name = "" } = crd.metadata;
     const expected = `${stringIn(objectIn(spec, "names"), "plural")}.${stringIn(spec, "group")}`;
     if (name !== expected) {
       errors.push(invalid("metadata.name", name, 'must be spec.names.plural+"."+spec.group'));
     }
   }
-  addFindings(errors, new DefinitionRules(spec, current?.spec).findings());
+  addErrors(errors, new CrdSpecValidator(spec, current?.spec).errors());
   if (current !== undefined) errors.push(...immutableErrors(spec, current));
-  addFindings(errors, storedVersionErrors(definition).concat(approvalErrors(definition, current)));
-  errors.push(...bundleErrors(definition, current));
+  addErrors(errors, storedVersionErrors(crd).concat(approvalErrors(crd, current)));
+  errors.push(...bundleErrors(crd, current));
   if (isTrueIn(spec, "preserveUnknownFields") && !isTrueIn(current?.spec, "preserveUnknownFields")) {
     const text =
       "cannot set to true, set x-kubernetes-preserve-unknown-fields to true " +
@@ -74,7 +71,7 @@ export function validateDefinition(
   return errors;
 }
 
-class DefinitionRules {
+class CrdSpecValidator {
   readonly #spec: JsonObject;
   readonly #before: JsonObject | undefined;
   readonly #versions: readonly JsonObject[];
@@ -95,7 +92,7 @@ class DefinitionRules {
     this.#mayBeLoose = keepsAll && mayStayLoose(former.map(schemaOf), this.#versions.map(schemaOf));
   }
 
-  findings(): FieldError[] {
+  errors(): FieldError[] {
     this.#group();
     this.#scope();
     this.#schemas();
@@ -106,7 +103,7 @@ class DefinitionRules {
     this.#names();
     const [first] = this.#versions;
     if (first !== undefined) this.#parts(first, "spec", (part) => this.#isShared(part), PARTS);
-    addFindings(this.#errors, validateConversion(this.#spec));
+    addErrors(this.#errors, validateConversion(this.#spec));
     return this.#errors;
   }
 
@@ -167,7 +164,7 @@ class DefinitionRules {
         Boolean(objectIn(one, "subresources").status),
       );
       const circumstances = { hasStatus, before, mayBeLoose: this.#mayBeLoose };
-      addFindings(this.#errors, validateDefinitionSchema(schema, at("schema"), circumstances));
+      addErrors(this.#errors, validateCrdSchema(schema, at("schema"), circumstances));
     }
     if (isHere("subresources")) this.#scale(objectIn(version, "subresources"), at("subresources"));
     if (isHere("additionalPrinterColumns")) this.#columns(version, at("additionalPrinterColumns"));
@@ -204,7 +201,7 @@ class DefinitionRules {
     for (const key of ["plural", "singular", "kind", "listKind"]) {
       if (stringIn(names, key) === "") this.#errors.push(required(`spec.names.${key}`));
     }
-    addFindings(this.#errors, definitionNameErrors(names, "spec.names"));
+    addErrors(this.#errors, crdNameErrors(names, "spec.names"));
   }
 
   #scale(subresources: JsonObject, path: string): void {
@@ -283,7 +280,7 @@ export function schemaOf(version: JsonObject): SchemaProps | undefined {
   return (objectIn(version, "schema").openAPIV3Schema ?? undefined) as SchemaProps | undefined;
 }
 
-/** Definitions of old may go on without a schema. */
+/** Legacy CRDs may remain without a schema. */
 function hasNoSchema(spec: JsonObject | undefined): boolean {
   return spec !== undefined && objectsIn(spec, "versions").some((version) => schemaOf(version) === undefined);
 }

@@ -1,16 +1,18 @@
 /**
- * The quick look before validation: most values are right, and need no path, no old value and no count of
- * checks. Whatever is rare or doubtful is left to `validateValue`, which alone says what is wrong.
+ * The fast path of schema validation: most values are valid, and need no path, old value or match count. Rare
+ * or doubtful cases are left to `validateValue`, which alone reports errors.
  */
 import { type JsonObject, type JsonValue, ownField } from "@quorate/object";
 import type { Junctors, SchemaNode } from "./schema-node.ts";
 
 const INT32 = 2 ** 31;
-/** Longer texts are matched by validation alone, which spares those that an update leaves as they are. */
+/**
+ * Longer strings are matched only by the full validation, which skips those that an update did not change.
+ */
 const MATCHED_LENGTH_MAX = 256;
 
 /** True only where validation would find nothing. */
-export function surelyFits(node: SchemaNode, value: JsonValue | undefined): boolean {
+export function isCertainlyValid(node: SchemaNode, value: JsonValue | undefined): boolean {
   if (value === undefined || (node.enum !== undefined && !node.isInEnum(value))) return false;
   if (value === null) return node.nullable && node.enum === undefined;
   if (node.junctors !== undefined && !fitsJunctors(node.junctors, value)) return false;
@@ -25,10 +27,10 @@ function takes({ types, format }: SchemaNode, type: string): boolean {
   return types.length === 0 ? format === "" : types[0] === type || types.includes(type);
 }
 
-/** That a value does not fit is never sure here, which `oneOf` and `not` would need. */
+/** The fast path can't prove that a value is invalid, which `oneOf` and `not` would need. */
 function fitsJunctors({ anyOf, allOf, oneOf, not }: Junctors, value: JsonValue): boolean {
   if (oneOf !== undefined || not !== undefined) return false;
-  const fits = (node: SchemaNode) => surelyFits(node, value);
+  const fits = (node: SchemaNode) => isCertainlyValid(node, value);
   return (anyOf?.some(fits) ?? true) && (allOf?.every(fits) ?? true);
 }
 
@@ -52,7 +54,7 @@ function fitsNumber(node: SchemaNode, value: number): boolean {
 
 function fitsList({ items, limits }: SchemaNode, list: readonly JsonValue[]): boolean {
   if (limits !== undefined && !isWithin(list.length, limits.minItems, limits.maxItems)) return false;
-  if (items !== undefined) for (const item of list) if (!surelyFits(items, item)) return false;
+  if (items !== undefined) for (const item of list) if (!isCertainlyValid(items, item)) return false;
   return true;
 }
 
@@ -62,7 +64,8 @@ function fitsObject(node: SchemaNode, object: JsonObject): boolean {
   for (const key in object) {
     count++;
     const child = node.child(key);
-    if (child === undefined ? node.takesFurther === false : !surelyFits(child, object[key])) return false;
+    if (child === undefined ? node.allowsAdditional === false : !isCertainlyValid(child, object[key]))
+      return false;
   }
   if (required?.some((name) => ownField(object, name) === undefined)) return false;
   return limits === undefined || isWithin(count, limits.minProperties, limits.maxProperties);

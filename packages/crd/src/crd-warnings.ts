@@ -1,25 +1,22 @@
-/** What a definition may say, but not to the effect that its author will have in mind. */
+/** Warnings of CRDs: what is valid but will not have the intended effect. */
 
 import { lookupTable } from "@quorate/base";
 import { type KubernetesObject, objectIn, objectsIn } from "@quorate/object";
 import { itemsOf, type SchemaProps, someSchema } from "./schema-props.ts";
-import { findFormat } from "./text-formats.ts";
+import { findFormat } from "./string-formats.ts";
 
 const NUMBER_FORMATS: Readonly<Record<string, readonly string[]>> = lookupTable({
   integer: ["int32", "int64"],
   number: ["float", "double"],
 });
 
-/** Texts for the Warning header; an update tells only of what it brings. */
-export function definitionWarnings(
-  definition: KubernetesObject,
-  current: KubernetesObject | undefined,
-): string[] {
+/** Messages for the Warning header; an update gets only those that are new. */
+export function crdWarnings(crd: KubernetesObject, current: KubernetesObject | undefined): string[] {
   const known = new Set(current === undefined ? [] : oddities(current));
-  return oddities(definition).filter((text) => !known.has(text));
+  return oddities(crd).filter((text) => !known.has(text));
 }
 
-function oddities(definition: KubernetesObject): string[] {
+function oddities(crd: KubernetesObject): string[] {
   const formats = new Set<string>();
   const sets = new Set<string>();
   const look = (props: SchemaProps): boolean => {
@@ -32,7 +29,7 @@ function oddities(definition: KubernetesObject): string[] {
     }
     return false;
   };
-  for (const version of objectsIn(definition.spec, "versions")) {
+  for (const version of objectsIn(crd.spec, "versions")) {
     someSchema(objectIn(objectIn(version, "schema"), "openAPIV3Schema") as SchemaProps, look);
   }
   return [...formats, ...[...sets].sort()];

@@ -1,10 +1,24 @@
-/** A custom resource's definition as a client writes it, and the kind that it makes. */
+/** A CRD as a client writes it, and the kind that it makes. */
 
-import { CustomDefinition } from "@quorate/crd";
-import { builtinSchema } from "@quorate/kinds";
 import type { FieldError, JsonObject, KubernetesObject } from "@quorate/object";
 import { textOf } from "@quorate/object";
-import type { Kind, StrategyContext } from "@quorate/schema";
+import { type Kind, parseType, SchemaRegistry, type StrategyContext, type TypeTable } from "@quorate/schema";
+import tables from "@quorate/schema/types.json" with { type: "json" };
+import { CustomDefinition } from "../../src/compiled-crd.ts";
+
+function findStruct(name: string): TypeTable {
+  return parseType(name, (tables.types as Record<string, string>)[name]!, findStruct);
+}
+
+/** Custom resources need the built-in structs (ObjectMeta), and no built-in kind. */
+const schema = new SchemaRegistry({
+  groups: [],
+  kinds: tables.kinds,
+  findStruct,
+  kindOf: (_schema, { kind }) => {
+    throw new Error(`no built-in kind is expected here: ${kind}`);
+  },
+});
 
 export const CONTEXT: StrategyContext = {
   namespace: "default",
@@ -15,7 +29,7 @@ export const CONTEXT: StrategyContext = {
   dryRun: false,
 };
 
-/** A definition of Widgets; `spec` is the schema of their spec, `more` goes into the version. */
+/** A CRD of Widgets; `spec` is the schema of their spec, `more` goes into the version. */
 export function widgets(spec: JsonObject, more: JsonObject = {}, root: JsonObject = {}): KubernetesObject {
   const openAPIV3Schema = { type: "object", properties: { spec, status: { type: "object" } }, ...root };
   const names = { plural: "widgets", singular: "widget", kind: "Widget", listKind: "WidgetList" };
@@ -34,10 +48,10 @@ export function widgets(spec: JsonObject, more: JsonObject = {}, root: JsonObjec
   };
 }
 
-/** The kind of the definition's first version. */
-export function kindOf(definition: KubernetesObject): Kind {
-  const read = () => structuredClone(definition);
-  return new CustomDefinition(builtinSchema(), definition, read).resources[0]!.definedBy!;
+/** The kind of the CRD's first version. */
+export function kindOf(crd: KubernetesObject): Kind {
+  const read = () => structuredClone(crd);
+  return new CustomDefinition(schema, crd, read).resources[0]!.definedBy!;
 }
 
 export function widget(spec: unknown, more: JsonObject = {}): JsonObject {
@@ -54,15 +68,15 @@ export function texts(errors: readonly FieldError[]): string[] {
   return errors.map(textOf);
 }
 
-/** Findings about a new object with this spec. */
-export function findings(kind: Kind, spec: unknown): string[] {
+/** Field errors about a new object with this spec. */
+export function errorsOf(kind: Kind, spec: unknown): string[] {
   const { object } = kind.check(widget(structuredClone(spec)));
   kind.applyDefaults(object, CONTEXT);
   return texts(kind.strategy.validateCreate(object as unknown as KubernetesObject, CONTEXT));
 }
 
-/** Findings about an update from one spec to another. */
-export function updateFindings(kind: Kind, before: unknown, after: unknown): string[] {
+/** Field errors about an update from one spec to another. */
+export function updateErrors(kind: Kind, before: unknown, after: unknown): string[] {
   const [old, next] = [before, after].map((spec) => {
     const object = widget(structuredClone(spec));
     object.metadata = { name: "a", namespace: "default", uid: "1", resourceVersion: "1" };

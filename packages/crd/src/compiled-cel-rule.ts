@@ -1,15 +1,15 @@
-/** One of `x-kubernetes-validations`, compiled when it is first needed. */
+/** One CEL rule of `x-kubernetes-validations`, compiled on first use. */
 import { BOOL, compile, Environment, optionalShape, type Program, type Shape, STRING } from "@quorate/cel";
 import { findField } from "./field-path.ts";
 import type { RuleProps, SchemaProps } from "./schema-props.ts";
 
 /** A program, or why there is none. */
-export interface CompiledText {
+export interface CompiledExpression {
   readonly program: Program | undefined;
   readonly problem: string | undefined;
 }
 
-const NONE: CompiledText = { program: undefined, problem: undefined };
+const NONE: CompiledExpression = { program: undefined, problem: undefined };
 
 /** A rule about one value. */
 export class CompiledRule {
@@ -18,8 +18,8 @@ export class CompiledRule {
   readonly #shape: Shape;
   readonly #isStored: boolean;
   #environment: Environment | undefined;
-  #rule: CompiledText | undefined;
-  #message: CompiledText | undefined;
+  #rule: CompiledExpression | undefined;
+  #message: CompiledExpression | undefined;
 
   /** `isStored`: the rule was accepted earlier, perhaps by a newer server. */
   constructor(props: RuleProps, schema: SchemaProps, shape: Shape, isStored: boolean) {
@@ -29,20 +29,20 @@ export class CompiledRule {
     this.#isStored = isStored;
   }
 
-  get rule(): CompiledText {
+  get rule(): CompiledExpression {
     this.#rule ??= this.#compile(this.props.rule, BOOL, "cel expression must evaluate to a bool", "");
     return this.#rule;
   }
 
   /** `messageExpression`; without program or problem where there is none. */
-  get message(): CompiledText {
+  get message(): CompiledExpression {
     const text = this.props.messageExpression ?? "";
     const wrong = "messageExpression must evaluate to a string";
     this.#message ??= text === "" ? NONE : this.#compile(text, STRING, wrong, "messageExpression ");
     return this.#message;
   }
 
-  /** Whether it speaks of what the value was before an update. */
+  /** Whether it is a transition rule: one that refers to `oldSelf`. */
   get usesOldSelf(): boolean {
     return this.rule.program?.uses("oldSelf") ?? false;
   }
@@ -58,7 +58,7 @@ export class CompiledRule {
     }
   }
 
-  #compile(text: string, type: typeof BOOL, wrongType: string, prefix: string): CompiledText {
+  #compile(text: string, type: typeof BOOL, wrongType: string, prefix: string): CompiledExpression {
     const shape = this.#shape;
     this.#environment ??= new Environment({
       variables: { self: shape, oldSelf: this.props.optionalOldSelf ? optionalShape(shape) : shape },

@@ -1,6 +1,7 @@
 /**
- * Collects what is wrong with one object, with the checks that many kinds share. A `field` is the path of the value
- * (`spec.containers[0].name`); each check adds findings with the reference's texts and says nothing where all is well.
+ * Collects the field errors of one object (Go's field.ErrorList), with the checks that many kinds share.
+ * `field` is the path of the value (`spec.containers[0].name`); each check adds errors with kube-apiserver's
+ * messages, and nothing for a valid value.
  */
 import {
   checkDns1123Label,
@@ -27,7 +28,7 @@ import {
 } from "@quorate/object";
 import { IMMUTABLE, validateLabels } from "./metadata.ts";
 
-export type TextCheck = (value: string) => string[];
+export type StringCheck = (value: string) => string[];
 
 /** How a field of an enumeration may be empty. */
 export interface EnumOptions {
@@ -61,7 +62,7 @@ export function collectErrors(validate: () => FieldError[]): FieldError[] {
 }
 
 /** To be used within `collectErrors`. */
-export class Findings {
+export class FieldErrors {
   readonly list: FieldError[] = [];
 
   /** Safety: it throws rather than drops errors, for callers filter the list and may be left with none. */
@@ -105,29 +106,29 @@ export class Findings {
     this.#add(tooMany(field, actual, max));
   }
 
-  /** Every text that `check` has about the value. */
-  text(field: string, value: string, check: TextCheck): void {
+  /** Adds an Invalid error for each message of `check`. */
+  string(field: string, value: string, check: StringCheck): void {
     for (const detail of check(value)) this.invalid(field, value, detail);
   }
 
-  /** As `text` for a field of `holder`, where it is there. */
-  optionalText(holder: JsonObject, key: string, field: string, check: TextCheck): void {
+  /** As `string`, for a field of `holder` that is set. */
+  optionalString(holder: JsonObject, key: string, field: string, check: StringCheck): void {
     const value = stringIn(holder, key);
-    if (value !== "") this.text(`${field}.${key}`, value, check);
+    if (value !== "") this.string(`${field}.${key}`, value, check);
   }
 
-  /** As `text` for a field that is a pointer: "" that is written is checked too. */
-  pointedText(holder: JsonObject, key: string, field: string, check: TextCheck): void {
-    if (hasField(holder, key)) this.text(`${field}.${key}`, stringIn(holder, key), check);
+  /** As `string`, for a pointer field: an explicit "" is checked too. */
+  pointerString(holder: JsonObject, key: string, field: string, check: StringCheck): void {
+    if (hasField(holder, key)) this.string(`${field}.${key}`, stringIn(holder, key), check);
   }
 
-  requiredText(holder: JsonObject, key: string, field: string, check?: TextCheck): void {
+  requiredString(holder: JsonObject, key: string, field: string, check?: StringCheck): void {
     const value = stringIn(holder, key);
     if (value === "") this.required(`${field}.${key}`);
-    else if (check) this.text(`${field}.${key}`, value, check);
+    else if (check) this.string(`${field}.${key}`, value, check);
   }
 
-  /** A name of a driver of the Container Storage Interface. */
+  /** The name of a CSI driver. */
   driverName(field: string, name: string): void {
     if (name === "") {
       this.required(field);
@@ -151,19 +152,19 @@ export class Findings {
   }
 
   label(field: string, value: string): void {
-    this.text(field, value, checkDns1123Label);
+    this.string(field, value, checkDns1123Label);
   }
 
   subdomain(field: string, value: string): void {
-    this.text(field, value, checkDns1123Subdomain);
+    this.string(field, value, checkDns1123Subdomain);
   }
 
   qualifiedName(field: string, value: string): void {
-    this.text(field, value, checkQualifiedName);
+    this.string(field, value, checkQualifiedName);
   }
 
   /**
-   * A field of an enumeration. "" is missing, and a finding unless `optional`; where the field is a
+   * A field of an enumeration. "" is missing, and an error unless `optional`; where the field is a
    * `pointer`, "" that is written is a value like any other.
    */
   oneOf(
@@ -195,13 +196,13 @@ export class Findings {
 
   /** A number, or the name of a port. */
   portNumberOrName(field: string, port: unknown): void {
-    if (typeof port === "string") this.text(field, port, checkPortName);
+    if (typeof port === "string") this.string(field, port, checkPortName);
     else this.portNumber(field, typeof port === "number" ? port : 0);
   }
 
   /** A whole number from 0 on, or a percentage. */
   intOrPercent(field: string, value: unknown): void {
-    if (typeof value === "string") this.text(field, value, checkPercent);
+    if (typeof value === "string") this.string(field, value, checkPercent);
     else if (typeof value === "number" && value < 0) {
       this.invalid(field, value, "must be greater than or equal to 0");
     }

@@ -1,8 +1,8 @@
 import type { JsonValue } from "@quorate/object";
 import test from "ava";
+import { isCertainlyValid } from "../src/fast-validation.ts";
 import { SchemaNode } from "../src/schema-node.ts";
 import type { SchemaProps } from "../src/schema-props.ts";
-import { surelyFits } from "../src/surely-fits.ts";
 import { validateValue } from "../src/validate-value.ts";
 
 const TYPES = [undefined, "string", "integer", "number", "boolean", "array", "object"];
@@ -21,14 +21,14 @@ const VALUES: JsonValue[] = [
   ...[[], ["a"], [1], {}, { a: "a" }, { a: 1 }, { b: null }],
 ];
 
-test("what surely fits has no finding, under any two rules", (t) => {
+test("what surely fits has no error, under any two rules", (t) => {
   let sure = 0;
   const pairs = RULES.flatMap((one, at) => RULES.slice(at).map((other) => ({ ...one, ...other })));
   for (const props of pairs.flatMap((pair) => TYPES.map((type) => ({ type, ...pair }) as SchemaProps))) {
     const node = new SchemaNode(props);
     // The quick look is never sure of `oneOf`: all within is validated in full.
     const thorough = new SchemaNode({ oneOf: [{ items: props }] });
-    for (const value of VALUES.filter((value) => surelyFits(node, value))) {
+    for (const value of VALUES.filter((value) => isCertainlyValid(node, value))) {
       sure++;
       if (validateValue(thorough, [value], undefined).length > 0) t.fail(JSON.stringify([props, value]));
     }

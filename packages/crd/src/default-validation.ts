@@ -1,19 +1,19 @@
-/** Defaults of a schema must themselves fit it, and have nothing that it does not know. */
+/** Validation of a schema's defaults: they must be valid against it and have no unknown fields. */
 import { type FieldError, invalid } from "@quorate/object";
-import { addFindings } from "./add-findings.ts";
+import { addErrors } from "./add-errors.ts";
 import { ValueReader } from "./read-value.ts";
 import type { SchemaNode } from "./schema-node.ts";
 import { validateValue } from "./validate-value.ts";
 
-/** Findings about all defaults of a whole object; `path` is its schema's own. */
+/** Field errors of all defaults of a whole object; `path` is its schema's own. */
 export function validateDefaults(root: SchemaNode, path: string): FieldError[] {
   const walk = (node: SchemaNode, at: string, isInMetadata: boolean): FieldError[] => {
     const errors = validateDefault(node, `${at}.default`, isInMetadata);
     if (!node.hasDefaults) return errors;
-    if (node.items !== undefined) addFindings(errors, walk(node.items, `${at}.items`, isInMetadata));
+    if (node.items !== undefined) addErrors(errors, walk(node.items, `${at}.items`, isInMetadata));
     for (const [name, property] of node.properties ?? []) {
       const isMetadata = name === "metadata" && (node === root || node.isEmbedded);
-      addFindings(errors, walk(property, `${at}.properties[${name}]`, isInMetadata || isMetadata));
+      addErrors(errors, walk(property, `${at}.properties[${name}]`, isInMetadata || isMetadata));
     }
     return errors;
   };

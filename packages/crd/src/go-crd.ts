@@ -1,11 +1,11 @@
 /**
- * Parts of a definition as the reference shows them in findings: its internal form, where every field is
- * written and what all versions have alike stands above them.
+ * Parts of a CRD as kube-apiserver prints them in field errors: its internal Go type, with every field
+ * written and the parts common to all versions at the top level.
  */
 import type { JsonObject, JsonValue } from "@quorate/object";
 import type { RuleProps, SchemaProps } from "./schema-props.ts";
 
-/** `spec.versions`; `isShared` says which parts stand above. */
+/** `spec.versions`; `isShared` says which parts are at the top level. */
 export function goVersions(versions: readonly JsonObject[], isShared: (part: string) => boolean): JsonValue {
   const part = (version: JsonObject, key: string): JsonValue =>
     isShared(key) ? null : (version[key] ?? null);

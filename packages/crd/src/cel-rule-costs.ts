@@ -1,13 +1,13 @@
 /**
- * The rules of a new schema: they must compile, and what they may cost at worst, on the largest object that
- * the schema allows, must stay within limits. Its defaults must pass them.
+ * Validation of a schema's CEL rules (`x-kubernetes-validations`): they must compile, and their estimated
+ * cost on the largest object that the schema allows must be within the limits. Defaults must pass them.
  */
 
 import { type FieldError, forbidden, invalid } from "@quorate/object";
-import type { CompiledRule } from "./compiled-rule.ts";
-import { goRule } from "./go-definition.ts";
-import { type RuleNode, ruleTree } from "./rule-tree.ts";
-import { runRulesOnDefaults } from "./run-rules.ts";
+import { type RuleNode, ruleTree } from "./cel-rule-tree.ts";
+import type { CompiledRule } from "./compiled-cel-rule.ts";
+import { goRule } from "./go-crd.ts";
+import { runRulesOnDefaults } from "./run-cel-rules.ts";
 import type { SchemaProps } from "./schema-props.ts";
 
 /** Bound: estimated costs of one expression, and of all of a schema. */
@@ -19,24 +19,24 @@ const ADVICE =
   "(try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, " +
   "and strings are declared)";
 
-/** Where rules stand: how often their value may occur, and whether it can be told what it was. */
+/** The position of a rule: the cardinality of its value, and whether the old value can be correlated. */
 interface Place {
   /** Undefined: as often as fits into a request. */
   readonly count: number | undefined;
-  /** The list whose items can't be told apart. */
+  /** The enclosing list whose items can't be correlated. */
   readonly uncorrelated: string | undefined;
 }
 
 /**
- * Findings about all rules; `path` is the schema's own. `faulty` are the fields about which there is
- * something to say already: rules above them wait.
+ * Field errors of all rules; `path` is the schema's. `faulty` are the fields that already have an error:
+ * rules above them are skipped.
  */
 export function validateRules(schema: SchemaProps, path: string, faulty: readonly string[]): FieldError[] {
   const root = ruleTree(schema, false);
   if (root === undefined) return [];
   const costs = new RuleCosts(faulty);
   costs.node(root, path, { count: 1, uncorrelated: undefined });
-  const errors = costs.findings(path);
+  const errors = costs.errors(path);
   return errors.length > 0 || faulty.length > 0 ? errors : runRulesOnDefaults(root, path);
 }
 
@@ -49,7 +49,7 @@ class RuleCosts {
     this.#faulty = faulty;
   }
 
-  findings(path: string): FieldError[] {
+  errors(path: string): FieldError[] {
     const total = this.#costs.reduce((sum, { cost }) => sum + cost, 0);
     if (total <= SCHEMA_MAX) return this.#errors;
     const worst = this.#costs
@@ -64,10 +64,10 @@ class RuleCosts {
   }
 
   node(node: RuleNode, path: string, place: Place): void {
-    const { schema, properties, further, items } = node;
+    const { schema, properties, additional, items } = node;
     const count = place.count === undefined ? undefined : timesEach(place.count, schema);
     const inner = { count, uncorrelated: place.uncorrelated };
-    if (further !== undefined) this.node(further, `${path}.additionalProperties`, inner);
+    if (additional !== undefined) this.node(additional, `${path}.additionalProperties`, inner);
     for (const [name, property] of properties) this.node(property, `${path}.properties[${name}]`, inner);
     if (items !== undefined) {
       const isKeyed = schema["x-kubernetes-list-type"] === "map";

@@ -1,12 +1,12 @@
 /**
- * The formats that schemas of custom resources may name for texts, and what fits them. A format of another
- * name is documentation. Each check takes time in proportion to the text.
+ * The string formats that CRD schemas may name, and their checks. Any other format is only documentation.
+ * Each check takes time linear in the string.
  */
 
 import { lookupTable } from "@quorate/base";
 import { isIpv6, parseCidr, parseDuration, parseIp } from "@quorate/object";
 
-/** Whether a text has a format. */
+/** Whether a string has a format. */
 export type FormatCheck = (text: string) => boolean;
 
 const UUID = /^[0-9a-f]{8}-?[0-9a-f]{4}-?([0-9a-f])[0-9a-f]{3}-?([0-9a-f])[0-9a-f]{3}-?[0-9a-f]{12}$/i;
@@ -27,7 +27,7 @@ const CARDS = [
   "6(?:011|5\\d\\d)\\d{12}|3[47]\\d{13}|3(?:0[0-5]|[68]\\d)\\d{11}|(?:2131|1800|35\\d{3})\\d{11}|6[27]\\d{14}",
 ];
 const CARD = new RegExp(`^(?:${CARDS.join("|")})$`);
-/** Each run of digits is looked at once. */
+/** Each run of digits is scanned once. */
 const DURATION_PART = /(?<!\d)\d+\s*([A-Za-zµ]+)/g;
 /** Units beyond Go's, by how they begin. */
 const LONG_UNITS = ["nano", "micro", "milli", "sec", "min", "hour", "day", "week"];
@@ -63,7 +63,7 @@ const CHECKS: Readonly<Record<string, FormatCheck>> = lookupTable({
   uuid5: (text) => isVariant(text, "5"),
 });
 
-/** The check of a format; undefined where the name says nothing. */
+/** The check of a format; undefined where the format is unknown. */
 export function findFormat(name: string): FormatCheck | undefined {
   const plain = name.replaceAll("-", "");
   return Object.hasOwn(CHECKS, plain) ? CHECKS[plain] : undefined;

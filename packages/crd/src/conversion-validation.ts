@@ -1,4 +1,4 @@
-/** How versions of a custom resource are converted into each other, as its definition says. */
+/** Validation of a CRD's conversion strategy and conversion webhook. */
 import {
   type FieldError,
   forbidden,
@@ -18,7 +18,7 @@ const FIELD = "spec.conversion";
 const CONFIG = `${FIELD}.webhookClientConfig`;
 const NOT_WEBHOOK = "should not be set when strategy is not set to Webhook";
 
-/** Findings about `spec.conversion`. */
+/** Field errors of `spec.conversion`. */
 export function validateConversion(spec: JsonObject): FieldError[] {
   if (!hasField(spec, "conversion")) return [];
   const conversion = objectIn(spec, "conversion");

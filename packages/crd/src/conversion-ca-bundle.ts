@@ -1,4 +1,4 @@
-/** The authorities (`caBundle`) by which a webhook that converts a custom resource is known. */
+/** The CA bundle (`caBundle`) that verifies a CRD's conversion webhook. */
 import {
   type FieldError,
   invalid,
@@ -12,9 +12,9 @@ import { decodePem, maybeParseCertificate } from "@quorate/pki";
 
 const FIELD = "spec.conversion.webhookClientConfig.caBundle";
 
-/** Whether a definition's `caBundle` is absent or holds at least one readable certificate. */
-export function hasUsableBundle(definition: KubernetesObject): boolean {
-  const bundle = bundleOf(definition.spec);
+/** Whether a CRD's `caBundle` is absent or holds at least one readable certificate. */
+export function hasUsableBundle(crd: KubernetesObject): boolean {
+  const bundle = bundleOf(crd.spec);
   if (bundle === "") return true;
   return [...decodePem(Buffer.from(bundle, "base64").toString("latin1"))].some(
     (block) =>
@@ -22,16 +22,13 @@ export function hasUsableBundle(definition: KubernetesObject): boolean {
   );
 }
 
-/** Findings where an established definition would lose its usable bundle; before that a condition tells. */
-export function bundleErrors(
-  definition: KubernetesObject,
-  current: KubernetesObject | undefined,
-): FieldError[] {
+/** Errors if an established CRD would lose its usable CA bundle; until then a condition reports it. */
+export function bundleErrors(crd: KubernetesObject, current: KubernetesObject | undefined): FieldError[] {
   const isEstablished = objectsIn(current?.status, "conditions").some(
     ({ type, status }) => type === "Established" && status === "True",
   );
-  if (!current || !isEstablished || hasUsableBundle(definition) || !hasUsableBundle(current)) return [];
-  return [invalid(FIELD, bundleOf(definition.spec), "must hold at least one certificate in PEM")];
+  if (!current || !isEstablished || hasUsableBundle(crd) || !hasUsableBundle(current)) return [];
+  return [invalid(FIELD, bundleOf(crd.spec), "must hold at least one certificate in PEM")];
 }
 
 function bundleOf(spec: JsonObject | undefined): string {

@@ -1,4 +1,4 @@
-/** What a definition's schema may say, value by value, beyond being structural. */
+/** Validation of each node of a CRD's schema, apart from the structural checks. */
 import {
   type FieldError,
   forbidden,
@@ -9,7 +9,7 @@ import {
   required,
 } from "@quorate/object";
 import { findField } from "./field-path.ts";
-import { furtherOf, itemsOf, type RuleProps, type SchemaProps } from "./schema-props.ts";
+import { additionalPropertiesOf, itemsOf, type RuleProps, type SchemaProps } from "./schema-props.ts";
 
 const TYPES = ["array", "boolean", "integer", "number", "object", "string"];
 const REASONS = ["FieldValueDuplicate", "FieldValueForbidden", "FieldValueInvalid", "FieldValueRequired"];
@@ -25,15 +25,15 @@ const LIST_TYPE = "x-kubernetes-list-type";
 const MAP_TYPE = "x-kubernetes-map-type";
 const MAP_KEYS = "x-kubernetes-list-map-keys";
 
-/** Where a schema stands, as far as it matters for what it may say. */
+/** The position of a schema node, as far as it affects what is allowed. */
 interface Place {
   readonly isRoot: boolean;
   readonly isInMetadata: boolean;
-  /** Why no default may stand here; "" where one may. */
+  /** Why no default is allowed here; "" where one may. */
   readonly noDefault: string;
 }
 
-/** Findings about a whole schema; `path` is its own. */
+/** Field errors of a whole schema; `path` is its own. */
 export function validateSchema(schema: SchemaProps, path: string): FieldError[] {
   const errors: FieldError[] = [];
   check(schema, path, { isRoot: true, isInMetadata: false, noDefault: "" }, errors);
@@ -46,15 +46,19 @@ function check(schema: SchemaProps, path: string, place: Place, errors: FieldErr
   const visit = (part: SchemaProps | undefined, at: string, of = inner): void => {
     if (part !== undefined) check(part, path + at, of, errors);
   };
-  const further = schema.additionalProperties;
+  const additional = schema.additionalProperties;
   const properties = schema.properties ?? {};
-  if (further !== undefined) {
-    if (Object.keys(properties).length > 0 && further !== true) {
+  if (additional !== undefined) {
+    if (Object.keys(properties).length > 0 && additional !== true) {
       const text = "additionalProperties and properties are mutual exclusive";
       errors.push(forbidden(`${path}.additionalProperties`, text));
     }
     const noDefault = "inside additionalProperties applying to object metadata";
-    visit(furtherOf(schema), ".additionalProperties", place.isInMetadata ? { ...inner, noDefault } : inner);
+    visit(
+      additionalPropertiesOf(schema),
+      ".additionalProperties",
+      place.isInMetadata ? { ...inner, noDefault } : inner,
+    );
   }
   const isWhole = place.isRoot || schema["x-kubernetes-embedded-resource"] === true;
   for (const name in properties) {
@@ -83,7 +87,7 @@ function check(schema: SchemaProps, path: string, place: Place, errors: FieldErr
 /** Expressions have no type for a value of any type, nor for a list or a map of such. */
 function isFreeForm(schema: SchemaProps): boolean {
   if (!schema.type) return schema["x-kubernetes-preserve-unknown-fields"] === true;
-  const element = schema.type === "array" ? itemsOf(schema) : furtherOf(schema);
+  const element = schema.type === "array" ? itemsOf(schema) : additionalPropertiesOf(schema);
   return element !== undefined && isFreeForm(element);
 }
 
@@ -189,7 +193,7 @@ function checkMap(schema: SchemaProps, keys: readonly string[], path: string, er
   }
 }
 
-/** Items that are told apart must always have what tells them apart. */
+/** Items of set and map lists can't be null, and their keys must be required or defaulted. */
 function checkKeys(
   schema: SchemaProps,
   listType: string,

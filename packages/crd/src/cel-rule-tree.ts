@@ -1,10 +1,10 @@
 /**
- * The rules of a schema where they stand, so that validation visits nothing else. Expressions see a value in
- * the type that the schema gives it; where a schema says too little for a type, its rules are not there.
+ * The CEL rules of a schema as a tree, so that validation visits only values with rules. An expression sees
+ * its value in the type that the schema gives it; where no type can be derived, the rules are left out.
  */
 import { escapeName, type Shape, shapeOfSchema } from "@quorate/cel";
-import { CompiledRule } from "./compiled-rule.ts";
-import { furtherOf, itemsOf, type SchemaProps } from "./schema-props.ts";
+import { CompiledRule } from "./compiled-cel-rule.ts";
+import { additionalPropertiesOf, itemsOf, type SchemaProps } from "./schema-props.ts";
 
 /** The rules of a value and of what is below it. */
 export interface RuleNode {
@@ -13,7 +13,7 @@ export interface RuleNode {
   readonly minBytes: number;
   readonly rules: readonly CompiledRule[];
   readonly properties: ReadonlyMap<string, RuleNode>;
-  readonly further: RuleNode | undefined;
+  readonly additional: RuleNode | undefined;
   readonly items: RuleNode | undefined;
 }
 
@@ -33,12 +33,12 @@ function nodeOf(schema: SchemaProps, shape: Shape | undefined, isStored: boolean
     const property = schema.properties[name]!;
     if (!hasRules(property)) continue;
     const escaped = escapeName(name);
-    // A field that expressions can't name has rules of its own all the same.
+    // A field that CEL can't name still has its own rules.
     const own = escaped === undefined ? shapeOfSchema(property as never) : shape.fields?.get(escaped)?.shape;
     const node = nodeOf(property, own, isStored);
     if (node !== undefined) properties.set(name, node);
   }
-  const further = furtherOf(schema);
+  const additional = additionalPropertiesOf(schema);
   const items = itemsOf(schema);
   const below = (part: SchemaProps | undefined) =>
     part !== undefined && hasRules(part) ? nodeOf(part, shape.element, isStored) : undefined;
@@ -47,7 +47,7 @@ function nodeOf(schema: SchemaProps, shape: Shape | undefined, isStored: boolean
     minBytes: shape.minBytes,
     rules,
     properties,
-    further: below(further),
+    additional: below(additional),
     items: below(items),
   };
 }
@@ -57,7 +57,11 @@ const known = new WeakMap<SchemaProps, boolean>();
 function hasRules(schema: SchemaProps): boolean {
   let has = known.get(schema);
   if (has === undefined) {
-    const parts = [itemsOf(schema), furtherOf(schema), ...Object.values(schema.properties ?? {})];
+    const parts = [
+      itemsOf(schema),
+      additionalPropertiesOf(schema),
+      ...Object.values(schema.properties ?? {}),
+    ];
     const isRuled = (schema["x-kubernetes-validations"]?.length ?? 0) > 0;
     has = isRuled || parts.some((part) => part !== undefined && hasRules(part));
     known.set(schema, has);

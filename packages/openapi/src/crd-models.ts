@@ -1,16 +1,15 @@
 /**
- * Custom resources as OpenAPI models. Their schemas are read from the stored definitions when a document is
- * asked for, and are published as they are, with what every object has besides; v2 has no words for some of
- * it and is told less.
+ * OpenAPI models of custom resources. Schemas are read from the stored CRDs when a document is requested, and
+ * published unchanged plus the properties common to all kinds. What v2 can't express is left out of v2.
  */
 
-import { CustomKind, furtherOf, itemsOf, type SchemaProps } from "@quorate/crd";
+import { additionalPropertiesOf, CustomKind, itemsOf, type SchemaProps } from "@quorate/crd";
 import { type GroupVersionKind, type JsonObject, type JsonValue, setOwn } from "@quorate/object";
 import type { SchemaRegistry, TypeName } from "@quorate/schema";
 import type { Dialect } from "./schema-model.ts";
 
 /** What a model stands for. */
-export interface DefinedModel {
+export interface CrdModel {
   readonly kind: CustomKind;
   /** The list of such objects. */
   readonly isList: boolean;
@@ -27,28 +26,28 @@ const JUNCTORS = ["allOf", "oneOf", "anyOf", "not"] as const;
 const PRESERVES = "x-kubernetes-preserve-unknown-fields";
 
 /** `cert-manager.io`, `v1`, `Issuer` -> `io.cert-manager.v1.Issuer`. */
-export function definedModelName({ group, version, kind }: GroupVersionKind): TypeName {
+export function crdModelName({ group, version, kind }: GroupVersionKind): TypeName {
   return `${group.split(".").reverse().join(".")}.${version}.${kind}`;
 }
 
 /** All models of custom resources by name. */
-export function definedModels(schema: SchemaRegistry): ReadonlyMap<TypeName, DefinedModel> {
-  const models = new Map<TypeName, DefinedModel>();
+export function crdModels(schema: SchemaRegistry): ReadonlyMap<TypeName, CrdModel> {
+  const models = new Map<TypeName, CrdModel>();
   for (const { group, version, kind: name, definedBy } of schema.definedResources()) {
     if (!(definedBy instanceof CustomKind)) continue;
-    const { listKind } = definedBy.definition;
-    models.set(definedModelName({ group, version, kind: name }), { kind: definedBy, isList: false });
-    models.set(definedModelName({ group, version, kind: listKind }), { kind: definedBy, isList: true });
+    const { listKind } = definedBy.crd;
+    models.set(crdModelName({ group, version, kind: name }), { kind: definedBy, isList: false });
+    models.set(crdModelName({ group, version, kind: listKind }), { kind: definedBy, isList: true });
   }
   return models;
 }
 
 /** The schema of an object of a custom resource. */
 export function objectModel(kind: CustomKind, shared: SharedProperties, dialect: Dialect): JsonObject {
-  const { group, kind: name } = kind.definition;
+  const { group, kind: name } = kind.crd;
   const props = kind.readSchema();
   const names = { "x-kubernetes-group-version-kind": [{ group, kind: name, version: kind.version }] };
-  const keepsAll = kind.definition.preservesUnknown || props?.[PRESERVES] === true;
+  const keepsAll = kind.crd.preservesUnknown || props?.[PRESERVES] === true;
   if (props === undefined || (dialect === "v2" && keepsAll)) return { type: "object", ...names };
   const model = published(props, shared, dialect);
   const selectable = kind.selectableFields();
@@ -64,11 +63,11 @@ export function objectModel(kind: CustomKind, shared: SharedProperties, dialect:
 
 /** The schema of a list of them; `item` refers to the object's model. */
 export function listModel(
-  { definition, version }: CustomKind,
+  { crd, version }: CustomKind,
   shared: SharedProperties,
   item: JsonObject,
 ): JsonObject {
-  const { group, kind, listKind, plural } = definition;
+  const { group, kind, listKind, plural } = crd;
   const more = "https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md";
   return {
     description: `${listKind} is a list of ${kind}`,
@@ -87,8 +86,8 @@ function published(props: SchemaProps, shared: SharedProperties, dialect: Dialec
   if (dialect === "v2") narrow(out, props);
   const items = out.items === undefined ? undefined : itemsOf(props);
   if (items !== undefined) out.items = published(items, shared, dialect);
-  const further = furtherOf(props);
-  if (further !== undefined) out.additionalProperties = published(further, shared, dialect);
+  const additional = additionalPropertiesOf(props);
+  if (additional !== undefined) out.additionalProperties = published(additional, shared, dialect);
   if (out.properties !== undefined) {
     const properties: JsonObject = {};
     for (const name in props.properties)
@@ -105,7 +104,7 @@ function published(props: SchemaProps, shared: SharedProperties, dialect: Dialec
   };
 }
 
-/** What OpenAPI v2 can't say is left out, so that old clients take more rather than less. */
+/** What OpenAPI v2 can't express is left out, so that old clients accept more rather than less. */
 function narrow(out: JsonObject, props: SchemaProps): void {
   for (const key of JUNCTORS) delete out[key];
   if (props.nullable) for (const key of ["type", "nullable", "items", "properties"]) delete out[key];
@@ -113,7 +112,7 @@ function narrow(out: JsonObject, props: SchemaProps): void {
   if (out.type === "array" && out.items === undefined) delete out.type;
   if (props[PRESERVES] && out.type === "object") delete out.type;
   const isNullable = (name: JsonValue) => props.properties?.[String(name)]?.nullable === true;
-  const required = furtherOf(props)?.nullable
+  const required = additionalPropertiesOf(props)?.nullable
     ? []
     : (props.required ?? []).filter((name) => !isNullable(name));
   if (required.length === 0) delete out.required;

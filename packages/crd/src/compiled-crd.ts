@@ -1,7 +1,7 @@
 /**
- * A definition of a custom resource as the API serves it: its accepted names, and one kind a served version.
- * Only names and a few words are kept; schemas are read from the stored definition when a kind is first used,
- * so that hundreds of definitions that nobody uses cost little.
+ * A CRD as the API server serves it: its accepted names, and one Kind for each version. Only names and a few
+ * settings are cached; schemas are read from the stored CRD on a kind's first use, so that hundreds of unused
+ * CRDs cost little.
  */
 import { createHash } from "node:crypto";
 import {
@@ -27,13 +27,13 @@ const VERBS: readonly Verb[] = [
   "update",
   "watch",
 ];
-/** What discovery names while a definition is being deleted. Updates go on: finalizers must come off. */
+/** The verbs in discovery while a CRD is terminating. Updates still work: finalizers must be removable. */
 const LAST_VERBS: readonly Verb[] = ["delete", "deletecollection", "get", "list", "watch"];
 const PART_VERBS: readonly Verb[] = ["get", "patch", "update"];
 const HASH_BYTES = 8;
 
-/** Reads the definition as it is stored now; nobody else keeps what it gives. */
-export type ReadDefinition = () => KubernetesObject;
+/** Reads the currently stored CRD; the caller owns the result. */
+export type ReadCrd = () => KubernetesObject;
 
 /** What the versions of a custom resource have in common. */
 export class CustomDefinition {
@@ -46,18 +46,18 @@ export class CustomDefinition {
   /** The version in which objects are stored. */
   readonly storageVersion: string;
   readonly isTerminating: boolean;
-  /** Nothing is pruned: definitions of old. */
+  /** `spec.preserveUnknownFields` of a legacy CRD: nothing is pruned. */
   readonly preservesUnknown: boolean;
-  /** `spec.conversion` where a webhook converts. */
+  /** `spec.conversion.webhook` if the CRD has a conversion webhook. */
   readonly webhook: JsonObject | undefined;
   /** Of the served versions, most preferred first. */
   readonly resources: readonly ResourceTable[];
   readonly #kinds = new Map<string, CustomKind>();
-  readonly #read: ReadDefinition;
+  readonly #read: ReadCrd;
 
-  /** `definition` is established; `read` gives it again. */
-  constructor(schema: SchemaRegistry, definition: KubernetesObject, read: ReadDefinition) {
-    const { spec = {}, status = {} } = definition;
+  /** `crd` is established; `read` gives it again. */
+  constructor(schema: SchemaRegistry, crd: KubernetesObject, read: ReadCrd) {
+    const { spec = {}, status = {} } = crd;
     const names = objectIn(status, "acceptedNames");
     this.schema = schema;
     this.#read = read;
@@ -66,7 +66,7 @@ export class CustomDefinition {
     this.kind = stringIn(names, "kind");
     this.listKind = stringIn(names, "listKind");
     this.namespaced = stringIn(spec, "scope") === "Namespaced";
-    this.isTerminating = hasCondition(definition, "Terminating");
+    this.isTerminating = hasCondition(crd, "Terminating");
     this.preservesUnknown = isTrueIn(spec, "preserveUnknownFields");
     const conversion = objectIn(spec, "conversion");
     this.webhook = conversion.strategy === "Webhook" ? objectIn(conversion, "webhook") : undefined;
@@ -83,19 +83,19 @@ export class CustomDefinition {
       .filter((version) => version.served === true && version.deprecated !== true)
       .map((version) => stringIn(version, "name"))
       .sort(compareVersions);
-    // The objects of one that goes are deleted as they are stored, whether clients saw that version or not.
+    // A terminating CRD's objects are deleted in the storage version, whether or not it is served.
     this.resources = versions
       .filter((version) => version.served === true || (this.isTerminating && version.storage === true))
       .map((version) => this.#resource(version, names, best))
       .sort((a, b) => compareVersions(a.version, b.version));
   }
 
-  /** The kind in one of the definition's versions, served or not. */
+  /** The kind in one of the CRD's versions, served or not. */
   findKind(version: string): CustomKind | undefined {
     return this.#kinds.get(version);
   }
 
-  /** A version as the definition has it now; undefined where it is gone. */
+  /** A version as the CRD has it now; undefined where it is gone. */
   readVersion(name: string): JsonObject | undefined {
     return objectsIn(this.#read().spec, "versions").find((version) => version.name === name);
   }
@@ -132,9 +132,9 @@ export class CustomDefinition {
   }
 }
 
-/** Whether a definition's status has the condition as True. */
-export function hasCondition(definition: KubernetesObject, type: string): boolean {
-  return objectsIn(definition.status, "conditions").some((one) => one.type === type && one.status === "True");
+/** Whether a CRD's status has the condition as True. */
+export function hasCondition(crd: KubernetesObject, type: string): boolean {
+  return objectsIn(crd.status, "conditions").some((one) => one.type === type && one.status === "True");
 }
 
 function subresourcesOf(

@@ -3,9 +3,9 @@
  * `not`, which may only narrow what is there. Pruning, defaults and merging need that.
  */
 import { type FieldError, forbidden, invalid, jsonEqual, ownField, required, textOf } from "@quorate/object";
-import { FINDINGS_MAX } from "./add-findings.ts";
+import { CRD_ERRORS_MAX } from "./add-errors.ts";
 import { patternError } from "./pattern.ts";
-import { furtherOf, itemsOf, type SchemaProps } from "./schema-props.ts";
+import { additionalPropertiesOf, itemsOf, type SchemaProps } from "./schema-props.ts";
 
 type Level = "root" | "item" | "field";
 
@@ -19,7 +19,7 @@ const EMBEDDED = "x-kubernetes-embedded-resource";
 const PRESERVES = "x-kubernetes-preserve-unknown-fields";
 const INT_OR_STRING = "x-kubernetes-int-or-string";
 
-/** What a schema may not have below a junctor, and the text that says so. */
+/** What a schema may not have below a junctor, and the error message. */
 const NOT_NESTED: readonly (readonly [keyof SchemaProps & string, string])[] = [
   ["type", "must be empty to be structural"],
   ["additionalProperties", "must be undefined to be structural"],
@@ -36,7 +36,7 @@ const NOT_NESTED: readonly (readonly [keyof SchemaProps & string, string])[] = [
   ["x-kubernetes-validations", "must be empty to be structural"],
 ];
 
-/** Findings in the order of their texts; `path` is the schema's own. */
+/** Field errors sorted by message; `path` is the schema's. */
 export function validateStructural(schema: SchemaProps, path: string): FieldError[] {
   const rules = new StructuralRules();
   rules.schema(schema, "root", path);
@@ -56,8 +56,8 @@ class StructuralRules {
     if (schema.additionalProperties !== undefined && level === "root") {
       this.#add(forbidden(`${path}.additionalProperties`, "must not be used at the root"));
     }
-    const further = furtherOf(schema);
-    if (further !== undefined) this.schema(further, "field", `${path}.additionalProperties`);
+    const additional = additionalPropertiesOf(schema);
+    if (additional !== undefined) this.schema(additional, "field", `${path}.additionalProperties`);
     this.#extensions(schema, path);
     this.#junctors(schema, path, true);
     this.#type(schema, level, path);
@@ -148,7 +148,7 @@ class StructuralRules {
     }
   }
 
-  /** Everything that a junctor speaks of must be there outside of it. */
+  /** Every field that a junctor mentions must also be specified outside of it. */
   complete(narrowing: SchemaProps, schema: SchemaProps, at: string, from: string): void {
     const { not, allOf = [], anyOf = [], oneOf = [] } = narrowing;
     if (not !== undefined) this.#completeNested(not, schema, at, `${from}.not`);
@@ -180,7 +180,7 @@ class StructuralRules {
   }
 
   #add(error: FieldError): void {
-    if (this.errors.length < FINDINGS_MAX) this.errors.push(error);
+    if (this.errors.length < CRD_ERRORS_MAX) this.errors.push(error);
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * Groups of the Kubernetes project (`*.k8s.io`, `*.kubernetes.io`) want a word on who has approved the API.
+ * CRDs in protected groups (`*.k8s.io`, `*.kubernetes.io`) need the api-approved.kubernetes.io annotation.
  */
 import {
   type FieldError,
@@ -10,7 +10,7 @@ import {
   stringIn,
 } from "@quorate/object";
 
-/** A condition of a definition's status, but for its time. */
+/** A condition of a CRD's status, without its timestamp. */
 export interface DefinitionCondition {
   readonly type: string;
   readonly status: "True" | "False" | "Unknown";
@@ -24,11 +24,11 @@ const PROTECTED = /(?:^|\.)(?:k8s|kubernetes)\.io$/;
 const WANTED = `protected groups must have approval annotation ${goQuote(ANNOTATION)}`;
 const SEE = "see https://github.com/kubernetes/enhancements/pull/1111";
 
-/** The condition that says so; undefined for groups of everybody else. */
-export function approvalCondition(definition: KubernetesObject): DefinitionCondition | undefined {
-  if (!PROTECTED.test(stringIn(definition.spec, "group"))) return undefined;
+/** The API approval condition; undefined for groups that are not protected. */
+export function approvalCondition(crd: KubernetesObject): DefinitionCondition | undefined {
+  if (!PROTECTED.test(stringIn(crd.spec, "group"))) return undefined;
   const type = "KubernetesAPIApprovalPolicyConformant";
-  const given = annotationOf(definition);
+  const given = annotationOf(crd);
   if (given === "") {
     return { type, status: "False", reason: "MissingAnnotation", message: `${WANTED}, ${SEE}` };
   }
@@ -43,16 +43,13 @@ export function approvalCondition(definition: KubernetesObject): DefinitionCondi
   return { type, status: "False", reason: "InvalidAnnotation", message };
 }
 
-/** Findings where the word is missing; what was so before an update may stay. */
-export function approvalErrors(
-  definition: KubernetesObject,
-  current: KubernetesObject | undefined,
-): FieldError[] {
-  const state = approvalCondition(definition);
+/** Errors if the annotation is missing or invalid; an update may keep the state it had. */
+export function approvalErrors(crd: KubernetesObject, current: KubernetesObject | undefined): FieldError[] {
+  const state = approvalCondition(crd);
   if (state === undefined || (current && approvalCondition(current)?.reason === state.reason)) return [];
   if (state.reason === "MissingAnnotation") return [required(FIELD, state.message)];
   if (state.reason !== "InvalidAnnotation") return [];
-  return [invalid(FIELD, annotationOf(definition), state.message)];
+  return [invalid(FIELD, annotationOf(crd), state.message)];
 }
 
 function annotationOf({ metadata }: KubernetesObject): string {

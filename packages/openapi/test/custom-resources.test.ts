@@ -1,0 +1,69 @@
+import { CustomDefinition } from "@quorate/crd";
+import { builtinSchema } from "@quorate/kinds";
+import type { JsonObject, KubernetesObject } from "@quorate/object";
+import { compareVersions } from "@quorate/schema";
+import test from "ava";
+import { loadDescriptions } from "../src/descriptions.ts";
+import { openApiV3Document } from "../src/openapi-v3.ts";
+
+/** An established CRD of Widgets whose spec has this schema. */
+function widgets(spec: JsonObject): KubernetesObject {
+  const openAPIV3Schema = { type: "object", properties: { spec } };
+  const names = { plural: "widgets", singular: "widget", kind: "Widget", listKind: "WidgetList" };
+  const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema } }];
+  return {
+    kind: "CustomResourceDefinition",
+    apiVersion: "apiextensions.k8s.io/v1",
+    metadata: { name: "widgets.example.com" },
+    spec: { group: "example.com", scope: "Namespaced", names, versions },
+    status: { acceptedNames: names },
+  };
+}
+
+test("a CRD brings its resources into discovery and OpenAPI, and takes them away", async (t) => {
+  const schema = builtinSchema();
+  const crd = widgets({ type: "object", description: "What it should be." });
+  const { resources } = new CustomDefinition(schema, crd, () => crd);
+  schema.setDefinedResources("widgets.example.com", resources);
+  t.is(schema.findResource("example.com", "v1", "widgets")?.kind, "Widget");
+  t.deepEqual(
+    schema.findGroup("example.com")?.versions.map(({ version }) => version),
+    ["v1"],
+  );
+  const document = openApiV3Document(schema, await loadDescriptions(), "apis/example.com/v1");
+  const { schemas } = document!.components as { schemas: Record<string, JsonObject> };
+  const { spec, metadata } = schemas["com.example.v1.Widget"]!.properties as Record<string, JsonObject>;
+  t.is(spec!.description, "What it should be.");
+  t.truthy(metadata);
+  t.truthy(schemas["com.example.v1.WidgetList"]);
+  t.regex(JSON.stringify(document!.paths), /application\/merge-patch/);
+  t.notRegex(JSON.stringify(document!.paths), /application\/strategic/);
+  schema.setDefinedResources("widgets.example.com", []);
+  t.is(schema.findGroup("example.com"), undefined);
+});
+
+test("a version that is built in is never replaced, others of its group are added", (t) => {
+  const schema = builtinSchema();
+  const crd = widgets({ type: "object" });
+  crd.spec!.group = "networking.k8s.io";
+  (crd.spec!.versions as JsonObject[]).push({ name: "v7", served: true, storage: false });
+  const { resources } = new CustomDefinition(schema, crd, () => crd);
+  schema.setDefinedResources("widgets.networking.k8s.io", resources);
+  t.is(schema.findResource("networking.k8s.io", "v1", "widgets"), undefined);
+  t.truthy(schema.findResource("networking.k8s.io", "v7", "widgets"));
+  t.truthy(schema.findResource("networking.k8s.io", "v1", "ingresses"));
+});
+
+test("stable versions are preferred, the newest first, odd names last", (t) => {
+  const names = ["v1", "v1beta2", "foo", "v10", "v2alpha1", "v2", "bar", "v1beta10"];
+  t.deepEqual(names.sort(compareVersions), [
+    "v10",
+    "v2",
+    "v1",
+    "v1beta10",
+    "v1beta2",
+    "v2alpha1",
+    "bar",
+    "foo",
+  ]);
+});
