@@ -4,11 +4,11 @@
  */
 import { arch, platform } from "node:process";
 import { lookupTable } from "@quorate/base";
+import { KUBERNETES, KUBERNETES_RELEASE } from "@quorate/base/kubernetes-version";
 import packageFile from "../package.json" with { type: "json" };
 
-const KUBERNETES = { major: "1", minor: "37", patch: "2" };
 /** The oldest API version that this one is compatible with. */
-const MIN_COMPATIBLE_MINOR = "36";
+const MIN_COMPATIBLE_MINOR = String(KUBERNETES.minor - 1);
 const ARCHITECTURES: Readonly<Record<string, string>> = lookupTable({ x64: "amd64", ia32: "386" });
 const PLATFORMS: Readonly<Record<string, string>> = lookupTable({ win32: "windows" });
 
@@ -31,7 +31,8 @@ export interface ServerVersion {
 
 /** The version of this package and of the runtime. */
 export function serverVersion(): ServerVersion {
-  const { major, minor, patch } = KUBERNETES;
+  const major = String(KUBERNETES.major);
+  const minor = String(KUBERNETES.minor);
   return {
     major,
     minor,
@@ -39,7 +40,7 @@ export function serverVersion(): ServerVersion {
     emulationMinor: minor,
     minCompatibilityMajor: major,
     minCompatibilityMinor: MIN_COMPATIBLE_MINOR,
-    gitVersion: `v${major}.${minor}.${patch}+quorate.${packageFile.version}`,
+    gitVersion: `${KUBERNETES_RELEASE}+quorate.${packageFile.version}`,
     gitCommit: "",
     gitTreeState: "clean",
     buildDate: "1970-01-01T00:00:00Z",

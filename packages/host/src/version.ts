@@ -1,10 +1,8 @@
 /** Which version this is, and which versions of the references it behaves like. */
+
+import { KUBERNETES_VERSION } from "@quorate/base/kubernetes-version";
 import packageFile from "../package.json" with { type: "json" };
 
-/** What clients are told in /version, and what the store says of itself. */
-export const KUBERNETES_VERSION = "1.37";
-/** As nodes tell it of themselves. */
-export const KUBERNETES_RELEASE = "v1.37.2";
 /** What the store behaves like. */
 export const ETCD_VERSION = "3.7";
 

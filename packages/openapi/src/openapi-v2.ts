@@ -4,6 +4,7 @@
  */
 
 import { lookupTable } from "@quorate/base";
+import { KUBERNETES_VERSION } from "@quorate/base/kubernetes-version";
 import type { JsonObject } from "@quorate/object";
 import type { SchemaRegistry } from "@quorate/schema";
 import { type ForeignSpec, joinAggregatedSpecs } from "./aggregated-spec.ts";
@@ -16,7 +17,7 @@ import { PRETTY_TEXT, QueryTexts } from "./query-texts.ts";
 import { operationsOf } from "./resource-operations.ts";
 import { referenceTo, SchemaCollector } from "./schema-model.ts";
 
-const INFO = { title: "Kubernetes", version: "1.37" };
+const INFO = { title: "Kubernetes", version: KUBERNETES_VERSION };
 const OBJECT = ["application/json", "application/yaml", "application/vnd.kubernetes.protobuf"];
 const STREAMS = ["application/json;stream=watch", "application/vnd.kubernetes.protobuf;stream=watch"];
 const PRODUCED: Readonly<Record<Operation["media"], readonly string[]>> = {

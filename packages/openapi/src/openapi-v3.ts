@@ -3,6 +3,7 @@
  */
 
 import { lookupTable } from "@quorate/base";
+import { KUBERNETES_VERSION } from "@quorate/base/kubernetes-version";
 import type { JsonObject } from "@quorate/object";
 import { parseApiVersion, type SchemaRegistry } from "@quorate/schema";
 import type { Descriptions } from "./descriptions.ts";
@@ -15,7 +16,7 @@ import { operationsOf } from "./resource-operations.ts";
 import { SchemaCollector } from "./schema-model.ts";
 
 /** `info.version` of the documents: the release they describe. */
-const INFO = { title: "Kubernetes", version: "1.37" };
+const INFO = { title: "Kubernetes", version: KUBERNETES_VERSION };
 const MEDIA: Readonly<Record<Operation["media"], readonly string[]>> = {
   object: ["application/json", "application/vnd.kubernetes.protobuf", "application/yaml"],
   stream: [

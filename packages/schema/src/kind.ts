@@ -150,7 +150,7 @@ export interface ResourceFlags {
   readonly unconditionalUpdate: boolean;
   /** PUT on a name that does not exist creates. */
   readonly createOnUpdate: boolean;
-  /** DELETE answers with the object instead of a Success Status. */
+  /** DELETE returns the object instead of a Success Status. */
   readonly deleteReturnsObject: boolean;
 }
 

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { messageOf } from "@quorate/base";
-import { KUBERNETES_RELEASE } from "@quorate/host/version";
+import { KUBERNETES_RELEASE } from "@quorate/base/kubernetes-version";
 import { refuseManifest } from "./manifest-files.ts";
 
 const LIMITS = { maxBuffer: 256 << 20, timeout: 60_000 };

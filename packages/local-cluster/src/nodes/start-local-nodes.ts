@@ -5,8 +5,8 @@
  */
 import { join } from "node:path";
 import type { Log } from "@quorate/base";
+import { KUBERNETES_RELEASE } from "@quorate/base/kubernetes-version";
 import type { CertificateFiles, CertificateRequest } from "@quorate/cluster-pki/certificate-request";
-import { KUBERNETES_RELEASE } from "@quorate/host/version";
 import type { RunningNode } from "@quorate/nodes";
 
 /** Nodes at most: each has a port and a few connections. */

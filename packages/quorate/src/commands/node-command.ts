@@ -1,11 +1,11 @@
 /** `quorate node`: runs a simulated node, until Ctrl-C. */
 import { dirname, join, resolve } from "node:path";
 import { CodedError } from "@quorate/base";
+import { KUBERNETES_RELEASE } from "@quorate/base/kubernetes-version";
 import type { ApiEndpoint } from "@quorate/client";
 import type { CertificateFiles } from "@quorate/cluster-pki/certificate-request";
 import { shownPath } from "@quorate/host/shown-path";
 import { untilAskedToStop } from "@quorate/host/stop-signals";
-import { KUBERNETES_RELEASE } from "@quorate/host/version";
 import type { NodeOptions } from "@quorate/nodes";
 import { ipAddress, list, port } from "@quorate/server/flag-values";
 import { Command, InvalidArgumentError } from "commander";

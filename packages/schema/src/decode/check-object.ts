@@ -1,6 +1,6 @@
 /**
  * Reads decoded JSON as a type of the tables and gives the object as kube-apiserver would write it again:
- * wrong JSON types are refused, unknown fields dropped and reported, nulls and empty omitempty values left
+ * wrong JSON types are rejected, unknown fields dropped and reported, nulls and empty omitempty values left
  * out, zero values of required fields filled in, quantities, times and base64 in canonical text, fields and
  * map keys in order.
  *

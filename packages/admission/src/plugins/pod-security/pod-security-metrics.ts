@@ -1,12 +1,10 @@
 /** PodSecurity metrics, under kube-apiserver's names. */
+import { KUBERNETES } from "@quorate/base/kubernetes-version";
 import type { Meter, MeteredFamily } from "@quorate/metrics";
 import type { AdmissionRequest } from "../../admission.ts";
 import { type LevelVersion, levelText, type SecurityMode } from "./security-policy.ts";
 
 type Counters = MeteredFamily<{ value: number }>;
-
-/** The minor version of Kubernetes that the checks are of. */
-const NEWEST_MINOR = 37;
 
 /** Counts nothing until `measure` is called. */
 export class PodSecurityMetrics {
@@ -39,7 +37,7 @@ export class PodSecurityMetrics {
   ): void {
     if (this.#evaluations === undefined) return;
     const [level = "", version = ""] = levelText(requested).split(":");
-    const isFuture = Number.isFinite(requested.minor) && requested.minor > NEWEST_MINOR;
+    const isFuture = Number.isFinite(requested.minor) && requested.minor > KUBERNETES.minor;
     this.#evaluations.child({
       decision: isAllowed ? "allow" : "deny",
       policy_level: level,

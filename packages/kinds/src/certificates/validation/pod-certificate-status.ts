@@ -46,12 +46,12 @@ export function validatePodCertificateStatus(
   validateConditions(status, "status", errors);
   if (errors.list.length > 0) return errors.list;
   const outcome = outcomeOf(status);
-  const refuse = (detail: string) => errors.invalid("status", omitted, detail);
-  if (outcomeOf(stored)) refuse("immutable after PodCertificateRequest is issued, denied, or failed");
-  else if (!outcome) refuse('status is immutable unless transitioning to "Issued", "Denied", or "Failed"');
+  const reject = (detail: string) => errors.invalid("status", omitted, detail);
+  if (outcomeOf(stored)) reject("immutable after PodCertificateRequest is issued, denied, or failed");
+  else if (!outcome) reject('status is immutable unless transitioning to "Issued", "Denied", or "Failed"');
   else if (outcome === "Issued") validateIssued(spec, status, nowMs, errors);
   else if (!meansSame(status, { conditions: status.conditions })) {
-    refuse("non-condition status fields must be empty when denying or failing the PodCertificateRequest");
+    reject("non-condition status fields must be empty when denying or failing the PodCertificateRequest");
   }
   return errors.list;
 }

@@ -1,6 +1,6 @@
 /**
- * The row of a pod: how many containers are ready, what its containers say (the innermost reason wins), how often and
- * how recently they were restarted.
+ * Printer columns of Pods and PodTemplates. A pod shows how many containers are ready, their state (the
+ * innermost reason wins), and how often and how recently they restarted.
  *
  *   init containers still at work  ->  Init:0/2, Init:CrashLoopBackOff, Init:ExitCode:1
  *   else the first container with something to say  ->  CrashLoopBackOff, Completed, OOMKilled, ...

@@ -22,12 +22,12 @@ const PARTS = ["requests", "limits"] as const;
 /** Field errors of a write of `resize`. */
 export function validateResize(next: KubernetesObject, current: KubernetesObject): FieldError[] {
   const errors = new FieldErrors();
-  const refuse = (what: string) => {
+  const reject = (what: string) => {
     errors.forbidden("", `${what} pods cannot be resized`);
     return errors.list;
   };
-  if (current.metadata.annotations?.[MIRROR] !== undefined) return refuse("static");
-  if (stringIn(objectIn(current.spec, "os"), "name") === "windows") return refuse("windows");
+  if (current.metadata.annotations?.[MIRROR] !== undefined) return reject("static");
+  if (stringIn(objectIn(current.spec, "os"), "name") === "windows") return reject("windows");
   validatePodSpec(next.spec ?? {}, "spec", errors, true);
   const before = stringIn(current.status, "qosClass") || qosClassOf(current.spec ?? {});
   if (qosClassOf(next.spec ?? {}) !== before) {
