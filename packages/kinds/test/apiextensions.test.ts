@@ -7,6 +7,8 @@ test("the strategy of CRDs validates creates and updates, and returns warnings",
   const { strategy } = builtinSchema().kindOf(name);
   const openAPIV3Schema = { type: "object", properties: { a: { type: "string", format: "semver" } } };
   const crd = {
+    apiVersion: "apiextensions.k8s.io/v1",
+    kind: name.kind,
     metadata: { name: "widgets.example.com", resourceVersion: "1" },
     spec: { scope: "Sometimes", versions: [{ name: "v1", schema: { openAPIV3Schema } }] },
   };
