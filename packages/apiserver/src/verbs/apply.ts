@@ -4,9 +4,9 @@ import type { DecodeError } from "@quorate/schema";
 import type { Api } from "../api.ts";
 import { readConfiguration, requireConfigurationOf } from "../body/apply-body.ts";
 import { check, toStorage, withDefaults } from "../body/decode-object.ts";
+import { allowForStored, apiForBody } from "../body/listed-objects.ts";
 import { requireName } from "../body/object-identity.ts";
 import { readBody } from "../body/read-body.ts";
-import { allowForStored } from "../body/stored-allowance.ts";
 import { parseWriteOptions } from "../request/write-options.ts";
 import type { ResourceRequest } from "../resource-request.ts";
 import { OBJECT_OFFER } from "../response/media-type.ts";
@@ -21,7 +21,9 @@ export async function applyObject(request: ResourceRequest): Promise<void> {
   const bytes = await readBody(exchange, api.limits.bodyBytesMax);
   const options = parseWriteOptions(request.query, "PatchOptions", true);
   const read = (limited: Api) => readConfiguration(limited, exchange, bytes, options.fieldValidation);
-  const config = await read(api).catch((error: unknown) => allowForStored(request, error).then(read));
+  const config = await read(apiForBody(request)).catch((error: unknown) =>
+    allowForStored(request, error).then(read),
+  );
   requireConfigurationOf(kind, config);
   const write: WriteKind = { operation: "UPDATE", dryRun: options.dryRun, options: options.given };
   const context = writeContext(request, write);

@@ -3,6 +3,7 @@
 import type { KubernetesObject } from "@quorate/object";
 import { bindNamespace } from "@quorate/object";
 import { toStorage } from "../body/decode-object.ts";
+import { apiForBody } from "../body/listed-objects.ts";
 import { requireName } from "../body/object-identity.ts";
 import { PatchBody, patchTypeOf } from "../body/patch-body.ts";
 import { readBody } from "../body/read-body.ts";
@@ -23,7 +24,7 @@ export async function patchObject(request: ResourceRequest): Promise<void> {
   exchange.audit?.sentPatch(bytes);
   const options = parseWriteOptions(request.query, "PatchOptions");
   const { fieldValidation: validation } = options;
-  const patch = new PatchBody(api, exchange, { type, bytes, validation }, request.kind);
+  const patch = new PatchBody(apiForBody(request), exchange, { type, bytes, validation }, request.kind);
   const write: WriteKind = { operation: "UPDATE", dryRun: options.dryRun, options: options.given };
   const context = writeContext(request, write);
   const writer = { manager: request.managerOf(options), now: context.now };

@@ -2,8 +2,8 @@
 import type { KubernetesObject } from "@quorate/object";
 import { bodyEncoding } from "../body/body-format.ts";
 import { type AcceptedKind, decodeObject, prepareBody } from "../body/decode-object.ts";
+import { allowForStored, apiForBody } from "../body/listed-objects.ts";
 import { readBody } from "../body/read-body.ts";
-import { allowForStored } from "../body/stored-allowance.ts";
 import { type OptionsKind, parseWriteOptions, type WriteOptions } from "../request/write-options.ts";
 import type { ResourceRequest } from "../resource-request.ts";
 
@@ -26,7 +26,7 @@ export async function readSent(
   const bytes = await readBody(exchange, api.limits.bodyBytesMax);
   const options = parseWriteOptions(request.query, optionsKind);
   const body = await prepareBody(bytes, encoding);
-  let limited = api;
+  let limited = apiForBody(request);
   const again = () => decodeObject(limited, exchange, body, kind, options.fieldValidation);
   const object = await again().catch(async (error: unknown) => {
     if (optionsKind !== "UpdateOptions") throw error;
