@@ -6,6 +6,8 @@ import type { Admission } from "@quorate/admission";
 import type { Audit } from "@quorate/audit";
 import type { Authenticator, Authorizer, RequestHeaderSettings, ServiceAccountTokens } from "@quorate/auth";
 import type { Clock, Log, Random } from "@quorate/base";
+import type { MetricsSnapshot } from "@quorate/metrics/merge";
+import type { MetricsRegistry } from "@quorate/metrics/registry";
 import type { ObjectStores } from "@quorate/registry";
 import type { SchemaRegistry } from "@quorate/schema";
 import type { ProxyClient } from "./aggregation/remote-client.ts";
@@ -17,8 +19,6 @@ import type { HostEndpoint } from "./endpoints/host-routes.ts";
 import type { FaultSource } from "./faults/fault-source.ts";
 import type { FlowView } from "./flow/flow-view.ts";
 import type { Limits } from "./limits.ts";
-import type { HostMetrics } from "./metrics/host-metrics.ts";
-import type { MetricsSnapshot } from "./metrics/merge-metrics.ts";
 import type { Connect } from "./proxy/backend-pool.ts";
 import type { ProxySettings } from "./proxy/proxy-settings.ts";
 import type { RequestRecord } from "./timing/request-record.ts";
@@ -84,7 +84,7 @@ export interface ApiServerOptions {
   readonly connect?: Connect;
   readonly healthChecks?: readonly HealthCheck[];
   /** The host's metrics in this process; served and aggregated with the server's own. */
-  readonly metrics?: HostMetrics;
+  readonly metrics?: MetricsRegistry;
   /** Prometheus text that `/metrics` appends to its own. */
   readonly extraMetrics?: () => Promise<string>;
   /**

@@ -12,8 +12,6 @@ export type { HostAnswer, HostEndpoint } from "./endpoints/host-routes.ts";
 export type { FaultSource, FaultTarget, RequestFaults } from "./faults/fault-source.ts";
 export type { FlowView } from "./flow/flow-view.ts";
 export { DEFAULT_LIMITS, type Limits } from "./limits.ts";
-export { HostMetrics } from "./metrics/host-metrics.ts";
-export { type MetricsSnapshot, mergeMetrics, processMetrics } from "./metrics/merge-metrics.ts";
 export type { ProxySettings } from "./proxy/proxy-settings.ts";
 export { startApiServer } from "./start-api-server.ts";
 export type { RequestRecord } from "./timing/request-record.ts";

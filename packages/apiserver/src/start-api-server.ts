@@ -3,7 +3,7 @@
 import { type Log, silent } from "@quorate/base";
 import { logConnectionLimits } from "@quorate/base/connection-budget";
 import type { RequestStream } from "@quorate/http2";
-import type { Registry } from "prom-client";
+import { MetricsRegistry } from "@quorate/metrics/registry";
 import { Aggregator } from "./aggregation/aggregator.ts";
 import { measureApiServices } from "./aggregation/api-service-metrics.ts";
 import { ApiServices } from "./aggregation/api-services.ts";
@@ -21,8 +21,6 @@ import { Exchange } from "./exchange.ts";
 import { flowView } from "./flow/flow-view.ts";
 import { startFlows } from "./flow/start-flows.ts";
 import { DEFAULT_LIMITS, type Limits } from "./limits.ts";
-import { HostMetrics } from "./metrics/host-metrics.ts";
-import { addProcessMetrics } from "./metrics/process-metrics.ts";
 import { TunnelMetrics } from "./metrics/tunnel-metrics.ts";
 import { WatchMetrics } from "./metrics/watch-metrics.ts";
 import { BackendPool, type Connect } from "./proxy/backend-pool.ts";
@@ -42,14 +40,14 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   const limits: Limits = { ...DEFAULT_LIMITS, ...options.limits };
   const log = options.log ?? silent;
   const { clock } = options;
-  const { registry, meter } = options.metrics ?? new HostMetrics();
-  addProcessMetrics(registry);
+  const registry = options.metrics ?? new MetricsRegistry();
+  registry.addProcessMetrics();
   let { tls } = options;
   const services = new ApiServices(options.stores, clock, log);
   measureApiServices(registry, services);
   const api = makeApi({ options, limits, log, registry, services, proxyClient: () => tls.proxyClient });
-  options.admission.measure?.(meter);
-  options.authenticator.measure?.(meter);
+  options.admission.measure?.(registry);
+  options.authenticator.measure?.(registry);
   const inFlight = new InFlightFilter(clock);
   const lifecycle = new ServerLifecycle(clock, inFlight, api.watches);
   let address = options.serverAddress ?? "";
@@ -119,7 +117,7 @@ interface ApiDependencies {
   readonly options: ApiServerOptions;
   readonly limits: Limits;
   readonly log: Log;
-  readonly registry: Registry;
+  readonly registry: MetricsRegistry;
 }
 
 function makeApi({ options, limits, log, registry, services, proxyClient }: ApiDependencies): Api {

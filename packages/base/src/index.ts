@@ -4,7 +4,6 @@ export { compareBytes, equalBytes, prefixEnd } from "./bytes.ts";
 export { type Clock, ManualClock, SystemClock, startPolling, startTimer, type Timer } from "./clock.ts";
 export { CodedError, hasCode, messageOf } from "./coded-error.ts";
 export { CRC32C_START, crc32c, crc32cOf } from "./crc32c.ts";
-export { Distribution } from "./distribution.ts";
 export { escapeControlCharacters } from "./escape-control-characters.ts";
 export { ETCD_DEFAULTS } from "./etcd-defaults.ts";
 export { guardStream } from "./guard-stream.ts";

@@ -2,6 +2,8 @@
  * The `EtcdBackend` port: what the etcd API needs of its member. `Kv` and `Membership` do most of the work;
  * the rest (users, alarms, hashes) is read from the state machine.
  */
+
+import type { Family } from "@quorate/metrics";
 import type { CallOptions, Command, CommandResponse, Kv, Membership, Store } from "@quorate/mvcc";
 
 /** A streamed backup: its length and its bytes. */
@@ -26,7 +28,7 @@ export interface EtcdBackend {
   /** The applied state as of the call, in etcd's snapshot file format. */
   snapshot(storageVersion?: string): Promise<SnapshotFile>;
   /** More for /metrics, in Prometheus' text form. */
-  metrics?(): string;
+  metrics?(): readonly Family[];
   /** Bytes the state takes on disk, and how many may be used. */
   dbSize(): Promise<{ readonly bytes: number; readonly quotaBytes: number }>;
 }

@@ -2,7 +2,7 @@
  * kube-apiserver's timing ratio histogram: each nanosecond is an observation of a ratio, so that short peaks
  * are weighted by their duration.
  */
-import { Distribution } from "@quorate/base";
+import { Distribution } from "@quorate/metrics";
 
 const NS_PER_MS = 1e6;
 

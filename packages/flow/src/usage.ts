@@ -2,7 +2,7 @@
  * Current and cumulative usage of a priority level, per FlowSchema and per client. Plain counters, updated at
  * each step of a request and read by metrics and the live page.
  */
-import { Distribution } from "@quorate/base";
+import { Distribution } from "@quorate/metrics";
 
 /** Requests and seats at this moment. */
 export class Occupancy {

@@ -1,2 +1,4 @@
-/** Metrics: what packages count with, and the Prometheus registry. */
-export type { Meter, MeteredFamily, MeterLabels } from "./meter.ts";
+/** What packages count with. It loads no library: the registry, with prom-client, is a subpath. */
+export { Distribution } from "./distribution.ts";
+export { type Family, histogramFamily, histogramSamples, type Labels, type Sample } from "./family.ts";
+export type { Meter, MeteredFamily, MeterLabels, Tally } from "./meter.ts";

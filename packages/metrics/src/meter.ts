@@ -5,6 +5,11 @@
 /** The labels of one time series. */
 export type MeterLabels = Readonly<Record<string, string>>;
 
+/** A counter or gauge: a number that its owner changes. */
+export interface Tally {
+  value: number;
+}
+
 /** All time series of one name. Keep a child that is used often: finding it costs more than counting. */
 export interface MeteredFamily<Child> {
   child(labels: MeterLabels): Child;
@@ -14,9 +19,9 @@ export interface MeteredFamily<Child> {
 
 /** A name that was given before gives the same family again. */
 export interface Meter {
-  counter(name: string, help: string): MeteredFamily<{ value: number }>;
+  counter(name: string, help: string): MeteredFamily<Tally>;
   /** `merge`: how the values of several processes become one; `max` for times. */
-  gauge(name: string, help: string, merge?: "sum" | "max"): MeteredFamily<{ value: number }>;
+  gauge(name: string, help: string, merge?: "sum" | "max"): MeteredFamily<Tally>;
   /** `bounds` are the upper ends of the buckets, ascending. */
   histogram(
     name: string,

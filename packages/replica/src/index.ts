@@ -49,6 +49,6 @@ export { decodeState, encodeState } from "./snapshots/snapshot-codec.ts";
 export { storeOptionsOf } from "./state/store-options.ts";
 export { untilPublished } from "./until-published.ts";
 export type { AutoCompaction } from "./upkeep/auto-compactor.ts";
-export type { DurationSummary } from "./upkeep/duration-histogram.ts";
+export type { DurationSummary } from "./upkeep/duration-summary.ts";
 export type { SnapshotCounts } from "./upkeep/replica-counts.ts";
 export type { DiskSpace } from "./upkeep/space-guard.ts";

@@ -109,7 +109,7 @@ export function wireReplica(
 
   const applier = new Applier(
     recovered.state,
-    { self, proposals, now, written: (ms) => counts.stateWrite.add(ms) },
+    { self, proposals, now, written: (ms) => counts.stateWrite.observe(ms) },
     {
       conf: loop.applyConf,
       command: (command, result) => {
@@ -128,8 +128,8 @@ export function wireReplica(
     persisted: (entries, messages) => guard(() => loop.persisted(entries, messages)),
     failed,
     measured: (ms) => {
-      counts.logWrite.add(ms);
-      counts.logWriteCall.add(options.log.lastWriteCallMs ?? ms);
+      counts.logWrite.observe(ms);
+      counts.logWriteCall.observe(options.log.lastWriteCallMs ?? ms);
       timeout.synced(ms);
     },
   });

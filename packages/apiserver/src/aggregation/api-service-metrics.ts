@@ -2,29 +2,23 @@
  * kube-apiserver's APIService metrics. All processes of a member see the same state, so the maximum is
  * reported.
  */
-import { Counter, Gauge, type Registry } from "prom-client";
+import type { MetricsRegistry } from "@quorate/metrics/registry";
 import type { ApiServices } from "./api-services.ts";
 
 /** Starts collecting the metrics. */
-export function measureApiServices(registry: Registry, services: ApiServices): void {
-  const common = { registers: [registry], aggregator: "max" as const };
-  new Gauge({
-    ...common,
-    name: "aggregator_unavailable_apiservice",
-    help: "Gauge of APIServices which are marked as unavailable broken down by APIService name.",
-    labelNames: ["name"],
-    collect() {
-      this.reset();
-      for (const [name, isAvailable] of services.availability()) this.set({ name }, isAvailable ? 0 : 1);
-    },
-  });
-  const failures = new Counter({
-    ...common,
-    name: "aggregator_unavailable_apiservice_total",
-    help: "Counter of APIServices which are marked as unavailable broken down by APIService name and reason.",
-    labelNames: ["name", "reason"],
-  });
+export function measureApiServices(registry: MetricsRegistry, services: ApiServices): void {
+  const name = "aggregator_unavailable_apiservice";
+  const help = "Gauge of APIServices which are marked as unavailable broken down by APIService name.";
+  registry.collect({ name, help, type: "gauge", aggregator: "max" }, () =>
+    [...services.availability()].map(([name, isUp]) => ({ labels: { name }, value: isUp ? 0 : 1 })),
+  );
+  const failures = registry.counter(
+    `${name}_total`,
+    "Counter of APIServices which are marked as unavailable broken down by APIService name and reason.",
+    "max",
+  );
   services.onChange((name, before, now) => {
-    if (before?.isAvailable && now?.isAvailable === false) failures.inc({ name, reason: now.reason });
+    if (before?.isAvailable && now?.isAvailable === false)
+      failures.child({ name, reason: now.reason }).value++;
   });
 }

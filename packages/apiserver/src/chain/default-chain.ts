@@ -3,7 +3,7 @@
  * name beside each filter that it has too. Nothing is revealed before authentication, and no body is read
  * before authorization. WithCacheControl and WithWarningRecorder are part of Exchange.
  */
-import type { Registry } from "prom-client";
+import type { MetricsRegistry } from "@quorate/metrics/registry";
 import type { Api } from "../api.ts";
 import type { ApiServerOptions } from "../api-server-options.ts";
 import type { ConnectionCertificates } from "../connection/connection-certificates.ts";
@@ -38,7 +38,7 @@ import { transportSecurityFilter } from "./transport-security-filter.ts";
 /** What the filters share with the rest of the server. */
 export interface ChainDependencies {
   readonly api: Api;
-  readonly registry: Registry;
+  readonly registry: MetricsRegistry;
   /** Absent if API Priority and Fairness is off. */
   readonly flows: RunningFlows | undefined;
   readonly loadRoutes: () => Promise<FixedRoutes>;

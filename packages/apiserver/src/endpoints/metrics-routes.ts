@@ -3,7 +3,7 @@
  * `/metrics/slis`: the health check results of this process.
  */
 import { type Log, messageOf } from "@quorate/base";
-import type { Registry } from "prom-client";
+import type { MetricsRegistry } from "@quorate/metrics/registry";
 import type { ApiServerOptions } from "../api-server-options.ts";
 import type { HealthMetrics } from "../metrics/health-metrics.ts";
 import type { Routes } from "./fixed-routes.ts";
@@ -12,7 +12,7 @@ const CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
 /** The sources of the metrics. */
 export interface MetricsSources extends Pick<ApiServerOptions, "extraMetrics" | "collectMetrics"> {
-  readonly registry: Registry;
+  readonly registry: MetricsRegistry;
   /** A separate registry. */
   readonly levels: HealthMetrics;
   readonly log: Log;

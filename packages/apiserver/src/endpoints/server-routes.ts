@@ -2,7 +2,7 @@
  * All fixed routes of a server. Loaded with the first request for one of them, since neither requests for
  * resources nor startup need koa.
  */
-import type { Registry } from "prom-client";
+import type { MetricsRegistry } from "@quorate/metrics/registry";
 import { MergedDiscovery } from "../aggregation/merged-discovery.ts";
 import { RemoteOpenApi } from "../aggregation/remote-openapi.ts";
 import type { Api } from "../api.ts";
@@ -28,7 +28,7 @@ import { addVersion } from "./version-route.ts";
 export interface ServedThings {
   readonly options: ApiServerOptions;
   readonly api: Api;
-  readonly registry: Registry;
+  readonly registry: MetricsRegistry;
   readonly readiness: HealthCheck;
   /** Absent where APF is off. */
   readonly collectFlows: (() => Promise<readonly FlowView[]>) | undefined;

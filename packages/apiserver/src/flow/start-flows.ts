@@ -1,8 +1,8 @@
 /** Sets up API Priority and Fairness for one server: watches its configuration and registers its metrics. */
 import type { Clock, Log } from "@quorate/base";
 import { FlowControl } from "@quorate/flow";
+import type { MetricsRegistry } from "@quorate/metrics/registry";
 import type { ObjectStores } from "@quorate/registry";
-import type { Registry } from "prom-client";
 import type { Limits } from "../limits.ts";
 import { registerFlowMetrics } from "../metrics/flow-metrics.ts";
 import { ReadWriteUse } from "../metrics/read-write-use.ts";
@@ -13,7 +13,7 @@ export interface FlowDependencies {
   readonly stores: ObjectStores;
   readonly clock: Clock;
   readonly log: Log;
-  readonly registry: Registry;
+  readonly registry: MetricsRegistry;
   readonly limits: Limits;
 }
 

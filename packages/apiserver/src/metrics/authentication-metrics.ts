@@ -3,9 +3,8 @@
  * names.
  */
 import type { UserInfo } from "@quorate/auth";
-import type { Distribution } from "@quorate/base";
-import type { Registry } from "prom-client";
-import { LabelledCounter, LabelledHistogram, type Tally } from "./labelled.ts";
+import type { Distribution, MeteredFamily, Tally } from "@quorate/metrics";
+import type { MetricsRegistry } from "@quorate/metrics/registry";
 
 /** `failure`: nobody knew the credentials, or there were none. `error`: they were wrong. */
 export type AuthenticationResult = "success" | "failure" | "error";
@@ -18,24 +17,18 @@ const KNOWN_USERS: ReadonlySet<string> = new Set([
 
 /** Counts for one server. */
 export class AuthenticationMetrics {
-  readonly #users: LabelledCounter;
+  readonly #users: MeteredFamily<Tally>;
   readonly #byLabel = new Map<string, Tally>();
   readonly #attempts: Readonly<Record<AuthenticationResult, Tally>>;
   readonly #durations: Readonly<Record<AuthenticationResult, Distribution>>;
 
-  constructor(registry: Registry) {
-    this.#users = new LabelledCounter(
-      registry,
+  constructor(registry: MetricsRegistry) {
+    this.#users = registry.counter(
       "authenticated_user_requests",
       "Counter of authenticated requests broken out by username.",
     );
-    const attempts = new LabelledCounter(
-      registry,
-      "authentication_attempts",
-      "Counter of authenticated attempts.",
-    );
-    const durations = new LabelledHistogram(
-      registry,
+    const attempts = registry.counter("authentication_attempts", "Counter of authenticated attempts.");
+    const durations = registry.histogram(
       "authentication_duration_seconds",
       "Authentication duration in seconds broken out by result.",
       DURATION_BOUNDS,

@@ -2,46 +2,25 @@
  * The metrics of priority and fairness, by the reference's names. Nothing is counted here: each family reads
  * the numbers that flow control keeps, when it is asked for.
  */
-import type { Clock, Distribution } from "@quorate/base";
+import type { Clock } from "@quorate/base";
 import type { FlowControl, Level, SchemaUsage, TimedRatio } from "@quorate/flow";
-import type { Metric, Registry } from "prom-client";
+import {
+  type Distribution,
+  histogramSamples,
+  type Labels,
+  type Sample,
+  type Family as Scraped,
+} from "@quorate/metrics";
+import type { MetricsRegistry } from "@quorate/metrics/registry";
 import type { ReadWriteUse } from "./read-write-use.ts";
 
-type Labels = Readonly<Record<string, string | number>>;
-
-interface Sample {
-  readonly metricName?: string;
-  readonly labels: Labels;
-  readonly value: number;
-}
-
-interface Family {
-  readonly name: string;
-  readonly type: "counter" | "gauge" | "histogram";
-  readonly help: string;
-  /** How those of several processes are put together; their sum where absent. */
-  readonly aggregator?: "max" | "average";
-  readonly samples: () => Sample[];
-}
+/** A family whose samples are read at each scrape. */
+type Family = Omit<Scraped, "values"> & { readonly samples: () => Sample[] };
 
 const PREFIX = "apiserver_flowcontrol_";
 const MS_PER_SECOND = 1_000;
 /** What the reference takes a request to last. */
 const GUESSED_MS = 3;
-
-function distributionSamples(name: string, labels: Labels, from: Distribution): Sample[] {
-  const metricName = `${PREFIX}${name}_bucket`;
-  let total = 0;
-  const buckets = [...from.counts].map((count, i) => {
-    total += count;
-    return { metricName, labels: { ...labels, le: from.bounds[i] ?? "+Inf" }, value: total };
-  });
-  return [
-    ...buckets,
-    { metricName: `${PREFIX}${name}_sum`, labels, value: from.sum },
-    { metricName: `${PREFIX}${name}_count`, labels, value: total },
-  ];
-}
 
 /** Of each schema at each level. */
 function usageFamilies(control: FlowControl): Family[] {
@@ -72,7 +51,7 @@ function usageFamilies(control: FlowControl): Family[] {
     samples: () =>
       all((usage) =>
         of(usage).flatMap(([labels, from]) =>
-          distributionSamples(name, { ...labelsOf(usage), ...labels }, from),
+          histogramSamples(PREFIX + name, { ...labelsOf(usage), ...labels }, from),
         ),
       ),
   });
@@ -146,7 +125,7 @@ function levelFamilies(control: FlowControl): Family[] {
     samples: () =>
       [...control.levels.values()].flatMap((level) =>
         of(level).flatMap(([labels, { times }]) =>
-          distributionSamples(name, { ...labels, priority_level: level.name }, times),
+          histogramSamples(PREFIX + name, { ...labels, priority_level: level.name }, times),
         ),
       ),
   });
@@ -225,7 +204,7 @@ function boundFamilies(control: FlowControl): Family[] {
 
 /** Lets the registry print all of them. */
 export function registerFlowMetrics(
-  registry: Registry,
+  registry: MetricsRegistry,
   control: FlowControl,
   use: ReadWriteUse,
   clock: Clock,
@@ -250,29 +229,13 @@ export function registerFlowMetrics(
         kinds.flatMap((one) => {
           one.passTo(clock.now());
           const labels = { phase: one.phase, request_kind: one.kind };
-          return distributionSamples("read_vs_write_current_requests", labels, one.ratio.times);
+          return histogramSamples(`${PREFIX}read_vs_write_current_requests`, labels, one.ratio.times);
         }),
     },
   ];
-  for (const family of families) register(registry, `${PREFIX}${family.name}`, family);
-  register(registry, "apiserver_current_inqueue_requests", {
-    name: "",
-    type: "gauge",
-    help: "Number of requests that wait by request kind",
-    samples: () => use.waiting.map(({ kind, count }) => ({ labels: { request_kind: kind }, value: count })),
-  });
-}
-
-function register(registry: Registry, name: string, family: Family): void {
-  const { help, type, samples } = family;
-  const aggregator = family.aggregator ?? "sum";
-  const metric = {
-    name,
-    help,
-    type,
-    aggregator,
-    get: () => ({ name, help, type, aggregator, values: samples() }),
-    reset: () => {},
-  };
-  registry.registerMetric(metric as unknown as Metric);
+  for (const family of families) registry.collect({ ...family, name: PREFIX + family.name }, family.samples);
+  const help = "Number of requests that wait by request kind";
+  registry.collect({ name: "apiserver_current_inqueue_requests", help, type: "gauge" }, () =>
+    use.waiting.map(({ kind, count }) => ({ labels: { request_kind: kind }, value: count })),
+  );
 }

@@ -2,12 +2,12 @@
  * What every request counts, under the reference's names: total by code, duration, response size, in flight,
  * long running. Label sets are found once for each kind of request and kept.
  */
-import type { Clock, Distribution } from "@quorate/base";
+import type { Clock } from "@quorate/base";
 import { lookupTable } from "@quorate/base";
-import type { Registry } from "prom-client";
+import type { Distribution, MeteredFamily, Tally } from "@quorate/metrics";
+import type { MetricsRegistry } from "@quorate/metrics/registry";
 import type { Exchange } from "../exchange.ts";
 import { isLongRunning, isReading } from "../request/request-info.ts";
-import { LabelledCounter, LabelledGauge, LabelledHistogram, type Tally } from "./labelled.ts";
 
 const DURATION_BOUNDS = [
   ...[0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3],
@@ -41,41 +41,36 @@ interface RequestChildren {
 /** Counts the requests of one server. */
 export class RequestMetrics {
   readonly #clock: Clock;
-  readonly #total: LabelledCounter;
-  readonly #duration: LabelledHistogram;
-  readonly #sizes: LabelledHistogram;
-  readonly #longRunning: LabelledGauge;
+  readonly #total: MeteredFamily<Tally>;
+  readonly #duration: MeteredFamily<Distribution>;
+  readonly #sizes: MeteredFamily<Distribution>;
+  readonly #longRunning: MeteredFamily<Tally>;
   readonly #reading: Tally;
   readonly #mutating: Tally;
   /** By resource; all that name none are kept under `NO_RESOURCE`. */
   readonly #kinds = new WeakMap<object, RequestChildren[]>();
 
-  constructor(registry: Registry, clock: Clock) {
+  constructor(registry: MetricsRegistry, clock: Clock) {
     this.#clock = clock;
-    this.#total = new LabelledCounter(
-      registry,
+    this.#total = registry.counter(
       "apiserver_request_total",
       "Counter of apiserver requests by verb, resource, scope and HTTP response code",
     );
-    this.#duration = new LabelledHistogram(
-      registry,
+    this.#duration = registry.histogram(
       "apiserver_request_duration_seconds",
       "Response latency distribution in seconds by verb, resource and scope",
       DURATION_BOUNDS,
     );
-    this.#sizes = new LabelledHistogram(
-      registry,
+    this.#sizes = registry.histogram(
       "apiserver_response_sizes",
       "Response size distribution in bytes by verb, resource and scope",
       SIZE_BOUNDS,
     );
-    this.#longRunning = new LabelledGauge(
-      registry,
+    this.#longRunning = registry.gauge(
       "apiserver_longrunning_requests",
       "Gauge of all active long-running apiserver requests by verb, resource and scope",
     );
-    const inFlight = new LabelledGauge(
-      registry,
+    const inFlight = registry.gauge(
       "apiserver_current_inflight_requests",
       "Number of requests in flight by request kind",
     );

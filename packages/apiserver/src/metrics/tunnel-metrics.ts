@@ -1,14 +1,14 @@
 /** What tunnels to kubelets count. */
-import type { Registry } from "prom-client";
-import { LabelledCounter } from "./labelled.ts";
+
+import type { MeteredFamily, Tally } from "@quorate/metrics";
+import type { MetricsRegistry } from "@quorate/metrics/registry";
 
 /** Counts the WebSockets of exec, attach and port-forward. */
 export class TunnelMetrics {
-  readonly #webSockets: LabelledCounter;
+  readonly #webSockets: MeteredFamily<Tally>;
 
-  constructor(registry: Registry) {
-    this.#webSockets = new LabelledCounter(
-      registry,
+  constructor(registry: MetricsRegistry) {
+    this.#webSockets = registry.counter(
       "apiserver_websocket_streaming_requests_total",
       "WebSockets of exec, attach and portforward, and whether kubelets speak with the client themselves",
     );

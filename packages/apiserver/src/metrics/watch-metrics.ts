@@ -1,8 +1,8 @@
 /** What watches count: events and bytes by resource. The children are looked up once a resource. */
-import type { Distribution } from "@quorate/base";
+
+import type { Distribution, MeteredFamily, Tally } from "@quorate/metrics";
+import type { MetricsRegistry } from "@quorate/metrics/registry";
 import type { ResourceTable } from "@quorate/schema";
-import type { Registry } from "prom-client";
-import { LabelledCounter, LabelledHistogram, type Tally } from "./labelled.ts";
 
 const SIZE_BOUNDS = [1024, 2048, 4096, 8192, 16384, 32768, 65536, 131072];
 
@@ -25,18 +25,13 @@ class ResourceWatchMetrics {
 
 /** Counts what the watches of one server send. */
 export class WatchMetrics {
-  readonly #events: LabelledCounter;
-  readonly #sizes: LabelledHistogram;
+  readonly #events: MeteredFamily<Tally>;
+  readonly #sizes: MeteredFamily<Distribution>;
   readonly #children = new WeakMap<ResourceTable, ResourceWatchMetrics>();
 
-  constructor(registry: Registry) {
-    this.#events = new LabelledCounter(
-      registry,
-      "apiserver_watch_events_total",
-      "Number of events sent in watch clients",
-    );
-    this.#sizes = new LabelledHistogram(
-      registry,
+  constructor(registry: MetricsRegistry) {
+    this.#events = registry.counter("apiserver_watch_events_total", "Number of events sent in watch clients");
+    this.#sizes = registry.histogram(
       "apiserver_watch_events_sizes",
       "Watch event size distribution in bytes",
       SIZE_BOUNDS,

@@ -4,7 +4,7 @@
  */
 
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { Distribution } from "@quorate/base";
+import type { Distribution } from "@quorate/metrics";
 import type { KvHash } from "@quorate/mvcc";
 import { type AccessCheck, timeoutOf } from "../auth/access-check.ts";
 import type { Partially } from "../codec/message-codec.ts";

@@ -2,13 +2,14 @@
  * etcd's metrics by their names, as far as they mean something here. What calls count is kept in plain
  * numbers, since it is on their path; the registry reads it, and the member, when it is scraped.
  */
-import { Distribution } from "@quorate/base";
-import { Counter, collectDefaultMetrics, Gauge, Registry } from "prom-client";
+
+import { Distribution, type Family, histogramFamily, type Labels, type Sample } from "@quorate/metrics";
+import { familiesText, MetricsRegistry } from "@quorate/metrics/registry";
 import type { EtcdBackend } from "../etcd-backend.ts";
 import type { RpcCall } from "../rpc/rpc-call.ts";
 import { GRPC, GRPC_NAMES } from "../rpc/rpc-error.ts";
 import type { RpcMethod } from "../rpc/rpc-table.ts";
-import { durations, histogramText, type Series } from "./durations.ts";
+import { durations } from "./durations.ts";
 import { type ApiCounts, addMemberGauges } from "./member-gauges.ts";
 import type { ServiceTimes } from "./service-times.ts";
 
@@ -52,16 +53,14 @@ interface MethodCounts {
 
 /** The metrics of one surface. */
 export class EtcdMetrics {
-  readonly #registry = new Registry();
+  readonly #registry = new MetricsRegistry();
   readonly #backend: EtcdBackend;
   readonly #options: MetricsOptions;
-  readonly #check = this.#gauge("etcd_server_healthcheck", "Whether a check passed last.", ["name", "type"]);
-  readonly #checks = new Counter({
-    name: "etcd_server_healthchecks_total",
-    help: "Checks of /livez and /readyz, by outcome.",
-    labelNames: ["name", "status", "type"],
-    registers: [this.#registry],
-  });
+  readonly #check = this.#registry.gauge("etcd_server_healthcheck", "Whether a check passed last.");
+  readonly #checks = this.#registry.counter(
+    "etcd_server_healthchecks_total",
+    "Checks of /livez and /readyz, by outcome.",
+  );
   readonly #methods = new Map<RpcMethod, MethodCounts>();
   /** By "unary" or "stream" and the client's version. */
   readonly #requests = { unary: new Map<string, number>(), stream: new Map<string, number>() };
@@ -72,9 +71,9 @@ export class EtcdMetrics {
     for (const method of methods) this.#methods.set(method, countsOf(method));
     this.#calls();
     addMemberGauges(this.#registry, backend, options.counts);
-    const gates = this.#gauge("etcd_server_feature_enabled", "Feature gates as set.", ["name", "stage"]);
-    for (const { name, stage, isOn } of options.features) gates.set({ name, stage }, Number(isOn));
-    collectDefaultMetrics({ register: this.#registry });
+    const gates = this.#registry.gauge("etcd_server_feature_enabled", "Feature gates as set.");
+    for (const { name, stage, isOn } of options.features) gates.child({ name, stage }).value = Number(isOn);
+    this.#registry.measureProcess();
   }
 
   get contentType(): string {
@@ -82,14 +81,18 @@ export class EtcdMetrics {
   }
 
   async text(): Promise<string> {
-    const times = this.#callTimes() + this.#options.times.text();
-    return `${await this.#registry.metrics()}\n${times}${this.#backend.metrics?.() ?? ""}`;
+    const computed = [
+      ...this.#callTimes(),
+      ...this.#options.times.families(),
+      ...(this.#backend.metrics?.() ?? []),
+    ];
+    return `${await this.#registry.metrics()}\n${await familiesText(computed)}`;
   }
 
   /** A check of "livez" or "readyz" was made. */
   checked(type: string, name: string, isGood: boolean): void {
-    this.#check.set({ name, type }, Number(isGood));
-    this.#checks.inc({ name, status: isGood ? "success" : "error", type });
+    this.#check.child({ name, type }).value = Number(isGood);
+    this.#checks.child({ name, status: isGood ? "success" : "error", type }).value++;
   }
 
   started(method: RpcMethod, call: RpcCall): void {
@@ -119,82 +122,50 @@ export class EtcdMetrics {
     this.#methods.get(method)!.received++;
   }
 
-  #callTimes(): string {
-    const requests: Series[] = [];
-    const calls: Series[] = [];
+  #callTimes(): Family[] {
+    const requests: [Labels, Distribution][] = [];
+    const calls: [Labels, Distribution][] = [];
     for (const [method, { labels, succeeded, failed, handling }] of this.#methods) {
       const type = requestTypeOf(method);
-      if (type && succeeded) requests.push([`success="true",type="${type}"`, succeeded]);
-      if (type && failed) requests.push([`success="false",type="${type}"`, failed]);
-      const pairs = Object.entries(labels).map(([name, value]) => `${name}="${value}"`);
-      if (handling) calls.push([pairs.join(","), handling]);
+      if (type && succeeded) requests.push([{ success: "true", type }, succeeded]);
+      if (type && failed) requests.push([{ success: "false", type }, failed]);
+      if (handling) calls.push([labels, handling]);
     }
-    return (
-      histogramText("etcd_server_request_duration_seconds", "From a request to its answer.", requests) +
-      histogramText("grpc_server_handling_seconds", "RPCs by method, with --metrics=extensive.", calls)
-    );
-  }
-
-  #gauge(name: string, help: string, labelNames: readonly string[]): Gauge {
-    return new Gauge({ name, help, labelNames, registers: [this.#registry] });
+    return [
+      histogramFamily("etcd_server_request_duration_seconds", "From a request to its answer.", requests),
+      histogramFamily("grpc_server_handling_seconds", "RPCs by method, with --metrics=extensive.", calls),
+    ];
   }
 
   #calls(): void {
     const methods = [...this.#methods.values()];
-    const grpc = ["grpc_type", "grpc_service", "grpc_method"];
+    const counter = (name: string, help: string, read: () => Sample[]) =>
+      this.#registry.collect({ name, help, type: "counter" }, read);
     const each = (name: string, help: string, read: (counts: MethodCounts) => number) =>
-      this.#counter(name, help, grpc, (counter) => {
-        for (const counts of methods) counter.inc(counts.labels, read(counts));
-      });
+      counter(name, help, () => methods.map((counts) => ({ labels: counts.labels, value: read(counts) })));
     each("grpc_server_started_total", "RPCs started on the server.", (counts) => counts.started);
     each("grpc_server_msg_sent_total", "Stream messages sent.", (counts) => counts.sent);
     each("grpc_server_msg_received_total", "Stream messages received.", (counts) => counts.received);
-    this.#counter(
-      "grpc_server_handled_total",
-      "RPCs completed, by code.",
-      [...grpc, "grpc_code"],
-      (counter) => {
-        for (const { labels, handled } of methods) {
-          for (const [code, count] of handled.entries()) {
-            // Compat: zeroes too, or dashboards that subtract or sum them show nothing.
-            counter.inc({ grpc_code: GRPC_NAMES[code] ?? "Unknown", ...labels }, count);
-          }
-        }
-      },
+    // Compat: zeroes too, or dashboards that subtract or sum them show nothing.
+    counter("grpc_server_handled_total", "RPCs completed, by code.", () =>
+      methods.flatMap(({ labels, handled }) =>
+        handled.map((value, code) => ({
+          labels: { grpc_code: GRPC_NAMES[code] ?? "Unknown", ...labels },
+          value,
+        })),
+      ),
     );
-    const byVersion = ["type", "client_api_version"];
-    this.#counter("etcd_server_client_requests_total", "Client requests.", byVersion, (counter) => {
-      for (const type of ["unary", "stream"] as const) {
-        for (const [version, count] of this.#requests[type]) {
-          counter.inc({ client_api_version: version, type }, count);
-        }
-      }
-    });
-    const operations = (name: string, help: string, of: RegExp) =>
-      this.#counter(name, help, [], (counter) => {
-        for (const { labels, started } of methods) if (of.test(labels.grpc_method)) counter.inc(started);
-      });
+    counter("etcd_server_client_requests_total", "Client requests.", () =>
+      Object.entries(this.#requests).flatMap(([type, versions]) =>
+        [...versions].map(([version, value]) => ({ labels: { client_api_version: version, type }, value })),
+      ),
+    );
+    const operations = (name: string, help: string, of: RegExp) => {
+      const chosen = methods.filter(({ labels }) => of.test(labels.grpc_method));
+      counter(name, help, () => [{ value: chosen.reduce((sum, { started }) => sum + started, 0) }]);
+    };
     operations("etcd_mvcc_range_total", "Range requests seen by this member.", /^Range/);
     operations("etcd_mvcc_txn_total", "Txn requests seen by this member.", /^Txn$/);
-  }
-
-  /** A counter that is filled when it is read. */
-  #counter(
-    name: string,
-    help: string,
-    labelNames: readonly string[],
-    fill: (counter: Counter) => void,
-  ): void {
-    new Counter({
-      name,
-      help,
-      labelNames: [...labelNames],
-      registers: [this.#registry],
-      collect() {
-        this.reset();
-        fill(this);
-      },
-    });
   }
 }
 

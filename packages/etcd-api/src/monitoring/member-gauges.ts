@@ -1,5 +1,7 @@
 /** What the metrics tell of the member itself: read when they are scraped. */
-import { Counter, Gauge, type Registry } from "prom-client";
+
+import type { Labels } from "@quorate/metrics";
+import type { MetricsRegistry } from "@quorate/metrics/registry";
 import { clusterVersion, minorOf, VERSION } from "../cluster/etcd-version.ts";
 import type { EtcdBackend } from "../etcd-backend.ts";
 
@@ -20,27 +22,15 @@ export interface ApiCounts {
 }
 
 /** Adds the gauges of a member to a registry. */
-export function addMemberGauges(registry: Registry, backend: EtcdBackend, counts: () => ApiCounts): void {
-  const registers = [registry];
+export function addMemberGauges(
+  registry: MetricsRegistry,
+  backend: EtcdBackend,
+  counts: () => ApiCounts,
+): void {
   const gauge = (name: string, help: string, read: () => number | Promise<number>) =>
-    new Gauge({
-      name,
-      help,
-      registers,
-      async collect() {
-        this.set(await read());
-      },
-    });
+    registry.collect({ name, help, type: "gauge" }, async () => [{ value: await read() }]);
   const counter = (name: string, help: string, read: () => number) =>
-    new Counter({
-      name,
-      help,
-      registers,
-      collect() {
-        this.reset();
-        this.inc(read());
-      },
-    });
+    registry.collect({ name, help, type: "counter" }, () => [{ value: read() }]);
   const store = () => backend.store();
   gauge("etcd_server_has_leader", "Whether a leader is known.", () => Number(backend.hasLeader()));
   gauge("etcd_server_is_leader", "Whether this member leads.", () => Number(backend.isLeader()));
@@ -74,8 +64,15 @@ export function addMemberGauges(registry: Registry, backend: EtcdBackend, counts
   );
   counter("etcd_debugging_mvcc_events_total", "Events sent to watchers.", () => counts().eventsSent);
   gauge("etcd_debugging_mvcc_pending_events_total", "Events that wait.", () => counts().pendingEvents);
-  addAlarms(registry, backend);
-  addVersions(registry, backend);
+  const ones = (name: string, help: string, read: () => Labels[]) =>
+    registry.collect({ name, help, type: "gauge" }, () => read().map((labels) => ({ labels, value: 1 })));
+  ones("etcd_debugging_server_alarms", "Alarms that stand.", () => [...store().alarms].map(alarmLabels));
+  ones("etcd_server_version", "The version.", () => [{ server_version: VERSION }]);
+  ones("etcd_cluster_version", "The cluster's version.", () => [
+    { cluster_version: minorOf(clusterVersion(store())) },
+  ]);
+  const id = store().header().memberId.toString(16);
+  ones("etcd_server_id", "The member's id.", () => [{ server_id: id }]);
 }
 
 /** Keys that are there: without those that only have a history. */
@@ -83,36 +80,7 @@ function liveKeys(backend: EtcdBackend): number {
   return backend.store().range({ key: ALL, rangeEnd: ALL, countOnly: true }).count;
 }
 
-function addAlarms(registry: Registry, backend: EtcdBackend): void {
-  new Gauge({
-    name: "etcd_debugging_server_alarms",
-    help: "Alarms that stand.",
-    registers: [registry],
-    labelNames: ["server_id", "alarm_type"],
-    collect() {
-      this.reset();
-      for (const alarm of backend.store().alarms) {
-        const [type, member] = alarm.split("/");
-        this.labels(BigInt(member!).toString(16), type === "corrupt" ? "CORRUPT" : "NOSPACE").set(1);
-      }
-    },
-  });
-}
-
-function addVersions(registry: Registry, backend: EtcdBackend): void {
-  const one = (name: string, help: string, label: string, value: string) =>
-    new Gauge({ name, help, labelNames: [label], registers: [registry] }).labels(value).set(1);
-  one("etcd_server_version", "The version.", "server_version", VERSION);
-  new Gauge({
-    name: "etcd_cluster_version",
-    help: "The cluster's version.",
-    labelNames: ["cluster_version"],
-    registers: [registry],
-    collect() {
-      this.reset();
-      this.labels(minorOf(clusterVersion(backend.store()))).set(1);
-    },
-  });
-  const id = backend.store().header().memberId.toString(16);
-  one("etcd_server_id", "The member's id.", "server_id", id);
+function alarmLabels(alarm: string): Labels {
+  const [type, member] = alarm.split("/");
+  return { server_id: BigInt(member!).toString(16), alarm_type: type === "corrupt" ? "CORRUPT" : "NOSPACE" };
 }

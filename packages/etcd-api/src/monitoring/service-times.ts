@@ -1,5 +1,7 @@
 /** How long the services of one surface take for their work, in etcd's buckets. */
-import { durations, histogramText } from "./durations.ts";
+
+import { type Distribution, type Family, histogramFamily } from "@quorate/metrics";
+import { durations } from "./durations.ts";
 
 const SEND_LOOP = "etcd_debugging_server_watch_send_loop";
 
@@ -18,31 +20,29 @@ export class ServiceTimes {
   eventsSent = 0;
   eventMessages = 0;
 
-  text(): string {
+  families(): Family[] {
+    const histogram = (name: string, help: string, of: Distribution) =>
+      histogramFamily(name, help, [[{}, of]]);
     return [
-      histogramText("etcd_server_range_duration_seconds", "Ranges, or pieces of them, read and encoded.", [
-        ['success="true"', this.range],
-        ['success="false"', this.failedRange],
+      histogramFamily("etcd_server_range_duration_seconds", "Ranges, or pieces of them, read and encoded.", [
+        [{ success: "true" }, this.range],
+        [{ success: "false" }, this.failedRange],
       ]),
-      histogramText("etcd_mvcc_hash_duration_seconds", "Hashes of the state.", this.hash),
-      histogramText("etcd_mvcc_hash_rev_duration_seconds", "Hashes at a revision.", this.hashKv),
-      histogramText("etcd_disk_backend_snapshot_duration_seconds", "Backups sent to clients.", this.snapshot),
-      histogramText(
+      histogram("etcd_mvcc_hash_duration_seconds", "Hashes of the state.", this.hash),
+      histogram("etcd_mvcc_hash_rev_duration_seconds", "Hashes at a revision.", this.hashKv),
+      histogram("etcd_disk_backend_snapshot_duration_seconds", "Backups sent to clients.", this.snapshot),
+      histogram(
         `${SEND_LOOP}_watch_stream_duration_seconds`,
         "Messages of events, sampled.",
         this.watchEvents,
       ),
-      histogramText(
+      histogram(
         `${SEND_LOOP}_watch_stream_duration_per_event_seconds`,
         "Messages of events, by event, sampled.",
         this.watchEvent,
       ),
-      histogramText(
-        `${SEND_LOOP}_control_stream_duration_seconds`,
-        "Answers to watchers.",
-        this.watchControl,
-      ),
-      histogramText(`${SEND_LOOP}_progress_duration_seconds`, "Notices of progress.", this.watchProgress),
-    ].join("");
+      histogram(`${SEND_LOOP}_control_stream_duration_seconds`, "Answers to watchers.", this.watchControl),
+      histogram(`${SEND_LOOP}_progress_duration_seconds`, "Notices of progress.", this.watchProgress),
+    ];
   }
 }

@@ -12,6 +12,7 @@
  */
 
 import { CodedError } from "@quorate/base";
+import { Distribution } from "@quorate/metrics";
 import {
   type CommandResponse,
   LeaseExpiry,
@@ -20,7 +21,7 @@ import {
   type Store,
 } from "@quorate/mvcc";
 import type { MemberId } from "@quorate/raft";
-import { DurationHistogram, type DurationSummary } from "../upkeep/duration-histogram.ts";
+import { type DurationSummary, summaryOf } from "../upkeep/duration-summary.ts";
 import { LeaseClock } from "./lease-clock.ts";
 import { StalledFollowers } from "./stalled-followers.ts";
 
@@ -70,7 +71,7 @@ export class Lessor {
   readonly #options: LessorOptions;
   readonly #clock: LeaseClock;
   readonly #revoking = new Set<LeaseId>();
-  readonly #ttls = new DurationHistogram(TTL_BUCKETS_MS);
+  readonly #ttls = new Distribution(TTL_BUCKETS_MS);
   readonly #counts = { renewed: 0, revoked: 0, expired: 0 };
   #store: Store;
   #trustedUntil = Number.NEGATIVE_INFINITY;
@@ -91,7 +92,7 @@ export class Lessor {
   }
 
   get counts(): LeaseCounts {
-    return { ...this.#counts, ttls: this.#ttls.summary() };
+    return { ...this.#counts, ttls: summaryOf(this.#ttls) };
   }
 
   /** The state was replaced by a snapshot. */
@@ -124,7 +125,7 @@ export class Lessor {
   /** The store has applied a command. */
   applied(command: PlainCommand, response: CommandResponse): void {
     if (response.op === "lease-grant") {
-      this.#ttls.add(response.ttlSeconds * 1000);
+      this.#ttls.observe(response.ttlSeconds * 1000);
       this.#expiry.granted(response.id, this.#timeOfEntry());
     } else if (command.op === "lease-revoke") this.#counts.revoked++;
     else if (command.op === "lease-checkpoint") {

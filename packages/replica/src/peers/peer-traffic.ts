@@ -1,6 +1,7 @@
 /** Peer traffic counters for the metrics. */
+import { Distribution } from "@quorate/metrics";
 import type { MemberId } from "@quorate/raft";
-import { DurationHistogram, type DurationSummary } from "../upkeep/duration-histogram.ts";
+import { type DurationSummary, summaryOf } from "../upkeep/duration-summary.ts";
 
 /** The counters for one peer, since the start. */
 export interface PeerTrafficCounts {
@@ -16,7 +17,7 @@ export interface PeerTrafficCounts {
 }
 
 type Counted = Exclude<keyof PeerTrafficCounts, "id" | "isConnected" | "roundTrips">;
-type Sums = { -readonly [K in Counted]: number } & { readonly roundTrips: DurationHistogram };
+type Sums = { -readonly [K in Counted]: number } & { readonly roundTrips: Distribution };
 
 /** etcd's buckets of `peer_round_trip_time_seconds`. */
 const ROUND_TRIP_BUCKETS_MS = Array.from({ length: 16 }, (_, i) => 0.1 * 2 ** i);
@@ -43,7 +44,7 @@ export class PeerTraffic {
   }
 
   roundTrip(to: MemberId, ms: number): void {
-    this.#of(to).roundTrips.add(ms);
+    this.#of(to).roundTrips.observe(ms);
     this.#newestRoundTrips.set(to, ms);
   }
 
@@ -54,13 +55,13 @@ export class PeerTraffic {
   /** The counts of a member. */
   counts(id: MemberId, isConnected: boolean): PeerTrafficCounts {
     const sums = this.#of(id);
-    return { ...sums, id, isConnected, roundTrips: sums.roundTrips.summary() };
+    return { ...sums, id, isConnected, roundTrips: summaryOf(sums.roundTrips) };
   }
 
   #of(id: MemberId): Sums {
     let sums = this.#sums.get(id);
     if (!sums) {
-      const roundTrips = new DurationHistogram(ROUND_TRIP_BUCKETS_MS);
+      const roundTrips = new Distribution(ROUND_TRIP_BUCKETS_MS);
       sums = { sentBytes: 0, receivedBytes: 0, sendFailures: 0, disconnects: 0, roundTrips };
       this.#sums.set(id, sums);
     }

@@ -1,6 +1,7 @@
 /** How long compactions take, and the slices that they are done in. */
 import type { Clock } from "@quorate/base";
-import { DurationHistogram, type DurationSummary } from "./duration-histogram.ts";
+import { Distribution } from "@quorate/metrics";
+import { type DurationSummary, summaryOf } from "./duration-summary.ts";
 
 /** A copy of the timings for the metrics. */
 export interface CompactionCounts {
@@ -13,8 +14,8 @@ export interface CompactionCounts {
 /** Of one member since its start. */
 export class CompactionTimes {
   readonly #clock: Clock;
-  readonly #slices = new DurationHistogram(Array.from({ length: 14 }, (_, i) => 0.5 * 2 ** i));
-  readonly #whole = new DurationHistogram(Array.from({ length: 14 }, (_, i) => 100 * 2 ** i));
+  readonly #slices = new Distribution(Array.from({ length: 14 }, (_, i) => 0.5 * 2 ** i));
+  readonly #whole = new Distribution(Array.from({ length: 14 }, (_, i) => 100 * 2 ** i));
   #begunAt: number | undefined;
   #lastEndMs = 0;
 
@@ -28,14 +29,14 @@ export class CompactionTimes {
     this.#begunAt ??= start;
     const goesOn = slice();
     const end = this.#clock.now();
-    this.#slices.add(end - start);
+    this.#slices.observe(end - start);
     if (goesOn) return;
-    this.#whole.add(end - this.#begunAt);
+    this.#whole.observe(end - this.#begunAt);
     this.#begunAt = undefined;
     this.#lastEndMs = this.#clock.wallMs();
   }
 
   get counts(): CompactionCounts {
-    return { slices: this.#slices.summary(), whole: this.#whole.summary(), lastEndMs: this.#lastEndMs };
+    return { slices: summaryOf(this.#slices), whole: summaryOf(this.#whole), lastEndMs: this.#lastEndMs };
   }
 }

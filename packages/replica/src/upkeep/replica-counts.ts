@@ -1,10 +1,11 @@
 /** A member's metrics counters, beyond those of its parts. */
 
+import { Distribution } from "@quorate/metrics";
 import type { MemberId } from "@quorate/raft";
 import type { LeaseCounts } from "../leader/lessor.ts";
 import type { ApplyCounts } from "../state/apply-times.ts";
 import type { CompactionCounts } from "./compaction-times.ts";
-import { DurationHistogram, type DurationSummary } from "./duration-histogram.ts";
+import { DURATION_BUCKETS_MS, type DurationSummary, summaryOf } from "./duration-summary.ts";
 
 /** Snapshots to or from one other member. */
 export interface SnapshotCounts {
@@ -57,7 +58,7 @@ const SNAPSHOT_BUCKETS_MS = Array.from({ length: 10 }, (_, i) => 100 * 2 ** i);
 class SnapshotTally {
   readonly #members = new Map<
     MemberId,
-    { underWay: number; succeeded: number; failed: number; durations: DurationHistogram }
+    { underWay: number; succeeded: number; failed: number; durations: Distribution }
   >();
 
   began(id: MemberId): void {
@@ -69,7 +70,7 @@ class SnapshotTally {
     member.underWay--;
     if (ok) {
       member.succeeded++;
-      member.durations.add(ms);
+      member.durations.observe(ms);
     } else member.failed++;
   }
 
@@ -77,14 +78,14 @@ class SnapshotTally {
     return [...this.#members].map(([id, member]) => ({
       ...member,
       id,
-      durations: member.durations.summary(),
+      durations: summaryOf(member.durations),
     }));
   }
 
   #of(id: MemberId) {
     let member = this.#members.get(id);
     if (!member) {
-      const durations = new DurationHistogram(SNAPSHOT_BUCKETS_MS);
+      const durations = new Distribution(SNAPSHOT_BUCKETS_MS);
       member = { underWay: 0, succeeded: 0, failed: 0, durations };
       this.#members.set(id, member);
     }
@@ -94,9 +95,9 @@ class SnapshotTally {
 
 /** The counts of one replica since its start. */
 export class ReplicaCounts {
-  readonly logWrite = new DurationHistogram();
-  readonly logWriteCall = new DurationHistogram();
-  readonly stateWrite = new DurationHistogram();
+  readonly logWrite = new Distribution(DURATION_BUCKETS_MS);
+  readonly logWriteCall = new Distribution(DURATION_BUCKETS_MS);
+  readonly stateWrite = new Distribution(DURATION_BUCKETS_MS);
   readonly snapshotsSent = new SnapshotTally();
   readonly snapshotsReceived = new SnapshotTally();
 
@@ -117,13 +118,13 @@ export class ReplicaCounts {
       leases: leases.counts,
       applies: applier.times.counts,
       compactions: background.compactions.counts,
-      logWriteCall: this.logWriteCall.summary(),
+      logWriteCall: summaryOf(this.logWriteCall),
       failedProposals: proposals.failures,
       failedReads: reads.failures,
       logWrittenBytes: writer.writtenBytes,
       isInstalling: snapshots.isInstalling,
-      logWrite: this.logWrite.summary(),
-      stateWrite: this.stateWrite.summary(),
+      logWrite: summaryOf(this.logWrite),
+      stateWrite: summaryOf(this.stateWrite),
       snapshotsSent: this.snapshotsSent.view(),
       snapshotsReceived: this.snapshotsReceived.view(),
     };

@@ -8,7 +8,6 @@ import {
   type FaultSource,
   type FlowView,
   type HostEndpoint,
-  type HostMetrics,
   type RequestRecord,
   type RunningApiServer,
   startApiServer,
@@ -28,6 +27,7 @@ import type { Clock, Log, Random } from "@quorate/base";
 import type { ServiceAccountKeys } from "@quorate/cluster-pki/read-credentials";
 import type { RunningEncryption } from "@quorate/encryption";
 import type { builtinSchema } from "@quorate/kinds";
+import type { MetricsRegistry } from "@quorate/metrics/registry";
 import type { Kv } from "@quorate/mvcc";
 import { type CacheImage, ObjectLookup, type ObjectStores, openObjectStores } from "@quorate/registry";
 import { ConfiguredWebhooks, convertByWebhook } from "@quorate/webhook";
@@ -49,7 +49,7 @@ export interface ApiServerDependencies {
   /** Absent: values are stored unencrypted. */
   readonly encryption?: RunningEncryption | undefined;
   /** Metrics of the parts of this process that start before the server. */
-  readonly metrics: HostMetrics;
+  readonly metrics: MetricsRegistry;
   /** Prometheus text that `/metrics` appends to its own. */
   readonly storeMetrics?: () => Promise<string>;
   /** Prometheus text of all processes, which `/metrics` returns instead. */
@@ -121,13 +121,13 @@ export async function openApiServer(
   const authorizer = openAuthorization(settings.access?.authorization ?? DEFAULT_AUTHORIZATION, {
     clock,
     log,
-    meter: metrics.meter,
+    meter: metrics,
     serverId: settings.serverId ?? "",
     rbac,
     node: new NodeAuthorizer(references),
     ...authorizationSource(settings.access?.authorization),
   });
-  const audit = settings.access?.audit && openAudit(settings.access.audit, clock, log, metrics.meter);
+  const audit = settings.access?.audit && openAudit(settings.access.audit, clock, log, metrics);
   const tracer =
     settings.tracing &&
     (await import("../tracing/open-tracing.ts")).openTracing(settings.tracing, settings.serverId ?? "", log);

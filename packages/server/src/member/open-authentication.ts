@@ -1,12 +1,13 @@
 /** Builds the authenticator chain of one API server process from its settings. */
 
-import { egressConnect, type HostMetrics } from "@quorate/apiserver";
+import { egressConnect } from "@quorate/apiserver";
 import {
   type AuthenticationDependencies,
   openAuthentication,
   type RunningAuthentication,
 } from "@quorate/auth";
 import { ConfigurationMetrics, hashText } from "@quorate/config";
+import type { MetricsRegistry } from "@quorate/metrics/registry";
 import { configurationSource } from "../configuration/configuration-source.ts";
 import { AUTHENTICATION_CONFIG } from "../flags/oidc-flags.ts";
 import type { ApiServerSettings } from "./api-server-settings.ts";
@@ -15,7 +16,7 @@ import type { ApiServerSettings } from "./api-server-settings.ts";
 export function openAuthenticationOf(
   { access, egress, serverId }: ApiServerSettings,
   dependencies: Pick<AuthenticationDependencies, "stores" | "clock" | "log" | "tokens">,
-  metrics: HostMetrics,
+  metrics: MetricsRegistry,
 ): Promise<RunningAuthentication> {
   const settings = access?.authentication ?? {};
   const file = settings.jwt?.file;
@@ -24,6 +25,6 @@ export function openAuthenticationOf(
     serverId,
     connectInCluster: egressConnect(egress),
     source: file && configurationSource(AUTHENTICATION_CONFIG, file.path),
-    reloads: file && new ConfigurationMetrics(metrics.meter, "authentication", hashText(serverId ?? "")),
+    reloads: file && new ConfigurationMetrics(metrics, "authentication", hashText(serverId ?? "")),
   });
 }

@@ -30,7 +30,7 @@ export async function openEncryptionOf(
       log,
       source,
       serverId,
-      meter: metrics.meter,
+      meter: metrics,
       root: keyPrefix,
     });
   } catch (error) {

@@ -4,13 +4,7 @@
  * and one inside a test's process.
  */
 
-import {
-  egressConnect,
-  HostMetrics,
-  RemoteServers,
-  type RunningApiServer,
-  type TlsMaterial,
-} from "@quorate/apiserver";
+import { egressConnect, RemoteServers, type RunningApiServer, type TlsMaterial } from "@quorate/apiserver";
 import { alwaysAllowAuthorizer, ServiceAccountTokens } from "@quorate/auth";
 import type { Log } from "@quorate/base";
 import { type Clock, type Random, startTimer } from "@quorate/base";
@@ -24,6 +18,7 @@ import {
   startControllers,
 } from "@quorate/controllers";
 import type { builtinSchema } from "@quorate/kinds";
+import { MetricsRegistry } from "@quorate/metrics/registry";
 import type { Kv } from "@quorate/mvcc";
 import type { CacheImage, ObjectStores } from "@quorate/registry";
 import { kubernetesServiceAddress } from "@quorate/registry/service-address";
@@ -199,7 +194,7 @@ async function openLocalOrWorkers(
 export async function serveApi(options: ServeApiOptions): Promise<RunningApi> {
   const { kv, clock, random, log, keyPrefix } = options;
   const schema = servedSchema(options.runtimeConfig);
-  const metrics = new HostMetrics();
+  const metrics = new MetricsRegistry();
   const encryption = await openEncryptionOf(options, { kv, schema, clock, log, metrics });
   const imports = new ImportGuard({ kv, clock, log, keyPrefix });
   const stores = openStores(options, { kv, schema, clock, random, encryption, imports }, options.image);

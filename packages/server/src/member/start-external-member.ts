@@ -27,8 +27,9 @@ async function sizeMetrics(kv: Kv): Promise<string> {
   const name = "apiserver_storage_size_bytes";
   const { dbSizeBytes } = await kv.status();
   const help = "Size of the store, as its member says it.";
-  const head = `# HELP ${name} ${help}\n# TYPE ${name} gauge\n`;
-  return `${head}${name}{storage_cluster_id="etcd-0"} ${dbSizeBytes}\n`;
+  const values = [{ labels: { storage_cluster_id: "etcd-0" }, value: dbSizeBytes }];
+  const { familiesText } = await import("@quorate/metrics/registry");
+  return familiesText([{ name, help, type: "gauge", values }]);
 }
 
 function openElection(options: MemberOptions, kv: Kv, log: Logger): StoreElection {

@@ -3,7 +3,7 @@
  * cache, on the member's Kv over a socket. It ends with the member's process, and when the store's connection
  * ends; the member restarts it after an unexpected exit.
  */
-import { type ClientActivity, type FlowView, HostMetrics, type RequestRecord } from "@quorate/apiserver";
+import type { ClientActivity, FlowView, RequestRecord } from "@quorate/apiserver";
 import type { Log } from "@quorate/base";
 import { CodedError, SystemClock, systemRandom } from "@quorate/base";
 import { EventLoopDelay } from "@quorate/host/event-loop-delay";
@@ -11,6 +11,7 @@ import { failureLine } from "@quorate/host/failure-line";
 import { giveBackMemory } from "@quorate/host/give-back-memory";
 import { keepCompiledCode } from "@quorate/host/keep-compiled-code";
 import { tuneEngine } from "@quorate/host/tune-engine";
+import { MetricsRegistry } from "@quorate/metrics/registry";
 import { connectKvSocket } from "@quorate/replica/kv-socket";
 import { type ApiServerHandle, openApiServer, openStores } from "../member/api-server.ts";
 import { ImportGuard } from "../member/import-guard.ts";
@@ -56,7 +57,7 @@ async function start(settings: WorkerSettings): Promise<void> {
   });
   const schema = servedSchema(settings.runtimeConfig);
   const [clock, random] = [new SystemClock(), systemRandom()];
-  const metrics = new HostMetrics();
+  const metrics = new MetricsRegistry();
   const encryption = await openEncryptionOf(settings, { kv, schema, clock, log, metrics });
   const imports = new ImportGuard({ kv, clock, log, keyPrefix: settings.keyPrefix });
   const stores = openStores(settings, { kv, schema, clock, random, encryption, imports });

@@ -9,11 +9,12 @@
 
 import cluster from "node:cluster";
 import { fileURLToPath } from "node:url";
-import { type MetricsSnapshot, processMetrics, type RunningApiServer } from "@quorate/apiserver";
+import type { RunningApiServer } from "@quorate/apiserver";
 import type { Log } from "@quorate/base";
 import { CodedError, messageOf } from "@quorate/base";
 import { logConnectionLimits } from "@quorate/base/connection-budget";
 import type { ServiceAccountKeys } from "@quorate/cluster-pki/read-credentials";
+import { type MetricsSnapshot, processMetrics } from "@quorate/metrics/merge";
 import type { ApiServerHandle } from "../member/api-server.ts";
 import { type ApiServerSettings, pickApiServerSettings } from "../member/api-server-settings.ts";
 import { ApiWorkerProcess } from "./api-worker-process.ts";

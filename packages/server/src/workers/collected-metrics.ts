@@ -1,5 +1,6 @@
 /** The metrics of a member whose API is served by several processes: their sums, and per-worker figures. */
-import { type MetricsSnapshot, mergeMetrics } from "@quorate/apiserver";
+import { type MetricsSnapshot, mergeMetrics } from "@quorate/metrics/merge";
+import { familiesText } from "@quorate/metrics/registry";
 import type { WorkerReport } from "./worker-messages.ts";
 
 /** A worker, and its report, which is absent while it is down. */
@@ -48,12 +49,12 @@ export async function collectedMetrics(
   workers: readonly ReportedWorker[],
 ): Promise<string> {
   const snapshots = workers.flatMap(({ report }) => (report ? [report.metrics] : []));
-  const blocks = ROWS.map(([name, type, help, of]) => {
-    const lines = workers.flatMap((reported) => {
+  const families = ROWS.map(([name, type, help, of]) => {
+    const values = workers.flatMap((reported) => {
       const value = of(reported);
-      return value === undefined ? [] : [`${name}{worker="${reported.worker.number}"} ${value}\n`];
+      return value === undefined ? [] : [{ labels: { worker: reported.worker.number }, value }];
     });
-    return `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n${lines.join("")}`;
+    return { name, type, help, values };
   });
-  return (await mergeMetrics([own, ...snapshots])) + blocks.join("");
+  return (await mergeMetrics([own, ...snapshots])) + (await familiesText(families));
 }

@@ -1,12 +1,7 @@
 /** The IPC messages between a member's process and its API workers. */
-import type {
-  ClientActivity,
-  FlowView,
-  MetricsSnapshot,
-  RequestRecord,
-  RunningApiServer,
-} from "@quorate/apiserver";
+import type { ClientActivity, FlowView, RequestRecord, RunningApiServer } from "@quorate/apiserver";
 import type { ServiceAccountKeys } from "@quorate/cluster-pki/read-credentials";
+import type { MetricsSnapshot } from "@quorate/metrics/merge";
 import type { KvSocketAddress } from "@quorate/replica";
 import type { ApiServerSettings } from "../member/api-server-settings.ts";
 import type { WorkersPlan } from "./workers-plan.ts";

@@ -1,23 +1,25 @@
 /** The store's numbers for /metrics, under etcd's names, in Prometheus' text form. */
 
 import { EventLoopDelay } from "@quorate/host/event-loop-delay";
+import type { Family, Labels } from "@quorate/metrics";
+import { familiesText } from "@quorate/metrics/registry";
 import type { PeerTrafficCounts, ReplicaStatus, SnapshotCounts } from "@quorate/replica";
-import { histogram, type Row, textOf } from "./metric-text.ts";
+import { familyOf, histogram, type Row } from "./families.ts";
 import { workMetrics } from "./work-metrics.ts";
 
 /** Of the thread that answers the scrapes, which is the one that serves the API. */
 const apiThread = new EventLoopDelay();
 
 /** Writes of the log, one sync each, and of the applied state. */
-function diskMetrics({ logWrite, stateWrite }: ReplicaStatus): string {
-  return (
+function diskMetrics({ logWrite, stateWrite }: ReplicaStatus): Family[] {
+  return [
     histogram("etcd_disk_wal_fsync_duration_seconds", "Writes of the log, each made durable.", [
-      ["", logWrite],
-    ]) +
+      [{}, logWrite],
+    ]),
     histogram("etcd_disk_backend_commit_duration_seconds", "Batches written to the state.", [
-      ["", stateWrite],
-    ])
-  );
+      [{}, stateWrite],
+    ]),
+  ];
 }
 
 function rowsOf(status: ReplicaStatus, delays: readonly number[] = []): readonly Row[] {
@@ -77,19 +79,19 @@ function rowsOf(status: ReplicaStatus, delays: readonly number[] = []): readonly
 }
 
 /** What the connections with the others have carried; none of it where this is the only member. */
-function peerMetrics({ id, peers }: ReplicaStatus): string {
+function peerMetrics({ id, peers }: ReplicaStatus): Family[] {
   const local = id.toString(16);
   const block = (
     [name, help, type]: readonly [name: string, help: string, type: "gauge" | "counter"],
-    labels: (remote: string) => string,
+    labels: (remote: string) => Labels,
     value: (peer: PeerTrafficCounts) => number,
-  ): string => {
-    const lines = peers.map((peer) => `${name}{${labels(peer.id.toString(16))}} ${value(peer)}\n`);
-    return lines.length === 0 ? "" : `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n${lines.join("")}`;
+  ): Family => {
+    const values = peers.map((peer) => ({ labels: labels(peer.id.toString(16)), value: value(peer) }));
+    return { name, help, type, values };
   };
-  const to = (remote: string) => `To="${remote}"`;
-  const from = (remote: string) => `From="${remote}"`;
-  const both = (remote: string) => `Local="${local}",Remote="${remote}"`;
+  const to = (To: string) => ({ To });
+  const from = (From: string) => ({ From });
+  const both = (Remote: string) => ({ Local: local, Remote });
   return [
     block(
       ["etcd_network_peer_sent_bytes_total", "Bytes of messages to peers.", "counter"],
@@ -120,54 +122,58 @@ function peerMetrics({ id, peers }: ReplicaStatus): string {
       "From a question to a peer to its answer.",
       peers.map((peer) => [to(peer.id.toString(16)), peer.roundTrips]),
     ),
-  ].join("");
+  ];
 }
 
 /** Snapshots to others, and from them into the state. */
-function snapshotMetrics({ snapshotsSent, snapshotsReceived }: ReplicaStatus): string {
-  const direction = (
-    kind: "send" | "receive",
-    label: "To" | "From",
-    all: readonly SnapshotCounts[],
-  ): string => {
+function snapshotMetrics({ snapshotsSent, snapshotsReceived }: ReplicaStatus): Family[] {
+  const direction = (kind: "send" | "receive", label: "To" | "From", all: readonly SnapshotCounts[]) => {
     const name = `etcd_network_snapshot_${kind}`;
-    const block = (
-      what: string,
-      help: string,
-      type: "gauge" | "counter",
-      of: (one: SnapshotCounts) => number,
-    ) =>
-      all.length === 0
-        ? ""
-        : `# HELP ${name}_${what} ${help}\n# TYPE ${name}_${what} ${type}\n` +
-          all.map((one) => `${name}_${what}{${label}="${one.id.toString(16)}"} ${of(one)}\n`).join("");
-    return (
-      block("inflights_total", "Snapshots under way.", "gauge", ({ underWay }) => underWay) +
-      block("success", "Snapshots that arrived.", "counter", ({ succeeded }) => succeeded) +
-      block("failures", "Snapshots that failed.", "counter", ({ failed }) => failed) +
+    const labelsOf = ({ id }: SnapshotCounts) => ({ [label]: id.toString(16) });
+    const samples = (of: "underWay" | "succeeded" | "failed") =>
+      all.map((one) => ({ labels: labelsOf(one), value: one[of] }));
+    return [
+      {
+        name: `${name}_inflights_total`,
+        help: "Snapshots under way.",
+        type: "gauge",
+        values: samples("underWay"),
+      },
+      {
+        name: `${name}_success`,
+        help: "Snapshots that arrived.",
+        type: "counter",
+        values: samples("succeeded"),
+      },
+      {
+        name: `${name}_failures`,
+        help: "Snapshots that failed.",
+        type: "counter",
+        values: samples("failed"),
+      },
       histogram(
         `${name}_total_duration_seconds`,
         "From the start of a snapshot to its end.",
-        all.map(({ id, durations }) => [`${label}="${id.toString(16)}"`, durations]),
-      )
-    );
+        all.map((one) => [labelsOf(one), one.durations]),
+      ),
+    ] satisfies Family[];
   };
-  return direction("send", "To", snapshotsSent) + direction("receive", "From", snapshotsReceived);
+  return [...direction("send", "To", snapshotsSent), ...direction("receive", "From", snapshotsReceived)];
+}
+
+/** Families without a series are left out. */
+function familiesOf(rows: readonly Row[], status: ReplicaStatus): Family[] {
+  const others = [peerMetrics, snapshotMetrics, diskMetrics, workMetrics].flatMap((of) => of(status));
+  return [...rows.map(familyOf), ...others].filter(({ values }) => values.length > 0);
 }
 
 /** The text, one block a metric. `delays` are those of other processes that serve the API, in seconds. */
-export function storeMetrics(status: ReplicaStatus, delays: readonly number[] = []): string {
-  return (
-    textOf(rowsOf(status, delays)) +
-    peerMetrics(status) +
-    snapshotMetrics(status) +
-    diskMetrics(status) +
-    workMetrics(status)
-  );
+export function storeMetrics(status: ReplicaStatus, delays: readonly number[] = []): Promise<string> {
+  return familiesText(familiesOf(rowsOf(status, delays), status));
 }
 
 /** Of that, what the etcd surface can't see of the member itself. */
-export function logMetrics(status: ReplicaStatus): string {
+export function logMetrics(status: ReplicaStatus): Family[] {
   const unseen = new Set([
     ...["etcd_server_proposals_committed_total", "etcd_server_proposals_pending"],
     ...["etcd_server_proposals_failed_total", "etcd_server_read_indexes_failed_total"],
@@ -175,6 +181,6 @@ export function logMetrics(status: ReplicaStatus): string {
     ...["etcd_server_leader_changes_seen_total", "etcd_server_heartbeat_send_failures_total"],
     ...["quorate_log_entries", "quorate_log_bytes", "quorate_log_memory_bytes"],
   ]);
-  const rows = textOf(rowsOf(status).filter(([name]) => unseen.has(name)));
-  return rows + peerMetrics(status) + snapshotMetrics(status) + diskMetrics(status) + workMetrics(status);
+  const rows = rowsOf(status).filter(([name]) => unseen.has(name));
+  return familiesOf(rows, status);
 }

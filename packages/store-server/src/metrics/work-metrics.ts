@@ -1,15 +1,17 @@
 /** What a member's store has done, under etcd's names: commands, leases, compactions. */
-import type { DurationSummary, ReplicaStatus } from "@quorate/replica";
-import { histogram, type Row, textOf } from "./metric-text.ts";
 
-/** The text, one block a metric. */
-export function workMetrics(status: ReplicaStatus): string {
+import type { Family } from "@quorate/metrics";
+import type { DurationSummary, ReplicaStatus } from "@quorate/replica";
+import { familyOf, histogram, type Row } from "./families.ts";
+
+/** In the order in which they are printed. */
+export function workMetrics(status: ReplicaStatus): Family[] {
   const { leases, applies, compactions } = status;
   const counter = (name: string, help: string, value: number): Row => [name, help, "counter", value];
   const times = (name: string, help: string, summary: DurationSummary) =>
-    histogram(name, help, [["", summary]]);
+    histogram(name, help, [[{}, summary]]);
   return [
-    textOf([
+    ...[
       counter("etcd_debugging_lease_granted_total", "Leases granted.", leases.ttls.count),
       counter("etcd_debugging_lease_renewed_total", "Renewals, on the leader.", leases.renewed),
       counter("etcd_debugging_lease_revoked_total", "Leases revoked, expired ones too.", leases.revoked),
@@ -22,8 +24,8 @@ export function workMetrics(status: ReplicaStatus): string {
         "Unix time at which the last compaction ended.",
         "gauge",
         Math.floor(compactions.lastEndMs / 1000),
-      ],
-    ]),
+      ] satisfies Row,
+    ].map(familyOf),
     times("etcd_debugging_lease_ttl_total", "Seconds that leases were granted for.", leases.ttls),
     times("etcd_disk_wal_write_duration_seconds", "Writes of the log, before the sync.", status.logWriteCall),
     times("etcd_debugging_mvcc_db_compaction_total_duration_milliseconds", "Compactions.", compactions.whole),
@@ -37,9 +39,12 @@ export function workMetrics(status: ReplicaStatus): string {
     histogram(
       "etcd_server_apply_duration_seconds",
       "Commands applied, by kind.",
-      applies.kinds.map((kind) => [`op="${nameOf(kind.op)}",success="${kind.ok}",version="v3"`, kind.times]),
+      applies.kinds.map((kind) => [
+        { op: nameOf(kind.op), success: `${kind.ok}`, version: "v3" },
+        kind.times,
+      ]),
     ),
-  ].join("");
+  ];
 }
 
 /** "DeleteRange" of "delete-range". */

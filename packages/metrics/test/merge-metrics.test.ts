@@ -1,12 +1,12 @@
 import test from "ava";
-import { Counter, Histogram, Registry } from "prom-client";
-import { mergeMetrics, processMetrics } from "../src/index.ts";
-import { LabelledCounter, LabelledHistogram } from "../src/metrics/labelled.ts";
+import { Counter, Histogram } from "prom-client";
+import { mergeMetrics, processMetrics } from "../src/merge-metrics.ts";
+import { MetricsRegistry } from "../src/registry.ts";
 
 async function snapshotOf(requests: number, seconds: number) {
-  const registry = new Registry();
-  new LabelledCounter(registry, "requests_total", "Requests.").child({ verb: "GET" }).value += requests;
-  new LabelledHistogram(registry, "duration_seconds", "Time.", [0.1, 1]).child({}).observe(seconds);
+  const registry = new MetricsRegistry();
+  registry.counter("requests_total", "Requests.").child({ verb: "GET" }).value += requests;
+  registry.histogram("duration_seconds", "Time.", [0.1, 1]).child({}).observe(seconds);
   new Counter({ name: "errors_total", help: "Errors.", registers: [registry] }).inc(requests);
   new Histogram({ name: "sizes", help: "Sizes.", registers: [registry], buckets: [10] }).observe(requests);
   // As it arrives from another process.

@@ -2,15 +2,15 @@
  * Metrics of a server that runs in several processes: each gives a snapshot, which one of them sums up, as
  * prom-client does for the workers of a cluster.
  */
-import { AggregatorRegistry, collectDefaultMetrics, Registry } from "prom-client";
+import { AggregatorRegistry, type Registry } from "prom-client";
+import { MetricsRegistry } from "./registry.ts";
 
 /** The metrics of one process at one moment; plain data that can be sent to another. */
 export type MetricsSnapshot = Awaited<ReturnType<Registry["getMetricsAsJSON"]>>;
 
 /** Measures this process (CPU, memory, event loop, ...) from now on; gives snapshots of it. */
 export function processMetrics(): () => Promise<MetricsSnapshot> {
-  const registry = new Registry();
-  collectDefaultMetrics({ register: registry });
+  const registry = new MetricsRegistry().measureProcess();
   return () => registry.getMetricsAsJSON();
 }
 

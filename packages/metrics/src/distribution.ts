@@ -16,6 +16,15 @@ export class Distribution {
     return this.#bounds;
   }
 
+  /** For each bound the observations up to it, and last all of them. */
+  get cumulative(): number[] {
+    let total = 0;
+    return Array.from(this.counts, (count) => {
+      total += count;
+      return total;
+    });
+  }
+
   /** Counts `value` `times` times. */
   observe(value: number, times = 1): void {
     const bounds = this.#bounds;

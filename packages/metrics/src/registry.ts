@@ -1,0 +1,81 @@
+/**
+ * The Prometheus registry. prom-client prints it and measures the process. Its counters and histograms are
+ * not used: they hash their labels at each update, while a child here is a plain number.
+ */
+import { collectDefaultMetrics, type Metric, Registry } from "prom-client";
+import { Distribution } from "./distribution.ts";
+import { type Family, histogramSamples, type Sample } from "./family.ts";
+import type { Meter, MeteredFamily, MeterLabels, Tally } from "./meter.ts";
+
+type Header = Omit<Family, "values">;
+
+let shared: MetricsRegistry | undefined;
+
+/** Families are printed in the order of their registration. */
+export class MetricsRegistry extends Registry implements Meter {
+  readonly #families = new Map<string, MeteredFamily<unknown>>();
+
+  counter(name: string, help: string, aggregator?: "sum" | "max"): MeteredFamily<Tally> {
+    return this.#family({ name, help, type: "counter", aggregator }, newTally, tallySamples);
+  }
+
+  gauge(name: string, help: string, aggregator?: "sum" | "max"): MeteredFamily<Tally> {
+    return this.#family({ name, help, type: "gauge", aggregator }, newTally, tallySamples);
+  }
+
+  histogram(name: string, help: string, bounds: readonly number[]): MeteredFamily<Distribution> {
+    const samples = (labels: MeterLabels, child: Distribution) => histogramSamples(name, labels, child);
+    return this.#family({ name, help, type: "histogram" }, () => new Distribution(bounds), samples);
+  }
+
+  /** Adds a family whose samples are read at each scrape. */
+  collect(header: Header, read: () => Family["values"] | Promise<Family["values"]>): void {
+    const { name, help, type, aggregator = "sum" } = header;
+    const get = async () => ({ name, help, type, aggregator, values: await read() });
+    this.registerMetric({ name, get } as unknown as Metric);
+  }
+
+  /** Measures CPU, memory and the event loop from now on, with observers and timers that never end. */
+  measureProcess(): this {
+    collectDefaultMetrics({ register: this });
+    return this;
+  }
+
+  /** The same from observers that all registries share, so that a stopped server can be collected. */
+  addProcessMetrics(): void {
+    shared ??= new MetricsRegistry().measureProcess();
+    for (const { name } of shared.getMetricsAsArray()) this.registerMetric(shared.getSingleMetric(name)!);
+  }
+
+  #family<Child>(
+    header: Header,
+    make: () => Child,
+    samples: (labels: MeterLabels, child: Child) => Sample[],
+  ) {
+    const known = this.#families.get(header.name);
+    if (known !== undefined) return known as MeteredFamily<Child>;
+    const children = new Map<string, readonly [MeterLabels, Child]>();
+    const family: MeteredFamily<Child> = {
+      child(labels) {
+        const key = JSON.stringify(labels);
+        if (!children.has(key)) children.set(key, [labels, make()]);
+        return children.get(key)![1];
+      },
+      reset: () => children.clear(),
+    };
+    this.collect(header, () => [...children.values()].flatMap((entry) => samples(...entry)));
+    this.#families.set(header.name, family);
+    return family;
+  }
+}
+
+const newTally = (): Tally => ({ value: 0 });
+const tallySamples = (labels: MeterLabels, { value }: Tally): Sample[] => [{ labels, value }];
+
+/** Prometheus text of families that were computed for one scrape, as the store's from one status. */
+export async function familiesText(families: readonly Family[]): Promise<string> {
+  const registry = new MetricsRegistry();
+  for (const family of families) registry.collect(family, () => family.values);
+  const blocks = await Promise.all(families.map(({ name }) => registry.getSingleMetricAsString(name)));
+  return blocks.map((block) => `${block}\n`).join("");
+}
