@@ -190,7 +190,7 @@ test("match conditions say who is asked, and the failure policy what a failure m
   t.is(asked.length, 0);
   const failed = await ask(wants("get", "pods"));
   t.is(failed.decision, "noOpinion");
-  t.regex(failed.evaluationError!, /^Post "http:.*the server answered 403: out of order$/);
+  t.regex(failed.evaluationError!, /^Post "http:.*the server responded with 403: out of order$/);
   t.is(counts["match_condition_exclusions_total Webhook hook"]!.value, 2);
   t.is(counts["webhook_evaluations_fail_open_total hook error"]!.value, 1);
   const strict = open(t, [

@@ -58,7 +58,7 @@ test("a server of others is asked whose a token is, and its answers count for a 
   t.deepEqual((await judge("unknown", "api")).errors, []);
   t.regex((await judge("nobody", "api")).errors.join(), /names no user/);
   const before = asked.length;
-  t.regex((await judge("forbidden", "api")).errors.join(), /the server answered 403/);
+  t.regex((await judge("forbidden", "api")).errors.join(), /the server responded with 403/);
   await judge("forbidden", "api");
   t.is(asked.length, before + 2, "an outage is not remembered");
 });

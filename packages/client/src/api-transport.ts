@@ -71,7 +71,7 @@ export class ApiTransport {
       const sent = request(new URL(path, server), { ...tls, method, headers: all, agent: this.#agent });
       if (timeoutMs > 0) timer = setTimeout(() => sent.destroy(timedOut()), timeoutMs).unref();
       sent.on("response", (response) => {
-        if (response.statusCode === 401) this.credentials.refused();
+        if (response.statusCode === 401) this.credentials.unauthorized();
         resolve(response.setTimeout(timeoutMs, () => response.destroy(timedOut())));
       });
       sent.on("error", reject).end(body);

@@ -1,4 +1,4 @@
-/** Which resource a word like `deploy` or `certificates.cert-manager.io` means, as kubectl would have it. */
+/** Resolves a name like `deploy` or `certificates.cert-manager.io` through discovery, as kubectl does. */
 import { CodedError } from "@quorate/base";
 import { fieldOf, objectsIn, stringIn } from "@quorate/object";
 import type { ApiClient } from "./api-client.ts";
@@ -15,10 +15,7 @@ export interface FoundResource {
 /** The Accept header for discovery of all groups in one response. */
 export const AGGREGATED_DISCOVERY = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 
-/**
- * Rejects with NO_SUCH_RESOURCE. Of several groups the first that is served counts, the core group above
- * all.
- */
+/** Rejects with NO_SUCH_RESOURCE. The first group that matches wins, starting with the core group. */
 export async function findResource(
   client: ApiClient,
   word: string,

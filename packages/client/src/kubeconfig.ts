@@ -1,4 +1,4 @@
-/** Reads webhook kubeconfigs: either one server with its credentials, or credentials for many webhooks. */
+/** The kubeconfig reader, for commands and webhooks: files, exec plugins, impersonation, `proxy-url`. */
 
 import { readFile } from "node:fs/promises";
 import { basename, dirname, resolve } from "node:path";

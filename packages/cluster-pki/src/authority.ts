@@ -1,7 +1,4 @@
-/**
- * Issues certificates: ECDSA P-256 keys, valid from an hour ago (clocks differ) for a year, an authority for
- * ten.
- */
+/** Issues ECDSA P-256 certificates, backdated an hour for clock skew; valid for a year, a CA for ten. */
 import { createPrivateKey, generateKeyPair, type KeyObject } from "node:crypto";
 import { promisify } from "node:util";
 import { type CertificateSigner, issuerOf, signCertificate } from "@quorate/pki/sign";
@@ -9,7 +6,7 @@ import type { CertificateFiles, CertificateRequest } from "./certificate-request
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
-const AUTHORITY_DAYS = 3_650;
+const CA_DAYS = 3_650;
 const CERTIFICATE_DAYS = 365;
 
 const generateKeys = promisify(generateKeyPair);
@@ -33,23 +30,23 @@ function pemOf(key: KeyObject): string {
   return key.export({ type: "sec1", format: "pem" }) as string;
 }
 
-/** A new authority of its own, as PEM. */
+/** A new self-signed CA, as PEM. */
 export async function issueAuthority(commonName: string): Promise<CertificateFiles> {
   const { publicKey, privateKey } = await generateKeys("ec", { namedCurve: "P-256" });
-  const template = { commonName, isCa: true, ...validity(AUTHORITY_DAYS), publicKey };
+  const template = { commonName, isCa: true, ...validity(CA_DAYS), publicKey };
   const certificate = signCertificate(template, { key: privateKey });
   return { certificate, key: pemOf(privateKey) };
 }
 
-/** A certificate signed by `authority`, as PEM. */
+/** A certificate signed by the CA, as PEM. */
 export async function issueCertificate(
-  authority: CertificateFiles,
+  ca: CertificateFiles,
   request: CertificateRequest,
 ): Promise<CertificateFiles> {
   const { publicKey, privateKey } = await generateKeys("ec", { namedCurve: "P-256" });
   const certificate = signCertificate(
     { ...request, isCa: false, ...validity(CERTIFICATE_DAYS), publicKey },
-    signerOf(authority),
+    signerOf(ca),
   );
   return { certificate, key: pemOf(privateKey) };
 }

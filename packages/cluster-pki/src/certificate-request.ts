@@ -1,4 +1,4 @@
-/** What a certificate is asked to say, and what is handed out. */
+/** Certificate requests and issued key pairs. */
 
 /** A certificate and its private key, as PEM. */
 export interface CertificateFiles {
@@ -6,7 +6,7 @@ export interface CertificateFiles {
   readonly key: string;
 }
 
-/** The contents of a certificate that an authority of ours signs. */
+/** The contents of a certificate that one of our CAs signs. */
 export interface CertificateRequest {
   readonly commonName: string;
   /** A client's groups. */

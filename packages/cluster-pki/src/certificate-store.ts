@@ -1,9 +1,8 @@
 /**
- * A folder of certificates that are made once and reused: `name.crt` (0644) beside `name.key` (0600), each
- * written whole or not at all, the key first. What is near its end, no longer fits what is asked for, or
- * was signed by an authority that is gone is issued anew; an authority never is by itself, since everything
- * hangs on it. Where `quorate certs` has put certificates, the authority's key is elsewhere: they are taken
- * as they are.
+ * A directory of certificates that are issued once and reused: `name.crt` (0644) and `name.key` (0600), each
+ * written atomically, the key first. A certificate is reissued if it expires soon, no longer matches the
+ * request, or was signed by another CA. A CA is never reissued automatically, since everything depends on it.
+ * Certificates from `quorate certs` come without the CA key and are used as they are.
  */
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
@@ -15,7 +14,7 @@ import { writeFileAtomically } from "@quorate/host/write-file-atomically";
 import type { CertificateFiles, CertificateRequest } from "./certificate-request.ts";
 import type { KeyPairFiles } from "./read-pem.ts";
 
-/** Certificates that end sooner than this are renewed at the next start. */
+/** Certificates that expire sooner than this are renewed at the next start. */
 const RENEW_BEFORE_MS = 30 * 24 * 3_600_000;
 
 async function readIfPresent(path: string): Promise<string | undefined> {
@@ -36,7 +35,7 @@ function covers(certificate: X509Certificate, request: CertificateRequest): bool
   );
 }
 
-/** The certificates of one folder, made when they are first asked for. */
+/** The certificates of one directory, issued on first use. */
 export class CertificateStore {
   readonly #folder: string;
   readonly #writeFile: WriteFile;
@@ -54,10 +53,10 @@ export class CertificateStore {
   }
 
   /**
-   * The authority `name`, made where it is absent. Throws CERTIFICATE_INVALID where half of it is missing or
-   * damaged.
+   * The CA `name`, created if absent. Throws CERTIFICATE_INVALID if its certificate or key is missing or
+   * corrupt.
    */
-  async authority(name: string, commonName: string): Promise<CertificateFiles> {
+  async ca(name: string, commonName: string): Promise<CertificateFiles> {
     const found = await this.#read(name);
     if (!found) {
       const { issueAuthority } = await import("./authority.ts");
@@ -70,45 +69,45 @@ export class CertificateStore {
     throw new CodedError("CERTIFICATE_INVALID", message);
   }
 
-  /** The certificate `name` signed by `authority`, reused while it fits `request` and is not near its end. */
+  /** The certificate `name`, signed by the CA; reused while it matches `request` and does not expire soon. */
   async certificate(
     name: string,
-    authority: CertificateFiles,
+    ca: CertificateFiles,
     request: CertificateRequest,
   ): Promise<CertificateFiles> {
     const found = await this.#read(name);
-    if (authority.key === "") return this.#given(name, found, authority);
+    if (ca.key === "") return this.#given(name, found, ca);
     if (found && !this.#problemOf(found)) {
       const certificate = new X509Certificate(found.certificate);
-      const issuer = new X509Certificate(authority.certificate);
+      const issuer = new X509Certificate(ca.certificate);
       const endsInMs = Date.parse(certificate.validTo) - Date.now();
       const isSigned = certificate.verify(issuer.publicKey);
       if (isSigned && endsInMs > RENEW_BEFORE_MS && covers(certificate, request)) return found;
     }
     const { issueCertificate } = await import("./authority.ts");
-    return this.#write(name, await issueCertificate(authority, request));
+    return this.#write(name, await issueCertificate(ca, request));
   }
 
-  /** As `certificate`; undefined where nothing here can sign it and nobody has put it here. */
+  /** Like `certificate`; undefined if there is neither a CA key nor a provided certificate. */
   async certificateIfPossible(
     name: string,
-    authority: CertificateFiles,
+    ca: CertificateFiles,
     request: CertificateRequest,
   ): Promise<CertificateFiles | undefined> {
-    if (authority.key === "" && (await this.#read(name)) === undefined) return undefined;
-    return this.certificate(name, authority, request);
+    if (ca.key === "" && (await this.#read(name)) === undefined) return undefined;
+    return this.certificate(name, ca, request);
   }
 
-  /** One that was put here. Throws CERTIFICATE_INVALID where it can't be used: nothing can sign another. */
-  #given(name: string, found: CertificateFiles | undefined, authority: CertificateFiles): CertificateFiles {
+  /** A provided certificate. Throws CERTIFICATE_INVALID if it is unusable, since none can be issued here. */
+  #given(name: string, found: CertificateFiles | undefined, ca: CertificateFiles): CertificateFiles {
     const { certFile } = this.paths(name);
     const problem = found ? this.#problemOf(found) : "it is missing";
-    const { publicKey } = new X509Certificate(authority.certificate);
+    const { publicKey } = new X509Certificate(ca.certificate);
     if (found && !problem && new X509Certificate(found.certificate).verify(publicKey)) return found;
-    const message = `${certFile}: ${problem ?? "another authority has signed it"}`;
+    const message = `${certFile}: ${problem ?? "another CA has signed it"}`;
     throw new CodedError(
       "CERTIFICATE_INVALID",
-      `${message}: make it with "quorate certs" where the authority's key is, and copy it here`,
+      `${message}: make it with "quorate certs" where the CA key is, and copy it here`,
     );
   }
 

@@ -1,7 +1,7 @@
 /**
- * The certificates of a cluster: one authority for the front door and its clients, another for the members
- * among themselves (a user's client certificate must never open a peer port), a third for front proxies,
- * which speak for any user, the administrator, and the key that signs service-account tokens.
+ * The PKI of a cluster: one CA for the API server and its clients, one for peers (a user's client certificate
+ * must never be accepted on a peer port), one for front proxies, which may assert any user, the
+ * administrator's certificate, and the service account signing key.
  */
 import { createPrivateKey, createPublicKey, generateKeyPairSync } from "node:crypto";
 import { readFile } from "node:fs/promises";
@@ -12,18 +12,18 @@ import { writeFileAtomically } from "@quorate/host/write-file-atomically";
 import { CertificateStore } from "./certificate-store.ts";
 import type { KeyPairFiles, TlsFiles } from "./read-pem.ts";
 
-/** Names under which every API server of a cluster is reached from inside. */
+/** The in-cluster DNS names of the API server. */
 const SERVICE_HOSTS = [
   "kubernetes",
   "kubernetes.default",
   "kubernetes.default.svc",
   "kubernetes.default.svc.cluster.local",
 ];
-/** The common name by which the API server is known to aggregated ones. */
+/** The common name of the API server's client certificate for aggregated API servers. */
 const FRONT_PROXY = "front-proxy-client";
 const LOOPBACK_HOSTS = ["localhost", "127.0.0.1", "::1"];
 
-/** Where they lie, and for whom they are. */
+/** The directory and the members. */
 export interface ClusterCertificatesOptions {
   readonly folder: string;
   readonly members: readonly {
@@ -33,18 +33,18 @@ export interface ClusterCertificatesOptions {
   }[];
   /** The address of the `kubernetes` service. */
   readonly serviceAddress: string;
-  /** How they are written; whole and at once where absent. */
+  /** Writes the files; atomically by default. */
   readonly writeFile?: WriteFile;
 }
 
-/** Where everything lies, and the administrator's credentials as PEM for a kubeconfig. */
+/** The paths of all files, and the administrator's credentials as PEM for a kubeconfig. */
 export interface ClusterCertificates {
   readonly caFile: string;
   readonly authority: string;
   readonly peerAuthorityFile: string;
-  /** What the API server shows to aggregated API servers, and who vouches for it. */
+  /** The front proxy client certificate for aggregated API servers, and its CA. */
   readonly frontProxy: TlsFiles & { readonly commonName: string };
-  /** What the API server shows to kubelets; absent where the authority's key is elsewhere and made none. */
+  /** The client certificate for kubelets; absent if none was provided and the CA key is elsewhere. */
   readonly kubeletClient?: KeyPairFiles;
   readonly serviceAccountKeyFile: string;
   readonly serviceAccountPublicKeyFile: string;
@@ -75,22 +75,22 @@ async function ensureServiceAccountKey(
   return [privateFile, publicFile];
 }
 
-/** Makes what is absent, renews what is near its end, leaves the rest as it is. */
+/** Issues missing certificates and renews those that expire soon. */
 export async function ensureClusterCertificates(
   options: ClusterCertificatesOptions,
 ): Promise<ClusterCertificates> {
   const { folder, serviceAddress, writeFile = writeFileAtomically } = options;
   const store = new CertificateStore(folder, writeFile);
-  const authority = await store.authority("ca", "quorate-ca");
-  const peerAuthority = await store.authority("peer-ca", "quorate-peer-ca");
+  const authority = await store.ca("ca", "quorate-ca");
+  const peerCa = await store.ca("peer-ca", "quorate-peer-ca");
   const admin = await store.certificate("admin", authority, {
     commonName: "quorate-admin",
     organizations: ["system:masters"],
     hosts: [],
     usages: ["clientAuth"],
   });
-  const proxyAuthority = await store.authority("front-proxy-ca", "quorate-front-proxy-ca");
-  await store.certificate(FRONT_PROXY, proxyAuthority, {
+  const proxyCa = await store.ca("front-proxy-ca", "quorate-front-proxy-ca");
+  await store.certificate(FRONT_PROXY, proxyCa, {
     commonName: FRONT_PROXY,
     hosts: [],
     usages: ["clientAuth"],
@@ -109,7 +109,7 @@ export async function ensureClusterCertificates(
       hosts: [...reached, ...SERVICE_HOSTS, serviceAddress],
       usages: ["serverAuth"],
     });
-    await store.certificate(`${name}-peer`, peerAuthority, {
+    await store.certificate(`${name}-peer`, peerCa, {
       commonName: name,
       hosts: reached,
       usages: ["serverAuth", "clientAuth"],

@@ -6,9 +6,9 @@ import type { WriteFile } from "@quorate/host/locked-writer";
 import { writeFileAtomically } from "@quorate/host/write-file-atomically";
 import { sec1Key } from "./sec1-key.ts";
 
-/** Who connects to whom; without a name it is the administrator. */
+/** The servers and the user of a kubeconfig; the administrator by default. */
 export interface KubeconfigContent {
-  /** PEM of the authority that signed the serving certificates. */
+  /** The CA that signed the serving certificates, as PEM. */
   readonly authority: string;
   readonly admin: { readonly certificate: string; readonly key: string };
   readonly user?: string;
@@ -30,8 +30,8 @@ function base64(text: string): string {
 }
 
 /**
- * The kubeconfig as YAML. Written by hand: a member renders it at each start to see whether it is still true,
- * and a YAML library is more code than all of this.
+ * The kubeconfig as YAML. Rendered without a library, which would slow every start: a member compares the
+ * result with the existing file.
  */
 export function renderKubeconfig({
   authority,
@@ -39,7 +39,7 @@ export function renderKubeconfig({
   members,
   user = ADMINISTRATOR,
 }: KubeconfigContent): string {
-  // A name may hold what YAML gives a meaning to; JSON strings are YAML.
+  // A name may contain YAML syntax; JSON strings are valid YAML.
   const userName = /^[\w-]+$/.test(user) ? user : JSON.stringify(user);
   const cluster = (name: string, endpoint: string) => [
     `  - name: ${name}`,

@@ -1,9 +1,9 @@
 /**
- * Certificates for members on machines of their own: a folder a member that becomes its data directory,
- * with all that it needs and no key of an authority.
+ * Certificates for members on machines of their own: one folder per member, which becomes its data directory,
+ * with all that it needs and no CA key.
  *
- *   OUT/kubeconfig          the administrator's, with a context a member
- *   OUT/authorities/        the authorities with their keys, the administrator, the service accounts' key
+ *   OUT/kubeconfig          the administrator's, with one context per member
+ *   OUT/authorities/        the CAs with their keys, the administrator, the service accounts' key
  *   OUT/m1/pki/ca.crt ...   what `quorate serve --data-dir` finds by itself
  */
 import { copyFile, mkdir, rename } from "node:fs/promises";
@@ -18,14 +18,14 @@ export interface MemberPlace {
   readonly hosts: readonly string[];
 }
 
-/** For whom, and where to. */
+/** The members and the output directory. */
 export interface MemberFoldersOptions {
   readonly folder: string;
   readonly members: readonly (MemberPlace & { readonly endpoint: string })[];
   readonly serviceRange: string;
 }
 
-/** Makes what is absent and renews what is near its end. Resolves with the kubeconfig's path. */
+/** Issues missing certificates and renews those that expire soon. Resolves with the kubeconfig's path. */
 export async function makeMemberFolders({
   folder,
   members,
@@ -63,7 +63,7 @@ export async function makeMemberFolders({
   return kubeconfig;
 }
 
-/** With its mode; a reader never sees half of it. */
+/** Copies atomically, with the file's mode. */
 async function copyWhole(from: string, to: string): Promise<void> {
   const partial = `${to}.tmp`;
   await copyFile(from, partial);

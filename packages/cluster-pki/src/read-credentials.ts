@@ -1,4 +1,4 @@
-/** Reads PEM files that the operator named, and refuses what can't be used before anything listens. */
+/** Reads and validates the PEM files that flags name, before anything listens. */
 import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
 import type { NamedCertificate } from "@quorate/apiserver";
@@ -55,13 +55,13 @@ export async function readKeyPair(
 const SNI_FLAG = "--tls-sni-cert-key";
 const HOST_NAME = /^(\*\.)?[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
 
-/** A certificate for names of its own. Throws CERTIFICATE_INVALID naming file and fix. */
+/** An SNI certificate. Throws CERTIFICATE_INVALID naming file and fix. */
 export async function readNamedKeyPair(files: NamedKeyPairFiles): Promise<NamedCertificate> {
   const pair = await readKeyPair(files, [SNI_FLAG, SNI_FLAG]);
   return { ...pair, names: files.names ?? namesOf(pair.cert), isExplicit: files.names !== undefined };
 }
 
-/** The host names of a certificate; addresses are none that a client can ask for. */
+/** The DNS names of a certificate; SNI carries no IP addresses. */
 function namesOf(pem: string): readonly string[] {
   const { subject = "", subjectAltName = "" } = new X509Certificate(pem);
   const common = /^CN=(.*)$/m.exec(subject)?.[1] ?? "";
@@ -70,9 +70,7 @@ function namesOf(pem: string): readonly string[] {
   return [...(isHost(common) ? [common] : []), ...others];
 }
 
-/**
- * A bundle of authorities, of which one at least still holds. Throws CERTIFICATE_INVALID naming file and fix.
- */
+/** A CA bundle with at least one unexpired CA. Throws CERTIFICATE_INVALID naming file and fix. */
 export async function readAuthorities(file: string, flag: string): Promise<string> {
   const pem = await readPem(file, flag);
   const ends = parseBundle(pem, file, flag);
@@ -99,8 +97,8 @@ function certificateBlocks(pem: string): string[] {
 }
 
 /**
- * The authorities of front proxies, which are not to be those of users (`clientCa`) unless the names of
- * proxies are given. Throws CERTIFICATE_INVALID naming file and fix.
+ * The front proxy (requestheader) CA bundle. It must not overlap the client CA bundle unless allowed names
+ * are given. Throws CERTIFICATE_INVALID naming file and fix.
  */
 export async function readProxyAuthorities(
   { caFile, allowedNames }: RequestHeaderSettings,
@@ -114,10 +112,10 @@ export async function readProxyAuthorities(
   const isShared = certificateBlocks(pem).some((part) =>
     ofUsers.has(new X509Certificate(part).fingerprint256),
   );
-  // Safety: every user could speak for any other.
+  // Safety: any user could impersonate any other.
   if (isShared && allowedNames.length === 0) {
-    const fix = "give --requestheader-allowed-names, for users' certificates are of it too";
-    throw invalid(`${flag} ${caFile} has an authority of --client-ca-file: ${fix}`);
+    const fix = "give --requestheader-allowed-names, since it also signs users' certificates";
+    throw invalid(`${flag} ${caFile} shares a CA with --client-ca-file: ${fix}`);
   }
   return pem;
 }
@@ -129,7 +127,7 @@ export interface ServiceAccountKeys {
   readonly otherKeys: readonly string[];
 }
 
-/** Where they lie. */
+/** The files of the service account keys. */
 export interface TokenKeyFiles {
   readonly signingKeyFile: string;
   readonly keyFiles: readonly string[];

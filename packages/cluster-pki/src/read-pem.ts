@@ -1,4 +1,4 @@
-/** The one reader of PEM files that an operator named; texts have the names that Node's TLS has for them. */
+/** Reads the PEM files that flags name; fields are named like Node's TLS options. */
 
 import { readFile } from "node:fs/promises";
 import { createSecureContext } from "node:tls";
@@ -16,18 +16,18 @@ export interface KeyPairFiles {
   readonly keyFile: string;
 }
 
-/** A certificate for clients that ask for certain names. */
+/** An SNI certificate. */
 export interface NamedKeyPairFiles extends KeyPairFiles {
   /** Absent: those of the certificate. */
   readonly names?: readonly string[];
 }
 
-/** What one side of mutual TLS is started with. */
+/** The files of one side of mTLS. */
 export interface TlsFiles extends KeyPairFiles {
   readonly caFile: string;
 }
 
-/** The text of a file, however it was saved. Throws CERTIFICATE_INVALID naming flag and file. */
+/** The text of a file, in any usual encoding. Throws CERTIFICATE_INVALID naming flag and file. */
 export async function readPem(file: string, flag: string): Promise<string> {
   return textOfFile(await readPemBytes(file, flag)).replace(/\r\n?/g, "\n");
 }
@@ -42,9 +42,8 @@ export async function readPemBytes(file: string, flag: string): Promise<Buffer> 
 }
 
 /**
- * Certificate, key and authority of `--cert-file` and its like, or of `--peer-cert-file`. Throws
- * CERTIFICATE_INVALID where they can't be read, or are no certificates and no pair, as while they are
- * renewed.
+ * Certificate, key and CA bundle for client or peer TLS. Throws CERTIFICATE_INVALID if they are unreadable,
+ * invalid or mismatched, as in the middle of a rotation.
  */
 export async function readTls(
   { certFile, keyFile, caFile }: TlsFiles,

@@ -1,29 +1,29 @@
 /**
- * Certificates that are renewed on disk. Whoever uses them asks when it suits: the store before each
- * handshake, as etcd does, the front door once a minute, as kube-apiserver does (`poll`). Files
- * that can't be used (of a renewal that is half done) are said once and passed over; what is in use stays.
+ * Certificate rotation without a restart. The store checks the files before each handshake, as etcd does; the
+ * API server once a minute, as kube-apiserver does (`poll`). Unusable files (a half-done rotation) are logged
+ * once and ignored; the current certificates stay in use.
  */
 import { stat } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
 import { type Clock, type Log, messageOf, startPolling } from "@quorate/base";
 
-/** Where contents come from. */
+/** How the files are read. */
 export interface RenewedFilesOptions<Content> {
   /** Reads and checks the files. */
   readonly read: () => Promise<Content>;
   /**
-   * Those that `read` reads: they are read again only where one of them is another than before. Absent ones
-   * count for nothing; without any, all is read each time.
+   * The files that `read` reads; it is called only when one has changed. Undefined entries are ignored;
+   * without any path it is called every time.
    */
   readonly paths?: readonly (string | undefined)[];
-  /** What is in use already; absent: what is read first is new. */
+  /** The content in use; if absent, the first read counts as a change. */
   readonly current?: Content;
   readonly log: Log;
 }
 
 const POLL_MS = 60_000;
 
-/** What is made of a set of files. */
+/** Reloads a set of certificate files. */
 export class RenewedFiles<Content> {
   readonly #options: RenewedFilesOptions<Content>;
   readonly #paths: readonly string[];
@@ -38,7 +38,7 @@ export class RenewedFiles<Content> {
     this.#current = options.current;
   }
 
-  /** The content where it is another than the one in use. Never rejects. */
+  /** The content, if it has changed. Never rejects. */
   take(): Promise<Content | undefined> {
     this.#looking ??= this.#look().finally(() => {
       this.#looking = undefined;
@@ -86,7 +86,7 @@ export class RenewedFiles<Content> {
   }
 }
 
-/** A log for those who can say lines only: message and fields in one. */
+/** Adapts a line-based logger: message and fields in one line. */
 export function logOfLines(note: (line: string) => void): Log {
   return (_level, message, fields = {}) => note([message, ...Object.values(fields)].join(": "));
 }

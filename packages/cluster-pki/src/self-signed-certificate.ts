@@ -1,4 +1,4 @@
-/** A certificate that vouches for itself, for --auto-tls. */
+/** A self-signed certificate, for --auto-tls. */
 import { generateKeyPair } from "node:crypto";
 import { promisify } from "node:util";
 import { signCertificate } from "@quorate/pki/sign";
@@ -6,10 +6,7 @@ import type { CertificateFiles } from "./certificate-request.ts";
 
 const HOUR_MS = 3_600_000;
 
-/**
- * PEM of a pair for the hosts (names or addresses), valid until then; it can be given to clients as their
- * authority.
- */
+/** A key pair for the hosts (names or addresses), as PEM; clients can use the certificate as their CA. */
 export async function issueSelfSigned(hosts: readonly string[], until: Date): Promise<CertificateFiles> {
   const { publicKey, privateKey } = await promisify(generateKeyPair)("ec", { namedCurve: "P-521" });
   const certificate = signCertificate(

@@ -19,7 +19,7 @@ export interface UserKubeconfigOptions {
 }
 
 /** Where `quorate cluster`, `serve` and `certs` store the CA key, relative to the kubeconfig. */
-const AUTHORITY_FOLDERS = ["pki", "authorities"];
+const CA_FOLDERS = ["pki", "authorities"];
 
 /** Throws NO_AUTHORITY without the CA key, and BAD_FLAGS if the kubeconfig names no members. */
 export async function writeUserKubeconfig(options: UserKubeconfigOptions): Promise<void> {
@@ -38,7 +38,7 @@ export async function writeUserKubeconfig(options: UserKubeconfigOptions): Promi
 
 /** The cluster's CA with its key; throws NO_AUTHORITY if it is not in the kubeconfig's folder. */
 export async function readClusterAuthority(folder: string): Promise<CertificateFiles> {
-  for (const place of AUTHORITY_FOLDERS) {
+  for (const place of CA_FOLDERS) {
     try {
       const [certificate, key] = await Promise.all(
         ["ca.crt", "ca.key"].map((name) => readFile(join(folder, place, name), "utf8")),

@@ -53,7 +53,7 @@ test("a kubelet client in system:masters is replaced only where the CA key is", 
     return readFile(made.kubeletClient!.certFile, "utf8");
   };
   t.notRegex(new X509Certificate(await start()).subject, /masters/);
-  const ca = await store.authority("ca", "quorate-ca");
+  const ca = await store.ca("ca", "quorate-ca");
   const commonName = "kube-apiserver-kubelet-client";
   const legacy = {
     commonName,

@@ -1,6 +1,4 @@
-/**
- * Several errors in one text, as the reference prints them: one stands alone, more in brackets, each once.
- */
+/** Formats errors like apimachinery's Aggregate: deduplicated, and in brackets if there are several. */
 export function aggregateText(errors: Iterable<string>): string {
   const texts = [...new Set(errors)];
   return texts.length === 1 ? texts[0]! : `[${texts.join(", ")}]`;

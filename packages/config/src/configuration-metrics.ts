@@ -1,4 +1,4 @@
-/** Whether the changes of a configuration file were taken into use, under the reference's names. */
+/** The reload metrics of a configuration file, with kube-apiserver's names. */
 import type { Meter, MeteredFamily, MeterLabels } from "@quorate/metrics";
 
 type Numbers = MeteredFamily<{ value: number }>;
@@ -40,7 +40,7 @@ export class ConfigurationMetrics {
   configured(hash: string): void {
     const labels = { ...this.#labels, apiserver_id_hash: this.#serverHash };
     if (this.#hash !== hash) {
-      // Those of other files of this name stay.
+      // The series of other files with this name stay.
       if (Object.keys(this.#labels).length === 0) this.#info.reset?.();
       else if (this.#hash !== undefined) this.#info.child({ ...labels, hash: this.#hash }).value = 0;
     }
@@ -48,7 +48,7 @@ export class ConfigurationMetrics {
     this.#info.child({ ...labels, hash }).value = 1;
   }
 
-  /** A changed file was taken, or refused. */
+  /** Counts a successful or failed reload. */
   reloaded(isSuccess: boolean): void {
     const status = isSuccess ? "success" : "failure";
     const labels = { status, ...this.#labels, apiserver_id_hash: this.#serverHash };

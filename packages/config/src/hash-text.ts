@@ -1,4 +1,4 @@
-/** How the reference shows in metrics what is nobody's business. */
+/** Hashes a sensitive value for a metric label, as kube-apiserver does. */
 import { createHash } from "node:crypto";
 
 /** `sha256:...`; "" for nothing. */

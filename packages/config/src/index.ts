@@ -1,7 +1,7 @@
 /** Configuration files of the API server: strict fields, reloading, and sockets of plugins. */
 export { aggregateText } from "./aggregate-text.ts";
 export { ConfigurationMetrics } from "./configuration-metrics.ts";
-export { type ConfigurationFile, type ConfigurationSource, FollowedFile } from "./followed-file.ts";
 export { hashText } from "./hash-text.ts";
 export { codeName, connectToPlugin } from "./plugin-socket.ts";
+export { type ConfigurationFile, type ConfigurationSource, FollowedFile } from "./reloaded-file.ts";
 export { type ConfigurationForm, checkLeniently, type FieldShape, readStrictly } from "./strict-fields.ts";

@@ -1,9 +1,9 @@
-/** gRPC with a program beside this server, over its Unix socket. */
+/** A gRPC client for a plugin (KMS, external JWT signer) on a Unix socket. */
 import { ChannelCredentials, Client, status } from "@grpc/grpc-js";
 
 /** `path` may be `@name`, an abstract socket. Connects with the first call. */
 export function connectToPlugin(path: string): Client {
-  // A leading zero byte is how the system knows abstract sockets.
+  // A leading zero byte marks an abstract socket.
   const socket = path.startsWith("@") ? `\0${path.slice(1)}` : path;
   return new Client(`unix:${socket}`, ChannelCredentials.createInsecure(), {
     "grpc.default_authority": "localhost",

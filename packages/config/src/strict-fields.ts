@@ -1,6 +1,6 @@
 /**
- * Reads configuration files of `apiserver.config.k8s.io` as strictly as the reference does: a field that does
- * not exist, or holds another type, is an error that names its path.
+ * Strict decoding of `apiserver.config.k8s.io` files, as in kube-apiserver: an unknown field or a wrong type
+ * is an error that names its path.
  */
 import type { JsonObject } from "@quorate/object";
 
@@ -13,7 +13,7 @@ export type FieldShape =
   | readonly [FieldShape]
   | { readonly [name: string]: FieldShape };
 
-/** What a file may be. */
+/** The schema of a file. */
 export interface ConfigurationForm {
   readonly kind: string;
   /** All served versions, like `apiserver.config.k8s.io/v1`. */
@@ -38,7 +38,7 @@ export function readStrictly(content: unknown, { kind, apiVersions, fields }: Co
   return rest as JsonObject;
 }
 
-/** For files whose unknown fields the reference passes over: these, and the fields of a wrong type. */
+/** For files whose unknown fields kube-apiserver ignores: returns those, and the fields of a wrong type. */
 export function checkLeniently(content: unknown, shape: FieldShape): { unknown: string[]; wrong: string[] } {
   const all = problemsOf(content, shape, "");
   const isUnknown = (problem: string) => problem.startsWith(UNKNOWN);
@@ -50,7 +50,7 @@ function isObject(value: unknown): value is Record<string, unknown> {
 }
 
 function problemsOf(value: unknown, shape: FieldShape, path: string): string[] {
-  // As in the reference, null is the same as nothing.
+  // As in kube-apiserver, null means absent.
   if (value === null || value === undefined || shape === "any") return [];
   if (typeof shape === "string") {
     const given = typeof value === "string" ? "text" : typeof value;

@@ -1,9 +1,9 @@
-/** Which version this is, and which versions of the references it behaves like. */
+/** Quorate's version, and the versions of kube-apiserver and etcd that it is compatible with. */
 
 import { KUBERNETES_VERSION } from "@quorate/base/kubernetes-version";
 import packageFile from "../package.json" with { type: "json" };
 
-/** What the store behaves like. */
+/** The etcd version that the store reports. */
 export const ETCD_VERSION = "3.7";
 
 /** The version in package.json. */

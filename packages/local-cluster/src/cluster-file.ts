@@ -1,6 +1,6 @@
 /**
- * `cluster.json`: what a local cluster was made with. The members know each other by these ports, so a start
- * with other numbers is refused instead of making a second cluster in the same place.
+ * `cluster.json`: the settings that a local cluster was created with. Members find each other by these ports,
+ * so a start with other values is rejected instead of creating a second cluster in the directory.
  */
 import { randomBytes } from "node:crypto";
 import { readFile } from "node:fs/promises";
@@ -29,7 +29,7 @@ function parse(text: string, path: string): ClusterFile {
   try {
     file = JSON.parse(text) as Partial<ClusterFile>;
   } catch {
-    // Said below.
+    // Reported below.
   }
   const isWhole = [file.members, file.basePort, file.formatVersion].every(Number.isSafeInteger);
   if (!isWhole || typeof file.token !== "string") {
@@ -41,10 +41,7 @@ function parse(text: string, path: string): ClusterFile {
   return file as ClusterFile;
 }
 
-/**
- * What the data directory says, or what was asked for where it is new. Throws CLUSTER_MISMATCH where both
- * differ.
- */
+/** The recorded settings, or the requested ones for a new cluster. Throws CLUSTER_MISMATCH if they differ. */
 export async function readClusterFile(
   path: string,
   asked: { readonly members?: number | undefined; readonly basePort?: number | undefined },
@@ -77,7 +74,7 @@ export async function readClusterFile(
   return file;
 }
 
-/** Writes it whole; it is on stable storage when this resolves. */
+/** Writes it atomically and durably. */
 export async function writeClusterFile(path: string, file: ClusterFile): Promise<void> {
   await writeFileAtomically(path, `${JSON.stringify(file, undefined, 2)}\n`, 0o600);
 }

@@ -1,5 +1,5 @@
 /**
- * Where the members of a local cluster listen and lie: names, ports and folders follow from the data
+ * The names, ports and folders of a local cluster's members. They are derived from the data
  * directory, the number of members and the base port, and nothing else.
  *
  *   --base-port 6443, 3 members:  API on 6443 6444 6445, peers on 6453 6454 6455
@@ -12,11 +12,11 @@ export const MEMBERS_MAX = 9;
 /** kube-apiserver's port. */
 export const DEFAULT_BASE_PORT = 6443;
 
-/** The peer ports stand above the API ports, whatever the number of members. */
+/** The peer ports are above the API ports, whatever the number of members. */
 const PEER_PORT_OFFSET = 10;
 const HOST = "127.0.0.1";
 
-/** What a layout follows from. */
+/** The inputs of a layout. */
 export interface ClusterShape {
   readonly dataDirectory: string;
   readonly members: number;
@@ -35,12 +35,12 @@ export interface MemberLayout {
   readonly peerUrl: string;
 }
 
-/** Everything's place. */
+/** All paths and members of a cluster. */
 export interface ClusterLayout {
   readonly kubeconfigFile: string;
   readonly clusterFile: string;
   readonly certificateFolder: string;
-  /** Its being there asks the running cluster to start members again that could not run. */
+  /** Creating this file makes the running cluster restart failed members. */
   readonly startOrderFile: string;
   readonly members: readonly MemberLayout[];
   /** etcd's `--initial-cluster`. */

@@ -1,4 +1,4 @@
-/** What `quorate cluster` says of itself once it has started, and of what happens to it afterwards. */
+/** The output of `quorate cluster`: the summary after the start, and recovery instructions. */
 
 import { shellWord, shownPath } from "@quorate/host/shown-path";
 import type { LocalCluster } from "./local-cluster.ts";
@@ -52,7 +52,7 @@ export function renderCluster(cluster: LocalCluster, nodes: readonly string[] = 
   ].join("\n");
 }
 
-/** The way out where too many members have lost their data; undefined where it is something else. */
+/** Recovery instructions if a majority has lost its data; undefined for other failures. */
 export function renderLostMajority(cluster: LocalCluster): string | undefined {
   const { members, layout, dataDirectory } = cluster;
   const isLost = (name: string) => hasLostData(cluster.getMember(name).failureCode);

@@ -1,6 +1,6 @@
 /**
- * A cluster on this machine: its files, its certificates, and a process for each member. Only one command at
- * a time works on a data directory; what a killed one left behind is waited for, then taken over.
+ * A cluster on this machine: its files, its certificates, and a process for each member. One command at a
+ * time locks the data directory; members left by a killed command are waited for.
  */
 import { EventEmitter } from "node:events";
 import { readFile } from "node:fs/promises";
@@ -24,10 +24,10 @@ const LEFTOVER_POLL_MS = 50;
 /** Which cluster, and how its members run. */
 export interface LocalClusterOptions {
   readonly dataDirectory: string;
-  /** What the data directory says where absent; 3 where that is new. */
+  /** By default the number recorded in the data directory, or 3 for a new cluster. */
   readonly members?: number | undefined;
   readonly basePort?: number | undefined;
-  /** Bring members back that die; true where absent. */
+  /** Restart members that die; true by default. */
   readonly restart?: boolean;
   /** Further flags of `quorate serve`, for every member. */
   readonly serveArgs?: readonly string[];
@@ -79,7 +79,7 @@ export class LocalCluster extends EventEmitter<LocalClusterEvents> {
     for (const member of members) this.#follow(member);
   }
 
-  /** Locks the data directory and makes all that the members need; starts nothing. */
+  /** Locks the data directory and creates the members' files; starts nothing. */
   static async prepare(options: LocalClusterOptions): Promise<LocalCluster> {
     const dataDirectory = resolve(options.dataDirectory);
     const { DataDirectory } = await import("@quorate/disk");
@@ -105,7 +105,7 @@ export class LocalCluster extends EventEmitter<LocalClusterEvents> {
         members: layout.members,
       });
       await writeClusterFile(clusterFile, file);
-      // What was ordered of a cluster before this one is over.
+      // Discards a restart request left by an earlier run.
       await takeStartOrder(layout);
       const members = layout.members.map(
         (member, index) =>
@@ -123,7 +123,7 @@ export class LocalCluster extends EventEmitter<LocalClusterEvents> {
     }
   }
 
-  /** The member that leads, as far as the members have said. */
+  /** The leader, as last reported by the members. */
   get leader(): string | undefined {
     return this.#leader;
   }
@@ -135,7 +135,7 @@ export class LocalCluster extends EventEmitter<LocalClusterEvents> {
     this.#lookForOrders ??= setInterval(() => void this.#followOrders(), ORDERS_MS);
   }
 
-  /** Another command has mended what kept members down: they are started again. */
+  /** Restarts failed members after another command has repaired them. */
   async #followOrders(): Promise<void> {
     const failed = this.members.filter(({ state }) => state === "failed");
     if (failed.length === 0 || !(await takeStartOrder(this.layout))) return;
@@ -149,8 +149,8 @@ export class LocalCluster extends EventEmitter<LocalClusterEvents> {
   }
 
   /**
-   * Resolves once every member answers or has said why it can't, and a majority of them answers. Throws
-   * CLUSTER_NOT_STARTED with the members' own lines where too many can't run.
+   * Resolves once every member is ready or has failed, and a majority is ready. Throws CLUSTER_NOT_STARTED
+   * with the members' errors if too many have failed.
    */
   async untilReady(): Promise<void> {
     for (;;) {
@@ -181,7 +181,7 @@ export class LocalCluster extends EventEmitter<LocalClusterEvents> {
     return `it has ended, see ${logFile}`;
   }
 
-  /** Stops all members at once: each still finds a quorum for its last words. */
+  /** Stops all members at once, so that each still has a quorum for its final writes. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     clearInterval(this.#lookForOrders);

@@ -1,13 +1,10 @@
-/**
- * Reads a log file as it grows: whole lines, each once. Where a new file has taken the old one's place, the
- * old one is read to its end first.
- */
+/** Tails a log file: whole lines, each once. After a rotation, the old file is read to its end first. */
 import { type FileHandle, open, stat } from "node:fs/promises";
 
-/** Bound: an older part of a file is passed over, unless the caller says where to begin. */
+/** Bound: older parts of a file are skipped, unless the caller gives an offset. */
 const FIRST_BYTES_MAX = 32 * 1024 * 1024;
 
-/** One file, from its beginning on, or from the end of what was read of it already. */
+/** Tails one file, from its beginning or from an offset. */
 export class LogFollower {
   readonly #path: string;
   #file: FileHandle | undefined;
@@ -32,7 +29,7 @@ export class LogFollower {
     return lines;
   }
 
-  /** What it reads next begins anew. */
+  /** The next read starts at the beginning. */
   async close(): Promise<void> {
     const file = this.#file;
     this.#file = undefined;

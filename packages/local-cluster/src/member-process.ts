@@ -1,7 +1,6 @@
 /**
- * One member of a local cluster as a process of its own. It is brought back when it dies unasked, at once the
- * first time and later with growing pauses; a member that says why it can't run stays down until somebody has
- * read that.
+ * Supervises the process of one local member. After an unexpected exit it is restarted, at once the first
+ * time and then with backoff; a member that reports a fatal error stays down.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { EventEmitter } from "node:events";
@@ -12,14 +11,14 @@ import { MEMBER_VARIABLE, type MemberReport, type StopOrder } from "@quorate/hos
 
 const COMMAND = fileURLToPath(new URL("../../quorate/bin/quorate.mjs", import.meta.url));
 
-/** Bound: what a log may have grown to when a member starts; then it becomes `.1` and a new one begins. */
+/** Bound: a log larger than this is rotated to `.1` when the member starts. */
 const LOG_BYTES_MAX = 16 * 1024 * 1024;
 const STOP_MS = 10_000;
 const FIRST_PAUSE_MS = 250;
 const LONGEST_PAUSE_MS = 15_000;
-/** A member that has run so long has overcome what stopped it before. */
+/** The backoff is reset once a member has run this long. */
 const SETTLED_MS = 30_000;
-/** Bound: a member that ends by itself so often without ever being ready can't run. */
+/** Bound: a member that exits this often without ever being ready counts as failed. */
 const FAILED_STARTS_MAX = 5;
 
 /** What is started. */
@@ -30,19 +29,19 @@ export interface MemberProcessOptions {
   readonly restart: boolean;
 }
 
-/** `failed`: it said why it can't run; `waiting`: it died and is brought back soon. */
+/** `failed`: it reported a fatal error; `waiting`: it died and will be restarted. */
 export type ProcessState = "stopped" | "starting" | "ready" | "failed" | "waiting";
 
 interface MemberProcessEvents {
   ready: [];
   leader: [name: string | undefined];
-  /** It said why it can't run. */
+  /** It reported a fatal error. */
   failed: [message: string, code: string];
-  /** It ended unasked; `restartMs` is undefined where it is not brought back. */
+  /** It exited unexpectedly; `restartMs` is undefined if it is not restarted. */
   died: [how: string, restartMs: number | undefined];
 }
 
-/** Starts, watches, brings back and stops one member's process; emits what happens to it. */
+/** Starts, restarts and stops one member's process, and emits its events. */
 export class MemberProcess extends EventEmitter<MemberProcessEvents> {
   readonly name: string;
   readonly #options: MemberProcessOptions;
@@ -66,7 +65,7 @@ export class MemberProcess extends EventEmitter<MemberProcessEvents> {
     return this.#state;
   }
 
-  /** Why it can't run, where it said so. */
+  /** The fatal error that it reported. */
   get failure(): string | undefined {
     return this.#failure?.message;
   }
@@ -91,7 +90,7 @@ export class MemberProcess extends EventEmitter<MemberProcessEvents> {
     const log = openLog(this.#options.logFile);
     const child = spawn(process.execPath, [COMMAND, "serve", ...this.#options.args], {
       stdio: ["ignore", log, log, "ipc"],
-      // The cluster speaks with the service manager, not its members.
+      // The cluster's process notifies systemd; its members do not.
       env: { ...process.env, [MEMBER_VARIABLE]: this.name, NOTIFY_SOCKET: undefined },
       windowsHide: true,
     });
@@ -118,15 +117,15 @@ export class MemberProcess extends EventEmitter<MemberProcessEvents> {
   }
 
   /**
-   * Asks it to stop and resolves once it has; after a while it is killed. It is not brought back.
-   * `isWholeCluster`: the others stop too, so there is nobody to hand the leadership to.
+   * Stops it gracefully, or kills it after a timeout; it is not restarted. `isWholeCluster`: the others stop
+   * too, so leadership is not transferred.
    */
   async stop(isWholeCluster = false): Promise<void> {
     this.#stopping = true;
     clearTimeout(this.#restartTimer);
     const child = this.#child;
     if (!child) return;
-    // With all others going too, one that serves nobody yet has nothing to finish.
+    // If all members stop, one that is not serving yet has nothing to drain.
     if (isWholeCluster && this.#state === "starting") child.kill("SIGKILL");
     else if (child.connected) child.send({ order: "stop", isWholeCluster } satisfies StopOrder);
     else child.kill("SIGTERM");
@@ -158,7 +157,7 @@ export class MemberProcess extends EventEmitter<MemberProcessEvents> {
       const message = `it ${how}, ${often}: see ${this.#options.logFile}`;
       this.#failure ??= { message, code: "INTERNAL" };
     }
-    // Damage that it has found while it served: the next start rebuilds the state, or says why it can't.
+    // It found corruption while serving: the next start rebuilds the state, or reports why it can't.
     const canRebuild =
       this.#state === "ready" && this.#failure?.code === "STATE_DAMAGED" && this.#options.restart;
     if (this.#failure !== undefined && !canRebuild) {

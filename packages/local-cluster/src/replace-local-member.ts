@@ -1,7 +1,7 @@
 /**
- * Puts a fresh member in the place of one of a local cluster that is dead or has lost its data: same name,
- * same ports, an empty directory. What the old directory still holds is moved aside; both it and the
- * membership stay as they are where the cluster refuses the change.
+ * Replaces a local cluster's member that is dead or has lost its data: same name, same ports, an empty
+ * directory. The old directory is moved aside; it and the membership stay unchanged if the cluster rejects
+ * the change.
  */
 import { rename } from "node:fs/promises";
 import { CodedError } from "@quorate/base";
@@ -9,17 +9,17 @@ import type { AdminMember, ClusterAdmin } from "@quorate/store-server/cluster-ad
 import type { ClusterLayout } from "./cluster-layout.ts";
 import { setAside } from "./set-aside.ts";
 
-/** Codes of members that can't run because their data is not theirs any more. */
+/** Error codes of members that can't run because their data is lost or no longer valid. */
 const LOST_DATA: ReadonlySet<string> = new Set(["CANNOT_JOIN", "DIRECTORY_REPLACED"]);
 
-/** Whether a new member in its place would mend what keeps this one down. */
+/** Whether replacing the member would fix its failure. */
 export function hasLostData(failureCode: string | undefined): boolean {
   return failureCode !== undefined && LOST_DATA.has(failureCode);
 }
 
 /**
- * The member is to be started afterwards. Resolves with it, and where the old data lies now. Throws
- * DIRECTORY_LOCKED where it runs.
+ * The caller starts the member afterwards. Resolves with it and the new path of the old data. Throws
+ * DIRECTORY_LOCKED if it is running.
  */
 export async function replaceLocalMember(
   layout: ClusterLayout,
@@ -34,9 +34,9 @@ export async function replaceLocalMember(
   const aside = await setAside(place.dataDirectory, "replace");
   try {
     const members = await admin.members();
-    // Its name is known only once it has started: the place tells it too.
+    // A member has a name only once it has started, so its peer URL is matched too.
     const old = members.find(({ peerUrls }) => peerUrls.includes(place.peerUrl));
-    // What was begun before is gone on with.
+    // Resumes an interrupted replacement.
     const isWaiting = old?.name === "";
     const member = !old
       ? await admin.add([place.peerUrl], true)

@@ -1,10 +1,10 @@
-/** `quorate cluster --replace-lost`: members that have lost their data get new ones in their place. */
+/** `quorate cluster --replace-lost`: replaces members that have lost their data. */
 import { hasCode, messageOf } from "@quorate/base";
 import { openAdmin } from "./admin/admin-flags.ts";
 import type { LocalCluster } from "./local-cluster.ts";
 import { hasLostData, replaceLocalMember } from "./replace-local-member.ts";
 
-/** Does so from now on, as soon as the others can decide it, and says what was done. */
+/** Replaces them from now on, whenever the others have a quorum, and reports it. */
 export function replaceLostMembers(
   cluster: LocalCluster,
   say: (line: string) => void,
@@ -15,7 +15,7 @@ export function replaceLostMembers(
     replace(cluster, name).then(
       () => say(`${name} starts anew and gets its data from the others`),
       (error: unknown) => {
-        // Too few are left to decide anything: that is said already.
+        // There is no quorum, which has been reported already.
         if (!hasCode(error, "CLUSTER_NOT_STARTED"))
           sayTrouble(`${name} can't be replaced: ${messageOf(error)}`);
       },

@@ -1,11 +1,11 @@
-/** The nodes of a local cluster: they run in the process that started it, and end with it. */
+/** The simulated nodes of a local cluster: they run in the process that started it, and end with it. */
 import { createWriteStream } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { LocalCluster } from "./local-cluster.ts";
 import { type LocalNodes, startLocalNodes } from "./nodes/start-local-nodes.ts";
 
-/** Resolves once they are ready; what they say goes to a file beside the members' logs. */
+/** Resolves once they are ready; they log to a file next to the members' logs. */
 export async function startNodesOf(
   { dataDirectory, layout }: LocalCluster,
   count: number,

@@ -1,16 +1,16 @@
 /**
- * How another command asks a running `quorate cluster` to start members again that could not run: by a file
- * in the data directory, which works wherever the members do.
+ * Lets another command make a running `quorate cluster` restart failed members, through a file in the data
+ * directory, which works on every platform.
  */
 import { rm, writeFile } from "node:fs/promises";
 import type { ClusterLayout } from "./cluster-layout.ts";
 
-/** Asks for it. */
+/** Requests the restart. */
 export async function giveStartOrder({ startOrderFile }: ClusterLayout): Promise<void> {
   await writeFile(startOrderFile, "");
 }
 
-/** Whether it was asked for; the order is gone afterwards. */
+/** Whether a restart was requested; consumes the request. */
 export function takeStartOrder({ startOrderFile }: ClusterLayout): Promise<boolean> {
   return rm(startOrderFile).then(
     () => true,

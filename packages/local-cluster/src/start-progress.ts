@@ -2,8 +2,8 @@
 import type { LocalCluster } from "./local-cluster.ts";
 
 /**
- * Starts the cluster and resolves once a majority answers. Rejects as `untilReady` does. An aborted `signal`
- * ends the lines; stopping the cluster is the caller's.
+ * Starts the cluster and resolves once a majority is ready. Rejects like `untilReady`. An aborted `signal`
+ * ends the display; the caller stops the cluster.
  */
 export async function startWithProgress(cluster: LocalCluster, signal: AbortSignal): Promise<void> {
   const { Listr } = await import("listr2");
@@ -15,7 +15,7 @@ export async function startWithProgress(cluster: LocalCluster, signal: AbortSign
     task: (_context: unknown, task: { skip(message: string): void }) => {
       const settled = new Promise<void>((done, fail) => {
         member.once("ready", done);
-        // Why is said in a line of its own.
+        // The reason is printed on a line of its own.
         member.once("failed", () => fail(new Error("it can't run")));
       });
       return Promise.race([settled, stopped.then(() => task.skip("stopped"))]);
@@ -34,7 +34,7 @@ export async function startWithProgress(cluster: LocalCluster, signal: AbortSign
   try {
     await Promise.race([cluster.untilReady(), stopped]);
   } catch (error) {
-    // What follows is said below the lines; the last member's own comes first.
+    // Lets the last member's line render before further output.
     await new Promise((resolve) => setImmediate(resolve));
     stop();
     await shown;

@@ -92,10 +92,10 @@ test("certificates are made once, keys only for their owner, and made anew when 
 test("an authority is never replaced by itself: half of one, or another's key, stops the start", async (t) => {
   const folder = await folderOf(t);
   const store = new CertificateStore(folder);
-  await store.authority("ca", "one");
-  await store.authority("other", "two");
+  await store.ca("ca", "one");
+  await store.ca("other", "two");
   await writeFile(store.paths("ca").keyFile, await readFile(store.paths("other").keyFile));
-  await t.throwsAsync(store.authority("ca", "one"), {
+  await t.throwsAsync(store.ca("ca", "one"), {
     code: "CERTIFICATE_INVALID",
     message: /ca\.crt: its private key does not belong to it/,
   });

@@ -94,7 +94,7 @@ test("a damaged log stops the start with file and offset, and the rest stays as 
 test("certificates that can't be used are named with the flag they came from", async (t) => {
   const folder = await folderOf(t);
   const store = new CertificateStore(join(folder, "pki"));
-  const authority = await store.authority("ca", "test-ca");
+  const authority = await store.ca("ca", "test-ca");
   const request = { commonName: "server", hosts: ["127.0.0.1"], usages: ["serverAuth"] as const };
   await store.certificate("one", authority, { ...request, usages: ["serverAuth"] });
   await store.certificate("two", authority, { ...request, usages: ["serverAuth"] });

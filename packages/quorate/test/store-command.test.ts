@@ -136,7 +136,7 @@ function statusOf(url: string, tls: object): Promise<number | string> {
 test("with --client-cert-auth only who has a certificate of the authority gets in", async (t) => {
   const folder = await temporaryFolder(t);
   const certificates = new CertificateStore(folder);
-  const authority = await certificates.authority("ca", "test-ca");
+  const authority = await certificates.ca("ca", "test-ca");
   const usages = ["serverAuth", "clientAuth"] as const;
   await certificates.certificate("server", authority, {
     commonName: "server",

@@ -1,6 +1,6 @@
 /**
- * Leads a plane's admission to webhooks on this machine: functions get a server, a certificate and their
- * configuration; configurations of a project have their services replaced by a port of loopback.
+ * Registers local admission webhooks: functions get a server, a certificate and a webhook configuration; in a
+ * project's own configurations, services are replaced by a loopback port.
  */
 import { once } from "node:events";
 import { createServer } from "node:https";
@@ -22,7 +22,7 @@ interface WebhookPlace {
 const KINDS = { mutate: "MutatingWebhookConfiguration", validate: "ValidatingWebhookConfiguration" };
 const PHASES: readonly WebhookPhase[] = ["mutate", "validate"];
 
-/** Resolves once they are asked about the next request. Rejects with BAD_WEBHOOK or BAD_MANIFEST. */
+/** Resolves once they apply to the next request. Rejects with BAD_WEBHOOK or BAD_MANIFEST. */
 export async function addWebhooks(plane: ControlPlane, given: Webhooks, place: WebhookPlace): Promise<void> {
   const { client, authority } = plane;
   const { port = WEBHOOK_PORT, atStop } = place;
@@ -38,7 +38,7 @@ export async function addWebhooks(plane: ControlPlane, given: Webhooks, place: W
     const objects = isManifest ? await readManifests(one) : await serve(plane, one, atStop);
     const configurations = objects.filter(({ kind }) => Object.values(KINDS).includes(kind));
     if (configurations.length === 0)
-      refuse(`${typeof one === "string" ? one : "an object"} has no ${KINDS.mutate} or ${KINDS.validate}`);
+      fail(`${typeof one === "string" ? one : "an object"} has no ${KINDS.mutate} or ${KINDS.validate}`);
     for (const configuration of configurations) {
       const webhooks = objectsIn(configuration, "webhooks").map((hook) => ({
         ...hook,
@@ -51,21 +51,21 @@ export async function addWebhooks(plane: ControlPlane, given: Webhooks, place: W
   await plane.settled();
 }
 
-function refuse(what: string): never {
+function fail(what: string): never {
   throw new CodedError("BAD_WEBHOOK", `webhooks: ${what}`);
 }
 
 async function leadConversions({ client }: ControlPlane, led: (hook: unknown) => object): Promise<void> {
-  for (const definition of await client.list("apiextensions.k8s.io/v1", "CustomResourceDefinition")) {
-    const conversion = objectIn(definition["spec"], "conversion");
+  for (const crd of await client.list("apiextensions.k8s.io/v1", "CustomResourceDefinition")) {
+    const conversion = objectIn(crd["spec"], "conversion");
     if (stringIn(conversion, "strategy") !== "Webhook") continue;
     const clientConfig = { service: null, ...led(objectIn(conversion, "webhook")) };
     const change = { spec: { conversion: { webhook: { clientConfig } } } };
-    await client.patch({ ...definition, name: definition.metadata.name ?? "" }, change);
+    await client.patch({ ...crd, name: crd.metadata.name ?? "" }, change);
   }
 }
 
-/** Starts the server of the functions, and gives their configurations. */
+/** Starts the server of the functions, and returns their configurations. */
 async function serve(
   plane: ControlPlane,
   hook: TestWebhook,
@@ -73,13 +73,13 @@ async function serve(
 ): Promise<PlainObject[]> {
   const { resources, operations = ["CREATE", "UPDATE"], name = "webhook.quorate.test", failurePolicy } = hook;
   const phases = PHASES.filter((phase) => typeof hook[phase] === "function");
-  if (phases.length === 0) refuse("each needs a function mutate or validate, or is a manifest");
+  if (phases.length === 0) fail("each needs a function mutate or validate, or is a manifest");
   if (!Array.isArray(resources) || resources.length === 0)
-    refuse('resources must be a list, as ["widgets.example.com"]');
+    fail('resources must be a list, as ["widgets.example.com"]');
   const rules = resources.map((text) => ({ operations, ...ruleOf(text) }));
   for (const rule of rules) await requireGroup(plane, rule);
   const { certificate: cert, key } = await plane.issueServer();
-  const server = createServer({ cert, key }, async (incoming, answer) => {
+  const server = createServer({ cert, key }, async (incoming, outgoing) => {
     try {
       const { request, ...review } = (await json(incoming)) as { request: WebhookRequest };
       const response = await responseOf(
@@ -87,9 +87,9 @@ async function serve(
         incoming.url?.startsWith("/mutate") ? "mutate" : "validate",
         request,
       );
-      answer.setHeader("content-type", "application/json").end(JSON.stringify({ ...review, response }));
+      outgoing.setHeader("content-type", "application/json").end(JSON.stringify({ ...review, response }));
     } catch {
-      answer.writeHead(400).end();
+      outgoing.writeHead(400).end();
     }
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
@@ -99,7 +99,7 @@ async function serve(
   return phases.map((phase) => ({
     apiVersion: "admissionregistration.k8s.io/v1",
     kind: KINDS[phase],
-    // Configurations are asked in the order of their names.
+    // Configurations are called in name order.
     metadata: { generateName: `test-${String(plane.revision).padStart(9, "0")}-` },
     webhooks: [{ ...shared, clientConfig: { url: `https://127.0.0.1:${port}/${phase}` } }],
   }));
@@ -110,11 +110,11 @@ function ruleOf(text: string) {
   return { apiGroups: [group], apiVersions: ["*"], resources: [plural + subresource] };
 }
 
-/** A forgotten group would leave a webhook that is never asked, and a test that passes. */
+/** A forgotten group would leave a webhook that is never called, and a test that passes. */
 async function requireGroup({ client }: ControlPlane, rule: ReturnType<typeof ruleOf>): Promise<void> {
   const [resource = ""] = rule.resources;
   if (rule.apiGroups[0] !== "" || resource.includes("*")) return;
   const core = objectsIn(await client.request("GET", "/api/v1"), "resources");
   if (core.some(({ name }) => name === resource)) return;
-  refuse(`the core group has no ${resource}: name the plural with its group, as deployments.apps`);
+  fail(`the core group has no ${resource}: name the plural with its group, as deployments.apps`);
 }

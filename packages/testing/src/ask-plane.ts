@@ -11,12 +11,12 @@ export async function askPlane(kubeconfig: string, path: string, body?: object):
   const client = new ApiClient(await readKubeconfig("--kubeconfig", kubeconfig));
   try {
     const sent = body && { method: "POST", body: JSON.stringify(body) };
-    const { status, body: answer } = await client.request({ path, ...sent });
-    if (status === 200) return answer;
+    const { status, body: response } = await client.request({ path, ...sent });
+    if (status === 200) return response;
     const why =
       status === 404
         ? "this is no control plane for tests: quorate test-env and startControlPlane start one"
-        : stringIn(answer, "message") || `code ${status}`;
+        : stringIn(response, "message") || `code ${status}`;
     throw new CodedError("API_REFUSED", why);
   } finally {
     client.close();

@@ -1,6 +1,6 @@
 /**
- * What a control plane held at one moment, to go back to. It keeps only the keys that have changed since, so
- * going back costs what a test has written. Going back is writing: everybody who watches sees it.
+ * The state that `reset` restores. It records only the keys that have changed since, so a reset costs as much
+ * as the test has written. A reset is a series of writes, which watchers see.
  */
 import { bytesOf, type Change, type Kv, type RequestOp, textOf } from "@quorate/mvcc";
 
@@ -8,10 +8,10 @@ import { bytesOf, type Change, type Kv, type RequestOp, textOf } from "@quorate/
 const OPS_MAX = 1_000;
 const FIRST = Buffer.from([0]);
 
-/** Of the moment of its making; it follows the store until that is closed. */
+/** The state at construction; it watches the store until that is closed. */
 export class Baseline {
   readonly #kv: Kv;
-  /** By key, the value that it had; undefined: none, or one that ends by itself (events). */
+  /** The original value by key; undefined: there was none, or it has a TTL (events). */
   readonly #former = new Map<string, Uint8Array | undefined>();
 
   constructor(kv: Kv) {
@@ -27,7 +27,7 @@ export class Baseline {
     );
   }
 
-  /** Makes everything as it was; true where something had to be written. */
+  /** Restores the state; true if anything had to be written. */
   async restore(): Promise<boolean> {
     const ops = [...this.#former].map(([name, value]): RequestOp => {
       const key = bytesOf(name);

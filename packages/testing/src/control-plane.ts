@@ -19,7 +19,7 @@ import { issuePlaneKeys } from "./plane-keys.ts";
 
 export type { ClientIdentity, ControlPlane, ControlPlaneOptions, PlaneUser } from "./plane.ts";
 
-/** Resolves once it answers, holds what the options name, and has settled. */
+/** Resolves once it serves requests, has the initial objects, and its controllers are idle. */
 export async function startControlPlane(options: ControlPlaneOptions = {}): Promise<ControlPlane> {
   const { host = "127.0.0.1", serviceRanges = DEFAULT_SERVICE_RANGE, users = {} } = options;
   const identities = Object.entries(users).map(([user, { groups }]) => ({ user, groups }));

@@ -1,8 +1,8 @@
-/** Orders of faults: what they say, which requests they are for, and their checks. */
+/** Fault injection rules (orders): their fields, validation and request matching. */
 import { CodedError } from "@quorate/base";
 import { isObject } from "@quorate/object";
 
-/** What can be ordered. */
+/** The faults that can be injected. */
 export const FAULT_KINDS = [
   "conflict",
   "too-many-requests",
@@ -25,8 +25,8 @@ export interface FaultOrder {
   /** Part of the client's User-Agent. */
   readonly userAgent?: string;
   /**
-   * `get`, `list`, `watch`, `create`, `update`, `patch`, `delete`, ...: those that the fault fits where
-   * absent.
+   * `get`, `list`, `watch`, `create`, `update`, `patch`, `delete`, ...; by default all that the fault applies
+   * to.
    */
   readonly verbs?: readonly string[];
   /** The plural, as `deployments`. */
@@ -37,13 +37,13 @@ export interface FaultOrder {
   readonly webhook?: string;
   /** How many requests; all where absent. */
   readonly times?: number;
-  /** How often, from 0 to 1; always where absent. */
+  /** The probability, from 0 to 1; 1 by default. */
   readonly chance?: number;
   /** Of a delay, an election, the lag of a watch, and of a watch until it is dropped; 100 where absent. */
   readonly ms?: number;
 }
 
-/** What orders and traces know a request by. */
+/** Identifies a request in rules and traces. */
 export interface RequestName {
   readonly verb: string;
   readonly resource: string;
@@ -56,7 +56,7 @@ export interface RequestName {
 export const DEFAULT_MS = 100;
 
 const WRITES = ["create", "update", "patch", "delete", "deletecollection"];
-/** Verbs that each fits; others would never see it from a real server. */
+/** The verbs that each fault applies to; a real server never shows it for others. */
 const FITTING: Readonly<Record<FaultKind, readonly string[] | undefined>> = {
   conflict: ["update", "patch", "delete"],
   "too-many-requests": undefined,
@@ -77,7 +77,7 @@ const isNumber = (min: number, max: number) => (value: unknown) =>
 const isCount = (value: unknown) => isNumber(1, Infinity)(value) && value === Math.floor(value as number);
 
 type Check = readonly [holds: (value: unknown) => boolean, what: string];
-const TEXT: Check = [isText, "must be a text"];
+const TEXT: Check = [isText, "must be a string"];
 const CHECKS: Readonly<Record<keyof FaultOrder, Check>> = {
   fault: [(value) => FAULT_KINDS.includes(value as never), `must be one of ${FAULT_KINDS.join(", ")}`],
   userAgent: TEXT,
@@ -91,38 +91,38 @@ const CHECKS: Readonly<Record<keyof FaultOrder, Check>> = {
   ms: [isNumber(0, 2 ** 31), "must be a number of at least 0"],
 };
 
-function refuse(what: string): never {
+function fail(what: string): never {
   throw new CodedError("BAD_FAULT", what);
 }
 
 /** Throws BAD_FAULT that names the field. */
 export function checkFaultOrder(order: unknown): asserts order is FaultOrder {
-  if (!isObject(order) || order["fault"] === undefined) refuse(`fault ${CHECKS.fault[1]}`);
+  if (!isObject(order) || order["fault"] === undefined) fail(`fault ${CHECKS.fault[1]}`);
   for (const [field, value] of Object.entries(order)) {
     const check = Object.hasOwn(CHECKS, field) ? CHECKS[field as keyof FaultOrder] : undefined;
-    if (!check) refuse(`${field}: there is no such field; there are ${Object.keys(CHECKS).join(", ")}`);
-    if (value !== undefined && !check[0](value)) refuse(`${field} ${check[1]}`);
+    if (!check) fail(`${field}: there is no such field; there are ${Object.keys(CHECKS).join(", ")}`);
+    if (value !== undefined && !check[0](value)) fail(`${field} ${check[1]}`);
   }
   const { fault, verbs, webhook } = order as unknown as FaultOrder;
   const fitting = FITTING[fault] ?? ["get", "list", "watch", ...WRITES];
   const wrong = verbs?.find((verb) => !fitting.includes(verb));
-  if (wrong !== undefined) refuse(`a ${wrong} never meets "${fault}": it is for ${fitting.join(", ")}`);
-  if (webhook !== undefined && fault !== "webhook-down") refuse('webhook goes with "webhook-down" only');
+  if (wrong !== undefined) fail(`a ${wrong} never meets "${fault}": it is for ${fitting.join(", ")}`);
+  if (webhook !== undefined && fault !== "webhook-down") fail('webhook goes with "webhook-down" only');
 }
 
-/** An order as other processes send it. Throws as `checkFaultOrder`. */
+/** Parses a rule that another process has sent. Throws like `checkFaultOrder`. */
 export function readFaultOrder(text: string): FaultOrder {
   let order: unknown;
   try {
     order = JSON.parse(text);
   } catch {
-    refuse('not JSON: send an order as {"fault": "conflict", "times": 1}');
+    fail('not JSON: send an order as {"fault": "conflict", "times": 1}');
   }
   checkFaultOrder(order);
   return order;
 }
 
-/** Whether an order is for a request, and for the webhook that this is about to call. */
+/** Whether a rule matches a request, and the webhook that it is about to call. */
 export function isFor(order: FaultOrder, request: RequestName, webhook: string | undefined): boolean {
   const verbs = order.verbs ?? FITTING[order.fault];
   return (

@@ -1,7 +1,7 @@
 /**
- * Faults on order, for tests of clients and operators: which request meets which. The same seed and the same
- * requests give the same faults. A trace names each by its place among the like requests of its client, so
- * that it is replayed however clients and objects interleave.
+ * Fault injection for tests of clients and operators: decides which request gets which fault. The same seed
+ * and the same requests give the same faults. A trace identifies a request by its position among the same
+ * client's equal requests, so that a replay does not depend on how clients and objects interleave.
  */
 import type { Random } from "@quorate/base";
 import {
@@ -14,41 +14,41 @@ import {
 } from "./fault-order.ts";
 import { checkFaultTrace, type GivenFault, type TracedFault } from "./fault-trace.ts";
 
-/** The orders of one control plane; none at first. */
+/** The fault injection rules (orders) of one control plane; initially none. */
 export interface Faults {
-  /** From now on; the result takes the order back. Throws BAD_FAULT that names the field. */
+  /** Adds a rule; the returned function removes it. Throws BAD_FAULT that names the field. */
   order(order: FaultOrder): () => void;
-  /** Takes all orders back. */
+  /** Removes all rules. */
   clear(): void;
-  /** What was given since the start or the last `clear`. */
+  /** The faults injected since the start or the last `clear`. */
   readonly log: readonly GivenFault[];
-  /** All that was given since the start: plain JSON, for the option `replay`. */
+  /** All faults injected since the start: plain JSON, for the option `replay`. */
   readonly trace: readonly TracedFault[];
-  /** Of a replay, the faults whose requests have not come. */
+  /** In a replay, the faults whose requests have not arrived. */
   readonly missed: readonly TracedFault[];
 }
 
-/** A moment in the life of a request at which it may meet a fault. */
+/** A point in a request's handling at which a fault can be injected. */
 export interface Occasion {
   readonly request: RequestName;
   readonly nth: number;
   readonly kinds: readonly FaultKind[];
   /** The webhook that it is about to call. */
   readonly webhook?: string;
-  /** Which of its news a watch is about to tell, from 1. */
+  /** The number of the event that a watch is about to send, from 1. */
   readonly news?: number;
   /** For how long a watch has been open. */
   readonly ageMs?: number;
 }
 
-/** What a book stands on. */
+/** The dependencies of a FaultBook. */
 export interface FaultBookOptions {
   readonly random: Random;
   /** The newest revision of the store. */
   readonly revision: () => number;
-  /** These are given, and orders have no effect. */
+  /** Faults to replay; rules then have no effect. */
   readonly replay: readonly TracedFault[] | undefined;
-  /** Told of every order that stands. */
+  /** Called for every rule that is added. */
   readonly ordered: (order: FaultOrder) => void;
 }
 
@@ -58,7 +58,7 @@ interface Standing {
   left: number;
 }
 
-/** Decides and keeps the record; `ordered-faults.ts` carries out. */
+/** Decides on faults and records them; `ordered-faults.ts` injects them. */
 export class FaultBook implements Faults {
   readonly log: GivenFault[] = [];
   readonly trace: TracedFault[] = [];
@@ -92,7 +92,7 @@ export class FaultBook implements Faults {
     this.log.length = 0;
   }
 
-  /** Notes a request, and gives its place among those of the same name, from 1. */
+  /** Counts a request, and returns its position among those of the same name, from 1. */
   count(request: RequestName): number {
     const key = keyOf(request);
     const nth = (this.#counts.get(key) ?? 0) + 1;
@@ -100,7 +100,7 @@ export class FaultBook implements Faults {
     return nth;
   }
 
-  /** The fault of an occasion, which counts as given. */
+  /** The fault to inject at this point, if any; it is recorded. */
   draw(occasion: Occasion): TracedFault | undefined {
     const drawn = this.#due ? this.#replayed(occasion) : this.#ordered(occasion);
     if (drawn === undefined) return undefined;

@@ -1,20 +1,20 @@
-/** Writes what a control plane for tests begins with: definitions, rights, objects, and last the webhooks. */
-import { isDefinition, readDefinitions, readManifests } from "./manifests.ts";
+/** Writes a test control plane's initial state: CRDs, RBAC, objects, and last the webhooks. */
+import { isCrd, readCrds, readManifests } from "./manifests.ts";
 import type { ControlPlane, ControlPlaneOptions } from "./plane.ts";
 import { ApiError, type PlainObject } from "./plane-client.ts";
 import { grantsOf } from "./test-users.ts";
 import { untilEstablished } from "./until-established.ts";
 
-/** Resolves once the plane has settled. An ApiError names the object that was refused. */
+/** Resolves once the controllers are idle. An ApiError names the object that was rejected. */
 export async function fillPlane(plane: ControlPlane, options: ControlPlaneOptions): Promise<void> {
-  const given = [...(await readDefinitions(options.crds)), ...(await readManifests(options.objects))];
-  // A chart may be named for its definitions and for its objects.
-  const definitions = new Map(given.filter(isDefinition).map((one) => [one.metadata.name ?? "", one]));
-  for (const definition of definitions.values()) await create(plane, definition);
-  for (const [name, { apiVersion, kind }] of definitions) {
+  const given = [...(await readCrds(options.crds)), ...(await readManifests(options.objects))];
+  // A chart may be listed both for its CRDs and for its objects.
+  const crds = new Map(given.filter(isCrd).map((one) => [one.metadata.name ?? "", one]));
+  for (const crd of crds.values()) await create(plane, crd);
+  for (const [name, { apiVersion, kind }] of crds) {
     await untilEstablished(plane.client, { apiVersion, kind, name });
   }
-  const objects = given.filter((one) => !isDefinition(one));
+  const objects = given.filter((one) => !isCrd(one));
   const isNamespace = ({ apiVersion, kind }: PlainObject) => apiVersion === "v1" && kind === "Namespace";
   for (const namespace of objects.filter(isNamespace)) await create(plane, namespace);
   for (const [user, rights] of Object.entries(options.users ?? {})) {

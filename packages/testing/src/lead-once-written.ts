@@ -1,10 +1,10 @@
-/** A fork of a settled plane has no work for controllers until it is written to: they start then. */
+/** Starts the controllers of a forked control plane at its first write: until then they have no work. */
 import type { Leadership } from "@quorate/controllers";
 import type { Kv } from "@quorate/mvcc";
 
 const FIRST = Buffer.from([0]);
 
-/** Leads from the next write on. */
+/** Becomes the leader at the next write. */
 export function leadOnceWritten(kv: Kv): Leadership {
   const listeners = new Set<() => void>();
   const leadership = {

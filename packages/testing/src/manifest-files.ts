@@ -1,32 +1,32 @@
-/** The texts behind the name of a manifest: a file, a folder, a URL; a chart as a folder or an archive. */
+/** Loads the files of a manifest: a file, a folder, a URL, or a chart as a folder or an archive. */
 import { readdir, readFile, stat } from "node:fs/promises";
 import { join, sep } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { CodedError, messageOf } from "@quorate/base";
 
-/** One file, where it lies or in an archive. */
+/** One file, on disk or in an archive. */
 export interface ManifestFile {
   /** Below the folder or in the archive, with slashes; "" for a file that was named itself. */
   readonly path: string;
   readonly bytes: Buffer;
 }
 
-/** What a name stands for. */
+/** The files that a manifest's name resolves to. */
 export interface ManifestFiles {
   /** In the order of their paths. */
   readonly files: readonly ManifestFile[];
-  /** The bytes that they were packed in. */
+  /** The archive that they came from. */
   readonly archive?: Buffer;
 }
 
 const WANTED = /\.(ya?ml|json)$|(^|\/)charts\/[^/]+\.tgz$/;
 /** Bound: how long a URL may take. */
 const FETCH_MS = 30_000;
-/** Bound: what an archive holds with all archives in it, as Helm limits charts. */
+/** Bound: the unpacked size of an archive with its nested archives; Helm's limit for charts. */
 const UNPACKED_MIB_MAX = 100;
 
 /** Throws BAD_MANIFEST. */
-export function refuseManifest(message: string): never {
+export function rejectManifest(message: string): never {
   throw new CodedError("BAD_MANIFEST", message);
 }
 
@@ -41,14 +41,14 @@ export async function manifestFiles(name: string): Promise<ManifestFiles> {
     const isGzip = bytes[0] === 0x1f && bytes[1] === 0x8b;
     return isGzip ? { files: await unpacked(bytes, room), archive: bytes } : { files: [{ path: "", bytes }] };
   } catch (error) {
-    return refuseManifest(`${name}${isUrl ? " can't be fetched" : ""}: ${messageOf(error)}`);
+    return rejectManifest(`${name}${isUrl ? " can't be fetched" : ""}: ${messageOf(error)}`);
   }
 }
 
 async function fetched(url: string): Promise<Buffer> {
-  const answer = await fetch(url, { signal: AbortSignal.timeout(FETCH_MS) });
-  if (!answer.ok) throw new Error(`${answer.status} ${answer.statusText}`);
-  return Buffer.from(await answer.arrayBuffer());
+  const response = await fetch(url, { signal: AbortSignal.timeout(FETCH_MS) });
+  if (!response.ok) throw new Error(`${response.status} ${response.statusText}`);
+  return Buffer.from(await response.arrayBuffer());
 }
 
 async function inFolder(folder: string): Promise<ManifestFile[]> {
@@ -86,7 +86,7 @@ async function unpacked(archive: Buffer, room: { bytes: number }): Promise<Manif
       strict: true,
       filter: (path) => WANTED.test(path),
       onReadEntry: (entry) => {
-        // A chart lies in a folder of its name.
+        // A chart archive has one top-level folder.
         const path = entry.path.replace(/^[^/]+\//, "");
         files.push(entry.concat().then((bytes) => ({ path, bytes })));
       },

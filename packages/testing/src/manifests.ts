@@ -1,7 +1,7 @@
-/** Reads the objects that a test begins with: from files as people save them, charts, or as they are. */
+/** Reads a test's initial objects: from files, URLs, Helm charts or literal objects. */
 import { messageOf, textOfFile } from "@quorate/base";
 import { fieldOf } from "@quorate/object";
-import { manifestFiles, refuseManifest as refuse } from "./manifest-files.ts";
+import { rejectManifest as fail, manifestFiles } from "./manifest-files.ts";
 import type { PlainObject } from "./plane-client.ts";
 
 /** A Helm chart with values beside its own. */
@@ -14,31 +14,31 @@ export interface Chart {
 /** A file, a folder with all below it, an http(s) URL, a chart by any of these, or an object. */
 export type Manifest = string | PlainObject | Chart;
 
-const DEFINITION = "CustomResourceDefinition";
-/** What lies beside the objects in a project's folders and is for kustomize. */
+const CRD_KIND = "CustomResourceDefinition";
+/** Kustomize's own files, which are skipped. */
 const OF_KUSTOMIZE = /(^|\/)(kustomization|kustomizeconfig)\.ya?ml$|(^|\/)patches\//;
 const CHART_CRDS = /^(charts\/[^/]+\/)*crds\//;
 const CHART_TEMPLATES = /^(charts\/[^/]+\/)*templates\//;
 
-/** Whether it defines a custom resource. */
-export function isDefinition({ kind }: PlainObject): boolean {
-  return kind === DEFINITION;
+/** Whether it is a CRD. */
+export function isCrd({ kind }: PlainObject): boolean {
+  return kind === CRD_KIND;
 }
 
-/** All objects in their order; lists are taken apart. Throws BAD_MANIFEST that names file and fix. */
+/** All objects in order, with Lists flattened. Throws BAD_MANIFEST that names file and fix. */
 export async function readManifests(given: Manifest | readonly Manifest[] = []): Promise<PlainObject[]> {
   const parts: PlainObject[][] = [];
   for (const one of [given].flat()) parts.push(await read(one, false));
   return parts.flat();
 }
 
-/** As `readManifests`, the definitions of custom resources alone; each manifest must have one. */
-export async function readDefinitions(given: Manifest | readonly Manifest[] = []): Promise<PlainObject[]> {
+/** Like `readManifests`, but only the CRDs; each manifest must have one. */
+export async function readCrds(given: Manifest | readonly Manifest[] = []): Promise<PlainObject[]> {
   const out: PlainObject[] = [];
   for (const one of [given].flat()) {
-    const found = (await read(one, true)).filter(isDefinition);
+    const found = (await read(one, true)).filter(isCrd);
     const fix = "other objects belong in objects, and a chart may need { chart, values }";
-    if (found.length === 0) refuse(`crds: ${nameOf(one) ?? "an object"} has no ${DEFINITION}; ${fix}`);
+    if (found.length === 0) fail(`crds: ${nameOf(one) ?? "an object"} has no ${CRD_KIND}; ${fix}`);
     out.push(...found);
   }
   return out;
@@ -50,19 +50,19 @@ function nameOf(one: Manifest): string | undefined {
   return typeof name === "string" ? name : undefined;
 }
 
-async function read(one: Manifest, isForDefinitions: boolean): Promise<PlainObject[]> {
+async function read(one: Manifest, isForCrds: boolean): Promise<PlainObject[]> {
   const name = nameOf(one);
   if (name === undefined) return objectsOf("an object", one);
   const { files, archive } = await manifestFiles(name);
-  if (files.length === 0) refuse(`${name} has no .yaml, .yml or .json file in it`);
+  if (files.length === 0) fail(`${name} has no .yaml, .yml or .json file in it`);
   const isChart = files.some(({ path }) => path === "Chart.yaml");
   const plain = files.filter(({ path }) => (isChart ? CHART_CRDS.test(path) : !OF_KUSTOMIZE.test(path)));
   if (isChart) {
     const { values } = one as Chart;
     const definesMore = files.some(
-      ({ path, bytes }) => CHART_TEMPLATES.test(path) && bytes.includes(`kind: ${DEFINITION}`),
+      ({ path, bytes }) => CHART_TEMPLATES.test(path) && bytes.includes(`kind: ${CRD_KIND}`),
     );
-    if (!isForDefinitions || values || definesMore || plain.length === 0) {
+    if (!isForCrds || values || definesMore || plain.length === 0) {
       const { renderChart } = await import("./render-chart.ts");
       return parsed(name, await renderChart(name, archive, values ?? {}));
     }
@@ -77,7 +77,7 @@ async function parsed(file: string, text: string): Promise<PlainObject[]> {
   try {
     values = yamlDocuments(text).map(({ value }) => value);
   } catch (error) {
-    refuse(`${file} is no YAML: ${messageOf(error)}`);
+    fail(`${file} is no YAML: ${messageOf(error)}`);
   }
   return values.flatMap((value) => objectsOf(file, value));
 }
@@ -85,10 +85,10 @@ async function parsed(file: string, text: string): Promise<PlainObject[]> {
 function objectsOf(where: string, value: unknown): PlainObject[] {
   const { apiVersion, kind, items, metadata } = (value ?? {}) as Record<string, unknown>;
   if (typeof apiVersion !== "string" || typeof kind !== "string") {
-    refuse(`${where} holds something without apiVersion and kind: only Kubernetes objects can be taken`);
+    fail(`${where} holds something without apiVersion and kind: only Kubernetes objects are accepted`);
   }
   if (kind.endsWith("List") && Array.isArray(items)) return items.flatMap((item) => objectsOf(where, item));
   if (typeof metadata !== "object" || metadata === null)
-    refuse(`${where}: a ${kind} needs metadata with a name`);
+    fail(`${where}: a ${kind} needs metadata with a name`);
   return [value as PlainObject];
 }

@@ -1,4 +1,4 @@
-/** Wires a control plane for tests on a store in memory, be that empty or a fork of another plane's. */
+/** Wires a test control plane to an in-memory store, either empty or a fork of another's. */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -20,59 +20,63 @@ import { issueClient, issueServer, type PlaneKeys } from "./plane-keys.ts";
 import { untilSettled, workLeft } from "./until-settled.ts";
 import { untilTrue } from "./until-true.ts";
 
-/** What a plane stands on; it owns the store. */
-export interface PlaneGround {
+/** The dependencies of a control plane; it owns the store. */
+export interface PlaneDependencies {
   readonly options: ControlPlaneOptions & { readonly host: string; readonly serviceRanges: string };
   readonly keys: PlaneKeys;
   readonly kv: LocalKv;
   readonly clock: Clock;
   readonly image?: CacheImage;
   readonly leadership?: Leadership;
-  /** Writes what it is to begin with. */
+  /** Writes the initial objects. */
   readonly fill?: (plane: ControlPlane) => Promise<void>;
 }
 
-/** Notes something that ends with the plane; the last ends first. */
+/** Registers a cleanup; they run in reverse order. */
 type AtStop = (end: () => unknown) => void;
 
 const WAIT_MS = 10_000;
-/** Longer than the loops of nodes take to answer a change on an idle machine. */
+/** Longer than the simulated nodes' controllers take to react on an idle machine. */
 const NODES_QUIET_MS = 15;
-/** Bound: a client that answers every reset with a write would keep it going for ever. */
+/** Bound: a client that reacts to every reset with a write would keep it going forever. */
 const RESET_ROUNDS_MAX = 10;
 
-/** Resolves once it answers; where it rejects, nothing is left running. */
-export async function openPlane(ground: PlaneGround): Promise<ControlPlane> {
-  const ends: (() => unknown)[] = [() => ground.kv.close()];
+/** Resolves once it serves requests; if it rejects, nothing is left running. */
+export async function openPlane(dependencies: PlaneDependencies): Promise<ControlPlane> {
+  const ends: (() => unknown)[] = [() => dependencies.kv.close()];
   let stopped: Promise<void> | undefined;
   const endAll = async () => {
     for (const end of ends) await end();
   };
   const stop = () => (stopped ??= endAll());
   try {
-    return await wire(ground, (end) => ends.unshift(end), stop);
+    return await wire(dependencies, (end) => ends.unshift(end), stop);
   } catch (error) {
     await stop();
     throw error;
   }
 }
 
-async function wire(ground: PlaneGround, atStop: AtStop, stop: () => Promise<void>): Promise<ControlPlane> {
-  const { options, keys, kv, clock } = ground;
+async function wire(
+  dependencies: PlaneDependencies,
+  atStop: AtStop,
+  stop: () => Promise<void>,
+): Promise<ControlPlane> {
+  const { options, keys, kv, clock } = dependencies;
   const revision = () => kv.store.revision;
   const random = seededRandom(options.seed ?? 1);
   const faults = new OrderedFaults({ random, revision, replay: options.replay });
-  /** There once the plane is ready. */
+  /** Set once the control plane is ready. */
   let baseline: Baseline | undefined;
   const api = await serveApi({
-    ...settingsOf(ground),
+    ...settingsOf(dependencies),
     faults: (target) => baseline && faults.source(target),
     endpoints: planeEndpoints(() => baseline && plane),
   });
   atStop(() => api.stop());
   await api.bootstrapped();
   const { url } = api.server;
-  if (options.nodes) await startNodes(ground, url, atStop);
+  if (options.nodes) await startNodes(dependencies, url, atStop);
   const quietMs = options.nodes ? NODES_QUIET_MS : 0;
   const plane: ControlPlane = {
     ...accessTo(url, keys, atStop),
@@ -88,21 +92,21 @@ async function wire(ground: PlaneGround, atStop: AtStop, stop: () => Promise<voi
     until: (check, { timeoutMs = WAIT_MS } = {}) => untilTrue(check, timeoutMs),
     reset: async () => {
       faults.book.clear();
-      // What controllers were still at may write once more.
+      // A reconcile in flight may write once more.
       for (let round = 0; round < RESET_ROUNDS_MAX && (await baseline?.restore()); round++) {
         await plane.settled();
       }
     },
-    fork: async (own = {}) => openPlane(forkOf(ground, api, own)),
+    fork: async (own = {}) => openPlane(forkOf(dependencies, api, own)),
     stop,
     [Symbol.asyncDispose]: stop,
   };
-  await ground.fill?.(plane);
+  await dependencies.fill?.(plane);
   baseline = new Baseline(kv);
   return plane;
 }
 
-function settingsOf({ options, keys, kv, clock, image, leadership }: PlaneGround): ServeApiOptions {
+function settingsOf({ options, keys, kv, clock, image, leadership }: PlaneDependencies): ServeApiOptions {
   const { host, port = 0, serviceRanges, controllers = ["*"], log = () => {} } = options;
   return {
     ...{ ...keys.settings, kv, clock, image, log, serviceRanges },
@@ -121,8 +125,8 @@ function settingsOf({ options, keys, kv, clock, image, leadership }: PlaneGround
   };
 }
 
-/** Safety: store and caches are taken in one turn, so that they are of one revision. */
-function forkOf(origin: PlaneGround, api: RunningApi, own: FaultOptions): PlaneGround {
+/** Safety: the store and the watch caches are copied in one turn, so that they are at the same revision. */
+function forkOf(origin: PlaneDependencies, api: RunningApi, own: FaultOptions): PlaneDependencies {
   const { seed = origin.options.seed, replay } = own;
   const isSettled = workLeft(origin.clock).length === 0;
   const clock = new SystemClock();
@@ -134,7 +138,7 @@ function forkOf(origin: PlaneGround, api: RunningApi, own: FaultOptions): PlaneG
   };
 }
 
-/** The parts of a plane by which clients get in. */
+/** The credentials and clients of a control plane. */
 function accessTo(url: string, keys: PlaneKeys, atStop: AtStop) {
   const authority = keys.authority.certificate;
   const members = [{ name: "test", endpoint: url }];
@@ -154,7 +158,7 @@ function accessTo(url: string, keys: PlaneKeys, atStop: AtStop) {
   } satisfies Partial<ControlPlane>;
 }
 
-async function startNodes({ options, keys }: PlaneGround, url: string, atStop: AtStop): Promise<void> {
+async function startNodes({ options, keys }: PlaneDependencies, url: string, atStop: AtStop): Promise<void> {
   const { nodes: count = 0, runCommands: runsCommands = false, log = () => {} } = options;
   const { startLocalNodes } = await import("@quorate/local-cluster/start-local-nodes");
   const folder = await mkdtemp(join(tmpdir(), "quorate-nodes-"));

@@ -1,4 +1,4 @@
-/** Carries out the faults of a book: each is one that a real cluster may show. */
+/** Injects the faults that a FaultBook decides on; each is one that a real cluster can show. */
 import type { FaultSource, FaultTarget, RequestFaults } from "@quorate/apiserver";
 import { kvError } from "@quorate/mvcc";
 import {
@@ -19,7 +19,7 @@ interface OpenWatch extends Pick<Occasion, "request" | "nth"> {
 }
 
 const ON_ARRIVAL = FAULT_KINDS.filter((kind) => kind !== "webhook-down");
-/** A read that asks for the newest state gets it from every real server. */
+/** A consistent read is never stale on a real server. */
 const NEVER_STALE = ON_ARRIVAL.filter((kind) => kind !== "stale-read");
 
 /** Of one control plane. */
@@ -61,7 +61,7 @@ export class OrderedFaults {
     };
   };
 
-  /** An operator that runs has its watches already, and keeps them for minutes. */
+  /** A running operator has already opened its watches, and keeps them for minutes. */
   #dropOpenWatches(): void {
     for (const [target, { sinceMs, ...which }] of this.#watches) {
       const ageMs = Math.round(performance.now() - sinceMs);

@@ -1,6 +1,6 @@
 /**
- * A small client of a control plane in the same test: objects by apiVersion and kind, whatever defines them.
- * For more than this, any client takes the kubeconfig.
+ * The client of the testing API: addresses built-in and custom resources by apiVersion and kind. For anything
+ * more, use any Kubernetes client with the kubeconfig.
  */
 import { text as textOf } from "node:stream/consumers";
 import { ApiClient } from "@quorate/client/api-client";
@@ -22,7 +22,7 @@ export interface PlainObject {
   readonly [field: string]: unknown;
 }
 
-/** Which object is meant. */
+/** Identifies an object. */
 export interface ObjectReference {
   readonly apiVersion: string;
   readonly kind: string;
@@ -33,7 +33,7 @@ export interface ObjectReference {
   readonly asOf?: number;
 }
 
-/** What a list is to hold. */
+/** The filters of a list. */
 export interface ListQuery {
   /** All where absent. */
   readonly namespace?: string;
@@ -43,7 +43,7 @@ export interface ListQuery {
   readonly asOf?: number;
 }
 
-/** Where the objects of a kind lie. */
+/** The REST mapping of a kind. */
 interface Place {
   readonly root: string;
   readonly plural: string;
@@ -63,7 +63,7 @@ const JSON_TYPE = "application/json";
 const APPLY_TYPE = "application/apply-patch+yaml";
 const MERGE_TYPE = "application/merge-patch+json";
 
-/** Requests of one user. Every call rejects with an ApiError where the answer is no success. */
+/** Requests of one user. Every call rejects with an ApiError on an error response. */
 export class PlaneClient {
   readonly #client: ApiClient;
   readonly #places = new Map<string, Place>();
@@ -79,7 +79,7 @@ export class PlaneClient {
     return this.#write("POST", object, false);
   }
 
-  /** Replaces the object; with a resourceVersion only that very state of it. */
+  /** Replaces the object; a resourceVersion in it is a precondition. */
   replace<T extends PlainObject>(object: T): Promise<T> {
     return this.#write("PUT", object, true);
   }
@@ -116,7 +116,7 @@ export class PlaneClient {
     return (found as { items: T[] }).items.map((item) => ({ ...item, apiVersion, kind }));
   }
 
-  /** All objects, then every change, until the loop is left or the client closed. Broken watches go on. */
+  /** All objects, then every change, until the loop is left or the client closed. Reconnects on failure. */
   watch<T extends PlainObject>(
     apiVersion: string,
     kind: string,
@@ -136,7 +136,7 @@ export class PlaneClient {
     await this.request("DELETE", await this.#pathOf(of));
   }
 
-  /** Any request; gives what the answer's JSON holds. */
+  /** Any request; resolves with the response's JSON, or with its text if it is not a JSON object. */
   async request(method: string, path: string, body?: unknown, contentType = JSON_TYPE): Promise<unknown> {
     return contentOf(await textOf(await this.#client.open(method, path, body, contentType)));
   }
@@ -164,7 +164,7 @@ export class PlaneClient {
     return `${pathIn(await this.#placeOf(apiVersion, kind), namespace)}/${encodeURIComponent(name)}`;
   }
 
-  /** Kinds come while a test runs: what is not known is asked for again. */
+  /** CRDs are added while a test runs, so a cache miss calls discovery again. */
   async #placeOf(apiVersion: string, kind: string): Promise<Place> {
     const key = `${apiVersion} ${kind}`;
     const known = this.#places.get(key);

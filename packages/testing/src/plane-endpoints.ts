@@ -1,6 +1,6 @@
 /**
- * What a control plane for tests does on request, so that tests in any language can ask for it. As for other
- * paths that are no resource, the administrator may.
+ * The control endpoints of a test control plane, for tests in any language. They are authorized as
+ * non-resource URLs, so the administrator may call them.
  */
 import type { HostAnswer, HostEndpoint } from "@quorate/apiserver";
 import { CodedError } from "@quorate/base";
@@ -8,7 +8,7 @@ import { badRequest, serviceUnavailable } from "@quorate/object";
 import { readFaultOrder } from "./fault-order.ts";
 import type { Faults } from "./faults.ts";
 
-/** What the endpoints ask for. */
+/** The operations behind the endpoints. */
 export interface PlaneControls {
   readonly faults: Faults;
   settled(): Promise<void>;
@@ -23,7 +23,7 @@ export const PLANE_PATHS = {
   reset: "/test-plane/reset",
 } as const;
 
-/** `controls` gives nothing as long as the plane is being filled. */
+/** `controls` returns undefined while the initial objects are being written. */
 export function planeEndpoints(controls: () => PlaneControls | undefined): readonly HostEndpoint[] {
   const plane = () => {
     const ready = controls();

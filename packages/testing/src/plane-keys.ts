@@ -1,4 +1,4 @@
-/** The certificates and keys of a control plane for tests. Its forks have the same, so credentials hold. */
+/** The certificates and keys of a test control plane. Its forks share them, so credentials stay valid. */
 import { generateKeyPairSync } from "node:crypto";
 import { STANDARD_REQUEST_HEADERS } from "@quorate/auth";
 import { KUBELET_CLIENT } from "@quorate/auth/kubelet-client";
@@ -16,7 +16,7 @@ export interface PlaneKeys {
   readonly settings: Pick<ServeApiOptions, "tls" | "access" | "rootCertificate" | "serviceAccounts">;
 }
 
-/** The common name by which it is known to API servers behind it. */
+/** The common name of its client certificate for aggregated API servers. */
 const FRONT_PROXY = "front-proxy-client";
 const ISSUER = "https://kubernetes.default.svc.cluster.local";
 const MASTERS = ["system:masters"];
@@ -39,19 +39,19 @@ export function issueServer(
   return issueCertificate(by, { commonName, hosts: [...all], usages: ["serverAuth"] });
 }
 
-/** New ones, for a server that is known as `hosts`. */
+/** Issues new keys, with a serving certificate for `hosts`. */
 export async function issuePlaneKeys(
   hosts: readonly string[],
   identities: readonly ClientIdentity[],
 ): Promise<PlaneKeys> {
-  const [authority, proxyAuthority] = await Promise.all([
+  const [authority, proxyCa] = await Promise.all([
     issueAuthority("quorate-ca"),
     issueAuthority("quorate-front-proxy-ca"),
   ]);
   const [serving, admin, proxy, kubelet, users] = await Promise.all([
     issueServer(authority, "kube-apiserver", hosts),
     issueClient(authority, { user: "quorate-admin", groups: MASTERS }),
-    issueClient(proxyAuthority, { user: FRONT_PROXY }),
+    issueClient(proxyCa, { user: FRONT_PROXY }),
     issueClient(authority, { user: KUBELET_CLIENT.user, groups: [KUBELET_CLIENT.group] }),
     Promise.all(identities.map(async (one) => [one.user, await issueClient(authority, one)] as const)),
   ]);
@@ -64,7 +64,7 @@ export async function issuePlaneKeys(
       key: serving.key,
       clientCa: authority.certificate,
       kubelet: { cert: kubelet.certificate, key: kubelet.key, ca: authority.certificate },
-      proxyCa: proxyAuthority.certificate,
+      proxyCa: proxyCa.certificate,
       proxyClient: { cert: proxy.certificate, key: proxy.key },
     },
     access: { authentication: { requestHeader } },

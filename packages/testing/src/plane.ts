@@ -1,4 +1,4 @@
-/** A control plane for tests as its users see it: what it is started with, and what it offers. */
+/** The options and the interface of a test control plane. */
 import type { Log } from "@quorate/base";
 import type { CertificateFiles } from "@quorate/cluster-pki/certificate-request";
 import type { TracedFault } from "./fault-trace.ts";
@@ -8,21 +8,21 @@ import type { PlaneClient } from "./plane-client.ts";
 import type { TestUser } from "./test-users.ts";
 import type { TestWebhook } from "./test-webhook.ts";
 
-/** Where the webhooks of operators listen unless told otherwise, as with controller-runtime. */
+/** The default port of operators' webhooks, as in controller-runtime. */
 export const WEBHOOK_PORT = 9443;
 
 /** Functions of this process, or manifests of webhook configurations. */
 export type Webhooks = TestWebhook | Manifest | readonly (TestWebhook | Manifest)[];
 
-/** What decides on faults. */
+/** Options of fault injection. */
 export interface FaultOptions {
-  /** Of the faults that `faults` gives by chance; 1 where absent. */
+  /** The seed of random faults; 1 by default. */
   readonly seed?: number;
-  /** The `faults.trace` of another run: its faults are given again, and orders have no effect. */
+  /** The `faults.trace` of another run: its faults are injected again, and `faults.order` has no effect. */
   readonly replay?: readonly TracedFault[];
 }
 
-/** All optional: without a word it listens on a free port of loopback. */
+/** All optional; by default it listens on a free loopback port. */
 export interface ControlPlaneOptions extends FaultOptions {
   readonly host?: string;
   readonly port?: number;
@@ -33,25 +33,25 @@ export interface ControlPlaneOptions extends FaultOptions {
   readonly proxyToLoopback?: boolean;
   /** As `--disable-admission-plugins`. */
   readonly disabledAdmission?: readonly string[];
-  /** Nodes that run pods as if, with what brings pods to them; none where absent. */
+  /** The number of simulated nodes, with a scheduler and workload controllers; none by default. */
   readonly nodes?: number;
   /** With `nodes`: containers run the commands that their pods name, as processes of this machine. */
   readonly runCommands?: boolean;
-  /** Definitions of custom resources, served before it is ready: files, folders, URLs, charts, objects. */
+  /** CRDs, established before it is ready: files, folders, URLs, charts, objects. */
   readonly crds?: Manifest | readonly Manifest[];
-  /** Objects to begin with, in their order. */
+  /** Initial objects, created in order. */
   readonly objects?: Manifest | readonly Manifest[];
-  /** Users by name, with what they may do. */
+  /** Users by name, with their permissions. */
   readonly users?: Readonly<Record<string, TestUser>>;
-  /** Admission webhooks, which see what comes after `objects`. */
+  /** Admission webhooks; registered after `objects` are created. */
   readonly webhooks?: Webhooks;
-  /** The port of loopback that stands for the services in `webhooks`; 9443 where absent. */
+  /** The loopback port that replaces the services in `webhooks`; 9443 by default. */
   readonly webhookPort?: number;
   /** Silent where absent. */
   readonly log?: Log;
 }
 
-/** Who a client is; its certificate says so. */
+/** The user and groups of a client certificate. */
 export interface ClientIdentity {
   readonly user: string;
   readonly groups?: readonly string[];
@@ -61,43 +61,43 @@ export interface ClientIdentity {
 export interface ControlPlane {
   /** `https://127.0.0.1:<port>`. */
   readonly url: string;
-  /** PEM of the authority that vouches for the server, and for clients. */
+  /** The CA of the serving certificate and of client certificates, as PEM. */
   readonly authority: string;
   /** PEM of a member of system:masters. */
   readonly admin: CertificateFiles;
   /** YAML, with the administrator's credentials in it. */
   readonly kubeconfig: string;
   writeKubeconfig(file: string): Promise<void>;
-  /** Credentials of another user, for tests of what is allowed. */
+  /** Credentials of another user, for authorization tests. */
   issueClient(identity: ClientIdentity): Promise<CertificateFiles>;
-  /** A certificate of `authority` for a server of the test, on loopback and as `hosts`. */
+  /** A serving certificate from the same CA, for loopback and `hosts`. */
   issueServer(hosts?: readonly string[]): Promise<CertificateFiles>;
   /** As the option `webhooks`, until the next `reset`. */
   addWebhooks(webhooks: Webhooks, options?: { readonly port?: number }): Promise<void>;
-  /** Of the newest write: what `asOf` takes to come back to this moment. */
+  /** The revision of the latest write; pass it as `asOf` to read this state later. */
   readonly revision: number;
   /** Requests as the administrator. */
   readonly client: PlaneClient;
-  /** Orders faults for the clients of this plane. */
+  /** Fault injection for the clients of this control plane. */
   readonly faults: Faults;
   /** The users of the options, by name. */
   readonly users: Readonly<Record<string, PlaneUser>>;
   /**
-   * Resolves once the built-in controllers have seen all that was written and have nothing left to do.
-   * Rejects with STILL_AT_WORK, which names what they are at, after `timeoutMs` (10 s).
+   * Resolves once the built-in controllers have seen every write and are idle. Rejects after `timeoutMs` (10
+   * s) with STILL_AT_WORK, which names their pending work.
    */
   settled(options?: { readonly timeoutMs?: number }): Promise<void>;
   /**
-   * Calls `check` until it gives something truthy, and resolves with that. Rejects with NEVER_TRUE, which
-   * tells its last result or error, after `timeoutMs` (10 s).
+   * Polls `check` until it returns something truthy, and resolves with that. Rejects after `timeoutMs` (10 s)
+   * with NEVER_TRUE, which names its last result or error.
    */
   until<T>(check: () => T | Promise<T>, options?: { readonly timeoutMs?: number }): Promise<NonNullable<T>>;
   /**
-   * Another plane, on a free port, with this one's objects, history and credentials as of the call. The two
-   * share the memory of what neither writes. Each is stopped by itself; orders of faults are not copied.
+   * A copy-on-write copy on a free port, with this control plane's current objects, history and credentials.
+   * Each is stopped separately; fault injection rules are not copied.
    */
   fork(options?: FaultOptions): Promise<ControlPlane>;
-  /** Makes all objects as they were when it was ready. Who watches sees it happen. */
+  /** Restores all objects to their state when it became ready. Watchers see the changes. */
   reset(): Promise<void>;
   /** Ends requests and controllers; all data is gone. */
   stop(): Promise<void>;
@@ -105,7 +105,7 @@ export interface ControlPlane {
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-/** One of the users that a control plane began with. */
+/** One of a control plane's initial users. */
 export interface PlaneUser {
   readonly credentials: CertificateFiles;
   readonly kubeconfig: string;

@@ -1,4 +1,4 @@
-/** The templates of a chart are Go's and Helm's own: the `helm` of the PATH renders them. */
+/** Renders a Helm chart with the `helm` on the PATH. */
 import { execFile } from "node:child_process";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -6,7 +6,7 @@ import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { messageOf } from "@quorate/base";
 import { KUBERNETES_RELEASE } from "@quorate/base/kubernetes-version";
-import { refuseManifest } from "./manifest-files.ts";
+import { rejectManifest } from "./manifest-files.ts";
 
 const LIMITS = { maxBuffer: 256 << 20, timeout: 60_000 };
 
@@ -28,7 +28,7 @@ export async function renderChart(
   } catch (error) {
     const { code, stderr } = error as { code?: unknown; stderr?: string };
     const missing = "its templates need helm on the PATH; install it, or name what `helm template` prints";
-    return refuseManifest(`${name}: ${code === "ENOENT" ? missing : stderr?.trim() || messageOf(error)}`);
+    return rejectManifest(`${name}: ${code === "ENOENT" ? missing : stderr?.trim() || messageOf(error)}`);
   } finally {
     await rm(folder, { recursive: true, force: true });
   }

@@ -1,12 +1,12 @@
-/** Users that a test begins with, with what they may do. */
+/** A test's initial users and their RBAC permissions. */
 import type { PlainObject } from "./plane-client.ts";
 
-/** What a user is in, and may do. */
+/** A user's groups and permissions. */
 export interface TestUser {
   readonly groups?: readonly string[];
-  /** A role that is there already, as `edit` or `view`. */
+  /** An existing ClusterRole, such as `edit` or `view`. */
   readonly clusterRole?: string;
-  /** As in a Role: what the user may do beside it. */
+  /** Additional rules, as in a Role. */
   readonly rules?: readonly {
     readonly apiGroups?: readonly string[];
     readonly resources?: readonly string[];
@@ -14,7 +14,7 @@ export interface TestUser {
     readonly resourceNames?: readonly string[];
     readonly nonResourceURLs?: readonly string[];
   }[];
-  /** Where; everywhere if absent. */
+  /** The scope of the permissions; cluster-wide by default. */
   readonly namespace?: string;
 }
 

@@ -1,4 +1,4 @@
-/** An admission webhook that is a function of the test's own process, and its answer to a review. */
+/** Admission webhooks that are functions in the test's process. */
 import { messageOf } from "@quorate/base";
 import type { PlainObject } from "./plane-client.ts";
 
@@ -13,23 +13,23 @@ export interface WebhookRequest {
   readonly [field: string]: unknown;
 }
 
-/** At least one of `mutate` and `validate`. Of a deletion both get the object that is to go. */
+/** Needs `mutate`, `validate` or both. For a DELETE they get the object being deleted. */
 export interface TestWebhook {
   /** As kubectl names them in full: `pods`, `deployments.apps`, `widgets.example.com/status`. */
   readonly resources: readonly string[];
   /** CREATE and UPDATE where absent. */
   readonly operations?: readonly WebhookRequest["operation"][];
-  /** What refusals and the fault `webhook-down` call it; `webhook.quorate.test` where absent. */
+  /** Its name in denials and in the fault `webhook-down`; `webhook.quorate.test` by default. */
   readonly name?: string;
   /** `Fail` where absent. */
   readonly failurePolicy?: "Fail" | "Ignore";
-  /** Changes the object in place; throws to refuse. */
+  /** Mutates the object in place; throws to deny. */
   mutate?(object: PlainObject, request: WebhookRequest): unknown;
-  /** Refuses by throwing, with that message, or by giving false. */
+  /** Denies by throwing (with the error's message) or by returning false. */
   validate?(object: PlainObject, request: WebhookRequest): unknown;
 }
 
-/** Which of the two functions is asked. */
+/** Which of the two functions is called. */
 export type WebhookPhase = "mutate" | "validate";
 
 /** The `response` of the review. */

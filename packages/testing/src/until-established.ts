@@ -1,9 +1,9 @@
-/** Waits until a definition of custom resources is served. */
+/** Waits until a CRD is established. */
 import { setTimeout as pause } from "node:timers/promises";
 import { CodedError } from "@quorate/base";
 import { ApiError, type ObjectReference, type PlainObject, type PlaneClient } from "./plane-client.ts";
 
-interface Definition extends PlainObject {
+interface Crd extends PlainObject {
   readonly spec: {
     readonly group: string;
     readonly names: { readonly kind: string };
@@ -21,11 +21,11 @@ interface Definition extends PlainObject {
 const LIMIT_MS = 10_000;
 const POLL_MS = 5;
 
-/** Rejects with NOT_ESTABLISHED and the reason where its names are taken, or it is not served in time. */
+/** Rejects with NOT_ESTABLISHED and the reason if its names conflict, or on timeout. */
 export async function untilEstablished(client: PlaneClient, of: ObjectReference): Promise<void> {
   const end = performance.now() + LIMIT_MS;
   for (;;) {
-    const { spec, status } = await client.get<Definition>(of);
+    const { spec, status } = await client.get<Crd>(of);
     const condition = (type: string) => status?.conditions?.find((one) => one.type === type);
     const names = condition("NamesAccepted");
     if (names?.status === "False") throw new CodedError("NOT_ESTABLISHED", `${of.name}: ${names.message}`);
@@ -40,7 +40,7 @@ export async function untilEstablished(client: PlaneClient, of: ObjectReference)
 
 async function areServed(
   client: PlaneClient,
-  { group, names }: Definition["spec"],
+  { group, names }: Crd["spec"],
   versions: readonly { readonly name: string }[],
 ): Promise<boolean> {
   try {

@@ -1,16 +1,16 @@
-/** Waits until the loops of a control plane have caught up with what was written. */
+/** Waits until the controllers of a control plane have caught up with all writes. */
 import { setImmediate as nextTurn, setTimeout as pause } from "node:timers/promises";
 import { type Clock, CodedError } from "@quorate/base";
 import { keysAtWork } from "@quorate/client/work-queue";
 import { pullFollowers } from "@quorate/registry";
 
-/** What is looked at. */
+/** What is checked. */
 export interface SettleOptions {
   /** The newest revision of the store. */
   readonly revision: () => number;
-  /** The plane's own, by which its loops are known. */
+  /** The control plane's clock, which identifies its controllers. */
   readonly clock: Clock;
-  /** For how long nothing must have been written: for loops that are clients, and can't be asked. */
+  /** The required time without writes, for controllers that are API clients and can't be inspected. */
   readonly quietMs: number;
   readonly timeoutMs: number;
 }
@@ -18,7 +18,7 @@ export interface SettleOptions {
 const POLL_MS = 2;
 const SHOWN_MAX = 3;
 
-/** Tells the loops of a clock all that was written, and gives what they have to do then. */
+/** Delivers all writes to the controllers that use a clock, and returns their pending work. */
 export function workLeft(clock: Clock): readonly string[] {
   return [...pullFollowers(clock), ...keysAtWork(clock)];
 }
@@ -29,7 +29,7 @@ export async function untilSettled({ revision, clock, quietMs, timeoutMs }: Sett
   for (;;) {
     const before = revision();
     const waitMs = workLeft(clock).length > 0 ? Math.max(POLL_MS, quietMs) : quietMs;
-    // What a loop begins on hearing of a change reaches its queue within this turn.
+    // A controller enqueues a change within this turn of the event loop.
     await (waitMs > 0 ? pause(waitMs) : nextTurn());
     const keys = workLeft(clock);
     if (keys.length === 0 && revision() === before) return;

@@ -1,4 +1,4 @@
-/** Waits for what a program under test is to bring about. */
+/** Polls a condition in a test. */
 import { setTimeout as pause } from "node:timers/promises";
 import { CodedError, messageOf } from "@quorate/base";
 

@@ -1,10 +1,10 @@
-/** The events of a watch for the client of a test: it goes on where its connection broke. */
+/** The watch of the testing API's client: it resumes when its connection breaks. */
 
 import type { IncomingMessage } from "node:http";
 import { setTimeout as pause } from "node:timers/promises";
 import { linesOf } from "@quorate/client";
 
-/** One change; what was there before the watch comes as ADDED. */
+/** One watch event; existing objects arrive as ADDED. */
 export interface ObjectEvent<T> {
   readonly type: "ADDED" | "MODIFIED" | "DELETED";
   readonly object: T;
@@ -14,7 +14,7 @@ const RETRY_MS = 20;
 const GONE = 410;
 const TOO_MANY = 429;
 
-/** Ends once `isClosed`; rejects with refusals that another try would meet. After a 410 it begins anew. */
+/** Ends once `isClosed`; rejects with errors that are not retryable. After a 410 it starts over. */
 export async function* watchEvents<T>(
   open: (resourceVersion: string) => Promise<IncomingMessage>,
   isClosed: () => boolean,
@@ -26,7 +26,7 @@ export async function* watchEvents<T>(
         const { type, object } = JSON.parse(line);
         if (isClosed()) return;
         if (type === "ERROR") throw Object.assign(new Error(object.message), { code: object.code });
-        // The objects of the beginning come in the order of their names; a bookmark ends them.
+        // The initial events are in name order, not revision order; a bookmark ends them.
         if (version !== "" || type === "BOOKMARK") version = object.metadata.resourceVersion;
         if (type !== "BOOKMARK") yield { type, object };
       }

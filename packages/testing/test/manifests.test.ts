@@ -6,11 +6,11 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import test, { type ExecutionContext } from "ava";
 import { create } from "tar";
-import { readDefinitions, readManifests } from "../src/manifests.ts";
+import { readCrds, readManifests } from "../src/manifests.ts";
 
 const definition = (name: string) =>
   `apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\nmetadata: { name: ${name} }\n`;
-const namesIn = async (name: string) => (await readDefinitions(name)).map(({ metadata }) => metadata.name);
+const namesIn = async (name: string) => (await readCrds(name)).map(({ metadata }) => metadata.name);
 
 // Whether this machine has a helm is not to matter.
 process.env["PATH"] = "/nowhere";

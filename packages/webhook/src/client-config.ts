@@ -1,6 +1,6 @@
 /**
- * Where a webhook is that objects of the API describe by a `clientConfig`: a URL, or a service that shows a
- * certificate for its name. Clients are kept, so that calls share connections.
+ * Resolves a webhook's `clientConfig`: a URL, or a service whose certificate is verified against its DNS
+ * name. Clients are cached, so that calls share connections.
  */
 
 import { BoundedCache, CodedError, messageOf } from "@quorate/base";
@@ -10,7 +10,7 @@ import type { Connect } from "./http/http-proxy.ts";
 import { WebhookClient, type WebhookEndpoint } from "./webhook-client.ts";
 import type { WebhookCredentials } from "./webhook-credentials.ts";
 
-/** Bound: servers to which connections are kept; the one that was asked first goes. */
+/** Bound: cached connection pools; the oldest is evicted. */
 const SERVERS_MAX = 256;
 const HTTPS_PORT = 443;
 
@@ -20,40 +20,40 @@ export interface WebhookAddress {
   readonly port: number;
 }
 
-/** Finds an endpoint of a service, with every call anew; rejects with the reason where there is none. */
+/** Resolves a service to an endpoint, on every call; rejects with the reason if there is none. */
 type FindEndpoint = (service: {
   readonly namespace: string;
   readonly name: string;
   readonly port: number;
 }) => Promise<WebhookAddress>;
 
-/** How webhooks behind services are reached. Those with a URL are always asked directly. */
+/** How webhooks behind services are reached. Those with a URL are always called directly. */
 export interface ServiceRoute {
-  /** Where cluster IPs lead nowhere; absent: services are reached by theirs. */
+  /** For networks in which cluster IPs are not routable; absent: the cluster IP is used. */
   readonly findEndpoint?: FindEndpoint;
   /** Where the cluster's network is behind a proxy. */
   readonly connect?: Connect;
 }
 
-/** What webhooks are found and greeted with. */
+/** The routing and the credentials of webhooks. */
 export interface ConfiguredWebhooksOptions extends ServiceRoute {
-  /** Who we are towards which server. */
+  /** The credentials for each server. */
   readonly credentials?: WebhookCredentials | undefined;
 }
 
-/** The client that a configuration was given last, and what it was made for. */
-interface Known {
+/** The cached client of a configuration, and what it was created for. */
+interface CachedClient {
   readonly client: WebhookClient;
   readonly service: StoredObject | undefined;
   readonly url: string;
 }
 
-/** Gives the client of a `clientConfig`. */
+/** Returns the client of a `clientConfig`. */
 export class ConfiguredWebhooks {
   readonly #services: Pick<ObjectLookup, "find">;
   readonly #options: ConfiguredWebhooksOptions;
   readonly #servers = new BoundedCache<string, WebhookClient>(SERVERS_MAX, (server) => server.close());
-  readonly #known = new WeakMap<object, Known>();
+  readonly #cached = new WeakMap<object, CachedClient>();
 
   constructor(services: Pick<ObjectLookup, "find">, options: ConfiguredWebhooksOptions = {}) {
     this.#services = services;
@@ -61,30 +61,30 @@ export class ConfiguredWebhooks {
   }
 
   /**
-   * Rejects with CodedError `WEBHOOK_FAILED` where there is no way to the service. `query` is what the caller
-   * adds to the URL: it stands in the message.
+   * Rejects with CodedError `WEBHOOK_FAILED` if the service can't be resolved. `query` is what the caller
+   * adds to the URL; it appears in the message.
    */
   async clientOf(clientConfig: unknown, query = ""): Promise<WebhookClient> {
     const config = Object(clientConfig) as object;
-    const last = this.#known.get(config);
+    const last = this.#cached.get(config);
     const known = last?.client.isClosed ? undefined : last;
     const url = stringIn(clientConfig, "url");
     if (url !== "") {
       if (!URL.canParse(url))
         throw new CodedError("WEBHOOK_FAILED", `Post "${url}${query}": invalid address`);
-      return known?.client ?? this.#keep(config, { url });
+      return known?.client ?? this.#create(config, { url });
     }
     const reference = objectIn(clientConfig, "service");
     const { findEndpoint } = this.#options;
     if (findEndpoint !== undefined) {
       const target = await endpointTarget(findEndpoint, reference, query);
-      return known?.url === target.url ? known.client : this.#keep(config, target);
+      return known?.url === target.url ? known.client : this.#create(config, target);
     }
     const service = await this.#services.find(
       ...(["", "services", stringIn(reference, "namespace"), stringIn(reference, "name")] as const),
     );
     if (known !== undefined && known.service === service) return known.client;
-    return this.#keep(config, serviceTarget(reference, service, query), service);
+    return this.#create(config, serviceTarget(reference, service, query), service);
   }
 
   /** Ends all connections. */
@@ -93,13 +93,13 @@ export class ConfiguredWebhooks {
     this.#servers.clear();
   }
 
-  #keep(config: object, target: WebhookEndpoint, service?: StoredObject): WebhookClient {
+  #create(config: object, target: WebhookEndpoint, service?: StoredObject): WebhookClient {
     const ca = Buffer.from(stringIn(config, "caBundle"), "base64").toString("utf8").trim();
     const { host } = new URL(target.url);
     const shown = target.knownAs ?? (/:\d+$/.test(host) ? host : `${host}:${HTTPS_PORT}`);
     const endpoint = { ...target, ...(ca && { ca }), ...this.#options.credentials?.find(shown) };
     const client = new WebhookClient(endpoint, this.#serverOf(endpoint));
-    this.#known.set(config, { client, service, url: target.url });
+    this.#cached.set(config, { client, service, url: target.url });
     return client;
   }
 
@@ -116,7 +116,7 @@ export class ConfiguredWebhooks {
   }
 }
 
-/** The part of a service's name in URLs and certificates, and of the reference what makes the URL. */
+/** The fields of a service reference with their defaults, and the service's DNS name. */
 function nameOf(reference: unknown) {
   const namespace = stringIn(reference, "namespace");
   const name = stringIn(reference, "name");

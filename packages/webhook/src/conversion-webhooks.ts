@@ -1,6 +1,6 @@
 /**
- * Asks the webhook of a custom resource's definition to turn objects into another version. What comes back
- * must be the same objects: their metadata stays as it was but for labels and annotations.
+ * Calls a CRD's conversion webhook. It must return the same objects, with unchanged metadata except for
+ * labels and annotations.
  */
 
 import { randomUUID } from "node:crypto";
@@ -19,9 +19,9 @@ import type { ConversionRequest } from "@quorate/registry";
 import type { ConfiguredWebhooks } from "./client-config.ts";
 
 const TIMEOUT_MS = 30_000;
-/** Bound: an answer may be so many times as large as the question, and this many bytes on top. */
-const ANSWER_GROWTH = 4;
-const ANSWER_SLACK_BYTES = 1 << 20;
+/** Bound: a response may be this many times the size of the request, plus this many bytes. */
+const RESPONSE_GROWTH = 4;
+const RESPONSE_SLACK_BYTES = 1 << 20;
 const REVIEW_VERSIONS = ["v1", "v1beta1"];
 
 /** Rejects with a StatusError that says what the webhook did wrong. */
@@ -57,30 +57,30 @@ async function ask(
     apiVersion: `apiextensions.k8s.io/${version}`,
     request: { uid, desiredAPIVersion: apiVersion, objects },
   });
-  let answer: unknown;
+  let review: unknown;
   try {
     const client = await webhooks.clientOf(webhook.clientConfig);
-    const answerBytesMax = Buffer.byteLength(body) * ANSWER_GROWTH + ANSWER_SLACK_BYTES;
-    answer = await client.post(body, TIMEOUT_MS, answerBytesMax);
+    const responseBytesMax = Buffer.byteLength(body) * RESPONSE_GROWTH + RESPONSE_SLACK_BYTES;
+    review = await client.post(body, TIMEOUT_MS, responseBytesMax);
   } catch (error) {
     throw unclassified(`${about} failed: ${messageOf(error)}`);
   }
-  const why = whyNoAnswer(answer, version, uid);
+  const why = checkReview(review, version, uid);
   if (why !== undefined) throw unclassified(`${about} failed: ${why}`);
-  const { convertedObjects } = objectIn(answer, "response");
+  const { convertedObjects } = objectIn(review, "response");
   return Array.isArray(convertedObjects) ? convertedObjects : [];
 }
 
-function whyNoAnswer(answer: unknown, version: string, uid: string): string | undefined {
-  const response = isObject(answer) ? answer.response : undefined;
+function checkReview(review: unknown, version: string, uid: string): string | undefined {
+  const response = isObject(review) ? review.response : undefined;
   if (version === "v1") {
-    const got = `${stringIn(answer, "apiVersion")}, Kind=${stringIn(answer, "kind")}`;
+    const got = `${stringIn(review, "apiVersion")}, Kind=${stringIn(review, "kind")}`;
     const wanted = "apiextensions.k8s.io/v1, Kind=ConversionReview";
     if (got !== wanted) return `expected webhook response of ${wanted}, got ${got}`;
   }
   if (!isObject(response)) return "no response provided";
-  const answered = stringIn(response, "uid");
-  if (version === "v1" && answered !== uid) return `expected response.uid="${uid}", got "${answered}"`;
+  const responseUid = stringIn(response, "uid");
+  if (version === "v1" && responseUid !== uid) return `expected response.uid="${uid}", got "${responseUid}"`;
   const result = objectIn(response, "result");
   const status = stringIn(result, "status");
   if (status === "Success") return undefined;

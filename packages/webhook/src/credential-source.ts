@@ -1,6 +1,6 @@
 /**
- * The current credentials of a kubeconfig's user: token and certificate files are read again, and an exec
- * plugin is run again when its credential expires or is refused. All on use, with no timer.
+ * The current credentials of a kubeconfig's user: token and certificate files are reloaded, and an exec
+ * plugin is run again when its credential expires or is rejected. All on use, with no timer.
  */
 import { readFile } from "node:fs/promises";
 import { textOfFile } from "@quorate/base";
@@ -27,8 +27,8 @@ export interface CredentialSettings extends Credentials {
 }
 
 const REREAD_MS = 10_000;
-/** Bound: a server that refuses everything makes files be read, and a plugin be run, no more often. */
-const REFUSED_MS = 1_000;
+/** Bound: the least time between reloads and plugin runs if a server rejects every request. */
+const UNAUTHORIZED_MS = 1_000;
 
 /** Shared by all requests to one server. */
 export class CredentialSource {
@@ -74,8 +74,8 @@ export class CredentialSource {
   }
 
   /** The server has responded with 401. */
-  refused(): void {
-    const dueAtMs = this.#renewedAtMs + REFUSED_MS;
+  unauthorized(): void {
+    const dueAtMs = this.#renewedAtMs + UNAUTHORIZED_MS;
     if (this.#hasFiles) this.#filesDueAtMs = Math.min(this.#filesDueAtMs, dueAtMs);
     if (this.#settings.exec) this.#pluginDueAtMs = Math.min(this.#pluginDueAtMs, dueAtMs);
   }

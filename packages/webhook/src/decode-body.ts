@@ -1,18 +1,18 @@
 /** The body of a webhook's response as JSON, where it came compressed or as YAML, which client-go accepts. */
 import { promisify } from "node:util";
 import { messageOf } from "@quorate/base";
-import type { HttpAnswer } from "./http/answer-reader.ts";
+import type { HttpResponse } from "./http/response-reader.ts";
 import { TransportError } from "./http/transport-error.ts";
 
 const YAML = /^application\/yaml\s*(;|$)/i;
 
 /** Whether `decodeBody` has anything to do. */
-export function isEncoded({ headers }: HttpAnswer): boolean {
+export function isEncoded({ headers }: HttpResponse): boolean {
   return headers.has("content-encoding") || YAML.test(headers.get("content-type") ?? "");
 }
 
 /** Rejects with a TransportError where it can't be decoded, or would be larger than `bytesMax`. */
-export async function decodeBody(response: HttpAnswer, bytesMax: number): Promise<HttpAnswer> {
+export async function decodeBody(response: HttpResponse, bytesMax: number): Promise<HttpResponse> {
   let { body } = response;
   try {
     if (body.length > 0 && response.headers.get("content-encoding")?.toLowerCase() === "gzip") {

@@ -12,7 +12,7 @@ export interface DocumentRoute {
 }
 
 /** Bound: the time and size of one response. */
-const LIMITS = { timeoutMs: 30_000, answerBytesMax: 1 << 20, returnsRedirects: true };
+const LIMITS = { timeoutMs: 30_000, responseBytesMax: 1 << 20, returnsRedirects: true };
 const REDIRECTS_MAX = 10;
 
 /**
@@ -29,7 +29,9 @@ export async function getDocument(url: string, route: DocumentRoute, token?: str
     if (status === 200) return body.toString();
     const location = headers.get("location");
     if (location === undefined || status < 300 || status > 399) {
-      throw new Error(`Get "${target}": the server answered ${status}: ${body.toString().slice(0, 200)}`);
+      throw new Error(
+        `Get "${target}": the server responded with ${status}: ${body.toString().slice(0, 200)}`,
+      );
     }
     target = new URL(location, target).href;
   }

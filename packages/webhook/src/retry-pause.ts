@@ -1,13 +1,13 @@
-/** When a server that reviews tokens or access is asked again, as the reference does it. */
+/** The retry backoff of TokenReview and SubjectAccessReview webhooks, as in kube-apiserver. */
 import { hasCode } from "@quorate/base";
 
 const TRIES_MAX = 5;
 const FIRST_PAUSE_MS = 500;
 const PAUSE_GROWTH = 1.5;
-/** Codes after which it is worth to ask again. */
+/** Retryable statuses. */
 const PASSING: ReadonlySet<unknown> = new Set([429, 500, 504]);
 
-/** The pause after so many tries, the last of which has failed with `error`; undefined: it is given up. */
+/** The backoff after this many tries, the last of which failed with `error`; undefined: give up. */
 export function retryPauseMs(error: unknown, tries: number): number | undefined {
   if (tries >= TRIES_MAX || !hasCode(error, "WEBHOOK_FAILED")) return undefined;
   const { status, retryAfter } = error.details;

@@ -1,47 +1,47 @@
 /**
- * Posts JSON to a server that others run: token and access reviews, audit events, admission. Connections are
- * kept and reused; an answer is bounded in time and size.
+ * The HTTP client of webhooks: TokenReview, SubjectAccessReview, audit, admission and conversion. Connections
+ * are kept alive; a response is bounded in time and size.
  */
 import { CodedError, messageOf } from "@quorate/base";
 import { goQuote } from "@quorate/object";
 import { type CredentialSettings, CredentialSource, type Credentials } from "./credential-source.ts";
 import { decodeBody, isEncoded } from "./decode-body.ts";
-import type { HttpAnswer } from "./http/answer-reader.ts";
 import { ConnectionPool } from "./http/connection-pool.ts";
 import { addressOf, findProxy, type ProxyAddress, parseProxy } from "./http/find-proxy.ts";
 import { type Connect, connectByHttp } from "./http/http-proxy.ts";
+import type { HttpResponse } from "./http/response-reader.ts";
 import { TransportError } from "./http/transport-error.ts";
 
-/** Where a webhook is and how we show who we are: a cluster and user of a kubeconfig, files read. */
+/** A server and the credentials for it: a cluster and a user of a kubeconfig, with their files read. */
 export interface WebhookEndpoint extends CredentialSettings {
   readonly url: string;
-  /** Where absent, HTTPS_PROXY and its like decide, but not for a service. */
+  /** By default from HTTPS_PROXY, HTTP_PROXY and NO_PROXY, except for a service. */
   readonly proxyUrl?: string;
-  /** Impersonate-User and its like, as name and value. */
+  /** The Impersonate-* headers, as name and value. */
   readonly impersonation?: readonly (readonly [string, string])[];
   readonly serverName?: string;
   readonly skipsVerification?: boolean;
-  /** `host:port` that the server and messages are told, where the URL has an address instead. */
+  /** `host:port` for the Host header and for messages, if the URL has an IP address instead. */
   readonly knownAs?: string;
   /** See PoolTarget. */
   readonly awaitsSlowDials?: boolean;
 }
 
-/** Of one exchange. */
+/** The options of one request. */
 export interface ExchangeOptions {
   readonly timeoutMs: number;
-  /** Bytes of an answer; 3 MiB where absent. */
-  readonly answerBytesMax?: number;
+  /** The size limit of the response; 3 MiB by default. */
+  readonly responseBytesMax?: number;
   /** Another path of the same server, with its query. */
   readonly path?: string;
   /** Returns a redirect instead of following it. */
   readonly returnsRedirects?: boolean;
-  /** Which trace it is part of. */
+  /** The W3C trace context header. */
   readonly traceparent?: string;
 }
 
-/** Bound: bytes of an answer, unless the caller expects more. */
-const ANSWER_BYTES_MAX = 3 << 20;
+/** Bound: the default size limit of a response. */
+const RESPONSE_BYTES_MAX = 3 << 20;
 const REDIRECTS_MAX = 10;
 const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 const LINE_BREAKS = /[\r\n]/;
@@ -86,7 +86,7 @@ export class WebhookClient {
       ["proxy-authorization", forwarder?.authorization],
       ...(endpoint.impersonation ?? []),
     ]);
-    // A token that no header can carry is refused now, not with each call.
+    // An invalid token is rejected now, not on each call.
     this.#authorization();
   }
 
@@ -99,28 +99,27 @@ export class WebhookClient {
     return this.#pool.isClosed;
   }
 
-  /** Whether the server can't be reached, so that attempts are shared. */
+  /** Whether the server is unreachable, so that dials are rate-limited and shared. */
   get isSparing(): boolean {
     return this.#pool.isSparing;
   }
 
   /**
-   * The parsed answer, which may have `answerBytesMax`. Rejects with CodedError `WEBHOOK_FAILED` that names
-   * the URL, where there is none in time, none of success (`status` in the details, and `retryAfter` where
-   * the server names a time), or no JSON.
+   * The parsed response. Rejects with CodedError `WEBHOOK_FAILED` that names the URL on a timeout, an error
+   * status (`status` and `retryAfter` in the details), or a body that is not JSON.
    */
-  async post(body: string, timeoutMs: number, answerBytesMax = ANSWER_BYTES_MAX): Promise<unknown> {
+  async post(body: string, timeoutMs: number, responseBytesMax = RESPONSE_BYTES_MAX): Promise<unknown> {
     const { url } = this.#endpoint;
-    let answer: HttpAnswer;
+    let response: HttpResponse;
     try {
-      answer = await this.exchange(body, { timeoutMs, answerBytesMax });
+      response = await this.exchange(body, { timeoutMs, responseBytesMax });
     } catch (error) {
       throw new CodedError("WEBHOOK_FAILED", `Post "${url}": ${(error as Error).message}`, { cause: error });
     }
-    const { status, headers } = answer;
-    const text = answer.body.toString("utf8");
+    const { status, headers } = response;
+    const text = response.body.toString("utf8");
     if (status < 200 || status > 299) {
-      const why = `the server answered ${status}: ${text.slice(0, 200)}`;
+      const why = `the server responded with ${status}: ${text.slice(0, 200)}`;
       const details = { status, retryAfter: headers.get("retry-after") };
       throw new CodedError("WEBHOOK_FAILED", `Post "${url}": ${why}`, { details });
     }
@@ -128,7 +127,7 @@ export class WebhookClient {
     try {
       return JSON.parse(text);
     } catch (error) {
-      throw new CodedError("WEBHOOK_FAILED", `Post "${url}": the answer is no JSON`, { cause: error });
+      throw new CodedError("WEBHOOK_FAILED", `Post "${url}": the response is not JSON`, { cause: error });
     }
   }
 
@@ -136,8 +135,8 @@ export class WebhookClient {
    * The response, whatever its status: redirects within the server are followed, gzip and YAML are decoded.
    * Rejects with a TransportError where there is none. Without a body the request is a GET.
    */
-  async exchange(body: string | undefined, options: ExchangeOptions): Promise<HttpAnswer> {
-    const { timeoutMs, answerBytesMax: bodyBytesMax = ANSWER_BYTES_MAX, traceparent } = options;
+  async exchange(body: string | undefined, options: ExchangeOptions): Promise<HttpResponse> {
+    const { timeoutMs, responseBytesMax: bodyBytesMax = RESPONSE_BYTES_MAX, traceparent } = options;
     const endsAt = performance.now() + timeoutMs;
     const pending = this.#credentials.get();
     const credentials = pending instanceof Promise ? await inTime(pending, timeoutMs) : pending;
@@ -150,7 +149,7 @@ export class WebhookClient {
       const request = isPost ? `POST ${head}${contentHeaders(body!)}\r\n${body}` : `GET ${head}\r\n`;
       const leftMs = Math.max(1, endsAt - performance.now());
       const response = await this.#pool.exchange(request, { timeoutMs: leftMs, bodyBytesMax });
-      if (response.status === 401) this.#credentials.refused();
+      if (response.status === 401) this.#credentials.unauthorized();
       const isRedirect = REDIRECTS.has(response.status) && !options.returnsRedirects;
       const location = isRedirect ? response.headers.get("location") : undefined;
       if (location === undefined) return isEncoded(response) ? decodeBody(response, bodyBytesMax) : response;
@@ -163,7 +162,7 @@ export class WebhookClient {
   #pathOf(location: string, from: string): string {
     const base = new URL(this.origin + from);
     const url = URL.parse(location, base.href);
-    // Deviation: who is trusted to judge is not trusted to name another judge.
+    // Deviation: a webhook may not delegate its decision to another server.
     if (url?.origin === base.origin) return url.pathname + url.search;
     throw new TransportError("exchange", `it redirects to another server: ${goQuote(location)}`);
   }

@@ -1,5 +1,5 @@
 /**
- * Who the server is towards webhooks: users of a kubeconfig, each named after the server that it is for, as
+ * Credentials for admission webhooks: users of a kubeconfig, each named after the server that it is for, as
  * kube-apiserver reads them.
  *
  *     hooks.example.com        that host, port 443        hooks.example.com:8443   that host and port
@@ -8,7 +8,7 @@
  */
 import type { WebhookEndpoint } from "./webhook-client.ts";
 
-/** What a user shows. */
+/** The credentials of one user. */
 export type WebhookCredential = Pick<
   WebhookEndpoint,
   | "cert"
@@ -26,7 +26,7 @@ export type WebhookCredential = Pick<
 /** Plain data, files read. */
 export interface WebhookUsers {
   readonly byName: Readonly<Record<string, WebhookCredential>>;
-  /** For servers that no name fits: that of the current context. */
+  /** For servers that no name matches: the user of the current context. */
   readonly fallback?: string;
 }
 

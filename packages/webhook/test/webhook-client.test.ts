@@ -69,7 +69,7 @@ test("what is no answer is said, and its connection is gone", async (t) => {
   const cases: [answer: string, told: RegExp][] = [
     ["SSH-2.0-OpenSSH\r\n", /^malformed HTTP response "SSH-2.0-OpenSSH"$/],
     [`${head}content-length: -1\r\n\r\n`, /^bad Content-Length "-1"$/],
-    [`${head}content-length: 99999999\r\n\r\n`, /^the answer is larger than \d+ bytes$/],
+    [`${head}content-length: 99999999\r\n\r\n`, /^the response is larger than \d+ bytes$/],
     [`${head}transfer-encoding: chunked\r\n\r\nzz\r\n`, /^malformed chunked encoding$/],
     [`${head}content-length: 5\r\n\r\n{}`, /^unexpected EOF$/],
     ["", /^EOF$/],

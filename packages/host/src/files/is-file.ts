@@ -1,4 +1,4 @@
-/** One question to the file system. */
+/** Checks that a file exists. */
 import { stat } from "node:fs/promises";
 
 /** Whether there is a file, or a link to one. */

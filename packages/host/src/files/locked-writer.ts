@@ -1,11 +1,11 @@
 /**
- * Writes files into a data directory only while no other process owns it: a start that is refused must not
- * change what a running member has. The lock is taken with the first file.
+ * Writes files into a data directory only while holding its lock: a start that fails must not change a
+ * running member's files. The lock is acquired with the first file.
  */
 import { DataDirectory } from "@quorate/disk";
 import { writeFileAtomically } from "./write-file-atomically.ts";
 
-/** How files are written, whole or not at all. */
+/** Writes a file atomically. */
 export type WriteFile = typeof writeFileAtomically;
 
 /** To be closed before a member opens the directory. */

@@ -1,10 +1,8 @@
-/** Reads the text files that flags name as people save them. */
+/** Reads the text files that flags name. */
 import { readFile } from "node:fs/promises";
 import { CodedError, messageOf, textOfFile } from "@quorate/base";
 
-/**
- * UTF-8, or UTF-16 with a byte-order mark, which is taken away. Throws BAD_FLAGS that names flag and file.
- */
+/** UTF-8 or UTF-16; a byte-order mark is stripped. Throws BAD_FLAGS that names flag and file. */
 export async function readTextFile(flag: string, file: string): Promise<string> {
   let bytes: Buffer;
   try {

@@ -9,19 +9,19 @@ export async function readYamlFile(flag: string, file: string): Promise<unknown>
 
 /** The content of such a file. */
 export async function parseYamlText(flag: string, file: string, text: string): Promise<unknown> {
-  const refuse = (why: string): never => {
+  const fail = (why: string): never => {
     throw new CodedError("BAD_FLAGS", `${flag} ${file} ${why}`);
   };
-  const [content = null, ...more] = await yamlContents(text, (why) => refuse(`is no YAML: ${why}`));
-  return more.length === 0 ? content : refuse("has several documents: leave one");
+  const [content = null, ...more] = await yamlContents(text, (why) => fail(`is no YAML: ${why}`));
+  return more.length === 0 ? content : fail("has several documents: leave one");
 }
 
 /** The documents of a string that are not empty, with kube-apiserver's merge keys and its `yes` and `no`. */
-export async function yamlContents(text: string, refuse: (why: string) => never): Promise<unknown[]> {
+export async function yamlContents(text: string, fail: (why: string) => never): Promise<unknown[]> {
   const { yamlValues } = await import("@quorate/codec/yaml");
   try {
     return yamlValues(text);
   } catch (error) {
-    return refuse(messageOf(error));
+    return fail(messageOf(error));
   }
 }

@@ -1,4 +1,4 @@
-/** A file that is there whole or not at all: written beside its place, synced, then renamed over it. */
+/** Atomic file writes: a temporary file is written, synced, then renamed over the target. */
 import { randomBytes } from "node:crypto";
 import { mkdir, open, rename, rm } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
@@ -26,7 +26,7 @@ export async function writeFileAtomically(path: string, content: string, mode: n
   }
 }
 
-/** Makes a folder and those above it; their names are on stable storage then. */
+/** Creates a directory and its parents, durably. */
 async function makeFolder(folder: string): Promise<void> {
   const path = resolve(folder);
   const first = await mkdir(path, { recursive: true, mode: 0o700 });

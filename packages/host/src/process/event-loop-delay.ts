@@ -1,13 +1,13 @@
 /**
- * How late this thread's event loop runs, as a metric. Node's own histogram; it begins anew whenever it is
- * read, so that a scrape shows the time since the one before, as prom-client's percentiles do.
+ * This thread's event loop lag, as a metric. The histogram is reset on every read, so that a scrape covers
+ * the time since the previous one, like prom-client's percentiles.
  */
 import { monitorEventLoopDelay } from "node:perf_hooks";
 
 const RESOLUTION_MS = 10;
 const NANOSECONDS = 1e9;
 
-/** Measures from its making on. */
+/** Measures from construction. */
 export class EventLoopDelay {
   readonly #histogram = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
 
@@ -15,7 +15,7 @@ export class EventLoopDelay {
     this.#histogram.enable();
   }
 
-  /** Seconds beyond the timer's own resolution below which 99.9 % of the turns were, since the last call. */
+  /** The 99.9th percentile since the last call, in seconds, minus the timer's resolution. */
   takeP999(): number {
     const late = this.#histogram.percentile(99.9) - RESOLUTION_MS * 1e6;
     this.#histogram.reset();

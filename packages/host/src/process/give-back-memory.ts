@@ -1,7 +1,7 @@
 /**
- * One collection of a thread's garbage once it has started. Loading the modules leaves the heap of a member
- * that then idles larger than what it holds, and V8 sees no reason to collect until there is work.
- * It stops the thread once, for 40 ms (the replica) to 140 ms (the API), and shrinks its young generation.
+ * One garbage collection after a thread has started. Loading modules leaves an idle member's heap larger than
+ * its live data, and V8 does not collect until there is work. It pauses the thread once, for 40 ms (the
+ * replica) to 140 ms (the API server), and shrinks its young generation.
  */
 
 /** Never fails: a Node that was built without the inspector keeps its garbage a little longer. */
@@ -10,10 +10,10 @@ export async function giveBackMemory(): Promise<void> {
     const { Session } = await import("node:inspector");
     const session = new Session();
     session.connect();
-    // It is done in a task of its own, which a session that ends would take with it.
+    // The collection runs in its own task, which closing the session would cancel.
     await new Promise((resolve) => session.post("HeapProfiler.collectGarbage", resolve));
     session.disconnect();
   } catch {
-    // What can't be given back is only memory.
+    // A failure only costs memory.
   }
 }

@@ -1,14 +1,13 @@
 /**
- * Where a log's lines go: written at once, so that the last ones before an end are there. A log that can't be
- * written (a full disk, a reader that is gone) is never a reason to end.
- *
- * Bound: lines that can't be written wait up to WAITING_BYTES_MAX; what comes then is dropped, and counted.
+ * Writes log lines synchronously, so that the last ones before an exit are not lost. A log that can't be
+ * written (a full disk, a closed pipe) never ends the process. Bound: unwritten lines are buffered up to
+ * WAITING_BYTES_MAX; further ones are dropped and counted.
  */
 import { openSync, writeSync } from "node:fs";
 
 const WAITING_BYTES_MAX = 2 ** 20;
 const RETRY_MS = 500;
-/** Bound: how long the end of a process waits for a slow reader of what is left. */
+/** Bound: how long an exiting process waits for a slow reader. */
 const LAST_TRIES = 50;
 const LAST_PAUSE_MS = 10;
 
@@ -22,8 +21,8 @@ export class LogDestination {
   #retry: NodeJS.Timeout | undefined;
 
   /**
-   * `dropped` is told, once lines can be written again, how many are missing there. Throws where the file
-   * can't be opened.
+   * `dropped` is called with the number of lost lines once writing works again. Throws if the file can't be
+   * opened.
    */
   constructor(target: string | number, dropped: (lines: number) => void) {
     this.#fd = typeof target === "number" ? target : openSync(target, "a");
@@ -41,7 +40,7 @@ export class LogDestination {
     this.#flush();
   }
 
-  /** Writes what waits; answers with the error that it ended in. */
+  /** Flushes the buffer; returns the error, if any. */
   #flush(): unknown {
     try {
       while (this.#waiting.length > 0) {

@@ -1,20 +1,20 @@
 /**
- * What a member tells the process that started it, over Node's message channel. A member without one is its
- * own master; one with it stops when the channel ends, so that a killed parent leaves nobody behind.
+ * What a member reports to its parent process over Node's IPC channel. A member with a channel stops when the
+ * channel closes, so that a killed parent leaves no orphans.
  */
 
-/** From the member, each as it happens. */
+/** Sent by the member. */
 export type MemberReport =
-  /** It answers requests; `leader` is the name of the member that leads, as far as it knows. */
+  /** It serves requests; `leader` is the name of the current leader, as far as it knows. */
   | { readonly event: "ready"; readonly leader: string | undefined }
   | { readonly event: "leader"; readonly leader: string | undefined }
   /** It can't run; the process ends after this. */
   | { readonly event: "failed"; readonly code: string; readonly message: string };
 
-/** To the member: stop cleanly. Where there are no signals (Windows), and as good as one where there are. */
+/** Sent to the member: shut down gracefully. Equivalent to SIGTERM, and works without signals (Windows). */
 export interface StopOrder {
   readonly order: "stop";
-  /** All members stop: nobody is there to lead afterwards. */
+  /** All members are stopping, so leadership is not transferred. */
   readonly isWholeCluster: boolean;
 }
 
@@ -26,12 +26,14 @@ export function isSupervised(): boolean {
   return process.send !== undefined;
 }
 
-/** Whether that is `quorate cluster`, which sees to its members' end; other supervisors send signals. */
+/**
+ * Whether the parent is `quorate cluster`, which stops its members itself; other supervisors send signals.
+ */
 export function isClusterMember(): boolean {
   return isSupervised() && process.env[MEMBER_VARIABLE] !== undefined;
 }
 
-/** Reports where somebody listens, says nothing otherwise. Resolves once it is on its way. */
+/** Does nothing without a parent. Resolves once the report is sent. */
 export function reportToParent(report: MemberReport): Promise<void> {
   return new Promise((resolve) => {
     if (!process.send || !process.connected) return resolve();

@@ -1,8 +1,8 @@
-/** Whether a port can be listened on, asked before anything is started that would have to be undone. */
+/** Checks that a port is free, before anything is started that would have to be undone. */
 import { createServer } from "node:net";
 import { CodedError } from "@quorate/base";
 
-/** Throws PORT_IN_USE (or the system's error) naming the address and `flag`, the way to another port. */
+/** Throws PORT_IN_USE (or the system error), naming the address and the `flag` that sets the port. */
 export async function checkPortFree(host: string, port: number, flag: string): Promise<void> {
   const server = createServer();
   try {

@@ -1,8 +1,8 @@
 /**
- * What a process tells systemd about itself (sd_notify): a unit with `Type=notify`, as etcd's own, waits
- * for it. Only the main process is believed, so it has to send the datagram itself. Node has no such
- * sockets, and the package that brings them is built for some platforms only: elsewhere systemd's own
- * program sends it, which a unit allows by `NotifyAccess=all`.
+ * Notifies systemd (sd_notify): a unit with `Type=notify`, like etcd's, waits for it. systemd trusts only the
+ * main process, which must send the datagram itself. Node has no Unix datagram sockets, and the package that
+ * adds them is built for some platforms only: elsewhere `systemd-notify` sends it, which needs
+ * `NotifyAccess=all`.
  */
 import { execFile } from "node:child_process";
 

@@ -1,21 +1,21 @@
 /**
- * How a running command learns that it should stop: SIGINT, SIGTERM, the end of its terminal (SIGHUP), an
- * order from the process that started it, or that process's end. A second request forces. A terminal's
+ * Graceful shutdown is requested by SIGINT, SIGTERM, the loss of the terminal (SIGHUP), a stop
+ * message from the parent process, or the parent's exit. A second request forces the exit. A terminal's
  * Ctrl-C may arrive twice within a moment (from the terminal and from npm): that counts once.
  *
- * The whole stop of a member, by the names of its signals; each comes when the one above it is done:
+ * A member's shutdown sequence; each step begins when the previous one is done:
  *
- *   asked                 one of the above; `overdue` ends the process where all below takes over 9 s
- *   STOPPING=1            systemd is told
- *   givenUp               a start that still waits for a quorum is given up
- *   markShuttingDown      /readyz fails; for --shutdown-delay-duration all is served as before
+ *   asked                 one of the above; `overdue` ends the process if the rest takes over 9 s
+ *   STOPPING=1            systemd is notified
+ *   givenUp               a start that still waits for a quorum is aborted
+ *   markShuttingDown      /readyz fails; for --shutdown-delay-duration requests are still served
  *   server.stop           no new connections, GOAWAY, watches end, requests get 5 s (`drained`)
  *     endTunnels          exec and port-forward get 2 s of them
- *     abortAll            what is left is broken off
- *   loops.stop            beside that, within 2 s: this member's endpoints and leases are taken out
- *   stores.close          the caches follow the store no more
+ *     abortAll            what is left is aborted
+ *   controllers.stop      in parallel, within 2 s: this member's endpoints and leases are removed
+ *   stores.close          the watch caches stop
  *   transferLeadership    the leader hands over, unless the whole cluster stops
- *   STOPPED               the answer to what the store is still asked; then the log is synced and closed
+ *   STOPPED               the error for remaining store calls; then the WAL is synced and closed
  *   exited                the replica's thread has ended, and the process ends by itself
  */
 
@@ -24,13 +24,13 @@ import { isSupervised, type StopOrder } from "./member-report.ts";
 
 const SAME_REQUEST_MS = 500;
 
-/** Requests to stop, from wherever they come. */
+/** Shutdown requests from any source. */
 export interface StopSignals {
   /** Resolves with the first request. */
   readonly asked: Promise<string>;
   /** Whether the rest of the cluster was asked to stop as well. */
   readonly isWholeCluster: boolean;
-  /** What to do when asked once more. */
+  /** Sets the handler for a second request. */
   onSecond(force: () => void): void;
   /** Stops listening, so that the process can end. */
   close(): void;

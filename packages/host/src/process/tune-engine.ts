@@ -8,20 +8,20 @@ import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 /** The V8 that they were measured on; others may not know them. */
 const V8_MAJOR = "13.";
 const FLAGS = [
-  // Little survives a request: helpers take longer to wake than to do it.
+  // Little survives a request: waking helper threads takes longer than the scavenge itself.
   "--no-parallel-scavenge",
-  // The way of a request is long and has no hot spot: compiling it well pays only after many thousands.
+  // The request path is long and has no hot spot: optimizing it pays only after many thousands of requests.
   "--invocation-count-for-turbofan=40000",
   "--max-maglev-inlined-bytecode-size-cumulative=200",
   "--max-inlined-bytecode-size-cumulative=150",
   "--no-turbo-loop-peeling",
   "--no-turboshaft-loop-unrolling",
 ];
-/** Of both halves together. V8 would go on to 128 MB, and save no time by it. */
+/** Both semi-spaces together. V8 would grow them to 128 MB without saving time. */
 const YOUNG_BYTES_MAX = 16 << 20;
 /** Left alone, V8 lets a large heap grow fourfold between collections. */
 const OLD_GROWTH_PERCENT = 60;
-/** A store's data lies outside of its heap, which is so small that V8 would collect it twice a second. */
+/** A store's data is off-heap, and its heap is so small that V8 would collect it twice a second. */
 const SMALL_STORE = { growthPercent: 160, bytesMax: 80 << 20 };
 
 type Server = "api" | "store";
@@ -37,8 +37,8 @@ export function tuneEngine(server: Server): void {
 /** The sizes of the generations are fixed before any code runs; the factors by which they grow are not. */
 function steerHeap(server: Server): void {
   let inForce = "";
-  // A factor holds for all threads, and each reads it at the end of a full collection. So an API server's is
-  // in force while its own heap is being marked, and at other times that of the store in its thread.
+  // A factor applies to all threads, and each reads it at the end of a full collection. So the API server's
+  // is set while its own heap is being marked, and that of the store's thread at other times.
   let isMarking = false;
   const look = (): void => {
     const spaces = getHeapSpaceStatistics();

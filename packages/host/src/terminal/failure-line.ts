@@ -1,6 +1,6 @@
 /**
- * Anything thrown as the one line that an operator reads. Errors of ours already name the thing and the fix;
- * the system's are given one here. What nobody foresaw keeps the place it came from.
+ * Formats any error as one line for the operator. Our errors already name the cause and the fix; system
+ * errors get a fix here. Unexpected errors keep their source location.
  */
 import { CodedError, escapeControlCharacters, hasCode } from "@quorate/base";
 
@@ -36,7 +36,7 @@ function systemLine(error: SystemError): string | undefined {
   }
 }
 
-/** One line, without a stack for what is understood. */
+/** One line, without a stack trace for expected errors. */
 export function failureLine(error: unknown): string {
   if (error instanceof CodedError) return oneLine(error.message);
   if (!(error instanceof Error)) return oneLine(String(error));
@@ -44,7 +44,7 @@ export function failureLine(error: unknown): string {
   return oneLine(systemLine(error) ?? `${error.message}${place ? ` (${place.trim()})` : ""}`);
 }
 
-/** 2 for wrong flags, with which a service manager need not try again; else 1. */
+/** 2 for invalid flags, after which a service manager need not restart; otherwise 1. */
 export function exitCodeOf(error: unknown): number {
   return hasCode(error, "BAD_FLAGS") ? 2 : 1;
 }

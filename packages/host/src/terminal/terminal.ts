@@ -1,9 +1,9 @@
-/** Whether somebody sits before this process. */
+/** Whether the process is interactive. */
 import { isatty } from "node:tty";
 
 /**
- * Whether any of the standard streams is a terminal. Compat: Node forgets at its start which signals were
- * to be ignored, so that `nohup` is known by what else it does: it takes all three off the terminal. Asked
- * at the start, since a terminal that has hung up is none any more.
+ * Whether any standard stream is a terminal. Compat: Node resets ignored signals at startup, so `nohup` is
+ * detected by its other effect: it redirects all three. Checked at startup, since a terminal that has hung up
+ * no longer counts as one.
  */
 export const isAtTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor));

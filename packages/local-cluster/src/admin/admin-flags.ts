@@ -1,6 +1,6 @@
 /**
- * Where the operator's commands find the cluster: at `--endpoints` by etcd's API, at `--peer-urls` by the
- * members' own port, or, where neither is given, in the data directory of a cluster on this machine.
+ * How the admin commands find the cluster: at `--endpoints` with etcd's API, at `--peer-urls` on the peer
+ * port, or by default in the data directory of a local cluster.
  */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -14,7 +14,7 @@ import type { Command } from "commander";
 import type { ClusterLayout } from "../cluster-layout.ts";
 import { readLayout } from "../read-layout.ts";
 
-/** The flags of every command that speaks with a cluster. */
+/** The flags of every command that connects to a cluster. */
 export interface AdminFlags {
   readonly dataDir: string;
   readonly endpoints?: readonly string[];
@@ -31,14 +31,14 @@ export interface AdminFlags {
 export function withAdminFlags(command: Command): Command {
   return command
     .option("--data-dir <folder>", "data directory of a cluster on this machine", ".quorate")
-    .option("--endpoints <urls>", "members' client URLs, spoken to by etcd's API", list)
-    .option("--cacert <file>", "authority of the endpoints' certificates")
+    .option("--endpoints <urls>", "members' client URLs (etcd API)", list)
+    .option("--cacert <file>", "CA bundle that verifies the endpoints")
     .option("--cert <file>", "client certificate for the endpoints")
     .option("--key <file>", "its private key")
     .option("--peer-urls <urls>", "members' peer URLs, where no client URL is served", list)
     .option("--peer-cert-file <file>", "a member's certificate for the peer URLs")
     .option("--peer-key-file <file>", "its private key")
-    .option("--peer-trusted-ca-file <file>", "authority of the members' certificates");
+    .option("--peer-trusted-ca-file <file>", "CA bundle that verifies the peers");
 }
 
 function bad(message: string): CodedError<"BAD_FLAGS"> {
@@ -46,8 +46,8 @@ function bad(message: string): CodedError<"BAD_FLAGS"> {
 }
 
 /**
- * The cluster that the flags mean. Throws BAD_FLAGS, CERTIFICATE_INVALID or CLUSTER_NOT_FOUND with the flag
- * that helps.
+ * Connects to the cluster that the flags select. Throws BAD_FLAGS, CERTIFICATE_INVALID or CLUSTER_NOT_FOUND,
+ * naming the flag that helps.
  */
 export async function openAdmin(flags: AdminFlags): Promise<ClusterAdmin> {
   if (flags.endpoints && flags.peerUrls) throw bad("give --endpoints or --peer-urls, not both");
@@ -91,7 +91,7 @@ async function readPeerTls(flags: AdminFlags): Promise<PeerTls | undefined> {
   return readTls({ certFile: peerCertFile, keyFile: peerKeyFile, caFile: peerTrustedCaFile }, "peer-");
 }
 
-/** The layout of the local cluster that the flags mean; undefined where they mean members elsewhere. */
+/** The layout of the local cluster that the flags select; undefined if they select remote members. */
 export async function findLocalLayout(flags: AdminFlags): Promise<ClusterLayout | undefined> {
   if (flags.endpoints || flags.peerUrls) return undefined;
   return readLayout(flags.dataDir);

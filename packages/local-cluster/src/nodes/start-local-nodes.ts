@@ -1,7 +1,6 @@
 /**
- * Nodes and what brings pods to them, in this process: what `--nodes` adds to a cluster of its own.
- * Everything here is a client of the API, with certificates that the cluster's authority signs at each
- * start.
+ * `--nodes`: simulated nodes, the scheduler and the workload controllers, in this process. All are API
+ * clients, with certificates that the cluster's CA signs at each start.
  */
 import { join } from "node:path";
 import type { Log } from "@quorate/base";
@@ -26,13 +25,13 @@ export interface LocalNodesOptions {
   readonly log: Log;
 }
 
-/** Nodes that the API knows. */
+/** Registered nodes. */
 export interface LocalNodes {
   readonly names: readonly string[];
   stop(): Promise<void>;
 }
 
-/** As which user a node talks to the API, and for which addresses it answers. */
+/** The request for a node's client and serving certificate. */
 export function nodeCertificateRequest(name: string, hosts: readonly string[]): CertificateRequest {
   return {
     commonName: `system:node:${name}`,

@@ -1,10 +1,8 @@
 /**
- * HTTP/1.1 connections to one server, kept for the next request: one request at a time on each, the last one
- * used first. A few new ones are opened side by side where all are busy; who waits takes the first that is
- * free. A server that can't be reached is spared: the next attempt is made for all who wait for it.
- *
- * It stands here instead of node:https because a webhook is asked with every write: a call costs a third of
- * the CPU.
+ * A keep-alive pool of HTTP/1.1 connections to one server: one request at a time on each, the most recently
+ * used first. If all are busy a few more are dialled, and a waiting request takes the first that is free.
+ * Dials to an unreachable server are rate-limited and shared by all waiting requests. It replaces node:https
+ * because webhooks are called on every write: a call costs a third of the CPU.
  */
 
 import { connect as connectPlain, isIP, type Socket } from "node:net";
@@ -13,17 +11,17 @@ import { connect as connectSecure, type SecureContext } from "node:tls";
 import { clientConnections } from "@quorate/base/connection-budget";
 import Bottleneck from "bottleneck";
 import { checkSubjectAltNames } from "../server-identity.ts";
-import { contextOf, systemContext } from "../system-authorities.ts";
-import type { HttpAnswer } from "./answer-reader.ts";
-import { Connection, type ConnectionWatch } from "./connection.ts";
+import { contextOf, systemContext } from "../tls-context.ts";
+import { Connection, type ConnectionEvents } from "./connection.ts";
 import { type Connect, hostPort } from "./http-proxy.ts";
+import type { HttpResponse } from "./response-reader.ts";
 import { TransportError, transportError } from "./transport-error.ts";
 
-/** Who is at the other end. PEM texts; the system's authorities where `ca` is absent. */
+/** The server. TLS material is PEM; the system's CAs are used if `ca` is absent. */
 export interface PoolTarget {
   readonly host: string;
   readonly port: number;
-  /** For TLS to go through; absent: it is reached directly. */
+  /** Opens the transport under TLS, through a proxy; absent: directly. */
   readonly connect?: Connect;
   /** A slow dial is awaited, without a second one beside it. */
   readonly awaitsSlowDials?: boolean;
@@ -38,30 +36,30 @@ export interface PoolTarget {
   };
 }
 
-/** How long an exchange may take, connecting included, and how much may come of it. */
+/** The timeout of a request, including the dial, and the size limit of its response. */
 export interface ExchangeLimits {
   readonly timeoutMs: number;
   readonly bodyBytesMax: number;
 }
 
-/** Bound: connections that wait for a request, and for how long. */
+/** Bound: the number of idle connections, and their idle timeout. */
 const IDLE_MAX = 256;
 const IDLE_MS = 60_000;
-/** A server that says when it will close a connection is spared requests just then. */
+/** A connection is not reused this close to the server's keep-alive timeout. */
 const SERVER_SLACK_MS = 1_000;
-/** Bound: connections that are being opened; one that takes long does not count. */
+/** Bound: concurrent dials; a slow one does not count. */
 const DIALS_MAX = 8;
 const SLOW_DIAL_MS = 200;
-/** Attempts that fail in a row before the server is spared, and the least time between two from then on. */
+/** Consecutive failures before dials are rate-limited, and the least time between two from then on. */
 const FAILURES_MAX = 5;
 const SPARING_MS = 20;
 
-/** What waits for an answer. */
+/** A request in flight. */
 interface Exchange {
   readonly request: string;
   readonly bodyBytesMax: number;
   readonly begunAt: number;
-  readonly resolve: (answer: HttpAnswer) => void;
+  readonly resolve: (response: HttpResponse) => void;
   readonly reject: (error: TransportError) => void;
   readonly timer: NodeJS.Timeout;
   connection: Connection | undefined;
@@ -80,9 +78,9 @@ export class ConnectionPool {
   #dials = 0;
   #failures = 0;
   #pace: Bottleneck | undefined;
-  /** Of the last handshake: the next one is cheaper for it. */
+  /** For TLS session resumption. */
   #session: Buffer | undefined;
-  /** Certificates take long to read. */
+  /** Cached, since parsing certificates is slow. */
   #context: SecureContext | undefined;
   isClosed = false;
 
@@ -96,16 +94,16 @@ export class ConnectionPool {
     return this.#open.size;
   }
 
-  /** Whether the server can't be reached, and attempts are shared. */
+  /** Whether the server is unreachable, so that dials are rate-limited and shared. */
   get isSparing(): boolean {
     return this.#failures >= FAILURES_MAX;
   }
 
   /**
-   * Sends a whole request and gives the whole answer, whatever its status. Rejects with a TransportError. A
-   * kept connection that its server closes just then is replaced, and the request sent once more.
+   * Sends a request and resolves with the complete response of any status. Rejects with a TransportError. If
+   * the server closes a reused connection just then, the request is retried once on another.
    */
-  exchange(request: string, { timeoutMs, bodyBytesMax }: ExchangeLimits): Promise<HttpAnswer> {
+  exchange(request: string, { timeoutMs, bodyBytesMax }: ExchangeLimits): Promise<HttpResponse> {
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
         this.#waiting.delete(exchange);
@@ -159,11 +157,11 @@ export class ConnectionPool {
   #carry(connection: Connection, exchange: Exchange): void {
     exchange.connection = connection;
     connection.carry(exchange.request, exchange.bodyBytesMax, {
-      answered: (answer) => {
+      responded: (response) => {
         clearTimeout(exchange.timer);
-        if (answer.isKept) this.#release(connection, idleMsOf(answer));
+        if (response.isKeepAlive) this.#release(connection, idleMsOf(response));
         else connection.destroy();
-        exchange.resolve(answer);
+        exchange.resolve(response);
       },
       failed: (error, isStale) => {
         if (isStale && !exchange.isRepeated && !this.isClosed) {
@@ -180,7 +178,7 @@ export class ConnectionPool {
     exchange.reject(error);
   }
 
-  /** For who waits, or for who comes. */
+  /** Hands the connection to a waiting request, or makes it idle. */
   #release(connection: Connection, idleMs: number): void {
     if (this.#outdated.has(connection)) {
       connection.destroy();
@@ -240,7 +238,7 @@ export class ConnectionPool {
       },
       unreachable: (error) => {
         ended();
-        this.#refuse(transportError("connect", error, this.#address), begunAt);
+        this.#failDial(transportError("connect", error, this.#address), begunAt);
         this.#dialMore();
       },
       closed: (connection) => {
@@ -251,28 +249,25 @@ export class ConnectionPool {
     });
   }
 
-  /** Whatever goes wrong is told to `watch`, certificates that can't be read too. */
-  async #connect(watch: ConnectionWatch): Promise<void> {
+  /** All failures are reported to `watch`, including invalid certificates. */
+  async #connect(watch: ConnectionEvents): Promise<void> {
     const { host, port, tls, connect } = this.#target;
-    let ground: Duplex | undefined;
+    let transport: Duplex | undefined;
     try {
-      ground = await connect?.(host, port);
-      // The TLS socket on it is told; an error without a listener would end the process.
-      ground?.on("error", () => {});
-      const open = () => (tls === undefined ? connectPlain({ host, port }) : this.#secure(tls, ground));
-      const socket = ground ? open() : clientConnections.connect(open);
+      transport = await connect?.(host, port);
+      // The TLS socket reports errors; one without a listener here would end the process.
+      transport?.on("error", () => {});
+      const open = () => (tls === undefined ? connectPlain({ host, port }) : this.#secure(tls, transport));
+      const socket = transport ? open() : clientConnections.connect(open);
       this.#open.add(new Connection(socket, tls === undefined ? "connect" : "secureConnect", watch));
     } catch (error) {
-      ground?.destroy();
+      transport?.destroy();
       watch.unreachable(error);
     }
   }
 
-  /**
-   * An attempt fails for the one who has waited longest. Where the server is spared, for all who waited when
-   * it began: they would have been told the same.
-   */
-  #refuse(error: TransportError, begunAt: number): void {
+  /** A failed dial fails the oldest waiting request; while rate-limited, all that waited when it began. */
+  #failDial(error: TransportError, begunAt: number): void {
     const isShared = this.isSparing;
     this.#failures++;
     for (const exchange of this.#waiting) {
@@ -281,14 +276,14 @@ export class ConnectionPool {
     }
   }
 
-  #secure(tls: NonNullable<PoolTarget["tls"]>, ground: Duplex | undefined): Socket {
+  #secure(tls: NonNullable<PoolTarget["tls"]>, transport: Duplex | undefined): Socket {
     const { host, port } = this.#target;
     const { ca, cert, key, serverName = host, skipsVerification } = tls;
     this.#context ??= ca || cert ? contextOf({ ca, cert, key }) : systemContext();
     const socket = connectSecure({
       host,
       port,
-      socket: ground,
+      socket: transport,
       secureContext: this.#context,
       ...(isIP(serverName) === 0 && { servername: serverName }),
       checkServerIdentity: checkSubjectAltNames,
@@ -304,8 +299,8 @@ export class ConnectionPool {
   }
 }
 
-/** How long the server will keep the connection that it has answered on. */
-function idleMsOf({ headers }: HttpAnswer): number {
+/** The keep-alive timeout of the connection that carried this response. */
+function idleMsOf({ headers }: HttpResponse): number {
   const [, seconds] = /timeout=(\d+)/.exec(headers.get("keep-alive") ?? "") ?? [];
   return seconds === undefined ? IDLE_MS : Math.min(IDLE_MS, Number(seconds) * 1000 - SERVER_SLACK_MS);
 }

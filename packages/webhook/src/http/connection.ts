@@ -1,39 +1,39 @@
 /** One HTTP/1.1 connection, which carries one request at a time. */
 import type { Socket } from "node:net";
 import { guardStream } from "@quorate/base";
-import { AnswerReader, type HttpAnswer } from "./answer-reader.ts";
+import { type HttpResponse, ResponseReader } from "./response-reader.ts";
 
-/** What becomes of a connection. */
-export interface ConnectionWatch {
+/** The lifecycle callbacks of a connection. */
+export interface ConnectionEvents {
   opened(connection: Connection): void;
   /** Instead of `opened`. */
   unreachable(error: unknown): void;
-  /** In any case, at last; perhaps twice. */
+  /** Always called last; possibly twice. */
   closed(connection: Connection): void;
 }
 
-/** Told once of what became of a request. */
+/** Receives the result of a request, once. */
 export interface Outcome {
-  readonly answered: (answer: HttpAnswer) => void;
-  /** `isStale`: the connection had been kept, and nothing of an answer has come. */
+  readonly responded: (response: HttpResponse) => void;
+  /** `isStale`: the connection was reused, and no byte of a response has arrived. */
   readonly failed: (error: unknown, isStale: boolean) => void;
 }
 
 /** Bound: time for a connection and its handshake. */
 const OPENING_MS = 30_000;
 
-/** Begins to open when it is made. */
+/** Connects on construction. */
 export class Connection {
   readonly #socket: Socket;
-  readonly #watch: ConnectionWatch;
-  #reader: AnswerReader | undefined;
+  readonly #watch: ConnectionEvents;
+  #reader: ResponseReader | undefined;
   #outcome: Outcome | undefined;
   #isSettled = false;
   #isUsed = false;
   isOpen = false;
 
   /** `ready`: the event with which the socket can be written to. */
-  constructor(socket: Socket, ready: "connect" | "secureConnect", watch: ConnectionWatch) {
+  constructor(socket: Socket, ready: "connect" | "secureConnect", watch: ConnectionEvents) {
     this.#socket = socket;
     this.#watch = watch;
     socket.setNoDelay(true);
@@ -57,9 +57,9 @@ export class Connection {
     });
   }
 
-  /** Of a connection that is open and has nothing to do. */
+  /** Sends a request; the connection must be open and idle. */
   carry(request: string, bodyBytesMax: number, outcome: Outcome): void {
-    this.#reader = new AnswerReader(bodyBytesMax);
+    this.#reader = new ResponseReader(bodyBytesMax);
     this.#outcome = outcome;
     this.#socket.setTimeout(0);
     this.#socket.ref();
@@ -76,13 +76,13 @@ export class Connection {
     this.#socket.unref();
   }
 
-  /** Ends the connection; whoever waits for an answer is told why. */
+  /** Closes the connection; the request in flight fails with `error`. */
   abort(error: Error): void {
     this.#fail(error);
     this.destroy();
   }
 
-  /** Ends the connection where nobody waits any more. */
+  /** Closes the connection without failing a request. */
   destroy(): void {
     this.isOpen = false;
     this.#isSettled = true;
@@ -92,14 +92,14 @@ export class Connection {
   }
 
   #take(piece: Buffer): void {
-    // Nobody has asked anything.
+    // Unsolicited data.
     if (this.#reader === undefined || this.#outcome === undefined) {
       this.destroy();
       return;
     }
     try {
-      const answer = this.#reader.push(piece);
-      if (answer !== undefined) this.#answer(answer);
+      const response = this.#reader.push(piece);
+      if (response !== undefined) this.#complete(response);
     } catch (error) {
       this.abort(error as Error);
     }
@@ -107,22 +107,22 @@ export class Connection {
 
   #end(): void {
     if (this.#outcome === undefined || this.#reader === undefined) {
-      // Nobody asks anything on it any more.
+      // The server has closed an idle connection.
       if (this.isOpen) this.destroy();
       return;
     }
     try {
-      this.#answer(this.#reader.end());
+      this.#complete(this.#reader.end());
     } catch (error) {
       this.abort(error as Error);
     }
   }
 
-  #answer(answer: HttpAnswer): void {
+  #complete(response: HttpResponse): void {
     const outcome = this.#outcome;
     this.#outcome = undefined;
     this.#isUsed = true;
-    outcome?.answered(answer);
+    outcome?.responded(response);
   }
 
   #fail(error: unknown): void {

@@ -1,4 +1,4 @@
-/** Connections through a proxy that is asked by CONNECT (RFC 9110, section 9.3.6). */
+/** Connections through an HTTP CONNECT proxy (RFC 9110, section 9.3.6). */
 import { connect as connectPlain, isIP, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect as connectSecure } from "node:tls";
@@ -7,7 +7,7 @@ import { clientConnections } from "@quorate/base/connection-budget";
 import { nodeHttp } from "@quorate/http2";
 import { checkSubjectAltNames } from "../server-identity.ts";
 
-/** Opens a connection in another way than by TCP from here. */
+/** A custom dialer, in place of a direct TCP connection. */
 export type Connect = (host: string, port: number) => Promise<Duplex>;
 
 /** A proxy on a Unix domain socket or at an address; `tls` holds PEM texts. */
@@ -62,7 +62,7 @@ export function connectByHttp(proxy: HttpProxy, hostHeader?: string): Connect {
         },
         timeout: RESPONSE_MS,
       });
-      sent.on("timeout", () => sent.destroy(new Error(`proxy ${name} does not answer`)));
+      sent.on("timeout", () => sent.destroy(new Error(`proxy ${name} does not respond`)));
       sent.on("error", reject);
       guardStream(sent).on("connect", ({ statusCode }, socket, head) => {
         if (statusCode !== 200) {

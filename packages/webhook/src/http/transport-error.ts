@@ -1,10 +1,10 @@
-/** What kept a request from being answered, in the words that Go's client has for it. */
+/** Transport errors, with the messages of Go's HTTP client. */
 import { messageOf } from "@quorate/base";
 
 /** Where it failed: before there was a connection, after, or because time was up. */
 export type TransportStage = "connect" | "exchange" | "timeout";
 
-/** Why there is no answer. */
+/** A request that got no response. */
 export class TransportError extends Error {
   readonly stage: TransportStage;
 
@@ -19,7 +19,7 @@ const UNTRUSTED: ReadonlySet<string> = new Set([
   ...["UNABLE_TO_GET_ISSUER_CERT_LOCALLY", "UNABLE_TO_VERIFY_LEAF_SIGNATURE", "CERT_SIGNATURE_FAILURE"],
 ]);
 
-/** Keeps the words of errors that nobody has others for. */
+/** An error without a Go equivalent keeps its message. */
 export function transportError(stage: TransportStage, error: unknown, address: string): TransportError {
   const { code = "" } = error as { readonly code?: string };
   return new TransportError(stage, wordsFor(code, error, address), { cause: error });

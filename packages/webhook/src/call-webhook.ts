@@ -1,15 +1,15 @@
 /**
- * Asks a webhook as kube-apiserver's client does: tells it the time that it has, waits
- * where the server asks for it, and says what went wrong in the same words.
+ * Calls an admission or conversion webhook as kube-apiserver does: passes the timeout in the query, honours
+ * Retry-After, and reports errors with the same messages.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { goQuote, isObject, stringIn } from "@quorate/object";
-import type { HttpAnswer } from "./http/answer-reader.ts";
+import type { HttpResponse } from "./http/response-reader.ts";
 import type { WebhookClient } from "./webhook-client.ts";
 
-/** Why a webhook gave no answer that could be read. */
+/** A webhook call without a usable response. */
 export class WebhookCallError extends Error {
-  /** Of the answer; 503 where there was none. */
+  /** The response's status; 503 if there was none. */
   readonly code: number;
 
   constructor(code: number, message: string, options?: ErrorOptions) {
@@ -18,13 +18,13 @@ export class WebhookCallError extends Error {
   }
 }
 
-/** Bound: bytes of an answer. A patch of the largest object fits several times. */
-const ANSWER_BYTES_MAX = 16 << 20;
+/** Bound: the size of a response. A patch of the largest object fits several times. */
+const RESPONSE_BYTES_MAX = 16 << 20;
 const TRIES_MAX = 10;
 const SHOWN_BYTES_MAX = 2048;
-const NO_ANSWER = 503;
+const NO_RESPONSE = 503;
 
-/** What the reference's client says of a status without a text of its own. */
+/** client-go's messages for error responses without a Status. */
 const TEXTS: Readonly<Record<number, string>> = {
   400: "the server rejected our request for an unknown reason",
   401: "the server has asked for the client to provide credentials",
@@ -39,7 +39,7 @@ const TEXTS: Readonly<Record<number, string>> = {
     "but may still be processing the request",
 };
 
-/** The text of the answer. Rejects with a WebhookCallError; never takes longer than `timeoutMs`. */
+/** The response body. Rejects with a WebhookCallError; never takes longer than `timeoutMs`. */
 export async function askWebhook(
   client: WebhookClient,
   body: string,
@@ -51,13 +51,13 @@ export async function askWebhook(
   const path = `${client.path}${client.path.includes("?") ? "&" : "?"}${query}`;
   for (let tries = 1; ; ) {
     const timeoutMs = Math.max(1, endsAt - performance.now());
-    const answer = await client
-      .exchange(body, { path, timeoutMs, traceparent, answerBytesMax: ANSWER_BYTES_MAX })
+    const response = await client
+      .exchange(body, { path, timeoutMs, traceparent, responseBytesMax: RESPONSE_BYTES_MAX })
       .catch((error: Error) => {
         throw failed(client, path, error.message, error);
       });
-    const waitMs = waitOf(answer);
-    if (waitMs === undefined || tries++ > TRIES_MAX) return textOf(answer);
+    const waitMs = waitOf(response);
+    if (waitMs === undefined || tries++ > TRIES_MAX) return textOf(response);
     const leftMs = endsAt - performance.now();
     await pause(Math.min(waitMs, Math.max(0, leftMs)), undefined, { ref: false });
     if (waitMs >= leftMs) throw failed(client, path, "context deadline exceeded");
@@ -66,25 +66,25 @@ export async function askWebhook(
 
 function failed(client: WebhookClient, path: string, why: string, cause?: unknown): WebhookCallError {
   const message = `Post ${goQuote(client.origin + path)}: ${why}`;
-  return new WebhookCallError(NO_ANSWER, message, { cause });
+  return new WebhookCallError(NO_RESPONSE, message, { cause });
 }
 
-/** Milliseconds after which the server wants to be asked again. */
-function waitOf({ status, headers }: HttpAnswer): number | undefined {
+/** The Retry-After delay in milliseconds. */
+function waitOf({ status, headers }: HttpResponse): number | undefined {
   const seconds = headers.get("retry-after");
   if ((status !== 429 && status < 500) || seconds === undefined || !/^\d{1,6}$/.test(seconds))
     return undefined;
   return Number(seconds) * 1000;
 }
 
-function textOf({ status, headers, body }: HttpAnswer): string {
+function textOf({ status, headers, body }: HttpResponse): string {
   const text = body.toString("utf8");
   const contentType = headers.get("content-type") ?? "application/json";
   if (status < 200 || status > 206)
     throw new WebhookCallError(status, messageOfStatus(status, contentType, text));
   if (text !== "") return text;
   const what = `0-length response with status code: ${status} and content type: ${contentType}`;
-  throw new WebhookCallError(NO_ANSWER, what);
+  throw new WebhookCallError(NO_RESPONSE, what);
 }
 
 function messageOfStatus(status: number, contentType: string, text: string): string {

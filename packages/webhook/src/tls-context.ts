@@ -1,35 +1,35 @@
-/** Whose certificates are believed where no authority was named: those of Node, and those of this machine. */
+/** TLS contexts for outgoing connections. Without a CA bundle, Node's and the system's CAs are trusted. */
 import * as tls from "node:tls";
 
 let known: tls.SecureContext | undefined;
 
-/** What connections to such servers are made with. */
+/** The context that trusts the system's CAs. */
 export function systemContext(): tls.SecureContext {
-  // Made once for all: that takes a tenth of a second.
+  // Cached: creating it takes a tenth of a second.
   known ??= contextOf({});
   return known;
 }
 
-/** PEM texts: who vouches for a server, and what it is shown. */
+/** The CA bundle, and the client certificate for mTLS, as PEM. */
 export interface ContextMaterial {
   readonly ca?: string | undefined;
   readonly cert?: string | undefined;
   readonly key?: string | undefined;
 }
 
-/** The same for servers that are shown a certificate, or have an authority of their own. */
+/** A context with a client certificate or a custom CA bundle. */
 export function contextOf({ ca, cert, key }: ContextMaterial): tls.SecureContext {
   return tls.createSecureContext({
-    ca: ca ?? systemAuthorities(),
+    ca: ca ?? systemCas(),
     cert,
     key,
-    // Compat: a caBundle may hold the server's own certificate, signed by somebody who is not in it.
+    // Compat: a caBundle may hold the server's own certificate without its issuer.
     allowPartialTrustChain: true,
   });
 }
 
-/** Undefined where this Node can't tell, and goes by its own. */
-function systemAuthorities(): string[] | undefined {
+/** Undefined if this Node can't list them; it then uses its bundled CAs. */
+function systemCas(): string[] | undefined {
   // Node 20 does not have it.
   const { getCACertificates: find } = tls as {
     readonly getCACertificates?: (type: "default" | "system") => readonly string[];

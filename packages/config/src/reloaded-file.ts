@@ -1,63 +1,62 @@
 /**
- * A configuration file that is taken into use again whenever it changes. It is looked at every second, which
- * costs a look at its times; a file that can't be used leaves in force what was, is counted, and tried again
- * while it may still come right by itself.
+ * Reloads a configuration file when it changes. Its timestamps are polled every second. If the new content is
+ * invalid, the previous configuration stays in effect, and the failure is counted and retried.
  */
 import { type Clock, type Log, messageOf, startPolling } from "@quorate/base";
 
-/** What a file holds now. */
+/** A file's current content. */
 export interface ConfigurationFile {
   readonly content: unknown;
   /** `sha256:...` of its bytes. */
   readonly hash: string;
 }
 
-/** Where a configuration lies, and how processes read it. */
+/** Reads a configuration file. */
 export interface ConfigurationSource {
   /** Changes with every change of the file; rejects where there is none. */
   stamp(): Promise<string>;
   read(): Promise<ConfigurationFile>;
 }
 
-/** How a file is followed. */
-export interface FollowedFileOptions {
+/** How a file is reloaded. */
+export interface ReloadedFileOptions {
   readonly clock: Clock;
   readonly log: Log;
-  /** What the log calls it. */
+  /** Its name in the log. */
   readonly name: string;
   readonly source: ConfigurationSource;
-  /** That of the file in use. */
+  /** The hash of the file in effect. */
   readonly hash: string;
-  /** Takes a new content into use, whole or not at all; rejects with the reason. */
+  /** Applies new content atomically; rejects with the reason. */
   readonly apply: (file: ConfigurationFile) => Promise<void>;
   readonly succeeded: (hash: string) => void;
   readonly failed: () => void;
 }
 
-const LOOK_MS = 1_000;
-/** As often as the reference tries a file again that was no good. */
-const AGAIN_MS = 60_000;
+const POLL_MS = 1_000;
+/** kube-apiserver's retry interval for an invalid file. */
+const RETRY_MS = 60_000;
 
-/** Looks from its making until `stop`. */
+/** Polls from construction until `stop`. */
 export class FollowedFile {
-  readonly #options: FollowedFileOptions;
+  readonly #options: ReloadedFileOptions;
   #hash: string;
   #stamp: string | undefined;
-  #againAt = Number.POSITIVE_INFINITY;
+  #retryAt = Number.POSITIVE_INFINITY;
   readonly stop: () => void;
 
-  constructor(options: FollowedFileOptions) {
+  constructor(options: ReloadedFileOptions) {
     this.#options = options;
     this.#hash = options.hash;
-    this.stop = startPolling(options.clock, LOOK_MS, (isStopped) => this.#check(isStopped)).stop;
+    this.stop = startPolling(options.clock, POLL_MS, (isStopped) => this.#check(isStopped)).stop;
   }
 
   async #check(isStopped: () => boolean): Promise<void> {
     const { clock, log, name, source, apply, succeeded, failed } = this.#options;
     const stamp = await source.stamp().catch((error: unknown) => messageOf(error));
-    if (stamp === this.#stamp && clock.now() < this.#againAt) return;
+    if (stamp === this.#stamp && clock.now() < this.#retryAt) return;
     this.#stamp = stamp;
-    this.#againAt = Number.POSITIVE_INFINITY;
+    this.#retryAt = Number.POSITIVE_INFINITY;
     try {
       const file = await source.read();
       if (isStopped() || file.hash === this.#hash) return;
@@ -66,7 +65,7 @@ export class FollowedFile {
       succeeded(file.hash);
       log("info", `${name}: the changed file is in use`);
     } catch (error) {
-      this.#againAt = clock.now() + AGAIN_MS;
+      this.#retryAt = clock.now() + RETRY_MS;
       failed();
       log("error", `${name}: the changed file can't be used, what was stays in force`, {
         why: messageOf(error),

@@ -1,21 +1,21 @@
 /**
- * Reads one HTTP/1.1 answer from the pieces in which it comes: whole bodies of known length, in chunks, or up
- * to the end of the connection (RFC 9112). Most answers come in one piece and are read without a copy.
+ * Parses one HTTP/1.1 response incrementally: with Content-Length, chunked, or delimited by the end of the
+ * connection (RFC 9112). Most responses arrive in one piece and are read without a copy.
  */
 
-/** An answer, whole. */
-export interface HttpAnswer {
+/** A complete response. */
+export interface HttpResponse {
   readonly status: number;
-  /** Names in lower case; the last of a name that comes twice. */
+  /** Lower-case names; of a repeated header, the last value. */
   readonly headers: ReadonlyMap<string, string>;
   readonly body: Buffer;
-  /** Whether the connection takes another request. */
-  readonly isKept: boolean;
+  /** Whether the connection can be reused (keep-alive). */
+  readonly isKeepAlive: boolean;
 }
 
 /** Bound: bytes of status line and headers. */
 const HEAD_BYTES_MAX = 64 << 10;
-/** Bound: characters that an error message shows of what is no answer. */
+/** Bound: characters of a malformed response that an error message shows. */
 const SHOWN_MAX = 60;
 /** Bound: bytes of the line that holds a chunk's size. */
 const CHUNK_LINE_BYTES_MAX = 4096;
@@ -29,15 +29,15 @@ interface Head {
   readonly isOld: boolean;
 }
 
-/** One an answer. `push` and `end` throw an Error that says what is wrong with it. */
-export class AnswerReader {
+/** One per response. `push` and `end` throw an Error for a malformed response. */
+export class ResponseReader {
   readonly #bodyBytesMax: number;
   #held: Buffer | undefined;
   /** Pieces behind `#held`, and the bytes that must still come before it is worth joining them. */
   #pieces: Buffer[] = [];
   #missingBytes = 0;
   #head: Head | undefined;
-  /** Of a body in chunks: what was read of it. */
+  /** The chunks read so far. */
   #chunks: Buffer[] = [];
   #chunkBytes = 0;
 
@@ -45,13 +45,13 @@ export class AnswerReader {
     this.#bodyBytesMax = bodyBytesMax;
   }
 
-  /** Whether anything has come yet. */
+  /** Whether any byte has arrived. */
   get hasBegun(): boolean {
     return this.#head !== undefined || this.#held !== undefined;
   }
 
-  /** The answer once it is whole. */
-  push(piece: Buffer): HttpAnswer | undefined {
+  /** Returns the response once it is complete. */
+  push(piece: Buffer): HttpResponse | undefined {
     this.#pieces.push(piece);
     this.#missingBytes -= piece.length;
     if (this.#missingBytes > 0) return undefined;
@@ -76,14 +76,14 @@ export class AnswerReader {
     return this.#missingBytes > 0 ? undefined : this.#whole(Number(length));
   }
 
-  /** The connection has ended: the answer, where that is what ends it. */
-  end(): HttpAnswer {
+  /** The connection has ended: returns the response, if that delimits it. */
+  end(): HttpResponse {
     const { headers } = this.#head ?? {};
     if (!headers || headers.has("content-length") || headers.has("transfer-encoding")) {
       throw new Error(this.hasBegun ? "unexpected EOF" : "EOF");
     }
     this.#join();
-    return { ...this.#head!, body: this.#held!, isKept: false };
+    return { ...this.#head!, body: this.#held!, isKeepAlive: false };
   }
 
   #join(): void {
@@ -92,12 +92,12 @@ export class AnswerReader {
     this.#held = pieces.length === 1 ? pieces[0] : Buffer.concat(pieces);
   }
 
-  /** False where more of it has to come. */
+  /** False if more bytes are needed. */
   #readHead(): boolean {
     const held = this.#held!;
     const end = endOfLines(held, 0);
     if (end < 0) {
-      if (held.length > HEAD_BYTES_MAX) throw new Error("the headers of the answer are too long");
+      if (held.length > HEAD_BYTES_MAX) throw new Error("the headers of the response are too long");
       if (!isBegun(held)) throw malformed(held);
       return false;
     }
@@ -109,7 +109,7 @@ export class AnswerReader {
     const [, minor, code] = /^HTTP\/1\.([01]) (\d{3})(?: |$)/.exec(lines[0]!) ?? [];
     if (code === undefined) throw malformed(held);
     this.#held = held.subarray(end);
-    // 100 and its like come before the answer.
+    // 1xx responses precede the final one.
     if (code.startsWith("1")) return this.#held.length > 0;
     const headers = new Map<string, string>();
     for (const line of lines.slice(1)) {
@@ -127,7 +127,7 @@ export class AnswerReader {
     return true;
   }
 
-  #readChunks(): HttpAnswer | undefined {
+  #readChunks(): HttpResponse | undefined {
     for (;;) {
       const held = this.#held!;
       const lineEnd = held.indexOf(LINE_END);
@@ -150,8 +150,8 @@ export class AnswerReader {
     }
   }
 
-  /** Trailers say nothing that anybody asked for. */
-  #endChunks(begin: number): HttpAnswer | undefined {
+  /** Trailers are skipped. */
+  #endChunks(begin: number): HttpResponse | undefined {
     const held = this.#held!;
     const end = endOfLines(held, begin);
     if (end < 0 && held.length > HEAD_BYTES_MAX) throw new Error("the trailers of the response are too long");
@@ -160,18 +160,19 @@ export class AnswerReader {
     return this.#whole(this.#chunkBytes);
   }
 
-  #whole(length: number): HttpAnswer {
+  #whole(length: number): HttpResponse {
     const held = this.#held!;
     const { headers, isOld } = this.#head!;
     const connection = (headers.get("connection") ?? "").toLowerCase();
-    // Whoever sends more than was asked for can't be asked again.
-    const isKept = held.length === length && (isOld ? connection === "keep-alive" : connection !== "close");
-    return { ...this.#head!, body: held.subarray(0, length), isKept };
+    // A connection with excess bytes can't be reused.
+    const isKeepAlive =
+      held.length === length && (isOld ? connection === "keep-alive" : connection !== "close");
+    return { ...this.#head!, body: held.subarray(0, length), isKeepAlive };
   }
 
   #checkLength(length: number): void {
     if (length <= this.#bodyBytesMax) return;
-    throw new Error(`the answer is larger than ${this.#bodyBytesMax} bytes`);
+    throw new Error(`the response is larger than ${this.#bodyBytesMax} bytes`);
   }
 }
 
