@@ -60,7 +60,7 @@ async function checkDigest(path: string): Promise<void> {
   if (size % BLOCK !== DIGEST_BYTES) {
     throw backupDamaged(
       "it has no checksum; it is cut short, or a database copied from a data directory: " +
-        "for such a one give --skip-hash-check",
+        "for a copied database pass --skip-hash-check",
     );
   }
   const hash = createHash("sha256");

@@ -58,7 +58,7 @@ export class BoltFile {
     try {
       const meta = await newestMeta(file);
       const { size } = await file.stat();
-      if (!meta) throw damaged(path, "neither of its first two pages is whole");
+      if (!meta) throw damaged(path, "both of its meta pages are damaged");
       if (meta.pageCount * meta.pageBytes > size) throw damaged(path, "it is cut short");
       const bolt = new BoltFile(path, file, meta);
       for await (const page of bolt.#walk({ root: meta.rootPage, inline: undefined })) {
@@ -89,7 +89,7 @@ export class BoltFile {
   }
 
   /**
-   * The entries of a bucket in key order, a leaf at a time; none where there is no such bucket. Rejects with
+   * The entries of a bucket in key order, a leaf at a time; none if there is no such bucket. Rejects with
    * FILE_DAMAGED.
    */
   async *entries(name: string): AsyncGenerator<readonly BoltEntry[]> {
@@ -129,7 +129,7 @@ export class BoltFile {
       return;
     }
     if (flags !== PAGE_FLAG.branch) throw damaged(this.path, `page ${id} is neither leaf nor branch`);
-    if (depth >= DEPTH_MAX) throw damaged(this.path, `page ${id} lies too deep`);
+    if (depth >= DEPTH_MAX) throw damaged(this.path, `page ${id} is nested too deeply`);
     for (let i = 0; i < count; i++) {
       const child = readNumber(page, this.#elementAt(page, id, i) + 8);
       yield* this.#descend(await this.#page(child), depth + 1);
@@ -141,10 +141,10 @@ export class BoltFile {
     if (id < 2 || id >= pageCount) throw damaged(this.path, `page ${id} is named and not there`);
     const first = await this.#read(id, 1);
     const { id: headerId, overflow } = readPageHeader(first);
-    if (headerId !== id) throw damaged(this.path, `page ${id} says that it is page ${headerId}`);
+    if (headerId !== id) throw damaged(this.path, `page ${id} has the ID ${headerId}`);
     if (overflow === 0) return first;
     if (id + overflow >= pageCount || (overflow + 1) * pageBytes > PAGE_BYTES_MAX) {
-      throw damaged(this.path, `page ${id} goes on behind the end`);
+      throw damaged(this.path, `page ${id} extends beyond the end of the file`);
     }
     return Buffer.concat([first, await this.#read(id + 1, overflow)]);
   }
@@ -172,7 +172,7 @@ export class BoltFile {
     const start = at + page.readUInt32LE(at + 4);
     const keyEnd = start + page.readUInt32LE(at + 8);
     const end = keyEnd + page.readUInt32LE(at + 12);
-    if (end > page.length) throw damaged(this.path, `page ${id}: an element reaches behind its end`);
+    if (end > page.length) throw damaged(this.path, `page ${id}: an element extends beyond its end`);
     return {
       flags: page.readUInt32LE(at),
       key: page.subarray(start, keyEnd),

@@ -70,7 +70,7 @@ export function readPageHeader(page: Buffer): PageHeader {
   };
 }
 
-/** One of the two meta pages: page 0 where the transaction is even, else page 1. */
+/** One of the two meta pages: page 0 if the transaction is even, else page 1. */
 export function encodeMetaPage(meta: Omit<BoltMeta, "pageBytes">, freelistPage: number): Buffer {
   const page = Buffer.alloc(BOLT_PAGE_BYTES);
   writePageHeader(page, { id: meta.transaction % 2, flags: PAGE_FLAG.meta, count: 0, overflow: 0 });
@@ -86,7 +86,7 @@ export function encodeMetaPage(meta: Omit<BoltMeta, "pageBytes">, freelistPage: 
   return page;
 }
 
-/** The meta page in `page`'s first bytes; undefined where it is none, or damaged. */
+/** The meta page in `page`'s first bytes; undefined if it is none, or damaged. */
 export function decodeMetaPage(page: Buffer): BoltMeta | undefined {
   if (page.length < PAGE_HEADER_BYTES + META_BYTES) return undefined;
   const body = page.subarray(PAGE_HEADER_BYTES, PAGE_HEADER_BYTES + META_BYTES);

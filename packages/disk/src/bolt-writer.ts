@@ -115,7 +115,7 @@ export async function measureBolt(buckets: Iterable<BoltBucket>): Promise<BoltLa
 
 /**
  * The file's bytes. `buckets` must hold what they held when `layout` was measured: rejects with
- * SNAPSHOT_BROKEN where they do not, after the bytes were emitted, so the consumer must not treat them as
+ * SNAPSHOT_BROKEN if they do not, after the bytes were emitted, so the consumer must not treat them as
  * complete before the end.
  */
 export async function* writeBolt(buckets: Iterable<BoltBucket>, layout: BoltLayout): AsyncGenerator<Buffer> {

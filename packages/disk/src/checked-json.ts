@@ -15,7 +15,7 @@ export function withChecksum(fields: object): object {
   return { ...fields, checksum: checksumOf(fields) };
 }
 
-/** The object in a file; undefined where it holds none. */
+/** The object in a file; undefined if it holds none. */
 export function parseJsonObject(bytes: Uint8Array): Fields | undefined {
   try {
     const parsed: unknown = JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(bytes));

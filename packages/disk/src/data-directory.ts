@@ -46,7 +46,7 @@ export class DataDirectory {
     this.#lock = lock;
   }
 
-  /** Makes the directory where absent and locks it. Throws DIRECTORY_LOCKED, DIRECTORY_NOT_WRITABLE, ... */
+  /** Makes the directory if absent and locks it. Throws DIRECTORY_LOCKED, DIRECTORY_NOT_WRITABLE, ... */
   static async open(options: DataDirectoryOptions): Promise<DataDirectory> {
     const path = resolve(options.path);
     const fs = options.fs ?? new NodeFileSystem();

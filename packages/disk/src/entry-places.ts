@@ -42,7 +42,7 @@ export class EntryPlaces {
     this.#places = [];
   }
 
-  /** The frame that holds an entry; undefined where there is none. */
+  /** The frame that holds an entry; undefined if there is none. */
   find(index: number): EntryPlace | undefined {
     let low = 0;
     let high = this.#places.length;

@@ -40,7 +40,7 @@ export class EntryReader {
     }
   }
 
-  /** The entries of [start, end). Throws LOG_DAMAGED, or LOG_INCONSISTENT where they are not all there. */
+  /** The entries of [start, end). Throws LOG_DAMAGED, or LOG_INCONSISTENT if they are not all there. */
   read(start: number, end: number): readonly Entry[] {
     const found: Entry[] = [];
     for (let index = start; index < end; ) {

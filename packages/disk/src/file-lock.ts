@@ -9,7 +9,7 @@ import { hasCode } from "@quorate/base";
 import { errnoOf } from "./disk-error.ts";
 import { LevelStore } from "./level-store.ts";
 
-/** Of either kind of lock (flock, fcntl); false where there is no such file. Nothing is changed. */
+/** Of either kind of lock (flock, fcntl); false if there is no such file. Nothing is changed. */
 export async function isLocked(path: string): Promise<boolean> {
   const place = await realpath(path).catch(() => undefined);
   if (place === undefined) return false;

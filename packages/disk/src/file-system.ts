@@ -26,20 +26,20 @@ export interface OpenFile {
 export interface FileSystem {
   /** Opens for reading and writing; with `create` an absent file is made. */
   open(path: string, options?: { readonly create?: boolean }): Promise<OpenFile>;
-  /** The whole content, undefined where there is no such file. */
+  /** The whole content, undefined if there is no such file. */
   readFile(path: string): Promise<Uint8Array | undefined>;
   /**
    * Up to `length` bytes of a file from `position`; fewer only at its end. Blocks, so it is only for data
    * that is nearly always in the page cache.
    */
   readSync(path: string, position: number, length: number): Uint8Array;
-  /** Names in the folder, sorted; empty where there is no such folder. */
+  /** Names in the folder, sorted; empty if there is no such folder. */
   list(folder: string): Promise<readonly string[]>;
   /** Makes the folder and those above it. */
   makeFolder(folder: string): Promise<void>;
   /** Atomic; replaces a file at `to`. */
   rename(from: string, to: string): Promise<void>;
-  /** Removes a file, or a folder with all in it; nothing happens where it is absent. */
+  /** Removes a file, or a folder with all in it; nothing happens if it is absent. */
   remove(path: string): Promise<void>;
   syncFolder(folder: string): Promise<void>;
 }

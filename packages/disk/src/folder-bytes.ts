@@ -5,7 +5,7 @@ import { join } from "node:path";
 /** A large state has thousands, and each stat takes a turn. Bound: what WAL writes queue behind. */
 const FILES_AT_ONCE = 128;
 
-/** The sum of the sizes of the files directly in `folder`; 0 where there is none. */
+/** The sum of the sizes of the files directly in `folder`; 0 if there is none. */
 export async function folderBytes(folder: string): Promise<number> {
   let bytes = 0;
   const names = await readdir(folder).catch(() => []);

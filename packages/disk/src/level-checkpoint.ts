@@ -23,8 +23,8 @@ export class LevelCheckpoint {
   }
 
   /**
-   * Files that `mayChange` are copied. Undefined where the file system has no hard links, or no room: the
-   * store is then opened without a way back, which loses nothing that it holds.
+   * Files that `mayChange` are copied. Undefined if the file system has no hard links, or no room: the store
+   * is then opened without a way back, which loses nothing that it holds.
    */
   static take(folder: string, mayChange: (name: string) => boolean): LevelCheckpoint | undefined {
     const checkpoint = new LevelCheckpoint(folder);
@@ -41,7 +41,7 @@ export class LevelCheckpoint {
     }
   }
 
-  /** To be called when the store is closed, and nothing was written to it. */
+  /** Call it when the store is closed, and nothing was written to it. */
   async restore(fs: FileSystem): Promise<void> {
     const names = new Set(readdirSync(this.#links));
     const putBack = (name: string): void => renameSync(join(this.#links, name), join(this.#folder, name));

@@ -31,7 +31,7 @@ async function logsOf(folder: string): Promise<readonly string[]> {
   return logs.filter((name) => Number.parseInt(name, 10) >= needed).map((name) => join(folder, name));
 }
 
-/** Where the state's logs have a hole; undefined where they have none, or only their tail is torn. */
+/** Where the state's logs have a hole; undefined if they have none, or only their tail is torn. */
 export async function findLevelLogCut(folder: string): Promise<LevelLogCut | undefined> {
   const logs = await logsOf(folder);
   let expected: bigint | undefined;

@@ -27,7 +27,7 @@ function nextBlock(at: number): number {
   return (Math.floor(at / BLOCK_BYTES) + 1) * BLOCK_BYTES;
 }
 
-/** Where the fragment at `at` ends; undefined where there is no good one. */
+/** Where the fragment at `at` ends; undefined if there is no good one. */
 function fragmentEnd(bytes: Buffer, at: number): number | undefined {
   const blockEnd = Math.min(bytes.length, nextBlock(at));
   if (at + HEADER_BYTES > blockEnd) return undefined;
@@ -72,13 +72,13 @@ export function* levelLogRecords(bytes: Buffer): Generator<LevelLogRecord> {
 export interface LevelLogScan {
   /** Bytes up to the end of the last batch that is whole and follows on the one before. */
   readonly goodBytes: number;
-  /** The sequence that the next batch must have; undefined where nothing is known of it. */
+  /** The sequence that the next batch must have; undefined if nothing is known of it. */
   readonly nextSequence: bigint | undefined;
   /** Whether good fragments follow after `goodBytes`: what is between is a hole. */
   readonly hasLater: boolean;
 }
 
-/** Scans a write log; `expected` is the sequence that its first batch must have, where that is known. */
+/** Scans a write log; `expected` is the sequence that its first batch must have, if that is known. */
 export function scanLevelLog(bytes: Buffer, expected: bigint | undefined): LevelLogScan {
   let nextSequence = expected;
   let goodBytes = 0;

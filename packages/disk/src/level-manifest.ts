@@ -44,7 +44,7 @@ function* fieldsOf(manifest: Buffer): Generator<EditField> {
   }
 }
 
-/** The manifest in use; empty where there is none. */
+/** The manifest in use; empty if there is none. */
 export async function readManifest(folder: string): Promise<Buffer> {
   const current = await readFile(join(folder, "CURRENT"), "utf8").catch(() => "");
   return readFile(join(folder, current.trim() || "MANIFEST")).catch(() => Buffer.alloc(0));
@@ -52,7 +52,7 @@ export async function readManifest(folder: string): Promise<Buffer> {
 
 /** The files that result from a manifest's edits. */
 export interface LevelVersion {
-  /** The oldest write log that is still needed; undefined where the manifest does not say. */
+  /** The oldest write log that is still needed; undefined if the manifest does not say. */
   readonly logNumber: number | undefined;
   /** Bytes of each table, by its number. */
   readonly tables: ReadonlyMap<number, number>;

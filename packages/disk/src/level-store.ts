@@ -4,7 +4,7 @@
  * since LevelDB's thread pool keeps no order; what arrives meanwhile, or was staged, goes together in the
  * next, each key once.
  *
- * Safety: no iterator lives while a write is under way, since each pins an older state and the LevelDB that
+ * Safety: no iterator lives while a write is in progress, since each pins an older state and the LevelDB that
  * we have (1.20, google/leveldb#320) may bring back deleted records then. A compaction that must keep two
  * versions of a key for such a reader can end one table between them; a later one that takes the first table
  * alone drops or moves the newer version, the deletion, and the older one becomes visible again. While
@@ -42,7 +42,7 @@ export interface LevelStoreOptions {
   readonly tableBytes?: number;
   /** Called for each file and folder that a synced write has made durable. */
   readonly onSync?: (path: string) => void;
-  /** The folder that messages name, where this one is a copy of it. */
+  /** The folder that messages name, if this one is a copy of it. */
   readonly shownAs?: string;
 }
 
@@ -106,7 +106,7 @@ export class LevelStore implements OrderedStore {
   readonly #folder: string;
   readonly #shownAs: string;
   readonly #onSync: LevelStoreOptions["onSync"];
-  /** What goes with the next batch, and the batch under way. */
+  /** What goes with the next batch, and the batch in progress. */
   #staged: Overlay = new Map();
   #underWay: Overlay | undefined;
   /** The outcome of the next batch, once one was requested. */
@@ -130,8 +130,7 @@ export class LevelStore implements OrderedStore {
   }
 
   /**
-   * Opens the store in `folder`, making it where absent. Throws DIRECTORY_LOCKED, STATE_DAMAGED, DISK_FULL,
-   * ...
+   * Opens the store in `folder`, making it if absent. Throws DIRECTORY_LOCKED, STATE_DAMAGED, DISK_FULL, ...
    */
   static async open(folder: string, options: LevelStoreOptions = {}): Promise<LevelStore> {
     const database = new Level<Buffer, Buffer>(folder, {
@@ -278,7 +277,8 @@ export class LevelStore implements OrderedStore {
         );
         const shown = walk.pass(part.map(([key, sealed]): Pair => [key, this.#unseal(key, sealed)]));
         for (let at = 0; at < shown.length; at += size) yield shown.slice(at, at + size);
-        // Measured: left to the collector, the values of a large state are some 50 MB of holes afterwards.
+        // Measured: left to the garbage collector, the values of a large state are some 50 MB of holes
+        // afterwards.
         if (transient) for (const [, sealed] of part) giveBack(sealed);
         if (part.length === 0 || once) return;
       }

@@ -44,7 +44,7 @@ function checkIndex(table: Buffer, handle: VarintReader): void {
   }
 }
 
-/** What is wrong with the table; undefined where it is whole. */
+/** What is wrong with the table; undefined if it is whole. */
 export function findTableDamage(table: Buffer): string | undefined {
   if (table.length < FOOTER_BYTES || !table.subarray(-MAGIC.length).equals(MAGIC)) {
     return "its footer is not that of a table";

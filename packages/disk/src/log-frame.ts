@@ -109,7 +109,7 @@ function judge(bytes: Buffer, at: number, link: FrameLink, torn: boolean, reason
 }
 
 /**
- * The payload of a frame that is read by itself; undefined where it is not, whole, the one with this chain
+ * The payload of a frame that is read by itself; undefined if it is not, whole, the one with this chain
  * value.
  */
 export function payloadOf(frame: Buffer, crc: number): Buffer | undefined {

@@ -1,6 +1,6 @@
 /**
  * Rebuilds a member's log and hard state from the records of its segments, in order, and rejects
- * inconsistencies: an entry that leaves a gap, a term that goes back, a trimmed point behind entries that are
+ * inconsistencies: an entry that leaves a gap, a term that goes back, a trimmed point after entries that are
  * no longer there.
  *
  *   header(last 7) entries(8,9) entries(9') trim(8)   ->   start 8, entries [9'], last 9'
@@ -85,7 +85,7 @@ export class LogReplay {
     this.last = { index: entry.index, term: entry.term };
   }
 
-  /** The result; throws LOG_INCONSISTENT where entries after the trimmed point are missing. */
+  /** The result; throws LOG_INCONSISTENT if entries after the trimmed point are missing. */
   recovered(): RecoveredLog {
     if (this.#availableFrom > this.trim.index) {
       throw inconsistent(

@@ -26,7 +26,7 @@ function isId(value: unknown): boolean {
   return typeof value === "string" && /^[0-9a-f]{1,16}$/i.test(value);
 }
 
-/** Undefined where there is no such file. Throws STATE_DAMAGED, or DIRECTORY_MISMATCH for a later format. */
+/** Undefined if there is no such file. Throws STATE_DAMAGED, or DIRECTORY_MISMATCH for a later format. */
 export async function readMemberFile(
   fs: FileSystem,
   directory: string,

@@ -76,7 +76,7 @@ export class MemoryFileSystem implements FileSystem {
     this.#names.get(path)?.dirty.clear();
   }
 
-  /** The current content of a file, for tests to inspect; undefined where absent. */
+  /** The current content of a file, for tests to inspect; undefined if absent. */
   peek(path: string): Uint8Array | undefined {
     const inode = this.#names.get(path);
     return inode?.bytes.slice(0, inode.size);

@@ -155,7 +155,7 @@ export class NodeFileSystem implements FileSystem {
       mkdir(resolve(folder), { recursive: true, mode: 0o700 }, done),
     );
     if (first === undefined) return;
-    // The names of what was made are as durable as what will lie there.
+    // The names of new folders must be as durable as their content will be.
     for (let made = resolve(folder); made.length >= first.length; made = dirname(made)) {
       await this.syncFolder(dirname(made));
     }

@@ -30,6 +30,6 @@ export function uncompressSnappy(input: Buffer): Buffer {
     const distance = kind === SHORT_COPY ? ((rest >> 3) << 8) | take(1) : take(kind === 2 ? 2 : 4);
     for (const end = filled + length; filled < end; filled++) output[filled] = output[filled - distance]!;
   }
-  if (filled !== output.length) throw new RangeError("a compressed block has another length than it says");
+  if (filled !== output.length) throw new RangeError("a compressed block has the wrong length");
   return output;
 }

@@ -12,7 +12,7 @@ export const STATE_FILE = "state.json";
 export interface StateFile {
   readonly folder: number;
   readonly snapshot: StatePoint | null;
-  /** Whether no reader was ever held while it was written; what 0.1.0 wrote at first does not say so. */
+  /** Whether no reader was ever held while it was written; absent in the states of early 0.1.0. */
   readonly unheld?: boolean;
   /** Records that were deleted, found before a rewrite that is still to be done. */
   readonly deleted?: readonly string[];

@@ -98,7 +98,7 @@ export class StateFolder {
       state.#store = await state.#openStore(folder);
       const { index, term } = await fill(state.#store);
       await state.#store.write([], { sync: true });
-      // Safety: where the write of the file fails, it may name the new folder all the same.
+      // Safety: where the write of the file fails, it may name the new folder anyway.
       state.#undo = [];
       await state.#name({ folder, snapshot: { index, term }, unheld: true });
     });
@@ -272,7 +272,7 @@ export class StateFolder {
     this.#retired = this.#retire(before, folderBefore);
   }
 
-  /** What is left behind where this fails is removed at the next start. */
+  /** If this fails, the next start removes what is left. */
   async #retire(store: LevelStore, folder: string): Promise<void> {
     await nextTurn();
     try {

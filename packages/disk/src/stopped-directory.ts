@@ -50,7 +50,7 @@ export class StoppedDirectory {
     this.#scratch = scratch;
   }
 
-  /** Throws DIRECTORY_LOCKED while a member runs on it, DIRECTORY_MISMATCH where it is none. */
+  /** Throws DIRECTORY_LOCKED while a member runs on it, DIRECTORY_MISMATCH if it is none. */
   static async open(given: string): Promise<StoppedDirectory> {
     const path = resolve(given);
     const identity = await readMemberFile(fs, path).catch((error: unknown) => {

@@ -39,7 +39,7 @@ export class StoreWalk {
     return this.#after === undefined ? undefined : Buffer.from(this.#after, "latin1");
   }
 
-  /** To be called before a key is written; `current` is what it holds. */
+  /** Call it before a key is written; `current` is what it holds. */
   replacing(key: string, current: () => Uint8Array | undefined): void {
     const isAhead = this.#after === undefined ? key >= this.#start : key > this.#after;
     if (!isAhead || (this.#end !== undefined && key >= this.#end) || this.#replaced.has(key)) return;

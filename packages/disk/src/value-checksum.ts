@@ -15,7 +15,7 @@ export function appendChecksum(key: Uint8Array, value: Uint8Array, room?: Buffer
   return sealed;
 }
 
-/** The value without its checksum, a view; undefined where it does not match. */
+/** The value without its checksum, a view; undefined if it does not match. */
 export function verifyChecksum(key: Uint8Array, sealed: Buffer): Buffer | undefined {
   const length = sealed.length - CHECKSUM_BYTES;
   if (length < 0) return undefined;

@@ -64,7 +64,7 @@ export class ClientListener {
   }
 
   /**
-   * Listens; `listenUrls` are one address, with and without TLS where there are two. Rejects with
+   * Listens; `listenUrls` are one address, with and without TLS if there are two. Rejects with
    * BAD_LISTEN_URL, ADDRESS_IN_USE or ADDRESS_UNAVAILABLE naming the address.
    */
   static async open(

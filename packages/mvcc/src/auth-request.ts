@@ -21,7 +21,7 @@ export type AuthRequest =
   | {
       readonly type: "user-add";
       readonly name: string;
-      /** Opaque to the store; empty where the user has no password. */
+      /** Opaque to the store; empty if the user has no password. */
       readonly passwordHash: string;
       readonly noPassword: boolean;
     }

@@ -90,7 +90,7 @@ export class Compaction {
     this.#cursor = "";
   }
 
-  /** Visits up to `keysMax` keys; true where more are left. */
+  /** Visits up to `keysMax` keys; true if more are left. */
   pump(keysMax: number): boolean {
     if (this.#cursor === undefined) return false;
     const empty: KeyHistory[] = [];

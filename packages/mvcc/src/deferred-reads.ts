@@ -33,7 +33,7 @@ export class DeferredReads {
     this.release = store.pin();
   }
 
-  /** Completes the response of the command. Throws UNAVAILABLE where the store was closed meanwhile. */
+  /** Completes the response of the command. Throws UNAVAILABLE if the store was closed meanwhile. */
   *read(takeKvs?: KvTaker): Steps<CommandResponse> {
     const store = this.#store;
     const budget = store.newBudget();

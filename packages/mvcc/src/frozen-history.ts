@@ -140,7 +140,7 @@ export class FrozenHistory {
     return [APPLIED_KEY, encodeApplied(this.#point, this.#sums)];
   }
 
-  /** Lets compactions drop the records. To be called once, whatever became of the walks. */
+  /** Lets compactions drop the records. Call it once, whatever became of the walks. */
   release(): void {
     this.#unpin();
   }

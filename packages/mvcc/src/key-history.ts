@@ -110,7 +110,7 @@ export class KeyHistory {
     return this.#newestCode >> 1;
   }
 
-  /** The length of the newest record; 0 where the index does not know it. */
+  /** The length of the newest record; 0 if the index does not know it. */
   get newestBytes(): number {
     return Math.floor(this.#newestCode / BYTES_UNIT);
   }
@@ -126,7 +126,7 @@ export class KeyHistory {
     return place >= 0 && (this.#older![place + 1]! & 1) === 0;
   }
 
-  /** The put that is current at a `ReadPoint`, undefined where the key does not exist then. */
+  /** The put that is current at a `ReadPoint`, undefined if the key does not exist then. */
   at(revision: number, subEnd: number = ALL_SUBS): RevisionPair | undefined {
     const main = this.newestMain;
     if (main < revision || (main === revision && this.newestSub < subEnd)) {
@@ -172,7 +172,7 @@ export class KeyHistory {
 
   /**
    * Drops what nobody can read once `revision` is compacted, oldest first and `max` revisions at most; `drop`
-   * gets each of them. True where more is left to be dropped.
+   * gets each of them. True if more is left to be dropped.
    */
   compact(revision: number, drop: DropRecord, max = Number.MAX_SAFE_INTEGER): boolean {
     const all = this.#dropped(revision);

@@ -64,7 +64,7 @@ export class KeyIndex {
     return this.historyOf(row, key);
   }
 
-  /** The history in a row that is in use; `key` where the caller has it at hand. */
+  /** The history in a row that is in use; `key` where the caller has it available. */
   historyOf(row: number, key?: string): KeyHistory {
     return new KeyHistory(this.#rows.pageOf(row), row, key ?? this.#keyOf);
   }

@@ -1,7 +1,7 @@
 /**
  * What the index knows of each key, as rows of numbers in pages outside the heap: one object per key would
- * fill the heap at some ten million keys, and the collector's pauses would grow with them. A key keeps its
- * row for as long as it has any history; then the row is given to another.
+ * fill the heap at some ten million keys, and the garbage collector's pauses would grow with them. A key
+ * keeps its row for as long as it has any history; then the row is given to another.
  */
 
 const PAGE_BITS = 10;
@@ -12,7 +12,7 @@ export function placeOf(row: number): number {
   return row & (PAGE_ROWS - 1);
 }
 
-/** The columns of so many rows; `KeyHistory` says what they mean. */
+/** The columns of this many rows; `KeyHistory` says what they mean. */
 export class RowPage {
   readonly createRevisions = new Float64Array(PAGE_ROWS);
   readonly versions = new Float64Array(PAGE_ROWS);

@@ -139,7 +139,7 @@ export interface TxnResponse {
   readonly header: ResponseHeader;
   readonly succeeded: boolean;
   readonly responses: readonly ResponseOp[];
-  /** Absent where the provider does not know. */
+  /** Absent if the provider does not know. */
   readonly took?: CommitTimes;
 }
 
@@ -205,7 +205,7 @@ export interface Watch {
    * the next revision.
    */
   requestProgress(): void;
-  /** Whether changes that are applied have yet to reach it; absent where a watch that caught up stays so. */
+  /** Whether changes that are applied have yet to reach it; absent if a watch that caught up stays so. */
   isBehind?(): boolean;
 }
 
@@ -301,7 +301,7 @@ export interface Kv {
 
   leaseGrant(request: LeaseGrantRequest, options?: CallOptions): Promise<LeaseStatus>;
   leaseRevoke(id: LeaseId, options?: CallOptions): Promise<ResponseHeader>;
-  /** Renews; resolves with the new TTL in seconds, 0 where the lease is gone (as in etcd). */
+  /** Renews; resolves with the new TTL in seconds, 0 if the lease is gone (as in etcd). */
   leaseKeepAlive(id: LeaseId, options?: CallOptions): Promise<number>;
   leaseTimeToLive(id: LeaseId, withKeys: boolean, options?: CallOptions): Promise<LeaseStatus>;
   leases(options?: CallOptions): Promise<readonly LeaseId[]>;
@@ -313,7 +313,7 @@ export interface Kv {
 
 export interface KvStatus {
   readonly header: ResponseHeader;
-  /** 0n where none is known. */
+  /** 0n if none is known. */
   readonly leader: bigint;
   readonly raftIndex: number;
   readonly raftAppliedIndex: number;

@@ -45,8 +45,8 @@ export interface StateParts {
 }
 
 /**
- * Fills the parts. Rejects with STATE_DAMAGED where the records are not those that were written, with CORRUPT
- * where one can't be read.
+ * Fills the parts. Rejects with STATE_DAMAGED if the records are not those that were written, with CORRUPT if
+ * one can't be read.
  */
 export async function loadState(disk: OrderedStore, parts: StateParts): Promise<LoadedState> {
   const { index, leases, digest } = parts;

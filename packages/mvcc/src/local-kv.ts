@@ -16,7 +16,7 @@ import { Store } from "./store.ts";
 /** What a LocalKv runs on. */
 export interface LocalKvOptions {
   readonly clock: Clock;
-  /** Where the state is kept; in memory where absent. */
+  /** Where the state is kept; in memory if absent. */
   readonly store?: OrderedStore;
 }
 

@@ -48,7 +48,7 @@ export function checkPeerUrls(peerUrls: readonly string[]): void {
   }
 }
 
-/** Throws PEER_URL_EXISTS where one of `others` has one of the URLs. */
+/** Throws PEER_URL_EXISTS if one of `others` has one of the URLs. */
 export function checkUrlsAreFree(
   peerUrls: readonly string[],
   others: readonly Pick<MemberStatus, "id" | "peerUrls">[],

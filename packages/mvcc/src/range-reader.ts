@@ -216,7 +216,7 @@ export class RangeReader {
     return { key: bytesOf(key), value: NOTHING, createRevision, modRevision: main, version, lease };
   }
 
-  /** Adds a key to the response; false where `take` has enough. */
+  /** Adds a key to the response; false if `take` has enough. */
   #add(main: number, sub: number, row: number): boolean {
     const take = this.#take;
     if (take && !this.#request.keysOnly) {

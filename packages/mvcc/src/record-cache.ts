@@ -12,7 +12,7 @@
 const SLAB_BYTES = 256 * 1024;
 /** Larger ones cost by their bytes wherever they come from, and would leave the ends of slabs empty. */
 export const RECORD_BYTES_MAX = SLAB_BYTES / 8;
-/** The table has a row for so many bytes of the cache. */
+/** The table has a row for this many bytes of the cache. */
 const BYTES_A_ROW = 256;
 const ROW_NUMBERS = 4;
 /** Spreads the writes of one transaction over the table: an odd number of the golden ratio. */

@@ -15,7 +15,7 @@ import { stateDamage } from "./state-damage.ts";
 export interface StorePast {
   readonly revision: number;
   recordAt(main: number, sub: number): Uint8Array;
-  /** False where the visitor has ended the walk. */
+  /** False if the visitor has ended the walk. */
   walk(from: number, visit: LogVisitor, fromSub: number): boolean;
 }
 

@@ -43,7 +43,7 @@ export class RevisionReplay {
     return this.#sub > 0;
   }
 
-  /** Continues as far as the budget allows; true where all is read, and `finish` is due. */
+  /** Continues as far as the budget allows; true if all is read, and `finish` is due. */
   step(budget: StepBudget): boolean {
     const touched = new Set<Group>();
     let isCut = false;

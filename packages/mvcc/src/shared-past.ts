@@ -21,7 +21,7 @@ export class SharedPast implements StorePast {
   /** Ranges that the fork has completely: the pages of a list don't walk them again. */
   readonly #taken: TextRange[] = [];
 
-  /** `earlier` is the origin's own past, where it is a fork itself. */
+  /** `earlier` is the origin's own past, if it is a fork itself. */
   constructor(origin: Store, earlier: SharedPast | undefined) {
     this.revision = origin.revision;
     this.#origin = origin;

@@ -56,7 +56,7 @@ export class SortedMap<Value> {
     if (chunk.keys.length > CHUNK_MAX) this.#split(at, place);
   }
 
-  /** Removes a key; false where it was not there. */
+  /** Removes a key; false if it was not there. */
   delete(key: string): boolean {
     if (!this.#byKey.delete(key)) return false;
     const at = chunkOf(this.#chunks, key);

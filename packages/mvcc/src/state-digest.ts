@@ -70,7 +70,7 @@ export class RecordSum {
     this.sum = (this.sum - hash) | 0;
   }
 
-  /** How the records that were read differ from those that were `written`; undefined where they don't. */
+  /** How the records that were read differ from those that were `written`; undefined if they don't. */
   differenceFrom(written: RecordSum, kind: string): string | undefined {
     if (this.count !== written.count) return `${this.count} ${kind} were read, ${written.count} were written`;
     return this.sum === written.sum ? undefined : `the ${this.count} ${kind} do not match their digest`;
@@ -101,7 +101,7 @@ export function encodeApplied({ index, term }: StatePoint, { revisions, others }
   return bytes;
 }
 
-/** The digest in a value of `APPLIED_KEY`; undefined where a version without digests has written it. */
+/** The digest in a value of `APPLIED_KEY`; undefined if a version without digests has written it. */
 export function decodeSums(applied: Buffer): StateSums | undefined {
   if (applied.length < POINT_BYTES + 2 * SUM_BYTES) return undefined;
   const sumAt = (at: number) =>

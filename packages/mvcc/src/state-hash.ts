@@ -7,7 +7,7 @@ import { CRC32C_START, crc32c, crc32cOf, type Steps } from "@quorate/base";
 import { checkRangeRevision } from "./range-reader.ts";
 import type { StoreState } from "./store-state.ts";
 
-/** The hash, and what it covers: equal only where both revisions are. */
+/** The hash, and what it covers: equal only if both revisions are. */
 export interface KvHash {
   readonly hash: number;
   readonly hashRevision: number;
@@ -60,7 +60,7 @@ class HashWalk {
     };
   }
 
-  /** Hashes the next slice of records; true where it was the last. */
+  /** Hashes the next slice of records; true if it was the last. */
   step(): boolean {
     if (this.#at === this.#positions.length) this.#findNext();
     const positions = this.#positions;

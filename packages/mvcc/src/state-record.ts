@@ -122,7 +122,7 @@ export function writeAuth(record: AuthRecord): RecordBytes {
 /** A state's revision marks. */
 export interface StateMarks {
   readonly revision: number;
-  /** 0 where nothing was compacted yet. */
+  /** 0 if nothing was compacted yet. */
   readonly compactRevision: number;
   /** How far the compaction has dropped what it makes unreadable. */
   readonly compactionDone: number;

@@ -11,6 +11,6 @@ export interface StoreOptions {
   readonly quotaBytes?: number;
   /** The size of the record cache; absent: no cache. */
   readonly cacheBytes?: number;
-  /** What one step of a large request may cost; `STEP_COST` where absent. No result depends on it. */
+  /** What one step of a large request may cost; `STEP_COST` if absent. No result depends on it. */
   readonly stepCost?: number;
 }

@@ -202,7 +202,7 @@ export class Store implements StoreState {
 
   /**
    * Applies one command: all of it or, with `ok: false`, none of it. Watchers that are synced get its changes
-   * before this returns. Throws only where the ordered store fails: the member must stop then.
+   * before this returns. Throws only if the ordered store fails: the member must stop then.
    */
   apply(command: Command, context: ApplyContext): ApplyResult {
     let result = this.begin(command, context, true);
@@ -243,8 +243,8 @@ export class Store implements StoreState {
   }
 
   /**
-   * A step's worth of the records of large deletes; none where all are taken. They belong to the next batch,
-   * and `deferredWritten` is due once the ordered store shows that.
+   * A step's worth of the records of large deletes; none if all are taken. They belong to the next batch, and
+   * `deferredWritten` is due once the ordered store shows that.
    */
   takeDeferred(): readonly StoreWrite[] | undefined {
     if (!this.#tombstones.hasUntaken) return undefined;
@@ -299,7 +299,7 @@ export class Store implements StoreState {
     return this.watches.watch(request, sink);
   }
 
-  /** Removes up to `keysMax` keys' worth of compacted history; true where work is left. */
+  /** Removes up to `keysMax` keys' worth of compacted history; true if work is left. */
   pumpCompaction(keysMax = 1_000): boolean {
     if (!this.#compaction.isRunning || this.isAheadOfDisk) return this.#compaction.isRunning;
     const more = this.#compaction.pump(keysMax);

@@ -41,7 +41,7 @@ export class Transaction {
   readonly #store: StoreState;
   readonly #writer: RevisionWriter;
   readonly #budget: StepBudget;
-  /** What its reads may cost together before they are deferred; undefined where nobody wants them. */
+  /** What its reads may cost together before they are deferred; undefined if nobody wants them. */
   readonly #reads: StepBudget | undefined;
 
   /** Without `isAwaited` nothing is read that only the response would hold. */
@@ -173,7 +173,7 @@ export class Transaction {
     return this.#writer.size || ALL_SUBS;
   }
 
-  /** Undefined where nobody wants the range, or where it is to be deferred. */
+  /** Undefined if nobody wants the range, or where it is to be deferred. */
   #readNow(request: RangeRequest, header: ResponseHeader): RangeResponse | undefined {
     const budget = this.#reads;
     if (!budget || budget.isSpent || this.deferred.length > 0) return undefined;

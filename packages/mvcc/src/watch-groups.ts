@@ -11,7 +11,7 @@ import { RangeIndex } from "./range-index.ts";
 export interface AppliedChange {
   readonly history: KeyHistory;
   readonly change: Change;
-  /** The revision of the key's state before, 0 where there was none. */
+  /** The revision of the key's state before, 0 if there was none. */
   readonly beforeMain: number;
   readonly beforeSub: number;
 }

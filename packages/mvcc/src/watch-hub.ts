@@ -91,7 +91,7 @@ export class WatchHub {
       requestProgress: () => {
         if (watcher.closed) return;
         watcher.progressAsked = true;
-        // Handled by the next pump, also where the watcher is synced: a sink is never called within a call of
+        // Handled by the next pump, also if the watcher is synced: a sink is never called within a call of
         // its owner.
         this.#behind.add(watcher);
       },
@@ -138,7 +138,7 @@ export class WatchHub {
     atOnce.finish((watcher) => this.#join(watcher));
   }
 
-  /** Lets watchers that are behind catch up, in turns and in bounded slices; true where work is left. */
+  /** Lets watchers that are behind catch up, in turns and in bounded slices; true if work is left. */
   pump(): boolean {
     const budget = this.#history.newBudget();
     let turns = this.#behind.size;
@@ -184,7 +184,7 @@ export class WatchHub {
     }
   }
 
-  /** Gives a watcher its turn; true where it needs no other. */
+  /** Gives a watcher its turn; true if it needs no other. */
   #advance(watcher: Watcher, budget: StepBudget): boolean {
     // It gets another turn when its replay ends.
     if (watcher.group && !this.#isSynced(watcher)) return true;

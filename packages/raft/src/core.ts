@@ -39,7 +39,7 @@ export class Core {
   /** The leader of this term, remembered also after `leader` was reset. */
   termLeader: MemberId = NO_MEMBER;
   readonly floor = new CommitFloor();
-  /** The index that the last append was rejected at; 0 where it was accepted. */
+  /** The index that the last append was rejected at; 0 if it was accepted. */
   rejectedIndex = 0;
   /** An entry that the leader's last heartbeat counted on and that is not in the log; else 0. */
   lostIndex = 0;

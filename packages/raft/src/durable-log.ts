@@ -31,11 +31,11 @@ export interface DurableLog {
    */
   append(batch: LogBatch): Promise<void>;
   /**
-   * Durable entries of [start, end) that were not trimmed, from the disk. Throws where they are not what was
+   * Durable entries of [start, end) that were not trimmed, from the disk. Throws if they are not what was
    * written. Absent: all entries stay in memory.
    */
   readEntries?(start: number, end: number): readonly Entry[];
-  /** Of the last `append`, how long its write took before the sync; absent where the two are one. */
+  /** Of the last `append`, how long its write took before the sync; absent if the two are one. */
   readonly lastWriteCallMs?: number;
   close(): Promise<void>;
 }

@@ -109,8 +109,7 @@ export class MemoryRaftLog implements RaftLogReader {
   }
 
   /**
-   * Adds entries; the first one's index and all later ones are replaced. Throws LOG_GAP where one would be
-   * left.
+   * Adds entries; the first one's index and all later ones are replaced. Throws LOG_GAP if one would be left.
    */
   append(entries: readonly Entry[]): void {
     const first = entries[0];

@@ -106,7 +106,7 @@ export interface Message {
   readonly snapshot?: SnapshotMeta;
   /**
    * `read-index` and its response: the request's own number. `heartbeat` and its response: the round of reads
-   * that the response confirms, where there is one.
+   * that the response confirms, if there is one.
    */
   readonly context?: bigint;
   /** `vote`: this is a leadership transfer, so the leader lease must not block the vote. */
@@ -119,7 +119,7 @@ export type Role = "follower" | "pre-candidate" | "candidate" | "leader";
 /** Volatile state that a driver exposes and need not persist. */
 export interface SoftState {
   readonly role: Role;
-  /** 0n where none is known. */
+  /** 0n if none is known. */
   readonly leader: MemberId;
 }
 
@@ -154,6 +154,6 @@ export interface Ready {
   readonly afterPersist: readonly Message[];
   readonly committed: readonly Entry[];
   readonly readStates: readonly ReadState[];
-  /** False where only `hardState.commit` moved: the write may then wait for the next one. */
+  /** False if only `hardState.commit` moved: the write may then wait for the next one. */
   readonly mustSync: boolean;
 }

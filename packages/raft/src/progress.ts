@@ -63,7 +63,7 @@ export class Progress {
   state: ProgressState = "probe";
   /** The commit that the last append carried. */
   sentCommit = 0;
-  /** Index of the snapshot under way, in state `snapshot`. */
+  /** Index of the snapshot in progress, in state `snapshot`. */
   pendingSnapshot = 0;
   /** Heard from since the last CheckQuorum. */
   recentActive = false;

@@ -23,7 +23,7 @@ export interface RaftConfig {
   readonly committedBytesMax?: number;
 }
 
-/** The limits where the configuration does not say; etcd's. */
+/** The default limits, which are etcd's. */
 export const RAFT_DEFAULTS = {
   entryBytesMax: 1 << 20,
   inflightMessagesMax: 256,

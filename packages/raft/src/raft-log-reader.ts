@@ -11,7 +11,7 @@ export interface RaftLogReader {
   firstIndex(): number;
   /** Index of the last entry, `firstIndex() - 1` where there is none. */
   lastIndex(): number;
-  /** Term at `index`, also at `firstIndex() - 1`; undefined where trimmed away or not there yet. */
+  /** Term at `index`, also at `firstIndex() - 1`; undefined if trimmed away or not there yet. */
   term(index: number): number | undefined;
   /**
    * Entries of [start, end), cut after `bytesMax` bytes of data but never to none. Throws `LOG_COMPACTED`

@@ -101,7 +101,7 @@ export class Raft {
     else stepCandidate(core, message);
   }
 
-  /** Handles the term of a message that is ahead of us; false where the message ends here. */
+  /** Handles the term of a message that is ahead of us; false if the message ends here. */
   #newerTerm(message: Message): boolean {
     const core = this.#core;
     if (message.type === "vote" || message.type === "pre-vote") {
@@ -184,8 +184,8 @@ export class Raft {
   }
 
   /**
-   * Proposes a change of configuration. "dropped" where this member leads and another change is under way; a
-   * leader that it was forwarded to appends an empty entry in its place then.
+   * Proposes a change of configuration. "dropped" where this member leads and another change is in progress;
+   * a leader that it was forwarded to appends an empty entry in its place then.
    */
   proposeConfChange(change: ConfChange): ProposeResult {
     const data = encodeConfChange(change);
@@ -278,7 +278,7 @@ export class Raft {
 
   /**
    * Part of a long message from the member has arrived, and its heartbeats or their responses wait behind
-   * that. True where the member is this term's leader, and counts as heard.
+   * that. True if the member is this term's leader, and counts as heard.
    */
   reportReceiving(member: MemberId): boolean {
     const core = this.#core;
@@ -320,7 +320,7 @@ export class Raft {
     propose(core, [{ type: "conf", data: encodeConfChange({ steps: [], context: EMPTY }) }]);
   }
 
-  /** The work since the last call; undefined where there is none. */
+  /** The work since the last call; undefined if there is none. */
   take(): Ready | undefined {
     const core = this.#core;
     if (core.role === "leader") broadcastCommit(core);

@@ -73,7 +73,7 @@ export function broadcastHeartbeat(core: Core): void {
   }
 }
 
-/** Advances the commit index if a quorum has an entry of this term; true where it moved. */
+/** Advances the commit index if a quorum has an entry of this term; true if it moved. */
 export function maybeCommit(core: Core): boolean {
   const index = quorumIndex(core.conf, (member) => core.progress.get(member)?.match ?? 0);
   if (!Number.isFinite(index) || index <= core.log.committed) return false;

@@ -87,8 +87,8 @@ function heartbeat(core: Core, message: Message): void {
 }
 
 /**
- * Throws LOG_DIVERGED where the leader has another entry than one that is committed here. That takes a
- * majority without the entry, so members that lost what they had acknowledged.
+ * Throws LOG_DIVERGED if the leader has another entry than one that is committed here. That takes a majority
+ * without the entry, so members that lost what they had acknowledged.
  */
 function checkCommitted({ log }: Core, message: Message): void {
   const previous = { index: message.index ?? 0, term: message.logTerm ?? 0 };

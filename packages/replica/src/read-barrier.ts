@@ -43,7 +43,7 @@ export class ReadBarrier {
   slowRounds = 0;
 
   /**
-   * `ask` starts a ReadIndex round, or does nothing where there is no leader. Contexts must not repeat over
+   * `ask` starts a ReadIndex round, or does nothing if there is no leader. Contexts must not repeat over
    * restarts. `onConfirmed` is called for each round that is confirmed, before its read index is applied.
    */
   constructor(firstContext: bigint, ask: (context: bigint) => void, onConfirmed = (_askedAt: number) => {}) {
@@ -77,7 +77,7 @@ export class ReadBarrier {
     });
   }
 
-  /** Starts a round for the reads that wait, unless one is under way. */
+  /** Starts a round for the reads that wait, unless one is in progress. */
   flush(now: number): void {
     if (this.#asked.length > 0 || this.#waiting.length === 0) return;
     this.#asked = this.#waiting;

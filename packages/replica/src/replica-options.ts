@@ -24,7 +24,7 @@ export interface ReplicaOptions {
   readonly clientUrls: readonly string[];
   /** The data directory's ID. It is published, so that a member can't rejoin without its data. */
   readonly directoryId?: bigint;
-  /** The initial members of a new cluster; absent where this member joins one. */
+  /** The initial members of a new cluster; absent if this member joins one. */
   readonly bootstrap?: readonly MemberAttributes[];
   /** The other members are permanently lost: continue as a single-member cluster with the local data. */
   readonly forceNewCluster?: boolean;
@@ -60,7 +60,7 @@ export interface ReplicaOptions {
   readonly diskSpace?: () => Promise<DiskSpace>;
   /** Reject membership changes that would endanger the quorum; default: true, as in etcd. */
   readonly strictReconfigCheck?: boolean;
-  /** How long a member must have been connected to count for such a change; 0 where absent. etcd: 5 s. */
+  /** How long a member must have been connected to count for such a change; 0 if absent. etcd: 5 s. */
   readonly healthIntervalMs?: number;
   /** False: each renewal of a lease waits for a majority, and for all before it to be applied. */
   readonly fastLeaseRenewal?: boolean;

@@ -98,7 +98,7 @@ export class Replica {
     return this.#parts.applier.state.store;
   }
 
-  /** 0n where none is known. */
+  /** 0n if none is known. */
   get leader(): MemberId {
     return this.#parts.knownLeader.leader;
   }
@@ -133,7 +133,7 @@ export class Replica {
     return response instanceof DeferredReads ? this.steps.run(response.read(options.takeKvs)) : response;
   }
 
-  /** Calls `read` when no large write is under way: the ordered store then shows all that is applied. */
+  /** Calls `read` when no large write is in progress: the ordered store then shows all that is applied. */
   withWrittenState<Result>(read: (state: AppliedState) => Result | Promise<Result>): Promise<Result> {
     return new Promise((resolve) => {
       const { state } = this;
@@ -158,7 +158,7 @@ export class Replica {
     return pending;
   }
 
-  /** Renews a lease at the leader; resolves with its TTL in seconds, 0 where it is gone. */
+  /** Renews a lease at the leader; resolves with its TTL in seconds, 0 if it is gone. */
   renewLease(lease: bigint, options?: RequestOptions): Promise<number> {
     const ttl = this.#parts.leases.renewAtOnce(lease);
     if (ttl > 0) return Promise.resolve(ttl);
@@ -167,7 +167,7 @@ export class Replica {
     return this.askLeader({ op: "lease-renew", lease }, options).then(Number);
   }
 
-  /** The hash of every member's data at this one's newest revision, where it can be had. */
+  /** The hash of every member's data at this one's newest revision, if it can be had. */
   compareMembers(): Promise<readonly MemberHash[]> {
     return this.#parts.upkeep.compare();
   }

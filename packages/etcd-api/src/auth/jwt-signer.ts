@@ -39,7 +39,7 @@ const CURVES: Readonly<Record<string, string>> = lookupTable({
   ES512: "secp521r1",
 });
 
-/** Signs and verifies. Throws BAD_JWT_OPTIONS where the key does not suit the method. */
+/** Signs and verifies. Throws BAD_JWT_OPTIONS if the key does not suit the method. */
 export class JwtSigner {
   readonly #method: string;
   readonly #ttlSeconds: number;
@@ -70,7 +70,7 @@ export class JwtSigner {
     for (const key of [this.#signingKey, this.#verifyingKey]) if (key) checkKey(signMethod, key);
   }
 
-  /** Undefined where only the public key is known. */
+  /** Undefined if only the public key is known. */
   async sign(user: string, authRevision: number, nowSeconds: number): Promise<string | undefined> {
     if (!this.#signingKey) return undefined;
     const claims = { username: user, revision: authRevision, exp: Math.floor(nowSeconds) + this.#ttlSeconds };

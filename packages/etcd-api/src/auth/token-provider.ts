@@ -13,7 +13,7 @@ import type { JwtClaims, JwtSigner } from "./jwt-signer.ts";
 
 /** How tokens are made. */
 export interface TokenOptions {
-  /** Signs JWTs; simple tokens where absent. */
+  /** Signs JWTs; simple tokens if absent. */
   readonly jwt?: JwtSigner;
   /** The TTL of simple tokens. */
   readonly ttlSeconds?: number;
@@ -59,7 +59,7 @@ export class TokenProvider {
     return this.#options.jwt !== undefined || this.#secret() !== undefined;
   }
 
-  /** A token for a user whose password was right; undefined where the secret is not there yet. */
+  /** A token for a user whose password was right; undefined if the secret is not there yet. */
   async assign(user: string, auth: AuthStore): Promise<string | undefined> {
     const nowSeconds = this.#wallMs() / 1000;
     if (this.#options.jwt) return this.#options.jwt.sign(user, auth.revision, nowSeconds);
@@ -72,7 +72,7 @@ export class TokenProvider {
     return `${body}.${signature(secret, body).toString("base64url")}`;
   }
 
-  /** The claims of a token, with or without "Bearer "; undefined where its signature is not valid. */
+  /** The claims of a token, with or without "Bearer "; undefined if its signature is not valid. */
   async verify(header: string): Promise<TokenClaims | undefined> {
     const { jwt } = this.#options;
     if (!jwt) return this.verifySimple(header);
@@ -91,7 +91,7 @@ export class TokenProvider {
     return claims;
   }
 
-  /** `verify` for simple tokens, which needs no wait; undefined where JWTs are in use. */
+  /** `verify` for simple tokens, which needs no wait; undefined if JWTs are in use. */
   verifySimple(header: string): TokenClaims | undefined {
     const secret = this.#secret();
     const token = withoutScheme(header);
@@ -107,7 +107,7 @@ export class TokenProvider {
     return { user, expires, revision: revision ?? since, simple: { token, since } };
   }
 
-  /** The caller that verified claims stand for now; undefined where the token is no longer valid. */
+  /** The caller that verified claims stand for now; undefined if the token is no longer valid. */
   callerOf({ user, revision, expires, simple }: TokenClaims, auth: AuthStore): Caller | undefined {
     const nowSeconds = this.#wallMs() / 1000;
     if (!simple) return expires < nowSeconds ? undefined : { user, authRevision: revision };

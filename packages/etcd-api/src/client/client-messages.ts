@@ -203,7 +203,7 @@ function responseOp(message: pb.ResponseOp, outer: ResponseHeader): ResponseOp {
   throw new Error("the store sent an empty response to an operation");
 }
 
-/** Reads an event. Throws where it has no key. */
+/** Reads an event. Throws if it has no key. */
 export function changeOf(event: pb.Event): Change {
   const type = event.type === DELETE_EVENT ? "delete" : "put";
   if (!event.kv) throw new Error("the store sent an event without its key");

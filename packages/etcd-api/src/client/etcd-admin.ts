@@ -31,7 +31,7 @@ export class EtcdAdminClient {
   readonly #connections = new Map<string, Promise<EtcdConnection>>();
 
   constructor(options: EtcdAdminOptions) {
-    if (options.endpoints.length === 0) throw new CodedError("BAD_ENDPOINT", "give the address of an etcd");
+    if (options.endpoints.length === 0) throw new CodedError("BAD_ENDPOINT", "an etcd endpoint is required");
     this.#options = options;
   }
 
@@ -61,14 +61,17 @@ export class EtcdAdminClient {
     await (await this.#any()).unary(METHODS.memberPromote, { ID: id }, this.#bounds);
   }
 
-  /** Rejects with NOT_LEADER where none of the endpoints leads. */
+  /** Rejects with NOT_LEADER if none of the endpoints leads. */
   async moveLeader(to: bigint): Promise<void> {
     for (const { endpoint, status } of await this.status()) {
       if (!status || status.leader === 0n || status.leader !== status.header?.member_id) continue;
       await (await this.#connect(endpoint)).unary(METHODS.moveLeader, { targetID: to }, this.#bounds);
       return;
     }
-    throw new CodedError("NOT_LEADER", "none of the endpoints leads: name all members by --endpoints");
+    throw new CodedError(
+      "NOT_LEADER",
+      "none of the endpoints is the leader: list all members in --endpoints",
+    );
   }
 
   /** The status of each endpoint. */

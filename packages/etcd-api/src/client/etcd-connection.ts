@@ -208,7 +208,7 @@ export class EtcdConnection {
   }
 
   #givenUp(outcome: Outcome): EtcdFailure {
-    return new EtcdFailure("UNAVAILABLE", "the connection was given up", outcome, true);
+    return new EtcdFailure("UNAVAILABLE", "the connection was abandoned", outcome, true);
   }
 
   #deadline(timeoutMs: number): number {

@@ -43,7 +43,7 @@ const PROGRESS_KEY = "quorate/watch-progress";
  */
 export function openEtcdKv(options: EtcdKvClientOptions): Kv {
   const { tls, clock = new SystemClock() } = options;
-  if (options.endpoints.length === 0) throw new CodedError("BAD_ENDPOINT", "give the address of an etcd");
+  if (options.endpoints.length === 0) throw new CodedError("BAD_ENDPOINT", "an etcd endpoint is required");
   const requestTimeoutMs = options.requestTimeoutMs ?? REQUEST_TIMEOUT_MS;
   const endpoints = new EtcdEndpoints({
     endpoints: options.endpoints.map((text) => parseEndpoint(text, tls !== undefined)),

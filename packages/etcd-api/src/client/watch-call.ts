@@ -23,7 +23,7 @@ export interface WatchCallOptions {
   readonly endpoint: string;
   /** Determines progress if the store's notifications are unreliable. */
   readonly mark?: ProgressMark | undefined;
-  /** Told when the stream failed in a way that concerns the whole connection. */
+  /** Called when the stream failed in a way that concerns the whole connection. */
   readonly failed: (failure: EtcdFailure) => void;
   /** Called once when the watch is over. */
   readonly ended: () => void;
@@ -268,7 +268,7 @@ function refusalOf(endpoint: string, code: number, reason: string): EtcdFailure 
   if (reason.startsWith("etcdserver: ") || failure.outcome === "answered") return failure;
   return new EtcdFailure(
     "UNKNOWN",
-    `the store refused the watch: ${reason} (${endpoint})`,
+    `the store rejected the watch: ${reason} (${endpoint})`,
     "answered",
     false,
   );

@@ -12,7 +12,7 @@ import { WatchCall } from "./watch-call.ts";
 /** What the watches of a connection need of it. */
 export interface WatchSetOptions {
   readonly open: () => WatchRpc;
-  /** Told when a stream failed in a way that makes the connection useless; it closes the set. */
+  /** Called when a stream failed in a way that makes the connection useless; it closes the set. */
   readonly failed: (failure: EtcdFailure) => void;
   readonly clock: Clock;
   readonly endpoint: string;
@@ -94,6 +94,6 @@ export class WatchSet {
 const NONE: readonly WatchCall[] = [];
 
 function behind(endpoint: string, revision: Revision): EtcdFailure {
-  const text = `the watch did not come as far as revision ${revision} in time (${endpoint})`;
+  const text = `the watch did not reach revision ${revision} in time (${endpoint})`;
   return new EtcdFailure("UNAVAILABLE", text, "unknown", true);
 }

@@ -10,7 +10,7 @@ const WIRE = { varint: 0, bytes: 2 } as const;
 /** A field of a message: numbers as they are on the wire, all else as bytes, which are a view. */
 export type MessageField = readonly [id: number, value: bigint | Uint8Array];
 
-/** The fields in their order; fixed-width ones are left out. Throws for what is cut short or no message. */
+/** The fields in their order; fixed-width ones are left out. Throws for what is truncated or no message. */
 export function messageFields(message: Uint8Array): readonly MessageField[] {
   const reader = protobuf.Reader.create(message);
   const fields: MessageField[] = [];

@@ -326,7 +326,7 @@ function decode(method: RpcMethod, message: Buffer): object {
   }
 }
 
-/** The common name of a client's certificate, where it was verified. */
+/** The common name of a client's certificate, if it was verified. */
 function nameOf(socket: Socket): string | undefined {
   const { encrypted, authorized } = socket as Partial<TLSSocket>;
   if (!encrypted || !authorized) return undefined;

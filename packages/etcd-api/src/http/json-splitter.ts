@@ -35,7 +35,7 @@ export class JsonSplitter {
     return found;
   }
 
-  /** True where the character closes an object. */
+  /** True if the character closes an object. */
   #step(character: string): boolean {
     if (this.#inString) {
       if (this.#escaped) this.#escaped = false;

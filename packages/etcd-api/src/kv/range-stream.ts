@@ -39,7 +39,7 @@ export class RangeStream {
     const piece = new MessageBuilder();
     let keys = 0;
     let nextKey: Buffer | undefined;
-    // With filters or another order the store goes on to the end, whatever this returns.
+    // With filters or another order the store reads to the end, whatever this returns.
     const found = yield* store.reads.range(request, (bytes, from, end) => {
       piece.item(end - from).spanField(RANGE.kvs, bytes, from, end);
       const isFull = ++keys !== request.limit && piece.length >= PIECE_BYTES;

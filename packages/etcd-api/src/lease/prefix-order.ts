@@ -90,7 +90,7 @@ export class PrefixOrder {
   }
 
   /**
-   * The changes of the first revision that a watch reports; undefined where the history has been compacted or
+   * The changes of the first revision that a watch reports; undefined if the history has been compacted or
    * replaced by a snapshot, so that the keys must be read again. Rejects when the call is over.
    */
   nextChanges(request: WatchRequest, call: RpcCall): Promise<WatchBatch | undefined> {

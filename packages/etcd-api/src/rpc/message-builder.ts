@@ -39,7 +39,7 @@ export class MessageBuilder {
     return this.#partBytes + this.#writer.length;
   }
 
-  /** The writer, for one item of about so many bytes. Throws RESOURCE_EXHAUSTED beyond the limit. */
+  /** The writer, for one item of about this many bytes. Throws RESOURCE_EXHAUSTED beyond the limit. */
   item(bytes = 0): ProtoWriter {
     if (this.#writer.length + bytes + ITEM_OVERHEAD_BYTES > BLOCK_BYTES_MAX) {
       this.#cut();

@@ -19,7 +19,7 @@ export interface RpcCall {
   header(name: string): string | undefined;
 }
 
-/** Throws CANCELLED where the client has gone: for long work. */
+/** Throws CANCELLED if the client has gone: for long work. */
 export function checkNotCancelled(call: RpcCall): void {
   if (call.signal.aborted) throw rpcError("CANCELLED");
 }

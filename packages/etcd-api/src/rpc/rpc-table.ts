@@ -16,7 +16,7 @@ export interface RpcMethod {
   readonly response: MessageCodec<MessageName>;
 }
 
-/** The methods of the services given, by the services' full names. Throws where a method has no handler. */
+/** The methods of the services given, by the services' full names. Throws if a method has no handler. */
 export function rpcTable(services: Readonly<Record<string, ServiceHandlers>>): RpcMethod[] {
   const methods: RpcMethod[] = [];
   for (const [service, handlers] of Object.entries(services)) {

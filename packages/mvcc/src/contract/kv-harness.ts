@@ -6,9 +6,7 @@ import type { Kv } from "../kv.ts";
 /** One empty key space, and its teardown. */
 export interface KvHarness {
   readonly kv: Kv;
-  /**
-   * Moves the provider's clock on; absent where it runs on real time, and the tests of expiry are left out.
-   */
+  /** Moves the provider's clock on; absent if it runs on real time, and the tests of expiry are left out. */
   readonly advance?: (ms: number) => Promise<void>;
   close(): Promise<void>;
 }

@@ -8,8 +8,8 @@ import type { Membership } from "../membership.ts";
 export interface MembershipHarness {
   readonly membership: Membership;
   /**
-   * Starts a member that was added; resolves once it has caught up, to how it sees the cluster. Absent where
-   * the harness can't.
+   * Starts a member that was added; resolves once it has caught up, to how it sees the cluster. Absent if the
+   * harness can't.
    */
   readonly start?: (member: MemberStatus) => Promise<Membership>;
   close(): Promise<void>;

@@ -22,7 +22,7 @@ const REST_MS = 10_000;
 export class DiskLag {
   readonly #now: () => number;
   readonly #lagMsMax: number;
-  /** The entry that is timed; 0 where none is. */
+  /** The entry that is timed; 0 if none is. */
   #index = 0;
   #appendedAt = 0;
   #committedAt: number | undefined;

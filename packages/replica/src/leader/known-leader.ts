@@ -4,7 +4,7 @@ import type { MemberChanges } from "../members/member-changes.ts";
 import type { ReadBarrier } from "../read-barrier.ts";
 import type { Lessor } from "./lessor.ts";
 
-/** The parts of a replica that care who leads. */
+/** The parts of a replica that depend on the leader. */
 export interface KnownLeaderOptions {
   readonly self: MemberId;
   readonly leases: Lessor;
@@ -30,7 +30,7 @@ export class KnownLeader {
     this.#options = options;
   }
 
-  /** 0n where none is known. */
+  /** 0n if none is known. */
   get leader(): MemberId {
     return this.#leader;
   }

@@ -100,7 +100,7 @@ export class LeaderCalls {
     const call = unpackObject(message.body) as unknown as LeaderCall;
     const { self, leader, carryOut } = this.#options;
     if (leader() !== self && call.op !== "hash-kv") {
-      answer({ code: "NOT_LEADER", message: "this member does not lead" });
+      answer({ code: "NOT_LEADER", message: "this member is not the leader" });
       return;
     }
     carryOut(call, from).then(

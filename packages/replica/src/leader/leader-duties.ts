@@ -37,7 +37,7 @@ export class LeaderDuties {
     this.#options = options;
   }
 
-  /** `from`: the calling member. Throws NOT_LEADER where this member does not lead (any more). */
+  /** `from`: the calling member. Throws NOT_LEADER if this member does not lead (any more). */
   async carryOut(call: LeaderCall, from?: MemberId): Promise<unknown> {
     const { leases, changes, leader, self, barrier, hash } = this.#options;
     if (call.op === "move-leader") return this.moveLeader(call.member);
@@ -49,7 +49,7 @@ export class LeaderDuties {
     }
     await barrier();
     if (call.op === "hash-kv") return hash(call.revision);
-    if (leader() !== self) throw new CodedError("NOT_LEADER", "this member does not lead");
+    if (leader() !== self) throw new CodedError("NOT_LEADER", "this member is not the leader");
     return leases.remainingSeconds(call.lease);
   }
 
@@ -79,7 +79,9 @@ export class LeaderDuties {
       .filter(({ id }) => id !== self && voters.includes(id))
       .sort((a, b) => b.match - a.match);
     if (!best) return;
-    note(`handing the leadership over to member ${best.id.toString(16)}`);
-    await this.moveLeader(best.id).catch((error: Error) => note(`handing over failed: ${error.message}`));
+    note(`transferring the leadership to member ${best.id.toString(16)}`);
+    await this.moveLeader(best.id).catch((error: Error) =>
+      note(`the leadership transfer failed: ${error.message}`),
+    );
   }
 }

@@ -22,7 +22,7 @@ export class LeaseRenewals {
     this.#askLeader = askLeader;
   }
 
-  /** Resolves with the lease's TTL in seconds, 0 where it is gone. */
+  /** Resolves with the lease's TTL in seconds, 0 if it is gone. */
   add(id: LeaseId): Promise<number> {
     if (!this.#open || this.#open.ids.length >= LEASES_MAX) this.#open = this.#begin();
     const at = this.#open.ids.push(id) - 1;

@@ -255,6 +255,6 @@ export class Lessor {
 
   #checkLeading(term: number): void {
     if (this.#expiry.isLeading && this.#term === term) return;
-    throw new CodedError("NOT_LEADER", "this member does not lead");
+    throw new CodedError("NOT_LEADER", "this member is not the leader");
   }
 }

@@ -49,7 +49,7 @@ export class StalledFollowers {
     if (follower && !isSilent(follower)) follower.isDown = true;
   }
 
-  /** With every heartbeat. */
+  /** Called on every heartbeat. */
   tick(now: number): void {
     this.#now = now;
     for (const follower of this.#followers.values()) follower.missed++;

@@ -54,7 +54,7 @@ export async function loadAppliedState(found: FoundData, storeOptions: StoreOpti
   if (appliedIndex < start.index) {
     throw stateDamage(
       disk,
-      `the log begins behind entry ${start.index} but the state has applied only entry ${appliedIndex}`,
+      `the log begins after entry ${start.index} but the state has applied only entry ${appliedIndex}`,
     );
   }
   return loaded;

@@ -67,7 +67,7 @@ export class LogTrimmer {
     this.#trimmed = trimmed;
   }
 
-  /** Trims where that is due, earlier where space is short; rejects where the state can't be synced. */
+  /** Trims where that is due, earlier where space is short; rejects if the state can't be synced. */
   async check(appliedIndex: number, conf: ConfState, disk: OrderedStore): Promise<void> {
     const { log, snapshots } = this.#trimmed;
     if (snapshots.isInstalling) return;

@@ -39,7 +39,7 @@ export interface RecoveredReplica {
   readonly state: AppliedState;
 }
 
-/** Throws STATE_DAMAGED where log and state are inconsistent. */
+/** Throws STATE_DAMAGED if log and state are inconsistent. */
 export async function recoverReplica(
   options: RecoverOptions,
   storeOptions: StoreOptions,

@@ -52,7 +52,7 @@ export class MemberBook {
     return membership;
   }
 
-  /** What the applied state holds; undefined where it holds none yet. */
+  /** What the applied state holds; undefined if it holds none yet. */
   static read(get: (key: Uint8Array) => Uint8Array | undefined): MemberBook | undefined {
     const bytes = get(MEMBERSHIP_KEY);
     if (!bytes) return undefined;
@@ -149,9 +149,7 @@ export class MemberBook {
     this.#dirty = true;
   }
 
-  /**
-   * The record to be written with the batch being applied; undefined where nothing changed since the last.
-   */
+  /** The record to be written with the batch being applied; undefined if nothing changed since the last. */
   takeWrite(): StoreWrite | undefined {
     if (!this.#dirty) return undefined;
     this.#dirty = false;

@@ -59,7 +59,7 @@ export class MemberChanges {
     const { raft } = this.#options;
     // Safety: callers learn a turn later that this member was deposed. Raft would forward the change to the
     // new leader, validated against a stale membership.
-    if (raft.head.role !== "leader") throw refused("NOT_LEADER", "this member does not lead");
+    if (raft.head.role !== "leader") throw refused("NOT_LEADER", "this member is not the leader");
     const change = call.op === "replace-member" ? this.#replacementOf(call) : this.#changeOf(call);
     if (this.#pending || raft.proposeConfChange(change) !== "accepted") {
       throw refused("CONF_CHANGE_PENDING", "another change of the membership is under way");
@@ -73,8 +73,8 @@ export class MemberChanges {
   }
 
   /**
-   * Applies a committed change to raft and the membership; true where this member is no part of the cluster
-   * any more.
+   * Applies a committed change to raft and the membership; true if this member is no part of the cluster any
+   * more.
    */
   apply(entry: Entry, membership: MemberBook): boolean {
     const change = decodeConfChange(entry.data);

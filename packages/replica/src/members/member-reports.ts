@@ -29,7 +29,7 @@ export class MemberReports {
     this.#options = options;
   }
 
-  /** Proposes what is due; called with every tick while there is a leader. */
+  /** Proposes what is due; called on every tick while there is a leader. */
   tick(): void {
     if (this.#underWay) return;
     const command = this.#attributes() ?? this.#quotaAlarm();

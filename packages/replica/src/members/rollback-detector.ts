@@ -38,7 +38,7 @@ export class RollbackDetector {
     this.#isReported = isLost;
   }
 
-  /** Throws LOG_ROLLED_BACK where the leader does not send the lost entries. */
+  /** Throws LOG_ROLLED_BACK if the leader does not send the lost entries. */
   tick(): void {
     const { raft, heartbeatMs, isConnected, note } = this.#options;
     for (const { member, acknowledgedIndex } of raft.takeLostEntries()) {

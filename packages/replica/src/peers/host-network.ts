@@ -20,7 +20,7 @@ export interface HostNetwork {
   readonly lookup: LookupFunction;
   /**
    * Queries the name servers for exactly this name, without a thread, /etc/hosts or search domains. Resolves
-   * with no address where they know none, and rejects where they do not respond.
+   * with no address where they know none, and rejects if they do not respond.
    */
   readonly queryDns?: (host: string) => Promise<readonly LookupAddress[]>;
 }

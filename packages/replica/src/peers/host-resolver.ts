@@ -14,9 +14,9 @@ import type { HostNetwork } from "./host-network.ts";
 
 /** How long an attempt waits for the system's resolver before it falls back. */
 const LATE_MS = 100;
-/** A lookup that fails after so long has timed out. */
+/** A lookup that fails after this long has timed out. */
 const TIMED_OUT_MS = 1000;
-/** A name that DNS never responds for is looked up this often all the same: /etc/hosts may have it by now. */
+/** A name that DNS never responds for is looked up this often anyway: /etc/hosts may have it by now. */
 const RECHECK_MS = 60_000;
 
 type Waiter = (error: NodeJS.ErrnoException | null, addresses: readonly LookupAddress[]) => void;
@@ -78,7 +78,7 @@ export class HostResolver {
     this.#network.queryDns?.(name.host).then(
       (addresses) => {
         if (addresses.length > 0) waiter(null, addresses);
-        // Also where DNS has no address: the system's resolver tries the search domains too.
+        // Also if DNS has no address: the system's resolver tries the search domains too.
         if (name.timeout) this.#request(name);
       },
       () => {

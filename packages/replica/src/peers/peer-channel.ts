@@ -42,7 +42,7 @@ export class PeerChannel {
     });
   }
 
-  /** False where the messages for the main connection were dropped. */
+  /** False if the messages for the main connection were dropped. */
   send(messages: readonly PeerMessage[]): boolean {
     const { main } = this;
     if (!main.isCongested || !main.offersPriority) return main.send(messages);

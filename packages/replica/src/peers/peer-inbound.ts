@@ -73,7 +73,7 @@ export class PeerInbound {
     return this.#hello?.from;
   }
 
-  /** The member whose messages it carries; undefined where it carries something else, or nothing yet. */
+  /** The member whose messages it carries; undefined if it carries something else, or nothing yet. */
   get messagesFrom(): MemberId | undefined {
     return this.#hello?.purpose === "messages" ? this.#hello.from : undefined;
   }

@@ -45,7 +45,7 @@ export class PeerInbox {
 
   /**
    * Part of a frame has arrived: on a slow link a large entry takes longer than an election timeout, and its
-   * sender is alive. True where raft has something to send.
+   * sender is alive. True if raft has something to send.
    */
   receiving(from: MemberId): boolean {
     const { raft, silence, followers } = this.#options;

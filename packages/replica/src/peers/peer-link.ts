@@ -31,11 +31,13 @@ const BACK_OFF_MAX_MS = 1000;
 const OLD_ATTEMPT_MS = 100;
 /** A connection is congested where a ping takes so much longer than its handshake's round trip, */
 const QUEUED_MS = 50;
-/** with so many bytes sent since the ping before: behind fewer, it is the peer that is slow. */
+/** with this many bytes sent since the ping before: with fewer, it is the peer that is slow. */
 const QUEUED_BYTES = 64 * 1024;
 /** A frame of this size is followed by a ping at once, and not only with the next beat. */
 const PING_BEHIND_BYTES = 512 * 1024;
-/** A connection counts as congested for so long after a late ping, since the next one has yet to show it. */
+/**
+ * A connection counts as congested for this long after a late ping, since the next one has yet to show it.
+ */
 const CONGESTED_MS = 2000;
 
 /** Connection settings and callbacks. */
@@ -48,7 +50,7 @@ export interface PeerLinkOptions {
   readonly random: Random;
   /** The idle timeout, after which it reconnects. */
   readonly silenceMs: number;
-  /** So many bytes of messages were handed to the connection. */
+  /** This many bytes of messages were handed to the connection. */
   readonly sent: (bytes: number) => void;
   /** Reports a ping's round-trip time. */
   readonly roundTrip: (ms: number) => void;
@@ -166,7 +168,7 @@ export class PeerLink {
     this.#socket?.destroy();
   }
 
-  /** False where the messages were dropped. */
+  /** False if the messages were dropped. */
   send(messages: readonly PeerMessage[]): boolean {
     const socket = this.#socket;
     if (!this.#connected || !socket || socket.writableLength > BACKLOG_BYTES_MAX) return false;

@@ -61,7 +61,7 @@ export class PeerOutbox {
     this.#queueOf(member).awaitedIndex = index;
   }
 
-  /** Sends at once, with what waits for that peer; false where it was certainly not sent. */
+  /** Sends at once, with what waits for that peer; false if it was certainly not sent. */
   sendNow(to: MemberId, message: PeerMessage): boolean {
     const queue = this.#queueOf(to);
     queue.messages.push(message);

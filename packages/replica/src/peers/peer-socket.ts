@@ -1,5 +1,5 @@
 /**
- * Sockets between members: mTLS if the cluster has certificates, plain TCP where the operator chose `http://`
+ * Sockets between members: mTLS if the cluster has certificates, plain TCP if the operator chose `http://`
  * peers (as etcd allows). Small frames go out at once, and dead peers are found by keepalive.
  */
 

@@ -108,14 +108,14 @@ export interface PeerTransport {
   sendSnapshot(to: MemberId, head: SnapshotHead, chunks: AsyncIterable<Uint8Array>): Promise<void>;
   /** Whether messages to the member are likely to arrive. */
   isConnected(member: MemberId): boolean;
-  /** The newest round trip to the member in milliseconds, 0 before the first; absent where none is timed. */
+  /** The newest round trip to the member in milliseconds, 0 before the first; absent if none is timed. */
   roundTripMs?(member: MemberId): number;
   /** Traffic counters, one for each peer; absent if nothing is counted. */
   traffic?(): readonly PeerTrafficCounts[];
   close(): Promise<void>;
 }
 
-/** The longest of the newest round trips to those of `members` that are connected; 0 where none is timed. */
+/** The longest of the newest round trips to those of `members` that are connected; 0 if none is timed. */
 export function longestRoundTripMs(transport: PeerTransport, members: readonly MemberId[]): number {
   let longestMs = 0;
   for (const member of members) {

@@ -1,6 +1,6 @@
 /**
- * The PeerTransport over mTLS (or plain TCP where the operator chose it): one outgoing connection to each
- * peer for messages (two on a slow link, see `peer-channel.ts`), one more for each snapshot. A connection of
+ * The PeerTransport over mTLS (or plain TCP if the operator chose it): one outgoing connection to each peer
+ * for messages (two on a slow link, see `peer-channel.ts`), one more for each snapshot. A connection of
  * either direction that breaks is reported at once (ADR 0010).
  */
 import type { Server, Socket } from "node:net";

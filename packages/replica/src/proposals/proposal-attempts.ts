@@ -26,7 +26,7 @@ export interface ProposalAttemptsOptions {
   /** Whether this many queued commands are to be sent in this turn. */
   readonly isDue: (waiting: number) => boolean;
   readonly isConnected: (member: MemberId) => boolean;
-  /** False where the message was certainly not sent. */
+  /** False if the message was certainly not sent. */
   readonly send: (to: MemberId, message: PeerMessage) => boolean;
 }
 

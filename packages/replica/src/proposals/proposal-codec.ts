@@ -46,7 +46,7 @@ function writeProposal(data: Buffer, start: number, { origin, counter, command }
   return at + command.length;
 }
 
-/** The data of one entry for each proposal: views into `data`. Throws MALFORMED_FRAME where it is none. */
+/** The data of one entry for each proposal: views into `data`. Throws MALFORMED_FRAME if it is none. */
 export function splitProposals(data: Uint8Array): readonly Uint8Array[] {
   const bytes = asBuffer(data);
   const entries: Uint8Array[] = [];
@@ -60,7 +60,7 @@ export function splitProposals(data: Uint8Array): readonly Uint8Array[] {
   return entries;
 }
 
-/** The proposal of an entry; the command is a view. Throws MALFORMED_FRAME where it is none. */
+/** The proposal of an entry; the command is a view. Throws MALFORMED_FRAME if it is none. */
 export function decodeProposal(data: Uint8Array): Proposal {
   const bytes = asBuffer(data);
   if (bytes.length < HEADER_BYTES || bytes.length !== HEADER_BYTES + bytes.readUInt32LE(0)) throw cut();
@@ -74,8 +74,5 @@ function asBuffer(data: Uint8Array): Buffer {
 }
 
 function cut(): CodedError<"MALFORMED_FRAME"> {
-  return new CodedError(
-    "MALFORMED_FRAME",
-    "malformed frame: a proposal does not have the length that it says",
-  );
+  return new CodedError("MALFORMED_FRAME", "malformed frame: a proposal has the wrong length");
 }

@@ -116,7 +116,7 @@ export class ProposalQueue {
     });
   }
 
-  /** Takes waiting proposals to be attempted in `term`; undefined where none waits. */
+  /** Takes waiting proposals to be attempted in `term`; undefined if none waits. */
   takeAttempt(term: number): Attempt | undefined {
     const batch: PendingProposal[] = [];
     let bytes = 0;
@@ -158,7 +158,7 @@ export class ProposalQueue {
 
   /**
    * Passes the attempts of `term` that are in doubt to `send` again, in the order of their numbers, until it
-   * reports that one was not sent. False where there are more.
+   * reports that one was not sent. False if there are more.
    */
   repeat(term: number, send: (attempt: Attempt) => boolean): boolean {
     while (this.#doubtful.length > 0) {

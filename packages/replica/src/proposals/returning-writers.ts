@@ -23,7 +23,7 @@ export class ReturningWriters {
   #begunAt = 0;
   #expected = 0;
   #expectedUntil = 0;
-  /** How many were there when the wait began; 0 where nobody has waited. */
+  /** How many were there when the wait began; 0 if nobody has waited. */
   #early = 0;
   #skipped = 0;
   #toSkip = 0;
@@ -45,7 +45,7 @@ export class ReturningWriters {
     return this.#expectedUntil - now;
   }
 
-  /** So many commands go into the log. */
+  /** This many commands go into the log. */
   begun(commands: number, now: number): void {
     if (this.#early > 0) {
       const hasPaid = 2 * (commands - this.#early) >= this.#expected - this.#early;

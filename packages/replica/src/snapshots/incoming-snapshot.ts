@@ -85,7 +85,7 @@ export class IncomingSnapshot implements AsyncIterable<Uint8Array> {
     });
   }
 
-  /** A chunk frame: checksum, then data. Throws SNAPSHOT_BROKEN where they do not match. */
+  /** A chunk frame: checksum, then data. Throws SNAPSHOT_BROKEN if they do not match. */
   chunk(body: ByteReader): void {
     const crc = body.uint32();
     const data = Buffer.from(body.bytes());
@@ -98,7 +98,7 @@ export class IncomingSnapshot implements AsyncIterable<Uint8Array> {
     this.#wake?.();
   }
 
-  /** The sender has no more. Throws SNAPSHOT_BROKEN where chunks are missing. */
+  /** The sender has no more. Throws SNAPSHOT_BROKEN if chunks are missing. */
   end(body: ByteReader): void {
     const [count, crc] = [body.uint32(), body.uint32()];
     if (count !== this.#received || crc !== this.#crc) throw snapshotBroken("chunks are missing");

@@ -30,7 +30,7 @@ export class SnapshotInstaller {
     this.#options = options;
   }
 
-  /** Whether an installation is under way. */
+  /** Whether an installation is in progress. */
   get isBusy(): boolean {
     return this.#busy;
   }

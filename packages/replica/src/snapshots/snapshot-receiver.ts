@@ -28,7 +28,7 @@ export interface ArrivedSnapshot {
 export interface SnapshotReceiverHandlers {
   /** Index up to which this member needs no snapshot. */
   committedIndex(): number;
-  /** Steps the message into raft; true where raft wants the state installed. */
+  /** Steps the message into raft; true if raft wants the state installed. */
   offer(head: SnapshotHead): Promise<boolean>;
   note(line: string): void;
 }

@@ -36,7 +36,7 @@ export class SnapshotSender {
     return oldest;
   }
 
-  /** Starts the transfer that raft's `snap` message asks for, unless one to that member is under way. */
+  /** Starts the transfer that raft's `snap` message asks for, unless one to that member is in progress. */
   send(message: Message, state: AppliedState): void {
     const to = message.to;
     if (this.#active.has(to)) return;

@@ -55,7 +55,7 @@ export class StateWriter {
     return store.isAheadOfDisk && !store.isApplying && !this.#isWritingOpen && !this.#isClosed;
   }
 
-  /** An entry of so many bytes is being applied. */
+  /** An entry of this many bytes is being applied. */
   applying(bytes: number): void {
     this.#heldBytes += bytes;
   }
@@ -91,7 +91,7 @@ export class StateWriter {
 
   /**
    * Calls `run` at a moment at which the ordered store shows all that is applied and no command is half done:
-   * at once, unless a large one is under way. Also when the writer is closed.
+   * at once, unless a large one is in progress. Also when the writer is closed.
    */
   whenWritten(run: () => void): void {
     if (this.#isClosed || !this.#state.store.isAheadOfDisk) run();

@@ -13,7 +13,7 @@ export interface AutoCompaction {
 export interface AutoCompactorOptions {
   readonly keep: AutoCompaction;
   readonly revision: () => number;
-  /** Rejects where it could not be compacted. */
+  /** Rejects if it could not be compacted. */
   readonly compact: (revision: number) => Promise<unknown>;
   readonly note: (line: string) => void;
 }
@@ -46,7 +46,7 @@ export class AutoCompactor {
     if (mode === "periodic") this.#revisions.push(options.revision());
   }
 
-  /** Compacts where that is due; called with every tick. */
+  /** Compacts where that is due; called on every tick. */
   tick(now: number, isLeading: boolean): void {
     if (now < this.#nextCheck) return;
     this.#nextCheck = now + this.#sampleMs;
@@ -79,7 +79,7 @@ export class AutoCompactor {
     compact(revision).then(
       () => {
         done();
-        note(`history below revision ${revision} was compacted by itself`);
+        note(`auto-compaction removed the history below revision ${revision}`);
       },
       (error: Error & { code?: string }) => {
         if (error.code === "COMPACTED") done();

@@ -18,7 +18,7 @@ export interface CorruptionCheckOptions {
   readonly others: () => readonly MemberId[];
   /** This member's hash at a revision; 0: the newest. */
   readonly ownHash: (revision: number) => Promise<KvHash>;
-  /** Another member's; rejects where it can't be had. */
+  /** Another member's; rejects if it can't be had. */
   readonly hashOf: (member: MemberId, revision: number) => Promise<KvHash>;
   readonly alarm: (member: MemberId) => Promise<unknown>;
   readonly note: (line: string) => void;
@@ -54,7 +54,7 @@ export class CorruptionCheck {
     this.#nextAt = now + options.everyMs;
   }
 
-  /** Checks where that is due and this member leads; called with every tick. */
+  /** Checks where that is due and this member leads; called on every tick. */
   tick(now: number, isLeading: boolean): void {
     const { everyMs, note } = this.#options;
     if (everyMs <= 0 || this.#underWay || now < this.#nextAt) return;

@@ -1,6 +1,6 @@
 /**
  * The leader's view of the members' disks. A member whose disk is nearly full raises the NOSPACE alarm only
- * where the cluster can't do without it: while the connected voters that have room are a quorum, writes
+ * if the cluster can't do without it: while the connected voters that have room are a quorum, writes
  * continue. The leader also clears the alarm of a member that is stopped or removed, which can't do so
  * itself.
  *
@@ -52,7 +52,7 @@ export class SpaceQuorum {
     return { hasQuorumWithRoom: quorumIndex(state().membership.conf, hasRoom) >= 1 };
   }
 
-  /** Clears the alarms of members that are gone; called with every tick. */
+  /** Clears the alarms of members that are gone; called on every tick. */
   tick(isLeading: boolean): void {
     const { store, membership } = this.#options.state();
     if (store.alarms.size === 0 && this.#absentSince.size === 0) return;

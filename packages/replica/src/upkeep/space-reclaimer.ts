@@ -21,7 +21,7 @@ export class SpaceReclaimer {
     this.#options = options;
   }
 
-  /** Called with every tick. */
+  /** Called on every tick. */
   tick(): void {
     const { state, isShort, note } = this.#options;
     if (this.#underWay || !isShort()) return;

@@ -32,7 +32,7 @@ export class SpaceReport {
     return this.#needsAlarm;
   }
 
-  /** Called with every tick while there is a leader. */
+  /** Called on every tick while there is a leader. */
   tick(now: number, isShort: boolean): void {
     const { askLeader, note } = this.#options;
     if (isShort !== this.#isShort) {

@@ -48,7 +48,7 @@ export class EtcdAdmin implements ClusterAdmin {
         revision: status.header?.revision ?? 0,
         dbSizeBytes: status.dbSize,
         alarms: status.errors.filter((text) => text.includes("alarm:")).map((text) => text.trim()),
-        problem: status.leader === 0n ? "it knows no leader" : undefined,
+        problem: status.leader === 0n ? "it has no leader" : undefined,
       };
     });
   }

@@ -107,7 +107,7 @@ export class PeerAdmin implements ClusterAdmin {
         dbSizeBytes,
         alarms: status.alarms,
         diskMsP99: logWrite.p99Ms,
-        problem: status.leader === 0n ? "it knows no leader" : undefined,
+        problem: status.leader === 0n ? "it has no leader" : undefined,
       };
     } catch (error) {
       return { id, name, endpoint, role: "unknown", alarms: [], problem: messageOf(error) };

@@ -30,7 +30,7 @@ const OPS: readonly AdminRequest["op"][] = [
 /** Executes a request. Rejects with UNKNOWN_REQUEST for an unknown one. */
 export async function handleAdminRequest(open: OpenReplica, request: unknown): Promise<ControlResponse> {
   const asked = request as AdminRequest;
-  if (!OPS.includes(asked?.op)) throw new CodedError("UNKNOWN_REQUEST", "the member knows no such request");
+  if (!OPS.includes(asked?.op)) throw new CodedError("UNKNOWN_REQUEST", "unknown request");
   if (asked.op === "state") {
     const { sendState } = await import("./state-transfer.ts");
     return { result: null, chunks: sendState(open.replica, asked) };

@@ -80,7 +80,7 @@ async function openAgain(
         "DIRECTORY_MISMATCH",
         `etcd has written to ${member} after its data was taken over, and so has this member ` +
           `to ${dataDir}: ` +
-          `move ${member} away to go on without what etcd has written since, or all but it to take that over`,
+          `move ${member} away to discard what etcd has written since, or all but it to migrate again`,
       );
     }
     await rm(join(dataDir, "member.json"));

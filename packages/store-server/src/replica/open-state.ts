@@ -16,7 +16,7 @@ export interface CheckedState {
 }
 
 /**
- * Resolves when log and state may be written to; `loaded` is absent where the state has changed since it was
+ * Resolves when log and state may be written to; `loaded` is absent if the state has changed since it was
  * checked. Rejects with a CodedError of one line that names the file and the fix.
  */
 export async function openState(
@@ -52,7 +52,7 @@ async function checkedState(options: StateOptions): Promise<CheckedState> {
     await state?.close();
     if (!hasCode(error, "STATE_DAMAGED", "CORRUPT")) throw error;
     if (error.details.isLogShort) throw logCutShort(options.log, error);
-    // Safety: without its log a member does not know what it has acknowledged, or whom it has voted for.
+    // Safety: without its log a member does not know what it has acknowledged, or how it has voted.
     if (options.log.segmentCount === 0) throw error;
     const { rebuildState } = await import("./rebuild-state.ts");
     return rebuildState(

@@ -40,7 +40,7 @@ export interface ReplicaSettings {
   readonly strictReconfigCheck?: boolean;
   /** How long a member must have been connected to count for such a change. */
   readonly healthIntervalMs?: number;
-  /** The feature gate FastLeaseKeepAlive; on where absent. */
+  /** The feature gate FastLeaseKeepAlive; on if absent. */
   readonly fastLeaseRenewal?: boolean;
   /** Auto-compaction; absent: off. */
   readonly autoCompaction?: AutoCompaction;

@@ -10,7 +10,7 @@ import { type LoadedState, loadAppliedState } from "@quorate/replica";
 import { dropRevivedKeys } from "../migrations/revived-keys.ts";
 import { logCutShort } from "./open-state.ts";
 
-/** What the state holds, where it can be read. */
+/** What the state holds, if it can be read. */
 export interface StateSummary {
   readonly revision: number;
   readonly compactRevision: number;

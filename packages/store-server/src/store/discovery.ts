@@ -39,7 +39,7 @@ function refused(message: string): CodedError<"DISCOVERY_FAILED"> {
 
 /**
  * The value of --initial-cluster, once all members are known. Waits for them, and for the service, without a
- * timeout. Rejects with DISCOVERY_FAILED where the cluster is full or its size is not set.
+ * timeout. Rejects with DISCOVERY_FAILED if the cluster is full or its size is not set.
  */
 export async function discoverCluster(
   config: DiscoveryConfig,

@@ -246,7 +246,7 @@ async function endFailed({ open, api }: RunningStore, error: Error, log: StoreLo
   const code = error instanceof CodedError ? error.code : "INTERNAL";
   if (isRemoved)
     log.warn("server error", { error: "the member has been permanently removed from the cluster" });
-  else log.fatal("the member can't go on", { error: failureLine(error), code });
+  else log.fatal("the member stopped on a fatal error", { error: failureLine(error), code });
   if (isRemoved) log.warn("data-dir used by this member must be removed");
   await Promise.race([api.close(0).then(() => open.stop()), delay(GRACE_MS)]);
   process.exit(isRemoved ? 0 : FAILED);

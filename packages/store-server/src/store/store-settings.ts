@@ -133,7 +133,7 @@ function warn(values: GivenFlags, config: StoreConfig, log: StoreLog): void {
     );
   }
   if (values.number("bootstrap-defrag-threshold-megabytes") > 0) {
-    log.info("Skipping defragmentation", { reason: "space is given back as it becomes free" });
+    log.info("Skipping defragmentation", { reason: "space is reclaimed continuously" });
   }
   if (!values.isGiven("data-dir"))
     log.warn("'data-dir' was empty; using default", { "data-dir": config.dataDir });

@@ -69,8 +69,8 @@ function hostsOf(urls: readonly string[]): string[] {
 }
 
 /**
- * The TLS of the client addresses; undefined where there is none. Throws CERTIFICATE_INVALID naming flag
- * and file.
+ * The TLS of the client addresses; undefined if there is none. Throws CERTIFICATE_INVALID naming flag and
+ * file.
  */
 export async function readClientTls(
   config: TlsConfig,
@@ -97,9 +97,7 @@ export async function readClientTls(
   };
 }
 
-/**
- * The TLS between members; undefined where there is none. Throws CERTIFICATE_INVALID naming flag and file.
- */
+/** The TLS between members; undefined if there is none. Throws CERTIFICATE_INVALID naming flag and file. */
 export async function readPeerTls(
   config: TlsConfig,
   options: { readonly folder: string; readonly urls: readonly string[]; readonly log: StoreLog },
