@@ -11,9 +11,17 @@ import {
   type PatchSchema,
   setOwn,
 } from "@quorate/object";
-import type { CheckedObject, Kind, KindStrategy, KindVersions, Printer, ScaleAccess } from "@quorate/schema";
+import type {
+  CheckedObject,
+  Kind,
+  KindStrategy,
+  KindVersions,
+  Printer,
+  ResourceTable,
+  ScaleAccess,
+  SchemaRegistry,
+} from "@quorate/schema";
 import { type RuleNode, ruleTree } from "./cel-rule-tree.ts";
-import type { CustomDefinition } from "./compiled-crd.ts";
 import { customMergeType } from "./custom-merge-type.ts";
 import { type ColumnProps, customPrinter } from "./custom-printer.ts";
 import { customScale, type ScaleProps } from "./custom-scale.ts";
@@ -23,6 +31,23 @@ import { metadataMergeType, metadataReader, storedMetadataReader } from "./metad
 import { type ReadMetadata, ValueReader } from "./read-value.ts";
 import { SchemaNode } from "./schema-node.ts";
 import type { SchemaProps } from "./schema-props.ts";
+
+/** What a version needs from its CRD; `compiled-crd.ts` implements and documents it. */
+interface ServedCrd {
+  readonly schema: SchemaRegistry;
+  readonly group: string;
+  readonly kind: string;
+  readonly plural: string;
+  readonly listKind: string;
+  readonly namespaced: boolean;
+  readonly storageVersion: string;
+  readonly isTerminating: boolean;
+  readonly preservesUnknown: boolean;
+  readonly webhook: JsonObject | undefined;
+  readonly resources: readonly ResourceTable[];
+  findKind(version: string): CustomKind | undefined;
+  readVersion(name: string): JsonObject | undefined;
+}
 
 /** The parts of a version that are read when the kind is used. */
 interface VersionPlan {
@@ -36,7 +61,7 @@ const NO_SCALE: ScaleProps = { specReplicasPath: ".spec.replicas", statusReplica
 
 /** A kind that a CRD describes. */
 export class CustomKind implements Kind, KindVersions {
-  readonly crd: CustomDefinition;
+  readonly crd: ServedCrd;
   readonly version: string;
   readonly apiVersion: string;
   readonly patchSchema: PatchSchema | undefined = undefined;
@@ -48,7 +73,7 @@ export class CustomKind implements Kind, KindVersions {
   #mergeType: MergeType | undefined;
   #rules: RuleNode | undefined;
 
-  constructor(crd: CustomDefinition, version: string) {
+  constructor(crd: ServedCrd, version: string) {
     this.crd = crd;
     this.version = version;
     this.apiVersion = `${crd.group}/${version}`;
@@ -119,7 +144,11 @@ export class CustomKind implements Kind, KindVersions {
   }
 
   get strategy(): KindStrategy {
-    this.#strategy ??= new CustomStrategy(this);
+    if (this.#strategy === undefined) {
+      const { group, kind, namespaced, resources } = this.crd;
+      const hasStatus = resources.find((one) => one.version === this.version)?.hasStatus ?? false;
+      this.#strategy = new CustomStrategy(this, { group, kind, namespaced, hasStatus });
+    }
     return this.#strategy;
   }
 

@@ -10,14 +10,15 @@ import {
   type JsonObject,
   type KubernetesObject,
 } from "@quorate/object";
-import type { KindStrategy, StrategyContext, SubresourceName } from "@quorate/schema";
+import type { KindStrategy, StrategyContext, StrategyResource, SubresourceName } from "@quorate/schema";
 import { customRules, RuleStrategy } from "@quorate/schema";
 import { addErrors } from "./add-errors.ts";
-import type { CustomKind } from "./custom-kind.ts";
-import { validateScale } from "./custom-scale.ts";
+import type { RuleNode } from "./cel-rule-tree.ts";
+import { type ScaleProps, validateScale } from "./custom-scale.ts";
 import { validateEmbedded } from "./embedded-objects.ts";
 import { duplicateItems } from "./list-items.ts";
 import { runRules } from "./run-cel-rules.ts";
+import type { SchemaNode } from "./schema-node.ts";
 import { validateValue } from "./validate-value.ts";
 
 /** Errors that prevent the CEL rules from running: they could fail on a malformed object. */
@@ -33,24 +34,21 @@ const NOT_CHECKED =
   "correct the existing errors to complete validation";
 const KNOWN_FINALIZERS: ReadonlySet<string> = new Set(["orphan", "foregroundDeletion", "kubernetes"]);
 
+/** What a version's objects are validated against; each part is compiled when it is first read. */
+interface CompiledSchema {
+  readonly node: SchemaNode;
+  readonly rules: RuleNode | undefined;
+  readonly plan: { readonly scale: ScaleProps | undefined };
+}
+
 /** The strategy of one version of a custom resource. */
 export class CustomStrategy implements KindStrategy {
-  readonly #kind: CustomKind;
+  readonly #kind: CompiledSchema;
   readonly #generic: KindStrategy;
 
-  constructor(kind: CustomKind) {
-    const { crd, version } = kind;
+  constructor(kind: CompiledSchema, resource: StrategyResource) {
     this.#kind = kind;
-    const resource = crd.resources.find((one) => one.version === version);
-    this.#generic = new RuleStrategy(
-      {
-        group: crd.group,
-        kind: crd.kind,
-        namespaced: crd.namespaced,
-        hasStatus: resource?.hasStatus ?? false,
-      },
-      customRules,
-    );
+    this.#generic = new RuleStrategy(resource, customRules);
   }
 
   prepareForCreate(object: KubernetesObject, context: StrategyContext): void {

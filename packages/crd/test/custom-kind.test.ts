@@ -86,7 +86,8 @@ test("of several schemas the field errors of the nearest are shown", (t) => {
   const kind = kindOf(widgets(spec));
   t.deepEqual(errorsOf(kind, { a: "1" }), []);
   t.deepEqual(errorsOf(kind, { a: "1", b: "2" }), [
-    '<nil>: Invalid value: "": "spec" must validate one and only one schema (oneOf). Found 2 valid alternatives',
+    '<nil>: Invalid value: "": "spec" must validate one and only one schema (oneOf). ' +
+      "Found 2 valid alternatives",
   ]);
   t.deepEqual(errorsOf(kind, {}), [
     '<nil>: Invalid value: "": "spec" must validate one and only one schema (oneOf). Found none valid',

@@ -6,7 +6,7 @@
 import { additionalPropertiesOf, CustomKind, itemsOf, type SchemaProps } from "@quorate/crd";
 import { type GroupVersionKind, type JsonObject, type JsonValue, setOwn } from "@quorate/object";
 import type { SchemaRegistry, TypeName } from "@quorate/schema";
-import type { Dialect } from "./schema-model.ts";
+import type { Dialect } from "./dialect.ts";
 
 /** What a model stands for. */
 export interface CrdModel {

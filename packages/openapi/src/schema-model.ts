@@ -13,9 +13,7 @@ import {
   type SharedProperties,
 } from "./crd-models.ts";
 import type { Descriptions } from "./descriptions.ts";
-
-/** The OpenAPI version that is written. */
-export type Dialect = "v2" | "v3";
+import type { Dialect } from "./dialect.ts";
 
 const REFERENCE_PREFIX: Readonly<Record<Dialect, string>> = {
   v2: "#/definitions/",

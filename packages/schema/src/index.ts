@@ -1,7 +1,7 @@
 /** The kind tables, and what works on any kind: decoding, protobuf, merge types, field tracking. */
 export { ConvertingTracking } from "./apply/converting-tracking.ts";
 export { FieldTracking, type FieldWriter, fieldTracking, scaleTracking } from "./apply/field-tracking.ts";
-export { type CheckedObject, checkObject } from "./decode/check-object.ts";
+export { checkObject } from "./decode/check-object.ts";
 export { DecodeError } from "./decode/decode-error.ts";
 export {
   type Defaulter,
@@ -44,7 +44,7 @@ export {
   writeItemHead,
 } from "./protobuf/envelope.ts";
 export { apiVersionOf, parseApiVersion, SchemaRegistry } from "./schema-registry.ts";
-export type { Kind, KindVersions, PrintedList, Printer, ScaleAccess } from "./served-kind.ts";
+export type { CheckedObject, Kind, KindVersions, PrintedList, Printer, ScaleAccess } from "./served-kind.ts";
 export type { KindRules } from "./strategy/kind-rules.ts";
 export type { KindStrategy, StrategyContext, SubresourceName } from "./strategy/kind-strategy.ts";
 export { customRules, RuleStrategy, type StrategyResource } from "./strategy/rule-strategy.ts";

@@ -11,9 +11,15 @@ import type {
   PatchSchema,
   TableRow,
 } from "@quorate/object";
-import type { CheckedObject } from "./decode/check-object.ts";
 import type { DefaultsContext } from "./defaulter.ts";
 import type { KindStrategy } from "./strategy/kind-strategy.ts";
+
+/** What was read, and what was left out of it. */
+export interface CheckedObject {
+  readonly object: JsonObject;
+  /** Paths of dropped fields, in document order, each once: `spec.containers[0].foo`. */
+  readonly unknownFields: readonly string[];
+}
 
 /** The rows of a table, in their order. */
 export interface PrintedList {

@@ -18,6 +18,7 @@ import {
   setOwn,
 } from "@quorate/object";
 import type { TypeTable } from "../kind.ts";
+import type { CheckedObject } from "../served-kind.ts";
 import { canonicalBase64 } from "./base64-text.ts";
 import { DecodeError } from "./decode-error.ts";
 import { quantityText } from "./quantity-text.ts";
@@ -26,13 +27,6 @@ import { timeErrorText } from "./time-error.ts";
 import { canonicalMicroTime, canonicalTime } from "./time-text.ts";
 import type { FieldPlan, Resolve, TypePlan, ValuePlan } from "./type-plan.ts";
 import * as plan from "./type-plan.ts";
-
-/** What was read, and what was left out of it. */
-export interface CheckedObject {
-  readonly object: JsonObject;
-  /** Paths of dropped fields, in document order, each once: `spec.containers[0].foo`. */
-  readonly unknownFields: readonly string[];
-}
 
 /** Bound: structs nested deeper than this are rejected (only JSONSchemaProps can nest at all). */
 const DEPTH_MAX = 1000;
