@@ -68,7 +68,7 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
     "types:encryption",
   ],
   nodes: ["base", "object", "streams", "client"],
-  "cluster-pki": ["base", "object", "pki", "host", "registry", "auth", "types:apiserver", "client"],
+  "cluster-pki": ["base", "pki", "host", "registry", "auth", "types:apiserver", "client"],
   backup: ["base", "mvcc", "disk", "replica", "etcd-api", "host"],
   "store-server": [
     "base",

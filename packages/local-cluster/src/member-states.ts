@@ -54,8 +54,8 @@ async function readState(name: string, server: ApiEndpoint): Promise<MemberState
 /** Queries every member of the kubeconfig. Throws KUBECONFIG_UNREADABLE if that is unusable. */
 export async function readMemberStates(file: string): Promise<readonly MemberState[]> {
   const unreadable = (error: unknown): never => {
-    const message = `${messageOf(error).replace(/^--kubeconfig /, "")}: start a cluster first, or give --kubeconfig`;
-    throw new CodedError("KUBECONFIG_UNREADABLE", message);
+    const why = messageOf(error).replace(/^--kubeconfig /, "");
+    throw new CodedError("KUBECONFIG_UNREADABLE", `${why}: start a cluster first, or give --kubeconfig`);
   };
   const members = await readKubeconfigMembers(file).catch(unreadable);
   if (members.length === 0) {

@@ -1,4 +1,4 @@
-/** The API client of simulated nodes. It fails over, so that a node outlives the member it is connected to. */
+/** The API client of simulated nodes. It fails over, so that a node outlives any one member. */
 import { ApiClient, type ApiEndpoint } from "@quorate/client";
 
 const HEADERS = { accept: "application/json", "user-agent": "kubelet/quorate" };

@@ -1,4 +1,6 @@
 /** Parses CronJob schedules, with the error messages of robfig/cron, which kube-apiserver uses. */
+
+import { lookupTable } from "@quorate/base";
 import { goQuote } from "./go-quote.ts";
 import { ownField } from "./set-own.ts";
 import { parseDuration } from "./times.ts";
@@ -20,7 +22,7 @@ const FIELDS: readonly Bounds[] = [
   { min: 1, max: 12, names: named(1, "jan feb mar apr may jun jul aug sep oct nov dec") },
   { min: 0, max: 6, names: named(0, "sun mon tue wed thu fri sat") },
 ];
-const DESCRIPTORS: Readonly<Record<string, string>> = {
+const DESCRIPTORS: Readonly<Record<string, string>> = lookupTable({
   "@yearly": "0 0 1 1 *",
   "@annually": "0 0 1 1 *",
   "@monthly": "0 0 1 * *",
@@ -28,7 +30,7 @@ const DESCRIPTORS: Readonly<Record<string, string>> = {
   "@daily": "0 0 * * *",
   "@midnight": "0 0 * * *",
   "@hourly": "0 * * * *",
-};
+});
 
 /** An `@every` interval, or the values of minute, hour, day of month, month and day of week. */
 export type CronSchedule =
@@ -60,7 +62,7 @@ export function parseCronSchedule(schedule: string): CronSchedule | string {
 }
 
 function parseDescriptor(schedule: string): CronSchedule | string {
-  const fields = ownField(DESCRIPTORS, schedule);
+  const fields = DESCRIPTORS[schedule];
   if (fields !== undefined) return parseCronSchedule(fields);
   if (!schedule.startsWith("@every ")) return `unrecognized descriptor: ${schedule}`;
   const duration = schedule.slice("@every ".length);
