@@ -3,8 +3,8 @@
  * from the leader is filled into a new folder and activated by replacing that one file, so that a crash at
  * any point leaves the old state or the new, whole.
  *
- * Invariant: nothing is removed before the state in use has been accepted, and a state that is closed without
- * that is left as it was found.
+ * Invariant: only the folders of interrupted rebuilds are removed before the state in use has been accepted,
+ * and a state that is closed without that is left as it was found.
  */
 import { rmdir } from "node:fs/promises";
 import { basename, join } from "node:path";
@@ -30,6 +30,8 @@ import {
 
 /** A rewrite leaves others on the disk some room, and LevelDB needs some of its own. */
 const ROOM_FACTOR = 2;
+/** Of an empty file beside a folder that a rebuild fills, until a state is accepted. */
+const REBUILDING_SUFFIX = ".rebuilding";
 
 /** The state folders of one data directory. The caller holds that directory's lock. */
 export class StateFolder {
@@ -92,9 +94,16 @@ export class StateFolder {
     const state = new StateFolder(fs, path, options);
     await state.#orClose(async () => {
       await state.#makePath();
+      await state.#removeInterruptedRebuilds();
       const folder = Math.max(FIRST_STATE.folder, ...(await stateFoldersIn(fs, path))) + 1;
       state.#staged = folder;
-      state.#undo.push(() => fs.remove(state.#folderOf(folder)));
+      const marker = state.#folderOf(folder) + REBUILDING_SUFFIX;
+      state.#undo.push(
+        () => fs.remove(marker),
+        () => fs.remove(state.#folderOf(folder)),
+      );
+      await (await fs.open(marker, { create: true })).close();
+      await fs.syncFolder(path);
       state.#store = await state.#openStore(folder);
       const { index, term } = await fill(state.#store);
       await state.#store.write([], { sync: true });
@@ -138,7 +147,7 @@ export class StateFolder {
       for (const name of await this.#fs.list(this.#path)) {
         const isLeft = /^\d+$/.test(name)
           ? Number(name) !== this.#file.folder
-          : name.endsWith(CHECKPOINT_SUFFIX);
+          : name.endsWith(CHECKPOINT_SUFFIX) || name.endsWith(REBUILDING_SUFFIX);
         if (isLeft) await this.#fs.remove(join(this.#path, name));
       }
       if (this.isRewriteDue) await this.#rewrite();
@@ -186,6 +195,20 @@ export class StateFolder {
     if ((await this.#fs.list(this.#path)).length > 0) return;
     await this.#fs.makeFolder(this.#path);
     this.#undo.push(() => rmdir(this.#path));
+  }
+
+  /**
+   * Or a member that is killed in each rebuild would fill its disk. Safety: only the marker tells them from
+   * the state in use, since `state.json` may be what is damaged.
+   */
+  async #removeInterruptedRebuilds(): Promise<void> {
+    const names = await this.#fs.list(this.#path);
+    const named = await readStateFile(this.#fs, this.#path).catch(() => undefined);
+    for (const folder of await stateFoldersIn(this.#fs, this.#path)) {
+      if (folder === named?.folder || !names.includes(folder + REBUILDING_SUFFIX)) continue;
+      await this.#fs.remove(this.#folderOf(folder));
+      await this.#fs.remove(this.#folderOf(folder) + REBUILDING_SUFFIX);
+    }
   }
 
   async #openStore(folder: number): Promise<LevelStore> {

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test, { type ExecutionContext } from "ava";
@@ -106,4 +106,27 @@ test("what was found deleted is not forgotten where the rewrite is interrupted",
   t.false(second.isRewriteDue);
   t.deepEqual(await keysOf(second), [keyOf(0).toString("hex")]);
   await second.close();
+});
+
+test("a rebuild removes the folder of an interrupted one, and keeps the damaged state", async (t) => {
+  const root = await mkdtemp(join(tmpdir(), "quorate-state-"));
+  t.teardown(() => rm(root, { recursive: true, force: true }));
+  const [path, killed] = [join(root, "state"), join(root, "killed")];
+  const fs = new NodeFileSystem();
+  await (await StateFolder.open(fs, path)).close();
+  await writeFile(join(path, "state.json"), "damaged");
+  const interrupted = StateFolder.rebuild(fs, path, {}, async () => {
+    await cp(path, killed, { recursive: true });
+    throw new Error("interrupted");
+  });
+  await t.throwsAsync(interrupted, { message: /interrupted/ });
+  t.deepEqual(await readdir(path), ["1", "state.json"]);
+
+  const state = await StateFolder.rebuild(fs, killed, {}, async () => {
+    t.deepEqual(await readdir(killed), ["1", "2", "2.rebuilding", "state.json"]);
+    return { index: 1, term: 1 };
+  });
+  await state.accept();
+  await state.close();
+  t.deepEqual(await readdir(killed), ["2", "state.json"]);
 });
