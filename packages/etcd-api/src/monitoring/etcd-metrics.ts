@@ -1,6 +1,6 @@
 /**
- * etcd's metrics by their names, as far as they mean something here. What calls count is kept in plain
- * numbers, since it is on their path; the registry reads it, and the member, when it is scraped.
+ * etcd's metrics under their own names, as far as they apply here. Calls are counted in plain numbers, since
+ * that is the hot path; the registry reads them, and the member, on each scrape.
  */
 
 import { Distribution, type Family, histogramFamily, type Labels, type Sample } from "@quorate/metrics";
@@ -17,7 +17,7 @@ import type { ServiceTimes } from "./service-times.ts";
 const REQUESTS = /^(Range|Put|DeleteRange|Txn|Compact|LeaseGrant|LeaseRevoke|Alarm)$/;
 /** gRPC's buckets. */
 const HANDLING_SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
-/** Bound: versions of clients that are told apart. */
+/** Bound: distinct client versions that get a label. */
 const VERSIONS_MAX = 100;
 
 /** One of etcd's feature gates, as it is set. */
@@ -45,13 +45,13 @@ interface MethodCounts {
   sent: number;
   received: number;
   readonly handled: number[];
-  /** Seconds of calls; each is made when there is a first. */
+  /** Latency histograms, created on first use. */
   succeeded: Distribution | undefined;
   failed: Distribution | undefined;
   handling: Distribution | undefined;
 }
 
-/** The metrics of one surface. */
+/** The metrics of one etcd API server. */
 export class EtcdMetrics {
   readonly #registry = new MetricsRegistry();
   readonly #backend: EtcdBackend;
@@ -132,7 +132,7 @@ export class EtcdMetrics {
       if (handling) calls.push([labels, handling]);
     }
     return [
-      histogramFamily("etcd_server_request_duration_seconds", "From a request to its answer.", requests),
+      histogramFamily("etcd_server_request_duration_seconds", "Request latency.", requests),
       histogramFamily("grpc_server_handling_seconds", "RPCs by method, with --metrics=extensive.", calls),
     ];
   }

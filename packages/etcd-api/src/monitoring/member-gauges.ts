@@ -1,4 +1,4 @@
-/** What the metrics tell of the member itself: read when they are scraped. */
+/** Gauges of the member itself, read on each scrape. */
 
 import type { Labels } from "@quorate/metrics";
 import type { MetricsRegistry } from "@quorate/metrics/registry";
@@ -7,7 +7,7 @@ import type { EtcdBackend } from "../etcd-backend.ts";
 
 const ALL = Uint8Array.of(0);
 
-/** What a surface counts besides what it reads from the member. */
+/** The etcd API server's own counters. */
 export interface ApiCounts {
   readonly watchStreams: number;
   readonly watches: number;
@@ -16,7 +16,7 @@ export interface ApiCounts {
   /** Bytes of gRPC connections. */
   readonly receivedBytes: number;
   readonly sentBytes: number;
-  /** Answers of /health, good and bad ones. */
+  /** Successful and failed /health responses. */
   readonly healthy: number;
   readonly unhealthy: number;
 }
@@ -33,25 +33,29 @@ export function addMemberGauges(
     registry.collect({ name, help, type: "counter" }, () => [{ value: read() }]);
   const store = () => backend.store();
   gauge("etcd_server_has_leader", "Whether a leader is known.", () => Number(backend.hasLeader()));
-  gauge("etcd_server_is_leader", "Whether this member leads.", () => Number(backend.isLeader()));
+  gauge("etcd_server_is_leader", "Whether this member is the leader.", () => Number(backend.isLeader()));
   gauge("etcd_server_is_learner", "Whether this member is a learner.", () => Number(backend.isLearner()));
   gauge("etcd_server_proposals_applied_total", "Log entries applied.", () => store().appliedIndex);
   gauge("etcd_debugging_mvcc_keys_total", "Keys.", () => liveKeys(backend));
-  gauge("etcd_debugging_mvcc_current_revision", "The newest revision.", () => store().revision);
+  gauge("etcd_debugging_mvcc_current_revision", "The current revision.", () => store().revision);
   gauge("etcd_debugging_mvcc_compact_revision", "The compacted revision.", () => store().compactRevision);
-  counter("etcd_network_client_grpc_received_bytes_total", "Bytes of clients.", () => counts().receivedBytes);
+  counter(
+    "etcd_network_client_grpc_received_bytes_total",
+    "Bytes from clients.",
+    () => counts().receivedBytes,
+  );
   counter("etcd_network_client_grpc_sent_bytes_total", "Bytes to clients.", () => counts().sentBytes);
   counter("etcd_server_health_success", "Successful health checks.", () => counts().healthy);
   counter("etcd_server_health_failures", "Failed health checks.", () => counts().unhealthy);
-  gauge("etcd_debugging_mvcc_watcher_total", "Watches on this surface.", () => counts().watches);
+  gauge("etcd_debugging_mvcc_watcher_total", "Open watches.", () => counts().watches);
   gauge("etcd_debugging_mvcc_watch_stream_total", "Watch streams.", () => counts().watchStreams);
-  gauge("etcd_debugging_mvcc_slow_watcher_total", "Watches behind.", () => store().watches.behind);
+  gauge("etcd_debugging_mvcc_slow_watcher_total", "Unsynced watches.", () => store().watches.behind);
   gauge("etcd_debugging_auth_revision", "The auth revision.", () => store().auth.revision);
   gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "Bytes of keys and values.", () => store().valueBytes);
   gauge("etcd_mvcc_db_total_size_in_bytes", "Bytes of the state on disk.", async () => {
     return (await backend.dbSize()).bytes;
   });
-  gauge("etcd_server_quota_backend_bytes", "Bytes that the state may take.", async () => {
+  gauge("etcd_server_quota_backend_bytes", "The storage quota in bytes.", async () => {
     return (await backend.dbSize()).quotaBytes;
   });
   counter("etcd_mvcc_put_total", "Keys written, in transactions too.", () => store().counts.puts);
@@ -63,10 +67,14 @@ export function addMemberGauges(
     () => store().counts.compactedRecords,
   );
   counter("etcd_debugging_mvcc_events_total", "Events sent to watchers.", () => counts().eventsSent);
-  gauge("etcd_debugging_mvcc_pending_events_total", "Events that wait.", () => counts().pendingEvents);
+  gauge(
+    "etcd_debugging_mvcc_pending_events_total",
+    "Events pending for watchers.",
+    () => counts().pendingEvents,
+  );
   const ones = (name: string, help: string, read: () => Labels[]) =>
     registry.collect({ name, help, type: "gauge" }, () => read().map((labels) => ({ labels, value: 1 })));
-  ones("etcd_debugging_server_alarms", "Alarms that stand.", () => [...store().alarms].map(alarmLabels));
+  ones("etcd_debugging_server_alarms", "Active alarms.", () => [...store().alarms].map(alarmLabels));
   ones("etcd_server_version", "The version.", () => [{ server_version: VERSION }]);
   ones("etcd_cluster_version", "The cluster's version.", () => [
     { cluster_version: minorOf(clusterVersion(store())) },
@@ -75,7 +83,7 @@ export function addMemberGauges(
   ones("etcd_server_id", "The member's id.", () => [{ server_id: id }]);
 }
 
-/** Keys that are there: without those that only have a history. */
+/** Live keys, without deleted ones that only have a history. */
 function liveKeys(backend: EtcdBackend): number {
   return backend.store().range({ key: ALL, rangeEnd: ALL, countOnly: true }).count;
 }

@@ -1,4 +1,4 @@
-/** How long the services of one surface take for their work, in etcd's buckets. */
+/** Latency histograms of the etcd services, with etcd's buckets. */
 
 import { type Distribution, type Family, histogramFamily } from "@quorate/metrics";
 import { durations } from "./durations.ts";
@@ -24,25 +24,41 @@ export class ServiceTimes {
     const histogram = (name: string, help: string, of: Distribution) =>
       histogramFamily(name, help, [[{}, of]]);
     return [
-      histogramFamily("etcd_server_range_duration_seconds", "Ranges, or pieces of them, read and encoded.", [
-        [{ success: "true" }, this.range],
-        [{ success: "false" }, this.failedRange],
-      ]),
-      histogram("etcd_mvcc_hash_duration_seconds", "Hashes of the state.", this.hash),
-      histogram("etcd_mvcc_hash_rev_duration_seconds", "Hashes at a revision.", this.hashKv),
-      histogram("etcd_disk_backend_snapshot_duration_seconds", "Backups sent to clients.", this.snapshot),
+      histogramFamily(
+        "etcd_server_range_duration_seconds",
+        "Time to read and encode a range or a chunk of one.",
+        [
+          [{ success: "true" }, this.range],
+          [{ success: "false" }, this.failedRange],
+        ],
+      ),
+      histogram("etcd_mvcc_hash_duration_seconds", "Time to hash the state.", this.hash),
+      histogram("etcd_mvcc_hash_rev_duration_seconds", "Time to hash the state at a revision.", this.hashKv),
+      histogram(
+        "etcd_disk_backend_snapshot_duration_seconds",
+        "Time to send a backup to a client.",
+        this.snapshot,
+      ),
       histogram(
         `${SEND_LOOP}_watch_stream_duration_seconds`,
-        "Messages of events, sampled.",
+        "Time to send a message of events, sampled.",
         this.watchEvents,
       ),
       histogram(
         `${SEND_LOOP}_watch_stream_duration_per_event_seconds`,
-        "Messages of events, by event, sampled.",
+        "Send time per event, sampled.",
         this.watchEvent,
       ),
-      histogram(`${SEND_LOOP}_control_stream_duration_seconds`, "Answers to watchers.", this.watchControl),
-      histogram(`${SEND_LOOP}_progress_duration_seconds`, "Notices of progress.", this.watchProgress),
+      histogram(
+        `${SEND_LOOP}_control_stream_duration_seconds`,
+        "Time to send a watch control response.",
+        this.watchControl,
+      ),
+      histogram(
+        `${SEND_LOOP}_progress_duration_seconds`,
+        "Time to send a progress notification.",
+        this.watchProgress,
+      ),
     ];
   }
 }

@@ -7,16 +7,16 @@ import type { PeerTrafficCounts, ReplicaStatus, SnapshotCounts } from "@quorate/
 import { familyOf, histogram, type Row } from "./families.ts";
 import { workMetrics } from "./work-metrics.ts";
 
-/** Of the thread that answers the scrapes, which is the one that serves the API. */
+/** Metrics of the thread that serves the API, which also serves the scrapes. */
 const apiThread = new EventLoopDelay();
 
-/** Writes of the log, one sync each, and of the applied state. */
+/** WAL writes, one fsync each, and writes of the applied state. */
 function diskMetrics({ logWrite, stateWrite }: ReplicaStatus): Family[] {
   return [
-    histogram("etcd_disk_wal_fsync_duration_seconds", "Writes of the log, each made durable.", [
+    histogram("etcd_disk_wal_fsync_duration_seconds", "Latency of WAL writes with their fsync.", [
       [{}, logWrite],
     ]),
-    histogram("etcd_disk_backend_commit_duration_seconds", "Batches written to the state.", [
+    histogram("etcd_disk_backend_commit_duration_seconds", "Latency of batch writes to the state.", [
       [{}, stateWrite],
     ]),
   ];
@@ -27,58 +27,53 @@ function rowsOf(status: ReplicaStatus, delays: readonly number[] = []): readonly
     status;
   return [
     ["etcd_server_has_leader", "Whether a leader is known.", "gauge", Number(leader !== 0n)],
-    ["etcd_server_is_leader", "Whether this member leads.", "gauge", Number(leader === id)],
+    ["etcd_server_is_leader", "Whether this member is the leader.", "gauge", Number(leader === id)],
     ["etcd_server_is_learner", "Whether this member is a learner.", "gauge", Number(isLearner)],
     ["etcd_server_proposals_applied_total", "Log entries applied.", "gauge", appliedIndex],
     ["etcd_server_proposals_committed_total", "Log entries committed.", "gauge", commitIndex],
-    ["etcd_server_proposals_pending", "Writes on their way.", "gauge", pendingProposals],
-    [
-      "etcd_server_leader_changes_seen_total",
-      "Times that the leader changed.",
-      "counter",
-      status.leaderChanges,
-    ],
+    ["etcd_server_proposals_pending", "Proposals in flight.", "gauge", pendingProposals],
+    ["etcd_server_leader_changes_seen_total", "Leader changes seen.", "counter", status.leaderChanges],
     [
       "etcd_server_heartbeat_send_failures_total",
       "Heartbeats that the leader sent too late.",
       "counter",
       status.heartbeatFailures,
     ],
-    [
-      "etcd_server_proposals_failed_total",
-      "Writes that had no answer in their time.",
-      "counter",
-      status.failedProposals,
-    ],
+    ["etcd_server_proposals_failed_total", "Proposals that timed out.", "counter", status.failedProposals],
     [
       "etcd_server_read_indexes_failed_total",
-      "Reads that were not confirmed in their time.",
+      "ReadIndex requests that timed out.",
       "counter",
       status.failedReads,
     ],
     [
       "etcd_server_snapshot_apply_in_progress_total",
-      "Whether a snapshot is being taken into use.",
+      "Whether a snapshot is being installed.",
       "gauge",
       Number(status.isInstalling),
     ],
-    ["etcd_disk_wal_write_bytes_total", "Bytes written to the log.", "gauge", status.logWrittenBytes],
-    ["etcd_mvcc_db_total_size_in_bytes", "Keys and values over all revisions kept.", "gauge", dbSizeBytes],
-    ["etcd_debugging_mvcc_current_revision", "The newest revision.", "gauge", revision],
-    ["etcd_debugging_mvcc_compact_revision", "Revisions up to it are gone.", "gauge", status.compactRevision],
+    ["etcd_disk_wal_write_bytes_total", "Bytes written to the WAL.", "gauge", status.logWrittenBytes],
+    [
+      "etcd_mvcc_db_total_size_in_bytes",
+      "Bytes of keys and values over all retained revisions.",
+      "gauge",
+      dbSizeBytes,
+    ],
+    ["etcd_debugging_mvcc_current_revision", "The current revision.", "gauge", revision],
+    ["etcd_debugging_mvcc_compact_revision", "The compacted revision.", "gauge", status.compactRevision],
     [
       "quorate_eventloop_delay_p999_seconds",
       "Delay of the API's event loop since the last scrape.",
       "gauge",
       Math.max(apiThread.takeP999(), ...delays),
     ],
-    ["quorate_log_entries", "Log entries kept.", "gauge", status.logEntries],
-    ["quorate_log_bytes", "Bytes of the log kept.", "gauge", status.logBytes],
+    ["quorate_log_entries", "Log entries retained.", "gauge", status.logEntries],
+    ["quorate_log_bytes", "Bytes of the retained log.", "gauge", status.logBytes],
     ["quorate_log_memory_bytes", "Bytes of the log kept in memory.", "gauge", status.logMemoryBytes],
   ];
 }
 
-/** What the connections with the others have carried; none of it where this is the only member. */
+/** Peer traffic; absent in a single-member cluster. */
 function peerMetrics({ id, peers }: ReplicaStatus): Family[] {
   const local = id.toString(16);
   const block = (
@@ -119,7 +114,7 @@ function peerMetrics({ id, peers }: ReplicaStatus): Family[] {
     ),
     histogram(
       "etcd_network_peer_round_trip_time_seconds",
-      "From a question to a peer to its answer.",
+      "Round-trip time of pings to a peer.",
       peers.map((peer) => [to(peer.id.toString(16)), peer.roundTrips]),
     ),
   ];
@@ -135,25 +130,25 @@ function snapshotMetrics({ snapshotsSent, snapshotsReceived }: ReplicaStatus): F
     return [
       {
         name: `${name}_inflights_total`,
-        help: "Snapshots under way.",
+        help: "Snapshot transfers in progress.",
         type: "gauge",
         values: samples("underWay"),
       },
       {
         name: `${name}_success`,
-        help: "Snapshots that arrived.",
+        help: "Snapshot transfers that succeeded.",
         type: "counter",
         values: samples("succeeded"),
       },
       {
         name: `${name}_failures`,
-        help: "Snapshots that failed.",
+        help: "Snapshot transfers that failed.",
         type: "counter",
         values: samples("failed"),
       },
       histogram(
         `${name}_total_duration_seconds`,
-        "From the start of a snapshot to its end.",
+        "Duration of snapshot transfers.",
         all.map((one) => [labelsOf(one), one.durations]),
       ),
     ] satisfies Family[];
@@ -172,7 +167,7 @@ export function storeMetrics(status: ReplicaStatus, delays: readonly number[] = 
   return familiesText(familiesOf(rowsOf(status, delays), status));
 }
 
-/** Of that, what the etcd surface can't see of the member itself. */
+/** The subset that the etcd API can't read from the member itself. */
 export function logMetrics(status: ReplicaStatus): Family[] {
   const unseen = new Set([
     ...["etcd_server_proposals_committed_total", "etcd_server_proposals_pending"],
