@@ -1,6 +1,7 @@
-/** Every bound of the API server in one place, with kube-apiserver's defaults. */
+/** The limits of the API server, and their defaults. */
 import { JSON_DEPTH_MAX } from "@quorate/object";
 
+/** Every bound of the API server in one place, with kube-apiserver's defaults. */
 export interface Limits {
   /** Bytes of a request body; more is a 413. */
   readonly bodyBytesMax: number;
