@@ -51,6 +51,7 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
   apiserver: [
     "base",
     "object",
+    "config",
     "codec",
     "cel",
     "flow",

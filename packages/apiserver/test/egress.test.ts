@@ -1,13 +1,13 @@
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { createServer as createHttpServer } from "node:http";
-import { createServer as createHttp2Server } from "node:http2";
 import { type AddressInfo, connect, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Server as GrpcServer, ServerCredentials, type ServerDuplexStream } from "@grpc/grpc-js";
 import test, { type ExecutionContext } from "ava";
 import type { EgressSettings } from "../src/egress/egress-settings.ts";
-import { PACKET, PacketReader, packet } from "../src/egress/konnectivity-packets.ts";
+import { PACKET, type Packet, packet, readPacket } from "../src/egress/konnectivity-packets.ts";
 import { ApiClient } from "./support/api-client.ts";
 import { startFakeKubelet } from "./support/fake-kubelet.ts";
 import { PODS } from "./support/objects.ts";
@@ -90,12 +90,10 @@ test("nodes are reached through a proxy that knows CONNECT, over a socket", (t) 
 test("nodes are reached through konnectivity's gRPC", (t) =>
   readsLog(t, async (port) => {
     const path = await socketPath(t);
-    const proxy = createHttp2Server();
-    proxy.on("stream", (call, headers) => {
-      t.is(headers[":path"], "/ProxyService/Proxy");
-      call.respond({ ":status": 200, "content-type": "application/grpc" });
+    const proxy = new GrpcServer();
+    const serve = (call: ServerDuplexStream<Packet, Buffer>) => {
       let target: Socket | undefined;
-      const reader = new PacketReader((type, fields) => {
+      call.on("data", ({ type, fields }: Packet) => {
         if (type === PACKET.DIAL_REQ) {
           const random = [3, Number(fields.get(3))] as const;
           target = reach(String(fields.get(2)), port);
@@ -110,12 +108,13 @@ test("nodes are reached through konnectivity's gRPC", (t) =>
           target?.on("error", () => {});
           call.write(packet(PACKET.DIAL_RSP, [target ? [2, 7] : [1, "no such target"], random]));
         } else if (type === PACKET.DATA) target?.write(fields.get(3) as Buffer);
-        else if (type === PACKET.CLOSE_REQ) call.end(packet(PACKET.CLOSE_RSP, [[2, 7]]));
+        else if (type === PACKET.CLOSE_REQ) call.write(packet(PACKET.CLOSE_RSP, [[2, 7]]), () => call.end());
       });
-      call.on("data", (chunk: Buffer) => reader.read(chunk));
       call.on("error", () => {});
-      call.on("close", () => target?.destroy());
-    });
-    await listening(t, proxy as unknown as Server, path);
+      call.on("cancelled", () => target?.destroy());
+    };
+    proxy.register("/ProxyService/Proxy", serve, (bytes: Buffer) => bytes, readPacket, "bidi");
+    await new Promise((bound) => proxy.bindAsync(`unix:${path}`, ServerCredentials.createInsecure(), bound));
+    t.teardown(() => proxy.forceShutdown());
     return { protocol: "GRPC", at: { path } };
   }));

@@ -7,6 +7,7 @@
  * sockets, so it starts evicting while an eighth is still free for the others.
  */
 import type { Socket } from "node:net";
+import type { Duplex } from "node:stream";
 import { CodedError } from "./coded-error.ts";
 import { type FileDescriptors, processDescriptors } from "./file-descriptors.ts";
 
@@ -73,7 +74,7 @@ export class ConnectionBudget {
    * Opens an outbound connection and counts it until it closes. Throws TOO_MANY_CONNECTIONS.
    * Bound: half of the budget, so that slow backends do not lock clients out.
    */
-  connect<Opened extends Socket>(open: () => Opened): Opened {
+  connect<Opened extends Duplex>(open: () => Opened): Opened {
     const isOverShare = this.#outbound >= this.#max / 2;
     if (isOverShare) this.#noteDropped();
     if (isOverShare || !this.acquire()) {

@@ -59,7 +59,7 @@ async function collector(t: { teardown(end: () => void): void }): Promise<[Http2
     for await (const chunk of stream) chunks.push(chunk as Buffer);
     stream.respond({ "content-type": "application/grpc" }, { waitForTrailers: true });
     stream.on("wantTrailers", () => stream.sendTrailers({ "grpc-status": "0" }));
-    stream.end();
+    stream.end(Buffer.alloc(5)); // an empty response message
     return Buffer.concat(chunks);
   });
   return [server, called];

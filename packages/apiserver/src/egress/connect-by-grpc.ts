@@ -4,15 +4,13 @@
  */
 
 import { randomInt } from "node:crypto";
-import { type ClientHttp2Session, type ClientHttp2Stream, connect as connectHttp2 } from "node:http2";
-import { connect } from "node:net";
 import { Duplex } from "node:stream";
 import { startTimer } from "@quorate/base";
 import { clientConnections } from "@quorate/base/connection-budget";
+import { type Client, type ClientDuplexStream, connectToPlugin } from "@quorate/config/grpc";
 import { hostPort } from "@quorate/webhook";
-import type { Connect } from "../proxy/backend-pool.ts";
 import type { EgressSocket } from "./egress-settings.ts";
-import { PACKET, type PacketFields, PacketReader, packet } from "./konnectivity-packets.ts";
+import { PACKET, type Packet, packet, readPacket } from "./konnectivity-packets.ts";
 
 const DIAL_MS = 30_000;
 /** Bound: what the proxy may send before it is read. */
@@ -23,23 +21,20 @@ const RANDOM_MAX = 2 ** 47;
 /** One connection; the call ends with it. */
 class ProxiedConnection extends Duplex {
   readonly opened: Promise<void>;
-  readonly #session: ClientHttp2Session;
-  readonly #call: ClientHttp2Stream;
+  readonly #client: Client;
+  readonly #call: ClientDuplexStream<Buffer, Packet>;
   #id = 0;
+  #isOpen = false;
   #settle: (failure?: Error) => void = () => {};
 
   constructor({ path }: EgressSocket, target: string) {
     super({ allowHalfOpen: false });
-    this.#session = connectHttp2("http://localhost", {
-      createConnection: () => clientConnections.connect(() => connect({ path })),
-      settings: { initialWindowSize: WINDOW_BYTES },
-    });
-    this.#call = this.#session.request({
-      ":method": "POST",
-      ":path": "/ProxyService/Proxy",
-      "content-type": "application/grpc",
-      te: "trailers",
-    });
+    this.#client = connectToPlugin(path, { "grpc-node.flow_control_window": WINDOW_BYTES });
+    this.#call = this.#client.makeBidiStreamRequest(
+      "/ProxyService/Proxy",
+      (bytes: Buffer) => bytes,
+      readPacket,
+    );
     const timer = startTimer(DIAL_MS, () => this.destroy(new Error("dial timeout, backstop")));
     this.opened = new Promise((resolve, reject) => {
       this.#settle = (failure) => {
@@ -48,17 +43,10 @@ class ProxiedConnection extends Duplex {
         else reject(failure);
       };
     });
-    const reader = new PacketReader((type, fields) => this.#take(type, fields));
-    this.#call.on("data", (chunk: Buffer) => {
-      try {
-        reader.read(chunk);
-      } catch (error) {
-        this.destroy(error as Error);
-      }
-    });
-    this.#call.on("error", (error) => this.destroy(error));
-    this.#session.on("error", (error) => this.destroy(error));
-    this.#call.on("close", () => this.#over());
+    this.#call.on("data", (received: Packet) => this.#take(received));
+    // Once it is open, a call that fails ends as one that succeeds: after the data that has arrived.
+    this.#call.on("error", (error) => (this.#isOpen ? this.#over() : this.destroy(error)));
+    this.#call.on("end", () => this.#over());
     this.on("error", (error) => this.#settle(error));
     const random = randomInt(1, RANDOM_MAX);
     this.#call.write(
@@ -87,16 +75,17 @@ class ProxiedConnection extends Duplex {
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
-    this.#call.close();
-    this.#session.destroy();
+    this.#call.cancel();
+    this.#client.close();
     done(error);
   }
 
-  #take(type: number, fields: PacketFields): void {
+  #take({ type, fields }: Packet): void {
     if (type === PACKET.DIAL_RSP) {
       const refusal = String(fields.get(1) ?? "");
       this.#id = Number(fields.get(2) ?? 0);
       const failure = refusal === "" ? undefined : new Error(refusal);
+      this.#isOpen = failure === undefined;
       this.#settle(failure);
       if (failure !== undefined) this.destroy(failure);
     } else if (type === PACKET.DATA) {
@@ -111,11 +100,9 @@ class ProxiedConnection extends Duplex {
   }
 }
 
-/** Through the proxy that listens there. */
-export function connectByGrpc(at: EgressSocket): Connect {
-  return async (host, port) => {
-    const connection = new ProxiedConnection(at, hostPort({ host, port }));
-    await connection.opened;
-    return connection;
-  };
+/** Dials through the proxy that listens at `at`. */
+export async function connectByGrpc(at: EgressSocket, host: string, port: number): Promise<Duplex> {
+  const connection = clientConnections.connect(() => new ProxiedConnection(at, hostPort({ host, port })));
+  await connection.opened;
+  return connection;
 }

@@ -1,6 +1,6 @@
 /**
  * The konnectivity protocol: protobuf messages of the service `ProxyService`, each with a type and one
- * content, in gRPC's framing.
+ * content.
  */
 import protobuf from "protobufjs/minimal.js";
 
@@ -17,14 +17,11 @@ const CONTENT_FIELDS: Readonly<Record<number, number>> = {
 };
 const WIRE_VARINT = 0;
 const WIRE_BYTES = 2;
-const ENVELOPE_BYTES = 5;
-/** Bound: of a message, as gRPC's default. */
-const MESSAGE_BYTES_MAX = 4 * 1024 * 1024;
 
 /** Fields of a content by their numbers. */
 export type PacketFields = ReadonlyMap<number, number | Buffer>;
 
-/** A packet with its envelope; absent fields are left out. */
+/** Encodes a packet; absent fields are left out. */
 export function packet(
   type: number,
   fields: readonly (readonly [number, number | string | Buffer])[],
@@ -36,10 +33,7 @@ export function packet(
     if (typeof value === "number") writer.uint32((id << 3) | WIRE_VARINT).int64(value);
     else writer.uint32((id << 3) | WIRE_BYTES).bytes(Buffer.from(value));
   }
-  const message = writer.ldelim().finish();
-  const envelope = Buffer.alloc(ENVELOPE_BYTES);
-  envelope.writeUInt32BE(message.length, 1);
-  return Buffer.concat([envelope, message]);
+  return writer.ldelim().finish() as Buffer;
 }
 
 function readFields(bytes: Uint8Array): PacketFields {
@@ -54,27 +48,16 @@ function readFields(bytes: Uint8Array): PacketFields {
   return fields;
 }
 
-/** Parses a stream of framed packets. Throws if it is malformed. */
-export class PacketReader {
-  readonly #take: (type: number, fields: PacketFields) => void;
-  #rest: Buffer = Buffer.alloc(0);
+/** A decoded packet. */
+export interface Packet {
+  readonly type: number;
+  readonly fields: PacketFields;
+}
 
-  constructor(take: (type: number, fields: PacketFields) => void) {
-    this.#take = take;
-  }
-
-  read(chunk: Buffer): void {
-    let rest = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
-    while (rest.length >= ENVELOPE_BYTES) {
-      const end = ENVELOPE_BYTES + rest.readUInt32BE(1);
-      if (end > MESSAGE_BYTES_MAX) throw new Error("a packet of the proxy is too large");
-      if (rest.length < end) break;
-      const fields = readFields(rest.subarray(ENVELOPE_BYTES, end));
-      const type = Number(fields.get(1) ?? 0);
-      const content = fields.get(CONTENT_FIELDS[type] ?? 0);
-      this.#take(type, Buffer.isBuffer(content) ? readFields(content) : new Map());
-      rest = rest.subarray(end);
-    }
-    this.#rest = rest;
-  }
+/** Throws if it is malformed. */
+export function readPacket(message: Buffer): Packet {
+  const outer = readFields(message);
+  const type = Number(outer.get(1) ?? 0);
+  const content = outer.get(CONTENT_FIELDS[type] ?? 0);
+  return { type, fields: Buffer.isBuffer(content) ? readFields(content) : new Map() };
 }

@@ -1,6 +1,6 @@
 /** The client of a KMS v2 plugin, by gRPC over its Unix socket (k8s.io/kms). */
 import { type Client, Metadata, type ServiceError, status } from "@grpc/grpc-js";
-import { codeName, connectToPlugin } from "@quorate/config";
+import { codeName, connectToPlugin } from "@quorate/config/grpc";
 import type { EncryptionMeter } from "../encryption-meter.ts";
 import {
   type DecryptRequest,

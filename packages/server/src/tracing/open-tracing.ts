@@ -3,7 +3,7 @@ import type { RequestTracer } from "@quorate/apiserver";
 import type { Log } from "@quorate/base";
 import { type CollectorAddress, SpanExporter } from "./span-exporter.ts";
 import { SpanSampler } from "./span-sampler.ts";
-import { attributeFields, spansOf } from "./spans.ts";
+import { spansOf } from "./spans.ts";
 
 /** What --tracing-config-file says. */
 export interface TracingSettings {
@@ -21,7 +21,7 @@ export interface RunningTracer extends RequestTracer {
 /** `serverId` identifies this server in the spans. */
 export function openTracing(settings: TracingSettings, serverId: string, log: Log): RunningTracer {
   const sampler = new SpanSampler(settings.samplesPerMillion);
-  const resource = attributeFields(1, { "service.name": "apiserver", "service.instance.id": serverId });
+  const resource = { "service.name": "apiserver", "service.instance.id": serverId };
   const exporter = new SpanExporter(settings.collector, resource, log);
   return {
     begin: (traceparent, isTrusted) => sampler.begin(traceparent, isTrusted),

@@ -2,11 +2,10 @@
  * Sends spans to a collector by OTLP over gRPC, without TLS, in batches. While the collector is down, spans
  * beyond the buffer are dropped; requests never wait.
  */
-import { type ClientHttp2Session, connect } from "node:http2";
-import { connect as connectSocket } from "node:net";
-import type { Log } from "@quorate/base";
-import { guardStream, messageOf, startTimer, type Timer } from "@quorate/base";
-import { lengthField } from "./protobuf.ts";
+import { type Log, messageOf, startTimer, type Timer } from "@quorate/base";
+import type { Client } from "@quorate/config/grpc";
+import { hostPort } from "@quorate/webhook";
+import { exportRequest } from "./spans.ts";
 
 /** A collector: a port, or a Unix socket. */
 export type CollectorAddress =
@@ -22,23 +21,23 @@ const PAUSE_MS = 5_000;
 const CALL_MS = 10_000;
 /** Bound: how long a stop waits for the last ones. */
 const LAST_MS = 1_000;
-const PREFIX_BYTES = 5;
 
 /** One collector; connects with the first batch. */
 export class SpanExporter {
   readonly #address: CollectorAddress;
-  readonly #resource: Buffer;
+  readonly #resource: Readonly<Record<string, string>>;
   readonly #log: Log;
   #spans: Buffer[] = [];
   #timer: Timer | undefined;
-  #session: ClientHttp2Session | undefined;
+  #client: Client | undefined;
   #sending: Promise<void> | undefined;
   #isFailing = false;
+  #isClosed = false;
 
-  /** `resource`: fields of the message Resource, the same for all spans. */
-  constructor(address: CollectorAddress, resource: readonly Buffer[], log: Log) {
+  /** `resource`: attributes of the Resource, the same for all spans. */
+  constructor(address: CollectorAddress, resource: Readonly<Record<string, string>>, log: Log) {
     this.#address = address;
-    this.#resource = lengthField(1, resource);
+    this.#resource = resource;
     this.#log = log;
   }
 
@@ -74,51 +73,21 @@ export class SpanExporter {
   /** Flushes the remaining spans. */
   async close(): Promise<void> {
     await Promise.race([this.flush(), new Promise<void>((resolve) => startTimer(LAST_MS, resolve))]);
-    this.#session?.destroy();
+    this.#isClosed = true;
+    this.#client?.close();
   }
 
-  #send(spans: readonly Buffer[]): Promise<void> {
-    const scope = lengthField(1, lengthField(1, "quorate"));
-    const ofScope = lengthField(2, [scope, ...spans.map((span) => lengthField(2, span))]);
-    const message = lengthField(1, [this.#resource, ofScope]);
-    const prefix = Buffer.alloc(PREFIX_BYTES);
-    prefix.writeUInt32BE(message.length, 1);
-    return new Promise((resolve, reject) => {
-      const stream = this.#connected().request({
-        ":method": "POST",
-        ":path": EXPORT,
-        te: "trailers",
-        "content-type": "application/grpc",
-      });
-      let status: unknown;
-      let text: unknown;
-      const hear = (headers: Record<string, unknown>) => {
-        status ??= headers["grpc-status"];
-        text ??= headers["grpc-message"];
-      };
-      stream.setTimeout(CALL_MS, () => stream.destroy(new Error("the collector does not answer")));
-      guardStream(stream).on("response", hear);
-      stream.on("trailers", hear);
-      stream.on("error", reject);
-      stream.on("close", () => {
-        if (status === "0") resolve();
-        else reject(new Error(`the collector refuses them: code ${status ?? "none"} ${text ?? ""}`.trim()));
-      });
-      stream.resume();
-      stream.end(Buffer.concat([prefix, message]));
+  async #send(spans: readonly Buffer[]): Promise<void> {
+    const { connectGrpc, connectToPlugin } = await import("@quorate/config/grpc");
+    if (this.#isClosed) return;
+    const at = this.#address;
+    this.#client ??= "path" in at ? connectToPlugin(at.path) : connectGrpc(`dns:///${hostPort(at)}`);
+    const encode = () => exportRequest(this.#resource, spans);
+    const options = { deadline: Date.now() + CALL_MS };
+    await new Promise((resolve, reject) => {
+      this.#client!.makeUnaryRequest(EXPORT, encode, String, spans, options, (error) =>
+        error ? reject(error) : resolve(null),
+      );
     });
-  }
-
-  #connected(): ClientHttp2Session {
-    const address = this.#address;
-    if (this.#session === undefined || this.#session.destroyed || this.#session.closed) {
-      const host = "path" in address ? "localhost" : address.host;
-      const at = host.includes(":") ? `[${host}]` : host;
-      this.#session = connect(`http://${at}`, { createConnection: () => connectSocket(address) });
-      // Its streams get the error too.
-      this.#session.on("error", () => {});
-      this.#session.unref();
-    }
-    return this.#session;
   }
 }

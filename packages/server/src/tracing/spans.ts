@@ -4,7 +4,7 @@
  */
 import { randomBytes } from "node:crypto";
 import type { RequestRecord, TraceContext } from "@quorate/apiserver";
-import { fixedField, lengthField, numberField } from "./protobuf.ts";
+import { ProtoWriter } from "@quorate/base";
 
 type Attributes = Readonly<Record<string, string | number>>;
 type StageName = RequestRecord["stages"][number]["name"];
@@ -32,40 +32,86 @@ interface Span {
   readonly isFailed?: boolean;
 }
 
-/** Fields `attributes` of a span or resource. */
-export function attributeFields(id: number, attributes: Attributes): Buffer[] {
-  return Object.entries(attributes).map(([key, value]) => {
-    const given = typeof value === "number" ? numberField(3, value) : lengthField(1, value);
-    return lengthField(id, [lengthField(1, key), lengthField(2, given)]);
-  });
+const writer = new ProtoWriter();
+/** The tags of a number, of eight bytes, and of bytes, a string or a message. */
+const varint = (id: number) => id << 3;
+const fixed64 = (id: number) => (id << 3) | 1;
+const delimited = (id: number) => (id << 3) | 2;
+
+/** Random bytes are fetched for many IDs at once: a call costs more than encoding a span. */
+let random = Buffer.alloc(0);
+
+function newSpanId(): Buffer {
+  if (random.length === 0) random = randomBytes(4096);
+  const id = random.subarray(0, 8);
+  random = random.subarray(8);
+  return id;
 }
 
-function nanoseconds(ms: number): bigint {
-  return BigInt(Math.floor(ms)) * BigInt(NS_PER_MS) + BigInt(Math.round((ms % 1) * NS_PER_MS));
+function writeMessage(id: number, write: () => void): void {
+  const start = writer.begin(delimited(id));
+  write();
+  writer.end(start);
+}
+
+function writeString(id: number, text: string, encoding: BufferEncoding = "utf8"): void {
+  writer.bytesField(delimited(id), Buffer.from(text, encoding));
+}
+
+function writeAttributes(id: number, attributes: Attributes): void {
+  for (const [key, value] of Object.entries(attributes)) {
+    writeMessage(id, () => {
+      writeString(1, key);
+      if (value === "") return;
+      writeMessage(2, () => {
+        if (typeof value === "string") return writeString(1, value);
+        writer.number(varint(3));
+        writer.number(value);
+      });
+    });
+  }
+}
+
+/** An ExportTraceServiceRequest with spans that `spansOf` has encoded. */
+export function exportRequest(resource: Attributes, spans: readonly Buffer[]): Buffer {
+  writer.clear();
+  writeMessage(1, () => {
+    writeMessage(1, () => writeAttributes(1, resource));
+    writeMessage(2, () => {
+      writeMessage(1, () => writeString(1, "quorate"));
+      for (const span of spans) writer.bytesField(delimited(2), span);
+    });
+  });
+  return writer.take();
+}
+
+function writeTime(id: number, ms: number): void {
+  const ns = BigInt(Math.floor(ms)) * BigInt(NS_PER_MS) + BigInt(Math.round((ms % 1) * NS_PER_MS));
+  const bytes = Buffer.allocUnsafe(8);
+  bytes.writeBigUInt64LE(ns);
+  writer.number(fixed64(id));
+  writer.raw(bytes);
 }
 
 function encode({ trace, spanId, parentId, name, kind, startMs, ms, attributes, isFailed }: Span): Buffer {
   const { link } = trace;
-  const isRoot = kind === SERVER;
-  return Buffer.concat([
-    lengthField(1, Buffer.from(trace.traceId, "hex")),
-    lengthField(2, spanId),
-    lengthField(4, parentId),
-    lengthField(5, name),
-    numberField(6, kind),
-    fixedField(7, nanoseconds(startMs)),
-    fixedField(8, nanoseconds(startMs + ms)),
-    ...attributeFields(9, attributes),
-    ...(link && isRoot
-      ? [
-          lengthField(13, [
-            lengthField(1, Buffer.from(link.traceId, "hex")),
-            lengthField(2, Buffer.from(link.spanId, "hex")),
-          ]),
-        ]
-      : []),
-    ...(isFailed ? [lengthField(15, numberField(3, FAILED))] : []),
-  ]);
+  writer.clear();
+  writeString(1, trace.traceId, "hex");
+  writer.bytesField(delimited(2), spanId);
+  writer.bytesField(delimited(4), parentId);
+  writeString(5, name);
+  writer.numberField(varint(6), kind);
+  writeTime(7, startMs);
+  writeTime(8, startMs + ms);
+  writeAttributes(9, attributes);
+  if (link && kind === SERVER) {
+    writeMessage(13, () => {
+      writeString(1, link.traceId, "hex");
+      writeString(2, link.spanId, "hex");
+    });
+  }
+  if (isFailed) writeMessage(15, () => writer.numberField(varint(3), FAILED));
+  return writer.take();
 }
 
 function attributesOf(record: RequestRecord): Attributes {
@@ -98,7 +144,7 @@ export function spansOf(name: string, record: RequestRecord, trace: TraceContext
   const ids = new Map<StageName, Buffer>();
   let atMs = 0;
   const ofStages = stages.map((stage) => {
-    const spanId = randomBytes(8);
+    const spanId = newSpanId();
     ids.set(stage.name, spanId);
     const startMs = receivedAt + atMs;
     atMs += stage.ms;
@@ -125,7 +171,7 @@ export function spansOf(name: string, record: RequestRecord, trace: TraceContext
         name: `${call.kind} ${call.name}`,
         startMs,
         ms: call.ms,
-        spanId: randomBytes(8),
+        spanId: newSpanId(),
         parentId,
       });
     }),

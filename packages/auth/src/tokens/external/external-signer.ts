@@ -6,7 +6,7 @@ import { createPublicKey } from "node:crypto";
 import { existsSync } from "node:fs";
 import { type Client, Metadata, type ServiceError } from "@grpc/grpc-js";
 import { type Clock, CodedError, type Log, messageOf, type Timer } from "@quorate/base";
-import { codeName, connectToPlugin } from "@quorate/config";
+import { codeName, connectToPlugin } from "@quorate/config/grpc";
 import type { Meter } from "@quorate/metrics";
 import { isObject } from "@quorate/object";
 import { TokenKey } from "../token-keys.ts";
