@@ -1,0 +1,38 @@
+/** Each test fails on a Node that no longer has what it names: see docs/node-internals.md. */
+import { spawnSync } from "node:child_process";
+import { getHeapSpaceStatistics } from "node:v8";
+import test from "ava";
+
+/** In a process of its own, since both change the whole engine. */
+function run(file: string, code: string): { stdout: string; stderr: string } {
+  const module = JSON.stringify(new URL(`../src/process/${file}`, import.meta.url).href);
+  const script = `const tested = await import(${module}); ${code}`;
+  const { stdout, stderr } = spawnSync(process.execPath, ["--input-type=module", "-e", script], {
+    encoding: "utf8",
+  });
+  return { stdout, stderr };
+}
+
+test("V8 is the version that was tuned, and knows every flag", (t) => {
+  // The tag is a hash of V8's flags; V8 complains of an unknown one on stderr.
+  const code = `const { cachedDataVersionTag } = await import("node:v8");
+    const before = cachedDataVersionTag();
+    tested.tuneEngine("api");
+    process.stdout.write(String(cachedDataVersionTag() !== before));`;
+  t.deepEqual(run("tune-engine.ts", code), { stdout: "true", stderr: "" });
+});
+
+test("V8 still has the heap spaces by which the growth factors are chosen", (t) => {
+  const names = getHeapSpaceStatistics().map((space) => space.space_name);
+  t.true(names.includes("new_space") && names.includes("old_space"));
+});
+
+test("HeapProfiler.collectGarbage collects", (t) => {
+  const code = `const garbage = new WeakRef({});
+    await new Promise(setImmediate);
+    const alive = setInterval(() => {}, 1000);
+    await tested.giveBackMemory();
+    clearInterval(alive);
+    process.stdout.write(String(garbage.deref()));`;
+  t.deepEqual(run("give-back-memory.ts", code), { stdout: "undefined", stderr: "" });
+});
