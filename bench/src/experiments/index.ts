@@ -10,6 +10,7 @@ import { expressions } from "./expressions.ts";
 import { flood } from "./flood.ts";
 import { growth } from "./growth.ts";
 import { isolation } from "./isolation.ts";
+import { libraries } from "./libraries.ts";
 import { loadTime } from "./load-time.ts";
 import { policies } from "./policies.ts";
 import { shares } from "./shares.ts";
@@ -33,6 +34,7 @@ export const experiments: readonly Experiment[] = [
   growth,
   customResources,
   expressions,
+  libraries,
   policies,
   aggregation,
   webhooks,
