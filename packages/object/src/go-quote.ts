@@ -40,8 +40,8 @@ function escapeRune(code: number): string {
 const HTML = /[<>&\u2028\u2029]/g;
 
 /**
- * JSON as encoding/json writes it: the HTML characters are escaped. Keys keep the order they have. `indent` spaces a level,
- * on one line where absent.
+ * JSON as encoding/json writes it: the HTML characters are escaped. Keys keep their order. `indent`
+ * spaces a level, on one line where absent.
  */
 export function goJson(value: unknown, indent?: number): string {
   const text = objectJson(value, indent);

@@ -77,7 +77,7 @@ export function rememberStoredRawExtensions<Stored extends Typed>(object: Stored
   return object;
 }
 
-/** The RawExtensions of `next` that are the same as in `former`, which it replaces or copies, keep their bytes. */
+/** RawExtensions of `next` that equal those of `former`, which it replaces or copies, keep their bytes. */
 export function inheritRawExtensions(next: Typed, former: Typed): void {
   for (const path of pathsOf(next)) {
     const formerValues = valuesAt(path, former);
@@ -150,7 +150,7 @@ function replaceAlong([step, ...rest]: Path, value: unknown, text: string): stri
   return replaced + text.slice(from);
 }
 
-/** As encoding/json writes a map. JavaScript's objects can't hold that order: "9" comes before "10" in them. */
+/** As encoding/json writes a map. JavaScript objects can't hold that order: they put "9" before "10". */
 function sortedGoJson(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(sortedGoJson).join()}]`;
   if (!isComposite(value)) return goJson(value);
