@@ -8,9 +8,9 @@ type Option = Command["options"][number];
 
 const HEAD = `# Flags
 
-Made from the commands by \`node scripts/generate-reference.ts\`; \`quorate COMMAND --help\` says the
-same. A flag of kube-apiserver or etcd does what it does there. Those that are taken without effect, or
-refused, are in [compatibility](compat.md#flags).
+Generated from the commands by \`node scripts/generate-reference.ts\`; \`quorate COMMAND --help\` shows the
+same. A flag of kube-apiserver or etcd does what it does there. Those that are accepted without effect, or
+rejected, are in [compatibility](compat.md#flags).
 `;
 
 /** The whole page. */

@@ -21,7 +21,7 @@ export class ReinvocationRounds implements MutationRounds {
     return memory;
   }
 
-  /** Begins the second round; false where nobody asked for one, or where it is over. */
+  /** Begins the second round; false if none was requested, or it has run. */
   next(): boolean {
     if (!this.#isRepeated || this.round > 0) return false;
     this.round = 1;

@@ -181,9 +181,9 @@ function matches(entry: PolicyEntry, user: UserInfo | undefined, request: Access
  */
 function matchesResource(
   { group, resources, resourceNames }: PolicyEntry["resources"][number],
-  { group: askedGroup, resource, subresource, name }: AccessAttributes,
+  { group: requestedGroup, resource, subresource, name }: AccessAttributes,
 ): boolean {
-  if (group !== askedGroup && group !== "*") return false;
+  if (group !== requestedGroup && group !== "*") return false;
   if (resources.length === 0) return true;
   if (resourceNames.length > 0 && !resourceNames.includes(name)) return false;
   const combined = subresource === "" ? resource : `${resource}/${subresource}`;

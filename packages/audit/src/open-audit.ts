@@ -28,7 +28,7 @@ export interface OpenAudit {
 export function openAudit(settings: AuditSettings, clock: Clock, say: Log, meter: Meter): OpenAudit {
   const { log, webhook } = settings;
   const policy = AuditPolicy.from(settings.policy);
-  for (const warning of policy.warnings) say("warn", `--audit-policy-file: ${warning} counts for nothing`);
+  for (const warning of policy.warnings) say("warn", `--audit-policy-file: ${warning} is ignored`);
   const metrics = new AuditMetrics(meter);
   const toLog = log && new AuditLogBackend(log, clock, say, metrics.lostBy("log"));
   const toWebhook = webhook && new AuditWebhookBackend(webhook, clock, say, metrics.lostBy("webhook"));

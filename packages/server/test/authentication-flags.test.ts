@@ -50,7 +50,7 @@ test("what files and flags can't mean is refused with the place", async (t) => {
       "a,b,c\nd,e",
       /--token-auth-file .*line 2: must have at least 3 columns \(token, user name, user uid\), found 2/,
     ],
-    ['a,b,c\n\nd,"e"f,g', /line 3: a " must stand around the whole text/],
+    ['a,b,c\n\nd,"e"f,g', /line 3: a " must enclose the whole field/],
   ];
   for (const [text, message] of cases) {
     const flags = parse(`--token-auth-file=${await fileOf(t, text)}`);

@@ -93,12 +93,12 @@ export class MutatingAdmissionPolicy implements AdmissionPlugin {
       if (isRepetition && !memory.repeated.has(key)) continue;
       const begunAt = performance.now();
       await pace.before(begunAt);
-      const isAsked = await this.#change(evaluation, invocation, errors, () => {
+      const isInvoked = await this.#change(evaluation, invocation, errors, () => {
         memory.hasChanged = true;
         rounds.repeat();
       });
       request.waitedFor?.("policy", invocation.policy.name, performance.now() - begunAt);
-      if (isAsked && invocation.policy.program.isRepeated) memory.repeated.add(key);
+      if (isInvoked && invocation.policy.program.isRepeated) memory.repeated.add(key);
     }
     const isWaiting = !isRepetition && memory.repeated.size > 0 && !memory.hasChanged;
     if (isWaiting) memory.output = JSON.stringify(request.object);

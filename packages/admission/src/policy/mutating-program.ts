@@ -1,6 +1,7 @@
 /**
- * The expressions of a MutatingAdmissionPolicy, and what they make of an object. An apply configuration is
- * merged as server-side apply merges it, but nobody owns what it sets; a JSON patch is applied as it is.
+ * The expressions of a MutatingAdmissionPolicy, and their application to an object. An apply configuration is
+ * merged as server-side apply merges it, but no field manager owns what it sets; a JSON patch is applied as
+ * it is.
  */
 import { CelError, type Compiled, type PolicyInput, toApplyConfiguration, toJsonPatch } from "@quorate/cel";
 import {

@@ -82,9 +82,11 @@ export class ValidatingProgram {
       if (error !== undefined) findings.push(this.#finding(error, index));
       else if (value !== true) findings.push({ index, message: "", reason, isIgnored: false });
     }
-    const isTold = findings.some(({ message }) => message === "");
+    const isReported = findings.some(({ message }) => message === "");
     const reported =
-      isTold || messagesCost > run.remaining ? this.#withMessages(findings, input, run.remaining) : findings;
+      isReported || messagesCost > run.remaining
+        ? this.#withMessages(findings, input, run.remaining)
+        : findings;
     if (annotations.length === 0)
       return reported.length === 0 ? NOTHING : { findings: reported, annotations: [] };
     return this.#withAnnotations(reported, input);

@@ -104,7 +104,7 @@ export class WebhookCaller {
     const uid = randomUUID();
     const input = await evaluation.reviewInput(matched);
     const text = await this.#textFrom(hook, reviewText({ version, uid, ...input }), request);
-    const response = readAnswer(hook.name, () => readReview(text, version, uid, mutates));
+    const response = readResponse(hook.name, () => readReview(text, version, uid, mutates));
     const { auditAnnotations, warnings } = response;
     for (const [key, value] of Object.entries(auditAnnotations)) {
       const name = `${hook.name}/${key}`;
@@ -181,7 +181,7 @@ export function requireTime({ timeLeftMs }: AdmissionRequest): void {
   }
 }
 
-function readAnswer(webhook: string, read: () => ReviewResponse): ReviewResponse {
+function readResponse(webhook: string, read: () => ReviewResponse): ReviewResponse {
   try {
     return read();
   } catch (error) {

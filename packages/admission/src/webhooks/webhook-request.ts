@@ -93,13 +93,13 @@ export class WebhookRequest {
       evaluateConditions(hook.conditions, conditionExpressions().start(input, MATCH_CONDITIONS_BUDGET)),
     );
     const seconds = (performance.now() - begunAt) / 1000;
-    const isRefused = error !== undefined && !hook.failsOpen;
+    const isRejected = error !== undefined && !hook.failsOpen;
     this.#metrics.conditions(hook.name, request.operation, {
       seconds,
       errors: error === undefined ? 0 : 1,
-      isOut: !holds && !isRefused,
+      isOut: !holds && !isRejected,
     });
-    if (isRefused) throw forbiddenAccess(request.resource, request.name, error);
+    if (isRejected) throw forbiddenAccess(request.resource, request.name, error);
     return holds ? matched : undefined;
   }
 

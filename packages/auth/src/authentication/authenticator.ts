@@ -45,7 +45,7 @@ export interface Credentials {
   /** There is a certificate, and no trusted CA verifies it. */
   readonly isCertificateUnknown?: boolean;
   readonly headers: IncomingHttpHeaders;
-  /** The values of a header as they were sent; the joined ones are taken apart where it is absent. */
+  /** The values of a header as they were sent; the joined ones are split if it is absent. */
   valuesOf?(name: string): readonly string[];
   /** The decoded path of the request. */
   readonly path: string;

@@ -201,9 +201,9 @@ function userOf({ name, uid, groups: named, extra }: WantedUser, isNarrow: boole
   if (named.length === 0 && account !== undefined) {
     groups.push("system:serviceaccounts", `system:serviceaccounts:${account.namespace}`);
   }
-  const isStranger = groups.includes(UNAUTHENTICATED_GROUP);
+  const isAnonymous = groups.includes(UNAUTHENTICATED_GROUP);
   if (name === ANONYMOUS) {
-    if (!isStranger) groups.push(UNAUTHENTICATED_GROUP);
-  } else if (!isStranger && !groups.includes(AUTHENTICATED_GROUP)) groups.push(AUTHENTICATED_GROUP);
+    if (!isAnonymous) groups.push(UNAUTHENTICATED_GROUP);
+  } else if (!isAnonymous && !groups.includes(AUTHENTICATED_GROUP)) groups.push(AUTHENTICATED_GROUP);
   return { name, uid, groups, extra };
 }

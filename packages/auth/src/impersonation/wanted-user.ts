@@ -25,8 +25,8 @@ export function impersonates(headers: IncomingHttpHeaders): boolean {
 }
 
 /**
- * Throws a 400 where something but no user is to be impersonated. `sentValues` gives the values of a header
- * as they were sent; without it joined ones are taken apart at their commas.
+ * Throws a 400 if groups, UID or extras are impersonated without a user. `sentValues` gives the values of a
+ * header as they were sent; without it joined ones are split at their commas.
  */
 export function readWantedUser(
   headers: IncomingHttpHeaders,

@@ -116,7 +116,7 @@ export class WriteKeys {
     if (this.#failure !== undefined) {
       if (this.#failure !== before) log("error", `KMS provider ${name} fails`, { why: this.#failure });
     } else if (before !== undefined) {
-      log("info", `KMS provider ${name} answers`);
+      log("info", `KMS provider ${name} responds`);
       this.#options.recovered?.();
     }
   }

@@ -180,7 +180,7 @@ async function replaceLocal(admin: ClusterAdmin, layout: ClusterLayout, name: st
   const { member, aside } = await replaceLocalMember(layout, name, admin);
   if (aside) say(`What is left of its data was moved to ${aside}.`);
   await giveStartOrder(layout);
-  say(`${name} starts anew and gets its data from the others (Ctrl-C does not stop that) ...`);
+  say(`${name} starts empty and gets its data from the others (Ctrl-C does not stop that) ...`);
   for (;;) {
     const now = (await admin.members()).find(({ id }) => id === member.id);
     if (!now) throw new CodedError("MEMBER_NOT_FOUND", `${name} was removed meanwhile`);

@@ -49,7 +49,7 @@ async function serve(flags: ServeFlags, stopping: StopSignals): Promise<void> {
     tuneEngine("api");
     await giveBackMemory();
   });
-  // A member that is stopped before it was ready has nothing to say about it.
+  // A member that is stopped before it is ready reports no error.
   ready.catch(() => {});
   const failure = await Promise.race([stopping.asked, member.ended]);
   if (failure instanceof Error) throw failure;

@@ -75,7 +75,7 @@ interface RestoreFlags {
   readonly skipHashCheck?: boolean;
 }
 
-/** Makes the directories of all members of a local cluster anew. */
+/** Recreates the data directories of all members of a local cluster. */
 async function restoreLocal(
   file: string,
   layout: ClusterLayout,

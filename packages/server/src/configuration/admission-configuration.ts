@@ -82,7 +82,7 @@ async function readConfigurations(file: string, plugins: readonly string[]): Pro
   }
   if (kind !== "AdmissionConfiguration" || !VERSIONS.includes(String(apiVersion))) {
     const found = `kind "${kind ?? ""}" of "${apiVersion ?? ""}"`;
-    throw refused(file, `expected an AdmissionConfiguration of ${VERSIONS[0]}, got ${found}`);
+    throw badFile(file, `expected an AdmissionConfiguration of ${VERSIONS[0]}, got ${found}`);
   }
   const configurations: Record<string, JsonObject> = lookupTable();
   for (const plugin of objectsIn(given, "plugins")) {
@@ -111,14 +111,14 @@ async function requireDirectory(file: string, directory: string): Promise<void> 
         (found) => (found.isDirectory() ? undefined : "must be a directory"),
         (error: unknown) => `unable to read: ${messageOf(error)}`,
       );
-  if (why !== undefined) throw refused(file, `staticManifestsDir "${directory}" ${why}`);
+  if (why !== undefined) throw badFile(file, `staticManifestsDir "${directory}" ${why}`);
 }
 
 function checked(file: string, plugin: string, configuration: JsonObject): JsonObject {
   try {
     checkPluginConfiguration(plugin, configuration);
   } catch (error) {
-    throw refused(file, messageOf(error));
+    throw badFile(file, messageOf(error));
   }
   return configuration;
 }
@@ -132,7 +132,7 @@ async function serversIn(
     const path = stringIn(configurations[plugin], "kubeConfigFile");
     if (path === "") return undefined;
     if (!isAbsolute(path))
-      throw refused(file, `${plugin}: kubeConfigFile "${path}" must be an absolute path`);
+      throw badFile(file, `${plugin}: kubeConfigFile "${path}" must be an absolute path`);
     return readKubeconfigUsers(FLAG, path);
   };
   const policy = objectIn(configurations["ImagePolicyWebhook"], "imagePolicy");
@@ -151,9 +151,9 @@ async function serversIn(
 async function readObject(file: string): Promise<JsonObject> {
   const value = await readYamlFile(FLAG, file);
   if (isObject(value)) return value;
-  throw refused(file, "it holds no object");
+  throw badFile(file, "it holds no object");
 }
 
-function refused(file: string, why: string): CodedError {
+function badFile(file: string, why: string): CodedError {
   return new CodedError("BAD_FLAGS", `${FLAG} ${file}: ${why}`);
 }

@@ -7,7 +7,7 @@ import { parseYamlText } from "@quorate/host/read-yaml-file";
 
 /** Reads reject with BAD_FLAGS naming flag and file. */
 export function configurationSource(flag: string, path: string): ConfigurationSource {
-  const refuse = (why: string): never => {
+  const fail = (why: string): never => {
     throw new CodedError("BAD_FLAGS", `${flag} ${path}: ${why}`);
   };
   return {
@@ -17,9 +17,9 @@ export function configurationSource(flag: string, path: string): ConfigurationSo
     },
     async read() {
       const bytes = await readFile(path).catch((error: unknown) =>
-        refuse(`it can't be read: ${messageOf(error)}`),
+        fail(`it can't be read: ${messageOf(error)}`),
       );
-      if (bytes.length === 0) refuse("the file is empty");
+      if (bytes.length === 0) fail("the file is empty");
       const hash = `sha256:${createHash("sha256").update(bytes).digest("hex")}`;
       return { content: await parseYamlText(flag, path, textOfFile(bytes)), hash };
     },

@@ -19,13 +19,13 @@ export interface UserFile {
 /** Throws BAD_FLAGS that names flag, file and line. */
 export async function readUserFile({ flag, file, secret, warn }: UserFile): Promise<FileUser[]> {
   const text = await readTextFile(flag, file);
-  const refuse = (line: number, why: string): never => {
+  const fail = (line: number, why: string): never => {
     throw new CodedError("BAD_FLAGS", `${flag} ${file}, line ${line}: ${why}`);
   };
   const users: FileUser[] = [];
-  for (const { line, fields } of readRecords(text, refuse)) {
+  for (const { line, fields } of readRecords(text, fail)) {
     if (fields.length < 3) {
-      refuse(line, `must have at least 3 columns (${secret}, user name, user uid), found ${fields.length}`);
+      fail(line, `must have at least 3 columns (${secret}, user name, user uid), found ${fields.length}`);
     }
     const [trimmed = "", name = "", uid = "", groups = ""] = fields.map((field) => field.trim());
     // A password may begin or end with a space; no header can carry such a token.
@@ -61,7 +61,7 @@ function separatorOf(text: string): string {
 }
 
 /** RFC 4180, with any line end; empty lines are skipped. */
-function* readRecords(text: string, refuse: (line: number, why: string) => never): Generator<CsvRecord> {
+function* readRecords(text: string, fail: (line: number, why: string) => never): Generator<CsvRecord> {
   let line = 1;
   let start = 1;
   let fields: string[] = [];
@@ -73,7 +73,7 @@ function* readRecords(text: string, refuse: (line: number, why: string) => never
   );
   while (field.lastIndex < text.length || fields.length > 0) {
     const match = field.exec(text);
-    if (match === null) return refuse(line, 'a " must stand around the whole text, and be doubled within it');
+    if (match === null) return fail(line, 'a " must enclose the whole field, and be doubled within it');
     const [whole, quoted, plain = "", end] = match;
     fields.push(quoted === undefined ? plain : quoted.replaceAll('""', '"'));
     line += whole.match(/\r\n|\r|\n/g)?.length ?? 0;

@@ -16,20 +16,20 @@ const MILLION = 1_000_000;
 
 /** Throws BAD_FLAGS that names flag, file, field and fix. */
 export async function readTracingSettings(file: string): Promise<TracingSettings> {
-  const refuse = (what: string): never => {
+  const fail = (what: string): never => {
     throw new CodedError("BAD_FLAGS", `${FLAG} ${file}: ${what}`);
   };
   const configuration = await readYamlFile(FLAG, file);
   const [kind, version] = [stringIn(configuration, "kind"), stringIn(configuration, "apiVersion")];
   if (!isObject(configuration) || kind !== "TracingConfiguration" || !VERSION.test(version)) {
-    return refuse("kind must be TracingConfiguration, and apiVersion apiserver.config.k8s.io/v1");
+    return fail("kind must be TracingConfiguration, and apiVersion apiserver.config.k8s.io/v1");
   }
   const unknown = Object.keys(configuration).find((name) => !FIELDS.has(name));
   if (unknown !== undefined)
-    refuse(`unknown field "${unknown}": there are endpoint and samplingRatePerMillion`);
+    fail(`unknown field "${unknown}": there are endpoint and samplingRatePerMillion`);
   const rate = fieldOf(configuration, "samplingRatePerMillion") ?? 0;
   if (typeof rate !== "number" || !Number.isInteger(rate) || rate < 0 || rate > MILLION) {
-    return refuse(
+    return fail(
       `samplingRatePerMillion ${JSON.stringify(rate)} must be a whole number from 0 to one million`,
     );
   }
@@ -37,7 +37,7 @@ export async function readTracingSettings(file: string): Promise<TracingSettings
   const collector = typeof endpoint === "string" ? collectorOf(endpoint) : undefined;
   if (collector === undefined) {
     const forms = "host:port, dns:///host:port, unix:/path or unix-abstract:name";
-    return refuse(`endpoint ${JSON.stringify(endpoint)} must be like ${forms}, without http://`);
+    return fail(`endpoint ${JSON.stringify(endpoint)} must be like ${forms}, without http://`);
   }
   return { collector, samplesPerMillion: rate };
 }

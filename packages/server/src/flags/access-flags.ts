@@ -105,7 +105,7 @@ export const AUDIT_FLAGS: readonly FlagRow[] = [
   ],
 ];
 
-function refuse(message: string): never {
+function fail(message: string): never {
   throw new CodedError("BAD_FLAGS", message);
 }
 
@@ -122,20 +122,20 @@ async function readAudit(flags: AccessFlags): Promise<AccessSettings["audit"]> {
   const { auditPolicyFile, auditLogPath, auditWebhookConfigFile } = flags;
   if (auditLogPath === undefined && auditWebhookConfigFile === undefined) {
     if (auditPolicyFile === undefined) return undefined;
-    refuse(
+    fail(
       "--audit-policy-file needs --audit-log-path or --audit-webhook-config-file: nothing is recorded without",
     );
   }
   if (auditPolicyFile === undefined) {
     const given = auditLogPath === undefined ? "--audit-webhook-config-file" : "--audit-log-path";
-    refuse(`${given} needs --audit-policy-file beside it: it says what is recorded`);
+    fail(`${given} needs --audit-policy-file beside it: it says what is recorded`);
   }
   const policy = await readYamlFile("--audit-policy-file", auditPolicyFile);
   const { AuditPolicy } = await import("@quorate/audit");
   try {
     AuditPolicy.from(policy);
   } catch (error) {
-    refuse(`--audit-policy-file ${auditPolicyFile}: ${messageOf(error)}`);
+    fail(`--audit-policy-file ${auditPolicyFile}: ${messageOf(error)}`);
   }
   return {
     policy,
@@ -170,7 +170,7 @@ async function makeLogFile(path: string): Promise<void> {
     await mkdir(dirname(path), { recursive: true });
     await appendFile(path, "", { mode: 0o600 });
   } catch (error) {
-    refuse(`--audit-log-path ${path} can't be written: ${messageOf(error)}`);
+    fail(`--audit-log-path ${path} can't be written: ${messageOf(error)}`);
   }
 }
 

@@ -56,7 +56,7 @@ const IGNORED: Readonly<Record<string, string>> = lookupTable({
 });
 
 /** Rejected, with the reason. */
-const REFUSED: Readonly<Record<string, string>> = lookupTable({
+const REJECTED: Readonly<Record<string, string>> = lookupTable({
   "debug-socket-path": "there is no debug socket",
   "emulated-version": "one Kubernetes release is served",
   "enable-logs-handler": "no files of the machine are served",
@@ -72,7 +72,7 @@ function camel(name: string): string {
 /** Registers all of these flags, hidden from `--help`. */
 export function addApiserverFlags(command: Command): Command {
   const taken = new Set(command.options.map((option) => option.long));
-  for (const name of [...Object.keys(IGNORED), ...Object.keys(REFUSED)]) {
+  for (const name of [...Object.keys(IGNORED), ...Object.keys(REJECTED)]) {
     if (!taken.has(`--${name}`)) command.addOption(new Option(`--${name} [value]`).hideHelp());
   }
   return command;
@@ -82,7 +82,7 @@ export function addApiserverFlags(command: Command): Command {
  * The names of the flags that were given and have no effect. Throws BAD_FLAGS for the first that is rejected.
  */
 export function checkApiserverFlags(given: Readonly<Record<string, unknown>>): readonly string[] {
-  for (const [name, why] of Object.entries(REFUSED)) {
+  for (const [name, why] of Object.entries(REJECTED)) {
     if (given[camel(name)] === undefined) continue;
     throw new CodedError(
       "BAD_FLAGS",

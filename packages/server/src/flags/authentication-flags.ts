@@ -109,7 +109,7 @@ export const AUTHENTICATION_FLAGS: readonly FlagRow[] = [
   ],
 ];
 
-function refuse(message: string): never {
+function fail(message: string): never {
   throw new CodedError("BAD_FLAGS", message);
 }
 
@@ -190,20 +190,20 @@ export function serviceAccountIssuerOf(flags: AuthenticationFlags): ServiceAccou
   const names = flags.serviceAccountIssuer;
   for (const [at, name] of names.entries()) {
     if (name.includes(":") && !URL.canParse(name)) {
-      refuse(`--service-account-issuer ${name} has a colon, and is no URL`);
+      fail(`--service-account-issuer ${name} has a colon, and is no URL`);
     }
-    if (names.indexOf(name) < at) refuse(`--service-account-issuer ${name} is given twice: leave one out`);
+    if (names.indexOf(name) < at) fail(`--service-account-issuer ${name} is given twice: leave one out`);
   }
   const { serviceAccountJwksUri: jwksUri, serviceAccountMaxTokenExpiration: maxMs } = flags;
   if (jwksUri !== undefined && !/^https:\/\/./.test(jwksUri)) {
-    refuse(`--service-account-jwks-uri ${jwksUri} must be an https URL`);
+    fail(`--service-account-jwks-uri ${jwksUri} must be an https URL`);
   }
   if (maxMs !== 0 && (maxMs < HOUR_MS || maxMs / 1000 > MAX_EXPIRATION_SECONDS)) {
-    refuse("--service-account-max-token-expiration must be between 1 hour and 2^32 seconds");
+    fail("--service-account-max-token-expiration must be between 1 hour and 2^32 seconds");
   }
   const socket = flags.serviceAccountSigningEndpoint;
   if (socket?.startsWith("@") && !ABSTRACT_SOCKET.test(socket)) {
-    refuse(
+    fail(
       `--service-account-signing-endpoint ${socket} must have letters, digits, "-", "_" and dots after the @`,
     );
   }
@@ -224,7 +224,7 @@ function requestHeaderOf(
 ): AuthenticationSettings["requestHeader"] {
   const uidHeaders = flags.requestheaderUidHeaders;
   if (uidHeaders && !uidHeaders.some((name) => name.toLowerCase() === "x-remote-uid")) {
-    refuse("--requestheader-uid-headers needs X-Remote-Uid among them: aggregated API servers send that one");
+    fail("--requestheader-uid-headers needs X-Remote-Uid among them: aggregated API servers send that one");
   }
   const file = flags.requestheaderClientCaFile;
   const caFile = file === undefined ? own?.caFile : resolve(file);

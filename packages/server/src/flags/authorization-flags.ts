@@ -61,7 +61,7 @@ const WEBHOOK_TIMEOUT_MS = 30_000;
 /** The name, in metrics and messages, of the webhook configured by flags. */
 const WEBHOOK_NAME = "default";
 
-function refuse(message: string): never {
+function fail(message: string): never {
   throw new CodedError("BAD_FLAGS", message);
 }
 
@@ -73,21 +73,19 @@ export async function readAuthorizationSettings(
   const { authorizationMode: modes, authorizationPolicyFile: policyFile } = flags;
   const { authorizationWebhookConfigFile: webhookFile } = flags;
   if (policyFile !== undefined && !modes?.includes("ABAC")) {
-    refuse(`cannot specify ${POLICY_FILE} without mode ABAC`);
+    fail(`cannot specify ${POLICY_FILE} without mode ABAC`);
   }
   if (webhookFile !== undefined && !modes?.includes("Webhook")) {
-    refuse(`cannot specify ${WEBHOOK_FILE} without mode Webhook`);
+    fail(`cannot specify ${WEBHOOK_FILE} without mode Webhook`);
   }
   if (modes === undefined) return undefined;
   const unknown = modes.find((mode) => !MODES.includes(mode));
   if (unknown !== undefined) {
-    refuse(
-      `authorization-mode ${JSON.stringify(unknown)} is not a valid mode: there are ${MODES.join(", ")}`,
-    );
+    fail(`authorization-mode ${JSON.stringify(unknown)} is not a valid mode: there are ${MODES.join(", ")}`);
   }
   if (new Set(modes).size < modes.length) {
     const given = modes.map((mode) => JSON.stringify(mode)).join(" ");
-    refuse(`authorization-mode [${given}] has mode specified more than once`);
+    fail(`authorization-mode [${given}] has mode specified more than once`);
   }
   const authorizers = modes.map(async (mode): Promise<AuthorizerSettings> => {
     if (mode === "Webhook") return webhookOf(flags);
@@ -101,7 +99,7 @@ export async function readAuthorizationSettings(
 async function webhookOf(flags: AuthorizationFlags): Promise<WebhookAuthorizerSettings> {
   const file = flags.authorizationWebhookConfigFile;
   if (file === undefined) {
-    refuse(`authorization-mode Webhook's authorization config file not passed: give ${WEBHOOK_FILE}`);
+    fail(`authorization-mode Webhook's authorization config file not passed: give ${WEBHOOK_FILE}`);
   }
   const { ALLOWED_TTL_MS, UNAUTHORIZED_TTL_MS } = await import("@quorate/auth");
   return {
@@ -119,13 +117,13 @@ async function webhookOf(flags: AuthorizationFlags): Promise<WebhookAuthorizerSe
 
 async function readPolicies(file: string | undefined): Promise<AuthorizationSettings["policies"]> {
   if (file === undefined) {
-    refuse(`authorization-mode ABAC's authorization policy file not passed: give ${POLICY_FILE}`);
+    fail(`authorization-mode ABAC's authorization policy file not passed: give ${POLICY_FILE}`);
   }
   const { readAbacPolicies } = await import("@quorate/auth");
   try {
     return readAbacPolicies(await readFile(file, "utf8"));
   } catch (error) {
-    refuse(`error reading policy file ${file}: ${messageOf(error)}`);
+    fail(`error reading policy file ${file}: ${messageOf(error)}`);
   }
 }
 
@@ -136,7 +134,7 @@ async function readConfiguration(flags: AuthorizationFlags, file: string): Promi
   );
   if (other !== undefined) {
     const those = "--authorization-mode or --authorization-webhook-* flags";
-    refuse(`${CONFIG} can not be specified when ${those} are defined`);
+    fail(`${CONFIG} can not be specified when ${those} are defined`);
   }
   const path = resolve(file);
   const { content, hash } = await configurationSource(CONFIG, path).read();
@@ -145,7 +143,7 @@ async function readConfiguration(flags: AuthorizationFlags, file: string): Promi
   try {
     configured = readAuthorizationConfiguration(content);
   } catch (error) {
-    refuse(`${CONFIG} ${path}: ${messageOf(error)}`);
+    fail(`${CONFIG} ${path}: ${messageOf(error)}`);
   }
   const authorizers = await withEndpoints(configured);
   const needsPolicies = authorizers.some(({ type }) => type === "ABAC");

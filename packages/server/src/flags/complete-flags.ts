@@ -31,7 +31,7 @@ import { readApiServerSettings } from "./read-api-server-settings.ts";
 import type { ServeFlags } from "./serve-flags.ts";
 import { namedServingOf } from "./serving-flags.ts";
 
-function refuse(message: string): never {
+function fail(message: string): never {
   throw new CodedError("BAD_FLAGS", message);
 }
 
@@ -39,14 +39,12 @@ function refuse(message: string): never {
 function checkPair(one: [string, unknown], other: [string, unknown]): void {
   if ((one[1] === undefined) === (other[1] === undefined)) return;
   const [given, missing] = one[1] === undefined ? [other[0], one[0]] : [one[0], other[0]];
-  refuse(`${given} needs ${missing} beside it: give both, or none`);
+  fail(`${given} needs ${missing} beside it: give both, or none`);
 }
 
 function checkFlags(flags: ServeFlags): void {
   if (!MEMBER_NAME.test(flags.name)) {
-    refuse(
-      `--name ${JSON.stringify(flags.name)} must be letters, digits, dots and dashes, at most 64 of them`,
-    );
+    fail(`--name ${JSON.stringify(flags.name)} must be letters, digits, dots and dashes, at most 64 of them`);
   }
   checkPair(["--tls-cert-file", flags.tlsCertFile], ["--tls-private-key-file", flags.tlsPrivateKeyFile]);
   checkPair(["--peer-cert-file", flags.peerCertFile], ["--peer-key-file", flags.peerKeyFile]);
@@ -57,12 +55,12 @@ function checkFlags(flags: ServeFlags): void {
   );
   if (flags.serviceAccountSigningEndpoint && flags.serviceAccountKeyFile) {
     const file = "--service-account-signing-key-file and --service-account-key-file";
-    refuse(`--service-account-signing-endpoint has keys of its own: leave it out, or ${file}`);
+    fail(`--service-account-signing-endpoint has keys of its own: leave it out, or ${file}`);
   }
   checkExternal(flags);
   const { electionTimeout = ETCD_DEFAULTS.electionMs } = flags;
   if (electionTimeout < 5 * flags.heartbeatInterval) {
-    refuse(
+    fail(
       `--election-timeout ${electionTimeout} must be at least five times ` +
         `--heartbeat-interval ${flags.heartbeatInterval}`,
     );
@@ -82,7 +80,7 @@ async function checkPeerCertificates(flags: ServeFlags, folder: string): Promise
     ),
   );
   if (hasAuthority && !hasItsKey) return;
-  refuse(
+  fail(
     "--initial-cluster names several members over https: they need certificates of one CA. " +
       '"quorate certs" makes them for all; ' +
       "or give --peer-cert-file, --peer-key-file and --peer-trusted-ca-file",
@@ -93,16 +91,16 @@ async function checkPeerCertificates(flags: ServeFlags, folder: string): Promise
 function checkExternal(flags: ServeFlags): void {
   checkPair(["--etcd-certfile", flags.etcdCertfile], ["--etcd-keyfile", flags.etcdKeyfile]);
   if (/^\/*$/.test(flags.etcdPrefix)) {
-    refuse(`--etcd-prefix ${JSON.stringify(flags.etcdPrefix)} names nothing: give one like /registry`);
+    fail(`--etcd-prefix ${JSON.stringify(flags.etcdPrefix)} names nothing: give one like /registry`);
   }
   const { etcdServers, etcdCafile, etcdCertfile, initialCluster, peerCertFile } = flags;
   if (!etcdServers) {
     const given = etcdCafile ? "--etcd-cafile" : etcdCertfile ? "--etcd-certfile" : undefined;
-    if (given) refuse(`${given} needs --etcd-servers beside it: without it the store is the member's own`);
+    if (given) fail(`${given} needs --etcd-servers beside it: without it the store is the member's own`);
     return;
   }
   const own = initialCluster ? "--initial-cluster" : peerCertFile ? "--peer-cert-file" : undefined;
-  if (own) refuse(`${own} is for a member's own store: leave it out, or --etcd-servers`);
+  if (own) fail(`${own} is for a member's own store: leave it out, or --etcd-servers`);
 }
 
 function externalStoreOf(flags: ServeFlags): ExternalEtcd | undefined {
@@ -122,12 +120,12 @@ function etcdClientsOf(flags: ServeFlags, peerTls: TlsFiles | undefined): Member
   checkPair(["--cert-file", certFile], ["--key-file", keyFile]);
   if (!listenClientUrls) {
     const given = certFile ? "--cert-file" : trustedCaFile ? "--trusted-ca-file" : undefined;
-    if (given) refuse(`${given} needs --listen-client-urls beside it`);
+    if (given) fail(`${given} needs --listen-client-urls beside it`);
     return undefined;
   }
   const plain = listenClientUrls.find((url) => url.startsWith("http:"));
   if (plain && clientCertAuth) {
-    refuse(
+    fail(
       `--listen-client-urls ${plain} would let everyone read and write all objects: use https, ` +
         "or say --client-cert-auth=false",
     );
@@ -135,9 +133,7 @@ function etcdClientsOf(flags: ServeFlags, peerTls: TlsFiles | undefined): Member
   const keyPair = certFile ? { certFile, keyFile: keyFile! } : peerTls;
   const caFile = trustedCaFile ?? peerTls?.caFile;
   if (!keyPair || !caFile) {
-    refuse(
-      "--listen-client-urls needs --cert-file, --key-file and --trusted-ca-file where peers have no TLS",
-    );
+    fail("--listen-client-urls needs --cert-file, --key-file and --trusted-ca-file where peers have no TLS");
   }
   return {
     listenUrls: listenClientUrls,
@@ -300,7 +296,7 @@ export async function completeFlags(given: ServeFlags): Promise<MemberOptions> {
   };
 }
 
-/** As with kube-apiserver, the serving certificate may lie in --cert-dir; else it is made, as without. */
+/** As with kube-apiserver, the serving certificate may be in --cert-dir; else it is generated. */
 async function withCertificatesOf(flags: ServeFlags): Promise<ServeFlags> {
   const { certDir, tlsCertFile } = flags;
   if (certDir === undefined || tlsCertFile !== undefined) return flags;

@@ -41,7 +41,7 @@ export const KUBELET_FLAGS: readonly FlagRow[] = [
   ["--kubelet-timeout <duration>", "timeout for connecting to a kubelet", duration, DEFAULTS.timeoutMs],
 ];
 
-function refuse(message: string): never {
+function fail(message: string): never {
   throw new CodedError("BAD_FLAGS", message);
 }
 
@@ -54,7 +54,7 @@ export function kubeletFilesOf(flags: KubeletFlags, own: KeyPairFiles | undefine
     const [given, missing] = certificate
       ? ["--kubelet-client-certificate", "--kubelet-client-key"]
       : ["--kubelet-client-key", "--kubelet-client-certificate"];
-    refuse(`${given} needs ${missing} beside it: give both, or none`);
+    fail(`${given} needs ${missing} beside it: give both, or none`);
   }
   const authority = flags.kubeletCertificateAuthority;
   return {
@@ -67,11 +67,11 @@ export function kubeletFilesOf(flags: KubeletFlags, own: KeyPairFiles | undefine
 export function kubeletSettingsOf(flags: KubeletFlags): KubeletSettings {
   const isPlain = flags.kubeletHttps === false;
   if (isPlain && flags.kubeletCertificateAuthority) {
-    refuse("--kubelet-certificate-authority checks nothing with --kubelet-https=false: leave one out");
+    fail("--kubelet-certificate-authority checks nothing with --kubelet-https=false: leave one out");
   }
   const unknown = flags.kubeletPreferredAddressTypes.find((type) => !ADDRESS_TYPES.includes(type));
   if (unknown !== undefined) {
-    refuse(
+    fail(
       `--kubelet-preferred-address-types names "${unknown}", which is none of ${ADDRESS_TYPES.join(", ")}`,
     );
   }

@@ -50,7 +50,7 @@ export const OIDC_FLAGS: readonly FlagRow[] = [
 
 const ALGORITHMS = ["ES256", "ES384", "ES512", "PS256", "PS384", "PS512", "RS256", "RS384", "RS512"];
 
-function refuse(message: string): never {
+function fail(message: string): never {
   throw new CodedError("BAD_FLAGS", message);
 }
 
@@ -62,7 +62,7 @@ export async function readJwtSettings(
   const given = Object.entries(flags).filter(([name, value]) => /^oidc/.test(name) && value !== undefined);
   const { authenticationConfig: file } = flags;
   if (file === undefined) return given.length === 0 ? undefined : readFlags(flags, ownIssuers);
-  if (given.length > 0) refuse(`${AUTHENTICATION_CONFIG} and --oidc-* flags are mutually exclusive`);
+  if (given.length > 0) fail(`${AUTHENTICATION_CONFIG} and --oidc-* flags are mutually exclusive`);
   const path = resolve(file);
   const { content, hash } = await configurationSource(AUTHENTICATION_CONFIG, path).read();
   const configuration = await checked(`${AUTHENTICATION_CONFIG} ${path}`, (read) =>
@@ -80,7 +80,7 @@ export function anonymousIn(
     return flag === undefined ? undefined : { enabled: flag, paths: [] };
   }
   if (flag !== undefined) {
-    refuse(`--anonymous-auth can't be set where ${AUTHENTICATION_CONFIG} has the field anonymous`);
+    fail(`--anonymous-auth can't be set where ${AUTHENTICATION_CONFIG} has the field anonymous`);
   }
   const anonymous = objectIn(configuration, "anonymous");
   const paths = objectsIn(anonymous, "conditions").map((condition) => stringIn(condition, "path"));
@@ -91,10 +91,10 @@ export function anonymousIn(
 async function readFlags(flags: OidcFlags, ownIssuers: readonly string[]): Promise<JwtSettings> {
   const { oidcIssuerUrl: url, oidcClientId: client, oidcSigningAlgs: algorithms = ["RS256"] } = flags;
   if (!url || !client) {
-    refuse("--oidc-issuer-url and --oidc-client-id must be given together when any --oidc-* flag is");
+    fail("--oidc-issuer-url and --oidc-client-id must be given together when any --oidc-* flag is");
   }
   const unknown = algorithms.find((name) => !ALGORITHMS.includes(name));
-  if (unknown !== undefined) refuse(`--oidc-signing-algs ${unknown} must be of ${ALGORITHMS.join(", ")}`);
+  if (unknown !== undefined) fail(`--oidc-signing-algs ${unknown} must be of ${ALGORITHMS.join(", ")}`);
   const { oidcUsernameClaim: claim = "sub", oidcUsernamePrefix: given = "", oidcGroupsClaim: groups } = flags;
   // Compat: user names are prefixed with their issuer, except email addresses, which are globally unique.
   const usual = claim === "email" ? "" : `${url}#`;
@@ -120,7 +120,7 @@ async function readFlags(flags: OidcFlags, ownIssuers: readonly string[]): Promi
 
 async function readAuthority(file: string): Promise<string> {
   return readFile(file, "utf8").catch((error: unknown) =>
-    refuse(`--oidc-ca-file ${file} can't be read: ${messageOf(error)}`),
+    fail(`--oidc-ca-file ${file} can't be read: ${messageOf(error)}`),
   );
 }
 
@@ -131,6 +131,6 @@ async function checked(what: string, read: (reading: Reading) => JsonObject): Pr
   try {
     return read(reading);
   } catch (error) {
-    refuse(`${what}: ${messageOf(error)}`);
+    fail(`${what}: ${messageOf(error)}`);
   }
 }

@@ -5,7 +5,7 @@ import { isWanted, type RuntimeConfig, wholeSchema } from "../member/served-sche
 
 const MATCHERS: ReadonlySet<string> = new Set(["api/all", "api/ga", "api/beta", "api/alpha"]);
 
-function refuse(message: string): never {
+function fail(message: string): never {
   throw new CodedError("BAD_FLAGS", `--runtime-config: ${message}`);
 }
 
@@ -13,7 +13,7 @@ function refuse(message: string): never {
 function truthOf(key: string, value: string): boolean {
   const truth = parseBool(value || "true");
   if (truth === undefined || (MATCHERS.has(key) && value !== String(truth))) {
-    refuse(`invalid value ${key}=${value}: it must be true or false`);
+    fail(`invalid value ${key}=${value}: it must be true or false`);
   }
   return truth;
 }
@@ -34,7 +34,7 @@ export function readRuntimeConfig(given: readonly string[], warn: (text: string)
     if (!MATCHERS.has(key)) checkKey(key);
   }
   if (config["api/all"] === false && Object.keys(config).length === 1) {
-    refuse("api/all=false alone leaves nothing to serve: name what is to stay, like apps/v1=true");
+    fail("api/all=false alone leaves nothing to serve: name what is to stay, like apps/v1=true");
   }
   const lacking = [...schema.resources()].filter(
     (resource) => isWanted(config, resource) && !isConvertible(schema, resource),
@@ -48,15 +48,15 @@ export function readRuntimeConfig(given: readonly string[], warn: (text: string)
   function checkKey(key: string): void {
     const [group = "", version = "", resource, ...more] = key.split("/");
     if (version === "" || more.length > 0) {
-      refuse(`invalid key ${key}: it must be like apps/v1, apps/v1/deployments or api/beta`);
+      fail(`invalid key ${key}: it must be like apps/v1, apps/v1/deployments or api/beta`);
     }
-    const known = schema.findGroup(group) ?? refuse(`unknown api groups ${group}/${version}`);
+    const known = schema.findGroup(group) ?? fail(`unknown api groups ${group}/${version}`);
     const found = known.versions.find((one) => one.version === version);
     if (found === undefined) {
       const versions = known.versions.map((one) => one.version).join(", ");
-      refuse(`group version ${group}/${version} has not been registered: there are ${versions}`);
+      fail(`group version ${group}/${version} has not been registered: there are ${versions}`);
     }
     if (resource === undefined || found.resources.some((one) => one.resource === resource)) return;
-    refuse(`${group}/${version} has no resource ${JSON.stringify(resource)}: it is a lowercase plural`);
+    fail(`${group}/${version} has no resource ${JSON.stringify(resource)}: it is a lowercase plural`);
   }
 }

@@ -159,7 +159,7 @@ export const SERVING_FLAGS: readonly FlagRow[] = [
   ],
 ];
 
-function refuse(message: string): never {
+function badFlags(message: string): never {
   throw new CodedError("BAD_FLAGS", message);
 }
 
@@ -171,7 +171,7 @@ export function nodePortsOf({
   const port = kubernetesServiceNodePort;
   if (port !== 0 && (port < range.first || port > range.last)) {
     const text = `${range.first}-${range.last}`;
-    refuse(`--kubernetes-service-node-port ${port} is not in --service-node-port-range ${text}`);
+    badFlags(`--kubernetes-service-node-port ${port} is not in --service-node-port-range ${text}`);
   }
   return range;
 }
@@ -179,7 +179,7 @@ export function nodePortsOf({
 /** Throws BAD_FLAGS with kube-apiserver's messages. */
 export function namedServingOf({ tlsSniCertKey = [] }: ServingFlags): readonly NamedKeyPairFiles[] {
   return tlsSniCertKey.map((text) => {
-    const fail = (why: string) => refuse(`--tls-sni-cert-key ${text}: ${why}`);
+    const fail = (why: string) => badFlags(`--tls-sni-cert-key ${text}: ${why}`);
     const colon = text.indexOf(":");
     const [files, names] =
       colon < 0 ? [text, undefined] : [text.slice(0, colon), text.slice(colon + 1).trim()];
@@ -225,7 +225,7 @@ function ciphersOf(flags: ServingFlags, warn: (text: string) => void): string | 
   if (former.length > 0) warn(`--tls-cipher-suites: OpenSSL no longer has ${former.join(", ")}`);
   const isHttp2 = !disableHttp2Serving && tlsMinVersion !== "VersionTLS13";
   if (isHttp2 && !names.some((name) => HTTP2_SUITE.test(name))) {
-    refuse(
+    badFlags(
       "--tls-cipher-suites lacks what HTTP/2 needs: add TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 or " +
         "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, or give --disable-http2-serving",
     );
@@ -237,7 +237,8 @@ function ciphersOf(flags: ServingFlags, warn: (text: string) => void): string | 
 async function checkOrigins(patterns: readonly string[]): Promise<void> {
   const { originProblem } = await import("@quorate/apiserver");
   for (const pattern of patterns) {
-    const fail = (why: string) => refuse(`--cors-allowed-origins has an invalid regular expression: ${why}`);
+    const fail = (why: string) =>
+      badFlags(`--cors-allowed-origins has an invalid regular expression: ${why}`);
     const problem = await originProblem(pattern);
     if (problem !== undefined) fail(problem);
     if (/\^|\/\//.test(pattern) && /[$:]/.test(pattern)) continue;

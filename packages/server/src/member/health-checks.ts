@@ -38,7 +38,7 @@ export function healthChecks(
   state: ApiServerState,
   others: readonly Pick<HealthCheck, "name" | "check">[] = [],
 ): HealthCheck[] {
-  const storeAnswers = async () => {
+  const storeResponds = async () => {
     await kv.barrier({ timeoutMs: STORE_CHECK_MS });
   };
   const cachesLoaded = () => stores.ready();
@@ -46,8 +46,8 @@ export function healthChecks(
     if (!state.isBootstrapped) throw new Error("not finished");
   };
   return [
-    { name: "etcd", kinds: ["healthz", "readyz"], check: storeAnswers },
-    { name: "etcd-readiness", kinds: ["readyz"], check: storeAnswers },
+    { name: "etcd", kinds: ["healthz", "readyz"], check: storeResponds },
+    { name: "etcd-readiness", kinds: ["readyz"], check: storeResponds },
     { name: "informer-sync", kinds: ["readyz"], check: cachesLoaded },
     { name: "poststarthook/storage-readiness", kinds: ["healthz", "readyz"], check: cachesLoaded },
     ...BOOTSTRAP_HOOKS.map(

@@ -13,7 +13,7 @@ import { MARK_KEY, parseMark } from "./copy-mark.ts";
 const RETRY_MS = 200;
 const RETRY_MS_MAX = 60_000;
 const IMPORTING =
-  "quorate import is filling the store, so controllers rest and writes are refused. If it was interrupted, " +
+  "quorate import is filling the store, so controllers pause and writes are rejected. If it was interrupted, " +
   `run it again; to give it up, delete the key ${MARK_KEY}`;
 
 /** What it watches, and for whom. */

@@ -27,7 +27,7 @@ export function manifestDirectory(directory: string): ConfigurationSource {
       const hash = createHash("sha256");
       const content: ManifestDocument[] = [];
       for (const file of await filesIn(directory)) {
-        const bytes = await readFile(file).catch((error: unknown) => refuse(file, messageOf(error)));
+        const bytes = await readFile(file).catch((error: unknown) => fail(file, messageOf(error)));
         if (bytes.length === 0) continue;
         hash.update(bytes).update("\0");
         content.push(...(await documentsOf(file, textOfFile(bytes))));
@@ -39,7 +39,7 @@ export function manifestDirectory(directory: string): ConfigurationSource {
 
 async function filesIn(directory: string): Promise<string[]> {
   const entries = await readdir(directory, { withFileTypes: true }).catch((error: unknown) =>
-    refuse(directory, messageOf(error)),
+    fail(directory, messageOf(error)),
   );
   // Kubernetes mounts files of ConfigMaps as links.
   return entries
@@ -49,10 +49,10 @@ async function filesIn(directory: string): Promise<string[]> {
 }
 
 async function documentsOf(file: string, text: string): Promise<ManifestDocument[]> {
-  const contents = await yamlContents(text, (why) => refuse(file, why));
+  const contents = await yamlContents(text, (why) => fail(file, why));
   return contents.map((content) => ({ file, content }));
 }
 
-function refuse(place: string, why: string): never {
+function fail(place: string, why: string): never {
   throw new CodedError("BadManifest", `${place}: ${why}`);
 }

@@ -26,7 +26,7 @@ const PROGRESS_KEY = "/quorate/watch-progress";
 async function sizeMetrics(kv: Kv): Promise<string> {
   const name = "apiserver_storage_size_bytes";
   const { dbSizeBytes } = await kv.status();
-  const help = "Size of the store, as its member says it.";
+  const help = "Size of the store, as etcd reports it.";
   const values = [{ labels: { storage_cluster_id: "etcd-0" }, value: dbSizeBytes }];
   const { familiesText } = await import("@quorate/metrics/registry");
   return familiesText([{ name, help, type: "gauge", values }]);
@@ -65,7 +65,7 @@ export async function startExternalMember(
   let election: StoreElection | undefined;
   const open = async (): Promise<RunningApi> => {
     const servers = options.externalStore!.servers.join(", ");
-    await untilStoreResponds(kv, () => log.warn(`no answer from --etcd-servers ${servers} yet`));
+    await untilStoreResponds(kv, () => log.warn(`no response from --etcd-servers ${servers} yet`));
     const leadership = openElection(options, kv, log);
     election = leadership;
     leadership.onChange(() => leaderChanged(leadership.isLeader ? options.name : undefined));

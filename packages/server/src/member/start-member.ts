@@ -120,7 +120,7 @@ export async function startMember(options: MemberOptions, hooks: MemberHooks): P
   await checkPeerCredentials(options);
   await checkPortFree(options.apiServer.listen.host, options.apiServer.listen.port, "--secure-port");
   const leaders = new LeaderWatch((leader) => {
-    log.info({ leader }, leader === undefined ? "nobody is known to lead" : `${leader} leads`);
+    log.info({ leader }, leader === undefined ? "no leader is known" : `${leader} leads`);
     hooks.leaderChanged(leader);
   });
   const socket = options.apiWorkers > 1 ? placeSocket(options.dataDirectory) : undefined;

@@ -77,17 +77,17 @@ export class StoreCompactor {
 
   /** Whether this server compacts in this round; records the round and the newest revision for the next. */
   async #agree(revision: Revision): Promise<boolean> {
-    const answer = await this.#options.kv.txn({
+    const response = await this.#options.kv.txn({
       compare: [{ key: KEY, target: "version", version: this.#round, result: "equal" }],
       success: [{ op: "put", request: { key: KEY, value: Buffer.from(String(revision)) } }],
       failure: [{ op: "range", request: { key: KEY } }],
     });
-    this.#revision = answer.header.revision;
-    if (answer.succeeded) {
+    this.#revision = response.header.revision;
+    if (response.succeeded) {
       this.#round++;
       return true;
     }
-    const [found] = answer.responses;
+    const [found] = response.responses;
     this.#round = found?.op === "range" ? (found.response.kvs[0]?.version ?? 0) : 0;
     return false;
   }

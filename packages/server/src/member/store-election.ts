@@ -122,8 +122,8 @@ export class StoreElection implements Leadership {
     this.#leadUntil(asked + this.#leaseMs * (1 - MARGIN));
     this.#after(this.#leaseMs / RENEWALS, async () => {
       try {
-        const askedAgain = clock.now();
-        if ((await kv.leaseKeepAlive(this.#lease)) > 0) await this.#renew(askedAgain);
+        const requestedAgain = clock.now();
+        if ((await kv.leaseKeepAlive(this.#lease)) > 0) await this.#renew(requestedAgain);
         else {
           this.#setLeader(false);
           this.#failed(new Error("its lease has ended"));

@@ -61,7 +61,7 @@ async function logIn(stores: ObjectStores, clock: Clock, body: Buffer): Promise<
   const code = readCode(codeIn(body));
   const secrets = stores.store("", "secrets");
   const name = code && loginName(code.id);
-  const found = name && (await secrets.get(LOGIN_NAMESPACE, name).catch(noneIfRefused))?.decode();
+  const found = name && (await secrets.get(LOGIN_NAMESPACE, name).catch(noneOnClientError))?.decode();
   const { type, data = {} } = (found ?? {}) as { type?: string; data?: Record<string, string> };
   const read = (field: string) => Buffer.from(data[field] ?? "", "base64").toString();
   const login: LoginData = { token: read("token"), hash: read("hash"), expires: read("expires") };
@@ -70,7 +70,7 @@ async function logIn(stores: ObjectStores, clock: Clock, body: Buffer): Promise<
   const context = serverContext(clock, LOGIN_NAMESPACE);
   const gone = await secrets
     .delete(LOGIN_NAMESPACE, name!, { preconditions: { uid } }, context)
-    .catch(noneIfRefused);
+    .catch(noneOnClientError);
   if (!gone?.deleted) throw unauthorized();
   return {
     type: JSON_TYPE,
@@ -87,7 +87,7 @@ function codeIn(body: Buffer): unknown {
   }
 }
 
-function noneIfRefused(error: unknown): undefined {
+function noneOnClientError(error: unknown): undefined {
   if (error instanceof StatusError && error.status.code < 500) return undefined;
   throw error;
 }

@@ -22,7 +22,7 @@ interface WorkerEvents {
   /** It crashed, and is restarted after the backoff. */
   died: [how: string, pauseMs: number];
   /** It requests data collected from all workers. */
-  collect: [what: Collected, answer: (text: string | undefined) => void];
+  collect: [what: Collected, respond: (text: string | undefined) => void];
 }
 
 /** Starts, restarts and stops the process; emits its events. */

@@ -147,10 +147,10 @@ export class ApiWorkers implements ApiServerHandle {
     worker.on("died", (how, pauseMs) => {
       log("warn", "an API worker died and is started again", { worker: number, how, pauseMs });
     });
-    worker.on("collect", (what, answer) => {
-      this.#collected(what).then(answer, (error: unknown) => {
+    worker.on("collect", (what, respond) => {
+      this.#collected(what).then(respond, (error: unknown) => {
         log("warn", `the workers' ${what} can't be had`, { error: messageOf(error) });
-        answer(undefined);
+        respond(undefined);
       });
     });
   }

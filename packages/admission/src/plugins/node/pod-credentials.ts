@@ -159,12 +159,12 @@ export async function admitPodCertificate(
     throw deny(request, `spec.${field} is not the UID of ${resource} "${name}"`);
   }
   const signer = stringIn(spec, "signerName");
-  const isAsked = objectsIn(pod.spec, "volumes").some((volume) =>
+  const isRequested = objectsIn(pod.spec, "volumes").some((volume) =>
     objectsIn(objectIn(volume, "projected"), "sources").some(
       (source) => stringIn(objectIn(source, "podCertificate"), "signerName") === signer,
     ),
   );
-  if (isAsked) return;
+  if (isRequested) return;
   const verb = "request-serviceaccounts-podcertificate-signer";
   if (await isGranted(request, dependencies, { verb, resource: signer.replaceAll("/", ":"), name: account }))
     return;

@@ -50,7 +50,7 @@ export function containersText(names: readonly string[]): string {
   return `${counted(names.length, "container")} ${quoted(names)}`;
 }
 
-/** Who set something: `pod and containers "a", "b"`; "" for nobody. */
+/** Who set something: `pod and containers "a", "b"`; "" if none did. */
 export function settersText(isPod: boolean, names: readonly string[]): string {
   return [...(isPod ? ["pod"] : []), ...(names.length > 0 ? [containersText(names)] : [])].join(" and ");
 }

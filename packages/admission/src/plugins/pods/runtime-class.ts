@@ -19,7 +19,7 @@ import { mergeTolerations } from "./tolerations.ts";
 const DIFFERS = "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead";
 const UNFOUNDED = "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead";
 
-/** Fills in and checks what the class of a new pod says. */
+/** Applies and validates the RuntimeClass of a new pod. */
 export class RuntimeClass implements AdmissionPlugin {
   readonly name = "RuntimeClass";
   readonly #objects: ObjectLookup;

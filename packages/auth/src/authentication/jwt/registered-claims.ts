@@ -51,20 +51,20 @@ export function readRegisteredClaims(claims: JsonObject): RegisteredClaims {
   return read;
 }
 
-function refuse(name: string, what: string): never {
+function fail(name: string, what: string): never {
   throw new Error(`oidc: failed to unmarshal claims: ${name} must be ${what}`);
 }
 
 function stringOf(name: string, value: JsonValue | undefined): string {
-  return typeof value === "string" ? value : value === null ? "" : refuse(name, "a string");
+  return typeof value === "string" ? value : value === null ? "" : fail(name, "a string");
 }
 
 function valuesOf(name: string, value: JsonValue | undefined): (JsonValue | undefined)[] {
-  return isObject(value) ? Object.values(value) : value === null ? [] : refuse(name, "an object");
+  return isObject(value) ? Object.values(value) : value === null ? [] : fail(name, "an object");
 }
 
 function timeOf(name: string, value: JsonValue): number {
   const seconds = typeof value === "string" && NUMBER.test(value) ? Number(value) : value;
   const isTime = typeof seconds === "number" && Number.isFinite(seconds);
-  return isTime ? Math.trunc(seconds) * 1000 : refuse(name, "a number of seconds");
+  return isTime ? Math.trunc(seconds) * 1000 : fail(name, "a number of seconds");
 }

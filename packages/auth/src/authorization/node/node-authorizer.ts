@@ -24,9 +24,9 @@ export interface ReferenceSource {
   references(): NodeReferences | Promise<NodeReferences>;
 }
 
-type Answer = AccessAnswer | Promise<AccessAnswer>;
+type Result = AccessAnswer | Promise<AccessAnswer>;
 /** How requests for one resource are evaluated. */
-type Rule = (authorizer: NodeAuthorizer, node: string, wanted: AccessAttributes) => Answer;
+type Rule = (authorizer: NodeAuthorizer, node: string, wanted: AccessAttributes) => Result;
 
 const LEASE_NAMESPACE = "kube-node-lease";
 const OWN_VERBS: ReadonlySet<string> = new Set(["get", "create", "update", "patch", "delete"]);
@@ -112,7 +112,7 @@ export class NodeAuthorizer implements Authorizer {
     this.#source = source;
   }
 
-  authorize(user: UserInfo, wanted: AccessAttributes): Answer {
+  authorize(user: UserInfo, wanted: AccessAttributes): Result {
     const node = nodeOf(user);
     if (node === undefined) return NO_OPINION;
     if (node === "") return because(`unknown node for user ${JSON.stringify(user.name)}`);
@@ -129,7 +129,7 @@ export class NodeAuthorizer implements Authorizer {
   }
 
   /** Allows where something on the node refers to the object. */
-  related(node: string, wanted: AccessAttributes): Answer {
+  related(node: string, wanted: AccessAttributes): Result {
     if (wanted.name === "") return because("No Object name found");
     const references = this.#source.references();
     const evaluate = (known: NodeReferences): AccessAnswer =>
@@ -140,20 +140,20 @@ export class NodeAuthorizer implements Authorizer {
   }
 }
 
-function getOne(authorizer: NodeAuthorizer, node: string, wanted: AccessAttributes): Answer {
+function getOne(authorizer: NodeAuthorizer, node: string, wanted: AccessAttributes): Result {
   if (wanted.verb !== "get") return because("can only get individual resources of this type");
   if (wanted.subresource !== "") return because("cannot get subresource");
   return authorizer.related(node, wanted);
 }
 
-function readNamespaced(authorizer: NodeAuthorizer, node: string, wanted: AccessAttributes): Answer {
+function readNamespaced(authorizer: NodeAuthorizer, node: string, wanted: AccessAttributes): Result {
   if (!READING.has(wanted.verb)) return because("can only read resources of this type");
   if (wanted.subresource !== "") return because("cannot read subresource");
   if (wanted.namespace === "") return because("can only read namespaced object of this type");
   return authorizer.related(node, wanted);
 }
 
-function authorizePod(authorizer: NodeAuthorizer, node: string, wanted: AccessAttributes): Answer {
+function authorizePod(authorizer: NodeAuthorizer, node: string, wanted: AccessAttributes): Result {
   const { verb, subresource, name } = wanted;
   if (subresource === "status") return verb === "update" || verb === "patch" ? ALLOW : NO_OPINION;
   if (subresource === "eviction") return verb === "create" ? ALLOW : NO_OPINION;

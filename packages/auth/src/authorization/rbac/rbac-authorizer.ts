@@ -55,7 +55,7 @@ export class RbacAuthorizer implements Authorizer {
       }
       for (const rule of rules) {
         if (!ruleAllows(rule, wanted)) continue;
-        result = grant.answer;
+        result = grant.result;
         return true;
       }
       return false;

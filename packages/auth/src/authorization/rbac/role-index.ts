@@ -24,7 +24,7 @@ interface RoleSlot {
 export interface Grant {
   readonly binding: Binding;
   /** The shared result where one of its rules allows. */
-  readonly answer: AccessAnswer;
+  readonly result: AccessAnswer;
 }
 
 /** A RoleBinding, or a ClusterRoleBinding where the namespace is "". */
@@ -90,7 +90,7 @@ export class RoleIndex {
       const held = this.#holderOf(subject, namespace);
       if (held === undefined) continue;
       const reason = `RBAC: allowed by ${source} to ${held.text}`;
-      const grant: Grant = { binding, answer: Object.freeze({ decision: "allow", reason }) };
+      const grant: Grant = { binding, result: Object.freeze({ decision: "allow", reason }) };
       grantsIn(held.holders, held.holder, namespace).add(grant);
       grants.push({ holders: held.holders, holder: held.holder, grant });
     }

@@ -12,7 +12,7 @@ const RIGHTS_MAX = 100_000;
 /** Bound: comparisons with the entries of held rules, likewise. */
 const COMPARISONS_MAX = 2_000_000;
 /** Bound: missing permissions that are reported. */
-const TOLD_MAX = 1_000;
+const REPORTED_MAX = 1_000;
 
 const NONE: readonly string[] = [];
 
@@ -42,7 +42,9 @@ export function missingPermissions(held: readonly PolicyRule[], wanted: readonly
   }
   const texts = [...names.values()].map(({ right, verbs }) => rightText({ ...right, verbs }));
   const all = [...new Set([...texts, ...others])].sort();
-  return all.length <= TOLD_MAX ? all : [...all.slice(0, TOLD_MAX), `and ${all.length - TOLD_MAX} more`];
+  return all.length <= REPORTED_MAX
+    ? all
+    : [...all.slice(0, REPORTED_MAX), `and ${all.length - REPORTED_MAX} more`];
 }
 
 function countRights({ verbs, apiGroups, resources, resourceNames, nonResourceURLs }: PolicyRule): number {

@@ -176,16 +176,16 @@ export class ExternalSigner implements TokenSigner {
     }
   }
 
-  #call<Answer>(
+  #call<Result>(
     method: string,
     message: Buffer,
-    decode: (bytes: Buffer) => Answer,
+    decode: (bytes: Buffer) => Result,
     timeoutMs = CALL_MS,
-  ): Promise<Answer> {
+  ): Promise<Result> {
     const path = `/v1.ExternalJWTSigner/${method}`;
     const startMs = performance.now();
     return new Promise((resolve, reject) => {
-      const done = (failure: ServiceError | null, result?: Answer): void => {
+      const done = (failure: ServiceError | null, result?: Result): void => {
         const code = codeName(failure?.code ?? 0);
         this.#metrics.answered(path, code, (performance.now() - startMs) / 1000);
         const text = `rpc error: code = ${code} desc = ${failure?.details}`;

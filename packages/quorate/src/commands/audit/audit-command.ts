@@ -34,7 +34,7 @@ async function findLog(given: string | undefined): Promise<string> {
     if (isThere) return path;
   }
   const where = given === undefined ? `none of ${USUAL_PLACES.join(", ")} is there` : `${given} is not there`;
-  const hint = "name the file of --audit-log-path; a server writes one where --audit-policy-file says what";
+  const hint = "name the file of --audit-log-path; a server writes one where --audit-policy-file is given";
   throw new CodedError("AUDIT_LOG_NOT_FOUND", `${where}: ${hint}`);
 }
 

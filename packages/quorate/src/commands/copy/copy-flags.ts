@@ -120,7 +120,7 @@ function text(report: CopyReport): string {
   ];
   if (targetRevision < sourceRevision) {
     lines.push(
-      "Revisions begin anew in the target: restart API servers and whatever watches before they use it.",
+      "Revisions start over in the target: restart API servers and whatever watches before they use it.",
     );
   }
   return `${lines.join("\n")}\n`;

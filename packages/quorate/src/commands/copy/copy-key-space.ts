@@ -204,5 +204,5 @@ function isMark({ key }: KeyValue): boolean {
 
 function sourceCompacted(revision: Revision): CodedError {
   const text = `the source has compacted revision ${revision} before all of it was read`;
-  return new CodedError("COPY_SOURCE_COMPACTED", `${text}: begin anew with --replace`);
+  return new CodedError("COPY_SOURCE_COMPACTED", `${text}: start over with --replace`);
 }

@@ -16,7 +16,7 @@ export interface FlowObject extends KubernetesObject {
 const GROUP = "flowcontrol.apiserver.k8s.io";
 const KINDS: ReadonlySet<string> = new Set(["FlowSchema", "PriorityLevelConfiguration"]);
 
-function refuse(message: string): never {
+function fail(message: string): never {
   throw new CodedError("BAD_FLAGS", message);
 }
 
@@ -29,7 +29,7 @@ export async function readFlowObjects(files: readonly string[]): Promise<readonl
     for (const given of (await readManifests(file)) as unknown as KubernetesObject[]) {
       const { kind, apiVersion, metadata } = given;
       if (!KINDS.has(kind) || apiVersion !== `${GROUP}/v1`) {
-        refuse(`--config ${file}: ${apiVersion} ${kind} is neither a FlowSchema nor a level of ${GROUP}/v1`);
+        fail(`--config ${file}: ${apiVersion} ${kind} is neither a FlowSchema nor a level of ${GROUP}/v1`);
       }
       const at = { group: GROUP, version: "v1", kind };
       applyDefaults(schema.typeOf(at), given as unknown as JsonObject, (ref) => schema.resolve(ref), { now });
@@ -43,7 +43,7 @@ export async function readFlowObjects(files: readonly string[]): Promise<readonl
       } as const;
       const findings = schema.kindOf(at).strategy.validateCreate(given, context);
       if (findings.length > 0) {
-        refuse(`--config ${file}: ${kind} ${metadata.name}: ${findings.map(textOf).join("; ")}`);
+        fail(`--config ${file}: ${kind} ${metadata.name}: ${findings.map(textOf).join("; ")}`);
       }
       out.push(given);
     }

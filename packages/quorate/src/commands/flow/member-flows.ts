@@ -17,10 +17,10 @@ export interface MemberFlows {
 
 /** Every member's APF at this moment. */
 export async function readMemberFlows(file: string, signal: AbortSignal): Promise<readonly MemberFlows[]> {
-  const answers = await queryMembers(file, STATE, signal);
-  return answers.map(({ name, answer = [], problem }) => ({
+  const responses = await queryMembers(file, STATE, signal);
+  return responses.map(({ name, response = [], problem }) => ({
     name,
-    views: answer as unknown as readonly FlowView[],
+    views: response as unknown as readonly FlowView[],
     problem,
   }));
 }

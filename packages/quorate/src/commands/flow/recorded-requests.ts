@@ -26,12 +26,12 @@ function requestOf(event: AuditEvent): RecordedRequest | undefined {
   // A watch has seats until its response has begun.
   if (stage !== (verb === "watch" ? "ResponseStarted" : "ResponseComplete")) return undefined;
   if (verb === "proxy" || LONG_SUBRESOURCES.has(objectRef?.subresource ?? "")) return undefined;
-  const asker = impersonatedUser ?? user;
+  const requester = impersonatedUser ?? user;
   return {
     atMs: Date.parse(event.requestReceivedTimestamp),
     ranMs: Math.max(0, durationMs(event) - waitedMs(annotations?.[WAITED])),
     seats: Number(annotations?.[SEATS] ?? 1) || 1,
-    user: { name: asker?.username ?? "", groups: asker?.groups ?? [] },
+    user: { name: requester?.username ?? "", groups: requester?.groups ?? [] },
     wanted: {
       isResource: objectRef !== undefined,
       verb,

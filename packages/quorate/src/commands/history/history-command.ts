@@ -101,7 +101,7 @@ export function historyCommand(): Command {
     .description("show an object's revisions, and who changed what")
     .argument("[object...]", "deploy/web, or deploy web")
     .option("-n, --namespace <name>", "namespace of the object", "default")
-    .option("--kubeconfig <file>", "who asks", join(".quorate", "kubeconfig"))
+    .option("--kubeconfig <file>", "kubeconfig of the cluster", join(".quorate", "kubeconfig"))
     .option("--limit <number>", "number of revisions to show", integer(1, 1000), 10)
     .addOption(outputOption("text"))
     .action(showHistory);

@@ -26,10 +26,10 @@ export interface Writer {
 }
 
 /** Fields that change with every write, or are shown elsewhere. */
-const UNTOLD: ReadonlySet<string> = new Set(["metadata.managedFields", "metadata.resourceVersion"]);
+const HIDDEN_FIELDS: ReadonlySet<string> = new Set(["metadata.managedFields", "metadata.resourceVersion"]);
 const KEYS = ["name", "type", "key", "containerPort", "port", "uid"];
 
-/** In the order of the fields; a list's items are told apart by a name where they have one. */
+/** In the order of the fields; a list's items are matched by name where they have one. */
 export function changesOf(before: JsonObject, after: JsonObject): FieldChange[] {
   const out: FieldChange[] = [];
   compare("", before, after, out);
@@ -61,7 +61,7 @@ function compare(
   after: JsonValue | undefined,
   out: FieldChange[],
 ): void {
-  if (UNTOLD.has(path) || jsonEqual(before, after)) return;
+  if (HIDDEN_FIELDS.has(path) || jsonEqual(before, after)) return;
   if (isObject(before) && isObject(after)) {
     for (const key of new Set([...Object.keys(before), ...Object.keys(after)])) {
       const name = /^[\w-]+$/.test(key)
@@ -78,7 +78,7 @@ function compare(
   else for (const [name, [was, is]] of items) compare(`${path}[${name}]`, was, is, out);
 }
 
-/** undefined where the items have no key that tells them apart. */
+/** Undefined if the items have no unique key. */
 function itemsByName(
   before: readonly JsonValue[],
   after: readonly JsonValue[],

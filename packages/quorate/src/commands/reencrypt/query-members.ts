@@ -7,7 +7,7 @@ import type { JsonValue } from "@quorate/object";
 /** One member's response, or the error. */
 export interface MemberResponse {
   readonly name: string;
-  readonly answer?: JsonValue;
+  readonly response?: JsonValue;
   readonly problem?: string;
 }
 
@@ -36,7 +36,7 @@ export async function queryMembers(
   return Promise.all(
     servers.map(async ({ name, context }) => {
       try {
-        return { name, answer: await withContext(file, context, (client) => client.get(path, signal)) };
+        return { name, response: await withContext(file, context, (client) => client.get(path, signal)) };
       } catch (error) {
         signal.throwIfAborted();
         return { name, problem: messageOf(error) };

@@ -74,7 +74,7 @@ function render(results: readonly RewriteResult[]): string {
   ]);
   return [
     ...(shown.length > 0 ? [table] : []),
-    `${seen} objects looked at, ${written} written anew.`,
+    `${seen} objects checked, ${written} rewritten.`,
     ...(written > 0
       ? ["Former values stay in the store's history until it is compacted, and in older backups."]
       : []),

@@ -15,7 +15,7 @@ export interface RewriteProgress {
   readonly seen: number;
   /** As far as the server reports it. */
   readonly total: number;
-  /** Written anew, or by somebody else meanwhile. */
+  /** Rewritten, by this run or by another client meanwhile. */
   readonly written: number;
 }
 

@@ -34,7 +34,7 @@ function timeText(ms: number): string {
 
 function about(request: ServedRequest): string[] {
   const { method, uri, code, tookMs, receivedAt, member, connection, flow, allowedBy } = request;
-  const outcome = code === 0 ? "no answer" : `${code}`;
+  const outcome = code === 0 ? "no response" : `${code}`;
   const rows: readonly (readonly [string, string])[] = [
     ["when", `${new Date(receivedAt).toISOString()}, on ${member}`],
     ["who", [request.user || "nobody known", request.sourceIP, request.userAgent].filter(Boolean).join(", ")],
@@ -43,7 +43,7 @@ function about(request: ServedRequest): string[] {
     [
       "connection",
       connection
-        ? `made ${timeText(connection.ageMs)} before, ${timeText(connection.handshakeMs)} of it its handshake`
+        ? `opened ${timeText(connection.ageMs)} before, ${timeText(connection.handshakeMs)} of it in the handshake`
         : "",
     ],
     ["audit id", request.auditId],

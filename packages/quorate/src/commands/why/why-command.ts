@@ -25,8 +25,8 @@ async function explain(auditId: string | undefined, { kubeconfig, limit, output 
   if (problems.length === members.length) throw new CodedError("API_REFUSED", problems.join("\n"));
   for (const problem of problems) process.stderr.write(`quorate: ${escapeControlCharacters(problem)}\n`);
   const found = members
-    .flatMap(({ name, answer = [] }) =>
-      (answer as unknown as readonly RequestRecord[]).map((record) => ({ member: name, ...record })),
+    .flatMap(({ name, response = [] }) =>
+      (response as unknown as readonly RequestRecord[]).map((record) => ({ member: name, ...record })),
     )
     .sort((a, b) => b.receivedAt - a.receivedAt)
     .slice(0, limit);
