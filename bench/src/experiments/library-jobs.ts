@@ -19,7 +19,8 @@ import { RE2JS } from "re2js";
 type Job = readonly [name: string, times: number, work: () => unknown];
 
 const { root } = protobuf.parse(`syntax = "proto3";
-  message KeyValue { bytes key = 1; int64 createRevision = 2; int64 modRevision = 3; int64 version = 4; bytes value = 5; }
+  message KeyValue { bytes key = 1; int64 createRevision = 2; int64 modRevision = 3;
+    int64 version = 4; bytes value = 5; }
   message Range { repeated KeyValue kvs = 2; }
   message Meta { string name = 1; string namespace = 3; string uid = 5; map<string, string> labels = 11; }
   message ConfigMap { Meta metadata = 1; map<string, string> data = 2; }`);

@@ -1,4 +1,4 @@
-/** gRPC clients of programs beside this server: KMS plugins, token signers, konnectivity, trace collectors. */
+/** gRPC clients: of KMS plugins, external token signers, konnectivity and trace collectors. */
 import { ChannelCredentials, type ChannelOptions, Client, status } from "@grpc/grpc-js";
 
 export type { Client, ClientDuplexStream } from "@grpc/grpc-js";
