@@ -68,7 +68,7 @@ export class LeaseCopier {
   checkKept(): void {
     if (this.#lost === 0) return;
     const what = this.#lost === 1 ? "a lease has" : `${this.#lost} leases have`;
-    const text = `${what} expired in the target before the copy was done: run the same command to restore their keys`;
+    const text = `${what} expired in the target during the copy: run it again to restore their keys`;
     throw new CodedError("COPY_DISTURBED", text);
   }
 

@@ -43,7 +43,7 @@ function about(request: ServedRequest): string[] {
     [
       "connection",
       connection
-        ? `opened ${timeText(connection.ageMs)} before, ${timeText(connection.handshakeMs)} of it in the handshake`
+        ? `opened ${timeText(connection.ageMs)} before, ${timeText(connection.handshakeMs)} for the handshake`
         : "",
     ],
     ["audit id", request.auditId],
