@@ -1,17 +1,19 @@
 /**
- * No two files need each other at run time: the graph of value imports has no cycle, within or between
- * packages.
+ * No two files import each other, directly or through others, not even for types.
  */
 import { type Project, resolveImport } from "./project.ts";
 
 /** One line for each cycle found, as the files along it. */
 export function findCycles(project: Project): string[] {
-  const homes = new Map(project.packages.map(({ name, folder }) => [name, `${folder}/src/index.ts`]));
+  const homes = new Map(
+    project.packages.flatMap(({ name, folder, json }) =>
+      Object.entries(json.exports ?? {}).map(([key, file]) => [name + key.slice(1), folder + file.slice(1)]),
+    ),
+  );
   const edges = new Map<string, string[]>();
   for (const { path, imports } of project.sources) {
     const targets: string[] = [];
-    for (const { specifier, typeOnly } of imports) {
-      if (typeOnly) continue;
+    for (const { specifier } of imports) {
       const target = specifier.startsWith(".") ? resolveImport(path, specifier) : homes.get(specifier);
       if (target) targets.push(target);
     }

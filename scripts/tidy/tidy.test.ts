@@ -20,7 +20,7 @@ test("packages import only along the arrows, and libraries only at their places"
   t.deepEqual(checkArrows(project), []);
 });
 
-test("no files need each other in a circle", (t) => {
+test("no files import each other in a cycle, not even for types", (t) => {
   t.deepEqual(findCycles(project), []);
 });
 

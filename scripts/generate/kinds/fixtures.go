@@ -54,7 +54,7 @@ type codecRow struct {
 	Proto []byte `json:"proto"`
 }
 
-// decodeRow is what the reference makes of an input: the decoded and the defaulted object, or its error.
+// decodeRow is what kube-apiserver makes of an input: the decoded and the defaulted object, or its error.
 type decodeRow struct {
 	Input     string   `json:"input"`
 	Error     string   `json:"error,omitempty"`

@@ -63,7 +63,7 @@ func writeResources(path string, docs *discoveryDocs, scheme *runtime.Scheme) {
 	writeLines(path, map[string][]any{"versions": anySlice(rows)})
 }
 
-// deprecationOf is the text of the Warning header, as the reference words it; "" for a version that is here to stay.
+// deprecationOf is the text of the Warning header, as kube-apiserver words it; "" for a version that is here to stay.
 func deprecationOf(scheme *runtime.Scheme, gvk schema.GroupVersionKind) string {
 	object, err := scheme.New(gvk)
 	check(err)
@@ -143,13 +143,13 @@ func storageVersion(docs *discoveryDocs, resource apiResource) string {
 		}
 	}
 	if resource.Kind == "CustomResourceDefinition" {
-		return "apiextensions.k8s.io/v1" // the reference stores v1beta1, which it no longer serves; we store v1
+		return "apiextensions.k8s.io/v1" // kube-apiserver stores v1beta1, which it no longer serves; we store v1
 	}
 	fail("no version of %s has the hash %s", resource.Kind, resource.StorageVersionHash)
 	return ""
 }
 
-// generalVersion is the general version of a resource that the reference still stores as a beta: we store what is
+// generalVersion is the general version of a resource that kube-apiserver still stores as a beta: we store what is
 // served by default, so that reading an object needs no other version.
 func generalVersion(docs *discoveryDocs, storage, resource string) string {
 	group, version, found := strings.Cut(storage, "/")

@@ -43,7 +43,7 @@ import (
 	apiregistration "k8s.io/kube-aggregator/pkg/apis/apiregistration/v1"
 )
 
-// newScheme knows the Go type of every kind that the reference can serve, call or be called with.
+// newScheme knows the Go type of every kind that kube-apiserver can serve, call or be called with.
 func newScheme() *runtime.Scheme {
 	scheme := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{
