@@ -1,5 +1,5 @@
 /**
- * Sums up what AVA prints: a line with a tick is a passed test, the summary counts the failed and skipped ones
+ * Sums up what AVA prints: a line with a tick is a passed test, the summary counts failed and skipped ones
  * ("1 test failed", "1 uncaught exception", ...). A run that ended badly without saying a failure counts as
  * one: nothing fails silently.
  */

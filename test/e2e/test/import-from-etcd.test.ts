@@ -58,7 +58,7 @@ async function runQuorate(...args: string[]): Promise<string> {
 }
 
 if (etcd === undefined || apiserver === undefined) {
-  test.skip("what kube-apiserver has stored in etcd is imported (needs both: npm run test:reference)", () => {});
+  test.skip("an import from kube-apiserver and etcd (needs both: npm run test:reference)", () => {});
 } else {
   test("what a kube-apiserver has stored is served after the import as it served it", async (t) => {
     const theirs = await StoreCluster.start([etcd], 1);

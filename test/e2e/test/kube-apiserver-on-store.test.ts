@@ -23,7 +23,7 @@ async function kubectl(args: readonly string[], input?: string): Promise<string>
 }
 
 if (binary === undefined) {
-  test.skip("kube-apiserver on three members of the store (needs kube-apiserver: npm run test:reference)", () => {});
+  test.skip("kube-apiserver on three store members (needs it: npm run test:reference)", () => {});
 } else {
   test.before(async () => {
     store = await StoreCluster.start(quorate("store"));
