@@ -1,4 +1,4 @@
-/** Whether a plot is whole: well-formed, of a size, with axes and data in it, no label outside of the picture. */
+/** Whether a plot is whole: well-formed, of a size, with axes and data in it, no label outside it. */
 
 const TAG = /<(\/?)([a-zA-Z]+)([^<>]*?)(\/?)>/g;
 const MARGIN = 2;

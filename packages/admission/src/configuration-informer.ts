@@ -5,7 +5,7 @@
  */
 import type { Clock, Log } from "@quorate/base";
 import type { KubernetesObject } from "@quorate/object";
-import { CompleteFollower, type ObjectStores } from "@quorate/registry";
+import { IndexInformer, type ObjectStores } from "@quorate/registry";
 import type { FindManifests } from "./manifests/static-manifests.ts";
 
 const GROUP = "admissionregistration.k8s.io";
@@ -22,7 +22,7 @@ export interface InformerDependencies {
 /** Watches from construction until `stop`. */
 export class ConfigurationInformer<Item> {
   readonly #stores: ObjectStores;
-  readonly #follower: CompleteFollower;
+  readonly #follower: IndexInformer;
   readonly #byName = new Map<string, Item>();
   #items: readonly Item[] | undefined = [];
   #generation = 0;
@@ -39,7 +39,7 @@ export class ConfigurationInformer<Item> {
   ) {
     const { stores, clock, log } = dependencies;
     this.#stores = stores;
-    this.#follower = new CompleteFollower(
+    this.#follower = new IndexInformer(
       { store: stores.store(GROUP, resource), clock, log },
       {
         set: (_key, object) => {

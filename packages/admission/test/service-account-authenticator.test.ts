@@ -34,7 +34,7 @@ function open(fixture: AdmissionFixture) {
   const authenticator = new BearerAuthenticator(bearers, tokens.audiences);
   /** The user's name for the audiences that fit, or what is wrong. */
   const judge = async (token: string, ...wanted: string[]): Promise<string> => {
-    const { user, audiences, errors } = await authenticator.judgeToken(token, wanted);
+    const { user, audiences, errors } = await authenticator.authenticateToken(token, wanted);
     return user === undefined ? errors.join("; ") : `${user.name} for ${audiences.join(" ")}`;
   };
   return { clock, tokens, authenticator, judge };
@@ -100,7 +100,7 @@ test(
     t.is(await early.judge(token), "service account token is not valid yet");
     clock.advance(630_000);
     t.is(await judge(token), `${ROBOT} for https://issuer`);
-    const { annotations } = await open(fixture).authenticator.judgeToken(warned, []);
+    const { annotations } = await open(fixture).authenticator.authenticateToken(warned, []);
     t.is(annotations, undefined);
     clock.advance(60_000);
     t.is(await judge(token), "service account token has expired");

@@ -7,7 +7,7 @@ import type { IncomingHttpHeaders, OutgoingHttpHeaders } from "node:http";
 import type { AuditRecord } from "@quorate/audit";
 import type { UserInfo } from "@quorate/auth";
 import type { Clock } from "@quorate/base";
-import { type AnswerSink, type RequestStream, type SwitchedConnection, wireText } from "@quorate/http2";
+import { type RequestStream, type ResponseSink, type SwitchedConnection, wireText } from "@quorate/http2";
 import { Pacer } from "@quorate/registry";
 import type { ResourceTable } from "@quorate/schema";
 import type { RequestFaults } from "./faults/fault-source.ts";
@@ -97,7 +97,7 @@ export class Exchange {
   }
 
   /** The sink of the response body; for callers that must know when the client leaves. */
-  get sink(): AnswerSink {
+  get sink(): ResponseSink {
     return this.request.sink;
   }
 
@@ -133,7 +133,7 @@ export class Exchange {
    * Sends status and headers and returns the stream for the body, which the caller ends. undefined where a
    * response was sent already or the client is gone.
    */
-  begin(status: number, contentType: string, extra?: OutgoingHttpHeaders): AnswerSink | undefined {
+  begin(status: number, contentType: string, extra?: OutgoingHttpHeaders): ResponseSink | undefined {
     if (this.hasResponded) return undefined;
     if (!this.#sendHeaders(status, this.#headers(contentType, extra), false)) return undefined;
     return this.sink;

@@ -8,7 +8,7 @@ export type { NamedCertificate } from "./connection/named-certificates.ts";
 export type { ServingRules } from "./connection/serving-rules.ts";
 export { egressConnect } from "./egress/egress-connect.ts";
 export type { EgressSettings } from "./egress/egress-settings.ts";
-export type { HostAnswer, HostEndpoint } from "./endpoints/host-routes.ts";
+export type { HostEndpoint, HostResponse } from "./endpoints/host-routes.ts";
 export type { FaultSource, FaultTarget, RequestFaults } from "./faults/fault-source.ts";
 export type { FlowView } from "./flow/flow-view.ts";
 export { DEFAULT_LIMITS, type Limits } from "./limits.ts";

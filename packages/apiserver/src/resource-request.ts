@@ -76,7 +76,7 @@ export class ResourceRequest {
     const { api, resource } = this;
     const subresource = this.subresource?.name ?? "";
     const tracking = fieldTracking(api.schema, resource, subresource);
-    const convert = resource.definedBy && api.stores.storeOf(resource).convert;
+    const convert = resource.customKind && api.stores.storeOf(resource).convert;
     return convert ? new ConvertingTracking(tracking, subresource, convert) : tracking;
   }
 

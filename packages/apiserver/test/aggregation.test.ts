@@ -9,7 +9,7 @@ import { RemoteServers } from "../src/index.ts";
 import { Backend } from "../src/proxy/backend.ts";
 import { readResponse } from "../src/proxy/read-response.ts";
 import { ApiClient, type Json } from "./support/api-client.ts";
-import { issueAuthority, issueCertificate } from "./support/certificates.ts";
+import { issueCa, issueCertificate } from "./support/certificates.ts";
 import { type ExtensionServer, GROUP, startExtensionServer } from "./support/extension-server.ts";
 import { startTestServer, type TestServer } from "./support/test-server.ts";
 
@@ -83,7 +83,7 @@ test.serial("another server can only read path and query as they were authorized
 });
 
 test("a server is believed by its authority, and by the name of its service", async (t) => {
-  const ca = await issueAuthority("toys-ca");
+  const ca = await issueCa("toys-ca");
   const identity = await issueCertificate(ca, "CN=toys", "toys.default.svc");
   const extension = await startExtensionServer(identity);
   t.teardown(extension.close);

@@ -7,11 +7,11 @@ import {
 } from "@quorate/auth";
 import { ManualClock, SystemClock } from "@quorate/base";
 import { ApiClient, type Json } from "./support/api-client.ts";
-import { issueAuthority, issueCertificate, type KeyPair } from "./support/certificates.ts";
+import { issueCa, issueCertificate, type KeyPair } from "./support/certificates.ts";
 import { testWithServer } from "./support/with-server.ts";
 
-const proxyAuthority = await issueAuthority("front-proxy-ca");
-const strangeAuthority = await issueAuthority("strange-ca");
+const proxyAuthority = await issueCa("front-proxy-ca");
+const strangeAuthority = await issueCa("strange-ca");
 const requestHeaders = {
   caFile: "",
   allowedNames: ["front-proxy-client"],
@@ -108,7 +108,7 @@ test("an authority between a client and its bundle changes nobody's kind", async
   server.renewTls({ cert, key, clientCa: ca, proxyCa: proxyAuthority.cert });
   const names: unknown[] = [];
   for (const parent of [authority, proxyAuthority]) {
-    const between = await issueAuthority("between", parent);
+    const between = await issueCa("between", parent);
     const client = await issueCertificate(between, "CN=front-proxy-client");
     const sent = { cert: `${client.cert}\n${between.cert}`, key: client.key };
     names.push((await ask(server.url, ca, sent, JANE)).json.status.userInfo?.username);
@@ -121,11 +121,11 @@ test("an authority between a client and its bundle changes nobody's kind", async
 
 test.serial("an intermediate authority counts without its root, and its siblings do not", async (t) => {
   const { server, ca, serving } = t.context.started;
-  const users = await issueAuthority("users", strangeAuthority);
-  const proxies = await issueAuthority("proxies", strangeAuthority);
+  const users = await issueCa("users", strangeAuthority);
+  const proxies = await issueCa("proxies", strangeAuthority);
   server.renewTls({ cert: serving.cert, key: serving.key, clientCa: users.cert, proxyCa: proxies.cert });
   const found: unknown[] = [];
-  for (const signer of [users, proxies, await issueAuthority("others", strangeAuthority)]) {
+  for (const signer of [users, proxies, await issueCa("others", strangeAuthority)]) {
     const { cert, key } = await issueCertificate(signer, "CN=front-proxy-client");
     for (const sent of [cert, [cert, signer.cert, strangeAuthority.cert].join("\n")]) {
       const { status, json } = await ask(server.url, ca, { cert: sent, key }, JANE);

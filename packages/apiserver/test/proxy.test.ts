@@ -16,7 +16,7 @@ import { Backend } from "../src/proxy/backend.ts";
 import { forward } from "../src/proxy/forward.ts";
 import { sendStatus } from "../src/response/send-status.ts";
 import { ApiClient, responseOf } from "./support/api-client.ts";
-import { type Issued, issueAuthority, issueCertificate } from "./support/certificates.ts";
+import { type Issued, issueCa, issueCertificate } from "./support/certificates.ts";
 
 type Protocol = "plain" | "https" | "h2";
 type Handler = (request: IncomingMessage, response: import("node:http").ServerResponse) => void;
@@ -29,7 +29,7 @@ interface Context {
 const test = anyTest as TestFn<Context>;
 
 test.before(async (t) => {
-  const ca = await issueAuthority("proxy-test");
+  const ca = await issueCa("proxy-test");
   t.context = { ca, identity: await issueCertificate(ca, "CN=proxy") };
 });
 

@@ -3,7 +3,7 @@ import { type ConnectionOptions, connect } from "node:tls";
 import test, { type ExecutionContext } from "ava";
 import type { ApiServerOptions } from "../src/index.ts";
 import { ApiClient } from "./support/api-client.ts";
-import { issueAuthority, issueCertificate } from "./support/certificates.ts";
+import { issueCa, issueCertificate } from "./support/certificates.ts";
 import { CONFIG_MAPS } from "./support/objects.ts";
 import { startTestServer, type TestServer } from "./support/test-server.ts";
 
@@ -46,7 +46,7 @@ test("old versions are served where somebody asks for them", async (t) => {
 });
 
 test("a client gets the certificate of the name that it asks for, also once it is renewed", async (t) => {
-  const authority = await issueAuthority("other-ca");
+  const authority = await issueCa("other-ca");
   const [wide, one, renewed] = await Promise.all(
     ["CN=wide", "CN=one", "CN=renewed"].map((subject) => issueCertificate(authority, subject)),
   );

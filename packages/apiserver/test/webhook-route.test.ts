@@ -4,10 +4,10 @@ import { type AddressInfo, connect } from "node:net";
 import { Duplex } from "node:stream";
 import { ConfiguredWebhooks } from "@quorate/webhook";
 import test from "ava";
-import { issueAuthority, issueCertificate } from "./support/certificates.ts";
+import { issueCa, issueCertificate } from "./support/certificates.ts";
 
 test("webhooks behind services are asked through the cluster's proxy", async (t) => {
-  const authority = await issueAuthority("hooks");
+  const authority = await issueCa("hooks");
   const { cert, key } = await issueCertificate(authority, "CN=hook", "hook.ns.svc");
   const server = createServer({ cert, key }, (_request, response) => response.end("{}"));
   await once(server.listen(0, "127.0.0.1"), "listening");

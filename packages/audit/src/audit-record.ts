@@ -120,12 +120,12 @@ export class AuditRecord {
   }
 
   /** The object or list of the response; read only if the level includes it. */
-  answeredWith(body: () => KubernetesObject): void {
+  respondedWith(body: () => KubernetesObject): void {
     if (this.wantsResponse) this.#responseObject = this.#jsonOf(body());
   }
 
   /** A Status as the response. */
-  answeredStatus(status: Status): void {
+  respondedStatus(status: Status): void {
     this.#status = status;
     this.#code = status.code;
     if (this.wantsResponse) this.#responseObject = goJson(status);

@@ -28,7 +28,7 @@ export class Audit {
   }
 
   /** Throws a 500 if the request's first event could not be stored, in `blocking-strict` mode. */
-  requireKept(isKept: boolean): void {
+  requireAuditStored(isKept: boolean): void {
     if (isKept) return;
     if (this.#metrics) this.#metrics.rejected.value++;
     throw internalError("failed to store audit event");

@@ -117,7 +117,7 @@ test("bodies are never recorded above the level that the policy allows", (t) => 
     const audit = new Audit(AuditPolicy.from(policy(rule)), sink, new ManualClock());
     const begun = audit.begin(requestOf())!;
     begun.sent(secret);
-    begun.answeredWith(() => secret);
+    begun.respondedWith(() => secret);
     begun.answered(201);
     begun.reached("ResponseComplete");
     t.is(events.length, 1);

@@ -13,13 +13,13 @@ export {
   type Credentials,
 } from "./authentication/authenticator.ts";
 export { BearerAuthenticator } from "./authentication/bearer-authenticator.ts";
+export { CaBundle } from "./authentication/ca-bundle.ts";
 export { CertificateAuthenticator } from "./authentication/certificate-authenticator.ts";
-export { CertificateAuthorities } from "./authentication/certificate-authorities.ts";
 export {
   type CertifiedSocket,
-  readShownCertificate,
-  type ShownCertificate,
-  type TrustedAuthorities,
+  type PresentedCertificate,
+  readPresentedCertificate,
+  type TrustedCaBundles,
 } from "./authentication/client-certificate.ts";
 export type { FileUser } from "./authentication/file-user.ts";
 export {
@@ -62,9 +62,9 @@ export {
   type WebhookAuthorizerSettings,
 } from "./authorization/authorization-settings.ts";
 export {
-  type AccessAnswer,
   type AccessAttributes,
   ALLOW,
+  type AuthorizationResult,
   type Authorizer,
   AuthorizerList,
   NO_OPINION,

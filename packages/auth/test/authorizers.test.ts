@@ -13,7 +13,7 @@ import type {
   AuthorizerSettings,
   WebhookAuthorizerSettings,
 } from "../src/authorization/authorization-settings.ts";
-import type { AccessAnswer, AccessAttributes } from "../src/authorization/authorizer.ts";
+import type { AccessAttributes, AuthorizationResult } from "../src/authorization/authorizer.ts";
 import { openAuthorization } from "../src/authorization/open-authorization.ts";
 
 const jane: UserInfo = { name: "jane", uid: "", groups: ["dev", "system:authenticated"], extra: {} };
@@ -39,7 +39,7 @@ function countingMeter(): { readonly meter: Meter; readonly counts: Record<strin
   };
 }
 
-const says = (answer: AccessAnswer) => ({ authorize: () => answer, rulesOf: () => ({}) as never });
+const says = (answer: AuthorizationResult) => ({ authorize: () => answer, rulesOf: () => ({}) as never });
 const rbac = says({ decision: "noOpinion", reason: "" });
 const node = says({ decision: "noOpinion", reason: "" });
 

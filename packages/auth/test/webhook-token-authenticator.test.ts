@@ -37,7 +37,8 @@ test("a server of others is asked whose a token is, and its answers count for a 
     server.close();
   });
   const cache = new TokenCache(webhook, clock, { successMs: 1_000, unknownMs: 1_000 });
-  const judge = (token: string, ...wanted: string[]) => cache.judgeToken(token, { wanted, own: ["api"] });
+  const judge = (token: string, ...wanted: string[]) =>
+    cache.authenticateToken(token, { wanted, own: ["api"] });
 
   const [jane, again] = await Promise.all([judge("good", "api"), judge("good", "api")]);
   const user = { name: "jane", uid: "", groups: ["dev"], extra: { "a.io/b": ["c"] } };

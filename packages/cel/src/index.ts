@@ -22,7 +22,7 @@
  */
 export { type Compiled, compile } from "./compile.ts";
 export { Environment } from "./environment.ts";
-export type { AuthorizationAnswer, AuthorizationQuestion, Authorize } from "./library/authorization.ts";
+export type { Authorize, AuthorizerCheck, AuthorizerDecision } from "./library/authorization.ts";
 export { ACCESS_REVIEW } from "./policy/access-review-shape.ts";
 export { toApplyConfiguration, toJsonPatch } from "./policy/patch-types.ts";
 export {

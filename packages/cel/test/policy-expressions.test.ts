@@ -1,6 +1,6 @@
 import test from "ava";
 import {
-  type AuthorizationQuestion,
+  type AuthorizerCheck,
   type CelError,
   type ExpressionUse,
   PolicyExpressions,
@@ -66,8 +66,8 @@ test("all expressions of a run share one budget, and a variable is paid once", (
 });
 
 test("the authorizer is asked what the expression put together", (t) => {
-  const asked: AuthorizationQuestion[] = [];
-  const authorize = (question: AuthorizationQuestion) => {
+  const asked: AuthorizerCheck[] = [];
+  const authorize = (question: AuthorizerCheck) => {
     asked.push(question);
     return { allowed: question.verb === "get", reason: "because" };
   };

@@ -59,8 +59,8 @@ export class CertificateStore {
   async ca(name: string, commonName: string): Promise<CertificateFiles> {
     const found = await this.#read(name);
     if (!found) {
-      const { issueAuthority } = await import("./authority.ts");
-      return this.#write(name, await issueAuthority(commonName));
+      const { issueCa } = await import("./ca.ts");
+      return this.#write(name, await issueCa(commonName));
     }
     const problem = this.#problemOf(found, found.key === "");
     if (!problem) return found;
@@ -84,7 +84,7 @@ export class CertificateStore {
       const isSigned = certificate.verify(issuer.publicKey);
       if (isSigned && endsInMs > RENEW_BEFORE_MS && covers(certificate, request)) return found;
     }
-    const { issueCertificate } = await import("./authority.ts");
+    const { issueCertificate } = await import("./ca.ts");
     return this.#write(name, await issueCertificate(ca, request));
   }
 

@@ -41,7 +41,7 @@ export interface ClusterCertificatesOptions {
 export interface ClusterCertificates {
   readonly caFile: string;
   readonly authority: string;
-  readonly peerAuthorityFile: string;
+  readonly peerCaFile: string;
   /** The front proxy client certificate for aggregated API servers, and its CA. */
   readonly frontProxy: TlsFiles & { readonly commonName: string };
   /** The client certificate for kubelets; absent if none was provided and the CA key is elsewhere. */
@@ -123,7 +123,7 @@ export async function ensureClusterCertificates(
   return {
     caFile: store.paths("ca").certFile,
     authority: authority.certificate,
-    peerAuthorityFile: store.paths("peer-ca").certFile,
+    peerCaFile: store.paths("peer-ca").certFile,
     frontProxy: {
       ...store.paths(FRONT_PROXY),
       caFile: store.paths("front-proxy-ca").certFile,

@@ -39,7 +39,7 @@ export async function makeMemberFolders({
   });
   const shared = [
     made.caFile,
-    made.peerAuthorityFile,
+    made.peerCaFile,
     made.frontProxy.caFile,
     made.frontProxy.certFile,
     made.frontProxy.keyFile,

@@ -71,7 +71,7 @@ function namesOf(pem: string): readonly string[] {
 }
 
 /** A CA bundle with at least one unexpired CA. Throws CERTIFICATE_INVALID naming file and fix. */
-export async function readAuthorities(file: string, flag: string): Promise<string> {
+export async function readCaBundle(file: string, flag: string): Promise<string> {
   const pem = await readPem(file, flag);
   const ends = parseBundle(pem, file, flag);
   const last = ends.reduce((a, b) => (Date.parse(b.validTo) > Date.parse(a.validTo) ? b : a));
@@ -100,12 +100,12 @@ function certificateBlocks(pem: string): string[] {
  * The front proxy (requestheader) CA bundle. It must not overlap the client CA bundle unless allowed names
  * are given. Throws CERTIFICATE_INVALID naming file and fix.
  */
-export async function readProxyAuthorities(
+export async function readProxyCaBundle(
   { caFile, allowedNames }: RequestHeaderSettings,
   clientCa: string,
 ): Promise<string> {
   const flag = "--requestheader-client-ca-file";
-  const pem = await readAuthorities(caFile, flag);
+  const pem = await readCaBundle(caFile, flag);
   const ofUsers = new Set(
     certificateBlocks(clientCa).map((part) => new X509Certificate(part).fingerprint256),
   );

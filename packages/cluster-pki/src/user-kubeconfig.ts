@@ -24,20 +24,20 @@ const CA_FOLDERS = ["pki", "authorities"];
 /** Throws NO_AUTHORITY without the CA key, and BAD_FLAGS if the kubeconfig names no members. */
 export async function writeUserKubeconfig(options: UserKubeconfigOptions): Promise<void> {
   const { kubeconfig, user, groups, file } = options;
-  const authority = await readClusterAuthority(dirname(kubeconfig));
+  const authority = await readClusterCa(dirname(kubeconfig));
   const members = await readKubeconfigMembers(kubeconfig);
   if (members.length === 0) {
     const fix = "give the kubeconfig that the cluster was made with";
     throw new CodedError("BAD_FLAGS", `${kubeconfig} names no members: ${fix}`);
   }
-  const { issueCertificate } = await import("./authority.ts");
+  const { issueCertificate } = await import("./ca.ts");
   const request = { commonName: user, organizations: groups, hosts: [], usages: ["clientAuth"] } as const;
   const credentials = await issueCertificate(authority, request);
   await writeKubeconfig({ file, authority: authority.certificate, admin: credentials, user, members });
 }
 
 /** The cluster's CA with its key; throws NO_AUTHORITY if it is not in the kubeconfig's folder. */
-export async function readClusterAuthority(folder: string): Promise<CertificateFiles> {
+export async function readClusterCa(folder: string): Promise<CertificateFiles> {
   for (const place of CA_FOLDERS) {
     try {
       const [certificate, key] = await Promise.all(

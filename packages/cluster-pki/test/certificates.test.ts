@@ -2,7 +2,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { revokedSerials } from "@quorate/pki";
 import test from "ava";
-import { issueAuthority, issueCertificate } from "../src/authority.ts";
+import { issueCa, issueCertificate } from "../src/ca.ts";
 import { issueSelfSigned } from "../src/self-signed-certificate.ts";
 
 /** Of OpenSSL, with P-384 and a key identifier that is no hash of the key. */
@@ -45,7 +45,7 @@ eHIaoas9Vv5fYdqtO/E1A2Q7GAt7pbW0kHUkvmcCMQCl+STzMlhuzaDP+2YbSzw+
 -----END X509 CRL-----`;
 
 test("a certificate says who it is for, and its authority vouches for it", async (t) => {
-  for (const authority of [await issueAuthority("test"), FOREIGN_AUTHORITY]) {
+  for (const authority of [await issueCa("test"), FOREIGN_AUTHORITY]) {
     const { certificate, key } = await issueCertificate(authority, {
       commonName: "jané",
       organizations: ["developers", "testers"],

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { signCertificate } from "@quorate/pki/sign";
 import test from "ava";
-import { issueAuthority, issueCertificate } from "../src/authority.ts";
-import { readAuthorities, readNamedKeyPair, readProxyAuthorities } from "../src/read-credentials.ts";
+import { issueCa, issueCertificate } from "../src/ca.ts";
+import { readCaBundle, readNamedKeyPair, readProxyCaBundle } from "../src/read-credentials.ts";
 
 function authorityUntil(notAfter: string): string {
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
@@ -30,7 +30,7 @@ test("a bundle of authorities is taken while one of them holds", async (t) => {
     `${good.replace(/^/gm, "# ")}\n${good}`,
   ]) {
     await writeFile(file, bundle);
-    t.is(await readAuthorities(file, "--client-ca-file"), bundle);
+    t.is(await readCaBundle(file, "--client-ca-file"), bundle);
   }
   for (const bundle of [
     expired,
@@ -40,7 +40,7 @@ test("a bundle of authorities is taken while one of them holds", async (t) => {
     `${good}${good.slice(0, 200)}`,
   ]) {
     await writeFile(file, bundle);
-    await t.throwsAsync(readAuthorities(file, "--client-ca-file"), { code: "CERTIFICATE_INVALID" });
+    await t.throwsAsync(readCaBundle(file, "--client-ca-file"), { code: "CERTIFICATE_INVALID" });
   }
 });
 
@@ -52,7 +52,7 @@ test("an authority of users is one of front proxies only where these are named",
   await writeFile(caFile, `${proxies}${users}`);
   const read = (allowedNames: string[], clientCa: string) => {
     const headers = { usernameHeaders: [], uidHeaders: [], groupHeaders: [], extraHeadersPrefix: [] };
-    return readProxyAuthorities({ caFile, allowedNames, ...headers }, clientCa);
+    return readProxyCaBundle({ caFile, allowedNames, ...headers }, clientCa);
   };
   t.is(await read(["proxy"], users), `${proxies}${users}`);
   t.is(await read([], authorityUntil("2047-01-01")), `${proxies}${users}`);
@@ -64,7 +64,7 @@ test("a certificate for other names has its own, unless some are given", async (
   const folder = await mkdtemp(join(tmpdir(), "quorate-"));
   t.teardown(() => rm(folder, { recursive: true }));
   const [certFile, keyFile] = [join(folder, "a.crt"), join(folder, "a.key")];
-  const { certificate, key } = await issueCertificate(await issueAuthority("test"), {
+  const { certificate, key } = await issueCertificate(await issueCa("test"), {
     commonName: "a.example.com",
     hosts: ["*.b.example.com", "10.0.0.1"],
     usages: ["serverAuth"],

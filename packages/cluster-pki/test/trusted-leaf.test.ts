@@ -3,10 +3,10 @@ import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { WebhookClient } from "@quorate/webhook";
 import test from "ava";
-import { issueAuthority, issueCertificate } from "../src/authority.ts";
+import { issueCa, issueCertificate } from "../src/ca.ts";
 
 test("a caBundle may be the server's own certificate, as test environments write it", async (t) => {
-  const authority = await issueAuthority("nobody knows");
+  const authority = await issueCa("nobody knows");
   const options = { commonName: "hook", hosts: ["127.0.0.1"], usages: ["serverAuth"] } as const;
   const [own, other] = await Promise.all([1, 2].map(() => issueCertificate(authority, options)));
   const server = createServer({ cert: own!.certificate, key: own!.key }, (_request, response) => {

@@ -38,7 +38,7 @@ const POLL_MS = 1_000;
 const RETRY_MS = 60_000;
 
 /** Polls from construction until `stop`. */
-export class FollowedFile {
+export class ReloadedFile {
   readonly #options: ReloadedFileOptions;
   #hash: string;
   #stamp: string | undefined;

@@ -4,7 +4,7 @@
  */
 
 import { WorkQueue } from "@quorate/client/work-queue";
-import { ObjectFollower, type ResourceStore } from "@quorate/registry";
+import { ObjectInformer, type ResourceStore } from "@quorate/registry";
 import type { ControllerContext } from "./controller.ts";
 
 /** The only work queue key. */
@@ -24,7 +24,7 @@ export interface OnePassOptions {
 /** Watches the resources and runs the passes. */
 export class OnePass {
   readonly #queue: WorkQueue;
-  readonly #followers: readonly ObjectFollower[];
+  readonly #followers: readonly ObjectInformer[];
 
   constructor({ clock, log }: ControllerContext, { stores, sync, failure }: OnePassOptions) {
     const queue = new WorkQueue({
@@ -36,7 +36,7 @@ export class OnePass {
     this.#queue = queue;
     const due = () => queue.addAfter(ALL, BURST_MS);
     this.#followers = stores.map(
-      (store) => new ObjectFollower({ store, clock, log }, { seen: due, gone: due, restarted: due }),
+      (store) => new ObjectInformer({ store, clock, log }, { seen: due, gone: due, restarted: due }),
     );
   }
 

@@ -36,7 +36,7 @@ const HASH_BYTES = 8;
 export type ReadCrd = () => KubernetesObject;
 
 /** What the versions of a custom resource have in common. */
-export class CustomDefinition {
+export class CompiledCrd {
   readonly schema: SchemaRegistry;
   readonly group: string;
   readonly plural: string;
@@ -127,7 +127,7 @@ export class CustomDefinition {
       hasStatus: subresources.some((one) => one.name === "status"),
       enabledByDefault: true,
       ...(version.deprecated === true ? { deprecation: deprecationOf(group, kind, version, best) } : {}),
-      definedBy: this.#kinds.get(name)!,
+      customKind: this.#kinds.get(name)!,
     };
   }
 }

@@ -11,7 +11,7 @@ import {
 } from "@quorate/object";
 
 /** A condition of a CRD's status, without its timestamp. */
-export interface DefinitionCondition {
+export interface CrdCondition {
   readonly type: string;
   readonly status: "True" | "False" | "Unknown";
   readonly reason: string;
@@ -25,7 +25,7 @@ const WANTED = `protected groups must have approval annotation ${goQuote(ANNOTAT
 const SEE = "see https://github.com/kubernetes/enhancements/pull/1111";
 
 /** The API approval condition; undefined for groups that are not protected. */
-export function approvalCondition(crd: KubernetesObject): DefinitionCondition | undefined {
+export function approvalCondition(crd: KubernetesObject): CrdCondition | undefined {
   if (!PROTECTED.test(stringIn(crd.spec, "group"))) return undefined;
   const type = "KubernetesAPIApprovalPolicyConformant";
   const given = annotationOf(crd);

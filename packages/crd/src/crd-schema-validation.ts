@@ -12,7 +12,7 @@ import {
 } from "@quorate/object";
 import { addErrors, CRD_ERRORS_MAX } from "./add-errors.ts";
 import { validateRules } from "./cel-rule-costs.ts";
-import type { DefinitionCondition } from "./crd-approval.ts";
+import type { CrdCondition } from "./crd-approval.ts";
 import { validateDefaults } from "./default-validation.ts";
 import { goSchema } from "./go-crd.ts";
 import { SchemaNode } from "./schema-node.ts";
@@ -111,7 +111,7 @@ function rootErrors(schema: SchemaProps, path: string): FieldError[] {
 /**
  * The NonStructuralSchema condition of a legacy CRD that preserves unknown fields; undefined if structural.
  */
-export function structuralCondition(crd: KubernetesObject): DefinitionCondition | undefined {
+export function structuralCondition(crd: KubernetesObject): CrdCondition | undefined {
   // New CRDs are rejected unless they are structural.
   if (!isTrueIn(crd.spec, "preserveUnknownFields")) return undefined;
   const errors = [invalid("spec.preserveUnknownFields", true, "must be false")];

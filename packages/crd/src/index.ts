@@ -1,8 +1,8 @@
 /** CustomResourceDefinitions (CRDs): their validation, and the custom resources that they define. */
 
-export { CustomDefinition, hasCondition } from "./compiled-crd.ts";
+export { CompiledCrd, hasCondition } from "./compiled-crd.ts";
 export { hasUsableBundle } from "./conversion-ca-bundle.ts";
-export { approvalCondition, type DefinitionCondition } from "./crd-approval.ts";
+export { approvalCondition, type CrdCondition } from "./crd-approval.ts";
 export { validateCrdStatus } from "./crd-names.ts";
 export { structuralCondition } from "./crd-schema-validation.ts";
 export { validateCrd } from "./crd-validation.ts";

@@ -20,10 +20,10 @@ export class KeyResources {
   /** `root`: what all keys begin with, a slash at its end. */
   constructor(schema: SchemaRegistry, root: string) {
     this.#root = Buffer.from(root);
-    for (const { group, resource, keyPrefix, definedBy } of schema.knownResources()) {
+    for (const { group, resource, keyPrefix, customKind } of schema.knownResources()) {
       const prefix = keyPrefix.slice(TABLE_ROOT.length);
       // Events of both API groups share their storage, and count as core Events.
-      if (definedBy !== undefined || (this.#known.has(prefix) && group !== "")) continue;
+      if (customKind !== undefined || (this.#known.has(prefix) && group !== "")) continue;
       this.#known.set(prefix, resourceOf(group, resource));
     }
   }

@@ -5,7 +5,7 @@ import {
   aggregateText,
   type ConfigurationFile,
   type ConfigurationSource,
-  FollowedFile,
+  ReloadedFile,
 } from "@quorate/config";
 import type { Meter } from "@quorate/metrics";
 import type { Kv } from "@quorate/mvcc";
@@ -84,7 +84,7 @@ export async function openEncryption(
     clock.setTimer(GRACE_MS, () => former.close());
   };
   const reloader = settings.isReloaded
-    ? new FollowedFile({
+    ? new ReloadedFile({
         clock,
         log,
         name: "--encryption-provider-config",

@@ -6,7 +6,7 @@
 import type { Server as HttpServer } from "node:http";
 import type { Socket } from "node:net";
 import { ETCD_DEFAULTS } from "@quorate/base";
-import { isEnding, letArrive, nodeHttp, noteHttp1Request, refuseClient } from "@quorate/http2";
+import { discardRestOfBody, isEnding, nodeHttp, noteHttp1Request, rejectClient } from "@quorate/http2";
 import { bcryptPasswords } from "./auth/password-hash.ts";
 import type { TokenOptions } from "./auth/token-provider.ts";
 import { ClientListener, type ClientTls, type ConnectionTargets } from "./client-listener.ts";
@@ -199,13 +199,13 @@ function httpServer(handler: HttpHandler): HttpServer {
   const server = nodeHttp.createServer({ requestTimeout: 0 }, (request, response) => {
     if (isEnding(request.socket)) return;
     noteHttp1Request(request.socket);
-    if (!request.complete && request.method === "POST") letArrive(request, response);
+    if (!request.complete && request.method === "POST") discardRestOfBody(request, response);
     handler(request, response);
   });
   server.on("clientError", (error: Error & { code?: string }, socket: Socket) => {
     // Compat: like etcd, send no response to an unknown protocol.
     if (error.code === "HPE_INVALID_METHOD") socket.destroy();
-    else refuseClient(error, socket);
+    else rejectClient(error, socket);
   });
   return server;
 }

@@ -1,5 +1,5 @@
 /** One queue of a priority level, and the requests that wait in it or execute from it. */
-import type { ClientUsage, RefusalReason, SchemaUsage } from "./usage.ts";
+import type { ClientUsage, RejectionReason, SchemaUsage } from "./usage.ts";
 
 /** What a request is expected to cost. */
 export interface WorkEstimate {
@@ -36,7 +36,7 @@ export class SeatRequest {
   endedAt = 0;
   /** Its estimated duration at dispatch. */
   guessedMs = 0;
-  reason: RefusalReason | undefined;
+  reason: RejectionReason | undefined;
   /** It times out then, unless it was dispatched. */
   waitUntil = Number.POSITIVE_INFINITY;
   /** The length of its queue on arrival. */

@@ -12,7 +12,7 @@
 import { type ByteBudget, SMALL_BYTES } from "./byte-budget.ts";
 import type { Queuing } from "./configuration.ts";
 import { FairQueue, RequestList, type SeatRequest, workOf } from "./fair-queue.ts";
-import type { Occupancy, RefusalReason } from "./usage.ts";
+import type { Occupancy, RejectionReason } from "./usage.ts";
 
 /** Bound: idle queues that are retained for reuse; others are recreated on demand. */
 const IDLE_KEPT_MAX = 1_024;
@@ -143,7 +143,7 @@ export class FairQueues {
   }
 
   /** Removes a waiting request that timed out or whose client disconnected. */
-  withdraw(request: SeatRequest, reason: RefusalReason, nowMs: number): void {
+  withdraw(request: SeatRequest, reason: RejectionReason, nowMs: number): void {
     this.passTo(nowMs);
     const queue = request.queue!;
     this.#leave(request, queue);
@@ -376,7 +376,7 @@ export class FairQueues {
     if (demanded > this.peak) this.peak = demanded;
   }
 
-  #refuse(request: SeatRequest, reason: RefusalReason): void {
+  #refuse(request: SeatRequest, reason: RejectionReason): void {
     request.state = "refused";
     request.reason = reason;
     request.usage.refuse(reason);

@@ -14,7 +14,7 @@ export class Occupancy {
 }
 
 /** Why a request was rejected. */
-export type RefusalReason = "queue-full" | "concurrency-limit" | "memory" | "time-out" | "cancelled";
+export type RejectionReason = "queue-full" | "concurrency-limit" | "memory" | "time-out" | "cancelled";
 
 const SECONDS = [0, 0.005, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30];
 const LENGTHS = [0, 10, 25, 50, 100, 250, 500, 1000];
@@ -28,7 +28,7 @@ export class SchemaUsage extends Occupancy {
   dispatched = 0;
   /** How often the head of a queue found too few free seats. */
   unaccommodated = 0;
-  readonly refused = new Map<RefusalReason, number>();
+  readonly refused = new Map<RejectionReason, number>();
   readonly queueLengths = new Distribution(LENGTHS);
   readonly seats = new Distribution(SEATS);
   readonly watches = new Distribution(WATCHES);
@@ -45,7 +45,7 @@ export class SchemaUsage extends Occupancy {
     this.level = level;
   }
 
-  refuse(reason: RefusalReason): void {
+  refuse(reason: RejectionReason): void {
     this.refused.set(reason, (this.refused.get(reason) ?? 0) + 1);
   }
 }

@@ -9,14 +9,14 @@ export { readInto } from "./read-into.ts";
 export { Http1Request } from "./request/http1-request.ts";
 export { Http1Upgrade, isUpgrade } from "./request/http1-upgrade.ts";
 export { Http2Request } from "./request/http2-request.ts";
-export { isEnding, letArrive, refuseClient } from "./request/lingering-close.ts";
+export { discardRestOfBody, isEnding, rejectClient } from "./request/lingering-close.ts";
 export { nodeHttp } from "./request/node-http.ts";
 export { noteHttp1Request } from "./request/note-http1-request.ts";
 export { readHead } from "./request/request-head.ts";
 export type {
-  AnswerSink,
   BodyListener,
   RequestStream,
+  ResponseSink,
   SwitchedConnection,
 } from "./request/request-stream.ts";
 export { readableText, wireText } from "./wire-text.ts";

@@ -245,7 +245,7 @@ function serveArgs(
     "initial-cluster-token": file.token,
     "peer-cert-file": peer.certFile,
     "peer-key-file": peer.keyFile,
-    "peer-trusted-ca-file": certificates.peerAuthorityFile,
+    "peer-trusted-ca-file": certificates.peerCaFile,
   };
   return Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`));
 }

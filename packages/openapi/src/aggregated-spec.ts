@@ -13,7 +13,7 @@ import {
 } from "@quorate/object";
 
 /** Paths, and what they refer to. */
-export interface ForeignSpec {
+export interface AggregatedSpec {
   readonly paths: JsonObject;
   readonly definitions: JsonObject;
   readonly parameters: JsonObject;
@@ -23,7 +23,7 @@ const REFERENCE = /^#\/(definitions|parameters)\/(.+)$/;
 type Section = "definitions" | "parameters";
 
 /** The paths of a document that begin with `prefix`, with what they refer to. */
-export function specOfPaths(document: JsonObject, prefix: string): ForeignSpec {
+export function specOfPaths(document: JsonObject, prefix: string): AggregatedSpec {
   const paths = Object.entries(objectIn(document, "paths")).filter(([path]) => path.startsWith(prefix));
   const spec = { paths: Object.fromEntries(paths) as JsonObject, definitions: {}, parameters: {} };
   const collect = (value: JsonValue): void =>
@@ -40,9 +40,9 @@ export function specOfPaths(document: JsonObject, prefix: string): ForeignSpec {
 
 /** All of them as one, in names that fit to `own`, which holds what our own paths refer to. */
 export function joinAggregatedSpecs(
-  own: Omit<ForeignSpec, "paths">,
-  specs: readonly ForeignSpec[],
-): ForeignSpec {
+  own: Omit<AggregatedSpec, "paths">,
+  specs: readonly AggregatedSpec[],
+): AggregatedSpec {
   const joined = { paths: {} as JsonObject, definitions: {} as JsonObject, parameters: {} as JsonObject };
   for (const spec of specs) {
     const names = { definitions: new Map<string, string>(), parameters: new Map<string, string>() };

@@ -33,11 +33,11 @@ export function crdModelName({ group, version, kind }: GroupVersionKind): TypeNa
 /** All models of custom resources by name. */
 export function crdModels(schema: SchemaRegistry): ReadonlyMap<TypeName, CrdModel> {
   const models = new Map<TypeName, CrdModel>();
-  for (const { group, version, kind: name, definedBy } of schema.definedResources()) {
-    if (!(definedBy instanceof CustomKind)) continue;
-    const { listKind } = definedBy.crd;
-    models.set(crdModelName({ group, version, kind: name }), { kind: definedBy, isList: false });
-    models.set(crdModelName({ group, version, kind: listKind }), { kind: definedBy, isList: true });
+  for (const { group, version, kind: name, customKind } of schema.crdResources()) {
+    if (!(customKind instanceof CustomKind)) continue;
+    const { listKind } = customKind.crd;
+    models.set(crdModelName({ group, version, kind: name }), { kind: customKind, isList: false });
+    models.set(crdModelName({ group, version, kind: listKind }), { kind: customKind, isList: true });
   }
   return models;
 }

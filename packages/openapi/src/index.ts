@@ -1,6 +1,6 @@
 /** OpenAPI v2 and v3 documents, and discovery. */
 
-export { type ForeignSpec, specOfPaths } from "./aggregated-spec.ts";
+export { type AggregatedSpec, specOfPaths } from "./aggregated-spec.ts";
 export { loadDescriptions } from "./descriptions.ts";
 export { aggregatedDiscovery } from "./discovery/aggregated-discovery.ts";
 export { apiGroup, apiGroupList, apiResourceList, apiVersions } from "./discovery/legacy-discovery.ts";

@@ -7,7 +7,7 @@ import { lookupTable } from "@quorate/base";
 import { KUBERNETES_VERSION } from "@quorate/base/kubernetes-version";
 import type { JsonObject } from "@quorate/object";
 import type { SchemaRegistry } from "@quorate/schema";
-import { type ForeignSpec, joinAggregatedSpecs } from "./aggregated-spec.ts";
+import { type AggregatedSpec, joinAggregatedSpecs } from "./aggregated-spec.ts";
 import type { Descriptions } from "./descriptions.ts";
 import { groupOperations, ROOT_DOCUMENTS, rootOperation } from "./discovery-operations.ts";
 import { kindNames } from "./kind-names.ts";
@@ -49,7 +49,7 @@ const SECURITY = {
 export function* openApiV2Text(
   schema: SchemaRegistry,
   descriptions: Descriptions,
-  others: readonly ForeignSpec[] = [],
+  others: readonly AggregatedSpec[] = [],
 ): Iterable<string> {
   const versions = schema.groups().flatMap(({ group, versions: list }) => {
     return list.map(({ version }) => ({ group, version }));
@@ -84,7 +84,7 @@ function* more(object: JsonObject): Iterable<string> {
 export function openApiV2Document(
   schema: SchemaRegistry,
   descriptions: Descriptions,
-  others: readonly ForeignSpec[] = [],
+  others: readonly AggregatedSpec[] = [],
 ): JsonObject {
   return JSON.parse([...openApiV2Text(schema, descriptions, others)].join("")) as JsonObject;
 }

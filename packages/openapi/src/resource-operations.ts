@@ -100,7 +100,7 @@ class OperationBuilder {
   }
 
   addResource(resource: ResourceTable): void {
-    this.#customResource = resource.definedBy === undefined ? "" : resource.resource;
+    this.#customResource = resource.customKind === undefined ? "" : resource.resource;
     const kind = { group: this.#group, version: this.#version, kind: resource.kind };
     const base = resource.namespaced ? `${this.#root}/namespaces/{namespace}` : this.#root;
     const scope = resource.namespaced ? [NAMESPACE] : [];

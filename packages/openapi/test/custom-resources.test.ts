@@ -1,4 +1,4 @@
-import { CustomDefinition } from "@quorate/crd";
+import { CompiledCrd } from "@quorate/crd";
 import { builtinSchema } from "@quorate/kinds";
 import type { JsonObject, KubernetesObject } from "@quorate/object";
 import { compareVersions } from "@quorate/schema";
@@ -23,8 +23,8 @@ function widgets(spec: JsonObject): KubernetesObject {
 test("a CRD brings its resources into discovery and OpenAPI, and takes them away", async (t) => {
   const schema = builtinSchema();
   const crd = widgets({ type: "object", description: "What it should be." });
-  const { resources } = new CustomDefinition(schema, crd, () => crd);
-  schema.setDefinedResources("widgets.example.com", resources);
+  const { resources } = new CompiledCrd(schema, crd, () => crd);
+  schema.setCrdResources("widgets.example.com", resources);
   t.is(schema.findResource("example.com", "v1", "widgets")?.kind, "Widget");
   t.deepEqual(
     schema.findGroup("example.com")?.versions.map(({ version }) => version),
@@ -38,7 +38,7 @@ test("a CRD brings its resources into discovery and OpenAPI, and takes them away
   t.truthy(schemas["com.example.v1.WidgetList"]);
   t.regex(JSON.stringify(document!.paths), /application\/merge-patch/);
   t.notRegex(JSON.stringify(document!.paths), /application\/strategic/);
-  schema.setDefinedResources("widgets.example.com", []);
+  schema.setCrdResources("widgets.example.com", []);
   t.is(schema.findGroup("example.com"), undefined);
 });
 
@@ -47,8 +47,8 @@ test("a version that is built in is never replaced, others of its group are adde
   const crd = widgets({ type: "object" });
   crd.spec!.group = "networking.k8s.io";
   (crd.spec!.versions as JsonObject[]).push({ name: "v7", served: true, storage: false });
-  const { resources } = new CustomDefinition(schema, crd, () => crd);
-  schema.setDefinedResources("widgets.networking.k8s.io", resources);
+  const { resources } = new CompiledCrd(schema, crd, () => crd);
+  schema.setCrdResources("widgets.networking.k8s.io", resources);
   t.is(schema.findResource("networking.k8s.io", "v1", "widgets"), undefined);
   t.truthy(schema.findResource("networking.k8s.io", "v7", "widgets"));
   t.truthy(schema.findResource("networking.k8s.io", "v1", "ingresses"));

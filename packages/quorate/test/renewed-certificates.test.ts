@@ -2,7 +2,7 @@ import { rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { connect } from "node:tls";
 import { freePorts } from "@quorate/base/free-ports";
-import { issueAuthority, issueCertificate } from "@quorate/cluster-pki/authority";
+import { issueCa, issueCertificate } from "@quorate/cluster-pki/ca";
 import { logOfLines, RenewedFiles } from "@quorate/cluster-pki/renewed-files";
 import test from "ava";
 import { temporaryFolder } from "./member-fixture.ts";
@@ -35,7 +35,7 @@ test("files are read again when one of them is another, and what can't be used i
 
 test("a store shows clients and members a renewed certificate at the next handshake", async (t) => {
   const folder = await temporaryFolder(t);
-  const authority = await issueAuthority("test");
+  const authority = await issueCa("test");
   const file = (name: string) => join(folder, name);
   const issue = () =>
     issueCertificate(authority, {

@@ -43,7 +43,7 @@ export class GenericStore implements ResourceStore {
   }
 
   get cached(): CachedObjects | undefined {
-    return this.#reader.isLoaded && this.resource.definedBy === undefined ? this.#reader : undefined;
+    return this.#reader.isLoaded && this.resource.customKind === undefined ? this.#reader : undefined;
   }
 
   get(namespace: string, name: string, point?: ReadPoint): Promise<StoredObject> {

@@ -2,7 +2,7 @@
  * An informer for callers that keep their own index of a resource: every object is set or removed by key, and
  * deletions missed while the watch was down are replayed. During a relist the old index stays valid.
  */
-import { type InformerOptions, ObjectFollower } from "./object-informer.ts";
+import { type InformerOptions, ObjectInformer } from "./object-informer.ts";
 import type { StoredObject } from "./stored-object.ts";
 
 /** Keys are `namespace/name`; the namespace is empty for cluster-scoped objects. Neither may throw. */
@@ -12,8 +12,8 @@ export interface IndexHandlers {
 }
 
 /** Watches from its construction until `stop`. */
-export class CompleteFollower {
-  readonly #follower: ObjectFollower;
+export class IndexInformer {
+  readonly #follower: ObjectInformer;
   readonly #handlers: IndexHandlers;
   /** The relist round in which each object was last delivered. */
   readonly #deliveredIn = new Map<string, number>();
@@ -21,7 +21,7 @@ export class CompleteFollower {
 
   constructor(options: InformerOptions, handlers: IndexHandlers) {
     this.#handlers = handlers;
-    this.#follower = new ObjectFollower(options, {
+    this.#follower = new ObjectInformer(options, {
       seen: (object) => {
         const key = keyOf(object);
         this.#deliveredIn.set(key, this.#round);

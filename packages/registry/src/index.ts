@@ -1,7 +1,7 @@
 export type { CacheImage } from "./cache/cache-image.ts";
-export { CompleteFollower } from "./index-informer.ts";
+export { IndexInformer } from "./index-informer.ts";
 export { statusOfKvError } from "./kv-status.ts";
-export { ObjectFollower, pullFollowers } from "./object-informer.ts";
+export { ObjectInformer, pullInformers } from "./object-informer.ts";
 export { ObjectLookup } from "./object-lookup.ts";
 export { INITIAL_EVENTS_END } from "./object-watcher.ts";
 export { type ObjectStoresOptions, openObjectStores } from "./open-object-stores.ts";

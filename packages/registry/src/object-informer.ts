@@ -39,20 +39,20 @@ const RETRY_MS_MAX = 5_000;
 const LASTING_FAILURES = 2;
 const FAILURES_FORGOTTEN_MS = 60_000;
 
-const running = new WeakMap<Clock, Set<ObjectFollower>>();
+const running = new WeakMap<Clock, Set<ObjectInformer>>();
 
 /**
  * Makes all informers of a clock deliver their pending changes. Returns the resources of those that are still
  * starting. Each control plane has its own clock.
  */
-export function pullFollowers(clock: Clock): readonly string[] {
+export function pullInformers(clock: Clock): readonly string[] {
   const followers = running.get(clock) ?? [];
   for (const follower of followers) follower.pull();
   return [...followers].flatMap((follower) => follower.opening ?? []);
 }
 
 /** May be started and stopped many times; after `stop` no handler is called any more. */
-export class ObjectFollower {
+export class ObjectInformer {
   readonly #options: InformerOptions;
   readonly #handlers: InformerHandlers;
   #watch: ObjectWatch | undefined;
@@ -83,7 +83,7 @@ export class ObjectFollower {
     if (!this.#stopped) return;
     this.#stopped = false;
     const { clock } = this.#options;
-    running.set(clock, (running.get(clock) ?? new Set<ObjectFollower>()).add(this));
+    running.set(clock, (running.get(clock) ?? new Set<ObjectInformer>()).add(this));
     void this.#open(++this.#run);
   }
 

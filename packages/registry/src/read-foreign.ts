@@ -22,7 +22,7 @@ const ENCRYPTED = "it is encrypted, and no provider of --encryption-provider-con
 export function foreignReader(schema: SchemaRegistry, resource: ResourceTable): ForeignReader {
   const gvk = { ...resource.storage, kind: resource.kind };
   const apiVersion = apiVersionOf(gvk.group, gvk.version);
-  const isCustom = resource.definedBy !== undefined;
+  const isCustom = resource.customKind !== undefined;
   const decode = (value: Uint8Array): KubernetesObject => {
     if (isEncryptedValue(value)) throw new Error(ENCRYPTED);
     if (isProtobuf(value)) return decodeProtobuf(schema, value, gvk) as unknown as KubernetesObject;

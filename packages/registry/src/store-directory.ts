@@ -251,7 +251,7 @@ export class StoreDirectory {
     const now = (): KindVersions => {
       if (generation === schema.generation) return newest;
       generation = schema.generation;
-      newest = schema.findResource(group, version, name)?.definedBy?.versions ?? newest;
+      newest = schema.findResource(group, version, name)?.customKind?.versions ?? newest;
       return newest;
     };
     return new VersionedStore(
@@ -274,15 +274,15 @@ function isStored(resource: ResourceTable): boolean {
 }
 
 /** Callers that name no version get the storage version, to avoid conversions. */
-function isStorageVersion({ definedBy }: ResourceTable): boolean {
-  const versions = definedBy?.versions;
+function isStorageVersion({ customKind }: ResourceTable): boolean {
+  const versions = customKind?.versions;
   return versions !== undefined && versions.storedAs === versions.apiVersion;
 }
 
 /** Tracks managedFields for internal writes, in the version that the store's verbs work on. */
 function fieldTracker(schema: SchemaRegistry, resource: ResourceTable): WriteEnvironment["trackFields"] {
   const { group, version } = resource.storage;
-  const seen = resource.definedBy ? resource : schema.findResourceOfKind(group, version, resource.kind);
+  const seen = resource.customKind ? resource : schema.findResourceOfKind(group, version, resource.kind);
   return (live, next, { manager, subresource, now }) => {
     if (manager === undefined) return;
     fieldTracking(schema, seen ?? resource, subresource).update(live, next, { manager, now });

@@ -1,4 +1,4 @@
-import { CustomDefinition } from "@quorate/crd";
+import { CompiledCrd } from "@quorate/crd";
 import { builtinSchema } from "@quorate/kinds";
 import type { SchemaRegistry } from "@quorate/schema";
 import test from "ava";
@@ -15,10 +15,7 @@ function defineWidgets(schema: SchemaRegistry): void {
     spec: { group: "x.io", scope: "Namespaced", versions: [{ name: "v1", served: true, storage: true }] },
     status: { acceptedNames: names },
   };
-  schema.setDefinedResources(
-    "widgets.x.io",
-    new CustomDefinition(schema, definition, () => definition).resources,
-  );
+  schema.setCrdResources("widgets.x.io", new CompiledCrd(schema, definition, () => definition).resources);
 }
 
 const widget = (name: string) => ({
@@ -49,7 +46,7 @@ test("a resource that comes at run time is served from what is stored, goes with
   t.deepEqual((await reader.until(3)).at(-1), "ADDED b@4", "a changed definition ends no watch");
   await stores.store("x.io", "widgets").delete("ns", "b", {}, context("ns"));
   t.deepEqual((await reader.until(4)).at(-1), "DELETED b@5");
-  schema.setDefinedResources("widgets.x.io", []);
+  schema.setCrdResources("widgets.x.io", []);
   await t.throwsAsync(async () => stores.store("x.io", "widgets"), { code: "NotFound" });
   t.deepEqual((await reader.until(5)).at(-1), "ERROR 404");
 });

@@ -188,7 +188,7 @@ export interface ResourceTable {
   /** Text of the Warning header that every response for a deprecated resource carries. */
   readonly deprecation?: string;
   /** Set for custom resources: their kind, as the CRD says. Others are found by name in the tables. */
-  readonly definedBy?: Kind;
+  readonly customKind?: Kind;
 }
 
 /** One version of a group. */

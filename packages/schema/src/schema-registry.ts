@@ -67,7 +67,7 @@ export class SchemaRegistry {
 
   /** Groups with their versions, in kube-apiserver's order; "" (core) first. */
   groups(): readonly GroupTable[] {
-    this.#groups ??= withCrdResources(this.#servedGroups(), this.definedResources());
+    this.#groups ??= withCrdResources(this.#servedGroups(), this.crdResources());
     return this.#groups;
   }
 
@@ -107,13 +107,13 @@ export class SchemaRegistry {
    * throws CodedError `UnknownKind`.
    */
   kindOf(name: GroupVersionKind | ResourceTable): Kind {
-    const own = (name as Partial<ResourceTable>).definedBy;
+    const own = (name as Partial<ResourceTable>).customKind;
     if (own !== undefined) return own;
     const known = this.#kindsByName.get(name);
     if (known !== undefined) return known;
     const key = `${name.group}/${name.version}/${name.kind}`;
     const resource = this.#resourcesByKind.get(key);
-    if (resource?.definedBy !== undefined) return resource.definedBy;
+    if (resource?.customKind !== undefined) return resource.customKind;
     let kind = this.#kinds.get(key);
     if (kind === undefined) {
       kind = this.#tables.kindOf(this, name);
@@ -160,7 +160,7 @@ export class SchemaRegistry {
    * Replaces the resources of a CRD, one for each served version; an empty list removes it. Built-in versions
    * are left out: a CRD never replaces what the server itself serves.
    */
-  setDefinedResources(crd: string, given: readonly ResourceTable[]): void {
+  setCrdResources(crd: string, given: readonly ResourceTable[]): void {
     const resources = given.filter(({ group, version }) => !this.#isBuiltin(group, version));
     const former = this.#defined.get(crd);
     if (former === undefined && resources.length === 0) return;
@@ -173,7 +173,7 @@ export class SchemaRegistry {
   }
 
   /** The resources of all CRDs. */
-  *definedResources(): IterableIterator<ResourceTable> {
+  *crdResources(): IterableIterator<ResourceTable> {
     for (const resources of this.#defined.values()) yield* resources;
   }
 
@@ -199,7 +199,7 @@ export class SchemaRegistry {
   #index(resources: Iterable<ResourceTable>): void {
     for (const resource of resources) {
       const prefix = `${resource.group}/${resource.version}/`;
-      const isHidden = resource.definedBy === undefined && this.#tables.isHidden?.(resource);
+      const isHidden = resource.customKind === undefined && this.#tables.isHidden?.(resource);
       const served = isHidden ? this.#hidden : this.#resources;
       served.set(prefix + resource.resource, resource);
       this.#resourcesByKind.set(prefix + resource.kind, resource);

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type AuthenticationSettings, openAuthentication, userInfoJson } from "@quorate/auth";
 import { ManualClock, SystemClock } from "@quorate/base";
-import { issueAuthority, issueCertificate } from "@quorate/cluster-pki/authority";
+import { issueCa, issueCertificate } from "@quorate/cluster-pki/ca";
 import type { JsonObject } from "@quorate/object";
 import type { ObjectStores } from "@quorate/registry";
 import test, { type ExecutionContext } from "ava";
@@ -54,7 +54,7 @@ async function opened(t: ExecutionContext, settings: AuthenticationSettings, clo
   });
   t.teardown(close);
   const judge = async (token: string) => {
-    const { user, errors } = await authenticator.judgeToken!(token, []);
+    const { user, errors } = await authenticator.authenticateToken!(token, []);
     return user ? userInfoJson(user) : errors.join("; ");
   };
   /** The same once the issuer's keys have been read, or `isYet` says so. */
@@ -251,7 +251,7 @@ test("an issuer in the cluster's network is asked through the proxy, and no othe
 });
 
 test("the token for a claim's place does not follow a redirect to another host", async (t) => {
-  const authority = await issueAuthority("ca");
+  const authority = await issueCa("ca");
   const { certificate: cert, key } = await issueCertificate(authority, {
     commonName: "claims",
     hosts: ["127.0.0.1", "localhost"],

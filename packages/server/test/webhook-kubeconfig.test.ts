@@ -10,11 +10,11 @@ import { setTimeout } from "node:timers/promises";
 import type { TLSSocket } from "node:tls";
 import { ApiClient } from "@quorate/client";
 import { readKubeconfig } from "@quorate/client/kubeconfig";
-import { issueAuthority, issueCertificate } from "@quorate/cluster-pki/authority";
+import { issueCa, issueCertificate } from "@quorate/cluster-pki/ca";
 import { WebhookClient } from "@quorate/webhook";
 import test, { type ExecutionContext } from "ava";
 
-const ca = await issueAuthority("ca");
+const ca = await issueCa("ca");
 const clientPair = (commonName: string) =>
   issueCertificate(ca, { commonName, hosts: [], usages: ["clientAuth"] });
 

@@ -15,7 +15,7 @@ export { requestUpgrade } from "./request-upgrade.ts";
 export { SPDY_PROTOCOL } from "./spdy/frame.ts";
 export { SpdyConnection } from "./spdy/spdy-connection.ts";
 export { SpdyStream } from "./spdy/spdy-stream.ts";
-export { PROTOCOL_VERSION_HEADER, refuseUpgrade, type UpgradeRequest } from "./upgrade.ts";
+export { PROTOCOL_VERSION_HEADER, rejectUpgrade, type UpgradeRequest } from "./upgrade.ts";
 export { acceptWebSocket, offeredProtocols } from "./web-socket/accept-web-socket.ts";
 export { ChannelSocket } from "./web-socket/channel-socket.ts";
 export { closeWebSocket, MessageStream, sendMessage } from "./web-socket/message-stream.ts";

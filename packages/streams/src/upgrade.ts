@@ -35,7 +35,7 @@ export function listedIn(header: string | readonly string[] | undefined): string
 }
 
 /** Responds with a plain text error and ends the connection. */
-export function refuseUpgrade(
+export function rejectUpgrade(
   { socket }: UpgradeRequest,
   status: number,
   text: string,
@@ -62,19 +62,19 @@ export function refuseUpgrade(
 export function acceptSpdy(upgrade: UpgradeRequest, known: readonly string[]): string | undefined {
   const { request, socket, head } = upgrade;
   if (!(request.headers.upgrade ?? "").toLowerCase().includes(SPDY_PROTOCOL.toLowerCase())) {
-    refuseUpgrade(upgrade, 400, `unable to upgrade: the protocol must be ${SPDY_PROTOCOL} or websocket`);
+    rejectUpgrade(upgrade, 400, `unable to upgrade: the protocol must be ${SPDY_PROTOCOL} or websocket`);
     return undefined;
   }
   const wanted = listedIn(request.headers[PROTOCOL_VERSION_HEADER]);
   if (wanted.length === 0) {
-    refuseUpgrade(upgrade, 400, "unable to upgrade: header X-Stream-Protocol-Version names no protocol");
+    rejectUpgrade(upgrade, 400, "unable to upgrade: header X-Stream-Protocol-Version names no protocol");
     return undefined;
   }
   const protocol = wanted.find((name) => known.includes(name));
   if (protocol === undefined) {
     const sides = `client supports [${wanted.join(" ")}], server accepts [${known.join(" ")}]`;
     const accepted = known.map((name) => `${ACCEPTED_VERSIONS_HEADER}: ${name}`);
-    refuseUpgrade(upgrade, 403, `unable to upgrade: unable to negotiate protocol: ${sides}`, accepted);
+    rejectUpgrade(upgrade, 403, `unable to upgrade: unable to negotiate protocol: ${sides}`, accepted);
     return undefined;
   }
   socket.write(

@@ -2,7 +2,7 @@
  * The control endpoints of a test control plane, for tests in any language. They are authorized as
  * non-resource URLs, so the administrator may call them.
  */
-import type { HostAnswer, HostEndpoint } from "@quorate/apiserver";
+import type { HostEndpoint, HostResponse } from "@quorate/apiserver";
 import { CodedError } from "@quorate/base";
 import { badRequest, serviceUnavailable } from "@quorate/object";
 import { readFaultOrder } from "./fault-order.ts";
@@ -47,7 +47,7 @@ export function planeEndpoints(controls: () => PlaneControls | undefined): reado
   ];
 }
 
-function json(value: unknown): HostAnswer {
+function json(value: unknown): HostResponse {
   return { type: "application/json", body: JSON.stringify(value) };
 }
 

@@ -2,7 +2,7 @@
 import { generateKeyPairSync } from "node:crypto";
 import { STANDARD_REQUEST_HEADERS } from "@quorate/auth";
 import { KUBELET_CLIENT } from "@quorate/auth/kubelet-client";
-import { issueAuthority, issueCertificate } from "@quorate/cluster-pki/authority";
+import { issueCa, issueCertificate } from "@quorate/cluster-pki/ca";
 import type { CertificateFiles } from "@quorate/cluster-pki/certificate-request";
 import type { ServeApiOptions } from "@quorate/server/serve-api";
 import type { ClientIdentity } from "./plane.ts";
@@ -44,10 +44,7 @@ export async function issuePlaneKeys(
   hosts: readonly string[],
   identities: readonly ClientIdentity[],
 ): Promise<PlaneKeys> {
-  const [authority, proxyCa] = await Promise.all([
-    issueAuthority("quorate-ca"),
-    issueAuthority("quorate-front-proxy-ca"),
-  ]);
+  const [authority, proxyCa] = await Promise.all([issueCa("quorate-ca"), issueCa("quorate-front-proxy-ca")]);
   const [serving, admin, proxy, kubelet, users] = await Promise.all([
     issueServer(authority, "kube-apiserver", hosts),
     issueClient(authority, { user: "quorate-admin", groups: MASTERS }),

@@ -2,7 +2,7 @@
 import { setImmediate as nextTurn, setTimeout as pause } from "node:timers/promises";
 import { type Clock, CodedError } from "@quorate/base";
 import { keysAtWork } from "@quorate/client/work-queue";
-import { pullFollowers } from "@quorate/registry";
+import { pullInformers } from "@quorate/registry";
 
 /** What is checked. */
 export interface SettleOptions {
@@ -20,7 +20,7 @@ const SHOWN_MAX = 3;
 
 /** Delivers all writes to the controllers that use a clock, and returns their pending work. */
 export function workLeft(clock: Clock): readonly string[] {
-  return [...pullFollowers(clock), ...keysAtWork(clock)];
+  return [...pullInformers(clock), ...keysAtWork(clock)];
 }
 
 /** Resolves once all have seen the last write and are idle. Rejects with STILL_AT_WORK after `timeoutMs`. */

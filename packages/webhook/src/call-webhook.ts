@@ -40,7 +40,7 @@ const TEXTS: Readonly<Record<number, string>> = {
 };
 
 /** The response body. Rejects with a WebhookCallError; never takes longer than `timeoutMs`. */
-export async function askWebhook(
+export async function callWebhook(
   client: WebhookClient,
   body: string,
   timeoutMs: number,

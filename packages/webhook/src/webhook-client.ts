@@ -100,8 +100,8 @@ export class WebhookClient {
   }
 
   /** Whether the server is unreachable, so that dials are rate-limited and shared. */
-  get isSparing(): boolean {
-    return this.#pool.isSparing;
+  get isUnreachable(): boolean {
+    return this.#pool.isUnreachable;
   }
 
   /**

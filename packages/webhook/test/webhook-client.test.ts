@@ -103,12 +103,12 @@ test("a server that can't be reached is tried for all who wait, and asked once i
   const told = await Promise.allSettled(Array.from({ length: 100 }, () => ask(given)));
   const refused = `dial tcp 127.0.0.1:${port}: connect: connection refused`;
   t.deepEqual([...new Set(told.map((one) => one.status === "rejected" && one.reason.message))], [refused]);
-  t.true(given.client.isSparing);
+  t.true(given.client.isUnreachable);
   given.server.listen(port, "127.0.0.1");
   await once(given.server, "listening");
   const again = await Promise.all(Array.from({ length: 20 }, () => ask(given)));
   t.true(again.every(({ status }) => status === 200));
-  t.false(given.client.isSparing);
+  t.false(given.client.isUnreachable);
 });
 
 test("responses are accepted and refused as Go's client does", async (t) => {

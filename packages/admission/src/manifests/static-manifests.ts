@@ -4,7 +4,7 @@
  * invalid, the previous rules stay in force.
  */
 import { type Clock, CodedError, type Log, messageOf } from "@quorate/base";
-import { ConfigurationMetrics, type ConfigurationSource, FollowedFile, hashText } from "@quorate/config";
+import { ConfigurationMetrics, type ConfigurationSource, hashText, ReloadedFile } from "@quorate/config";
 import type { Meter } from "@quorate/metrics";
 import type { KubernetesObject } from "@quorate/object";
 import type { SchemaRegistry } from "@quorate/schema";
@@ -57,7 +57,7 @@ export class StaticManifests {
   #generation = 0;
   #hash = "";
   #metrics: ConfigurationMetrics | undefined;
-  #reloader: FollowedFile | undefined;
+  #reloader: ReloadedFile | undefined;
 
   constructor(options: StaticManifestsOptions) {
     this.#options = options;
@@ -90,7 +90,7 @@ export class StaticManifests {
     const { content, hash } = await source.read();
     this.#take(content);
     this.#loaded(hash);
-    this.#reloader = new FollowedFile({
+    this.#reloader = new ReloadedFile({
       clock,
       log,
       source,

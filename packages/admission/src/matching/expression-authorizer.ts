@@ -6,20 +6,20 @@
  *     const result = await access.settle(() => evaluate(access.authorize));
  */
 
-import type { AccessAnswer, AccessAttributes, Authorizer, UserInfo } from "@quorate/auth";
-import type { AuthorizationAnswer, AuthorizationQuestion, Authorize } from "@quorate/cel";
+import type { AccessAttributes, AuthorizationResult, Authorizer, UserInfo } from "@quorate/auth";
+import type { Authorize, AuthorizerCheck, AuthorizerDecision } from "@quorate/cel";
 import type { AdmissionRequest } from "../admission.ts";
 import { namespaceOf } from "./namespace-lookup.ts";
 
 /** Bound: evaluations of the same expressions; each has a decision that the previous one lacked. */
 const RUNS_MAX = 32;
-const UNKNOWN: AuthorizationAnswer = { allowed: false, reason: "", error: "not known yet" };
+const UNKNOWN: AuthorizerDecision = { allowed: false, reason: "", error: "not known yet" };
 
 /** One per request; identical checks are authorized once. */
 export class ExpressionAuthorizer {
   readonly #authorizer: Authorizer;
   readonly #user: UserInfo;
-  readonly #decisions = new Map<string, AuthorizationAnswer>();
+  readonly #decisions = new Map<string, AuthorizerDecision>();
   #waiting: Promise<void>[] = [];
 
   constructor(authorizer: Authorizer, user: UserInfo) {
@@ -55,7 +55,7 @@ export class ExpressionAuthorizer {
     }
   }
 
-  #keep(key: string, { decision, reason, evaluationError }: AccessAnswer): AuthorizationAnswer {
+  #keep(key: string, { decision, reason, evaluationError }: AuthorizationResult): AuthorizerDecision {
     const response = { allowed: decision === "allow", reason, error: evaluationError };
     this.#decisions.set(key, response);
     return response;
@@ -63,13 +63,13 @@ export class ExpressionAuthorizer {
 }
 
 /** The attributes that `authorizer.requestResource` checks. */
-export function requestAttributes(request: AdmissionRequest): AuthorizationQuestion {
+export function requestAttributes(request: AdmissionRequest): AuthorizerCheck {
   const { resource, subresource, name } = request;
   const { group, resource: plural } = resource;
   return { group, resource: plural, subresource, namespace: namespaceOf(request), name };
 }
 
-function userOf({ serviceAccount }: AuthorizationQuestion, user: UserInfo): UserInfo {
+function userOf({ serviceAccount }: AuthorizerCheck, user: UserInfo): UserInfo {
   if (serviceAccount === undefined) return user;
   const { namespace, name } = serviceAccount;
   return {
@@ -80,7 +80,7 @@ function userOf({ serviceAccount }: AuthorizationQuestion, user: UserInfo): User
   };
 }
 
-function attributesOf(check: AuthorizationQuestion): AccessAttributes {
+function attributesOf(check: AuthorizerCheck): AccessAttributes {
   const { verb = "", path, group = "", resource = "", subresource = "", namespace = "", name = "" } = check;
   return {
     isResource: path === undefined,

@@ -6,7 +6,7 @@ import { randomUUID } from "node:crypto";
 import { CodedError, type Log, messageOf } from "@quorate/base";
 import { checkQualifiedName, timeout } from "@quorate/object";
 import type { ConfiguredWebhooks, WebhookClient } from "@quorate/webhook";
-import { askWebhook, WebhookCallError } from "@quorate/webhook";
+import { callWebhook, WebhookCallError } from "@quorate/webhook";
 import PQueue from "p-queue";
 import type { AdmissionRequest } from "../admission.ts";
 import type { MatchedResource } from "../matching/match-criteria.ts";
@@ -126,7 +126,7 @@ export class WebhookCaller {
       try {
         return await this.#inTurn(client, body, timeoutMs, request.traceparent);
       } finally {
-        this.#metrics.sparing(hook.name, client.isSparing);
+        this.#metrics.sparing(hook.name, client.isUnreachable);
       }
     } catch (error) {
       if (!(error instanceof WebhookCallError || error instanceof CodedError)) throw error;
@@ -147,7 +147,7 @@ export class WebhookCaller {
       calls = new PQueue({ concurrency: CALLS_MAX });
       this.#calls.set(client, calls);
     }
-    const reviewInput = () => askWebhook(client, body, endsAt - performance.now(), traceparent);
+    const reviewInput = () => callWebhook(client, body, endsAt - performance.now(), traceparent);
     if (calls.pending < CALLS_MAX) return calls.add(reviewInput);
     const signal = AbortSignal.timeout(timeoutMs);
     try {

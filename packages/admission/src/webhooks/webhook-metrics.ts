@@ -118,10 +118,10 @@ export class WebhookMetrics {
   }
 
   /** Records whether a webhook is unreachable now. */
-  sparing(name: string, isSparing: boolean): void {
-    if (this.#families === undefined || isSparing === this.#spared.has(name)) return;
-    if (isSparing) this.#spared.add(name);
+  sparing(name: string, isUnreachable: boolean): void {
+    if (this.#families === undefined || isUnreachable === this.#spared.has(name)) return;
+    if (isUnreachable) this.#spared.add(name);
     else this.#spared.delete(name);
-    this.#families.spared.child({ name }).value = isSparing ? 1 : 0;
+    this.#families.spared.child({ name }).value = isUnreachable ? 1 : 0;
   }
 }

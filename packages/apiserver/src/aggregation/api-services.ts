@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import type { Clock, Log } from "@quorate/base";
-import { CompleteFollower, type ObjectStores, type StoredObject } from "@quorate/registry";
+import { IndexInformer, type ObjectStores, type StoredObject } from "@quorate/registry";
 import { type ApiPriority, priorityOf, type RemoteApi, remoteApiOf } from "./remote-api.ts";
 
 /** The argument is undefined if the APIService was and is local. */
@@ -16,7 +16,7 @@ export type ApiServiceChanged = (
 
 /** One instance per server; watches until `stop`. */
 export class ApiServices {
-  readonly #informer: CompleteFollower;
+  readonly #informer: IndexInformer;
   readonly #priorities = new Map<string, ApiPriority>();
   /** By the APIService's name. */
   readonly #remotes = new Map<string, RemoteApi>();
@@ -26,7 +26,7 @@ export class ApiServices {
 
   constructor(stores: ObjectStores, clock: Clock, log: Log) {
     const store = stores.store("apiregistration.k8s.io", "apiservices");
-    this.#informer = new CompleteFollower(
+    this.#informer = new IndexInformer(
       { store, clock, log },
       { set: (_key, object) => this.#set(object), remove: (key) => this.#remove(key.slice(1)) },
     );

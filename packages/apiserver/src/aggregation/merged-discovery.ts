@@ -26,7 +26,7 @@ export class MergedDiscovery {
 
   /** Only built-in groups are served, whose order is fixed. */
   get isBuiltin(): boolean {
-    return this.isOwn && this.#schema.definedResources().next().done === true;
+    return this.isOwn && this.#schema.crdResources().next().done === true;
   }
 
   /** The body of `/apis`. */

@@ -2,7 +2,7 @@
 import type { Clock } from "@quorate/base";
 import type { JsonObject } from "@quorate/object";
 import { objectIn, stringIn } from "@quorate/object";
-import { type ForeignSpec, specOfPaths } from "@quorate/openapi";
+import { type AggregatedSpec, specOfPaths } from "@quorate/openapi";
 import type { BufferedResponse } from "../proxy/read-response.ts";
 import type { Aggregator } from "./aggregator.ts";
 import { DocumentCache } from "./document-cache.ts";
@@ -14,7 +14,7 @@ const USER = { name: "system:aggregator", uid: "", groups: [], extra: {} };
 /** One instance per server; servers that do not respond are left out of the documents. */
 export class RemoteOpenApi {
   readonly #aggregator: Aggregator;
-  readonly #v2: DocumentCache<ForeignSpec>;
+  readonly #v2: DocumentCache<AggregatedSpec>;
   readonly #v3: DocumentCache<string>;
 
   constructor(aggregator: Aggregator, clock: Clock) {
@@ -34,7 +34,7 @@ export class RemoteOpenApi {
   }
 
   /** Parts of the v2 document; the same objects as long as nothing has changed. */
-  async specs(): Promise<readonly ForeignSpec[]> {
+  async specs(): Promise<readonly AggregatedSpec[]> {
     return (await this.#all(this.#v2)).map(({ document }) => document);
   }
 

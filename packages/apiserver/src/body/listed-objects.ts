@@ -18,7 +18,7 @@ function withLimit(api: Api, listedObjectsMax: number): Api {
  * stored as JSON, and 1.5 MiB hold fewer than 200,000 that are not empty.
  */
 export function apiForBody({ api, resource }: ResourceRequest): Api {
-  return resource.definedBy === undefined ? api : withLimit(api, 2 * api.limits.listedObjectsMax);
+  return resource.customKind === undefined ? api : withLimit(api, 2 * api.limits.listedObjectsMax);
 }
 
 function countListedObjects(value: unknown): number {

@@ -6,7 +6,7 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from "node:http";
 import { lookupTable } from "@quorate/base";
 import { decodeCbor, encodeCbor, SELF_DESCRIBED } from "@quorate/codec/cbor";
-import type { AnswerSink, BodyListener, RequestStream } from "@quorate/http2";
+import type { BodyListener, RequestStream, ResponseSink } from "@quorate/http2";
 import type { JsonValue } from "@quorate/object";
 import { parseAccept } from "../request/accept.ts";
 import { parseRequestInfo, type RequestInfo } from "../request/request-info.ts";
@@ -47,7 +47,7 @@ function prefersCbor(request: RequestStream): boolean {
 
 class CborRequest implements RequestStream {
   readonly headers: IncomingHttpHeaders;
-  readonly sink: AnswerSink;
+  readonly sink: ResponseSink;
   readonly #request: RequestStream;
   readonly #sends: boolean;
   readonly #bodyBytesMax: number;
@@ -175,7 +175,7 @@ interface Begun {
 }
 
 /** Turns an answer: each line of a watch as it comes, anything else when it is whole. */
-class CborResponse implements AnswerSink {
+class CborResponse implements ResponseSink {
   readonly #request: RequestStream;
   readonly #chunks: Buffer[] = [];
   #begun: Begun | undefined;

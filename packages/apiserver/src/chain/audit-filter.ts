@@ -42,8 +42,8 @@ export class AuditFilter implements Filter {
     const { audit } = exchange;
     if (audit === undefined) return;
     const kept = audit.reached("RequestReceived");
-    if (kept instanceof Promise) return kept.then((isKept) => this.#audit.requireKept(isKept));
-    this.#audit.requireKept(kept);
+    if (kept instanceof Promise) return kept.then((isKept) => this.#audit.requireAuditStored(isKept));
+    this.#audit.requireAuditStored(kept);
   }
 
   finish({ audit, statusCode, isPanicked }: Exchange): void {
@@ -70,7 +70,7 @@ export class FailedAuthenticationAuditFilter implements Filter {
     begin(this.#audit, this.#clock, exchange);
     const { audit } = exchange;
     if (audit === undefined) return;
-    audit.answeredStatus(unauthorized(attemptOf(exchange)).status);
+    audit.respondedStatus(unauthorized(attemptOf(exchange)).status);
     void audit.reached("ResponseStarted");
   }
 }

@@ -8,9 +8,9 @@ import {
   type Authenticator,
   type Credentials,
   isProbe,
+  type PresentedCertificate,
   RequestHeaderRemoval,
   type RequestHeaderSettings,
-  type ShownCertificate,
   type TokenRemarks,
   UNAUTHENTICATED_GROUP,
   type UserInfo,
@@ -95,14 +95,14 @@ export class AuthenticationFilter implements Filter {
 
 /** The credentials of a request and its connection. */
 class RequestCredentials implements Credentials {
-  readonly certificate: ShownCertificate["certificate"];
-  readonly proxyCertificate: ShownCertificate["proxyCertificate"];
+  readonly certificate: PresentedCertificate["certificate"];
+  readonly proxyCertificate: PresentedCertificate["proxyCertificate"];
   readonly isCertificateUnknown: boolean;
   readonly headers: IncomingHttpHeaders;
   readonly path: string;
   readonly #exchange: Exchange;
 
-  constructor(exchange: Exchange, shown: ShownCertificate) {
+  constructor(exchange: Exchange, shown: PresentedCertificate) {
     this.certificate = shown.certificate;
     this.proxyCertificate = shown.proxyCertificate;
     this.isCertificateUnknown = shown.isCertificateUnknown;

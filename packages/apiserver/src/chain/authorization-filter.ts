@@ -2,7 +2,7 @@
  * Authorizes the request: a 403 with kube-apiserver's message unless it is allowed, or a 500 if an authorizer
  * failed and no other allows it.
  */
-import { type AccessAnswer, type Authorizer, forbiddenRequest } from "@quorate/auth";
+import { type AuthorizationResult, type Authorizer, forbiddenRequest } from "@quorate/auth";
 import { internalError } from "@quorate/object";
 import type { Exchange } from "../exchange.ts";
 import { STAGE } from "../timing/stage-times.ts";
@@ -24,7 +24,7 @@ export class AuthorizationFilter implements Filter {
   }
 }
 
-function require(exchange: Exchange, result: AccessAnswer): void {
+function require(exchange: Exchange, result: AuthorizationResult): void {
   const { audit } = exchange;
   const { decision, evaluationError } = result;
   if (decision !== "allow" && evaluationError !== undefined) {

@@ -4,16 +4,16 @@
  */
 import type { TLSSocket } from "node:tls";
 import {
-  CertificateAuthorities,
+  CaBundle,
   type CertifiedSocket,
-  readShownCertificate,
-  type ShownCertificate,
-  type TrustedAuthorities,
+  type PresentedCertificate,
+  readPresentedCertificate,
+  type TrustedCaBundles,
 } from "@quorate/auth";
 import type { TlsMaterial } from "../api-server-options.ts";
 import type { Exchange } from "../exchange.ts";
 
-const NONE: ShownCertificate = {
+const NONE: PresentedCertificate = {
   certificate: undefined,
   proxyCertificate: undefined,
   isCertificateUnknown: false,
@@ -21,20 +21,20 @@ const NONE: ShownCertificate = {
 
 /** Reads the certificate of a connection once; forgotten with the connection. */
 export class ConnectionCertificates {
-  #known = new WeakMap<object, ShownCertificate>();
-  #cas: TrustedAuthorities;
+  #known = new WeakMap<object, PresentedCertificate>();
+  #cas: TrustedCaBundles;
 
   constructor(tls: Pick<TlsMaterial, "clientCa" | "proxyCa">) {
-    this.#cas = readAuthorities(tls, tls.proxyCa === undefined);
+    this.#cas = readCaBundle(tls, tls.proxyCa === undefined);
   }
 
-  of(exchange: Exchange): ShownCertificate {
+  of(exchange: Exchange): PresentedCertificate {
     const { socket } = exchange.request;
     let known = this.#known.get(socket);
     if (known === undefined) {
       // A closed connection has no certificate any more; its requests get no response either.
       if (socket.destroyed) return NONE;
-      known = readShownCertificate(socket as TLSSocket as CertifiedSocket, this.#cas);
+      known = readPresentedCertificate(socket as TLSSocket as CertifiedSocket, this.#cas);
       this.#known.set(socket, known);
     }
     return known;
@@ -42,15 +42,15 @@ export class ConnectionCertificates {
 
   /** Open connections stay authenticated only if the new CAs verify their certificates too. */
   renew(tls: Pick<TlsMaterial, "clientCa" | "proxyCa">): void {
-    this.#cas = readAuthorities(tls, false);
+    this.#cas = readCaBundle(tls, false);
     this.#known = new WeakMap();
   }
 }
 
-function readAuthorities(
+function readCaBundle(
   { clientCa, proxyCa = "" }: Pick<TlsMaterial, "clientCa" | "proxyCa">,
   isHandshakeEnough: boolean,
-): TrustedAuthorities {
-  const [users, proxies] = [new CertificateAuthorities(clientCa), new CertificateAuthorities(proxyCa)];
+): TrustedCaBundles {
+  const [users, proxies] = [new CaBundle(clientCa), new CaBundle(proxyCa)];
   return { users, proxies, isHandshakeEnough };
 }

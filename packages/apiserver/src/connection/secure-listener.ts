@@ -22,7 +22,7 @@ import {
   isUpgrade,
   noteHttp1Request,
   type RequestStream,
-  refuseClient,
+  rejectClient,
 } from "@quorate/http2";
 import type { TlsMaterial } from "../api-server-options.ts";
 import type { Limits } from "../limits.ts";
@@ -127,7 +127,7 @@ export class SecureListener {
       if (error.code === "ERR_SSL_HTTP_REQUEST") this.#respondToPlainHttp(socket);
       socket.destroy();
     });
-    server.on("clientError", refuseClient);
+    server.on("clientError", rejectClient);
   }
 
   /** Resolves with the port once it is open. */

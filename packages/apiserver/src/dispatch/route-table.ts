@@ -47,7 +47,7 @@ export function getRoute(resource: ResourceTable, info: RequestInfo, method: str
   const route = method !== "HEAD" && verbs.has(info.verb) && findRoute(resource, undefined, info.verb);
   if (!route) throw resource.verbs.some((verb) => verbs.has(verb)) ? methodNotAllowed() : resourceNotFound();
   if (resource.namespaced && info.namespace === "" && info.verb !== "list" && info.verb !== "watch") {
-    throw resource.definedBy === undefined ? methodNotAllowed() : resourceNotFound();
+    throw resource.customKind === undefined ? methodNotAllowed() : resourceNotFound();
   }
   return route;
 }
@@ -61,7 +61,7 @@ function isInScope(resource: ResourceTable, info: RequestInfo): boolean {
   if (info.namespace !== "") return info.hasNamespacePrefix;
   if (info.subresource !== "" || !resource.verbs.includes("list")) return false;
   // Compat: only custom resources can be watched by name across namespaces.
-  return !info.hasName || (info.verbByPath && resource.definedBy !== undefined);
+  return !info.hasName || (info.verbByPath && resource.customKind !== undefined);
 }
 
 function legacyWatchRoute(resource: ResourceTable, info: RequestInfo, method: string): Route {

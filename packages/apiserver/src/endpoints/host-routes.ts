@@ -3,7 +3,7 @@ import { readBody } from "../body/read-body.ts";
 import type { Routes } from "./fixed-routes.ts";
 
 /** The response of a host endpoint. */
-export interface HostAnswer {
+export interface HostResponse {
   readonly status?: number;
   readonly type: string;
   readonly body: string | Buffer;
@@ -20,7 +20,7 @@ export interface HostEndpoint {
   /** The authorizer allows it for everyone; a browser requests several such paths at a time. */
   readonly isOpen?: boolean;
   /** `body` is empty for a get. */
-  serve(body: Buffer): HostAnswer | Promise<HostAnswer>;
+  serve(body: Buffer): HostResponse | Promise<HostResponse>;
 }
 
 const NOTHING = Buffer.alloc(0);

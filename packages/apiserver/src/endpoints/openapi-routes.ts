@@ -6,7 +6,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { notAcceptable, resourceNotFound } from "@quorate/object";
 import {
-  type ForeignSpec,
+  type AggregatedSpec,
   loadDescriptions,
   openApiV2Document,
   openApiV2Protobuf,
@@ -66,7 +66,7 @@ export class OpenApiRoutes {
   }
 
   /** As `#document`, merged with the documents of aggregated API servers. */
-  #sharedDocument(name: string, specs: readonly ForeignSpec[]): Promise<CachedDocument> {
+  #sharedDocument(name: string, specs: readonly AggregatedSpec[]): Promise<CachedDocument> {
     this.#forgetOld();
     if (specs.length !== this.#sharedSpecs.length || specs.some((spec, i) => spec !== this.#sharedSpecs[i])) {
       this.#shared = new Map();
@@ -135,7 +135,7 @@ export class OpenApiRoutes {
     return document;
   }
 
-  async #make(name: string, others: readonly ForeignSpec[] = []): Promise<CachedDocument> {
+  async #make(name: string, others: readonly AggregatedSpec[] = []): Promise<CachedDocument> {
     const descriptions = await loadDescriptions();
     const pieces =
       name === "v2"
@@ -144,7 +144,7 @@ export class OpenApiRoutes {
     return new CachedDocument(await join(pieces), "application/json");
   }
 
-  async #makeProtobuf(name: string, others: readonly ForeignSpec[] = []): Promise<CachedDocument> {
+  async #makeProtobuf(name: string, others: readonly AggregatedSpec[] = []): Promise<CachedDocument> {
     if (name === "v2.protobuf") {
       const document = openApiV2Document(this.#schema, await loadDescriptions(), others);
       return new CachedDocument(await finish(openApiV2Protobuf(document)), PROTOBUF.v2);

@@ -7,7 +7,7 @@ import {
   readFlowSchema,
   readPriorityLevel,
 } from "@quorate/flow";
-import { CompleteFollower, type ObjectStores } from "@quorate/registry";
+import { IndexInformer, type ObjectStores } from "@quorate/registry";
 
 const GROUP = "flowcontrol.apiserver.k8s.io";
 /** Debounces changes, which come in bursts, above all at startup. */
@@ -19,14 +19,14 @@ export class FlowConfigInformer {
   readonly #clock: Clock;
   readonly #schemas = new Map<string, FlowSchema>();
   readonly #levels = new Map<string, PriorityLevel>();
-  readonly #informers: readonly CompleteFollower[];
+  readonly #informers: readonly IndexInformer[];
   #pending: Timer | undefined;
 
   constructor(control: FlowControl, stores: ObjectStores, clock: Clock, log: Log) {
     this.#control = control;
     this.#clock = clock;
     this.#informers = [
-      new CompleteFollower(
+      new IndexInformer(
         { store: stores.store(GROUP, "flowschemas"), clock, log },
         {
           set: (key, object) => {
@@ -39,7 +39,7 @@ export class FlowConfigInformer {
           },
         },
       ),
-      new CompleteFollower(
+      new IndexInformer(
         { store: stores.store(GROUP, "prioritylevelconfigurations"), clock, log },
         {
           set: (key, object) => {

@@ -1,7 +1,7 @@
 /** Streams a backend's response to the client, with backpressure. */
 
 import { guardStream } from "@quorate/base";
-import type { AnswerSink } from "@quorate/http2";
+import type { ResponseSink } from "@quorate/http2";
 import type { Exchange } from "../exchange.ts";
 import type { BackendResponse } from "./backend.ts";
 import { responseHeaders } from "./forwarded-headers.ts";
@@ -22,7 +22,7 @@ export async function sendResponse(exchange: Exchange, response: BackendResponse
   else await pump(exchange, response, sink);
 }
 
-function pump(exchange: Exchange, { body, isWhole }: BackendResponse, sink: AnswerSink): Promise<void> {
+function pump(exchange: Exchange, { body, isWhole }: BackendResponse, sink: ResponseSink): Promise<void> {
   return new Promise((resolve) => {
     let isEnded = false;
     const flow = (): void => {

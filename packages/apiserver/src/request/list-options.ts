@@ -188,7 +188,7 @@ function requireKnownFields(selector: FieldSelector, resource: ResourceTable): F
   for (const { field } of selector.requirements) {
     if (field === "metadata.name" || field === "metadata.namespace") continue;
     if (resource.fieldSelectors.includes(field)) continue;
-    if (resource.fieldSelectors.length > 0 || resource.definedBy !== undefined)
+    if (resource.fieldSelectors.length > 0 || resource.customKind !== undefined)
       throw badRequest(`field label not supported: ${field}`);
     throw badRequest(
       `${goQuote(field)} is not a known field selector: only "metadata.name", "metadata.namespace"`,

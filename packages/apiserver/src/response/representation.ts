@@ -85,7 +85,7 @@ export class Representation {
     codec: ResourceCodec,
     media: MediaType,
   ): void | Promise<void> {
-    exchange.audit?.answeredWith(() => codec.decode(stored));
+    exchange.audit?.respondedWith(() => codec.decode(stored));
     const contentType = CONTENT_TYPES[media.encoding];
     const bytes = this.#objectBytes(exchange, stored, codec, media);
     if (isLargeYaml(bytes, media)) {
@@ -137,8 +137,8 @@ export class Representation {
     value: KubernetesObject | JsonObject,
     media: MediaType,
   ): void {
-    if (kind.kind === "Status") exchange.audit?.answeredStatus(value as unknown as Status);
-    else exchange.audit?.answeredWith(() => value as KubernetesObject);
+    if (kind.kind === "Status") exchange.audit?.respondedStatus(value as unknown as Status);
+    else exchange.audit?.respondedWith(() => value as KubernetesObject);
     exchange.respond(status, CONTENT_TYPES[media.encoding], this.valueBytes(exchange, kind, value, media));
   }
 
@@ -167,7 +167,7 @@ export class Representation {
     media: MediaType,
   ): Promise<void> {
     exchange.timing.enter(STAGE.work);
-    exchange.audit?.answeredWith(() => listObject(result, codec));
+    exchange.audit?.respondedWith(() => listObject(result, codec));
     const text = textList(result, codec, media);
     if (text !== undefined) return this.#sendChunks(exchange, media, joined(text));
     if (media.encoding === "yaml" || media.pretty) {

@@ -46,7 +46,7 @@ export class ResourceCodec {
     this.apiVersion = apiVersionOf(group, version);
     this.kind = schema.kindOf(resource);
     this.hasProtobuf = this.kind.hasProtobuf;
-    this.itemsNameKind = resource.definedBy !== undefined;
+    this.itemsNameKind = resource.customKind !== undefined;
     this.#schema = schema;
     this.#isStorage = storage.group === group && storage.version === version;
     this.#headLength = Buffer.byteLength(`{"kind":"${kind}","apiVersion":"${this.apiVersion}",`);

@@ -5,7 +5,7 @@
 import type { OutgoingHttpHeaders } from "node:http";
 import { constants, createGzip, type Gzip } from "node:zlib";
 import { guardStream } from "@quorate/base";
-import { type AnswerSink, giveBlocks } from "@quorate/http2";
+import { giveBlocks, type ResponseSink } from "@quorate/http2";
 import type { Exchange } from "../exchange.ts";
 import { BulkLane } from "./bulk-lane.ts";
 import { canGzipShared, gzipShared } from "./gzip-shared.ts";
@@ -57,8 +57,8 @@ export function takesGzip(exchange: Exchange, bytes: number, thresholdBytes: num
 async function pump(
   exchange: Exchange,
   chunks: Iterable<Chunk>,
-  target: AnswerSink | Gzip,
-  sink: AnswerSink,
+  target: ResponseSink | Gzip,
+  sink: ResponseSink,
 ): Promise<void> {
   for (const next of chunks) {
     const chunk = next instanceof Promise ? await next : next;
@@ -73,7 +73,7 @@ async function pump(
 }
 
 /** Compresses as kube-apiserver does: fast rather than small. */
-function gzipInto(sink: AnswerSink): Gzip {
+function gzipInto(sink: ResponseSink): Gzip {
   const gzip = createGzip({ level: constants.Z_BEST_SPEED });
   guardStream(gzip).on("data", (bytes: Buffer) => {
     if (!sink.write(bytes)) gzip.pause();
@@ -85,7 +85,7 @@ function gzipInto(sink: AnswerSink): Gzip {
 }
 
 /** Resolves when `target` has drained, or the client has gone. */
-function drained(target: AnswerSink | Gzip, sink: AnswerSink): Promise<void> {
+function drained(target: ResponseSink | Gzip, sink: ResponseSink): Promise<void> {
   return new Promise((resolve) => {
     const done = () => {
       target.off("drain", done);

@@ -18,7 +18,7 @@ import { isLargeYaml, objectBody } from "./object-body.ts";
 /** `status.code` is the HTTP status; `details.retryAfterSeconds` becomes a Retry-After header. */
 export function sendStatus(exchange: Exchange, error: StatusError): void {
   const { status } = error;
-  exchange.audit?.answeredStatus(status);
+  exchange.audit?.respondedStatus(status);
   const media = mediaOf(exchange);
   const extra: OutgoingHttpHeaders = {};
   if (status.details?.retryAfterSeconds) extra["retry-after"] = String(status.details.retryAfterSeconds);

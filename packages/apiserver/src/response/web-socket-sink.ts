@@ -3,7 +3,7 @@
  * way. What the client sends is ignored.
  */
 import type { Socket } from "node:net";
-import type { AnswerSink } from "@quorate/http2";
+import type { ResponseSink } from "@quorate/http2";
 import { badRequest } from "@quorate/object";
 import { type WebSocket, WebSocketServer } from "ws";
 import type { Exchange } from "../exchange.ts";
@@ -29,7 +29,7 @@ export function wantsWebSocket({ request }: Exchange): boolean {
 }
 
 /** Switches the connection over; undefined where the client is gone or the handshake was rejected. */
-export function openWebSocket(exchange: Exchange, isText: boolean): Promise<AnswerSink | undefined> {
+export function openWebSocket(exchange: Exchange, isText: boolean): Promise<ResponseSink | undefined> {
   requireHandshake(exchange);
   const connection = exchange.switchProtocol();
   if (connection === undefined) return Promise.resolve(undefined);
@@ -54,7 +54,7 @@ function requireHandshake({ headers, method }: Exchange): void {
   );
 }
 
-class WebSocketSink implements AnswerSink {
+class WebSocketSink implements ResponseSink {
   readonly keepsWrites = true;
   readonly #webSocket: WebSocket;
   readonly #socket: Socket;

@@ -140,7 +140,7 @@ function validateScale(request: ResourceRequest, scale: KubernetesObject, before
   }
   const replicas = numberIn(scale.spec, "replicas");
   // Custom resources get this error from their own validation, which names their CRD's specReplicasPath.
-  if (replicas >= 0 || request.resource.definedBy !== undefined) return;
+  if (replicas >= 0 || request.resource.customKind !== undefined) return;
   const error = invalid("spec.replicas", replicas, "must be greater than or equal to 0");
   throw invalidObject(SCALE, request.name, [error]);
 }

@@ -3,7 +3,7 @@
  * for a slow client: it stalls where it is, and costs the others nothing.
  */
 
-import type { AnswerSink } from "@quorate/http2";
+import type { ResponseSink } from "@quorate/http2";
 import type { ObjectWatch, WatchEvent } from "@quorate/registry";
 import { joinFrames } from "./join-frames.ts";
 import type { TrackedWatch } from "./watch-tracker.ts";
@@ -29,7 +29,7 @@ export interface WatchObserver {
 /** Owns its cursor: closed with the stream. */
 export class WatchWriter implements TrackedWatch {
   readonly #watch: ObjectWatch;
-  readonly #sink: AnswerSink;
+  readonly #sink: ResponseSink;
   readonly #encode: FrameEncoder;
   readonly #observer: WatchObserver;
   readonly #events: WatchEvent[] = [];
@@ -37,7 +37,7 @@ export class WatchWriter implements TrackedWatch {
   #isOver = false;
   #isCaughtUp = false;
 
-  constructor(watch: ObjectWatch, sink: AnswerSink, encode: FrameEncoder, observer: WatchObserver) {
+  constructor(watch: ObjectWatch, sink: ResponseSink, encode: FrameEncoder, observer: WatchObserver) {
     this.#watch = watch;
     this.#sink = sink;
     this.#encode = encode;

@@ -48,7 +48,7 @@ function common(): {
 }
 
 /** Signed by itself, or by `parent`. */
-export async function issueAuthority(name: string, parent?: Issued): Promise<Issued> {
+export async function issueCa(name: string, parent?: Issued): Promise<Issued> {
   const keys = await generateKeys();
   const certificate = await x509.X509CertificateGenerator.create({
     ...common(),

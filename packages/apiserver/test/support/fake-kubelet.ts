@@ -11,7 +11,7 @@ import {
   acceptCommand,
   acceptForward,
   exitStatus,
-  refuseUpgrade,
+  rejectUpgrade,
   type UpgradeRequest,
 } from "@quorate/streams";
 import type { KeyPair } from "./certificates.ts";
@@ -64,7 +64,7 @@ export async function startFakeKubelet(
     const upgrade: UpgradeRequest = { request, socket: socket as Socket, head };
     const protocol = String(request.headers.upgrade).toLowerCase();
     asked.push(`${protocol} ${request.method} ${request.url}`);
-    if (!speaks.includes(protocol)) return refuseUpgrade(upgrade, 400, `no ${protocol} here`);
+    if (!speaks.includes(protocol)) return rejectUpgrade(upgrade, 400, `no ${protocol} here`);
     const { pathname, searchParams } = new URL(request.url!, "https://kubelet");
     if (pathname.startsWith("/portForward")) return acceptForward(upgrade, target);
     const has = (name: string) => searchParams.get(name) === "1";

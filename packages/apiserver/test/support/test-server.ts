@@ -20,12 +20,12 @@ import { LocalKv } from "@quorate/mvcc";
 import { type ConvertObjects, type ObjectStores, openObjectStores } from "@quorate/registry";
 import type { ApiServerOptions, RunningApiServer } from "../../src/index.ts";
 import { startApiServer } from "../../src/index.ts";
-import { type Issued, issueAuthority, issueCertificate, type KeyPair } from "./certificates.ts";
+import { type Issued, issueCa, issueCertificate, type KeyPair } from "./certificates.ts";
 
 let authority: Promise<Issued> | undefined;
 
 function sharedAuthority(): Promise<Issued> {
-  authority ??= issueAuthority("test-ca");
+  authority ??= issueCa("test-ca");
   return authority;
 }
 

@@ -66,7 +66,7 @@ export interface Authenticator {
    */
   authenticate(credentials: Credentials): UserInfo | undefined | Promise<UserInfo | undefined>;
   /** Authenticates the token of a TokenReview; `wanted`: the required audiences, see TokenAudiences. */
-  judgeToken?(token: string, wanted: readonly string[]): Promise<TokenVerdict>;
+  authenticateToken?(token: string, wanted: readonly string[]): Promise<TokenVerdict>;
 }
 
 /**
@@ -90,10 +90,10 @@ export class AuthenticatorList implements Authenticator {
     return this.#from(0, credentials, []);
   }
 
-  async judgeToken(token: string, wanted: readonly string[]): Promise<TokenVerdict> {
+  async authenticateToken(token: string, wanted: readonly string[]): Promise<TokenVerdict> {
     const errors: string[] = [];
     for (const member of this.#members) {
-      const verdict = await member.judgeToken?.(token, wanted);
+      const verdict = await member.authenticateToken?.(token, wanted);
       if (verdict?.user !== undefined) return verdict;
       if (verdict !== undefined) errors.push(...verdict.errors);
     }

@@ -33,18 +33,18 @@ export class BearerAuthenticator implements Authenticator {
   }
 
   /** `wanted`: the required audiences; none: the API server's. */
-  async judgeToken(token: string, wanted: readonly string[]): Promise<TokenVerdict> {
+  async authenticateToken(token: string, wanted: readonly string[]): Promise<TokenVerdict> {
     const shown = tokenIn(`Bearer ${token}`);
     if (!shown) return UNKNOWN_TOKEN;
     const own = this.#audiences;
     const audiences = { wanted: wanted.length > 0 ? wanted : own, own };
-    const verdict = await this.#tokens.judgeToken(shown, audiences);
+    const verdict = await this.#tokens.authenticateToken(shown, audiences);
     return verdict.user === undefined ? verdict : { ...verdict, user: withAuthenticatedGroup(verdict.user) };
   }
 
   async #userOf(token: string, credentials: Credentials): Promise<UserInfo> {
     const audiences = { wanted: this.#audiences, own: this.#audiences };
-    const verdict = await this.#tokens.judgeToken(token, audiences);
+    const verdict = await this.#tokens.authenticateToken(token, audiences);
     if (verdict.warnings || verdict.annotations) credentials.remark?.(verdict);
     if (verdict.user !== undefined) return withAuthenticatedGroup(verdict.user);
     throw new AuthenticationError(...(verdict.errors.length > 0 ? verdict.errors : [UNKNOWN]));

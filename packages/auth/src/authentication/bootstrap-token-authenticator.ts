@@ -30,7 +30,7 @@ export class BootstrapTokenAuthenticator implements TokenAuthenticator {
     this.#clock = clock;
   }
 
-  async judgeToken(token: string, audiences: TokenAudiences): Promise<TokenVerdict> {
+  async authenticateToken(token: string, audiences: TokenAudiences): Promise<TokenVerdict> {
     const [, id = "", secret = ""] = TOKEN.exec(token) ?? [];
     if (id === "") return UNKNOWN_TOKEN;
     // Reads only the cache: guessed tokens must not load the store.

@@ -8,7 +8,7 @@ import type { X509Certificate } from "node:crypto";
 import type { DetailedPeerCertificate, TLSSocket } from "node:tls";
 import { isValidClientChain, nodeCertificateOf } from "@quorate/pki";
 import type { ClientCertificate } from "./authenticator.ts";
-import type { CertificateAuthorities } from "./certificate-authorities.ts";
+import type { CaBundle } from "./ca-bundle.ts";
 import { groupsOfCertificate } from "./kubelet-client.ts";
 
 const UID_ATTRIBUTE = "1.3.6.1.4.1.57683.2";
@@ -19,15 +19,15 @@ const CHAIN_LENGTH_MAX = 16;
 export type CertifiedSocket = Pick<TLSSocket, "authorized" | "getPeerCertificate">;
 
 /** The CAs of a port. */
-export interface TrustedAuthorities {
-  readonly users: CertificateAuthorities;
-  readonly proxies: CertificateAuthorities;
+export interface TrustedCaBundles {
+  readonly users: CaBundle;
+  readonly proxies: CaBundle;
   /** The handshake trusted exactly `users`, so what it accepted needs no second check. */
   readonly isHandshakeEnough: boolean;
 }
 
 /** The certificate that a client presented. */
-export interface ShownCertificate {
+export interface PresentedCertificate {
   /** Set if the client CA verifies it. */
   readonly certificate: ClientCertificate | undefined;
   /** Set if the front proxy CA verifies it. */
@@ -36,18 +36,18 @@ export interface ShownCertificate {
   readonly isCertificateUnknown: boolean;
 }
 
-const NONE: ShownCertificate = {
+const NONE: PresentedCertificate = {
   certificate: undefined,
   proxyCertificate: undefined,
   isCertificateUnknown: false,
 };
-const UNKNOWN: ShownCertificate = { ...NONE, isCertificateUnknown: true };
+const UNKNOWN: PresentedCertificate = { ...NONE, isCertificateUnknown: true };
 
 /** Reads the client's certificate, and which CA bundle verifies it. */
-export function readShownCertificate(
+export function readPresentedCertificate(
   socket: CertifiedSocket,
-  authorities: TrustedAuthorities,
-): ShownCertificate {
+  authorities: TrustedCaBundles,
+): PresentedCertificate {
   const isSettled = socket.authorized && authorities.isHandshakeEnough;
   const shown = socket.getPeerCertificate(!isSettled) as DetailedPeerCertificate | undefined;
   if (shown?.subject === undefined) return NONE;

@@ -61,7 +61,7 @@ export class SecretTokenAuthenticator implements TokenAuthenticator {
     this.#metrics.measure(meter);
   }
 
-  async judgeToken(token: string, audiences: TokenAudiences): Promise<TokenVerdict> {
+  async authenticateToken(token: string, audiences: TokenAudiences): Promise<TokenVerdict> {
     if (this.#tokens.issuerOf(token) !== LEGACY_ISSUER) return UNKNOWN_TOKEN;
     const { claims, error } = await this.#tokens.read(token);
     if (claims === undefined) return rejectedToken(error);

@@ -55,7 +55,7 @@ export class ServiceAccountAuthenticator implements TokenAuthenticator {
     this.#tokens.measure(meter);
   }
 
-  async judgeToken(token: string, audiences: TokenAudiences): Promise<TokenVerdict> {
+  async authenticateToken(token: string, audiences: TokenAudiences): Promise<TokenVerdict> {
     if (!this.#tokens.issuers.has(this.#tokens.issuerOf(token) ?? "")) return UNKNOWN_TOKEN;
     const { claims, error } = await this.#tokens.read(token);
     if (claims === undefined) return rejectedToken(error);

@@ -35,7 +35,7 @@ export interface TokenVerdict extends TokenRemarks {
 export interface TokenAuthenticator {
   /** Registers its metrics. */
   measure?(meter: Meter): void;
-  judgeToken(token: string, audiences: TokenAudiences): TokenVerdict | Promise<TokenVerdict>;
+  authenticateToken(token: string, audiences: TokenAudiences): TokenVerdict | Promise<TokenVerdict>;
 }
 
 /** The result for a token that an authenticator does not recognize. */
@@ -64,10 +64,10 @@ export class TokenAuthenticatorList implements TokenAuthenticator {
     for (const member of this.#members) member.measure?.(meter);
   }
 
-  async judgeToken(token: string, audiences: TokenAudiences): Promise<TokenVerdict> {
+  async authenticateToken(token: string, audiences: TokenAudiences): Promise<TokenVerdict> {
     const errors: string[] = [];
     for (const member of this.#members) {
-      const result = member.judgeToken(token, audiences);
+      const result = member.authenticateToken(token, audiences);
       const verdict = result instanceof Promise ? await result : result;
       if (verdict.user !== undefined) return verdict;
       errors.push(...verdict.errors);

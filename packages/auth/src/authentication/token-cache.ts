@@ -59,7 +59,7 @@ export class TokenCache implements TokenAuthenticator {
     };
   }
 
-  async judgeToken(token: string, audiences: TokenAudiences): Promise<TokenVerdict> {
+  async authenticateToken(token: string, audiences: TokenAudiences): Promise<TokenVerdict> {
     const startedAt = this.#clock.now();
     const key = keyOf(token, audiences.wanted);
     const known = this.#cache.get(key);
@@ -98,7 +98,7 @@ export class TokenCache implements TokenAuthenticator {
     const active = this.#families?.active.child({ status: "in_flight" });
     if (active) active.value++;
     try {
-      const verdict = await this.#authenticator.judgeToken(token, audiences);
+      const verdict = await this.#authenticator.authenticateToken(token, audiences);
       // Don't cache the result of a call that began before `clear`.
       if (this.#asking.has(key)) this.#keep(key, verdict);
       const status = verdict.errors.length > 0 ? "error" : "ok";

@@ -17,7 +17,7 @@ export class TokenFileAuthenticator implements TokenAuthenticator {
     this.#users = new Map(users.map((one) => [one.secret, userOfFile(one)]));
   }
 
-  judgeToken(token: string, audiences: TokenAudiences): TokenVerdict {
+  authenticateToken(token: string, audiences: TokenAudiences): TokenVerdict {
     const user = this.#users.get(token);
     return user === undefined ? UNKNOWN_TOKEN : tokenOfAnyAudience(user, audiences);
   }

@@ -36,7 +36,7 @@ export class WebhookTokenAuthenticator implements TokenAuthenticator {
     this.#clock = clock;
   }
 
-  async judgeToken(token: string, { wanted, own }: TokenAudiences): Promise<TokenVerdict> {
+  async authenticateToken(token: string, { wanted, own }: TokenAudiences): Promise<TokenVerdict> {
     let status: unknown;
     try {
       status = objectIn(await this.#call(token, wanted), "status");

@@ -2,9 +2,12 @@
  * The authorization mode `AlwaysDeny`. Compat: like kube-apiserver's it has no opinion, whatever its name
  * says.
  */
-import type { AccessAnswer, AccessRules, Authorizer } from "./authorizer.ts";
+import type { AccessRules, AuthorizationResult, Authorizer } from "./authorizer.ts";
 
-const FORBIDDEN: AccessAnswer = Object.freeze({ decision: "noOpinion", reason: "Everything is forbidden." });
+const FORBIDDEN: AuthorizationResult = Object.freeze({
+  decision: "noOpinion",
+  reason: "Everything is forbidden.",
+});
 const NOTHING: AccessRules = { resourceRules: [], nonResourceRules: [], incomplete: false };
 
 /** Allows nothing. */

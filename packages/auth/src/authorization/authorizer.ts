@@ -29,7 +29,7 @@ export interface AccessAttributes {
 export type Decision = "allow" | "deny" | "noOpinion";
 
 /** A decision with its reason, which appears in a 403. */
-export interface AccessAnswer {
+export interface AuthorizationResult {
   readonly decision: Decision;
   readonly reason: string;
   /** An error that prevented a complete evaluation. */
@@ -62,15 +62,15 @@ export interface AccessRules {
 export interface Authorizer {
   /** Prefixes its reasons if several authorizers had no opinion. */
   readonly name?: string;
-  authorize(user: UserInfo, attributes: AccessAttributes): AccessAnswer | Promise<AccessAnswer>;
+  authorize(user: UserInfo, attributes: AccessAttributes): AuthorizationResult | Promise<AuthorizationResult>;
   /** What the user may do in a namespace, for SelfSubjectRulesReview. */
   rulesOf(user: UserInfo, namespace: string): AccessRules | Promise<AccessRules>;
 }
 
 /** The shared result for no opinion, without a reason. */
-export const NO_OPINION: AccessAnswer = Object.freeze({ decision: "noOpinion", reason: "" });
+export const NO_OPINION: AuthorizationResult = Object.freeze({ decision: "noOpinion", reason: "" });
 /** The shared result for allow, without a reason. */
-export const ALLOW: AccessAnswer = Object.freeze({ decision: "allow", reason: "" });
+export const ALLOW: AuthorizationResult = Object.freeze({ decision: "allow", reason: "" });
 
 /** The union authorizer: the first decision wins, else all reasons are joined. It lists the rules of all. */
 export class AuthorizerList implements Authorizer {
@@ -80,7 +80,10 @@ export class AuthorizerList implements Authorizer {
     this.#members = members;
   }
 
-  authorize(user: UserInfo, attributes: AccessAttributes): AccessAnswer | Promise<AccessAnswer> {
+  authorize(
+    user: UserInfo,
+    attributes: AccessAttributes,
+  ): AuthorizationResult | Promise<AuthorizationResult> {
     return this.#from(0, user, attributes, NO_OPINION);
   }
 
@@ -89,8 +92,8 @@ export class AuthorizerList implements Authorizer {
     start: number,
     user: UserInfo,
     attributes: AccessAttributes,
-    before: AccessAnswer,
-  ): AccessAnswer | Promise<AccessAnswer> {
+    before: AuthorizationResult,
+  ): AuthorizationResult | Promise<AuthorizationResult> {
     let said = before;
     for (let i = start; i < this.#members.length; i++) {
       const member = this.#members[i]!;
@@ -120,7 +123,11 @@ export class AuthorizerList implements Authorizer {
 }
 
 /** Joins two results without an opinion, keeping both reasons. */
-function join(before: AccessAnswer, next: AccessAnswer, name: string | undefined): AccessAnswer {
+function join(
+  before: AuthorizationResult,
+  next: AuthorizationResult,
+  name: string | undefined,
+): AuthorizationResult {
   if (next.reason === "" && next.evaluationError === undefined) return before;
   const reported = next.reason === "" || name === undefined ? next.reason : `${name}: ${next.reason}`;
   const errors = [before.evaluationError, next.evaluationError].filter((error) => error !== undefined);

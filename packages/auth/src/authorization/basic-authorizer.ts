@@ -5,10 +5,10 @@
  */
 import { AUTHENTICATED_GROUP, type UserInfo } from "../authentication/user-info.ts";
 import {
-  type AccessAnswer,
   type AccessAttributes,
   type AccessRules,
   ALLOW,
+  type AuthorizationResult,
   type Authorizer,
   NO_OPINION,
   type NonResourceRule,
@@ -43,7 +43,7 @@ const DISCOVERY: NonResourceRule = { verbs: ["get"], nonResourceURLs: DISCOVERY_
 
 /** Allows what everybody may; has no opinion on the rest. */
 export class BasicAuthorizer implements Authorizer {
-  authorize(user: UserInfo, attributes: AccessAttributes): AccessAnswer {
+  authorize(user: UserInfo, attributes: AccessAttributes): AuthorizationResult {
     const isAuthenticated = user.groups.includes(AUTHENTICATED_GROUP);
     const isAllowed = attributes.isResource
       ? isAuthenticated && BASIC_RESOURCES.some((rule) => allowsResource(rule, attributes))

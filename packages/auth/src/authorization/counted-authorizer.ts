@@ -1,7 +1,7 @@
 /** An authorizer whose decisions are counted under the name that it has in the configuration. */
 import type { UserInfo } from "../authentication/user-info.ts";
 import type { AuthorizationMetrics } from "./authorization-metrics.ts";
-import type { AccessAnswer, AccessAttributes, AccessRules, Authorizer } from "./authorizer.ts";
+import type { AccessAttributes, AccessRules, AuthorizationResult, Authorizer } from "./authorizer.ts";
 
 /** Decides as the wrapped authorizer does. */
 export class CountedAuthorizer implements Authorizer {
@@ -17,7 +17,10 @@ export class CountedAuthorizer implements Authorizer {
     this.#denied = metrics.decisions(type, name, "denied");
   }
 
-  authorize(user: UserInfo, attributes: AccessAttributes): AccessAnswer | Promise<AccessAnswer> {
+  authorize(
+    user: UserInfo,
+    attributes: AccessAttributes,
+  ): AuthorizationResult | Promise<AuthorizationResult> {
     const result = this.#inner.authorize(user, attributes);
     return result instanceof Promise ? result.then((later) => this.#count(later)) : this.#count(result);
   }
@@ -26,7 +29,7 @@ export class CountedAuthorizer implements Authorizer {
     return this.#inner.rulesOf(user, namespace);
   }
 
-  #count(result: AccessAnswer): AccessAnswer {
+  #count(result: AuthorizationResult): AuthorizationResult {
     if (result.decision === "allow") this.#allowed.value++;
     else if (result.decision === "deny") this.#denied.value++;
     return result;

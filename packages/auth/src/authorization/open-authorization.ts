@@ -7,8 +7,8 @@ import {
   type ConfigurationFile,
   ConfigurationMetrics,
   type ConfigurationSource,
-  FollowedFile,
   hashText,
+  ReloadedFile,
 } from "@quorate/config";
 import type { Meter } from "@quorate/metrics";
 import type { UserInfo } from "../authentication/user-info.ts";
@@ -18,9 +18,9 @@ import { alwaysDenyAuthorizer } from "./always-deny-authorizer.ts";
 import { AuthorizationMetrics } from "./authorization-metrics.ts";
 import type { AuthorizationSettings, AuthorizerSettings } from "./authorization-settings.ts";
 import {
-  type AccessAnswer,
   type AccessAttributes,
   type AccessRules,
+  type AuthorizationResult,
   type Authorizer,
   AuthorizerList,
 } from "./authorizer.ts";
@@ -68,7 +68,7 @@ class ReloadedAuthorization implements RunningAuthorization {
   readonly #settings: AuthorizationSettings;
   readonly #options: AuthorizationOptions;
   readonly #metrics: AuthorizationMetrics;
-  readonly #reloader: FollowedFile | undefined;
+  readonly #reloader: ReloadedFile | undefined;
   #current: OpenList;
 
   constructor(settings: AuthorizationSettings, options: AuthorizationOptions) {
@@ -79,7 +79,10 @@ class ReloadedAuthorization implements RunningAuthorization {
     this.#reloader = this.#follow();
   }
 
-  authorize(user: UserInfo, attributes: AccessAttributes): AccessAnswer | Promise<AccessAnswer> {
+  authorize(
+    user: UserInfo,
+    attributes: AccessAttributes,
+  ): AuthorizationResult | Promise<AuthorizationResult> {
     return this.#current.authorizer.authorize(user, attributes);
   }
 
@@ -121,13 +124,13 @@ class ReloadedAuthorization implements RunningAuthorization {
     }
   }
 
-  #follow(): FollowedFile | undefined {
+  #follow(): ReloadedFile | undefined {
     const { clock, log, meter, serverId, source, read } = this.#options;
     const { file } = this.#settings;
     if (!file || !source || !read) return undefined;
     const metrics = new ConfigurationMetrics(meter, "authorization", hashText(serverId));
     metrics.configured(file.hash);
-    return new FollowedFile({
+    return new ReloadedFile({
       clock,
       log,
       name: "--authorization-config",

@@ -1,10 +1,10 @@
 /** Paths that need no authorization: they expose no cluster data, or check a secret themselves. */
 import type { UserInfo } from "../authentication/user-info.ts";
 import {
-  type AccessAnswer,
   type AccessAttributes,
   type AccessRules,
   ALLOW,
+  type AuthorizationResult,
   type Authorizer,
 } from "./authorizer.ts";
 
@@ -18,7 +18,10 @@ export class OpenPaths implements Authorizer {
     this.#others = others;
   }
 
-  authorize(user: UserInfo, attributes: AccessAttributes): AccessAnswer | Promise<AccessAnswer> {
+  authorize(
+    user: UserInfo,
+    attributes: AccessAttributes,
+  ): AuthorizationResult | Promise<AuthorizationResult> {
     if (!attributes.isResource && this.#paths.has(attributes.path)) return ALLOW;
     return this.#others.authorize(user, attributes);
   }

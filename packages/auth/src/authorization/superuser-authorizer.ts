@@ -3,10 +3,10 @@
  */
 import { SUPERUSER_GROUP, type UserInfo } from "../authentication/user-info.ts";
 import {
-  type AccessAnswer,
   type AccessAttributes,
   type AccessRules,
   ALLOW,
+  type AuthorizationResult,
   type Authorizer,
   NO_OPINION,
 } from "./authorizer.ts";
@@ -20,7 +20,7 @@ const NOTHING: AccessRules = { resourceRules: [], nonResourceRules: [], incomple
 
 /** Allows everything to the superuser group; has no opinion on others. */
 export class SuperuserAuthorizer implements Authorizer {
-  authorize(user: UserInfo, _attributes: AccessAttributes): AccessAnswer {
+  authorize(user: UserInfo, _attributes: AccessAttributes): AuthorizationResult {
     return user.groups.includes(SUPERUSER_GROUP) ? ALLOW : NO_OPINION;
   }
 

@@ -8,7 +8,7 @@ import { CelError } from "../value/cel-error.ts";
 import { declare } from "./declaration.ts";
 
 /** An authorization check: a verb on a path or on a resource. All strings are as the expression gave them. */
-export interface AuthorizationQuestion {
+export interface AuthorizerCheck {
   readonly verb?: string;
   /** For non-resource requests. */
   readonly path?: string;
@@ -24,14 +24,14 @@ export interface AuthorizationQuestion {
 }
 
 /** The authorizer's decision. */
-export interface AuthorizationAnswer {
+export interface AuthorizerDecision {
   readonly allowed: boolean;
   readonly reason: string;
   readonly error?: string | undefined;
 }
 
 /** Synchronous: an expression can't wait. */
-export type Authorize = (attributes: AuthorizationQuestion) => AuthorizationAnswer;
+export type Authorize = (attributes: AuthorizerCheck) => AuthorizerDecision;
 
 const named = (name: string) => struct(`kubernetes.authorization.${name}`);
 
@@ -47,16 +47,16 @@ const DECISION = named("Decision");
 class CheckBuilder extends Boxed {
   readonly authorize: Authorize;
   readonly type: Type;
-  readonly attributes: AuthorizationQuestion;
+  readonly attributes: AuthorizerCheck;
 
-  constructor(authorize: Authorize, type: Type, attributes: AuthorizationQuestion) {
+  constructor(authorize: Authorize, type: Type, attributes: AuthorizerCheck) {
     super();
     this.authorize = authorize;
     this.type = type;
     this.attributes = attributes;
   }
 
-  with(more: AuthorizationQuestion, type: Type = this.type): CheckBuilder {
+  with(more: AuthorizerCheck, type: Type = this.type): CheckBuilder {
     return new CheckBuilder(this.authorize, type, { ...this.attributes, ...more });
   }
 
@@ -66,9 +66,9 @@ class CheckBuilder extends Boxed {
 }
 
 class Decision extends Boxed {
-  readonly outcome: AuthorizationAnswer;
+  readonly outcome: AuthorizerDecision;
 
-  constructor(outcome: AuthorizationAnswer) {
+  constructor(outcome: AuthorizerDecision) {
     super();
     this.outcome = outcome;
   }
@@ -88,7 +88,7 @@ export function authorizerValue(authorize: Authorize): unknown {
 }
 
 /** The value of `authorizer.requestResource`: a check of the request's own resource. */
-export function requestResourceValue(authorize: Authorize, resource: AuthorizationQuestion): unknown {
+export function requestResourceValue(authorize: Authorize, resource: AuthorizerCheck): unknown {
   return new CheckBuilder(authorize, RESOURCE_CHECK, resource);
 }
 
@@ -100,7 +100,7 @@ function ofServiceAccount(authorizer: CheckBuilder, namespace: string, name: str
 
 /** One builder method of a check; some arguments may not be blank. */
 const word =
-  (key: keyof AuthorizationQuestion, type?: Type, isNeeded = false) =>
+  (key: keyof AuthorizerCheck, type?: Type, isNeeded = false) =>
   (inquiry: CheckBuilder, value: string): unknown =>
     isNeeded && value.trim() === ""
       ? new CelError(`${key} must not be empty`)

@@ -1,8 +1,8 @@
 /** The evaluation of a policy's expressions for one request: inputs, variables and cost budget. */
 import type { Compiled } from "../compile.ts";
 import {
-  type AuthorizationQuestion,
   type Authorize,
+  type AuthorizerCheck,
   authorizerValue,
   requestResourceValue,
 } from "../library/authorization.ts";
@@ -19,7 +19,7 @@ export interface PolicyInput {
   readonly namespaceObject?: unknown;
   readonly authorize?: Authorize;
   /** What `authorizer.requestResource` checks. */
-  readonly requestResource?: AuthorizationQuestion;
+  readonly requestResource?: AuthorizerCheck;
 }
 
 const OUT_OF_BUDGET =

@@ -6,7 +6,7 @@
 import { messageOf } from "@quorate/base";
 import { WorkQueue } from "@quorate/client/work-queue";
 import { hasField, type KubernetesObject, objectIn, stringIn } from "@quorate/object";
-import { ObjectFollower, type ResourceStore, type StoredObject } from "@quorate/registry";
+import { ObjectInformer, type ResourceStore, type StoredObject } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
 import type { RemoteServers } from "../remote-servers.ts";
 import { changeObject, findObject } from "../write-as-server.ts";
@@ -25,7 +25,7 @@ export class ApiServiceStatus implements Controller {
   /** `namespace/name` of the service after each APIService that has one. */
   readonly #behind = new Map<string, string>();
   #queue: WorkQueue | undefined;
-  #followers: readonly ObjectFollower[] = [];
+  #followers: readonly ObjectInformer[] = [];
 
   constructor(context: ControllerContext, remote: Pick<RemoteServers, "probe">) {
     this.#context = context;
@@ -43,10 +43,10 @@ export class ApiServiceStatus implements Controller {
       longestPauseMs: CHECK_EVERY_MS,
     });
     this.#queue = queue;
-    const follow = (store: ResourceStore, seen: (object: StoredObject) => void): ObjectFollower =>
-      new ObjectFollower({ store, clock, log }, { seen, gone: seen });
+    const follow = (store: ResourceStore, seen: (object: StoredObject) => void): ObjectInformer =>
+      new ObjectInformer({ store, clock, log }, { seen, gone: seen });
     this.#followers = [
-      new ObjectFollower(
+      new ObjectInformer(
         { store: this.#apiServices, clock, log },
         {
           seen: (object) => this.#learn(object),

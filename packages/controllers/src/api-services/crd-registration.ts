@@ -5,7 +5,7 @@
 
 import { WorkQueue } from "@quorate/client/work-queue";
 import type { KubernetesObject } from "@quorate/object";
-import { CompleteFollower, ObjectFollower, type ResourceStore } from "@quorate/registry";
+import { IndexInformer, ObjectInformer, type ResourceStore } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
 import { createIfAbsent, hasStatus, serverContext } from "../write-as-server.ts";
 
@@ -23,8 +23,8 @@ export class CrdRegistration implements Controller {
   /** The uid of each APIService that this controller may delete; undefined for the others. */
   readonly #known = new Map<string, string | undefined>();
   #queue: WorkQueue | undefined;
-  #apiServices: CompleteFollower | undefined;
-  #follower: ObjectFollower | undefined;
+  #apiServices: IndexInformer | undefined;
+  #follower: ObjectInformer | undefined;
 
   constructor(context: ControllerContext) {
     this.#context = context;
@@ -43,7 +43,7 @@ export class CrdRegistration implements Controller {
     this.#queue = queue;
     const due = () => queue.addAfter(ALL, BURST_MS);
     this.#known.clear();
-    this.#apiServices = new CompleteFollower(
+    this.#apiServices = new IndexInformer(
       { store: this.#store, clock, log },
       {
         set: (_key, object) => {
@@ -57,7 +57,7 @@ export class CrdRegistration implements Controller {
         },
       },
     );
-    this.#follower = new ObjectFollower(
+    this.#follower = new ObjectInformer(
       { store: this.#crds, clock, log },
       { seen: due, gone: due, restarted: due },
     );
@@ -74,7 +74,7 @@ export class CrdRegistration implements Controller {
     await this.#apiServices?.untilCaughtUp();
     const { schema, clock } = this.#context;
     const wanted = new Map<string, KubernetesObject>();
-    for (const { group, version } of schema.definedResources()) {
+    for (const { group, version } of schema.crdResources()) {
       const name = `${version}.${group}`;
       if (!wanted.has(name)) wanted.set(name, apiServiceOf(name, group, version));
     }

@@ -1,11 +1,6 @@
 /** The status conditions of a CRD, with kube-apiserver's reasons and messages. */
 
-import {
-  approvalCondition,
-  type DefinitionCondition,
-  hasUsableBundle,
-  structuralCondition,
-} from "@quorate/crd";
+import { approvalCondition, type CrdCondition, hasUsableBundle, structuralCondition } from "@quorate/crd";
 import {
   type JsonObject,
   jsonEqual,
@@ -25,7 +20,7 @@ export function updateCrdStatus(crd: KubernetesObject, taken: TakenNames, now: s
     taken,
   );
   const conditions = [...objectsIn(before, "conditions")];
-  const set = (condition: DefinitionCondition | undefined) => {
+  const set = (condition: CrdCondition | undefined) => {
     if (condition !== undefined) setCondition(conditions, condition, now);
   };
   set({
@@ -48,7 +43,7 @@ export function updateCrdStatus(crd: KubernetesObject, taken: TakenNames, now: s
 }
 
 /** For a CRD that is not established yet. */
-function establishedCondition(crd: KubernetesObject, isAccepted: boolean): DefinitionCondition {
+function establishedCondition(crd: KubernetesObject, isAccepted: boolean): CrdCondition {
   const type = "Established";
   if (!isAccepted) {
     return { type, status: "False", reason: "NotAccepted", message: "not all names are accepted" };
@@ -61,7 +56,7 @@ function establishedCondition(crd: KubernetesObject, isAccepted: boolean): Defin
   return { type, status: "True", reason: "InitialNamesAccepted", message };
 }
 
-function setCondition(conditions: JsonObject[], wanted: DefinitionCondition, now: string): void {
+function setCondition(conditions: JsonObject[], wanted: CrdCondition, now: string): void {
   const at = conditions.findIndex(({ type }) => type === wanted.type);
   const known = conditions[at];
   const isSame = known !== undefined && known.status === wanted.status;

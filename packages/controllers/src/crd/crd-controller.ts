@@ -14,7 +14,7 @@ import {
   objectsIn,
   stringIn,
 } from "@quorate/object";
-import { ObjectFollower, type ResourceStore } from "@quorate/registry";
+import { ObjectInformer, type ResourceStore } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
 import { changeObject, findObject } from "../write-as-server.ts";
 import { takenNames } from "./accepted-names.ts";
@@ -38,7 +38,7 @@ export class CrdController implements Controller {
   readonly #crds: ResourceStore;
   readonly #known = new Map<string, CachedCrd>();
   #queue: WorkQueue | undefined;
-  #follower: ObjectFollower | undefined;
+  #follower: ObjectInformer | undefined;
 
   constructor(context: ControllerContext) {
     this.#context = context;
@@ -54,7 +54,7 @@ export class CrdController implements Controller {
       failed: (name, why) => log("warn", "failed to reconcile a CRD, retrying", { name, why }),
     });
     this.#queue = queue;
-    this.#follower = new ObjectFollower(
+    this.#follower = new ObjectInformer(
       { store: this.#crds, clock, log, skipsUnreadable: true },
       {
         seen: (object) => {

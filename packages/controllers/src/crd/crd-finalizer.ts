@@ -53,7 +53,7 @@ async function deleteAll({ stores, clock }: ControllerContext, crd: KubernetesOb
     throw error;
   }
   // Safety: if a built-in resource has this name, its objects do not belong to the CRD.
-  if (instances.resource.definedBy === undefined) return 0;
+  if (instances.resource.customKind === undefined) return 0;
   const all = { namespace: "" };
   const { items } = await instances.list(all);
   if (items.length === 0) return 0;

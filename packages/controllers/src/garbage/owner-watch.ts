@@ -3,7 +3,7 @@
  * objects with owner references, objects with a foreground or orphan finalizer, and dependents of deleted
  * owners.
  */
-import { ObjectFollower, type StoredObject } from "@quorate/registry";
+import { ObjectInformer, type StoredObject } from "@quorate/registry";
 import type { ResourceTable } from "@quorate/schema";
 import type { ControllerContext } from "../controller.ts";
 import { storedResources } from "../stored-resources.ts";
@@ -29,7 +29,7 @@ export interface OwnerWatchOptions {
 /** Syncs the graph with the watch caches, also as resources are added and removed. */
 export class OwnerWatch {
   readonly #options: OwnerWatchOptions;
-  readonly #followers = new Map<string, ObjectFollower>();
+  readonly #followers = new Map<string, ObjectInformer>();
   /** Owners in foreground deletion: key by uid. */
   readonly #waiting = new Map<string, string>();
   #generation = -1;
@@ -73,7 +73,7 @@ export class OwnerWatch {
     for (const [key, { group, resource }] of wanted) {
       if (this.#followers.has(key)) continue;
       let isFirst = true;
-      const follower = new ObjectFollower(
+      const follower = new ObjectInformer(
         { store: stores.store(group, resource), clock, log, skipsUnreadable: true },
         {
           seen: (object) => this.#seen(key, object),

@@ -10,7 +10,7 @@
 import { WorkQueue } from "@quorate/client/work-queue";
 import type { JsonObject } from "@quorate/object";
 import { formatTime, type KubernetesObject, listIn, stringsIn } from "@quorate/object";
-import { ObjectFollower, type ResourceStore } from "@quorate/registry";
+import { ObjectInformer, type ResourceStore } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
 import type { RemoteServers } from "../remote-servers.ts";
 import { changeObject, findObject, serverContext } from "../write-as-server.ts";
@@ -41,7 +41,7 @@ export class NamespaceDeletion implements Controller {
   readonly #options: NamespaceDeletionOptions;
   readonly #namespaces: ResourceStore;
   readonly #attempts = new Map<string, number>();
-  #follower: ObjectFollower | undefined;
+  #follower: ObjectInformer | undefined;
   #queue: WorkQueue | undefined;
 
   constructor(context: ControllerContext, options: NamespaceDeletionOptions) {
@@ -59,7 +59,7 @@ export class NamespaceDeletion implements Controller {
       failed: (namespace, why) => log("warn", "a namespace could not be emptied yet", { namespace, why }),
     });
     this.#queue = queue;
-    this.#follower = new ObjectFollower(
+    this.#follower = new ObjectInformer(
       { store: this.#namespaces, clock, log, skipsUnreadable: true },
       {
         seen: (object) => {

@@ -5,7 +5,7 @@
 
 import { WorkQueue } from "@quorate/client/work-queue";
 import { type KubernetesObject, parseFieldSelector } from "@quorate/object";
-import { ObjectFollower, type ResourceStore } from "@quorate/registry";
+import { ObjectInformer, type ResourceStore } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
 import { changeObject, createIfAbsent, findObject, hasStatus } from "../write-as-server.ts";
 
@@ -30,7 +30,7 @@ export class NamespaceObjects implements Controller {
   readonly #options: NamespaceObjectOptions;
   readonly #namespaces: ResourceStore;
   readonly #objects: ResourceStore;
-  #followers: readonly ObjectFollower[] = [];
+  #followers: readonly ObjectInformer[] = [];
   #queue: WorkQueue | undefined;
 
   constructor(context: ControllerContext, options: NamespaceObjectOptions) {
@@ -54,11 +54,11 @@ export class NamespaceObjects implements Controller {
     this.#queue = queue;
     const fieldSelector = parseFieldSelector(`metadata.name=${objectName}`);
     this.#followers = [
-      new ObjectFollower(
+      new ObjectInformer(
         { store: this.#namespaces, clock, log, skipsUnreadable: true },
         { seen: (namespace) => queue.add(namespace.name) },
       ),
-      new ObjectFollower(
+      new ObjectInformer(
         { store: this.#objects, clock, log, fieldSelector, skipsUnreadable: true },
         {
           seen: (object) => this.#options.reconcile && queue.add(object.namespace),

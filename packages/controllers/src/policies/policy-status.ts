@@ -7,7 +7,7 @@
 import { WorkQueue } from "@quorate/client/work-queue";
 import { policyWarnings } from "@quorate/kinds";
 import { type JsonObject, type KubernetesObject, numberIn } from "@quorate/object";
-import { ObjectFollower, type ResourceStore, type StoredObject } from "@quorate/registry";
+import { ObjectInformer, type ResourceStore, type StoredObject } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
 import { changeObject, findObject } from "../write-as-server.ts";
 
@@ -24,7 +24,7 @@ export class PolicyStatus implements Controller {
   /** When each pending policy last changed. */
   readonly #changedAt = new Map<string, number>();
   #queue: WorkQueue | undefined;
-  #follower: ObjectFollower | undefined;
+  #follower: ObjectInformer | undefined;
 
   constructor(context: ControllerContext, restMs: number = REST_MS) {
     this.#context = context;
@@ -42,7 +42,7 @@ export class PolicyStatus implements Controller {
       failed: (name, why) => log("warn", "the types of a policy could not be checked yet", { name, why }),
     });
     this.#queue = queue;
-    this.#follower = new ObjectFollower(
+    this.#follower = new ObjectInformer(
       { store: this.#policies, clock, log, skipsUnreadable: true },
       {
         seen: (object) => this.#seen(object, queue),

@@ -5,7 +5,7 @@
 
 import { WorkQueue } from "@quorate/client/work-queue";
 import type { KubernetesObject } from "@quorate/object";
-import { ObjectFollower, type ResourceStore } from "@quorate/registry";
+import { ObjectInformer, type ResourceStore } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
 import { changeObject, findObject } from "../write-as-server.ts";
 
@@ -32,7 +32,7 @@ export class InUseProtection implements Controller {
   readonly #store: ResourceStore;
   /** Keys of terminating objects that are still in use. */
   readonly #held = new Set<string>();
-  #followers: readonly ObjectFollower[] = [];
+  #followers: readonly ObjectInformer[] = [];
   #queue: WorkQueue | undefined;
 
   constructor(context: ControllerContext, options: InUseProtectionOptions) {
@@ -51,7 +51,7 @@ export class InUseProtection implements Controller {
       failed: (object, why) => log("warn", `${this.name} could not release an object yet`, { object, why }),
     });
     this.#queue = queue;
-    const own = new ObjectFollower(
+    const own = new ObjectInformer(
       { store: this.#store, clock, log },
       {
         seen: ({ json, namespace, name }) => {
@@ -65,7 +65,7 @@ export class InUseProtection implements Controller {
     };
     const users = this.#options.users.map(
       (resource) =>
-        new ObjectFollower(
+        new ObjectInformer(
           { store: stores.store("", resource), clock, log },
           { seen: () => {}, gone: requeue, restarted: requeue },
         ),

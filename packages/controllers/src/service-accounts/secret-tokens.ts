@@ -12,7 +12,7 @@ import {
   stringIn,
   stringMapIn,
 } from "@quorate/object";
-import { ObjectFollower, type ResourceStore, type StoredObject } from "@quorate/registry";
+import { ObjectInformer, type ResourceStore, type StoredObject } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
 import { changeObject, findObject, hasStatus, serverContext } from "../write-as-server.ts";
 
@@ -40,7 +40,7 @@ export class SecretTokens implements Controller {
   readonly #options: SecretTokensOptions;
   readonly #secrets: ResourceStore;
   readonly #accounts: ResourceStore;
-  #followers: readonly ObjectFollower[] = [];
+  #followers: readonly ObjectInformer[] = [];
   #queue: WorkQueue | undefined;
 
   constructor(context: ControllerContext, options: SecretTokensOptions) {
@@ -62,7 +62,7 @@ export class SecretTokens implements Controller {
     this.#queue = queue;
     const add = ({ namespace, name }: StoredObject): void => queue.add(`${namespace}/${name}`);
     this.#followers = [
-      new ObjectFollower(
+      new ObjectInformer(
         {
           store: this.#secrets,
           clock,
@@ -72,7 +72,7 @@ export class SecretTokens implements Controller {
         },
         { seen: add, gone: add },
       ),
-      new ObjectFollower(
+      new ObjectInformer(
         { store: this.#accounts, clock, log, skipsUnreadable: true },
         { seen: () => {}, gone: (account) => void this.#addSecretsOf(account, queue) },
       ),

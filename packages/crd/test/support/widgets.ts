@@ -4,7 +4,7 @@ import type { FieldError, JsonObject, KubernetesObject } from "@quorate/object";
 import { textOf } from "@quorate/object";
 import { type Kind, parseType, SchemaRegistry, type StrategyContext, type TypeTable } from "@quorate/schema";
 import tables from "@quorate/schema/types.json" with { type: "json" };
-import { CustomDefinition } from "../../src/compiled-crd.ts";
+import { CompiledCrd } from "../../src/compiled-crd.ts";
 
 function findStruct(name: string): TypeTable {
   return parseType(name, (tables.types as Record<string, string>)[name]!, findStruct);
@@ -51,7 +51,7 @@ export function widgets(spec: JsonObject, more: JsonObject = {}, root: JsonObjec
 /** The kind of the CRD's first version. */
 export function kindOf(crd: KubernetesObject): Kind {
   const read = () => structuredClone(crd);
-  return new CustomDefinition(schema, crd, read).resources[0]!.definedBy!;
+  return new CompiledCrd(schema, crd, read).resources[0]!.customKind!;
 }
 
 export function widget(spec: unknown, more: JsonObject = {}): JsonObject {

@@ -7,7 +7,7 @@
 import { execFile } from "node:child_process";
 
 /** `READY=1` once it serves, `STOPPING=1` when it ends. Never rejects; does nothing outside of a unit. */
-export async function tellServiceManager(state: "READY=1" | "STOPPING=1"): Promise<void> {
+export async function notifySystemd(state: "READY=1" | "STOPPING=1"): Promise<void> {
   const address = process.env["NOTIFY_SOCKET"];
   if (!address) return;
   const isTold = address.startsWith("/") && (await sendDatagram(address, state).catch(() => false));

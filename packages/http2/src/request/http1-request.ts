@@ -4,7 +4,7 @@ import type { Socket } from "node:net";
 import { guardStream } from "@quorate/base";
 import { DISCARD_BYTES_MAX } from "../unfinished-requests.ts";
 import { readableText } from "../wire-text.ts";
-import { letArrive } from "./lingering-close.ts";
+import { discardRestOfBody } from "./lingering-close.ts";
 import type { BodyListener, RequestStream } from "./request-stream.ts";
 
 const NOTHING = Buffer.alloc(0);
@@ -112,7 +112,7 @@ export class Http1Request implements RequestStream {
   #prepareRest(): void {
     const announced = Number(this.#request.headers["content-length"] ?? 0);
     if (this.#isWaiting || announced > DISCARD_BYTES_MAX) this.sink.shouldKeepAlive = false;
-    letArrive(this.#request, this.sink);
+    discardRestOfBody(this.#request, this.sink);
   }
 }
 

@@ -12,7 +12,7 @@ import type { H2Stream, H2StreamListener } from "../h2-stream.ts";
 import { HeaderBlock } from "../header-block.ts";
 import type { HeaderField } from "../hpack-decoder.ts";
 import { type RequestHead, readHead } from "./request-head.ts";
-import type { AnswerSink, BodyListener, RequestStream } from "./request-stream.ts";
+import type { BodyListener, RequestStream, ResponseSink } from "./request-stream.ts";
 
 /** One for all: a block is copied when it is sent. */
 const block = new HeaderBlock();
@@ -21,7 +21,7 @@ let dateSecond = 0;
 let dateText = "";
 
 /** Created for each request's headers. */
-export class Http2Request extends EventEmitter implements RequestStream, AnswerSink, H2StreamListener {
+export class Http2Request extends EventEmitter implements RequestStream, ResponseSink, H2StreamListener {
   readonly method: string;
   readonly url: string;
   readonly headers: IncomingHttpHeaders;
@@ -69,7 +69,7 @@ export class Http2Request extends EventEmitter implements RequestStream, AnswerS
     return this.#repeated?.[name] ?? (value === undefined ? [] : [value]);
   }
 
-  get sink(): AnswerSink {
+  get sink(): ResponseSink {
     return this;
   }
 

@@ -50,7 +50,7 @@ function throwAway(socket: Socket, isOver: () => boolean): void {
  * Discards the rest of a request body after an early response, so that the response arrives: many clients
  * send the whole body regardless. The connection is kept alive unless the response closes it.
  */
-export function letArrive(request: IncomingMessage, response: ServerResponse): void {
+export function discardRestOfBody(request: IncomingMessage, response: ServerResponse): void {
   const { socket } = request;
   // Node calls this to close a connection without keep-alive.
   socket.destroySoon = () => {
@@ -69,7 +69,7 @@ export function letArrive(request: IncomingMessage, response: ServerResponse): v
 }
 
 /** Responds to malformed HTTP/1.1; a listener for Node's `clientError`. */
-export function refuseClient(error: Error & { readonly code?: string }, socket: Socket): void {
+export function rejectClient(error: Error & { readonly code?: string }, socket: Socket): void {
   // The parser may complain more than once about what was sent.
   if (ending.has(socket)) return;
   if (!socket.writable || error.code === "ECONNRESET") {

@@ -6,7 +6,7 @@ import type { IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders } from "
 import type { Socket } from "node:net";
 
 /** Where the bytes of a response go. Node's response is one. */
-export interface AnswerSink {
+export interface ResponseSink {
   /** No more writes are accepted: the response is complete, or the client disconnected. */
   readonly destroyed: boolean;
   readonly writableEnded: boolean;
@@ -50,7 +50,7 @@ export interface RequestStream {
    */
   valuesOf(name: string): readonly string[];
   readonly socket: Socket;
-  readonly sink: AnswerSink;
+  readonly sink: ResponseSink;
   /** More of the body is to come. */
   readonly isBodyPending: boolean;
   /** Whether there is a body, received or not. Call it before the body is read. */

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import type { Log } from "@quorate/base";
 import { KUBERNETES_RELEASE } from "@quorate/base/kubernetes-version";
 import type { CertificateFiles, CertificateRequest } from "@quorate/cluster-pki/certificate-request";
-import type { RunningNode } from "@quorate/nodes";
+import type { RunningNode } from "@quorate/simulated-nodes";
 
 /** Nodes at most: each has a port and a few connections. */
 export const NODES_MAX = 100;
@@ -45,8 +45,8 @@ export function nodeCertificateRequest(name: string, hosts: readonly string[]): 
 export async function startLocalNodes(options: LocalNodesOptions): Promise<LocalNodes> {
   const { urls, authority, folder, runsCommands, log } = options;
   const [{ startNode, startWorkloads }, { issueCertificate }] = await Promise.all([
-    import("@quorate/nodes"),
-    import("@quorate/cluster-pki/authority"),
+    import("@quorate/simulated-nodes"),
+    import("@quorate/cluster-pki/ca"),
   ]);
   const accessOf = ({ certificate, key }: CertificateFiles) => ({
     url: urls[0]!,

@@ -20,7 +20,7 @@ export function aggregatedDiscovery(
   others: readonly JsonObject[] = [],
 ): JsonObject {
   const groups = schema.groups().filter((group) => (group.group === "") === (path === "/api"));
-  const defined = new Set(schema.definedResources());
+  const defined = new Set(schema.crdResources());
   return {
     kind: "APIGroupDiscoveryList",
     apiVersion: "apidiscovery.k8s.io/v2",

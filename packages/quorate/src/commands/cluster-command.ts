@@ -1,7 +1,7 @@
 /** `quorate cluster`: a whole control plane on this machine, until Ctrl-C. */
 import { escapeControlCharacters, hasCode } from "@quorate/base";
 import { exitCodeOf, failureLine } from "@quorate/host/failure-line";
-import { tellServiceManager } from "@quorate/host/service-manager";
+import { notifySystemd } from "@quorate/host/service-manager";
 import { type StopSignals, untilAskedToStop } from "@quorate/host/stop-signals";
 import { MEMBERS_MAX } from "@quorate/local-cluster/cluster-layout";
 import { renderCluster, renderLostMajority } from "@quorate/local-cluster/cluster-report";
@@ -99,7 +99,7 @@ async function runUntilAsked(
       const hasPage = !serveArgs.includes("--ui=false") && cluster.members[0]?.state === "ready";
       const link = hasPage ? await linkForTerminal(cluster.layout.kubeconfigFile) : undefined;
       say(renderCluster(cluster, nodes?.names, link));
-      void tellServiceManager("READY=1");
+      void notifySystemd("READY=1");
       reportChanges(cluster);
       await stopping.asked;
       if (cluster.members.some(({ state }) => state === "failed")) process.exitCode = 1;

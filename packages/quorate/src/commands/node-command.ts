@@ -6,8 +6,8 @@ import type { ApiEndpoint } from "@quorate/client";
 import type { CertificateFiles } from "@quorate/cluster-pki/certificate-request";
 import { shownPath } from "@quorate/host/shown-path";
 import { untilAskedToStop } from "@quorate/host/stop-signals";
-import type { NodeOptions } from "@quorate/nodes";
 import { ipAddress, list, port } from "@quorate/server/flag-values";
+import type { NodeOptions } from "@quorate/simulated-nodes";
 import { Command, InvalidArgumentError } from "commander";
 
 const NODE_NAME = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/;
@@ -49,13 +49,13 @@ async function credentialsOf(
 ): Promise<Pick<NodeOptions, "api" | "tls"> & { user: ApiEndpoint }> {
   const file = resolve(flags.kubeconfig);
   const { readKubeconfig, readKubeconfigMembers } = await import("@quorate/client/kubeconfig");
-  const { readClusterAuthority } = await import("@quorate/cluster-pki/user-kubeconfig");
+  const { readClusterCa } = await import("@quorate/cluster-pki/user-kubeconfig");
   const endpoint = await readKubeconfig("--kubeconfig", file);
   const { url, ca, proxyUrl, serverName, skipsVerification } = endpoint;
   if (ca === undefined) {
     throw new CodedError("BAD_FLAGS", `--kubeconfig ${shownPath(file)} must have certificate-authority`);
   }
-  const authority = await readClusterAuthority(dirname(file)).catch((error: unknown) => {
+  const authority = await readClusterCa(dirname(file)).catch((error: unknown) => {
     if (error instanceof CodedError && error.code === "NO_AUTHORITY") return undefined;
     throw error;
   });
@@ -67,7 +67,7 @@ async function credentialsOf(
     const { issueSelfSigned } = await import("@quorate/cluster-pki/self-signed-certificate");
     own = await issueSelfSigned([...hosts, flags.name], new Date(Date.now() + YEAR_MS));
   } else {
-    const { issueCertificate } = await import("@quorate/cluster-pki/authority");
+    const { issueCertificate } = await import("@quorate/cluster-pki/ca");
     const { nodeCertificateRequest } = await import("@quorate/local-cluster/start-local-nodes");
     own = await issueCertificate(authority, nodeCertificateRequest(flags.name, hosts));
   }
@@ -94,7 +94,7 @@ async function runNode(flags: NodeFlags): Promise<void> {
   try {
     const { openLog } = await import("@quorate/server/member-log");
     const logger = openLog(flags.logLevel, flags.name);
-    const { startNode, startWorkloads } = await import("@quorate/nodes");
+    const { startNode, startWorkloads } = await import("@quorate/simulated-nodes");
     const { user, ...credentials } = await credentialsOf(flags);
     const log: NodeOptions["log"] = (level, message, fields) => logger[level](fields ?? {}, message);
     const node = await startNode({

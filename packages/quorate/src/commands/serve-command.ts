@@ -4,7 +4,7 @@ import { exitCodeOf, failureLine } from "@quorate/host/failure-line";
 import { giveBackMemory } from "@quorate/host/give-back-memory";
 import { keepCompiledCode } from "@quorate/host/keep-compiled-code";
 import { isClusterMember, reportToParent } from "@quorate/host/member-report";
-import { tellServiceManager } from "@quorate/host/service-manager";
+import { notifySystemd } from "@quorate/host/service-manager";
 import { type StopSignals, untilAskedToStop } from "@quorate/host/stop-signals";
 import { tuneEngine } from "@quorate/host/tune-engine";
 import { checkApiserverFlags } from "@quorate/server/apiserver-flags";
@@ -41,10 +41,7 @@ async function serve(flags: ServeFlags, stopping: StopSignals): Promise<void> {
   const ready = member.untilReady().then(async () => {
     const { host: address, port } = options.apiServer.listen;
     log.info({ address, port, kubeconfig: options.kubeconfigFile }, "ready to serve requests");
-    await Promise.all([
-      reportToParent({ event: "ready", leader: member.leader }),
-      tellServiceManager("READY=1"),
-    ]);
+    await Promise.all([reportToParent({ event: "ready", leader: member.leader }), notifySystemd("READY=1")]);
     keepCompiledCode();
     tuneEngine("api");
     await giveBackMemory();
@@ -54,7 +51,7 @@ async function serve(flags: ServeFlags, stopping: StopSignals): Promise<void> {
   const failure = await Promise.race([stopping.asked, member.ended]);
   if (failure instanceof Error) throw failure;
   log.info({ why: failure }, "stopping");
-  void tellServiceManager("STOPPING=1");
+  void notifySystemd("STOPPING=1");
   const overdue = startTimer(STOP_MS + options.shutdownDelayMs, () => {
     log.error("stopping took too long, ending now");
     process.exit(1);

@@ -2,13 +2,13 @@
  * `quorate verify DIR`: reads every record and key of a stopped member's data directory and reports damage.
  */
 
-import type { DirectoryFindings } from "@quorate/store-server/verify-member";
+import type { DirectoryReport } from "@quorate/store-server/verify-member";
 import { Command } from "commander";
 import { type OutputForm, outputOption, printOutput } from "../terminal/output.ts";
 import { renderBytes } from "../terminal/render-table.ts";
 
 /** The report in lines. */
-function renderReport(report: DirectoryFindings): string {
+function renderReport(report: DirectoryReport): string {
   const { log, state, content, problems } = report;
   const torn = log.tornBytes ? `, ${log.tornBytes} bytes of an interrupted write will be cut` : "";
   const lines = [

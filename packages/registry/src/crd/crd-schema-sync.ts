@@ -4,7 +4,7 @@
  * keeps the identity of its kinds, and so disturbs no request or watch.
  */
 
-import { CustomDefinition, hasCondition } from "@quorate/crd";
+import { CompiledCrd, hasCondition } from "@quorate/crd";
 import { type KubernetesObject, objectIn } from "@quorate/object";
 import type { SchemaRegistry } from "@quorate/schema";
 import type { CachedObject } from "../cache/cached-object.ts";
@@ -56,7 +56,7 @@ export class CrdSchemaSync {
     const state = definition && stateOf(definition);
     if (object === undefined || definition === undefined || state === undefined) {
       this.#synced.delete(name);
-      this.#schema.setDefinedResources(name, []);
+      this.#schema.setCrdResources(name, []);
       return;
     }
     if (known?.state === state) {
@@ -66,7 +66,7 @@ export class CrdSchemaSync {
     const followed: SyncedCrd = { state, object };
     this.#synced.set(name, followed);
     const read = () => followed.object.decode();
-    this.#schema.setDefinedResources(name, new CustomDefinition(this.#schema, definition, read).resources);
+    this.#schema.setCrdResources(name, new CompiledCrd(this.#schema, definition, read).resources);
   }
 }
 

@@ -303,9 +303,9 @@ class KindVersion implements TrackedVersion {
     const resource = this.#find(apiVersion);
     if (resource !== undefined) return fieldTracking(this.#schema, resource, this.#subresource).version;
     // Managers keep their fields while a CRD has their version, served or not.
-    const definedBy = this.kind.versions?.find(apiVersion);
-    if (definedBy?.apiVersion !== apiVersion) return undefined;
-    const unserved = { ...this.#resource, ...parseApiVersion(apiVersion), definedBy };
+    const customKind = this.kind.versions?.find(apiVersion);
+    if (customKind?.apiVersion !== apiVersion) return undefined;
+    const unserved = { ...this.#resource, ...parseApiVersion(apiVersion), customKind };
     return new KindVersion(this.#schema, unserved, this.#subresource);
   }
 

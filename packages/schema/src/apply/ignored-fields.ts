@@ -85,7 +85,7 @@ function resetPaths(resource: ResourceTable, subresource: string): readonly stri
   const special = SPECIAL[`${kind} ${subresource}`];
   if (special !== undefined) return special;
   if (subresource !== "status") return resource.hasStatus ? ["status"] : [];
-  const isKept = resource.definedBy !== undefined || METADATA_KEPT_BY_STATUS.has(kind);
+  const isKept = resource.customKind !== undefined || METADATA_KEPT_BY_STATUS.has(kind);
   return isKept ? ["spec", "metadata"] : ["spec"];
 }
 

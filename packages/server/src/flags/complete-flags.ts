@@ -264,7 +264,7 @@ export async function completeFlags(given: ServeFlags): Promise<MemberOptions> {
         keyFile: flags.peerKeyFile!,
         caFile: flags.peerTrustedCaFile!,
       }
-    : madeMember && { ...madeMember.peer, caFile: made!.peerAuthorityFile };
+    : madeMember && { ...madeMember.peer, caFile: made!.peerCaFile };
   return {
     name: flags.name,
     dataDirectory,

@@ -8,10 +8,10 @@ import type { KubeletTls, TlsMaterial } from "@quorate/apiserver";
 import type { Log } from "@quorate/base";
 import { hasCode, SystemClock, systemRandom } from "@quorate/base";
 import {
-  readAuthorities,
+  readCaBundle,
   readKeyPair,
   readNamedKeyPair,
-  readProxyAuthorities,
+  readProxyCaBundle,
   readServiceAccountKeys,
   type ServiceAccountKeys,
 } from "@quorate/cluster-pki/read-credentials";
@@ -53,20 +53,20 @@ export interface MemberStore {
 export async function readCredentials({ files, apiServer }: MemberOptions): Promise<MemberCredentials> {
   const { namedServing, rootCaFile, proxyClient, tokenKeys } = files;
   const serving = await readKeyPair(files.serving, ["--tls-cert-file", "--tls-private-key-file"]);
-  const clientCa = await readAuthorities(files.clientCaFile, "--client-ca-file");
+  const clientCa = await readCaBundle(files.clientCaFile, "--client-ca-file");
   const requestHeader = apiServer.access?.authentication?.requestHeader;
   return {
     tls: {
       ...serving,
       named: namedServing.length > 0 ? await Promise.all(namedServing.map(readNamedKeyPair)) : undefined,
       clientCa,
-      proxyCa: requestHeader && (await readProxyAuthorities(requestHeader, clientCa)),
+      proxyCa: requestHeader && (await readProxyCaBundle(requestHeader, clientCa)),
       proxyClient:
         proxyClient &&
         (await readKeyPair(proxyClient, ["--proxy-client-cert-file", "--proxy-client-key-file"])),
       kubelet: await readKubeletTls(files.kubelets),
     },
-    rootCertificate: rootCaFile ? await readAuthorities(rootCaFile, "--root-ca-file") : clientCa,
+    rootCertificate: rootCaFile ? await readCaBundle(rootCaFile, "--root-ca-file") : clientCa,
     serviceAccountKeys: tokenKeys
       ? await readServiceAccountKeys(tokenKeys)
       : { signingKey: "", otherKeys: [] },
@@ -77,7 +77,7 @@ async function readKubeletTls({ client, caFile }: KubeletFiles): Promise<Kubelet
   const flags = ["--kubelet-client-certificate", "--kubelet-client-key"] as const;
   return {
     ...(client && (await readKeyPair(client, flags))),
-    ca: caFile ? await readAuthorities(caFile, "--kubelet-certificate-authority") : undefined,
+    ca: caFile ? await readCaBundle(caFile, "--kubelet-certificate-authority") : undefined,
   };
 }
 

@@ -4,11 +4,11 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { hasCode } from "@quorate/base";
-import { readAuthorities, readKeyPair } from "@quorate/cluster-pki/read-credentials";
+import { readCaBundle, readKeyPair } from "@quorate/cluster-pki/read-credentials";
 import { checkPortFree } from "@quorate/host/port-probe";
 import type { KvSocketAddress } from "@quorate/replica";
 import { type RunningReplica, startReplica } from "@quorate/store-server/start-replica";
-import { DEFAULT_SURFACE, type EtcdSurfaceSettings } from "@quorate/store-server/surface-settings";
+import { DEFAULT_ETCD_API, type EtcdApiSettings } from "@quorate/store-server/surface-settings";
 import { placeSocket } from "../workers/workers-plan.ts";
 import { LeaderWatch } from "./leader-watch.ts";
 import {
@@ -42,13 +42,13 @@ export interface MemberHooks {
 }
 
 /** Options of the etcd API in the replica's thread, with etcd's limits. */
-async function surfaceOf({ etcdClients, peers }: MemberOptions): Promise<EtcdSurfaceSettings | undefined> {
+async function surfaceOf({ etcdClients, peers }: MemberOptions): Promise<EtcdApiSettings | undefined> {
   if (!etcdClients) return undefined;
   const { tls: tlsFiles, isCertificateRequired, listenUrls } = etcdClients;
   const { cert, key } = await readKeyPair(tlsFiles, ["--cert-file", "--key-file"]);
-  const clientCa = await readAuthorities(tlsFiles.caFile, "--trusted-ca-file");
+  const clientCa = await readCaBundle(tlsFiles.caFile, "--trusted-ca-file");
   return {
-    ...DEFAULT_SURFACE,
+    ...DEFAULT_ETCD_API,
     listenUrls,
     tls: { cert, key, clientCa, requireClientCertificate: isCertificateRequired },
     tlsFiles,
@@ -60,7 +60,7 @@ async function surfaceOf({ etcdClients, peers }: MemberOptions): Promise<EtcdSur
 async function checkPeerCredentials({ peers }: MemberOptions): Promise<void> {
   if (!peers.tls) return;
   await readKeyPair(peers.tls, ["--peer-cert-file", "--peer-key-file"]);
-  await readAuthorities(peers.tls.caFile, "--peer-trusted-ca-file");
+  await readCaBundle(peers.tls.caFile, "--peer-trusted-ca-file");
 }
 
 async function openReplica(

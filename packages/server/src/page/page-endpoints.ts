@@ -2,7 +2,7 @@
  * The live page's endpoints: its static files and login, which need no authentication and expose no cluster
  * data, and the endpoints that it uses besides the API. All other requests run as the logged-in user.
  */
-import type { HostAnswer, HostEndpoint } from "@quorate/apiserver";
+import type { HostEndpoint, HostResponse } from "@quorate/apiserver";
 import type { Clock } from "@quorate/base";
 import { serverContext } from "@quorate/controllers/write-as-server";
 import { StatusError, unauthorized } from "@quorate/object";
@@ -57,7 +57,7 @@ export function pageEndpoints({ stores, clock, members }: PageDependencies): rea
 }
 
 /** Redeems a login. The request that deletes the Secret first gets the token. */
-async function logIn(stores: ObjectStores, clock: Clock, body: Buffer): Promise<HostAnswer> {
+async function logIn(stores: ObjectStores, clock: Clock, body: Buffer): Promise<HostResponse> {
   const code = readCode(codeIn(body));
   const secrets = stores.store("", "secrets");
   const name = code && loginName(code.id);

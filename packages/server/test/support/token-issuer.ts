@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
-import { issueAuthority, issueCertificate } from "@quorate/cluster-pki/authority";
+import { issueCa, issueCertificate } from "@quorate/cluster-pki/ca";
 import { type CryptoKey, exportJWK, generateKeyPair, type JWK, SignJWT } from "jose";
 
 export type Claims = Readonly<Record<string, unknown>>;
@@ -44,7 +44,7 @@ export class TokenIssuer {
 
   /** Ends with the test. */
   static async start(t: { teardown(run: () => unknown): void }): Promise<TokenIssuer> {
-    const authority = await issueAuthority("issuer-ca");
+    const authority = await issueCa("issuer-ca");
     const { certificate: cert, key } = await issueCertificate(authority, {
       ...{ commonName: "issuer", hosts: ["127.0.0.1"], usages: ["serverAuth"] },
     });

@@ -8,7 +8,7 @@ import { CodedError } from "@quorate/base";
 import { processDescriptors } from "@quorate/base/file-descriptors";
 import type { Kv } from "@quorate/mvcc";
 import type { KvSocketAddress, MemberView, ReplicaStatus } from "@quorate/replica";
-import type { EtcdSurfaceSettings } from "../store/surface-settings.ts";
+import type { EtcdApiSettings } from "../store/surface-settings.ts";
 import { RemoteMembership } from "./remote-membership.ts";
 import type { ReplicaRequest } from "./replica-control.ts";
 import type { ReplicaSettings } from "./replica-settings.ts";
@@ -18,7 +18,7 @@ export type { ReplicaSettings } from "./replica-settings.ts";
 /** What the worker thread is started with. */
 export interface ReplicaWorkerData {
   readonly settings: ReplicaSettings;
-  readonly surface: EtcdSurfaceSettings | undefined;
+  readonly surface: EtcdApiSettings | undefined;
   readonly socket: KvSocketAddress | undefined;
   readonly port: MessagePort;
 }
@@ -66,7 +66,7 @@ export interface RunningReplica {
 /** The settings of the member, and where its log lines go. */
 export interface StartReplicaOptions extends ReplicaSettings {
   /** Serve etcd's API from the replica's thread. */
-  readonly surface?: EtcdSurfaceSettings;
+  readonly surface?: EtcdApiSettings;
   /** Serve its Kv to other processes of this machine as well. */
   readonly socket?: KvSocketAddress;
   /** Logs one line. */

@@ -24,7 +24,7 @@ export interface StateSummary {
 }
 
 /** The result; the directory is healthy if `problems` is empty. */
-export interface DirectoryFindings {
+export interface DirectoryReport {
   readonly path: string;
   readonly clusterId: bigint;
   readonly memberId: bigint;
@@ -51,7 +51,7 @@ export interface DirectoryFindings {
 }
 
 type OpenLog = Awaited<ReturnType<StoppedDirectory["readLog"]>>;
-type StateReport = Pick<DirectoryFindings, "state" | "revived" | "content">;
+type StateReport = Pick<DirectoryReport, "state" | "revived" | "content">;
 
 const NO_LOG = { segments: 0, firstIndex: 0, lastIndex: 0, term: 0, commit: 0, tornBytes: 0 };
 const NO_STATE: StateReport = {
@@ -61,7 +61,7 @@ const NO_STATE: StateReport = {
 };
 
 /** Throws DIRECTORY_LOCKED while a member runs on it, DIRECTORY_MISMATCH if it is no data directory. */
-export async function verifyMember(given: string): Promise<DirectoryFindings> {
+export async function verifyMember(given: string): Promise<DirectoryReport> {
   const directory = await StoppedDirectory.open(given);
   try {
     const problems: string[] = [];
@@ -96,7 +96,7 @@ function problemOf(error: unknown, opened: OpenLog | undefined): string {
   );
 }
 
-function summarizeLog({ log, recovered: { entries, start, hardState } }: OpenLog): DirectoryFindings["log"] {
+function summarizeLog({ log, recovered: { entries, start, hardState } }: OpenLog): DirectoryReport["log"] {
   return {
     segments: log.segmentCount,
     firstIndex: start.index + 1,
@@ -140,7 +140,7 @@ async function verifyState(
   return { state: await countRecords(copy), revived, content: summarize(loaded) };
 }
 
-async function countRecords({ store, dropped }: StateCopy): Promise<DirectoryFindings["state"]> {
+async function countRecords({ store, dropped }: StateCopy): Promise<DirectoryReport["state"]> {
   let [entries, bytes] = [0, 0];
   for await (const page of store.pages({}, undefined, { transient: true })) {
     entries += page.length;

@@ -1,6 +1,6 @@
 /** Connects to an external etcd as configured by flags. Its certificates are validated before connecting. */
 import { CodedError, hasCode } from "@quorate/base";
-import { readAuthorities, readKeyPair } from "@quorate/cluster-pki/read-credentials";
+import { readCaBundle, readKeyPair } from "@quorate/cluster-pki/read-credentials";
 import { type EtcdTls, openEtcdKv } from "@quorate/etcd-api";
 import type { Kv } from "@quorate/mvcc";
 
@@ -67,7 +67,7 @@ export async function openExternalEtcd(
 
 async function tlsOf(etcd: ExternalEtcd, flags: ExternalEtcdFlags): Promise<EtcdTls> {
   const { caFile, certFile, keyFile } = etcd;
-  const ca = caFile === undefined ? undefined : await readAuthorities(caFile, flags.ca);
+  const ca = caFile === undefined ? undefined : await readCaBundle(caFile, flags.ca);
   const pair =
     certFile === undefined || keyFile === undefined
       ? undefined

@@ -14,7 +14,7 @@ import {
 } from "@quorate/etcd-api";
 import type { Replica } from "@quorate/replica";
 import { replicaBackend } from "./replica-backend.ts";
-import type { EtcdSurfaceSettings } from "./surface-settings.ts";
+import type { EtcdApiSettings } from "./surface-settings.ts";
 
 /** Callbacks from the etcd API to its owner. */
 export interface EtcdApiHooks extends Pick<EtcdApiOptions, "slowCalls" | "rejected" | "renewTls"> {
@@ -23,7 +23,7 @@ export interface EtcdApiHooks extends Pick<EtcdApiOptions, "slowCalls" | "reject
 }
 
 function renewalOf(
-  { tls, tlsFiles }: EtcdSurfaceSettings,
+  { tls, tlsFiles }: EtcdApiSettings,
   note: (line: string) => void,
 ): Pick<EtcdApiOptions, "renewTls"> {
   if (!tls || !tlsFiles) return {};
@@ -42,7 +42,7 @@ function renewalOf(
  */
 export function openEtcdApi(
   replica: Replica,
-  settings: EtcdSurfaceSettings,
+  settings: EtcdApiSettings,
   ready: Promise<void>,
   { note = () => {}, ...hooks }: EtcdApiHooks = {},
 ): Promise<EtcdApi> {

@@ -12,7 +12,7 @@ import { logConnectionLimits } from "@quorate/base/connection-budget";
 import type { EtcdApi } from "@quorate/etcd-api";
 import { failureLine } from "@quorate/host/failure-line";
 import { keepCompiledCode } from "@quorate/host/keep-compiled-code";
-import { tellServiceManager } from "@quorate/host/service-manager";
+import { notifySystemd } from "@quorate/host/service-manager";
 import { isAtTerminal } from "@quorate/host/terminal";
 import { tuneEngine } from "@quorate/host/tune-engine";
 import { untilPublished } from "@quorate/replica";
@@ -148,7 +148,7 @@ async function start(
     logStart(open, api, config, log);
     void ready.then(() => {
       logReady(api, log);
-      return tellServiceManager("READY=1");
+      return notifySystemd("READY=1");
     });
     return { open, api };
   } catch (error) {

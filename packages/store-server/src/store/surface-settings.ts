@@ -4,7 +4,7 @@ import type { TlsFiles } from "@quorate/cluster-pki/read-pem";
 import type { ClientTls, EtcdApiOptions, HttpAccess, JwtOptions } from "@quorate/etcd-api";
 
 /** Listeners, TLS, auth and limits of the etcd API. */
-export interface EtcdSurfaceSettings extends Pick<EtcdApiOptions, "extensiveMetrics" | "features"> {
+export interface EtcdApiSettings extends Pick<EtcdApiOptions, "extensiveMetrics" | "features"> {
   readonly listenUrls: readonly string[];
   /** Addresses for HTTP alone; where there are any, `listenUrls` serve gRPC alone. */
   readonly listenHttpUrls: readonly string[];
@@ -29,7 +29,7 @@ export interface EtcdSurfaceSettings extends Pick<EtcdApiOptions, "extensiveMetr
 }
 
 /** etcd's defaults; addresses and certificates are the member's own. */
-export const DEFAULT_SURFACE: Omit<EtcdSurfaceSettings, "listenUrls" | "tls" | "electionMs"> = {
+export const DEFAULT_ETCD_API: Omit<EtcdApiSettings, "listenUrls" | "tls" | "electionMs"> = {
   listenHttpUrls: [],
   listenMetricsUrls: [],
   certificateNamesAreUsers: false,

@@ -5,7 +5,7 @@
 import type { Duplex } from "node:stream";
 import { SpdyConnection } from "../spdy/spdy-connection.ts";
 import type { SpdyStream } from "../spdy/spdy-stream.ts";
-import { acceptSpdy, isWebSocketUpgrade, refuseUpgrade, type UpgradeRequest } from "../upgrade.ts";
+import { acceptSpdy, isWebSocketUpgrade, rejectUpgrade, type UpgradeRequest } from "../upgrade.ts";
 import { acceptWebSocket, offeredProtocols } from "../web-socket/accept-web-socket.ts";
 import { ChannelSocket } from "../web-socket/channel-socket.ts";
 import { type CommandStatus, statusText } from "./command-status.ts";
@@ -52,7 +52,7 @@ async function acceptOverWebSocket(
   const protocol = offered.length === 0 ? "" : offered.find((name) => WEB_SOCKET_PROTOCOLS.includes(name));
   if (protocol === undefined) {
     const sides = `[${offered.join(" ")}]; supports [${WEB_SOCKET_PROTOCOLS.join(" ")}]`;
-    refuseUpgrade(upgrade, 403, `requested protocol(s) are not supported: ${sides}`);
+    rejectUpgrade(upgrade, 403, `requested protocol(s) are not supported: ${sides}`);
     return undefined;
   }
   const webSocket = await acceptWebSocket(upgrade, protocol);

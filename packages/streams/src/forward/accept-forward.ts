@@ -8,7 +8,7 @@ import { IDLE_TIMEOUT_MS } from "../command/accept-command.ts";
 import { ended, STREAM_TYPE_HEADER } from "../command/command-streams.ts";
 import { SpdyConnection } from "../spdy/spdy-connection.ts";
 import type { SpdyStream } from "../spdy/spdy-stream.ts";
-import { acceptSpdy, isWebSocketUpgrade, refuseUpgrade, type UpgradeRequest } from "../upgrade.ts";
+import { acceptSpdy, isWebSocketUpgrade, rejectUpgrade, type UpgradeRequest } from "../upgrade.ts";
 import { acceptWebSocket, offeredProtocols } from "../web-socket/accept-web-socket.ts";
 import { ChannelSocket } from "../web-socket/channel-socket.ts";
 import { MessageStream } from "../web-socket/message-stream.ts";
@@ -49,9 +49,9 @@ export async function acceptForward(upgrade: UpgradeRequest, target: ForwardTarg
   const protocol = offered.length === 0 ? "" : offered.find((name) => CHANNEL_PROTOCOLS.includes(name));
   const ports = requestedPorts(upgrade);
   if (protocol === undefined) {
-    refuseUpgrade(upgrade, 403, `requested protocol(s) are not supported: [${offered.join(" ")}]`);
+    rejectUpgrade(upgrade, 403, `requested protocol(s) are not supported: [${offered.join(" ")}]`);
   } else if (ports === undefined) {
-    refuseUpgrade(upgrade, 400, 'query parameter "port" is required, and a list of ports from 1 to 65535');
+    rejectUpgrade(upgrade, 400, 'query parameter "port" is required, and a list of ports from 1 to 65535');
   } else await serveChannels(upgrade, protocol, ports, target);
 }
 

@@ -95,7 +95,7 @@ export class ConnectionPool {
   }
 
   /** Whether the server is unreachable, so that dials are rate-limited and shared. */
-  get isSparing(): boolean {
+  get isUnreachable(): boolean {
     return this.#failures >= FAILURES_MAX;
   }
 
@@ -201,10 +201,10 @@ export class ConnectionPool {
   }
 
   #dialMore(): void {
-    const most = this.isSparing ? 1 : DIALS_MAX;
+    const most = this.isUnreachable ? 1 : DIALS_MAX;
     while (!this.isClosed && this.#dials < Math.min(most, this.#waiting.size)) {
       this.#dials++;
-      if (!this.isSparing) this.#dial();
+      if (!this.isUnreachable) this.#dial();
       else {
         this.#pace ??= new Bottleneck({ maxConcurrent: 1, minTime: SPARING_MS });
         void this.#pace.schedule(async () => this.#dial());
@@ -268,7 +268,7 @@ export class ConnectionPool {
 
   /** A failed dial fails the oldest waiting request; while rate-limited, all that waited when it began. */
   #failDial(error: TransportError, begunAt: number): void {
-    const isShared = this.isSparing;
+    const isShared = this.isUnreachable;
     this.#failures++;
     for (const exchange of this.#waiting) {
       if (!isShared || exchange.begunAt <= begunAt) this.#fail(exchange, error);

@@ -21,7 +21,10 @@ export function tokenReview(request: ResourceRequest): Promise<void> {
   return serveReview(request, async (review) => {
     const token = stringIn(review.spec, "token");
     if (token === "") throw badRequest("token is required for TokenReview in authentication");
-    const judged = await request.api.authenticator.judgeToken?.(token, stringsIn(review.spec, "audiences"));
+    const judged = await request.api.authenticator.authenticateToken?.(
+      token,
+      stringsIn(review.spec, "audiences"),
+    );
     const { user, audiences, errors, warnings = [] } = judged ?? UNKNOWN_TOKEN;
     for (const warning of warnings) request.exchange.warn(warning);
     review.status =

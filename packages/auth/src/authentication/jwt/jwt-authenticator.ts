@@ -105,7 +105,7 @@ export class JwtAuthenticator implements TokenAuthenticator {
     for (const keys of [this.#keys, ...this.#otherKeys.values()]) keys.stop();
   }
 
-  async judgeToken(token: string, audiences: TokenAudiences): Promise<TokenVerdict> {
+  async authenticateToken(token: string, audiences: TokenAudiences): Promise<TokenVerdict> {
     if (issuerOfToken(token) !== this.issuer) return UNKNOWN_TOKEN;
     const { clock, metrics } = this.#dependencies;
     const startedAt = clock.now();

@@ -35,9 +35,9 @@ export class JwtAuthenticators implements TokenAuthenticator {
     this.#dependencies.metrics.measure(meter);
   }
 
-  judgeToken(token: string, audiences: TokenAudiences): TokenVerdict | Promise<TokenVerdict> {
+  authenticateToken(token: string, audiences: TokenAudiences): TokenVerdict | Promise<TokenVerdict> {
     const issuer = this.#issuers.get(issuerOfToken(token) ?? "");
-    return issuer?.judgeToken(token, audiences) ?? UNKNOWN_TOKEN;
+    return issuer?.authenticateToken(token, audiences) ?? UNKNOWN_TOKEN;
   }
 
   /** Resolves once the configuration is in use; rejects with the reason after a timeout. */

@@ -1,6 +1,6 @@
 /** The configured JWT issuers behind a token cache, reloaded when their file changes. */
 
-import { FollowedFile } from "@quorate/config";
+import { ReloadedFile } from "@quorate/config";
 import { jsonEqual, objectIn } from "@quorate/object";
 import type { AuthenticationDependencies } from "../authentication-dependencies.ts";
 import type { JwtSettings } from "../authentication-settings.ts";
@@ -30,7 +30,7 @@ export function startIssuers(
   if (file) reloads?.configured(file.hash);
   const reloader =
     file && source
-      ? new FollowedFile({
+      ? new ReloadedFile({
           clock,
           log,
           name: "--authentication-config",

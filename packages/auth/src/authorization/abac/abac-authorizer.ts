@@ -1,17 +1,17 @@
 /** The authorization mode `ABAC`: the first policy of a file that matches allows; it never denies. */
 import type { UserInfo } from "../../authentication/user-info.ts";
 import {
-  type AccessAnswer,
   type AccessAttributes,
   type AccessRules,
   ALLOW,
+  type AuthorizationResult,
   type Authorizer,
 } from "../authorizer.ts";
 import { urlCovers } from "../rbac/policy-rule.ts";
 import type { AbacPolicy } from "./abac-policy.ts";
 
 const READING: readonly string[] = ["get", "list", "watch"];
-const NO_MATCH: AccessAnswer = Object.freeze({ decision: "noOpinion", reason: "No policy matched." });
+const NO_MATCH: AuthorizationResult = Object.freeze({ decision: "noOpinion", reason: "No policy matched." });
 
 /** Decides by a list that does not change. */
 export class AbacAuthorizer implements Authorizer {
@@ -21,7 +21,7 @@ export class AbacAuthorizer implements Authorizer {
     this.#policies = policies;
   }
 
-  authorize(user: UserInfo, wanted: AccessAttributes): AccessAnswer {
+  authorize(user: UserInfo, wanted: AccessAttributes): AuthorizationResult {
     const isReading = READING.includes(wanted.verb);
     for (const policy of this.#policies) {
       if (policy.readonly && !isReading) continue;

@@ -7,10 +7,10 @@ import { lookupTable } from "@quorate/base";
 import { parseFieldSelector } from "@quorate/object";
 import type { UserInfo } from "../../authentication/user-info.ts";
 import {
-  type AccessAnswer,
   type AccessAttributes,
   type AccessRules,
   ALLOW,
+  type AuthorizationResult,
   type Authorizer,
   NO_OPINION,
 } from "../authorizer.ts";
@@ -24,7 +24,7 @@ export interface ReferenceSource {
   references(): NodeReferences | Promise<NodeReferences>;
 }
 
-type Result = AccessAnswer | Promise<AccessAnswer>;
+type Result = AuthorizationResult | Promise<AuthorizationResult>;
 /** How requests for one resource are evaluated. */
 type Rule = (authorizer: NodeAuthorizer, node: string, wanted: AccessAttributes) => Result;
 
@@ -132,7 +132,7 @@ export class NodeAuthorizer implements Authorizer {
   related(node: string, wanted: AccessAttributes): Result {
     if (wanted.name === "") return because("No Object name found");
     const references = this.#source.references();
-    const evaluate = (known: NodeReferences): AccessAnswer =>
+    const evaluate = (known: NodeReferences): AuthorizationResult =>
       known.reaches(node, `${wanted.resource}/${wanted.namespace}/${wanted.name}`)
         ? ALLOW
         : because(`no relationship found between node '${node}' and this object`);
@@ -178,6 +178,6 @@ function selects({ fieldSelector = "" }: AccessAttributes, field: string, value:
   }
 }
 
-function because(reason: string): AccessAnswer {
+function because(reason: string): AuthorizationResult {
   return { decision: "noOpinion", reason };
 }

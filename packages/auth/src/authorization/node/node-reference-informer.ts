@@ -5,7 +5,7 @@
  */
 import type { Clock, Log } from "@quorate/base";
 import { type KubernetesObject, objectIn, stringIn } from "@quorate/object";
-import { CompleteFollower, type ObjectStores } from "@quorate/registry";
+import { IndexInformer, type ObjectStores } from "@quorate/registry";
 import { NodeReferences } from "./node-references.ts";
 import { referencesOfPod } from "./pod-references.ts";
 import { secretsOfVolume } from "./volume-secrets.ts";
@@ -75,7 +75,7 @@ export class NodeReferenceInformer {
   readonly #stores: ObjectStores;
   readonly #clock: Clock;
   readonly #log: Log;
-  #followers: readonly CompleteFollower[] | undefined;
+  #followers: readonly IndexInformer[] | undefined;
   #isReady = false;
 
   constructor(stores: ObjectStores, clock: Clock, log: Log) {
@@ -96,16 +96,16 @@ export class NodeReferenceInformer {
     for (const informer of this.#followers ?? []) informer.stop();
   }
 
-  async #load(followers: readonly CompleteFollower[]): Promise<NodeReferences> {
+  async #load(followers: readonly IndexInformer[]): Promise<NodeReferences> {
     await Promise.all(followers.map((informer) => informer.untilCaughtUp()));
     this.#isReady = true;
     return this.#references;
   }
 
-  #follow({ group, resource, set, remove }: Part): CompleteFollower {
+  #follow({ group, resource, set, remove }: Part): IndexInformer {
     const references = this.#references;
     const keyOf = (name: string): string => `${resource}/${name}`;
-    return new CompleteFollower(
+    return new IndexInformer(
       { store: this.#stores.store(group, resource), clock: this.#clock, log: this.#log },
       {
         set: (name, object) => set(references, keyOf(name), object.decode()),

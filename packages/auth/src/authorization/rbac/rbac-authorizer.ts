@@ -7,9 +7,9 @@
 import { aggregateText } from "@quorate/config";
 import type { UserInfo } from "../../authentication/user-info.ts";
 import {
-  type AccessAnswer,
   type AccessAttributes,
   type AccessRules,
+  type AuthorizationResult,
   type Authorizer,
   NO_OPINION,
   type NonResourceRule,
@@ -41,10 +41,10 @@ export class RbacAuthorizer implements Authorizer {
     this.#roles = roles;
   }
 
-  authorize(user: UserInfo, wanted: AccessAttributes): AccessAnswer {
+  authorize(user: UserInfo, wanted: AccessAttributes): AuthorizationResult {
     const { index } = this.#roles;
     if (index.isEmpty) return this.#beforeRoles.authorize(user, wanted);
-    let result: AccessAnswer | undefined;
+    let result: AuthorizationResult | undefined;
     let missing: Set<string> | undefined;
     const visit = (grant: Grant): boolean => {
       const { rules } = grant.binding.role;

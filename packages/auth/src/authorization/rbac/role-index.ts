@@ -10,7 +10,7 @@
 import { type KubernetesObject, objectIn, objectsIn, stringIn } from "@quorate/object";
 import type { UserInfo } from "../../authentication/user-info.ts";
 import { serviceAccountUser } from "../../tokens/service-account-tokens.ts";
-import type { AccessAnswer } from "../authorizer.ts";
+import type { AuthorizationResult } from "../authorizer.ts";
 import { type PolicyRule, rulesOfRole } from "./policy-rule.ts";
 
 /** A role that exists, or that bindings wait for. */
@@ -24,7 +24,7 @@ interface RoleSlot {
 export interface Grant {
   readonly binding: Binding;
   /** The shared result where one of its rules allows. */
-  readonly result: AccessAnswer;
+  readonly result: AuthorizationResult;
 }
 
 /** A RoleBinding, or a ClusterRoleBinding where the namespace is "". */

@@ -1,6 +1,6 @@
 /** Keeps a `RoleIndex` equal to the roles and bindings in the watch cache. */
 import type { Clock, Log } from "@quorate/base";
-import { CompleteFollower, type ObjectStores, type StoredObject } from "@quorate/registry";
+import { IndexInformer, type ObjectStores, type StoredObject } from "@quorate/registry";
 import { RoleIndex } from "./role-index.ts";
 
 const GROUP = "rbac.authorization.k8s.io";
@@ -11,7 +11,7 @@ const BINDINGS = ["clusterrolebindings", "rolebindings"];
 export class RoleInformer {
   readonly #index = new RoleIndex();
   readonly #stores: ObjectStores;
-  readonly #followers: readonly CompleteFollower[];
+  readonly #followers: readonly IndexInformer[];
   #pulledAt = -1;
 
   constructor(stores: ObjectStores, clock: Clock, log: Log) {
@@ -21,8 +21,8 @@ export class RoleInformer {
       resource: string,
       set: (object: StoredObject) => void,
       remove: (key: string) => void,
-    ): CompleteFollower =>
-      new CompleteFollower(
+    ): IndexInformer =>
+      new IndexInformer(
         { store: stores.store(GROUP, resource), clock, log },
         { set: (_key, object) => set(object), remove },
       );

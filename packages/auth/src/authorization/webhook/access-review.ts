@@ -14,7 +14,7 @@ import {
   stringIn,
 } from "@quorate/object";
 import type { UserInfo } from "../../authentication/user-info.ts";
-import type { AccessAnswer, AccessAttributes } from "../authorizer.ts";
+import type { AccessAttributes, AuthorizationResult } from "../authorizer.ts";
 
 /** One requirement of a selector, in the API's form. */
 interface SelectorRequirement {
@@ -113,7 +113,7 @@ export function accessReviewText(spec: AccessReviewSpec, version: "v1" | "v1beta
 }
 
 /** The decision in a webhook's response; throws an Error if the response is invalid. */
-export function readAccessReview(result: unknown): AccessAnswer {
+export function readAccessReview(result: unknown): AuthorizationResult {
   const kind = stringIn(result, "kind");
   if (typeof result !== "object" || result === null || (kind !== "" && kind !== "SubjectAccessReview")) {
     throw new Error(`the response is no SubjectAccessReview${kind === "" ? "" : ` but a ${kind}`}`);

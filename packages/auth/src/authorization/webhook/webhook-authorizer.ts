@@ -10,9 +10,9 @@ import type { UserInfo } from "../../authentication/user-info.ts";
 import type { AuthorizationMetrics, WebhookMeter } from "../authorization-metrics.ts";
 import type { WebhookAuthorizerSettings } from "../authorization-settings.ts";
 import {
-  type AccessAnswer,
   type AccessAttributes,
   type AccessRules,
+  type AuthorizationResult,
   type Authorizer,
   NO_OPINION,
 } from "../authorizer.ts";
@@ -43,7 +43,7 @@ export class WebhookAuthorizer implements Authorizer {
   readonly #meter: WebhookMeter;
   readonly #client: WebhookClient;
   readonly #conditions: MatchConditions;
-  readonly #decisions: DecisionCache<AccessAnswer>;
+  readonly #decisions: DecisionCache<AuthorizationResult>;
 
   /** Throws an Error where a match condition does not compile. */
   constructor(settings: WebhookAuthorizerSettings, clock: Clock, metrics: AuthorizationMetrics) {
@@ -55,7 +55,7 @@ export class WebhookAuthorizer implements Authorizer {
     this.#decisions = new DecisionCache(clock, DECISIONS_MAX);
   }
 
-  authorize(user: UserInfo, wanted: AccessAttributes): AccessAnswer | Promise<AccessAnswer> {
+  authorize(user: UserInfo, wanted: AccessAttributes): AuthorizationResult | Promise<AuthorizationResult> {
     const spec = accessReviewSpec(user, wanted);
     if (!this.#conditions.isEmpty) {
       const startMs = performance.now();
@@ -76,7 +76,11 @@ export class WebhookAuthorizer implements Authorizer {
     this.#client.close();
   }
 
-  async #call(review: string, spec: AccessReviewSpec, wanted: AccessAttributes): Promise<AccessAnswer> {
+  async #call(
+    review: string,
+    spec: AccessReviewSpec,
+    wanted: AccessAttributes,
+  ): Promise<AuthorizationResult> {
     const { version, allowedTtlMs, unauthorizedTtlMs, onFailure } = this.#settings;
     const body = accessReviewText(spec, version);
     for (let tries = 1; ; tries++) {
@@ -103,7 +107,7 @@ export class WebhookAuthorizer implements Authorizer {
     }
   }
 
-  #failed(evaluationError: string): AccessAnswer {
+  #failed(evaluationError: string): AuthorizationResult {
     return { decision: this.#settings.onFailure, reason: "", evaluationError };
   }
 

@@ -40,7 +40,7 @@ const SCALARS: Partial<Readonly<Record<ValueType, Type>>> = {
 
 /** The type of a kind's objects; undefined where the server has no such kind. */
 export function expressionTypeOf(schema: SchemaRegistry, kind: GroupVersionKind): Type | undefined {
-  const custom = schema.findResourceOfKind(kind.group, kind.version, kind.kind)?.definedBy;
+  const custom = schema.findResourceOfKind(kind.group, kind.version, kind.kind)?.customKind;
   if (custom instanceof CustomKind) return customType(schema, custom, kind.kind);
   const table = schema.findType(kind);
   return table && new TableTypes(schema).struct(table, kind.kind);

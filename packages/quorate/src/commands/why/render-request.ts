@@ -75,9 +75,8 @@ export function renderRequest(request: ServedRequest): string {
     const named = [...calls].sort((a, b) => a.startMs - b.startMs || b.ms - a.ms);
     return [
       line,
-      ...named.map(
-        (call) =>
-          `    ${call.kind} ${escapeControlCharacters(call.name)}: ${timeText(call.ms)}, from ${timeText(call.startMs)} on`,
+      ...named.map(({ kind, name, ms, startMs }) =>
+        escapeControlCharacters(`    ${kind} ${name}: ${timeText(ms)}, from ${timeText(startMs)} on`),
       ),
     ];
   });

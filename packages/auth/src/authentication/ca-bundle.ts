@@ -6,7 +6,7 @@ import type { X509Certificate } from "node:crypto";
 import { decodePem, nodeCertificateOf } from "@quorate/pki";
 
 /** A bundle of CAs. */
-export class CertificateAuthorities {
+export class CaBundle {
   readonly #authorities: readonly X509Certificate[];
 
   /** `pem` may have several; blocks that are not certificates are ignored. */

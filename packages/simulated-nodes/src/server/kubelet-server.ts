@@ -18,7 +18,7 @@ import {
   acceptCommand,
   acceptForward,
   type CommandOptions,
-  refuseUpgrade,
+  rejectUpgrade,
   type UpgradeRequest,
 } from "@quorate/streams";
 import { serveProcess } from "../containers/serve-process.ts";
@@ -135,7 +135,7 @@ export class KubeletServer {
         why: messageOf(error),
       });
       if (socket.bytesWritten === 0 || error instanceof HttpError)
-        refuseUpgrade(upgrade, statusOf(error), messageOf(error));
+        rejectUpgrade(upgrade, statusOf(error), messageOf(error));
       else socket.destroy();
     }
   }

@@ -31,7 +31,7 @@ function pemOf(key: KeyObject): string {
 }
 
 /** A new self-signed CA, as PEM. */
-export async function issueAuthority(commonName: string): Promise<CertificateFiles> {
+export async function issueCa(commonName: string): Promise<CertificateFiles> {
   const { publicKey, privateKey } = await generateKeys("ec", { namedCurve: "P-256" });
   const template = { commonName, isCa: true, ...validity(CA_DAYS), publicKey };
   const certificate = signCertificate(template, { key: privateKey });
