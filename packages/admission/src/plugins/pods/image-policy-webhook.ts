@@ -140,5 +140,6 @@ export class ImagePolicyWebhook implements AdmissionPlugin {
 
 /** Whether a retry may succeed: the backend was reachable and had a transient error. */
 function isTransient(error: unknown): boolean {
-  return /connection reset|answered (429|500|504)/.test(messageOf(error));
+  const status = error instanceof CodedError ? error.details?.status : undefined;
+  return status === 429 || status === 500 || status === 504 || messageOf(error).includes("connection reset");
 }
