@@ -6,7 +6,7 @@
 import { type Node, parseSync, Visitor } from "oxc-parser";
 import type { Project, SourceFile } from "./project.ts";
 
-const PURE = ["base", "raft", "mvcc", "object", "cel", "schema", "flow"];
+const PURE = ["base", "raft", "mvcc", "object", "cel", "schema", "crd", "kinds", "openapi", "flow"];
 
 /** The real clock, the real random source and the budget of file descriptors stand here and nowhere else. */
 const PORT_FILES = new Set(

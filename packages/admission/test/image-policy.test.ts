@@ -7,7 +7,7 @@ import { openFixture } from "./support/admission-fixture.ts";
 import { rejectionOf, test } from "./support/with-fixture.ts";
 
 /** A server that lets images through whose name begins with "good", and counts what it is asked. */
-async function reviewer(t: ExecutionContext) {
+async function reviewer(t: ExecutionContext, failures: number[] = []) {
   const asked: string[] = [];
   const server = createServer(async (request, response) => {
     const pieces: Buffer[] = [];
@@ -16,6 +16,7 @@ async function reviewer(t: ExecutionContext) {
     const images: string[] = spec.containers.map((one: { image: string }) => one.image);
     asked.push(`${spec.namespace} ${images}`);
     const allowed = images.every((image) => image.startsWith("good"));
+    response.statusCode = failures.shift() ?? 200;
     response.end(JSON.stringify({ status: { allowed, reason: allowed ? "" : "bad image" } }));
   });
   server.listen(0, "127.0.0.1");
@@ -53,4 +54,17 @@ test("a server says which images run; where it is gone, the configuration does",
   await once(server, "close");
   t.is((await rejectionOf(t, () => strict.admit(pod("good:2")))).code, 403);
   await lenient.admit(pod("good:2"));
+});
+
+test("a call is retried after a 429 or a 500", async (t) => {
+  const { asked, url } = await reviewer(t, [429, 500]);
+  const fixture = await openFixture({
+    enabled: ["ImagePolicyWebhook"],
+    disabled: ["ServiceAccount"],
+    configurations: { ImagePolicyWebhook: { imagePolicy: { kubeConfigFile: "x", retryBackoff: 1 } } },
+    imagePolicyServer: { url },
+  });
+  t.teardown(() => fixture.close());
+  await fixture.admit(pod("good:1"));
+  t.is(asked.length, 3);
 });

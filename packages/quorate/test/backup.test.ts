@@ -184,7 +184,7 @@ test("a database copied from etcd's data directory is taken only where that is s
   const file = await fixture(t, "etcd-3.6.16-snapshot.db.gz");
   const whole = await readFile(file);
   await writeFile(file, whole.subarray(0, whole.length - 32));
-  await t.throwsAsync(inspectBackup(file), { code: "BACKUP_DAMAGED", message: /give --skip-hash-check/ });
+  await t.throwsAsync(inspectBackup(file), { code: "BACKUP_DAMAGED", message: /pass --skip-hash-check/ });
   t.like(await inspectBackup(file, { skipHashCheck: true }), { hash: "143c1527", keys: 10 });
   await writeFile(file, whole.subarray(0, 4096 * 3));
   await t.throwsAsync(inspectBackup(file, { skipHashCheck: true }), { code: "BACKUP_DAMAGED" });
