@@ -1,11 +1,11 @@
 /**
- * JSON values as CBOR (RFC 8949) in the form that Kubernetes' clients write and read: texts, keys included,
- * are byte strings; a byte string under tag 22 is what JSON has in base64. Libraries for CBOR give bytes of
- * such keys and texts, which is why this is ours.
+ * JSON values as CBOR (RFC 8949) in the form that Kubernetes' clients write and read: strings and keys
+ * are byte strings; a byte string under tag 22 is what JSON has in base64. Hand-written, because CBOR
+ * libraries decode such keys and strings as bytes.
  */
 import { isObject, type JsonObject, type JsonValue } from "@quorate/object";
 
-/** What a document begins with, as the tag 55799 that says nothing but that this is CBOR. */
+/** The prefix of a document: the self-described CBOR tag, 55799. */
 export const SELF_DESCRIBED = Buffer.from([0xd9, 0xd9, 0xf7]);
 
 /** Major types; 6 is a tag. */
@@ -18,9 +18,9 @@ const MAP = 5;
 const NULL = 0xf6;
 const BREAK = 0xff;
 const INDEFINITE = 31;
-/** "To be written as base64 where it becomes text." */
+/** The tag for an expected conversion to base64. */
 const BASE64_LATER = 22;
-/** Bound: levels of a document, the reference's. */
+/** Bound: the nesting depth of a document, as in kube-apiserver. */
 const DEPTH_MAX = 64;
 
 /** The document without the tag that begins it. */
@@ -90,7 +90,7 @@ class Writer {
   }
 }
 
-/** The value of a whole document; throws an Error that says what is wrong with it. */
+/** Decodes a whole document; throws if it is malformed. */
 export function decodeCbor(bytes: Buffer): JsonValue {
   const reader = new Reader(bytes);
   const value = reader.value(0);
@@ -198,7 +198,7 @@ class Reader {
     return this.#bytes.subarray(this.#skip(count), this.at);
   }
 
-  /** Passes `count` bytes, and returns where they begin. */
+  /** Skips `count` bytes and returns their offset. */
   #skip(count: number): number {
     if (this.at + count > this.#bytes.length) throw new Error("cbor: unexpected end of data");
     this.at += count;
@@ -206,7 +206,7 @@ class Reader {
   }
 }
 
-/** A number of 16 bits (IEEE 754). */
+/** A half-precision float (IEEE 754). */
 function half(bits: number): number {
   const [exponent, fraction] = [(bits >> 10) & 31, bits & 1023];
   const sign = bits >> 15 === 1 ? -1 : 1;

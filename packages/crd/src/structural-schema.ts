@@ -1,5 +1,5 @@
 /**
- * Whether a schema is structural: the types of all values stand outside of `allOf`, `anyOf`, `oneOf` and
+ * Validates a structural schema: the types of all values are declared outside `allOf`, `anyOf`, `oneOf` and
  * `not`, which may only narrow what is there. Pruning, defaults and merging need that.
  */
 import { type FieldError, forbidden, invalid, jsonEqual, ownField, required, textOf } from "@quorate/object";

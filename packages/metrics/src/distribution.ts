@@ -3,7 +3,7 @@
 /** Counts observations by bucket; used by histograms and other summaries of values. */
 export class Distribution {
   readonly #bounds: readonly number[];
-  /** By bucket, not yet cumulated; the last is for what is above all bounds. */
+  /** Non-cumulative counts by bucket; the last is the `+Inf` bucket. */
   readonly counts: Float64Array;
   sum = 0;
 
@@ -16,7 +16,7 @@ export class Distribution {
     return this.#bounds;
   }
 
-  /** For each bound the observations up to it, and last all of them. */
+  /** Cumulative counts for each upper bound, then the total. */
   get cumulative(): number[] {
     let total = 0;
     return Array.from(this.counts, (count) => {

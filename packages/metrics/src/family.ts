@@ -16,12 +16,12 @@ export interface Family {
   readonly name: string;
   readonly help: string;
   readonly type: "counter" | "gauge" | "histogram";
-  /** How the values of several processes become one; their sum, if absent. */
+  /** How the values of several processes are aggregated; summed by default. */
   readonly aggregator?: "sum" | "max" | "average";
   readonly values: readonly Sample[];
 }
 
-/** What is read of a Distribution. */
+/** The read-only view of a Distribution. */
 interface Buckets {
   readonly bounds: readonly number[];
   readonly cumulative: readonly number[];

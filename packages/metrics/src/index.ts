@@ -1,4 +1,4 @@
-/** What packages count with. It loads no library: the registry, with prom-client, is a subpath. */
+/** Interfaces for recording metrics. Loads no library: the registry, with prom-client, is a subpath. */
 export { Distribution } from "./distribution.ts";
 export { type Family, histogramFamily, histogramSamples, type Labels, type Sample } from "./family.ts";
 export type { Meter, MeteredFamily, MeterLabels, Tally } from "./meter.ts";

@@ -16,7 +16,7 @@ export function processMetrics(): () => Promise<MetricsSnapshot> {
 
 /**
  * Prometheus text of all processes together: counters, gauges and histograms are summed up, the means of the
- * event loops' delays averaged. What can't be summed up, as the time of the start, is that of the first.
+ * event loops' delays averaged. Other values, such as the start time, are those of the first process.
  */
 export function mergeMetrics(snapshots: readonly MetricsSnapshot[]): Promise<string> {
   const first = snapshots[0]?.map((metric) =>

@@ -1,6 +1,4 @@
-/**
- * The Meter port: where this package's metrics are kept. The front door gives one that its `/metrics` prints.
- */
+/** The interface through which packages record metrics. The API server serves its Meter at `/metrics`. */
 
 /** The labels of one time series. */
 export type MeterLabels = Readonly<Record<string, string>>;
@@ -10,19 +8,19 @@ export interface Tally {
   value: number;
 }
 
-/** All time series of one name. Keep a child that is used often: finding it costs more than counting. */
+/** All time series of one name. Cache a child that is used often: its lookup costs more than counting. */
 export interface MeteredFamily<Child> {
   child(labels: MeterLabels): Child;
-  /** Forgets all of them. */
+  /** Removes all time series. */
   reset?(): void;
 }
 
-/** A name that was given before gives the same family again. */
+/** Creates metric families; registering a name again returns the same family. */
 export interface Meter {
   counter(name: string, help: string): MeteredFamily<Tally>;
-  /** `merge`: how the values of several processes become one; `max` for times. */
+  /** `merge`: how the values of several processes are aggregated; `max` for times. */
   gauge(name: string, help: string, merge?: "sum" | "max"): MeteredFamily<Tally>;
-  /** `bounds` are the upper ends of the buckets, ascending. */
+  /** `bounds` are the upper bounds of the buckets, ascending. */
   histogram(
     name: string,
     help: string,

@@ -1,5 +1,5 @@
 /**
- * Reads one page of a list from a state. Selectors may have to inspect every object of a large resource: that
+ * Pagination: reads one page of a list. Selectors may have to inspect every object of a large resource: that
  * runs in slices, on a snapshot, so that it does not block the event loop.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";

@@ -1,7 +1,7 @@
 /**
- * A request of a client that speaks CBOR, shown to the rest of the server as one that speaks JSON, and the
- * answer turned back. Only there with the feature CBORServingAndStorage, which is off by default as in the
- * reference: a whole answer is held in memory while it is turned.
+ * CBOR serving: converts a request to JSON for the rest of the server, and its response back to CBOR. Loaded
+ * only with the feature gate CBORServingAndStorage, which is off by default as in kube-apiserver. A whole
+ * response is held in memory while it is converted.
  */
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from "node:http";
 import { lookupTable } from "@quorate/base";
@@ -20,7 +20,7 @@ const BODY_TYPES: Readonly<Record<string, string>> = lookupTable({
 });
 const NEWLINE = 0x0a;
 
-/** The request as it is, unless something of it is in CBOR. `bodyBytesMax` holds for what was sent. */
+/** Wraps a request that sends or accepts CBOR. `bodyBytesMax` applies to the body before conversion. */
 export function translated(request: RequestStream, bodyBytesMax: number): RequestStream {
   const { headers } = request;
   const given = mediaName(headers["content-type"]);
@@ -33,7 +33,7 @@ function mediaName(contentType = ""): string {
   return contentType.split(";", 1)[0]!.trim().toLowerCase();
 }
 
-/** For a resource the first of what the client takes decides; other paths give JSON where they may. */
+/** For a resource the first clause of `Accept` decides; other paths return JSON if it is accepted. */
 function prefersCbor(request: RequestStream): boolean {
   const { accept } = request.headers;
   if (accept === undefined || !accept.includes("cbor")) return false;
@@ -128,9 +128,7 @@ class CborRequest implements RequestStream {
   }
 }
 
-/**
- * Hands a body on as JSON once it is whole; what is no CBOR goes on as it came, and is refused as no JSON.
- */
+/** Passes a complete body on as JSON. Invalid CBOR is passed on unchanged, and rejected as invalid JSON. */
 class CborBody implements BodyListener {
   readonly #listener: BodyListener;
   readonly #bytesMax: number;
@@ -145,7 +143,7 @@ class CborBody implements BodyListener {
   data(chunk: Buffer): void {
     this.#length += chunk.length;
     this.#chunks.push(chunk);
-    // Who reads the body counts as well, and refuses it.
+    // The body's reader enforces the same limit, and rejects the request.
     if (this.#length > this.#bytesMax) for (const held of this.#chunks.splice(0)) this.#listener.data(held);
   }
 
@@ -174,7 +172,7 @@ interface Begun {
   readonly headers: OutgoingHttpHeaders;
 }
 
-/** Turns an answer: each line of a watch as it comes, anything else when it is whole. */
+/** Converts a response: a watch event by event, anything else when it is complete. */
 class CborResponse implements ResponseSink {
   readonly #request: RequestStream;
   readonly #chunks: Buffer[] = [];
@@ -198,7 +196,7 @@ class CborResponse implements ResponseSink {
     return this.#request.sink.writableNeedDrain;
   }
 
-  /** The answer has no JSON in it. */
+  /** The response is not JSON: passes it through unchanged. */
   passOn(): void {
     this.#passesOn = true;
   }
@@ -246,7 +244,7 @@ class CborResponse implements ResponseSink {
     return this.#request.sink.off(event, listener);
   }
 
-  /** Writers of a watch hand over whole lines. */
+  /** Watch writers always write whole lines. */
   #events(lines: Buffer): Buffer {
     const events: Buffer[] = [];
     for (let start = 0; start < lines.length; ) {
@@ -259,7 +257,7 @@ class CborResponse implements ResponseSink {
   }
 }
 
-/** What the chain will make of the request; undefined where it refuses the URL. */
+/** The RequestInfo that the filter chain will parse; undefined if it rejects the URL. */
 function infoOf({ method, url }: RequestStream): RequestInfo | undefined {
   try {
     const { path, query } = parseRequestTarget(url);

@@ -1,6 +1,6 @@
 /**
- * Connections through konnectivity's proxy, as its clients speak with it: a gRPC call on a connection of
- * its own for each (sigs.k8s.io/apiserver-network-proxy).
+ * Dials through a Konnectivity proxy in gRPC mode. As in its Go client, each tunnel is one gRPC call on
+ * its own connection (sigs.k8s.io/apiserver-network-proxy).
  */
 
 import { randomInt } from "node:crypto";
@@ -13,9 +13,9 @@ import type { EgressSocket } from "./egress-settings.ts";
 import { PACKET, type Packet, packet, readPacket } from "./konnectivity-packets.ts";
 
 const DIAL_MS = 30_000;
-/** Bound: what the proxy may send before it is read. */
+/** Bound: unread data from the proxy. */
 const WINDOW_BYTES = 256 * 1024;
-/** What a random number for a dial may be: it comes back as a double. */
+/** The limit of a dial request's random id, which is decoded as a double in the response. */
 const RANDOM_MAX = 2 ** 47;
 
 /** One connection; the call ends with it. */

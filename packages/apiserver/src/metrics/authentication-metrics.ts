@@ -1,21 +1,18 @@
-/**
- * How many requests showed who they come from, and how long it took to find out, under the reference's
- * names.
- */
+/** Authentication attempts and their latency, under kube-apiserver's metric names. */
 import type { UserInfo } from "@quorate/auth";
 import type { Distribution, MeteredFamily, Tally } from "@quorate/metrics";
 import type { MetricsRegistry } from "@quorate/metrics/registry";
 
-/** `failure`: nobody knew the credentials, or there were none. `error`: they were wrong. */
+/** `failure`: no credentials, or no authenticator recognized them. `error`: they were invalid. */
 export type AuthenticationResult = "success" | "failure" | "error";
 
 const DURATION_BOUNDS = Array.from({ length: 15 }, (_, i) => 0.001 * 2 ** i);
-/** Users that are counted by their own names; of all others only the kind is told. */
+/** Users whose name is a label value; all others are counted by category. */
 const KNOWN_USERS: ReadonlySet<string> = new Set([
   ...["admin", "client", "kube_proxy", "kubelet", "system:serviceaccount:kube-system:default"],
 ]);
 
-/** Counts for one server. */
+/** The authentication metrics of one server. */
 export class AuthenticationMetrics {
   readonly #users: MeteredFamily<Tally>;
   readonly #byLabel = new Map<string, Tally>();
@@ -42,7 +39,7 @@ export class AuthenticationMetrics {
     this.#durations = ofEach((labels) => durations.child(labels));
   }
 
-  /** `user`: who it was, where that is known. */
+  /** `user`: the authenticated user, if any. */
   count(result: AuthenticationResult, durationMs: number, user?: UserInfo): void {
     this.#attempts[result].value++;
     this.#durations[result].observe(durationMs / 1000);

@@ -1,6 +1,6 @@
 /**
- * The metrics of priority and fairness, by the reference's names. Nothing is counted here: each family reads
- * the numbers that flow control keeps, when it is asked for.
+ * The metrics of API Priority and Fairness (APF), under kube-apiserver's names. Nothing is counted here: each
+ * family reads the counters of `FlowControl` at scrape time.
  */
 import type { Clock } from "@quorate/base";
 import type { FlowControl, Level, SchemaUsage, TimedRatio } from "@quorate/flow";
@@ -19,10 +19,10 @@ type Family = Omit<Scraped, "values"> & { readonly samples: () => Sample[] };
 
 const PREFIX = "apiserver_flowcontrol_";
 const MS_PER_SECOND = 1_000;
-/** What the reference takes a request to last. */
+/** kube-apiserver's estimate of a request's duration. */
 const GUESSED_MS = 3;
 
-/** Of each schema at each level. */
+/** Metrics by FlowSchema and priority level. */
 function usageFamilies(control: FlowControl): Family[] {
   const labelsOf = ({ schema, level }: SchemaUsage): Labels => ({
     priority_level: level,
@@ -96,7 +96,7 @@ function usageFamilies(control: FlowControl): Family[] {
   ];
 }
 
-/** Of each level. */
+/** Metrics by priority level. */
 function levelFamilies(control: FlowControl): Family[] {
   const one = (
     name: string,
@@ -177,7 +177,7 @@ function levelFamilies(control: FlowControl): Family[] {
   ];
 }
 
-/** Where the queues stand in which somebody waits; the second counts what runs from them, too. */
+/** Bounds of the non-empty queues' virtual start times; the second also accounts for executing requests. */
 function boundFamilies(control: FlowControl): Family[] {
   const bounds = (name: string, help: string, isDiscounted: boolean): Family => ({
     name,
@@ -202,7 +202,7 @@ function boundFamilies(control: FlowControl): Family[] {
   ];
 }
 
-/** Lets the registry print all of them. */
+/** Registers all APF metrics. */
 export function registerFlowMetrics(
   registry: MetricsRegistry,
   control: FlowControl,

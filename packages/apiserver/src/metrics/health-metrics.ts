@@ -1,10 +1,10 @@
-/** What came out of each health check when a probe asked for it, as levels are measured: `/metrics/slis`. */
+/** The results of health checks as service level indicators (SLIs): `/metrics/slis`. */
 import { MetricsRegistry } from "@quorate/metrics/registry";
 import type { HealthProbe } from "../api-server-options.ts";
 
 /** The newest outcome of each check, and how often each outcome was seen. */
 export class HealthMetrics {
-  /** Apart from the server's other metrics, as in the reference: it is scraped more often. */
+  /** Separate from the server's other metrics, as in kube-apiserver: it is scraped more often. */
   readonly registry = new MetricsRegistry();
   readonly #newest = this.registry.gauge(
     "kubernetes_healthcheck",
@@ -15,7 +15,7 @@ export class HealthMetrics {
     "[STABLE] This metric records the results of all healthcheck.",
   );
 
-  /** One check of a whole probe; checks that are asked for alone or left out do not count. */
+  /** Records one check of a probe; checks that are requested individually or excluded do not count. */
   observe(name: string, type: HealthProbe, isOk: boolean): void {
     this.#newest.child({ name, type }).value = Number(isOk);
     this.#outcomes.child({ name, type, status: isOk ? "success" : "error" }).value++;

@@ -1,15 +1,12 @@
-/**
- * How many requests that read, and how many that write, wait and run; as a part of what may, over time. For
- * metrics alone.
- */
+/** For APF metrics: waiting and executing requests, read-only and mutating, as a fraction of their limit. */
 import { TimedRatio } from "@quorate/flow";
 
 const BOUNDS = [0, 0.001, 0.01, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9, 0.95, 0.99, 1];
 
-/** Of what changes more often, one state stands for all. */
+/** The sampling interval: of changes within it, only one state is recorded. */
 const MEASURED_MS = 1;
 
-/** What a request does at the moment. */
+/** Whether a request is queued or running. */
 export type FlowPhase = "waiting" | "executing";
 
 /** Requests of one kind in one phase. */
@@ -21,7 +18,7 @@ export class KindUse {
   #at: number;
   #count = 0;
 
-  /** `mostOf` says how many there may be. */
+  /** `mostOf` returns the limit. */
   constructor(phase: FlowPhase, kind: "readOnly" | "mutating", nowMs: number, mostOf: () => number) {
     this.phase = phase;
     this.kind = kind;
@@ -33,13 +30,13 @@ export class KindUse {
     return this.#count;
   }
 
-  /** So many more, or fewer. */
+  /** Changes the number of requests by `delta`. */
   add(delta: number, nowMs: number): void {
     if (nowMs - this.#at >= MEASURED_MS) this.passTo(nowMs);
     this.#count += delta;
   }
 
-  /** Brings what is measured to the present. */
+  /** Records the current utilization for the time up to `nowMs`. */
   passTo(nowMs: number): void {
     this.ratio.lasted(Math.max(0, nowMs - this.#at), this.#count, this.#mostOf());
     this.#at = nowMs;

@@ -1,6 +1,6 @@
 /**
- * What every request counts, under the reference's names: total by code, duration, response size, in flight,
- * long running. Label sets are found once for each kind of request and kept.
+ * Request metrics under kube-apiserver's names: total by code, duration, response size, in flight and
+ * long-running. Label sets are looked up once for each kind of request and cached.
  */
 import type { Clock } from "@quorate/base";
 import { lookupTable } from "@quorate/base";
@@ -14,7 +14,7 @@ const DURATION_BOUNDS = [
   ...[4, 5, 6, 8, 10, 15, 20, 30, 45, 60],
 ];
 const SIZE_BOUNDS = [1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9];
-/** The verb labels of the reference. */
+/** kube-apiserver's verb labels. */
 const VERBS: Readonly<Record<string, string>> = lookupTable({
   get: "GET",
   list: "LIST",
@@ -25,7 +25,7 @@ const VERBS: Readonly<Record<string, string>> = lookupTable({
   delete: "DELETE",
   deletecollection: "DELETECOLLECTION",
 });
-/** Bound: kinds of requests that are kept ready, of one resource. */
+/** Bound: cached label sets for one resource. */
 const KINDS_MAX = 100;
 
 interface RequestChildren {
@@ -47,7 +47,7 @@ export class RequestMetrics {
   readonly #longRunning: MeteredFamily<Tally>;
   readonly #reading: Tally;
   readonly #mutating: Tally;
-  /** By resource; all that name none are kept under `NO_RESOURCE`. */
+  /** By resource; non-resource requests are cached under `NO_RESOURCE`. */
   readonly #kinds = new WeakMap<object, RequestChildren[]>();
 
   constructor(registry: MetricsRegistry, clock: Clock) {
@@ -78,7 +78,7 @@ export class RequestMetrics {
     this.#mutating = inFlight.child({ request_kind: "mutating" });
   }
 
-  /** Its info is known. */
+  /** Called once the request's RequestInfo is parsed. */
   began(exchange: Exchange): void {
     if (isLongRunning(exchange.info)) this.#childrenOf(exchange).open.value++;
     else this.#inFlight(exchange).value++;
@@ -105,7 +105,7 @@ export class RequestMetrics {
 
   #childrenOf(exchange: Exchange): RequestChildren {
     const { info, resource } = exchange;
-    // Only what is served makes a label: paths that clients think up would grow the metrics without bound.
+    // Only served resources become labels: arbitrary paths would give unbounded cardinality.
     const isKnown =
       resource !== undefined &&
       (info.subresource === "" || resource.subresources.some(({ name }) => name === info.subresource));

@@ -1,4 +1,4 @@
-/** What tunnels to kubelets count. */
+/** Metrics of streaming connections to kubelets. */
 
 import type { MeteredFamily, Tally } from "@quorate/metrics";
 import type { MetricsRegistry } from "@quorate/metrics/registry";

@@ -1,4 +1,4 @@
-/** What watches count: events and bytes by resource. The children are looked up once a resource. */
+/** Watch metrics: events and bytes by resource. The time series are looked up once per resource. */
 
 import type { Distribution, MeteredFamily, Tally } from "@quorate/metrics";
 import type { MetricsRegistry } from "@quorate/metrics/registry";
@@ -6,7 +6,7 @@ import type { ResourceTable } from "@quorate/schema";
 
 const SIZE_BOUNDS = [1024, 2048, 4096, 8192, 16384, 32768, 65536, 131072];
 
-/** What the watches of one resource count. */
+/** The watch metrics of one resource. */
 class ResourceWatchMetrics {
   readonly #events: Tally;
   readonly #sizes: Distribution;

@@ -19,7 +19,7 @@ const WORD_END = /[ \t\r\n]/g;
 const PLAIN_END = /:(?![^ \t\r\n])|[ \t]#|[\r\n]/g;
 const FLOW_WORD_END = /[ \t\r\n,[\]{}]/g;
 const FLOW_PLAIN_END = /:[ \t\r\n]|[ \t\r\n]#|[,[\]{}]/g;
-/** The start of a line with content, and its spaces. The mark of a document stays one. */
+/** The start of a line with content, and its spaces. Document markers are not indented. */
 const FURTHER_LINE = /[\r\n](?!(?:---|\.\.\.)\s)( *)(?=[^ \r\n])/g;
 
 /** Parses with js-yaml's `parse`; if indentation is missing, adds it and parses again. */
@@ -52,7 +52,7 @@ function indented(text: string): string {
 function* flowNodes(text: string): Generator<{ start: number; end: number; indent: number }> {
   /** The column of the key or dash that the next value belongs to. */
   let parent = -1;
-  /** Whether lines beyond that column go on with a scalar, in which brackets and quotes are mere text. */
+  /** Whether lines beyond that column continue a scalar, in which brackets and quotes are literal. */
   let isInScalar = false;
   for (let at = 0; at < text.length; at = next(text, at, LINE_END) + 1) {
     const line = text[at] === "\uFEFF" ? at + 1 : at;
@@ -100,7 +100,7 @@ function flowEnd(text: string, start: number): number {
   return at;
 }
 
-/** A doubled single quote ends one text and begins the next, which comes to the same here. */
+/** A doubled single quote is read as two adjacent strings, which is equivalent here. */
 function quoteEnd(text: string, start: number, quote: string): number {
   let at = start;
   while (at < text.length && text[at] !== quote) at += quote === '"' && text[at] === "\\" ? 2 : 1;

@@ -1,4 +1,4 @@
-/** A body in YAML: one document, and faults in the words of the reference. */
+/** Parses a YAML request body: one document, with kube-apiserver's error messages. */
 import { messageOf } from "@quorate/base";
 import { badRequest, goQuote } from "@quorate/object";
 import { type YamlDocument, yamlDocuments } from "./yaml-documents.ts";
@@ -6,11 +6,11 @@ import { type YamlDocument, yamlDocuments } from "./yaml-documents.ts";
 /** A document as plain JSON. */
 export interface ParsedYaml {
   readonly value: unknown;
-  /** Says which keys stand twice; undefined where none does. */
+  /** A message that names duplicate keys; undefined if there are none. */
   readonly repeated: string | undefined;
 }
 
-/** Throws a 400 with the position of the fault. */
+/** Throws a 400 with the position of the error. */
 export function parseYaml(text: string): ParsedYaml {
   const refusal = (why: string) => badRequest(`error converting YAML to JSON: yaml: ${why}`);
   let documents: YamlDocument[];

@@ -1,6 +1,6 @@
 /**
- * YAML as the reference reads it: the booleans and numbers of YAML 1.1, merge keys, no timestamps or binary
- * tags. The library parses; values are built here, with a bound on what aliases make of them.
+ * YAML as kube-apiserver reads it: the booleans and numbers of YAML 1.1, merge keys, no timestamps or binary
+ * tags. The library parses; values are built here, with a bound on alias expansion.
  */
 
 import { isObject, type JsonObject, type JsonValue, setOwn } from "@quorate/object";
@@ -16,12 +16,12 @@ import {
 import { parseLooseYaml } from "./loose-yaml.ts";
 import { yamlScalar } from "./yaml-scalar.ts";
 
-/** Bound: as of JSON. */
+/** Bound: the same nesting depth as for JSON. */
 const DEPTH_MAX = 1_000;
-/** Bound: what aliases may add to a text; a value counts as its characters and VALUE_WEIGHT. */
+/** Bound: the size of alias expansion; a value counts as its characters and VALUE_WEIGHT. */
 const ALIASED_MAX = 8 << 20;
 const VALUE_WEIGHT = 16;
-/** Bound: repeated keys that are named. */
+/** Bound: duplicate keys that are reported. */
 const REPEATED_MAX = 100;
 const MERGE_KEY = "<<";
 const RESOLVED_TAGS: ReadonlySet<string> = new Set(["!!int", "!!float", "!!bool", "!!null"]);
@@ -29,13 +29,13 @@ const RESOLVED_TAGS: ReadonlySet<string> = new Set(["!!int", "!!float", "!!bool"
 /** One document as plain JSON; no two parts of it are the same object. */
 export interface YamlDocument {
   readonly value: JsonValue;
-  /** Keys that stand twice in a map, with the lines of their later values, which count. */
+  /** Duplicate keys of a map, with the lines of their later values, which win. */
   readonly repeated: readonly { readonly key: string; readonly line: number }[];
 }
 
-/** Where a caller needs other rules than kube-apiserver's. */
+/** For callers that need other rules than kube-apiserver's. */
 export interface YamlOptions {
-  /** Gives the value of a scalar without quotes. */
+  /** Resolves an unquoted scalar. */
   readonly scalar?: (text: string) => JsonValue;
   /** In place of ALIASED_MAX; 0 forbids aliases. */
   readonly aliasedMax?: number;
@@ -49,13 +49,13 @@ export function yamlValues(text: string, options?: YamlOptions): JsonValue[] {
   });
 }
 
-/** The documents of a text that are not empty. Throws an error of one line, with the place of the fault. */
+/** Parses all non-empty documents. Throws a one-line error with the position. */
 export function yamlDocuments(text: string, options: YamlOptions = {}): YamlDocument[] {
   try {
     return parseLooseYaml(text, (strict) => new DocumentReader(strict, options)).all();
   } catch (error) {
     if (!(error instanceof YAMLException) || error.mark === undefined) throw error;
-    // Its own message shows the text around the place, which may be a secret's.
+    // The library's message quotes the surrounding input, which may hold a secret.
     throw new Error(`${error.reason} at line ${error.mark.line + 1}, column ${error.mark.column + 1}`);
   }
 }
@@ -66,7 +66,7 @@ class DocumentReader {
   readonly #resolve: (text: string) => JsonValue;
   readonly #aliasedMax: number;
   #next = 0;
-  /** In the text, of the newest node that has a place. */
+  /** The input offset of the last node that has one. */
   #place = 0;
   #line = 1;
   #linePlace = 0;
@@ -94,14 +94,14 @@ class DocumentReader {
     return documents;
   }
 
-  /** Passes the end of a collection or document, where that is next. */
+  /** Consumes the end of a collection or document, if that is next. */
   #ends(): boolean {
     const isEnd = this.#events[this.#next]!.type === EVENT_ID.POP;
     if (isEnd) this.#next++;
     return isEnd;
   }
 
-  /** The node that is next. */
+  /** Reads the next node. */
   #peek() {
     const node = this.#events[this.#next] as Extract<Event, { anchorStart: number }>;
     const place = "valueStart" in node ? node.valueStart : "start" in node ? node.start : node.anchorStart;
@@ -134,7 +134,7 @@ class DocumentReader {
     return isResolved ? this.#resolve(text) : text;
   }
 
-  /** Compat: Go gives a block of text no line break that the file lacks at its end. */
+  /** Compat: Go adds no final line break to a block scalar at the end of a file that lacks one. */
   #lacksLastBreak({ style, valueEnd }: ScalarEvent): boolean {
     const isBlock = style === SCALAR_STYLE.LITERAL_BLOCK || style === SCALAR_STYLE.FOLDED_BLOCK;
     if (!isBlock || valueEnd < this.#text.length) return false;

@@ -1,4 +1,4 @@
-/** What a YAML scalar without quotes is to Go. Times and base-60 numbers (`1:30`) stay texts. */
+/** Resolves an unquoted YAML scalar as Go does. Times and base-60 numbers (`1:30`) stay strings. */
 import type { JsonValue } from "@quorate/object";
 
 const NULL = /^(?:|~|null|Null|NULL)$/;
@@ -9,7 +9,7 @@ const OCTAL = /^0[0-7]+$/;
 const UNSIGNED = /^(?:0x[\da-f]+|0o[0-7]+|0b[01]+|(?:\.\d+|\d+(?:\.\d*)?)(?:e[-+]?\d+)?)$/i;
 const NUMBER_1_2 = /^(?:0x[\da-fA-F]+|0o[0-7]+|[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?)$/;
 
-/** Numbers that JSON can't hold stay texts too: a commit `123e4567` is none. */
+/** Numbers that JSON can't hold stay strings too, such as the commit hash `123e4567`. */
 export function yamlScalar(text: string): JsonValue {
   if (!NUMBER_START.test(text)) {
     if (NULL.test(text)) return null;

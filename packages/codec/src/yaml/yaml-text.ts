@@ -13,7 +13,7 @@ const YAML_STYLE = {
   scalarStyleRules: [quoteForGo, ...Object.values(DEFAULT_SCALAR_STYLE_RULES)],
 } as const;
 
-/** Go takes more texts for numbers than any version of YAML does: `0X1F`, `-_1`. */
+/** Go parses more strings as numbers than any version of YAML does: `0X1F`, `-_1`. */
 function quoteForGo(layout: ScalarLayout): void {
   const { tag, value } = layout.node;
   if (tag === strTag.tagName && yamlScalar(value) !== value) layout.style = SCALAR_STYLE.DOUBLE_QUOTED;
@@ -25,7 +25,7 @@ export function yamlText(value: unknown): string {
     value,
     isTooDeepToIndent(value) ? { ...YAML_STYLE, flowLevel: PLAIN_LEVELS } : YAML_STYLE,
   );
-  // The mark of a document's end follows a last text with empty lines; in a list it would stand inside.
+  // A last string with trailing empty lines gets a document end marker, which would break up a list.
   return text.endsWith(`\n${END_MARK}`) ? text.slice(0, -END_MARK.length) : text;
 }
 

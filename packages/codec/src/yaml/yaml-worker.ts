@@ -4,7 +4,7 @@ import { StatusError } from "@quorate/object";
 import { parseYaml } from "./parse-yaml.ts";
 import { yamlText } from "./yaml-text.ts";
 
-/** What the thread is asked. */
+/** A job for the thread. */
 export interface YamlJob {
   readonly from: "yaml" | "json";
   readonly text: string;

@@ -1,8 +1,8 @@
 /**
- * UPDATE, like kube-apiserver's GuaranteedUpdate: reads (from the cache first), lets the caller change a
- * copy, prepares, validates and writes; on a conflict it retries from the stored state. A rejection based on
- * a cached state is checked again on the newest one. A no-op update writes nothing, unless the stored
- * encoding is stale. An update that removes the last finalizer of a terminating object deletes it.
+ * UPDATE with optimistic concurrency, like kube-apiserver's GuaranteedUpdate: reads (cache first), lets the
+ * caller change a copy, prepares, validates and writes; on a conflict it retries from the stored state. A
+ * rejection based on a cached state is checked again on the newest one. A no-op update writes nothing, unless
+ * the stored encoding is stale. Removing the last finalizer of a terminating object deletes it.
  */
 import {
   bindNamespace,
