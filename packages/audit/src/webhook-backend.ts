@@ -5,8 +5,8 @@
  */
 
 import { type Clock, type Log, messageOf } from "@quorate/base";
-import { WebhookClient, type WebhookEndpoint } from "@quorate/webhook";
-import Bottleneck from "bottleneck";
+import { loadBottleneck, WebhookClient, type WebhookEndpoint } from "@quorate/webhook";
+import type Bottleneck from "bottleneck";
 import PQueue from "p-queue";
 import type { Count } from "./audit-metrics.ts";
 import type { AuditSink } from "./audit-record.ts";
@@ -58,7 +58,7 @@ export class AuditWebhookBackend implements AuditSink {
     this.#clock = clock;
     this.#log = log;
     const { batchesPerSecond, batchBurst } = settings;
-    this.#pace = new Bottleneck(
+    this.#pace = new (loadBottleneck())(
       batchesPerSecond > 0
         ? {
             reservoir: batchBurst,

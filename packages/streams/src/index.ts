@@ -18,4 +18,5 @@ export { SpdyStream } from "./spdy/spdy-stream.ts";
 export { PROTOCOL_VERSION_HEADER, rejectUpgrade, type UpgradeRequest } from "./upgrade.ts";
 export { acceptWebSocket, offeredProtocols } from "./web-socket/accept-web-socket.ts";
 export { ChannelSocket } from "./web-socket/channel-socket.ts";
+export { loadWs } from "./web-socket/load-ws.cjs";
 export { closeWebSocket, MessageStream, sendMessage } from "./web-socket/message-stream.ts";

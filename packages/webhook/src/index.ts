@@ -7,6 +7,7 @@ export { type DocumentRoute, getDocument } from "./get-document.ts";
 export { parseProxy } from "./http/find-proxy.ts";
 export { type Connect, connectByHttp, hostPort } from "./http/http-proxy.ts";
 export { TransportError } from "./http/transport-error.ts";
+export { loadBottleneck } from "./load-bottleneck.cjs";
 export { retryPauseMs } from "./retry-pause.ts";
 export { checkSubjectAltNames } from "./server-identity.ts";
 export { WebhookClient, type WebhookEndpoint } from "./webhook-client.ts";

@@ -5,7 +5,8 @@
 import type { Socket } from "node:net";
 import type { ResponseSink } from "@quorate/http2";
 import { badRequest } from "@quorate/object";
-import { type WebSocket, WebSocketServer } from "ws";
+import { loadWs } from "@quorate/streams";
+import type { ServerOptions, WebSocket, WebSocketServer } from "ws";
 import type { Exchange } from "../exchange.ts";
 
 /** Bound: the size of a client's message, which is ignored. */
@@ -14,14 +15,15 @@ const GOOD_END = 1000;
 /** The token that browsers, which can't set headers, send as one of the protocols. */
 export const TOKEN_PROTOCOL = "base64url.bearer.authorization.k8s.io.";
 
-const server = new WebSocketServer({
+let server: WebSocketServer | undefined;
+const SERVER_OPTIONS: ServerOptions = {
   noServer: true,
   clientTracking: false,
   perMessageDeflate: false,
   maxPayload: RECEIVED_BYTES_MAX,
   // The first subprotocol that is not a token: the response must name one that the client offered.
   handleProtocols: (protocols) => [...protocols].find((name) => !name.startsWith(TOKEN_PROTOCOL)) ?? false,
-});
+};
 
 /** Whether the response is to be sent over a WebSocket. */
 export function wantsWebSocket({ request }: Exchange): boolean {
@@ -37,6 +39,7 @@ export function openWebSocket(exchange: Exchange, isText: boolean): Promise<Resp
   return new Promise((resolve) => {
     const gone = () => resolve(undefined);
     socket.once("close", gone);
+    server ??= new (loadWs().WebSocketServer)(SERVER_OPTIONS);
     server.handleUpgrade(request, socket, head, (webSocket) => {
       socket.off("close", gone);
       resolve(new WebSocketSink(webSocket, socket, isText));

@@ -1,6 +1,5 @@
 /** The keys of service account tokens, in this process: one signs, all verify. */
 import { CodedError } from "@quorate/base";
-import { CompactSign } from "jose";
 import { TokenKey } from "./token-keys.ts";
 import { type SignedClaims, TokenReader } from "./token-reader.ts";
 import type { TokenSigner } from "./token-signer.ts";
@@ -38,8 +37,9 @@ export class TokenKeyRing implements TokenSigner {
     return [...this.#reader.keys.values()];
   }
 
-  sign(claims: object): Promise<string> {
+  async sign(claims: object): Promise<string> {
     const { algorithm, id, private: key } = this.#signer;
+    const { CompactSign } = await import("jose/jws/compact/sign");
     return new CompactSign(Buffer.from(JSON.stringify(claims)))
       .setProtectedHeader({ alg: algorithm, kid: id })
       .sign(key!);

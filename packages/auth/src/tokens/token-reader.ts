@@ -5,7 +5,6 @@
 import { createHash } from "node:crypto";
 import { BoundedCache } from "@quorate/base";
 import type { JsonObject } from "@quorate/object";
-import { compactVerify, errors } from "jose";
 import type { TokenKey } from "./token-keys.ts";
 
 /** A token's claims, or why its signature is not valid. */
@@ -65,6 +64,10 @@ export class TokenReader {
     const id = keyNameOf(token);
     const named = this.#keys.get(id);
     const keys = named ? [named] : id === "" ? [...this.#keys.values()] : [];
+    const [{ compactVerify }, { JOSEError }] = await Promise.all([
+      import("jose/jws/compact/verify"),
+      import("jose/errors"),
+    ]);
     let error = "invalid signature, no keys found";
     for (const key of keys) {
       try {
@@ -75,7 +78,7 @@ export class TokenReader {
         const malformed = findMalformedClaim(claims);
         return malformed === undefined ? { claims } : { error: `the claim ${malformed} is of a wrong type` };
       } catch (rejection) {
-        if (!(rejection instanceof errors.JOSEError)) throw rejection;
+        if (!(rejection instanceof JOSEError)) throw rejection;
         error = rejection.message;
       }
     }

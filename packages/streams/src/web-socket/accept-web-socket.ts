@@ -5,25 +5,30 @@
  */
 import type { IncomingMessage } from "node:http";
 import { guardStream } from "@quorate/base";
-import { type WebSocket, WebSocketServer } from "ws";
+import type { WebSocket, WebSocketServer } from "ws";
 import { listedIn, type UpgradeRequest } from "../upgrade.ts";
+import { loadWs } from "./load-ws.cjs";
 import { MessageCutter, PIECE_BYTES_MAX } from "./message-cutter.ts";
 
 /** The WebSockets whose latest `message` was a non-final chunk. */
 const unfinished = new WeakSet<WebSocket>();
 const agreed = new WeakMap<IncomingMessage, string>();
-const server = new WebSocketServer({
-  noServer: true,
-  clientTracking: false,
-  perMessageDeflate: false,
-  maxPayload: PIECE_BYTES_MAX,
-  skipUTF8Validation: true,
-});
-// The library rejects subprotocols with a slash, which tunnels use, so none are passed to it.
-server.on("headers", (headers, request) => {
-  const protocol = agreed.get(request);
-  if (protocol !== undefined) headers.push(`Sec-WebSocket-Protocol: ${protocol}`);
-});
+let server: WebSocketServer | undefined;
+
+function createServer(): WebSocketServer {
+  const created = new (loadWs().WebSocketServer)({
+    noServer: true,
+    clientTracking: false,
+    perMessageDeflate: false,
+    maxPayload: PIECE_BYTES_MAX,
+    skipUTF8Validation: true,
+  });
+  // The library rejects subprotocols with a slash, which tunnels use, so none are passed to it.
+  return created.on("headers", (headers, request) => {
+    const protocol = agreed.get(request);
+    if (protocol !== undefined) headers.push(`Sec-WebSocket-Protocol: ${protocol}`);
+  });
+}
 
 /** The WebSocket subprotocols that the client offers, in order of preference. */
 export function offeredProtocols(request: Pick<IncomingMessage, "headers">): string[] {
@@ -46,6 +51,7 @@ export function acceptWebSocket(upgrade: UpgradeRequest, protocol: string): Prom
   const cutter = new MessageCutter(socket, head);
   return new Promise((resolve) => {
     cutter.once("close", () => resolve(undefined));
+    server ??= createServer();
     server.handleUpgrade(request, cutter, Buffer.alloc(0), (webSocket) => {
       // A client that breaks the protocol has its connection closed by the library; there is no more to do.
       guardStream(webSocket).on("error", () => {});

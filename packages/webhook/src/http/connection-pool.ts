@@ -9,7 +9,8 @@ import { connect as connectPlain, isIP, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect as connectSecure, type SecureContext } from "node:tls";
 import { clientConnections } from "@quorate/base/connection-budget";
-import Bottleneck from "bottleneck";
+import type Bottleneck from "bottleneck";
+import { loadBottleneck } from "../load-bottleneck.cjs";
 import { checkSubjectAltNames } from "../server-identity.ts";
 import { contextOf, systemContext } from "../tls-context.ts";
 import { Connection, type ConnectionEvents } from "./connection.ts";
@@ -206,7 +207,7 @@ export class ConnectionPool {
       this.#dials++;
       if (!this.isUnreachable) this.#dial();
       else {
-        this.#pace ??= new Bottleneck({ maxConcurrent: 1, minTime: SPARING_MS });
+        this.#pace ??= new (loadBottleneck())({ maxConcurrent: 1, minTime: SPARING_MS });
         void this.#pace.schedule(async () => this.#dial());
       }
     }

@@ -16,7 +16,8 @@ import {
   textOf,
   tooManyRequests,
 } from "@quorate/object";
-import Bottleneck from "bottleneck";
+import { loadBottleneck } from "@quorate/webhook";
+import type Bottleneck from "bottleneck";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
 import { badConfiguration, requireShape } from "../../plugin-configuration.ts";
 
@@ -117,7 +118,7 @@ function bucketOf(limit: EventLimit, buckets: BoundedCache<string, Bottleneck>, 
   const { qps, burst } = limit;
   let bucket = buckets.touch(key);
   if (bucket === undefined) {
-    bucket = new Bottleneck({
+    bucket = new (loadBottleneck())({
       reservoir: burst,
       reservoirIncreaseAmount: qps,
       reservoirIncreaseMaximum: burst,

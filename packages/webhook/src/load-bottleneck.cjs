@@ -1,0 +1,2 @@
+/** Loads bottleneck at its first use, so that a start does not run it. */
+exports.loadBottleneck = () => require("bottleneck");
