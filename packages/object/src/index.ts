@@ -154,6 +154,7 @@ export {
   rememberStoredRawExtensions,
   withRawExtensions,
 } from "./raw-extension.ts";
+export { semanticEqual } from "./semantic-equal.ts";
 export { ownField, setOwn } from "./set-own.ts";
 export { type Status, StatusError, type StatusReason } from "./status.ts";
 export {

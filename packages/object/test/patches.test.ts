@@ -8,10 +8,10 @@ import {
   JSON_PATCH_COPY_BYTES_MAX,
   JSON_PATCH_OPERATIONS_MAX,
   type JsonObject,
-  meansSame,
   type PatchField,
   type PatchSchema,
   StatusError,
+  semanticEqual,
   unknownPatchField,
 } from "../src/index.ts";
 import { type PatchInput, type Row, reference } from "./support/reference.ts";
@@ -138,8 +138,23 @@ test("patches that are no objects are refused", (t) => {
 });
 
 test("an empty list means no more than none, an empty object does", (t) => {
-  t.true(meansSame({ a: [], b: [{ c: null }] }, { b: [{ c: [] }] }));
-  t.false(meansSame({ selector: {} }, {}));
-  t.false(meansSame({ a: [{}] }, { a: [] }));
-  t.false(meansSame({ a: 1 }, { a: 1, b: 0 }));
+  t.true(semanticEqual({ a: [], b: [{ c: null }] }, { b: [{ c: [] }] }));
+  t.false(semanticEqual({ selector: {} }, {}));
+  t.false(semanticEqual({ a: [{}] }, { a: [] }));
+  t.false(semanticEqual({ a: 1 }, { a: 1, b: 0 }));
+  t.true(semanticEqual({ labels: {}, limits: {} }, {}));
+});
+
+test("quantities are equal by value, strings that look like them are not", (t) => {
+  const holds = (make: (text: string) => object) => semanticEqual(make("1Gi"), make("1073741824"));
+  t.true(holds((memory) => ({ containers: [{ resources: { limits: { memory } } }] })));
+  t.true(holds((sizeLimit) => ({ emptyDir: { sizeLimit } })));
+  t.true(holds((value) => ({ capacity: { memory: { value, requestPolicy: { validValues: [value] } } } })));
+  t.false(holds((value) => ({ env: [{ name: "a", value }] })));
+  t.false(holds((max) => ({ labels: { max } })));
+  t.false(holds((max) => ({ selector: { max } })));
+  t.false(holds((name) => ({ requests: [name] })));
+  t.false(holds((string) => ({ attributes: { limits: { string } } })));
+  t.true(semanticEqual({ cpu: "1" }, { cpu: "1000m" }, "requests"));
+  t.false(semanticEqual({ cpu: "1" }, { cpu: "1001m" }, "requests"));
 });

@@ -4,7 +4,7 @@
  */
 
 import type { Authorizer } from "@quorate/auth";
-import { forbidden, goQuote, invalidObject, meansSame, stringIn } from "@quorate/object";
+import { forbidden, goQuote, invalidObject, semanticEqual, stringIn } from "@quorate/object";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
 import { maySign } from "./signer-permission.ts";
 
@@ -23,7 +23,7 @@ export class PodCertificateSigning implements AdmissionPlugin {
   }
 
   async validate({ object, oldObject, user, resource, name }: AdmissionRequest): Promise<void> {
-    if (meansSame(object?.status ?? {}, oldObject?.status ?? {})) return;
+    if (semanticEqual(object?.status ?? {}, oldObject?.status ?? {})) return;
     const signer = stringIn(oldObject?.spec, "signerName");
     if (await maySign(this.#authorizer, user, "sign", signer)) return;
     const detail = `User ${goQuote(user.name)} is not permitted to "sign" for signer ${goQuote(signer)}`;

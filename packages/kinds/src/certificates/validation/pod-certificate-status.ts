@@ -7,10 +7,10 @@ import {
   hasField,
   type JsonObject,
   type KubernetesObject,
-  meansSame,
   numberIn,
   objectsIn,
   omitted,
+  semanticEqual,
   stringIn,
 } from "@quorate/object";
 import { type Certificate, decodePem, maybeParseCertificate } from "@quorate/pki";
@@ -41,7 +41,7 @@ export function validatePodCertificateStatus(
   nowMs: number,
 ): FieldError[] {
   const errors = new FieldErrors();
-  if (meansSame(status, stored)) return [];
+  if (semanticEqual(status, stored)) return [];
   validateOutcomes(status, errors);
   validateConditions(status, "status", errors);
   if (errors.list.length > 0) return errors.list;
@@ -50,7 +50,7 @@ export function validatePodCertificateStatus(
   if (outcomeOf(stored)) reject("immutable after PodCertificateRequest is issued, denied, or failed");
   else if (!outcome) reject('status is immutable unless transitioning to "Issued", "Denied", or "Failed"');
   else if (outcome === "Issued") validateIssued(spec, status, nowMs, errors);
-  else if (!meansSame(status, { conditions: status.conditions })) {
+  else if (!semanticEqual(status, { conditions: status.conditions })) {
     reject("non-condition status fields must be empty when denying or failing the PodCertificateRequest");
   }
   return errors.list;
