@@ -1,4 +1,7 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import test from "ava";
+import { API_TYPES_FOLDER, apiTypeFiles } from "../generate/api-types.ts";
 import { checkArrows } from "./arrows.ts";
 import { findCycles } from "./cycles.ts";
 import { findDeadFiles } from "./dead-files.ts";
@@ -8,7 +11,7 @@ import { findMissingParts } from "./lock-file.ts";
 import { checkLookupTables, plainTablesIn } from "./lookup-tables.ts";
 import { checkNames } from "./names.ts";
 import { checkPackages } from "./packages.ts";
-import { readProject } from "./project.ts";
+import { ROOT, readProject } from "./project.ts";
 import { bannedNamesIn, checkPurity } from "./purity.ts";
 import { checkSizes } from "./sizes.ts";
 import { findUnusedDependencies } from "./unused-dependencies.ts";
@@ -85,4 +88,11 @@ test("what a file exports is used by another", (t) => {
 
 test("files, lines and silence only shrink", (t) => {
   t.deepEqual(checkSizes(project), []);
+});
+
+test("the generated API types match the kind tables", (t) => {
+  const stale = [...apiTypeFiles()]
+    .filter(([path, text]) => readFileSync(join(ROOT, API_TYPES_FOLDER, path), "utf8") !== text)
+    .map(([path]) => path);
+  t.deepEqual(stale, [], "run node scripts/generate-api-types.ts");
 });

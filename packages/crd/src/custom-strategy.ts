@@ -10,7 +10,7 @@ import {
   type JsonObject,
   type KubernetesObject,
 } from "@quorate/object";
-import type { KindStrategy, StrategyContext, StrategyResource, SubresourceName } from "@quorate/schema";
+import type { KindStrategy, StrategyContext, StrategyResource } from "@quorate/schema";
 import { customRules, RuleStrategy } from "@quorate/schema";
 import { addErrors } from "./add-errors.ts";
 import type { RuleNode } from "./cel-rule-tree.ts";
@@ -91,7 +91,7 @@ export class CustomStrategy implements KindStrategy {
   warnings(
     object: KubernetesObject,
     current: KubernetesObject | undefined,
-    subresource: SubresourceName = "",
+    { subresource }: StrategyContext,
   ): string[] {
     if (subresource === "status" || object.metadata.finalizers === undefined) return [];
     const known = new Set(current?.metadata.finalizers);

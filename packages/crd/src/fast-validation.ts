@@ -18,6 +18,7 @@ export function isCertainlyValid(node: SchemaNode, value: JsonValue | undefined)
   if (node.junctors !== undefined && !fitsJunctors(node.junctors, value)) return false;
   if (typeof value === "string") return takes(node, "string") && fitsText(node, value);
   if (typeof value === "number") return fitsNumber(node, value);
+  if (typeof value === "bigint") return false;
   if (typeof value === "boolean") return takes(node, "boolean");
   if (Array.isArray(value)) return takes(node, "array") && fitsList(node, value);
   return takes(node, "object") && fitsObject(node, value);

@@ -1,17 +1,24 @@
 /** What an API group's `kinds.ts` registers: the hand-written part of its kinds. */
-import type { JsonObject } from "@quorate/object";
+import type { JsonObject, KubernetesObject } from "@quorate/object";
 import type { Defaulters, KindRules, Printer, SchemaRegistry } from "@quorate/schema";
 import type { CellPrinter } from "./generic/columns.ts";
 
 /** Strategy, validation, warnings and printer columns of one kind. What is left out is generic. */
-export interface KindEntry extends KindRules, Pick<Printer, "printList" | "rowConditions"> {
+export interface KindEntry<T = KubernetesObject>
+  extends KindRules<T>,
+    Pick<Printer<T>, "printList" | "rowConditions"> {
   /**
    * Printer columns, separated by spaces, each as `Name[:type][/format][*]`. `_` is a space in a name; `*`
    * marks a column that only `-o wide` shows (priority 1).
    */
   readonly columns?: string;
   /** Returns one cell for each of `columns`. */
-  readonly cells?: CellPrinter;
+  readonly cells?: CellPrinter<T>;
+}
+
+/** Registers rules that are written for a kind's generated type: decoding has given objects that shape. */
+export function defineKind<T>(entry: KindEntry<T>): KindEntry {
+  return entry as KindEntry;
 }
 
 /** Converts an object to another version of its kind; the caller normalises the result. */

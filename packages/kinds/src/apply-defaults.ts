@@ -8,7 +8,6 @@
 import { type JsonObject, type JsonValue, Quantity } from "@quorate/object";
 import type {
   Defaulter,
-  Defaulters,
   DefaultsContext,
   FieldTable,
   TypeName,
@@ -17,7 +16,10 @@ import type {
 } from "@quorate/schema";
 import { API_GROUPS } from "./api-groups.ts";
 
-const defaulters: Defaulters = Object.assign({}, ...API_GROUPS.map((group) => group.defaults));
+const defaulters: Readonly<Record<string, Defaulter>> = Object.assign(
+  {},
+  ...API_GROUPS.map((group) => group.defaults),
+);
 
 type Resolve = (ref: TypeName) => TypeTable;
 

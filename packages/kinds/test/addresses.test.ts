@@ -71,7 +71,7 @@ test("what an older server took may be kept by an update", (t) => {
 });
 
 test("odd spellings that are valid are warned of, with the spelling to use", (t) => {
-  const warnings = (spec: object) => strategyOf("Service").warnings?.(service(spec), undefined);
+  const warnings = (spec: object) => strategyOf("Service").warnings?.(service(spec), undefined, context);
   t.deepEqual(warnings({ loadBalancerIP: "010.1.2.3" }), [
     'spec.loadBalancerIP: non-standard IP address "010.1.2.3" is invalid: use "10.1.2.3"',
   ]);

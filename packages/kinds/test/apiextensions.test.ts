@@ -22,5 +22,5 @@ test("the strategy of CRDs validates creates and updates, and returns warnings",
   } as const;
   t.true(strategy.validateCreate(crd, context).some(({ field }) => field === "spec.scope"));
   t.true(strategy.validateUpdate(crd, crd, context).some(({ field }) => field === "spec.scope"));
-  t.deepEqual(strategy.warnings!(crd, undefined), ['unrecognized format "semver"']);
+  t.deepEqual(strategy.warnings!(crd, undefined, context), ['unrecognized format "semver"']);
 });

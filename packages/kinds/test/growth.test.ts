@@ -100,7 +100,7 @@ for (const [title, [kind, subresource, make]] of Object.entries(CASES)) {
       const partsOf = (count: number) =>
         objectOf(make((item) => times(count, (i) => new Proxy(item(`n${i}`, i), { get }) as JsonObject)));
       strategy.validateUpdate(partsOf(size + 1), partsOf(size), { ...CONTEXT, subresource });
-      strategy.warnings?.(partsOf(size), undefined);
+      strategy.warnings?.(partsOf(size), undefined, CONTEXT);
       return reads;
     });
     t.true(large! < 15 * small!, `${small} reads, then ${large}`);
@@ -143,7 +143,7 @@ test("ports warn of each earlier one that they get in the way of", (t) => {
   const pod = objectOf({
     spec: { containers: [{ ...CONTAINER, ports: ports.map((port) => ({ containerPort: 80, ...port })) }] },
   });
-  const warnings = kindOf("Pod").strategy.warnings!(pod, undefined);
+  const warnings = kindOf("Pod").strategy.warnings!(pod, undefined, CONTEXT);
   t.deepEqual(
     warnings.map((text) => text.replace(/spec\.containers\[0\]\.ports|port definition with /g, "")),
     [

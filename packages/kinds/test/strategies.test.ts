@@ -231,8 +231,10 @@ test("warnings are about what is written", (t) => {
   const strategy = strategyOf("", "v1", "Service");
   const service = object("Service", "v1", { type: "LoadBalancer", loadBalancerIP: "2001:DB8::1" });
   service.status = { loadBalancer: { ingress: [{ ip: "2001:DB8::2" }] } };
-  const about = (...subresource: ["status"] | []) =>
-    strategy.warnings!(service, service, ...subresource).filter((text) => text.includes("RFC 5952"));
+  const about = (subresource: "status" | "" = "") =>
+    strategy.warnings!(service, service, { ...context, subresource }).filter((text) =>
+      text.includes("RFC 5952"),
+    );
   t.regex(about().join(), /^spec\.loadBalancerIP: [^,]*$/);
   t.regex(about("status").join(), /^status\.loadBalancer\.ingress\[0\]: [^,]*$/);
 });

@@ -1,9 +1,19 @@
 import { generateKeyPairSync, type KeyObject } from "node:crypto";
 import { readFileSync } from "node:fs";
 import type { KubernetesObject } from "@quorate/object";
+import type { StrategyContext } from "@quorate/schema";
 import test from "ava";
 import { builtinSchema } from "../src/builtin-schema.ts";
 import { strategyFor } from "../src/strategy-for.ts";
+
+const CONTEXT: StrategyContext = {
+  namespace: "ns",
+  subresource: "",
+  now: "2026-01-01T00:00:00Z",
+  userName: "tester",
+  userGroups: [],
+  dryRun: false,
+};
 
 const schema = builtinSchema();
 
@@ -14,7 +24,9 @@ function warningsOf(object: object, current?: object): string[] {
     (one) => one.group === group && one.version === version && one.kind === kind,
   );
   const strategy = strategyFor(resource!);
-  return strategy.warnings?.(object as KubernetesObject, current as KubernetesObject | undefined) ?? [];
+  return (
+    strategy.warnings?.(object as KubernetesObject, current as KubernetesObject | undefined, CONTEXT) ?? []
+  );
 }
 
 const pod = (spec: object, metadata: object = { name: "a" }) => ({

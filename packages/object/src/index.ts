@@ -91,6 +91,7 @@ export {
 export { canonicalJson, JsonSet } from "./json-set.ts";
 export type {
   GroupVersionKind,
+  Int64,
   JsonObject,
   JsonValue,
   KubernetesObject,

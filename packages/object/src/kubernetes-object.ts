@@ -3,25 +3,29 @@
  * kind tables of `schema` and checked by its engine, for built-in and custom resources alike.
  */
 
+/** An integer is a `bigint` only beyond `Number.MAX_SAFE_INTEGER`, so `===` compares two of them. */
+export type Int64 = number | bigint;
+
 export type JsonValue =
   | null
   | boolean
   | number
+  | bigint
   | string
   | JsonValue[]
   | { [key: string]: JsonValue | undefined };
 export type JsonObject = { [key: string]: JsonValue | undefined };
 
-export interface OwnerReference {
+export type OwnerReference = {
   apiVersion: string;
   kind: string;
   name: string;
   uid: string;
   controller?: boolean;
   blockOwnerDeletion?: boolean;
-}
+};
 
-export interface ManagedFieldsEntry {
+export type ManagedFieldsEntry = {
   manager?: string;
   operation?: "Apply" | "Update";
   apiVersion?: string;
@@ -29,9 +33,9 @@ export interface ManagedFieldsEntry {
   fieldsType?: string;
   fieldsV1?: JsonObject;
   subresource?: string;
-}
+};
 
-export interface ObjectMeta {
+export type ObjectMeta = {
   name?: string;
   generateName?: string;
   namespace?: string;
@@ -47,7 +51,7 @@ export interface ObjectMeta {
   finalizers?: string[];
   managedFields?: ManagedFieldsEntry[];
   selfLink?: string;
-}
+};
 
 export interface KubernetesObject {
   kind: string;

@@ -3,7 +3,8 @@
  * absent means zero (or nil), so two helpers suffice: `fillNil` for Go pointers, where an explicit zero
  * counts as set, and `fillZero` for plain values, where it does not.
  */
-import type { JsonObject, JsonValue } from "@quorate/object";
+import type { JsonObject } from "@quorate/object";
+import type { Models } from "./generated/api/models.ts";
 
 /** What defaults may depend on besides the object. */
 export interface DefaultsContext {
@@ -12,18 +13,18 @@ export interface DefaultsContext {
 }
 
 /** Fills in one struct, in place. */
-export type Defaulter = (object: JsonObject, context: DefaultsContext) => void;
+export type Defaulter<T = JsonObject> = (object: T, context: DefaultsContext) => void;
 
 /** Defaulters by OpenAPI model name of the struct they fill. */
-export type Defaulters = Readonly<Record<string, Defaulter>>;
+export type Defaulters = { readonly [Model in keyof Models]?: Defaulter<Models[Model]> };
 
 /** Sets the field unless it is given, be it as zero. */
-export function fillNil(object: JsonObject, field: string, value: JsonValue): void {
+export function fillNil<T, K extends keyof T>(object: T, field: K, value: T[K]): void {
   if (object[field] === undefined || object[field] === null) object[field] = value;
 }
 
 /** Sets the field where it is absent, an empty string, 0 or false. */
-export function fillZero(object: JsonObject, field: string, value: JsonValue): void {
+export function fillZero<T, K extends keyof T>(object: T, field: K, value: T[K]): void {
   if (!object[field]) object[field] = value;
 }
 

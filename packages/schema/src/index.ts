@@ -49,7 +49,7 @@ export type { KindRules } from "./strategy/kind-rules.ts";
 export type { KindStrategy, StrategyContext, SubresourceName } from "./strategy/kind-strategy.ts";
 export { customRules, RuleStrategy, type StrategyResource } from "./strategy/rule-strategy.ts";
 export { parseType } from "./type-notation.ts";
-export { FieldErrors, POINTER } from "./validation/field-errors.ts";
+export { FieldErrors, type FieldName, POINTER } from "./validation/field-errors.ts";
 export {
   ANNOTATIONS_BYTES_MAX,
   anyName,

@@ -28,14 +28,14 @@ export interface PrintedList {
 }
 
 /** How objects of a kind are shown as a table. Cells are complete, whatever a column's priority. */
-export interface Printer {
+export interface Printer<T = KubernetesObject> {
   readonly columns: readonly ColumnDefinition[];
   /** The cells of one object, one for each column; `nowMs` is milliseconds since the epoch. */
-  print(object: KubernetesObject, nowMs: number): unknown[];
+  print(object: T, nowMs: number): unknown[];
   /** For kinds whose rows depend on each other, or have an order of their own. */
-  printList?(objects: readonly KubernetesObject[], nowMs: number): PrintedList;
+  printList?(objects: readonly T[], nowMs: number): PrintedList;
   /** Conditions that a row carries. */
-  rowConditions?(object: KubernetesObject): TableRow["conditions"];
+  rowConditions?(object: T): TableRow["conditions"];
 }
 
 /** What a Scale shows of an object. */

@@ -1,5 +1,6 @@
 /** The kinds of the apps API group. */
-import type { ApiGroup } from "../api-group.ts";
+import type { ControllerRevision } from "@quorate/schema/api/apps/v1";
+import { type ApiGroup, defineKind } from "../api-group.ts";
 import { REPLICA_COLUMNS, WORKLOAD_COLUMNS } from "../generic/workload/columns.ts";
 import { validateReplicaSetStatus } from "../generic/workload/validation.ts";
 import { templateOf, templateWarnings, workloadWarnings } from "../generic/workload/warnings.ts";
@@ -30,12 +31,12 @@ import {
 export const appsGroup: ApiGroup = {
   name: "apps",
   kinds: {
-    ControllerRevision: {
+    ControllerRevision: defineKind<ControllerRevision>({
       validate: validateControllerRevision,
       validateUpdate: validateControllerRevisionUpdate,
       columns: "Name/name Controller Revision Age",
       cells: controllerRevisionCells,
-    },
+    }),
     DaemonSet: {
       ...daemonSetStrategy,
       validate: validateDaemonSet,

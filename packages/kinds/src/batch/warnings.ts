@@ -10,8 +10,8 @@ const jobTemplate = templateWarnings(
 );
 
 /** Warnings of the pod template and, on update, of a time zone in the schedule. */
-export const cronJobWarnings: Warnings = (object, current) => {
-  const found = jobTemplate(object, current);
+export const cronJobWarnings: Warnings = (object, current, context) => {
+  const found = jobTemplate(object, current, context);
   if (current && stringIn(object.spec, "schedule").includes("TZ")) {
     found.push(
       "cannot use TZ or CRON_TZ in spec.spec.schedule, use timeZone instead, see " +

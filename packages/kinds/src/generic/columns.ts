@@ -5,7 +5,7 @@
 import { ageOf, type JsonObject, type KubernetesObject, objectsIn, stringIn } from "@quorate/object";
 
 /** The cells of one object; `nowMs` (since the epoch) is what ages are counted to. */
-export type CellPrinter = (object: KubernetesObject, nowMs: number) => unknown[];
+export type CellPrinter<T = KubernetesObject> = (object: T, nowMs: number) => unknown[];
 
 export function nameOf(object: KubernetesObject): string {
   return object.metadata.name ?? "";

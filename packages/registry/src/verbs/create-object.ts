@@ -84,7 +84,7 @@ async function prepareNew(
   const errors = strategy.validateCreate(object, context);
   if (pacer?.isLarge) await pacer.pause();
   if (errors.length > 0) throw invalidObject(resource, object.metadata.name ?? "", errors);
-  for (const text of strategy.warnings?.(object, undefined) ?? []) context.warn?.(text);
+  for (const text of strategy.warnings?.(object, undefined, context) ?? []) context.warn?.(text);
   if (pacer?.isLarge) await pacer.pause();
   if (context.admit) await context.admit(object, undefined);
   if (pacer?.isLarge) await pacer.pause();

@@ -168,7 +168,7 @@ async function prepare(
   const errors = strategy.validateUpdate(next, current, context);
   if (pacer?.isLarge) await pacer.pause();
   if (errors.length > 0) throw invalidObject(resource, next.metadata.name ?? "", errors);
-  for (const text of strategy.warnings?.(next, current, context.subresource) ?? []) context.warn?.(text);
+  for (const text of strategy.warnings?.(next, current, context) ?? []) context.warn?.(text);
   if (pacer?.isLarge) await pacer.pause();
   if (context.admit) await context.admit(next, current);
   if (pacer?.isLarge) await pacer.pause();

@@ -6,11 +6,12 @@ import type { FieldError, KubernetesObject } from "@quorate/object";
 import type { NameCheck } from "../validation/metadata.ts";
 import type { StrategyContext, SubresourceName } from "./kind-strategy.ts";
 
-export interface KindRules {
+/** `T` is the kind's generated type, from `@quorate/schema/api/<group>/<version>`. */
+export interface KindRules<T = KubernetesObject> {
   /** The default is an RFC 1123 subdomain. */
   readonly checkName?: NameCheck;
   /** Instead of `checkName`, if the valid names depend on the rest of the object. */
-  checkNameOf?(object: KubernetesObject): NameCheck;
+  checkNameOf?(object: T): NameCheck;
   /** Top-level fields whose change increments metadata.generation, `*` for all; absent: no generation. */
   readonly generationOf?: readonly string[];
   /** The client's status is kept on create (nodes). */
@@ -22,33 +23,26 @@ export interface KindRules {
   /** A status write takes labels, annotations, owners and finalizers from the current object. */
   readonly statusResetsMetadata?: boolean;
   /** See KindStrategy. */
-  settle?(object: KubernetesObject): void;
+  settle?(object: T): void;
   /** After the status was reset and the generation set. */
-  prepareCreate?(object: KubernetesObject, context: StrategyContext): void;
+  prepareCreate?(object: T, context: StrategyContext): void;
   /** Before the generation is counted. */
-  prepareUpdate?(next: KubernetesObject, current: KubernetesObject, context: StrategyContext): void;
+  prepareUpdate?(next: T, current: T, context: StrategyContext): void;
   /** Writes of subresources: status after everything else was taken from `current`, others from scratch. */
   readonly prepareSubresource?: Partial<
-    Record<
-      Exclude<SubresourceName, "">,
-      (next: KubernetesObject, current: KubernetesObject, context: StrategyContext) => void
-    >
+    Record<Exclude<SubresourceName, "">, (next: T, current: T, context: StrategyContext) => void>
   >;
   /** Field errors beyond the metadata, on create and, unless `validateUpdate` is given, on update. */
-  validate?(object: KubernetesObject, context: StrategyContext): FieldError[];
+  validate?(object: T, context: StrategyContext): FieldError[];
   /** Field errors of an update of the object itself, instead of `validate`. */
-  validateUpdate?(next: KubernetesObject, current: KubernetesObject, context: StrategyContext): FieldError[];
+  validateUpdate?(next: T, current: T, context: StrategyContext): FieldError[];
   /** Field errors of a write of the status. */
-  validateStatus?(next: KubernetesObject, current: KubernetesObject): FieldError[];
+  validateStatus?(next: T, current: T, context: StrategyContext): FieldError[];
   /** Field errors of a write of another subresource, and of the status without `validateStatus`. */
-  validateSubresource?(
-    next: KubernetesObject,
-    current: KubernetesObject,
-    context: StrategyContext,
-  ): FieldError[];
-  warnings?(object: KubernetesObject, current: KubernetesObject | undefined): string[];
+  validateSubresource?(next: T, current: T, context: StrategyContext): FieldError[];
+  warnings?(object: T, current: T | undefined, context: StrategyContext): string[];
   /** Of a write of the status, instead of `warnings`. */
-  statusWarnings?(object: KubernetesObject): string[];
-  graceSeconds?(object: KubernetesObject, requested: number | undefined): number;
+  statusWarnings?(object: T, current: T, context: StrategyContext): string[];
+  graceSeconds?(object: T, requested: number | undefined): number;
   readonly defaultPropagation?: "Orphan" | "Background";
 }

@@ -49,7 +49,7 @@ export interface KindStrategy {
   warnings?(
     object: KubernetesObject,
     current: KubernetesObject | undefined,
-    subresource?: SubresourceName,
+    context: StrategyContext,
   ): string[];
   /**
    * Kinds with graceful deletion (pods): the grace period in seconds that this deletion gets, 0 for "at

@@ -13,7 +13,7 @@ import {
   validateMetadataUpdate,
 } from "../validation/metadata.ts";
 import type { KindRules } from "./kind-rules.ts";
-import type { KindStrategy, StrategyContext, SubresourceName } from "./kind-strategy.ts";
+import type { KindStrategy, StrategyContext } from "./kind-strategy.ts";
 import { zeroStatus } from "./zero-status.ts";
 
 /**
@@ -67,11 +67,12 @@ export class RuleStrategy implements KindStrategy {
   warnings(
     object: KubernetesObject,
     current: KubernetesObject | undefined,
-    subresource: SubresourceName = "",
+    context: StrategyContext,
   ): string[] {
+    const { subresource } = context;
     const { warnings, statusWarnings } = this.#rules;
-    if (subresource === "status") return statusWarnings?.(object) ?? [];
-    return subresource === "" || subresource === "scale" ? (warnings?.(object, current) ?? []) : [];
+    if (subresource === "status") return statusWarnings?.(object, current!, context) ?? [];
+    return subresource === "" || subresource === "scale" ? (warnings?.(object, current, context) ?? []) : [];
   }
 
   prepareForCreate(object: KubernetesObject, context: StrategyContext): void {
@@ -136,7 +137,7 @@ export class RuleStrategy implements KindStrategy {
 
   #validateByKind(next: KubernetesObject, current: KubernetesObject, context: StrategyContext): FieldError[] {
     const { validate, validateUpdate, validateStatus, validateSubresource } = this.#rules;
-    if (context.subresource === "status" && validateStatus) return validateStatus(next, current);
+    if (context.subresource === "status" && validateStatus) return validateStatus(next, current, context);
     if (context.subresource !== "" && context.subresource !== "scale") {
       return validateSubresource?.(next, current, context) ?? [];
     }

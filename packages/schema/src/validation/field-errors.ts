@@ -17,7 +17,6 @@ import {
   forbidden,
   hasField,
   invalid,
-  type JsonObject,
   jsonEqual,
   notSupported,
   numberIn,
@@ -27,6 +26,9 @@ import {
   tooMany,
 } from "@quorate/object";
 import { IMMUTABLE, validateLabels } from "./metadata.ts";
+
+/** The name of a field of `T`, so that a misspelt one fails to compile. */
+export type FieldName<T> = unknown extends T ? string : keyof NonNullable<T> & string;
 
 export type StringCheck = (value: string) => string[];
 
@@ -112,17 +114,17 @@ export class FieldErrors {
   }
 
   /** As `string`, for a field of `holder` that is set. */
-  optionalString(holder: JsonObject, key: string, field: string, check: StringCheck): void {
+  optionalString<T>(holder: T, key: FieldName<T>, field: string, check: StringCheck): void {
     const value = stringIn(holder, key);
     if (value !== "") this.string(`${field}.${key}`, value, check);
   }
 
   /** As `string`, for a pointer field: an explicit "" is checked too. */
-  pointerString(holder: JsonObject, key: string, field: string, check: StringCheck): void {
+  pointerString<T>(holder: T, key: FieldName<T>, field: string, check: StringCheck): void {
     if (hasField(holder, key)) this.string(`${field}.${key}`, stringIn(holder, key), check);
   }
 
-  requiredString(holder: JsonObject, key: string, field: string, check?: StringCheck): void {
+  requiredString<T>(holder: T, key: FieldName<T>, field: string, check?: StringCheck): void {
     const value = stringIn(holder, key);
     if (value === "") this.required(`${field}.${key}`);
     else if (check) this.string(`${field}.${key}`, value, check);
@@ -167,9 +169,9 @@ export class FieldErrors {
    * A field of an enumeration. "" is missing, and an error unless `optional`; where the field is a
    * `pointer`, "" that is written is a value like any other.
    */
-  oneOf(
-    holder: JsonObject,
-    key: string,
+  oneOf<T>(
+    holder: T,
+    key: FieldName<T>,
     field: string,
     supported: readonly string[],
     options: EnumOptions = {},
@@ -180,12 +182,12 @@ export class FieldErrors {
     } else if (!supported.includes(value)) this.notSupported(`${field}.${key}`, value, supported);
   }
 
-  nonNegative(holder: unknown, key: string, field: string): void {
+  nonNegative<T>(holder: T, key: FieldName<T>, field: string): void {
     const value = numberIn(holder, key);
     if (value < 0) this.invalid(`${field}.${key}`, value, "must be greater than or equal to 0");
   }
 
-  positive(holder: unknown, key: string, field: string): void {
+  positive<T>(holder: T, key: FieldName<T>, field: string): void {
     const value = numberIn(holder, key);
     if (value <= 0) this.invalid(`${field}.${key}`, value, "must be greater than 0");
   }
@@ -223,7 +225,7 @@ export class FieldErrors {
   }
 
   /** None but one of `keys` may be set in `holder`; returns how many are. */
-  countSet(holder: JsonObject, keys: readonly string[]): number {
+  countSet<T>(holder: T, keys: readonly FieldName<T>[]): number {
     return keys.filter((key) => hasField(holder, key)).length;
   }
 }
