@@ -4,6 +4,7 @@
  */
 
 import { lookupTable } from "@quorate/base";
+import type { FeatureGates } from "@quorate/base/feature-gates";
 import type {
   GroupTable,
   ResourceTable,
@@ -19,6 +20,8 @@ import { tableKind } from "./table-kind.ts";
 
 /** Selects the served versions; by default those that kube-apiserver enables by default. */
 export interface BuiltinSchemaOptions {
+  /** Absent: the defaults. */
+  readonly gates?: FeatureGates;
   readonly isEnabled?: (group: string, version: string, enabledByDefault: boolean) => boolean;
   /**
    * Resources of enabled versions that are not served: their objects stay stored, and are used internally.
@@ -103,6 +106,7 @@ export function builtinSchema(options: BuiltinSchemaOptions = {}): SchemaRegistr
     findStruct: findBuiltinStruct,
     kindOf: tableKind,
     isHidden: options.isHidden,
+    gates: options.gates,
   });
 }
 

@@ -55,8 +55,8 @@ class TableKind implements Kind {
     return checkObject(this.#struct, value, this.#resolve);
   }
 
-  applyDefaults(object: JsonObject, context: DefaultsContext): void {
-    applyDefaults(this.#struct, object, this.#resolve, context);
+  applyDefaults(object: JsonObject, { now }: Pick<DefaultsContext, "now">): void {
+    applyDefaults(this.#struct, object, this.#resolve, { now, gates: this.#schema.gates });
   }
 
   get patchSchema(): PatchSchema {

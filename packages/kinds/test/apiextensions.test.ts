@@ -1,4 +1,5 @@
 /** The rules of CRDs are tested in package crd; this shows that the kind's strategy runs them. */
+import { DEFAULT_FEATURE_GATES } from "@quorate/base/feature-gates";
 import test from "ava";
 import { builtinSchema } from "../src/builtin-schema.ts";
 
@@ -18,6 +19,7 @@ test("the strategy of CRDs validates creates and updates, and returns warnings",
     now: "",
     userName: "",
     userGroups: [],
+    gates: DEFAULT_FEATURE_GATES,
     dryRun: false,
   } as const;
   t.true(strategy.validateCreate(crd, context).some(({ field }) => field === "spec.scope"));

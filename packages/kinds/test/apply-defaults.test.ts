@@ -18,7 +18,7 @@ for (const row of readFixture<DecodeRow>("decode")) {
       kind: input.kind as string,
     });
     const { object } = checkObject(type, input, resolve);
-    applyDefaults(type, object, resolve, { now });
+    applyDefaults(type, object, resolve, { now, gates: schema.gates });
     t.deepEqual(object, JSON.parse(row.defaulted!));
   });
 }

@@ -1,4 +1,5 @@
 /** Validation and warnings read each item of a list a few times, however long the list is. */
+import { DEFAULT_FEATURE_GATES } from "@quorate/base/feature-gates";
 import { ERRORS_MAX, type JsonObject, type KubernetesObject, textOf } from "@quorate/object";
 import type { StrategyContext, SubresourceName } from "@quorate/schema";
 import test from "ava";
@@ -12,6 +13,7 @@ const CONTEXT: StrategyContext = {
   now: "2026-01-01T00:00:00Z",
   userName: "tester",
   userGroups: [],
+  gates: DEFAULT_FEATURE_GATES,
   dryRun: false,
 };
 const CONTAINER = { name: "c", image: "i" };

@@ -1,5 +1,7 @@
 /** PodCertificateRequests: the proof of possession, and what a signer may write. */
+
 import { generateKeyPairSync } from "node:crypto";
+import { DEFAULT_FEATURE_GATES } from "@quorate/base/feature-gates";
 import type { JsonObject, KubernetesObject } from "@quorate/object";
 import {
   type CertificateOptions,
@@ -29,6 +31,7 @@ const context = {
   now: time(NOW),
   userName: "u",
   userGroups: [],
+  gates: DEFAULT_FEATURE_GATES,
   dryRun: false,
 } as const;
 const stub = (der: Buffer) => ({ stubPKCS10Request: der.toString("base64") });

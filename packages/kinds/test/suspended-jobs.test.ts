@@ -1,4 +1,5 @@
 /** What may change of a job's pods. */
+import { DEFAULT_FEATURE_GATES } from "@quorate/base/feature-gates";
 import type { JsonObject, KubernetesObject } from "@quorate/object";
 import type { StrategyContext } from "@quorate/schema";
 import test from "ava";
@@ -12,6 +13,7 @@ const context: StrategyContext = {
   now: "2026-01-01T00:00:00Z",
   userName: "tester",
   userGroups: [],
+  gates: DEFAULT_FEATURE_GATES,
   dryRun: false,
 };
 const SUSPENDED = { type: "Suspended", status: "True" };

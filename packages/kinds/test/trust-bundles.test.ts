@@ -1,4 +1,5 @@
 /** ClusterTrustBundles: how they are named, and what they hold. */
+import { DEFAULT_FEATURE_GATES } from "@quorate/base/feature-gates";
 import type { KubernetesObject } from "@quorate/object";
 import type { StrategyContext } from "@quorate/schema";
 import test from "ava";
@@ -13,6 +14,7 @@ const context: StrategyContext = {
   now: "2026-01-01T00:00:00Z",
   userName: "tester",
   userGroups: [],
+  gates: DEFAULT_FEATURE_GATES,
   dryRun: false,
 };
 /** Of certificates that never end; one may sign others, one may not. */

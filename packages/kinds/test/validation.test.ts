@@ -1,3 +1,4 @@
+import { DEFAULT_FEATURE_GATES } from "@quorate/base/feature-gates";
 import { type KubernetesObject, textOf } from "@quorate/object";
 import type { StrategyContext } from "@quorate/schema";
 import test, { type ExecutionContext } from "ava";
@@ -11,6 +12,7 @@ const context: StrategyContext = {
   now: "2026-01-01T00:00:00Z",
   userName: "tester",
   userGroups: [],
+  gates: DEFAULT_FEATURE_GATES,
   dryRun: false,
 };
 

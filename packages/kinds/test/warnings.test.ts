@@ -1,5 +1,6 @@
 import { generateKeyPairSync, type KeyObject } from "node:crypto";
 import { readFileSync } from "node:fs";
+import { DEFAULT_FEATURE_GATES } from "@quorate/base/feature-gates";
 import type { KubernetesObject } from "@quorate/object";
 import type { StrategyContext } from "@quorate/schema";
 import test from "ava";
@@ -12,6 +13,7 @@ const CONTEXT: StrategyContext = {
   now: "2026-01-01T00:00:00Z",
   userName: "tester",
   userGroups: [],
+  gates: DEFAULT_FEATURE_GATES,
   dryRun: false,
 };
 

@@ -39,7 +39,7 @@ export function foreignReader(schema: SchemaRegistry, resource: ResourceTable): 
     if (isCustom) return encodeStored(object);
     const own = convert(schema, object as unknown as JsonObject, resource.storage);
     const now = object.metadata.creationTimestamp ?? "";
-    applyDefaults(schema.typeOf(gvk), own, (ref) => schema.resolve(ref), { now });
+    applyDefaults(schema.typeOf(gvk), own, (ref) => schema.resolve(ref), { now, gates: schema.gates });
     nameClaimTemplates(own as unknown as KubernetesObject);
     return encodeStored(own as unknown as KubernetesObject);
   };

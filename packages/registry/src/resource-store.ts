@@ -83,8 +83,8 @@ export interface ObjectWatch {
   close(): void;
 }
 
-/** The user, field manager and admission of a write. */
-export interface WriteContext extends StrategyContext {
+/** The user, field manager and admission of a write. The store adds its feature gates. */
+export interface WriteContext extends Omit<StrategyContext, "gates"> {
   /**
    * Runs validating admission on what is about to be stored; throws StatusError to deny. For a deletion both
    * arguments are the object to delete, and `graceSeconds` is its grace period if the kind has one.

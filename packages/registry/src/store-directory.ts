@@ -214,6 +214,7 @@ export class StoreDirectory {
     const environment: WriteEnvironment = {
       resource,
       strategy: kind.strategy,
+      gates: schema.gates,
       hooks: kindHooks(resource, this.#serviceHooks),
       reader,
       writer: new ObjectWriter(kv, cache, expires ? eventLeases : undefined, this.#options.requireWritable),

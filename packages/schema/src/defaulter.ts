@@ -3,6 +3,7 @@
  * absent means zero (or nil), so two helpers suffice: `fillNil` for Go pointers, where an explicit zero
  * counts as set, and `fillZero` for plain values, where it does not.
  */
+import type { FeatureGates } from "@quorate/base/feature-gates";
 import type { JsonObject } from "@quorate/object";
 import type { Models } from "./generated/api/models.ts";
 
@@ -10,6 +11,7 @@ import type { Models } from "./generated/api/models.ts";
 export interface DefaultsContext {
   /** RFC 3339, whole seconds: the time of the request. */
   readonly now: string;
+  readonly gates: FeatureGates;
 }
 
 /** Fills in one struct, in place. */

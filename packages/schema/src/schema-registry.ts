@@ -3,7 +3,9 @@
  * removed at run time. Lookups are maps; iteration is in kube-apiserver's order (group priority, then version
  * preference).
  */
+
 import { CodedError } from "@quorate/base";
+import { DEFAULT_FEATURE_GATES, type FeatureGates } from "@quorate/base/feature-gates";
 import { type GroupVersionKind, ownField } from "@quorate/object";
 import { withCrdResources } from "./crd-groups.ts";
 import type { GroupTable, KindTable, ResourceTable, TypeName, TypeTable, VersionTable } from "./kind.ts";
@@ -19,6 +21,8 @@ export interface SchemaTables {
   findStruct(name: TypeName): TypeTable | undefined;
   /** Built-in resources that are known, stored and yet not served; absent: none. */
   isHidden?(resource: ResourceTable): boolean;
+  /** Absent: the defaults. */
+  readonly gates?: FeatureGates;
   /** Makes the Kind of a built-in kind; called once for each. */
   kindOf(schema: SchemaRegistry, name: GroupVersionKind): Kind;
 }
@@ -38,6 +42,8 @@ export function parseApiVersion(apiVersion: string): { group: string; version: s
 
 /** Kinds and resources by name. */
 export class SchemaRegistry {
+  /** The feature gates of the server that these kinds belong to. */
+  readonly gates: FeatureGates;
   readonly #tables: SchemaTables;
   readonly #resources = new Map<string, ResourceTable>();
   readonly #hidden = new Map<string, ResourceTable>();
@@ -57,6 +63,7 @@ export class SchemaRegistry {
 
   constructor(tables: SchemaTables) {
     this.#tables = tables;
+    this.gates = tables.gates ?? DEFAULT_FEATURE_GATES;
     for (const group of tables.groups) this.#index(resourcesOf(group));
   }
 

@@ -65,7 +65,7 @@ export interface Kind {
    */
   check(value: unknown, isApplied?: boolean): CheckedObject;
   /** Fills in defaults, in place; `object` has been checked. */
-  applyDefaults(object: JsonObject, context: DefaultsContext): void;
+  applyDefaults(object: JsonObject, context: Pick<DefaultsContext, "now">): void;
   /** The schema for strategic merge patch; undefined if the kind does not support it. */
   readonly patchSchema: PatchSchema | undefined;
   /** The schema for managed fields and server-side apply. */

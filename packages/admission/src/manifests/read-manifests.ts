@@ -101,6 +101,7 @@ function readObject(schema: SchemaRegistry, given: JsonObject, nowMs: number): K
     userName: "",
     userGroups: [],
     dryRun: false,
+    gates: schema.gates,
     namespace: "",
   } as const;
   const errors = kind.strategy.validateCreate(plain, context);

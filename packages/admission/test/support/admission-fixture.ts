@@ -76,7 +76,10 @@ export async function openFixture(options: FixtureOptions = {}): Promise<Admissi
       const { group, resource, namespaced } = table;
       const copy = structuredClone(object);
       const resolve = (ref: string) => schema.resolve(ref);
-      applyDefaults(schema.typeOf(table), copy as never, resolve, { now: "2026-01-01T00:00:00Z" });
+      applyDefaults(schema.typeOf(table), copy as never, resolve, {
+        now: "2026-01-01T00:00:00Z",
+        gates: schema.gates,
+      });
       const namespace = namespaced ? (object.metadata.namespace ?? "default") : "";
       const context = { subresource: "", now: "2026-01-01T00:00:00Z", userName: "", userGroups: [] } as const;
       const stored = await stores

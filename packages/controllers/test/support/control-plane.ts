@@ -67,6 +67,7 @@ export async function controlPlane(t: TestScope): Promise<ControlPlane> {
       const { version } = store(group, resource).resource.storage;
       const type = schema.typeOf({ group, version, kind: object.kind });
       applyDefaults(type, object as unknown as JsonObject, (ref) => schema.resolve(ref), {
+        gates: schema.gates,
         now: formatTime(clock.wallMs()),
       });
       return store(group, resource).create(object, serverContext(clock, object.metadata.namespace ?? ""));

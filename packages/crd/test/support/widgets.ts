@@ -1,5 +1,6 @@
 /** A CRD as a client writes it, and the kind that it makes. */
 
+import { DEFAULT_FEATURE_GATES } from "@quorate/base/feature-gates";
 import type { FieldError, JsonObject, KubernetesObject } from "@quorate/object";
 import { textOf } from "@quorate/object";
 import { type Kind, parseType, SchemaRegistry, type StrategyContext, type TypeTable } from "@quorate/schema";
@@ -26,6 +27,7 @@ export const CONTEXT: StrategyContext = {
   now: "2026-12-18T00:00:00Z",
   userName: "jane",
   userGroups: [],
+  gates: DEFAULT_FEATURE_GATES,
   dryRun: false,
 };
 

@@ -72,19 +72,20 @@ export async function createOnce(
 
 /** Runs the strategy's prepareForCreate, validation and validating admission on a new object. */
 async function prepareNew(
-  { resource, strategy, hooks }: WriteEnvironment,
+  { resource, strategy, hooks, gates }: WriteEnvironment,
   object: KubernetesObject,
   context: WriteContext,
 ): Promise<readonly CompanionWrite[]> {
   const { pacer } = context;
   if (pacer?.isLarge) await pacer.pause();
-  strategy.prepareForCreate(object, context);
+  const strategyContext = { ...context, gates };
+  strategy.prepareForCreate(object, strategyContext);
   const companions = hooks.companions ? await hooks.companions(object, undefined, context) : [];
   if (pacer?.isLarge) await pacer.pause();
-  const errors = strategy.validateCreate(object, context);
+  const errors = strategy.validateCreate(object, strategyContext);
   if (pacer?.isLarge) await pacer.pause();
   if (errors.length > 0) throw invalidObject(resource, object.metadata.name ?? "", errors);
-  for (const text of strategy.warnings?.(object, undefined, context) ?? []) context.warn?.(text);
+  for (const text of strategy.warnings?.(object, undefined, strategyContext) ?? []) context.warn?.(text);
   if (pacer?.isLarge) await pacer.pause();
   if (context.admit) await context.admit(object, undefined);
   if (pacer?.isLarge) await pacer.pause();

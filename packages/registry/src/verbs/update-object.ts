@@ -155,20 +155,21 @@ function checkVersion(
 }
 
 async function prepare(
-  { resource, strategy, hooks }: WriteEnvironment,
+  { resource, strategy, hooks, gates }: WriteEnvironment,
   next: KubernetesObject,
   current: KubernetesObject,
   context: WriteContext,
 ): Promise<readonly CompanionWrite[]> {
   bindNamespace(next, resource.namespaced ? context.namespace : "");
   const { pacer } = context;
-  strategy.prepareForUpdate(next, current, context);
+  const strategyContext = { ...context, gates };
+  strategy.prepareForUpdate(next, current, strategyContext);
   const companions = hooks.companions ? await hooks.companions(next, current, context) : [];
   if (pacer?.isLarge) await pacer.pause();
-  const errors = strategy.validateUpdate(next, current, context);
+  const errors = strategy.validateUpdate(next, current, strategyContext);
   if (pacer?.isLarge) await pacer.pause();
   if (errors.length > 0) throw invalidObject(resource, next.metadata.name ?? "", errors);
-  for (const text of strategy.warnings?.(next, current, context) ?? []) context.warn?.(text);
+  for (const text of strategy.warnings?.(next, current, strategyContext) ?? []) context.warn?.(text);
   if (pacer?.isLarge) await pacer.pause();
   if (context.admit) await context.admit(next, current);
   if (pacer?.isLarge) await pacer.pause();

@@ -1,5 +1,7 @@
 /** The dependencies of a resource's write verbs. */
+
 import type { Clock, Random } from "@quorate/base";
+import type { FeatureGates } from "@quorate/base/feature-gates";
 import type { KubernetesObject } from "@quorate/object";
 import type { KindStrategy, ResourceTable } from "@quorate/schema";
 import type { CachedObject } from "../cache/cached-object.ts";
@@ -36,6 +38,7 @@ export interface KindHooks {
 export interface WriteEnvironment {
   readonly resource: ResourceTable;
   readonly strategy: KindStrategy;
+  readonly gates: FeatureGates;
   readonly hooks: KindHooks;
   readonly reader: ObjectReader;
   readonly writer: ObjectWriter;

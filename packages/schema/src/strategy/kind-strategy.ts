@@ -5,6 +5,7 @@
  * A kind without a strategy file of its own gets the generic one (status reset where it has a status
  * subresource, generation counted where it has a spec, metadata validated).
  */
+import type { FeatureGates } from "@quorate/base/feature-gates";
 import type { FieldError, KubernetesObject } from "@quorate/object";
 
 /** Which part of the object a write goes to: "" is the object itself. */
@@ -28,6 +29,7 @@ export interface StrategyContext {
   readonly userUid?: string;
   readonly userExtra?: Readonly<Record<string, readonly string[]>>;
   readonly dryRun: boolean;
+  readonly gates: FeatureGates;
 }
 
 export interface KindStrategy {

@@ -4,7 +4,7 @@
  */
 import { CodedError } from "@quorate/base";
 import { type FlowConfiguration, readFlowSchema, readPriorityLevel } from "@quorate/flow";
-import { applyDefaults, builtinSchema } from "@quorate/kinds";
+import { builtinSchema } from "@quorate/kinds";
 import { type JsonObject, type KubernetesObject, textOf } from "@quorate/object";
 import { readManifests } from "@quorate/testing/manifests";
 
@@ -32,7 +32,7 @@ export async function readFlowObjects(files: readonly string[]): Promise<readonl
         fail(`--config ${file}: ${apiVersion} ${kind} is neither a FlowSchema nor a level of ${GROUP}/v1`);
       }
       const at = { group: GROUP, version: "v1", kind };
-      applyDefaults(schema.typeOf(at), given as unknown as JsonObject, (ref) => schema.resolve(ref), { now });
+      schema.kindOf(at).applyDefaults(given as unknown as JsonObject, { now });
       const context = {
         namespace: "",
         subresource: "",
@@ -40,6 +40,7 @@ export async function readFlowObjects(files: readonly string[]): Promise<readonl
         userName: "",
         userGroups: [],
         dryRun: true,
+        gates: schema.gates,
       } as const;
       const findings = schema.kindOf(at).strategy.validateCreate(given, context);
       if (findings.length > 0) {
