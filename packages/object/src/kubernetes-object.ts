@@ -6,6 +6,7 @@
 /** An integer is a `bigint` only beyond `Number.MAX_SAFE_INTEGER`, so `===` compares two of them. */
 export type Int64 = number | bigint;
 
+/** Any value of a decoded object. */
 export type JsonValue =
   | null
   | boolean
@@ -14,6 +15,7 @@ export type JsonValue =
   | string
   | JsonValue[]
   | { [key: string]: JsonValue | undefined };
+/** A struct or a map. A field that is `undefined` counts as absent. */
 export type JsonObject = { [key: string]: JsonValue | undefined };
 
 export type OwnerReference = {
