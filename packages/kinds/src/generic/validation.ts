@@ -1,23 +1,23 @@
 /** Validation that several API groups share: meta/v1 conditions and label selectors, IP addresses. */
 import {
+  checkCidr,
   checkIp,
   checkLabelValue,
   checkQualifiedName,
   type FieldError,
   forbidden,
-  hasField,
   type JsonObject,
   type JsonSet,
   type KubernetesObject,
-  numberIn,
-  objectIn,
-  objectsIn,
+  parseCidr,
+  parseIp,
   required,
-  stringIn,
-  stringMapIn,
-  stringsIn,
 } from "@quorate/object";
-import type { FieldErrors } from "@quorate/schema";
+import type { FieldErrors, FieldName, StrategyContext } from "@quorate/schema";
+import type { Condition, LabelSelector, LabelSelectorRequirement } from "@quorate/schema/api/meta/v1";
+
+/** What validation needs of a request to know which rules apply. */
+export type Gated = Pick<StrategyContext, "gates">;
 
 const STATUSES = ["False", "True", "Unknown"];
 const REASON = "[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?";
@@ -25,33 +25,33 @@ const REASON_PATTERN = new RegExp(`^${REASON}$`);
 const REASON_BYTES_MAX = 1024;
 const MESSAGE_BYTES_MAX = 32 * 1024;
 
-/** Each has a type of its own, a status, a time and a reason. */
-export function validateConditions(holder: JsonObject, field: string, errors: FieldErrors): void {
+/** Each of `holder.conditions` has a type of its own, a status, a time and a reason. */
+export function validateConditions(
+  holder: { conditions?: Condition[] | null } | JsonObject,
+  field: string,
+  errors: FieldErrors,
+): void {
   const types = new Set<string>();
-  objectsIn(holder, "conditions").forEach((condition, index) => {
+  (holder.conditions as Condition[] | undefined)?.forEach((condition, index) => {
     const at = `${field}.conditions[${index}]`;
-    const type = stringIn(condition, "type");
+    const { type, observedGeneration = 0, reason = "", message = "" } = condition;
     if (types.has(type)) errors.duplicate(at, type);
     types.add(type);
-    if (type === "") errors.required(`${at}.type`, "is required");
+    if (!type) errors.required(`${at}.type`, "is required");
     else errors.string(`${at}.type`, type, checkQualifiedName);
     errors.oneOf(condition, "status", at, STATUSES);
-    const generation = numberIn(condition, "observedGeneration");
-    if (generation < 0) {
-      errors.invalid(`${at}.observedGeneration`, generation, "must be greater than or equal to zero");
+    if (observedGeneration < 0) {
+      errors.invalid(`${at}.observedGeneration`, observedGeneration, "must be greater than or equal to zero");
     }
-    if (!hasField(condition, "lastTransitionTime")) errors.required(`${at}.lastTransitionTime`);
-    errors.requiredString(condition, "reason", at, checkReason);
-    if (Buffer.byteLength(stringIn(condition, "reason")) > REASON_BYTES_MAX) {
-      errors.tooLong(`${at}.reason`, REASON_BYTES_MAX);
-    }
-    if (Buffer.byteLength(stringIn(condition, "message")) > MESSAGE_BYTES_MAX) {
-      errors.tooLong(`${at}.message`, MESSAGE_BYTES_MAX);
-    }
+    if (!condition.lastTransitionTime) errors.required(`${at}.lastTransitionTime`);
+    errors.requiredString(condition, "reason", at, checkConditionReason);
+    if (Buffer.byteLength(reason) > REASON_BYTES_MAX) errors.tooLong(`${at}.reason`, REASON_BYTES_MAX);
+    if (Buffer.byteLength(message) > MESSAGE_BYTES_MAX) errors.tooLong(`${at}.message`, MESSAGE_BYTES_MAX);
   });
 }
 
-function checkReason(reason: string): string[] {
+/** The format of a condition's reason. */
+export function checkConditionReason(reason: string): string[] {
   if (REASON_PATTERN.test(reason)) return [];
   const examples = ["MY_NAME", "MyName", "ReasonA,ReasonB", "ReasonA:ReasonB"];
   const shown = ["e.g. 'my_name'", ...examples.map((text) => `or '${text}'`)].join(",  ");
@@ -74,40 +74,56 @@ export function withoutExistingValues(
 }
 
 /** Checks the selector in `holder[key]`, where there is one. */
-export function validateSelectorIn(
-  holder: JsonObject,
-  key: string,
+export function validateSelectorIn<T>(
+  holder: T,
+  key: FieldName<T>,
   field: string,
   errors: FieldErrors,
 ): void {
-  if (hasField(holder, key)) validateLabelSelector(objectIn(holder, key), `${field}.${key}`, errors);
+  validateLabelSelector((holder as Record<string, LabelSelector>)[key], `${field}.${key}`, errors);
 }
 
-export function validateLabelSelector(selector: JsonObject, field: string, errors: FieldErrors): void {
-  errors.labels(stringMapIn(selector, "matchLabels"), `${field}.matchLabels`);
-  objectsIn(selector, "matchExpressions").forEach((expression, index) => {
-    validateRequirement(expression, `${field}.matchExpressions[${index}]`, errors);
+/** `allowsAnyValue`: the values of matchExpressions need not be label values, as in old objects. */
+export function validateLabelSelector(
+  given: LabelSelector | JsonObject | null | undefined,
+  field: string,
+  errors: FieldErrors,
+  allowsAnyValue = false,
+): void {
+  const selector = given as LabelSelector | undefined;
+  if (selector?.matchLabels) errors.labels(selector.matchLabels, `${field}.matchLabels`);
+  selector?.matchExpressions?.forEach((requirement, index) => {
+    validateRequirement(requirement, `${field}.matchExpressions[${index}]`, errors, allowsAnyValue);
   });
 }
 
-function validateRequirement(expression: JsonObject, field: string, errors: FieldErrors): void {
-  const operator = stringIn(expression, "operator");
-  const values = stringsIn(expression, "values");
+function validateRequirement(
+  { key = "", operator = "", values = [] }: LabelSelectorRequirement,
+  field: string,
+  errors: FieldErrors,
+  allowsAnyValue: boolean,
+): void {
   const counted = valueCountErrors(operator, values.length, field);
   if (counted !== undefined) errors.addAll(counted);
   else errors.invalid(`${field}.operator`, operator, "not a valid selector operator");
-  errors.qualifiedName(`${field}.key`, stringIn(expression, "key"));
+  errors.qualifiedName(`${field}.key`, key);
+  if (allowsAnyValue) return;
   values.forEach((value, index) => {
     errors.string(`${field}.values[${index}]`, value, checkLabelValue);
   });
 }
 
-/** Whether the selector has no requirements. */
-export function isEmptySelector(selector: JsonObject): boolean {
-  return (
-    Object.keys(objectIn(selector, "matchLabels")).length === 0 &&
-    objectsIn(selector, "matchExpressions").length === 0
+/** Whether a stored selector has a value that is no label value, which updates may then have too. */
+export function hasInvalidSelectorValue(selector: LabelSelector | null | undefined): boolean {
+  return (selector?.matchExpressions ?? []).some(({ values }) =>
+    values?.some((value) => checkLabelValue(value).length > 0),
   );
+}
+
+/** Whether the selector has no requirements. */
+export function isEmptySelector(given: LabelSelector | JsonObject | null | undefined): boolean {
+  const selector = given as LabelSelector | undefined;
+  return Object.keys(selector?.matchLabels ?? {}).length === 0 && !selector?.matchExpressions?.length;
 }
 
 /**
@@ -125,7 +141,7 @@ export function valueCountErrors(operator: string, count: number, field: string)
 }
 
 /** Returns the field errors of a status update. */
-export type StatusValidator = (next: KubernetesObject, current: KubernetesObject) => FieldError[];
+export type StatusValidator<T = KubernetesObject> = (next: T, current: T) => FieldError[];
 
 /** Addresses that were already present are not validated again. */
 export function validateNewIps(
@@ -134,4 +150,32 @@ export function validateNewIps(
   errors: FieldErrors,
 ): void {
   for (const [field, ip] of ips) if (!before.has(ip)) errors.string(field, ip, checkIp);
+}
+
+/**
+ * The check of an IP address in a field that predates StrictIPCIDRValidation: without that gate, ambiguous
+ * forms such as leading zeros are accepted. So are the `existing` values of the stored object.
+ */
+export function legacyIpCheck(context: Gated, existing?: readonly string[]): (text: string) => string[] {
+  return legacyCheck(checkIp, parseIp, context, existing);
+}
+
+/** As `legacyIpCheck`, for a CIDR. */
+export function legacyCidrCheck(context: Gated, existing?: readonly string[]): (text: string) => string[] {
+  return legacyCheck(checkCidr, parseCidr, context, existing);
+}
+
+function legacyCheck(
+  check: (text: string) => string[],
+  parse: (text: string) => unknown,
+  { gates }: Gated,
+  existing: readonly string[] | undefined,
+): (text: string) => string[] {
+  let known: ReadonlySet<string> | undefined;
+  return (text) => {
+    const found = check(text);
+    if (found.length === 0) return found;
+    known ??= new Set(existing);
+    return known.has(text) || (!gates.isEnabled("StrictIPCIDRValidation") && parse(text)) ? [] : found;
+  };
 }

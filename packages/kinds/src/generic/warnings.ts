@@ -16,7 +16,7 @@ export function listWarnings(
 }
 
 /** Returns the warnings of a create, or of an update if the current object is given. */
-export type Warnings = Required<KindRules>["warnings"];
+export type Warnings<T = KubernetesObject> = Required<KindRules<T>>["warnings"];
 
 const SURPRISING = "which can result in surprising behavior; a DNS label is recommended";
 
