@@ -55,6 +55,7 @@ export {
   typeInvalid,
 } from "./field-error.ts";
 export { type FieldRequirement, FieldSelector, parseFieldSelector, requireFields } from "./field-selector.ts";
+export { goJsonError } from "./go-json-error.ts";
 export { goJson, goQuote, SHORT_ESCAPES } from "./go-quote.ts";
 export { goValueText } from "./go-value-text.ts";
 export { addToGroup, firstByName } from "./groups.ts";

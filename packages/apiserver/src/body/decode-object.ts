@@ -17,6 +17,7 @@ import {
   formatTime,
   type GroupVersionKind,
   goJson,
+  goJsonError,
   invalid,
   invalidObject,
   isObject,
@@ -42,7 +43,6 @@ import type { FieldValidation } from "../request/write-options.ts";
 import type { Encoding } from "../response/media-type.ts";
 import { jsonText, yamlText } from "./body-text.ts";
 import { duplicateFields } from "./duplicate-fields.ts";
-import { goJsonError } from "./go-json-error.ts";
 import { requireShallow } from "./json-depth.ts";
 
 /** Bound: characters of a body that an error message shows. */

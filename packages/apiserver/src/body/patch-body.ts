@@ -12,6 +12,7 @@ import {
   cloneJson,
   decodeJsonPatch,
   type GroupVersionKind,
+  goJsonError,
   goValueText,
   invalid,
   invalidObject,
@@ -30,7 +31,6 @@ import { mediaName } from "./body-format.ts";
 import { jsonText } from "./body-text.ts";
 import { check, report, strictErrors, withDefaults } from "./decode-object.ts";
 import { duplicateFields } from "./duplicate-fields.ts";
-import { goJsonError } from "./go-json-error.ts";
 import { requireShallow } from "./json-depth.ts";
 
 /** The patches that are applied here; server-side apply (`verbs/apply.ts`) is separate. */

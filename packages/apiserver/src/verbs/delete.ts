@@ -3,6 +3,7 @@ import { hasCode } from "@quorate/base";
 import {
   badRequest,
   type GroupVersionKind,
+  goJsonError,
   goQuote,
   type JsonObject,
   StatusError,
@@ -11,7 +12,6 @@ import {
 import { decodeProtobuf, parseApiVersion, unwrapProtobuf, wrapProtobuf } from "@quorate/schema";
 import { bodyEncoding } from "../body/body-format.ts";
 import { type Body, check, parseBody, prepareBody } from "../body/decode-object.ts";
-import { goJsonError } from "../body/go-json-error.ts";
 import { readBody } from "../body/read-body.ts";
 import {
   deleteOptionsFromBody,
