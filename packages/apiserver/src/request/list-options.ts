@@ -185,16 +185,24 @@ function restrictToName(selector: FieldSelector, name: string): FieldSelector {
 
 /** For an unsupported field, kube-apiserver's error lists the supported ones. */
 function requireKnownFields(selector: FieldSelector, resource: ResourceTable): FieldSelector {
-  for (const { field } of selector.requirements) {
-    if (field === "metadata.name" || field === "metadata.namespace") continue;
-    if (resource.fieldSelectors.includes(field)) continue;
-    if (resource.fieldSelectors.length > 0 || resource.customKind !== undefined)
-      throw badRequest(`field label not supported: ${field}`);
-    throw badRequest(
-      `${goQuote(field)} is not a known field selector: only "metadata.name", "metadata.namespace"`,
-    );
-  }
-  return selector;
+  const { group, version, kind, namespaced, fieldSelectors, customKind } = resource;
+  const hasOwnFields = fieldSelectors.length > 0 || customKind !== undefined;
+  // Compat: the list of a kind with fields of its own leaves out the namespace if it has none, and in one case.
+  const hasNamespace = !hasOwnFields || (namespaced && (customKind || kind !== "PodCertificateRequest"));
+  const requirements = selector.requirements.map((requirement) => {
+    const { field } = requirement;
+    if (field === "spec.host" && group === "" && kind === "Pod")
+      return { ...requirement, field: "spec.nodeName" };
+    if (field === "metadata.name" || fieldSelectors.includes(field)) return requirement;
+    if (field === "metadata.namespace" && hasNamespace) return requirement;
+    if (!hasOwnFields) {
+      const known = '"metadata.name", "metadata.namespace"';
+      throw badRequest(`${goQuote(field)} is not a known field selector: only ${known}`);
+    }
+    const subject = group === "resource.k8s.io" ? ` for ${group}/${version}, Kind=${kind}` : "";
+    throw badRequest(`field label not supported${subject}: ${field}`);
+  });
+  return new FieldSelector(requirements);
 }
 
 function checkResourceVersion(text: string): void {
