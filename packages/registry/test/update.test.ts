@@ -1,5 +1,5 @@
 import type { KubernetesObject } from "@quorate/object";
-import test from "ava";
+import test, { type ExecutionContext } from "ava";
 import { configMap, context, openStores, pod } from "./support/open-stores.ts";
 import { refusal } from "./support/refusal.ts";
 
@@ -199,4 +199,68 @@ test("a dry run shows the change with the version it had, and leaves the object"
   t.deepEqual(shown.object.decode().data, { k: "v" });
   t.is(shown.object.decode().metadata.resourceVersion, String(made.revision));
   t.is(await configMaps.get("ns", "a"), made);
+});
+
+/** Stores an object without validation; `update` resolves to the warnings, or to the fields of the errors. */
+async function storedUnchecked(t: ExecutionContext, resource: string, object: KubernetesObject) {
+  const { kv, stores } = await openStores(t);
+  const { name = "", namespace = "" } = object.metadata;
+  const store = stores.store("", resource);
+  const prefix = resource === "nodes" ? "minions" : `${resource}/${namespace}`;
+  await kv.put({
+    key: Buffer.from(`/registry/${prefix}/${name}`),
+    value: Buffer.from(JSON.stringify(object)),
+  });
+  const update = async (change: (next: KubernetesObject) => unknown, subresource: "" | "status" = "") => {
+    const warnings: string[] = [];
+    const write = context(namespace, subresource, { warn: (text) => warnings.push(text) });
+    const changed = (current: KubernetesObject | undefined) => {
+      change(current!);
+      return current!;
+    };
+    return store.update(namespace, name, changed, write).then(
+      () => ({ warnings }),
+      (error) => ({ fields: error.status.details.causes.map((cause: { field: string }) => cause.field) }),
+    );
+  };
+  return { store, update };
+}
+
+test("an object that was stored under laxer rules is updated and deleted, but gains no error", async (t) => {
+  const metadata = { namespace: "ns", uid: "u", finalizers: ["example.com/first", "cleanup"] };
+  const { store, update } = await storedUnchecked(t, "configmaps", configMap("a", { "b d": "1" }, metadata));
+  const kept = "the stored object is invalid; an update may keep this error but add none: ";
+  const labelled = await update((next) => Object.assign(next.metadata, { labels: { a: "b" } }));
+  t.deepEqual("warnings" in labelled && labelled.warnings.map((text) => text.split(": Invalid")[0]), [
+    `${kept}metadata.finalizers[1]`,
+    `${kept}data[b d]`,
+  ]);
+  t.deepEqual(await update((next) => Object.assign(next.data!, { "c d": "1" })), { fields: ["data[c d]"] });
+  for (const name of ["cleanup", "other"]) {
+    t.deepEqual(await update((next) => next.metadata.finalizers!.push(name)), {
+      fields: ["metadata.finalizers[2]"],
+    });
+  }
+  await store.delete("ns", "a", {}, context("ns"));
+  t.true("warnings" in (await update((next) => next.metadata.finalizers!.shift())));
+  t.true("warnings" in (await update((next) => next.metadata.finalizers!.shift())));
+  t.is((await refusal(t, store.get("ns", "a"))).code, 404);
+});
+
+test("an invalid stored status may stay, and may not change to another invalid one", async (t) => {
+  const status = { hard: { pods: "-1" } };
+  const metadata = { name: "a", namespace: "ns", uid: "u" };
+  const quota = { kind: "ResourceQuota", apiVersion: "v1", metadata, spec: {}, status };
+  const { update } = await storedUnchecked(t, "resourcequotas", quota);
+  const write = (part: object) => update((next) => Object.assign(next.status!, part), "status");
+  t.true("warnings" in (await write({ used: { pods: "1" } })));
+  t.deepEqual(await write({ hard: { pods: "-2" } }), { fields: ["status.hard[pods]"] });
+});
+
+test("an object with more errors than are listed can only lose finalizers", async (t) => {
+  const data = Object.fromEntries(Array.from({ length: 2_100 }, (_, index) => [`key ${index}`, ""]));
+  const metadata = { namespace: "ns", uid: "u", finalizers: ["example.com/first"] };
+  const { update } = await storedUnchecked(t, "configmaps", configMap("a", data, metadata));
+  t.true("fields" in (await update((next) => Object.assign(next.data!, { "one more": "" }))));
+  t.true("warnings" in (await update((next) => next.metadata.finalizers!.pop())));
 });

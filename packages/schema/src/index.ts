@@ -48,6 +48,7 @@ export type { CheckedObject, Kind, KindVersions, PrintedList, Printer, ScaleAcce
 export type { KindRules } from "./strategy/kind-rules.ts";
 export type { KindStrategy, StrategyContext, SubresourceName } from "./strategy/kind-strategy.ts";
 export { customRules, RuleStrategy, type StrategyResource } from "./strategy/rule-strategy.ts";
+export { withoutStoredErrors } from "./strategy/stored-errors.ts";
 export { parseType } from "./type-notation.ts";
 export { FieldErrors, type FieldName, POINTER } from "./validation/field-errors.ts";
 export {

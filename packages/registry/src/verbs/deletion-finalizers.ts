@@ -1,5 +1,6 @@
 /** The finalizers of an object being deleted: the garbage collector's two follow the propagation policy. */
 import type { KubernetesObject } from "@quorate/object";
+import type { KindStrategy } from "@quorate/schema";
 import type { DeleteOptions } from "../resource-store.ts";
 
 /** Holds an owner until its dependents have been orphaned. */
@@ -11,10 +12,10 @@ export const FOREGROUND = "foregroundDeletion";
 export function deletionFinalizers(
   { metadata }: KubernetesObject,
   options: DeleteOptions,
-  fallback: "Orphan" | "Background" = "Background",
+  fallback: KindStrategy["defaultPropagation"] = "Background",
 ): string[] {
   const given = metadata.finalizers ?? [];
-  const policy = policyOf(given, options, fallback);
+  const policy = fallback === "Unsupported" ? "Background" : policyOf(given, options, fallback);
   const kept = given.filter((finalizer) => finalizer !== ORPHAN && finalizer !== FOREGROUND);
   if (policy === "Orphan") kept.push(ORPHAN);
   if (policy === "Foreground") kept.push(FOREGROUND);

@@ -15,7 +15,9 @@ import {
   type KubernetesObject,
   notFound,
   StatusError,
+  textOf,
 } from "@quorate/object";
+import { withoutStoredErrors } from "@quorate/schema";
 import type { CachedObject } from "../cache/cached-object.ts";
 import { isStoredAs, metadataOffset, servedLength } from "../cache/stored-bytes.ts";
 import { objectKey } from "../object-key.ts";
@@ -54,6 +56,8 @@ interface Origin {
 
 /** Bound: attempts on conflicts with concurrent writes. */
 const TRIES_MAX = 100;
+/** Bound: warnings about the errors of a stored object. */
+const STORED_ERRORS_SHOWN_MAX = 10;
 
 /** Updates an object, or creates it if that is allowed. */
 export async function updateObject(
@@ -168,7 +172,16 @@ async function prepare(
   if (pacer?.isLarge) await pacer.pause();
   const errors = strategy.validateUpdate(next, current, strategyContext);
   if (pacer?.isLarge) await pacer.pause();
-  if (errors.length > 0) throw invalidObject(resource, next.metadata.name ?? "", errors);
+  if (errors.length > 0) {
+    const update = { next, current, context: strategyContext, errors };
+    const own = resource.customKind === undefined ? withoutStoredErrors(strategy, update) : errors;
+    if (own.length > 0) throw invalidObject(resource, next.metadata.name ?? "", own);
+    for (const error of errors.slice(0, STORED_ERRORS_SHOWN_MAX)) {
+      context.warn?.(
+        `the stored object is invalid; an update may keep this error but add none: ${textOf(error)}`,
+      );
+    }
+  }
   for (const text of strategy.warnings?.(next, current, strategyContext) ?? []) context.warn?.(text);
   if (pacer?.isLarge) await pacer.pause();
   if (context.admit) await context.admit(next, current);

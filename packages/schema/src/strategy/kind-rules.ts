@@ -4,7 +4,7 @@
  */
 import type { FieldError, KubernetesObject } from "@quorate/object";
 import type { NameCheck } from "../validation/metadata.ts";
-import type { StrategyContext, SubresourceName } from "./kind-strategy.ts";
+import type { KindStrategy, StrategyContext, SubresourceName } from "./kind-strategy.ts";
 
 /** `T` is the kind's generated type, from `@quorate/schema/api/<group>/<version>`. */
 export interface KindRules<T = KubernetesObject> {
@@ -12,6 +12,8 @@ export interface KindRules<T = KubernetesObject> {
   readonly checkName?: NameCheck;
   /** Instead of `checkName`, if the valid names depend on the rest of the object. */
   checkNameOf?(object: T): NameCheck;
+  /** An update checks generateName as a create does; otherwise it only has to fit a URL path. */
+  readonly checksNameOnUpdate?: boolean;
   /** Top-level fields whose change increments metadata.generation, `*` for all; absent: no generation. */
   readonly generationOf?: readonly string[];
   /** The client's status is kept on create (nodes). */
@@ -44,5 +46,5 @@ export interface KindRules<T = KubernetesObject> {
   /** Of a write of the status, instead of `warnings`. */
   statusWarnings?(object: T, current: T, context: StrategyContext): string[];
   graceSeconds?(object: T, requested: number | undefined): number;
-  readonly defaultPropagation?: "Orphan" | "Background";
+  readonly defaultPropagation?: KindStrategy["defaultPropagation"];
 }

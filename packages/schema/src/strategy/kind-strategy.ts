@@ -59,6 +59,11 @@ export interface KindStrategy {
    * them).
    */
   graceSeconds?(object: KubernetesObject, requested: number | undefined): number;
-  /** The propagation policy when the client names none (default "Background"). */
-  readonly defaultPropagation?: "Orphan" | "Background";
+  /**
+   * The propagation policy when the client names none (default "Background"). "Unsupported": the kind takes
+   * no part in garbage collection, whatever the client names.
+   */
+  readonly defaultPropagation?: "Orphan" | "Background" | "Unsupported";
+  /** A new object keeps the client's status (nodes). */
+  readonly keepsStatus?: boolean;
 }

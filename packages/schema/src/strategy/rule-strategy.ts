@@ -6,6 +6,7 @@ import { ERROR_CHARACTERS_MAX, ERRORS_MAX, JsonSet, meansSame } from "@quorate/o
 import type { ResourceTable } from "../kind.ts";
 import { collectErrors } from "../validation/field-errors.ts";
 import {
+  type NameCheck,
   pathSegmentName,
   subdomainName,
   validateFinalizerNames,
@@ -26,10 +27,14 @@ export const customRules: KindRules = {
   allowsAnyFinalizer: true,
 };
 
-const EXTENSION_GROUPS: ReadonlySet<string> = new Set([
+/** The groups whose finalizers need no domain. */
+const ANY_FINALIZER_GROUPS: ReadonlySet<string> = new Set([
   "admissionregistration.k8s.io",
   "apiextensions.k8s.io",
   "apiregistration.k8s.io",
+  "coordination.k8s.io",
+  "node.k8s.io",
+  "policy",
 ]);
 
 /** The parts of the metadata that a status write may not change. */
@@ -48,16 +53,17 @@ export type StrategyResource = Pick<ResourceTable, "group" | "kind" | "namespace
 export class RuleStrategy implements KindStrategy {
   readonly #resource: StrategyResource;
   readonly #rules: KindRules;
-  /** Finalizers of the extension groups and of custom resources need no domain. */
   readonly #allowsAnyFinalizer: boolean;
   readonly graceSeconds?: KindStrategy["graceSeconds"];
-  readonly defaultPropagation?: "Orphan" | "Background";
+  readonly defaultPropagation?: KindStrategy["defaultPropagation"];
+  readonly keepsStatus: boolean;
   readonly settle?: KindStrategy["settle"];
 
   constructor(resource: StrategyResource, rules: KindRules) {
     this.#resource = resource;
     this.#rules = rules;
-    this.#allowsAnyFinalizer = rules.allowsAnyFinalizer === true || EXTENSION_GROUPS.has(resource.group);
+    this.keepsStatus = rules.keepsStatus === true;
+    this.#allowsAnyFinalizer = rules.allowsAnyFinalizer === true || ANY_FINALIZER_GROUPS.has(resource.group);
     if (rules.graceSeconds) this.graceSeconds = rules.graceSeconds;
     if (rules.settle) this.settle = rules.settle;
     if (rules.defaultPropagation) this.defaultPropagation = rules.defaultPropagation;
@@ -118,21 +124,32 @@ export class RuleStrategy implements KindStrategy {
   }
 
   validateCreate(object: KubernetesObject, context: StrategyContext): FieldError[] {
-    const { checkNameOf, checkName = subdomainName, validate } = this.#rules;
-    const check = checkNameOf?.(object) ?? checkName;
-    let errors = validateMetadata(object.metadata, this.#resource.namespaced, check);
-    if (!this.#allowsAnyFinalizer && object.metadata.finalizers) {
-      errors = errors.concat(validateFinalizerNames(object.metadata.finalizers, "metadata.finalizers"));
-    }
+    const { validate } = this.#rules;
+    const errors = this.#validateMetadata(object, this.#nameCheckOf(object));
     return validate ? errors.concat(collectErrors(() => validate(object, context))) : errors;
   }
 
   validateUpdate(next: KubernetesObject, current: KubernetesObject, context: StrategyContext): FieldError[] {
+    const checksName =
+      next.metadata.generateName !== current.metadata.generateName &&
+      this.#rules.checksNameOnUpdate &&
+      context.subresource === "";
     const errors = dedupe([
-      ...validateMetadata(next.metadata, this.#resource.namespaced, pathSegmentName),
+      ...this.#validateMetadata(next, pathSegmentName),
+      ...(checksName ? this.#validateMetadata(next, this.#nameCheckOf(next)) : []),
       ...validateMetadataUpdate(next.metadata, current.metadata),
     ]);
     return errors.concat(collectErrors(() => this.#validateByKind(next, current, context)));
+  }
+
+  #nameCheckOf(object: KubernetesObject): NameCheck {
+    return this.#rules.checkNameOf?.(object) ?? this.#rules.checkName ?? subdomainName;
+  }
+
+  #validateMetadata({ metadata }: KubernetesObject, checkName: NameCheck): FieldError[] {
+    const errors = validateMetadata(metadata, this.#resource.namespaced, checkName);
+    if (this.#allowsAnyFinalizer || !metadata.finalizers) return errors;
+    return errors.concat(validateFinalizerNames(metadata.finalizers, "metadata.finalizers"));
   }
 
   #validateByKind(next: KubernetesObject, current: KubernetesObject, context: StrategyContext): FieldError[] {
@@ -172,12 +189,11 @@ function changed(next: KubernetesObject, current: KubernetesObject, fields: read
   return false;
 }
 
-/** Fields that the server set stay, whatever the client sends (a different uid is rejected later). */
+/** Fields that the server set stay, whatever the client sends (validation rejects a different uid). */
 function keepSystemMetadata(next: ObjectMeta, current: ObjectMeta): void {
   if (!next.uid && current.uid) next.uid = current.uid;
   if (current.creationTimestamp) next.creationTimestamp = current.creationTimestamp;
   if (current.deletionTimestamp) next.deletionTimestamp = current.deletionTimestamp;
-  else delete next.deletionTimestamp;
   if (current.deletionGracePeriodSeconds !== undefined) {
     next.deletionGracePeriodSeconds ??= current.deletionGracePeriodSeconds;
   }

@@ -27,7 +27,7 @@ export const subdomainName: NameCheck = (name, isPrefix) =>
   checkDns1123Subdomain(isPrefix ? maskTrailingDash(name) : name);
 export const labelName: NameCheck = (name, isPrefix) =>
   checkDns1123Label(isPrefix ? maskTrailingDash(name) : name);
-export const pathSegmentName: NameCheck = (name, isPrefix) => (isPrefix ? [] : checkPathSegment(name));
+export const pathSegmentName: NameCheck = (name, isPrefix) => checkPathSegment(isPrefix ? `${name}x` : name);
 export const anyName: NameCheck = () => [];
 
 /** Bound: keys and values of all annotations together. */
