@@ -1,8 +1,15 @@
 /** The REST strategy of a built-in resource. */
-import { type KindStrategy, RuleStrategy, type StrategyResource } from "@quorate/schema";
+import {
+  DeclarativeStrategy,
+  type KindStrategy,
+  RuleStrategy,
+  type StrategyResource,
+  type VersionedType,
+} from "@quorate/schema";
 import { kindEntryOf } from "./api-groups.ts";
 
-/** The generic strategy, extended by the rules of the resource's kind. */
-export function strategyFor(resource: StrategyResource): KindStrategy {
-  return new RuleStrategy(resource, kindEntryOf(resource));
+/** The generic strategy, extended by the rules of the resource's kind and the validation tags of `version`. */
+export function strategyFor(resource: StrategyResource, version?: VersionedType): KindStrategy {
+  const rules = kindEntryOf(resource);
+  return version ? new DeclarativeStrategy(resource, rules, version) : new RuleStrategy(resource, rules);
 }

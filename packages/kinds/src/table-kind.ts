@@ -78,7 +78,11 @@ class TableKind implements Kind {
   }
 
   get strategy(): KindStrategy {
-    this.#strategy ??= strategyFor(this.#resource!);
+    this.#strategy ??= strategyFor(this.#resource!, {
+      type: this.#struct,
+      resolve: this.#resolve,
+      fromStorage: (object) => this.fromStorage(object),
+    });
     return this.#strategy;
   }
 

@@ -111,6 +111,7 @@ export {
   parseLabelSelector,
 } from "./label-selector.ts";
 export {
+  checkCIdentifier,
   checkConfigKey,
   checkDns1035Label,
   checkDns1123Label,

@@ -12,6 +12,7 @@ const QUALIFIED = "([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]";
 const LABEL_VALUE = `(${QUALIFIED})?`;
 const PERCENT = "[0-9]+%";
 const CONFIG_KEY = "[-._a-zA-Z0-9]+";
+const IDENTIFIER = "[A-Za-z_][A-Za-z0-9_]*";
 const HEADER = "[-A-Za-z0-9]+";
 
 const labelRegex = new RegExp(`^${LABEL}$`);
@@ -23,6 +24,7 @@ const labelValueRegex = new RegExp(`^${LABEL_VALUE}$`);
 const wildcardRegex = new RegExp(`^\\*\\.${SUBDOMAIN}$`);
 const percentRegex = new RegExp(`^${PERCENT}$`);
 const configKeyRegex = new RegExp(`^${CONFIG_KEY}$`);
+const identifierRegex = new RegExp(`^${IDENTIFIER}$`);
 const headerRegex = new RegExp(`^${HEADER}$`);
 
 const LABEL_BYTES_MAX = 63;
@@ -80,6 +82,9 @@ const LABEL_VALUE_TEXT =
   "and must start and end with an alphanumeric character";
 const PERCENT_TEXT = "a valid percent string must be a numeric string followed by an ending '%'";
 const CONFIG_KEY_TEXT = "a valid config key must consist of alphanumeric characters, '-', '_' or '.'";
+const IDENTIFIER_TEXT =
+  "a valid C identifier must start with alphabetic character or '_', " +
+  "followed by a string of alphanumeric characters or '_'";
 const HEADER_TEXT = "a valid HTTP header must consist of alphanumeric characters or '-'";
 
 /** RFC 1123 label: namespaces, pods' hostnames, container names. */
@@ -154,6 +159,12 @@ function checkPrefix(prefix: string): string[] {
   if (prefix.length > SUBDOMAIN_BYTES_MAX) errors.push(maxBytesText(SUBDOMAIN_BYTES_MAX));
   if (!subdomainRegex.test(prefix)) errors.push(regexText(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com"));
   return errors;
+}
+
+/** The names of device attributes and capacities. */
+export function checkCIdentifier(value: string): string[] {
+  if (identifierRegex.test(value)) return [];
+  return [regexText(IDENTIFIER_TEXT, IDENTIFIER, "my_name", "MY_NAME", "MyName")];
 }
 
 export function checkLabelValue(value: string): string[] {

@@ -50,6 +50,7 @@ export type { KindStrategy, StrategyContext, SubresourceName } from "./strategy/
 export { customRules, RuleStrategy, type StrategyResource } from "./strategy/rule-strategy.ts";
 export { withoutStoredErrors } from "./strategy/stored-errors.ts";
 export { parseType } from "./type-notation.ts";
+export { DeclarativeStrategy, type VersionedType } from "./validation/declarative/declarative-strategy.ts";
 export { FieldErrors, type FieldName, POINTER } from "./validation/field-errors.ts";
 export {
   ANNOTATIONS_BYTES_MAX,

@@ -1,0 +1,75 @@
+/**
+ * Kubernetes' declarative validation (KEP-5073): the `+k8s:` tags of the API version that a request names.
+ * Its errors follow the hand-written ones, and replace those that report the same thing.
+ */
+import type { FieldError, KubernetesObject } from "@quorate/object";
+import type { TypeName, TypeTable } from "../../kind.ts";
+import type { KindRules } from "../../strategy/kind-rules.ts";
+import type { StrategyContext } from "../../strategy/kind-strategy.ts";
+import { RuleStrategy, type StrategyResource } from "../../strategy/rule-strategy.ts";
+import { collectErrors, FieldErrors } from "../field-errors.ts";
+import { hasDeclarativeRules, structValidator } from "./struct-validator.ts";
+
+/** A built-in kind in one API version. */
+export interface VersionedType {
+  readonly type: TypeTable;
+  readonly resolve: (ref: TypeName) => TypeTable;
+  /** Converts an object from its storage version. */
+  fromStorage(object: KubernetesObject): KubernetesObject;
+}
+
+/** The strategy that `rules` make for a resource, with the declarative validation of one of its versions. */
+export class DeclarativeStrategy extends RuleStrategy {
+  readonly #version: VersionedType | undefined;
+
+  constructor(resource: StrategyResource, rules: KindRules, version: VersionedType) {
+    super(resource, rules);
+    if (hasDeclarativeRules(version.type.name)) this.#version = version;
+  }
+
+  override validateCreate(object: KubernetesObject, context: StrategyContext): FieldError[] {
+    return merge(super.validateCreate(object, context), this.#validate(object, undefined, context));
+  }
+
+  override validateUpdate(
+    next: KubernetesObject,
+    current: KubernetesObject,
+    context: StrategyContext,
+  ): FieldError[] {
+    return merge(super.validateUpdate(next, current, context), this.#validate(next, current, context));
+  }
+
+  #validate(
+    next: KubernetesObject,
+    current: KubernetesObject | undefined,
+    { gates }: StrategyContext,
+  ): FieldError[] {
+    const version = this.#version;
+    if (version === undefined) return [];
+    return collectErrors(() => {
+      const validation = { errors: new FieldErrors(), gates, isUpdate: current !== undefined };
+      const validate = structValidator(version.type, version.resolve);
+      validate(validation, "", version.fromStorage(next), current && version.fromStorage(current));
+      return validation.errors.list;
+    });
+  }
+}
+
+function merge(handWritten: FieldError[], declared: FieldError[]): FieldError[] {
+  if (declared.length === 0) return handWritten;
+  const reported = new Set(declared.map(identityOf));
+  return handWritten.filter((error) => !reported.has(identityOf(error))).concat(declared);
+}
+
+/** The levels that resource.k8s.io/v1beta1 has more or less than the storage version. */
+const VERSION_SPECIFIC = /(?<=requests\[\d+\])\.exactly(?=\.)|(?<=devices\[\d+\])\.basic(?=\.)/;
+
+function identityOf({ type, field, detail }: FieldError): string {
+  return `${type} ${field.replace(VERSION_SPECIFIC, "")} ${type === "Invalid" ? originOf(detail) : ""}`;
+}
+
+/** kube-apiserver labels each Invalid error with the rule that it stands for; here its message tells. */
+function originOf(detail: string): string {
+  if (/immutable|^field cannot be/.test(detail)) return "immutable";
+  return /^must be greater than (or equal to )?\d+$/.test(detail) ? "minimum" : "format";
+}

@@ -1,0 +1,68 @@
+/**
+ * The rules of declarative validation that look at several fields or items together. On an update each is
+ * skipped unless what it looks at has changed.
+ */
+import { type JsonObject, semanticEqual } from "@quorate/object";
+import type { FieldTable } from "../../kind.ts";
+import { conditionOf, isSet, itemsOf, type Rule, type RuleText } from "./field-rules.ts";
+
+/** A field and one of its rules. */
+export type TaggedField = readonly [field: FieldTable, rule: RuleText];
+
+interface Member {
+  readonly name: string;
+  isSetIn(holder: unknown): boolean;
+}
+
+/** `+k8s:unionMember`: exactly one of the fields of a struct is set. */
+export function unionRule(fields: readonly TaggedField[]): Rule {
+  const members = fields.map(([field]) => ({
+    name: field.name,
+    isSetIn: (struct: unknown) => isSet(field, (struct as JsonObject)[field.name]),
+  }));
+  return membersRule(members, fields[0]![1], "exactly");
+}
+
+/** `+k8s:item(key: value)=+k8s:zeroOrOneOfMember`: a list has at most one of these items. */
+export function itemUnionRule(list: FieldTable, rules: readonly RuleText[]): Rule {
+  const members = rules.map(({ argument }) => {
+    const [key = "", value] = argument.split(",");
+    return {
+      name: `${list.name}[{"${key}": "${value}"}]`,
+      isSetIn: (items: unknown) => itemsOf(items).some((item) => (item as JsonObject)[key] === value),
+    };
+  });
+  return membersRule(members, rules[0]!, "at most");
+}
+
+function membersRule(members: readonly Member[], text: RuleText, count: "exactly" | "at most"): Rule {
+  const applies = conditionOf(text);
+  const all = members.map(({ name }) => `\`${name}\``).join(", ");
+  const setIn = (holder: unknown) => members.filter((one) => one.isSetIn(holder)).map(({ name }) => name);
+  return ({ errors, gates }, path, value, old) => {
+    const names = setIn(value);
+    if (names.length === 1 || !applies(gates)) return;
+    if (old !== undefined && setIn(old).join() === names.join()) return;
+    if (names.length > 1)
+      errors.invalid(path, `{${names.join(", ")}}`, `must specify ${count} one of: ${all}`);
+    else if (count === "exactly") errors.invalid(path, "", `must specify one of: ${all}`);
+  };
+}
+
+/** `+k8s:ifMode`: a field is required or optional for one value of a discriminator, and otherwise forbidden. */
+export function modeRule([field, text]: TaggedField): Rule {
+  const applies = conditionOf(text);
+  const [discriminator = "", mode, presence] = text.argument.split(",");
+  const { name } = field;
+  return ({ errors, gates }, path, value, old) => {
+    const [next, before] = [value as JsonObject, old as JsonObject | undefined];
+    if (!applies(gates)) return;
+    if (before && next[discriminator] === before[discriminator] && semanticEqual(next[name], before[name])) {
+      return;
+    }
+    const isInMode = next[discriminator] === mode;
+    if (isSet(field, next[name])) {
+      if (!isInMode) errors.forbidden(`${path}.${name}`, "");
+    } else if (isInMode && presence === "required") errors.required(`${path}.${name}`);
+  };
+}

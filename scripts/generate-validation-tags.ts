@@ -1,0 +1,100 @@
+/**
+ * Writes packages/schema/src/generated/validation-tags.json: the declarative validation rules (`+k8s:` tags)
+ * of the served kinds, by struct and field. A struct is listed only if a rule applies in or below it.
+ * Run it after the kind tables change: `node scripts/generate-validation-tags.ts`. Needs Go, to find the
+ * sources of the modules in scripts/generate/kinds/go.mod.
+ */
+import { execFileSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import resources from "../packages/schema/src/generated/resources.json" with { type: "json" };
+import tables from "../packages/schema/src/generated/types.json" with { type: "json" };
+import type { TypeTable, ValueTable } from "../packages/schema/src/kind.ts";
+import { apiVersionOf } from "../packages/schema/src/schema-registry.ts";
+import { parseType } from "../packages/schema/src/type-notation.ts";
+import { type GoType, readGoTypes } from "./generate/go-structs.ts";
+import { reportsErrors, rulesOfField } from "./generate/validation-rules.ts";
+
+const TEXTS: Readonly<Record<string, string>> = tables.types;
+const KINDS: Readonly<Record<string, Readonly<Record<string, string>>>> = tables.kinds;
+
+const packages = new Map<string, Map<string, GoType>>();
+
+/** The Go package of a model: `io.k8s.api.apps.v1.Deployment` is in apps/v1 of the module k8s.io/api. */
+function packageOf(model: string): Map<string, GoType> {
+  const [module, ...folders] = model.split(".").slice(2, -1);
+  const key = join(module!, ...folders);
+  if (!packages.has(key)) {
+    const options = { cwd: join(import.meta.dirname, "generate/kinds"), encoding: "utf8" } as const;
+    const { Dir } = JSON.parse(execFileSync("go", ["mod", "download", "-json", `k8s.io/${module}`], options));
+    packages.set(key, readGoTypes(join(Dir, ...folders)));
+  }
+  return packages.get(key)!;
+}
+
+function structOf(model: string): TypeTable {
+  return parseType(model, TEXTS[model]!, structOf);
+}
+
+function structIn(value: ValueTable): string | undefined {
+  if (value.elem) return structIn(value.elem);
+  return value.type === "struct" ? value.ref : undefined;
+}
+
+/** The rules of a struct's fields by JSON name, with those of the structs that it embeds. */
+function rulesOfStruct({ name, goName, embedded }: TypeTable): [string, string[]][] {
+  const types = packageOf(name);
+  const struct = types.get(goName);
+  if (struct === undefined) throw new Error(`no Go source for ${name}`);
+  const place = { structName: goName, struct, types };
+  return [
+    ...struct.fields.map((field): [string, string[]] => [field.name, rulesOfField(field, place)]),
+    ...embedded.flatMap((inner) => rulesOfStruct(structOf(inner))),
+  ];
+}
+
+interface Field {
+  readonly name: string;
+  readonly rules: readonly string[];
+  /** The struct that validation descends into. */
+  readonly struct: string | undefined;
+}
+
+const structs = new Map<string, Field[]>();
+
+function visit(model: string): void {
+  if (structs.has(model)) return;
+  const type = structOf(model);
+  const rulesByName = new Map(rulesOfStruct(type));
+  const fields = type.fields.map(({ name, value, enum: values }) => {
+    const rules = rulesByName.get(name) ?? [];
+    if (values === undefined && rules.some((rule) => rule.endsWith("enum"))) {
+      throw new Error(`${model}.${name} is an enum, but the kind tables list no values for it`);
+    }
+    return { name, rules, struct: rules.includes("opaque") ? undefined : structIn(value) };
+  });
+  structs.set(model, fields);
+  for (const { struct } of fields) if (struct) visit(struct);
+}
+
+for (const { group, version, resources: rows } of resources.versions) {
+  for (const { kind } of rows) visit(KINDS[apiVersionOf(group, version)]![kind]!);
+}
+
+const validated = new Set<string | undefined>();
+const isValidated = ({ rules, struct }: Field) => reportsErrors(rules) || validated.has(struct);
+for (let size = -1; size < validated.size; ) {
+  size = validated.size;
+  for (const [model, fields] of structs) if (fields.some(isValidated)) validated.add(model);
+}
+
+const lines = [...structs.keys()]
+  .filter((model) => validated.has(model))
+  .sort()
+  .map((model) => {
+    const fields = structs.get(model)!.filter(isValidated);
+    const text = fields.map(({ name, rules }) => [name, ...rules].join(" ")).join("\n");
+    return `${JSON.stringify(model)}:${JSON.stringify(text)}`;
+  });
+const file = join(import.meta.dirname, "../packages/schema/src/generated/validation-tags.json");
+writeFileSync(file, `{\n${lines.join(",\n")}\n}\n`);
