@@ -31,7 +31,7 @@ export function findDeadFiles(project: Project): string[] {
   for (const { path } of project.sources) {
     const isOwnEntry =
       /^scripts\/(?!tidy\/)([^/]+\/)?[^/]+\.(mjs|ts)$|^packages\/[^/]+\/src\/contract\/|^test\/[^/]+\/(test|src)\/[^/]+\.ts$/;
-    if (isTest(path) || isOwnEntry.test(path)) visit(path);
+    if (isTest(path) || isOwnEntry.test(path) || path.startsWith("test/compat/cases/")) visit(path);
   }
   const productReached = reached;
   return project.sources.map(({ path }) => path).filter((path) => !productReached.has(path));

@@ -43,7 +43,9 @@ function measure(project: Project): Record<string, Measures> {
     const of = measures[folder];
     const lines = source.text.split("\n");
     if (lines.length > LINES_MAX) of.longFiles++;
-    of.wideLines += lines.filter((line) => line.length > COLUMNS_MAX).length;
+    // The cases of test/compat are tables, with one line for each.
+    const isTable = source.path.startsWith("test/compat/cases/");
+    if (!isTable) of.wideLines += lines.filter((line) => line.length > COLUMNS_MAX).length;
     of.silentExports += silentExports(source);
     const isIndexOrTest = /(\/index\.ts|\.test\.ts|^[^/]*)$/.test(source.path);
     if (!isIndexOrTest && !opensWithDoc(source)) of.silentFiles++;

@@ -16,18 +16,27 @@ const VERSION_PACKAGE = "k8s.io/component-base/version";
 const KUBERNETES_VERSION = "v1.37.2";
 const GO_MINOR_MIN = 26;
 
+const APISERVER_LINKER_FLAGS =
+  `-s -w -X ${VERSION_PACKAGE}.gitVersion=${KUBERNETES_VERSION} ` +
+  `-X ${VERSION_PACKAGE}.gitMajor=1 -X ${VERSION_PACKAGE}.gitMinor=37`;
+/** Go writes no counters unless the main package has some too. */
+const COVERED = ["pkg/apis/.../validation", "pkg/api/...", "pkg/registry/...", "plugin/pkg/admission/..."]
+  .map((pattern) => `k8s.io/kubernetes/${pattern}`)
+  .concat(".");
+const COVER_FLAGS = ["-cover", "-covermode=atomic", `-coverpkg=${COVERED.join(",")}`];
+
 const LINKER_FLAGS = {
   etcd: "-s -w",
   expressions: "-s -w",
   client: "-s -w",
   "etcd-client": "-s -w",
-  apiserver:
-    `-s -w -X ${VERSION_PACKAGE}.gitVersion=${KUBERNETES_VERSION} ` +
-    `-X ${VERSION_PACKAGE}.gitMajor=1 -X ${VERSION_PACKAGE}.gitMinor=37`,
+  apiserver: APISERVER_LINKER_FLAGS,
+  "apiserver-cover": APISERVER_LINKER_FLAGS,
 };
 
 /** Folders of their own modules, and one within another's. */
 const FOLDERS: Readonly<Partial<Record<Program, string>>> = {
+  "apiserver-cover": "apiserver",
   expressions: "apiserver/expressions",
   client: "apiserver/client",
   "etcd-client": "etcd/client",
@@ -36,7 +45,7 @@ const FOLDERS: Readonly<Partial<Record<Program, string>>> = {
 type Program = keyof typeof LINKER_FLAGS;
 
 /** Paths of the built programs. */
-export type ReferenceBinaries = Readonly<Record<Program, string>>;
+export type ReferenceBinaries = Readonly<Record<Exclude<Program, "apiserver-cover">, string>>;
 
 async function checkGo(): Promise<void> {
   const fix = `install Go 1.${GO_MINOR_MIN} or newer, or do without the comparison`;
@@ -54,7 +63,8 @@ async function build(program: Program): Promise<string> {
   const output = join(CACHE, program);
   // Built beside it and renamed: an interrupted build must not pass for a whole one.
   const partial = `${output}.${process.pid}`;
-  await run("go", ["build", "-ldflags", LINKER_FLAGS[program], "-o", partial, "."], {
+  const cover = program === "apiserver-cover" ? COVER_FLAGS : [];
+  await run("go", ["build", ...cover, "-ldflags", LINKER_FLAGS[program], "-o", partial, "."], {
     cwd: join(ROOT, "bench/reference", FOLDERS[program] ?? program),
     env: { ...process.env, CGO_ENABLED: "0", GOFLAGS: "-buildvcs=false -mod=readonly" },
     maxBuffer: 64 << 20,
@@ -69,10 +79,10 @@ async function build(program: Program): Promise<string> {
  * Builds what is not built yet (minutes at the first time, so `note` is told); throws one clear line without
  * Go. All programs lie in one folder.
  */
-export async function buildReferences<Wanted extends Program = Program>(
+export async function buildReferences<Wanted extends Program = keyof ReferenceBinaries>(
   note: (line: string) => void,
-  programs = Object.keys(LINKER_FLAGS) as Wanted[],
-): Promise<Pick<ReferenceBinaries, Wanted>> {
+  programs = Object.keys(LINKER_FLAGS).filter((name) => name !== "apiserver-cover") as Wanted[],
+): Promise<Record<Wanted, string>> {
   await mkdir(CACHE, { recursive: true });
   const binaries: Partial<Record<Program, string>> = {};
   let checked = false;
@@ -86,5 +96,5 @@ export async function buildReferences<Wanted extends Program = Program>(
     }
     binaries[program] = output;
   }
-  return binaries as ReferenceBinaries;
+  return binaries as Record<Wanted, string>;
 }

@@ -1,0 +1,29 @@
+/** What a case file imports. */
+import type { Profile } from "./profile.ts";
+import type { Script } from "./script.ts";
+
+export { type Changes, changed } from "./changes.ts";
+export { type Fields, literal } from "./exact-json.ts";
+export type { Script } from "./script.ts";
+export type { CaseOptions, Subject } from "./subject.ts";
+
+/** The default export of a case file. Only generators use `seed`. */
+export interface Cases {
+  readonly profile: Profile;
+  readonly write: (script: Script, seed: number) => void;
+}
+
+/** Cases for a server with this profile; `{}` is the default flags. */
+export function cases(profile: Profile, write: Cases["write"]): Cases {
+  return { profile, write };
+}
+
+/** A string of this length. */
+export function long(length: number): string {
+  return "a".repeat(length);
+}
+
+/** A list of this length. */
+export function times<Item>(length: number, item: (index: number) => Item): Item[] {
+  return Array.from({ length }, (_, index) => item(index));
+}

@@ -1,0 +1,95 @@
+/** Replays case files on Quorate and compares the outcomes with a recording. */
+import { messageOf } from "@quorate/base";
+import { byProfile, type CaseFile } from "./case-file.ts";
+import { ASPECTS, compare, type Difference } from "./compare.ts";
+import type { Outcome } from "./outcome.ts";
+import { Player } from "./player.ts";
+import { readLists } from "./read-lists.ts";
+import { readRecording } from "./recording.ts";
+import { startQuorate } from "./start-quorate.ts";
+
+/** A difference in one step. */
+export interface Finding extends Difference {
+  /** `<file>: <title>`. */
+  readonly name: string;
+  /** Set if it is a documented difference. */
+  readonly reason?: string;
+}
+
+/** The result of one case file. */
+export interface FileResult {
+  readonly name: string;
+  /** The number of steps, set-up not counted. */
+  readonly compared: number;
+  readonly findings: readonly Finding[];
+  /** Why it could not be replayed. */
+  readonly error?: string;
+}
+
+const DOCUMENTED = readLists<{ case?: string; diff?: string; reason: string }>("differences").map(
+  (entry) => ({
+    name: new RegExp(entry.case ?? ""),
+    diff: new RegExp(entry.diff ?? ""),
+    reason: entry.reason,
+  }),
+);
+
+function findingsOf(file: CaseFile, want: readonly Outcome[], got: readonly Outcome[]): Finding[] {
+  return file.steps.flatMap((step, index) => {
+    const differences = compare(want[index]!, got[index]!);
+    if (differences.length === 0) return [];
+    const next = step.quiet && file.steps.slice(index).find(({ quiet }) => !quiet);
+    const name = `${file.name}: ${step.title}${next ? `, before ${next.title}` : ""}`;
+    return differences.map((difference) => {
+      const text = `${difference.aspect}: ${difference.lines.join("\n")}`;
+      const reason = DOCUMENTED.find((one) => one.name.test(name) && one.diff.test(text))?.reason;
+      return { ...difference, name, reason };
+    });
+  });
+}
+
+/** Starts one server for each profile. `recordings` is the folder to compare with. */
+export async function check(files: readonly CaseFile[], recordings: string): Promise<FileResult[]> {
+  const results: FileResult[] = [];
+  for (const group of byProfile(files)) {
+    const server = await startQuorate(group[0]!.profile);
+    const player = new Player(server, false);
+    for (const file of group) {
+      const { name, steps } = file;
+      try {
+        const findings = findingsOf(file, readRecording(recordings, file), await player.play(steps));
+        results.push({ name, compared: steps.filter(({ quiet }) => !quiet).length, findings });
+      } catch (error) {
+        results.push({ name, compared: 0, findings: [], error: messageOf(error) });
+      }
+    }
+    player.close();
+    await server.stop();
+  }
+  return results;
+}
+
+/** What fails a check: all that is not documented, except the wording of messages. */
+export function isFailure({ aspect, reason }: Finding): boolean {
+  return reason === undefined && aspect !== "message";
+}
+
+/** A finding as text, with at most `linesMax` lines of at most `columnsMax` characters. */
+export function describe({ name, aspect, lines }: Finding, linesMax = 6, columnsMax = 330): string {
+  const shown = lines.slice(0, linesMax).map((line) => `  ${line.slice(0, columnsMax)}`);
+  const more = lines.length > linesMax ? [`  and ${lines.length - linesMax} more`] : [];
+  return [`[${aspect}] ${name}`, ...shown, ...more].join("\n");
+}
+
+/** The share of steps that agree, by aspect. */
+export function totalsOf(results: readonly FileResult[]): string {
+  const steps = results.reduce((sum, { compared }) => sum + compared, 0);
+  const findings = results.flatMap((result) => result.findings);
+  const rows = ASPECTS.map((aspect) => {
+    const all = findings.filter((finding) => finding.aspect === aspect);
+    const open = all.filter(({ reason }) => reason === undefined).length;
+    const share = (Math.floor(10_000 * (1 - open / Math.max(steps, 1))) / 100).toFixed(2);
+    return `${aspect.padEnd(9)}${share.padStart(6)} %  ${open} differ, ${all.length - open} more as documented`;
+  });
+  return [`${steps} steps in ${results.length} files`, ...rows].join("\n");
+}

@@ -1,0 +1,117 @@
+/** `npm run compat`: records, checks, and reports coverage. README.md describes the commands. */
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { messageOf } from "@quorate/base";
+import { KUBERNETES_VERSION } from "@quorate/base/kubernetes-version";
+import { Command, InvalidArgumentError } from "commander";
+import { type CaseFile, loadCaseFiles } from "./case-file.ts";
+import { printCoverage } from "./coverage.ts";
+import { stringifyExact } from "./exact-json.ts";
+import { record } from "./record.ts";
+import { readRecording, recordingsOf } from "./recording.ts";
+import { findPrograms } from "./start-kube-apiserver.ts";
+
+interface CheckFlags {
+  readonly seed?: number;
+  readonly release: string;
+  readonly apiserver?: string;
+  readonly max: number;
+  readonly messages: boolean;
+  readonly full?: boolean;
+  readonly grep?: string;
+}
+
+function wholeNumber(text: string): number {
+  if (!/^\d+$/.test(text)) throw new InvalidArgumentError("it must be a whole number");
+  return Number(text);
+}
+
+async function printCheck(files: readonly CaseFile[], recordings: string, flags: CheckFlags): Promise<void> {
+  const { check, describe, isFailure, totalsOf } = await import("./check.ts");
+  const results = await check(files, recordings);
+  const open = results
+    .flatMap(({ findings }) => findings)
+    .filter(({ reason, aspect }) => reason === undefined && (flags.messages || aspect !== "message"));
+  const matching = open.filter((one) => new RegExp(flags.grep ?? "").test(describe(one, Infinity, Infinity)));
+  const alike = [...Map.groupBy(matching, ({ lines }) => lines.join()).values()];
+  for (const [first, ...others] of alike.slice(0, flags.max)) {
+    console.log(flags.full ? describe(first!, Infinity, Infinity) : describe(first!));
+    if (others.length > 0) console.log(`  (the same in ${others.length} more steps)`);
+  }
+  if (alike.length > flags.max) console.log(`${alike.length - flags.max} more differences: raise --max`);
+  for (const { error } of results) if (error) console.log(`ERROR ${error}`);
+  console.log(totalsOf(results));
+  if (open.some(isFailure) || results.some(({ error }) => error)) process.exitCode = 1;
+}
+
+async function runCheck(filters: string[], flags: CheckFlags): Promise<void> {
+  const { seed } = flags;
+  const files = await loadCaseFiles(
+    seed !== undefined && filters.length === 0 ? ["generated"] : filters,
+    seed,
+  );
+  if (seed === undefined) return printCheck(files, recordingsOf(flags.release), flags);
+  const folder = await mkdtemp(join(tmpdir(), "quorate-compat-seed-"));
+  try {
+    await record(files, await findPrograms(flags.apiserver), folder);
+    await printCheck(files, folder, flags);
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+async function runRecord(filters: string[], flags: { apiserver?: string }): Promise<void> {
+  const files = await loadCaseFiles(filters);
+  if (!(await record(files, await findPrograms(flags.apiserver)))) process.exitCode = 1;
+}
+
+async function runShow(filter: string, title: string | undefined, flags: { release: string }): Promise<void> {
+  for (const file of await loadCaseFiles([filter])) {
+    for (const [index, outcome] of readRecording(recordingsOf(flags.release), file).entries()) {
+      const step = file.steps[index]!;
+      if (step.quiet || !new RegExp(title ?? "").test(step.title)) continue;
+      const brief = `${outcome.code} ${step.title}: ${outcome.message ?? outcome.warnings ?? ""}`.slice(
+        0,
+        220,
+      );
+      console.log(title === undefined ? brief : `${stringifyExact(step)}\n  ${stringifyExact(outcome)}`);
+    }
+  }
+}
+
+const APISERVER = ["--apiserver <path>", "the kube-apiserver to run"] as const;
+const RELEASE = ["--release <version>", "the release whose recordings are used", KUBERNETES_VERSION] as const;
+const program = new Command("compat").description("compare Quorate's responses with kube-apiserver's");
+program
+  .command("record [files...]")
+  .description("record kube-apiserver's responses")
+  .option(...APISERVER)
+  .action(runRecord);
+program
+  .command("check [files...]")
+  .description("replay on Quorate and print the differences")
+  .option("--seed <n>", "generate other cases and compare with a live kube-apiserver", wholeNumber)
+  .option("--max <n>", "how many differences to print", wholeNumber, 60)
+  .option("--grep <pattern>", "print only the differences that match")
+  .option("--no-messages", "do not print differences in wording")
+  .option("--full", "do not shorten differences")
+  .option(...RELEASE)
+  .option(...APISERVER)
+  .action(runCheck);
+program
+  .command("show <file> [title]")
+  .description("print recorded responses: all in brief, or those whose title matches in full")
+  .option(...RELEASE)
+  .action(runShow);
+program
+  .command("coverage [filter]")
+  .description("print which statements of kube-apiserver the recordings reached")
+  .action(async (filter?: string) => printCoverage(await loadCaseFiles([]), filter));
+
+// Exiting runs the handlers that end kube-apiserver and etcd.
+for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(1));
+await program.parseAsync().catch((error) => {
+  console.error(`compat: ${messageOf(error)}`);
+  process.exit(1);
+});
