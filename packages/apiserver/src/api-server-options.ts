@@ -98,8 +98,6 @@ export interface ApiServerOptions {
   readonly faults?: FaultSource;
   /** Additional paths that the host serves. */
   readonly endpoints?: readonly HostEndpoint[];
-  /** Accepts and serves CBOR besides JSON (the feature gate CBORServingAndStorage). */
-  readonly servesCbor?: boolean;
   /** The APF state of all processes that serve this port; absent: of this one. */
   readonly collectFlows?: () => Promise<readonly FlowView[]>;
   /** Writers and watchers of all processes that serve this port; absent: of this one. */

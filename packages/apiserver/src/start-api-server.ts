@@ -72,7 +72,9 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
     ...{ api, registry, flows, loadRoutes },
     ...{ inFlight, activity, records, connections, certificates },
   });
-  const read = options.servesCbor ? await cborReader(limits) : (request: RequestStream) => request;
+  const read = options.schema.gates.isEnabled("CBORServingAndStorage")
+    ? await cborReader(limits)
+    : (request: RequestStream) => request;
   const serve = (request: RequestStream) => void chain.run(new Exchange(read(request), clock));
   const { rules = {} } = options;
   logConnectionLimits((message) => log("warn", message));

@@ -1,9 +1,12 @@
+import { FeatureGates } from "@quorate/base/feature-gates";
 import { decodeCbor, encodeCbor, SELF_DESCRIBED } from "@quorate/codec/cbor";
+import { builtinSchema } from "@quorate/kinds";
 import type { JsonValue } from "@quorate/object";
 import { CONFIG_MAPS } from "./support/objects.ts";
 import { testWithServer } from "./support/with-server.ts";
 
-const test = testWithServer({ servesCbor: true });
+const gates = new FeatureGates({ overrides: { CBORServingAndStorage: true } });
+const test = testWithServer({ schema: builtinSchema({ gates }) });
 const SECRETS = "/api/v1/namespaces/default/secrets";
 const CBOR = { "content-type": "application/cbor", accept: "application/cbor" };
 

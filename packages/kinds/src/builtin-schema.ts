@@ -4,7 +4,7 @@
  */
 
 import { lookupTable } from "@quorate/base";
-import type { FeatureGates } from "@quorate/base/feature-gates";
+import type { FeatureGateName, FeatureGates } from "@quorate/base/feature-gates";
 import type {
   GroupTable,
   ResourceTable,
@@ -16,6 +16,7 @@ import type {
 import { parseApiVersion, parseType, SchemaRegistry } from "@quorate/schema";
 import resourceTables from "@quorate/schema/resources.json" with { type: "json" };
 import typeTables from "@quorate/schema/types.json" with { type: "json" };
+import { RESOURCE_GATES, RESOURCE_LIFECYCLES } from "./generated/resource-availability.ts";
 import { tableKind } from "./table-kind.ts";
 
 /** Selects the served versions; by default those that kube-apiserver enables by default. */
@@ -73,6 +74,8 @@ const VERBS: Readonly<Record<string, Verb>> = lookupTable({
   W: "watch",
 });
 
+const GATES: Readonly<Record<string, FeatureGateName>> = lookupTable(RESOURCE_GATES);
+
 const structTexts = typeTables.types as Readonly<Record<string, string>>;
 const structs = new Map<string, TypeTable>();
 
@@ -117,6 +120,8 @@ function versionTable(row: VersionRow): VersionTable {
 
 function resourceTable(of: VersionRow, row: ResourceRow): ResourceTable {
   const flags = row.flags ?? "";
+  const [introduced = 0, deprecated, removed] =
+    RESOURCE_LIFECYCLES[`${of.group}/${of.version}`]?.[row.resource] ?? [];
   const subresources = (row.subresources ?? []).map((sub) => subresourceTable(of, sub));
   return {
     group: of.group,
@@ -145,6 +150,8 @@ function resourceTable(of: VersionRow, row: ResourceRow): ResourceTable {
     defaultGracePeriod: row.gracePeriod,
     enabledByDefault: of.enabledByDefault,
     deprecation: row.deprecation,
+    gate: GATES[`${row.resource}.${of.group}`],
+    lifecycle: { introduced, deprecated, removed },
   };
 }
 

@@ -8,6 +8,7 @@
  *     patchStrategy: ["merge"], patchMergeKey: "name", listType: "map", listMapKeys: ["name"], ... }
  */
 
+import type { FeatureGateName } from "@quorate/base/feature-gates";
 import type { Kind } from "./served-kind.ts";
 
 /** A reference to a struct: its OpenAPI model name, for example `io.k8s.api.core.v1.Pod`. */
@@ -183,6 +184,14 @@ export interface ResourceTable {
   readonly hasStatus: boolean;
   /** Seconds; only kinds with graceful deletion have one. */
   readonly defaultGracePeriod?: number;
+  /** The feature gate without which it is not served. */
+  readonly gate?: FeatureGateName | undefined;
+  /** The minor versions of Kubernetes that introduce, deprecate and remove a built-in resource. */
+  readonly lifecycle?: {
+    readonly introduced: number;
+    readonly deprecated?: number;
+    readonly removed?: number;
+  };
   /** Served without any --runtime-config. */
   readonly enabledByDefault: boolean;
   /** Text of the Warning header that every response for a deprecated resource carries. */

@@ -1,3 +1,4 @@
+import { FeatureGates } from "@quorate/base/feature-gates";
 import { failureLine } from "@quorate/host/failure-line";
 import { shellWord } from "@quorate/host/shown-path";
 import { kubernetesServiceAddress } from "@quorate/registry/service-address";
@@ -128,10 +129,33 @@ test("the system's errors become one line that names the thing and the fix", (t)
   t.false(failureLine(new Error("two\nlines")).includes("\n"));
 });
 
-test("a feature gate without effect is named in a warning", async (t) => {
+async function gatesOf(...args: string[]) {
   const warnings: string[] = [];
-  const flags = parseServe("--feature-gates=NoSuchGate=true,CBORServingAndStorage=true");
-  const settings = await readApiServerSettings(flags as unknown as ServeFlags, (text) => warnings.push(text));
-  t.true(settings.servesCbor);
-  t.regex(warnings.join(), /^--feature-gates: NoSuchGate=true has no effect[^,]*$/);
+  const flags = parseServe(...args.map((arg) => `--feature-gates=${arg}`)) as unknown as ServeFlags;
+  const settings = await readApiServerSettings(flags, (text) => warnings.push(text));
+  return { gates: new FeatureGates(settings.featureGates), warnings: warnings.join("\n") };
+}
+
+test("feature gates are parsed as kube-apiserver parses them", async (t) => {
+  const { gates, warnings } = await gatesOf("kube:EnvFiles=1, kube:HPAScaleToZero = f,", "EnvFiles=False");
+  t.deepEqual([gates.isEnabled("EnvFiles"), gates.isEnabled("HPAScaleToZero"), warnings], [false, false, ""]);
+  const all = (await gatesOf("ContainerStopSignals=false,AllAlpha=true")).gates;
+  t.deepEqual([all.isEnabled("ContainerStopSignals"), all.isEnabled("EmptyDirVolumeMode")], [false, true]);
+  t.false(all.isEnabled("CoordinatedLeaderElection"));
+  t.true((await gatesOf("AllBeta=true")).gates.isEnabled("CoordinatedLeaderElection"));
+  await t.throwsAsync(gatesOf("EnvFiles"), { code: "BAD_FLAGS", message: /EnvFiles/ });
+  await t.throwsAsync(gatesOf("EnvFiles=yes"), { code: "BAD_FLAGS", message: /EnvFiles=yes/ });
+});
+
+test("a gate that cannot be set is named in a warning, and the others apply", async (t) => {
+  const { gates, warnings } = await gatesOf(
+    "envfile=false,constructor=true,ImageVolume=false,WorkloadWithJob=true,ResourceHealthStatus=false",
+  );
+  t.regex(warnings, /envfile=false has no effect: unknown feature gate; did you mean EnvFiles\?/);
+  t.regex(warnings, /constructor=true has no effect: unknown feature gate$/m);
+  t.regex(warnings, /ImageVolume=false has no effect: the gate is locked to true/);
+  t.regex(warnings, /WorkloadWithJob is disabled, because it depends on GenericWorkload/);
+  t.regex(warnings, /ResourceHealthStatusMessage is disabled, because it depends on ResourceHealthStatus/);
+  t.true(gates.isEnabled("ImageVolume"));
+  t.false(gates.isEnabled("WorkloadWithJob") || gates.isEnabled("ResourceHealthStatusMessage"));
 });

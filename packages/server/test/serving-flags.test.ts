@@ -77,7 +77,9 @@ test("the port of the kubernetes service is one that services may have", (t) => 
 test("versions are turned on and off, one word after the other", (t) => {
   const warnings: string[] = [];
   const served = (...given: string[]) => {
-    const schema = servedSchema(readRuntimeConfig(given, (text) => warnings.push(text)));
+    const schema = servedSchema({
+      runtimeConfig: readRuntimeConfig(given, undefined, (text) => warnings.push(text)),
+    });
     return (name: string) => {
       const [group, version, resource] = name.split("/");
       return schema.findResource(group!, version!, resource!) !== undefined;
@@ -103,7 +105,7 @@ test("versions are turned on and off, one word after the other", (t) => {
   t.false(few("apps/v1/daemonsets"));
   for (const core of ["v1", "api/v1"]) t.true(served("api/all=false", core, "api/legacy=false")("/v1/pods"));
   const refuse = (message: RegExp, ...given: string[]) =>
-    t.throws(() => readRuntimeConfig(given, () => {}), { code: "BAD_FLAGS", message });
+    t.throws(() => readRuntimeConfig(given, undefined, () => {}), { code: "BAD_FLAGS", message });
   refuse(/api\/all=false alone/, "api/all=false");
   refuse(/invalid value api\/beta=yes/, "api/beta=yes");
   refuse(/unknown api groups example\.com\/v1/, "example.com/v1=true");
@@ -117,5 +119,5 @@ test("an empty list says nothing, and truth has the spellings of Go", (t) => {
   t.is(given("--feature-gates=", "--authorization-mode=", "--runtime-config=", "--controllers="), given());
   t.is(given("--feature-gates=A=true", "--feature-gates="), given("--feature-gates=A=true"));
   t.is(given("--anonymous-auth=False"), given("--anonymous-auth=false"));
-  t.throws(() => parsed("--feature-gates=A=true,,B=true"), { message: /A part of it is empty/ });
+  t.throws(() => parsed("--runtime-config=a/v1,,b/v1"), { message: /A part of it is empty/ });
 });

@@ -12,9 +12,10 @@
 import { SystemClock } from "@quorate/base";
 import { LocalKv } from "@quorate/mvcc";
 import { DEFAULT_SERVICE_RANGE, kubernetesServiceAddress } from "@quorate/registry/service-address";
+import { readServedApi } from "@quorate/server/read-served-api";
 import { fillPlane } from "./fill-plane.ts";
 import { openPlane } from "./open-plane.ts";
-import type { ControlPlane, ControlPlaneOptions } from "./plane.ts";
+import type { ControlPlane, ControlPlaneOptions, Switches } from "./plane.ts";
 import { issuePlaneKeys } from "./plane-keys.ts";
 
 export type { ClientIdentity, ControlPlane, ControlPlaneOptions, PlaneUser } from "./plane.ts";
@@ -23,12 +24,26 @@ export type { ClientIdentity, ControlPlane, ControlPlaneOptions, PlaneUser } fro
 export async function startControlPlane(options: ControlPlaneOptions = {}): Promise<ControlPlane> {
   const { host = "127.0.0.1", serviceRanges = DEFAULT_SERVICE_RANGE, users = {} } = options;
   const identities = Object.entries(users).map(([user, { groups }]) => ({ user, groups }));
+  const served = await servedApiOf(options);
   const clock = new SystemClock();
   return openPlane({
     options: { ...options, host, serviceRanges },
     keys: await issuePlaneKeys([host, kubernetesServiceAddress(serviceRanges)], identities),
     kv: await LocalKv.open({ clock }),
     clock,
+    served,
     fill: (plane) => fillPlane(plane, options),
   });
+}
+
+function servedApiOf({ featureGates, runtimeConfig, log }: ControlPlaneOptions) {
+  // A misspelt gate makes a test lie, so these warnings appear even where nothing else is logged.
+  const warn = (text: string) => (log ? log("warn", text) : process.stderr.write(`quorate: ${text}\n`));
+  return readServedApi({ featureGates: pairsOf(featureGates), runtimeConfig: pairsOf(runtimeConfig) }, warn);
+}
+
+function pairsOf(given: Switches = []): string[] {
+  const isText = typeof given === "string" || Array.isArray(given);
+  const texts = isText ? [given].flat() : Object.entries(given).map(([name, isOn]) => `${name}=${isOn}`);
+  return texts.flatMap((text) => String(text).split(",")).filter((text) => text.trim() !== "");
 }

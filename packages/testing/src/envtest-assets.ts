@@ -9,11 +9,20 @@ import { isFile } from "@quorate/host/is-file";
 
 const COMMAND = fileURLToPath(new URL("../../quorate/bin/quorate.mjs", import.meta.url));
 
-/** Writes them into a folder; kubectl is the one of the PATH, where there is one. */
-export async function writeEnvtestAssets(folder: string, controllers = ["*"]): Promise<void> {
+/**
+ * Writes them into a folder; kubectl is the one of the PATH, where there is one. `serveArgs` precede the
+ * flags that the test environment passes to its kube-apiserver.
+ */
+export async function writeEnvtestAssets(
+  folder: string,
+  controllers = ["*"],
+  serveArgs: readonly string[] = [],
+): Promise<void> {
   const programs = {
     etcd: "store",
-    "kube-apiserver": `serve --controllers=${quoted(controllers.join(","))}`,
+    "kube-apiserver": [`serve --controllers=${quoted(controllers.join(","))}`, ...serveArgs.map(quoted)].join(
+      " ",
+    ),
   };
   for (const [name, command] of Object.entries(programs)) {
     const file = join(folder, name);

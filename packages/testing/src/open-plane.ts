@@ -26,6 +26,7 @@ export interface PlaneDependencies {
   readonly keys: PlaneKeys;
   readonly kv: LocalKv;
   readonly clock: Clock;
+  readonly served: Pick<ServeApiOptions, "featureGates" | "runtimeConfig">;
   readonly image?: CacheImage;
   readonly leadership?: Leadership;
   /** Writes the initial objects. */
@@ -106,10 +107,11 @@ async function wire(
   return plane;
 }
 
-function settingsOf({ options, keys, kv, clock, image, leadership }: PlaneDependencies): ServeApiOptions {
+function settingsOf(dependencies: PlaneDependencies): ServeApiOptions {
+  const { options, keys, kv, clock, served, image, leadership } = dependencies;
   const { host, port = 0, serviceRanges, controllers = ["*"], log = () => {} } = options;
   return {
-    ...{ ...keys.settings, kv, clock, image, log, serviceRanges },
+    ...{ ...keys.settings, ...served, kv, clock, image, log, serviceRanges },
     leadership: leadership ?? { isLeader: true, onChange: () => () => {} },
     random: systemRandom(),
     listen: { host, port },
@@ -132,7 +134,7 @@ function forkOf(origin: PlaneDependencies, api: RunningApi, own: FaultOptions): 
   const clock = new SystemClock();
   const kv = origin.kv.fork(clock);
   return {
-    ...{ kv, clock, keys: origin.keys, image: api.stores.image() },
+    ...{ kv, clock, keys: origin.keys, served: origin.served, image: api.stores.image() },
     options: { ...origin.options, port: 0, seed, replay },
     leadership: isSettled ? leadOnceWritten(kv) : undefined,
   };

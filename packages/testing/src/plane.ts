@@ -14,6 +14,9 @@ export const WEBHOOK_PORT = 9443;
 /** Functions of this process, or manifests of webhook configurations. */
 export type Webhooks = TestWebhook | Manifest | readonly (TestWebhook | Manifest)[];
 
+/** Values by name, or the text of a flag: `"A=true,B=false"` or `["A=true", "B=false"]`. */
+export type Switches = Readonly<Record<string, boolean>> | string | readonly string[];
+
 /** Options of fault injection. */
 export interface FaultOptions {
   /** The seed of random faults; 1 by default. */
@@ -33,6 +36,10 @@ export interface ControlPlaneOptions extends FaultOptions {
   readonly proxyToLoopback?: boolean;
   /** As `--disable-admission-plugins`. */
   readonly disabledAdmission?: readonly string[];
+  /** As `--feature-gates`: `{ ContainerStopSignals: true }`. Warnings go to `log`, else to stderr. */
+  readonly featureGates?: Switches;
+  /** As `--runtime-config`: `{ "api/beta": true }`. */
+  readonly runtimeConfig?: Switches;
   /** The number of simulated nodes, with a scheduler and workload controllers; none by default. */
   readonly nodes?: number;
   /** With `nodes`: containers run the commands that their pods name, as processes of this machine. */

@@ -10,13 +10,15 @@ import { NODES_MAX } from "@quorate/local-cluster/start-local-nodes";
 import { startNodesOf } from "@quorate/local-cluster/start-nodes-of";
 import { startWithProgress } from "@quorate/local-cluster/start-progress";
 import { integer } from "@quorate/server/flag-values";
+import { readServedApi, type ServedApiFlags } from "@quorate/server/read-served-api";
 import { API_WORKERS_MAX } from "@quorate/server/workers-plan";
 import { Command } from "commander";
+import { addServedApiOptions, servedApiArgs } from "./served-api-options.ts";
 import { linkForTerminal } from "./ui-command.ts";
 
 const BASE_PORT_MAX = 65_000;
 
-interface ClusterFlags {
+interface ClusterFlags extends ServedApiFlags {
   readonly members?: number;
   readonly dataDir: string;
   readonly basePort?: number;
@@ -57,7 +59,7 @@ function reportChanges(cluster: LocalCluster): void {
 async function runCluster(serveArgs: readonly string[], flags: ClusterFlags): Promise<void> {
   const stopping = untilAskedToStop();
   try {
-    await runUntilAsked(stopping, serveArgs, flags);
+    await runUntilAsked(stopping, [...servedApiArgs(flags), ...serveArgs], flags);
   } finally {
     // A failed start must not wait for messages from `npm start`.
     stopping.close();
@@ -69,7 +71,13 @@ async function runUntilAsked(
   serveArgs: readonly string[],
   flags: ClusterFlags,
 ): Promise<void> {
-  if (serveArgs.length > 0) (await import("@quorate/server/check-serve-args")).checkServeArgs(serveArgs);
+  if (serveArgs.length > 0) {
+    // Members write their warnings to their log files, where nobody would look for a misspelt gate.
+    await readServedApi(
+      (await import("@quorate/server/check-serve-args")).checkServeArgs(serveArgs),
+      sayTrouble,
+    );
+  }
   say("Quorate: preparing the data directory and certificates");
   const { LocalCluster } = await import("@quorate/local-cluster/local-cluster");
   const cluster = await LocalCluster.prepare({
@@ -120,7 +128,7 @@ async function runUntilAsked(
 
 /** The command with its flags. */
 export function clusterCommand(): Command {
-  return new Command("cluster")
+  const command = new Command("cluster")
     .description("start a local cluster, one process per member")
     .option(
       "--members <number>",
@@ -151,6 +159,6 @@ export function clusterCommand(): Command {
     .option("--run-commands", "with --nodes: run the containers' commands as local processes", false)
     .option("--no-restart", "do not restart members that crash")
     .option("--replace-lost", "replace members that have lost their data", false)
-    .argument("[flags...]", "after --: flags of quorate serve, for every member")
-    .action(runCluster);
+    .argument("[flags...]", "after --: flags of quorate serve, for every member");
+  return addServedApiOptions(command).action(runCluster);
 }

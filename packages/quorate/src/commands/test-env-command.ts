@@ -9,11 +9,13 @@ import { constants, tmpdir } from "node:os";
 import { join } from "node:path";
 import { CodedError, messageOf, textOfFile } from "@quorate/base";
 import { integer, list } from "@quorate/server/flag-values";
+import type { ServedApiFlags } from "@quorate/server/read-served-api";
 import type { TracedFault } from "@quorate/testing/fault-trace";
 import { type ControlPlane, WEBHOOK_PORT } from "@quorate/testing/plane";
 import { Command } from "commander";
+import { addServedApiOptions, servedApiArgs } from "./served-api-options.ts";
 
-interface TestEnvFlags {
+interface TestEnvFlags extends ServedApiFlags {
   readonly crds: string[];
   readonly objects: string[];
   readonly webhooks: string[];
@@ -98,7 +100,10 @@ async function testEnv(words: readonly string[], { trace, replay, ...flags }: Te
     });
     try {
       const kubeconfig = join(folder, "kubeconfig");
-      await Promise.all([plane.writeKubeconfig(kubeconfig), writeEnvtestAssets(folder, controllers)]);
+      await Promise.all([
+        plane.writeKubeconfig(kubeconfig),
+        writeEnvtestAssets(folder, controllers, servedApiArgs(flags)),
+      ]);
       // An unwritable trace file is reported before the run, not after it.
       await writeTrace(trace, plane);
       const webhooks = flags.webhooks.length > 0 && (await forWebhooks(plane, folder, flags.webhookPort));
@@ -117,7 +122,7 @@ async function testEnv(words: readonly string[], { trace, replay, ...flags }: Te
 
 /** The command. */
 export function testEnvCommand(): Command {
-  return new Command("test-env")
+  const command = new Command("test-env")
     .description("run a command with a temporary control plane; sets KUBECONFIG and KUBEBUILDER_ASSETS")
     .argument("[command...]", "the command to run, after --")
     .option("--crds <files>", "CRDs to install: files, folders, charts or URLs", list, [])
@@ -137,6 +142,6 @@ export function testEnvCommand(): Command {
     )
     .option("--seed <number>", "seed of the random faults", integer(0), 1)
     .option("--trace <file>", "record the injected faults in this file")
-    .option("--replay <file>", "inject exactly the faults of a --trace file")
-    .action(testEnv);
+    .option("--replay <file>", "inject exactly the faults of a --trace file");
+  return addServedApiOptions(command).action(testEnv);
 }

@@ -5,7 +5,7 @@
 import { CodedError, lookupTable } from "@quorate/base";
 import { Command, CommanderError } from "commander";
 import { checkApiserverFlags } from "./apiserver-flags.ts";
-import { addServeFlags } from "./serve-flags.ts";
+import { addServeFlags, type ServeFlags } from "./serve-flags.ts";
 
 /** What differs from member to member, and the flag of `quorate cluster` that decides it; "" for none. */
 const OF_EACH_MEMBER: Readonly<Record<string, string>> = lookupTable({
@@ -18,9 +18,9 @@ const OF_EACH_MEMBER: Readonly<Record<string, string>> = lookupTable({
   "--etcd-servers": "",
 });
 
-/** Throws BAD_FLAGS with the reason, which names the flag. */
-export function checkServeArgs(args: readonly string[]): void {
-  if (args.length === 0) return;
+/** Returns the parsed flags. Throws BAD_FLAGS with the reason, which names the flag. */
+export function checkServeArgs(args: readonly string[]): Partial<ServeFlags> {
+  if (args.length === 0) return {};
   const command = addServeFlags(new Command("serve")).allowExcessArguments(false).exitOverride();
   command.configureOutput({ writeErr: () => {}, writeOut: () => {} });
   try {
@@ -39,6 +39,7 @@ export function checkServeArgs(args: readonly string[]): void {
     throw rejection(`${option.long} is set for each of them: ${way}`);
   }
   checkApiserverFlags(command.opts());
+  return command.opts();
 }
 
 function rejection(message: string): CodedError<"BAD_FLAGS"> {

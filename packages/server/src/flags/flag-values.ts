@@ -63,6 +63,11 @@ export function list(text: string, before: readonly string[] | undefined, isDefa
   return [...(isDefault ? [] : (before ?? [])), ...parts];
 }
 
+/** A `list` whose empty parts are skipped, as scripts leave them: `A=true,`. */
+export function sparseList(text: string, before: readonly string[] = []): string[] {
+  return [...before, ...text.split(",").filter((part) => part.trim() !== "")];
+}
+
 /** A string that may be given several times; commas are part of it. */
 export function texts(text: string, before: readonly string[] | undefined, isDefault = false): string[] {
   if (text === "") throw new InvalidArgumentError("It must not be empty.");

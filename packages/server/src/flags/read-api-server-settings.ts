@@ -3,12 +3,12 @@
  * only if a flag names that file.
  */
 import type { AdmissionSettings } from "@quorate/admission";
-import { CodedError } from "@quorate/base";
 import type { MemberOptions } from "../member/member-options.ts";
 import { readAccessSettings } from "./access-flags.ts";
 import { ADMISSION_FLAG_NAMES } from "./admission-flags.ts";
 import { kubeletSettingsOf } from "./kubelet-flags.ts";
 import { proxySettingsOf } from "./proxy-flags.ts";
+import { readServedApi } from "./read-served-api.ts";
 import { requestLimits } from "./request-limits.ts";
 import type { ServeFlags } from "./serve-flags.ts";
 import { nodePortsOf, servingRulesOf } from "./serving-flags.ts";
@@ -18,14 +18,13 @@ export async function readApiServerSettings(
   flags: ServeFlags,
   warn: (text: string) => void,
 ): Promise<MemberOptions["apiServer"]> {
-  const { egressSelectorConfigFile: egress, tracingConfigFile: tracing, runtimeConfig } = flags;
+  const { egressSelectorConfigFile: egress, tracingConfigFile: tracing } = flags;
   return {
     listen: { host: flags.bindAddress, port: flags.securePort },
     access: await readAccessSettings(flags),
     admission: await admissionOf(flags),
     rules: await servingRulesOf(flags, warn),
-    runtimeConfig:
-      runtimeConfig && (await import("./runtime-config.ts")).readRuntimeConfig(runtimeConfig, warn),
+    ...(await readServedApi(flags, warn)),
     egress: egress
       ? await (await import("../configuration/egress-configuration.ts")).readEgressSettings(egress)
       : undefined,
@@ -41,7 +40,6 @@ export async function readApiServerSettings(
     keyPrefix: flags.etcdPrefix.replace(/^\/?/, "/").replace(/\/+$/, ""),
     limits: requestLimits(flags),
     servesPage: flags.ui,
-    servesCbor: isCborOn(flags.featureGates, warn),
   };
 }
 
@@ -50,21 +48,4 @@ async function admissionOf(flags: ServeFlags): Promise<AdmissionSettings> {
   return isPlain
     ? {}
     : (await import("../configuration/admission-configuration.ts")).readAdmissionSettings(flags);
-}
-
-/** The one feature gate that has an effect; its last value counts. Any other gets a warning. */
-function isCborOn(gates: readonly string[], warn: (text: string) => void): boolean {
-  let isOn = false;
-  for (const gate of gates) {
-    const [, name, value] = /^\s*(\w+)\s*=\s*(true|false)\s*$/i.exec(gate) ?? [];
-    if (name === undefined) {
-      throw new CodedError(
-        "BAD_FLAGS",
-        `--feature-gates must be like Name=true,Other=false, not ${JSON.stringify(gate)}`,
-      );
-    }
-    if (name === "CBORServingAndStorage") isOn = value!.toLowerCase() === "true";
-    else warn(`--feature-gates: ${name}=${value} has no effect: only CBORServingAndStorage can be set`);
-  }
-  return isOn;
 }

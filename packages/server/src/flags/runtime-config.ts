@@ -1,5 +1,6 @@
 /** The flag --runtime-config, with kube-apiserver's rules for its keys and values. */
 import { CodedError, parseBool } from "@quorate/base";
+import { type FeatureGateSettings, FeatureGates } from "@quorate/base/feature-gates";
 import { isConvertible } from "@quorate/kinds";
 import { isWanted, type RuntimeConfig, wholeSchema } from "../member/served-schema.ts";
 
@@ -22,7 +23,12 @@ function truthOf(key: string, value: string): boolean {
  * Parses `key=value` strings; the last of a key wins. Throws BAD_FLAGS for an unknown version or resource;
  * `warn` is called for enabled ones that can't be served.
  */
-export function readRuntimeConfig(given: readonly string[], warn: (text: string) => void): RuntimeConfig {
+export function readRuntimeConfig(
+  given: readonly string[],
+  featureGates: FeatureGateSettings | undefined,
+  warn: (text: string) => void,
+): RuntimeConfig {
+  const gates = new FeatureGates(featureGates);
   const config: Record<string, boolean> = {};
   const schema = wholeSchema();
   for (const text of given) {
@@ -42,6 +48,13 @@ export function readRuntimeConfig(given: readonly string[], warn: (text: string)
   if (lacking.length > 0) {
     const names = lacking.map(({ group, version, resource }) => `${group}/${version}/${resource}`);
     warn(`--runtime-config: these are not served, for want of a conversion: ${names.join(", ")}`);
+  }
+  for (const { group, version, resource, gate } of schema.resources()) {
+    const isNamed = config[`${group}/${version}/${resource}`] ?? config[`${group}/${version}`];
+    if (!isNamed || gate === undefined || gates.isEnabled(gate)) continue;
+    warn(
+      `--runtime-config: ${group}/${version}/${resource} is served only with --feature-gates=${gate}=true`,
+    );
   }
   return config;
 

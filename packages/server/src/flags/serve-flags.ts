@@ -29,6 +29,7 @@ import {
   list,
   oneOf,
   port,
+  sparseList,
   texts,
   urlList,
 } from "./flag-values.ts";
@@ -182,8 +183,8 @@ const API_FLAGS: readonly FlagRow[] = [
   ["--ui [boolean]", "serve the live page at /ui; quorate ui prints a login link", boolean, true],
   [
     "--feature-gates <list>",
-    "Name=true,...; only CBORServingAndStorage can be set, all others have the release's defaults",
-    list,
+    "Kubernetes feature gates to enable or disable: Name=true,Other=false, AllAlpha=true, AllBeta=true",
+    sparseList,
     [],
   ],
   [
@@ -326,7 +327,7 @@ export function addServeFlags(command: Command): Command {
       if (parse === duration) option.default(initial, formatDuration((initial as number) * NS_PER_MS));
       else if (initial !== undefined) option.default(initial);
       command.addOption(option);
-      if (parse === list) ignoreEmpty(command, option);
+      if (parse === list || parse === sparseList) ignoreEmpty(command, option);
     }
   }
   return addApiserverFlags(command);

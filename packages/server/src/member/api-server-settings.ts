@@ -13,16 +13,14 @@ import type {
 import type { ServiceAccountIssuer } from "@quorate/auth";
 import type { ServiceAccountKeys } from "@quorate/cluster-pki/read-credentials";
 import type { TracingSettings } from "../tracing/open-tracing.ts";
-import type { RuntimeConfig } from "./served-schema.ts";
+import type { ServedApi } from "./served-schema.ts";
 
 /** How an API server behaves: plain data, the same in every process that serves. */
-export interface ApiServerSettings {
+export interface ApiServerSettings extends ServedApi {
   /** Port 0 picks a free one. */
   readonly listen: { readonly host: string; readonly port: number };
   readonly tls: TlsMaterial;
   readonly rules?: ServingRules;
-  /** API versions enabled or disabled by --runtime-config. */
-  readonly runtimeConfig?: RuntimeConfig;
   /** Inclusive; absent: 30000 to 32767. */
   readonly nodePorts?: { readonly first: number; readonly last: number };
   /** Issues and verifies service account tokens; absent: none. */
@@ -42,7 +40,6 @@ export interface ApiServerSettings {
   readonly eventTtlSeconds?: number;
   readonly keyPrefix?: string;
   readonly limits?: Partial<Limits>;
-  readonly servesCbor?: boolean;
   /** The live page. */
   readonly servesPage?: boolean;
 }
@@ -53,6 +50,7 @@ const NAMES: Readonly<Record<keyof ApiServerSettings, true>> = {
   tls: true,
   rules: true,
   runtimeConfig: true,
+  featureGates: true,
   nodePorts: true,
   serviceAccounts: true,
   access: true,
@@ -66,7 +64,6 @@ const NAMES: Readonly<Record<keyof ApiServerSettings, true>> = {
   eventTtlSeconds: true,
   keyPrefix: true,
   limits: true,
-  servesCbor: true,
   servesPage: true,
 };
 

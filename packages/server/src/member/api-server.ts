@@ -159,7 +159,6 @@ export async function openApiServer(
     proxying: settings.proxying,
     egress: settings.egress,
     kubelets: settings.kubelets,
-    servesCbor: settings.servesCbor,
     schema,
     stores,
     authenticator: authenticators.authenticator,

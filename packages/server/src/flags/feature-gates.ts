@@ -1,0 +1,94 @@
+/**
+ * The flag --feature-gates, with kube-apiserver's syntax.
+ *
+ * Deviation: kube-apiserver exits on an unknown gate, a locked one and an unmet dependency. Here each gets a
+ * warning and the member starts, because tools such as kind pass the gates of whatever release they know.
+ */
+import { CodedError, escapeControlCharacters, parseBool } from "@quorate/base";
+import {
+  DEFAULT_FEATURE_GATES,
+  dependenciesOf,
+  FEATURE_GATE_NAMES,
+  type FeatureGateName,
+  type FeatureGateSettings,
+  isFeatureGateName,
+} from "@quorate/base/feature-gates";
+import { distance } from "fastest-levenshtein";
+
+type Overrides = Partial<Record<FeatureGateName, boolean>>;
+type Warn = (text: string) => void;
+
+/** The names that set all gates of a stage which are not set by their own name. */
+const STAGES = new Map([
+  ["AllAlpha", "Alpha"],
+  ["AllBeta", "Beta"],
+]);
+
+/** Parses `Name=true` strings; the last value of a name wins. Throws BAD_FLAGS for a malformed one. */
+export function readFeatureGates(given: readonly string[], warnOfFlag: Warn): FeatureGateSettings {
+  const warn: Warn = (text) => warnOfFlag(`--feature-gates: ${escapeControlCharacters(text)}`);
+  const values = parse(given);
+  const overrides: Overrides = {};
+  for (const [all, stage] of STAGES) {
+    const isOn = values.get(all);
+    if (isOn === undefined) continue;
+    for (const name of FEATURE_GATE_NAMES) {
+      const spec = DEFAULT_FEATURE_GATES.specOf(name);
+      if (spec.stage === stage && !spec.isLocked) overrides[name] = isOn;
+    }
+  }
+  for (const [name, isOn] of values) {
+    if (STAGES.has(name)) continue;
+    if (!isFeatureGateName(name)) {
+      warn(`${name}=${isOn} has no effect: unknown feature gate${suggestionFor(name)}`);
+      continue;
+    }
+    const spec = DEFAULT_FEATURE_GATES.specOf(name);
+    if (!spec.isLocked) overrides[name] = isOn;
+    else if (isOn !== spec.default)
+      warn(`${name}=${isOn} has no effect: the gate is locked to ${spec.default}`);
+  }
+  disableUnmetDependents(overrides, warn);
+  return { overrides };
+}
+
+function parse(given: readonly string[]): Map<string, boolean> {
+  const values = new Map<string, boolean>();
+  for (const pair of given) {
+    const [name = "", value = "", ...more] = pair.replace(/^\s*(kube)?\s*:/, "").split("=");
+    const isOn = parseBool(value.trim().toLowerCase());
+    if (isOn === undefined || more.length > 0 || name.trim() === "") {
+      const text = JSON.stringify(pair);
+      throw new CodedError("BAD_FLAGS", `--feature-gates must be like Name=true,Other=false, not ${text}`);
+    }
+    values.set(name.trim(), isOn);
+  }
+  return values;
+}
+
+function suggestionFor(name: string): string {
+  let nearest = "";
+  // More edits than a quarter of the letters make another name, not a misspelling.
+  let least = Math.max(2, Math.floor(name.length / 4)) + 1;
+  for (const known of [...FEATURE_GATE_NAMES, ...STAGES.keys()]) {
+    if (Math.abs(known.length - name.length) >= least) continue;
+    const edits = distance(name.toLowerCase(), known.toLowerCase());
+    if (edits < least) [nearest, least] = [known, edits];
+  }
+  return nearest && `; did you mean ${nearest}?`;
+}
+
+/** Bound: each round disables at least one gate. */
+function disableUnmetDependents(overrides: Overrides, warn: Warn): void {
+  const isOn = (name: FeatureGateName) => overrides[name] ?? DEFAULT_FEATURE_GATES.isEnabled(name);
+  for (let isChanged = true; isChanged; ) {
+    isChanged = false;
+    for (const name of FEATURE_GATE_NAMES.filter(isOn)) {
+      const unmet = dependenciesOf(name).filter((needed) => !isOn(needed));
+      if (unmet.length === 0) continue;
+      warn(`${name} is disabled, because it depends on ${unmet.join(" and ")}: enable both or neither`);
+      overrides[name] = false;
+      isChanged = true;
+    }
+  }
+}
