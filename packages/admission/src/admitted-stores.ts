@@ -26,6 +26,7 @@ export function admittedStores(stores: ObjectStores, admission: FindAdmission, u
     store: (group, resource) => admitted(stores.store(group, resource)),
     storeOf: (resource) => admitted(stores.storeOf(resource)),
     findExtent: (resource) => stores.findExtent(resource),
+    count: (resource) => stores.count(resource),
     statistics: () => stores.statistics(),
     get revision() {
       return stores.revision;

@@ -6,6 +6,7 @@ import type { ObjectStores } from "@quorate/registry";
 import type { SchemaRegistry } from "@quorate/schema";
 import type { Aggregator } from "./aggregation/aggregator.ts";
 import type { Limits } from "./limits.ts";
+import type { DeprecatedApis } from "./metrics/deprecated-apis.ts";
 import type { TunnelMetrics } from "./metrics/tunnel-metrics.ts";
 import type { WatchMetrics } from "./metrics/watch-metrics.ts";
 import type { BackendPool } from "./proxy/backend-pool.ts";
@@ -25,6 +26,7 @@ export interface Api {
   readonly watches: WatchTracker;
   readonly watchMetrics: WatchMetrics;
   readonly tunnelMetrics: TunnelMetrics;
+  readonly deprecatedApis: DeprecatedApis;
   /** Absent without a signing key: then there is no token subresource. */
   readonly tokens: ServiceAccountTokens | undefined;
   /** API aggregation. */

@@ -76,6 +76,8 @@ export class Exchange {
   /** 0 until the response begins. */
   statusCode = 0;
   bytesSent = 0;
+  /** 429 or 504 if the server ended the request to protect itself; otherwise 0. */
+  terminatedWith = 0;
   #added: OutgoingHttpHeaders | undefined;
   #warnings: Warnings | undefined;
 

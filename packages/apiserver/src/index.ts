@@ -12,6 +12,7 @@ export type { HostEndpoint, HostResponse } from "./endpoints/host-routes.ts";
 export type { FaultSource, FaultTarget, RequestFaults } from "./faults/fault-source.ts";
 export type { FlowView } from "./flow/flow-view.ts";
 export { DEFAULT_LIMITS, type Limits } from "./limits.ts";
+export { DURATION_BOUNDS } from "./metrics/request-metrics.ts";
 export type { ProxySettings } from "./proxy/proxy-settings.ts";
 export { startApiServer } from "./start-api-server.ts";
 export type { RequestRecord } from "./timing/request-record.ts";

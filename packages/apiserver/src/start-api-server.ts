@@ -21,6 +21,8 @@ import { Exchange } from "./exchange.ts";
 import { flowView } from "./flow/flow-view.ts";
 import { startFlows } from "./flow/start-flows.ts";
 import { DEFAULT_LIMITS, type Limits } from "./limits.ts";
+import { addBuildInfo } from "./metrics/build-info.ts";
+import { DeprecatedApis } from "./metrics/deprecated-apis.ts";
 import { TunnelMetrics } from "./metrics/tunnel-metrics.ts";
 import { WatchMetrics } from "./metrics/watch-metrics.ts";
 import { BackendPool, type Connect } from "./proxy/backend-pool.ts";
@@ -42,6 +44,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   const { clock } = options;
   const registry = options.metrics ?? new MetricsRegistry();
   registry.addProcessMetrics();
+  addBuildInfo(registry);
   let { tls } = options;
   const services = new ApiServices(options.stores, clock, log);
   measureApiServices(registry, services);
@@ -143,6 +146,7 @@ function makeApi({ options, limits, log, registry, services, proxyClient }: ApiD
     watches,
     watchMetrics: new WatchMetrics(registry),
     tunnelMetrics: new TunnelMetrics(registry),
+    deprecatedApis: new DeprecatedApis(registry),
     aggregator: new Aggregator({ services, client, watches, settings }),
     backends,
     proxying: settings,

@@ -8,9 +8,32 @@
  */
 import { type Clock, messageOf, type Timer } from "@quorate/base";
 
+/** Receives the events of one queue, as client-go's MetricsProvider does. */
+export interface WorkQueueMetrics {
+  /** `state` is read at each scrape, until the queue stops. */
+  opened(state: () => WorkQueueState): void;
+  stopped(): void;
+  /** A key that was not waiting has been added. */
+  added(): void;
+  /** A key has failed and will be retried. */
+  retried(): void;
+  began(waitedSeconds: number): void;
+  ended(workedSeconds: number): void;
+}
+
+/** A queue at one moment. */
+export interface WorkQueueState {
+  /** Keys that wait. */
+  readonly depth: number;
+  /** For how long each key in progress has been processed. */
+  readonly runningSeconds: readonly number[];
+}
+
 /** The worker function and the retry backoff. */
 export interface WorkQueueOptions {
   readonly clock: Clock;
+  /** Absent: it has no metrics. */
+  readonly metrics?: WorkQueueMetrics | undefined;
   readonly concurrency: number;
   /** Processes a key. Returning a number requeues it after that many milliseconds. */
   readonly run: (key: string) => Promise<number | undefined>;
@@ -41,9 +64,11 @@ export function keysAtWork(clock: Clock): readonly string[] {
 /** Never processes a key twice concurrently; `stop` resolves once no work is in flight. */
 export class WorkQueue {
   readonly #options: WorkQueueOptions;
-  readonly #waiting = new Set<string>();
+  /** With the time at which each key was added, as in `#again`. */
+  readonly #waiting = new Map<string, number>();
   readonly #running = new Map<string, Promise<void>>();
-  readonly #again = new Set<string>();
+  readonly #startedAt = new Map<string, number>();
+  readonly #again = new Map<string, number>();
   readonly #timers = new Map<string, Timer>();
   readonly #soon = new Set<string>();
   readonly #failures = new Map<string, number>();
@@ -57,6 +82,10 @@ export class WorkQueue {
     const known = queues.get(options.clock);
     if (known === undefined) queues.set(options.clock, new Set([this]));
     else known.add(this);
+    options.metrics?.opened(() => ({
+      depth: this.#waiting.size + this.#again.size,
+      runningSeconds: Array.from(this.#startedAt.values(), (at) => (options.clock.now() - at) / 1000),
+    }));
   }
 
   /** Enqueues the key. */
@@ -65,8 +94,11 @@ export class WorkQueue {
     this.#timers.get(key)?.cancel();
     this.#timers.delete(key);
     this.#soon.delete(key);
-    if (this.#running.has(key)) this.#again.add(key);
-    else this.#waiting.add(key);
+    const pending = this.#running.has(key) ? this.#again : this.#waiting;
+    if (!pending.has(key)) {
+      pending.set(key, this.#options.clock.now());
+      this.#options.metrics?.added();
+    }
     this.#fill();
   }
 
@@ -87,7 +119,7 @@ export class WorkQueue {
 
   /** Keys that wait, run, or are due in a moment. */
   atWork(): readonly string[] {
-    return [...this.#waiting, ...this.#running.keys(), ...this.#soon];
+    return [...this.#waiting.keys(), ...this.#running.keys(), ...this.#soon];
   }
 
   /** Starts no more work and resolves once the work in flight has ended. */
@@ -99,16 +131,17 @@ export class WorkQueue {
     this.#timers.clear();
     this.#soon.clear();
     queues.get(this.#options.clock)?.delete(this);
+    this.#options.metrics?.stopped();
     await Promise.all(this.#running.values());
   }
 
   #fill(): void {
-    for (const key of this.#waiting) {
+    for (const [key, addedAt] of this.#waiting) {
       if (this.#running.size >= this.#options.concurrency || this.#startsLeft === 0) return;
       this.#startsLeft--;
       this.#countTurn();
       this.#waiting.delete(key);
-      this.#running.set(key, this.#work(key));
+      this.#running.set(key, this.#work(key, addedAt));
     }
   }
 
@@ -122,18 +155,27 @@ export class WorkQueue {
     });
   }
 
-  async #work(key: string): Promise<void> {
+  async #work(key: string, addedAt: number): Promise<void> {
+    const { clock, metrics } = this.#options;
+    const startedAt = clock.now();
+    this.#startedAt.set(key, startedAt);
+    metrics?.began((startedAt - addedAt) / 1000);
     let pauseMs: number | undefined;
     try {
       pauseMs = await this.#options.run(key);
       this.#failures.delete(key);
     } catch (error) {
       pauseMs = this.#pauseAfterFailure(key);
+      metrics?.retried();
       if (!this.#stopped) this.#options.failed(key, messageOf(error));
     }
     this.#running.delete(key);
+    this.#startedAt.delete(key);
+    metrics?.ended((clock.now() - startedAt) / 1000);
     if (this.#stopped) return;
-    if (this.#again.delete(key)) this.#waiting.add(key);
+    const againAt = this.#again.get(key);
+    this.#again.delete(key);
+    if (againAt !== undefined) this.#waiting.set(key, againAt);
     else if (pauseMs !== undefined) this.addAfter(key, pauseMs);
     this.#fill();
   }

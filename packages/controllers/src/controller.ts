@@ -3,6 +3,7 @@
  * never assumes that it is the only instance: each write has preconditions, so two instances do no harm.
  */
 import type { Clock, Log, Random } from "@quorate/base";
+import type { WorkQueueMetrics } from "@quorate/client/work-queue";
 import type { ObjectStores } from "@quorate/registry";
 import type { SchemaRegistry } from "@quorate/schema";
 
@@ -13,6 +14,8 @@ export interface ControllerContext {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
+  /** Returns the metrics of a controller's work queue; absent: there are none. */
+  readonly queueMetrics?: (name: string) => WorkQueueMetrics;
 }
 
 /** Reconciles objects to their desired state. */

@@ -14,6 +14,8 @@ const BURST_MS = 50;
 
 /** What is watched, and what a pass does. */
 export interface OnePassOptions {
+  /** Of the controller. */
+  readonly name: string;
   readonly stores: readonly ResourceStore[];
   /** Retried if it rejects. */
   readonly sync: () => Promise<undefined>;
@@ -26,8 +28,10 @@ export class OnePass {
   readonly #queue: WorkQueue;
   readonly #followers: readonly ObjectInformer[];
 
-  constructor({ clock, log }: ControllerContext, { stores, sync, failure }: OnePassOptions) {
+  constructor(context: ControllerContext, { name, stores, sync, failure }: OnePassOptions) {
+    const { clock, log } = context;
     const queue = new WorkQueue({
+      metrics: context.queueMetrics?.(name),
       clock,
       concurrency: 1,
       run: sync,

@@ -1,5 +1,6 @@
 /** One CEL rule of `x-kubernetes-validations`, compiled on first use. */
 import { BOOL, compile, Environment, optionalShape, type Program, type Shape, STRING } from "@quorate/cel";
+import { timeCel } from "./cel-timer.ts";
 import { findField } from "./field-path.ts";
 import type { RuleProps, SchemaProps } from "./schema-props.ts";
 
@@ -64,7 +65,8 @@ export class CompiledRule {
       variables: { self: shape, oldSelf: this.props.optionalOldSelf ? optionalShape(shape) : shape },
       isStored: this.#isStored,
     });
-    const { program, problem } = compile(text, this.#environment);
+    const environment = this.#environment;
+    const { program, problem } = timeCel("compilation", () => compile(text, environment));
     if (program === undefined) return { program, problem: prefix + problem };
     return program.resultType === type ? { program, problem } : { program: undefined, problem: wrongType };
   }

@@ -1,5 +1,6 @@
 /** CustomResourceDefinitions (CRDs): their validation, and the custom resources that they define. */
 
+export { setCelTimer } from "./cel-timer.ts";
 export { CompiledCrd, hasCondition } from "./compiled-crd.ts";
 export { hasUsableBundle } from "./conversion-ca-bundle.ts";
 export { approvalCondition, type CrdCondition } from "./crd-approval.ts";

@@ -15,6 +15,7 @@ import {
   required,
 } from "@quorate/object";
 import type { RuleNode } from "./cel-rule-tree.ts";
+import { timeCel } from "./cel-timer.ts";
 import type { CompiledRule } from "./compiled-cel-rule.ts";
 import { isUnchanged, itemFinder } from "./list-items.ts";
 import type { SchemaNode } from "./schema-node.ts";
@@ -54,7 +55,7 @@ export function runRules(
 ): FieldError[] {
   const run = new RuleRun();
   const here = old && { node, value: object, old };
-  run.value(rules, object, old, "", { here, above: undefined });
+  timeCel("evaluation", () => run.value(rules, object, old, "", { here, above: undefined }));
   return run.errors;
 }
 

@@ -25,6 +25,12 @@ export class Distribution {
     });
   }
 
+  /** Forgets all observations. */
+  reset(): void {
+    this.counts.fill(0);
+    this.sum = 0;
+  }
+
   /** Counts `value` `times` times. */
   observe(value: number, times = 1): void {
     const bounds = this.#bounds;

@@ -17,7 +17,7 @@ export interface Family {
   readonly help: string;
   readonly type: "counter" | "gauge" | "histogram";
   /** How the values of several processes are aggregated; summed by default. */
-  readonly aggregator?: "sum" | "max" | "average";
+  readonly aggregator?: "sum" | "min" | "max" | "average";
   readonly values: readonly Sample[];
 }
 

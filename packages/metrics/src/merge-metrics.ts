@@ -3,16 +3,9 @@
  * prom-client does for the workers of a cluster.
  */
 import { AggregatorRegistry, type Registry } from "prom-client";
-import { MetricsRegistry } from "./registry.ts";
 
 /** The metrics of one process at one moment; plain data that can be sent to another. */
 export type MetricsSnapshot = Awaited<ReturnType<Registry["getMetricsAsJSON"]>>;
-
-/** Measures this process (CPU, memory, event loop, ...) from now on; gives snapshots of it. */
-export function processMetrics(): () => Promise<MetricsSnapshot> {
-  const registry = new MetricsRegistry().measureProcess();
-  return () => registry.getMetricsAsJSON();
-}
 
 /**
  * Prometheus text of all processes together: counters, gauges and histograms are summed up, the means of the

@@ -14,12 +14,13 @@ let shared: MetricsRegistry | undefined;
 /** Families are printed in the order of their registration. */
 export class MetricsRegistry extends Registry implements Meter {
   readonly #families = new Map<string, MeteredFamily<unknown>>();
+  readonly #resets: (() => void)[] = [];
 
   counter(name: string, help: string, aggregator?: "sum" | "max"): MeteredFamily<Tally> {
     return this.#family({ name, help, type: "counter", aggregator }, newTally, tallySamples);
   }
 
-  gauge(name: string, help: string, aggregator?: "sum" | "max"): MeteredFamily<Tally> {
+  gauge(name: string, help: string, aggregator?: Header["aggregator"]): MeteredFamily<Tally> {
     return this.#family({ name, help, type: "gauge", aggregator }, newTally, tallySamples);
   }
 
@@ -35,6 +36,14 @@ export class MetricsRegistry extends Registry implements Meter {
     this.registerMetric({ name, get } as unknown as Metric);
   }
 
+  /**
+   * Sets counters and histograms to zero; their series are not served until they count again. Gauges and
+   * the families of `collect` describe their source, and stay.
+   */
+  resetCounts(): void {
+    for (const reset of this.#resets) reset();
+  }
+
   /** Measures CPU, memory and the event loop from now on, with observers and timers that never end. */
   measureProcess(): this {
     collectDefaultMetrics({ register: this });
@@ -47,7 +56,7 @@ export class MetricsRegistry extends Registry implements Meter {
     for (const { name } of shared.getMetricsAsArray()) this.registerMetric(shared.getSingleMetric(name)!);
   }
 
-  #family<Child>(
+  #family<Child extends Tally | Distribution>(
     header: Header,
     make: () => Child,
     samples: (labels: MeterLabels, child: Child) => Sample[],
@@ -63,10 +72,33 @@ export class MetricsRegistry extends Registry implements Meter {
       },
       reset: () => children.clear(),
     };
-    this.collect(header, () => [...children.values()].flatMap((entry) => samples(...entry)));
+    // Owners cache their children, so a reset keeps them.
+    const wasReset = new WeakSet<Child>();
+    if (header.type !== "gauge") {
+      this.#resets.push(() => {
+        for (const [, child] of children.values()) {
+          setToZero(child);
+          wasReset.add(child);
+        }
+      });
+    }
+    this.collect(header, () =>
+      [...children.values()].flatMap(([labels, child]) =>
+        wasReset.has(child) && isZero(child) ? [] : samples(labels, child),
+      ),
+    );
     this.#families.set(header.name, family);
     return family;
   }
+}
+
+function setToZero(child: Tally | Distribution): void {
+  if (child instanceof Distribution) child.reset();
+  else child.value = 0;
+}
+
+function isZero(child: Tally | Distribution): boolean {
+  return child instanceof Distribution ? child.counts.every((count) => count === 0) : child.value === 0;
 }
 
 const newTally = (): Tally => ({ value: 0 });

@@ -1,6 +1,7 @@
 import test from "ava";
 import { Counter, Histogram } from "prom-client";
-import { mergeMetrics, processMetrics } from "../src/merge-metrics.ts";
+import { filterMetrics } from "../src/index.ts";
+import { mergeMetrics } from "../src/merge-metrics.ts";
 import { MetricsRegistry } from "../src/registry.ts";
 
 async function snapshotOf(requests: number, seconds: number) {
@@ -31,9 +32,40 @@ test("the metrics of several processes are summed up by name and labels", async 
 });
 
 test("what can't be summed up is that of the first process", async (t) => {
-  const own = await processMetrics()();
+  const own = await new MetricsRegistry().measureProcess().getMetricsAsJSON();
   const start = own.find(({ name }) => name === "process_start_time_seconds")!.values[0]!.value;
   const text = await mergeMetrics([own, structuredClone(own)]);
   t.regex(text, new RegExp(`^process_start_time_seconds ${start}$`, "m"));
   t.is(await mergeMetrics([]), "\n");
+});
+
+test("a reset hides counters and histograms until they count again, and keeps gauges", async (t) => {
+  const registry = new MetricsRegistry();
+  const counted = registry.counter("calls", "help").child({ a: "1" });
+  counted.value = 5;
+  registry.histogram("times", "help", [1]).child({}).observe(2);
+  registry.gauge("open", "help").child({}).value = 3;
+  const samples = async () => (await registry.metrics()).split("\n").filter((line) => /^\w/.test(line));
+  registry.resetCounts();
+  t.deepEqual(await samples(), ["open 3"]);
+  counted.value++;
+  t.deepEqual(await samples(), ['calls{a="1"} 1', "open 3"]);
+});
+
+test("a filter drops disabled metrics, and adds up the series of label values that are not allowed", async (t) => {
+  const registry = new MetricsRegistry();
+  const times = registry.histogram("times", "help", [1]);
+  for (const code of ["200", "404", 'a "b" c']) times.child({ code, other: "x" }).observe(2);
+  registry.counter("times_total", "help").child({ code: "404" }).value = 1;
+  registry.counter("calls", "help").child({}).value = 1;
+  const allowed = [{ metric: "times", label: "code", values: ["200"] }];
+  const lines = filterMetrics(await registry.metrics(), { disabled: ["calls"], allowed }).split("\n");
+  t.deepEqual(
+    lines.filter((line) => /_count|_total\{|calls/.test(line)),
+    [
+      'times_count{code="200",other="x"} 1',
+      'times_count{code="unexpected",other="x"} 2',
+      'times_total{code="404"} 1',
+    ],
+  );
 });

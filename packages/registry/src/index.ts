@@ -1,9 +1,11 @@
+export { setCelTimer } from "@quorate/crd";
 export type { CacheImage } from "./cache/cache-image.ts";
 export { IndexInformer } from "./index-informer.ts";
 export { statusOfKvError } from "./kv-status.ts";
 export { ObjectInformer, pullInformers } from "./object-informer.ts";
 export { ObjectLookup } from "./object-lookup.ts";
 export { INITIAL_EVENTS_END } from "./object-watcher.ts";
+export type { WriteObserver } from "./object-writer.ts";
 export { type ObjectStoresOptions, openObjectStores } from "./open-object-stores.ts";
 export { Pacer } from "./pacer.ts";
 export type {

@@ -3,7 +3,7 @@
  * guarded by the key's mod revision, so that an attempt with an unknown outcome can be retried and
  * distinguished from another client's write.
  */
-import { hasCode } from "@quorate/base";
+import { type Clock, hasCode } from "@quorate/base";
 import type { CommitTimes, Compare, KeyValue, Kv, RequestOp, TxnRequest, TxnResponse } from "@quorate/mvcc";
 import type { CachedObject } from "./cache/cached-object.ts";
 import type { ResourceCache } from "./cache/resource-cache.ts";
@@ -46,15 +46,34 @@ interface Tried {
   readonly lastError: unknown;
 }
 
+/** Receives the latency of each txn with the store, failed ones too. */
+export type WriteObserver = (operation: "create" | "update" | "delete", seconds: number) => void;
+
+/** The dependencies of a writer, besides the store and the cache. */
+export interface ObjectWriterOptions {
+  readonly clock: Clock;
+  /** If given, the objects expire; each write renews their TTL. */
+  readonly leases: LeasePool | undefined;
+  readonly requireWritable: (() => void) | undefined;
+  readonly observe: WriteObserver | undefined;
+}
+
 /** Writes of one resource, of bytes as they are stored. */
 export class ObjectWriter {
   readonly #kv: Kv;
   readonly #cache: ResourceCache;
   readonly #leases: LeasePool | undefined;
   readonly #requireWritable: (() => void) | undefined;
+  readonly #clock: Clock;
+  readonly #observe: WriteObserver | undefined;
 
-  /** `leases`: the objects expire; each write renews their TTL. */
-  constructor(kv: Kv, cache: ResourceCache, leases?: LeasePool, requireWritable?: () => void) {
+  constructor(
+    kv: Kv,
+    cache: ResourceCache,
+    { clock, leases, requireWritable, observe }: ObjectWriterOptions,
+  ) {
+    this.#clock = clock;
+    this.#observe = observe;
     this.#requireWritable = requireWritable;
     this.#kv = kv;
     this.#cache = cache;
@@ -102,7 +121,7 @@ export class ObjectWriter {
     this.#requireWritable?.();
     const bytes = this.#bytesOf(key);
     const request = guarded(bytes, revision, { op: "delete-range", request: { key: bytes } }, companions);
-    const { response, isRepeated } = await this.#try(request).catch((error) => {
+    const { response, isRepeated } = await this.#try(request, "delete").catch((error) => {
       throw statusOfKvError(error);
     });
     const kv = rangedKv(response);
@@ -123,7 +142,10 @@ export class ObjectWriter {
       const lease = this.#leases ? await this.#leases.take() : 0n;
       const put: RequestOp = { op: "put", request: { key: bytes, value: stored, lease } };
       try {
-        return await this.#try(guarded(bytes, revision, put, companions));
+        return await this.#try(
+          guarded(bytes, revision, put, companions),
+          revision === 0 ? "create" : "update",
+        );
       } catch (error) {
         // A shared lease may be gone: revoked manually, or lost in a restore.
         if (isAgain || !this.#leases || !hasCode(error, "LEASE_NOT_FOUND")) throw statusOfKvError(error);
@@ -145,14 +167,17 @@ export class ObjectWriter {
     return this.#cache.known(key, kv.modRevision, kv.value);
   }
 
-  async #try(request: TxnRequest): Promise<Tried> {
+  async #try(request: TxnRequest, operation: Parameters<WriteObserver>[0]): Promise<Tried> {
     let lastError: unknown;
     for (let tries = 1; ; tries++) {
+      const sentAt = this.#clock.now();
       try {
         return { response: await this.#kv.txn(request), isRepeated: tries > 1, lastError };
       } catch (error) {
         if (tries >= TRIES_MAX || !hasCode(error, "LEADER_CHANGED")) throw error;
         lastError = error;
+      } finally {
+        this.#observe?.(operation, (this.#clock.now() - sentAt) / 1000);
       }
     }
   }

@@ -13,6 +13,7 @@ import { CrdSchemaSync } from "./crd/crd-schema-sync.ts";
 import { openServiceHooks } from "./kinds/open-service-hooks.ts";
 import { statusOfKvError } from "./kv-status.ts";
 import { LeasePool } from "./lease-pool.ts";
+import type { WriteObserver } from "./object-writer.ts";
 import type { ObjectStores, ResourceExtent, ResourceStatistics, ResourceStore } from "./resource-store.ts";
 import { STORE_DEFAULTS } from "./store-defaults.ts";
 import { StoreDirectory } from "./store-directory.ts";
@@ -48,6 +49,8 @@ export interface ObjectStoresOptions {
   readonly isStale?: (key: string) => Promise<boolean>;
   /** Called before each write to the store; throws to reject that write. */
   readonly requireWritable?: (() => void) | undefined;
+  /** Returns the observer of a resource's writes to the store; absent: they are not timed. */
+  readonly observeWrites?: ((resource: ResourceTable) => WriteObserver) | undefined;
 }
 
 /** Past states unused for this long are evicted: no continue request comes that late. */
@@ -95,6 +98,7 @@ class KvObjectStores implements ObjectStores {
       convert,
       isStale,
       requireWritable: options.requireWritable,
+      observeWrites: options.observeWrites,
       eventLeases: new LeasePool(kv, clock, options.eventTtlSeconds ?? STORE_DEFAULTS.eventTtlSeconds),
       onChangeOf: (resource) => (isCrdResource(resource) ? (key) => crds.changed(key) : undefined),
     });
@@ -141,7 +145,13 @@ class KvObjectStores implements ObjectStores {
       objects: cache.tree.size,
       recentChanges: cache.ring.end - cache.ring.first,
       watches: store.watcher.size,
+      eventsReceived: cache.eventsReceived,
+      watchersTerminated: cache.watchersTerminated,
     }));
+  }
+
+  count(resource: ResourceTable): Promise<number> {
+    return this.#directory.count(resource);
   }
 
   image(): CacheImage {

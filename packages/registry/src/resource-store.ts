@@ -185,6 +185,10 @@ export interface ResourceStatistics {
   /** Changes that watches can be resumed from without reading the store. */
   readonly recentChanges: number;
   readonly watches: number;
+  /** The changes that the cache has received from the store. */
+  readonly eventsReceived: number;
+  /** Watches that ended because their clients read too slowly. */
+  readonly watchersTerminated: number;
 }
 
 /** The inputs of APF's work estimate for a resource, from memory. */
@@ -210,6 +214,8 @@ export interface ObjectStores {
   findExtent(resource: ResourceTable): ResourceExtent | undefined;
   /** One entry a stored resource, from memory. */
   statistics(): readonly ResourceStatistics[];
+  /** The number of objects of a resource; asks the store if it has no cache, and opens none. */
+  count(resource: ResourceTable): Promise<number>;
   /** The revision up to which the caches have every change. */
   readonly revision: number;
   /** How stale the caches may be, in milliseconds: 0 while the store responds. */

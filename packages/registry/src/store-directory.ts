@@ -25,7 +25,7 @@ import { kindHooks } from "./kinds/kind-hooks.ts";
 import type { LeasePool } from "./lease-pool.ts";
 import { ObjectReader } from "./object-reader.ts";
 import { ObjectWatcher } from "./object-watcher.ts";
-import { ObjectWriter } from "./object-writer.ts";
+import { ObjectWriter, type WriteObserver } from "./object-writer.ts";
 import { foreignReader } from "./read-foreign.ts";
 import { ResourceBase } from "./resource-base.ts";
 import type { KindHooks, WriteEnvironment } from "./verbs/write-environment.ts";
@@ -48,6 +48,7 @@ export interface StoreDirectoryOptions {
   /** See ObjectStoresOptions. */
   readonly isStale: ((key: string) => Promise<boolean>) | undefined;
   readonly requireWritable: (() => void) | undefined;
+  readonly observeWrites: ((resource: ResourceTable) => WriteObserver) | undefined;
   /** Resolves once the initial caches have loaded. */
   readonly started: () => Promise<void>;
   /** Returns the listener for changes of a resource's cache, if it has one. */
@@ -110,6 +111,16 @@ export class StoreDirectory {
   /** What the versions of a resource share, once one of them has been requested. */
   findBase(resource: ResourceTable): ResourceBase | undefined {
     return this.#bases.get(resource.keyPrefix);
+  }
+
+  /** See ObjectStores. */
+  async count({ keyPrefix }: ResourceTable): Promise<number> {
+    const cache = this.#bases.get(keyPrefix)?.cache;
+    if (cache?.isLoaded) return cache.tree.size;
+    const prefix = this.#options.root + keyPrefix.slice(TABLE_ROOT.length);
+    // "0" follows "/".
+    const range = { key: Buffer.from(prefix), rangeEnd: Buffer.from(`${prefix.slice(0, -1)}0`) };
+    return (await this.#options.kv.range({ ...range, countOnly: true, serializable: true })).count;
   }
 
   /** The stores that were opened, one for each resource. */
@@ -217,7 +228,12 @@ export class StoreDirectory {
       gates: schema.gates,
       hooks: kindHooks(resource, this.#serviceHooks),
       reader,
-      writer: new ObjectWriter(kv, cache, expires ? eventLeases : undefined, this.#options.requireWritable),
+      writer: new ObjectWriter(kv, cache, {
+        clock,
+        leases: expires ? eventLeases : undefined,
+        requireWritable: this.#options.requireWritable,
+        observe: this.#options.observeWrites?.(resource),
+      }),
       clock,
       random,
       trackFields: fieldTracker(schema, resource),

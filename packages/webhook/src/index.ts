@@ -1,6 +1,7 @@
 /** The HTTP client of admission, conversion, authentication, authorization and audit webhooks. */
 export { callWebhook, WebhookCallError } from "./call-webhook.ts";
 export { ConfiguredWebhooks, type ServiceRoute } from "./client-config.ts";
+export { clientCounts } from "./client-counts.ts";
 export { convertByWebhook } from "./conversion-webhooks.ts";
 export type { ExecPlugin } from "./exec-plugin.ts";
 export { type DocumentRoute, getDocument } from "./get-document.ts";

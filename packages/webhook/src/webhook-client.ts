@@ -4,6 +4,7 @@
  */
 import { CodedError, messageOf } from "@quorate/base";
 import { goQuote } from "@quorate/object";
+import { countFailure, countRequest } from "./client-counts.ts";
 import { type CredentialSettings, CredentialSource, type Credentials } from "./credential-source.ts";
 import { decodeBody, isEncoded } from "./decode-body.ts";
 import { ConnectionPool } from "./http/connection-pool.ts";
@@ -54,6 +55,7 @@ export class WebhookClient {
   /** The request line holds the whole URL: a proxy forwards it. */
   readonly #isForwarded: boolean;
   readonly #headers: string;
+  readonly #host: string;
   /** `https://host:port`, as messages name the server. */
   readonly origin: string;
   /** Of the URL, with its query. */
@@ -76,6 +78,7 @@ export class WebhookClient {
     this.#pool = shares === undefined ? new ConnectionPool(target) : shares.#pool;
     this.#credentials = shares === undefined ? new CredentialSource(endpoint) : shares.#credentials;
     this.#isForwarded = forwarder !== undefined;
+    this.#host = knownAs;
     this.origin = `${url.protocol}//${knownAs}`;
     this.path = url.pathname + url.search;
     this.#headers = headerLines([
@@ -148,7 +151,15 @@ export class WebhookClient {
       const head = `${this.#isForwarded ? this.origin : ""}${path} HTTP/1.1\r\n${headers}`;
       const request = isPost ? `POST ${head}${contentHeaders(body!)}\r\n${body}` : `GET ${head}\r\n`;
       const leftMs = Math.max(1, endsAt - performance.now());
-      const response = await this.#pool.exchange(request, { timeoutMs: leftMs, bodyBytesMax });
+      const method = isPost ? "POST" : "GET";
+      let response: HttpResponse;
+      try {
+        response = await this.#pool.exchange(request, { timeoutMs: leftMs, bodyBytesMax });
+      } catch (error) {
+        countFailure(this.#host, method, error);
+        throw error;
+      }
+      countRequest(this.#host, method, response.status);
       if (response.status === 401) this.#credentials.unauthorized();
       const isRedirect = REDIRECTS.has(response.status) && !options.returnsRedirects;
       const location = isRedirect ? response.headers.get("location") : undefined;

@@ -72,6 +72,7 @@ export class InFlightFilter implements Filter {
 /** Before the response has begun: 504. After that the stream is reset, so that it can't look complete. */
 function expire(exchange: Exchange): void {
   exchange.deadlineAt = Number.POSITIVE_INFINITY;
+  if (!exchange.isClosed) exchange.terminatedWith = 504;
   if (exchange.hasResponded) {
     if (!exchange.isClosed) exchange.abort();
     return;

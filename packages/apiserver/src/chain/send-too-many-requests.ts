@@ -14,6 +14,7 @@ export function sendTooManyRequests(
   retryAfterSeconds: number,
   extra?: OutgoingHttpHeaders,
 ): void {
+  exchange.terminatedWith = 429;
   exchange.respond(429, "text/plain; charset=utf-8", BODY, {
     "retry-after": String(retryAfterSeconds),
     "x-content-type-options": "nosniff",

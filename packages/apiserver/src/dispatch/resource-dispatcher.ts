@@ -43,7 +43,10 @@ export class ResourceDispatcher {
 
   #dispatchTo(resource: ResourceTable, exchange: Exchange): void | Promise<void> {
     const route = getRoute(resource, exchange.info, exchange.method);
-    if (resource.deprecation !== undefined) exchange.warn(resource.deprecation);
+    if (resource.deprecation !== undefined) {
+      exchange.warn(resource.deprecation);
+      this.#api.deprecatedApis.requested(exchange, resource);
+    }
     return route.handler(new ResourceRequest(this.#api, exchange, resource, route.subresource));
   }
 }

@@ -9,6 +9,7 @@ export class HealthMetrics {
   readonly #newest = this.registry.gauge(
     "kubernetes_healthcheck",
     "[STABLE] This metric records the result of a single healthcheck.",
+    "min",
   );
   readonly #outcomes = this.registry.counter(
     "kubernetes_healthchecks_total",

@@ -1,8 +1,9 @@
-/** Watch metrics: events and bytes by resource. The time series are looked up once per resource. */
+/** Watch metrics: events, bytes and the latency of watch lists. The time series are looked up once per resource. */
 
 import type { Distribution, MeteredFamily, Tally } from "@quorate/metrics";
 import type { MetricsRegistry } from "@quorate/metrics/registry";
 import type { ResourceTable } from "@quorate/schema";
+import { SLI_BOUNDS } from "./request-metrics.ts";
 
 const SIZE_BOUNDS = [1024, 2048, 4096, 8192, 16384, 32768, 65536, 131072];
 
@@ -27,6 +28,7 @@ class ResourceWatchMetrics {
 export class WatchMetrics {
   readonly #events: MeteredFamily<Tally>;
   readonly #sizes: MeteredFamily<Distribution>;
+  readonly #lists: MeteredFamily<Distribution>;
   readonly #children = new WeakMap<ResourceTable, ResourceWatchMetrics>();
 
   constructor(registry: MetricsRegistry) {
@@ -36,6 +38,16 @@ export class WatchMetrics {
       "Watch event size distribution in bytes",
       SIZE_BOUNDS,
     );
+    this.#lists = registry.histogram(
+      "apiserver_watch_list_duration_seconds",
+      "Seconds from the arrival of a watch list request until its initial events are sent",
+      [...SLI_BOUNDS, 90, 120, 180, 300],
+    );
+  }
+
+  /** A watch list has sent its initial events. */
+  listed({ group, version, resource }: ResourceTable, scope: string, seconds: number): void {
+    this.#lists.child({ group, version, resource, scope }).observe(seconds);
   }
 
   of(resource: ResourceTable): ResourceWatchMetrics {

@@ -5,10 +5,15 @@
 import { promisify } from "node:util";
 import zlib from "node:zlib";
 
-const HEAD = Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 4, 0xff]);
+/** The header of a gzip stream. */
+export const GZIP_HEAD = Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 4, 0xff]);
 /** An empty last block, and room for checksum and length. */
 const TAIL = [3, 0, 0, 0, 0, 0, 0, 0, 0, 0];
-const OPTIONS = { level: zlib.constants.Z_BEST_SPEED, finishFlush: zlib.constants.Z_SYNC_FLUSH };
+/** Deflates a piece fast, and ends it at a byte. */
+export const DEFLATE_OPTIONS = {
+  level: zlib.constants.Z_BEST_SPEED,
+  finishFlush: zlib.constants.Z_SYNC_FLUSH,
+};
 
 const deflate = promisify(zlib.deflateRaw);
 const deflated = new WeakMap<Buffer, Promise<Buffer>>();
@@ -20,15 +25,20 @@ export const canGzipShared = typeof zlib.crc32 === "function";
 export function* gzipShared(pieces: Iterable<Buffer>): Generator<Buffer | Promise<Buffer>> {
   let checksum = 0;
   let length = 0;
-  yield HEAD;
+  yield GZIP_HEAD;
   for (const piece of pieces) {
     checksum = zlib.crc32(piece, checksum);
     length += piece.length;
-    if (!deflated.has(piece)) deflated.set(piece, deflate(piece, OPTIONS));
+    if (!deflated.has(piece)) deflated.set(piece, deflate(piece, DEFLATE_OPTIONS));
     yield deflated.get(piece)!;
   }
+  yield gzipTail(checksum, length);
+}
+
+/** The end of a gzip stream, by the CRC-32 and the length of its content. */
+export function gzipTail(checksum: number, length: number): Buffer {
   const tail = Buffer.from(TAIL);
   tail.writeUInt32LE(checksum, 2);
   tail.writeUInt32LE(length >>> 0, 6);
-  yield tail;
+  return tail;
 }

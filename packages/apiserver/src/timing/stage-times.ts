@@ -64,6 +64,8 @@ export class StageTimes {
   cacheUs = 0;
   forwardingUs = 0;
   answerUs = 0;
+  /** The part of `admissionUs` in which at least one webhook was being called. */
+  webhooksUs = 0;
   /** The client requested a record of this request, however fast it is. */
   isRecordRequested = false;
   /** Absent if the request is not traced. */
@@ -77,6 +79,7 @@ export class StageTimes {
   readonly #clock: Clock;
   #stage: Stage = STAGE.identification;
   #sinceUs = 0;
+  #webhookEndedUs = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -109,6 +112,12 @@ export class StageTimes {
 
   /** Records a call that took `ms` and has just ended. */
   waitedFor(kind: RecordedCall["kind"], name: string, ms: number): void {
+    if (kind === "webhook") {
+      // Validating webhooks are called in parallel: time that an earlier call covered counts once.
+      const nowUs = Math.min(this.elapsedMs * 1000, US_MAX) | 0;
+      this.webhooksUs += Math.min(ms * 1000, nowUs - this.#webhookEndedUs) | 0;
+      this.#webhookEndedUs = nowUs;
+    }
     if (ms < NOTED_MS && !this.isRecordRequested && this.trace === undefined) return;
     this.calls ??= [];
     if (this.calls.length < CALLS_MAX) this.calls.push({ kind, name, startMs: this.elapsedMs - ms, ms });

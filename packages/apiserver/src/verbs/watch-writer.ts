@@ -19,8 +19,10 @@ export type FrameEncoder = (event: WatchEvent) => Buffer;
 /** Is notified of what a stream sends and when it ends. */
 export interface WatchObserver {
   sent(events: number, bytes: number): void;
-  /** Called once, when the initial events have been sent. */
+  /** Called once, when the cursor has no more events for the first time. */
   caughtUp(): void;
+  /** Of a watch list: called once, when the bookmark that ends its initial events has been sent. */
+  readonly initialEventsSent?: (() => void) | undefined;
   closed(): void;
   /** Instead of `closed`: an event could not be sent, and the response must be aborted. */
   failed(error: unknown): void;
@@ -36,12 +38,14 @@ export class WatchWriter implements TrackedWatch {
   readonly #frames: Buffer[] = [];
   #isOver = false;
   #isCaughtUp = false;
+  #initialEventsSent: (() => void) | undefined;
 
   constructor(watch: ObjectWatch, sink: ResponseSink, encode: FrameEncoder, observer: WatchObserver) {
     this.#watch = watch;
     this.#sink = sink;
     this.#encode = encode;
     this.#observer = observer;
+    this.#initialEventsSent = observer.initialEventsSent;
     sink.on("drain", this.#pump);
     sink.on("close", this.#close);
   }
@@ -112,6 +116,10 @@ export class WatchWriter implements TrackedWatch {
     else for (const frame of frames) goesOn = this.#sink.write(frame);
     frames.length = 0;
     this.#observer.sent(events.length, bytes);
+    if (this.#initialEventsSent !== undefined && events.some(({ type }) => type === "BOOKMARK")) {
+      this.#initialEventsSent();
+      this.#initialEventsSent = undefined;
+    }
     return goesOn;
   }
 

@@ -1,8 +1,14 @@
 /** GET of a collection with `watch=1`, and the legacy paths under /watch/. */
+
+import type { ResponseSink } from "@quorate/http2";
 import { laggingWatch } from "../faults/lagging-watch.ts";
+import { scopeOf } from "../metrics/request-labels.ts";
 import { parseWatchOptions } from "../request/list-options.ts";
 import type { ResourceRequest } from "../resource-request.ts";
+import { canGzipShared } from "../response/gzip-shared.ts";
+import { GzipSink } from "../response/gzip-sink.ts";
 import { CONTENT_TYPES, type MediaType, WATCH_OFFER } from "../response/media-type.ts";
+import { takesGzip } from "../response/send-chunks.ts";
 import { frameEncoder } from "../response/watch-frames.ts";
 import { openWebSocket, wantsWebSocket } from "../response/web-socket-sink.ts";
 import { type FrameEncoder, type WatchObserver, WatchWriter } from "./watch-writer.ts";
@@ -19,9 +25,10 @@ export async function watchObjects(request: ResourceRequest): Promise<void> {
   const cursor = await request.enterStore().watch(parsed.options);
   const watch = exchange.faults?.lagMs ? laggingWatch(cursor, api.clock, exchange.faults.lagMs) : cursor;
   const isMessages = wantsWebSocket(exchange);
+  const isWatchList = parsed.options.sendInitialEvents === true && parsed.options.allowBookmarks;
   const sink = isMessages
     ? await openWebSocket(exchange, media.encoding === "json")
-    : exchange.begin(200, contentTypeOf(media));
+    : beginStream(request, media, isWatchList);
   if (sink === undefined) {
     watch.close();
     return;
@@ -36,6 +43,7 @@ export async function watchObjects(request: ResourceRequest): Promise<void> {
         metrics.sent(events, bytes);
       },
       caughtUp: () => exchange.ticket?.end(true),
+      initialEventsSent: isWatchList ? () => endInitialEvents(request, sink) : undefined,
       closed: () => {
         api.watches.remove(stream);
         resolve();
@@ -50,6 +58,29 @@ export async function watchObjects(request: ResourceRequest): Promise<void> {
     stream.start();
     letOthersIn(request);
   });
+}
+
+/** Sends the headers; a watch list is compressed if the client accepts gzip (WatchListCompression). */
+function beginStream(
+  { api, exchange }: ResourceRequest,
+  media: MediaType,
+  isWatchList: boolean,
+): ResponseSink | undefined {
+  const isGzip =
+    isWatchList &&
+    canGzipShared &&
+    takesGzip(exchange, 0, 0) &&
+    api.schema.gates.isEnabled("WatchListCompression");
+  if (!isGzip) return exchange.begin(200, contentTypeOf(media));
+  const headers = { "content-encoding": "gzip", vary: "Accept-Encoding" };
+  const sink = exchange.begin(200, contentTypeOf(media), headers);
+  return sink && new GzipSink(sink);
+}
+
+function endInitialEvents({ api, exchange, resource, info }: ResourceRequest, sink: ResponseSink): void {
+  if (sink instanceof GzipSink) sink.stopDeflating();
+  const scope = info.name === "" ? scopeOf(exchange) : "resource";
+  api.watchMetrics.listed(resource, scope, exchange.timing.elapsedMs / 1000);
 }
 
 /** Bound: a client that reads its initial events slowly does not hold APF seats for long. */

@@ -36,6 +36,7 @@ export class ApiServiceStatus implements Controller {
   start(): void {
     const { clock, log, stores } = this.#context;
     const queue = new WorkQueue({
+      metrics: this.#context.queueMetrics?.(this.name),
       clock,
       concurrency: CONCURRENCY,
       run: (name) => this.#sync(name),

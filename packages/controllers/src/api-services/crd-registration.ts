@@ -35,6 +35,7 @@ export class CrdRegistration implements Controller {
   start(): void {
     const { clock, log } = this.#context;
     const queue = new WorkQueue({
+      metrics: this.#context.queueMetrics?.(this.name),
       clock,
       concurrency: 1,
       run: () => this.#sync(),

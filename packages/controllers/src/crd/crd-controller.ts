@@ -48,6 +48,7 @@ export class CrdController implements Controller {
   start(): void {
     const { clock, log } = this.#context;
     const queue = new WorkQueue({
+      metrics: this.#context.queueMetrics?.(this.name),
       clock,
       concurrency: CONCURRENCY,
       run: (name) => this.#sync(name),

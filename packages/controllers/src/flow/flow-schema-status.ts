@@ -55,6 +55,7 @@ export class FlowSchemaStatus implements Controller {
 
   start(): void {
     this.#pass = new OnePass(this.#context, {
+      name: this.name,
       stores: [this.#schemas, this.#levels],
       sync: () => this.#sync(),
       failure: "conditions of flow schemas could not be written yet",

@@ -39,6 +39,7 @@ export class GarbageCollector implements Controller {
   start(): void {
     const context = this.#context;
     const queue = new WorkQueue({
+      metrics: this.#context.queueMetrics?.(this.name),
       clock: context.clock,
       concurrency: CONCURRENCY,
       run: (key) => this.#sync(key),

@@ -45,6 +45,7 @@ export class NamespaceObjects implements Controller {
     const { clock, log } = this.#context;
     const { resource, objectName } = this.#options;
     const queue = new WorkQueue({
+      metrics: this.#context.queueMetrics?.(this.name),
       clock,
       concurrency: CONCURRENCY,
       run: (namespace) => this.#sync(namespace),

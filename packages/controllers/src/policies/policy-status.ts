@@ -35,6 +35,7 @@ export class PolicyStatus implements Controller {
   start(): void {
     const { clock, log } = this.#context;
     const queue = new WorkQueue({
+      metrics: this.#context.queueMetrics?.(this.name),
       clock,
       // Type checking is CPU-bound: one policy per event loop turn.
       concurrency: 1,

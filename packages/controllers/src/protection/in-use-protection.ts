@@ -45,6 +45,7 @@ export class InUseProtection implements Controller {
   start(): void {
     const { clock, log, stores } = this.#context;
     const queue = new WorkQueue({
+      metrics: this.#context.queueMetrics?.(this.name),
       clock,
       concurrency: CONCURRENCY,
       run: (key) => this.#sync(key),

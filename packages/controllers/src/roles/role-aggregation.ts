@@ -48,6 +48,7 @@ export class RoleAggregation implements Controller {
 
   start(): void {
     this.#pass = new OnePass(this.#context, {
+      name: this.name,
       stores: [this.#roles],
       sync: () => this.#sync(),
       failure: "aggregated roles could not be written yet",

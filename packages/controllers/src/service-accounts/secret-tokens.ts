@@ -53,6 +53,7 @@ export class SecretTokens implements Controller {
   start(): void {
     const { clock, log } = this.#context;
     const queue = new WorkQueue({
+      metrics: this.#context.queueMetrics?.(this.name),
       clock,
       concurrency: CONCURRENCY,
       run: (key) => this.#sync(key),

@@ -63,6 +63,8 @@ export class ObjectCursor implements ObjectWatch, Waiter {
   #revision: number;
   #ready: (() => void) | undefined;
   #isReading = false;
+  /** The ring has dropped events that this cursor had not read yet. */
+  #wasOvertaken = false;
   #bookmarkDue = false;
   #isOver = false;
   #failure: KubernetesObject | undefined;
@@ -229,6 +231,7 @@ export class ObjectCursor implements ObjectWatch, Waiter {
   #enterRing(): boolean {
     const { ring } = this.#options.cache;
     if (this.#ring === ring && this.#sequence >= ring.first) return true;
+    this.#wasOvertaken ||= this.#ring === ring;
     this.#ring = undefined;
     if (this.#revision < ring.completeSince) return false;
     this.#ring = ring;
@@ -250,6 +253,8 @@ export class ObjectCursor implements ObjectWatch, Waiter {
       },
       (error) => {
         this.#isReading = false;
+        const isExpired = error instanceof StatusError && error.status.reason === "Expired";
+        if (isExpired && this.#wasOvertaken) this.#options.cache.watchersTerminated++;
         this.fail(error);
       },
     );

@@ -46,6 +46,10 @@ export class ResourceCache {
   readonly #prefixBytes: Buffer;
   readonly namespaced: boolean;
   readonly waiting: WakeList;
+  /** The changes received from the store, for metrics. */
+  eventsReceived = 0;
+  /** Watches that ended because their clients fell behind the ring and the store's history, for metrics. */
+  watchersTerminated = 0;
   readonly #readForeign: ForeignReader;
   readonly #onChange: ((key?: string) => void) | undefined;
   readonly #pool = new BytePool();
@@ -131,6 +135,7 @@ export class ResourceCache {
   }
 
   #push(event: CacheEvent): void {
+    this.eventsReceived++;
     this.#changedAt = event.revision;
     this.#bytes = Math.max(0, this.#bytes + (event.object?.bytes ?? 0) - (event.previous?.bytes ?? 0));
     const sequence = this.#ring.end;

@@ -32,6 +32,8 @@ import type { Kv } from "@quorate/mvcc";
 import { type CacheImage, ObjectLookup, type ObjectStores, openObjectStores } from "@quorate/registry";
 import { ConfiguredWebhooks, convertByWebhook } from "@quorate/webhook";
 import { authorizationSource } from "../flags/authorization-flags.ts";
+import { addProcessWideMetrics } from "../metrics/process-wide-metrics.ts";
+import { measureCaches, measureWrites } from "../metrics/storage-metrics.ts";
 import type { ApiServerSettings } from "./api-server-settings.ts";
 import { type ApiServerState, healthChecks } from "./health-checks.ts";
 import type { ImportGuard } from "./import-guard.ts";
@@ -82,13 +84,16 @@ export interface ApiServerHandle {
 /** The object stores that an API server of these settings serves. */
 export function openStores(
   settings: ApiServerSettings,
-  dependencies: Pick<ApiServerDependencies, "kv" | "schema" | "clock" | "random" | "encryption"> & {
+  dependencies: Pick<
+    ApiServerDependencies,
+    "kv" | "schema" | "clock" | "random" | "encryption" | "metrics"
+  > & {
     readonly imports: ImportGuard;
   },
   image?: CacheImage,
 ): ObjectStores {
   const { keyPrefix, eventTtlSeconds, serviceRanges, nodePorts } = settings;
-  const { schema, clock, random, encryption } = dependencies;
+  const { schema, clock, random, encryption, metrics } = dependencies;
   const stores: ObjectStores = openObjectStores({
     kv: encryption?.kv ?? dependencies.kv,
     image,
@@ -102,7 +107,10 @@ export function openStores(
     convert: (request) => convertByWebhook(webhooks, request),
     isStale: encryption?.isStale,
     requireWritable: dependencies.imports.requireWritable,
+    observeWrites: measureWrites(metrics),
   });
+  measureCaches(metrics, stores);
+  addProcessWideMetrics(metrics);
   const webhooks = new ConfiguredWebhooks(new ObjectLookup(stores), serviceRouteOf(settings, stores, random));
   return stores;
 }

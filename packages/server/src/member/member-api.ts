@@ -42,7 +42,7 @@ export interface MemberStore {
   readonly kv: Kv;
   readonly leadership: Leadership;
   readonly namespaceSettleMs: number;
-  readonly storeMetrics: (delays?: readonly number[]) => Promise<string>;
+  readonly storeMetrics?: (delays?: readonly number[]) => Promise<string>;
   /** See ApiServerDependencies. */
   readonly members?: () => Promise<string>;
   /** How the API's processes reach the store; absent: it is served from this one. */

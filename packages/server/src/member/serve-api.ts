@@ -22,6 +22,8 @@ import { MetricsRegistry } from "@quorate/metrics/registry";
 import type { Kv } from "@quorate/mvcc";
 import type { CacheImage, ObjectStores } from "@quorate/registry";
 import { kubernetesServiceAddress } from "@quorate/registry/service-address";
+import { measureStore } from "../metrics/storage-metrics.ts";
+import { measureWorkQueues } from "../metrics/work-queue-metrics.ts";
 import type { WorkersPlan } from "../workers/workers-plan.ts";
 import { type ApiServerDependencies, type ApiServerHandle, openApiServer, openStores } from "./api-server.ts";
 import type { ApiServerSettings } from "./api-server-settings.ts";
@@ -126,6 +128,7 @@ interface ControllerDependencies {
   readonly tokens: ServiceAccountTokens | undefined;
   readonly remote: RemoteServers;
   readonly leadership: Leadership;
+  readonly metrics: MetricsRegistry;
   readonly storesOf: (controller: ControllerName) => ObjectStores;
 }
 
@@ -142,6 +145,7 @@ function startBuiltinControllers(
     random,
     log,
     leadership,
+    queueMetrics: measureWorkQueues(dependencies.metrics),
     bootstrap: {
       authentication: authenticationInfo(options, tls),
       serviceRanges: options.serviceRanges,
@@ -170,7 +174,12 @@ async function openLocalOrWorkers(
   const { workers, storeMetrics, members } = options;
   if (workers) {
     const { ApiWorkers } = await import("../workers/api-workers.ts");
-    return ApiWorkers.start(options, workers, { log: options.log, storeMetrics, members });
+    return ApiWorkers.start(options, workers, {
+      log: options.log,
+      metrics: dependencies.metrics,
+      storeMetrics,
+      members,
+    });
   }
   const { kv, clock, random, log, faults, endpoints } = options;
   const { stores, schema, encryption, metrics } = dependencies;
@@ -197,7 +206,12 @@ export async function serveApi(options: ServeApiOptions): Promise<RunningApi> {
   const metrics = new MetricsRegistry();
   const encryption = await openEncryptionOf(options, { kv, schema, clock, log, metrics });
   const imports = new ImportGuard({ kv, clock, log, keyPrefix });
-  const stores = openStores(options, { kv, schema, clock, random, encryption, imports }, options.image);
+  const stores = openStores(
+    options,
+    { kv, schema, clock, random, encryption, metrics, imports },
+    options.image,
+  );
+  measureStore(metrics, { kv, schema, stores });
   try {
     await stores.ready();
     await imports.open();
@@ -231,6 +245,7 @@ export async function serveApi(options: ServeApiOptions): Promise<RunningApi> {
       tls: () => tls,
       tokens,
       remote,
+      metrics,
       storesOf: admitted.of,
       leadership: imports.suspend(options.leadership),
     };

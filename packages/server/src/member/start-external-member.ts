@@ -23,15 +23,6 @@ const PROBE_KEY = "/health";
 /** Below the prefix too, since one watch covers all of it, and outside of every resource's key range. */
 const PROGRESS_KEY = "/quorate/watch-progress";
 
-async function sizeMetrics(kv: Kv): Promise<string> {
-  const name = "apiserver_storage_size_bytes";
-  const { dbSizeBytes } = await kv.status();
-  const help = "Size of the store, as etcd reports it.";
-  const values = [{ labels: { storage_cluster_id: "etcd-0" }, value: dbSizeBytes }];
-  const { familiesText } = await import("@quorate/metrics/registry");
-  return familiesText([{ name, help, type: "gauge", values }]);
-}
-
 function openElection(options: MemberOptions, kv: Kv, log: Logger): StoreElection {
   return new StoreElection({
     kv,
@@ -69,12 +60,10 @@ export async function startExternalMember(
     const leadership = openElection(options, kv, log);
     election = leadership;
     leadership.onChange(() => leaderChanged(leadership.isLeader ? options.name : undefined));
-    const storeMetrics = () => sizeMetrics(kv);
     return serveMemberApi(options, credentials, log, {
       kv,
       leadership,
       namespaceSettleMs: SETTLE_MS,
-      storeMetrics,
       workers: shared && { socket: shared.place, signal: givenUp.signal },
     });
   };

@@ -60,7 +60,7 @@ async function start(settings: WorkerSettings): Promise<void> {
   const metrics = new MetricsRegistry();
   const encryption = await openEncryptionOf(settings, { kv, schema, clock, log, metrics });
   const imports = new ImportGuard({ kv, clock, log, keyPrefix: settings.keyPrefix });
-  const stores = openStores(settings, { kv, schema, clock, random, encryption, imports });
+  const stores = openStores(settings, { kv, schema, clock, random, encryption, metrics, imports });
   closeStores = async () => {
     imports.close();
     await stores.close();

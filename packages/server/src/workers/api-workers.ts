@@ -14,7 +14,7 @@ import type { Log } from "@quorate/base";
 import { CodedError, messageOf } from "@quorate/base";
 import { logConnectionLimits } from "@quorate/base/connection-budget";
 import type { ServiceAccountKeys } from "@quorate/cluster-pki/read-credentials";
-import { type MetricsSnapshot, processMetrics } from "@quorate/metrics/merge";
+import type { MetricsRegistry } from "@quorate/metrics/registry";
 import type { ApiServerHandle } from "../member/api-server.ts";
 import { type ApiServerSettings, pickApiServerSettings } from "../member/api-server-settings.ts";
 import { ApiWorkerProcess } from "./api-worker-process.ts";
@@ -27,6 +27,8 @@ import type { WorkersPlan } from "./workers-plan.ts";
 /** What the member's process provides to the workers. */
 export interface WorkersHost {
   readonly log: Log;
+  /** The metrics of this process, which are added to those of the workers. */
+  readonly metrics: MetricsRegistry;
   readonly storeMetrics: ((delays?: readonly number[]) => Promise<string>) | undefined;
   readonly members: (() => Promise<string>) | undefined;
 }
@@ -48,7 +50,6 @@ function prepareCluster(): void {
 export class ApiWorkers implements ApiServerHandle {
   readonly #host: WorkersHost;
   readonly #workers: readonly ApiWorkerProcess[];
-  readonly #ownMetrics: () => Promise<MetricsSnapshot>;
   readonly #ended = Promise.withResolvers<undefined>();
   readonly #listen: ApiServerSettings["listen"];
   #tls: ApiServerSettings["tls"];
@@ -63,7 +64,7 @@ export class ApiWorkers implements ApiServerHandle {
     this.#listen = settings.listen;
     this.#tls = settings.tls;
     this.#serviceAccounts = settings.serviceAccounts;
-    this.#ownMetrics = processMetrics();
+    host.metrics.addProcessMetrics();
     const whole = pickApiServerSettings(settings);
     this.#workers = Array.from({ length: plan.count }, (_, index) => {
       const number = index + 1;
@@ -166,7 +167,7 @@ export class ApiWorkers implements ApiServerHandle {
     const reports = await Promise.all(
       this.#workers.map(async (worker) => ({ worker, report: await worker.report() })),
     );
-    const text = await collectedMetrics(await this.#ownMetrics(), reports);
+    const text = await collectedMetrics(await this.#host.metrics.getMetricsAsJSON(), reports);
     const delays = reports.flatMap(({ report }) => report?.delaySeconds ?? []);
     return text + ((await this.#host.storeMetrics?.(delays)) ?? "");
   }
@@ -208,7 +209,7 @@ export class ApiWorkers implements ApiServerHandle {
         this.#tls = tls;
         for (const worker of this.#workers) worker.tell({ type: "renew-tls", tls });
       },
-      metrics: () => this.#ownMetrics(),
+      metrics: () => this.#host.metrics.getMetricsAsJSON(),
       flows: () => undefined,
       requests: () => [],
       activity: () => [],
