@@ -7,9 +7,10 @@ import {
   type VersionedType,
 } from "@quorate/schema";
 import { kindEntryOf } from "./api-groups.ts";
+import { disabledFieldRules } from "./gates/disabled-fields.ts";
 
 /** The generic strategy, extended by the rules of the resource's kind and the validation tags of `version`. */
 export function strategyFor(resource: StrategyResource, version?: VersionedType): KindStrategy {
-  const rules = kindEntryOf(resource);
+  const rules = { ...kindEntryOf(resource), ...disabledFieldRules(resource) };
   return version ? new DeclarativeStrategy(resource, rules, version) : new RuleStrategy(resource, rules);
 }

@@ -26,6 +26,10 @@ export interface KindRules<T = KubernetesObject> {
   readonly statusResetsMetadata?: boolean;
   /** See KindStrategy. */
   settle?(object: T): void;
+  /** Removes the fields of disabled feature gates that `current` does not use; runs before `prepare…`. */
+  dropDisabledFields?(next: T, current: T | undefined, context: StrategyContext): void;
+  /** Compat: an update of a ResourceSlice increments its generation even for fields that are then dropped. */
+  readonly dropsAfterGeneration?: boolean;
   /** After the status was reset and the generation set. */
   prepareCreate?(object: T, context: StrategyContext): void;
   /** Before the generation is counted. */

@@ -85,6 +85,7 @@ export class RuleStrategy implements KindStrategy {
     const { generationOf, keepsStatus, prepareCreate } = this.#rules;
     if (this.#resource.hasStatus && !keepsStatus) this.#resetStatus(object);
     if (generationOf) object.metadata.generation = 1;
+    this.#rules.dropDisabledFields?.(object, undefined, context);
     prepareCreate?.(object, context);
   }
 
@@ -97,9 +98,12 @@ export class RuleStrategy implements KindStrategy {
   prepareForUpdate(next: KubernetesObject, current: KubernetesObject, context: StrategyContext): void {
     setOrDelete(next.metadata, "generation", current.metadata.generation);
     const { subresource } = context;
+    const { dropDisabledFields, dropsAfterGeneration } = this.#rules;
+    if (!dropsAfterGeneration) dropDisabledFields?.(next, current, context);
     if (subresource === "" || subresource === "scale") this.#prepareMain(next, current, context);
     else if (subresource === "status") this.#prepareStatus(next, current, context);
     else this.#rules.prepareSubresource?.[subresource]?.(next, current, context);
+    if (dropsAfterGeneration) dropDisabledFields?.(next, current, context);
     keepSystemMetadata(next.metadata, current.metadata);
   }
 

@@ -1,0 +1,158 @@
+/**
+ * Gated fields for which a `+featureGate` tag is missing, or does not say what kube-apiserver does. A rule
+ * here replaces the generated one of the same kind and gate.
+ */
+import { lookupTable } from "@quorate/base";
+import type { FeatureGateName } from "@quorate/base/feature-gates";
+import type { Deployment, ReplicaSet } from "@quorate/schema/api/apps/v1";
+import type { Lease } from "@quorate/schema/api/coordination/v1";
+import type { Container, PersistentVolumeClaim, Pod, PodSpec, PodStatus } from "@quorate/schema/api/core/v1";
+import type { Workload, WorkloadSpec } from "@quorate/schema/api/scheduling/v1beta1";
+
+/** Removes the fields of a disabled gate from `next`, unless `current` uses them. */
+export type Drop<T> = (next: T, current: T | undefined) => void;
+
+/** The rules of one kind: `object` for its creation and update, `status` for writes of its status. */
+export interface DropRules<T> {
+  readonly object?: Readonly<Partial<Record<FeatureGateName, Drop<T>>>>;
+  readonly status?: Readonly<Partial<Record<FeatureGateName, Drop<T>>>>;
+}
+
+type AnyContainer = Pick<Container, "lifecycle" | "restartPolicy" | "restartPolicyRules">;
+
+function containersOf(spec: PodSpec | undefined): readonly AnyContainer[] {
+  const { containers, initContainers, ephemeralContainers } = spec ?? {};
+  if (!initContainers && !ephemeralContainers) return containers ?? [];
+  return [...(containers ?? []), ...(initContainers ?? []), ...(ephemeralContainers ?? [])];
+}
+
+function hasStopSignal({ lifecycle }: AnyContainer): boolean {
+  return lifecycle?.stopSignal !== undefined;
+}
+
+function dropStopSignals(next: PodSpec, current: PodSpec | undefined): void {
+  const containers = containersOf(next);
+  if (!containers.some(hasStopSignal) || containersOf(current).some(hasStopSignal)) return;
+  for (const container of containers.filter(hasStopSignal)) {
+    delete container.lifecycle!.stopSignal;
+    if (Object.keys(container.lifecycle!).length === 0) delete container.lifecycle;
+  }
+}
+
+/** `restartPolicy: Always` makes an init container a sidecar, which needs no gate. */
+function dropRestartRules(next: PodSpec, current: PodSpec | undefined): void {
+  const isUsed =
+    current?.containers?.some(({ restartPolicy }) => restartPolicy !== undefined) ||
+    current?.initContainers?.some(
+      (one) => (one.restartPolicy ?? "Always") !== "Always" || one.restartPolicyRules,
+    );
+  if (isUsed) return;
+  const sidecars = new Set<AnyContainer>(
+    next.initContainers?.filter((one) => one.restartPolicy === "Always"),
+  );
+  for (const container of containersOf(next)) {
+    if (!sidecars.has(container)) delete container.restartPolicy;
+    delete container.restartPolicyRules;
+  }
+}
+
+function mountsOf(status: PodStatus | undefined) {
+  return [status?.containerStatuses, status?.initContainerStatuses, status?.ephemeralContainerStatuses]
+    .flatMap((statuses) => statuses ?? [])
+    .flatMap(({ volumeMounts }) => volumeMounts ?? []);
+}
+
+function dropTerminatingReplicas<T extends Deployment | ReplicaSet>(next: T, current: T | undefined): void {
+  if (current?.status?.terminatingReplicas === undefined) delete next.status?.terminatingReplicas;
+}
+
+type Templates = Partial<Pick<WorkloadSpec, "podGroupTemplates" | "compositePodGroupTemplates">>;
+
+/**
+ * Each template of a Workload keeps a field only if its own old version has it. Templates of pod groups are
+ * paired by position, composite ones by name.
+ */
+function dropFromTemplates(
+  field: "schedulingConstraints" | "resourceClaims" | "preemptionPolicy",
+): Drop<Workload> {
+  const drop = (next: Templates, current: Templates | undefined): void => {
+    next.podGroupTemplates?.forEach((template, index) => {
+      if (current?.podGroupTemplates?.[index]?.[field] === undefined) delete template[field];
+    });
+    const oldByName = new Map(current?.compositePodGroupTemplates?.map((one) => [one.name, one]));
+    for (const template of next.compositePodGroupTemplates ?? []) {
+      const old = oldByName.get(template.name);
+      if (field === "preemptionPolicy" && old?.[field] === undefined) delete template[field];
+      drop(template, old);
+    }
+  };
+  return (next, current) => drop(next.spec ?? {}, current?.spec);
+}
+
+function dropCompositeTemplates(next: Templates, current: Templates | undefined): void {
+  if (!current?.compositePodGroupTemplates) delete next.compositePodGroupTemplates;
+  const oldByName = new Map(current?.compositePodGroupTemplates?.map((one) => [one.name, one]));
+  for (const template of next.compositePodGroupTemplates ?? []) {
+    dropCompositeTemplates(template, oldByName.get(template.name));
+  }
+}
+
+function rules<T>(given: DropRules<T>): DropRules<never> {
+  return given;
+}
+
+/** By `<Kind>.<group>`. The rules of `PodSpec` apply to pods and to every pod template. */
+export const UNTAGGED_FIELDS: Readonly<Record<string, DropRules<never>>> = lookupTable({
+  PodSpec: rules<PodSpec>({
+    object: {
+      ContainerStopSignals: dropStopSignals,
+      ContainerRestartRules: dropRestartRules,
+      MatchLabelKeysInPodTopologySpread(next, current) {
+        if (current?.topologySpreadConstraints?.some((one) => one.matchLabelKeys)) return;
+        for (const constraint of next.topologySpreadConstraints ?? []) delete constraint.matchLabelKeys;
+      },
+      PodLevelResources(next, current) {
+        if (!current?.resources?.requests && !current?.resources?.limits) delete next.resources;
+      },
+    },
+  }),
+  Pod: rules<Pod>({
+    status: {
+      ImageVolumeWithDigest(next, current) {
+        const mounts = mountsOf(next.status).filter((mount) => mount.volumeStatus);
+        if (mounts.length === 0 || mountsOf(current?.status).some((mount) => mount.volumeStatus)) return;
+        for (const mount of mounts) delete mount.volumeStatus;
+      },
+    },
+  }),
+  PersistentVolumeClaim: rules<PersistentVolumeClaim>({
+    object: {
+      // Without its namespace the reference would name another object, so all of it is dropped.
+      CrossNamespaceVolumeDataSource({ spec }, current) {
+        if (spec?.dataSourceRef?.namespace && !current?.spec?.dataSourceRef) delete spec.dataSourceRef;
+      },
+    },
+  }),
+  "Deployment.apps": rules<Deployment>({
+    status: { DeploymentReplicaSetTerminatingReplicas: dropTerminatingReplicas },
+  }),
+  "ReplicaSet.apps": rules<ReplicaSet>({
+    status: { DeploymentReplicaSetTerminatingReplicas: dropTerminatingReplicas },
+  }),
+  "Lease.coordination.k8s.io": rules<Lease>({
+    object: {
+      CoordinatedLeaderElection({ spec }, current) {
+        if (current?.spec?.strategy === undefined) delete spec?.strategy;
+        if (current?.spec?.preferredHolder === undefined) delete spec?.preferredHolder;
+      },
+    },
+  }),
+  "Workload.scheduling.k8s.io": rules<Workload>({
+    object: {
+      CompositePodGroup: (next, current) => dropCompositeTemplates(next.spec ?? {}, current?.spec),
+      DRAWorkloadResourceClaims: dropFromTemplates("resourceClaims"),
+      PodGroupPreemptionPolicy: dropFromTemplates("preemptionPolicy"),
+      TopologyAwareWorkloadScheduling: dropFromTemplates("schedulingConstraints"),
+    },
+  }),
+});
