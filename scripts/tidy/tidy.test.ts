@@ -5,6 +5,7 @@ import { API_TYPES_FOLDER, apiTypeFiles } from "../generate/api-types.ts";
 import { checkArrows } from "./arrows.ts";
 import { findCycles } from "./cycles.ts";
 import { findDeadFiles } from "./dead-files.ts";
+import { findInexactJson } from "./exact-json.ts";
 import { findLeaks } from "./leaks.ts";
 import { checkLinks } from "./links.ts";
 import { findMissingParts } from "./lock-file.ts";
@@ -52,6 +53,10 @@ test("tables with string keys have no prototype", (t) => {
   t.deepEqual(checkLookupTables(project), []);
   const declared = (name: string, value: string) => `const ${name}: Readonly<Record<string, 1>> = ${value};`;
   t.deepEqual(plainTablesIn(`export ${declared("A", "{ a: 1 }")}${declared("B", "lookupTable({})")}`), ["A"]);
+});
+
+test("JSON that may hold an API object keeps all of int64", (t) => {
+  t.deepEqual(findInexactJson(project), []);
 });
 
 test("every file is reached from an entry point", (t) => {

@@ -12,6 +12,8 @@ import {
   goJson,
   type KubernetesObject,
   type ObjectMeta,
+  objectJson,
+  parseJson,
   type Status,
 } from "@quorate/object";
 import type { AuditRule, AuditStage } from "./audit-policy.ts";
@@ -108,7 +110,7 @@ export class AuditRecord {
   sentPatch(body: Buffer): void {
     if (!this.wantsRequest) return;
     try {
-      this.#requestObject = JSON.stringify(JSON.parse(body.toString("utf8")));
+      this.#requestObject = objectJson(parseJson(body.toString("utf8")));
     } catch {
       this.#requestObject = undefined;
     }
@@ -175,7 +177,7 @@ export class AuditRecord {
       text += `,"authenticationMetadata":{"impersonationConstraint":${quoted(this.#constraint)}}`;
     }
     if (sourceIPs.length === 1) text += `,"sourceIPs":[${quotedWord(sourceIPs[0]!)}]`;
-    else if (sourceIPs.length > 1) text += `,"sourceIPs":${JSON.stringify(sourceIPs)}`;
+    else if (sourceIPs.length > 1) text += `,"sourceIPs":${objectJson(sourceIPs)}`;
     return userAgent === "" ? text : `${text},"userAgent":${quotedWord(userAgent)}`;
   }
 }
@@ -186,7 +188,7 @@ function responseStatus(status: Status | undefined, code: number | undefined): s
   if (status?.status) text += `,"status":${quotedWord(status.status)}`;
   if (status?.message) text += `,"message":${quoted(status.message)}`;
   if (status?.reason) text += `,"reason":${quotedWord(status.reason)}`;
-  if (status?.details) text += `,"details":${JSON.stringify(status.details)}`;
+  if (status?.details) text += `,"details":${objectJson(status.details)}`;
   return code === undefined ? `${text}}` : `${text},"code":${code}}`;
 }
 
@@ -210,7 +212,7 @@ const userTexts = new WeakMap<UserInfo, string>();
 function userText(user: UserInfo): string {
   let text = userTexts.get(user);
   if (text === undefined) {
-    text = JSON.stringify(userInfoJson(user));
+    text = objectJson(userInfoJson(user));
     userTexts.set(user, text);
   }
   return text;

@@ -1,10 +1,19 @@
 /** Truncated and legacy forms of an event. Both parse its JSON again, so only their users pay for them. */
-import { goJson, goQuote, type JsonObject, numberIn, objectIn, stringIn, stringsIn } from "@quorate/object";
+import {
+  goJson,
+  goQuote,
+  type JsonObject,
+  numberIn,
+  objectIn,
+  parseJson,
+  stringIn,
+  stringsIn,
+} from "@quorate/object";
 
 /** The event, without its bodies if it is too large with them; undefined if it is too large even then. */
 export function truncatedEvent(text: string, bytesMax: number): string | undefined {
   if (Buffer.byteLength(text) <= bytesMax) return text;
-  const { requestObject, responseObject, ...event } = JSON.parse(text) as JsonObject;
+  const { requestObject, responseObject, ...event } = parseJson(text) as JsonObject;
   event.annotations = { ...objectIn(event, "annotations"), "audit.k8s.io/truncated": "true" };
   const short = goJson(event);
   return Buffer.byteLength(short) <= bytesMax ? short : undefined;
@@ -12,7 +21,7 @@ export function truncatedEvent(text: string, bytesMax: number): string | undefin
 
 /** The line of `--audit-log-format=legacy`. */
 export function legacyLine(text: string): string {
-  const event = JSON.parse(text) as JsonObject;
+  const event = parseJson(text) as JsonObject;
   const groupsOf = (user: unknown) =>
     stringsIn(user, "groups")
       .map((group) => goQuote(group))

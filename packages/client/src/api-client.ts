@@ -3,7 +3,14 @@ import type { IncomingMessage } from "node:http";
 import { text as readText } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
 import { CodedError, messageOf } from "@quorate/base";
-import { fieldOf, type JsonObject, type KubernetesObject, stringIn } from "@quorate/object";
+import {
+  fieldOf,
+  type JsonObject,
+  type KubernetesObject,
+  objectJson,
+  parseJson,
+  stringIn,
+} from "@quorate/object";
 import type { WebhookEndpoint } from "@quorate/webhook";
 import { ApiError } from "./api-error.ts";
 import { type ApiRequest, ApiTransport, type TransportOptions } from "./api-transport.ts";
@@ -60,20 +67,20 @@ export class ApiClient {
 
   /** Resolves before the body is read. Rejects with an ApiError, or with the last connection error. */
   async open(method: string, path: string, object?: unknown, contentType?: string): Promise<IncomingMessage> {
-    const body = object === undefined ? undefined : JSON.stringify(object);
+    const body = object === undefined ? undefined : objectJson(object);
     const response = await this.#retry(() =>
       this.#transport.send(this.url, { method, path, body, contentType }),
     );
     const { statusCode = 0 } = response;
     if (statusCode < 400) return response;
     const text = await readText(response);
-    const status = parseJson(text);
+    const status = findObject(text);
     throw new ApiError(statusCode, stringIn(status, "reason"), stringIn(status, "message") || text);
   }
 
   /** Like `open`, and resolves with the response's object. */
   async call(method: string, path: string, object?: unknown, type?: string): Promise<KubernetesObject> {
-    return JSON.parse(await readText(await this.open(method, path, object, type)));
+    return parseJson(await readText(await this.open(method, path, object, type))) as KubernetesObject;
   }
 
   /**
@@ -85,7 +92,7 @@ export class ApiClient {
       const response = await this.#transport.send(this.url, request);
       const [status, text] = [response.statusCode ?? 0, await readText(response)];
       if (BUSY.has(status) && !isLast) throw new Error(`status ${status}`);
-      return { status, text, body: parseJson(text) ?? { message: text.trim().slice(0, 200) } };
+      return { status, text, body: findObject(text) ?? { message: text.trim().slice(0, 200) } };
     };
     return this.#retry(attempt, signal).catch((cause: unknown) => {
       signal?.throwIfAborted();
@@ -130,9 +137,9 @@ export class ApiClient {
   }
 }
 
-function parseJson(text: string): JsonObject | undefined {
+function findObject(text: string): JsonObject | undefined {
   try {
-    return JSON.parse(text) as JsonObject;
+    return parseJson(text) as JsonObject;
   } catch {
     return undefined;
   }

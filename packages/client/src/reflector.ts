@@ -2,7 +2,7 @@
 import type { IncomingMessage } from "node:http";
 import { setTimeout as delay } from "node:timers/promises";
 import { type Log, messageOf } from "@quorate/base";
-import { type KubernetesObject, objectsIn } from "@quorate/object";
+import { type KubernetesObject, objectsIn, parseJson } from "@quorate/object";
 import type { ApiClient } from "./api-client.ts";
 
 const PAUSE_MS = 500;
@@ -77,7 +77,9 @@ export class Reflector {
     this.#response = response;
     if (this.#isStopped) response.destroy();
     response.setTimeout(SILENCE_MS);
-    for await (const line of linesOf(response)) if (!this.#dispatch(JSON.parse(line))) return;
+    for await (const line of linesOf(response)) {
+      if (!this.#dispatch(parseJson(line) as { type: string; object: KubernetesObject })) return;
+    }
   }
 
   /** False if a relist is needed. */

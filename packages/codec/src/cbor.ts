@@ -3,7 +3,15 @@
  * are byte strings; a byte string under tag 22 is what JSON has in base64. Hand-written, because CBOR
  * libraries decode such keys and strings as bytes.
  */
-import { isObject, type JsonObject, type JsonValue } from "@quorate/object";
+import {
+  isObject,
+  type JsonObject,
+  type JsonValue,
+  jsonDouble,
+  jsonInteger,
+  objectJson,
+  setOwn,
+} from "@quorate/object";
 
 /** The prefix of a document: the self-described CBOR tag, 55799. */
 export const SELF_DESCRIBED = Buffer.from([0xd9, 0xd9, 0xf7]);
@@ -17,6 +25,7 @@ const LIST = 4;
 const MAP = 5;
 const NULL = 0xf6;
 const BREAK = 0xff;
+const EIGHT_BYTES = 27;
 const INDEFINITE = 31;
 /** The tag for an expected conversion to base64. */
 const BASE64_LATER = 22;
@@ -45,6 +54,7 @@ class Writer {
     this.#reserve(HEAD_BYTES_MAX);
     if (typeof value === "string") this.#text(value);
     else if (typeof value === "number") this.#number(value);
+    else if (typeof value === "bigint") this.#bigint(value);
     else if (typeof value === "boolean") this.#bytes[this.#at++] = value ? 0xf5 : 0xf4;
     else if (Array.isArray(value)) {
       this.#head(LIST, value.length);
@@ -72,6 +82,11 @@ class Writer {
       this.#at = this.#bytes.writeDoubleBE(value, this.#at + 1);
     } else if (value < 0) this.#head(NEGATIVE, -1 - value);
     else this.#head(UNSIGNED, value);
+  }
+
+  #bigint(value: bigint): void {
+    this.#bytes[this.#at] = ((value < 0n ? NEGATIVE : UNSIGNED) << 5) | EIGHT_BYTES;
+    this.#at = this.#bytes.writeBigUInt64BE(value < 0n ? -1n - value : value, this.#at + 1);
   }
 
   #head(major: number, count: number): void {
@@ -113,6 +128,7 @@ class Reader {
     const [major, info] = [head >> 5, head & 31];
     if (major === 7) return this.#simple(head);
     if (info === INDEFINITE) return this.#indefinite(major, depth);
+    if (info === EIGHT_BYTES && major <= NEGATIVE) return this.#int64(major);
     const count = this.#count(info);
     if (major === UNSIGNED) return count;
     if (major === NEGATIVE) return -1 - count;
@@ -120,6 +136,12 @@ class Reader {
     if (major === LIST) return this.#list(depth, count);
     if (major === MAP) return this.#map(depth, count);
     return this.#tagged(count, depth);
+  }
+
+  #int64(major: number): JsonValue {
+    const count = this.#take(8).readBigUInt64BE();
+    if (count >= 2n ** 63n) throw new Error("cbor: an integer overflows Go's int64");
+    return jsonInteger(major === UNSIGNED ? count : -1n - count);
   }
 
   #tagged(tag: number, depth: number): JsonValue {
@@ -134,7 +156,7 @@ class Reader {
     if (head === NULL) return null;
     const number = head === 0xf9 ? half(this.#take(2).readUInt16BE()) : this.#float(head);
     if (!Number.isFinite(number)) throw new Error("cbor: NaN and infinity have no JSON form");
-    return number;
+    return jsonDouble(number);
   }
 
   #float(head: number): number {
@@ -167,10 +189,8 @@ class Reader {
       if (count === Number.POSITIVE_INFINITY && this.#isBreak()) break;
       const key = this.value(depth + 1);
       if (typeof key !== "string") throw new Error("cbor: a key of a map must be a text");
-      if (Object.hasOwn(out, key)) throw new Error(`cbor: found duplicate map key ${JSON.stringify(key)}`);
-      const value = this.value(depth + 1);
-      // Safety: an assignment would set the prototype.
-      if (key !== "__proto__") out[key] = value;
+      if (Object.hasOwn(out, key)) throw new Error(`cbor: found duplicate map key ${objectJson(key)}`);
+      setOwn(out, key, this.value(depth + 1));
     }
     return out;
   }
@@ -186,7 +206,7 @@ class Reader {
     if (info === 24) return this.#byte();
     if (info === 25) return this.#take(2).readUInt16BE();
     if (info === 26) return this.#take(4).readUInt32BE();
-    if (info === 27) return Number(this.#take(8).readBigUInt64BE());
+    if (info === EIGHT_BYTES) return Number(this.#take(8).readBigUInt64BE());
     throw new Error(`cbor: invalid additional information ${info}`);
   }
 

@@ -4,14 +4,14 @@ import { yaml12Scalar, yamlDocuments, yamlText, yamlValues } from "../src/yaml/i
 
 const read = (text: string) => yamlDocuments(text)[0]?.value;
 
-test("scalars are what they are to Go, and keys stay as they are written", (t) => {
+test("scalars are what they are to Go, keys too", (t) => {
   t.deepEqual(
     read("[yes, Off, n, ~, 0644, 0o17, 0x1f, 09, 1_000, -1.5e3, .5, !!int '7']"),
     JSON.parse("[true, false, false, null, 420, 15, 31, 9, 1000, -1500, 0.5, 7]"),
   );
   const texts = ["1:30", "2026-01-01", "1.2.3", "123e4567", "100m", ".", "e3", "yEs"];
   t.deepEqual(read(`[${texts}, "no", !!str 1]`), [...texts, "no", "1"]);
-  t.is(JSON.stringify(read("on: a\n1.0:\n__proto__: {}")), '{"on":"a","1.0":null,"__proto__":{}}');
+  t.is(JSON.stringify(read("on: a\n1.0:\n__proto__: {}")), '{"1":null,"true":"a","__proto__":{}}');
 });
 
 test("texts that look like other values come back from our own YAML", (t) => {

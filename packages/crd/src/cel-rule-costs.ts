@@ -118,7 +118,7 @@ function timesEach(count: number, schema: SchemaProps): number | undefined {
   const isMap = type === "object" && schema.additionalProperties !== undefined;
   if (!isMap && type !== "array") return count;
   const max = isMap ? maxProperties : maxItems;
-  return max === undefined ? undefined : count * Math.max(0, max);
+  return max === undefined ? undefined : count * Math.max(0, Number(max));
 }
 
 function costText(what: string, cost: number, limit: number): string {

@@ -1,7 +1,7 @@
 /** Warnings of CRDs: what is valid but will not have the intended effect. */
 
 import { lookupTable } from "@quorate/base";
-import { type KubernetesObject, objectIn, objectsIn } from "@quorate/object";
+import { type KubernetesObject, objectIn, objectJson, objectsIn } from "@quorate/object";
 import { itemsOf, type SchemaProps, someSchema } from "./schema-props.ts";
 import { findFormat } from "./string-formats.ts";
 
@@ -21,7 +21,7 @@ function oddities(crd: KubernetesObject): string[] {
   const sets = new Set<string>();
   const look = (props: SchemaProps): boolean => {
     const { type, format } = props;
-    if (format && !isKnown(type ?? "", format)) formats.add(`unrecognized format ${JSON.stringify(format)}`);
+    if (format && !isKnown(type ?? "", format)) formats.add(`unrecognized format ${objectJson(format)}`);
     const items = props["x-kubernetes-list-type"] === "set" ? itemsOf(props)?.type : undefined;
     if (items === "object" || items === "array") {
       const why = "is not supported by server-side apply or CEL validation rules";

@@ -2,6 +2,10 @@
 import {
   ageOf,
   type ColumnDefinition,
+  goJson,
+  goValueText,
+  inKeyOrder,
+  isJsonNumber,
   type JsonObject,
   type JsonValue,
   type KubernetesObject,
@@ -76,9 +80,9 @@ function cellOf(path: JsonPath, type: string, object: KubernetesObject, nowMs: n
   if (value === null) return null;
   switch (type) {
     case "integer":
-      return typeof value === "number" ? Math.trunc(value) : null;
+      return typeof value === "number" ? Math.trunc(value) : typeof value === "bigint" ? value : null;
     case "number":
-      return typeof value === "number" ? value : null;
+      return isJsonNumber(value) ? Number(value) : null;
     case "boolean":
       return typeof value === "boolean" ? value : null;
     default:
@@ -88,5 +92,9 @@ function cellOf(path: JsonPath, type: string, object: KubernetesObject, nowMs: n
 }
 
 function textOf(value: JsonValue): string {
-  return typeof value === "string" ? value : JSON.stringify(value);
+  return typeof value === "object"
+    ? goJson(inKeyOrder(value))
+    : typeof value === "string"
+      ? value
+      : goValueText(value);
 }

@@ -4,9 +4,12 @@ import {
   type FieldError,
   internalError,
   invalid,
+  isInt64,
+  isJsonNumber,
   type JsonObject,
   type JsonValue,
   type KubernetesObject,
+  objectJson,
   ownField,
   setOwn,
 } from "@quorate/object";
@@ -31,9 +34,7 @@ export function customScale(scale: ScaleProps): ScaleAccess {
     read: (object, unset) => {
       const wanted = valueAt(object, replicas) ?? unset;
       if (wanted === undefined) {
-        throw internalError(
-          `the spec replicas field ${JSON.stringify(scale.specReplicasPath)} does not exist`,
-        );
+        throw internalError(`the spec replicas field ${objectJson(scale.specReplicasPath)} does not exist`);
       }
       return {
         replicas: integerOf(wanted, scale.specReplicasPath),
@@ -66,7 +67,7 @@ export function validateScale(scale: ScaleProps, object: KubernetesObject, isSta
     const parts = partsOf(path);
     const value = valueAt(object, parts);
     const why = value === undefined ? whyNoWay(object, parts) : whyNoCount(value, path);
-    if (why !== "") errors.push(invalid(path, typeof value === "number" ? value : 0, why));
+    if (why !== "") errors.push(invalid(path, isJsonNumber(value) ? value : 0, why));
   }
   const { labelSelectorPath } = scale;
   if (!labelSelectorPath) return errors;
@@ -91,7 +92,7 @@ function whyNoWay(object: KubernetesObject, parts: readonly string[]): string {
 }
 
 function whyNoCount(value: JsonValue, path: string): string {
-  if (typeof value !== "number" || !Number.isInteger(value)) return wrongType(value, path, "int64");
+  if (!isInt64(value)) return wrongType(value, path, "int64");
   if (value < 0) return "should be a non-negative integer";
   return value > INT32_MAX ? `should be less than or equal to ${INT32_MAX}` : "";
 }
@@ -113,12 +114,12 @@ function goTypeOf(value: JsonValue): string {
   if (value === null) return "<nil>";
   if (Array.isArray(value)) return "[]interface {}";
   if (typeof value === "object") return "map[string]interface {}";
-  if (typeof value === "number") return Number.isInteger(value) ? "int64" : "float64";
+  if (isJsonNumber(value)) return isInt64(value) ? "int64" : "float64";
   return typeof value === "boolean" ? "bool" : "string";
 }
 
 function integerOf(value: JsonValue, path: string): number {
-  if (typeof value === "number" && Number.isInteger(value)) return value;
+  if (isInt64(value)) return Number(value);
   throw badRequest(wrongType(value, path, "int64"));
 }
 

@@ -9,6 +9,7 @@ import {
   invalid,
   type JsonObject,
   type KubernetesObject,
+  objectJson,
 } from "@quorate/object";
 import type { KindStrategy, StrategyContext, StrategyResource } from "@quorate/schema";
 import { customRules, RuleStrategy } from "@quorate/schema";
@@ -109,7 +110,7 @@ export class CustomStrategy implements KindStrategy {
 }
 
 function finalizerWarnings(name: string): string[] {
-  const field = `metadata.finalizers: ${JSON.stringify(name)}`;
+  const field = `metadata.finalizers: ${objectJson(name)}`;
   const found = checkQualifiedName(name).map((why) => `${field}: ${why}`);
   if (name.includes("/") || KNOWN_FINALIZERS.has(name)) return found;
   const path = name.includes(".") ? " including a path (/)" : "";

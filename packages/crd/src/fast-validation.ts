@@ -6,6 +6,7 @@ import { type JsonObject, type JsonValue, ownField } from "@quorate/object";
 import type { Junctors, SchemaNode } from "./schema-node.ts";
 
 const INT32 = 2 ** 31;
+const INT64 = 2 ** 63;
 /**
  * Longer strings are matched only by the full validation, which skips those that an update did not change.
  */
@@ -18,6 +19,7 @@ export function isCertainlyValid(node: SchemaNode, value: JsonValue | undefined)
   if (node.junctors !== undefined && !fitsJunctors(node.junctors, value)) return false;
   if (typeof value === "string") return takes(node, "string") && fitsText(node, value);
   if (typeof value === "number") return fitsNumber(node, value);
+  if (typeof value === "bigint") return false;
   if (typeof value === "bigint") return false;
   if (typeof value === "boolean") return takes(node, "boolean");
   if (Array.isArray(value)) return takes(node, "array") && fitsList(node, value);
@@ -45,12 +47,21 @@ function fitsText({ limits, checkFormat }: SchemaNode, text: string): boolean {
 }
 
 function fitsNumber(node: SchemaNode, value: number): boolean {
-  const { limits, format } = node;
-  const isInteger = Number.isSafeInteger(value) && (format !== "int32" || Math.abs(value) < INT32);
-  if (!(isInteger && takes(node, "integer")) && !takes(node, "number")) return false;
+  const { limits } = node;
+  if (!(Number.isSafeInteger(value) && takes(node, "integer")) && !takes(node, "number")) return false;
+  if (!isInRange(node, value)) return false;
   if (limits === undefined) return true;
   if (limits.multipleOf !== undefined || limits.exclusiveMinimum || limits.exclusiveMaximum) return false;
-  return isWithin(value, limits.minimum, limits.maximum);
+  const { minimum, maximum } = limits;
+  return isWithin(value, minimum, maximum) && isInRange(node, minimum ?? 0) && isInRange(node, maximum ?? 0);
+}
+
+/** Whether the type and format of a schema can hold a number. */
+export function isInRange({ types, format }: SchemaNode, value: number | bigint): boolean {
+  if (format === "float") return Number.isFinite(Math.fround(Number(value)));
+  if (types.length !== 1 || types[0] !== "integer") return true;
+  if (typeof value === "number" && !(Number.isInteger(value) && Math.abs(value) < INT64)) return false;
+  return format !== "int32" || (value >= -INT32 && value < INT32);
 }
 
 function fitsList({ items, limits }: SchemaNode, list: readonly JsonValue[]): boolean {

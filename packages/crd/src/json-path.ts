@@ -6,7 +6,14 @@
  *   .spec.hosts[0]          .metadata.annotations.example\.com/owner
  */
 import { CodedError, lookupTable } from "@quorate/base";
-import type { JsonObject, JsonValue } from "@quorate/object";
+import {
+  goQuote,
+  isJsonNumber,
+  type JsonObject,
+  type JsonValue,
+  jsonInteger,
+  objectJson,
+} from "@quorate/object";
 
 /** The values that a path leads to, in order; none where there is nothing. */
 export type JsonPath = (value: JsonValue) => readonly JsonValue[];
@@ -16,9 +23,10 @@ type Step = (values: readonly JsonValue[]) => readonly JsonValue[];
 /** Bound: values that one step of a path may give. */
 const VALUES_MAX = 10_000;
 const FIELD = /(?:\\.|[^\s.,[\]$@{}\\])+/y;
+const WORD = /"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|[+-]?\d[\d.]*|[\p{L}_][^\s.,[\]$@{}]*/uy;
 const KEY = /^'([^']*)'$/;
 const SLICE = /^(-?\d*)(?:(:)(-?\d*))?(?:(:)(-?\d*))?$/;
-const COMPARISON = /^([^!<>=]+)(==|!=|<=|>=|<|>)(.+)$/;
+const COMPARISON = /^([^!<>=]+)([!<>=]+)(.+)$/;
 
 /** Reads a path without its braces. Throws CodedError `BadPath`. */
 export function compileJsonPath(text: string): JsonPath {
@@ -65,8 +73,29 @@ class PathReader {
       return undefined;
     }
     if (char === "[") return this.#brackets();
+    if (char === "}") return this.#rest();
     if (char === ".") return this.#field();
-    throw this.#bad(`unrecognized character ${JSON.stringify(char)}`);
+    return this.#word();
+  }
+
+  /** Compat: a column's path is put between braces, so `.a}/{.b` is a template. Its first part is shown. */
+  #rest(): undefined {
+    const next = this.#text.indexOf("{", this.#at);
+    if (next >= 0) {
+      this.#at = next + 1;
+      this.steps();
+    }
+    this.#at = this.#text.length;
+  }
+
+  /** A constant, or an unquoted word, which can be parsed but leads nowhere. */
+  #word(): Step {
+    WORD.lastIndex = this.#at;
+    const word = WORD.exec(this.#text)?.[0];
+    if (word === undefined) throw this.#bad(`unrecognized character ${goQuote(this.#text[this.#at]!)}`);
+    this.#at += word.length;
+    const value = /^["']/.test(word) ? word.slice(1, -1).replace(/\\(.)/g, "$1") : plainValue(word);
+    return (values) => (value === undefined ? [] : values.map(() => value));
   }
 
   #field(): Step {
@@ -91,7 +120,7 @@ class PathReader {
     const key = KEY.exec(text);
     if (key !== null) return fieldStep(key[1]!.replaceAll("\\", ""));
     const slice = SLICE.exec(text);
-    if (slice === null || text === "") throw this.#bad(`invalid array index ${text}`);
+    if (slice === null) throw this.#bad(`invalid array index ${text}`);
     const [, first = "", isSlice, last = "", , step = ""] = slice;
     if (isSlice === undefined) return indexStep(Number(first));
     return sliceStep(
@@ -111,9 +140,9 @@ class PathReader {
       const exists = compileJsonPath(inner.trim());
       return (values) => itemsOf(values).filter((item) => exists(item).length > 0);
     }
-    const left = operand(comparison[1]!.trim());
-    const right = operand(comparison[3]!.trim());
-    const test = COMPARISONS[comparison[2]!]!;
+    const left = compileJsonPath(comparison[1]!);
+    const right = compileJsonPath(comparison[3]!);
+    const test = COMPARISONS[comparison[2]!] ?? (() => false);
     return (values) =>
       itemsOf(values).filter((item) => {
         const [a] = left(item);
@@ -136,7 +165,7 @@ class PathReader {
   }
 
   #bad(why: string): CodedError<"BadPath"> {
-    return new CodedError("BadPath", `${why} in ${JSON.stringify(this.#text)}`);
+    return new CodedError("BadPath", `${why} in ${objectJson(this.#text)}`);
   }
 }
 
@@ -154,18 +183,13 @@ const COMPARISONS: Readonly<Record<string, Compare>> = lookupTable({
 /** Only values of one type have an order. */
 function ordered(test: (a: string | number, b: string | number) => boolean): Compare {
   return (a, b) =>
-    (typeof a === "number" || typeof a === "string") && typeof a === typeof b && test(a, b as never);
-}
-
-/** A string in quotes, a number, a boolean, or a path. */
-function operand(text: string): JsonPath {
-  const quoted = /^(["'])(.*)\1$/s.exec(text);
-  const value = quoted ? quoted[2]!.replace(/\\(.)/g, "$1") : plainValue(text);
-  return value === undefined ? compileJsonPath(text) : () => [value];
+    (typeof a === "string" ? typeof b === "string" : isJsonNumber(a) && isJsonNumber(b)) &&
+    test(a as never, b as never);
 }
 
 function plainValue(text: string): JsonValue | undefined {
   if (text === "true" || text === "false") return text === "true";
+  if (/^[+-]?\d{1,19}$/.test(text)) return jsonInteger(BigInt(text));
   return /^[+-]?\d+(\.\d*)?$/.test(text) ? Number(text) : undefined;
 }
 

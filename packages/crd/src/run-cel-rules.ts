@@ -10,6 +10,7 @@ import {
   isObject,
   type JsonObject,
   type JsonValue,
+  objectJson,
   omitted,
   ownField,
   required,
@@ -206,7 +207,7 @@ class RuleRun {
       return { text, failure: (field, type) => invalid(field, type, why) };
     }
     if (error?.startsWith(LIMIT)) {
-      const costly = `messageExpression: ${JSON.stringify(messageExpression)}`;
+      const costly = `messageExpression: ${objectJson(messageExpression)}`;
       const why = `${STOPPED} ${costly}`;
       return { text, failure: (field, type) => invalid(field, type, why) };
     }

@@ -4,7 +4,7 @@
  *
  * Flags say what a node or anything below it has, so that whole branches are passed over.
  */
-import { JsonSet, type JsonValue } from "@quorate/object";
+import { JsonSet, type JsonValue, objectJson } from "@quorate/object";
 import { compilePattern, type Pattern } from "./pattern.ts";
 import { additionalPropertiesOf, itemsOf, type RuleProps, type SchemaProps } from "./schema-props.ts";
 import { type FormatCheck, findFormat } from "./string-formats.ts";
@@ -92,7 +92,7 @@ export class SchemaNode {
     this.limits = limitsOf(props);
     this.junctors = junctorsOf(props);
     this.defaultValue = props.default ?? undefined;
-    this.defaultLength = JSON.stringify(this.defaultValue)?.length ?? 0;
+    this.defaultLength = this.defaultValue === undefined ? 0 : objectJson(this.defaultValue).length;
     this.preservesUnknown = props["x-kubernetes-preserve-unknown-fields"] === true;
     this.isEmbedded = props["x-kubernetes-embedded-resource"] === true;
     this.listType = props["x-kubernetes-list-type"];
@@ -170,19 +170,23 @@ function limitsOf(props: SchemaProps): ValueLimits | undefined {
   const counts = [minItems, maxItems, minProperties, maxProperties];
   if ([...values, ...counts].every((value) => value === undefined)) return undefined;
   return {
-    minimum,
+    minimum: doubleOf(minimum),
     exclusiveMinimum: props.exclusiveMinimum === true,
-    maximum,
+    maximum: doubleOf(maximum),
     exclusiveMaximum: props.exclusiveMaximum === true,
-    multipleOf,
-    minLength,
-    maxLength,
+    multipleOf: doubleOf(multipleOf),
+    minLength: doubleOf(minLength),
+    maxLength: doubleOf(maxLength),
     pattern: pattern ? compilePattern(pattern) : undefined,
-    minItems,
-    maxItems,
-    minProperties,
-    maxProperties,
+    minItems: doubleOf(minItems),
+    maxItems: doubleOf(maxItems),
+    minProperties: doubleOf(minProperties),
+    maxProperties: doubleOf(maxProperties),
   };
+}
+
+function doubleOf(value: number | bigint | undefined): number | undefined {
+  return value === undefined ? undefined : Number(value);
 }
 
 function junctorsOf({ allOf, anyOf, oneOf, not }: SchemaProps): Junctors | undefined {

@@ -2,7 +2,7 @@
  * The schema of a custom resource as its CRD holds it: apiextensions' JSONSchemaProps, after the decoder has
  * checked it.
  */
-import type { JsonValue } from "@quorate/object";
+import type { Int64, JsonValue } from "@quorate/object";
 
 /** One of `x-kubernetes-validations`. */
 export interface RuleProps {
@@ -28,19 +28,19 @@ export interface SchemaProps {
   readonly example?: JsonValue;
   readonly externalDocs?: { readonly description?: string; readonly url?: string };
   readonly enum?: readonly JsonValue[];
-  readonly minimum?: number;
+  readonly minimum?: number | bigint;
   readonly exclusiveMinimum?: boolean;
-  readonly maximum?: number;
+  readonly maximum?: number | bigint;
   readonly exclusiveMaximum?: boolean;
-  readonly multipleOf?: number;
-  readonly minLength?: number;
-  readonly maxLength?: number;
+  readonly multipleOf?: number | bigint;
+  readonly minLength?: Int64;
+  readonly maxLength?: Int64;
   readonly pattern?: string;
-  readonly minItems?: number;
-  readonly maxItems?: number;
+  readonly minItems?: Int64;
+  readonly maxItems?: Int64;
   readonly uniqueItems?: boolean;
-  readonly minProperties?: number;
-  readonly maxProperties?: number;
+  readonly minProperties?: Int64;
+  readonly maxProperties?: Int64;
   readonly required?: readonly string[];
   readonly properties?: Readonly<Record<string, SchemaProps>>;
   readonly additionalProperties?: boolean | SchemaProps;

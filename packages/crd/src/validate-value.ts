@@ -10,11 +10,15 @@
  */
 import {
   type FieldError,
+  goFloatText,
   invalid,
+  isInt64,
+  isJsonNumber,
   isObject,
   type JsonObject,
   type JsonValue,
   notSupported,
+  objectJson,
   ownField,
   required,
   tooLong,
@@ -22,12 +26,9 @@ import {
   typeInvalid,
 } from "@quorate/object";
 import { CRD_ERRORS_MAX } from "./add-errors.ts";
-import { isCertainlyValid } from "./fast-validation.ts";
+import { isCertainlyValid, isInRange } from "./fast-validation.ts";
 import { isUnchanged, itemFinder } from "./list-items.ts";
 import type { Junctors, SchemaNode, ValueLimits } from "./schema-node.ts";
-
-const INT32 = 2 ** 31;
-const INT64 = 2 ** 63;
 
 /**
  * Field errors of a value. `old`: what it was before an update; undefined for a new one. `prefix`: the field
@@ -84,7 +85,7 @@ class Validation {
     if (node.types.length > 0 || node.format !== "") this.#type(node, value);
     if (node.junctors !== undefined) this.#junctors(node.junctors, value);
     if (typeof value === "string") this.#text(node, value, value === old);
-    else if (typeof value === "number") this.#number(node, value);
+    else if (isJsonNumber(value)) this.#number(node, value);
     else if (Array.isArray(value)) this.#list(node, value, old);
     if (node.enum !== undefined && !node.isInEnum(value)) {
       this.#notInEnum(node.enum, value);
@@ -124,38 +125,61 @@ class Validation {
     }
   }
 
-  #number({ types, format, limits }: SchemaNode, value: number): void {
+  #number(node: SchemaNode, value: number | bigint): void {
     this.#matches += 2;
-    if (types.length === 1 && types[0] === "integer" && !isInRange(value, format)) {
-      const what = format === "" ? "(default format)" : `with format ${format}`;
-      this.#plain(`Checked value must be of type integer ${what} in ${this.#name()}`);
+    this.#checkRange(node, value, "Checked");
+    if (node.limits === undefined) return;
+    const { multipleOf, maximum, minimum, exclusiveMaximum, exclusiveMinimum } = node.limits;
+    if (multipleOf !== undefined) this.#multiple(value, this.#limit(node, value, multipleOf, "MultipleOf"));
+    if (maximum !== undefined) {
+      const max = this.#limit(node, value, maximum, "Maximum boundary");
+      const given = typeof max === "number" ? Number(value) : value;
+      if (exclusiveMaximum ? given >= max : given > max) {
+        this.#invalid(
+          value,
+          `should be less than ${exclusiveMaximum ? "" : "or equal to "}${limitText(max)}`,
+        );
+      }
     }
-    if (limits === undefined) return;
-    const { multipleOf, maximum, minimum } = limits;
-    if (multipleOf !== undefined) this.#multiple(value, multipleOf);
-    if (maximum !== undefined && (limits.exclusiveMaximum ? value >= maximum : value > maximum)) {
-      this.#invalid(value, `should be less than ${limits.exclusiveMaximum ? "" : "or equal to "}${maximum}`);
-    }
-    if (minimum !== undefined && (limits.exclusiveMinimum ? value <= minimum : value < minimum)) {
-      this.#invalid(
-        value,
-        `should be greater than ${limits.exclusiveMinimum ? "" : "or equal to "}${minimum}`,
-      );
+    if (minimum !== undefined) {
+      const min = this.#limit(node, value, minimum, "Minimum boundary");
+      const given = typeof min === "number" ? Number(value) : value;
+      if (exclusiveMinimum ? given <= min : given < min) {
+        this.#invalid(
+          value,
+          `should be greater than ${exclusiveMinimum ? "" : "or equal to "}${limitText(min)}`,
+        );
+      }
     }
   }
 
-  #multiple(value: number, given: number): void {
-    const isInteger = Number.isInteger(value);
-    const factor = isInteger ? Math.trunc(given) : given;
+  #checkRange(node: SchemaNode, value: number | bigint, what: string): boolean {
+    if (isInRange(node, value)) return true;
+    const format = node.format === "" ? "(default format)" : `with format ${node.format}`;
+    this.#plain(`${what} value must be of type ${node.types[0]} ${format} in ${this.#name()}`);
+    return false;
+  }
+
+  /**
+   * A limit as it is applied to `value`. Compat: for an integer it loses its fraction and the arithmetic is
+   * exact, which a bigint stands for here; otherwise both are doubles.
+   */
+  #limit(node: SchemaNode, value: number | bigint, limit: number, what: string): number | bigint {
+    const isExact = this.#checkRange(node, limit, what) && isInt64(value) && Math.abs(limit) < 2 ** 63;
+    return isExact ? BigInt(Math.trunc(limit)) : limit;
+  }
+
+  #multiple(value: number | bigint, factor: number | bigint): void {
     if (factor <= 0) {
-      const message = `factor MultipleOf declared for ${this.#name()} must be positive: ${factor}`;
+      const message = `factor MultipleOf declared for ${this.#name()} must be positive: ${limitText(factor)}`;
       this.#add(invalid(this.#field(), factor, message), message);
       return;
     }
-    const times = factor < 1 ? (1 / factor) * value : value / factor;
-    if (isInteger ? value % factor !== 0 : !isNearInteger(times)) {
-      this.#invalid(value, `should be a multiple of ${factor}`);
-    }
+    const isMultiple =
+      typeof factor === "bigint"
+        ? BigInt(value) % factor === 0n
+        : isNearInteger(factor < 1 ? (1 / factor) * Number(value) : Number(value) / factor);
+    if (!isMultiple) this.#invalid(value, `should be a multiple of ${limitText(factor)}`);
   }
 
   #list({ items, limits, listType, listMapKeys }: SchemaNode, value: JsonValue[], old?: JsonValue): void {
@@ -300,7 +324,7 @@ class Validation {
 
   /** `given` is the value's type, or the string that does not have the format. */
   #wrongType(wanted: string, given: string): void {
-    const message = `${this.#name()} in body must be of type ${wanted}: ${JSON.stringify(given)}`;
+    const message = `${this.#name()} in body must be of type ${wanted}: ${objectJson(given)}`;
     this.#add(typeInvalid(this.#field(), given, message), message);
   }
 
@@ -347,7 +371,7 @@ const enumDetails = new WeakMap<readonly JsonValue[], string>();
 function enumDetail(values: readonly JsonValue[]): string {
   let detail = enumDetails.get(values);
   if (detail === undefined) {
-    const texts = values.map((one) => (typeof one === "string" ? one : JSON.stringify(one)));
+    const texts = values.map((one) => (typeof one === "string" ? one : objectJson(one)));
     detail = notSupported("", "", texts).detail;
     enumDetails.set(values, detail);
   }
@@ -360,15 +384,13 @@ interface Trial {
 }
 
 function jsonType(value: Exclude<JsonValue, null>): string {
-  if (typeof value === "number") return Number.isInteger(value) ? "integer" : "number";
+  if (isJsonNumber(value)) return isInt64(value) ? "integer" : "number";
   if (Array.isArray(value)) return "array";
   return typeof value;
 }
 
-function isInRange(value: number, format: string): boolean {
-  const bound = format === "int32" ? INT32 : INT64;
-  // As a double the largest int64 is its bound.
-  return Number.isInteger(value) && value >= -bound && value <= bound - 1;
+function limitText(limit: number | bigint): string {
+  return typeof limit === "bigint" ? String(limit) : goFloatText(limit);
 }
 
 function isNearInteger(value: number): boolean {

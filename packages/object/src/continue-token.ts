@@ -4,6 +4,8 @@
  * resource's prefix.
  */
 import { goQuote } from "./go-quote.ts";
+import { objectJson } from "./object-json.ts";
+import { parseJson } from "./parse-json.ts";
 import { badRequest } from "./statuses.ts";
 
 export interface ContinueToken {
@@ -16,7 +18,7 @@ export interface ContinueToken {
 const VERSION = "meta.k8s.io/v1";
 
 export function encodeContinue(token: ContinueToken): string {
-  const json = JSON.stringify({ v: VERSION, rv: token.revision, start: token.start });
+  const json = objectJson({ v: VERSION, rv: token.revision, start: token.start });
   return Buffer.from(json, "utf8").toString("base64url");
 }
 
@@ -45,7 +47,7 @@ export function decodeContinue(text: string): ContinueToken {
 function parse(json: string): { v: string; rv: number; start: string } {
   let value: unknown;
   try {
-    value = JSON.parse(json);
+    value = parseJson(json);
   } catch {
     throw bad("continue key is not valid: not the JSON of a continue token");
   }

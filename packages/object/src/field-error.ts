@@ -5,6 +5,7 @@
 
 import { quotedPart } from "./error-limit.ts";
 import { goJson, goQuote } from "./go-quote.ts";
+import { goValueText } from "./go-value-text.ts";
 
 export type FieldErrorType =
   | "NotFound"
@@ -75,6 +76,7 @@ function valueText(value: unknown): string {
     case "string":
       return goQuote(quotedPart(value));
     case "number":
+      return goValueText(value);
     case "boolean":
     case "bigint":
       return String(value);

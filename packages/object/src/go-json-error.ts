@@ -2,6 +2,7 @@
  * Reproduces the error messages of Go's JSON decoder, which clients and users know. Only called after
  * `JSON.parse` has failed; a small scanner that stops at the first error.
  */
+import { objectJson } from "./object-json.ts";
 
 const END = "unexpected end of JSON input";
 
@@ -149,7 +150,7 @@ class Scanner {
   #fault(where: string): never {
     const char = this.#text[this.#at];
     if (char === undefined) throw new JsonFault(END);
-    const shown = char === "'" ? "\\'" : JSON.stringify(char).slice(1, -1).replace('\\"', '"');
+    const shown = char === "'" ? "\\'" : objectJson(char).slice(1, -1).replace('\\"', '"');
     throw new JsonFault(`invalid character '${shown}' ${where}`);
   }
 }

@@ -27,7 +27,7 @@ const ESCAPED = /["\\]|[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/gu;
 export function goQuote(text: string): string {
   if (PLAIN.test(text)) return `"${text}"`;
   // JSON escapes these as Go does.
-  if (ASCII.test(text)) return JSON.stringify(text);
+  if (ASCII.test(text)) return objectJson(text);
   return `"${text.replace(ESCAPED, (char) => SHORT_ESCAPES[char] ?? escapeRune(char.codePointAt(0)!))}"`;
 }
 

@@ -9,7 +9,13 @@ export function goValueText(value: unknown): string {
   return `map[${fields.map(([key, inner]) => `${key}:${goValueText(inner)}`).join(" ")}]`;
 }
 
-/** Exponents have two digits at least, and begin at 1e+21, as in `%v` of a float. */
 function numberText(value: number): string {
-  return String(value).replace(/e([+-])(\d)$/, "e$10$2");
+  return Number.isSafeInteger(value) ? String(value) : goFloatText(value);
+}
+
+/** `%v` of a float64: `1e+06`, `0.0001`, `1e-05`. */
+export function goFloatText(value: number): string {
+  const size = Math.abs(value);
+  if (size === 0 || (size >= 1e-4 && size < 1e6)) return String(value);
+  return value.toExponential().replace(/e([+-])(\d)$/, "e$10$2");
 }

@@ -57,8 +57,9 @@ export {
 export { type FieldRequirement, FieldSelector, parseFieldSelector, requireFields } from "./field-selector.ts";
 export { goJsonError } from "./go-json-error.ts";
 export { goJson, goQuote, SHORT_ESCAPES } from "./go-quote.ts";
-export { goValueText } from "./go-value-text.ts";
+export { goFloatText, goValueText } from "./go-value-text.ts";
 export { addToGroup, firstByName } from "./groups.ts";
+export { isInt64, isJsonNumber, jsonDouble, jsonInteger } from "./int64.ts";
 export {
   addressText,
   checkCanonicalCidr,
@@ -90,6 +91,7 @@ export {
   stringsIn,
 } from "./json-read.ts";
 export { canonicalJson, JsonSet } from "./json-set.ts";
+export { inKeyOrder } from "./key-order.ts";
 export type {
   GroupVersionKind,
   Int64,
@@ -130,7 +132,8 @@ export {
   rangeText,
 } from "./names.ts";
 export { objectJson } from "./object-json.ts";
-export { cloneJson, isObject, jsonEqual, meansSame } from "./patch/json-equal.ts";
+export { NumberRangeError, parseJson, parseSentJson, parseWholeFloats } from "./parse-json.ts";
+export { cloneJson, isObject, jsonEqual } from "./patch/json-equal.ts";
 export {
   applyJsonPatch,
   decodeJsonPatch,

@@ -1,4 +1,6 @@
 /** The offsets of an object's members, or a list's items, in a JSON document. */
+
+import { parseJson } from "./parse-json.ts";
 import { stringEnd } from "./string-end.ts";
 
 /** A value with the white space around it is `text.slice(start, end)`. */
@@ -20,7 +22,7 @@ export function jsonMembers(text: string): JsonMember[] {
     else if (char === "{" || char === "[") {
       if (++depth === 1) start = at + 1;
     } else if (char === ":" && depth === 1) {
-      key = JSON.parse(text.slice(start, at)) as string;
+      key = parseJson(text.slice(start, at)) as string;
       start = at + 1;
     } else if ((char === "," && depth === 1) || ((char === "}" || char === "]") && --depth === 0)) {
       if (text.slice(start, at).trim() !== "") members.push({ key: key ?? members.length, start, end: at });

@@ -3,6 +3,8 @@
  * field is absent or has another type. For code that reads objects which the schema engine has already
  * checked (columns, strategies, validation).
  */
+
+import { isJsonNumber } from "./int64.ts";
 import type { JsonObject, JsonValue } from "./kubernetes-object.ts";
 
 const NOTHING: JsonObject = Object.freeze({});
@@ -42,9 +44,10 @@ export function stringIn(value: unknown, key: string): string {
   return typeof field === "string" ? field : "";
 }
 
+/** The number in a field; an integer beyond 2^53 is rounded. */
 export function numberIn(value: unknown, key: string): number {
   const field = fieldOf(value, key);
-  return typeof field === "number" ? field : 0;
+  return isJsonNumber(field) ? Number(field) : 0;
 }
 
 /** Whether the field is present and true. */

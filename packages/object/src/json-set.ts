@@ -1,5 +1,6 @@
 /** Sets of JSON values, for where comparing each value with each other one would take quadratic time. */
 import type { JsonObject } from "./kubernetes-object.ts";
+import { objectJson } from "./object-json.ts";
 import { jsonEqual } from "./patch/json-equal.ts";
 
 /** Up to this many values, comparing them is faster than serializing them. */
@@ -7,12 +8,12 @@ const SHORT = 8;
 
 /** JSON with sorted keys: two values serialize alike exactly if `jsonEqual` holds. */
 export function canonicalJson(value: unknown): string {
-  if (typeof value !== "object" || value === null) return String(JSON.stringify(value));
+  if (typeof value !== "object" || value === null) return objectJson(value);
   if (Array.isArray(value)) return `[${value.map(canonicalJson).join()}]`;
   let text = "{";
   for (const key of Object.keys(value).sort()) {
     const inner = (value as JsonObject)[key];
-    if (inner !== undefined) text += `${JSON.stringify(key)}:${canonicalJson(inner)},`;
+    if (inner !== undefined) text += `${objectJson(key)}:${canonicalJson(inner)},`;
   }
   return `${text}}`;
 }

@@ -1,19 +1,25 @@
-/**
- * Objects as JSON that Go can read. Deviation: numbers are doubles here, so integers beyond 2^53 are rounded.
- * The two ends of int64, which people write for "no limit", would be rounded out of its range, and one such
- * object would fail every list of every typed client: they are written exactly.
- */
-
-const ROUNDED_END = String(2 ** 63);
-/** Matches a string, which is left alone, or one of the two int64 limits. */
-const TEXT_OR_END = new RegExp(String.raw`"[^"\\]*(?:\\.[^"\\]*)*"|(?<![\d.])(-?)${ROUNDED_END}(?!\d)`, "g");
+/** `JSON.stringify` for API objects, whose large integers are bigints. Other objects pay nothing for that. */
+import { replaceNumbers } from "./replace-numbers.ts";
 
 /** `indent` spaces a level; on one line where absent. */
 export function objectJson(value: unknown, indent?: number): string {
-  const text = JSON.stringify(value, null, indent) ?? "null";
-  if (!text.includes(ROUNDED_END)) return text;
-  return text.replace(TEXT_OR_END, (whole, sign?: string) => {
-    if (sign === undefined) return whole;
-    return sign === "-" ? "-9223372036854775808" : "9223372036854775807";
-  });
+  try {
+    return JSON.stringify(value, null, indent) ?? "null";
+  } catch (error) {
+    if (!(error instanceof TypeError)) throw error;
+    return withBigints(value, indent);
+  }
+}
+
+/** Writes 0 for each bigint, then replaces those numbers by their position among all numbers. */
+function withBigints(value: unknown, indent: number | undefined): string {
+  const literals: (string | undefined)[] = [];
+  const note = (_key: string, part: unknown): unknown => {
+    if (Number.isFinite(part)) literals.push(undefined);
+    if (typeof part !== "bigint") return part;
+    literals.push(String(part));
+    return 0;
+  };
+  let next = 0;
+  return replaceNumbers(JSON.stringify(value, note, indent), () => literals[next++]);
 }

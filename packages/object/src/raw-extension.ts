@@ -7,10 +7,12 @@
  * stored and encoded as protobuf. A value without source text (patched, applied, sent as YAML) is written as
  * Go writes it, which is what kube-apiserver stores then.
  */
-import { compareBytes } from "@quorate/base";
 import { goJson } from "./go-quote.ts";
 import { jsonMembers } from "./json-members.ts";
 import { fieldOf } from "./json-read.ts";
+import { inKeyOrder } from "./key-order.ts";
+import type { JsonValue } from "./kubernetes-object.ts";
+import { parseSentJson } from "./parse-json.ts";
 import { jsonEqual } from "./patch/json-equal.ts";
 
 type Path = readonly string[];
@@ -92,7 +94,9 @@ export function inheritRawExtensions(next: Typed, former: Typed): void {
 export function rawExtensionText(value: unknown): string {
   const text = isComposite(value) ? texts.get(value) : undefined;
   // Admission may have changed the value in place.
-  return text !== undefined && jsonEqual(JSON.parse(text), value) ? text : sortedGoJson(value);
+  return text !== undefined && jsonEqual(parseSentJson(text), value)
+    ? text
+    : goJson(inKeyOrder(value as JsonValue));
 }
 
 /** `json`, which is `objectJson` of the object, with the bytes of its RawExtensions. */
@@ -148,15 +152,4 @@ function replaceAlong([step, ...rest]: Path, value: unknown, text: string): stri
     from = end;
   }
   return replaced + text.slice(from);
-}
-
-/** As encoding/json writes a map. JavaScript objects can't hold that order: they put "9" before "10". */
-function sortedGoJson(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(sortedGoJson).join()}]`;
-  if (!isComposite(value)) return goJson(value);
-  const members = Object.entries(value)
-    .filter(([, inner]) => inner !== undefined)
-    .map(([key, inner]) => ({ bytes: Buffer.from(key), text: `${goJson(key)}:${sortedGoJson(inner)}` }))
-    .sort((a, b) => compareBytes(a.bytes, b.bytes));
-  return `{${members.map(({ text }) => text).join()}}`;
 }

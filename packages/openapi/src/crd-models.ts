@@ -106,7 +106,7 @@ function published(props: SchemaProps, shared: SharedProperties, dialect: Dialec
 
 /** What OpenAPI v2 can't express is left out, so that old clients accept more rather than less. */
 function narrow(out: JsonObject, props: SchemaProps): void {
-  for (const key of JUNCTORS) delete out[key];
+  for (const key of [...JUNCTORS, "default"]) delete out[key];
   if (props.nullable) for (const key of ["type", "nullable", "items", "properties"]) delete out[key];
   if (props[PRESERVES]) for (const key of ["items", "properties"]) delete out[key];
   if (out.type === "array" && out.items === undefined) delete out.type;

@@ -3,7 +3,7 @@
  * field's writer adds what JSON lacks (a map as a list of named entries, a oneof of two messages). Everything
  * is written last to first, as BackwardWriter requires.
  */
-import type { JsonObject, JsonValue } from "@quorate/object";
+import { type JsonObject, type JsonValue, objectJson } from "@quorate/object";
 import type { BackwardWriter } from "@quorate/schema";
 
 /** Writes a value as the field of a number. */
@@ -63,19 +63,19 @@ export const bool: FieldWriter = (writer, number, value) => {
 
 /** An int64. */
 export const integer: FieldWriter = (writer, number, value) => {
-  writer.integer(value as number);
+  writer.integer(value as number | bigint);
   tag(writer, number, 0);
 };
 
 /** A double. */
 export const double: FieldWriter = (writer, number, value) => {
-  writer.double(value as number);
+  writer.double(Number(value));
   tag(writer, number, FIXED64);
 };
 
 /** Any: JSON is YAML too. */
 export const any: FieldWriter = (writer, number, value) =>
-  nested(writer, number, () => string(writer, 2, `${JSON.stringify(value)}\n`));
+  nested(writer, number, () => string(writer, 2, `${objectJson(value)}\n`));
 
 /** Each of a list. */
 export const anys: FieldWriter = (writer, number, value) =>

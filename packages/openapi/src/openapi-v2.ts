@@ -5,7 +5,7 @@
 
 import { lookupTable } from "@quorate/base";
 import { KUBERNETES_VERSION } from "@quorate/base/kubernetes-version";
-import type { JsonObject } from "@quorate/object";
+import { type JsonObject, objectJson, parseJson } from "@quorate/object";
 import type { SchemaRegistry } from "@quorate/schema";
 import { type AggregatedSpec, joinAggregatedSpecs } from "./aggregated-spec.ts";
 import type { Descriptions } from "./descriptions.ts";
@@ -19,10 +19,12 @@ import { referenceTo, SchemaCollector } from "./schema-model.ts";
 
 const INFO = { title: "Kubernetes", version: KUBERNETES_VERSION };
 const OBJECT = ["application/json", "application/yaml", "application/vnd.kubernetes.protobuf"];
+const CUSTOM = ["application/json", "application/yaml"];
 const STREAMS = ["application/json;stream=watch", "application/vnd.kubernetes.protobuf;stream=watch"];
 const PRODUCED: Readonly<Record<Operation["media"], readonly string[]>> = {
   object: OBJECT,
   stream: [...OBJECT, ...STREAMS],
+  custom: CUSTOM,
   log: ["text/plain", ...OBJECT],
   any: ["*/*"],
   json: ["application/json"],
@@ -33,6 +35,8 @@ const RESPONSES: Readonly<Record<string, string>> = lookupTable({
   201: "Created",
   202: "Accepted",
 });
+/** Compat: kubectl up to 1.27 follows no reference when it looks whether dryRun and fieldValidation work. */
+const UNSHARED: ReadonlySet<unknown> = new Set(["name", "dryRun", "fieldValidation"]);
 const SECURITY = {
   BearerToken: {
     description: "Bearer Token authentication",
@@ -59,7 +63,7 @@ export function* openApiV2Text(
   const operations = Object.keys(ROOT_DOCUMENTS).map(rootOperation);
   for (const { group } of schema.groups()) operations.push(...groupOperations(group));
   for (const { group, version } of versions) operations.push(...operationsOf(schema, group, version));
-  yield `{"swagger":"2.0","info":${JSON.stringify(INFO)},"paths":{`;
+  yield `{"swagger":"2.0","info":${objectJson(INFO)},"paths":{`;
   yield* entries(byPath(operations), (list) => writer.path(list));
   const own = { definitions: collector.schemas, parameters: writer.shared };
   const foreign = joinAggregatedSpecs(own, others);
@@ -70,7 +74,7 @@ export function* openApiV2Text(
   yield '},"parameters":{';
   yield* entries(own.parameters, (parameter) => parameter);
   yield* more(foreign.parameters);
-  yield `},"securityDefinitions":${JSON.stringify(SECURITY)},"security":[{"BearerToken":[]}]}`;
+  yield `},"securityDefinitions":${objectJson(SECURITY)},"security":[{"BearerToken":[]}]}`;
 }
 
 /** Further members of an object that has some already. */
@@ -86,7 +90,7 @@ export function openApiV2Document(
   descriptions: Descriptions,
   others: readonly AggregatedSpec[] = [],
 ): JsonObject {
-  return JSON.parse([...openApiV2Text(schema, descriptions, others)].join("")) as JsonObject;
+  return parseJson([...openApiV2Text(schema, descriptions, others)].join("")) as JsonObject;
 }
 
 class PathWriter {
@@ -116,7 +120,8 @@ class PathWriter {
 
   #operation(operation: Operation, parameters: readonly JsonObject[]): JsonObject {
     const out: JsonObject = { description: operation.description };
-    const consumes = operation.body?.types ?? (operation.action === undefined ? OBJECT : ["*/*"]);
+    const general = operation.media === "custom" ? CUSTOM : operation.action === undefined ? OBJECT : ["*/*"];
+    const consumes = operation.body?.types ?? general;
     if (operation.media !== "json" && operation.media !== "keys") out.consumes = [...consumes];
     else if (operation.media === "json" && operation.tag === "version") out.consumes = ["application/json"];
     out.produces = [...PRODUCED[operation.media]];
@@ -177,16 +182,19 @@ class PathWriter {
     const parameter: JsonObject = { name: "body", in: "body" };
     if (body.required) parameter.required = true;
     parameter.schema = schema;
-    return this.#once(parameter);
+    return this.#once(parameter, body.model.startsWith("io.k8s.apimachinery"));
   }
 
-  #once(parameter: JsonObject): JsonObject {
-    const text = JSON.stringify(parameter);
+  #once(parameter: JsonObject, isShared = !UNSHARED.has(parameter.name)): JsonObject {
+    const text = objectJson(parameter);
     let reference = this.#references.get(text);
     if (reference === undefined) {
-      const name = `${parameter.name}-${textHash(text)}`;
-      this.shared[name] = parameter;
-      reference = { $ref: `#/parameters/${name}` };
+      reference = parameter;
+      if (isShared) {
+        const name = `${parameter.name}-${textHash(text)}`;
+        this.shared[name] = parameter;
+        reference = { $ref: `#/parameters/${name}` };
+      }
       this.#references.set(text, reference);
     }
     return reference;

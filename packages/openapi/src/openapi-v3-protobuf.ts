@@ -1,5 +1,5 @@
 /** A document of OpenAPI v3 as protobuf, in gnostic's openapi.v3 messages. */
-import type { JsonObject } from "@quorate/object";
+import { isJsonNumber, type JsonObject } from "@quorate/object";
 import { BackwardWriter } from "@quorate/schema";
 import {
   any,
@@ -32,7 +32,7 @@ const content = namedMap(message(() => MEDIA_TYPE));
 /** DefaultType has no form for objects and lists: it is empty then, as kube-apiserver's. */
 const defaultValue: FieldWriter = (writer, number, value) =>
   nested(writer, number, () => {
-    if (typeof value === "number") double(writer, 1, value);
+    if (isJsonNumber(value)) double(writer, 1, value);
     else if (typeof value === "boolean") choice(writer, 2, value);
     else if (typeof value === "string") emptyOrText(writer, 3, value);
   });

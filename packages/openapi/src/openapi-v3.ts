@@ -4,7 +4,7 @@
 
 import { lookupTable } from "@quorate/base";
 import { KUBERNETES_VERSION } from "@quorate/base/kubernetes-version";
-import type { JsonObject } from "@quorate/object";
+import { type JsonObject, objectJson, parseJson } from "@quorate/object";
 import { parseApiVersion, type SchemaRegistry } from "@quorate/schema";
 import type { Descriptions } from "./descriptions.ts";
 import { groupOperations, ROOT_DOCUMENTS, rootOperation } from "./discovery-operations.ts";
@@ -26,6 +26,7 @@ const MEDIA: Readonly<Record<Operation["media"], readonly string[]>> = {
     "application/vnd.kubernetes.protobuf;stream=watch",
     "application/yaml",
   ],
+  custom: ["application/json", "application/yaml"],
   log: ["application/json", "application/vnd.kubernetes.protobuf", "application/yaml", "text/plain"],
   any: ["*/*"],
   json: ["application/json"],
@@ -86,7 +87,7 @@ function* pieces(
   texts: QueryTexts,
 ): Iterable<string> {
   const writer = new PathWriter(collector, texts);
-  yield `{"openapi":"3.0.0","info":${JSON.stringify(INFO)},"paths":{`;
+  yield `{"openapi":"3.0.0","info":${objectJson(INFO)},"paths":{`;
   yield* entries(byPath(operations), (list) => writer.path(list));
   yield '},"components":{';
   if (Object.keys(collector.schemas).length > 0) {
@@ -94,7 +95,7 @@ function* pieces(
     yield* entries(collector.schemas, (model) => model);
     yield "},";
   }
-  yield `"securitySchemes":${JSON.stringify(SECURITY)}}}`;
+  yield `"securitySchemes":${objectJson(SECURITY)}}}`;
 }
 
 /** The document as an object; undefined for a path that is none of `openApiV3Paths`. */
@@ -104,7 +105,7 @@ export function openApiV3Document(
   path: string,
 ): JsonObject | undefined {
   const text = openApiV3Text(schema, descriptions, path);
-  return text === undefined ? undefined : (JSON.parse([...text].join("")) as JsonObject);
+  return text === undefined ? undefined : (parseJson([...text].join("")) as JsonObject);
 }
 
 function operationsAt(schema: SchemaRegistry, path: string): Operation[] | undefined {
@@ -147,7 +148,8 @@ class PathWriter {
       operationId: operation.id,
     };
     if (parameters.length > 0) out.parameters = [...parameters];
-    if (operation.body !== undefined) out.requestBody = this.#body(operation.body);
+    if (operation.body !== undefined)
+      out.requestBody = this.#body(operation.body, operation.media === "custom");
     const responses: JsonObject = {};
     for (const [code, model] of Object.entries(operation.responses)) {
       const schema = model === "string" ? { type: "string" } : this.#collector.reference(model);
@@ -163,8 +165,8 @@ class PathWriter {
     return out;
   }
 
-  #body(body: NonNullable<Operation["body"]>): JsonObject {
-    const media = body.types?.toSorted() ?? ["*/*"];
+  #body(body: NonNullable<Operation["body"]>, isCustom: boolean): JsonObject {
+    const media = body.types?.toSorted() ?? (isCustom ? MEDIA.custom : ["*/*"]);
     const out: JsonObject = { content: this.#content(media, this.#collector.reference(body.model)) };
     if (body.required) out.required = true;
     return out;
@@ -198,7 +200,7 @@ class PathWriter {
     let parameter = this.#parameterModels.get(key);
     if (parameter === undefined) {
       parameter = make();
-      const same = JSON.stringify(parameter);
+      const same = objectJson(parameter);
       parameter = this.#parameterModels.get(same) ?? parameter;
       this.#parameterModels.set(key, parameter).set(same, parameter);
     }

@@ -35,7 +35,7 @@ export interface Operation {
   };
   /** Status code to model; "string" is plain text. */
   readonly responses: Readonly<Record<string, TypeName>>;
-  readonly media: "object" | "stream" | "log" | "any" | "json" | "keys";
+  readonly media: "object" | "stream" | "custom" | "log" | "any" | "json" | "keys";
   readonly action?: string;
   readonly kind?: { readonly group: string; readonly version: string; readonly kind: string };
 }
@@ -43,10 +43,13 @@ export interface Operation {
 /** The prefix of the models of meta/v1. */
 export const META = "io.k8s.apimachinery.pkg.apis.meta.v1.";
 
-/** `flowcontrol.apiserver.k8s.io` -> `flowcontrolApiserver`, "" -> `core`. */
+/** `cert-manager.k8s.io` -> `certManager`, "" -> `core`. */
 export function groupTag(group: string): string {
   if (group === "") return "core";
-  const [first, ...rest] = group.replace(/\.k8s\.io$/, "").split(".");
+  const [first, ...rest] = group
+    .replace(/\.k8s\.io$/, "")
+    .replace(/^\d/, ".")
+    .split(/[.-]/);
   return first + rest.map(capitalized).join("");
 }
 

@@ -1,5 +1,5 @@
 /** Writing a large JSON object in pieces, keys in order. */
-import type { JsonValue } from "@quorate/object";
+import { type JsonValue, objectJson } from "@quorate/object";
 import type { Operation } from "./operation.ts";
 
 /** Bound: a piece is handed out when it has grown to this, so that making one never takes long. */
@@ -13,7 +13,7 @@ export function* entries<T>(
   let piece = "";
   let separator = "";
   for (const key of Object.keys(object).sort()) {
-    piece += `${separator}${JSON.stringify(key)}:${JSON.stringify(write(object[key]!))}`;
+    piece += `${separator}${objectJson(key)}:${objectJson(write(object[key]!))}`;
     separator = ",";
     if (piece.length < PIECE_CHARS) continue;
     yield piece;

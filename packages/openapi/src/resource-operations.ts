@@ -83,8 +83,8 @@ class OperationBuilder {
     this.#group = group;
     this.#version = version;
     this.#root = group === "" ? `/api/${version}` : `/apis/${group}/${version}`;
-    this.#tag = `${groupTag(group)}_${version}`;
-    this.#idInfix = capitalized(groupTag(group)) + capitalized(version);
+    this.#tag = `${groupTag(group)}_${groupTag(version)}`;
+    this.#idInfix = capitalized(groupTag(group)) + capitalized(groupTag(version));
   }
 
   addDiscovery(): void {
@@ -345,6 +345,7 @@ class OperationBuilder {
     const scope = place.isNamespaced ? "Namespaced" : "";
     this.operations.push({
       ...rest,
+      ...(this.#customResource !== "" && { media: "custom" }),
       path: place.path,
       id: `${verb}${this.#idInfix}${early}${scope}${place.resource.kind}${late}`,
       tag: this.#tag,

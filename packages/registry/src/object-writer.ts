@@ -56,6 +56,8 @@ export interface ObjectWriterOptions {
   readonly leases: LeasePool | undefined;
   readonly requireWritable: (() => void) | undefined;
   readonly observe: WriteObserver | undefined;
+  /** The value to store for an object's JSON. */
+  readonly compact: (json: Buffer) => Buffer;
 }
 
 /** Writes of one resource, of bytes as they are stored. */
@@ -65,14 +67,16 @@ export class ObjectWriter {
   readonly #leases: LeasePool | undefined;
   readonly #requireWritable: (() => void) | undefined;
   readonly #clock: Clock;
+  readonly #compact: (json: Buffer) => Buffer;
   readonly #observe: WriteObserver | undefined;
 
   constructor(
     kv: Kv,
     cache: ResourceCache,
-    { clock, leases, requireWritable, observe }: ObjectWriterOptions,
+    { clock, leases, requireWritable, observe, compact }: ObjectWriterOptions,
   ) {
     this.#clock = clock;
+    this.#compact = compact;
     this.#observe = observe;
     this.#requireWritable = requireWritable;
     this.#kv = kv;
@@ -87,11 +91,12 @@ export class ObjectWriter {
   /** Writes where the key still has `revision`. */
   async replace(
     key: string,
-    stored: Buffer,
+    json: Buffer,
     revision: number,
     companions: readonly CompanionWrite[] = [],
   ): Promise<WriteOutcome> {
     this.#requireWritable?.();
+    const stored = this.#compact(json);
     const tried = await this.#put(key, stored, revision, companions);
     const { response, isRepeated } = tried;
     if (response.succeeded) {
@@ -106,8 +111,7 @@ export class ObjectWriter {
     // An earlier attempt may have succeeded. The value holds a uid or the state it replaces, so these bytes
     // are ours.
     if (stored.equals(kv.value)) return this.#written(key, kv.modRevision, stored);
-    if (revision === 0 && holdsSameUid(stored, kv.value))
-      return this.#written(key, kv.createRevision, stored);
+    if (revision === 0 && holdsSameUid(json, kv.value)) return this.#written(key, kv.createRevision, stored);
     if (revision === 0) return { written: false, current: this.#objectOf(key, kv) };
     throw statusOfKvError(tried.lastError);
   }
@@ -209,11 +213,11 @@ function guarded(
   return { compare, success, failure: [{ op: "range", request: { key } }] };
 }
 
-/** Whether two stored values are states of one object. */
+/** Whether our JSON and a stored value, in JSON or protobuf, are states of one object. */
 function holdsSameUid(ours: Buffer, theirs: Uint8Array): boolean {
   const at = ours.indexOf(UID);
   if (at < 0) return false;
-  return Buffer.from(theirs).includes(ours.subarray(at, ours.indexOf(QUOTE, at + UID.length) + 1));
+  return Buffer.from(theirs).includes(ours.subarray(at + UID.length, ours.indexOf(QUOTE, at + UID.length)));
 }
 
 function rangedKv(response: TxnResponse): KeyValue | undefined {

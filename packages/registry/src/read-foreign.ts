@@ -4,7 +4,12 @@
  */
 
 import { applyDefaults, convert, nameClaimTemplates } from "@quorate/kinds";
-import { type JsonObject, type KubernetesObject, rememberSentRawExtensions } from "@quorate/object";
+import {
+  type JsonObject,
+  type KubernetesObject,
+  parseJson,
+  rememberSentRawExtensions,
+} from "@quorate/object";
 import {
   apiVersionOf,
   decodeProtobuf,
@@ -13,7 +18,7 @@ import {
   type SchemaRegistry,
 } from "@quorate/schema";
 import type { ForeignReader } from "./cache/cached-object.ts";
-import { encodeStored, isEncryptedValue } from "./cache/stored-bytes.ts";
+import { encodeStored, inStoredOrder, isEncryptedValue } from "./cache/stored-bytes.ts";
 import { crdFromV1beta1 } from "./crd/crd-from-v1beta1.ts";
 
 const ENCRYPTED = "it is encrypted, and no provider of --encryption-provider-config could decrypt it";
@@ -27,7 +32,7 @@ export function foreignReader(schema: SchemaRegistry, resource: ResourceTable): 
     if (isEncryptedValue(value)) throw new Error(ENCRYPTED);
     if (isProtobuf(value)) return decodeProtobuf(schema, value, gvk) as unknown as KubernetesObject;
     const text = Buffer.from(value.buffer, value.byteOffset, value.length).toString("utf8");
-    const object = JSON.parse(text) as KubernetesObject;
+    const object = parseJson(text) as KubernetesObject;
     object.kind ??= resource.kind;
     object.apiVersion ??= apiVersion;
     object.metadata ??= {};
@@ -36,7 +41,7 @@ export function foreignReader(schema: SchemaRegistry, resource: ResourceTable): 
   };
   const read = (value: Uint8Array): Buffer => {
     const object = crdFromV1beta1(decode(value));
-    if (isCustom) return encodeStored(object);
+    if (isCustom) return encodeStored(inStoredOrder(object));
     const own = convert(schema, object as unknown as JsonObject, resource.storage);
     const now = object.metadata.creationTimestamp ?? "";
     applyDefaults(schema.typeOf(gvk), own, (ref) => schema.resolve(ref), { now, gates: schema.gates });

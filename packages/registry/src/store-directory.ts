@@ -17,8 +17,9 @@ import type { CachedObject } from "./cache/cached-object.ts";
 import type { ChangeFeed } from "./cache/change-feed.ts";
 import { FieldSetCache } from "./cache/field-set-cache.ts";
 import { ResourceCache } from "./cache/resource-cache.ts";
-import { encodeStored } from "./cache/stored-bytes.ts";
+import { encodeStored, inStoredOrder } from "./cache/stored-bytes.ts";
 import type { CacheFreshness } from "./cache-freshness.ts";
+import { compactStored } from "./compact-stored.ts";
 import { customResourceHooks } from "./crd/custom-resource-hooks.ts";
 import { GenericStore } from "./generic-store.ts";
 import { kindHooks } from "./kinds/kind-hooks.ts";
@@ -233,6 +234,7 @@ export class StoreDirectory {
         leases: expires ? eventLeases : undefined,
         requireWritable: this.#options.requireWritable,
         observe: this.#options.observeWrites?.(resource),
+        compact: (json) => compactStored(schema, resource, json),
       }),
       clock,
       random,
@@ -276,7 +278,7 @@ export class StoreDirectory {
         ...environment,
         decode,
         encode: (object) => versions.encode(object),
-        dryObject: (key, object) => environment.dryObject(key, versions.asStored(object)),
+        dryObject: (key, object) => environment.dryObject(key, inStoredOrder(versions.asStored(object))),
         hooks: customResourceHooks(resource, kind),
       },
       watcher,

@@ -13,6 +13,7 @@
  */
 
 import { lookupTable } from "@quorate/base";
+import { parseJson } from "@quorate/object";
 import type { FieldTable, ProtoSlot, TypeName, TypeTable, ValueTable, ValueType } from "./kind.ts";
 
 type Mutable<T> = { -readonly [key in keyof T]: T[key] };
@@ -63,7 +64,7 @@ export function parseType(name: TypeName, text: string, embedded: (name: TypeNam
   };
   for (const attribute of attributes) {
     if (attribute.startsWith("mt=")) table.mapType = attribute.slice(3) as "atomic" | "granular";
-    else if (attribute.startsWith("u=")) table.unions = JSON.parse(attribute.slice(2)) as unknown[];
+    else if (attribute.startsWith("u=")) table.unions = parseJson(attribute.slice(2)) as unknown[];
   }
   return table;
 }
@@ -119,10 +120,10 @@ function parseField(
         field.mapType = text as FieldTable["mapType"];
         break;
       case "e":
-        field.enum = JSON.parse(text) as string[];
+        field.enum = parseJson(text) as string[];
         break;
       case "d":
-        field.openApiDefault = JSON.parse(text) as unknown;
+        field.openApiDefault = parseJson(text) as unknown;
         break;
     }
   }

@@ -7,7 +7,7 @@ import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { CodedError } from "@quorate/base";
-import { objectIn, objectsIn, stringIn } from "@quorate/object";
+import { objectIn, objectJson, objectsIn, stringIn } from "@quorate/object";
 import { readManifests } from "./manifests.ts";
 import { type ControlPlane, WEBHOOK_PORT, type Webhooks } from "./plane.ts";
 import type { PlainObject } from "./plane-client.ts";
@@ -87,7 +87,7 @@ async function serve(
         incoming.url?.startsWith("/mutate") ? "mutate" : "validate",
         request,
       );
-      outgoing.setHeader("content-type", "application/json").end(JSON.stringify({ ...review, response }));
+      outgoing.setHeader("content-type", "application/json").end(objectJson({ ...review, response }));
     } catch {
       outgoing.writeHead(400).end();
     }

@@ -1,6 +1,6 @@
 /** Calls a control endpoint of the control plane that `quorate test-env` has started. */
 import { CodedError } from "@quorate/base";
-import { type JsonObject, stringIn } from "@quorate/object";
+import { type JsonObject, objectJson, stringIn } from "@quorate/object";
 
 /** A POST with a body, otherwise a GET. */
 export async function askPlane(kubeconfig: string, path: string, body?: object): Promise<JsonObject> {
@@ -10,7 +10,7 @@ export async function askPlane(kubeconfig: string, path: string, body?: object):
   ]);
   const client = new ApiClient(await readKubeconfig("--kubeconfig", kubeconfig));
   try {
-    const sent = body && { method: "POST", body: JSON.stringify(body) };
+    const sent = body && { method: "POST", body: objectJson(body) };
     const { status, body: response } = await client.request({ path, ...sent });
     if (status === 200) return response;
     const why =

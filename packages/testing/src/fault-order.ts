@@ -1,6 +1,6 @@
 /** Fault injection rules (orders): their fields, validation and request matching. */
 import { CodedError } from "@quorate/base";
-import { isObject } from "@quorate/object";
+import { isObject, parseJson } from "@quorate/object";
 
 /** The faults that can be injected. */
 export const FAULT_KINDS = [
@@ -114,7 +114,7 @@ export function checkFaultOrder(order: unknown): asserts order is FaultOrder {
 export function readFaultOrder(text: string): FaultOrder {
   let order: unknown;
   try {
-    order = JSON.parse(text);
+    order = parseJson(text);
   } catch {
     fail('not JSON: send an order as {"fault": "conflict", "times": 1}');
   }

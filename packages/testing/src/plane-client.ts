@@ -6,6 +6,7 @@ import { text as textOf } from "node:stream/consumers";
 import { ApiClient } from "@quorate/client/api-client";
 import { ApiError } from "@quorate/client/api-error";
 import type { CertificateFiles } from "@quorate/cluster-pki/certificate-request";
+import { parseJson } from "@quorate/object";
 import { type ObjectEvent, watchEvents } from "./watch-events.ts";
 
 export { ApiError };
@@ -181,7 +182,7 @@ export class PlaneClient {
 
 function contentOf(text: string): unknown {
   try {
-    return text.startsWith("{") ? JSON.parse(text) : text;
+    return text.startsWith("{") ? parseJson(text) : text;
   } catch {
     // Lines of JSON, as in a log.
     return text;

@@ -4,7 +4,7 @@
  */
 import type { HostEndpoint, HostResponse } from "@quorate/apiserver";
 import { CodedError } from "@quorate/base";
-import { badRequest, serviceUnavailable } from "@quorate/object";
+import { badRequest, objectJson, serviceUnavailable } from "@quorate/object";
 import { readFaultOrder } from "./fault-order.ts";
 import type { Faults } from "./faults.ts";
 
@@ -48,7 +48,7 @@ export function planeEndpoints(controls: () => PlaneControls | undefined): reado
 }
 
 function json(value: unknown): HostResponse {
-  return { type: "application/json", body: JSON.stringify(value) };
+  return { type: "application/json", body: objectJson(value) };
 }
 
 function order(faults: Faults, text: string): void {

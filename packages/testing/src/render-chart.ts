@@ -6,6 +6,7 @@ import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { messageOf } from "@quorate/base";
 import { KUBERNETES_RELEASE } from "@quorate/base/kubernetes-version";
+import { objectJson } from "@quorate/object";
 import { rejectManifest } from "./manifest-files.ts";
 
 const LIMITS = { maxBuffer: 256 << 20, timeout: 60_000 };
@@ -21,7 +22,7 @@ export async function renderChart(
     const chart = archive ? join(folder, "chart.tgz") : resolve(name);
     if (archive) await writeFile(chart, archive);
     const valuesFile = join(folder, "values.json");
-    await writeFile(valuesFile, JSON.stringify(values));
+    await writeFile(valuesFile, objectJson(values));
     const flags = ["--include-crds", "--no-hooks", "--namespace=default", `--values=${valuesFile}`];
     const args = ["template", "test", chart, ...flags, `--kube-version=${KUBERNETES_RELEASE}`];
     return (await promisify(execFile)("helm", args, LIMITS)).stdout;

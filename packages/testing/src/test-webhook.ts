@@ -1,5 +1,6 @@
 /** Admission webhooks that are functions in the test's process. */
 import { messageOf } from "@quorate/base";
+import { objectJson } from "@quorate/object";
 import type { PlainObject } from "./plane-client.ts";
 
 /** The `request` of an AdmissionReview. */
@@ -47,12 +48,12 @@ export async function responseOf(
     return { uid, allowed: false, status: { code: 403, reason: "Forbidden", message: messageOf(error) } };
   }
   const steps = Object.keys({ ...sent, ...object })
-    .filter((field) => JSON.stringify(sent[field]) !== JSON.stringify(object[field]))
+    .filter((field) => objectJson(sent[field]) !== objectJson(object[field]))
     .map((field) => ({
       op: object[field] === undefined ? "remove" : "add",
       path: `/${field.replaceAll("~", "~0").replaceAll("/", "~1")}`,
       value: object[field],
     }));
-  const patch = Buffer.from(JSON.stringify(steps)).toString("base64");
+  const patch = Buffer.from(objectJson(steps)).toString("base64");
   return { uid, allowed: true, patchType: "JSONPatch", patch };
 }

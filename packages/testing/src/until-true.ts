@@ -1,6 +1,7 @@
 /** Polls a condition in a test. */
 import { setTimeout as pause } from "node:timers/promises";
 import { CodedError, messageOf } from "@quorate/base";
+import { objectJson } from "@quorate/object";
 
 const POLL_MS = 5;
 
@@ -12,7 +13,7 @@ export async function untilTrue<T>(check: () => T | Promise<T>, timeoutMs: numbe
     try {
       const value = await check();
       if (value) return value;
-      last = `gave ${JSON.stringify(value)}`;
+      last = `gave ${objectJson(value)}`;
     } catch (error) {
       last = `threw: ${messageOf(error)}`;
     }

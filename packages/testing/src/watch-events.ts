@@ -3,11 +3,18 @@
 import type { IncomingMessage } from "node:http";
 import { setTimeout as pause } from "node:timers/promises";
 import { linesOf } from "@quorate/client";
+import { parseJson } from "@quorate/object";
 
 /** One watch event; existing objects arrive as ADDED. */
 export interface ObjectEvent<T> {
   readonly type: "ADDED" | "MODIFIED" | "DELETED";
   readonly object: T;
+}
+
+/** A line of a watch; the object of an ERROR is a Status. */
+interface SentEvent<T> {
+  readonly type: ObjectEvent<T>["type"] | "BOOKMARK" | "ERROR";
+  readonly object: T & { metadata: { resourceVersion: string }; message?: string; code?: number };
 }
 
 const RETRY_MS = 20;
@@ -23,7 +30,7 @@ export async function* watchEvents<T>(
   while (!isClosed()) {
     try {
       for await (const line of linesOf(await open(version))) {
-        const { type, object } = JSON.parse(line);
+        const { type, object } = parseJson(line) as unknown as SentEvent<T>;
         if (isClosed()) return;
         if (type === "ERROR") throw Object.assign(new Error(object.message), { code: object.code });
         // The initial events are in name order, not revision order; a bookmark ends them.

@@ -3,7 +3,7 @@
  * Retry-After, and reports errors with the same messages.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import { goQuote, isObject, stringIn } from "@quorate/object";
+import { goQuote, isObject, parseJson, stringIn } from "@quorate/object";
 import type { HttpResponse } from "./http/response-reader.ts";
 import type { WebhookClient } from "./webhook-client.ts";
 
@@ -103,7 +103,7 @@ function messageOfStatus(status: number, contentType: string, text: string): str
 function toldBy(text: string): string | undefined {
   if (!text.startsWith("{")) return undefined;
   try {
-    const value: unknown = JSON.parse(text);
+    const value: unknown = parseJson(text);
     const isStatus = isObject(value) && value.kind === "Status" && value.status !== "Success";
     return isStatus ? stringIn(value, "message") : undefined;
   } catch {

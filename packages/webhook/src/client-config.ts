@@ -4,7 +4,7 @@
  */
 
 import { BoundedCache, CodedError, messageOf } from "@quorate/base";
-import { numberIn, objectIn, objectsIn, stringIn } from "@quorate/object";
+import { numberIn, objectIn, objectJson, objectsIn, stringIn } from "@quorate/object";
 import type { ObjectLookup, StoredObject } from "@quorate/registry";
 import type { Connect } from "./http/http-proxy.ts";
 import { WebhookClient, type WebhookEndpoint } from "./webhook-client.ts";
@@ -105,7 +105,7 @@ export class ConfiguredWebhooks {
 
   /** All paths of a server share its connections. */
   #serverOf(endpoint: WebhookEndpoint): WebhookClient {
-    const key = JSON.stringify({ ...endpoint, url: new URL(endpoint.url).origin });
+    const key = objectJson({ ...endpoint, url: new URL(endpoint.url).origin });
     let server = this.#servers.get(key);
     if (server === undefined) {
       const isService = endpoint.knownAs !== undefined;

@@ -1,6 +1,7 @@
 /** The body of a webhook's response as JSON, where it came compressed or as YAML, which client-go accepts. */
 import { promisify } from "node:util";
 import { messageOf } from "@quorate/base";
+import { objectJson } from "@quorate/object";
 import type { HttpResponse } from "./http/response-reader.ts";
 import { TransportError } from "./http/transport-error.ts";
 
@@ -23,7 +24,7 @@ export async function decodeBody(response: HttpResponse, bytesMax: number): Prom
       // Bound: aliases could make a small text a large value.
       const [value = null, ...more] = yamlValues(body.toString("utf8"), { aliasedMax: 0 });
       if (more.length > 0) throw new Error("expected a single document in the stream, but found more");
-      body = Buffer.from(JSON.stringify(value));
+      body = Buffer.from(objectJson(value));
     }
   } catch (error) {
     throw new TransportError("exchange", `the response can't be decoded: ${messageOf(error)}`, {

@@ -1,6 +1,6 @@
 /** Runs the credential plugin of a kubeconfig (`users[].user.exec`), as client-go does without a terminal. */
 import { messageOf } from "@quorate/base";
-import { type JsonObject, objectIn, stringIn } from "@quorate/object";
+import { type JsonObject, objectIn, objectJson, parseJson, stringIn } from "@quorate/object";
 
 /** A plugin as the kubeconfig describes it. */
 export interface ExecPlugin {
@@ -50,7 +50,7 @@ export async function runExecPlugin(plugin: ExecPlugin): Promise<ExecCredential>
 
 async function run({ apiVersion, command, args, env, installHint, cluster }: ExecPlugin): Promise<string> {
   const { execFile } = await import("node:child_process");
-  const input = JSON.stringify({ kind: "ExecCredential", apiVersion, spec: { cluster, interactive: false } });
+  const input = objectJson({ kind: "ExecCredential", apiVersion, spec: { cluster, interactive: false } });
   const options = { ...LIMITS, env: { ...process.env, ...env, KUBERNETES_EXEC_INFO: input } };
   return new Promise((resolve, reject) => {
     const child = execFile(command, args, options, (error, stdout, stderr) => {
@@ -66,7 +66,7 @@ async function run({ apiVersion, command, args, env, installHint, cluster }: Exe
 
 function parse(text: string): unknown {
   try {
-    return JSON.parse(text);
+    return parseJson(text);
   } catch {
     return undefined;
   }

@@ -3,7 +3,7 @@
  * are kept alive; a response is bounded in time and size.
  */
 import { CodedError, messageOf } from "@quorate/base";
-import { goQuote } from "@quorate/object";
+import { goQuote, parseSentJson } from "@quorate/object";
 import { countFailure, countRequest } from "./client-counts.ts";
 import { type CredentialSettings, CredentialSource, type Credentials } from "./credential-source.ts";
 import { decodeBody, isEncoded } from "./decode-body.ts";
@@ -128,7 +128,7 @@ export class WebhookClient {
     }
     if (text === "") return undefined;
     try {
-      return JSON.parse(text);
+      return parseSentJson(text);
     } catch (error) {
       throw new CodedError("WEBHOOK_FAILED", `Post "${url}": the response is not JSON`, { cause: error });
     }

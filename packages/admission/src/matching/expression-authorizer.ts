@@ -8,6 +8,7 @@
 
 import type { AccessAttributes, AuthorizationResult, Authorizer, UserInfo } from "@quorate/auth";
 import type { Authorize, AuthorizerCheck, AuthorizerDecision } from "@quorate/cel";
+import { objectJson } from "@quorate/object";
 import type { AdmissionRequest } from "../admission.ts";
 import { namespaceOf } from "./namespace-lookup.ts";
 
@@ -28,7 +29,7 @@ export class ExpressionAuthorizer {
   }
 
   readonly authorize: Authorize = (check) => {
-    const key = JSON.stringify(check);
+    const key = objectJson(check);
     const known = this.#decisions.get(key);
     if (known !== undefined) return known;
     const response = this.#authorizer.authorize(userOf(check, this.#user), attributesOf(check));

@@ -1,4 +1,5 @@
 /** The audit annotations of validating policies: values that they compute, and validations that failed. */
+import { objectJson } from "@quorate/object";
 
 /** One failed validation, as the annotation lists it. */
 export interface ValidationFailure {
@@ -32,7 +33,7 @@ export class AuditAnnotations {
   }
 
   static publishFailures(failures: readonly ValidationFailure[], annotate: Annotate): void {
-    annotate(FAILURES_KEY, JSON.stringify(failures.slice(0, FAILURES_MAX)));
+    annotate(FAILURES_KEY, objectJson(failures.slice(0, FAILURES_MAX)));
   }
 }
 

@@ -5,7 +5,7 @@
 import { type Clock, messageOf } from "@quorate/base";
 import type { PolicyInput } from "@quorate/cel";
 import type { Meter } from "@quorate/metrics";
-import { formatTime, type JsonObject, type KubernetesObject, StatusError } from "@quorate/object";
+import { formatTime, type JsonObject, type KubernetesObject, objectJson, StatusError } from "@quorate/object";
 import type { Kind } from "@quorate/schema";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget, MutationRounds } from "../admission.ts";
 import type { ActivePolicies } from "./active-policies.ts";
@@ -76,7 +76,7 @@ export class MutatingAdmissionPolicy implements AdmissionPlugin {
       (): Memory => ({ repeated: new Set(), hasChanged: false, output: undefined }),
     );
     const isRepetition = rounds.round > 0;
-    if (isRepetition && !memory.hasChanged && memory.output === JSON.stringify(request.object)) return;
+    if (isRepetition && !memory.hasChanged && memory.output === objectJson(request.object)) return;
     const evaluation = new PolicyRequest(request, this.#dependencies);
     const errors: MutationError[] = [];
     // Which policies run is decided before any of them changes the object.
@@ -101,7 +101,7 @@ export class MutatingAdmissionPolicy implements AdmissionPlugin {
       if (isInvoked && invocation.policy.program.isRepeated) memory.repeated.add(key);
     }
     const isWaiting = !isRepetition && memory.repeated.size > 0 && !memory.hasChanged;
-    if (isWaiting) memory.output = JSON.stringify(request.object);
+    if (isWaiting) memory.output = objectJson(request.object);
     const refusing = errors.filter(({ policy }) => !policy.failsOpen);
     if (refusing.length > 0) throw mutationRejection(request, refusing);
   }

@@ -2,7 +2,14 @@
  * Webhook requests and responses: admission.k8s.io AdmissionReview, v1 and v1beta1. A response is fully
  * validated before it is used.
  */
-import { isObject, type JsonObject, type JsonValue, type Status } from "@quorate/object";
+import {
+  isObject,
+  type JsonObject,
+  type JsonValue,
+  objectJson,
+  parseSentJson,
+  type Status,
+} from "@quorate/object";
 import type { ReviewVersion } from "./admission-webhook.ts";
 
 const GROUP = "admission.k8s.io";
@@ -40,7 +47,7 @@ export interface ReviewContent {
 
 /** The body to send. */
 export function reviewText({ version, uid, request, object, oldObject }: ReviewContent): string {
-  const head = JSON.stringify({ uid, ...request }).slice(0, -1);
+  const head = objectJson({ uid, ...request }).slice(0, -1);
   const objects = `,"object":${object || "null"},"oldObject":${oldObject || "null"}`;
   return `{"kind":"${KIND}","apiVersion":"${GROUP}/${version}","request":${head}${objects}}}`;
 }
@@ -70,7 +77,7 @@ export function readReview(
 function parse(text: string): JsonObject {
   let value: unknown;
   try {
-    value = JSON.parse(text.replace(/^\ufeff/, ""));
+    value = parseSentJson(text.replace(/^\ufeff/, ""));
   } catch {
     if (/^\s*[[{]/.test(text)) {
       throw new ReviewError(
@@ -108,7 +115,7 @@ function readResponse(given: JsonObject): Response {
   return {
     uid: text("uid"),
     isAllowed: fieldIn(given, "allowed", at("allowed"), isFlag, "bool") ?? false,
-    patch: fromBase64(text("patch")),
+    patch: isBytes(given.patch) ? Buffer.from(given.patch).toString("utf8") : fromBase64(text("patch")),
     patchType: text("patchType"),
     warnings,
     auditAnnotations: annotations,
@@ -171,6 +178,9 @@ function fieldIn<Value extends JsonValue>(
 const isText = (value: unknown): value is string => typeof value === "string";
 const isInteger = (value: unknown): value is number => Number.isInteger(value);
 const isFlag = (value: unknown): value is boolean => typeof value === "boolean";
+/** Compat: Go reads bytes from base64 or from a list of numbers, which is what kube-rs sends. */
+const isBytes = (value: unknown): value is number[] =>
+  Array.isArray(value) && value.every((item) => isInteger(item) && item >= 0 && item <= 0xff);
 const isTexts = (value: unknown): value is string[] => Array.isArray(value) && value.every(isText);
 const isTextMap = (value: unknown): value is Record<string, string> =>
   isObject(value) && Object.values(value).every(isText);

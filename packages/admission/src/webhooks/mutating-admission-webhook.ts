@@ -10,7 +10,10 @@ import {
   isObject,
   type JsonObject,
   type JsonPatchOperation,
+  objectJson,
   PatchFailure,
+  parseJson,
+  parseSentJson,
   runJsonPatch,
 } from "@quorate/object";
 import { DecodeError } from "@quorate/schema";
@@ -93,13 +96,13 @@ export class MutatingAdmissionWebhook implements AdmissionPlugin {
         const { patchType } = response;
         request.annotate?.(
           PATCH + place,
-          JSON.stringify({ ...about, patch: operations.map(inOrder), patchType }),
+          objectJson({ ...about, patch: operations.map(inOrder), patchType }),
           "Request",
         );
       });
       if (responded === undefined) request.annotate?.(`failed-open.${MUTATION}${place}`, hook.name);
     } finally {
-      request.annotate?.(MUTATION + place, JSON.stringify({ ...about, mutated }));
+      request.annotate?.(MUTATION + place, objectJson({ ...about, mutated }));
     }
     return mutated;
   }
@@ -118,7 +121,7 @@ export class MutatingAdmissionWebhook implements AdmissionPlugin {
       throw new FailedCall(hook.name, UNAVAILABLE, `unsupported patch type ${goQuote(patchType)}`);
     }
     try {
-      const before = JSON.parse(object) as JsonObject;
+      const before = parseJson(object) as JsonObject;
       const { apiVersion, kind } = before;
       const changed = runJsonPatch(before, operations);
       if (!isObject(changed) || changed.apiVersion !== apiVersion || changed.kind !== kind) {
@@ -145,7 +148,7 @@ function operationsOf(webhook: string, { patch }: ReviewResponse): readonly Json
   };
   let operations: unknown;
   try {
-    operations = JSON.parse(patch);
+    operations = parseSentJson(patch);
   } catch {
     return fail("unexpected end of JSON input");
   }
@@ -178,12 +181,12 @@ class Reinvocations {
   }
 
   leave({ object }: AdmissionRequest): void {
-    if (this.#asked.size > 0) this.#left = JSON.stringify(object);
+    if (this.#asked.size > 0) this.#left = objectJson(object);
   }
 
   /** At the second round: others may have changed the object meanwhile. */
   look({ object }: AdmissionRequest): void {
-    if (this.#left !== undefined && this.#left !== JSON.stringify(object)) this.changed();
+    if (this.#left !== undefined && this.#left !== objectJson(object)) this.changed();
   }
 
   isDue({ uid }: AdmissionWebhook): boolean {

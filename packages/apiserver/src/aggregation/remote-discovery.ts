@@ -5,7 +5,15 @@
  */
 import { SUPERUSER_GROUP, type UserInfo } from "@quorate/auth";
 import type { Clock } from "@quorate/base";
-import { isObject, type JsonObject, objectIn, objectsIn, stringIn, stringsIn } from "@quorate/object";
+import {
+  isObject,
+  type JsonObject,
+  objectIn,
+  objectsIn,
+  parseJson,
+  stringIn,
+  stringsIn,
+} from "@quorate/object";
 import type { BufferedResponse } from "../proxy/read-response.ts";
 import type { Aggregator } from "./aggregator.ts";
 import { DocumentCache } from "./document-cache.ts";
@@ -65,7 +73,7 @@ function readAggregated({ status, headers, bytes }: BufferedResponse, { group, v
   const type = headers["content-type"] ?? "";
   if (status !== 200 || !type.includes("as=APIGroupDiscoveryList") || !type.includes("v=v2"))
     return undefined;
-  const groups = objectsIn(JSON.parse(bytes.toString()), "items");
+  const groups = objectsIn(parseJson(bytes.toString()), "items");
   const own = groups.find((one) => stringIn(objectIn(one, "metadata"), "name") === group);
   const listed = objectsIn(own, "versions").find((one) => stringIn(one, "version") === version);
   if (listed === undefined) return { version };
@@ -86,7 +94,7 @@ function completed(resource: JsonObject): JsonObject {
 function readOlder({ status, bytes }: BufferedResponse, { version }: RemoteApi): JsonObject {
   if (status !== 200) throw new Error(`the server responded with ${status}`);
   const resources = new Map<string, JsonObject>();
-  const entries = objectsIn(JSON.parse(bytes.toString()), "resources");
+  const entries = objectsIn(parseJson(bytes.toString()), "resources");
   for (const entry of entries) {
     const name = stringIn(entry, "name");
     if (name.includes("/")) continue;

@@ -1,7 +1,7 @@
 /** The OpenAPI documents of aggregated API servers, limited to their own group versions. */
 import type { Clock } from "@quorate/base";
 import type { JsonObject } from "@quorate/object";
-import { objectIn, stringIn } from "@quorate/object";
+import { objectIn, parseJson, stringIn } from "@quorate/object";
 import { type AggregatedSpec, specOfPaths } from "@quorate/openapi";
 import type { BufferedResponse } from "../proxy/read-response.ts";
 import type { Aggregator } from "./aggregator.ts";
@@ -57,5 +57,5 @@ export class RemoteOpenApi {
 
 function parse({ status, bytes }: BufferedResponse): JsonObject {
   if (status !== 200) throw new Error(`the server responded with ${status}`);
-  return JSON.parse(bytes.toString()) as JsonObject;
+  return parseJson(bytes.toString()) as JsonObject;
 }

@@ -5,7 +5,14 @@
 
 import type { UserInfo } from "@quorate/auth";
 import { messageOf } from "@quorate/base";
-import { type JsonObject, type KubernetesObject, objectsIn, stringIn, stringsIn } from "@quorate/object";
+import {
+  type JsonObject,
+  type KubernetesObject,
+  objectsIn,
+  parseJson,
+  stringIn,
+  stringsIn,
+} from "@quorate/object";
 import { hostPort } from "@quorate/webhook";
 import { BackendPool, type Connect } from "../proxy/backend-pool.ts";
 import { type RemoteApi, remoteApiOf } from "./remote-api.ts";
@@ -95,7 +102,7 @@ export class RemoteServers {
     const list = async (): Promise<KubernetesObject[]> => {
       const { status, bytes } = await this.#client.send(remote, { ...about, path });
       if (status !== 200) throw new Error(`GET ${path}: ${status}`);
-      return objectsIn(JSON.parse(bytes.toString()), "items") as unknown as KubernetesObject[];
+      return objectsIn(parseJson(bytes.toString()), "items") as unknown as KubernetesObject[];
     };
     const found = await list();
     if (found.length === 0) return found;
@@ -125,7 +132,7 @@ export class RemoteServers {
     const { status, bytes } = await this.#client.send(remote, { ...about, path: rootOf(remote) });
     if (status !== 200) throw new Error(`the server responded with ${status}`);
     const { group, version } = remote;
-    return objectsIn(JSON.parse(bytes.toString()) as JsonObject, "resources")
+    return objectsIn(parseJson(bytes.toString()) as JsonObject, "resources")
       .filter((entry) => entry.namespaced === true && !stringIn(entry, "name").includes("/"))
       .filter((entry) => ["list", "delete"].every((verb) => stringsIn(entry, "verbs").includes(verb)))
       .map((entry) => ({ group, version, resource: stringIn(entry, "name") }));

@@ -4,7 +4,14 @@
  */
 
 import { LARGE_YAML_BYTES, type ParsedYaml, parseYaml, yamlToJson } from "@quorate/codec/yaml";
-import { badRequest, type GroupVersionKind, isObject, type JsonObject, StatusError } from "@quorate/object";
+import {
+  badRequest,
+  type GroupVersionKind,
+  isObject,
+  type JsonObject,
+  parseSentJson,
+  StatusError,
+} from "@quorate/object";
 import { apiVersionOf, parseApiVersion } from "@quorate/schema";
 import type { Api } from "../api.ts";
 import type { Exchange } from "../exchange.ts";
@@ -25,8 +32,8 @@ export async function readConfiguration(
 ): Promise<JsonObject> {
   const text = yamlText(bytes);
   const mayBeJson = /^\s*\{/.test(text);
-  const members = mayBeJson ? requireShallow(text, api.limits) : 0;
-  const json = mayBeJson ? parseJson(text) : undefined;
+  const outline = mayBeJson ? requireShallow(text, api.limits) : undefined;
+  const json = outline && findJson(text, outline.hasFloats);
   const yaml = json === undefined ? await parse(api, text) : undefined;
   const value = json ?? yaml?.value;
   if (value === null || value === undefined) return {};
@@ -37,7 +44,10 @@ export async function readConfiguration(
   }
   if (exchange.pacer.isLarge) await exchange.pacer.pause();
   exchange.audit?.sentValue(value);
-  if (validation === "Ignore" || (json !== undefined && duplicateFields(text, json, members).length === 0))
+  if (
+    validation === "Ignore" ||
+    (json !== undefined && duplicateFields(text, json, outline!.members).length === 0)
+  )
     return value;
   const repeated = (yaml ?? (await parse(api, text))).repeated;
   if (repeated === undefined) return value;
@@ -48,9 +58,9 @@ export async function readConfiguration(
 }
 
 /** Most clients send JSON, which is YAML too but parses much faster; undefined if it is not JSON. */
-function parseJson(text: string): unknown {
+function findJson(text: string, hasFloats: boolean): unknown {
   try {
-    return JSON.parse(text);
+    return parseSentJson(text, hasFloats);
   } catch {
     return undefined;
   }

@@ -23,6 +23,10 @@ import {
   isObject,
   type JsonObject,
   type KubernetesObject,
+  NumberRangeError,
+  parseJson,
+  parseSentJson,
+  parseWholeFloats,
   rememberSentRawExtensions,
   type StatusError,
   stringIn,
@@ -58,6 +62,8 @@ export interface ParsedBody {
   readonly value: JsonObject;
   /** What it was parsed from, where that is JSON. */
   readonly json?: string;
+  /** Whether `json` has a number with a fraction or an exponent. */
+  readonly hasFloats?: boolean;
   /** Paths of duplicate keys, if they were searched for. */
   readonly duplicates: readonly string[];
   /** The YAML parser's message about duplicate keys. */
@@ -91,17 +97,19 @@ export function parseBody(
     const value = requireObject(yaml.value, text, what);
     return { value, duplicates: [], repeated: validation === "Ignore" ? undefined : yaml.repeated };
   }
-  const members = requireShallow(text, api.limits);
+  const { members, hasFloats } = requireShallow(text, api.limits);
   let value: unknown;
   try {
-    value = JSON.parse(text);
-  } catch {
+    value = parseSentJson(text, hasFloats);
+  } catch (error) {
+    if (error instanceof NumberRangeError) throw badRequest(error.message);
     throw unrecognized(what, text, `json parse error: ${goJsonError(text)}`);
   }
   const object = requireObject(value, text, what);
   return {
     value: object,
     json: text,
+    hasFloats,
     duplicates: validation === "Ignore" ? [] : duplicateFields(text, object, members),
   };
 }
@@ -109,7 +117,7 @@ export function parseBody(
 /** The value of large YAML. Throws a 400 or 413 as for the same in JSON. */
 export function parseConverted(api: Api, { text, repeated }: ConvertedYaml): ParsedYaml {
   requireShallow(text, api.limits);
-  return { value: JSON.parse(text), repeated };
+  return { value: parseJson(text), repeated };
 }
 
 function requireObject(value: unknown, text: string, what: string): JsonObject {
@@ -155,10 +163,13 @@ export async function decodeObject(
     if (pacer.isLarge) await pacer.pause();
     return withDefaults(api, object, kind);
   }
-  const { value, json, duplicates, repeated } = parseBody(api, body, kind.kind, validation);
+  const { value, json, hasFloats, duplicates, repeated } = parseBody(api, body, kind.kind, validation);
   requireKind(api, value, kind);
   if (pacer.isLarge) await pacer.pause();
-  const { object, unknownFields } = check(api, value, kind, (message) => unhandled(kind, kind, message));
+  const reject = (message: string) => unhandled(kind, kind, message);
+  const { object, unknownFields } = check(api, value, kind, reject);
+  const withFloats = hasFloats ? wholeFloatsOf(api, json!, kind) : undefined;
+  if (withFloats !== undefined) check(api, withFloats as JsonObject, kind, reject);
   if (json !== undefined) rememberSentRawExtensions(object, json);
   const found = strictErrors(unknownFields, duplicates);
   const errors = repeated === undefined ? found : [repeated, ...found];
@@ -167,6 +178,11 @@ export async function decodeObject(
   }
   if (pacer.isLarge) await pacer.pause();
   return withDefaults(api, object, kind);
+}
+
+/** The result of `parseWholeFloats`, for a second `check`; undefined for custom resources, which allow them. */
+export function wholeFloatsOf(api: Api, json: string, kind: GroupVersionKind): unknown {
+  return api.schema.kindOf(kind).versions === undefined ? parseWholeFloats(json) : undefined;
 }
 
 /** Checks a value against the type of a kind; `reject` builds the error from the decoder's message. */

@@ -5,14 +5,14 @@
  *
  *   {"data":{"a":1,"a":2}}  ->  ["data.a"]
  */
-import { stringEnd } from "@quorate/object";
+import { parseJson, stringEnd } from "@quorate/object";
 
 /** Bound: kube-apiserver reports no more than this. */
 const REPORTED_MAX = 100;
 
 /**
  * Paths of duplicate keys in document order, each once. `text` must be valid JSON and `value` what it parses
- * to, `members` the result of `requireShallow`.
+ * to, `members` the count from `requireShallow`.
  */
 export function duplicateFields(text: string, value: unknown, members: number): string[] {
   return members === countKeys(value) ? [] : new DuplicateWalk(text).run();
@@ -60,7 +60,7 @@ class DuplicateWalk {
     this.#at++;
     while (this.#skip() !== "}") {
       const end = stringEnd(this.#text, this.#at);
-      const key = JSON.parse(this.#text.slice(this.#at, end + 1)) as string;
+      const key = parseJson(this.#text.slice(this.#at, end + 1)) as string;
       const field = path === "" ? key : `${path}.${key}`;
       if (keys.has(key) && this.#found.size < REPORTED_MAX) this.#found.add(field);
       keys.add(key);

@@ -5,14 +5,23 @@
 import { badRequest, stringEnd, tooManyObjects } from "@quorate/object";
 import type { Limits } from "../limits.ts";
 
-/**
- * Throws a 400 or 413 beyond the limits. Returns the number of members of all its objects, which
- * `duplicateFields` needs and which costs nothing here.
- */
-export function requireShallow(text: string, { jsonDepthMax: depthMax, listedObjectsMax }: Limits): number {
+/** What the pass over a text learns at no cost. */
+export interface JsonOutline {
+  /** Of all its objects, for `duplicateFields`. */
+  readonly members: number;
+  /** Whether a number has a fraction or an exponent. */
+  readonly hasFloats: boolean;
+}
+
+/** Throws a 400 or 413 beyond the limits. */
+export function requireShallow(
+  text: string,
+  { jsonDepthMax: depthMax, listedObjectsMax }: Limits,
+): JsonOutline {
   let listedObjects = 0;
   let isAfterColon = true;
   let members = 0;
+  let hasFloats = false;
   let depth = 0;
   for (let i = 0; i < text.length; i++) {
     const code = text.charCodeAt(i);
@@ -30,7 +39,7 @@ export function requireShallow(text: string, { jsonDepthMax: depthMax, listedObj
     else if (code === 0x3a) {
       members++;
       isAfterColon = true;
-    }
+    } else if (code === 0x2e || ((code | 0x20) === 0x65 && text.charCodeAt(i - 1) <= 0x39)) hasFloats = true;
   }
-  return members;
+  return { members, hasFloats };
 }

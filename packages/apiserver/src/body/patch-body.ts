@@ -16,10 +16,14 @@ import {
   goValueText,
   invalid,
   invalidObject,
+  isObject,
   type JsonObject,
   type JsonValue,
   type KubernetesObject,
+  NumberRangeError,
   objectIn,
+  objectJson,
+  parseSentJson,
   StatusError,
   unsupportedPatchType,
 } from "@quorate/object";
@@ -29,9 +33,10 @@ import type { Exchange } from "../exchange.ts";
 import type { FieldValidation } from "../request/write-options.ts";
 import { mediaName } from "./body-format.ts";
 import { jsonText } from "./body-text.ts";
-import { check, report, strictErrors, withDefaults } from "./decode-object.ts";
+import { check, report, strictErrors, wholeFloatsOf, withDefaults } from "./decode-object.ts";
 import { duplicateFields } from "./duplicate-fields.ts";
 import { requireShallow } from "./json-depth.ts";
+import { isVersionOf } from "./kind-versions.ts";
 
 /** The patches that are applied here; server-side apply (`verbs/apply.ts`) is separate. */
 export type PatchType = "json" | "merge" | "strategic";
@@ -62,6 +67,7 @@ export class PatchBody {
   readonly #ownErrors: readonly string[];
   /** Whether managed fields may be changed in place. */
   readonly #changesOwnership: boolean;
+  readonly #hasFloats: boolean;
   #unused: unknown;
 
   /** Throws a 400 where `bytes` are not JSON. `kind` is that of the object that it is applied to. */
@@ -77,7 +83,8 @@ export class PatchBody {
     this.#type = patch.type;
     this.#text = jsonText(patch.bytes);
     this.#validation = patch.validation;
-    const members = requireShallow(this.#text, api.limits);
+    const { members, hasFloats } = requireShallow(this.#text, api.limits);
+    this.#hasFloats = hasFloats;
     this.#unused = this.#parse();
     requireShape(patch.type, this.#unused);
     if (patch.type === "json") decodeJsonPatch(this.#unused);
@@ -110,7 +117,22 @@ export class PatchBody {
 
   /** The first half of `apply`: the patched value, whatever it is. */
   merge(base: KubernetesObject): JsonValue {
+    if (this.#hasFloats && this.#type !== "strategic") this.#rejectWholeFloats(base as unknown as JsonObject);
     return this.#patched(base as unknown as JsonObject);
+  }
+
+  /** Compat: JSON and merge patches keep the text of a number, so `1.0` is no integer, as in a whole object. */
+  #rejectWholeFloats(base: JsonObject): void {
+    const patch = wholeFloatsOf(this.#api, this.#text, this.#kind);
+    if (patch === undefined) return;
+    const patched = this.#patched(cloneJson(base));
+    const operations = this.#type === "json" ? decodeJsonPatch(patch) : undefined;
+    // The real patch has passed its tests, in which `1.0` equals `1`.
+    const changes = operations?.filter(({ op }) => op !== "test");
+    const marked = changes
+      ? applyJsonPatch(cloneJson(base), changes)
+      : applyMergePatch(cloneJson(base), patch);
+    if (isObject(marked)) check(this.#api, marked, this.#kind, (message) => this.#reject(patched, message));
   }
 
   /** The second half of `apply`. */
@@ -121,7 +143,10 @@ export class PatchBody {
     }
     const apiVersion = apiVersionOf(this.#kind.group, this.#kind.version);
     if (patched.kind !== kind || patched.apiVersion !== apiVersion) {
-      throw this.#reject(patched, `a patch can't change kind and apiVersion of a ${kind} of ${apiVersion}`);
+      if (!this.#isTypeIgnored(patched)) {
+        throw this.#reject(patched, `a patch can't change kind and apiVersion of a ${kind} of ${apiVersion}`);
+      }
+      Object.assign(patched, { kind, apiVersion });
     }
     const checked = check(this.#api, patched, this.#kind, (message, error) =>
       this.#reject(patched, this.#type === "strategic" ? error.restoreMessage : message),
@@ -132,6 +157,18 @@ export class PatchBody {
       report(this.#exchange, errors, this.#validation, reject);
     }
     return withDefaults(this.#api, checked.object, this.#kind);
+  }
+
+  /**
+   * Compat: the result of a strategic patch is read as the endpoint's kind whatever it says; Ansible sends
+   * `kind: Deployment` to `/scale`. Other patches may remove a built-in kind, or name another of its versions.
+   */
+  #isTypeIgnored({ kind, apiVersion }: JsonObject): boolean {
+    if (this.#type === "strategic") return true;
+    const { schema } = this.#api;
+    if (schema.kindOf(this.#kind).versions !== undefined || (kind && kind !== this.#kind.kind)) return false;
+    if (!apiVersion) throw badRequest("a patch can't remove apiVersion");
+    return typeof apiVersion === "string" && isVersionOf(schema, this.#kind, apiVersion);
   }
 
   #patched(base: JsonObject): JsonValue {
@@ -156,8 +193,11 @@ export class PatchBody {
 
   #parse(): unknown {
     try {
-      return JSON.parse(this.#text);
-    } catch {
+      // Go sends `null` for a map or a list that stayed nil.
+      const empty = this.#type === "json" ? [] : this.#type === "strategic" ? {} : null;
+      return parseSentJson(this.#text, this.#hasFloats) ?? empty;
+    } catch (error) {
+      if (error instanceof NumberRangeError) throw badRequest(`error decoding patch: ${error.message}`);
       if (this.#type === "merge") throw badRequest("invalid JSON patch");
       const why = goJsonError(this.#text);
       throw badRequest(this.#type === "strategic" ? why : `error decoding patch: ${why}`);
@@ -172,7 +212,7 @@ export class PatchBody {
 
   /** For a strategic patch kube-apiserver's message shows the patch, for the others the patched object. */
   #reject(patched: unknown, why: string): StatusError {
-    const shown = this.#type === "strategic" ? goValueText(this.#parse()) : JSON.stringify(patched);
+    const shown = this.#type === "strategic" ? goValueText(this.#parse()) : objectJson(patched);
     return invalidObject({ group: "", kind: "" }, "", [invalid("patch", shown, why)]);
   }
 }

@@ -7,7 +7,7 @@ import type { IncomingHttpHeaders, OutgoingHttpHeaders } from "node:http";
 import { lookupTable } from "@quorate/base";
 import { decodeCbor, encodeCbor, SELF_DESCRIBED } from "@quorate/codec/cbor";
 import type { BodyListener, RequestStream, ResponseSink } from "@quorate/http2";
-import type { JsonValue } from "@quorate/object";
+import { type JsonValue, objectJson, parseJson } from "@quorate/object";
 import { parseAccept } from "../request/accept.ts";
 import { parseRequestInfo, type RequestInfo } from "../request/request-info.ts";
 import { parseRequestTarget } from "../request/request-target.ts";
@@ -160,7 +160,7 @@ class CborBody implements BodyListener {
 
 function jsonOf(body: Buffer): Buffer {
   try {
-    return Buffer.from(JSON.stringify(decodeCbor(body)));
+    return Buffer.from(objectJson(decodeCbor(body)));
   } catch {
     return body;
   }
@@ -230,7 +230,7 @@ class CborResponse implements ResponseSink {
   }
 
   #sendWhole({ status, headers }: Begun): void {
-    const value = JSON.parse(Buffer.concat(this.#chunks).toString("utf8")) as JsonValue;
+    const value = parseJson(Buffer.concat(this.#chunks).toString("utf8")) as JsonValue;
     const body = Buffer.concat([SELF_DESCRIBED, encodeCbor(value)]);
     const cborHeaders = { ...headers, "content-type": CBOR, "content-length": body.length };
     if (this.#request.respond(status, cborHeaders, false)) this.#request.sink.end(body);
@@ -250,7 +250,7 @@ class CborResponse implements ResponseSink {
     for (let start = 0; start < lines.length; ) {
       const end = lines.indexOf(NEWLINE, start);
       const stop = end < 0 ? lines.length : end;
-      events.push(SELF_DESCRIBED, encodeCbor(JSON.parse(lines.toString("utf8", start, stop)) as JsonValue));
+      events.push(SELF_DESCRIBED, encodeCbor(parseJson(lines.toString("utf8", start, stop)) as JsonValue));
       start = stop + 1;
     }
     return Buffer.concat(events);

@@ -4,7 +4,7 @@
  */
 
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { notAcceptable, resourceNotFound } from "@quorate/object";
+import { type JsonObject, notAcceptable, objectJson, parseJson, resourceNotFound } from "@quorate/object";
 import {
   type AggregatedSpec,
   loadDescriptions,
@@ -88,9 +88,9 @@ export class OpenApiRoutes {
   }
 
   #joinIndex({ body }: CachedDocument, others: ReadonlyMap<string, string>): CachedDocument {
-    const { paths } = JSON.parse(body.toString()) as { paths: Record<string, unknown> };
+    const { paths } = parseJson(body.toString()) as { paths: Record<string, unknown> };
     for (const [path, serverRelativeURL] of others) paths[path] = { serverRelativeURL };
-    const text = `${JSON.stringify({ paths })}\n`;
+    const text = `${objectJson({ paths })}\n`;
     if (this.#sharedIndex?.text !== text) {
       this.#sharedIndex = { text, document: new CachedDocument(Buffer.from(text), "application/json") };
     }
@@ -150,7 +150,10 @@ export class OpenApiRoutes {
       return new CachedDocument(await finish(openApiV2Protobuf(document)), PROTOBUF.v2);
     }
     const { body } = await this.#document(name.replace(".protobuf", ""));
-    return new CachedDocument(await finish(openApiV3Protobuf(JSON.parse(body.toString()))), PROTOBUF.v3);
+    return new CachedDocument(
+      await finish(openApiV3Protobuf(parseJson(body.toString()) as JsonObject)),
+      PROTOBUF.v3,
+    );
   }
 
   /** Only the hashes of the documents are cached: few documents are ever requested. */
@@ -161,7 +164,7 @@ export class OpenApiRoutes {
       const { hash } = await (kept ?? this.#make(`v3/${path}`));
       paths[path] = { serverRelativeURL: `${PREFIX}${path}?hash=${hash}` };
     }
-    return new CachedDocument(Buffer.from(`${JSON.stringify({ paths })}\n`), "application/json");
+    return new CachedDocument(Buffer.from(`${objectJson({ paths })}\n`), "application/json");
   }
 }
 

@@ -3,7 +3,7 @@
  */
 import { prettyJson } from "@quorate/codec/indentation";
 import { jsonToYaml, LARGE_YAML_BYTES, yamlText } from "@quorate/codec/yaml";
-import type { JsonValue } from "@quorate/object";
+import { type JsonValue, parseJson } from "@quorate/object";
 import type { MediaType } from "./media-type.ts";
 
 const NEWLINE = 0x0a;
@@ -19,7 +19,7 @@ export function objectBody(json: Buffer, media: MediaType): Buffer {
 }
 
 function parsed(json: Buffer): JsonValue {
-  return JSON.parse(json.toString("utf8")) as JsonValue;
+  return parseJson(json.toString("utf8")) as JsonValue;
 }
 
 /** Whether `objectBody` would hold up other requests, so that `largeYamlBody` is to be used. */

@@ -5,7 +5,7 @@
 
 import { prettyJson } from "@quorate/codec/indentation";
 import { jsonToYaml, LARGE_YAML_BYTES, yamlText } from "@quorate/codec/yaml";
-import { goJson, type KubernetesObject } from "@quorate/object";
+import { goJson, type KubernetesObject, objectJson } from "@quorate/object";
 import type { ListResult, StoredObject } from "@quorate/registry";
 import { listMetadata } from "./list-chunks.ts";
 import type { ResourceCodec } from "./resource-codec.ts";
@@ -37,7 +37,7 @@ export function* yamlListChunks(codec: ResourceCodec, result: ListResult): Gener
   }
   const entry = (text: string) => `- ${indented(text, "  ")}`;
   const write: WriteItem = (item, { json }) =>
-    json.length < LARGE_YAML_BYTES ? entry(yamlText(item)) : jsonToYaml(JSON.stringify(item)).then(entry);
+    json.length < LARGE_YAML_BYTES ? entry(yamlText(item)) : jsonToYaml(objectJson(item)).then(entry);
   const items = joinTexts(codec, result.items, write, "");
   yield* pieces(`${head}items:\n`, items, tail);
 }

@@ -1,5 +1,5 @@
 /** An object that is built for a response and not stored, as a StoredObject. */
-import { goJson, type KubernetesObject } from "@quorate/object";
+import { goJson, type KubernetesObject, parseJson } from "@quorate/object";
 import type { StoredObject } from "@quorate/registry";
 
 /** Encodes on each call, since it is not shared. */
@@ -15,7 +15,7 @@ export class TransientObject implements StoredObject {
   }
 
   decode(): KubernetesObject {
-    return JSON.parse(this.json.toString("utf8")) as KubernetesObject;
+    return parseJson(this.json.toString("utf8")) as KubernetesObject;
   }
 
   encoded(_form: string, encode: (object: KubernetesObject) => Buffer): Buffer {

@@ -62,6 +62,8 @@ function completed({ api, kind }: ResourceRequest, applied: KubernetesObject): K
       `failed to convert new object (${namespace}/${name}; ${type}) to proper version: ${why}`,
     );
   };
+  // Compat: kube-apiserver replaces the creationTimestamp of a custom resource before it reads it.
+  if (api.schema.kindOf(kind).versions !== undefined) delete applied.metadata.creationTimestamp;
   const { object } = check(api, applied as unknown as JsonObject, kind, reject, true);
   return withDefaults(api, object, kind);
 }

@@ -4,6 +4,7 @@
  */
 
 import { lookupTable } from "@quorate/base";
+import { objectJson } from "@quorate/object";
 import { CelError } from "../value/cel-error.ts";
 import { intOf } from "../value/number.ts";
 import type { Duration, Timestamp } from "../value/time.ts";
@@ -44,7 +45,7 @@ function offsetOf(zone: string, { seconds }: Timestamp): number | CelError {
   const [hours, minutes] = [zone.slice(0, colon), zone.slice(colon + 1)];
   for (const text of [hours, minutes]) {
     if (!/^[+-]?\d+$/.test(text)) {
-      return new CelError(`strconv.Atoi: parsing ${JSON.stringify(text)}: invalid syntax`);
+      return new CelError(`strconv.Atoi: parsing ${objectJson(text)}: invalid syntax`);
     }
   }
   if (Number(minutes) > 59 || Number(minutes) < 0) {

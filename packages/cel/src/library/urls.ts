@@ -1,5 +1,5 @@
 /** `url('https://example.com/')`: absolute URLs and absolute paths, as Go's net/url reads them. */
-import { goQuote } from "@quorate/object";
+import { goQuote, objectJson } from "@quorate/object";
 import { Boxed, struct, type Type } from "../type/type.ts";
 import { CelError } from "../value/cel-error.ts";
 import { CelMap } from "../value/collection.ts";
@@ -30,7 +30,7 @@ class Url extends Boxed {
   }
 
   equals(other: unknown): boolean {
-    return other instanceof Url && JSON.stringify(other.parts) === JSON.stringify(this.parts);
+    return other instanceof Url && objectJson(other.parts) === objectJson(this.parts);
   }
 }
 

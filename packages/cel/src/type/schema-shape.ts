@@ -4,7 +4,7 @@
  */
 
 import { lookupTable } from "@quorate/base";
-import { parseDuration } from "@quorate/object";
+import { type Int64, objectJson, parseDuration } from "@quorate/object";
 import { CelError } from "../value/cel-error.ts";
 import { CelMap, isJsonObject } from "../value/collection.ts";
 import { spend } from "../value/effort.ts";
@@ -41,9 +41,9 @@ export interface Schema {
   readonly required?: readonly string[];
   readonly enum?: readonly unknown[];
   readonly default?: unknown;
-  readonly maxLength?: number;
-  readonly maxItems?: number;
-  readonly maxProperties?: number;
+  readonly maxLength?: Int64;
+  readonly maxItems?: Int64;
+  readonly maxProperties?: Int64;
   readonly "x-kubernetes-int-or-string"?: boolean;
   readonly "x-kubernetes-embedded-resource"?: boolean;
   readonly "x-kubernetes-list-type"?: string;
@@ -87,7 +87,7 @@ export function shapeOfSchema(schema: Schema, options: ShapeOptions = {}): Shape
     case "integer":
       return { type: INT, maxElements: 0, minBytes: 1 };
     case "number":
-      return { type: DOUBLE, maxElements: 0, minBytes: 1, read: (json) => doubleOf(json as number) };
+      return { type: DOUBLE, maxElements: 0, minBytes: 1, read: (json) => doubleOf(Number(json)) };
   }
   return undefined;
 }
@@ -115,7 +115,7 @@ function withMetadata(schema: Schema): Schema {
 
 function charactersMax({ maxLength }: Schema): number {
   // A character takes up to four bytes, by which requests are measured.
-  return maxLength === undefined ? CONTENT_BYTES_MAX : Math.max(0, maxLength) * 4;
+  return maxLength === undefined ? CONTENT_BYTES_MAX : Math.max(0, Number(maxLength)) * 4;
 }
 
 function stringShape(schema: Schema): Shape {
@@ -131,7 +131,8 @@ function stringShape(schema: Schema): Shape {
   });
   switch (schema.format) {
     case "byte": {
-      const maxElements = schema.maxLength === undefined ? CONTENT_BYTES_MAX : Math.max(0, schema.maxLength);
+      const maxElements =
+        schema.maxLength === undefined ? CONTENT_BYTES_MAX : Math.max(0, Number(schema.maxLength));
       return { type: BYTES, maxElements, minBytes: 2, read: (json) => decodeBase64(json as string) };
     }
     case "duration":
@@ -182,7 +183,7 @@ function listShape(schema: Schema, name: string): Shape | undefined {
   const element = schema.items && shapeOfSchema(schema.items, { name: `${name}.@idx` });
   if (!element) return undefined;
   const fitting = Math.floor(CONTENT_BYTES_MAX / (element.minBytes + 1));
-  const maxElements = schema.maxItems === undefined ? fitting : Math.max(0, schema.maxItems);
+  const maxElements = schema.maxItems === undefined ? fitting : Math.max(0, Number(schema.maxItems));
   const keyOf = keyOfItems(schema);
   const readItem = element.read;
   const shape = { type: listOf(element.type), maxElements, minBytes: 2, element };
@@ -204,7 +205,7 @@ function keyOfItems(schema: Schema): ((item: unknown) => unknown) | undefined {
   const names = (schema["x-kubernetes-list-map-keys"] ?? []).map((key) => escapeName(key) ?? key);
   return (item) => {
     const values = names.map((name) => (item instanceof JsonStruct ? item.get(name) : undefined));
-    return values.length === 1 ? values[0] : JSON.stringify(values);
+    return values.length === 1 ? values[0] : objectJson(values);
   };
 }
 
@@ -213,7 +214,8 @@ function mapShape(schema: Schema, name: string): Shape | undefined {
   if (!element) return undefined;
   // Two bytes for the shortest key, four for its punctuation.
   const fitting = Math.floor(CONTENT_BYTES_MAX / (element.minBytes + 6));
-  const maxElements = schema.maxProperties === undefined ? fitting : Math.max(0, schema.maxProperties);
+  const maxElements =
+    schema.maxProperties === undefined ? fitting : Math.max(0, Number(schema.maxProperties));
   const shape = { type: mapOf(STRING, element.type), maxElements, minBytes: 2, element };
   const readValue = element.read;
   if (!readValue) return shape;
@@ -231,18 +233,29 @@ function mapShape(schema: Schema, name: string): Shape | undefined {
 function objectShape(schema: Schema, name: string): Shape {
   const fields = new Map<string, Field>();
   const required = new Set(schema.required);
+  const untypedKeys = new Set<string>();
   let minBytes = 2;
   for (const [key, property] of Object.entries(schema.properties ?? {})) {
     const written = escapeName(key);
     const shape = shapeOfSchema(property, { name: `${name}.${written ?? key}` });
-    if (!shape) continue;
+    if (!shape) {
+      untypedKeys.add(key);
+      continue;
+    }
     if (written !== undefined) fields.set(written, { key, shape });
     if (required.has(key) && property.default === undefined) {
       minBytes += Buffer.byteLength(key) + shape.minBytes + 4;
     }
   }
   const type = struct(name, (field) => (fields.get(field) ?? fields.get(`__${field}__`))?.shape.type);
-  const shape: Shape = { type, maxElements: 0, minBytes, fields, read: (json) => readObject(json, shape) };
+  const shape: Shape = {
+    type,
+    maxElements: 0,
+    minBytes,
+    fields,
+    untypedKeys,
+    read: (json) => readObject(json, shape),
+  };
   return shape;
 }
 

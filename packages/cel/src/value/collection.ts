@@ -22,7 +22,7 @@ export abstract class MapValue extends Boxed {
   }
 }
 
-/** An object as JSON.parse makes it. */
+/** An object as `parseJson` makes it. */
 export type JsonObject = { readonly [key: string]: unknown };
 
 /** Whether a value is a JSON object (no list, no bytes, no value of ours). */

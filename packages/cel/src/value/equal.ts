@@ -1,8 +1,11 @@
 /** CEL's `==`: by value, numbers across their types, everything else false if the types differ. */
 
+import { ownField } from "@quorate/object";
+import { escapeName } from "../type/names.ts";
 import { Boxed } from "../type/type.ts";
 import { entryOf, isMap, type JsonObject, keysOf, type MapValue, mapSize } from "./collection.ts";
 import { spend } from "./effort.ts";
+import { JsonStruct } from "./json-struct.ts";
 import { KeyedList } from "./keyed-list.ts";
 import { compareNumbers, isNumeric } from "./number.ts";
 
@@ -27,9 +30,23 @@ function areMapsEqual(a: MapValue | JsonObject, b: MapValue | JsonObject): boole
   const size = mapSize(a);
   if (size !== mapSize(b)) return false;
   spend(size * 3);
+  if (a instanceof JsonStruct && b instanceof JsonStruct && !areUntypedFieldsEqual(a, b)) return false;
   for (const key of keysOf(a)) {
     const other = entryOf(b, key);
     if (other === undefined || !equal(entryOf(a, key), other)) return false;
+  }
+  return true;
+}
+
+/**
+ * Fields that expressions can't read count too: those without a type, and preserved unknown ones. Compat:
+ * kube-apiserver passes over an unknown field that only one of two objects of the same size has.
+ */
+function areUntypedFieldsEqual({ json, shape }: JsonStruct, other: JsonStruct): boolean {
+  for (const key in json) {
+    if (shape.fields?.has(escapeName(key) ?? key)) continue;
+    const isCompared = Object.hasOwn(other.json, key) || shape.untypedKeys?.has(key);
+    if (isCompared && !isSameJson(json[key], ownField(other.json, key))) return false;
   }
   return true;
 }

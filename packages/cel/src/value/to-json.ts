@@ -1,5 +1,6 @@
 /** Converts values to JSON, for patches and messages. */
 
+import { jsonDouble, jsonInteger } from "@quorate/object";
 import { Boxed } from "../type/type.ts";
 import { CelError } from "./cel-error.ts";
 import { entryOf, isMap, keysOf } from "./collection.ts";
@@ -17,9 +18,9 @@ function jsonOf(value: unknown): unknown {
   spend(1);
   if (Array.isArray(value)) return firstError(value.map(jsonOf));
   if (value instanceof Uint8Array) return Buffer.from(value).toString("base64");
-  if (value instanceof Double || value instanceof Uint) return Number(value.value);
+  if (value instanceof Double) return jsonDouble(value.value);
+  if (value instanceof Uint) return jsonInteger(BigInt(value.value));
   if (value instanceof Timestamp || value instanceof Duration) return String(value);
-  if (typeof value === "bigint") return Number(value);
   if (isMap(value)) return mapToJson(value);
   if (!(value instanceof Boxed)) return value;
   return value instanceof CelError

@@ -1,9 +1,9 @@
 /**
- * YAML as kube-apiserver reads it: the booleans and numbers of YAML 1.1, merge keys, no timestamps or binary
- * tags. The library parses; values are built here, with a bound on alias expansion.
+ * YAML as kube-apiserver reads it: the booleans and numbers of YAML 1.1, merge keys, no
+ * timestamps. The library parses; values are built here, with a bound on alias expansion.
  */
 
-import { isObject, type JsonObject, type JsonValue, setOwn } from "@quorate/object";
+import { isObject, type JsonObject, type JsonValue, objectJson, setOwn } from "@quorate/object";
 import {
   EVENT_ID,
   type Event,
@@ -24,6 +24,8 @@ const VALUE_WEIGHT = 16;
 /** Bound: duplicate keys that are reported. */
 const REPEATED_MAX = 100;
 const MERGE_KEY = "<<";
+const NOT_FINITE = /^(?:[-+]?\.(?:inf|Inf|INF)|\.(?:nan|NaN|NAN))$/;
+const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
 const RESOLVED_TAGS: ReadonlySet<string> = new Set(["!!int", "!!float", "!!bool", "!!null"]);
 
 /** One document as plain JSON; no two parts of it are the same object. */
@@ -44,7 +46,7 @@ export interface YamlOptions {
 /** The values of `yamlDocuments`; throws for a duplicate key too. */
 export function yamlValues(text: string, options?: YamlOptions): JsonValue[] {
   return yamlDocuments(text.replace(/\r\n?/g, "\n"), options).map(({ value, repeated: [twice] }) => {
-    if (twice) throw new Error(`the key ${JSON.stringify(twice.key)} stands twice at line ${twice.line}`);
+    if (twice) throw new Error(`the key ${objectJson(twice.key)} stands twice at line ${twice.line}`);
     return value;
   });
 }
@@ -109,7 +111,7 @@ class DocumentReader {
     return node;
   }
 
-  #value(depth: number): JsonValue {
+  #value(depth: number, isKey = false): JsonValue {
     const node = this.#peek();
     this.#next++;
     const anchor = node.anchorStart < 0 ? "" : this.#text.slice(node.anchorStart, node.anchorEnd);
@@ -118,20 +120,30 @@ class DocumentReader {
       if (!this.#anchors.has(anchor)) this.#fail("an alias names no anchor that ends before it");
       return this.#copy(this.#anchors.get(anchor)!, depth);
     }
-    if (node.type === EVENT_ID.SCALAR) value = this.#scalar(node);
+    if (node.type === EVENT_ID.SCALAR) value = this.#scalar(node, isKey);
     else if (node.type === EVENT_ID.MAPPING) value = this.#map(depth + 1);
     else for (value = []; !this.#ends(); ) value.push(this.#value(depth + 1));
     if (anchor !== "") this.#anchors.set(anchor, value);
     return value;
   }
 
-  #scalar(node: ScalarEvent): JsonValue {
+  #scalar(node: ScalarEvent, isKey: boolean): JsonValue {
     const text = getScalarValue(this.#text, node);
-    const { tagStart, tagEnd, style } = node;
+    const tag = node.tagStart < 0 ? "" : this.#text.slice(node.tagStart, node.tagEnd);
+    if (tag === "!!binary") return this.#binary(text);
     if (this.#lacksLastBreak(node) && text.endsWith("\n")) return text.slice(0, -1);
-    const isResolved =
-      tagStart < 0 ? style === SCALAR_STYLE.PLAIN : RESOLVED_TAGS.has(this.#text.slice(tagStart, tagEnd));
-    return isResolved ? this.#resolve(text) : text;
+    const isResolved = tag === "" ? node.style === SCALAR_STYLE.PLAIN : RESOLVED_TAGS.has(tag);
+    // Only an escape between double quotes can make half a surrogate pair.
+    if (!isResolved) return node.style === SCALAR_STYLE.DOUBLE_QUOTED ? text.toWellFormed() : text;
+    if (!isKey && NOT_FINITE.test(text)) this.#fail(`JSON has no number ${text}: quote it to send a string`);
+    return this.#resolve(text);
+  }
+
+  #binary(text: string): string {
+    const base64 = text.replace(/[\r\n]/g, "");
+    if (base64.length % 4 !== 0 || !BASE64.test(base64))
+      this.#fail("!!binary value contains invalid base64 data");
+    return Buffer.from(base64, "base64").toString("utf8");
   }
 
   /** Compat: Go adds no final line break to a block scalar at the end of a file that lacks one. */
@@ -147,11 +159,10 @@ class DocumentReader {
     const merged: JsonValue[] = [];
     while (!this.#ends()) {
       const node = this.#peek();
-      const read = this.#value(depth);
-      // Keys stay as they are written: `on` and `1.0` are names.
-      const key =
-        typeof read !== "string" && node.type === EVENT_ID.SCALAR ? getScalarValue(this.#text, node) : read;
-      if (typeof key !== "string") this.#fail("a key must be a text");
+      const read = this.#value(depth, true);
+      if (typeof read === "object") this.#fail("a key must be a text");
+      // Compat: a key is resolved like a value and then written as a string: `on` is "true", `0x10` is "16".
+      const key = String(read);
       if (key === MERGE_KEY && node.type === EVENT_ID.SCALAR && node.style === SCALAR_STYLE.PLAIN) {
         merged.push(this.#value(depth));
         continue;

@@ -1,5 +1,5 @@
 /** Resolves an unquoted YAML scalar as Go does. Times and base-60 numbers (`1:30`) stay strings. */
-import type { JsonValue } from "@quorate/object";
+import { type JsonValue, jsonDouble, jsonInteger } from "@quorate/object";
 
 const NULL = /^(?:|~|null|Null|NULL)$/;
 const TRUE = /^(?:[yY]|[yY]es|YES|[tT]rue|TRUE|[oO]n|ON)$/;
@@ -7,6 +7,7 @@ const FALSE = /^(?:[nN]|[nN]o|NO|[fF]alse|FALSE|[oO]ff|OFF)$/;
 const NUMBER_START = /^[-+.\d]/;
 const OCTAL = /^0[0-7]+$/;
 const UNSIGNED = /^(?:0x[\da-f]+|0o[0-7]+|0b[01]+|(?:\.\d+|\d+(?:\.\d*)?)(?:e[-+]?\d+)?)$/i;
+const FLOAT = /^\d*[.e]/i;
 const NUMBER_1_2 = /^(?:0x[\da-fA-F]+|0o[0-7]+|[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?)$/;
 
 /** Numbers that JSON can't hold stay strings too, such as the commit hash `123e4567`. */
@@ -19,7 +20,12 @@ export function yamlScalar(text: string): JsonValue {
   if (!UNSIGNED.test(digits)) return text;
   const amount = OCTAL.test(digits) ? Number.parseInt(digits, 8) : Number(digits);
   if (!Number.isFinite(amount)) return text;
-  return text.startsWith("-") ? 0 - amount : amount;
+  const isNegative = text.startsWith("-");
+  if (amount <= Number.MAX_SAFE_INTEGER || amount > 2 ** 63 || FLOAT.test(digits)) {
+    return jsonDouble(isNegative ? 0 - amount : amount);
+  }
+  const exact = BigInt(OCTAL.test(digits) ? `0o${digits}` : digits);
+  return jsonInteger(isNegative ? -exact : exact);
 }
 
 /** As the core schema of YAML 1.2: `y`, `off` and `1_0` are strings, and `010` is ten. */

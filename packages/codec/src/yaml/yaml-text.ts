@@ -1,10 +1,24 @@
 /** Writes YAML as kube-apiserver does: with sorted keys, and quoted where Go would read another type. */
-import { DEFAULT_SCALAR_STYLE_RULES, dump, SCALAR_STYLE, type ScalarLayout, strTag } from "js-yaml";
+import {
+  DEFAULT_SCALAR_STYLE_RULES,
+  DUMP_SCHEMA,
+  dump,
+  intCoreTag,
+  SCALAR_STYLE,
+  type ScalarLayout,
+  strTag,
+} from "js-yaml";
 import { isTooDeepToIndent, PLAIN_LEVELS } from "../indentation.ts";
 import { yamlScalar } from "./yaml-scalar.ts";
 
 const END_MARK = "...\n";
+const INT = DUMP_SCHEMA.tags.find(({ tagName }) => tagName === intCoreTag.tagName) as typeof intCoreTag;
+const SCHEMA = DUMP_SCHEMA.withTags({
+  ...INT,
+  identify: (value: unknown) => typeof value === "bigint" || INT.identify(value),
+});
 const YAML_STYLE = {
+  schema: SCHEMA,
   sortKeys: true,
   lineWidth: -1,
   seqNoIndent: true,
@@ -31,5 +45,5 @@ export function yamlText(value: unknown): string {
 
 /** For terminals: keys in their own order, and with `quoteAll` every string in double quotes. */
 export function plainYamlText(value: unknown, quoteAll: boolean): string {
-  return dump(value, quoteAll ? { forceQuotes: true, quoteStyle: "double" } : {});
+  return dump(value, { schema: SCHEMA, ...(quoteAll && { forceQuotes: true, quoteStyle: "double" }) });
 }

@@ -1,6 +1,6 @@
 /** The thread of `yaml-thread.ts`: turns YAML into JSON and JSON into YAML, one job after the other. */
 import { parentPort } from "node:worker_threads";
-import { StatusError } from "@quorate/object";
+import { objectJson, parseJson, StatusError } from "@quorate/object";
 import { parseYaml } from "./parse-yaml.ts";
 import { yamlText } from "./yaml-text.ts";
 
@@ -14,10 +14,10 @@ export interface YamlJob {
 export type YamlResult = { readonly text: string; readonly repeated?: string } | { readonly refusal: string };
 
 function run({ from, text }: YamlJob): YamlResult {
-  if (from === "json") return { text: yamlText(JSON.parse(text)) };
+  if (from === "json") return { text: yamlText(parseJson(text)) };
   try {
     const { value, repeated } = parseYaml(text);
-    return { text: JSON.stringify(value), repeated };
+    return { text: objectJson(value), repeated };
   } catch (error) {
     if (error instanceof StatusError) return { refusal: error.message };
     throw error;

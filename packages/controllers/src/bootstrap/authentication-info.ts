@@ -2,7 +2,7 @@
  * The ConfigMap kube-system/extension-apiserver-authentication, with which extension API servers authenticate
  * requests. Several API servers write it; each adds its CAs and removes none.
  */
-import { type KubernetesObject, stringMapIn } from "@quorate/object";
+import { type KubernetesObject, objectJson, parseJson, stringMapIn } from "@quorate/object";
 import { decodePem, encodePem } from "@quorate/pki";
 
 /** Namespace and name of the ConfigMap. */
@@ -32,11 +32,11 @@ function mergePem(known: string | undefined, own: string): string {
 function mergeList(known: string | undefined, own: readonly string[]): string {
   let before: string[] = [];
   try {
-    before = known === undefined ? [] : (JSON.parse(known) as string[]);
+    before = known === undefined ? [] : (parseJson(known) as string[]);
   } catch {
     // An unparsable value is replaced.
   }
-  return JSON.stringify([...new Set([...before, ...own])]);
+  return objectJson([...new Set([...before, ...own])]);
 }
 
 /** The data merged with this server's values. */

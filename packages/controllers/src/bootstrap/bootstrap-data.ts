@@ -1,6 +1,6 @@
 /** kube-apiserver's bootstrap objects, as data: read from the file on demand and not cached. */
 import { readFile } from "node:fs/promises";
-import type { KubernetesObject } from "@quorate/object";
+import { type KubernetesObject, parseJson } from "@quorate/object";
 import { parseApiVersion, type SchemaRegistry } from "@quorate/schema";
 import type { BootstrapObject } from "./bootstrap-object.ts";
 import { isVersionServed, turnedOnVersions } from "./served-versions.ts";
@@ -16,7 +16,7 @@ function isServed(schema: SchemaRegistry, object: KubernetesObject): boolean {
 
 /** The bootstrap objects whose kinds are served. */
 export async function readBootstrapObjects(schema: SchemaRegistry): Promise<readonly BootstrapObject[]> {
-  const objects = JSON.parse(await readFile(FILE, "utf8")) as KubernetesObject[];
+  const objects = parseJson(await readFile(FILE, "utf8")) as KubernetesObject[];
   const services = schema.findKnownResource("apiregistration.k8s.io", "v1", "apiservices")!;
   const given = objects.flatMap((object) => {
     const { group, version } = parseApiVersion(object.apiVersion)!;

@@ -5,6 +5,7 @@
 
 import { ERRORS_MAX, errorTexts } from "../error-limit.ts";
 import { goValueText } from "../go-value-text.ts";
+import { isJsonNumber } from "../int64.ts";
 import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
 import { isObject } from "../patch/json-equal.ts";
 import type { MergeList, MergeMap, MergeScalar, MergeType } from "./merge-type.ts";
@@ -26,7 +27,7 @@ function isFitting(value: JsonValue, { map, list, scalar }: MergeType): boolean 
   if (value === null) return true;
   if (typeof value !== "object") {
     if (scalar === undefined) return false;
-    return scalar === "untyped" || typeof value === (scalar === "numeric" ? "number" : scalar);
+    return scalar === "untyped" || (scalar === "numeric" ? isJsonNumber(value) : typeof value === scalar);
   }
   if (Array.isArray(value)) return list !== undefined && areItemsFitting(value, list);
   if (map === undefined) return false;
@@ -96,9 +97,7 @@ function checkList(items: readonly JsonValue[], list: MergeList, path: string, e
 function scalarError(value: JsonValue, scalar: MergeScalar): string | undefined {
   switch (scalar) {
     case "numeric":
-      return typeof value === "number"
-        ? undefined
-        : `expected numeric (int or float), got ${goTypeOf(value)}`;
+      return isJsonNumber(value) ? undefined : `expected numeric (int or float), got ${goTypeOf(value)}`;
     case "string":
       if (typeof value === "string") return undefined;
       return `expected string, got &value.valueUnstructured{Value:${goValueText(value)}}`;

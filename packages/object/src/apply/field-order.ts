@@ -6,6 +6,8 @@
  */
 
 import { lookupTable } from "@quorate/base";
+import { isJsonNumber } from "../int64.ts";
+import { parseJson } from "../parse-json.ts";
 import { type FieldSet, LEAF, type MutableFieldSet } from "./field-set.ts";
 
 /** The rank of each kind of element, by its first letter. */
@@ -48,7 +50,7 @@ function compareElements(a: string, b: string): number {
   if (a === ".") return -1;
   if (b === ".") return 1;
   if (a[0] !== b[0]) return RANKS[a[0]!]! - RANKS[b[0]!]!;
-  return compareTexts(a, b) ?? compareValues(JSON.parse(a.slice(2)), JSON.parse(b.slice(2)));
+  return compareTexts(a, b) ?? compareValues(parseJson(a.slice(2)), parseJson(b.slice(2)));
 }
 
 /**
@@ -83,7 +85,7 @@ function compareValues(a: unknown, b: unknown): number {
     }
     return Object.keys(a).length - theirs.length;
   }
-  if (typeof a === typeof b)
+  if (typeof a === typeof b || (isJsonNumber(a) && isJsonNumber(b)))
     return (a as string) < (b as string) ? -1 : (a as string) > (b as string) ? 1 : 0;
   return typeof a < typeof b ? -1 : 1;
 }

@@ -6,6 +6,7 @@
 import { goJson } from "../go-quote.ts";
 import { fieldOf, objectIn } from "../json-read.ts";
 import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
+import { parseJson } from "../parse-json.ts";
 import { isObject } from "../patch/json-equal.ts";
 import { compareFields } from "./compare-fields.ts";
 import { differenceOf, type FieldSet } from "./field-set.ts";
@@ -24,7 +25,7 @@ export function lastAppliedFields(live: JsonObject, version: MergeVersion): Fiel
   const text = fieldOf(objectIn(live.metadata, "annotations"), LAST_APPLIED);
   if (typeof text !== "string" || text === "") return undefined;
   try {
-    const applied = JSON.parse(text) as JsonValue;
+    const applied = parseJson(text) as JsonValue;
     if (!isObject(applied) || applied.apiVersion !== version.apiVersion) return undefined;
     const fields = appliedFields(applied, version.type);
     const changes = compareFields(applied, live, version.type);

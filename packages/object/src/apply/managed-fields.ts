@@ -5,6 +5,7 @@
 
 import { addToGroup } from "../groups.ts";
 import type { JsonObject, JsonValue, ManagedFieldsEntry } from "../kubernetes-object.ts";
+import { objectJson } from "../object-json.ts";
 import { isObject, jsonEqual } from "../patch/json-equal.ts";
 import { inFieldOrder } from "./field-order.ts";
 import { type FieldSet, isBare, LEAF, type MutableFieldSet, SELF, unionOf, unionOfAll } from "./field-set.ts";
@@ -96,7 +97,7 @@ export function readOwnership(entries: readonly ManagedFieldsEntry[] | undefined
  */
 export function lastOfEachOwner(entries: Ownership): Ownership {
   const ownerOf = ({ manager = "", operation, apiVersion, subresource = "" }: OwnedFields) =>
-    JSON.stringify([manager, subresource, operation === "Apply" || apiVersion]);
+    objectJson([manager, subresource, operation === "Apply" || apiVersion]);
   return sortedOwnership([...new Map(entries.map((entry) => [ownerOf(entry), entry])).values()]);
 }
 
@@ -127,7 +128,7 @@ export function ownershipError(entries: readonly ManagedFieldsEntry[] | undefine
     if (!apiVersion) return "apiVersion must not be empty";
     if (!fieldsType) return `missing fieldsType in managed fields entry ${index}`;
     if (fieldsType !== "FieldsV1") {
-      return `invalid fieldsType ${JSON.stringify(fieldsType)} in managed fields entry ${index}`;
+      return `invalid fieldsType ${objectJson(fieldsType)} in managed fields entry ${index}`;
     }
     if (fieldsV1 && readFields(fieldsV1) === undefined) return `error decoding set of entry ${index}`;
   }

@@ -4,6 +4,8 @@
  */
 import { goJson, goQuote } from "../go-quote.ts";
 import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
+import { objectJson } from "../object-json.ts";
+import { parseJson } from "../parse-json.ts";
 import { ownField } from "../set-own.ts";
 import type { MergeList } from "./merge-type.ts";
 
@@ -122,7 +124,7 @@ export function canonicalElement(element: string): string | undefined {
 function readElement(element: string): string | undefined {
   let value: unknown;
   try {
-    value = JSON.parse(element.slice(2));
+    value = parseJson(element.slice(2));
   } catch {
     return undefined;
   }
@@ -139,9 +141,9 @@ export function elementText(element: string): string {
     case "f":
       return `.${content}`;
     case "v":
-      return `[=${valueText(JSON.parse(content))}]`;
+      return `[=${valueText(parseJson(content))}]`;
     case "k": {
-      const fields = Object.entries(JSON.parse(content) as JsonObject);
+      const fields = Object.entries(parseJson(content) as JsonObject);
       return `[${fields.map(([name, value]) => `${name}=${valueText(value)}`).join(",")}]`;
     }
     default:
@@ -150,7 +152,7 @@ export function elementText(element: string): string {
 }
 
 function valueText(value: unknown): string {
-  return typeof value === "string" ? goQuote(value) : JSON.stringify(value);
+  return typeof value === "string" ? goQuote(value) : objectJson(value);
 }
 
 /** The order in which messages name the fields of a node. */

@@ -5,6 +5,7 @@
 
 import { addToGroup } from "../groups.ts";
 import type { ManagedFieldsEntry } from "../kubernetes-object.ts";
+import { objectJson } from "../object-json.ts";
 import { containsField, differenceOf, type FieldSet, fieldSetOf, unionOf } from "./field-set.ts";
 import {
   type FieldOwner,
@@ -74,5 +75,5 @@ export function ownershipAfterScale(
 }
 
 function managerKey({ manager = "", subresource = "" }: OwnedFields): string {
-  return JSON.stringify([manager, subresource]);
+  return objectJson([manager, subresource]);
 }

@@ -5,6 +5,7 @@
  *   current [a, b, c], patch order [c, d]  ->  server-only [a, b], named [c, d]  ->  [a, b, c, d]
  */
 import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
+import { objectJson } from "../object-json.ts";
 import { unclassified } from "../statuses.ts";
 import { isObject } from "./json-equal.ts";
 
@@ -95,8 +96,8 @@ export function checkSetOrder(
     while (at < order.length && !sameItem(item, order[at]!, mergeKey)) at++;
     if (at >= order.length) {
       throw unclassified(
-        `The order in patch list:\n${JSON.stringify(patch)}\n doesn't match $setElementOrder list:\n` +
-          `${JSON.stringify(order)}\n`,
+        `The order in patch list:\n${objectJson(patch)}\n doesn't match $setElementOrder list:\n` +
+          `${objectJson(order)}\n`,
       );
     }
     at++;

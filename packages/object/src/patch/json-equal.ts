@@ -1,6 +1,5 @@
 /** Structural equality of JSON values; an absent key and an undefined one are the same. */
 import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
-import { ownField } from "../set-own.ts";
 
 export function isObject(value: unknown): value is JsonObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
@@ -27,27 +26,6 @@ function objectsEqual(a: JsonObject, b: JsonObject): boolean {
   }
   for (const key in b) if (b[key] !== undefined) count--;
   return count === 0;
-}
-
-/**
- * Semantic equality: null and an empty list equal an absent value, at any depth. An empty object does not: an
- * empty selector matches everything, no selector nothing.
- */
-export function meansSame(a: unknown, b: unknown): boolean {
-  if (a === b) return true;
-  if (isNothing(a)) return isNothing(b);
-  if (typeof a !== "object" || typeof b !== "object" || isNothing(b)) return false;
-  if (Array.isArray(a) || Array.isArray(b)) {
-    if (!Array.isArray(a) || !Array.isArray(b) || a.length !== b.length) return false;
-    return a.every((item, at) => meansSame(item, b[at]));
-  }
-  for (const key in a) if (!meansSame((a as JsonObject)[key], ownField(b as JsonObject, key))) return false;
-  for (const key in b) if (!Object.hasOwn(a!, key) && !isNothing((b as JsonObject)[key])) return false;
-  return true;
-}
-
-function isNothing(value: unknown): boolean {
-  return value === null || value === undefined || (Array.isArray(value) && value.length === 0);
 }
 
 /** A deep copy that shares nothing with the original. */

@@ -6,6 +6,8 @@
 
 import { isDeeperThan, JSON_DEPTH_MAX } from "../json-depth.ts";
 import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
+import { objectJson } from "../object-json.ts";
+import { parseJson } from "../parse-json.ts";
 import { setOwn } from "../set-own.ts";
 import { badRequest, entityTooLarge, unprocessable } from "../statuses.ts";
 import { isObject, jsonEqual } from "./json-equal.ts";
@@ -161,7 +163,7 @@ class Application {
     const value = this.#read(op, from) ?? null;
     if (op === "copy") {
       requireShallow(value, path);
-      const text = JSON.stringify(value);
+      const text = objectJson(value);
       this.#copiedBytes += text.length;
       if (this.#copiedBytes > JSON_PATCH_COPY_BYTES_MAX) {
         throw new PatchFailure(
@@ -169,7 +171,7 @@ class Application {
             `${this.#copiedBytes}, exceeding the limit ${JSON_PATCH_COPY_BYTES_MAX}`,
         );
       }
-      this.#add(op, path, JSON.parse(text) as JsonValue);
+      this.#add(op, path, parseJson(text) as JsonValue);
       return;
     }
     const { container, key } = this.#find(op, from, "from");

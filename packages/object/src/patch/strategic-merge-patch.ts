@@ -12,6 +12,7 @@
 
 import { JsonSet } from "../json-set.ts";
 import type { JsonObject, JsonValue } from "../kubernetes-object.ts";
+import { objectJson } from "../object-json.ts";
 
 import { ownField, setOwn } from "../set-own.ts";
 
@@ -35,9 +36,7 @@ export interface PatchSchema {
 
 /** The error for a field that the struct does not have. */
 export function unknownPatchField(name: string, goType: string): Error {
-  return unclassified(
-    `unable to find api field in struct ${goType} for the json field ${JSON.stringify(name)}`,
-  );
+  return unclassified(`unable to find api field in struct ${goType} for the json field ${objectJson(name)}`);
 }
 
 const DELETE_LIST = "$deleteFromPrimitiveList";

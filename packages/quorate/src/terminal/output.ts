@@ -18,19 +18,33 @@ export function outputOption(plain: "table" | "text"): Option {
 /**
  * Writes the value in the form that was asked for; `render` makes the one for people. Ids are hexadecimal.
  */
-export async function printOutput(value: unknown, form: OutputForm, render: () => string): Promise<void> {
+export async function printOutput(
+  value: unknown,
+  form: OutputForm,
+  render: () => string,
+  toJson = jsonWithIds,
+): Promise<void> {
   process.stdout.write(
-    form === "plain" ? escapeControlCharacters(render(), "lines") : await renderValue(value, form),
+    form === "plain" ? escapeControlCharacters(render(), "lines") : await renderValue(value, form, toJson),
   );
 }
 
-/** As JSON or YAML with ids in hexadecimal, as etcdctl shows them. */
-export async function renderValue(value: unknown, form: "json" | "yaml"): Promise<string> {
-  const shown = (_key: string, part: unknown) => (typeof part === "bigint" ? part.toString(16) : part);
-  const json = JSON.stringify(value, shown, 2);
+/** With ids in hexadecimal, as etcdctl shows them. */
+function jsonWithIds(value: unknown, indent: number): string {
+  return JSON.stringify(value, (_key, part) => (typeof part === "bigint" ? part.toString(16) : part), indent);
+}
+
+/** As JSON or YAML. For API objects, whose bigints are numbers and not ids, pass `objectJson`. */
+export async function renderValue(
+  value: unknown,
+  form: "json" | "yaml",
+  toJson = jsonWithIds,
+): Promise<string> {
+  const json = toJson(value, 2);
   const escaped = escapeControlCharacters(json, "json");
   if (form === "json") return `${escaped}\n`;
   // JSON's escapes are YAML's too, but only between double quotes.
   const { plainYamlText } = await import("@quorate/codec/yaml");
-  return escapeControlCharacters(plainYamlText(JSON.parse(json), escaped !== json), "json");
+  const { parseJson } = await import("@quorate/object");
+  return escapeControlCharacters(plainYamlText(parseJson(json), escaped !== json), "json");
 }

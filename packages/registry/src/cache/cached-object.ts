@@ -9,12 +9,19 @@ import {
   type JsonObject,
   type KubernetesObject,
   objectJson,
+  parseJson,
   rememberStoredRawExtensions,
 } from "@quorate/object";
 import type { KindVersions } from "@quorate/schema";
 import type { StoredObject } from "../stored-object.ts";
 import { readLabels } from "./read-labels.ts";
-import { isEncryptedValue, metadataOffset, replaceVersion, spliceVersion } from "./stored-bytes.ts";
+import {
+  inStoredOrder,
+  isEncryptedValue,
+  metadataOffset,
+  replaceVersion,
+  spliceVersion,
+} from "./stored-bytes.ts";
 
 /** Converts a value that another server stored (protobuf, other field order) to our JSON form; may throw. */
 export interface ForeignReader {
@@ -112,7 +119,7 @@ export class CachedObject implements StoredObject {
 
   decode(): KubernetesObject {
     const { json } = this;
-    return rememberStoredRawExtensions(JSON.parse(json.toString("utf8")) as KubernetesObject, json);
+    return rememberStoredRawExtensions(parseJson(json.toString("utf8")) as KubernetesObject, json);
   }
 
   /** The object's labels, read once. */
@@ -165,10 +172,8 @@ export class CachedObject implements StoredObject {
       this.#views = kind;
       return this;
     }
-    const object =
-      json === undefined
-        ? this
-        : new CachedObject(this.namespace, this.name, this.revision, Buffer.from(objectJson(json)));
+    const bytes = json && Buffer.from(objectJson(inStoredOrder(json as unknown as KubernetesObject)));
+    const object = bytes ? new CachedObject(this.namespace, this.name, this.revision, bytes) : this;
     if (!(this.#views instanceof Map)) this.#views = new Map();
     this.#views.set(kind.apiVersion, { by: kind, object });
     return object;

@@ -5,7 +5,7 @@
  *
  *     {..."fieldsV1":{"f:data":{...}}...}  ->  parse {..."fieldsV1":"<mark>"...}  ->  insert the cached set
  */
-import { freezeFields, type JsonObject, type KubernetesObject, objectJson } from "@quorate/object";
+import { freezeFields, type JsonObject, type KubernetesObject, objectJson, parseJson } from "@quorate/object";
 
 /** Quotes within strings are escaped, so this matches only a key whose value is an object. */
 const OPENING = ',"fieldsV1":{';
@@ -47,15 +47,15 @@ export class FieldSetCache {
       at += set.text.length;
       from = at;
     }
-    const object = JSON.parse(short + text.slice(from)) as KubernetesObject;
+    const object = parseJson(short + text.slice(from)) as KubernetesObject;
     const entries = object.metadata.managedFields ?? [];
     let placed = 0;
     for (const entry of entries)
       if ((entry.fieldsV1 as unknown) === MARK) entry.fieldsV1 = found[placed++]!.fields;
     // A placeholder was elsewhere, for example in an embedded object.
-    if (placed < found.length) return JSON.parse(text) as KubernetesObject;
+    if (placed < found.length) return parseJson(text) as KubernetesObject;
     if (placed < entries.length && ++this.#misses % LEARNING_EVERY === 0) {
-      for (const { fieldsV1 } of entries) this.#learn(JSON.stringify(fieldsV1 ?? {}));
+      for (const { fieldsV1 } of entries) this.#learn(objectJson(fieldsV1 ?? {}));
     }
     return object;
   }
@@ -63,7 +63,7 @@ export class FieldSetCache {
   #learn(text: string): void {
     if (text.length < LENGTH_MIN || text.length > LENGTH_MAX) return;
     if (this.#sets.some((known) => known.text === text)) return;
-    const fields = JSON.parse(text) as JsonObject;
+    const fields = parseJson(text) as JsonObject;
     if (!freezeFields(fields)) return;
     texts.set(fields, text);
     this.#sets = [{ text, fields }, ...this.#sets.slice(0, SETS_MAX - 1)];

@@ -2,6 +2,8 @@
  * The labels of an object straight from its bytes: walks over the fields of the metadata without decoding
  * them, so that a selector over a hundred thousand objects costs microseconds each, not a parse of each.
  */
+
+import { parseJson } from "@quorate/object";
 import { isAt } from "./stored-bytes.ts";
 
 const QUOTE = 0x22;
@@ -38,11 +40,11 @@ const known = new Map<string, Readonly<Record<string, string>>>();
 
 /** Objects that one controller created have the same labels, and share them here. */
 function labelsOf(text: string): Readonly<Record<string, string>> {
-  if (text.length > CACHED_LENGTH_MAX) return JSON.parse(text);
+  if (text.length > CACHED_LENGTH_MAX) return parseJson(text) as Record<string, string>;
   let labels = known.get(text);
   if (labels === undefined) {
     if (known.size >= CACHED_MAX) known.clear();
-    labels = JSON.parse(text) as Record<string, string>;
+    labels = parseJson(text) as Record<string, string>;
     known.set(text, labels);
   }
   return labels;

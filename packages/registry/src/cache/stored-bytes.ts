@@ -4,7 +4,13 @@
  */
 
 import type { BytePool } from "@quorate/base";
-import { type KubernetesObject, objectJson, withRawExtensions } from "@quorate/object";
+import {
+  inKeyOrder,
+  type JsonObject,
+  type KubernetesObject,
+  objectJson,
+  withRawExtensions,
+} from "@quorate/object";
 import { stringifyObject } from "./field-set-cache.ts";
 
 const KIND = Buffer.from('{"kind":"');
@@ -31,6 +37,11 @@ export function encodeStored(object: KubernetesObject): Buffer {
   if (beginsAsStored(object)) return bytesOf(object, stringifyObject({ ...object, metadata }));
   const { kind, apiVersion, metadata: _given, ...rest } = object;
   return bytesOf(object, objectJson({ kind, apiVersion, metadata, ...rest }));
+}
+
+/** A custom resource as it is stored and served: the keys after its metadata are sorted, at every depth. */
+export function inStoredOrder({ kind, apiVersion, metadata, ...rest }: KubernetesObject): KubernetesObject {
+  return { kind, apiVersion, metadata, ...(inKeyOrder(rest as JsonObject) as JsonObject) };
 }
 
 function bytesOf(object: KubernetesObject, json: string): Buffer {

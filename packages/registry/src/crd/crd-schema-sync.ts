@@ -5,7 +5,7 @@
  */
 
 import { CompiledCrd, hasCondition } from "@quorate/crd";
-import { type KubernetesObject, objectIn } from "@quorate/object";
+import { type KubernetesObject, objectIn, objectJson } from "@quorate/object";
 import type { SchemaRegistry } from "@quorate/schema";
 import type { CachedObject } from "../cache/cached-object.ts";
 import type { ResourceCache } from "../cache/resource-cache.ts";
@@ -75,7 +75,7 @@ function stateOf(definition: KubernetesObject): string | undefined {
   if (!hasCondition(definition, "Established")) return undefined;
   const { uid, generation } = definition.metadata;
   const names = objectIn(definition.status, "acceptedNames");
-  return JSON.stringify([uid, generation, names, hasCondition(definition, "Terminating")]);
+  return objectJson([uid, generation, names, hasCondition(definition, "Terminating")]);
 }
 
 /** An unreadable CRD counts as absent: its kinds would be unusable. */

@@ -12,6 +12,7 @@ import {
   type JsonObject,
   type KubernetesObject,
   numberIn,
+  objectJson,
   objectsIn,
   stringIn,
 } from "@quorate/object";
@@ -47,7 +48,7 @@ export class ServicePorts {
     if (next) new PortAllocation(next, before, this).take();
     const after = portsOf(next?.spec);
     const { namespace, name } = (next ?? current!).metadata;
-    const owner = Buffer.from(JSON.stringify({ service: `${namespace}/${name}` }));
+    const owner = Buffer.from(objectJson({ service: `${namespace}/${name}` }));
     const { prefix } = this.#options.ports;
     return [
       ...[...after]

@@ -7,13 +7,17 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { internalError, type JsonObject, type KubernetesObject } from "@quorate/object";
 import type { KindVersions, ResourceTable } from "@quorate/schema";
 import type { CachedObject } from "../cache/cached-object.ts";
-import { encodeStored } from "../cache/stored-bytes.ts";
+import { encodeStored, inStoredOrder } from "../cache/stored-bytes.ts";
 import type { ConvertObjects } from "./object-converter.ts";
 
 /** Bound: objects that are pruned and defaulted before yielding to the event loop. */
 const FITTED_AT_ONCE = 64;
 /** Bound: objects in one ConversionReview. */
 const CONVERTED_AT_ONCE = 500;
+
+function encodeSorted(object: KubernetesObject): Buffer {
+  return encodeStored(inStoredOrder(object));
+}
 
 /** One version's view of the stored objects. */
 export class ObjectVersions {
@@ -49,6 +53,16 @@ export class ObjectVersions {
     return this.now(object) ?? (await this.all([object]))[0]!;
   }
 
+  /** As `one`, but a conversion webhook is called even if its result for this revision is cached. */
+  async anew(object: CachedObject): Promise<CachedObject> {
+    const kind = this.#kind();
+    const isConverted =
+      kind.webhook !== undefined &&
+      object.shownBy(kind) !== object &&
+      object.decode().apiVersion !== kind.apiVersion;
+    return isConverted ? (await this.#probe([object]))[0]! : this.one(object);
+  }
+
   /** All of them in this version, in slices where they are many. */
   async all(objects: readonly CachedObject[]): Promise<readonly CachedObject[]> {
     const kind = this.#kind();
@@ -75,9 +89,9 @@ export class ObjectVersions {
   /** The bytes to store of an object of this version, which is not changed. */
   encode(object: KubernetesObject): Buffer | Promise<Buffer> {
     const kind = this.#kind();
-    if (kind.storedAs === kind.apiVersion) return encodeStored(object);
-    if (kind.webhook !== undefined) return this.convert(object, kind.storedAs).then(encodeStored);
-    return encodeStored(this.asStored(object));
+    if (kind.storedAs === kind.apiVersion) return encodeSorted(object);
+    if (kind.webhook !== undefined) return this.convert(object, kind.storedAs).then(encodeSorted);
+    return encodeSorted(this.asStored(object));
   }
 
   /** As `encode` would write it; unchanged if that needs a webhook. */

@@ -46,7 +46,9 @@ export class VersionedStore extends GenericStore {
   }
 
   override async get(namespace: string, name: string, point?: ReadPoint): Promise<StoredObject> {
-    return this.#versions.one((await super.get(namespace, name, point)) as CachedObject);
+    const object = (await super.get(namespace, name, point)) as CachedObject;
+    // Compat: kube-apiserver serves only a get with a resourceVersion from its cache of converted objects.
+    return point?.resourceVersion ? this.#versions.one(object) : this.#versions.anew(object);
   }
 
   override async list(options: ListOptions): Promise<ListResult> {
@@ -82,6 +84,8 @@ export class VersionedStore extends GenericStore {
     options: DeleteOptions,
     context: WriteContext,
   ): Promise<DeleteResult> {
+    // A deletion begins with such a get, and fails while the conversion webhook does.
+    if (this.convert !== undefined) await this.get(namespace, name);
     const { object, deleted, uid } = await super.delete(namespace, name, options, context);
     return { object: await this.#versions.one(object as CachedObject), deleted, uid };
   }

@@ -8,6 +8,7 @@ import {
   type JsonObject,
   type KubernetesObject,
   type MergeVersion,
+  objectJson,
   StatusError,
 } from "@quorate/object";
 import { FieldTracking, type FieldWriter, setManagedFields } from "./field-tracking.ts";
@@ -76,7 +77,7 @@ export class ConvertingTracking {
     const { kind: _kind, apiVersion: _from, metadata = {}, ...content } = object;
     // Compat: the webhook is not called for an empty object.
     if (Object.keys(content).length === 0 && !hasField(metadata, "name")) return { ...object, apiVersion };
-    const key = apiVersion + JSON.stringify(object);
+    const key = apiVersion + objectJson(object);
     const response = this.#responses.get(key);
     if (response !== undefined) return response;
     throw new Unconverted(async () => {

@@ -11,8 +11,11 @@
  */
 import {
   formatDuration,
+  isInt64,
   type JsonObject,
   type JsonValue,
+  jsonDouble,
+  objectJson,
   parseDuration,
   QuantityError,
   setOwn,
@@ -126,10 +129,10 @@ class Reader {
         if (typeof value === "boolean") return value;
         break;
       case plan.INT:
-        if (typeof value === "number") return this.#integer(of, value);
+        if (isNumber(value)) return this.#integer(of, value);
         break;
       case plan.DOUBLE:
-        if (typeof value === "number") return value;
+        if (isNumber(value)) return jsonDouble(typeof value === "number" ? value : Number(numberText(value)));
         break;
       case plan.STRUCT:
         return this.struct(of.struct, value, of.table.goType);
@@ -145,12 +148,15 @@ class Reader {
     throw this.#mismatch(value, of.table.goType, of.code);
   }
 
-  #integer(of: ValuePlan, value: number): number {
-    if (Number.isInteger(value) && value >= of.min && value <= of.max) return value === 0 ? 0 : value;
+  #integer(of: ValuePlan, value: NumberValue): number | bigint {
+    if (typeof value === "number") {
+      if (Number.isInteger(value) && value >= of.min && value <= of.max)
+        return value === 0 ? 0 : jsonDouble(value);
+    } else if (typeof value === "bigint" && of.table.type === "int64") return value;
     const goType = of.code === plan.INT ? of.table.goType : "int32";
     const field = `Go struct field ${this.#fieldText()}`;
-    const message = `json: cannot unmarshal number ${value} into ${field} of type ${goType}`;
-    const isFraction = of.code === plan.INT && !Number.isInteger(value);
+    const message = `json: cannot unmarshal number ${numberText(value)} into ${field} of type ${goType}`;
+    const isFraction = of.code === plan.INT && !isInt64(value);
     const restored = isFraction ? `cannot convert float64 to ${goType}` : message;
     throw new DecodeError(message, this.#pathText(), restored);
   }
@@ -202,7 +208,7 @@ class Reader {
         return this.#quantity(value);
       case plan.INT_OR_STRING:
         if (typeof value === "string") return value;
-        if (typeof value === "number") return this.#integer(of, value);
+        if (isNumber(value)) return this.#integer(of, value);
         throw this.#mismatch(value, "int32");
       case plan.BYTES:
         return this.#bytes(of, value);
@@ -223,15 +229,31 @@ class Reader {
 
   #quantity(value: unknown): string {
     try {
-      if (typeof value === "string" || typeof value === "number") return quantityText(value);
-      return quantityText(JSON.stringify(value));
+      if (typeof value === "string") return quantityText(value);
+      return quantityText(isNumber(value) ? numberText(value) : objectJson(value));
     } catch (error) {
       if (error instanceof QuantityError) throw new DecodeError(error.message, this.#pathText());
       throw error;
     }
   }
 
+  /** Compat: Go also reads bytes from a list of numbers, which is how Rust's serde writes them. */
+  #byteList(list: readonly unknown[]): string {
+    const bytes = list.map((item) => {
+      if (item === null) return 0;
+      if (!isNumber(item)) throw this.#mismatch(item, "uint8");
+      if (typeof item === "number" && item === (item & 0xff)) return item;
+      const into = `Go struct field ${this.#fieldText()} of type uint8`;
+      throw new DecodeError(
+        `json: cannot unmarshal number ${numberText(item)} into ${into}`,
+        this.#pathText(),
+      );
+    });
+    return Buffer.from(bytes).toString("base64");
+  }
+
   #bytes(of: ValuePlan, value: unknown): string {
+    if (Array.isArray(value)) return this.#byteList(value);
     if (typeof value !== "string") throw this.#mismatch(value, of.table.goType, plan.LIST);
     const text = canonicalBase64(value);
     if (typeof text === "string") return text;
@@ -243,7 +265,7 @@ class Reader {
     if (typeof value !== "string") throw this.#mismatch(value, "string");
     const nanoseconds = parseDuration(value);
     if (!Number.isNaN(nanoseconds)) return formatDuration(nanoseconds);
-    throw new DecodeError(`time: invalid duration ${JSON.stringify(value)}`, this.#pathText());
+    throw new DecodeError(`time: invalid duration ${objectJson(value)}`, this.#pathText());
   }
 
   /** The unions of JSONSchemaProps: a schema, or a boolean, a list of schemas, a list of strings. */
@@ -341,6 +363,17 @@ function inOrder(type: TypePlan, object: JsonObject): JsonObject {
   return out;
 }
 
+/** A symbol stands for a whole number that was written as a float: see `parseWholeFloats`. */
+type NumberValue = number | bigint | symbol;
+
+function isNumber(value: unknown): value is NumberValue {
+  return typeof value === "number" || typeof value === "bigint" || typeof value === "symbol";
+}
+
+function numberText(value: NumberValue): string {
+  return typeof value === "symbol" ? value.description! : String(value);
+}
+
 function byIndex(a: FieldPlan, b: FieldPlan): number {
   return a.index - b.index;
 }
@@ -365,6 +398,7 @@ function jsonWord(value: unknown): string {
     case "string":
       return "string";
     case "number":
+    case "bigint":
       return "number";
     case "boolean":
       return "bool";

@@ -15,8 +15,8 @@ const INT64_DIGITS = 18;
 /**
  * The text that is stored; throws QuantityError with kube-apiserver's message where the input is no quantity.
  */
-export function quantityText(input: string | number): string {
-  const text = typeof input === "number" ? String(input) : input.trim();
+export function quantityText(input: string): string {
+  const text = input.trim();
   if (USUAL.test(text) && !/000[^\d]?$/.test(text)) return text;
   const rewritten = canonical(text);
   if (rewritten === text || rewritten === "0") return rewritten;

@@ -2,6 +2,8 @@
  * Why a value does not fit, in the words of kube-apiserver's converter from maps to objects: it reads what a
  * strategic merge patch leaves, and never sees JSON.
  */
+
+import { isInt64, isJsonNumber } from "@quorate/object";
 import * as plan from "./type-plan.ts";
 
 const SHAPES: ReadonlyMap<number, string> = new Map([
@@ -22,7 +24,7 @@ export function restoreMessage(code: number, value: unknown, goType: string): st
 
 function goKind(value: unknown): string {
   if (Array.isArray(value)) return "slice";
-  if (typeof value === "number") return Number.isInteger(value) ? "int64" : "float64";
+  if (isJsonNumber(value)) return isInt64(value) ? "int64" : "float64";
   return typeof value === "string" ? "string" : typeof value === "boolean" ? "bool" : "map";
 }
 

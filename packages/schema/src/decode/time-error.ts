@@ -3,6 +3,7 @@
  * or which number is out of range. Only called when reading has failed.
  */
 import { lookupTable } from "@quorate/base";
+import { objectJson } from "@quorate/object";
 
 interface Part {
   readonly layout: string;
@@ -38,13 +39,13 @@ const RANGES: Readonly<Record<string, readonly [name: string, from: number, to: 
 
 /** The message for `text`, read as a Time or as a MicroTime. */
 export function timeErrorText(text: string, isMicro: boolean): string {
-  const shown = JSON.stringify(text);
+  const shown = objectJson(text);
   const layout = isMicro ? "2006-01-02T15:04:05.000000Z07:00" : "2006-01-02T15:04:05Z07:00";
   let rest = text;
   for (const part of [...DATE_AND_TIME, isMicro ? FRACTION : OPTIONAL_FRACTION, ZONE]) {
     const match = part.pattern.exec(rest);
     if (match === null) {
-      return `parsing time ${shown} as "${layout}": cannot parse ${JSON.stringify(rest)} as "${part.layout}"`;
+      return `parsing time ${shown} as "${layout}": cannot parse ${objectJson(rest)} as "${part.layout}"`;
     }
     const range = RANGES[part.layout];
     const value = Number(match[0]);
@@ -53,6 +54,6 @@ export function timeErrorText(text: string, isMicro: boolean): string {
     }
     rest = rest.slice(match[0].length);
   }
-  if (rest !== "") return `parsing time ${shown}: extra text: ${JSON.stringify(rest)}`;
+  if (rest !== "") return `parsing time ${shown}: extra text: ${objectJson(rest)}`;
   return `parsing time ${shown}: day out of range`;
 }

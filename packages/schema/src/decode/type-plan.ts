@@ -42,6 +42,9 @@ const CODES: Readonly<Record<ValueType, number>> = {
   map: MAP,
 };
 
+/** The largest double within int64. */
+const INT64_DOUBLE_MAX = 2 ** 63 - 1024;
+
 /** Finds a struct by name. */
 export type Resolve = (ref: TypeName) => TypeTable;
 
@@ -50,7 +53,7 @@ export class ValuePlan {
   readonly code: number;
   readonly table: ValueTable;
   readonly elem: ValuePlan | undefined;
-  /** Bounds of an integer, inclusive. */
+  /** Bounds of an integer that is a `number`, inclusive. */
   readonly min: number;
   readonly max: number;
   readonly #resolve: Resolve;
@@ -60,8 +63,8 @@ export class ValuePlan {
     this.code = CODES[table.type];
     this.table = table;
     this.elem = table.elem === undefined ? undefined : new ValuePlan(table.elem, resolve);
-    this.min = table.type === "int64" ? -(2 ** 63) : -(2 ** 31);
-    this.max = table.type === "int64" ? 2 ** 63 : 2 ** 31 - 1;
+    this.min = table.type === "int64" ? -INT64_DOUBLE_MAX : -(2 ** 31);
+    this.max = table.type === "int64" ? INT64_DOUBLE_MAX : 2 ** 31 - 1;
     this.#resolve = resolve;
   }
 

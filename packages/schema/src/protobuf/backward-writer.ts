@@ -58,12 +58,12 @@ export class BackwardWriter {
   }
 
   /** An int32 or int64: ten bytes where negative. */
-  integer(value: number): void {
-    if (value >= 0 && value <= Number.MAX_SAFE_INTEGER) {
+  integer(value: number | bigint): void {
+    if (typeof value === "number" && value >= 0 && value <= Number.MAX_SAFE_INTEGER) {
       this.unsigned(value);
       return;
     }
-    // The largest int64 is 2^63 as a double, which would come out negative.
+    // The longest duration is 2^63 nanoseconds as a double, which would come out negative.
     let rest = value === 2 ** 63 ? 2n ** 63n - 1n : BigInt.asUintN(64, BigInt(value));
     const bytes: number[] = [];
     while (rest > 0x7fn) {

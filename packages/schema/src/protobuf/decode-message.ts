@@ -6,6 +6,7 @@ import {
   formatDuration,
   type JsonObject,
   type JsonValue,
+  parseSentJson,
   rememberRawExtension,
   setOwn,
 } from "@quorate/object";
@@ -121,7 +122,7 @@ function readValue(reader: ForwardReader, end: number, of: ProtoValue, depth: nu
     case "bool":
       return reader.integer(end) !== 0;
     case "int32":
-      return reader.integer(end) | 0;
+      return reader.int32(end);
     case "int64":
       return reader.integer(end);
     case "double":
@@ -192,7 +193,7 @@ function readNumbers(reader: ForwardReader, end: number): Record<number, number>
   const numbers: Record<number, number> = {};
   eachField(reader, end, (number, wire) => {
     if (wire !== 0) return false;
-    numbers[number] = reader.integer(end);
+    numbers[number] = Number(reader.integer(end));
     return true;
   });
   return numbers;
@@ -210,7 +211,7 @@ function readIntOrString(reader: ForwardReader, end: number): string | number {
   let text = "";
   eachField(reader, end, (field) => {
     if (field === 1) isText = reader.integer(end) === 1;
-    else if (field === 2) number = reader.integer(end) | 0;
+    else if (field === 2) number = reader.int32(end);
     else if (field === 3) text = reader.string(end);
     else return false;
     return true;
@@ -222,7 +223,7 @@ function readRaw(bytes: Buffer | undefined, keepsBytes: boolean): JsonValue {
   if (bytes === undefined || bytes.length === 0) return null;
   try {
     const text = bytes.toString("utf8");
-    const value = JSON.parse(text) as JsonValue;
+    const value = parseSentJson(text);
     if (keepsBytes) rememberRawExtension(value, text);
     return value;
   } catch {

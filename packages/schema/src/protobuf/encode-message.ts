@@ -3,7 +3,13 @@
  * strings and structs always (zero where absent), pointers, lists and maps only when they are there, fields
  * ascending, map entries by key.
  */
-import { type JsonObject, type JsonValue, parseDuration, rawExtensionText } from "@quorate/object";
+import {
+  type JsonObject,
+  type JsonValue,
+  objectJson,
+  parseDuration,
+  rawExtensionText,
+} from "@quorate/object";
 import { parseInstant } from "../decode/time-text.ts";
 import { RAW_EXTENSION, type TypeTable } from "../kind.ts";
 import { BackwardWriter } from "./backward-writer.ts";
@@ -109,10 +115,10 @@ function writeValue(writer: BackwardWriter, of: ProtoValue, value: JsonValue | u
       return;
     case "int32":
     case "int64":
-      writer.integer((value as number | undefined) ?? 0);
+      writer.integer((value as number | bigint | undefined) ?? 0);
       return;
     case "double":
-      writer.double((value as number | undefined) ?? 0);
+      writer.double(Number(value ?? 0));
       return;
     case "bytes":
       writer.base64((value as string | undefined) ?? "");
@@ -147,7 +153,7 @@ function writeMessage(writer: BackwardWriter, of: ProtoValue, value: JsonValue |
       return;
     case "raw":
       if (value === undefined) return;
-      writer.string(of.table.ref === RAW_EXTENSION ? rawExtensionText(value) : JSON.stringify(value));
+      writer.string(of.table.ref === RAW_EXTENSION ? rawExtensionText(value) : objectJson(value));
       writer.byte(TAG_1_BYTES);
       return;
     case "list":

@@ -3,7 +3,7 @@
  * CodedError `BadProtobuf`, never a read beyond the buffer.
  */
 import { CodedError } from "@quorate/base";
-import { tooManyObjects } from "@quorate/object";
+import { jsonInteger, tooManyObjects } from "@quorate/object";
 import { BYTES, FIXED32, FIXED64, VARINT } from "./proto-plan.ts";
 
 const TWO_28 = 0x1000_0000;
@@ -48,8 +48,14 @@ export class ForwardReader {
     throw badProtobuf("proto: integer overflow");
   }
 
-  /** An int32 or int64. Beyond 2^53 the nearest double. */
-  integer(end: number): number {
+  /** An int32: the low 32 bits of a varint. */
+  int32(end: number): number {
+    const value = this.integer(end);
+    return typeof value === "number" ? value | 0 : Number(BigInt.asIntN(32, value));
+  }
+
+  /** An int64. */
+  integer(end: number): number | bigint {
     let low = 0;
     let factor = 1;
     for (let i = 0; i < 4; i++) {
@@ -64,7 +70,7 @@ export class ForwardReader {
       const byte = this.#byte(end);
       high |= BigInt(byte & 0x7f) << shift;
       shift += 7n;
-      if (byte < 0x80) return Number(BigInt.asIntN(64, high * BigInt(TWO_28) + BigInt(low)));
+      if (byte < 0x80) return jsonInteger(BigInt.asIntN(64, high * BigInt(TWO_28) + BigInt(low)));
     }
     throw badProtobuf("proto: integer overflow");
   }

@@ -2,7 +2,7 @@
  * The generic strategy of all kinds, extended by one kind's `KindRules`: a built-in one's or `customRules`.
  */
 import type { FieldError, KubernetesObject, ObjectMeta } from "@quorate/object";
-import { ERROR_CHARACTERS_MAX, ERRORS_MAX, JsonSet, meansSame } from "@quorate/object";
+import { ERROR_CHARACTERS_MAX, ERRORS_MAX, JsonSet, jsonEqual, semanticEqual } from "@quorate/object";
 import type { ResourceTable } from "../kind.ts";
 import { collectErrors } from "../validation/field-errors.ts";
 import {
@@ -184,11 +184,12 @@ function dedupe(errors: FieldError[]): FieldError[] {
   });
 }
 
+/** In custom resources (`*`) absent, null and an empty list differ, and a string is never a quantity. */
 function changed(next: KubernetesObject, current: KubernetesObject, fields: readonly string[]): boolean {
-  if (fields[0] !== "*") return fields.some((key) => !meansSame(next[key], current[key]));
+  if (fields[0] !== "*") return fields.some((key) => !semanticEqual(next[key], current[key], key));
   for (const key of new Set([...Object.keys(next), ...Object.keys(current)])) {
     if (key === "metadata" || key === "kind" || key === "apiVersion") continue;
-    if (!meansSame(next[key], current[key])) return true;
+    if (!jsonEqual(next[key], current[key])) return true;
   }
   return false;
 }

@@ -14,13 +14,14 @@ import {
   ERRORS_MAX,
   type FieldError,
   fieldNotFound,
+  fieldOf,
   forbidden,
   hasField,
+  type Int64,
   invalid,
-  jsonEqual,
   notSupported,
-  numberIn,
   required,
+  semanticEqual,
   stringIn,
   tooLong,
   tooMany,
@@ -183,12 +184,12 @@ export class FieldErrors {
   }
 
   nonNegative<T>(holder: T, key: FieldName<T>, field: string): void {
-    const value = numberIn(holder, key);
+    const value = (fieldOf(holder, key) ?? 0) as Int64;
     if (value < 0) this.invalid(`${field}.${key}`, value, "must be greater than or equal to 0");
   }
 
   positive<T>(holder: T, key: FieldName<T>, field: string): void {
-    const value = numberIn(holder, key);
+    const value = (fieldOf(holder, key) ?? 0) as Int64;
     if (value <= 0) this.invalid(`${field}.${key}`, value, "must be greater than 0");
   }
 
@@ -219,9 +220,10 @@ export class FieldErrors {
     validateLabels(labels, field, this.list);
   }
 
-  /** The value may not have changed. */
+  /** The value may not have changed, by `semanticEqual`. */
   immutable(next: unknown, current: unknown, field: string): void {
-    if (!jsonEqual(next ?? null, current ?? null)) this.invalid(field, next ?? null, IMMUTABLE);
+    const name = field.slice(field.lastIndexOf(".") + 1);
+    if (!semanticEqual(next, current, name)) this.invalid(field, next ?? null, IMMUTABLE);
   }
 
   /** None but one of `keys` may be set in `holder`; returns how many are. */

@@ -16,6 +16,7 @@ import {
   notSupported,
   type ObjectMeta,
   type OwnerReference,
+  objectJson,
   required,
   tooLong,
 } from "@quorate/object";
@@ -73,7 +74,7 @@ export function validateMetadataUpdate(next: ObjectMeta, current: ObjectMeta): F
     const known = new Set(current.finalizers);
     const added = (next.finalizers ?? []).filter((name) => !known.has(name));
     if (added.length > 0) {
-      const list = [...new Set(added)].sort().map((name) => JSON.stringify(name));
+      const list = [...new Set(added)].sort().map((name) => objectJson(name));
       const found = `found new finalizers []string{${list.join(", ")}}`;
       const text = `no new finalizers can be added if the object is being deleted, ${found}`;
       errors.push(forbidden("metadata.finalizers", text));

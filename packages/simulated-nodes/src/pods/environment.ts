@@ -7,6 +7,7 @@ import {
   type JsonObject,
   type KubernetesObject,
   objectIn,
+  objectJson,
   objectsIn,
   stringIn,
 } from "@quorate/object";
@@ -67,6 +68,6 @@ export function fieldAt(pod: KubernetesObject, path: string): string {
   for (const part of path.split(".")) value = fieldOf(value, part);
   if (typeof value === "string") return value;
   return Object.entries(value ?? {})
-    .map(([key, one]) => `${key}=${JSON.stringify(one)}\n`)
+    .map(([key, one]) => `${key}=${objectJson(one)}\n`)
     .join("");
 }

@@ -5,7 +5,7 @@
 import type { TLSSocket } from "node:tls";
 import { BoundedCache } from "@quorate/base";
 import type { ApiClient } from "@quorate/client";
-import { objectIn } from "@quorate/object";
+import { objectIn, objectJson } from "@quorate/object";
 
 const ALLOWED_MS = 300_000;
 const REFUSED_MS = 30_000;
@@ -36,7 +36,7 @@ export class KubeletAuthorizer {
     const user = [subject.CN ?? ""].flat().at(-1)!;
     const groups = [subject.O ?? []].flat();
     const verb = method === "GET" ? "get" : "create";
-    const key = JSON.stringify([user, groups, verb]);
+    const key = objectJson([user, groups, verb]);
     const known = this.#known.get(key);
     const isAllowed =
       known !== undefined && known.untilMs > Date.now()

@@ -1,6 +1,13 @@
 /** Pod helpers of the workload controllers: creation from a template, readiness and deletion order. */
 import { createHash } from "node:crypto";
-import { type JsonObject, type KubernetesObject, objectIn, objectsIn, stringIn } from "@quorate/object";
+import {
+  type JsonObject,
+  type KubernetesObject,
+  objectIn,
+  objectJson,
+  objectsIn,
+  stringIn,
+} from "@quorate/object";
 import { hasCondition } from "./object-cache.ts";
 
 /** An alphabet that forms no words. */
@@ -9,7 +16,7 @@ const HASH_LENGTH = 10;
 
 /** The hash of a pod template, for names and labels. */
 export function templateHash(template: JsonObject): string {
-  const digest = createHash("sha256").update(JSON.stringify(template)).digest();
+  const digest = createHash("sha256").update(objectJson(template)).digest();
   return Array.from({ length: HASH_LENGTH }, (_, at) => ALPHABET[digest[at]! % ALPHABET.length]).join("");
 }
 

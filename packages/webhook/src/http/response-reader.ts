@@ -2,6 +2,7 @@
  * Parses one HTTP/1.1 response incrementally: with Content-Length, chunked, or delimited by the end of the
  * connection (RFC 9112). Most responses arrive in one piece and are read without a copy.
  */
+import { objectJson } from "@quorate/object";
 
 /** A complete response. */
 export interface HttpResponse {
@@ -63,14 +64,14 @@ export class ResponseReader {
     if (status === 204 || status === 304) return this.#whole(0);
     const coding = headers.get("transfer-encoding");
     if (coding?.toLowerCase() === "chunked") return this.#readChunks();
-    if (coding !== undefined) throw new Error(`unsupported transfer encoding: ${JSON.stringify(coding)}`);
+    if (coding !== undefined) throw new Error(`unsupported transfer encoding: ${objectJson(coding)}`);
     const length = headers.get("content-length");
     if (length === undefined) {
       this.#checkLength(this.#held!.length);
       this.#missingBytes = this.#bodyBytesMax + 1 - this.#held!.length;
       return undefined;
     }
-    if (!/^\d{1,15}$/.test(length)) throw new Error(`bad Content-Length ${JSON.stringify(length)}`);
+    if (!/^\d{1,15}$/.test(length)) throw new Error(`bad Content-Length ${objectJson(length)}`);
     this.#checkLength(Number(length));
     this.#missingBytes = Number(length) - this.#held!.length;
     return this.#missingBytes > 0 ? undefined : this.#whole(Number(length));
@@ -114,7 +115,7 @@ export class ResponseReader {
     const headers = new Map<string, string>();
     for (const line of lines.slice(1)) {
       const colon = line.indexOf(":");
-      if (colon <= 0) throw new Error(`malformed header ${JSON.stringify(line.slice(0, SHOWN_MAX))}`);
+      if (colon <= 0) throw new Error(`malformed header ${objectJson(line.slice(0, SHOWN_MAX))}`);
       const [name, value] = [line.slice(0, colon).toLowerCase(), line.slice(colon + 1).trim()];
       // Safety: with two lengths or codings it is unknown where the next response begins (RFC 9112, 6.3).
       if (name === "content-length" && (headers.get(name) ?? value) !== value) {
@@ -192,5 +193,5 @@ function isBegun(held: Buffer): boolean {
 
 function malformed(held: Buffer): Error {
   const line = held.toString("latin1", 0, SHOWN_MAX).split(LINE_END)[0]!;
-  return new Error(`malformed HTTP response ${JSON.stringify(line)}`);
+  return new Error(`malformed HTTP response ${objectJson(line)}`);
 }

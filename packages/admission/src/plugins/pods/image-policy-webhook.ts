@@ -4,7 +4,15 @@
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { BoundedCache, CodedError, type Log, messageOf } from "@quorate/base";
-import { isTrueIn, type JsonObject, numberIn, objectIn, stringIn, stringMapIn } from "@quorate/object";
+import {
+  isTrueIn,
+  type JsonObject,
+  numberIn,
+  objectIn,
+  objectJson,
+  stringIn,
+  stringMapIn,
+} from "@quorate/object";
 import { WebhookClient, type WebhookEndpoint } from "@quorate/webhook";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
 import { badConfiguration, requireFields } from "../../plugin-configuration.ts";
@@ -93,7 +101,7 @@ export class ImagePolicyWebhook implements AdmissionPlugin {
     const spec = { containers: images.map((image) => ({ image })), annotations, namespace };
     let status: JsonObject;
     try {
-      status = await this.#evaluate(JSON.stringify(spec));
+      status = await this.#evaluate(objectJson(spec));
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
       this.#log("warn", "the image policy webhook does not respond", { error: messageOf(error) });

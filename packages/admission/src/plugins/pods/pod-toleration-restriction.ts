@@ -2,7 +2,7 @@
  * PodTolerationRestriction: the pods of a namespace get its default tolerations, and may have no others than
  * it allows. Both are set in annotations of the namespace, or for all namespaces in the configuration.
  */
-import { isObject, type JsonObject, JsonSet, objectsIn, stringIn } from "@quorate/object";
+import { isObject, type JsonObject, JsonSet, objectsIn, parseJson, stringIn } from "@quorate/object";
 import type { ObjectLookup } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
 import { NamespaceLookup } from "../../matching/namespace-lookup.ts";
@@ -96,7 +96,7 @@ export class PodTolerationRestriction implements AdmissionPlugin {
     if (text === undefined) return undefined;
     if (text === "") return [];
     try {
-      const list: unknown = JSON.parse(text);
+      const list: unknown = parseJson(text);
       if (Array.isArray(list) && list.every(isToleration)) return list as JsonObject[];
     } catch {
       // Reported below.

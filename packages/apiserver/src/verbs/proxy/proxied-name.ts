@@ -3,7 +3,7 @@
  *
  *   /api/v1/namespaces/a/services/https:web:8443/proxy  ->  https, web, 8443
  */
-import { badRequest } from "@quorate/object";
+import { badRequest, objectJson } from "@quorate/object";
 
 /** `name`, `name:port` or `scheme:name:port`; absent parts are "". */
 export interface ProxiedName {
@@ -19,7 +19,7 @@ export function proxiedName(text: string, kind: string): ProxiedName {
   const [scheme, name, port] = parts.length === 3 ? parts : ["", ...parts, ""];
   const isKnown = scheme === "" || scheme === "http" || scheme === "https";
   if (!isKnown || !name || parts.length > 3) {
-    throw badRequest(`invalid ${kind} request ${JSON.stringify(text)}`);
+    throw badRequest(`invalid ${kind} request ${objectJson(text)}`);
   }
   return { scheme, name, port: port ?? "" };
 }

@@ -1,7 +1,7 @@
 /** `quorate history deploy/web`: an object's revisions, and who changed what. */
 import { join } from "node:path";
 import { CodedError, escapeControlCharacters } from "@quorate/base";
-import type { JsonObject, JsonValue } from "@quorate/object";
+import { type JsonObject, type JsonValue, objectJson } from "@quorate/object";
 import { integer } from "@quorate/server/flag-values";
 import { Command } from "commander";
 import { type OutputForm, outputOption, printOutput } from "../../terminal/output.ts";
@@ -54,9 +54,8 @@ async function showHistory(words: readonly string[], flags: HistoryFlags): Promi
     for (; !next.done; next = await history.next()) states.push(next.value);
     const steps = await stepsOf(states, next.value);
     const shown = steps.slice(0, flags.limit);
-    await printOutput(shown, flags.output, () =>
-      render(shown, next.value as HistoryEnd, states.length > flags.limit),
-    );
+    const text = () => render(shown, next.value as HistoryEnd, states.length > flags.limit);
+    await printOutput(shown, flags.output, text, objectJson);
   } finally {
     client.close();
   }
@@ -91,7 +90,7 @@ function textOf({ manager, operation, subresource, time }: Writer): string {
 
 function shown(value: JsonValue | undefined): string {
   if (value === undefined) return "nothing";
-  const text = JSON.stringify(value);
+  const text = objectJson(value);
   return text.length > SHOWN_MAX ? `${text.slice(0, SHOWN_MAX)}...` : text;
 }
 

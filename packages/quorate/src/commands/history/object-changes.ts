@@ -5,6 +5,7 @@ import {
   type JsonObject,
   type JsonValue,
   jsonEqual,
+  objectJson,
   objectsIn,
   ownField,
   stringIn,
@@ -40,10 +41,10 @@ export function changesOf(before: JsonObject, after: JsonObject): FieldChange[] 
 export function writersOf(before: JsonObject | undefined, after: JsonObject): Writer[] {
   const entriesOf = (object: JsonObject | undefined) =>
     objectsIn(fieldOf(object, "metadata"), "managedFields");
-  const known = new Set(entriesOf(before).map((entry) => JSON.stringify(writerOf(entry))));
+  const known = new Set(entriesOf(before).map((entry) => objectJson(writerOf(entry))));
   return entriesOf(after)
     .map(writerOf)
-    .filter((writer) => !known.has(JSON.stringify(writer)));
+    .filter((writer) => !known.has(objectJson(writer)));
 }
 
 function writerOf(entry: unknown): Writer {
@@ -68,7 +69,7 @@ function compare(
         ? path === ""
           ? key
           : `${path}.${key}`
-        : `${path}[${JSON.stringify(key)}]`;
+        : `${path}[${objectJson(key)}]`;
       compare(name, ownField(before, key), ownField(after, key), out);
     }
     return;

@@ -4,7 +4,7 @@
  */
 import { CodedError, hasCode } from "@quorate/base";
 import type { ApiClient } from "@quorate/client";
-import { fieldOf, type JsonObject, stringIn } from "@quorate/object";
+import { fieldOf, type JsonObject, objectIn, parseJson, stringIn } from "@quorate/object";
 
 /** The API paths of an object and of its resource. */
 export interface ObjectPlace {
@@ -109,7 +109,8 @@ async function lastSince(
     signal,
   );
   const end = text.split("\n").findLast((line) => line.startsWith('{"type":"DELETED"'));
-  const state = end && (await stateAt(client, place, revisionOf(JSON.parse(end).object) - 1, signal));
+  const state =
+    end && (await stateAt(client, place, revisionOf(objectIn(parseJson(end), "object")) - 1, signal));
   if (state && state !== "gone") return state;
   const why = "there is none, and a search of the history that the store keeps found no trace of one";
   throw new CodedError("NO_HISTORY", `${name}: ${why}`);

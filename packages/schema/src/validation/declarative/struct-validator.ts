@@ -7,7 +7,7 @@
  * Ratcheting: on an update, a field that equals its old value is not validated, nor anything below it.
  */
 import { lookupTable } from "@quorate/base";
-import { type JsonObject, semanticEqual } from "@quorate/object";
+import { type JsonObject, objectJson, semanticEqual } from "@quorate/object";
 import tags from "../../generated/validation-tags.json" with { type: "json" };
 import type { FieldTable, TypeName, TypeTable, ValueTable } from "../../kind.ts";
 import {
@@ -115,7 +115,7 @@ function zeroOf({ type }: ValueTable): unknown {
 function identityOf(texts: readonly RuleText[]): RuleField["identify"] {
   if (texts.some(({ name }) => name === "set")) return String;
   const keys = texts.find(({ name }) => name === "keys")?.argument.split(",");
-  return keys && ((item) => JSON.stringify(keys.map((key) => (item as JsonObject)[key])));
+  return keys && ((item) => objectJson(keys.map((key) => (item as JsonObject)[key])));
 }
 
 function subfieldOf({ prefixes }: RuleText): string | undefined {
