@@ -4,10 +4,8 @@
  */
 import {
   type JsonObject,
-  type JsonValue,
   type KubernetesObject,
   type MergeType,
-  ownField,
   type PatchSchema,
   setOwn,
 } from "@quorate/object";
@@ -125,14 +123,7 @@ export class CustomKind implements Kind, KindVersions {
     return customScale(this.plan.scale ?? NO_SCALE);
   }
 
-  fieldText(object: KubernetesObject, field: string): string {
-    let value = object as unknown as JsonValue | undefined;
-    for (const part of field.split(".")) {
-      if (typeof value !== "object" || value === null || Array.isArray(value)) return "";
-      value = ownField(value, part);
-    }
-    return value === undefined || value === null ? "" : String(value);
-  }
+  readonly fieldText: Kind["fieldText"] = (valueAt, field) => String(valueAt(field) ?? "");
 
   /** For callers that read an object of another version directly; the registry does the full conversion. */
   fromStorage(object: KubernetesObject): KubernetesObject {

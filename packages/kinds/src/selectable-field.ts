@@ -4,7 +4,8 @@
  */
 
 import { lookupTable } from "@quorate/base";
-import { fieldOf, type JsonValue, type KubernetesObject, stringIn } from "@quorate/object";
+import type { JsonValue } from "@quorate/object";
+import type { PodIP } from "@quorate/schema/api/core/v1";
 
 const ZERO_TEXTS: Readonly<Record<string, string>> = lookupTable({
   "spec.unschedulable": "false",
@@ -19,22 +20,18 @@ const CORE_NAMES: readonly (readonly [string, string])[] = [
   ["reportingController", "reportingComponent"],
 ];
 
-type FieldReader = (object: KubernetesObject) => string;
+type ValueAt = (path: string) => JsonValue | undefined;
 
-const SPECIAL: Readonly<Record<string, FieldReader>> = lookupTable({
-  "Event source": (event) => stringIn(event.source, "component") || stringIn(event, "reportingComponent"),
-  "Job status.successful": (job) => textOf(fieldOf(job.status, "succeeded"), "0"),
-  "Pod status.podIPs": (pod) =>
-    textOf(fieldOf((fieldOf(pod.status, "podIPs") as JsonValue[] | undefined)?.[0], "ip"), ""),
+const SPECIAL: Readonly<Record<string, (valueAt: ValueAt) => string>> = lookupTable({
+  "Event source": (at) => textOf(at("source.component"), "") || textOf(at("reportingComponent"), ""),
+  "Job status.successful": (at) => textOf(at("status.succeeded"), "0"),
+  "Pod status.podIPs": (at) => (at("status.podIPs") as PodIP[] | undefined)?.[0]?.ip ?? "",
 });
 
 /** The text of a selectable field of a stored object; "" where it is absent. */
-export function selectableField(object: KubernetesObject, field: string): string {
-  const special = SPECIAL[`${object.kind} ${field}`];
-  if (special) return special(object);
-  let value: JsonValue | undefined = object as unknown as JsonValue;
-  for (const part of storedPath(object.kind, field).split(".")) value = fieldOf(value, part);
-  return textOf(value, ZERO_TEXTS[field] ?? "");
+export function selectableField(kind: string, valueAt: ValueAt, field: string): string {
+  const special = SPECIAL[`${kind} ${field}`];
+  return special ? special(valueAt) : textOf(valueAt(storedPath(kind, field)), ZERO_TEXTS[field] ?? "");
 }
 
 function storedPath(kind: string, field: string): string {

@@ -43,7 +43,8 @@ class TableKind implements Kind {
   #printer: Printer | undefined;
   #strategy: KindStrategy | undefined;
   readonly scale: ScaleAccess = replicasAccess;
-  readonly fieldText = selectableField;
+  readonly fieldText: Kind["fieldText"] = (valueAt, field) =>
+    selectableField(this.#name.kind, valueAt, field);
 
   constructor(schema: SchemaRegistry, name: GroupVersionKind) {
     this.#schema = schema;

@@ -1,5 +1,6 @@
 export { setCelTimer } from "@quorate/crd";
 export type { CacheImage } from "./cache/cache-image.ts";
+export { plainObject } from "./cache/plain-object.ts";
 export { IndexInformer } from "./index-informer.ts";
 export { statusOfKvError } from "./kv-status.ts";
 export { ObjectInformer, pullInformers } from "./object-informer.ts";

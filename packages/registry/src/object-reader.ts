@@ -85,9 +85,12 @@ export class ObjectReader implements CachedObjects {
     const selection = selectionOf(this.#resource, this.#kind, options);
     const view = await this.#view(options, selection);
     options.reached?.();
-    const { cache, feed } = this.#base;
+    const base = this.#base;
+    const isLive = view.tree === base.cache.tree;
+    const indexing = isLive ? base.prepareIndex(selection) : undefined;
+    if (indexing) await indexing;
     // Safety: the live state may have advanced since the view was created, so its revision is read again too.
-    const now = view.tree === cache.tree ? { ...view, revision: feed.revision } : view;
+    const now = isLive ? { ...base.liveView(selection), start: view.start, limit: view.limit } : view;
     return selection.selectsShown ? readShownPage(now, selection, this.#show!) : readPage(now, selection);
   }
 

@@ -81,10 +81,10 @@ export class ObjectWatcher {
     if (withInitial) {
       if (requested === "") await base.freshness.latest();
       else if (requested !== "0") await base.freshness.notOlderThan(Number(requested));
-      const { revision } = base.feed;
-      const view = { tree: base.cache.tree, revision, start: selection.start, limit: 0 };
+      await base.prepareIndex(selection);
+      const view = { ...base.liveView(selection), limit: 0 };
       return {
-        revision,
+        revision: view.revision,
         initial: (await readPage(view, { ...selection, onUnreadable: options.onUnreadable })).items,
       };
     }
@@ -95,8 +95,8 @@ export class ObjectWatcher {
 
   #open(start: CursorStart, selection: Selection, options: WatchOptions): ObjectCursor {
     const { cache, feed, watchCounts } = this.#base;
-    const { key, namespace, selects } = selection;
-    const scope = key !== undefined ? { key } : namespace !== undefined ? { namespace } : {};
+    const { key, namespace, term, selects } = selection;
+    const scope = key !== undefined ? { key } : { namespace, term };
     // A kubelet only sees its own node's pods, so its watch must not count for every pod.
     const isCounted = !options.fieldSelector?.exactValue("spec.nodeName");
     if (isCounted) watchCounts.opened(scope);

@@ -55,6 +55,8 @@ export interface ObjectStoresOptions {
 
 /** Past states unused for this long are evicted: no continue request comes that late. */
 const STATE_TTL_MS = 300_000;
+/** An index that no list has used for this long is dropped. */
+const INDEX_TTL_MS = 15 * 60_000;
 const REQUEST_TIMEOUT_MS = 10_000;
 
 /** Starts to load at once; `ready` resolves when that is done. Does not own its dependencies. */
@@ -184,7 +186,10 @@ class KvObjectStores implements ObjectStores {
     this.#statesTimer = this.#clock.setTimer(STATE_TTL_MS / 2, () => {
       if (this.#isClosed) return;
       const usedSinceMs = this.#clock.now() - STATE_TTL_MS;
-      for (const cache of this.#directory.caches()) cache.dropStatesUnused(usedSinceMs);
+      for (const cache of this.#directory.caches()) {
+        cache.dropStatesUnused(usedSinceMs);
+        cache.indexes.dropUnused(this.#clock.now() - INDEX_TTL_MS);
+      }
       this.#scheduleStates();
     });
   }

@@ -19,6 +19,8 @@ const SHOWN_OBJECTS = 500;
 /** A state to list, and which part of it. */
 export interface ListView {
   readonly tree: ObjectTree;
+  /** The objects of `tree` that an index leaves to the selector; absent: all. */
+  readonly candidates?: ObjectTree | undefined;
   readonly revision: number;
   /** Where the page begins. */
   readonly start: string;
@@ -39,12 +41,12 @@ export function listPrefix(selection: Selection): string {
 /** Throws a 500 where an object can't be read. */
 export async function readPage(view: ListView, selection: Selection): Promise<CachedPage> {
   const page = new Page(selection, view.limit);
-  if (!selection.selects) page.read(view.tree, view.start, Number.POSITIVE_INFINITY);
-  else if (!page.read(view.tree, view.start, SLICE_OBJECTS)) {
+  if (!selection.selects) page.read(view.candidates ?? view.tree, view.start, Number.POSITIVE_INFINITY);
+  else if (!page.read(view.candidates ?? view.tree, view.start, SLICE_OBJECTS)) {
     // Safety: the state may be the live one, which changes between the slices.
-    const tree = view.tree.snapshot();
+    const { tree, candidates = tree } = snapshotOf(view);
     do await nextTurn();
-    while (!page.read(tree, `${page.position}\0`, SLICE_OBJECTS));
+    while (!page.read(candidates, `${page.position}\0`, SLICE_OBJECTS));
     return page.result(tree, view.revision);
   }
   return page.result(view.tree, view.revision);
@@ -59,15 +61,19 @@ export async function readShownPage(
   selection: Selection,
   show: ShowObjects,
 ): Promise<CachedPage> {
-  const tree = view.tree.snapshot();
+  const state = snapshotOf(view);
   const page = new Page(selection, view.limit);
   for (let { start } = view; ; await nextTurn()) {
-    const slice = await readPage({ ...view, tree, start, limit: SHOWN_OBJECTS }, selection);
+    const slice = await readPage({ ...state, start, limit: SHOWN_OBJECTS }, selection);
     const shown = await show(slice.items);
     const isFull = slice.items.some((object, at) => selection.selectsShown!(shown[at]!) && page.add(object));
-    if (isFull || slice.continue === undefined) return page.result(tree, view.revision);
+    if (isFull || slice.continue === undefined) return page.result(state.tree, view.revision);
     start = `${slice.items.at(-1)!.key}\0`;
   }
+}
+
+function snapshotOf(view: ListView): ListView {
+  return { ...view, tree: view.tree.snapshot(), candidates: view.candidates?.snapshot() };
 }
 
 class Page {

@@ -13,7 +13,12 @@ import { WatchCounts } from "./cache/watch-counts.ts";
 import type { CacheFreshness } from "./cache-freshness.ts";
 import { CompactionProbe } from "./compaction-probe.ts";
 import { statusOfKvError } from "./kv-status.ts";
+import type { ListView } from "./read-page.ts";
 import type { ResourceExtent } from "./resource-store.ts";
+import type { Selection } from "./selection.ts";
+
+/** Fewer objects are scanned: an index would cost every write more than it saves a list. */
+const INDEXED_OBJECTS_MIN = 256;
 
 /** Options of a ResourceBase. */
 export interface ResourceBaseOptions {
@@ -54,6 +59,19 @@ export class ResourceBase implements ResourceExtent {
     if (namespace === "" || !namespaced) return tree.size;
     // "0" follows "/".
     return tree.count(`${namespace}/`, `${namespace}0`);
+  }
+
+  /** Builds the index that a selection can use, if a scan would be long; a promise while that takes. */
+  prepareIndex({ term, start, end }: Selection): Promise<void> | undefined {
+    const { tree, indexes } = this.cache;
+    if (term === undefined || tree.size < INDEXED_OBJECTS_MIN) return undefined;
+    return tree.count(start, end) < INDEXED_OBJECTS_MIN ? undefined : indexes.prepare(term, this.clock.now());
+  }
+
+  /** The current state, with the candidates of an index if there is one. */
+  liveView({ term, start }: Selection): Omit<ListView, "limit"> {
+    const { tree, indexes } = this.cache;
+    return { tree, candidates: term && indexes.candidates(term), revision: this.feed.revision, start };
   }
 
   get averageBytes(): number {

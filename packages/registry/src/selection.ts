@@ -5,6 +5,8 @@
 import { FieldSelector, type LabelSelector } from "@quorate/object";
 import type { Kind, ResourceTable } from "@quorate/schema";
 import type { CachedObject } from "./cache/cached-object.ts";
+import type { IndexTerm } from "./cache/object-index.ts";
+import { indexTermOf } from "./index-term.ts";
 
 /** Whether an object matches the selectors. */
 export type Selects = (object: CachedObject) => boolean;
@@ -25,6 +27,8 @@ export interface Selection {
    * fields that are not stored.
    */
   readonly selectsShown?: Selects;
+  /** An equality of the selectors that an index can serve. */
+  readonly term?: IndexTerm | undefined;
   /** Whether the client gave a selector: such lists have no remainingItemCount. */
   readonly hasSelector: boolean;
   /** See WatchOptions; absent: an object that can't be read fails the page. */
@@ -51,11 +55,13 @@ export function selectionOf(resource: ResourceTable, kind: Kind, options: Select
   const name = fieldSelector.exactValue("metadata.name");
   const selectsShown = shownPredicate(kind, fieldSelector);
   const storedFields = selectsShown ? FieldSelector.everything : fieldSelector;
+  const keys = keysOf(resource, namespace, name);
   return {
-    ...keysOf(resource, namespace, name),
+    ...keys,
     namespace: namespace || undefined,
     selects: predicate(kind, hasLabels ? labelSelector : undefined, storedFields),
     selectsShown,
+    term: keys.key === undefined ? indexTermOf(kind, labelSelector, fieldSelector) : undefined,
     hasSelector: hasLabels || !fieldSelector.isEverything,
   };
 }

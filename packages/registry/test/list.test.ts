@@ -274,7 +274,8 @@ test("a selector over many objects is read in slices of one moment", async (t) =
       ),
     );
   }
-  const labelSelector = parseLabelSelector("odd=1");
+  // No index serves an inequality.
+  const labelSelector = parseLabelSelector("odd!=0");
   let removing: Promise<unknown> | undefined;
   const reached = () => {
     removing = configMaps.delete("ns", name(count - 1), {}, context("ns"));

@@ -6,6 +6,7 @@
 import type {
   ColumnDefinition,
   JsonObject,
+  JsonValue,
   KubernetesObject,
   MergeType,
   PatchSchema,
@@ -73,8 +74,8 @@ export interface Kind {
   readonly hasProtobuf: boolean;
   readonly printer: Printer;
   readonly scale: ScaleAccess;
-  /** The text of a selectable field of an object as it is stored; "" where it is absent. */
-  fieldText(object: KubernetesObject, field: string): string;
+  /** The text of a selectable field; "" where it is absent. `valueAt` reads a path such as `spec.nodeName`. */
+  readonly fieldText: (valueAt: (path: string) => JsonValue | undefined, field: string) => string;
   /** An object as the store gives it, in this version; the same object where it is that already. */
   fromStorage(object: KubernetesObject): KubernetesObject;
   /** An object of this version as the store takes it; the same object where it is that already. */

@@ -6,8 +6,9 @@ import { takeBlock } from "@quorate/http2";
 import { goJson, type JsonObject } from "@quorate/object";
 import type { ListResult } from "@quorate/registry";
 import { PIECE_BYTES_MAX } from "./bulk-lane.ts";
+import { ChunkWriter } from "./chunk-writer.ts";
 import type { ListBody } from "./repeated-lists.ts";
-import { partialJson, type ResourceCodec } from "./resource-codec.ts";
+import { partialHead, type ResourceCodec } from "./resource-codec.ts";
 
 const COMMA = 0x2c;
 const OPEN_BRACE = 0x7b;
@@ -76,8 +77,12 @@ function* joinItems(codec: ResourceCodec, head: Buffer, parts: readonly Buffer[]
   yield chunk.subarray(0, at);
 }
 
-/** PartialObjectMetadataList: items are built while streaming, and not cached. */
-export function* partialListChunks(result: ListResult, metaVersion: string): Generator<Buffer> {
+/** PartialObjectMetadataList: the metadata is cut from the bytes of each object. */
+export function* partialListChunks(
+  codec: ResourceCodec,
+  result: ListResult,
+  metaVersion: string,
+): Generator<Buffer> {
   const apiVersion = `meta.k8s.io/${metaVersion}`;
   if (result.items.length === 0) {
     // Compat: kube-apiserver omits the list here, where full lists have an empty one.
@@ -85,14 +90,16 @@ export function* partialListChunks(result: ListResult, metaVersion: string): Gen
     yield Buffer.from(`${head.toString().slice(0, -1)}null}\n`);
     return;
   }
-  let text = listHead("PartialObjectMetadataList", apiVersion, listMetadata(result)).toString();
-  let isFirst = true;
+  const out = new ChunkWriter();
+  out.write(listHead("PartialObjectMetadataList", apiVersion, listMetadata(result)));
+  let before = Buffer.from(partialHead(metaVersion));
+  const between = Buffer.from(`},${partialHead(metaVersion)}`);
   for (const item of result.items) {
-    text += `${isFirst ? "" : ","}${partialJson(item.decode(), metaVersion)}`;
-    isFirst = false;
-    if (text.length < PIECE_BYTES_MAX) continue;
-    yield Buffer.from(text);
-    text = "";
+    out.write(before);
+    out.write(codec.metadataJson(item));
+    before = between;
+    if (out.hasFull) yield* out.take();
   }
-  yield Buffer.from(`${text}]}\n`);
+  out.writeText("}]}\n");
+  yield* out.end();
 }

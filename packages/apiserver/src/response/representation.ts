@@ -118,7 +118,7 @@ export class Representation {
     if (encoding === "protobuf") {
       return wrapProtobuf({ ...PARTIAL, version: media.metaVersion }, codec.partialMessage(stored));
     }
-    return Buffer.from(partialJson(stored.decode(), media.metaVersion));
+    return partialJson(codec.metadataJson(stored), media.metaVersion);
   }
 
   tableOptions(exchange: Exchange, media: MediaType): TableOptions {
@@ -225,7 +225,7 @@ export class Representation {
       return joined(tableChunks(codec, result.items, listMetadata(result), options));
     }
     if (media.form === "PartialObjectMetadataList")
-      return joined(partialListChunks(result, media.metaVersion));
+      return joined(partialListChunks(codec, result, media.metaVersion));
     return chunksOf(jsonListBody(codec, result.items), result);
   }
 

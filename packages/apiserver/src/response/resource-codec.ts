@@ -8,7 +8,13 @@
  *
  *   {"kind":"Pod","apiVersion":"v1","metadata":{...},"spec":...}   ->   {"metadata":{...},"spec":...}
  */
-import { type GroupVersionKind, goJson, type JsonObject, type KubernetesObject } from "@quorate/object";
+import {
+  type GroupVersionKind,
+  goJson,
+  type JsonObject,
+  type KubernetesObject,
+  parseJson,
+} from "@quorate/object";
 import type { StoredObject } from "@quorate/registry";
 import {
   apiVersionOf,
@@ -21,6 +27,7 @@ import {
 
 const QUOTE = 0x22;
 const OPEN = Buffer.from("{");
+const CLOSE = Buffer.from("}");
 
 /** Immutable; shared by all requests for the resource in this version. */
 export class ResourceCodec {
@@ -85,24 +92,36 @@ export class ResourceCodec {
 
   /** The message of a PartialObjectMetadata without its envelope. Shared: must not be changed. */
   partialMessage(stored: StoredObject): Buffer {
-    return stored.encoded(this.#partialForm, this.#encodePartial);
+    const message = stored.findEncoded(this.#messageForm);
+    return message ? firstField(message) : stored.encoded(this.#partialForm, this.#encodePartial);
   }
 
-  readonly #encodeJson = (object: KubernetesObject): Buffer => Buffer.from(goJson(this.versioned(object)));
+  /** The value of `metadata` in the version of the resource. Shared: must not be changed. */
+  metadataJson(stored: StoredObject): Buffer {
+    if (!this.#isStorage) return Buffer.from(goJson(this.decode(stored).metadata));
+    const { start, end } = stored.metadataRange;
+    return stored.json.subarray(start, end);
+  }
 
-  readonly #encodeMessage = (object: KubernetesObject): Buffer =>
+  /** As `decode`, without the managed fields: they are up to half of an object, and no built-in column shows them. */
+  decodeForPrinting(stored: StoredObject): KubernetesObject {
+    if (!this.#isStorage || this.itemsNameKind) return this.decode(stored);
+    return stored.decodeWithoutManagedFields();
+  }
+
+  readonly #encodeJson = (stored: StoredObject): Buffer => Buffer.from(goJson(this.decode(stored)));
+
+  readonly #encodeMessage = (stored: StoredObject): Buffer =>
     encodeMessage(
       this.#schema.typeOf(this.resource),
-      this.versioned(object) as unknown as JsonObject,
+      this.decode(stored) as unknown as JsonObject,
       this.#resolve,
     );
 
-  readonly #encodePartial = (object: KubernetesObject): Buffer =>
-    encodeMessage(
-      this.#schema.typeOf(PARTIAL),
-      { metadata: object.metadata as unknown as JsonObject },
-      this.#resolve,
-    );
+  readonly #encodePartial = (stored: StoredObject): Buffer => {
+    const metadata = parseJson(this.metadataJson(stored).toString("utf8")) as JsonObject;
+    return encodeMessage(this.#schema.typeOf(PARTIAL), { metadata }, this.#resolve);
+  };
 
   readonly #resolve = (ref: string): TypeTable => this.#schema.resolve(ref);
 }
@@ -114,8 +133,20 @@ export const PARTIAL: GroupVersionKind = {
   kind: "PartialObjectMetadata",
 };
 
+/** What precedes the metadata in the JSON of a PartialObjectMetadata; a closing brace follows it. */
+export function partialHead(metaVersion: string): string {
+  return `{"kind":"PartialObjectMetadata","apiVersion":"meta.k8s.io/${metaVersion || "v1"}","metadata":`;
+}
+
 /** The JSON of a PartialObjectMetadata. */
-export function partialJson(object: KubernetesObject, metaVersion: string): string {
-  const kind = `"kind":"PartialObjectMetadata","apiVersion":"meta.k8s.io/${metaVersion || "v1"}"`;
-  return `{${kind},"metadata":${goJson(object.metadata)}}`;
+export function partialJson(metadata: Buffer, metaVersion: string): Buffer {
+  return Buffer.concat([Buffer.from(partialHead(metaVersion)), metadata, CLOSE]);
+}
+
+/** The metadata is field 1 of every kind, as of PartialObjectMetadata: a tag, a varint length, the bytes. */
+function firstField(message: Buffer): Buffer {
+  let [at, length] = [1, 0];
+  do length += (message[at]! & 0x7f) * 128 ** (at - 1);
+  while (message[at++]! > 0x7f);
+  return message.subarray(0, at + length);
 }

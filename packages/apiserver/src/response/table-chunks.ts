@@ -2,6 +2,7 @@
  * Table responses: what `kubectl get` requests. Cells hold ages, so they are made for each request; rows
  * carry the object's metadata, the whole object or nothing, as `includeObject` says.
  */
+import { setImmediate as nextTurn } from "node:timers/promises";
 import {
   badRequest,
   goJson,
@@ -15,10 +16,13 @@ import {
 import type { StoredObject } from "@quorate/registry";
 import type { Printer } from "@quorate/schema";
 import type { RequestQuery } from "../request/request-query.ts";
-import { partialJson, type ResourceCodec } from "./resource-codec.ts";
+import { ChunkWriter } from "./chunk-writer.ts";
+import { partialHead, type ResourceCodec } from "./resource-codec.ts";
+import type { Chunk } from "./send-chunks.ts";
 
-/** Rows that are made at a time; kinds whose rows depend on each other are made at once. */
-const ROWS_AT_ONCE = 64;
+/** Bound: bytes of objects that are decoded before other requests may run, however short their rows are. */
+const DECODED_BYTES_MAX = 1 << 20;
+const NOTHING = Buffer.alloc(0);
 
 /** The client's table options, and the current time. */
 export interface TableOptions {
@@ -43,9 +47,9 @@ export function* tableChunks(
   items: readonly StoredObject[],
   metadata: JsonObject,
   options: TableOptions,
-): Generator<Buffer> {
+): Generator<Chunk> {
   const { printer } = codec.kind;
-  let head = tableHead(options.metaVersion, metadata, goJson(printer.columns));
+  const head = tableHead(options.metaVersion, metadata, goJson(printer.columns));
   if (printer.printList !== undefined) {
     const decoded = items.map((item) => codec.decode(item));
     const { objects, cells } = printer.printList(decoded, options.nowMs);
@@ -53,15 +57,28 @@ export function* tableChunks(
     yield Buffer.from(`${head}${rows.join(",")}]}\n`);
     return;
   }
-  for (let start = 0; start < items.length; start += ROWS_AT_ONCE) {
-    const rows = items.slice(start, start + ROWS_AT_ONCE).map((item) => {
-      const object = codec.decode(item);
-      return rowJson(printer, object, printer.print(object, options.nowMs), options);
-    });
-    yield Buffer.from(`${head}${start > 0 ? "," : ""}${rows.join(",")}`);
-    head = "";
+  const out = new ChunkWriter();
+  const partial = partialHead(options.metaVersion);
+  out.writeText(head);
+  let decodedBytes = 0;
+  for (const [i, item] of items.entries()) {
+    const object = codec.decodeForPrinting(item);
+    const row = `${i > 0 ? "," : ""}${rowHead(printer, object, printer.print(object, options.nowMs))}`;
+    if (options.include === "None") out.writeText(`${row}null}`);
+    else {
+      const isWhole = options.include === "Object";
+      out.writeText(isWhole ? row : row + partial);
+      out.write(isWhole ? codec.json(item) : codec.metadataJson(item));
+      out.writeText(isWhole ? "}" : "}}");
+    }
+    if (out.hasFull) yield* out.take();
+    decodedBytes += item.json.length;
+    if (decodedBytes < DECODED_BYTES_MAX) continue;
+    decodedBytes = 0;
+    yield nextTurn(NOTHING);
   }
-  yield Buffer.from(`${head}]}\n`);
+  out.writeText("]}\n");
+  yield* out.end();
 }
 
 /**
@@ -90,12 +107,17 @@ function rowJson(
   cells: readonly unknown[],
   { include, metaVersion }: TableOptions,
 ): string {
+  return `${rowHead(printer, object, cells)}${rowObject(object, include, metaVersion)}}`;
+}
+
+/** A row up to the value of its `object`. */
+function rowHead(printer: Printer, object: KubernetesObject, cells: readonly unknown[]): string {
   const conditions: TableRow["conditions"] = printer.rowConditions?.(object);
   const middle = conditions === undefined ? "" : `,"conditions":${goJson(conditions)}`;
-  return `{"cells":${goJson(cells)}${middle},"object":${rowObject(object, include, metaVersion)}}`;
+  return `{"cells":${goJson(cells)}${middle},"object":`;
 }
 
 function rowObject(object: KubernetesObject, include: IncludeObject, metaVersion: string): string {
   if (include === "Object") return goJson(object);
-  return include === "None" ? "null" : partialJson(object, metaVersion);
+  return include === "None" ? "null" : `${partialHead(metaVersion)}${goJson(object.metadata)}}`;
 }

@@ -51,7 +51,7 @@ type Encode = (type: WatchEventType, object: StoredObject) => Buffer;
 
 function jsonFrames(codec: ResourceCodec, media: MediaType): Encode {
   if (media.form === "") return (type, object) => jsonFrame(type, codec.json(object));
-  return (type, object) => jsonFrame(type, Buffer.from(partialJson(object.decode(), media.metaVersion)));
+  return (type, object) => jsonFrame(type, partialJson(codec.metadataJson(object), media.metaVersion));
 }
 
 function protobufFrame(_schema: SchemaRegistry, codec: ResourceCodec, media: MediaType): Encode {

@@ -7,10 +7,10 @@
  */
 import { messageOf } from "@quorate/base";
 import { type KubernetesObject, notFound } from "@quorate/object";
+import { plainObject, type StoredObject } from "@quorate/registry";
 import { parseListOptions } from "../request/list-options.ts";
 import type { ResourceRequest } from "../resource-request.ts";
 import { LIST_OFFER, OBJECT_OFFER } from "../response/media-type.ts";
-import { TransientObject } from "../response/transient-object.ts";
 
 const STORE = "etcd-0";
 
@@ -36,7 +36,7 @@ export async function listComponentStatuses(request: ResourceRequest): Promise<v
 }
 
 /** Healthy if a linearizable read succeeds. */
-async function storeStatus({ api }: ResourceRequest): Promise<TransientObject> {
+async function storeStatus({ api }: ResourceRequest): Promise<StoredObject> {
   let status = "True";
   let message = "ok";
   try {
@@ -51,5 +51,5 @@ async function storeStatus({ api }: ResourceRequest): Promise<TransientObject> {
     metadata: { name: STORE },
     conditions: [{ type: "Healthy", status, message }],
   };
-  return new TransientObject(object);
+  return plainObject(object);
 }

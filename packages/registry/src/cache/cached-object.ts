@@ -7,13 +7,15 @@ import { BytePool, messageOf } from "@quorate/base";
 import {
   internalError,
   type JsonObject,
+  type JsonValue,
   type KubernetesObject,
   objectJson,
   parseJson,
   rememberStoredRawExtensions,
 } from "@quorate/object";
-import type { KindVersions } from "@quorate/schema";
-import type { StoredObject } from "../stored-object.ts";
+import type { Kind, KindVersions } from "@quorate/schema";
+import type { ByteRange, StoredObject } from "../stored-object.ts";
+import { pathOf, valueEnd } from "./json-bytes.ts";
 import { readLabels } from "./read-labels.ts";
 import {
   inStoredOrder,
@@ -40,6 +42,16 @@ interface Encoding {
   readonly next: Encoding | undefined;
 }
 
+/** A linked list of the selectable fields that have been read. */
+interface Field {
+  readonly name: string;
+  readonly value: string;
+  readonly next: Field | undefined;
+}
+
+const METADATA = pathOf("metadata");
+const MANAGED_FIELDS = pathOf("metadata.managedFields");
+
 /** Encodings live as long as their objects. */
 const encodingPool = new BytePool();
 
@@ -54,7 +66,8 @@ export class CachedObject implements StoredObject {
   #bytes: Buffer;
   #foreign: ForeignReader | undefined;
   #labels: Labels | null = null;
-  #fields: Map<string, string> | undefined;
+  #fields: Field | undefined;
+  #metadataEnd = 0;
   #encodings: Encoding | undefined;
   /** The kind that serves the stored bytes unchanged (the usual case), or the views of several versions. */
   #views: KindVersions | Views | undefined;
@@ -122,32 +135,56 @@ export class CachedObject implements StoredObject {
     return rememberStoredRawExtensions(parseJson(json.toString("utf8")) as KubernetesObject, json);
   }
 
+  decodeWithoutManagedFields(): KubernetesObject {
+    const { json } = this;
+    const at = MANAGED_FIELDS.offsetIn(json);
+    if (at < 0) return this.decode();
+    const rest = json.toString("utf8", valueEnd(json, at));
+    return parseJson(`${json.toString("utf8", 0, at)}[]${rest}`) as KubernetesObject;
+  }
+
   /** The object's labels, read once. */
   get labels(): Labels {
-    if (this.#labels === null) {
-      const { json } = this;
-      this.#labels = readLabels(json, metadataOffset(json));
-    }
+    if (this.#labels === null) this.#labels = readLabels(this.json);
     return this.#labels;
   }
 
   /** The value of a selectable field, read once by `read`. */
-  field(name: string, read: (object: KubernetesObject, field: string) => string): string {
+  field(name: string, read: Kind["fieldText"]): string {
     if (name === "metadata.name") return this.name;
     if (name === "metadata.namespace") return this.namespace;
-    const known = this.#fields?.get(name);
-    if (known !== undefined) return known;
-    const value = read(this.decode(), name);
-    this.#fields ??= new Map();
-    this.#fields.set(name, value);
+    for (let known = this.#fields; known !== undefined; known = known.next) {
+      if (known.name === name) return known.value;
+    }
+    const value = read((path) => this.valueAt(path), name);
+    this.#fields = { name: pathOf(name).text, value, next: this.#fields };
     return value;
   }
 
-  encoded(form: string, encode: (object: KubernetesObject) => Buffer): Buffer {
-    for (let known = this.#encodings; known !== undefined; known = known.next) {
-      if (known.form === form) return known.bytes;
-    }
-    const bytes = encodingPool.copy(encode(this.decode()));
+  /** Decodes only the value at a path such as `spec.nodeName`. */
+  valueAt(path: string): JsonValue | undefined {
+    const { json } = this;
+    const at = pathOf(path).offsetIn(json);
+    return at < 0 ? undefined : (parseJson(json.toString("utf8", at, valueEnd(json, at))) as JsonValue);
+  }
+
+  get metadataRange(): ByteRange {
+    const { json } = this;
+    const start = METADATA.offsetIn(json);
+    this.#metadataEnd ||= valueEnd(json, start);
+    return { start, end: this.#metadataEnd };
+  }
+
+  findEncoded(form: string): Buffer | undefined {
+    let known = this.#encodings;
+    while (known !== undefined && known.form !== form) known = known.next;
+    return known?.bytes;
+  }
+
+  encoded(form: string, encode: (stored: StoredObject) => Buffer): Buffer {
+    const known = this.findEncoded(form);
+    if (known !== undefined) return known;
+    const bytes = encodingPool.copy(encode(this));
     this.#encodings = { form, bytes, next: this.#encodings };
     return bytes;
   }

@@ -1,23 +1,9 @@
-/** An object that is in no cache: the Status of an ERROR event, or the stub in a BOOKMARK. */
-import { type KubernetesObject, objectJson } from "@quorate/object";
+/** An object that is in no cache: the Status of an ERROR event, the stub in a BOOKMARK, a ComponentStatus. */
+import { goJson, type KubernetesObject } from "@quorate/object";
 import type { StoredObject } from "../stored-object.ts";
+import { CachedObject } from "./cached-object.ts";
 
-/** An object that was made for one event and is in no cache. */
+/** An object that was made for one response or event. */
 export function plainObject(object: KubernetesObject, revision = 0): StoredObject {
-  const encodings = new Map<string, Buffer>();
-  return {
-    namespace: "",
-    name: "",
-    revision,
-    json: Buffer.from(objectJson(object)),
-    decode: () => structuredClone(object),
-    encoded(form, encode) {
-      let bytes = encodings.get(form);
-      if (!bytes) {
-        bytes = encode(structuredClone(object));
-        encodings.set(form, bytes);
-      }
-      return bytes;
-    },
-  };
+  return new CachedObject("", object.metadata.name ?? "", revision, Buffer.from(goJson(object)));
 }

@@ -8,6 +8,7 @@ import { type KubernetesObject, objectJson, withRawExtensions } from "@quorate/o
 import { CacheEvent } from "./cache-event.ts";
 import { CachedObject, type ForeignReader } from "./cached-object.ts";
 import { EventRing } from "./event-ring.ts";
+import { ObjectIndexes } from "./object-index.ts";
 import { ObjectTree } from "./object-tree.ts";
 import { isAt } from "./stored-bytes.ts";
 import { WakeList } from "./wake-list.ts";
@@ -56,6 +57,7 @@ export class ResourceCache {
   readonly #namespaces = new Map<string, string>();
   #lastNamespace = "";
   #tree = ObjectTree.empty();
+  #indexes = new ObjectIndexes(this.#tree);
   #ring: EventRing;
   readonly #snapshots = new Map<number, PastState>();
   /**
@@ -84,6 +86,11 @@ export class ResourceCache {
     return this.#tree;
   }
 
+  /** The secondary indexes of `tree`. */
+  get indexes(): ObjectIndexes {
+    return this.#indexes;
+  }
+
   get ring(): EventRing {
     return this.#ring;
   }
@@ -101,6 +108,7 @@ export class ResourceCache {
   /** Replaces the whole state with that of `revision`, and clears the ring. */
   install(tree: ObjectTree, revision: number, bytes = bytesOf(tree)): void {
     this.#tree = tree;
+    this.#indexes = new ObjectIndexes(tree);
     this.#ring = new EventRing(revision);
     this.#snapshots.clear();
     this.#changedAt = revision;
@@ -140,7 +148,8 @@ export class ResourceCache {
     this.#bytes = Math.max(0, this.#bytes + (event.object?.bytes ?? 0) - (event.previous?.bytes ?? 0));
     const sequence = this.#ring.end;
     this.#ring.push(event, this.#bytes);
-    this.waiting.wake(event.key, sequence);
+    this.#indexes.apply(event);
+    this.waiting.wake(event, sequence);
     this.#onChange?.(event.key);
   }
 

@@ -1,27 +1,42 @@
 /**
- * Watchers that are caught up and wait. They are indexed by scope (all, a namespace, one object), so an event
- * only touches those that it may match. They are woken in batches: once per event loop turn, or less often if
+ * Watchers that are caught up and wait. They are indexed by scope (all, a namespace, one object, one value of a field
+ * or label), so an event only touches those that it may match. They are woken in batches: once per event loop turn, or less often if
  * there are many (see `wake-pace.ts`).
  */
 import type { Clock } from "@quorate/base";
+import type { CacheEvent } from "./cache-event.ts";
+import { ABSENT, type IndexTerm, type IndexValue, UNKNOWN } from "./object-index.ts";
 import { WakePace } from "./wake-pace.ts";
 
 /** Bound: waiters that are woken in one turn of the event loop; each writes to a socket. */
 const WOKEN_MAX = 512;
+/** Bound: fields and labels that are read of every change. Watchers by others wait in their namespace. */
+const TERMS_MAX = 32;
 
 /** A waiting watcher. `wake` gets the sequence number of the first event that may concern it. */
 export interface Waiter {
   wake(sequence: number): void;
 }
 
-/** A watcher's scope: one object, a namespace, or everything. */
-export type Scope = { readonly namespace?: string; readonly key?: string };
+/** A watcher's scope: one object, a namespace, or everything; within these, perhaps one value of a term. */
+export interface Scope {
+  readonly namespace?: string;
+  readonly key?: string;
+  readonly term?: IndexTerm;
+}
+
+/** The waiters of one field or label, by value. */
+interface TermWaiters {
+  readonly read: IndexTerm["read"];
+  readonly byValue: Map<string, Set<Waiter>>;
+}
 
 /** The watchers that wait for the next change of a resource. */
 export class WakeList {
   readonly #all = new Set<Waiter>();
   readonly #byNamespace = new Map<string, Set<Waiter>>();
   readonly #byKey = new Map<string, Set<Waiter>>();
+  readonly #byTerm = new Map<string, TermWaiters>();
   readonly #pace: WakePace;
   /** True from when a round is scheduled until it has ended. */
   #isUnderWay = false;
@@ -35,19 +50,30 @@ export class WakeList {
 
   add(waiter: Waiter, scope: Scope): void {
     if (scope.key !== undefined) setOf(this.#byKey, scope.key).add(waiter);
-    else if (scope.namespace) setOf(this.#byNamespace, scope.namespace).add(waiter);
+    else if (scope.term && this.#files(scope.term)) {
+      const { id, read, value } = scope.term;
+      if (!this.#byTerm.has(id)) this.#byTerm.set(id, { read, byValue: new Map() });
+      setOf(this.#byTerm.get(id)!.byValue, value).add(waiter);
+    } else if (scope.namespace) setOf(this.#byNamespace, scope.namespace).add(waiter);
     else this.#all.add(waiter);
   }
 
   /** Removes a waiter; false if it is not waiting, or is about to be woken. */
   remove(waiter: Waiter, scope: Scope): boolean {
     if (scope.key !== undefined) return drop(this.#byKey, scope.key, waiter);
+    const filed = scope.term && this.#byTerm.get(scope.term.id);
+    if (filed && drop(filed.byValue, scope.term!.value, waiter)) return true;
     if (scope.namespace) return drop(this.#byNamespace, scope.namespace, waiter);
     return this.#all.delete(waiter);
   }
 
-  /** Wakes the waiters whose scope contains `key`. */
-  wake(key: string, sequence: number): void {
+  #files({ id }: IndexTerm): boolean {
+    return this.#byTerm.size < TERMS_MAX || this.#byTerm.has(id);
+  }
+
+  /** Wakes the waiters whose scope contains the object before or after the change. */
+  wake(change: Pick<CacheEvent, "key" | "object" | "previous">, sequence: number): void {
+    const { key, object, previous } = change;
     if (this.#all.size > 0) {
       for (const waiter of this.#all) this.#schedule(waiter, sequence);
       this.#all.clear();
@@ -57,6 +83,17 @@ export class WakeList {
       this.#wakeSet(this.#byNamespace, slash < 0 ? "" : key.slice(0, slash), sequence);
     }
     if (this.#byKey.size > 0) this.#wakeSet(this.#byKey, key, sequence);
+    if (this.#byTerm.size === 0) return;
+    for (const [id, { read, byValue }] of this.#byTerm) {
+      if (object) this.#wakeValue(byValue, read(object), sequence);
+      if (previous) this.#wakeValue(byValue, read(previous), sequence);
+      if (byValue.size === 0) this.#byTerm.delete(id);
+    }
+  }
+
+  #wakeValue(byValue: Map<string, Set<Waiter>>, value: IndexValue, sequence: number): void {
+    if (value === UNKNOWN) for (const each of byValue.keys()) this.#wakeSet(byValue, each, sequence);
+    else if (value !== ABSENT) this.#wakeSet(byValue, value, sequence);
   }
 
   #wakeSet(map: Map<string, Set<Waiter>>, name: string, sequence: number): void {
