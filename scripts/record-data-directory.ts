@@ -39,8 +39,8 @@ async function fill({ replica }: OpenReplica): Promise<void> {
     change: "add-learner",
     peerUrls: ["http://127.0.0.1:22381"],
   } as const;
-  await replica.askLeader({ ...change, member: 0xbeefn });
-  await replica.askLeader({ op: "change-members", change: "remove", member: 0xbeefn, peerUrls: [] });
+  await replica.callLeader({ ...change, member: 0xbeefn });
+  await replica.callLeader({ op: "change-members", change: "remove", member: 0xbeefn, peerUrls: [] });
   await kv.put({ key: bytes("last"), value: bytes("write") });
 }
 

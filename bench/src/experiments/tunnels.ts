@@ -77,7 +77,7 @@ async function openPort(target: Target, port: string): Promise<[SpdyConnection, 
     cert,
     key,
   });
-  if (!answer.isAgreed) throw new Error(`no tunnel: ${await text(answer.answer)}`);
+  if (!answer.isAgreed) throw new Error(`no tunnel: ${await text(answer.response)}`);
   const connection = new SpdyConnection(answer.socket, { isServer: false });
   const names = { port, requestid: "1" };
   (await connection.open({ ...names, streamtype: "error" })).end();

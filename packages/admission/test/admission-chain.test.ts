@@ -72,7 +72,7 @@ test("all plugins run a second time where one asks for it, and never a third", a
   t.deepEqual(rounds, ["0:1", "1:2", "0:1", "1:2"]);
 });
 
-test("the time of every plugin and phase is measured, with who refused", async (t) => {
+test("the time of every plugin and phase is measured, with who rejected", async (t) => {
   const seen: string[] = [];
   const family = (name: string) => ({
     child: (labels: Readonly<Record<string, string>>) => ({

@@ -98,7 +98,7 @@ const cases: readonly (readonly [asked: string, spec: JsonObject, said: string])
 ];
 
 for (const [index, [asked, spec, said]] of cases.entries()) {
-  test(`${index + 1}: ${asked} ${said === "" ? "takes" : "refuses"} ${Object.keys(spec).join(", ")}`, (t) => {
+  test(`${index + 1}: ${asked} ${said === "" ? "takes" : "rejects"} ${Object.keys(spec).join(", ")}`, (t) => {
     t.is(judge(asked, spec), said);
   });
 }

@@ -123,7 +123,7 @@ test("what is missing is told by resource, with its verbs together", (t) => {
   t.deepEqual(missingPermissions([...held, ...asked], asked), []);
 });
 
-test("a role of more single rights than anyone can look at is refused at once", (t) => {
+test("a role of more single rights than anyone can look at is rejected at once", (t) => {
   const many = Array.from({ length: 300 }, (_, index) => `n${index}`);
   const [line, ...others] = missingPermissions([], [rule({ verbs: many, apiGroups: many, resources: many })]);
   t.regex(line!, /more than 100000 single rights/);
@@ -189,7 +189,7 @@ test("the index decides as a scan of all bindings does, whatever comes and goes"
   t.true(allowed > 100);
 });
 
-test("a binding counts with the next request, and names itself in the answer", async (t) => {
+test("a binding counts with the next request, and names itself in the response", async (t) => {
   const fixture = await openFixture();
   const roles = new RoleInformer(fixture.stores, new SystemClock(), silent);
   try {

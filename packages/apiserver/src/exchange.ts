@@ -170,7 +170,7 @@ export class Exchange {
     this.timing.enter(STAGE.answer);
     this.statusCode = status;
     if (this.audit === undefined) return;
-    this.audit.answered(status);
+    this.audit.responded(status);
     if (isLongRunning(this.info)) void this.audit.reached("ResponseStarted");
   }
 

@@ -82,7 +82,7 @@ test.serial("another server can only read path and query as they were authorized
   t.is((await client.delete(`/apis/${GROUP}/v1/watch/toys`)).status, 405);
 });
 
-test("a server is believed by its authority, and by the name of its service", async (t) => {
+test("a server is believed by its CA, and by the name of its service", async (t) => {
   const ca = await issueCa("toys-ca");
   const identity = await issueCertificate(ca, "CN=toys", "toys.default.svc");
   const extension = await startExtensionServer(identity);

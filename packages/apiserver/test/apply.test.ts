@@ -95,7 +95,7 @@ test("a scale owns the replicas of its object", async (t) => {
   t.is(refused.json.message, `Apply failed with 1 conflict: ${why}`);
 });
 
-test("bad applies are refused with the reason", async (t) => {
+test("bad applies are rejected with the reason", async (t) => {
   const { admin } = t.context;
   const path = `${CONFIG_MAPS}/bad`;
   const good = config("bad", { a: "1" });

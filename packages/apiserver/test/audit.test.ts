@@ -6,7 +6,7 @@ import type { KeyPair } from "./support/certificates.ts";
 import { CONFIG_MAPS, configMap } from "./support/objects.ts";
 import { startTestServer } from "./support/test-server.ts";
 
-test("every request leaves an event with who, what and the answer, the refused ones too", async (t) => {
+test("every request leaves an event with who, what and the response, the rejected ones too", async (t) => {
   const events: Json[] = [];
   const sink = { write: (event: string) => events.push(JSON.parse(event)) > 0 };
   const policy = {

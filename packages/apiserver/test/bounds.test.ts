@@ -102,7 +102,7 @@ test("an HTTP/1.1 body that never ends is a 504, and its connection is closed", 
   await requireServed(t);
 });
 
-test("huge HTTP/1.1 headers are refused with a 431", async (t: Context) => {
+test("huge HTTP/1.1 headers are rejected with a 431", async (t: Context) => {
   const socket = socketTo(t.context, "http/1.1");
   const closed = textUntilClosed(socket);
   await once(socket, "secureConnect");
@@ -113,7 +113,7 @@ test("huge HTTP/1.1 headers are refused with a 431", async (t: Context) => {
   await requireServed(t);
 });
 
-test("huge HTTP/2 headers are refused and others are served meanwhile", async (t: Context) => {
+test("huge HTTP/2 headers are rejected and others are served meanwhile", async (t: Context) => {
   const { started } = t.context;
   const client = new ApiClient(started.server.url, started.ca, started.admin);
   await once(client.session, "connect");

@@ -12,7 +12,7 @@ async function send(lane: BulkLane, name: string, sizes: readonly number[], sent
   }
 }
 
-test("large answers take turns, a piece of one of them each", async (t) => {
+test("large responses take turns, a piece of one of them each", async (t) => {
   const lane = new BulkLane();
   const sent: string[] = [];
   const all = Promise.all(["a", "b", "c"].map((name) => send(lane, name, [PIECE, PIECE], sent)));

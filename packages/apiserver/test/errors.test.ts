@@ -55,7 +55,7 @@ test("malformed bodies are a 400 that says where", async (t) => {
   isFailure(t, await admin.post(CONFIG_MAPS, { ...configMap("x"), apiVersion: "v2" }), 400, "BadRequest");
 });
 
-test("a content type that nobody reads is a 415, an answer that nobody can have a 406", async (t) => {
+test("a content type that nobody reads is a 415, a response that nobody can have a 406", async (t) => {
   const { admin } = t.context;
   const text = await admin.post(CONFIG_MAPS, configMap("x"), { "content-type": "text/plain" });
   isFailure(t, text, 415, "UnsupportedMediaType");
@@ -66,7 +66,7 @@ test("a content type that nobody reads is a 415, an answer that nobody can have 
   isFailure(t, await admin.get(CONFIG_MAPS, { accept: form }), 406, "NotAcceptable");
 });
 
-test("a strategic patch of wrong types is refused with the patch and the reference's words", async (t) => {
+test("a strategic patch of wrong types is rejected with the patch and kube-apiserver's words", async (t) => {
   const { admin } = t.context;
   await admin.post(PODS, pod("typed"));
   const cases: [unknown, string, string][] = [
@@ -91,7 +91,7 @@ test("a strategic patch of wrong types is refused with the patch and the referen
   }
 });
 
-test("a strategic patch that can't be merged is a 400 with the reference's words", async (t) => {
+test("a strategic patch that can't be merged is a 400 with kube-apiserver's words", async (t) => {
   const { admin } = t.context;
   await admin.post(PODS, pod("merged"));
   const answer = await admin.patch(`${PODS}/merged`, "strategic-merge", { spec: { containers: ["main"] } });
@@ -155,7 +155,7 @@ test("bad options name the option", async (t) => {
   isFailure(t, await admin.post(`${CONFIG_MAPS}?dryRun=Some`, configMap("x")), 422, "Invalid");
 });
 
-test("strangers may ask for health and version, and who shows wrong credentials for nothing", async (t) => {
+test("anonymous users may ask for health and version, and who shows wrong credentials for nothing", async (t) => {
   const { started } = t.context;
   const ask = async (path: string, headers: Record<string, string> = {}) => {
     const stranger = new ApiClient(started.server.url, started.ca);
@@ -203,7 +203,7 @@ test("who may acts as another, and nobody else does", async (t) => {
   bob.close();
 });
 
-test("every answer carries an Audit-ID, the client's where it sent one", async (t) => {
+test("every response carries an Audit-ID, the client's where it sent one", async (t) => {
   const { admin } = t.context;
   t.regex(String((await admin.get("/version")).headers["audit-id"]), /^[0-9a-f-]{36}$/);
   t.is((await admin.get("/nope", { "audit-id": "mine" })).headers["audit-id"], "mine");

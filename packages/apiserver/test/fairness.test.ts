@@ -93,7 +93,7 @@ function slowWrite(client: ApiClient, name: string): { stream: ClientHttp2Stream
   return { stream, end: () => stream.end(body.slice(5)) };
 }
 
-test("every answer names its flow schema and priority level", async (t: Context) => {
+test("every response names its flow schema and priority level", async (t: Context) => {
   const { admin } = t.context;
   const level = await admin.post(`${FLOWS}/prioritylevelconfigurations`, levelOf("noxu", 1));
   const schema = await admin.post(`${FLOWS}/flowschemas`, schemaFor("noxu", "noxu"));
@@ -108,7 +108,7 @@ test("every answer names its flow schema and priority level", async (t: Context)
   other.close();
 });
 
-test("what finds no seat waits, then is refused, and both say why", async (t: Context) => {
+test("what finds no seat waits, then is rejected, and both say why", async (t: Context) => {
   const { admin } = t.context;
   const jane = await narrowLevel(t, "jane");
   const { json } = await admin.get(`${FLOWS}/prioritylevelconfigurations/jane`);
@@ -202,7 +202,7 @@ test("a watch takes a seat only while it starts", async (t: Context) => {
   eve.close();
 });
 
-test("large answers that are sent as a whole come whole", async (t: Context) => {
+test("large responses that are sent as a whole come whole", async (t: Context) => {
   const { admin } = t.context;
   const path = "/api/v1/namespaces/kube-public/configmaps";
   const data = { large: "x".repeat(200_000) };

@@ -102,7 +102,7 @@ test("a front proxy speaks for the user that it names; nobody else does", async 
   t.is((await overHttp2.post(WHO_AM_I, REVIEW, JANE as never)).status, 401);
 });
 
-test("an authority between a client and its bundle changes nobody's kind", async (t) => {
+test("a CA between a client and its bundle changes nobody's kind", async (t) => {
   const { server, ca, authority, serving } = t.context.started;
   const { cert, key } = serving;
   server.renewTls({ cert, key, clientCa: ca, proxyCa: proxyAuthority.cert });
@@ -119,7 +119,7 @@ test("an authority between a client and its bundle changes nobody's kind", async
   t.deepEqual(names, ["front-proxy-client", "front-proxy-client", "jane", "jane"]);
 });
 
-test.serial("an intermediate authority counts without its root, and its siblings do not", async (t) => {
+test.serial("an intermediate CA counts without its root, and its siblings do not", async (t) => {
   const { server, ca, serving } = t.context.started;
   const users = await issueCa("users", strangeAuthority);
   const proxies = await issueCa("proxies", strangeAuthority);

@@ -7,7 +7,7 @@ import { type ServerContext, testWithServer } from "./support/with-server.ts";
 const test = testWithServer({ limits: { goawayChance: 1 } });
 type Context = ExecutionContext<ServerContext>;
 
-test("clients are sent elsewhere behind an answer, and what is under way goes on", async (t: Context) => {
+test("clients are sent elsewhere behind a response, and what is under way goes on", async (t: Context) => {
   const { started } = t.context;
   const client = new ApiClient(started.server.url, started.ca, started.admin);
   const sentAway = once(client.session, "goaway");

@@ -101,7 +101,7 @@ function ask(
   });
 }
 
-test("a refusal before the body has come is read, and the connection goes on", async (t) => {
+test("a rejection before the body has come is read, and the connection goes on", async (t) => {
   const { started } = t.context;
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
   const path = "/api/v1/namespaces/default/nosuch";

@@ -142,7 +142,7 @@ for (const protocol of ["plain", "https", "h2"] as const) {
     t.is(String((await client.get("/")).headers["x-long"]).length, 50_000);
   });
 
-  test(`an answer of ${protocol} that breaks does not look complete`, async (t) => {
+  test(`a response of ${protocol} that breaks does not look complete`, async (t) => {
     const { client, server } = await proxied(t, protocol, (_request, response) => {
       response.writeHead(200);
       response.write("half", () => connection.destroy());
@@ -156,14 +156,14 @@ for (const protocol of ["plain", "https", "h2"] as const) {
   });
 }
 
-test("an answer of HTTP/1.0 may end with its connection", async (t) => {
+test("a response of HTTP/1.0 may end with its connection", async (t) => {
   const { client, server } = await proxied(t, "plain", () => {});
   server.removeAllListeners("connection");
   server.on("connection", (socket) => socket.end("HTTP/1.0 200 OK\r\nServer: old\r\n\r\nhello"));
   t.like(await client.get("/"), { status: 200, text: "hello" });
 });
 
-test("an answer may come while the request is still being sent", async (t) => {
+test("a response may come while the request is still being sent", async (t) => {
   const { client } = await proxied(t, "h2", (request, response) => {
     response.writeHead(200);
     request.on("data", (chunk: Buffer) => response.write(`<${chunk}>`));
@@ -179,7 +179,7 @@ test("an answer may come while the request is still being sent", async (t) => {
   await once(stream, "end");
 });
 
-test("a server that refuses a body early is heard", async (t) => {
+test("a server that rejects a body early is heard", async (t) => {
   const { client } = await proxied(t, "https", (_request, response) => {
     response.writeHead(413, { connection: "close" });
     response.end("too much");
@@ -277,7 +277,7 @@ test("a server may be reached by another way than TCP from here", async (t) => {
   t.true(server.listening);
 });
 
-test("an answer over HTTP/2 that has come whole before anybody reads it is read whole", async (t) => {
+test("a response over HTTP/2 that has come whole before anybody reads it is read whole", async (t) => {
   const { backend } = await proxied(t, "h2", (_request, response) => response.end("all of it"));
   const ask = async () => {
     const call = await backend.open({ method: "GET", path: "/", headers: { host: "a" }, hasBody: false });

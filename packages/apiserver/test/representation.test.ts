@@ -179,7 +179,7 @@ test("lists for people are the same lists, indented or as YAML", async (t) => {
   }
 });
 
-test("small answers are not compressed", async (t) => {
+test("small responses are not compressed", async (t) => {
   const { admin } = t.context;
   const answer = await admin.get("/api/v1/namespaces/default", { "accept-encoding": "gzip" });
   t.is(answer.headers["content-encoding"], undefined);

@@ -36,7 +36,7 @@ test("a write's time is shared out among all that it waited for", async (t) => {
   t.is(record!.flow!.schema, "exempt");
 });
 
-test("reads say what the store and what the cache took, and refusals whom they were for", async (t) => {
+test("reads say what the store and what the cache took, and rejections whom they were for", async (t) => {
   const { started, admin } = t.context;
   const list = await admin.get(`${CONFIG_MAPS}?limit=5&access_token=secret`, WHY);
   const [listed] = await recordsOf(admin, list.headers["audit-id"]);

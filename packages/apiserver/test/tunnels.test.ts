@@ -92,7 +92,7 @@ async function openSpdy({ started }: Context, path: string, protocol: string): P
     ...{ hostname, port, method: "POST", path: `${PODS}/${path}`, headers },
     ...{ ca: started.ca, ...started.admin },
   });
-  if (!answer.isAgreed) throw new Error(`${answer.answer.statusCode} ${await text(answer.answer)}`);
+  if (!answer.isAgreed) throw new Error(`${answer.response.statusCode} ${await text(answer.response)}`);
   return new SpdyConnection(answer.socket, { isServer: false });
 }
 
@@ -200,7 +200,7 @@ test("what can't be connected says why", async (t) => {
   t.true((await denialOf(socket)).includes(`"message":"error dialing backend: ${why}"`));
 });
 
-test("a log is read with the client's options, and wrong ones are refused", async (t) => {
+test("a log is read with the client's options, and wrong ones are rejected", async (t) => {
   const { admin } = t.context;
   const log = async (query: string, pod = "new") => {
     const { status, text: body, headers } = await admin.get(`${PODS}/${pod}/log?${query}`);

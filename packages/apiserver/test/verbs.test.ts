@@ -55,7 +55,7 @@ test("a dry run answers like a create and keeps nothing", async (t) => {
   t.is((await admin.get(`${CONFIG_MAPS}/dry`)).status, 404);
 });
 
-test("a dry run takes an object as it was read, which a create refuses", async (t) => {
+test("a dry run takes an object as it was read, which a create rejects", async (t) => {
   const { admin } = t.context;
   const body = { ...configMap("read"), metadata: { name: "read", resourceVersion: "5" } };
   t.is((await admin.post(`${CONFIG_MAPS}?dryRun=All`, body)).status, 201);

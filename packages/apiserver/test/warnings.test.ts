@@ -66,7 +66,7 @@ test("a field of any name is warned of, in both protocols, and the server lives 
   t.is((await admin.post(CONFIG_MAPS, configMap("after"))).status, 201);
 });
 
-test("answers from old knowledge say how old it is", (t) => {
+test("responses from old knowledge say how old it is", (t) => {
   const said: string[] = [];
   const exchange = { warn: (text: string) => said.push(text) } as unknown as Exchange;
   new StaleCacheFilter({ ageMs: () => 0 }).apply(exchange);

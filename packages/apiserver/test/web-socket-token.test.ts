@@ -13,7 +13,7 @@ const test = testWithServer({
 const token = (text: string) =>
   `base64url.bearer.authorization.k8s.io.${Buffer.from(text).toString("base64url")}`;
 
-test("a browser names its token as a protocol, which the answer does not repeat", async (t) => {
+test("a browser names its token as a protocol, which the response does not repeat", async (t) => {
   const { ca, server } = t.context.started;
   const url = `${server.url.replace("https:", "wss:")}/api/v1/namespaces?watch=true`;
   const open = (...protocols: string[]) => new WebSocket(url, protocols, { ca });

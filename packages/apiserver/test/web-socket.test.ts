@@ -58,7 +58,7 @@ test("a watch in protobuf has binary messages, without a length before them", as
   socket.terminate();
 });
 
-test("what is refused, or is no watch, is answered as ever", async (t) => {
+test("what is rejected, or is no watch, is answered as ever", async (t) => {
   const { started } = t.context;
   const wrong = await denialOf(open(started, `${CONFIG_MAPS}?watch=true&resourceVersion=x`));
   t.is(wrong.status, 400);

@@ -26,7 +26,7 @@ function create(admin: ApiClient, configuration: string, query = ""): Promise<An
   return admin.post(`${CONFIG_MAPS}${query}`, about(configuration));
 }
 
-test("a webhook refuses in its own words, with its code, and warns", async (t) => {
+test("a webhook rejects in its own words, with its code, and warns", async (t) => {
   const { admin } = t.context;
   const hooks = await hooksOf(t);
   const status = { code: 409, message: "not on a Friday", reason: "Conflict" };

@@ -41,7 +41,7 @@ test("a body is one document, whatever empty ones stand around it", async (t) =>
   t.regex(two.json.message, /several documents: send each in a request of its own/);
 });
 
-test("a key that stands twice is warned of line by line, or refused", async (t) => {
+test("a key that stands twice is warned of line by line, or rejected", async (t) => {
   const { admin } = t.context;
   const body = "metadata: {name: a}\ndata:\n  k: one\n  k: two\n  l: one\n  l: two\n";
   const warned = await admin.post(DRY, body, YAML);

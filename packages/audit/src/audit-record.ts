@@ -134,7 +134,7 @@ export class AuditRecord {
   }
 
   /** The response code. */
-  answered(code: number): void {
+  responded(code: number): void {
     this.#code = code;
   }
 

@@ -125,7 +125,7 @@ export class AuditWebhookBackend implements AuditSink {
     try {
       // Compat: collectors respond with "ok" or a page; the status alone says whether they have the events.
       const { status } = await this.#client.exchange(list, { timeoutMs: TIMEOUT_MS });
-      if (status < 200 || status > 299) throw new Error(`${this.#client.origin} answered ${status}`);
+      if (status < 200 || status > 299) throw new Error(`${this.#client.origin} responded ${status}`);
       return true;
     } catch (error) {
       const what = isTriedAgain ? "will be sent again" : "are lost";

@@ -79,7 +79,7 @@ for (const [title, rule, request, expected] of CASES) {
   });
 }
 
-test("a policy that can't be meant is refused with the field and what it may be", (t) => {
+test("a policy that can't be meant is rejected with the field and what it may be", (t) => {
   const refusal = (value: unknown) => t.throws(() => AuditPolicy.from(value))!.message;
   t.regex(
     refusal({ kind: "Policy", apiVersion: "audit.k8s.io/v1beta1" }),
@@ -118,7 +118,7 @@ test("bodies are never recorded above the level that the policy allows", (t) => 
     const begun = audit.begin(requestOf())!;
     begun.sent(secret);
     begun.respondedWith(() => secret);
-    begun.answered(201);
+    begun.responded(201);
     begun.reached("ResponseComplete");
     t.is(events.length, 1);
     return JSON.parse(events[0]!);

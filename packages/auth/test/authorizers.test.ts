@@ -127,7 +127,7 @@ test("the first that decides counts, and superusers are asked nothing", async (t
   t.is((await other.ask(wants("get", "pods"))).decision, "allow");
 });
 
-test("a webhook is sent what the reference sends, and its answers count for their time", async (t) => {
+test("a webhook is sent what kube-apiserver sends, and its responses count for their time", async (t) => {
   const { asked, settings } = await webhook(t, ({ spec }) => ({ allowed: spec["user"] === "jane" }));
   const { ask, clock } = open(t, [{ ...settings, version: "v1beta1" }]);
   const wanted = wants("list", "pods", {

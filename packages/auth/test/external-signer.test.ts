@@ -62,7 +62,7 @@ test("a program signs tokens, and says by which keys they are known", async (t) 
   t.truthy((await tokens.read(token)).claims, "what is known stays so while the program is away");
 });
 
-test("a program that signs what nobody may take is refused", async (t) => {
+test("a program that signs what nobody may take is rejected", async (t) => {
   const { program, socket } = await started(t);
   const tokens = await opened(t, socket);
   const headers: [object, RegExp][] = [

@@ -89,13 +89,13 @@ test("only the general verb leads to system:masters", async (t) => {
   t.is((await impersonate(allowing("*").authorizer, ann, wanted, getPod)).constraint, "");
 });
 
-test("strangers stay strangers", async (t) => {
+test("anonymous users stay anonymous", async (t) => {
   const wanted = readWantedUser({ "impersonate-user": "system:anonymous" });
   const { user } = await impersonate(allowing("*").authorizer, ann, wanted, getPod);
   t.deepEqual(user.groups, ["system:unauthenticated"]);
 });
 
-test("groups without a user are refused, and requests without such headers left alone", (t) => {
+test("groups without a user are rejected, and requests without such headers left alone", (t) => {
   t.throws(() => readWantedUser({ "impersonate-group": "dev" }), {
     message:
       /Groups:\[\]string\{"dev"\}, Extra:map\[string\]\[\]string\(nil\)\} without impersonating a user name/,

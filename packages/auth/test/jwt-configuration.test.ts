@@ -20,7 +20,7 @@ test("all served versions are taken", (t) => {
   t.notThrows(() => read({ jwt: null, anonymous: { enabled: true, conditions: [{ path: "/livez" }] } }));
 });
 
-test("what makes no sense is refused with the field, in the reference's words", (t) => {
+test("what makes no sense is rejected with the field, in kube-apiserver's words", (t) => {
   const one = (more: object) => ({ jwt: [{ issuer, claimMappings, ...more }] });
   const named = (username: object) => one({ claimMappings: { username } });
   const at = (more: object) => one({ issuer: { ...issuer, ...more } });

@@ -17,6 +17,6 @@ test("a key whose BEGIN line is commented out verifies nothing", (t) => {
   t.deepEqual(idsOf(`# ${first}${second}`), idsOf(second));
 });
 
-test("a truncated key is refused with its line", (t) => {
+test("a truncated key is rejected with its line", (t) => {
   t.throws(() => idsOf(first + second.slice(0, 60)), { code: "BadTokenKey", message: /line 5 is malformed/ });
 });

@@ -6,7 +6,7 @@ import test from "ava";
 import { TokenCache } from "../src/authentication/token-cache.ts";
 import { WebhookTokenAuthenticator } from "../src/authentication/webhook-token-authenticator.ts";
 
-test("a server of others is asked whose a token is, and its answers count for a while", async (t) => {
+test("a server of others is asked whose a token is, and its responses count for a while", async (t) => {
   const asked: { apiVersion: string; spec: { token: string; audiences: string[] } }[] = [];
   const statuses: Record<string, object> = {
     good: { authenticated: true, user: { username: "jane", groups: ["dev"], extra: { "a.io/b": ["c"] } } },

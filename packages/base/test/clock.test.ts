@@ -26,7 +26,7 @@ test("equal seeds give equal sequences, other seeds others", (t) => {
   t.notDeepEqual(take(1), take(2));
 });
 
-test("an integer past 2^53 is refused with the name of the field", (t) => {
+test("an integer past 2^53 is rejected with the name of the field", (t) => {
   const error = t.throws(() => safeInteger("9007199254740993", "resourceVersion"), {
     instanceOf: CodedError,
   });

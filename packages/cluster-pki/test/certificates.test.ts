@@ -44,7 +44,7 @@ eHIaoas9Vv5fYdqtO/E1A2Q7GAt7pbW0kHUkvmcCMQCl+STzMlhuzaDP+2YbSzw+
 9Bhbi6Ld8yOP4dsNGwBwtWG74iGAkQMfsgJupuq8wT0=
 -----END X509 CRL-----`;
 
-test("a certificate says who it is for, and its authority vouches for it", async (t) => {
+test("a certificate says who it is for, and its CA vouches for it", async (t) => {
   for (const authority of [await issueCa("test"), FOREIGN_AUTHORITY]) {
     const { certificate, key } = await issueCertificate(authority, {
       commonName: "jané",
@@ -77,7 +77,7 @@ test("a list of revocations gives its serial numbers, in either form", (t) => {
   t.deepEqual(revokedSerials(Buffer.from(EMPTY_LIST)), []);
 });
 
-test("what is no list of revocations is refused", (t) => {
+test("what is no list of revocations is rejected", (t) => {
   const der = Buffer.from(LIST.replace(/-----.+-----/g, ""), "base64");
   const bad = ["", "text", FOREIGN_AUTHORITY.certificate, der.subarray(0, -1), new Uint8Array([0x30, 0x80])];
   for (const bytes of bad) t.throws(() => revokedSerials(Buffer.from(bytes as string)));

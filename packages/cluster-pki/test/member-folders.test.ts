@@ -8,7 +8,7 @@ import { CertificateStore } from "../src/certificate-store.ts";
 import { ensureClusterCertificates } from "../src/cluster-certificates.ts";
 import { makeMemberFolders } from "../src/member-folders.ts";
 
-test("members on machines of their own get all that they need, and no key of an authority", async (t) => {
+test("members on machines of their own get all that they need, and no key of a CA", async (t) => {
   const folder = await mkdtemp(join(tmpdir(), "quorate-certs-"));
   t.teardown(() => rm(folder, { recursive: true, force: true }));
   const member = (name: string, host: string) => ({ name, hosts: [host], endpoint: `https://${host}:6443` });

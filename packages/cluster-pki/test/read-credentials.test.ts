@@ -18,7 +18,7 @@ function authorityUntil(notAfter: string): string {
   return signCertificate({ ...template, notAfter: new Date(notAfter) }, { key: privateKey });
 }
 
-test("a bundle of authorities is taken while one of them holds", async (t) => {
+test("a bundle of CAs is taken while one of them holds", async (t) => {
   const folder = await mkdtemp(join(tmpdir(), "quorate-"));
   t.teardown(() => rm(folder, { recursive: true }));
   const file = join(folder, "ca.crt");
@@ -44,7 +44,7 @@ test("a bundle of authorities is taken while one of them holds", async (t) => {
   }
 });
 
-test("an authority of users is one of front proxies only where these are named", async (t) => {
+test("a CA of users is one of front proxies only where these are named", async (t) => {
   const folder = await mkdtemp(join(tmpdir(), "quorate-"));
   t.teardown(() => rm(folder, { recursive: true }));
   const caFile = join(folder, "proxy-ca.crt");

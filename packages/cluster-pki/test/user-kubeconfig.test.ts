@@ -7,7 +7,7 @@ import { parse } from "yaml";
 import { makeMemberFolders } from "../src/member-folders.ts";
 import { writeUserKubeconfig } from "../src/user-kubeconfig.ts";
 
-test("a user gets a kubeconfig with the members, and a certificate of the cluster's authority", async (t) => {
+test("a user gets a kubeconfig with the members, and a certificate of the cluster's CA", async (t) => {
   const folder = await mkdtemp(join(tmpdir(), "quorate-user-"));
   try {
     const members = ["m1", "m2"].map((name, index) => {

@@ -27,7 +27,7 @@ test("aliases are copies, as many as people write, and merged keys yield to a ma
   t.deepEqual(merged, { value: JSON.parse('[{"x": 1, "z": 1}, {"x": 3, "z": 1, "w": 2}]'), repeated: [] });
 });
 
-test("what would grow without end is refused with its place, and without the text", (t) => {
+test("what would grow without end is rejected with its place, and without the text", (t) => {
   const doubling = Array.from({ length: 40 }, (_, i) => `- &a${i + 1} [*a${i}, *a${i}]`).join("\n");
   for (const [text, message] of [
     [`- &a0 x\n${doubling}`, /excessive aliasing at line \d+/],

@@ -24,7 +24,7 @@ function start(t: { teardown(run: () => unknown): void }, plane: ControlPlane, c
   return running;
 }
 
-test("a fresh cluster has the objects that the reference makes at its start", async (t) => {
+test("a fresh cluster has the objects that kube-apiserver makes at its start", async (t) => {
   const plane = await controlPlane(t);
   await start(t, plane).bootstrapped();
   const count = async (group: string, resource: string) =>

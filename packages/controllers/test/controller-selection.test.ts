@@ -9,7 +9,7 @@ test("a star selects all, a minus takes one away, and the first word for a name 
   t.deepEqual([...selectControllers(["-namespace-controller", "namespace-controller"])], []);
 });
 
-test("a name that no controller has is refused with the names that there are", (t) => {
+test("a name that no controller has is rejected with the names that there are", (t) => {
   const error = t.throws(() => selectControllers(["*", "-nobody"]), {
     message: /"nobody".*namespace-controller/,
   });

@@ -52,7 +52,7 @@ function createWidget(plane: ControlPlane, name: string, metadata: JsonObject = 
 const remove = (plane: ControlPlane, name: string) =>
   plane.store(...DEFINITIONS).delete("", name, {}, serverContext(plane.clock, ""));
 
-test("a definition gets its names and is served from the moment that its status says so", async (t) => {
+test("a CRD gets its names and is served from the moment that its status says so", async (t) => {
   const plane = await start(t);
   await define(plane, definition("widgets", "Widget"));
   const made = await plane.find(...DEFINITIONS, "", "widgets.example.com");
@@ -87,7 +87,7 @@ test("of two that want one kind the first gets it, and the second once the first
   t.is(plane.store("example.com", "gadgets").resource.kind, "Widget");
 });
 
-test("a definition whose webhook has no readable authority waits until it has one", async (t) => {
+test("a CRD whose webhook has no readable CA waits until it has one", async (t) => {
   const plane = await start(t);
   const widgets = definition("widgets", "Widget");
   const clientConfig = { url: "https://127.0.0.1/convert", caBundle: btoa("no certificate") };
@@ -115,7 +115,7 @@ test("a definition whose webhook has no readable authority waits until it has on
   await t.throwsAsync(change(clientConfig.caBundle), { message: /caBundle.*at least one certificate/ });
 });
 
-test("a definition goes after its last instance, and takes no new ones meanwhile", async (t) => {
+test("a CRD goes after its last instance, and takes no new ones meanwhile", async (t) => {
   const plane = await start(t);
   await define(plane, definition("widgets", "Widget"));
   await createWidget(plane, "free");
@@ -136,7 +136,7 @@ test("a definition goes after its last instance, and takes no new ones meanwhile
   t.throws(() => plane.store("example.com", "widgets"), { code: "NotFound" });
 });
 
-test("a definition named like a built-in resource leaves that one's objects alone", async (t) => {
+test("a CRD named like a built-in resource leaves that one's objects alone", async (t) => {
   const plane = await start(t);
   const metadata = { name: "kept", namespace: "default" };
   const kept = { kind: "Lease", apiVersion: "coordination.k8s.io/v1", metadata };
@@ -152,7 +152,7 @@ test("a definition named like a built-in resource leaves that one's objects alon
   t.truthy(await plane.find("coordination.k8s.io", "leases", "default", "kept"));
 });
 
-test("objects go with a definition that serves no version any more", async (t) => {
+test("objects go with a CRD that serves no version any more", async (t) => {
   const plane = await start(t);
   await define(plane, definition("widgets", "Widget"));
   await createWidget(plane, "a");
@@ -198,7 +198,7 @@ test("custom resources go with their namespace, and with the owner that they nam
   t.is(await plane.find("example.com", "widgets", "default", "other"), undefined);
 });
 
-test("a name that one definition gives up goes to the one that waits for it", async (t) => {
+test("a name that one CRD gives up goes to the one that waits for it", async (t) => {
   const plane = await start(t);
   const [widgets, gadgets] = [definition("widgets", "Widget"), definition("gadgets", "Gadget")];
   for (const { spec } of [widgets, gadgets]) objectIn(spec, "names").shortNames = ["get"];

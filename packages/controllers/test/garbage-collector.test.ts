@@ -122,7 +122,7 @@ test("foreground: objects that block each other in a circle all go", async (t) =
   t.pass();
 });
 
-test("orphan: dependents lose the reference and stay", async (t) => {
+test("orphan: dependents lose the owner reference and stay", async (t) => {
   const plane = await controlPlane(t);
   start(t, plane);
   const owner = await create(plane, "owner");

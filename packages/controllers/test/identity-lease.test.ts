@@ -3,7 +3,7 @@ import test from "ava";
 import { IdentityLease, identityLeaseName, identityLeaseSweep } from "../src/identity/identity-lease.ts";
 import { controlPlane } from "./support/control-plane.ts";
 
-test("the lease's name is the reference's for the same host", (t) => {
+test("the lease's name is kube-apiserver's for the same host", (t) => {
   t.is(identityLeaseName("vm"), "apiserver-wlv32tlttr4jl3gtroqexyxapa");
 });
 

@@ -148,7 +148,7 @@ test("both of the first pages say the same, and one of them is enough", async (t
   }
 });
 
-test("a damaged file is refused by name, and never followed in a circle", async (t) => {
+test("a damaged file is rejected by name, and never followed in a circle", async (t) => {
   const path = join(await folder(t), "db");
   const whole = await fileOf({ key: numbered(600, 17, () => 60) });
   const refused = { code: "FILE_DAMAGED", message: /db is damaged: / };

@@ -45,7 +45,7 @@ test("a directory keeps its identity, log and state over a restart", async (t) =
   await stopped.close();
 });
 
-test("a second process is refused by name, and a killed one leaves no lock", async (t) => {
+test("a second process is rejected by name, and a killed one leaves no lock", async (t) => {
   const path = await temporary(t);
   const source = `
     const { DataDirectory } = await import(${JSON.stringify(new URL("../src/data-directory.ts", import.meta.url).href)});
@@ -106,7 +106,7 @@ test("a damaged member.json and a newer format are told apart", async (t) => {
   await t.throwsAsync(DataDirectory.open({ path }), { code: "DIRECTORY_MISMATCH", message: /has format 99/ });
 });
 
-test("a path that can't be a directory is refused with its name", async (t) => {
+test("a path that can't be a directory is rejected with its name", async (t) => {
   const path = join(await temporary(t), "file");
   await writeFile(path, "");
   const error = await t.throwsAsync(DataDirectory.open({ path }));

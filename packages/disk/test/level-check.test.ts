@@ -63,7 +63,7 @@ test("a changed byte is found wherever it lies in a table", async (t) => {
   t.deepEqual(missed, []);
 });
 
-test("zeros in a table with a compressed index are refused by name, also while open", async (t) => {
+test("zeros in a table with a compressed index are rejected by name, also while open", async (t) => {
   const { path, table } = await filled(t, 500, 4000);
   const directory = await DataDirectory.open({ path });
   const state = await directory.openState();
@@ -83,7 +83,7 @@ test("zeros in a table with a compressed index are refused by name, also while o
   await t.throwsAsync(start(path), named);
 });
 
-test("a manifest that is cut anywhere before its table is refused, and no table is deleted", async (t) => {
+test("a manifest that is cut anywhere before its table is rejected, and no table is deleted", async (t) => {
   const { path, folder, manifest } = await filled(t, 50);
   const whole = readFileSync(manifest);
   for (let length = 0; length < 100; length++) {

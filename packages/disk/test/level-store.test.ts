@@ -56,7 +56,7 @@ test("pages are as of the call: with the writes before it, without those after",
   t.deepEqual(await all(after), ["a=2", "bb=2", "c=1"]);
 });
 
-test("a closed store refuses writes and pages, and finishes those under way", async (t) => {
+test("a closed store rejects writes and pages, and finishes those under way", async (t) => {
   const store = await openStore(t);
   const pending = store.write([put("a", "1")]);
   await store.close();
@@ -65,7 +65,7 @@ test("a closed store refuses writes and pages, and finishes those under way", as
   await t.throwsAsync(all(store.pages({})), { code: "LOG_CLOSED" });
 });
 
-test("a value that was changed on the disk is refused with STATE_DAMAGED, not served", async (t) => {
+test("a value that was changed on the disk is rejected with STATE_DAMAGED, not served", async (t) => {
   const folder = await mkdtemp(join(tmpdir(), "quorate-level-"));
   t.teardown(() => rm(folder, { recursive: true, force: true }));
   const raw = new Level<Buffer, Buffer>(join(folder, "db"), {

@@ -215,7 +215,7 @@ test("a zeroed record before the tail is damage, not a tail", async (t) => {
   });
 });
 
-test("a missing segment, a gap and a term that goes back are refused", async (t) => {
+test("a missing segment, a gap and a term that goes back are rejected", async (t) => {
   const fs = new MemoryFileSystem();
   const batches = Array.from({ length: 60 }, (_, i) => ({ entries: [entry(i + 1, 1, 100)] }));
   await write(fs, batches, { segmentBytes: 2000 });
@@ -243,7 +243,7 @@ test("the first segments deleted by hand are noticed", async (t) => {
   });
 });
 
-test("the log of another member or cluster is refused", async (t) => {
+test("the log of another member or cluster is rejected", async (t) => {
   const fs = new MemoryFileSystem();
   await write(fs, [{ entries: [entry(1, 1)] }]);
   await t.throwsAsync(openLog(fs, { memberId: 2n }), {

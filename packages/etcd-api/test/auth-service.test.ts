@@ -96,7 +96,7 @@ test("who says nothing of itself may do nothing, and each may do what its roles 
   t.is((await client.call("KV/Range", { key: b("x") })).count, 1);
 });
 
-test("a watch that may not see its keys is refused on its stream", async (t) => {
+test("a watch that may not see its keys is rejected on its stream", async (t) => {
   const surface = await openSurface(t);
   await secured(surface);
   const watch = (await as(surface, "alice")).open("Watch/Watch");
@@ -111,7 +111,7 @@ test("a watch that may not see its keys is refused on its stream", async (t) => 
   watch.cancel();
 });
 
-test("a wrong password, a wrong token and a token from before a new password are refused", async (t) => {
+test("a wrong password, a wrong token and a token from before a new password are rejected", async (t) => {
   const surface = await openSurface(t);
   await secured(surface);
   for (const name of ["alice", "nobody"]) {
@@ -151,7 +151,7 @@ test("JWTs carry user and auth revision: one from before a change of auth must b
   t.deepEqual(await surface.clientWith({ token: forged }).refusal("KV/Range", { key: b("a") }), BAD_TOKEN);
 });
 
-test("changes of users and roles that can't be are refused with etcd's texts", async (t) => {
+test("changes of users and roles that can't be are rejected with etcd's texts", async (t) => {
   const surface = await openSurface(t);
   await secured(surface);
   const root = await as(surface, "root");

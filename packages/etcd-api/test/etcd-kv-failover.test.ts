@@ -101,7 +101,7 @@ test("a broken connection closes its watches, which go on from their revision el
   t.true(notes.some((line) => line.includes("no longer used")));
 });
 
-test("an answer comes behind the changes of a watch from before the connection", async (t) => {
+test("a response comes behind the changes of a watch from before the connection", async (t) => {
   const { kv } = await twoWays(t);
   const changes: Change[] = [];
   kv.watch(ALL, { batch: (batch) => void changes.push(...batch.changes), closed: () => {} });
@@ -116,7 +116,7 @@ test("a read is made again elsewhere, where its endpoint freezes in the middle",
   t.is((await kv.range({ key: b("a") })).count, 1);
 });
 
-test("a write whose answer is lost is not made again, but may have happened", async (t) => {
+test("a write whose response is lost is not made again, but may have happened", async (t) => {
   const { kv, first, direct } = await twoWays(t);
   await kv.put({ key: b("a"), value: b("1") });
   first.freeze();
@@ -224,7 +224,7 @@ test("an aborted call ends with the signal's reason", async (t) => {
   t.is(await t.throwsAsync(kv.put({ key: b("a"), value: b("1") }, { signal: controller.signal })), reason);
 });
 
-test("a closed client refuses calls and tells its watches STOPPED", async (t) => {
+test("a closed client rejects calls and tells its watches STOPPED", async (t) => {
   const { kv } = await twoWays(t);
   await kv.barrier();
   const closed = new Promise<Error | undefined>((resolve) => {
@@ -235,7 +235,7 @@ test("a closed client refuses calls and tells its watches STOPPED", async (t) =>
   t.is(((await t.throwsAsync(kv.barrier())) as { code?: string }).code, "STOPPED");
 });
 
-test("addresses that can't be one are refused by name", (t) => {
+test("addresses that can't be one are rejected by name", (t) => {
   for (const endpoint of [
     "",
     "ftp://127.0.0.1:2379",
@@ -296,7 +296,7 @@ withEtcd(
   },
 );
 
-test("a streamed range comes whole, is refused as a range is, and ends early where it breaks", async (t) => {
+test("a streamed range comes whole, is rejected as a range is, and ends early where it breaks", async (t) => {
   const { kv, first, direct } = await twoWays(t);
   for (let at = 0; at < 80; at++) await direct.put({ key: b(`k${at}`), value: Buffer.alloc(300_000) });
   const revision = await kv.barrier();

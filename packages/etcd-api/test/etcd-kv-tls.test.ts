@@ -35,18 +35,18 @@ test("a server is checked by its address and by its name", async (t) => {
   t.is((await open(t, url.replace("127.0.0.1", "localhost"), { ca }).put(writes)).header.revision, 3);
 });
 
-test("a certificate for another address is refused", async (t) => {
+test("a certificate for another address is rejected", async (t) => {
   const url = await serve(t, "elsewhere");
   await t.throwsAsync(open(t, url, { ca }).put(writes, REFUSED), { message: /127\.0\.0\.1/ });
 });
 
-test("a server that nobody trusted has signed for is refused", async (t) => {
+test("a server that nobody trusted has signed for is rejected", async (t) => {
   const url = await serve(t, "server");
   const kv = open(t, url, { ca: read("stranger-ca.pem") });
   await t.throwsAsync(kv.put(writes, REFUSED), { message: /certificate/ });
 });
 
-test("a server that asks for certificates gets ours, and refuses who shows none", async (t) => {
+test("a server that asks for certificates gets ours, and rejects who shows none", async (t) => {
   const url = await serve(t, "server", { clientCa: ca, requireClientCertificate: true });
   t.is((await open(t, url, client).put(writes)).header.revision, 2);
   await t.throwsAsync(open(t, url, { ca }).put(writes, REFUSED), { code: "UNAVAILABLE" });
@@ -61,7 +61,7 @@ test("renewed certificates are used at the next attempt", async (t) => {
   t.is((await kv.put(writes)).header.revision, 2);
 });
 
-test("both ends believe an intermediate authority without its root", async (t) => {
+test("both ends believe an intermediate CA without its root", async (t) => {
   const ca = read("intermediate.pem");
   const url = await serve(t, "below-intermediate", { clientCa: ca, requireClientCertificate: true });
   const below = { ca, cert: read("below-intermediate.pem"), key: read("below-intermediate.key") };

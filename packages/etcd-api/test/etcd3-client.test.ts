@@ -31,7 +31,7 @@ test("the etcd3 client reads, writes, compares, watches, leases, locks and elect
   t.is((await client.maintenance.status()).version, "3.7.4");
 });
 
-test("the etcd3 client finds users, roles and refusals as etcd gives them", async (t) => {
+test("the etcd3 client finds users, roles and rejections as etcd gives them", async (t) => {
   const { url } = await openSurface(t);
   const client = new Etcd3({ hosts: url });
   t.teardown(() => client.close());

@@ -100,7 +100,7 @@ test("an address that can't be taken is named", async (t) => {
   await t.throwsAsync(openSurface(t, { listenUrls: ["https://127.0.0.1:0"] }), { code: "BAD_LISTEN_URL" });
 });
 
-test("a refusal before the body has come is read, also where the connection ends with it", async (t) => {
+test("a rejection before the body has come is read, also where the connection ends with it", async (t) => {
   const { url } = await openSurface(t);
   const { port } = new URL(url);
   for (const path of ["/nothing", "/v3/kv/put"]) {

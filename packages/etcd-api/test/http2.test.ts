@@ -44,7 +44,7 @@ function goAwayCode(received: Buffer): number | undefined {
   return undefined;
 }
 
-test("Node's own HTTP/2 client is served; large answers wait for its window and come whole", async (t) => {
+test("Node's own HTTP/2 client is served; large responses wait for its window and come whole", async (t) => {
   const surface = await openSurface(t);
   const value = Buffer.alloc(1_000_000, 7);
   for (const key of ["a", "b", "c"]) await surface.client.call("KV/Put", { key: b(key), value });

@@ -94,7 +94,7 @@ test("the token of a caller goes in the header Authorization", async (t) => {
   t.is(range.status, 200);
 });
 
-test("bytes that are no base64 are refused, and nothing is stored", async (t) => {
+test("bytes that are no base64 are rejected, and nothing is stored", async (t) => {
   const { url } = await openSurface(t);
   for (const key of ["smFsy", "Zm9v=", "Zm 9v", "Zm9v!", "Zg=", "Z===", "+_==", "Zg==\n"]) {
     t.is((await post(url, "/v3/kv/put", { key, value: "MQ==" })).status, 400, JSON.stringify(key));

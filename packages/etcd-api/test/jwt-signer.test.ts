@@ -31,7 +31,7 @@ test("tokens are those of RFC 7518 both ways, as etcd and earlier releases make 
   }
 });
 
-test("a token of another method, out of its time or with claims of the wrong type is refused", async (t) => {
+test("a token of another method, out of its time or with claims of the wrong type is rejected", async (t) => {
   const signer = new JwtSigner({ signMethod: "HS256", privateKey: "secret" });
   const verified = (claims: object, alg = "HS256", digest = "sha256") => {
     const body = bodyOf(alg, { ...CLAIMS, ...claims });

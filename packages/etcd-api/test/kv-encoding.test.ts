@@ -45,7 +45,7 @@ test("numbers, ids and lengths are written as another implementation writes them
   );
 });
 
-test("answers have the same bytes as by the table", (t) => {
+test("responses have the same bytes as by the table", (t) => {
   const plain: fc.Arbitrary<ResponseOp> = fc.oneof(
     fc.record({
       op: fc.constant("range"),

@@ -14,7 +14,7 @@ async function fill(client: SurfaceClient): Promise<void> {
   }
 }
 
-test("every answer has the header of the member, with the newest revision", async (t) => {
+test("every response has the header of the member, with the newest revision", async (t) => {
   const { client } = await openSurface(t);
   const put = await client.call("KV/Put", { key: b("a"), value: b("1") });
   t.deepEqual(put.header, { cluster_id: 1n, member_id: 1n, revision: 2, raft_term: 1 });
@@ -68,7 +68,7 @@ test("a delete says how many, and what they were", async (t) => {
   t.is((await client.call("KV/DeleteRange", { key: b("a") })).header?.revision, 6);
 });
 
-test("a txn compares by every target, and its answers are in the order of its operations", async (t) => {
+test("a txn compares by every target, and its responses are in the order of its operations", async (t) => {
   const { client } = await openSurface(t);
   await fill(client);
   const isTrue = async (compare: object) =>
@@ -97,7 +97,7 @@ test("a txn compares by every target, and its answers are in the order of its op
   t.deepEqual(nested?.response_txn?.responses[0]?.response_range?.kvs.map(shown), ["c=2"]);
 });
 
-test("requests that can't be are refused with etcd's codes and texts", async (t) => {
+test("requests that can't be are rejected with etcd's codes and texts", async (t) => {
   const { client } = await openSurface(t);
   await fill(client);
   const refused = async (rpc: Parameters<SurfaceClient["refusal"]>[0], message: object) => {

@@ -127,7 +127,7 @@ test("the tables of this file cover every method", (t) => {
   t.deepEqual(left, []);
 });
 
-test("a follower that has not applied `auth enable` refuses every call without a token", async (t) => {
+test("a follower that has not applied `auth enable` rejects every call without a token", async (t) => {
   const { leader, catchUp, login, post, store } = await cluster(t);
   for (const [path, body] of [...ADMIN_CALLS, ...KEY_CALLS, ...USER_CALLS]) {
     await leader.client.call("Auth/AuthEnable", {});
@@ -139,7 +139,7 @@ test("a follower that has not applied `auth enable` refuses every call without a
   }
 });
 
-test("a follower that has not applied a new password refuses the tokens from before", async (t) => {
+test("a follower that has not applied a new password rejects the tokens from before", async (t) => {
   const { leader, catchUp, login, post } = await cluster(t);
   await leader.client.call("Auth/AuthEnable", {});
   for (const [path, body] of [...ADMIN_CALLS, ...KEY_CALLS, ...USER_CALLS]) {
@@ -153,7 +153,7 @@ test("a follower that has not applied a new password refuses the tokens from bef
   }
 });
 
-test("a follower that has not applied a revocation refuses what it covered", async (t) => {
+test("a follower that has not applied a revocation rejects what it covered", async (t) => {
   const { leader, catchUp, login, post } = await cluster(t);
   await leader.client.call("Auth/AuthEnable", {});
   const token = await login("alice");

@@ -28,7 +28,7 @@ test("a lease is granted, listed, asked for, kept alive, and takes its keys with
   t.is((await client.call("Lease/LeaseTimeToLive", { ID })).TTL, -1);
 });
 
-test("leases that can't be are refused with etcd's codes and texts", async (t) => {
+test("leases that can't be are rejected with etcd's codes and texts", async (t) => {
   const { client } = await openSurface(t);
   await client.call("Lease/LeaseGrant", { TTL: 60, ID: 1n });
   t.deepEqual(await client.refusal("Lease/LeaseGrant", { TTL: 60, ID: 1n }), {

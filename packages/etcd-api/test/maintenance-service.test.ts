@@ -73,7 +73,7 @@ test("a backup comes in small messages, each of which says how much is left", as
   t.true(Buffer.concat(blobs).equals(Buffer.concat(wanted)));
 });
 
-test("what a member alone can't do is refused with etcd's texts", async (t) => {
+test("what a member alone can't do is rejected with etcd's texts", async (t) => {
   const { client } = await openSurface(t);
   t.is((await client.call("Cluster/MemberList", {})).members.length, 1);
   const text = async (...args: Parameters<typeof client.refusal>) => (await client.refusal(...args)).text;

@@ -60,7 +60,7 @@ test("leases, compactions and alarms are carried over as they are", (t) => {
   });
 });
 
-test("what changes nothing of ours is nothing, and what can't be carried over is refused", (t) => {
+test("what changes nothing of ours is nothing, and what can't be carried over is rejected", (t) => {
   t.is(raftRequest(entry(1300, "etcdserverpb.AuthEnableRequest", {})), undefined, "the cluster's version");
   t.is(raftRequest(entry(3, "etcdserverpb.RangeRequest", { key: b("k") })), undefined);
   t.throws(() => raftRequest(entry(1000, "etcdserverpb.AuthEnableRequest", {})), { code: "UNKNOWN_REQUEST" });

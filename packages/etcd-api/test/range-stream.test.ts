@@ -36,7 +36,7 @@ async function fill(client: SurfaceClient, keys: number, valueBytes: number): Pr
   }
 }
 
-test("the pieces of a range make up the answer that Range gives", async (t) => {
+test("the pieces of a range make up the response that Range gives", async (t) => {
   const { client } = await openSurface(t);
   await fill(client, 250, 4000);
   await client.call("KV/Put", { key: b("k0000"), value: Buffer.alloc(4000) });
@@ -84,7 +84,7 @@ test("pieces stay small where values grow, and show one revision whatever is wri
   t.like(pieces.at(-1), { header: { revision }, count: 205, more: false });
 });
 
-test("a streamed range of a revision that is gone or to come is refused", async (t) => {
+test("a streamed range of a revision that is gone or to come is rejected", async (t) => {
   const { client } = await openSurface(t);
   await fill(client, 5, 1);
   await client.call("KV/Compact", { revision: 4 });

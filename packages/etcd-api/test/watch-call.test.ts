@@ -5,7 +5,7 @@ import type { EtcdFailure } from "../src/client/etcd-failure.ts";
 import type { WatchRpc } from "../src/client/etcd-stream.ts";
 import { WatchCall } from "../src/client/watch-call.ts";
 
-test("a watch that the store refuses is not taken for a broken connection", async (t) => {
+test("a watch that the store rejects is not taken for a broken connection", async (t) => {
   const reasons: [string, string][] = [
     ["rpc error: code = PermissionDenied desc = etcdserver: permission denied", "PERMISSION_DENIED"],
     ["rpc error: code = Unauthenticated desc = etcdserver: invalid auth token", "INVALID_AUTH_TOKEN"],
@@ -23,6 +23,6 @@ test("a watch that the store refuses is not taken for a broken connection", asyn
     );
     stream.emit("data", { created: true, canceled: true, cancel_reason, compact_revision: 0, events: [] });
     const { code: got, outcome, isEndpointBad } = await closed.promise;
-    t.deepEqual([got, outcome, isEndpointBad], [code, "answered", false], cancel_reason);
+    t.deepEqual([got, outcome, isEndpointBad], [code, "responded", false], cancel_reason);
   }
 });

@@ -37,7 +37,7 @@ test("what finds no seat waits, and runs as soon as one is free", async (t) => {
   t.is(requests[2]!.waitedMs(clock.now()), 5);
 });
 
-test("who waits too long is refused, and who comes when the queue is full, at once", (t) => {
+test("who waits too long is rejected, and who comes when the queue is full, at once", (t) => {
   const { control, clock } = loadOf(1, { queuing: { queues: 1, handSize: 1, queueLengthMax: 2 } });
   const flow = control.classify(userOf("jane"), LIST_PODS);
   const requests = [1, 2, 3, 4].map(() => control.enter(flow, arrival("jane")));
@@ -49,7 +49,7 @@ test("who waits too long is refused, and who comes when the queue is full, at on
   t.is(control.levels.get("shared")!.queues.waiting, 0);
 });
 
-test("a level without queues refuses what it has no seat for", (t) => {
+test("a level without queues rejects what it has no seat for", (t) => {
   const { control } = loadOf(1, NO_QUEUES);
   const flow = control.classify(userOf("jane"), LIST_PODS);
   const requests = [1, 2].map(() => control.enter(flow, arrival("jane")));
@@ -102,7 +102,7 @@ test("a request larger than the whole budget still gets its turn", (t) => {
   t.is(requests[1]!.state, "running");
 });
 
-test("what a write leaves to do holds its seats behind the answer", (t) => {
+test("what a write leaves to do holds its seats behind the response", (t) => {
   const { control, clock } = loadOf(4);
   const flow = control.classify(userOf("jane"), LIST_PODS);
   const work = { initialSeats: 1, finalSeats: 4, extraMs: 10, bytes: 0 };

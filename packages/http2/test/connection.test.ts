@@ -88,7 +88,7 @@ function framesOf(received: Buffer): Frame[] {
   return frames;
 }
 
-test("an answer without trailers ends with its last part, with its head, or on its own", async (t) => {
+test("a response without trailers ends with its last part, with its head, or on its own", async (t) => {
   const body = Buffer.alloc(100_000, "x");
   const port = await serve(t, (stream, fields) => {
     const [, path] = fields.find(([name]) => name === ":path")!;
@@ -112,7 +112,7 @@ test("an answer without trailers ends with its last part, with its head, or on i
   t.is(empty.rstCode, 0);
 });
 
-test("heads larger than a frame, and heads before the answer's, arrive as they were", async (t) => {
+test("heads larger than a frame, and heads before the response's, arrive as they were", async (t) => {
   const large = new HeaderBlock().begin(200);
   for (let i = 0; i < 5; i++) large.field(`x-large-${i}`, String(i).repeat(9_000));
   const port = await serve(t, (stream) => {
@@ -131,7 +131,7 @@ test("heads larger than a frame, and heads before the answer's, arrive as they w
   stream.end();
 });
 
-test("an answer that is complete before its request asks the client to stop", async (t) => {
+test("a response that is complete before its request asks the client to stop", async (t) => {
   const port = await serve(t, (stream) => {
     stream.listener = ignoring;
     stream.respond(head(413));
@@ -256,7 +256,7 @@ function rawClient(t: ExecutionContext, port: number) {
 const GET = Buffer.from([0x82, 0x84, 0x86]);
 const CANCEL = Buffer.from([0, 0, 0, 8]);
 
-test("more streams than agreed are refused", async (t) => {
+test("more streams than agreed are rejected", async (t) => {
   const port = await serve(t, (stream) => (stream.listener = ignoring), { concurrentStreamsMax: 2 });
   const { write, until } = rawClient(t, port);
   write(...[1, 3, 5].map((id) => frame(1, 5, id, GET)));
@@ -419,7 +419,7 @@ test("what comes of a stream is an error where its client has ended it, not wher
   t.is((await until(([type]) => type === 7))?.[3].readUInt32BE(4), constants.NGHTTP2_STREAM_CLOSED);
 });
 
-test("a request that has its answer may be sent to its end, and is given back to the windows", async (t) => {
+test("a request that has its response may be sent to its end, and is given back to the windows", async (t) => {
   const port = await serve(t, (stream) => {
     stream.listener = ignoring;
     stream.respond(head(413));
@@ -452,7 +452,7 @@ test("what a dropped stream had not dealt with is given back to the connection",
   t.true(session.state.remoteWindowSize! > BOUNDS.connectionWindowBytes - 200_000);
 });
 
-test("a client that does not read its answers is read no more until it does", async (t) => {
+test("a client that does not read its responses is read no more until it does", async (t) => {
   let server: Socket | undefined;
   const large = new HeaderBlock().begin(200).field("x", "y".repeat(10_000)).copy();
   const port = await serve(t, (stream) => {

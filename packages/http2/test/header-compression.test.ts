@@ -4,7 +4,7 @@ import { CompressionError, decodeHuffman, HeaderBlock, HpackDecoder } from "../s
 const b = (text: string) => Buffer.from(text);
 const bytes = (hex: string) => Buffer.from(hex.replaceAll(" ", ""), "hex");
 
-test("coded strings of RFC 7541, appendix C are read, and what is no code is refused", (t) => {
+test("coded strings of RFC 7541, appendix C are read, and what is no code is rejected", (t) => {
   const text = (hex: string) => decodeHuffman(bytes(hex), 0, bytes(hex).length);
   t.is(text("f1e3 c2e5 f23a 6ba0 ab90 f4ff"), "www.example.com");
   t.is(text("d07a be94 1054 d444 a820 0595 040b 8166 e082 a62d 1bff"), "Mon, 21 Oct 2013 20:13:21 GMT");

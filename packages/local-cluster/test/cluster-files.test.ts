@@ -34,7 +34,7 @@ test("a cluster's shape gives every member its own ports and folders, the same o
   t.is(new Set(layout.members.map(({ dataDirectory }) => dataDirectory)).size, 3);
 });
 
-test("a cluster is found again with its own numbers, and others are refused by the flag's name", async (t) => {
+test("a cluster is found again with its own numbers, and others are rejected by the flag's name", async (t) => {
   const path = join(await folderOf(t), "cluster.json");
   const made = await readClusterFile(path, { members: 1, basePort: 7000 });
   await writeClusterFile(path, made);
@@ -89,7 +89,7 @@ test("certificates are made once, keys only for their owner, and made anew when 
   t.truthy(renewed.checkIP("192.0.2.7"));
 });
 
-test("an authority is never replaced by itself: half of one, or another's key, stops the start", async (t) => {
+test("a CA is never replaced by itself: half of one, or another's key, stops the start", async (t) => {
   const folder = await folderOf(t);
   const store = new CertificateStore(folder);
   await store.ca("ca", "one");

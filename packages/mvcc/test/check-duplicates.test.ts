@@ -24,7 +24,7 @@ function isAccepted(...ops: RequestOp[]): boolean {
   }
 }
 
-test("what etcd 3.7 accepts and refuses", (t) => {
+test("what etcd 3.7 accepts and rejects", (t) => {
   t.true(isAccepted(del("\0", "\0"), put("a")));
   t.true(isAccepted(put("b"), del("a", "\0")));
   t.true(isAccepted(txn([put("a")]), txn([del("a")])));

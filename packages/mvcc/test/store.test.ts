@@ -69,7 +69,7 @@ test("a txn is one revision, its reads see its writes, a nested branch follows t
   t.deepEqual(texts(store.range(all).kvs), ["b=x", "c=y"]);
 });
 
-test("a txn that is refused in its last operation leaves nothing behind", async (t) => {
+test("a txn that is rejected in its last operation leaves nothing behind", async (t) => {
   const { store, apply } = await openStore();
   const error = t.throws(() =>
     apply({
@@ -175,7 +175,7 @@ test("a lease takes its keys with it when it ends, in one revision", async (t) =
   t.is((await kv.leaseTimeToLive(lease.id, false)).ttlSeconds, -1);
 });
 
-test("out of space, deletes and writes that do not grow a value are admitted, others refused", async (t) => {
+test("out of space, deletes and writes that do not grow a value are admitted, others rejected", async (t) => {
   const store = await Store.open(new MemoryOrderedStore(), { ...OPTIONS, quotaBytes: 100 });
   let index = 0;
   const put = (key: string, value: string) =>

@@ -1,7 +1,7 @@
 import test from "ava";
 import { inFieldOrder } from "../src/apply/field-order.ts";
 
-test("field sets are written in the reference's order", (t) => {
+test("field sets are written in kube-apiserver's order", (t) => {
   const set = {
     'k:{"port":443}': { "f:port": {}, ".": {} },
     "f:name": {},

@@ -4,7 +4,7 @@ import { checkPathSegment, goJson, goQuote, maskTrailingDash } from "../src/inde
 import { reference } from "./support/reference.ts";
 
 for (const [name, rows] of Object.entries(reference.names)) {
-  test(`${name} finds what the reference finds, in its words`, (t) => {
+  test(`${name} finds what kube-apiserver finds, in its words`, (t) => {
     const check = (object as unknown as Record<string, (text: string) => string[]>)[name]!;
     for (const { input, output } of rows) t.deepEqual(check(input), [...output!], JSON.stringify(input));
   });

@@ -65,7 +65,7 @@ const apply = {
 };
 
 for (const [kind, rows] of Object.entries(reference.patches)) {
-  test(`${kind} patches do what the reference's do, and fail where they fail`, (t) => {
+  test(`${kind} patches do what kube-apiserver's do, and fail where they fail`, (t) => {
     for (const { input, output, error } of rows as readonly Row<PatchInput, JsonObject>[]) {
       const label = JSON.stringify(input.patch);
       const run = () => apply[kind as keyof typeof apply](cloneJson(input as never) as unknown as PatchInput);
@@ -127,7 +127,7 @@ test("no patch reaches a prototype", (t) => {
   t.is(({} as JsonObject).polluted, undefined);
 });
 
-test("patches that are no objects are refused", (t) => {
+test("patches that are no objects are rejected", (t) => {
   for (const patch of [[], "x", 1, null]) {
     t.is(t.throws(() => applyMergePatch({}, patch), { instanceOf: StatusError })?.status.code, 400);
     t.is(

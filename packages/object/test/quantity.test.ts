@@ -5,7 +5,7 @@ import { reference } from "./support/reference.ts";
 
 const SEED = Number(process.env["TEST_SEED"] ?? 20_261_125);
 
-test("quantities are read and written as the reference does", (t) => {
+test("quantities are read and written as kube-apiserver does", (t) => {
   for (const { input, output, error } of reference.quantities) {
     if (!output) {
       const thrown = t.throws(() => Quantity.parse(input), { instanceOf: QuantityError }, input);

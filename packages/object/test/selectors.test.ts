@@ -11,7 +11,7 @@ import {
 } from "../src/index.ts";
 import { reference } from "./support/reference.ts";
 
-test("label selectors parse, print and match as the reference does", (t) => {
+test("label selectors parse, print and match as kube-apiserver does", (t) => {
   for (const { input, output, error } of reference.labelSelectors) {
     if (!output) {
       const thrown = t.throws(() => parseLabelSelector(input), { instanceOf: StatusError }, input);
@@ -27,7 +27,7 @@ test("label selectors parse, print and match as the reference does", (t) => {
   }
 });
 
-test("field selectors parse, print and match as the reference does", (t) => {
+test("field selectors parse, print and match as kube-apiserver does", (t) => {
   for (const { input, output, error } of reference.fieldSelectors) {
     if (!output) {
       const thrown = t.throws(() => parseFieldSelector(input), { instanceOf: StatusError }, input);

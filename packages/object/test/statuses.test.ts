@@ -28,7 +28,7 @@ import {
 const PODS = { group: "", resource: "pods" };
 const DEPLOYMENTS = { group: "apps", resource: "deployments" };
 
-test("every failure has the reference's code, reason and message", (t) => {
+test("every failure has kube-apiserver's code, reason and message", (t) => {
   const rows: readonly (readonly [StatusError, number, string, string])[] = [
     [notFound(PODS, "a"), 404, "NotFound", 'pods "a" not found'],
     [notFound(DEPLOYMENTS, "a"), 404, "NotFound", 'deployments.apps "a" not found'],
@@ -97,7 +97,7 @@ test("findings become causes; one alone stands bare, several in brackets, equal 
   });
 });
 
-test("a continue token has the reference's form and comes back as it went", (t) => {
+test("a continue token has kube-apiserver's form and comes back as it went", (t) => {
   const token = encodeContinue({ revision: 17, start: "ns/a\0" });
   const json = '{"v":"meta.k8s.io/v1","rv":17,"start":"ns/a\\u0000"}';
   t.is(Buffer.from(token, "base64url").toString(), json);

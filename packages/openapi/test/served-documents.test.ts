@@ -27,7 +27,7 @@ function discoveryAt(path: string): JsonObject | undefined {
 }
 
 for (const [path, digest] of Object.entries(digests.discovery)) {
-  test(`discovery at ${path} is the reference's`, (t) => {
+  test(`discovery at ${path} is kube-apiserver's`, (t) => {
     t.is(digestOf(discoveryAt(path)), digest);
   });
 }
@@ -37,7 +37,7 @@ test("OpenAPI v3 has kube-apiserver's documents and no others", (t) => {
 });
 
 for (const [path, digest] of Object.entries(digests.openapi)) {
-  test(`OpenAPI v3 at ${path} is the reference's`, async (t) => {
+  test(`OpenAPI v3 at ${path} is kube-apiserver's`, async (t) => {
     t.is(digestOf(openApiV3Document(schema, await loadDescriptions(), path)), digest);
   });
 }

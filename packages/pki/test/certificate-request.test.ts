@@ -3,7 +3,7 @@ import { decodePem } from "../src/index.ts";
 import { REQUEST_CASES, readRequest } from "./support/request-cases.ts";
 
 for (const [title, pem, expected] of REQUEST_CASES) {
-  test(`a CSR is read as Go reads it, or refused: ${title}`, (t) => t.is(readRequest(pem), expected));
+  test(`a CSR is read as Go reads it, or rejected: ${title}`, (t) => t.is(readRequest(pem), expected));
 }
 
 test("megabytes of markers without their partners hold no block", (t) => {

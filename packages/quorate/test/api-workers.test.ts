@@ -263,7 +263,7 @@ test("limits of requests in flight are shared out, and no worker is left without
   });
 });
 
-test("a number of workers that can't be is refused", async (t) => {
+test("a number of workers that can't be is rejected", async (t) => {
   const { code, stderr } = await runCommand(["serve", "--api-workers", "0"]);
   t.is(code, 2);
   t.regex(stderr, /--api-workers.*1/);

@@ -56,7 +56,7 @@ test("a busy port is named, with the flag for another, and nothing is left behin
   t.regex(peer, new RegExp(`${port}.*in use`));
 });
 
-test("a data directory in use, one that is a file, and one of another member are refused by name", async (t) => {
+test("a data directory in use, one that is a file, and one of another member are rejected by name", async (t) => {
   const folder = await folderOf(t);
   const args = await serveArgs(folder);
   const running = await untilLine(t, args, /ready to serve requests/);
@@ -139,7 +139,7 @@ test("rules from files that can't be used are named", async (t) => {
   }
 });
 
-test("flags are refused by name: unknown ones, wrong values, and those without effect that would be a promise", async (t) => {
+test("flags are rejected by name: unknown ones, wrong values, and those without effect that would be a promise", async (t) => {
   const folder = await folderOf(t);
   const start = async (...args: string[]) =>
     oneLine(await runCommand([...(await serveArgs(folder)), ...args]));
@@ -155,7 +155,7 @@ test("flags are refused by name: unknown ones, wrong values, and those without e
   t.regex(await start("--heartbeat-interval=500"), /--election-timeout 1000 must be at least five times/);
 });
 
-test("a cluster whose ports are busy, or whose numbers are others than before, is refused", async (t) => {
+test("a cluster whose ports are busy, or whose numbers are others than before, is rejected", async (t) => {
   const folder = await folderOf(t);
   const port = await listening(t);
   const data = `--data-dir=${join(folder, "cluster")}`;

@@ -50,7 +50,7 @@ test("a control plane in the test's own process serves, and two of them know not
   t.is((await call(two, "GET", `${path}/here`)).status, 404);
 });
 
-test("its users are whom their certificates name: others may not, and neither may strangers", async (t) => {
+test("its users are whom their certificates name: others may not, and neither may anonymous users", async (t) => {
   const plane = await startControlPlane();
   t.teardown(() => plane.stop());
   const path = "/api/v1/namespaces/default/configmaps";
@@ -65,7 +65,7 @@ test("its users are whom their certificates name: others may not, and neither ma
   t.is((await call(plane, "GET", path, { client: other })).status, 200);
 });
 
-test("what has been made is told by the reference's names, and liveness asks none of it", async (t) => {
+test("what has been made is told by kube-apiserver's names, and liveness asks none of it", async (t) => {
   const plane = await startControlPlane();
   t.teardown(() => plane.stop());
   const checks = async (path: string) => (await call(plane, "GET", path)).text.trimEnd().split("\n");

@@ -71,7 +71,7 @@ test("leases come with the seconds they have left and under their ids, where the
   t.true(moved!.id !== 8n && moved!.ttlSeconds > 690 && moved!.ttlSeconds <= 700);
 });
 
-test("a target that holds something is refused, and emptied first when told", async (t) => {
+test("a target that holds something is rejected, and emptied first when told", async (t) => {
   const { source, target } = await stores(t);
   await fill(source, 5);
   await fill(target, 2_500);
@@ -143,7 +143,7 @@ test("a target that somebody else writes to is found out", async (t) => {
   await t.throwsAsync(copy, { code: "COPY_DIFFERS" });
 });
 
-test("a write whose answer was lost is found by its mark, not made again", async (t) => {
+test("a write whose response was lost is found by its mark, not made again", async (t) => {
   const { source, target } = await stores(t);
   await fill(source, 300);
   let losses = 0;

@@ -24,7 +24,7 @@ async function open(t: ExecutionContext) {
   return plane;
 }
 
-test("while a definition is being deleted finalizers come off, and nothing is created", async (t) => {
+test("while a CRD is being deleted finalizers come off, and nothing is created", async (t) => {
   const plane = await open(t);
   const { client } = plane;
   await client.delete({ ...DEFINITION, name: NAME });
@@ -44,7 +44,7 @@ test("the items of a list name their kind", async (t) => {
   }
 });
 
-test("another kind, another version and a missing namespace are refused as by the reference", async (t) => {
+test("another kind, another version and a missing namespace are rejected as by kube-apiserver", async (t) => {
   const { client } = await open(t);
   const post = (path: string, more: object) =>
     client.request("POST", path, { ...WIDGET, metadata: { name: "b" }, ...more });
@@ -96,7 +96,7 @@ test("who prefers protobuf gets the next that they take, and metadata in protobu
   t.is(await answerTo(`${WIDGETS}/a`, `${protobuf};as=PartialObjectMetadata;g=meta.k8s.io;v=v1`), protobuf);
 });
 
-test("a refused apply names the wrong field, and none of the free ones beside it", async (t) => {
+test("a rejected apply names the wrong field, and none of the free ones beside it", async (t) => {
   const { client } = await open(t);
   const applying = client.apply({
     ...WIDGET,

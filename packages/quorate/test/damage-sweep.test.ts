@@ -4,7 +4,7 @@ import test from "ava";
 
 const SWEEP = join(import.meta.dirname, "../../../scripts/damage-sweep.ts");
 
-test("damaged directories are served whole, rebuilt, or refused and left as they were", async (t) => {
+test("damaged directories are served whole, rebuilt, or rejected and left as they were", async (t) => {
   const output = await new Promise<string>((resolve) => {
     execFile(process.execPath, [SWEEP, "--cases", "16"], (_, stdout, stderr) => resolve(stdout || stderr));
   });

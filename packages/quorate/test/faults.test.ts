@@ -109,7 +109,7 @@ test("a write that meets a leader change is told that its fate is unknown, and h
   t.is(new Set(fates).size, 2);
 });
 
-test("a webhook that is down refuses or is passed over, as its policy says", async (t) => {
+test("a webhook that is down rejects or is passed over, as its policy says", async (t) => {
   await using plane = await origin.fork();
   const { client, faults } = plane;
   await plane.addWebhooks([

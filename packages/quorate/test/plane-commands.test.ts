@@ -48,7 +48,7 @@ test("the plane settles and goes back to its beginning by command", async (t) =>
   t.is(await plane.client.find({ ...MAP, name: "a" }), undefined);
 });
 
-test("an order that makes no sense is refused, naming the field", async (t) => {
+test("an order that makes no sense is rejected, naming the field", async (t) => {
   const refusals = {
     '{"fault":"fire"}': /fault must be one of conflict/,
     '{"fault":"delay","ms":"1s"}': /ms must be a number/,

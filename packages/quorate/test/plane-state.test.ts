@@ -85,7 +85,7 @@ test("settled means that the garbage is gone and namespaces have what belongs to
   t.is(await client.find({ apiVersion: "v1", kind: "Namespace", name: "new" }), undefined);
 });
 
-test("what can't be read is refused by its name, and leaves nothing running", async (t) => {
+test("what can't be read is rejected by its name, and leaves nothing running", async (t) => {
   await t.throwsAsync(startControlPlane({ objects: "/no/such/file.yaml" }), {
     message: /^\/no\/such\/file\.yaml: ENOENT/,
   });

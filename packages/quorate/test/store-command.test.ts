@@ -77,7 +77,7 @@ test("a store starts by flags, logs JSON, ends by its signal, and keeps what it 
   t.is(((await again.json()) as { count: string }).count, "1");
 });
 
-test("the environment sets what no flag does; what both set is refused", async (t) => {
+test("the environment sets what no flag does; what both set is rejected", async (t) => {
   const folder = await temporaryFolder(t);
   const environment = {
     ETCD_NAME: "from-environment",
@@ -133,7 +133,7 @@ function statusOf(url: string, tls: object): Promise<number | string> {
   });
 }
 
-test("with --client-cert-auth only who has a certificate of the authority gets in", async (t) => {
+test("with --client-cert-auth only who has a certificate of the CA gets in", async (t) => {
   const folder = await temporaryFolder(t);
   const certificates = new CertificateStore(folder);
   const authority = await certificates.ca("ca", "test-ca");
@@ -177,7 +177,7 @@ test("a start that can't be ends in a line and a code: 2 for the command line, 1
   t.regex(String(busy.lines.at(-1)!["error"]), new RegExp(`127\\.0\\.0\\.1:${port}: the address is in use`));
 });
 
-test("from twice the quota on a put is refused, and a transaction that grows nothing is not", async (t) => {
+test("from twice the quota on a put is rejected, and a transaction that grows nothing is not", async (t) => {
   const args = [...aloneFlags(join(await temporaryFolder(t), "data")), "--quota-backend-bytes=50000"];
   const url = await startStore(t, args).readyUrl();
   let taken = 0;

@@ -117,7 +117,7 @@ test("what can't be taken over is left as it is", async (t) => {
   t.deepEqual(await readdir(dataDir), ["member"]);
 });
 
-test("a directory whose etcd runs is refused, with its log beside it or elsewhere", async (t) => {
+test("a directory whose etcd runs is rejected, with its log beside it or elsewhere", async (t) => {
   const dataDir = await directoryOf(t, await recorded());
   const wal = join(dataDir, "member", "wal");
   const [file] = await readdir(wal);
@@ -184,7 +184,7 @@ test("an etcd that went on after its data was taken over is taken over anew, or 
   });
 });
 
-test("a damaged log of etcd is refused by name; one that a crash has cut is read up to there", async (t) => {
+test("a damaged log of etcd is rejected by name; one that a crash has cut is read up to there", async (t) => {
   const files = await recorded();
   const takenOver = async (change: (log: Buffer) => Buffer) => {
     const directory = await DataDirectory.open({ path: await directoryOf(t, files, change) });

@@ -58,7 +58,7 @@ test("entries that were not applied stay in memory, and with them the bytes that
   t.deepEqual([log.bytes, log.memoryBytes, log.length, log.term(9), log.term(4)], [0, 0, 0, 2, undefined]);
 });
 
-test("what the disk holds instead of an entry that was confirmed is refused", (t) => {
+test("what the disk holds instead of an entry that was confirmed is rejected", (t) => {
   for (const wrong of [[], [entry(1, 2, 10)], [entry(2, 1, 10)]]) {
     const log = new MemoryRaftLog(undefined, () => wrong);
     log.append([entry(1, 1, 10), entry(2, 1, 10)]);

@@ -264,7 +264,7 @@ test("a pre-candidate that can't win gives way to one that can", (t) => {
   t.true(cluster.leaders().includes(2n));
 });
 
-test("the answer to a pre-vote does not wait for a disk", (t) => {
+test("the response to a pre-vote does not wait for a disk", (t) => {
   const cluster = new Cluster(3);
   cluster.elect(1);
   cluster.get(1).up = false;
@@ -291,7 +291,7 @@ test("a voter in a hurry leaves its candidate the time that their disks take", (
   }
 });
 
-test("a member with more of the log campaigns itself when it refuses a pre-vote and nobody leads", (t) => {
+test("a member with more of the log campaigns itself when it rejects a pre-vote and nobody leads", (t) => {
   const cluster = new Cluster(3);
   cluster.elect(1);
   cluster.drop = (message) => message.to === 2n;
@@ -454,7 +454,7 @@ test("a second change is not begun before the first is applied", (t) => {
   t.is(raft.proposeConfChange(change(6n)), "dropped");
 });
 
-test("a change that does not fit a joint configuration is refused where it is proposed", (t) => {
+test("a change that does not fit a joint configuration is rejected where it is proposed", (t) => {
   const cluster = new Cluster(3);
   cluster.elect(1);
   const leave = { steps: [], context: new Uint8Array(0) };

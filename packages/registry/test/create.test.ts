@@ -84,7 +84,7 @@ test("what validation finds is a 422 with a cause for each finding", async (t) =
   );
 });
 
-test("a new object with a resourceVersion is refused", async (t) => {
+test("a new object with a resourceVersion is rejected", async (t) => {
   const { configMaps } = await openStores(t);
   const given = configMap("a", {}, { resourceVersion: "5" });
   const status = await refusal(t, configMaps.create(given, context("ns")));
@@ -110,7 +110,7 @@ test("a dry run shows what would be there, without a version, and leaves nothing
   t.is(taken.reason, "AlreadyExists");
 });
 
-test("admission sees the object as it will be stored, and its refusal leaves nothing", async (t) => {
+test("admission sees the object as it will be stored, and its rejection leaves nothing", async (t) => {
   const { configMaps } = await openStores(t);
   const seen: (KubernetesObject | undefined)[] = [];
   const admit = async (next: KubernetesObject, current: KubernetesObject | undefined): Promise<void> => {
@@ -123,7 +123,7 @@ test("admission sees the object as it will be stored, and its refusal leaves not
   t.is((await refusal(t, configMaps.get("ns", "a"))).code, 404);
 });
 
-test("names that would lead out of the resource's keys are refused", async (t) => {
+test("names that would lead out of the resource's keys are rejected", async (t) => {
   const { configMaps } = await openStores(t);
   for (const name of ["..", ".", "a/b", "a%2fb"]) {
     const status = await refusal(t, configMaps.get("ns", name));

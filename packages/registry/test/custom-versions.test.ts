@@ -156,7 +156,7 @@ test("a watch sees objects enter and leave a selection of fields that a webhook 
   t.deepEqual(await reader.until(5), [...expected, `MODIFIED y@${last}`, `DELETED y@${last + 1}`]);
 });
 
-test("a definition that changes shows old objects as it says now, and its watches go on", async (t) => {
+test("a CRD that changes shows old objects as it says now, and its watches go on", async (t) => {
   const { dials, change, stores } = await open(
     t,
     definition([version("v1", { a: text(), b: text() }, true)]),
@@ -172,7 +172,7 @@ test("a definition that changes shows old objects as it says now, and its watche
   t.regex((await reader.until(2)).at(-1)!, /^ADDED new@/);
 });
 
-test("a watch ends with its definition, also of a version that was idle while others changed", async (t) => {
+test("a watch ends with its CRD, also of a version that was idle while others changed", async (t) => {
   const given = definition([version("v1", {}, true), version("v2", {})]);
   const { dials, stores, define, crds } = await open(t, given);
   await dials("v2").list({ namespace: "" });
@@ -190,7 +190,7 @@ test("a watch ends with its definition, also of a version that was idle while ot
   t.regex((await reader.until(1))[0]!, /^ERROR/);
 });
 
-test("defaults that multiply are refused, and a watch is told so", async (t) => {
+test("defaults that multiply are rejected, and a watch is told so", async (t) => {
   let a = text({ default: "x".repeat(1_000) });
   for (let i = 0; i < 9; i++) {
     a = { type: "array", default: Array(10).fill({}), items: { type: "object", properties: { a } } };

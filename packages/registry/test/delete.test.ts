@@ -5,7 +5,7 @@ import { configMap, context, NOW, openStores, pod } from "./support/open-stores.
 import { refusal } from "./support/refusal.ts";
 import { WatchReader } from "./support/watch-reader.ts";
 
-test("an object without finalizers goes at once; the answer has the revision of its end", async (t) => {
+test("an object without finalizers goes at once; the response has the revision of its end", async (t) => {
   const { configMaps } = await openStores(t);
   const made = await configMaps.create(configMap("a", { k: "v" }), context("ns"));
   const { object, deleted } = await configMaps.delete("ns", "a", {}, context("ns"));
@@ -15,7 +15,7 @@ test("an object without finalizers goes at once; the answer has the revision of 
   t.is((await refusal(t, configMaps.delete("ns", "a", {}, context("ns")))).code, 404);
 });
 
-test("preconditions that do not hold are a 409 in the reference's words", async (t) => {
+test("preconditions that do not hold are a 409 in kube-apiserver's words", async (t) => {
   const { configMaps } = await openStores(t);
   const made = await configMaps.create(configMap("a"), context("ns"));
   const { uid } = made.decode().metadata;
@@ -215,7 +215,7 @@ test("a namespace's preconditions are checked in its own words", async (t) => {
   );
 });
 
-test("a collection is deleted as far as the selectors go; the answer is what was there", async (t) => {
+test("a collection is deleted as far as the selectors go; the response is what was there", async (t) => {
   const { configMaps } = await openStores(t);
   for (const name of ["a", "b", "c"]) await configMaps.create(configMap(name), context("ns"));
   await configMaps.create(configMap("d"), context("other"));

@@ -25,7 +25,7 @@ test("protobuf values are read, and what they leave out is filled in", async (t)
   t.is((read.metadata as JsonObject).resourceVersion, "2");
 });
 
-test("a definition of custom resources is v1, whatever version it was stored in", async (t) => {
+test("a CRD is v1, whatever version it was stored in", async (t) => {
   const columns = [{ name: "Age", type: "date", JSONPath: ".metadata.creationTimestamp" }];
   const stored = {
     kind: "CustomResourceDefinition",

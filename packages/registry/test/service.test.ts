@@ -98,7 +98,7 @@ test("a full range is an error, and a deleted service makes room", async (t) => 
   t.is((await create("x")).spec?.clusterIP, gone.spec?.clusterIP);
 });
 
-test("a refused service leaves no address behind, nor does a dry run", async (t) => {
+test("a rejected service leaves no address behind, nor does a dry run", async (t) => {
   const { services, addresses } = await openServices(t);
   t.is((await refusal(t, services.create(service("A_"), context("ns")))).code, 422);
   const dry = await services.create(service("a"), context("ns", "", { dryRun: true }));
@@ -165,7 +165,7 @@ test("node ports are given, kept over updates, shared by a port's protocols, and
   t.is(await held(), 0);
 });
 
-test("a port that is taken or out of range is refused with its path", async (t) => {
+test("a port that is taken or out of range is rejected with its path", async (t) => {
   const { create, services } = await openServices(t);
   const with_ = (nodePort: number) => ({
     ...NODE_PORT,
@@ -191,7 +191,7 @@ test("a load balancer with local traffic gets a port for health checks", async (
   t.is(objectsIn(spec, "ports")[0]?.nodePort, undefined, "and no others where it does not want them");
 });
 
-test("two families where the cluster has two, refused where it has one", async (t) => {
+test("two families where the cluster has two, rejected where it has one", async (t) => {
   const dual = await openServices(t, { serviceCidrs: ["10.0.0.0/24", "fd00::/112"] });
   const { spec } = await dual.create("a", { ipFamilyPolicy: "PreferDualStack" });
   const [v4, v6] = stringsIn(spec, "clusterIPs");

@@ -49,7 +49,7 @@ test("a stale resourceVersion is a 409, the current one and none are taken", asy
   t.is(object.decode().metadata.uid, first.decode().metadata.uid);
 });
 
-test("kinds that insist on a resourceVersion refuse an update without", async (t) => {
+test("kinds that insist on a resourceVersion reject an update without", async (t) => {
   const { stores } = await openStores(t);
   const leases = stores.store("coordination.k8s.io", "leases");
   const lease = { kind: "Lease", apiVersion: "coordination.k8s.io/v1", metadata: { name: "a" }, spec: {} };

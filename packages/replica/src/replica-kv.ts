@@ -129,7 +129,7 @@ export class ReplicaKv implements Kv {
   }
 
   async leaseTimeToLive(id: LeaseId, withKeys: boolean, options: CallOptions = {}): Promise<LeaseStatus> {
-    const ttlSeconds = Number(await this.#replica.askLeader({ op: "lease-remaining", lease: id }, options));
+    const ttlSeconds = Number(await this.#replica.callLeader({ op: "lease-remaining", lease: id }, options));
     // The keys are those of a point at least as new as the leader's response.
     await this.#replica.barrier(options);
     const read = async ({ store }: AppliedState): Promise<LeaseStatus> => {

@@ -62,7 +62,7 @@ export class Replica {
     this.#parts = wireReplica(options, recovered, times, {
       propose: (command, onlyTerm) => this.propose(command, { onlyTerm }),
       barrier: () => this.barrier(),
-      askLeader: (call, target) => this.askLeader(call, { target }),
+      callLeader: (call, target) => this.callLeader(call, { target }),
       persisted: (entries, messages) => this.#persisted(entries, messages),
       applyConf: (entry, state) => this.#applyConf(entry, state),
       applied: (index) => this.#applied(index),
@@ -149,7 +149,7 @@ export class Replica {
   }
 
   /** Calls the leader, or `target` for a call that any member serves. */
-  askLeader(
+  callLeader(
     call: LeaderCall,
     options: RequestOptions & { readonly target?: MemberId } = {},
   ): Promise<unknown> {
@@ -164,7 +164,7 @@ export class Replica {
     if (ttl > 0) return Promise.resolve(ttl);
     // A call has one deadline, so a renewal with its own is not batched.
     if (options?.timeoutMs === undefined) return this.#parts.renewals.add(lease);
-    return this.askLeader({ op: "lease-renew", lease }, options).then(Number);
+    return this.callLeader({ op: "lease-renew", lease }, options).then(Number);
   }
 
   /** The hash of every member's data at this one's newest revision, if it can be had. */

@@ -43,7 +43,7 @@ export interface ReplicaLoop {
   /** Resolves when all that was acknowledged before the call is applied here. */
   barrier(): Promise<void>;
   /** Calls the leader, or `target` if given. */
-  askLeader(call: LeaderCall, target?: MemberId): Promise<unknown>;
+  callLeader(call: LeaderCall, target?: MemberId): Promise<unknown>;
   /** These entries are durable, and so is the state that the messages acknowledge. */
   persisted(entries: readonly Entry[], messages: readonly Message[]): void;
   /** A configuration change is to be applied. */
@@ -171,7 +171,7 @@ export function wireReplica(
     note,
     state: () => applier.state,
     propose: loop.propose,
-    ask: loop.askLeader,
+    ask: loop.callLeader,
     writtenBytes: () => writer.writtenBytes,
     now: clock.now(),
   });
@@ -260,7 +260,7 @@ export function wireReplica(
     proposals,
     attempts,
     reads,
-    renewals: new LeaseRenewals(options.scheduler, loop.askLeader),
+    renewals: new LeaseRenewals(options.scheduler, loop.callLeader),
     ...peers,
     ...leading,
     upkeep,

@@ -186,7 +186,7 @@ function frameOf(messages: readonly PeerMessage[]): Buffer {
   return w.takeCopy();
 }
 
-test("what could not be read back is refused before it is proposed", (t) => {
+test("what could not be read back is rejected before it is proposed", (t) => {
   for (const revision of [1.5, 2 ** 53, Number.NaN]) {
     t.throws(() => encodeCommand({ op: "compact", revision }), { code: "MALFORMED_FRAME" });
   }

@@ -29,7 +29,7 @@ test("hashes of another compaction are not compared", (t) => {
   t.deepEqual(divergentMembers([...hashes(7, 7, 7), other], 1n), []);
 });
 
-test("a member whose data was changed is named in a CORRUPT alarm, and writes are refused", async (t) => {
+test("a member whose data was changed is named in a CORRUPT alarm, and writes are rejected", async (t) => {
   const cluster = await TestCluster.start(3, { corruptCheckMs: 100 });
   t.teardown(() => cluster.stop());
   const leader = await cluster.leader();

@@ -145,9 +145,9 @@ test("a member that was asked to move the leadership elsewhere does so, wherever
   t.teardown(() => cluster.stop());
   const leader = await cluster.leader();
   const [a, b] = cluster.running.filter((member) => member !== leader);
-  await a!.replica.askLeader({ op: "move-leader", member: b!.id });
+  await a!.replica.callLeader({ op: "move-leader", member: b!.id });
   t.is(b!.replica.status().role, "leader");
-  await t.throwsAsync(a!.replica.askLeader({ op: "move-leader", member: 99n }), {
+  await t.throwsAsync(a!.replica.callLeader({ op: "move-leader", member: 99n }), {
     code: "BAD_LEADER_TRANSFEREE",
   });
 });

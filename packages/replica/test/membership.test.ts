@@ -14,7 +14,7 @@ async function change(
   // Not the one concerned, and not always the leader.
   const asked = (cluster.running.find(({ id }) => id !== member) ?? cluster.running[0]!).replica;
   const peerUrls = [`https://m${member}:1`];
-  await asked.askLeader({ op: "change-members", change: op, member, peerUrls });
+  await asked.callLeader({ op: "change-members", change: op, member, peerUrls });
 }
 
 test("a learner joins, catches up through a snapshot, is promoted, and an old member is removed", async (t) => {
@@ -57,7 +57,7 @@ test("a dead member is replaced in one step, at the same address", async (t) => 
   const [dead, asked] = cluster.running.filter((member) => member !== leader);
   await cluster.kill(dead!.id);
   const replace = (leaving: bigint, member: bigint, peerUrls: readonly string[]) =>
-    asked!.replica.askLeader({ op: "replace-member", leaving, member, peerUrls, asLearner: false });
+    asked!.replica.callLeader({ op: "replace-member", leaving, member, peerUrls, asLearner: false });
   const url = `https://m${dead!.id}:1`;
   await t.throwsAsync(replace(99n, 4n, [url]), { code: "MEMBER_NOT_FOUND" });
   await t.throwsAsync(replace(dead!.id, asked!.id, [url]), { code: "MEMBER_EXISTS" });
@@ -81,7 +81,7 @@ test("the leader is replaced as any other, and stops once another leads", async 
   const leader = await cluster.leader();
   await cluster.until(() => leader.replica.status().members.every(({ name }) => name !== ""), "names");
   const peerUrls = ["https://m4:1"];
-  await leader.replica.askLeader({
+  await leader.replica.callLeader({
     op: "replace-member",
     leaving: leader.id,
     member: 4n,
@@ -100,7 +100,7 @@ test("the only voter is not replaced by a learner", async (t) => {
   t.teardown(() => cluster.stop());
   const { replica } = await cluster.leader();
   const call = { op: "replace-member", leaving: 1n, member: 2n, peerUrls: ["https://m2:1"] } as const;
-  await t.throwsAsync(replica.askLeader({ ...call, asLearner: true }), { code: "LAST_VOTER" });
+  await t.throwsAsync(replica.callLeader({ ...call, asLearner: true }), { code: "LAST_VOTER" });
 });
 
 test("who leaves through a joint configuration stays known until it is left, over a restart too", (t) => {
@@ -159,7 +159,7 @@ test("a learner that was started so is promoted by itself once it has caught up"
   t.is(joined.replica.store.revision, 51);
 });
 
-test("a change that would endanger the majority is refused, unless the operator said not to check", async (t) => {
+test("a change that would endanger the majority is rejected, unless the operator said not to check", async (t) => {
   const cluster = await TestCluster.start(3);
   t.teardown(() => cluster.stop());
   const leader = await cluster.leader();
@@ -203,15 +203,15 @@ test("a leader that is deposed in the turn of a change does not pass it on as ch
   // It hears neither of the election nor of the member that is added behind it.
   const deaf = Object.assign(handlers, { receive: (() => {}) as typeof receive });
   const call = { op: "change-members", change: "add-learner", member: 4n } as const;
-  void old.replica.askLeader({ op: "move-leader", member: others[0]!.id }).catch(() => {});
+  void old.replica.callLeader({ op: "move-leader", member: others[0]!.id }).catch(() => {});
   await cluster.until(() => successor() !== undefined, "the next leader");
   const next = successor()!;
   await next.kv.put({ key: bytes("a"), value: bytes("1") });
-  await next.replica.askLeader({ ...call, peerUrls: ["https://first:1"] });
+  await next.replica.callLeader({ ...call, peerUrls: ["https://first:1"] });
   const { term } = next.replica.status();
   deaf.receive = receive;
   receive(next.id, [{ kind: "raft", message: { type: "heartbeat", from: next.id, to: old.id, term } }]);
-  const again = old.replica.askLeader({ ...call, peerUrls: ["https://second:1"] });
+  const again = old.replica.callLeader({ ...call, peerUrls: ["https://second:1"] });
   await t.throwsAsync(again, { code: "MEMBER_EXISTS" });
   t.deepEqual(next.replica.state.membership.find(4n)!.peerUrls, ["https://first:1"]);
 });

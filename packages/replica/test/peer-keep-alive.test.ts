@@ -19,7 +19,7 @@ function openPulse(silenceMs = 2000) {
 test("an end that answers is never given up", (t) => {
   const { clock, pulse, seen } = openPulse();
   for (let beat = 0; beat < 100; beat++) {
-    pulse.answered();
+    pulse.responded();
     t.false(pulse.isDoubtful);
     clock.advance(500);
   }

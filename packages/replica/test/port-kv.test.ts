@@ -83,7 +83,7 @@ test("every call of Kv passes the seam with its request and answer whole", async
   t.deepEqual(await kv.status(), await local.status());
 });
 
-test("the memory of a large answer can be given back, and nothing else goes with it", async (t) => {
+test("the memory of a large response can be given back, and nothing else goes with it", async (t) => {
   const { kv } = await openSeam(t);
   const value = Buffer.alloc(1000, "v");
   for (let i = 100; i < 300; i++) await kv.put({ key: bytes(`k${i}`), value });
@@ -108,7 +108,7 @@ test("errors keep their code, message and details", async (t) => {
   await t.throwsAsync(kv.put({ key: bytes(""), value: bytes("") }), { code: "EMPTY_KEY" });
 });
 
-test("an answer comes after the watch batches that it covers", async (t) => {
+test("a response comes after the watch batches that it covers", async (t) => {
   const { kv } = await openSeam(t);
   let seen = 0;
   const sink: WatchSink = {

@@ -29,7 +29,7 @@ test("an attempt is not repeated before an entry of a later term is applied", as
   t.is(await answer, "done");
 });
 
-test("a refusal of an old attempt does not bring back what a newer one carries", (t) => {
+test("a rejection of an old attempt does not bring back what a newer one carries", (t) => {
   const queue = new ProposalQueue(1n, 100);
   void queue.add(command("a"), {}, open);
   const first = queue.takeAttempt(4)!;
@@ -68,7 +68,7 @@ test("attempts of a broken connection are repeated in order, as they were, and o
   t.is(repeated.length, 2, "not in another term");
 });
 
-test("a refusal of a repeated attempt does not count: the first time it may have been taken", (t) => {
+test("a rejection of a repeated attempt does not count: the first time it may have been taken", (t) => {
   const queue = new ProposalQueue(1n, 100);
   void queue.add(command("a"), {}, open);
   const { sequence } = queue.takeAttempt(4)!;
@@ -112,7 +112,7 @@ test("a proposal for one term is never attempted in another", async (t) => {
   await t.throwsAsync(answer, { code: "LEADER_CHANGED" });
 });
 
-test("a full queue refuses, and a closed one fails everything", async (t) => {
+test("a full queue rejects, and a closed one fails everything", async (t) => {
   const queue = new ProposalQueue(1n, 100);
   const answers = Array.from({ length: 20_001 }, () => queue.add(command("a"), {}, open));
   await t.throwsAsync(answers[20_000]!, { code: "TOO_MANY_REQUESTS" });
@@ -122,7 +122,7 @@ test("a full queue refuses, and a closed one fails everything", async (t) => {
   t.true(settled.every((one) => one.status === "rejected" && (one.reason === end || hasCode(one.reason))));
 });
 
-test("leases are revoked while other writes are refused as too many", async (t) => {
+test("leases are revoked while other writes are rejected as too many", async (t) => {
   const queue = new ProposalQueue(1n, 100);
   const add = (op: string) => queue.add(command(op), { op }, open);
   for (let at = 0; at < 20_000; at++) void add("put");

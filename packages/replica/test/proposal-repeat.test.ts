@@ -35,7 +35,7 @@ function leaderOf(term: number) {
   return { appended, answers, receive };
 }
 
-test("an attempt that comes again is neither appended nor refused, whatever came of its sender's other lives", (t) => {
+test("an attempt that comes again is neither appended nor rejected, whatever came of its sender's other lives", (t) => {
   const { appended, answers, receive } = leaderOf(4);
   receive(7, 1);
   receive(7, 1);

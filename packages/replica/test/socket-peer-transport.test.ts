@@ -138,7 +138,7 @@ test("what connections carry and lose is counted by member", async (t) => {
   t.like(a.transport.traffic()[0]!, { isConnected: false, disconnects: 1 });
 });
 
-test("the time from a question to its answer is measured, not to what nobody asked for", async (t) => {
+test("the time from a question to its response is measured, not to what nobody asked for", async (t) => {
   const answers: Socket[] = [];
   let isAnswered = false;
   const peer = createServer((socket) => {
@@ -204,7 +204,7 @@ test("a member that goes away is reported by both directions of connection", asy
   t.is(a.events.at(-1), `unreachable ${B}`);
 });
 
-test("another cluster, another member and a removed one are refused with the reason", async (t) => {
+test("another cluster, another member and a removed one are rejected with the reason", async (t) => {
   const b = await openMember(t, B);
   const other = await openMember(t, A, { clusterId: 8n });
   other.transport.setPeers([{ id: B, urls: [b.url] }]);
@@ -237,7 +237,7 @@ test("a member tells one that has no id yet who belongs to the cluster", async (
   await t.throwsAsync(fetchClusterDescription("https://127.0.0.1:1", peerTls), { message: /ECONNREFUSED/ });
 });
 
-test("a port in use is refused by name", async (t) => {
+test("a port in use is rejected by name", async (t) => {
   const b = await openMember(t, B);
   const port = b.transport.ports()[0]!;
   await t.throwsAsync(openMember(t, A, { port }), {

@@ -69,7 +69,7 @@ test("what the system does not say changes nothing", async (t) => {
   t.deepEqual(await judged(1000, [10, undefined, 900, undefined]), [true, true, false, false]);
 });
 
-test("before the disk is full growth is refused, the rest goes on, and all is well again by itself", async (t) => {
+test("before the disk is full growth is rejected, the rest goes on, and all is well again by itself", async (t) => {
   let freeBytes = 900 * MiB;
   const cluster = await TestCluster.start(1, {
     diskSpace: async () => ({ freeBytes, totalBytes: 100_000 * MiB }),

@@ -68,14 +68,14 @@ test("an alarm of a member that is gone stands while the store is at its quota",
 });
 
 test("under a leader that gives no verdict a full disk raises the alarm", async (t) => {
-  const report = new SpaceReport({ askLeader: async () => -1, changed: () => {}, note: () => {} });
+  const report = new SpaceReport({ callLeader: async () => -1, changed: () => {}, note: () => {} });
   report.tick(0, true);
   t.is(report.needsAlarm, undefined);
   await settle();
   t.true(report.needsAlarm);
 });
 
-test("one full disk of three refuses nothing, two do", async (t) => {
+test("one full disk of three rejects nothing, two do", async (t) => {
   const cluster = new TestCluster([1n, 2n, 3n]);
   t.teardown(() => cluster.stop());
   const freeBytes = [0, GiB / 2, GiB];

@@ -104,7 +104,7 @@ test("three members over mutual TLS replicate, and a dead leader's connections s
   t.true(others.some(({ replica }) => replica.status().role === "leader"));
 });
 
-test("members believe an intermediate authority without its root", async (t) => {
+test("members believe an intermediate CA without its root", async (t) => {
   const [first, second] = await startMembers(t, 2, intermediateTls);
   await first!.kv.put({ key: bytes("k"), value: bytes("v") });
   t.is((await second!.kv.range({ key: bytes("k") })).count, 1);

@@ -99,7 +99,7 @@ test("rules from files need a directory that is there", async (t) => {
   t.regex(await refusal(policies(folder).replace("Validating", "Mutating")), /takes no|expected a/);
 });
 
-test("a plugin that there is not, and one that is both on and off, are refused", async (t) => {
+test("a plugin that there is not, and one that is both on and off, are rejected", async (t) => {
   const refusal = async (flags: AdmissionFlags) =>
     (await t.throwsAsync(readAdmissionSettings(flags), { code: "BAD_FLAGS" }))!.message;
   t.regex(

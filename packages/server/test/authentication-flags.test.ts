@@ -43,7 +43,7 @@ test("files of users are read as people save them", async (t) => {
   t.regex(warnings.join(), /certificates and tokens are safer/);
 });
 
-test("what files and flags can't mean is refused with the place", async (t) => {
+test("what files and flags can't mean is rejected with the place", async (t) => {
   const sources = { ownProxy: undefined, warn: () => {} };
   const cases: [string, RegExp][] = [
     [
@@ -69,7 +69,7 @@ test("what files and flags can't mean is refused with the place", async (t) => {
   await t.throwsAsync(uid, { message: /needs X-Remote-Uid/ });
 });
 
-test("strangers are refused where everything is allowed", async (t) => {
+test("anonymous users are rejected where everything is allowed", async (t) => {
   const warnings: string[] = [];
   const sources = { ownProxy: undefined, warn: (text: string) => warnings.push(text) };
   const anonymousIn = async (allowsEverything: boolean, ...args: string[]) =>

@@ -16,7 +16,7 @@ current-context: a
 `;
 const HEAD = "apiVersion: apiserver.config.k8s.io/v1beta1\nkind: AuthorizationConfiguration\nauthorizers:\n";
 
-test("flags that don't go together are refused in the reference's words", async (t) => {
+test("flags that don't go together are rejected in kube-apiserver's words", async (t) => {
   const refusalOf = async (flags: AuthorizationFlags): Promise<string> =>
     (await t.throwsAsync(readAuthorizationSettings(flags), { code: "BAD_FLAGS" }))!.message;
   t.regex(await refusalOf({ authorizationMode: ["Foo"] }), /^authorization-mode "Foo" is not a valid mode/);

@@ -7,7 +7,7 @@ import { readEncryptionSettings } from "../src/flags/encryption-flags.ts";
 const HEAD = "kind: EncryptionConfiguration\napiVersion: apiserver.config.k8s.io/v1\nresources:\n";
 const PLAIN = "providers: [{identity: {}}]}";
 
-test("a configuration that can't work is refused in the reference's words", async (t) => {
+test("a configuration that can't work is rejected in kube-apiserver's words", async (t) => {
   const folder = await mkdtemp(join(tmpdir(), "quorate-encryption-"));
   t.teardown(() => rm(folder, { recursive: true }));
   const refusalOf = async (text: string): Promise<string> => {

@@ -55,7 +55,7 @@ const refused: readonly (readonly [why: RegExp, ...args: string[]])[] = [
 ];
 
 for (const [why, ...args] of refused) {
-  test(`${args.join(" ")} is refused`, async (t) => {
+  test(`${args.join(" ")} is rejected`, async (t) => {
     await t.throwsAsync(complete(t, ...args), { code: "BAD_FLAGS", message: why });
   });
 }

@@ -14,7 +14,7 @@ import { addServeFlags, type ServeFlags } from "../src/flags/serve-flags.ts";
 
 const refused = { instanceOf: InvalidArgumentError };
 
-test("values of flags are read, or refused with what they should have been", (t) => {
+test("values of flags are read, or rejected with what they should have been", (t) => {
   t.is(integer(1, 9)("7"), 7);
   t.throws(() => integer(1, 9)("10"), { ...refused, message: /from 1 to 9/ });
   t.throws(() => integer(1, 9)("1.5"), refused);
@@ -59,7 +59,7 @@ test("serve takes kube-apiserver's flags in the ways that they are written", (t)
   t.throws(() => parseServe("--no-such-flag"), { message: /unknown option/ });
 });
 
-test("flags without effect are named, those that would be a promise are refused", (t) => {
+test("flags without effect are named, those that would be a promise are rejected", (t) => {
   const read = (...args: string[]) => checkApiserverFlags(parseServe(...args));
   t.deepEqual(read("--profiling", "--storage-backend=etcd3", "--watch-cache=false"), [
     "profiling",
@@ -73,7 +73,7 @@ test("flags without effect are named, those that would be a promise are refused"
   });
 });
 
-test("kubelets are reached without TLS only on request, and never beside an authority", (t) => {
+test("kubelets are reached without TLS only on request, and never beside a CA", (t) => {
   const read = (...args: string[]) => kubeletSettingsOf(parseServe(...args) as unknown as ServeFlags);
   t.deepEqual([read().isPlain, read("--kubelet-https=false").isPlain], [false, true]);
   t.throws(() => read("--kubelet-https=false", "--kubelet-certificate-authority=a"), { code: "BAD_FLAGS" });

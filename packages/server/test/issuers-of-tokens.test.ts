@@ -323,7 +323,7 @@ test("a new key counts at once and ends the old one, however it is described", a
   }
 });
 
-test("a claim of a wrong type refuses a token, and a time may be a string", async (t) => {
+test("a claim of a wrong type rejects a token, and a time may be a string", async (t) => {
   const { issue, isAccepted } = await withOwnKeys(t);
   for (const claims of [{ exp: "4000000000" }, { groups: ["a", null] }, { nbf: null }, { nbf: "1" }]) {
     t.true(await isAccepted(issue(claims)), JSON.stringify(claims));

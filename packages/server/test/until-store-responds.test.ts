@@ -3,7 +3,7 @@ import { LocalKv } from "@quorate/mvcc";
 import test from "ava";
 import { untilStoreResponds } from "../src/member/member-api.ts";
 
-test("waiting for a store that refuses at once leaves time for other work", async (t) => {
+test("waiting for a store that rejects at once leaves time for other work", async (t) => {
   const kv = await LocalKv.open({ clock: new SystemClock() });
   t.teardown(() => kv.close());
   let code = "UNAVAILABLE";

@@ -75,7 +75,7 @@ test("what is not set is as etcd has it", (t) => {
   t.is(configOf("--name", "m1").dataDir, "m1.etcd");
 });
 
-test("settings that can't be are refused with etcd's texts", (t) => {
+test("settings that can't be are rejected with etcd's texts", (t) => {
   t.is(
     refusal("--listen-client-urls=http://127.0.0.1:1"),
     "--advertise-client-urls is required when --listen-client-urls is set explicitly",

@@ -5,9 +5,9 @@ import type { Socket } from "node:net";
 
 /** A server's response to an upgrade request. */
 export type UpgradeResponse =
-  | { readonly isAgreed: true; readonly answer: IncomingMessage; readonly socket: Socket }
+  | { readonly isAgreed: true; readonly response: IncomingMessage; readonly socket: Socket }
   /** The body is the caller's to read. */
-  | { readonly isAgreed: false; readonly answer: IncomingMessage };
+  | { readonly isAgreed: false; readonly response: IncomingMessage };
 
 /**
  * Resolves with the server's response of any status; rejects if there is none. `options.signal` aborts the
@@ -19,10 +19,10 @@ export function requestUpgrade(
   return new Promise((resolve, reject) => {
     const asked: ClientRequest = options.isPlain ? requestPlain(options) : requestSecure(options);
     asked.on("error", reject);
-    asked.on("response", (answer) => resolve({ isAgreed: false, answer }));
-    asked.on("upgrade", (answer, socket, head) => {
+    asked.on("response", (response) => resolve({ isAgreed: false, response }));
+    asked.on("upgrade", (response, socket, head) => {
       if (head.length > 0) socket.unshift(head);
-      resolve({ isAgreed: true, answer, socket });
+      resolve({ isAgreed: true, response, socket });
     });
     asked.end();
   });

@@ -36,7 +36,7 @@ function shouting(t: ExecutionContext, options: CommandOptions = ALL): Promise<n
 async function spdyClient(port: number, protocols: string): Promise<SpdyConnection> {
   const headers = { connection: "Upgrade", upgrade: "SPDY/3.1", "x-stream-protocol-version": protocols };
   const answer = await requestUpgrade({ isPlain: true, port, method: "POST", headers, path: "/" });
-  if (!answer.isAgreed) throw new Error(`${answer.answer.statusCode}: ${await text(answer.answer)}`);
+  if (!answer.isAgreed) throw new Error(`${answer.response.statusCode}: ${await text(answer.response)}`);
   return new SpdyConnection(answer.socket, { isServer: false });
 }
 
@@ -55,7 +55,7 @@ test("a command over SPDY has its streams and tells its exit code", async (t) =>
   await connection.closed;
 });
 
-test("the old versions of SPDY commands tell a failure in words, and unknown ones are refused", async (t) => {
+test("the old versions of SPDY commands tell a failure in words, and unknown ones are rejected", async (t) => {
   const port = await shouting(t);
   const connection = await spdyClient(port, "v2.channel.k8s.io");
   const command = await openCommand(connection, ALL);
@@ -98,7 +98,7 @@ for (const protocol of ["v5.channel.k8s.io", "v4.channel.k8s.io", "v4.base64.cha
   });
 }
 
-test("a WebSocket without a known protocol is refused", async (t) => {
+test("a WebSocket without a known protocol is rejected", async (t) => {
   const port = await shouting(t);
   const webSocket = new WebSocket(`ws://127.0.0.1:${port}/`, ["v7.channel.k8s.io"]);
   const [error] = (await once(webSocket, "error")) as [Error];

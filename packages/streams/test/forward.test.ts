@@ -113,7 +113,7 @@ test("a connection ends whose target has ended, whether its client has or not", 
   await socket.closed;
 });
 
-test("what is no request for a port is refused", async (t) => {
+test("what is no request for a port is rejected", async (t) => {
   const port = await forwarder(t);
   for (const query of ["", "?port=", "?port=0", "?port=80,x"]) {
     const webSocket = new WebSocket(`ws://127.0.0.1:${port}/${query}`, ["v4.channel.k8s.io"]);

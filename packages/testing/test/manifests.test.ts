@@ -25,7 +25,7 @@ async function folderOf(t: ExecutionContext, files: Record<string, string>): Pro
   return folder;
 }
 
-test("a chart gives its definitions and those of its subcharts: as a folder, packed, by URL", async (t) => {
+test("a chart gives its CRDs and those of its subcharts: as a folder, packed, by URL", async (t) => {
   const cwd = await folderOf(t, {
     "app/Chart.yaml": "name: app",
     "app/crds/own.yaml": definition("own"),

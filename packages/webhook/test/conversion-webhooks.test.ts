@@ -61,7 +61,7 @@ test("objects come back in order, with the labels of the webhook and metadata of
   t.deepEqual(b!.metadata, { ...widget("b").metadata, labels: { c: "d" } });
 });
 
-test("what a webhook does wrong is said in the answer to the client", async (t) => {
+test("what a webhook does wrong is said in the response to the client", async (t) => {
   const about = "conversion webhook for example.com/v1, Kind=Widget";
   const cases: [(response: JsonObject) => JsonObject, string][] = [
     [(response) => ({ ...response, uid: "x" }), 'got "x"'],

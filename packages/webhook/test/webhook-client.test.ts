@@ -33,7 +33,7 @@ async function peer(t: ExecutionContext, answer: (socket: Socket, request: strin
 const head = "HTTP/1.1 200 OK\r\ncontent-type: application/json\r\n";
 const ask = ({ client }: Peer, timeoutMs = 10_000) => client.exchange("{}", { timeoutMs });
 
-test("answers are read however they are sent, and the connection is kept where it can be", async (t) => {
+test("responses are read however they are sent, and the connection is kept where it can be", async (t) => {
   const answers = [
     [`${head}content-length: 2\r\n\r\n{}`],
     ["HTTP/1.1 100 Continue\r\n\r\n", head, "Content-Length: 2\r\n\r\n{", "}"],
@@ -65,7 +65,7 @@ test("a kept connection that its server has closed costs no request", async (t) 
   t.is(given.sockets.length, 2);
 });
 
-test("what is no answer is said, and its connection is gone", async (t) => {
+test("what is no response is said, and its connection is gone", async (t) => {
   const cases: [answer: string, told: RegExp][] = [
     ["SSH-2.0-OpenSSH\r\n", /^malformed HTTP response "SSH-2.0-OpenSSH"$/],
     [`${head}content-length: -1\r\n\r\n`, /^bad Content-Length "-1"$/],
@@ -111,7 +111,7 @@ test("a server that can't be reached is tried for all who wait, and asked once i
   t.false(given.client.isUnreachable);
 });
 
-test("responses are accepted and refused as Go's client does", async (t) => {
+test("responses are accepted and rejected as Go's client does", async (t) => {
   const chunked = `${head}transfer-encoding: chunked\r\n\r\n`;
   const zipped = (text: string) => {
     const body = gzipSync(text);
@@ -138,7 +138,7 @@ test("responses are accepted and refused as Go's client does", async (t) => {
   }
 });
 
-test("a 307 of the same server is followed with the body, one to another server is refused", async (t) => {
+test("a 307 of the same server is followed with the body, one to another server is rejected", async (t) => {
   const redirect = (to: string) => `HTTP/1.1 307 X\r\nlocation: ${to}\r\ncontent-length: 0\r\n\r\n`;
   const { client } = await peer(t, (socket, request) => {
     if (request.endsWith("far")) socket.write(redirect("http://127.0.0.1:1/new"));

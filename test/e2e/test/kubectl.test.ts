@@ -29,7 +29,7 @@ async function inNamespace() {
 
 const lines = (text: string) => text.trimEnd().split("\n");
 
-test("api-resources, api-versions and explain give the reference's rows", async (t) => {
+test("api-resources, api-versions and explain give kube-apiserver's rows", async (t) => {
   const [resources, versions, explained] = await Promise.all([
     cluster.kubectlOutput(["api-resources", "--no-headers"]),
     cluster.kubectlOutput(["api-versions"]),

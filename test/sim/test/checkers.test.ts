@@ -91,7 +91,7 @@ test("a swap needs the value that it compares with", (t) => {
   t.false(linearizable(operation([0, 1], write("a")), unknown, operation([9, 10], read("b"))));
 });
 
-test("answers never go back in revision, and no revision is given twice", (t) => {
+test("responses never go back in revision, and no revision is given twice", (t) => {
   const [a, b] = [{ revision: 5 }, { revision: 4 }];
   t.false(linearizable(operation([0, 1], write("a"), a), operation([2, 3], write("b"), b)));
   t.true(linearizable(operation([0, 3], write("a"), a), operation([1, 2], write("b"), b)));

@@ -38,7 +38,7 @@ for (const [text, message] of [
   ["kill-leader=1,partition", /give a count with every kind, or with none/],
   ["", /there is no ""/],
 ] as const) {
-  test(`--harms "${text}" is refused with the reason`, (t) => {
+  test(`--harms "${text}" is rejected with the reason`, (t) => {
     t.throws(() => HarmPlan.parse(text, seededRandom(1)), { code: "BAD_FLAG", message });
   });
 }

@@ -48,7 +48,7 @@ export class AuditFilter implements Filter {
 
   finish({ audit, statusCode, isPanicked }: Exchange): void {
     if (audit === undefined) return;
-    if (statusCode <= 0) audit.answered(200);
+    if (statusCode <= 0) audit.responded(200);
     void audit.reached(isPanicked ? "Panic" : "ResponseComplete");
   }
 }

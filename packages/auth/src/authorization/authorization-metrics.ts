@@ -9,7 +9,7 @@ const MATCH_SECONDS = [0.001, 0.005, 0.01, 0.025, 0.1, 0.2, 0.25];
 
 /** The metrics of one webhook. */
 export interface WebhookMeter {
-  answered(result: "success" | "timeout" | "error", seconds: number): void;
+  responded(result: "success" | "timeout" | "error", seconds: number): void;
   /** The call failed, and the next authorizer decides. */
   failedOpen(result: "timeout" | "error"): void;
   /** Its match conditions were evaluated. */
@@ -68,7 +68,7 @@ export class AuthorizationMetrics {
   ofWebhook(name: string): WebhookMeter {
     const labels = { type: "Webhook", name };
     return {
-      answered: (result, seconds) => {
+      responded: (result, seconds) => {
         this.#evaluations.child({ name, result }).value++;
         this.#durations.child({ name, result }).observe(seconds);
       },

@@ -160,10 +160,10 @@ class Checker {
     let result: Type | undefined;
     for (const overload of candidates) {
       if (overload.isMember !== (target !== undefined)) continue;
-      const [answer, ...parameters] = this.#instantiate(overload);
+      const [returned, ...parameters] = this.#instantiate(overload);
       if (!this.#bindings.areAssignable(given, parameters)) continue;
       found.push(overload);
-      const type = this.#bindings.resolve(answer!);
+      const type = this.#bindings.resolve(returned!);
       if (result === undefined) result = type;
       else if (result.kind !== "dyn" && !type.is(result)) result = DYN;
     }

@@ -92,8 +92,8 @@ export function declare(
     const parameters = splitTypes(args!).map((text) => parseType(text, types));
     if (receiver) parameters.unshift(parseType(receiver, types));
     const parsed = { id: id!, name: name!, isMember: receiver !== undefined, parameters, run };
-    const answer = parseType(result!, types);
-    return { ...parsed, result: answer, isGeneric: [answer, ...parameters].some(isGeneric) };
+    const returned = parseType(result!, types);
+    return { ...parsed, result: returned, isGeneric: [returned, ...parameters].some(isGeneric) };
   });
 }
 

@@ -3,11 +3,11 @@ import { CodedError } from "@quorate/base";
 import { codeOfRpcError, GRPC } from "../rpc/rpc-error.ts";
 
 /**
- * - `answered`: the server has decided; a retry gives the same result.
+ * - `responded`: the server has decided; a retry gives the same result.
  * - `refused`: nothing was done; another endpoint may succeed.
  * - `unknown`: it may or may not have been done; only idempotent calls are retried.
  */
-export type Outcome = "answered" | "refused" | "unknown";
+export type Outcome = "responded" | "refused" | "unknown";
 
 /** An error of the Kv port (or one of etcd's own codes, such as PERMISSION_DENIED) with its outcome. */
 export class EtcdFailure extends CodedError {
@@ -49,7 +49,7 @@ export function failureOf(endpoint: string, code: number, text: string): EtcdFai
       // The remote member stopped, not ours.
       return fail(code === GRPC.UNAVAILABLE ? "UNAVAILABLE" : "UNKNOWN", "unknown", true);
     default:
-      return fail(own, "answered", false, text);
+      return fail(own, "responded", false, text);
   }
 }
 
@@ -60,13 +60,13 @@ function transportFailure(endpoint: string, code: number, text: string): EtcdFai
     case GRPC.DEADLINE_EXCEEDED:
       return fail("TIMEOUT", "the store did not respond in time", "unknown", true);
     case GRPC.RESOURCE_EXHAUSTED:
-      if (TOO_LARGE.test(text)) return fail("REQUEST_TOO_LARGE", text, "answered", false);
-      return fail("TOO_MANY_REQUESTS", text, "answered", false);
+      if (TOO_LARGE.test(text)) return fail("REQUEST_TOO_LARGE", text, "responded", false);
+      return fail("TOO_MANY_REQUESTS", text, "responded", false);
     case GRPC.UNIMPLEMENTED:
       return fail("UNAVAILABLE", `it is not an etcd v3: ${text}`, "refused", true);
     case GRPC.PERMISSION_DENIED:
     case GRPC.UNAUTHENTICATED:
-      return fail("PERMISSION_DENIED", text, "answered", false);
+      return fail("PERMISSION_DENIED", text, "responded", false);
     default: {
       const [, why] = NEVER_SENT.exec(text) ?? [];
       if (why !== undefined) return fail("UNAVAILABLE", `can't connect: ${why}`, "refused", true);

@@ -40,7 +40,7 @@ export async function* rangePieces(
   } catch (error) {
     if ((error as ServiceError).code === GRPC.UNIMPLEMENTED) unable.add(connection);
     const failure = connection.failure(error as ServiceError, clock.now());
-    if (failure.outcome === "answered") throw failure;
+    if (failure.outcome === "responded") throw failure;
   } finally {
     timer.cancel();
     cancel();

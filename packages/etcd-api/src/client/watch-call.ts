@@ -243,7 +243,7 @@ export class WatchCall implements Watch {
     const failure = failureOf(this.#options.endpoint, error.code, error.details ?? "");
     // Whatever the cause, the owner may resume from its last revision, which UNAVAILABLE tells it.
     const reason =
-      failure.outcome === "answered"
+      failure.outcome === "responded"
         ? failure
         : new EtcdFailure("UNAVAILABLE", failure.message, failure.outcome, failure.isEndpointBad);
     if (reason.isEndpointBad) this.#options.failed(reason);
@@ -265,11 +265,11 @@ function readReason(reason: string): { readonly code: number; readonly text: str
 /** The store responded with a reason, so its connection is healthy, whatever the message. */
 function refusalOf(endpoint: string, code: number, reason: string): EtcdFailure {
   const failure = failureOf(endpoint, code, reason);
-  if (reason.startsWith("etcdserver: ") || failure.outcome === "answered") return failure;
+  if (reason.startsWith("etcdserver: ") || failure.outcome === "responded") return failure;
   return new EtcdFailure(
     "UNKNOWN",
     `the store rejected the watch: ${reason} (${endpoint})`,
-    "answered",
+    "responded",
     false,
   );
 }

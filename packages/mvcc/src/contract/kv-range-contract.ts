@@ -110,7 +110,7 @@ export function kvRangeContract(options: KvContractOptions): void {
       t.is(await codeOf(t, kv.compact({ revision: 6 })), "FUTURE_REVISION");
     }));
 
-  test("a put gives back what was there, keeps value or lease when told, and refuses what contradicts", (t) =>
+  test("a put gives back what was there, keeps value or lease when told, and rejects what contradicts", (t) =>
     withKv(options, async (kv) => {
       const lease = await kv.leaseGrant({ id: 77n, ttlSeconds: 600 });
       const first = await kv.put({ key: b("a"), value: b("1"), lease: lease.id, prevKv: true });

@@ -110,7 +110,7 @@ export class LeaderCalls {
   }
 
   /** Handles another member's response. Throws MALFORMED_FRAME if it can't be decoded. */
-  answered(message: PeerMessage & { kind: "answer" }): void {
+  responded(message: PeerMessage & { kind: "answer" }): void {
     if (message.session !== this.#options.session) return;
     const waiting = this.#waiting.get(message.sequence);
     if (!waiting) return;

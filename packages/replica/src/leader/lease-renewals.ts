@@ -14,12 +14,12 @@ interface Batch {
 /** The renewals that one member can't serve at once. */
 export class LeaseRenewals {
   readonly #scheduler: Scheduler;
-  readonly #askLeader: (call: LeaderCall) => Promise<unknown>;
+  readonly #callLeader: (call: LeaderCall) => Promise<unknown>;
   #open: Batch | undefined;
 
-  constructor(scheduler: Scheduler, askLeader: (call: LeaderCall) => Promise<unknown>) {
+  constructor(scheduler: Scheduler, callLeader: (call: LeaderCall) => Promise<unknown>) {
     this.#scheduler = scheduler;
-    this.#askLeader = askLeader;
+    this.#callLeader = callLeader;
   }
 
   /** Resolves with the lease's TTL in seconds, 0 if it is gone. */
@@ -42,10 +42,10 @@ export class LeaseRenewals {
 
   async #send(ids: readonly LeaseId[]): Promise<readonly number[]> {
     const more = ids.slice(1);
-    const response = await this.#askLeader({ op: "lease-renew", lease: ids[0]!, more });
+    const response = await this.#callLeader({ op: "lease-renew", lease: ids[0]!, more });
     if (Array.isArray(response)) return response as number[];
     // Compat: a leader of an earlier release knows no `more`, and has renewed the first alone.
-    const rest = await Promise.all(more.map((lease) => this.#askLeader({ op: "lease-renew", lease })));
+    const rest = await Promise.all(more.map((lease) => this.#callLeader({ op: "lease-renew", lease })));
     return [response, ...rest].map(Number);
   }
 }

@@ -101,7 +101,7 @@ export class ClusterMembership implements Membership {
   }
 
   async moveLeader(to: MemberId, options: CallOptions = {}): Promise<void> {
-    await this.#replica.askLeader({ op: "move-leader", member: to }, options);
+    await this.#replica.callLeader({ op: "move-leader", member: to }, options);
   }
 
   get #book(): MemberBook {
@@ -118,11 +118,11 @@ export class ClusterMembership implements Membership {
     const { clock } = replica.options;
     // It would have no visible effect: let the leader return the error.
     if (isSeen(this.#book)) {
-      await replica.askLeader(call, options);
+      await replica.callLeader(call, options);
       return;
     }
     let refusal: unknown;
-    replica.askLeader(call, options).catch((error: unknown) => {
+    replica.callLeader(call, options).catch((error: unknown) => {
       // A leader that removes itself can't respond any more.
       if (!hasCode(error, "STOPPED") && !hasCode(error, "LEADER_CHANGED")) refusal = error;
     });

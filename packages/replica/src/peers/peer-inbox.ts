@@ -91,6 +91,6 @@ export class PeerInbox {
     } else if (one.kind === "propose") attempts.received(from, one);
     else if (one.kind === "refused") attempts.refused(one);
     else if (one.kind === "ask") calls.asked(from, one);
-    else calls.answered(one);
+    else calls.responded(one);
   }
 }

@@ -39,7 +39,7 @@ export class PeerKeepAlive {
     return this.#missed > 1 + Math.round(roundTripMs / (silenceMs / MISSED_MAX));
   }
 
-  answered(): void {
+  responded(): void {
     this.#missed = 0;
   }
 

@@ -275,7 +275,7 @@ export class PeerLink {
 
   /** Unsolicited pongs only show liveness; they give no round-trip time. */
   #handlePong(body: ByteReader): void {
-    this.#keepAlive?.answered();
+    this.#keepAlive?.responded();
     if (body.done || body.uint32() !== this.#timed?.pingId) return;
     const now = this.#options.clock.now();
     this.#options.roundTrip(now - this.#timed.at);

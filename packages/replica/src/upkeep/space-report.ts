@@ -9,7 +9,7 @@ const REPORT_MS = 250;
 
 /** What the report needs of the replica. */
 export interface SpaceReportOptions {
-  readonly askLeader: (call: LeaderCall) => Promise<unknown>;
+  readonly callLeader: (call: LeaderCall) => Promise<unknown>;
   /** `needsAlarm` has changed by a response of the leader. */
   readonly changed: () => void;
   readonly note: (line: string) => void;
@@ -34,7 +34,7 @@ export class SpaceReport {
 
   /** Called on every tick while there is a leader. */
   tick(now: number, isShort: boolean): void {
-    const { askLeader, note } = this.#options;
+    const { callLeader, note } = this.#options;
     if (isShort !== this.#isShort) {
       if (!isShort && this.#needsAlarm !== undefined) note("the disk of this member has room again");
       this.#isShort = isShort;
@@ -44,7 +44,7 @@ export class SpaceReport {
     if (!isShort || this.#isAsking || now < this.#nextAt) return;
     this.#isAsking = true;
     this.#nextAt = now + REPORT_MS;
-    askLeader({ op: "short-of-space" }).then(
+    callLeader({ op: "short-of-space" }).then(
       (verdict) => {
         this.#isAsking = false;
         // Compat: a leader of an earlier release gives no verdict, and any full disk raises the alarm there.

@@ -57,7 +57,7 @@ export class Upkeep {
       propose,
       note,
     });
-    this.#spaceReport = new SpaceReport({ askLeader: ask, changed: () => this.#reports.tick(), note });
+    this.#spaceReport = new SpaceReport({ callLeader: ask, changed: () => this.#reports.tick(), note });
     this.#reports = new MemberReports({
       self,
       name: options.name,

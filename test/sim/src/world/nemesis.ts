@@ -225,7 +225,7 @@ export class Nemesis {
     const asked = serving[this.#random.int(Math.max(1, serving.length))];
     const to = serving[this.#random.int(Math.max(1, serving.length))];
     if (!asked?.replica || !to) return false;
-    asked.replica.askLeader({ op: "move-leader", member: to.id }).catch(() => {});
+    asked.replica.callLeader({ op: "move-leader", member: to.id }).catch(() => {});
     return true;
   }
 

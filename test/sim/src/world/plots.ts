@@ -185,7 +185,7 @@ export class Plots {
 
   async #handOver(from: SimMember, to: SimMember): Promise<void> {
     if (this.#isOver) return;
-    from.replica?.askLeader({ op: "move-leader", member: to.id }).catch(() => {});
+    from.replica?.callLeader({ op: "move-leader", member: to.id }).catch(() => {});
     await this.#leaderAmong([to], { term: 0, waitMs: 500 });
   }
 

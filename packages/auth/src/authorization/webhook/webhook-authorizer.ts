@@ -86,7 +86,7 @@ export class WebhookAuthorizer implements Authorizer {
     for (let tries = 1; ; tries++) {
       const startMs = performance.now();
       const tell = (result: "success" | "timeout" | "error") =>
-        this.#meter.answered(result, (performance.now() - startMs) / 1000);
+        this.#meter.responded(result, (performance.now() - startMs) / 1000);
       try {
         const response = readAccessReview(await this.#client.post(body, this.#settings.timeoutMs));
         tell("success");

@@ -187,7 +187,7 @@ export class ExternalSigner implements TokenSigner {
     return new Promise((resolve, reject) => {
       const done = (failure: ServiceError | null, result?: Result): void => {
         const code = codeName(failure?.code ?? 0);
-        this.#metrics.answered(path, code, (performance.now() - startMs) / 1000);
+        this.#metrics.responded(path, code, (performance.now() - startMs) / 1000);
         const text = `rpc error: code = ${code} desc = ${failure?.details}`;
         if (failure) reject(Object.assign(new Error(text), { grpcStatus: code }));
         else resolve(result!);

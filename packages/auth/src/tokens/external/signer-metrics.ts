@@ -32,7 +32,7 @@ export class SignerMetrics {
     if (this.#last) this.fetched(...this.#last);
   }
 
-  answered(method: string, code: string, seconds: number): void {
+  responded(method: string, code: string, seconds: number): void {
     this.#families?.durations.child({ method, code }).observe(seconds);
   }
 
