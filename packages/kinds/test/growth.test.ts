@@ -1,10 +1,12 @@
 /** Validation and warnings read each item of a list a few times, however long the list is. */
 import { DEFAULT_FEATURE_GATES } from "@quorate/base/feature-gates";
-import { ERRORS_MAX, type JsonObject, type KubernetesObject, textOf } from "@quorate/object";
+import { ERRORS_MAX, isObject, type JsonObject, type KubernetesObject, textOf } from "@quorate/object";
 import type { StrategyContext, SubresourceName } from "@quorate/schema";
+import type { PodSpec } from "@quorate/schema/api/core/v1";
 import test from "ava";
 import { builtinSchema } from "../src/builtin-schema.ts";
 import { containerResources } from "../src/core/pod/resource-lists.ts";
+import { decoded } from "./support/decoded.ts";
 
 const schema = builtinSchema();
 const CONTEXT: StrategyContext = {
@@ -69,6 +71,13 @@ const CASES: Record<string, [kind: string, SubresourceName, (list: List) => obje
       },
     }),
   ],
+  "a template's files in one directory": [
+    "PodTemplate",
+    "",
+    (list) => ({
+      template: { spec: { volumes: [{ secret: { items: list((key) => ({ key, path: `a/${key}` })) } }] } },
+    }),
+  ],
   "a node's addresses": [
     "Node",
     "status",
@@ -99,8 +108,16 @@ for (const [title, [kind, subresource, make]] of Object.entries(CASES)) {
         reads++;
         return Reflect.get(target, key);
       };
-      const partsOf = (count: number) =>
-        objectOf(make((item) => times(count, (i) => new Proxy(item(`n${i}`, i), { get }) as JsonObject)));
+      const counted = <T>(value: T): T => {
+        if (Array.isArray(value)) return value.map((item) => new Proxy(counted(item), { get })) as T;
+        if (!isObject(value)) return value;
+        return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, counted(inner)])) as T;
+      };
+      const apiVersion = kind === "ResourceClaim" ? "resource.k8s.io/v1" : "v1";
+      const partsOf = (count: number) => {
+        const parts = make((item) => times(count, (i) => item(`n${i}`, i) as JsonObject));
+        return counted(decoded(objectOf({ apiVersion, kind, ...parts })));
+      };
       strategy.validateUpdate(partsOf(size + 1), partsOf(size), { ...CONTEXT, subresource });
       strategy.warnings?.(partsOf(size), undefined, CONTEXT);
       return reads;
@@ -143,7 +160,11 @@ test("ports warn of each earlier one that they get in the way of", (t) => {
     { hostPort: 2 },
   ];
   const pod = objectOf({
-    spec: { containers: [{ ...CONTAINER, ports: ports.map((port) => ({ containerPort: 80, ...port })) }] },
+    spec: {
+      containers: [
+        { ...CONTAINER, resources: {}, ports: ports.map((port) => ({ containerPort: 80, ...port })) },
+      ],
+    },
   });
   const warnings = kindOf("Pod").strategy.warnings!(pod, undefined, CONTEXT);
   t.deepEqual(
@@ -167,6 +188,6 @@ test("an init container counts beside the sidecars before it", (t) => {
       asks({ cpu: "1" }, sidecar),
     ],
   };
-  const requests = containerResources(spec as JsonObject, "requests");
+  const requests = containerResources(spec as unknown as PodSpec, "requests");
   t.deepEqual([...requests].map(String), ["cpu,7", "memory,3"]);
 });

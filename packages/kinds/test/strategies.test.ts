@@ -4,6 +4,7 @@ import type { KindStrategy, StrategyContext } from "@quorate/schema";
 import test from "ava";
 import { builtinSchema } from "../src/builtin-schema.ts";
 import { strategyFor } from "../src/strategy-for.ts";
+import { decoded } from "./support/decoded.ts";
 
 const schema = builtinSchema();
 const context: StrategyContext = {
@@ -24,7 +25,7 @@ function strategyOf(group: string, version: string, kind: string): KindStrategy 
 }
 
 const object = (kind: string, apiVersion: string, spec: object, metadata: object = {}) =>
-  ({ kind, apiVersion, metadata: { name: "a", namespace: "ns", ...metadata }, spec }) as KubernetesObject;
+  decoded({ kind, apiVersion, metadata: { name: "a", namespace: "ns", ...metadata }, spec });
 
 test("a job without labels has those of its pods, as it has when kube-apiserver reads it", (t) => {
   const strategy = strategyOf("batch", "v1", "Job");

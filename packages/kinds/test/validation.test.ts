@@ -4,6 +4,7 @@ import type { StrategyContext } from "@quorate/schema";
 import test, { type ExecutionContext } from "ava";
 import { builtinSchema } from "../src/builtin-schema.ts";
 import { strategyFor } from "../src/strategy-for.ts";
+import { decoded } from "./support/decoded.ts";
 
 const schema = builtinSchema();
 const context: StrategyContext = {
@@ -26,7 +27,10 @@ function findingsOf(group: string, kind: string, body: Body, name = "a"): string
   const metadata = { name, ...(table.namespaced ? { namespace: "ns" } : {}) };
   const object = { apiVersion: group === "" ? "v1" : `${group}/v1`, kind, metadata, ...body };
   return strategyFor(table)
-    .validateCreate(object as unknown as KubernetesObject, context)
+    .validateCreate(
+      kind === "Pod" || kind === "Job" ? decoded(object) : (object as KubernetesObject),
+      context,
+    )
     .map(textOf);
 }
 

@@ -6,6 +6,7 @@ import type { StrategyContext } from "@quorate/schema";
 import test from "ava";
 import { builtinSchema } from "../src/builtin-schema.ts";
 import { strategyFor } from "../src/strategy-for.ts";
+import { decoded } from "./support/decoded.ts";
 
 const CONTEXT: StrategyContext = {
   namespace: "ns",
@@ -26,9 +27,7 @@ function warningsOf(object: object, current?: object): string[] {
     (one) => one.group === group && one.version === version && one.kind === kind,
   );
   const strategy = strategyFor(resource!);
-  return (
-    strategy.warnings?.(object as KubernetesObject, current as KubernetesObject | undefined, CONTEXT) ?? []
-  );
+  return strategy.warnings?.(decoded(object), current && decoded(current), CONTEXT) ?? [];
 }
 
 const pod = (spec: object, metadata: object = { name: "a" }) => ({

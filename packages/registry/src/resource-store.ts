@@ -103,8 +103,6 @@ export interface WriteContext extends Omit<StrategyContext, "gates"> {
   readonly committed?: (took: CommitTimes | undefined) => void;
   /** Spreads a large write over several turns of the event loop; absent: it runs in one go. */
   readonly pacer?: Pacer;
-  /** Collects messages for the Warning header. */
-  readonly warn?: (text: string) => void;
 }
 
 /** Options of an update. */

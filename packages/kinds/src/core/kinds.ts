@@ -1,12 +1,11 @@
 /** The kinds of the core API group. */
-import { type FieldError, type KubernetesObject, objectIn } from "@quorate/object";
 import { labelName, pathSegmentName } from "@quorate/schema";
 import type { ApiGroup } from "../api-group.ts";
 import { validateCoreEvent } from "../events/validation.ts";
 import { nameAndAgeCells } from "../generic/columns.ts";
 import { REPLICA_COLUMNS } from "../generic/workload/columns.ts";
 import { validateReplicaSetStatus } from "../generic/workload/validation.ts";
-import { templateWarnings, workloadWarnings } from "../generic/workload/warnings.ts";
+import { workloadWarnings } from "../generic/workload/warnings.ts";
 import { componentStatusCells } from "./component-status/columns.ts";
 import { configMapCells, secretCells } from "./config/columns.ts";
 import { configDefaults } from "./config/defaults.ts";
@@ -39,18 +38,8 @@ import {
   validatePersistentVolumeUpdate,
 } from "./persistent-volume/validation.ts";
 import { claimWarnings, persistentVolumeWarnings } from "./persistent-volume/warnings.ts";
-import { podCells, podRowConditions, podTemplateCells } from "./pod/columns.ts";
 import { podDefaults } from "./pod/defaults.ts";
-import { podStrategy } from "./pod/strategy.ts";
-import {
-  validateEphemeralUpdate,
-  validatePod,
-  validatePodTemplateObject,
-  validatePodUpdate,
-} from "./pod/validation/pod.ts";
-import { validateResize } from "./pod/validation/resize.ts";
-import { validatePodStatus } from "./pod/validation/status.ts";
-import { podStatusWarnings, podWarnings } from "./pod/warnings.ts";
+import { podKind, podTemplateKind } from "./pod/kinds.ts";
 import { resourceQuotaCells } from "./quota/columns.ts";
 import { quotaDefaults } from "./quota/defaults.ts";
 import {
@@ -74,15 +63,6 @@ import {
 } from "./service/validation.ts";
 import { endpointsWarnings, loadBalancerWarnings, serviceWarnings } from "./service/warnings.ts";
 import { serviceAccountWarnings } from "./service-account/warnings.ts";
-
-function validatePodSubresource(
-  next: KubernetesObject,
-  current: KubernetesObject,
-  subresource: string,
-): FieldError[] {
-  if (subresource === "resize") return validateResize(next, current);
-  return subresource === "ephemeralcontainers" ? validateEphemeralUpdate(next, current) : [];
-}
 
 /** The rules, columns and defaults of each kind. */
 export const coreGroup: ApiGroup = {
@@ -149,26 +129,8 @@ export const coreGroup: ApiGroup = {
         "Name/name Status Volume Capacity Access_Modes StorageClass VolumeAttributesClass Age VolumeMode*",
       cells: persistentVolumeClaimCells,
     },
-    Pod: {
-      ...podStrategy,
-      validate: validatePod,
-      validateUpdate: validatePodUpdate,
-      validateSubresource: (next, current, context) =>
-        validatePodSubresource(next, current, context.subresource),
-      validateStatus: validatePodStatus,
-      warnings: podWarnings,
-      statusWarnings: podStatusWarnings,
-      columns: "Name/name Ready Status Restarts Age IP* Node* Nominated_Node* Readiness_Gates*",
-      cells: podCells,
-      rowConditions: podRowConditions,
-    },
-    PodTemplate: {
-      generationOf: ["template"],
-      validate: validatePodTemplateObject,
-      warnings: templateWarnings((object) => objectIn(object, "template"), "template.", false),
-      columns: "Name/name Containers Images Pod_Labels",
-      cells: podTemplateCells,
-    },
+    Pod: podKind,
+    PodTemplate: podTemplateKind,
     ReplicationController: {
       ...replicationControllerStrategy,
       validate: validateReplicationController,

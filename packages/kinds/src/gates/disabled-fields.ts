@@ -6,6 +6,8 @@
 import type { FeatureGateName, FeatureGates } from "@quorate/base/feature-gates";
 import { type JsonObject, ownField } from "@quorate/object";
 import type { KindRules, StrategyResource } from "@quorate/schema";
+import type { PodTemplateSpec } from "@quorate/schema/api/core/v1";
+import { dropInitContainerAnnotations } from "../core/pod/annotations.ts";
 import { POD_SPEC_PATHS, TAGGED_FIELDS } from "../generated/gated-fields.ts";
 import { FieldPaths } from "./field-paths.ts";
 import { type Drop, UNTAGGED_FIELDS } from "./untagged-fields.ts";
@@ -58,12 +60,17 @@ function podSpecDropsOf(scope: string, gates: FeatureGates): Drop<JsonObject>[] 
   const names = ownField<string>(POD_SPEC_PATHS, scope)?.split(".");
   if (names === undefined) return [];
   const drops = dropsOf("PodSpec", "object", gates);
-  const podSpecOf = (object: JsonObject | undefined) =>
-    names.reduce((owner, name) => owner?.[name] as JsonObject | undefined, object);
+  const toTemplate = names.slice(0, -1);
+  const templateOf = (object: JsonObject | undefined) =>
+    toTemplate.reduce((owner, name) => owner?.[name] as JsonObject | undefined, object) as
+      | PodTemplateSpec
+      | undefined;
   return [
     (next, current) => {
-      const [spec, oldSpec] = [podSpecOf(next), podSpecOf(current)];
-      if (spec !== undefined) for (const drop of drops) drop(spec, oldSpec);
+      const template = templateOf(next);
+      if (template === undefined) return;
+      for (const drop of drops) drop(template.spec, templateOf(current)?.spec);
+      dropInitContainerAnnotations(template.metadata);
     },
   ];
 }

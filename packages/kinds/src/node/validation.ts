@@ -11,7 +11,7 @@ import {
   stringMapIn,
 } from "@quorate/object";
 import { FieldErrors } from "@quorate/schema";
-import { validateTolerations } from "../core/pod/validation/scheduling.ts";
+import { validateTolerations } from "../core/pod/validation/tolerations.ts";
 
 export function validateRuntimeClass(object: KubernetesObject): FieldError[] {
   const errors = new FieldErrors();
@@ -22,7 +22,7 @@ export function validateRuntimeClass(object: KubernetesObject): FieldError[] {
     const scheduling = objectIn(object, "scheduling");
     errors.labels(stringMapIn(scheduling, "nodeSelector"), "scheduling.nodeSelector");
     const tolerations = objectsIn(scheduling, "tolerations");
-    validateTolerations(scheduling, "scheduling", errors);
+    validateTolerations(tolerations, "scheduling.tolerations", errors);
     const seen = new JsonSet();
     tolerations.forEach((toleration, index) => {
       if (!seen.add(toleration)) {

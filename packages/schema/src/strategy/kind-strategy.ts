@@ -29,6 +29,8 @@ export interface StrategyContext {
   readonly userUid?: string;
   readonly userExtra?: Readonly<Record<string, readonly string[]>>;
   readonly dryRun: boolean;
+  /** Adds a Warning header, also to a response that then rejects the write. */
+  readonly warn?: (text: string) => void;
   readonly gates: FeatureGates;
 }
 

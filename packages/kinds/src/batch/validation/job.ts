@@ -1,4 +1,6 @@
 /** Validation of Jobs. */
+
+import { DEFAULT_FEATURE_GATES } from "@quorate/base/feature-gates";
 import {
   checkDns1123Label,
   type FieldError,
@@ -14,6 +16,7 @@ import {
   stringMapIn,
 } from "@quorate/object";
 import { FieldErrors, POINTER } from "@quorate/schema";
+import type { PodTemplateSpec } from "@quorate/schema/api/core/v1";
 import { validatePodTemplate } from "../../core/pod/validation/pod.ts";
 import { validateLabelSelector } from "../../generic/validation.ts";
 import { matches } from "../../generic/workload/validation.ts";
@@ -95,7 +98,9 @@ export function validateJobSpec(
   if (hasField(spec, "podFailurePolicy")) validateFailurePolicy(spec, `${field}.podFailurePolicy`, errors);
   validatePodReplacement(spec, field, errors);
   const template = objectIn(spec, "template");
-  validatePodTemplate(template, `${field}.template`, errors);
+  validatePodTemplate(template as PodTemplateSpec, `${field}.template`, errors, {
+    gates: DEFAULT_FEATURE_GATES,
+  });
   validateJobRestart(spec, `${field}.template.spec.restartPolicy`, errors);
   if (!withSelector) return;
   if (!hasField(spec, "selector")) errors.required(`${field}.selector`);

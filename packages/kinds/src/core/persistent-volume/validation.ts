@@ -16,10 +16,11 @@ import {
   stringsIn,
 } from "@quorate/object";
 import { FieldErrors, POINTER } from "@quorate/schema";
+import type { NodeSelector } from "@quorate/schema/api/core/v1";
 import type { StatusValidator } from "../../generic/validation.ts";
+import { validateNodeSelector } from "../pod/validation/node-selector.ts";
+import { PERSISTENT_SOURCE_KEYS, validatePersistentSource } from "../pod/validation/persistent-sources.ts";
 import { validateAmount } from "../pod/validation/resources.ts";
-import { validateNodeSelector } from "../pod/validation/scheduling.ts";
-import { PERSISTENT_SOURCE_KEYS, validatePersistentSource } from "../pod/validation/volumes.ts";
 import { VOLUME_MODES, validateAccessModes, validateClaimSpec } from "./claim-spec-validation.ts";
 
 const RECLAIM = ["Delete", "Recycle", "Retain"];
@@ -34,7 +35,11 @@ export function validatePersistentVolume(object: KubernetesObject): FieldError[]
   errors.oneOf(spec, "persistentVolumeReclaimPolicy", "spec", RECLAIM, { optional: true });
   const affinity = objectIn(spec, "nodeAffinity");
   if (hasField(affinity, "required")) {
-    validateNodeSelector(objectIn(affinity, "required"), "spec.nodeAffinity.required", errors);
+    validateNodeSelector(
+      objectIn(affinity, "required") as NodeSelector,
+      "spec.nodeAffinity.required",
+      errors,
+    );
   } else if (hasField(spec, "nodeAffinity")) {
     errors.required("spec.nodeAffinity.required", "must specify required node constraints");
   }

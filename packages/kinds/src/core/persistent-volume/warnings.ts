@@ -1,15 +1,22 @@
 /** Warnings of PersistentVolumes and PersistentVolumeClaims. */
 
-import { hasField, objectIn, objectsIn, stringIn } from "@quorate/object";
+import { hasField, objectIn, objectsIn, stringIn, stringMapIn } from "@quorate/object";
 import type { Warnings } from "../../generic/warnings.ts";
 import { nodeSelectorTermWarnings } from "../node/deprecated-labels.ts";
 import { byteFraction } from "../pod/container-warnings.ts";
-import { OLD_VOLUMES } from "../pod/warnings.ts";
+import { OLD_VOLUMES } from "../pod/volume-warnings.ts";
 
 const STORAGE_CLASS = "volume.beta.kubernetes.io/storage-class";
 const MOUNT_OPTIONS = "volume.beta.kubernetes.io/mount-options";
 /** Of PersistentVolumes, in kube-apiserver's order. */
-const OLD_VOLUME_TYPES = ["cephfs", "photonPersistentDisk", "scaleIO", "storageOS", "glusterfs", "rbd"];
+const OLD_VOLUME_TYPES = [
+  "cephfs",
+  "photonPersistentDisk",
+  "scaleIO",
+  "storageOS",
+  "glusterfs",
+  "rbd",
+] as const;
 
 /** Warns of deprecated annotations, node labels, volume types and the Recycle policy. */
 export const persistentVolumeWarnings: Warnings = ({ metadata, spec = {} }) => {
@@ -47,7 +54,7 @@ export const claimWarnings: Warnings = ({ metadata, spec }) => {
   }
   const resources = objectIn(spec, "resources");
   for (const list of ["requests", "limits"]) {
-    found.push(...byteFraction(objectIn(resources, list), "storage", `spec.resources.${list}`));
+    found.push(...byteFraction(stringMapIn(resources, list), "storage", `spec.resources.${list}`));
   }
   return found;
 };

@@ -5,30 +5,15 @@
  *   init containers still at work  ->  Init:0/2, Init:CrashLoopBackOff, Init:ExitCode:1
  *   else the first container with something to say  ->  CrashLoopBackOff, Completed, OOMKilled, ...
  */
-import {
-  ageOf,
-  hasField,
-  isTrueIn,
-  type JsonObject,
-  type KubernetesObject,
-  numberIn,
-  objectIn,
-  objectsIn,
-  parseTime,
-  stringIn,
-  stringMapIn,
-  type TableRow,
-} from "@quorate/object";
-import {
-  ageCell,
-  type CellPrinter,
-  containerCells,
-  formatLabels,
-  hasTrueCondition,
-  nameOf,
-  or,
-} from "../../generic/columns.ts";
-import { podSpecOf } from "../../generic/workload/columns.ts";
+import { ageOf, parseTime, type TableRow } from "@quorate/object";
+import type {
+  ContainerStateTerminated,
+  ContainerStatus,
+  Pod,
+  PodTemplate,
+} from "@quorate/schema/api/core/v1";
+import { ageCell, containerCells, formatLabels, hasTrueCondition, nameOf } from "../../generic/columns.ts";
+import { isSidecar } from "./containers.ts";
 
 /** What the containers' states add up to. */
 interface Summary {
@@ -39,14 +24,10 @@ interface Summary {
 }
 
 /** The cells of a Pod, in the order of its columns. */
-export function podCells(pod: KubernetesObject, nowMs: number): unknown[] {
-  const spec = pod.spec ?? {};
-  const sidecars = new Set(
-    objectsIn(spec, "initContainers")
-      .filter((container) => stringIn(container, "restartPolicy") === "Always")
-      .map((container) => stringIn(container, "name")),
-  );
-  const total = objectsIn(spec, "containers").length + sidecars.size;
+export function podCells(pod: Pod, nowMs: number): unknown[] {
+  const { spec, status } = pod;
+  const sidecars = new Set(spec.initContainers?.filter(isSidecar).map(({ name }) => name));
+  const total = (spec.containers?.length ?? 0) + sidecars.size;
   const summary = summarize(pod, sidecars);
   const recent = summary.restarts > 0 && summary.lastRestart !== "";
   const restarts = recent
@@ -58,37 +39,37 @@ export function podCells(pod: KubernetesObject, nowMs: number): unknown[] {
     deletionReason(pod) ?? summary.reason,
     restarts,
     ageCell(pod, nowMs),
-    or(stringIn(objectsIn(pod.status, "podIPs")[0], "ip"), "<none>"),
-    or(stringIn(spec, "nodeName"), "<none>"),
-    or(stringIn(pod.status, "nominatedNodeName"), "<none>"),
+    status.podIPs?.[0]?.ip || "<none>",
+    spec.nodeName || "<none>",
+    status.nominatedNodeName || "<none>",
     readinessGates(pod),
   ];
 }
 
 /** Rows of finished pods carry a condition, by which clients tell them apart. */
-export function podRowConditions(pod: KubernetesObject): TableRow["conditions"] {
-  const reason = stringIn(pod.status, "phase");
+export function podRowConditions(pod: Pod): TableRow["conditions"] {
+  const reason = pod.status.phase;
   if (reason !== "Succeeded" && reason !== "Failed") return undefined;
   const message = reason === "Succeeded" ? "The pod has completed successfully." : "The pod failed.";
   return [{ type: "Completed", status: "True", reason, message }];
 }
 
-function deletionReason(pod: KubernetesObject): string | undefined {
+function deletionReason(pod: Pod): string | undefined {
   if (!pod.metadata.deletionTimestamp) return undefined;
-  if (stringIn(pod.status, "reason") === "NodeLost") return "Unknown";
-  const phase = stringIn(pod.status, "phase");
+  if (pod.status.reason === "NodeLost") return "Unknown";
+  const phase = pod.status.phase;
   return phase === "Succeeded" || phase === "Failed" ? undefined : "Terminating";
 }
 
-function summarize(pod: KubernetesObject, sidecars: ReadonlySet<string>): Summary {
-  const status = pod.status ?? {};
+function summarize(pod: Pod, sidecars: ReadonlySet<string>): Summary {
+  const { status } = pod;
   const summary: Summary = {
     ready: 0,
     restarts: 0,
     lastRestart: "",
-    reason: or(stringIn(status, "reason"), stringIn(status, "phase")),
+    reason: status.reason || status.phase || "",
   };
-  const isGated = objectsIn(status, "conditions").some(
+  const isGated = status.conditions?.some(
     (item) => item.type === "PodScheduled" && item.reason === "SchedulingGated",
   );
   if (isGated) summary.reason = "SchedulingGated";
@@ -101,35 +82,35 @@ function summarize(pod: KubernetesObject, sidecars: ReadonlySet<string>): Summar
   return summary;
 }
 
-function countRestarts(container: JsonObject, into: { restarts: number; lastRestart: string }): void {
-  into.restarts += numberIn(container, "restartCount");
-  const finished = stringIn(objectIn(objectIn(container, "lastState"), "terminated"), "finishedAt");
-  if (finished === "") return;
+function countRestarts(container: ContainerStatus, into: { restarts: number; lastRestart: string }): void {
+  into.restarts += container.restartCount;
+  const finished = container.lastState.terminated?.finishedAt;
+  if (!finished) return;
   if (into.lastRestart === "" || parseTime(finished) > parseTime(into.lastRestart))
     into.lastRestart = finished;
 }
 
 /** Returns whether an init container still blocks the others; its reason is the pod's. */
 function readInitContainers(
-  pod: KubernetesObject,
+  pod: Pod,
   sidecars: ReadonlySet<string>,
   summary: Summary,
   ofSidecars: { restarts: number; lastRestart: string },
 ): boolean {
-  const total = objectsIn(pod.spec, "initContainers").length;
-  for (const [index, container] of objectsIn(pod.status, "initContainerStatuses").entries()) {
-    const isSidecar = sidecars.has(stringIn(container, "name"));
+  const total = pod.spec.initContainers?.length ?? 0;
+  for (const [index, container] of (pod.status.initContainerStatuses ?? []).entries()) {
+    const keepsRunning = sidecars.has(container.name);
     countRestarts(container, summary);
-    if (isSidecar) countRestarts(container, ofSidecars);
-    const state = objectIn(container, "state");
-    const terminated = objectIn(state, "terminated");
-    if (hasField(state, "terminated") && numberIn(terminated, "exitCode") === 0) continue;
-    if (isSidecar && isTrueIn(container, "started")) {
-      if (isTrueIn(container, "ready")) summary.ready++;
+    if (keepsRunning) countRestarts(container, ofSidecars);
+    const { state } = container;
+    const { terminated } = state;
+    if (terminated?.exitCode === 0) continue;
+    if (keepsRunning && container.started) {
+      if (container.ready) summary.ready++;
       continue;
     }
-    const waiting = stringIn(objectIn(state, "waiting"), "reason");
-    if (hasField(state, "terminated")) summary.reason = `Init:${exitReason(terminated)}`;
+    const waiting = state.waiting?.reason ?? "";
+    if (terminated) summary.reason = `Init:${exitReason(terminated)}`;
     else if (waiting !== "" && waiting !== "PodInitializing") summary.reason = `Init:${waiting}`;
     else summary.reason = `Init:${index}/${total}`;
     return true;
@@ -137,28 +118,25 @@ function readInitContainers(
   return false;
 }
 
-function exitReason(terminated: JsonObject): string {
-  const reason = stringIn(terminated, "reason");
-  if (reason !== "") return reason;
-  const signal = numberIn(terminated, "signal");
-  return signal !== 0 ? `Signal:${signal}` : `ExitCode:${numberIn(terminated, "exitCode")}`;
+function exitReason({ reason, signal, exitCode }: ContainerStateTerminated): string {
+  return reason || (signal ? `Signal:${signal}` : `ExitCode:${exitCode}`);
 }
 
-function readContainers(pod: KubernetesObject, summary: Summary): void {
+function readContainers(pod: Pod, summary: Summary): void {
   let running = false;
   let errorReason = "";
-  const containers = objectsIn(pod.status, "containerStatuses");
+  const containers = pod.status.containerStatuses ?? [];
   for (let i = containers.length - 1; i >= 0; i--) {
     const container = containers[i]!;
     countRestarts(container, summary);
-    const state = objectIn(container, "state");
-    const waiting = stringIn(objectIn(state, "waiting"), "reason");
-    const terminated = objectIn(state, "terminated");
+    const { state } = container;
+    const waiting = state.waiting?.reason ?? "";
+    const { terminated } = state;
     if (waiting !== "") summary.reason = waiting;
-    else if (hasField(state, "terminated")) {
+    else if (terminated) {
       summary.reason = exitReason(terminated);
-      if (numberIn(terminated, "exitCode") !== 0) errorReason = summary.reason;
-    } else if (isTrueIn(container, "ready") && hasField(state, "running")) {
+      if (terminated.exitCode !== 0) errorReason = summary.reason;
+    } else if (container.ready && state.running) {
       running = true;
       summary.ready++;
     }
@@ -169,16 +147,15 @@ function readContainers(pod: KubernetesObject, summary: Summary): void {
   else if (running) summary.reason = "NotReady";
 }
 
-function readinessGates(pod: KubernetesObject): string {
-  const gates = objectsIn(pod.spec, "readinessGates");
+function readinessGates(pod: Pod): string {
+  const gates = pod.spec.readinessGates ?? [];
   if (gates.length === 0) return "<none>";
-  const open = gates.filter((gate) => hasTrueCondition(pod, stringIn(gate, "conditionType")));
+  const open = gates.filter((gate) => hasTrueCondition(pod, gate.conditionType));
   return `${open.length}/${gates.length}`;
 }
 
 /** The cells of a PodTemplate, in the order of its columns. */
-export const podTemplateCells: CellPrinter = (object) => {
-  const template = objectIn(object, "template");
-  const labels = stringMapIn(objectIn(template, "metadata"), "labels");
-  return [nameOf(object), ...containerCells(podSpecOf(template)), formatLabels(labels)];
-};
+export function podTemplateCells(object: PodTemplate): unknown[] {
+  const { metadata, spec } = object.template;
+  return [nameOf(object), ...containerCells(spec), formatLabels(metadata.labels ?? {})];
+}

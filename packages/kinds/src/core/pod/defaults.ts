@@ -1,53 +1,64 @@
 /** Defaults of pods and of everything a pod template is made of (core/v1). */
-import type { JsonObject } from "@quorate/object";
-import { type Defaulters, fillNil, fillZero, listAt, objectAt } from "@quorate/schema";
+import { type Defaulters, type DefaultsContext, fillNil, fillZero } from "@quorate/schema";
+import type { Container, Pod, PodSpec, PodStatus, Probe, Volume } from "@quorate/schema/api/core/v1";
+import { forEachContainer } from "./containers.ts";
 import { imageTag } from "./image-tag.ts";
+import { completePodResources } from "./pod-level-resources.ts";
 
 const DEFAULT_MODE = 0o644;
 const HOUR_SECONDS = 3600;
 
-function pod(object: JsonObject): void {
-  const spec = objectAt(object, "spec");
-  if (spec === undefined) return;
-  const grace = spec.terminationGracePeriodSeconds;
-  if (typeof grace === "number" && grace < 0) spec.terminationGracePeriodSeconds = 1;
+/** On pods only, not on templates. */
+function pod({ spec }: Pod, { gates }: DefaultsContext): void {
+  if ((spec.terminationGracePeriodSeconds ?? 0) < 0) spec.terminationGracePeriodSeconds = 1;
   fillNil(spec, "enableServiceLinks", true);
-  for (const list of ["containers", "initContainers"]) {
-    for (const container of listAt(spec, list)) {
+  for (const containers of [spec.containers, spec.initContainers]) {
+    for (const container of containers ?? []) {
       requestsFromLimits(container);
-      if (spec.hostNetwork === true) hostPorts(container);
+      if (!spec.hostNetwork) continue;
+      for (const port of container.ports ?? [])
+        if (port.containerPort) fillZero(port, "hostPort", port.containerPort);
     }
+  }
+  if (
+    spec.resources &&
+    gates.isEnabled("PodLevelResources") &&
+    !gates.isEnabled("PodLevelResourcesFixDefaulting")
+  ) {
+    completePodResources(spec, true);
+  }
+  if (gates.isEnabled("H2CContainerProbe")) forEachContainer(spec, "", httpProtocols);
+}
+
+function requestsFromLimits({ resources }: Container): void {
+  const { limits, requests } = resources;
+  if (limits === undefined) return;
+  const isComplete =
+    requests !== undefined && Object.keys(limits).every((name) => Object.hasOwn(requests, name));
+  if (!isComplete) resources.requests = { ...limits, ...requests };
+}
+
+function httpProtocols({ livenessProbe, readinessProbe, startupProbe, lifecycle }: Container): void {
+  for (const handler of [
+    livenessProbe,
+    readinessProbe,
+    startupProbe,
+    lifecycle?.postStart,
+    lifecycle?.preStop,
+  ]) {
+    if (handler?.httpGet) fillNil(handler.httpGet, "protocol", "HTTP1");
   }
 }
 
-/** On pods only, not on templates: a missing request defaults to the limit. */
-function requestsFromLimits(container: JsonObject): void {
-  const resources = objectAt(container, "resources");
-  const limits = resources && objectAt(resources, "limits");
-  if (resources === undefined || limits === undefined) return;
-  const requests = objectAt(resources, "requests");
-  const missing = Object.keys(limits).filter(
-    (name) => requests === undefined || !Object.hasOwn(requests, name),
-  );
-  if (missing.length === 0) return;
-  const filled = { ...requests };
-  for (const name of missing) filled[name] = limits[name];
-  resources.requests = filled;
-}
-
-function hostPorts(container: JsonObject): void {
-  for (const port of listAt(container, "ports")) fillZero(port, "hostPort", port.containerPort ?? 0);
-}
-
 /** The list of IPs and the single IP are kept in sync; the single one wins. */
-function podStatus(status: JsonObject): void {
+function podStatus(status: PodStatus): void {
   const ip = status.podIP;
-  const first = listAt(status, "podIPs")[0];
-  if (ip && first?.ip !== ip) status.podIPs = [{ ip }];
-  else if (!ip && first?.ip) status.podIP = first.ip;
+  const first = status.podIPs?.[0]?.ip;
+  if (ip && first !== ip) status.podIPs = [{ ip }];
+  else if (!ip && first) status.podIP = first;
 }
 
-function podSpec(spec: JsonObject): void {
+function podSpec(spec: PodSpec): void {
   const account = spec.serviceAccountName || spec.serviceAccount;
   if (account) {
     spec.serviceAccountName = account;
@@ -60,36 +71,29 @@ function podSpec(spec: JsonObject): void {
   fillZero(spec, "schedulerName", "default-scheduler");
 }
 
-function pullPolicyOf(image: unknown): string {
-  return imageTag(typeof image === "string" ? image : "") === "latest" ? "Always" : "IfNotPresent";
+function pullPolicyOf(image = ""): string {
+  return imageTag(image) === "latest" ? "Always" : "IfNotPresent";
 }
 
-function container(object: JsonObject): void {
-  if (!object.imagePullPolicy) object.imagePullPolicy = pullPolicyOf(object.image);
+function container(object: Container): void {
+  object.imagePullPolicy ||= pullPolicyOf(object.image);
   fillZero(object, "terminationMessagePath", "/dev/termination-log");
   fillZero(object, "terminationMessagePolicy", "File");
 }
 
-function volume(object: JsonObject): void {
-  const hasSource = Object.keys(object).some((key) => key !== "name" && object[key] !== undefined);
-  if (!hasSource) object.emptyDir = {};
-  const image = objectAt(object, "image");
-  if (image !== undefined && !image.pullPolicy) image.pullPolicy = pullPolicyOf(image.reference);
+function volume(object: Volume): void {
+  if (!Object.values(object).some((value) => typeof value === "object")) object.emptyDir = {};
+  if (object.image) object.image.pullPolicy ||= pullPolicyOf(object.image.reference);
 }
 
-function probe(object: JsonObject): void {
+function probe(object: Probe): void {
   fillZero(object, "timeoutSeconds", 1);
   fillZero(object, "periodSeconds", 10);
   fillZero(object, "successThreshold", 1);
   fillZero(object, "failureThreshold", 3);
 }
 
-function httpGetAction(object: JsonObject): void {
-  fillZero(object, "path", "/");
-  fillZero(object, "scheme", "HTTP");
-}
-
-const defaultMode = (object: JsonObject): void => fillNil(object, "defaultMode", DEFAULT_MODE);
+const defaultMode = (object: { defaultMode?: number }): void => fillNil(object, "defaultMode", DEFAULT_MODE);
 
 /** Defaulters of pods and their parts, by model. */
 export const podDefaults: Defaulters = {
@@ -100,7 +104,10 @@ export const podDefaults: Defaulters = {
   "io.k8s.api.core.v1.EphemeralContainer": container,
   "io.k8s.api.core.v1.Volume": volume,
   "io.k8s.api.core.v1.Probe": probe,
-  "io.k8s.api.core.v1.HTTPGetAction": httpGetAction,
+  "io.k8s.api.core.v1.HTTPGetAction": (object) => {
+    fillZero(object, "path", "/");
+    fillZero(object, "scheme", "HTTP");
+  },
   "io.k8s.api.core.v1.SecretVolumeSource": defaultMode,
   "io.k8s.api.core.v1.ConfigMapVolumeSource": defaultMode,
   "io.k8s.api.core.v1.DownwardAPIVolumeSource": defaultMode,

@@ -1,18 +1,22 @@
 /** The quality-of-service (QoS) class of a pod, computed once when it is created. */
-import { hasField, type JsonObject, objectIn, objectsIn, Quantity } from "@quorate/object";
+import { Quantity } from "@quorate/object";
+import type { StrategyContext } from "@quorate/schema";
+import type { PodSpec, ResourceRequirements } from "@quorate/schema/api/core/v1";
+import { isPodLevel } from "./resource-lists.ts";
 
-export type QosClass = "Guaranteed" | "Burstable" | "BestEffort";
-
-const COUNTED = ["cpu", "memory"] as const;
+type QosClass = "Guaranteed" | "Burstable" | "BestEffort";
 
 /** Pod-level resources decide where they are set, else all containers together. */
-export function qosClassOf(spec: JsonObject): QosClass {
-  const podLevel = objectIn(spec, "resources");
-  if (hasCounted(podLevel, "requests") || hasCounted(podLevel, "limits")) return classOf(podLevel);
+export function qosClassOf(spec: PodSpec, gates: StrategyContext["gates"]): QosClass {
+  const { resources } = spec;
+  if (resources && gates.isEnabled("PodLevelResources")) {
+    const isSet = Object.keys({ ...resources.requests, ...resources.limits }).some(isPodLevel);
+    if (isSet || !gates.isEnabled("PodLevelResourcesFixKubeletQOSClass")) return classOf(resources);
+  }
   let qos: QosClass | undefined;
-  for (const list of ["initContainers", "containers"]) {
-    for (const container of objectsIn(spec, list)) {
-      const next = classOf(objectIn(container, "resources"));
+  for (const containers of [spec.initContainers, spec.containers]) {
+    for (const container of containers ?? []) {
+      const next = classOf(container.resources);
       if (next === "Burstable" || (qos !== undefined && qos !== next)) return "Burstable";
       qos = next;
     }
@@ -20,26 +24,13 @@ export function qosClassOf(spec: JsonObject): QosClass {
   return qos ?? "BestEffort";
 }
 
-function hasCounted(resources: JsonObject, part: string): boolean {
-  const values = objectIn(resources, part);
-  return COUNTED.some((name) => hasField(values, name));
+function classOf({ requests, limits }: ResourceRequirements): QosClass {
+  const cpu = classOfResource(requests?.cpu, limits?.cpu);
+  return cpu !== "Burstable" && cpu === classOfResource(requests?.memory, limits?.memory) ? cpu : "Burstable";
 }
 
-function classOf(resources: JsonObject): QosClass {
-  const cpu = classOfResource(resources, "cpu");
-  const memory = classOfResource(resources, "memory");
-  return cpu === memory ? cpu : "Burstable";
-}
-
-/** Equal and not zero is Guaranteed, both zero BestEffort. */
-function classOfResource(resources: JsonObject, name: string): QosClass {
-  const request = amount(resources, "requests", name);
-  const limit = amount(resources, "limits", name);
-  if (request.compare(limit) !== 0) return "Burstable";
-  return request.sign === 0 ? "BestEffort" : "Guaranteed";
-}
-
-function amount(resources: JsonObject, part: string, name: string): Quantity {
-  const text = objectIn(resources, part)[name];
-  return typeof text === "string" || typeof text === "number" ? Quantity.parse(text) : Quantity.zero;
+/** Equal and not zero is Guaranteed, both zero BestEffort. Decoding has made the amounts canonical. */
+function classOfResource(request = "0", limit = "0"): QosClass {
+  if (request !== limit && Quantity.parse(request).compare(Quantity.parse(limit)) !== 0) return "Burstable";
+  return request === "0" ? "BestEffort" : "Guaranteed";
 }

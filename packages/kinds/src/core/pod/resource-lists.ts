@@ -1,22 +1,24 @@
 /** Sums and maxima of resource lists (`{ cpu: "100m", memory: "1Gi" }`), and what a whole pod requests. */
-import {
-  type JsonObject,
-  type KubernetesObject,
-  objectIn,
-  objectsIn,
-  Quantity,
-  stringIn,
-  stringMapIn,
-} from "@quorate/object";
+import { type KubernetesObject, Quantity } from "@quorate/object";
+import type { PodSpec } from "@quorate/schema/api/core/v1";
+import { isSidecar } from "./containers.ts";
 
 /** Quantities by resource name. */
 export type Resources = Map<string, Quantity>;
 /** Requests or limits. */
 export type Half = "requests" | "limits";
 
+/** Followed by the page size. */
+export const HUGE_PAGES = "hugepages-";
+
+/** Whether the resource is huge pages of some size. */
+export function isHugePages(name: string): boolean {
+  return name.startsWith(HUGE_PAGES);
+}
+
 /** Whether the resource may be set at pod level. */
 export function isPodLevel(name: string): boolean {
-  return name === "cpu" || name === "memory" || name.startsWith("hugepages-");
+  return name === "cpu" || name === "memory" || isHugePages(name);
 }
 
 /** The quantities of a decoded resource list. */
@@ -24,9 +26,12 @@ export function resourcesOf(list: Readonly<Record<string, string>>): Resources {
   return new Map(Object.entries(list).map(([name, value]) => [name, Quantity.parse(value)]));
 }
 
+/** A container, or the spec of a pod or a claim. */
+type ResourceOwner = { readonly resources?: Partial<Record<Half, Readonly<Record<string, string>>>> };
+
 /** The requests or limits of a container (or of a claim's spec). */
-export function resourcesIn(owner: JsonObject | undefined, half: Half): Resources {
-  return resourcesOf(stringMapIn(objectIn(owner, "resources"), half));
+export function resourcesIn(owner: ResourceOwner | undefined, half: Half): Resources {
+  return resourcesOf(owner?.resources?.[half] ?? {});
 }
 
 /** Adds `other` to `into`, resource by resource. */
@@ -46,22 +51,21 @@ export function raiseTo(into: Resources, other: Resources): void {
  * The total of a pod's containers: their sum, or the peak of an init container if that is more. Sidecars
  * (restartable init containers) count with the containers and with the init containers after them.
  */
-export function containerResources(spec: JsonObject | undefined, half: Half): Resources {
+export function containerResources(spec: PodSpec | undefined, half: Half): Resources {
   const total: Resources = new Map();
-  for (const container of objectsIn(spec, "containers")) addAll(total, resourcesIn(container, half));
+  for (const container of spec?.containers ?? []) addAll(total, resourcesIn(container, half));
   const sidecars: Resources = new Map();
   const most: Resources = new Map();
-  for (const container of objectsIn(spec, "initContainers")) {
+  for (const container of spec?.initContainers ?? []) {
     const own = resourcesIn(container, half);
-    const isSidecar = stringIn(container, "restartPolicy") === "Always";
-    if (isSidecar) {
+    if (isSidecar(container)) {
       addAll(total, own);
       addAll(sidecars, own);
     }
     // Of the resources that it does not name, `most` has what the sidecars need already.
     for (const [name, quantity] of own) {
       const running = sidecars.get(name);
-      if (running !== undefined) own.set(name, isSidecar ? running : quantity.add(running));
+      if (running !== undefined) own.set(name, isSidecar(container) ? running : quantity.add(running));
     }
     raiseTo(most, own);
   }
@@ -71,7 +75,8 @@ export function containerResources(spec: JsonObject | undefined, half: Half): Re
 
 /** The resources of a pod: its pod-level resources, else those of its containers. */
 export function podResources(pod: KubernetesObject, half: Half): Resources {
-  const total = containerResources(pod.spec, half);
-  for (const [name, quantity] of resourcesIn(pod.spec, half)) if (isPodLevel(name)) total.set(name, quantity);
+  const spec = pod.spec as PodSpec | undefined;
+  const total = containerResources(spec, half);
+  for (const [name, quantity] of resourcesIn(spec, half)) if (isPodLevel(name)) total.set(name, quantity);
   return total;
 }

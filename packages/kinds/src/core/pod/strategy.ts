@@ -3,36 +3,42 @@
  * affinity and spread selectors, the writes of status, ephemeralcontainers and resize, and the grace period
  * of a deletion.
  */
-
+import { addToGroup, type Int64, ownField, semanticEqual } from "@quorate/object";
+import { FieldErrors, type KindRules, type StrategyContext } from "@quorate/schema";
+import type { Container, Pod, PodAffinityTerm, PodStatus } from "@quorate/schema/api/core/v1";
+import { podAffinityTerms } from "./affinity-terms.ts";
 import {
-  fieldOf,
-  hasField,
-  type JsonObject,
-  jsonEqual,
-  type KubernetesObject,
-  numberIn,
-  objectIn,
-  objectsIn,
-  ownField,
-  stringIn,
-  stringsIn,
-} from "@quorate/object";
-import type { KindRules } from "@quorate/schema";
-import { ownPart } from "../../generic/strategy.ts";
+  APPARMOR_PREFIX,
+  appArmorProfileOf,
+  appArmorWarning,
+  dropInitContainerAnnotations,
+} from "./annotations.ts";
+import { forEachContainer } from "./containers.ts";
 import { completePodResources } from "./pod-level-resources.ts";
 import { qosClassOf } from "./qos.ts";
+import { validateAppArmor } from "./validation/security-context.ts";
 
-const STATUS_KEPT = ["qosClass", "resourceClaimStatuses", "extendedResourceClaimStatus"] as const;
-const METADATA_KEPT = ["labels", "annotations", "finalizers", "ownerReferences"] as const;
+/** An older kubelet that does not know these must not wipe them. */
+const STATUS_KEPT = [
+  ...(["qosClass", "observedGeneration", "resourceClaimStatuses"] as const),
+  ...(["extendedResourceClaimStatus", "nodeAllocatableResourceClaimStatuses"] as const),
+];
+const METADATA_KEPT = [
+  "labels",
+  "annotations",
+  "finalizers",
+  "ownerReferences",
+  "deletionTimestamp",
+] as const;
 
-export const podStrategy: KindRules = {
+export const podStrategy: KindRules<Pod> = {
   generationOf: ["spec"],
 
   prepareCreate(pod, context) {
-    const spec = pod.spec ?? {};
-    const status: JsonObject = { phase: "Pending" };
-    if (objectsIn(spec, "schedulingGates").length > 0) {
-      status.conditions = [
+    const { spec } = pod;
+    pod.status = { phase: "Pending" };
+    if (spec.schedulingGates) {
+      pod.status.conditions = [
         {
           type: "PodScheduled",
           status: "False",
@@ -43,134 +49,149 @@ export const podStrategy: KindRules = {
         },
       ];
     }
-    completePodResources(spec);
-    status.qosClass = qosClassOf(spec);
-    pod.status = status;
-    mergeLabelKeys(spec, pod.metadata.labels ?? {});
+    if (spec.affinity || spec.topologySpreadConstraints) mergeLabelKeys(pod, context);
+    if (pod.metadata.annotations && spec.os?.name !== "windows") fillAppArmorProfiles(pod, context);
+    if (spec.resources) completeResources(pod, context);
+    pod.status.qosClass = qosClassOf(spec, context.gates);
   },
 
-  prepareUpdate(next, current) {
-    if (next.spec && !hasField(next.spec, "resources") && hasField(current.spec, "resources")) {
-      next.spec.resources = current.spec?.resources;
-    }
-  },
+  prepareUpdate: keepResources,
 
   prepareSubresource: {
     status(next, current) {
       delete next.metadata.deletionTimestamp;
-      const owners = current.metadata.ownerReferences;
-      if (owners) next.metadata.ownerReferences = owners;
-      else delete next.metadata.ownerReferences;
-      const status = ownPart(next, "status");
-      for (const key of STATUS_KEPT) {
-        const kept = fieldOf(current.status, key);
-        if (!hasField(status, key) && kept !== undefined) status[key] = kept;
-      }
-      keepObservedGenerations(status, current.status ?? {});
+      copyField(next.metadata, current.metadata, "ownerReferences");
+      dropInitContainerAnnotations(next.metadata);
+      for (const key of STATUS_KEPT)
+        if (next.status[key] === undefined) copyField(next.status, current.status, key);
+      keepObservedGenerations(next.status, current.status);
     },
     ephemeralcontainers(next, current) {
-      const containers = next.spec?.ephemeralContainers;
-      takeAllFrom(next, current);
-      if (containers !== undefined) next.spec = { ...next.spec, ephemeralContainers: containers };
+      const requested = next.spec;
+      resetTo(next, current);
+      copyField(next.spec, requested, "ephemeralContainers");
       countGeneration(next, current);
     },
-    resize(next, current) {
-      const asked = next.spec ?? {};
-      takeAllFrom(next, current);
-      const spec: JsonObject = { ...next.spec };
-      if (hasField(asked, "resources")) spec.resources = asked.resources;
-      for (const list of ["containers", "initContainers"]) {
-        if (hasField(spec, list)) spec[list] = resizedContainers(asked, spec, list);
-      }
-      next.spec = spec;
+    resize(next, current, context) {
+      takeSizes(next, current, context);
+      keepResources(next, current, context);
+      completeResources(next, context);
       countGeneration(next, current);
     },
   },
 
-  graceSeconds(pod, requested) {
-    const phase = stringIn(pod.status, "phase");
-    if (stringIn(pod.spec, "nodeName") === "" || phase === "Failed" || phase === "Succeeded") return 0;
-    const seconds = requested ?? numberIn(pod.spec, "terminationGracePeriodSeconds");
+  graceSeconds({ spec, status: { phase } }, requested) {
+    if (!spec.nodeName || phase === "Failed" || phase === "Succeeded") return 0;
+    const seconds = requested ?? Number(spec.terminationGracePeriodSeconds ?? 0);
     return seconds < 0 ? 1 : seconds;
   },
 };
 
-function takeAllFrom(next: KubernetesObject, current: KubernetesObject): void {
-  next.spec = current.spec;
+function copyField<Holder>(into: Holder, from: Holder, key: keyof Holder): void {
+  if (from[key] !== undefined) into[key] = from[key];
+  else if (into[key] !== undefined) delete into[key];
+}
+
+/** `next` gets everything from `current`, with a shallow copy of the spec. */
+function resetTo(next: Pod, current: Pod): void {
+  next.spec = { ...current.spec };
   next.status = current.status;
-  for (const key of METADATA_KEPT) {
-    if (current.metadata[key] === undefined) delete next.metadata[key];
-    else Object.assign(next.metadata, { [key]: current.metadata[key] });
+  for (const key of METADATA_KEPT) copyField(next.metadata, current.metadata, key);
+}
+
+function countGeneration(next: Pod, current: Pod): void {
+  if (!semanticEqual(next.spec, current.spec)) {
+    next.metadata.generation = Number(current.metadata.generation ?? 0) + 1;
   }
 }
 
-function countGeneration(next: KubernetesObject, current: KubernetesObject): void {
-  if (!jsonEqual(next.spec, current.spec)) {
-    next.metadata.generation = (current.metadata.generation ?? 0) + 1;
+/** A client that does not know pod-level resources must not remove them. */
+function keepResources({ spec }: Pod, current: Pod, { gates }: StrategyContext): void {
+  if (!spec.resources && gates.isEnabled("PodLevelResourcesFixDefaulting"))
+    copyField(spec, current.spec, "resources");
+}
+
+function completeResources({ spec }: Pod, { gates }: StrategyContext): void {
+  if (gates.isEnabled("PodLevelResources") && gates.isEnabled("PodLevelResourcesFixDefaulting")) {
+    completePodResources(spec);
   }
 }
 
-function resizedContainers(asked: JsonObject, spec: JsonObject, list: string): JsonObject[] {
-  const wanted = new Map(objectsIn(asked, list).map((item) => [stringIn(item, "name"), item]));
-  return objectsIn(spec, list).map((container) => {
-    const other = wanted.get(stringIn(container, "name"));
-    // Init containers that are not sidecars have finished or not yet started.
-    const isRunning = list === "containers" || stringIn(container, "restartPolicy") === "Always";
-    if (!other || !isRunning) return container;
-    const resized: JsonObject = { ...container, resources: objectIn(other, "resources") };
-    if (hasField(other, "resizePolicy")) resized.resizePolicy = other.resizePolicy;
-    return resized;
+/** Keeps only the sizes of `next`. Added, removed or renamed containers stay, for validation to reject. */
+function takeSizes(next: Pod, current: Pod, { gates }: StrategyContext): void {
+  const requested = next.spec;
+  const lists = ["containers", "initContainers"] as const;
+  if (lists.some((list) => requested[list]?.length !== current.spec[list]?.length)) return;
+  resetTo(next, current);
+  if (gates.isEnabled("InPlacePodLevelResourcesVerticalScaling"))
+    copyField(next.spec, requested, "resources");
+  if (gates.isEnabled("InPlacePodVerticalScalingMemoryBackedVolumes"))
+    copyField(next.spec, requested, "volumes");
+  for (const list of lists) {
+    const [wanted, old] = [requested[list], current.spec[list]];
+    if (!wanted || !old) continue;
+    const isReordered = wanted.some(({ name }, index) => name !== old[index]!.name);
+    next.spec[list] = isReordered
+      ? wanted
+      : old.map((container, index) => resized(container, wanted[index]!));
+  }
+}
+
+function resized(container: Container, wanted: Container): Container {
+  const copy = { ...container, resources: wanted.resources };
+  copyField(copy, wanted, "resizePolicy");
+  return copy;
+}
+
+/** Conditions of one type are matched with the old ones in their order. */
+function keepObservedGenerations({ conditions }: PodStatus, { conditions: before }: PodStatus): void {
+  if (!conditions?.some((one) => !one.observedGeneration) || !before?.some((one) => one.observedGeneration))
+    return;
+  const known = new Map<string, (Int64 | undefined)[]>();
+  for (const { type, observedGeneration } of [...before].reverse())
+    addToGroup(known, type, observedGeneration);
+  for (const condition of conditions) {
+    const generation = known.get(condition.type)?.pop();
+    if (generation) condition.observedGeneration ||= generation;
+  }
+}
+
+/** A valid AppArmor annotation becomes the container's appArmorProfile, unless a field says so already. */
+function fillAppArmorProfiles({ metadata, spec }: Pod, context: StrategyContext): void {
+  forEachContainer(spec, "", (container) => {
+    const key = APPARMOR_PREFIX + container.name;
+    const annotation = metadata.annotations?.[key];
+    if (annotation === undefined || container.securityContext?.appArmorProfile) return;
+    const appArmorProfile = appArmorProfileOf(annotation);
+    const errors = new FieldErrors();
+    validateAppArmor(appArmorProfile, "", errors);
+    if (appArmorProfile && errors.list.length === 0) {
+      if (semanticEqual(appArmorProfile, spec.securityContext?.appArmorProfile)) return;
+      container.securityContext = { ...container.securityContext, appArmorProfile };
+    }
+    context.warn?.(appArmorWarning("metadata.annotations", key));
   });
 }
 
-/** A kubelet that does not know observedGeneration must not wipe it. */
-function keepObservedGenerations(status: JsonObject, current: JsonObject): void {
-  if (!numberIn(status, "observedGeneration") && numberIn(current, "observedGeneration")) {
-    status.observedGeneration = current.observedGeneration;
-  }
-  const known = new Map<string, number>();
-  for (const condition of objectsIn(current, "conditions")) {
-    const type = stringIn(condition, "type");
-    if (!known.has(type)) known.set(type, numberIn(condition, "observedGeneration"));
-  }
-  for (const condition of objectsIn(status, "conditions")) {
-    const generation = known.get(stringIn(condition, "type")) ?? 0;
-    if (!numberIn(condition, "observedGeneration") && generation > 0)
-      condition.observedGeneration = generation;
-  }
-}
-
 /** matchLabelKeys and mismatchLabelKeys become expressions on the pod's own label values. */
-function mergeLabelKeys(spec: JsonObject, labels: Readonly<Record<string, string>>): void {
-  const affinity = objectIn(spec, "affinity");
-  for (const kind of ["podAffinity", "podAntiAffinity"]) {
-    const terms = objectIn(affinity, kind);
-    for (const term of objectsIn(terms, "requiredDuringSchedulingIgnoredDuringExecution")) {
-      mergeTerm(term, labels);
-    }
-    for (const weighted of objectsIn(terms, "preferredDuringSchedulingIgnoredDuringExecution")) {
-      mergeTerm(objectIn(weighted, "podAffinityTerm"), labels);
-    }
-  }
-  for (const constraint of objectsIn(spec, "topologySpreadConstraints")) mergeTerm(constraint, labels);
+function mergeLabelKeys({ metadata, spec }: Pod, { gates }: StrategyContext): void {
+  for (const { term } of podAffinityTerms(spec.affinity)) mergeTerm(term, metadata.labels);
+  if (!gates.isEnabled("MatchLabelKeysInPodTopologySpread")) return;
+  if (!gates.isEnabled("MatchLabelKeysInPodTopologySpreadSelectorMerge")) return;
+  for (const constraint of spec.topologySpreadConstraints ?? []) mergeTerm(constraint, metadata.labels);
 }
 
-function mergeTerm(term: JsonObject, labels: Readonly<Record<string, string>>): void {
-  if (!hasField(term, "labelSelector")) return;
-  const added: JsonObject[] = [];
-  for (const [list, operator] of [
-    ["matchLabelKeys", "In"],
-    ["mismatchLabelKeys", "NotIn"],
-  ] as const) {
-    for (const key of stringsIn(term, list)) {
+function mergeTerm(term: PodAffinityTerm, labels: Readonly<Record<string, string>> | undefined): void {
+  const { labelSelector, matchLabelKeys = [], mismatchLabelKeys = [] } = term;
+  const expressionsOf = (keys: string[], operator: string) =>
+    keys.flatMap((key) => {
       const value = ownField(labels, key);
-      if (value !== undefined) added.push({ key, operator, values: [value] });
-    }
-  }
-  if (added.length === 0) return;
-  const selector = objectIn(term, "labelSelector");
+      return value === undefined ? [] : [{ key, operator, values: [value] }];
+    });
+  const added = [...expressionsOf(matchLabelKeys, "In"), ...expressionsOf(mismatchLabelKeys, "NotIn")];
+  if (labelSelector === undefined || added.length === 0) return;
   term.labelSelector = {
-    ...selector,
-    matchExpressions: [...objectsIn(selector, "matchExpressions"), ...added],
+    ...labelSelector,
+    matchExpressions: [...(labelSelector.matchExpressions ?? []), ...added],
   };
 }

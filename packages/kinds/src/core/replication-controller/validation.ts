@@ -1,6 +1,9 @@
 /** Validation of ReplicationControllers. */
+
+import { DEFAULT_FEATURE_GATES } from "@quorate/base/feature-gates";
 import { type FieldError, hasField, type KubernetesObject, objectIn, stringMapIn } from "@quorate/object";
 import { FieldErrors } from "@quorate/schema";
+import type { PodTemplateSpec } from "@quorate/schema/api/core/v1";
 import { SELECTOR_MISMATCH, validateAlwaysRestarts } from "../../generic/workload/validation.ts";
 import { validatePodTemplate } from "../pod/validation/pod.ts";
 
@@ -17,7 +20,9 @@ export function validateReplicationController(object: KubernetesObject): FieldEr
     const labels = stringMapIn(objectIn(template, "metadata"), "labels");
     const all = Object.entries(selector).every(([key, value]) => labels[key] === value);
     if (!all) errors.invalid("spec.template.metadata.labels", labels, SELECTOR_MISMATCH);
-    validatePodTemplate(template, "spec.template", errors);
+    validatePodTemplate(template as PodTemplateSpec, "spec.template", errors, {
+      gates: DEFAULT_FEATURE_GATES,
+    });
     validateAlwaysRestarts(template, "ReplicationController", errors);
   }
   return errors.list;

@@ -1,6 +1,7 @@
 /** Validation of all kinds with a pod template. */
 
 import { lookupTable } from "@quorate/base";
+import { DEFAULT_FEATURE_GATES } from "@quorate/base/feature-gates";
 import {
   hasField,
   type JsonObject,
@@ -12,6 +13,7 @@ import {
   stringMapIn,
 } from "@quorate/object";
 import { FieldErrors } from "@quorate/schema";
+import type { PodTemplateSpec } from "@quorate/schema/api/core/v1";
 import { validatePodTemplate } from "../../core/pod/validation/pod.ts";
 import { isEmptySelector, type StatusValidator, validateLabelSelector } from "../validation.ts";
 
@@ -45,7 +47,7 @@ export function validateTemplate(spec: JsonObject, kind: string, errors: FieldEr
     const found = Object.keys(labels).length === 0 ? null : labels;
     errors.invalid(`${field}.metadata.labels`, found, SELECTOR_MISMATCH);
   }
-  validatePodTemplate(template, field, errors);
+  validatePodTemplate(template as PodTemplateSpec, field, errors, { gates: DEFAULT_FEATURE_GATES });
   validateAlwaysRestarts(template, kind, errors);
 }
 

@@ -1,6 +1,7 @@
 /** Warnings of all kinds with a pod template. */
 import { type JsonObject, type KubernetesObject, objectIn } from "@quorate/object";
-import { type PodLike, podSpecWarnings } from "../../core/pod/warnings.ts";
+import type { PodTemplateSpec } from "@quorate/schema/api/core/v1";
+import { podSpecWarnings } from "../../core/pod/warnings.ts";
 import { nameWarnings, type Warnings } from "../warnings.ts";
 
 function isSame(object: KubernetesObject, current: KubernetesObject | undefined): boolean {
@@ -16,7 +17,7 @@ export function templateWarnings(
   return (object, current) => {
     if (isSame(object, current)) return [];
     const names = isNamed && !current ? nameWarnings(object, "Pod names and hostnames") : [];
-    return [...names, ...podSpecWarnings(at(object) as PodLike, field)];
+    return [...names, ...podSpecWarnings(at(object) as PodTemplateSpec, field)];
   };
 }
 

@@ -1,79 +1,93 @@
 /** Validation of the clusterTrustBundle and podCertificate sources of projected volumes. */
-
-import {
-  checkDns1123Subdomain,
-  fieldOf,
-  hasField,
-  type JsonObject,
-  numberIn,
-  objectIn,
-  stringIn,
-} from "@quorate/object";
+import { checkDns1123Subdomain } from "@quorate/object";
 import type { FieldErrors } from "@quorate/schema";
+import type { ClusterTrustBundleProjection, PodCertificateProjection } from "@quorate/schema/api/core/v1";
 import {
   LIFETIME_SECONDS_MIN,
   lifetimeSecondsMax,
   validateUserAnnotations,
 } from "../../../certificates/validation/pod-certificate-request.ts";
 import { validateSignerName } from "../../../certificates/validation/signer-name.ts";
+import { validateLabelSelector } from "../../../generic/validation.ts";
+import { checkFilePath, validateFileAccess } from "./files.ts";
+import { shownTrustBundle } from "./shown-values.ts";
 
 const KEY_TYPES = ["RSA3072", "RSA4096", "ECDSAP256", "ECDSAP384", "ECDSAP521", "ED25519"];
-const PATHS = ["credentialBundlePath", "keyPath", "certificateChainPath"];
+const PATHS = ["credentialBundlePath", "keyPath", "certificateChainPath"] as const;
 
-/** Checks a path inside of the volume. */
-type CheckPath = (path: string, field: string, errors: FieldErrors) => void;
+/** The name begins with that of its signer, in which colons stand for slashes. */
+function checkBundleName(name: string): string[] {
+  const colon = name.lastIndexOf(":");
+  const signer = name.slice(0, Math.max(colon, 0));
+  const prefix = `${signer.replaceAll("/", ":")}:`;
+  if (colon === 0) return ['ClusterTrustBundle without signer name must not have ":" in its name'];
+  if (colon < 0 || name.startsWith(prefix)) return checkDns1123Subdomain(name.slice(colon + 1));
+  return [
+    `ClusterTrustBundle for signerName ${signer.replaceAll(":", "/")} must be named with prefix ${prefix}`,
+  ];
+}
 
 /** A ClusterTrustBundle by its name, or those of a signer. */
 export function validateTrustBundleProjection(
-  part: JsonObject,
+  bundle: ClusterTrustBundleProjection,
   field: string,
   errors: FieldErrors,
-  checkPath: CheckPath,
 ): void {
-  const [name, signer] = [stringIn(part, "name"), stringIn(part, "signerName")];
-  const [byName, bySigner] = [hasField(part, "name"), hasField(part, "signerName")];
-  if (byName && bySigner) errors.invalid(field, part, "only one of name and signerName may be used");
-  else if (byName) {
+  const { name, signerName, labelSelector, path } = bundle;
+  if (name !== undefined && signerName !== undefined) {
+    errors.invalid(field, shownTrustBundle(bundle), "only one of name and signerName may be used");
+  } else if (name !== undefined) {
     if (name === "") errors.required(`${field}.name`, "must be a valid object name");
-    for (const why of checkDns1123Subdomain(name.slice(name.lastIndexOf(":") + 1))) {
+    for (const why of checkBundleName(name)) {
       errors.invalid(`${field}.name`, name, `not a valid clustertrustbundlename: ${why}`);
     }
-    if (hasField(part, "labelSelector")) {
-      const selector = objectIn(part, "labelSelector");
-      errors.invalid(`${field}.labelSelector`, selector, "labelSelector must be unset if name is specified");
+    if (labelSelector) {
+      errors.invalid(
+        `${field}.labelSelector`,
+        labelSelector,
+        "labelSelector must be unset if name is specified",
+      );
     }
-  } else if (bySigner) validateSignerName(signer, `${field}.signerName`, errors);
-  else errors.required(field, "either name or signerName must be specified");
-  if (stringIn(part, "path") === "") errors.required(`${field}.path`);
-  else checkPath(stringIn(part, "path"), `${field}.path`, errors);
+  } else if (signerName !== undefined) {
+    if (signerName === "") errors.required(`${field}.signerName`, "must be a valid signer name");
+    validateSignerName(signerName, `${field}.signerName`, errors);
+    if (labelSelector) validateLabelSelector(labelSelector, `${field}.labelSelector`, errors);
+  } else errors.required(field, "either name or signerName must be specified");
+  errors.requiredString(bundle, "path", field);
+  validateFileAccess(bundle, field, errors);
+  errors.string(`${field}.path`, path, checkFilePath);
 }
 
-/** A key and its certificate, which the kubelet gets from a signer. */
+/** A key and its certificate, which the kubelet gets from a signer; `claim` is called with each path. */
 export function validatePodCertificateProjection(
-  part: JsonObject,
+  projection: PodCertificateProjection,
   field: string,
   errors: FieldErrors,
-  checkPath: CheckPath,
+  claim: (path: string) => void,
 ): void {
-  const signer = stringIn(part, "signerName");
-  validateSignerName(signer, `${field}.signerName`, errors);
-  validateUserAnnotations(objectIn(part, "userAnnotations"), `${field}.userAnnotations`, errors);
-  const keyType = stringIn(part, "keyType");
+  const { signerName = "", keyType = "", userAnnotations, maxExpirationSeconds: seconds } = projection;
+  validateSignerName(signerName, `${field}.signerName`, errors);
+  if (userAnnotations) validateUserAnnotations(userAnnotations, `${field}.userAnnotations`, errors);
+  validateFileAccess(projection, field, errors);
   if (!KEY_TYPES.includes(keyType)) errors.notSupported(`${field}.keyType`, keyType, KEY_TYPES);
-  if (hasField(part, "maxExpirationSeconds"))
-    validateLife(numberIn(part, "maxExpirationSeconds"), signer, field, errors);
-  const paths = PATHS.filter((name) => String(fieldOf(part, name) ?? "") !== "");
-  for (const name of paths) checkPath(stringIn(part, name), `${field}.${name}`, errors);
-  if (paths.length === 0) {
+  if (seconds !== undefined) {
+    const most = lifetimeSecondsMax(signerName);
+    const reject = (bound: string) =>
+      errors.invalid(
+        `${field}.maxExpirationSeconds`,
+        seconds,
+        `if provided, maxExpirationSeconds must be ${bound}`,
+      );
+    if (seconds < LIFETIME_SECONDS_MIN) reject(`>= ${LIFETIME_SECONDS_MIN}`);
+    if (seconds > most) reject(`<= ${most}`);
+  }
+  for (const key of PATHS) {
+    const path = projection[key];
+    if (!path) continue;
+    errors.string(`${field}.${key}`, path, checkFilePath);
+    claim(path);
+  }
+  if (!PATHS.some((key) => projection[key])) {
     errors.required(field, "specify at least one of credentialBundlePath, keyPath, and certificateChainPath");
   }
-}
-
-function validateLife(seconds: number, signer: string, field: string, errors: FieldErrors): void {
-  const path = `${field}.maxExpirationSeconds`;
-  const most = lifetimeSecondsMax(signer);
-  const told = (bound: string) =>
-    errors.invalid(path, seconds, `if provided, maxExpirationSeconds must be ${bound}`);
-  if (seconds < LIFETIME_SECONDS_MIN) told(`>= ${LIFETIME_SECONDS_MIN}`);
-  if (seconds > most) told(`<= ${most}`);
 }

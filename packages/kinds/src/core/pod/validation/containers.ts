@@ -1,283 +1,196 @@
 /** Validation of containers, init containers and ephemeral containers. */
-import {
-  checkPortName,
-  hasField,
-  isTrueIn,
-  type JsonObject,
-  JsonSet,
-  numberIn,
-  objectIn,
-  objectsIn,
-  stringIn,
-} from "@quorate/object";
-import { type FieldErrors, POINTER } from "@quorate/schema";
+import { checkDns1123Label, checkPortName } from "@quorate/object";
+import type { FieldErrors } from "@quorate/schema";
+import type { Container, ContainerPort, PodSpec, Volume } from "@quorate/schema/api/core/v1";
+import { isSidecar } from "../containers.ts";
 import { validateEnv } from "./env.ts";
-import { validateLifecycle, validateProbes } from "./probes.ts";
-import { validateResources } from "./resources.ts";
-import { validateContainerSecurity } from "./security-context.ts";
-import { validateDescendingPath } from "./volumes.ts";
+import { validateDevices, validateMounts } from "./mounts.ts";
+import type { PodOptions } from "./options.ts";
+import { PROBES, validateHandlers } from "./probes.ts";
+import { type ClaimNames, validateResources } from "./resources.ts";
+import { validateRestartPolicy } from "./restart-rules.ts";
+import { isPadded, validateContainerSecurity } from "./security-context.ts";
+import { PULL_POLICIES } from "./volumes.ts";
 
-/** What a container may refer to in its pod. */
+/** The pod around a container. */
 export interface ContainerScope {
-  readonly volumes: ReadonlyMap<string, JsonObject>;
-  readonly claims: ReadonlySet<string>;
-  /** terminationGracePeriodSeconds. */
-  readonly grace: number | undefined;
-  readonly hostUsers: boolean;
+  readonly spec: PodSpec;
+  /** The valid ones, by name. */
+  readonly volumes: ReadonlyMap<string, Volume>;
+  readonly claims: ClaimNames;
+  readonly options: PodOptions;
 }
 
 const PROTOCOLS = ["SCTP", "TCP", "UDP"];
-const PULL_POLICIES = ["Always", "IfNotPresent", "Never"];
 const MESSAGE_POLICIES = ["File", "FallbackToLogsOnError"];
-const RESTART_POLICIES = ["Always", "Never", "OnFailure"];
-
-export function validateContainers(
-  spec: JsonObject,
-  scope: ContainerScope,
-  field: string,
-  errors: FieldErrors,
-): void {
-  const path = `${field}.containers`;
-  const containers = objectsIn(spec, "containers");
-  if (containers.length === 0) errors.required(path);
-  const names = new Set<string>();
-  containers.forEach((container, index) => {
-    const at = `${path}[${index}]`;
-    validateContainer(container, scope, at, errors);
-    const name = stringIn(container, "name");
-    if (names.has(name)) errors.duplicate(`${at}.name`, name);
-    names.add(name);
-    if (hasField(container, "lifecycle")) {
-      validateLifecycle(objectIn(container, "lifecycle"), scope.grace, `${at}.lifecycle`, errors);
-    }
-    validateProbes(container, scope.grace, at, errors);
-    errors.oneOf(container, "restartPolicy", at, RESTART_POLICIES, POINTER);
-  });
-  checkHostPorts(containers, path, errors);
-  validateInitContainers(spec, names, scope, `${field}.initContainers`, errors);
-}
-
-const INIT_FORBIDDEN = ["lifecycle", "livenessProbe", "readinessProbe", "startupProbe"];
-
-function validateInitContainers(
-  spec: JsonObject,
-  names: Set<string>,
-  scope: ContainerScope,
-  field: string,
-  errors: FieldErrors,
-): void {
-  objectsIn(spec, "initContainers").forEach((container, index) => {
-    const at = `${field}[${index}]`;
-    validateContainer(container, scope, at, errors);
-    errors.oneOf(container, "restartPolicy", at, RESTART_POLICIES, POINTER);
-    const name = stringIn(container, "name");
-    if (names.has(name)) errors.duplicate(`${at}.name`, name);
-    else if (name !== "") names.add(name);
-    checkHostPorts([container], field, errors);
-    if (stringIn(container, "restartPolicy") === "Always") {
-      if (hasField(container, "lifecycle")) {
-        validateLifecycle(objectIn(container, "lifecycle"), scope.grace, `${at}.lifecycle`, errors);
-      }
-      validateProbes(container, scope.grace, at, errors);
-      return;
-    }
-    for (const key of INIT_FORBIDDEN) {
-      if (hasField(container, key)) {
-        errors.forbidden(`${at}.${key}`, "may not be set for init containers without restartPolicy=Always");
-      }
-    }
-  });
-}
-
-const EPHEMERAL_FORBIDDEN: readonly (readonly [string, string])[] = [
-  ["ports", "field is not supported for ephemeral containers"],
-  ["livenessProbe", "field is not supported for ephemeral containers"],
-  ["readinessProbe", "field is not supported for ephemeral containers"],
-  ["startupProbe", "field is not supported for ephemeral containers"],
-  ["lifecycle", "field is not supported for ephemeral containers"],
+const RESIZE_RESOURCES = ["cpu", "memory"];
+const RESIZE_POLICIES = ["NotRequired", "RestartContainer"];
+const NOT_IN_INIT = ["lifecycle", ...PROBES] as const;
+const NOT_IN_EPHEMERAL = [
+  ...(["ports", "resources", "resizePolicy", "restartPolicy", "restartPolicyRules"] as const),
+  ...PROBES,
+  "lifecycle" as const,
 ];
 
-export function validateEphemeralContainers(
-  spec: JsonObject,
+/** All three lists of the spec at `field`; no two containers have the same name. */
+export function validateContainers(scope: ContainerScope, field: string, errors: FieldErrors): void {
+  const { spec, options } = scope;
+  const list = `${field}.containers`;
+  const containers = spec.containers ?? [];
+  if (containers.length === 0) errors.required(list);
+  const names = new Set<string>();
+  containers.forEach((container, index) => {
+    const at = `${list}[${index}]`;
+    validateContainer(container, scope, at, errors);
+    if (names.has(container.name)) errors.duplicate(`${at}.name`, container.name);
+    names.add(container.name);
+    validateHandlers(container, spec, at, errors);
+    validateRestartPolicy(container, false, at, errors, options);
+  });
+  validateHostPorts(containers, list, errors);
+  spec.initContainers?.forEach((container, index) => {
+    validateInitContainer(container, index, names, scope, `${field}.initContainers`, errors);
+  });
+  if (spec.ephemeralContainers) validateEphemeralContainers(scope, `${field}.ephemeralContainers`, errors);
+}
+
+function restartsInitOnResize({ initContainers = [] }: PodSpec): boolean {
+  return initContainers.some(
+    (one) =>
+      !isSidecar(one) && one.resizePolicy?.some((policy) => policy.restartPolicy === "RestartContainer"),
+  );
+}
+
+function validateInitContainer(
+  container: Container,
+  index: number,
+  names: Set<string>,
   scope: ContainerScope,
-  field: string,
+  list: string,
   errors: FieldErrors,
 ): void {
-  const names = new Set<string>();
-  const targets = new Set<string>();
-  for (const list of ["containers", "initContainers"]) {
-    for (const container of objectsIn(spec, list)) {
-      names.add(stringIn(container, "name"));
-      targets.add(stringIn(container, "name"));
-    }
+  const at = `${list}[${index}]`;
+  const { name } = container;
+  validateContainer(container, scope, at, errors);
+  validateRestartPolicy(container, true, at, errors, scope.options);
+  if (names.has(name)) errors.duplicate(`${at}.name`, name);
+  else if (name !== "") names.add(name);
+  // Compat: each init container is checked alone, and its errors have the index 0.
+  validateHostPorts([container], list, errors);
+  if (isSidecar(container)) {
+    validateHandlers(container, scope.spec, at, errors);
+    return;
   }
-  objectsIn(spec, "ephemeralContainers").forEach((container, index) => {
-    const at = `${field}.ephemeralContainers[${index}]`;
-    validateContainer(container, scope, at, errors);
-    const name = stringIn(container, "name");
-    if (names.has(name)) errors.duplicate(`${at}.name`, name);
-    else if (name !== "") names.add(name);
-    const target = stringIn(container, "targetContainerName");
-    if (target !== "" && !targets.has(target)) errors.notFound(`${at}.targetContainerName`, target);
-    for (const [key, text] of EPHEMERAL_FORBIDDEN) {
-      if (hasField(container, key)) errors.forbidden(`${at}.${key}`, text);
-    }
-    if (Object.keys(objectIn(container, "resources")).length > 0) {
-      errors.forbidden(`${at}.resources`, "field is not supported for ephemeral containers");
-    }
+  for (const key of NOT_IN_INIT) {
+    if (container[key])
+      errors.forbidden(`${at}.${key}`, "may not be set for init containers without restartPolicy=Always");
+  }
+  container.resizePolicy?.forEach(({ restartPolicy }, position) => {
+    if (restartPolicy !== "RestartContainer" || scope.options.oldHas(restartsInitOnResize)) return;
+    const why = "must not be set to 'RestartContainer' for non-sidecar initContainers";
+    errors.invalid(`${at}.resizePolicy[${position}].restartPolicy`, restartPolicy, why);
   });
+}
+
+function validateEphemeralContainers(scope: ContainerScope, list: string, errors: FieldErrors): void {
+  const { containers, initContainers = [], ephemeralContainers = [] } = scope.spec;
+  const targets = new Set([...(containers ?? []), ...initContainers].map(({ name }) => name));
+  const names = new Set(targets);
+  const forbid = (field: string) => errors.forbidden(field, "cannot be set for an Ephemeral Container");
+  ephemeralContainers.forEach((container, index) => {
+    const at = `${list}[${index}]`;
+    const { name, targetContainerName: target } = container;
+    validateContainer(container, scope, at, errors);
+    validateImagePadding(container, at, errors);
+    if (names.has(name)) errors.duplicate(`${at}.name`, name);
+    names.add(name);
+    if (target && !targets.has(target)) errors.notFound(`${at}.targetContainerName`, target);
+    for (const key of NOT_IN_EPHEMERAL) {
+      const isSet =
+        key === "resources" ? Object.keys(container[key]).length > 0 : container[key] !== undefined;
+      if (isSet) forbid(`${at}.${key}`);
+    }
+    container.volumeMounts?.forEach(({ subPath, subPathExpr }, position) => {
+      if (subPath) forbid(`${at}.volumeMounts[${position}].subPath`);
+      if (subPathExpr) forbid(`${at}.volumeMounts[${position}].subPathExpr`);
+    });
+  });
+}
+
+/** For pods only: a template's image may be a blank that a controller fills in. */
+export function validateImagePadding({ image = "" }: Container, field: string, errors: FieldErrors): void {
+  if (isPadded(image))
+    errors.invalid(`${field}.image`, image, "must not have leading or trailing whitespace");
 }
 
 function validateContainer(
-  container: JsonObject,
+  container: Container,
   scope: ContainerScope,
   field: string,
   errors: FieldErrors,
 ): void {
-  const name = stringIn(container, "name");
-  if (name === "") errors.required(`${field}.name`);
-  else errors.label(`${field}.name`, name);
-  if (stringIn(container, "image") === "") errors.required(`${field}.image`);
+  const { spec, volumes, claims, options } = scope;
+  errors.requiredString(container, "name", field, checkDns1123Label);
+  errors.requiredString(container, "image", field);
   errors.oneOf(container, "terminationMessagePolicy", field, MESSAGE_POLICIES);
-  validatePorts(container, `${field}.ports`, errors);
-  validateEnv(container, field, errors);
-  validateMounts(container, scope, `${field}.volumeMounts`, errors);
-  validateDevices(container, scope, `${field}.volumeDevices`, errors);
+  if (container.ports) validatePorts(container.ports, `${field}.ports`, errors);
+  validateEnv(container, field, errors, options);
+  validateMounts(container, volumes, field, errors);
+  validateDevices(container, volumes, field, errors);
   errors.oneOf(container, "imagePullPolicy", field, PULL_POLICIES);
-  validateResources(objectIn(container, "resources"), scope.claims, `${field}.resources`, errors);
-  validateResizePolicy(container, `${field}.resizePolicy`, errors);
-  if (hasField(container, "securityContext")) {
-    const context = objectIn(container, "securityContext");
-    validateContainerSecurity(context, scope.hostUsers, `${field}.securityContext`, errors);
+  validateResources(container.resources, claims, `${field}.resources`, errors, options);
+  if (container.resizePolicy) validateResizePolicy(container, spec, `${field}.resizePolicy`, errors);
+  if (container.securityContext) {
+    validateContainerSecurity(container.securityContext, spec, `${field}.securityContext`, errors, options);
   }
 }
 
-function validateResizePolicy(container: JsonObject, field: string, errors: FieldErrors): void {
+function validateResizePolicy(container: Container, spec: PodSpec, field: string, errors: FieldErrors): void {
   const seen = new Set<string>();
-  objectsIn(container, "resizePolicy").forEach((policy, index) => {
-    const resource = stringIn(policy, "resourceName");
-    const restart = stringIn(policy, "restartPolicy");
-    if (seen.has(resource)) errors.duplicate(`${field}[${index}]`, resource);
-    seen.add(resource);
-    if (resource === "") errors.required(field);
-    else if (resource !== "cpu" && resource !== "memory") {
-      errors.notSupported(field, resource, ["cpu", "memory"]);
-    }
-    if (restart === "") errors.required(field);
-    else if (restart !== "NotRequired" && restart !== "RestartContainer") {
-      errors.notSupported(field, restart, ["NotRequired", "RestartContainer"]);
+  const requireOneOf = (value: string, supported: readonly string[]) => {
+    if (value === "") errors.required(field);
+    else if (!supported.includes(value)) errors.notSupported(field, value, supported);
+  };
+  container.resizePolicy?.forEach(({ resourceName, restartPolicy }, index) => {
+    if (seen.has(resourceName)) errors.duplicate(`${field}[${index}]`, resourceName);
+    seen.add(resourceName);
+    requireOneOf(resourceName, RESIZE_RESOURCES);
+    requireOneOf(restartPolicy, RESIZE_POLICIES);
+    if (spec.restartPolicy === "Never" && restartPolicy !== "NotRequired") {
+      errors.invalid(field, restartPolicy, "must be 'NotRequired' when pod `restartPolicy` is 'Never'");
     }
   });
 }
 
-function validatePorts(container: JsonObject, field: string, errors: FieldErrors): void {
-  const names = new Set<string>();
-  objectsIn(container, "ports").forEach((port, index) => {
+function validatePorts(ports: readonly ContainerPort[], field: string, errors: FieldErrors): void {
+  let names: Set<string> | undefined;
+  ports.forEach((port, index) => {
     const at = `${field}[${index}]`;
-    const name = stringIn(port, "name");
-    if (name !== "") {
-      const bad = checkPortName(name);
-      for (const text of bad) errors.invalid(`${at}.name`, name, text);
-      if (bad.length === 0 && names.has(name)) errors.duplicate(`${at}.name`, name);
+    const { name, containerPort, hostPort } = port;
+    if (name) {
+      names ??= new Set();
+      const before = errors.list.length;
+      errors.string(`${at}.name`, name, checkPortName);
+      if (errors.list.length === before && names.has(name)) errors.duplicate(`${at}.name`, name);
       names.add(name);
     }
-    const number = numberIn(port, "containerPort");
-    if (number === 0) errors.required(`${at}.containerPort`);
-    else errors.portNumber(`${at}.containerPort`, number);
-    const hostPort = numberIn(port, "hostPort");
-    if (hostPort !== 0) errors.portNumber(`${at}.hostPort`, hostPort);
+    if (containerPort === 0) errors.required(`${at}.containerPort`);
+    else errors.portNumber(`${at}.containerPort`, containerPort);
+    if (hostPort) errors.portNumber(`${at}.hostPort`, hostPort);
     errors.oneOf(port, "protocol", at, PROTOCOLS);
   });
 }
 
 /** Two containers can't use the same hostPort. */
-function checkHostPorts(containers: readonly JsonObject[], field: string, errors: FieldErrors): void {
-  const taken = new Set<string>();
-  containers.forEach((container, index) => {
-    objectsIn(container, "ports").forEach((port, portIndex) => {
-      const hostPort = numberIn(port, "hostPort");
-      if (hostPort === 0) return;
-      const key = `${stringIn(port, "protocol")}/${stringIn(port, "hostIP")}/${hostPort}`;
-      if (taken.has(key)) errors.duplicate(`${field}[${index}].ports[${portIndex}].hostPort`, key);
+function validateHostPorts(containers: readonly Container[], list: string, errors: FieldErrors): void {
+  let taken: Set<string> | undefined;
+  containers.forEach(({ ports }, index) => {
+    ports?.forEach(({ protocol = "", hostIP = "", hostPort }, position) => {
+      if (!hostPort) return;
+      const key = `${protocol}/${hostIP}/${hostPort}`;
+      taken ??= new Set();
+      if (taken.has(key)) errors.duplicate(`${list}[${index}].ports[${position}].hostPort`, key);
       taken.add(key);
     });
-  });
-}
-
-function validateMounts(
-  container: JsonObject,
-  scope: ContainerScope,
-  field: string,
-  errors: FieldErrors,
-): void {
-  const paths = new Set<string>();
-  const devices = objectsIn(container, "volumeDevices");
-  const deviceNames = new JsonSet(devices.map((device) => device.name));
-  const devicePaths = new JsonSet(devices.map((device) => device.devicePath));
-  objectsIn(container, "volumeMounts").forEach((mount, index) => {
-    const at = `${field}[${index}]`;
-    const name = stringIn(mount, "name");
-    const path = stringIn(mount, "mountPath");
-    if (name === "") errors.required(`${at}.name`);
-    if (!scope.volumes.has(name)) errors.notFound(`${at}.name`, name);
-    if (path === "") errors.required(`${at}.mountPath`);
-    if (paths.has(path)) errors.invalid(`${at}.mountPath`, path, "must be unique");
-    paths.add(path);
-    if (deviceNames.has(name)) {
-      errors.invalid(`${at}.name`, name, "must not already exist in volumeDevices");
-    }
-    if (devicePaths.has(path)) {
-      errors.invalid(`${at}.mountPath`, path, "must not already exist as a path in volumeDevices");
-    }
-    validatePropagation(mount, container, `${field}.mountPropagation`, errors);
-    const subPath = stringIn(mount, "subPath");
-    if (subPath !== "") validateDescendingPath(subPath, `${field}.subPath`, errors);
-    const expression = stringIn(mount, "subPathExpr");
-    if (expression === "") return;
-    if (subPath !== "") {
-      errors.invalid(`${at}.subPathExpr`, expression, "subPathExpr and subPath are mutually exclusive");
-    }
-    validateDescendingPath(expression, `${field}.subPathExpr`, errors);
-  });
-}
-
-const PROPAGATIONS = ["Bidirectional", "HostToContainer", "None"];
-
-/** Compat: the error names the list, not the mount. */
-function validatePropagation(
-  mount: JsonObject,
-  container: JsonObject,
-  field: string,
-  errors: FieldErrors,
-): void {
-  if (!hasField(mount, "mountPropagation")) return;
-  const propagation = stringIn(mount, "mountPropagation");
-  if (!PROPAGATIONS.includes(propagation)) errors.notSupported(field, propagation, PROPAGATIONS);
-  if (propagation !== "Bidirectional" || isTrueIn(objectIn(container, "securityContext"), "privileged")) {
-    return;
-  }
-  const text = "Bidirectional mount propagation is available only to privileged containers";
-  errors.forbidden(field, text);
-}
-
-function validateDevices(
-  container: JsonObject,
-  scope: ContainerScope,
-  field: string,
-  errors: FieldErrors,
-): void {
-  const paths = new Set<string>();
-  const names = new Set<string>();
-  objectsIn(container, "volumeDevices").forEach((device, index) => {
-    const at = `${field}[${index}]`;
-    const name = stringIn(device, "name");
-    const path = stringIn(device, "devicePath");
-    if (name === "") errors.required(`${at}.name`);
-    if (names.has(name)) errors.invalid(`${at}.name`, name, "must be unique");
-    if (name !== "" && !scope.volumes.has(name)) errors.notFound(`${at}.name`, name);
-    names.add(name);
-    if (path === "") errors.required(`${at}.devicePath`);
-    if (paths.has(path)) errors.invalid(`${at}.devicePath`, path, "must be unique");
-    paths.add(path);
   });
 }

@@ -1,176 +1,105 @@
-/** Validation of environment variables and of the downward API's field and resource references. */
-
-import { lookupTable } from "@quorate/base";
+/** Validation of a container's environment variables. */
 import {
   checkConfigKey,
+  checkDns1123Label,
   checkDns1123Subdomain,
   checkEnvName,
-  checkQualifiedName,
-  hasField,
-  type JsonObject,
-  objectIn,
-  objectsIn,
-  Quantity,
-  stringIn,
+  maskTrailingDash,
 } from "@quorate/object";
 import type { FieldErrors } from "@quorate/schema";
+import type {
+  ConfigMapKeySelector,
+  Container,
+  EnvVarSource,
+  FileKeySelector,
+  PodSpec,
+  Volume,
+} from "@quorate/schema/api/core/v1";
+import { forEachContainer, someContainer } from "../containers.ts";
+import { ENV_FIELDS, validateFieldRef, validateResourceFieldRef } from "./downward-api.ts";
+import { checkNoBackstep } from "./files.ts";
+import type { PodOptions } from "./options.ts";
 
-const VOLUME_FIELDS = [
-  "metadata.annotations",
-  "metadata.labels",
-  "metadata.name",
-  "metadata.namespace",
-  "metadata.uid",
-];
-const ENV_FIELDS = [
-  "metadata.name",
-  "metadata.namespace",
-  "metadata.uid",
-  "spec.nodeName",
-  "spec.serviceAccountName",
-  "status.hostIP",
-  "status.hostIPs",
-  "status.podIP",
-  "status.podIPs",
-];
-const CONVERTIBLE: ReadonlySet<string> = new Set([
-  ...VOLUME_FIELDS,
-  ...ENV_FIELDS,
-  "spec.restartPolicy",
-  "status.phase",
-]);
-
-/** References to fields of the pod: some with `['key']`, the others from a list. */
-class FieldReferences {
-  readonly #supported: readonly string[];
-  constructor(supported: readonly string[]) {
-    this.#supported = supported;
-  }
-
-  check(reference: JsonObject, field: string, errors: FieldErrors): void {
-    const path = stringIn(reference, "fieldPath");
-    if (stringIn(reference, "apiVersion") === "") errors.required(`${field}.apiVersion`);
-    else if (path === "") errors.required(`${field}.fieldPath`);
-    else this.#checkPath(path, field, errors);
-  }
-
-  #checkPath(path: string, field: string, errors: FieldErrors): void {
-    const match = /^(.*)\['([^']*)'\]$/.exec(path);
-    if (match) {
-      const key = match[1] === "metadata.annotations" ? match[2]!.toLowerCase() : match[2]!;
-      if (match[1] === "metadata.annotations" || match[1] === "metadata.labels") {
-        errors.string(field, key, checkQualifiedName);
-      } else {
-        const text = `error converting fieldPath: field label does not support subscript: ${path}`;
-        errors.invalid(`${field}.fieldPath`, path, text);
-      }
-    } else if (!CONVERTIBLE.has(path)) {
-      const text = `error converting fieldPath: field label not supported: ${path}`;
-      errors.invalid(`${field}.fieldPath`, path, text);
-    } else if (!this.#supported.includes(path)) {
-      errors.notSupported(`${field}.fieldPath`, path, this.#supported);
-    }
-  }
-}
-
-const DIVISORS: Readonly<Record<string, readonly string[]>> = lookupTable({
-  cpu: ["1m", "1"],
-  memory: ["1", "1k", "1M", "1G", "1T", "1P", "1E", "1Ki", "1Mi", "1Gi", "1Ti", "1Pi", "1Ei"],
-});
-const RESOURCES = [
-  "limits.cpu",
-  "limits.ephemeral-storage",
-  "limits.memory",
-  "requests.cpu",
-  "requests.ephemeral-storage",
-  "requests.memory",
-];
-
-/** References to requests and limits of a container. */
-class ResourceReferences {
-  check(reference: JsonObject, field: string, errors: FieldErrors, inVolume: boolean): void {
-    const name = stringIn(reference, "resource");
-    if (inVolume && stringIn(reference, "containerName") === "") errors.required(`${field}.containerName`);
-    else if (name === "") errors.required(`${field}.resource`);
-    else if (!RESOURCES.includes(name) && !/^(limits|requests)\.hugepages-/.test(name)) {
-      errors.notSupported(`${field}.resource`, name, RESOURCES);
-    } else this.#checkDivisor(reference, name, field, errors);
-  }
-
-  #checkDivisor(reference: JsonObject, name: string, field: string, errors: FieldErrors): void {
-    const divisor = reference.divisor;
-    if (divisor === undefined || divisor === null) return;
-    const amount = Quantity.parse(divisor as string);
-    if (amount.sign === 0) return;
-    const isCpu = name.endsWith(".cpu");
-    const allowed = DIVISORS[isCpu ? "cpu" : "memory"]!;
-    if (allowed.includes(amount.toString())) return;
-    let kind = name.includes("hugepages") ? "hugepages" : "memory";
-    if (name.endsWith("storage")) kind = "local ephemeral storage";
-    const list = isCpu ? "1m and 1" : allowed.join(", ");
-    const text = `only divisor's values ${list} are supported with the ${isCpu ? "cpu" : kind} resource`;
-    errors.invalid(`${field}.divisor`, name, text);
-  }
-}
-
-export const DOWNWARD_FIELDS: FieldReferences = new FieldReferences(VOLUME_FIELDS);
-const ENV_FIELD_REFERENCES = new FieldReferences(ENV_FIELDS);
-export const RESOURCE_FIELDS: ResourceReferences = new ResourceReferences();
-
+const ONLY_ONE = "may not have more than one field specified at a time";
 const SOURCES = ["fieldRef", "resourceFieldRef", "configMapKeyRef", "secretKeyRef", "fileKeyRef"] as const;
 
-export function validateEnv(container: JsonObject, field: string, errors: FieldErrors): void {
-  objectsIn(container, "env").forEach((variable, index) => {
-    const path = `${field}.env[${index}]`;
-    const name = stringIn(variable, "name");
-    if (name === "") errors.required(`${path}.name`);
-    else errors.string(`${path}.name`, name, checkEnvName);
-    if (hasField(variable, "valueFrom")) validateValueFrom(variable, `${path}.valueFrom`, errors);
+/** Compat: kube-apiserver checks these names as prefixes, so they may end in a dash. */
+const checkSourceName = (name: string) => checkDns1123Subdomain(maskTrailingDash(name));
+
+/** `env` and `envFrom` of the container at `field`. */
+export function validateEnv(
+  container: Container,
+  field: string,
+  errors: FieldErrors,
+  options: PodOptions,
+): void {
+  container.env?.forEach((variable, index) => {
+    const at = `${field}.env[${index}]`;
+    errors.requiredString(variable, "name", at, checkEnvName);
+    if (variable.valueFrom === undefined) return;
+    const path = `${at}.valueFrom`;
+    validateSources(variable.valueFrom, path, errors);
+    const count = errors.countSet(variable.valueFrom, SOURCES);
+    if (count === 0) errors.invalid(path, "", `must specify one of: ${sourceNames(options)}`);
+    else if (variable.value) errors.invalid(path, "", "may not be specified when `value` is not empty");
+    else if (count > 1) errors.invalid(path, "", ONLY_ONE);
   });
-  validateEnvFrom(container, `${field}.envFrom`, errors);
+  container.envFrom?.forEach((source, index) => {
+    const list = `${field}.envFrom`;
+    const at = `${list}[${index}]`;
+    const { configMapRef, secretRef } = source;
+    errors.optionalString(source, "prefix", at, checkEnvName);
+    if (configMapRef) errors.requiredString(configMapRef, "name", `${at}.configMapRef`, checkSourceName);
+    if (secretRef) errors.requiredString(secretRef, "name", `${at}.secretRef`, checkSourceName);
+    if (configMapRef && secretRef) errors.invalid(list, "", ONLY_ONE);
+    if (!configMapRef && !secretRef)
+      errors.invalid(list, "", "must specify one of: `configMapRef` or `secretRef`");
+  });
 }
 
-function validateValueFrom(variable: JsonObject, field: string, errors: FieldErrors): void {
-  const source = objectIn(variable, "valueFrom");
-  let count = 0;
-  for (const key of SOURCES) {
-    if (!hasField(source, key)) continue;
-    count++;
-    const path = `${field}.${key}`;
-    const reference = objectIn(source, key);
-    if (key === "fieldRef") ENV_FIELD_REFERENCES.check(reference, path, errors);
-    else if (key === "resourceFieldRef") RESOURCE_FIELDS.check(reference, path, errors, false);
-    else if (key !== "fileKeyRef") validateKeyReference(reference, path, errors);
-  }
-  if (count === 0) {
-    const all = "`fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`";
-    errors.invalid(field, "", `must specify one of: ${all}`);
-  } else if (stringIn(variable, "value") !== "") {
-    errors.invalid(field, "", "may not be specified when `value` is not empty");
-  } else if (count > 1) errors.invalid(field, "", "may not have more than one field specified at a time");
+function sourceNames(options: PodOptions): string {
+  const hasFiles = options.gates.isEnabled("EnvFiles") || options.oldHas(usesEnvFiles);
+  const names = SOURCES.slice(0, hasFiles ? undefined : -1).map((name) => `\`${name}\``);
+  return `${names.slice(0, -1).join(", ")} or ${names.at(-1)}`;
 }
 
-function validateKeyReference(reference: JsonObject, field: string, errors: FieldErrors): void {
-  errors.string(`${field}.name`, stringIn(reference, "name"), checkDns1123Subdomain);
-  const key = stringIn(reference, "key");
-  if (key === "") errors.required(`${field}.key`);
-  else errors.string(`${field}.key`, key, checkConfigKey);
+function validateSources(source: EnvVarSource, field: string, errors: FieldErrors): void {
+  const { fieldRef, resourceFieldRef, configMapKeyRef, secretKeyRef, fileKeyRef } = source;
+  if (fieldRef) validateFieldRef(fieldRef, ENV_FIELDS, `${field}.fieldRef`, errors);
+  if (resourceFieldRef)
+    validateResourceFieldRef(resourceFieldRef, false, `${field}.resourceFieldRef`, errors);
+  if (configMapKeyRef) validateKeyRef(configMapKeyRef, `${field}.configMapKeyRef`, errors);
+  if (secretKeyRef) validateKeyRef(secretKeyRef, `${field}.secretKeyRef`, errors);
+  if (fileKeyRef) validateFileKeyRef(fileKeyRef, `${field}.fileKeyRef`, errors);
 }
 
-function validateEnvFrom(container: JsonObject, field: string, errors: FieldErrors): void {
-  objectsIn(container, "envFrom").forEach((source, index) => {
-    const path = `${field}[${index}]`;
-    const prefix = stringIn(source, "prefix");
-    if (prefix !== "") errors.string(`${path}.prefix`, prefix, checkEnvName);
-    let count = 0;
-    for (const key of ["configMapRef", "secretRef"]) {
-      if (!hasField(source, key)) continue;
-      count++;
-      const name = stringIn(objectIn(source, key), "name");
-      if (name === "") errors.required(`${path}.${key}.name`);
-      else errors.string(`${path}.${key}.name`, name, checkDns1123Subdomain);
-    }
-    if (count === 0) errors.invalid(field, "", "must specify one of: `configMapRef` or `secretRef`");
-    else if (count > 1) errors.invalid(field, "", "may not have more than one field specified at a time");
+function validateKeyRef(reference: ConfigMapKeySelector, field: string, errors: FieldErrors): void {
+  errors.subdomain(`${field}.name`, reference.name ?? "");
+  errors.requiredString(reference, "key", field, checkConfigKey);
+}
+
+function validateFileKeyRef(reference: FileKeySelector, field: string, errors: FieldErrors): void {
+  errors.requiredString(reference, "key", field, checkEnvName);
+  errors.requiredString(reference, "volumeName", field, checkDns1123Label);
+  errors.requiredString(reference, "path", field, checkNoBackstep);
+}
+
+function usesEnvFiles(spec: PodSpec): boolean {
+  return someContainer(spec, ({ env }) => env?.some(({ valueFrom }) => valueFrom?.fileKeyRef) === true);
+}
+
+/** Files of environment variables are in emptyDir volumes of the pod. */
+export function validateEnvFileVolumes(spec: PodSpec, field: string, errors: FieldErrors): void {
+  if (!usesEnvFiles(spec)) return;
+  const volumes = new Map<string, Volume>(spec.volumes?.map((volume) => [volume.name, volume]));
+  forEachContainer(spec, field, (container, at) => {
+    container.env?.forEach(({ valueFrom }, index) => {
+      const name = valueFrom?.fileKeyRef?.volumeName;
+      if (name === undefined) return;
+      const path = `${at}.env[${index}].valueFrom.fileKeyRef.volumeName`;
+      const volume = volumes.get(name);
+      if (volume === undefined) errors.notFound(path, name);
+      else if (!volume.emptyDir) errors.invalid(path, name, "referenced volume must be of type emptyDir");
+    });
   });
 }

@@ -1,124 +1,101 @@
 /** Validation of probes and lifecycle handlers. */
-import {
-  checkHttpHeaderName,
-  fieldOf,
-  hasField,
-  type JsonObject,
-  numberIn,
-  objectIn,
-  objectsIn,
-  stringIn,
-  stringsIn,
-} from "@quorate/object";
-import type { FieldErrors } from "@quorate/schema";
+import { checkHttpHeaderName } from "@quorate/object";
+import { type FieldErrors, POINTER } from "@quorate/schema";
+import type { Container, HTTPGetAction, LifecycleHandler, PodSpec, Probe } from "@quorate/schema/api/core/v1";
 
+export const PROBES = ["livenessProbe", "readinessProbe", "startupProbe"] as const;
 const HANDLERS = ["exec", "httpGet", "tcpSocket", "grpc", "sleep"] as const;
+const COUNTS = [
+  "initialDelaySeconds",
+  "timeoutSeconds",
+  "periodSeconds",
+  "successThreshold",
+  "failureThreshold",
+] as const;
 
-/** liveness, readiness and startup probes of a container. */
-export function validateProbes(
-  container: JsonObject,
-  grace: number | undefined,
+type Handler = Pick<Probe & LifecycleHandler, (typeof HANDLERS)[number]>;
+
+const numbered = (name: string, count: number) =>
+  Array.from({ length: count }, (_, at) => `${name}${at + 1}`);
+const LINUX_SIGNALS = [
+  ..."ABRT ALRM BUS CHLD CLD CONT FPE HUP ILL INT IO IOT KILL PIPE POLL PROF PWR QUIT SEGV".split(" "),
+  ..."STKFLT STOP SYS TERM TRAP TSTP TTIN TTOU URG USR1 USR2 VTALRM WINCH XCPU XFSZ RTMIN RTMAX".split(" "),
+  ...numbered("RTMIN+", 15),
+  ...numbered("RTMAX-", 14),
+]
+  .map((name) => `SIG${name}`)
+  .sort();
+
+/** The lifecycle and the probes of a container that keeps running. */
+export function validateHandlers(
+  container: Container,
+  spec: PodSpec,
   field: string,
   errors: FieldErrors,
 ): void {
-  for (const key of ["livenessProbe", "readinessProbe", "startupProbe"] as const) {
-    if (!hasField(container, key)) continue;
-    const probe = objectIn(container, key);
-    const path = `${field}.${key}`;
-    validateProbe(probe, grace, path, errors);
-    if (key === "readinessProbe") {
-      if (hasField(probe, "terminationGracePeriodSeconds")) {
-        const seconds = numberIn(probe, "terminationGracePeriodSeconds");
-        const text = "must not be set for readinessProbes";
-        errors.invalid(`${path}.terminationGracePeriodSeconds`, seconds, text);
-      }
-    } else if (numberIn(probe, "successThreshold") !== 1) {
-      errors.invalid(`${path}.successThreshold`, numberIn(probe, "successThreshold"), "must be 1");
+  const { lifecycle } = container;
+  if (lifecycle) {
+    const at = `${field}.lifecycle`;
+    if (lifecycle.postStart) validateHandler(lifecycle.postStart, spec, `${at}.postStart`, errors);
+    if (lifecycle.preStop) validateHandler(lifecycle.preStop, spec, `${at}.preStop`, errors);
+    const system = spec.os?.name;
+    if (system === "linux") errors.oneOf(lifecycle, "stopSignal", at, LINUX_SIGNALS, POINTER);
+    else if (system === "windows") errors.oneOf(lifecycle, "stopSignal", at, ["SIGKILL", "SIGTERM"], POINTER);
+    else if (system === undefined && lifecycle.stopSignal !== undefined) {
+      errors.forbidden(`${at}.stopSignal`, "may not be set for containers with empty `spec.os.name`");
     }
   }
-}
-
-function validateProbe(
-  probe: JsonObject,
-  grace: number | undefined,
-  field: string,
-  errors: FieldErrors,
-): void {
-  validateHandler(probe, grace, field, errors);
-  for (const key of [
-    "initialDelaySeconds",
-    "timeoutSeconds",
-    "periodSeconds",
-    "successThreshold",
-    "failureThreshold",
-  ]) {
-    errors.nonNegative(probe, key, field);
-  }
-  if (hasField(probe, "terminationGracePeriodSeconds")) {
-    errors.positive(probe, "terminationGracePeriodSeconds", field);
-  }
-}
-
-export function validateLifecycle(
-  lifecycle: JsonObject,
-  grace: number | undefined,
-  field: string,
-  errors: FieldErrors,
-): void {
-  for (const key of ["postStart", "preStop"]) {
-    if (hasField(lifecycle, key)) {
-      validateHandler(objectIn(lifecycle, key), grace, `${field}.${key}`, errors);
+  for (const key of PROBES) {
+    const probe = container[key];
+    if (probe === undefined) continue;
+    const at = `${field}.${key}`;
+    const { terminationGracePeriodSeconds: grace, successThreshold = 0 } = probe;
+    validateHandler(probe, spec, at, errors);
+    for (const count of COUNTS) errors.nonNegative(probe, count, at);
+    if (grace !== undefined) errors.positive(probe, "terminationGracePeriodSeconds", at);
+    if (key !== "readinessProbe") {
+      if (successThreshold !== 1) errors.invalid(`${at}.successThreshold`, successThreshold, "must be 1");
+    } else if (grace !== undefined) {
+      errors.invalid(`${at}.terminationGracePeriodSeconds`, grace, "must not be set for readinessProbes");
     }
   }
 }
 
 /** Exactly one handler type is set. */
-function validateHandler(
-  holder: JsonObject,
-  grace: number | undefined,
-  field: string,
-  errors: FieldErrors,
-): void {
+function validateHandler(handler: Handler, spec: PodSpec, field: string, errors: FieldErrors): void {
+  const { exec, httpGet, tcpSocket, grpc, sleep } = handler;
+  const grace = spec.terminationGracePeriodSeconds;
+  if (exec) {
+    if (!exec.command?.length) errors.required(`${field}.exec.command`);
+  } else if (httpGet) validateHttpGet(httpGet, `${field}.httpGet`, errors);
+  else if (tcpSocket) errors.portNumberOrName(`${field}.tcpSocket.port`, tcpSocket.port);
+  else if (grpc) {
+    errors.portNumber(`${field}.grpc.port`, grpc.port);
+    errors.oneOf(grpc, "mode", `${field}.grpc`, ["Plaintext", "TLS"], POINTER);
+  } else if (!sleep) errors.required(field, "must specify a handler type");
+  else if (grace !== undefined && (sleep.seconds < 0 || sleep.seconds > grace)) {
+    const why = `must be non-negative and less than terminationGracePeriodSeconds (${grace})`;
+    errors.invalid(`${field}.sleep`, sleep.seconds, why);
+  }
   let count = 0;
   for (const key of HANDLERS) {
-    if (!hasField(holder, key)) continue;
-    const path = `${field}.${key}`;
-    if (count > 0) errors.forbidden(path, "may not specify more than 1 handler type");
-    else validateAction(key, objectIn(holder, key), grace, path, errors);
-    count++;
-  }
-  if (count === 0) errors.required(field, "must specify a handler type");
-}
-
-function validateAction(
-  key: (typeof HANDLERS)[number],
-  action: JsonObject,
-  grace: number | undefined,
-  field: string,
-  errors: FieldErrors,
-): void {
-  if (key === "exec") {
-    if (stringsIn(action, "command").length === 0) errors.required(`${field}.command`);
-  } else if (key === "httpGet") validateHttpGet(action, field, errors);
-  else if (key === "tcpSocket") errors.portNumberOrName(`${field}.port`, fieldOf(action, "port"));
-  else if (key === "grpc") errors.portNumber(`${field}.port`, numberIn(action, "port"));
-  else {
-    const seconds = numberIn(action, "seconds");
-    if (grace !== undefined && (seconds < 0 || seconds > grace)) {
-      const text = `must be non-negative and less than terminationGracePeriodSeconds (${grace})`;
-      errors.invalid(field, seconds, text);
-    }
+    if (handler[key] && ++count > 1)
+      errors.forbidden(`${field}.${key}`, "may not specify more than 1 handler type");
   }
 }
 
-function validateHttpGet(action: JsonObject, field: string, errors: FieldErrors): void {
-  if (stringIn(action, "path") === "") errors.required(`${field}.path`);
-  errors.portNumberOrName(`${field}.port`, fieldOf(action, "port"));
-  const scheme = stringIn(action, "scheme");
-  if (scheme !== "HTTP" && scheme !== "HTTPS") {
+function validateHttpGet(action: HTTPGetAction, field: string, errors: FieldErrors): void {
+  const { scheme = "", protocol, host } = action;
+  errors.requiredString(action, "path", field);
+  errors.portNumberOrName(`${field}.port`, action.port);
+  if (scheme !== "HTTP" && scheme !== "HTTPS")
     errors.notSupported(`${field}.scheme`, scheme, ["HTTP", "HTTPS"]);
-  }
-  for (const header of objectsIn(action, "httpHeaders")) {
-    errors.string(`${field}.httpHeaders`, stringIn(header, "name"), checkHttpHeaderName);
-  }
+  action.httpHeaders?.forEach(({ name }) => {
+    errors.string(`${field}.httpHeaders`, name, checkHttpHeaderName);
+  });
+  if (protocol === undefined) return;
+  errors.oneOf(action, "protocol", field, ["HTTP1", "HTTP2"], POINTER);
+  if (protocol !== "HTTP2") return;
+  if (scheme !== "HTTP") errors.invalid(`${field}.protocol`, protocol, "is only supported with HTTP (H2C)");
+  else if (host) errors.invalid(`${field}.host`, host, 'must be empty when `protocol` is "HTTP2"');
 }

@@ -1,101 +1,161 @@
-/** Validation of in-place pod resize: only CPU and memory of long-running containers may change. */
-import {
-  type FieldError,
-  fieldOf,
-  hasField,
-  type JsonObject,
-  jsonEqual,
-  type KubernetesObject,
-  objectIn,
-  objectsIn,
-  Quantity,
-  stringIn,
-} from "@quorate/object";
-import { FieldErrors } from "@quorate/schema";
+/** Validation of in-place pod resize: only CPU, memory and the size of memory-backed volumes may change. */
+import { type FieldError, Quantity, semanticEqual } from "@quorate/object";
+import { FieldErrors, type StrategyContext } from "@quorate/schema";
+import type { Container, Pod, PodSpec, ResourceRequirements } from "@quorate/schema/api/core/v1";
+import { isMirror } from "../annotations.ts";
+import { isSidecar } from "../containers.ts";
 import { qosClassOf } from "../qos.ts";
-import { validatePodSpec } from "./pod.ts";
+import { uncoveredClaimResources } from "./claim-resources.ts";
+import { type Gates, PodOptions } from "./options.ts";
+import { validatePodFields } from "./pod.ts";
+import { shownResources } from "./shown-values.ts";
 
-const MIRROR = "kubernetes.io/config.mirror";
+const HALVES = ["requests", "limits"] as const;
 const ONLY = "only cpu and memory resources are mutable";
-const PARTS = ["requests", "limits"] as const;
 
 /** Field errors of a write of `resize`. */
-export function validateResize(next: KubernetesObject, current: KubernetesObject): FieldError[] {
+export function validateResize(next: Pod, current: Pod, { gates }: StrategyContext): FieldError[] {
   const errors = new FieldErrors();
-  const reject = (what: string) => {
-    errors.forbidden("", `${what} pods cannot be resized`);
+  const [spec, old] = [next.spec, current.spec];
+  if (isMirror(current) || old.os?.name === "windows") {
+    errors.forbidden("[]", `${isMirror(current) ? "static" : "windows"} pods cannot be resized`);
     return errors.list;
-  };
-  if (current.metadata.annotations?.[MIRROR] !== undefined) return reject("static");
-  if (stringIn(objectIn(current.spec, "os"), "name") === "windows") return reject("windows");
-  validatePodSpec(next.spec ?? {}, "spec", errors, true);
-  const before = stringIn(current.status, "qosClass") || qosClassOf(current.spec ?? {});
-  if (qosClassOf(next.spec ?? {}) !== before) {
-    errors.invalid("spec", before, "Pod QOS Class may not change as a result of resizing");
   }
-  const running = objectsIn(current.status, "containerStatuses").find((item) =>
-    hasField(objectIn(item, "state"), "running"),
-  );
-  if (running !== undefined && !hasField(running, "resources")) {
+  validatePodFields(next, errors, new PodOptions(gates, current));
+  if (qosClassOf(spec, gates) !== (current.status.qosClass || qosClassOf(old, gates))) {
+    errors.invalid(
+      "spec",
+      next.status.qosClass ?? "",
+      "Pod QOS Class may not change as a result of resizing",
+    );
+  }
+  const running = current.status.containerStatuses?.find(({ state }) => state.running);
+  if (running && !running.resources)
     errors.forbidden("spec", "Pod running on node without support for resize");
-  }
-  validateInitContainers(next, current, errors);
-  objectsIn(current.spec, "containers").forEach((old, index) => {
-    const container = objectsIn(next.spec, "containers")[index] ?? {};
-    validateRemoved(container, old, `spec.containers[${index}].resources`, errors);
-    if (!isSameButSize(container, old)) errors.forbidden("spec", ONLY);
-  });
+  if (HALVES.some((half) => spec.resources?.[half] || old.resources?.[half])) {
+    if (!gates.isEnabled("InPlacePodLevelResourcesVerticalScaling")) {
+      const why =
+        "resize of pods with pod-level resources is forbidden when InPlacePodLevelResourcesVerticalScalingEnabled feature gate is disabled";
+      errors.forbidden("[]", why);
+      return errors.list;
+    }
+    validatePodLevel(next, old.resources, errors, gates);
+  } else if (!semanticEqual(spec.resources, old.resources) && errors.list.length === 0)
+    errors.forbidden("spec", ONLY);
+  if (!validateOrder(spec, old, errors)) return errors.list;
+  validateContainers(spec, old, errors);
+  if (gates.isEnabled("InPlacePodVerticalScalingMemoryBackedVolumes")) validateVolumeSizes(spec, old, errors);
   return errors.list;
 }
 
-/** Only sidecars (restartable init containers) can be resized. */
-function validateInitContainers(
-  next: KubernetesObject,
-  current: KubernetesObject,
+/** Whether the two differ in CPU and memory alone. */
+function isSameButSize(next: ResourceRequirements, old: ResourceRequirements): boolean {
+  const others = ({ cpu: _cpu, memory: _memory, ...rest }: Record<string, string> = {}) => rest;
+  return (
+    semanticEqual(next.claims, old.claims) &&
+    HALVES.every((half) => semanticEqual(others(next[half]), others(old[half]), half))
+  );
+}
+
+function validateRemoved(
+  next: ResourceRequirements,
+  old: ResourceRequirements,
+  field: string,
   errors: FieldErrors,
+  level = "",
 ): void {
-  objectsIn(current.spec, "initContainers").forEach((old, index) => {
-    const container = objectsIn(next.spec, "initContainers")[index] ?? {};
-    const at = `spec.initContainers[${index}]`;
-    if (stringIn(container, "restartPolicy") !== "Always") {
-      if (!jsonEqual(container, old)) {
-        errors.forbidden("spec", "resources for non-sidecar init containers are immutable");
-      }
-      return;
+  for (const half of HALVES) {
+    const isRemoved = Object.keys(old[half] ?? {}).some((name) => !Object.hasOwn(next[half] ?? {}, name));
+    if (isRemoved)
+      errors.forbidden(`${field}.resources.${half}`, `${level}resource ${half} cannot be removed`);
+  }
+}
+
+function validatePodLevel(pod: Pod, old: ResourceRequirements = {}, errors: FieldErrors, gates: Gates): void {
+  const { resources } = pod.spec;
+  if (resources === undefined) {
+    errors.forbidden("spec.resources", "pod-level resources cannot be removed");
+    return;
+  }
+  validateRemoved(resources, old, "spec", errors, "pod-level ");
+  if (!isSameButSize(resources, old)) errors.forbidden("spec", `${ONLY} at pod-level`);
+  const uncovered = gates.isEnabled("DRANodeAllocatableResources") ? uncoveredClaimResources(pod) : undefined;
+  if (uncovered) errors.invalid("spec.resources", shownResources(resources), uncovered);
+}
+
+/** Returns whether the pod has the same containers in the same order. */
+function validateOrder(spec: PodSpec, old: PodSpec, errors: FieldErrors): boolean {
+  const before = errors.list.length;
+  for (const list of ["containers", "initContainers"] as const) {
+    const [now, former] = [spec[list] ?? [], old[list] ?? []];
+    if (now.length !== former.length) {
+      errors.forbidden(`spec.${list}`, `${list} may not be added or removed on resize`);
+      continue;
     }
-    validateRemoved(container, old, `${at}.resources`, errors);
-    if (!isSameButSize(container, old)) {
+    now.forEach(({ name }, index) => {
+      if (name === former[index]!.name) return;
+      errors.forbidden(`spec.${list}[${index}].name`, `${list} may not be renamed or reordered on resize`);
+    });
+  }
+  return errors.list.length === before;
+}
+
+function validateContainers(spec: PodSpec, old: PodSpec, errors: FieldErrors): void {
+  for (const list of ["initContainers", "containers"] as const) {
+    spec[list]?.forEach(({ resources }, index) => {
+      validateRemoved(resources, old[list]![index]!.resources, `spec.${list}[${index}]`, errors);
+    });
+  }
+  spec.containers?.forEach((container, index) => {
+    if (!isOnlyResized(container, old.containers![index]!)) errors.forbidden("spec", ONLY);
+  });
+  spec.initContainers?.forEach((container, index) => {
+    const at = `spec.initContainers[${index}]`;
+    const former = old.initContainers![index]!;
+    if (!isOnlyResized(container, former)) {
       errors.forbidden(at, "only cpu and memory resources for init or sidecar containers are mutable");
+    }
+    if (isSidecar(container) || semanticEqual(container, former)) return;
+    for (const { restartPolicy } of container.resizePolicy ?? []) {
+      if (restartPolicy !== "RestartContainer") continue;
+      errors.forbidden(
+        at,
+        "non-sidecar init containers with a resize policy of RestartContainer cannot be resized",
+      );
     }
   });
 }
 
-function validateRemoved(container: JsonObject, old: JsonObject, field: string, errors: FieldErrors): void {
-  for (const part of PARTS) {
-    const now = objectIn(objectIn(container, "resources"), part);
-    const before = objectIn(objectIn(old, "resources"), part);
-    const isRemoved = Object.keys(before).some((name) => !hasField(now, name));
-    if (isRemoved) errors.forbidden(`${field}.${part}`, `resource ${part} cannot be removed`);
-  }
+function isOnlyResized(next: Container, old: Container): boolean {
+  return (
+    isSameButSize(next.resources, old.resources) && semanticEqual({ ...next, resources: old.resources }, old)
+  );
 }
 
-/** Whether two differ in CPU and memory alone. */
-function isSameButSize(container: JsonObject, old: JsonObject): boolean {
-  const { resources: _now, ...rest } = container;
-  const { resources: _before, ...others } = old;
-  if (!jsonEqual(rest, others)) return false;
-  const [now, before] = [objectIn(container, "resources"), objectIn(old, "resources")];
-  if (!jsonEqual(fieldOf(now, "claims") ?? null, fieldOf(before, "claims") ?? null)) return false;
-  return PARTS.every((part) => isSameBeside(objectIn(now, part), objectIn(before, part)));
-}
-
-function isSameBeside(now: JsonObject, before: JsonObject): boolean {
-  const names = new Set([...Object.keys(now), ...Object.keys(before)]);
-  for (const name of names) {
-    if (name === "cpu" || name === "memory") continue;
-    const [a, b] = [now[name], before[name]];
-    if (a === undefined || b === undefined) return false;
-    if (Quantity.parse(a as string).compare(Quantity.parse(b as string)) !== 0) return false;
+function validateVolumeSizes({ volumes = [] }: PodSpec, old: PodSpec, errors: FieldErrors): void {
+  if (volumes.length !== (old.volumes?.length ?? 0)) {
+    errors.forbidden("spec.volumes", "volumes may not be added or removed on resize");
+    return;
   }
-  return true;
+  volumes.forEach((volume, index) => {
+    const at = `spec.volumes[${index}]`;
+    const former = old.volumes![index]!;
+    const { emptyDir } = volume;
+    const unsized = {
+      ...volume,
+      emptyDir: emptyDir && { ...emptyDir, sizeLimit: former.emptyDir?.sizeLimit },
+    };
+    const size = Quantity.parse(emptyDir?.sizeLimit ?? "0");
+    const before = Quantity.parse(former.emptyDir?.sizeLimit ?? "0");
+    const sizeField = `${at}.emptyDir.sizeLimit`;
+    if (volume.name !== former.name) {
+      errors.forbidden(`${at}.name`, "volumes may not be renamed or reordered on resize");
+    } else if (!semanticEqual(unsized, former)) {
+      errors.forbidden(at, "only sizeLimit of memory-backed emptyDir volumes is mutable on resize");
+    } else if ((size.sign === 0) !== (before.sign === 0)) {
+      errors.forbidden(sizeField, "adding or removing sizeLimit on an existing volume is not allowed");
+    } else if (size.compare(before) !== 0 && emptyDir?.medium !== "Memory") {
+      errors.forbidden(sizeField, "sizeLimit is only mutable for memory-backed emptyDir volumes");
+    }
+  });
 }

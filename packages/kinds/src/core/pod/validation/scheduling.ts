@@ -1,220 +1,170 @@
-/** Validation of tolerations, affinity, topology spread constraints and scheduling gates. */
-import {
-  checkDns1123Label,
-  checkDns1123Subdomain,
-  checkLabelValue,
-  checkQualifiedName,
-  fieldOf,
-  hasField,
-  type JsonObject,
-  listIn,
-  numberIn,
-  objectIn,
-  objectsIn,
-  stringIn,
-  stringsIn,
-} from "@quorate/object";
-import { type FieldErrors, POINTER } from "@quorate/schema";
-import { validateSelectorIn, valueCountErrors } from "../../../generic/validation.ts";
+/** Validation of affinity and topology spread constraints. */
+import { checkDns1123Label } from "@quorate/object";
+import { FieldErrors, POINTER } from "@quorate/schema";
+import type {
+  Affinity,
+  PodAffinityTerm,
+  PodSpec,
+  TopologySpreadConstraint,
+} from "@quorate/schema/api/core/v1";
+import { validateLabelSelector } from "../../../generic/validation.ts";
+import { PREFERRED, podAffinityTerms, REQUIRED } from "../affinity-terms.ts";
+import { hasInvalidLabelValue, validateNodeSelector, validateNodeSelectorTerm } from "./node-selector.ts";
+import type { PodOptions } from "./options.ts";
 
-const EFFECTS = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
+const ACTIONS = ["DoNotSchedule", "ScheduleAnyway"];
+const NODE_POLICIES = ["Honor", "Ignore"];
+const NEEDS_SELECTOR = "must not be specified when labelSelector is not set";
+const IN_BOTH = "exists in both matchLabelKeys and labelSelector";
 
-export function validateTolerations(spec: JsonObject, field: string, errors: FieldErrors): void {
-  objectsIn(spec, "tolerations").forEach((toleration, index) => {
-    const at = `${field}.tolerations[${index}]`;
-    const key = stringIn(toleration, "key");
-    const operator = stringIn(toleration, "operator");
-    const value = stringIn(toleration, "value");
-    if (key !== "") errors.string(`${at}.key`, key, checkQualifiedName);
-    else if (operator !== "Exists") {
-      const text = 'operator must be Exists when `key` is empty, which means "match all values and all keys"';
-      errors.invalid(`${at}.operator`, operator, text);
-    }
-    if (hasField(toleration, "tolerationSeconds") && stringIn(toleration, "effect") !== "NoExecute") {
-      const text = "effect must be 'NoExecute' when `tolerationSeconds` is set";
-      errors.invalid(`${at}.effect`, stringIn(toleration, "effect"), text);
-    }
-    if (operator === "" || operator === "Equal") {
-      const bad = checkLabelValue(value);
-      if (bad.length > 0) errors.invalid(`${at}.operator`, value, bad.join(";"));
-    } else if (operator === "Exists") {
-      if (value !== "") {
-        errors.invalid(`${at}.operator`, value, "value must be empty when `operator` is 'Exists'");
-      }
-    } else errors.notSupported(`${at}.operator`, operator, ["Equal", "Exists"]);
-    errors.oneOf(toleration, "effect", at, EFFECTS, { optional: true });
+type KeyedTerm = Pick<PodAffinityTerm, "labelSelector" | "matchLabelKeys" | "mismatchLabelKeys">;
+type Check<Term> = (term: Term, field: string, errors: FieldErrors) => void;
+
+function fails<Term>(terms: readonly Term[] | undefined, check: Check<Term>): boolean {
+  const errors = new FieldErrors();
+  return (terms ?? []).some((term) => {
+    check(term, "", errors);
+    return errors.list.length > 0;
   });
 }
 
-export function validateTopologySpread(spec: JsonObject, field: string, errors: FieldErrors): void {
-  const constraints = objectsIn(spec, "topologySpreadConstraints");
-  if (constraints.length === 0) return;
-  const pairs = constraints.map((one) =>
-    JSON.stringify([stringIn(one, "topologyKey"), stringIn(one, "whenUnsatisfiable")]),
-  );
+function validateSelectors(
+  term: PodAffinityTerm,
+  field: string,
+  errors: FieldErrors,
+  allowsAnyValue = false,
+): void {
+  for (const key of ["labelSelector", "namespaceSelector"] as const) {
+    if (term[key]) validateLabelSelector(term[key], `${field}.${key}`, errors, allowsAnyValue);
+  }
+}
+
+const hasInvalidNodeValue = ({ affinity }: PodSpec) =>
+  hasInvalidLabelValue(affinity?.nodeAffinity?.[REQUIRED]?.nodeSelectorTerms);
+const hasInvalidAffinitySelector = ({ affinity }: PodSpec) =>
+  fails(podAffinityTerms(affinity), ({ term }, field, errors) => validateSelectors(term, field, errors));
+const hasInvalidSpreadSelector = (spec: PodSpec) => fails(spec.topologySpreadConstraints, validateSelectors);
+const failsMergedKeys = (spec: PodSpec) => fails(spec.topologySpreadConstraints, validateMergedKeys);
+const failsUnmergedKeys = (spec: PodSpec) => fails(spec.topologySpreadConstraints, validateUnmergedKeys);
+
+function validateWeight(weight: number, field: string, errors: FieldErrors): void {
+  if (weight < 1 || weight > 100) errors.invalid(field, weight, "must be in the range 1-100");
+}
+
+/** `field` is the path of `affinity`. */
+export function validateAffinity(
+  affinity: Affinity,
+  field: string,
+  errors: FieldErrors,
+  options: PodOptions,
+): void {
+  const required = affinity.nodeAffinity?.[REQUIRED];
+  if (required) {
+    validateNodeSelector(
+      required,
+      `${field}.nodeAffinity.${REQUIRED}`,
+      errors,
+      options.oldHas(hasInvalidNodeValue),
+    );
+  }
+  affinity.nodeAffinity?.[PREFERRED]?.forEach(({ weight, preference }, index) => {
+    const at = `${field}.nodeAffinity.${PREFERRED}[${index}]`;
+    validateWeight(weight, `${at}.weight`, errors);
+    validateNodeSelectorTerm(preference, `${at}.preference`, errors, true);
+  });
+  for (const { term, field: at, weight } of podAffinityTerms(affinity, field)) {
+    if (weight) validateWeight(...weight, errors);
+    validateSelectors(term, at, errors, options.oldHas(hasInvalidAffinitySelector));
+    for (const name of term.namespaces ?? []) errors.string(`${at}.namespace`, name, checkDns1123Label);
+    validateMergedKeys(term, at, errors);
+    if (term.topologyKey === "") errors.required(`${at}.topologyKey`, "can not be empty");
+    errors.qualifiedName(`${at}.topologyKey`, term.topologyKey);
+  }
+}
+
+/** Label keys that a new pod adds to the selector: there, each may occur once. */
+function validateMergedKeys(term: KeyedTerm, field: string, errors: FieldErrors): void {
+  const { labelSelector: selector, matchLabelKeys, mismatchLabelKeys } = term;
+  for (const list of ["matchLabelKeys", "mismatchLabelKeys"] as const) {
+    const keys = term[list];
+    if (keys === undefined) continue;
+    if (selector === undefined) errors.forbidden(`${field}.${list}`, NEEDS_SELECTOR);
+    else for (const [index, key] of keys.entries()) errors.qualifiedName(`${field}.${list}[${index}]`, key);
+  }
+  if (matchLabelKeys === undefined) return;
+  const indexes = new Map(matchLabelKeys.map((key, index) => [key, index]));
+  const selected = new Set(Object.keys(selector?.matchLabels ?? {}));
+  for (const { key } of selector?.matchExpressions ?? []) {
+    // Compat: the path lacks `matchLabelKeys`.
+    if (indexes.has(key) && selected.has(key)) errors.invalid(`${field}[${indexes.get(key)}]`, key, IN_BOTH);
+    selected.add(key);
+  }
+  const mismatched = new Set(mismatchLabelKeys);
+  matchLabelKeys.forEach((key, index) => {
+    if (!mismatched.has(key)) return;
+    errors.invalid(
+      `${field}.matchLabelKeys[${index}]`,
+      key,
+      "exists in both matchLabelKeys and mismatchLabelKeys",
+    );
+  });
+}
+
+/** Label keys that the scheduler adds to the selector: there, none may occur. */
+function validateUnmergedKeys(
+  { labelSelector, matchLabelKeys }: KeyedTerm,
+  field: string,
+  errors: FieldErrors,
+): void {
+  if (matchLabelKeys === undefined) return;
+  const at = `${field}.matchLabelKeys`;
+  if (labelSelector === undefined) errors.forbidden(at, NEEDS_SELECTOR);
+  const { matchLabels = {}, matchExpressions = [] } = labelSelector ?? {};
+  const selected = new Set([...Object.keys(matchLabels), ...matchExpressions.map(({ key }) => key)]);
+  matchLabelKeys.forEach((key, index) => {
+    errors.qualifiedName(`${at}[${index}]`, key);
+    if (selected.has(key)) errors.invalid(`${at}[${index}]`, key, IN_BOTH);
+  });
+}
+
+/** The gates decide, unless the old spec breaks their rule. */
+function keyCheckOf(options: PodOptions): Check<KeyedTerm> {
+  if (!options.gates.isEnabled("MatchLabelKeysInPodTopologySpread")) return validateUnmergedKeys;
+  const isMerged = options.gates.isEnabled("MatchLabelKeysInPodTopologySpreadSelectorMerge")
+    ? !options.oldHas(failsMergedKeys)
+    : options.oldHas(failsUnmergedKeys);
+  return isMerged ? validateMergedKeys : validateUnmergedKeys;
+}
+
+/** `field` is the path of the list. */
+export function validateTopologySpread(
+  constraints: readonly TopologySpreadConstraint[],
+  field: string,
+  errors: FieldErrors,
+  options: PodOptions,
+): void {
+  const pairs = constraints.map((one) => JSON.stringify([one.topologyKey, one.whenUnsatisfiable]));
   const lastIndexes = new Map(pairs.map((pair, index) => [pair, index]));
+  const validateKeys = keyCheckOf(options);
   constraints.forEach((constraint, index) => {
-    const at = `${field}.topologySpreadConstraints[${index}]`;
-    const key = stringIn(constraint, "topologyKey");
-    const action = stringIn(constraint, "whenUnsatisfiable");
-    const skew = numberIn(constraint, "maxSkew");
-    if (skew <= 0) errors.invalid(`${at}.maxSkew`, skew, "must be greater than zero");
+    const at = `${field}[${index}]`;
+    const { maxSkew, topologyKey: key, whenUnsatisfiable: action, minDomains } = constraint;
+    if (maxSkew <= 0) errors.invalid(`${at}.maxSkew`, maxSkew, "must be greater than zero");
     if (key === "") errors.required(`${at}.topologyKey`, "can not be empty");
-    if (action !== "DoNotSchedule" && action !== "ScheduleAnyway") {
-      errors.notSupported(`${at}.whenUnsatisfiable`, action, ["DoNotSchedule", "ScheduleAnyway"]);
-    }
+    if (!ACTIONS.includes(action)) errors.notSupported(`${at}.whenUnsatisfiable`, action, ACTIONS);
     if (lastIndexes.get(pairs[index]!) !== index) {
       errors.duplicate(`${at}.{topologyKey, whenUnsatisfiable}`, `{${key}, ${action}}`);
     }
-    if (hasField(constraint, "minDomains")) {
-      const domains = numberIn(constraint, "minDomains");
-      if (domains <= 0) errors.invalid(`${at}.minDomains`, domains, "must be greater than zero");
+    if (minDomains !== undefined) {
+      if (minDomains <= 0) errors.invalid(`${at}.minDomains`, minDomains, "must be greater than zero");
       if (action !== "DoNotSchedule") {
-        const text = `can only use minDomains if whenUnsatisfiable=DoNotSchedule, not ${action}`;
-        errors.invalid(`${at}.minDomains`, numberIn(constraint, "minDomains"), text);
+        const why = `can only use minDomains if whenUnsatisfiable=DoNotSchedule, not ${action}`;
+        errors.invalid(`${at}.minDomains`, minDomains, why);
       }
     }
-    for (const policy of ["nodeAffinityPolicy", "nodeTaintsPolicy"]) {
-      errors.oneOf(constraint, policy, at, ["Honor", "Ignore"], POINTER);
-    }
-    validateLabelKeys(constraint, "matchLabelKeys", at, errors);
-    validateSelectorIn(constraint, "labelSelector", at, errors);
-  });
-}
-
-/** Keys of the pod's own labels, which need a selector that they add to. */
-function validateLabelKeys(holder: JsonObject, key: string, field: string, errors: FieldErrors): void {
-  const keys = stringsIn(holder, key);
-  if (keys.length > 0 && !hasField(holder, "labelSelector")) {
-    errors.forbidden(`${field}.${key}`, "must not be specified when labelSelector is not set");
-  }
-  keys.forEach((label, index) => {
-    errors.string(`${field}.${key}[${index}]`, label, checkQualifiedName);
-  });
-}
-
-export function validateAffinity(spec: JsonObject, field: string, errors: FieldErrors): void {
-  if (!hasField(spec, "affinity")) return;
-  const affinity = objectIn(spec, "affinity");
-  validateNodeAffinity(objectIn(affinity, "nodeAffinity"), `${field}.affinity.nodeAffinity`, errors);
-  for (const kind of ["podAffinity", "podAntiAffinity"]) {
-    const terms = objectIn(affinity, kind);
-    const path = `${field}.affinity.${kind}`;
-    objectsIn(terms, REQUIRED).forEach((term, index) => {
-      validatePodTerm(term, `${path}.${REQUIRED}[${index}]`, errors);
-    });
-    objectsIn(terms, PREFERRED).forEach((weighted, index) => {
-      const at = `${path}.${PREFERRED}[${index}]`;
-      validateWeight(weighted, at, errors);
-      validatePodTerm(objectIn(weighted, "podAffinityTerm"), `${at}.podAffinityTerm`, errors);
-    });
-  }
-}
-
-const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
-const PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution";
-
-function validateWeight(term: JsonObject, field: string, errors: FieldErrors): void {
-  const weight = numberIn(term, "weight");
-  if (weight < 1 || weight > 100) errors.invalid(`${field}.weight`, weight, "must be in the range 1-100");
-}
-
-function validatePodTerm(term: JsonObject, field: string, errors: FieldErrors): void {
-  validateLabelKeys(term, "matchLabelKeys", field, errors);
-  validateLabelKeys(term, "mismatchLabelKeys", field, errors);
-  validateSelectorIn(term, "labelSelector", field, errors);
-  validateSelectorIn(term, "namespaceSelector", field, errors);
-  for (const name of stringsIn(term, "namespaces"))
-    errors.string(`${field}.namespace`, name, checkDns1123Label);
-  const key = stringIn(term, "topologyKey");
-  if (key === "") errors.required(`${field}.topologyKey`, "can not be empty");
-  errors.string(`${field}.topologyKey`, key, checkQualifiedName);
-}
-
-function validateNodeAffinity(affinity: JsonObject, field: string, errors: FieldErrors): void {
-  if (hasField(affinity, REQUIRED)) {
-    validateNodeSelector(objectIn(affinity, REQUIRED), `${field}.${REQUIRED}`, errors);
-  }
-  objectsIn(affinity, PREFERRED).forEach((term, index) => {
-    const at = `${field}.${PREFERRED}[${index}]`;
-    const weight = numberIn(term, "weight");
-    if (weight <= 0 || weight > 100) errors.invalid(`${at}.weight`, weight, "must be in the range 1-100");
-    validateNodeTerm(objectIn(term, "preference"), `${at}.preference`, errors, false);
-  });
-}
-
-/** A node selector: at least one term. */
-export function validateNodeSelector(selector: JsonObject, field: string, errors: FieldErrors): void {
-  const terms = objectsIn(selector, "nodeSelectorTerms");
-  if (terms.length === 0) {
-    errors.required(`${field}.nodeSelectorTerms`, "must have at least one node selector term");
-  }
-  terms.forEach((term, index) => {
-    validateNodeTerm(term, `${field}.nodeSelectorTerms[${index}]`, errors, true);
-  });
-}
-
-/** A preference may name values that no label can have. */
-function validateNodeTerm(
-  term: JsonObject,
-  field: string,
-  errors: FieldErrors,
-  valuesAreLabels: boolean,
-): void {
-  objectsIn(term, "matchExpressions").forEach((item, index) => {
-    const at = `${field}.matchExpressions[${index}]`;
-    const operator = stringIn(item, "operator");
-    const count = listIn(item, "values").length;
-    const counted = valueCountErrors(operator, count, at);
-    if (counted !== undefined) errors.addAll(counted);
-    else if (operator === "Gt" || operator === "Lt") {
-      if (count !== 1) {
-        errors.required(`${at}.values`, "must be specified single value when `operator` is 'Lt' or 'Gt'");
-      }
-    } else errors.invalid(`${at}.operator`, operator, "not a valid selector operator");
-    errors.string(`${at}.key`, stringIn(item, "key"), checkQualifiedName);
-    if (valuesAreLabels) {
-      stringsIn(item, "values").forEach((value, position) => {
-        errors.string(`${at}.values[${position}]`, value, checkLabelValue);
-      });
-    }
-  });
-  objectsIn(term, "matchFields").forEach((item, index) => {
-    validateNodeField(item, `${field}.matchFields[${index}]`, errors);
-  });
-}
-
-/** The one field that nodes can be selected by is their name. */
-function validateNodeField(item: JsonObject, at: string, errors: FieldErrors): void {
-  const operator = stringIn(item, "operator");
-  const values = stringsIn(item, "values");
-  if (operator !== "In" && operator !== "NotIn") {
-    errors.invalid(`${at}.operator`, operator, "not a valid selector operator");
-  } else if (values.length !== 1) {
-    const text = "must be only one value when `operator` is 'In' or 'NotIn' for node field selector";
-    errors.required(`${at}.values`, text);
-  }
-  const key = stringIn(item, "key");
-  if (key !== "metadata.name") {
-    errors.invalid(`${at}.key`, key, "not a valid field selector key");
-    return;
-  }
-  values.forEach((value, index) => {
-    errors.string(`${at}.values[${index}]`, value, checkDns1123Subdomain);
-  });
-}
-
-export function validateSchedulingGates(spec: JsonObject, field: string, errors: FieldErrors): void {
-  const seen = new Set<string>();
-  objectsIn(spec, "schedulingGates").forEach((gate, index) => {
-    const at = `${field}.schedulingGates[${index}]`;
-    const name = stringIn(gate, "name");
-    errors.string(at, name, checkQualifiedName);
-    if (seen.has(name)) errors.duplicate(at, name);
-    seen.add(name);
-  });
-  objectsIn(spec, "readinessGates").forEach((gate, index) => {
-    const type = String(fieldOf(gate, "conditionType") ?? "");
-    errors.string(`${field}.readinessGates[${index}].conditionType`, type, checkQualifiedName);
+    errors.oneOf(constraint, "nodeAffinityPolicy", at, NODE_POLICIES, POINTER);
+    errors.oneOf(constraint, "nodeTaintsPolicy", at, NODE_POLICIES, POINTER);
+    validateKeys(constraint, at, errors);
+    if (!options.oldHas(hasInvalidSpreadSelector)) validateSelectors(constraint, at, errors);
   });
 }

@@ -1,59 +1,81 @@
 /** Validation of the security contexts of pods and containers. */
-import {
-  hasField,
-  isTrueIn,
-  type JsonObject,
-  listIn,
-  numberIn,
-  objectIn,
-  objectsIn,
-  rangeText,
-  stringIn,
-} from "@quorate/object";
 import { type FieldErrors, POINTER } from "@quorate/schema";
-import { validateDescendingPath } from "./volumes.ts";
+import type {
+  AppArmorProfile,
+  PodSecurityContext,
+  PodSpec,
+  SeccompProfile,
+  SecurityContext,
+} from "@quorate/schema/api/core/v1";
+import { someContainer } from "../containers.ts";
+import { checkDescendingPath, validateId } from "./files.ts";
+import type { PodOptions } from "./options.ts";
+import { shownProfile, shownSecurityContext } from "./shown-values.ts";
+import { validateWindowsOptions } from "./windows.ts";
 
+const PROFILE_TYPES = ["Localhost", "RuntimeDefault", "Unconfined"];
+const PROFILE_BYTES_MAX = 4095;
 const SYSCTL_BYTES_MAX = 253;
 const SYSCTL_TEXT = "^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[\\./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?$";
 const SYSCTL = new RegExp(SYSCTL_TEXT);
-const ID_MAX = 2_147_483_647;
+const NET_SYSCTL = /^net[./]/;
+const IPC_SYSCTL =
+  /^(?:kernel[./](?:sem|shm(?:all|max|mni|_rmid_forced)?|msg(?:max|mnb|mni)?)(?:\*|$)|fs\.mqueue\.|fs\/mqueue\/)/;
+const PADDING = /^\p{White_Space}|\p{White_Space}$/u;
 
-function validateId(holder: JsonObject, key: string, field: string, errors: FieldErrors): void {
-  if (!hasField(holder, key)) return;
-  const id = numberIn(holder, key);
-  if (id < 0 || id > ID_MAX) errors.invalid(`${field}.${key}`, id, rangeText(0, ID_MAX));
+/** Whether Go's `strings.TrimSpace` would change it. */
+export function isPadded(text: string): boolean {
+  return PADDING.test(text);
 }
 
-/** localhostProfile is set if, and only if, the type is Localhost. */
-function validateSeccomp(context: JsonObject, field: string, errors: FieldErrors): void {
-  if (!hasField(context, "seccompProfile")) return;
-  const profile = objectIn(context, "seccompProfile");
+function validateSeccomp(profile: SeccompProfile | undefined, field: string, errors: FieldErrors): void {
+  if (profile === undefined) return;
+  const { type, localhostProfile: name } = profile;
   const at = `${field}.seccompProfile`;
-  const type = stringIn(profile, "type");
-  const types = ["Localhost", "RuntimeDefault", "Unconfined"];
   if (type === "") errors.required(`${at}.type`, "type is required when seccompProfile is set");
-  else if (!types.includes(type)) errors.notSupported(`${at}.type`, type, types);
+  else errors.oneOf(profile, "type", at, PROFILE_TYPES);
   const path = `${at}.localhostProfile`;
-  if (type === "Localhost") {
-    if (!hasField(profile, "localhostProfile")) {
-      errors.required(path, "must be set when seccomp type is Localhost");
-    } else validateDescendingPath(stringIn(profile, "localhostProfile"), path, errors);
-  } else if (hasField(profile, "localhostProfile")) {
-    errors.invalid(path, profile, "can only be set when seccomp type is Localhost");
+  if (type !== "Localhost") {
+    if (name !== undefined)
+      errors.invalid(path, shownProfile(profile), "can only be set when seccomp type is Localhost");
+  } else if (name === undefined) errors.required(path, "must be set when seccomp type is Localhost");
+  else errors.string(path, name, checkDescendingPath);
+}
+
+/** Of the security context at `field`. */
+export function validateAppArmor(
+  profile: AppArmorProfile | undefined,
+  field: string,
+  errors: FieldErrors,
+): void {
+  if (profile === undefined) return;
+  const { type, localhostProfile: name } = profile;
+  const at = `${field}.appArmorProfile`;
+  const path = `${at}.localhostProfile`;
+  if (type === "") errors.required(`${at}.type`, "type is required when appArmorProfile is set");
+  else if (!PROFILE_TYPES.includes(type)) errors.notSupported(`${at}.type`, type, PROFILE_TYPES);
+  else if (type !== "Localhost") {
+    if (name !== undefined) errors.invalid(path, name, "can only be set when AppArmor type is Localhost");
+  } else if (!name) errors.required(path, "must be set when AppArmor type is Localhost");
+  else {
+    if (isPadded(name)) errors.invalid(path, name, "must not be padded with whitespace");
+    if (Buffer.byteLength(name) > PROFILE_BYTES_MAX) errors.tooLong(path, PROFILE_BYTES_MAX);
   }
 }
 
-export function validatePodSecurity(context: JsonObject, field: string, errors: FieldErrors): void {
-  for (const key of ["fsGroup", "runAsUser", "runAsGroup"]) validateId(context, key, field, errors);
-  listIn(context, "supplementalGroups").forEach((group, index) => {
-    const id = Number(group);
-    if (id < 0 || id > ID_MAX)
-      errors.invalid(`${field}.supplementalGroups[${index}]`, id, rangeText(0, ID_MAX));
-  });
-  validateSeccomp(context, field, errors);
+/** The field by which the pod shares the sysctl's namespace with the host, if it does. */
+function sharedNamespace(name: string, spec: PodSpec): string | undefined {
+  if (spec.hostNetwork && NET_SYSCTL.test(name)) return "hostNetwork";
+  return spec.hostIPC && IPC_SYSCTL.test(name) ? "hostIPC" : undefined;
+}
+
+function hasHostSysctl(spec: PodSpec): boolean {
+  return spec.securityContext?.sysctls?.some(({ name }) => sharedNamespace(name, spec)) === true;
+}
+
+function validateSysctls(spec: PodSpec, field: string, errors: FieldErrors, options: PodOptions): void {
   const names = new Set<string>();
-  objectsIn(context, "sysctls").forEach((sysctl, index) => {
-    const name = stringIn(sysctl, "name");
+  spec.securityContext?.sysctls?.forEach(({ name }, index) => {
     const at = `${field}.sysctls[${index}].name`;
     if (name === "") errors.required(at);
     else if (name.length > SYSCTL_BYTES_MAX || !SYSCTL.test(name)) {
@@ -64,28 +86,84 @@ export function validatePodSecurity(context: JsonObject, field: string, errors: 
       );
     } else if (names.has(name)) errors.duplicate(at, name);
     names.add(name);
+    const shared = sharedNamespace(name, spec);
+    if (shared && !options.oldHas(hasHostSysctl)) {
+      errors.invalid(at, name, `may not be specified when '${shared}' is true`);
+    }
   });
-  errors.oneOf(context, "fsGroupChangePolicy", field, ["Always", "OnRootMismatch"], POINTER);
-  errors.oneOf(context, "supplementalGroupsPolicy", field, ["Merge", "Strict"], POINTER);
-  errors.oneOf(context, "seLinuxChangePolicy", field, ["MountOption", "Recursive"], POINTER);
 }
 
-export function validateContainerSecurity(
-  context: JsonObject,
-  hostUsers: boolean,
+/** `context` is that of `spec`. */
+export function validatePodSecurity(
+  context: PodSecurityContext,
+  spec: PodSpec,
   field: string,
   errors: FieldErrors,
+  options: PodOptions,
 ): void {
-  for (const key of ["runAsUser", "runAsGroup"]) validateId(context, key, field, errors);
-  validateSeccomp(context, field, errors);
+  validateId(context.fsGroup, field, ".fsGroup", errors);
+  validateId(context.runAsUser, field, ".runAsUser", errors);
+  validateId(context.runAsGroup, field, ".runAsGroup", errors);
+  context.supplementalGroups?.forEach((group, index) => {
+    validateId(group, field, `.supplementalGroups[${index}]`, errors);
+  });
+  if (context.sysctls) validateSysctls(spec, field, errors, options);
+  errors.oneOf(context, "fsGroupChangePolicy", field, ["Always", "OnRootMismatch"], POINTER);
+  validateSeccomp(context.seccompProfile, field, errors);
+  validateWindowsOptions(context.windowsOptions, field, errors);
+  validateAppArmor(context.appArmorProfile, field, errors);
+  errors.oneOf(context, "supplementalGroupsPolicy", field, ["Merge", "Strict"], POINTER);
+  if (context.seLinuxChangePolicy === undefined) return;
+  const canMount =
+    options.gates.isEnabled("SELinuxMount") ||
+    options.old?.spec.securityContext?.seLinuxChangePolicy !== undefined;
+  errors.oneOf(
+    context,
+    "seLinuxChangePolicy",
+    field,
+    canMount ? ["MountOption", "Recursive"] : ["Recursive"],
+    POINTER,
+  );
+}
+
+function hasSysAdminWithoutEscalation(spec: PodSpec): boolean {
+  return someContainer(
+    spec,
+    ({ securityContext: context }) =>
+      !context?.allowPrivilegeEscalation && context?.capabilities?.add?.includes("CAP_SYS_ADMIN") === true,
+  );
+}
+
+/** `context` is that of a container of `spec`. */
+export function validateContainerSecurity(
+  context: SecurityContext,
+  spec: PodSpec,
+  field: string,
+  errors: FieldErrors,
+  options: PodOptions,
+): void {
+  validateId(context.runAsUser, field, ".runAsUser", errors);
+  validateId(context.runAsGroup, field, ".runAsGroup", errors);
   errors.oneOf(context, "procMount", field, ["Default", "Unmasked"], POINTER);
-  const unmasked = stringIn(context, "procMount") === "Unmasked";
-  if (unmasked && hostUsers) {
+  if (context.procMount === "Unmasked" && spec.hostUsers !== false) {
     errors.invalid(`${field}.procMount`, "Unmasked", "`hostUsers` must be false to use `Unmasked`");
   }
-  if (context.allowPrivilegeEscalation !== false) return;
-  if (isTrueIn(context, "privileged")) {
-    const text = "cannot set `allowPrivilegeEscalation` to false and `privileged` to true";
-    errors.invalid(field, context, text);
+  validateSeccomp(context.seccompProfile, field, errors);
+  if (context.allowPrivilegeEscalation === false) {
+    const reject = (what: string) =>
+      errors.invalid(
+        field,
+        shownSecurityContext(context),
+        `cannot set \`allowPrivilegeEscalation\` to false and ${what}`,
+      );
+    if (context.privileged) reject("`privileged` to true");
+    if (
+      context.capabilities?.add?.includes("CAP_SYS_ADMIN") &&
+      !options.oldHas(hasSysAdminWithoutEscalation)
+    ) {
+      reject("`capabilities.Add` CAP_SYS_ADMIN");
+    }
   }
+  validateWindowsOptions(context.windowsOptions, field, errors);
+  validateAppArmor(context.appArmorProfile, field, errors);
 }

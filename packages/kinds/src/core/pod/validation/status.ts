@@ -1,235 +1,187 @@
 /** Validation of a pod's status, which kubelets and schedulers write; some of it can't be reverted. */
-import {
-  checkDns1123Subdomain,
-  checkQualifiedName,
-  type FieldError,
-  fieldOf,
-  firstByName,
-  hasField,
-  type JsonObject,
-  JsonSet,
-  type KubernetesObject,
-  listIn,
-  numberIn,
-  objectIn,
-  objectsIn,
-  parseIp,
-  stringIn,
-} from "@quorate/object";
-import { FieldErrors } from "@quorate/schema";
-import { validateNewIps } from "../../../generic/validation.ts";
+import { type FieldError, parseIp, rangeText } from "@quorate/object";
+import { FieldErrors, type StrategyContext } from "@quorate/schema";
+import type { Container, Pod, PodIP, PodSpec, PodStatus } from "@quorate/schema/api/core/v1";
+import { checkConditionReason, legacyIpCheck } from "../../../generic/validation.ts";
+import { validateAnnotationUpdates, validatePodAnnotations } from "./annotations.ts";
+import { validateAllocatedResources, validateClaimStatuses } from "./claim-status.ts";
+import { validateId } from "./files.ts";
+import { type Gates, PodOptions } from "./options.ts";
+import { allowsRestartRules, canRestartAll } from "./restart-rules.ts";
 
-const SYSTEM_CONDITIONS = ["PodScheduled", "Ready", "Initialized"];
+const SYSTEM_CONDITIONS: ReadonlySet<string> = new Set([
+  ...["PodScheduled", "Ready", "Initialized", "ContainersReady", "PodReadyToStartContainers"],
+]);
 const GENERATION = "must be a non-negative integer";
-/** The lists of containers in the spec by those of their statuses. */
-const STATUS_LISTS = {
-  containerStatuses: "containers",
-  initContainerStatuses: "initContainers",
-  ephemeralContainerStatuses: "ephemeralContainers",
-} as const;
+/** The lists of container statuses, each with its list in the spec. */
+const LISTS = [
+  ["containerStatuses", "containers"],
+  ["initContainerStatuses", "initContainers"],
+  ["ephemeralContainerStatuses", "ephemeralContainers"],
+] as const;
 const UID_MAX = 2 ** 32 - 1;
-const GID_MAX = 2 ** 31 - 1;
-const HEALTH = ["Healthy", "Unhealthy", "Unknown"];
+const IMAGE_REF_BYTES_MAX = 256;
 
 /** Field errors of a pod's new status. */
-export function validatePodStatus(next: KubernetesObject, current: KubernetesObject): FieldError[] {
+export function validatePodStatus(next: Pod, current: Pod, { gates }: StrategyContext): FieldError[] {
   const errors = new FieldErrors();
-  const status = next.status ?? {};
-  const before = current.status ?? {};
-  validateConditions(status, errors);
-  validateNomination(next, current, errors);
-  const generation = numberIn(status, "observedGeneration");
-  if (generation < 0) errors.invalid("status.observedGeneration", generation, GENERATION);
-  errors.immutable(fieldOf(status, "qosClass"), fieldOf(before, "qosClass"), "status.qosClass");
-  validateRestarts(status, before, next.spec ?? {}, errors);
-  validateClaims(status, next.spec ?? {}, errors);
-  validateIps(status, before, ["podIP", "podIPs"], errors);
-  validateIps(status, before, ["hostIP", "hostIPs"], errors);
-  validateUsers(status, stringIn(objectIn(next.spec, "os"), "name") || "linux", errors);
-  validateAllocated(status, next.spec ?? {}, errors);
+  const options = new PodOptions(gates, current);
+  const [{ spec, status }, before] = [next, current.status];
+  validateAnnotationUpdates(next, current, errors);
+  validatePodAnnotations(next, "metadata.annotations", errors, options);
+  status.conditions?.forEach(({ type, observedGeneration = 0 }, index) => {
+    if (observedGeneration < 0) {
+      errors.invalid(`status.conditions[${index}].observedGeneration`, observedGeneration, GENERATION);
+    }
+    if (!SYSTEM_CONDITIONS.has(type)) errors.qualifiedName(`status.conditions[${index}].Type`, type);
+  });
+  const { nominatedNodeName: node, observedGeneration = 0 } = status;
+  if (node && node !== before.nominatedNodeName) {
+    errors.subdomain("status.nominatedNodeName", node);
+    if (spec.nodeName && gates.isEnabled("ClearingNominatedNodeNameAfterBinding")) {
+      errors.forbidden("status.nominatedNodeName", "may not be set on pods that are already bound to a node");
+    }
+  }
+  if (observedGeneration < 0) errors.invalid("status.observedGeneration", observedGeneration, GENERATION);
+  errors.immutable(status.qosClass ?? "", before.qosClass ?? "", "status.qosClass");
+  validateRestarts(status, before, spec, errors, options);
+  validateClaimStatuses(status, spec, errors);
+  if (status.volumeHealth) validateVolumeHealth(status, spec, errors);
+  validatePodIps(status, before, errors, gates);
+  if (status.hostIPs) {
+    requireFirst(status.hostIPs, status.hostIP, "hostIP", errors);
+    validateIps(status.hostIPs, before.hostIPs, "status.hostIPs", errors, gates);
+  }
+  validateUsers(status, spec.os?.name ?? "linux", errors);
+  validateAllocatedResources(status, spec, errors);
+  if (gates.isEnabled("ImageVolumeWithDigest")) validateImageDigests(status, errors);
   return errors.list;
 }
 
-function validateConditions(status: JsonObject, errors: FieldErrors): void {
-  objectsIn(status, "conditions").forEach((condition, index) => {
-    const at = `status.conditions[${index}]`;
-    const generation = numberIn(condition, "observedGeneration");
-    if (generation < 0) errors.invalid(`${at}.observedGeneration`, generation, GENERATION);
-    const type = stringIn(condition, "type");
-    if (!SYSTEM_CONDITIONS.includes(type)) errors.string(`${at}.Type`, type, checkQualifiedName);
-  });
-}
-
-/** nominatedNodeName may change until the pod is bound to a node. */
-function validateNomination(next: KubernetesObject, current: KubernetesObject, errors: FieldErrors): void {
-  const at = "status.nominatedNodeName";
-  const name = stringIn(next.status, "nominatedNodeName");
-  if (name === "" || name === stringIn(current.status, "nominatedNodeName")) return;
-  errors.string(at, name, checkDns1123Subdomain);
-  if (stringIn(current.spec, "nodeName") !== "") {
-    errors.forbidden(at, "may not be set on pods that are already bound to a node");
-  }
+function firstByName<Item extends { name: string }>(items: readonly Item[] | null = []): Map<string, Item> {
+  return new Map(items?.map((item) => [item.name, item] as const).reverse());
 }
 
 /** A terminated container may run again only if its restart policy allows it. */
 function validateRestarts(
-  status: JsonObject,
-  before: JsonObject,
-  spec: JsonObject,
+  status: PodStatus,
+  before: PodStatus,
+  spec: PodSpec,
   errors: FieldErrors,
+  options: PodOptions,
 ): void {
-  const all = [...objectsIn(spec, "initContainers"), ...objectsIn(spec, "containers")];
-  const restartsAll = all
-    .flatMap((container) => objectsIn(container, "restartPolicyRules"))
-    .some((rule) => rule.action === "RestartAllContainers");
-  for (const [list, containers] of Object.entries(STATUS_LISTS)) {
+  for (const [list, containers] of LISTS) {
+    if (!before[list]?.some(({ state }) => state.terminated)) continue;
     const isEphemeral = containers === "ephemeralContainers";
-    if (restartsAll && !isEphemeral) continue;
-    let statuses: Map<string, JsonObject> | undefined;
-    let specs: Map<string, JsonObject> | undefined;
-    objectsIn(before, list).forEach((old, index) => {
-      const ended = objectIn(old, "state");
-      if (!hasField(ended, "terminated")) return;
-      const name = stringIn(old, "name");
-      statuses ??= firstByName(objectsIn(status, list));
+    const hasRules = allowsRestartRules(options);
+    if (!isEphemeral && hasRules && canRestartAll(spec)) continue;
+    const [statuses, specs] = [firstByName(status[list]), firstByName<Container>(spec[containers])];
+    before[list].forEach(({ name, state: { terminated } }, index) => {
       const now = statuses.get(name);
-      if (now === undefined || hasField(objectIn(now, "state"), "terminated")) return;
-      specs ??= firstByName(objectsIn(spec, containers));
+      if (terminated === undefined || now === undefined || now.state.terminated) return;
       const container = specs.get(name);
-      const exitCode = numberIn(objectIn(ended, "terminated"), "exitCode");
-      if (!isEphemeral && container !== undefined && mayRestart(container, spec, exitCode)) return;
-      const why = "may not be transitioned to non-terminated state";
-      errors.forbidden(`status.${list}[${index}].state`, why);
+      if (!isEphemeral && (container || !hasRules) && mayRestart(container, spec, terminated.exitCode))
+        return;
+      errors.forbidden(`status.${list}[${index}].state`, "may not be transitioned to non-terminated state");
     });
   }
 }
 
-function mayRestart(container: JsonObject, spec: JsonObject, exitCode: number): boolean {
-  const own = stringIn(container, "restartPolicy");
-  if (own !== "") {
-    const rule = objectsIn(container, "restartPolicyRules").find((item) => {
-      const codes = objectIn(item, "exitCodes");
-      const isListed = listIn(codes, "values").includes(exitCode);
-      return codes.operator === "In" ? isListed : codes.operator === "NotIn" && !isListed;
-    });
-    if (rule?.action === "Restart") return true;
-  }
-  const policy = own || stringIn(spec, "restartPolicy");
+function mayRestart(container: Container | undefined, spec: PodSpec, exitCode: number): boolean {
+  const rule = container?.restartPolicyRules?.find(({ exitCodes }) => {
+    const isListed = exitCodes?.values?.includes(exitCode) === true;
+    return exitCodes?.operator === (isListed ? "In" : "NotIn");
+  });
+  if (rule?.action === "Restart") return true;
+  const policy = container?.restartPolicy ?? spec.restartPolicy;
   return policy === "OnFailure" ? exitCode !== 0 : policy !== "Never";
 }
 
-function validateClaims(status: JsonObject, spec: JsonObject, errors: FieldErrors): void {
-  const known = firstByName(objectsIn(spec, "resourceClaims"));
-  const seen = new Set<string>();
-  objectsIn(status, "resourceClaimStatuses").forEach((claim, index) => {
-    const at = `status.resourceClaimStatuses[${index}]`;
-    const name = stringIn(claim, "name");
-    if (!known.has(name)) {
-      errors.invalid(`${at}.name`, name, "must match the name of an entry in `spec.resourceClaims`");
-    }
-    if (seen.has(name)) errors.duplicate(`${at}.name`, name);
-    seen.add(name);
-    errors.pointerString(claim, "resourceClaimName", at, checkDns1123Subdomain);
+function validateVolumeHealth(status: PodStatus, spec: PodSpec, errors: FieldErrors): void {
+  const volumes = firstByName(spec.volumes);
+  status.volumeHealth?.forEach(({ name, healthConditions }, index) => {
+    const at = `status.volumeHealth[${index}]`;
+    if (name !== "" && !volumes.has(name)) errors.notFound(`${at}.name`, name);
+    healthConditions?.forEach((condition, position) => {
+      errors.optionalString(condition, "reason", `${at}.healthConditions[${position}]`, checkConditionReason);
+    });
   });
 }
 
-/** At most one IP of each family; the first is also in the single field. */
-function validateIps(
-  status: JsonObject,
-  before: JsonObject,
-  [one, all]: readonly [string, string],
+const shownIps = (ips: readonly PodIP[] | undefined) => ips?.map(({ ip }) => ({ IP: ip })) ?? null;
+
+function validatePodIps(
+  { podIP, podIPs }: PodStatus,
+  before: PodStatus,
   errors: FieldErrors,
+  gates: Gates,
 ): void {
-  const at = `status.${all}`;
-  const isPod = one === "podIP";
-  const ipsOf = (holder: JsonObject) => objectsIn(holder, all).map((item) => stringIn(item, "ip"));
-  const ips = ipsOf(status);
-  const single = stringIn(status, one);
-  const checkFirst = () => {
-    const first = ips[0];
-    if (first !== undefined && first !== single) {
-      errors.invalid(`${at}[0].ip`, first, `must be equal to \`${one}\``);
-    }
-  };
-  if (!isPod) checkFirst();
-  validateNewIps(
-    ips.map((ip, index) => [`${at}[${index}]`, ip]),
-    new JsonSet(ipsOf(before)),
-    errors,
-  );
-  const families = new Set(ips.map((ip) => parseIp(ip)?.length));
-  if (ips.length > 1 && (families.size !== 2 || ips.length > 2)) {
-    errors.invalid(at, objectsIn(status, all), "may specify no more than one IP for each IP family");
-  }
-  if (!isPod) return;
-  if ((single !== "") !== ips.length > 0) {
-    const why = "podIP and podIPs must either both be set or both be unset";
-    errors.invalid(at, objectsIn(status, all), why);
-  } else checkFirst();
+  if (podIPs) validateIps(podIPs, before.podIPs, "status.podIPs", errors, gates);
+  if (!podIP !== !podIPs) {
+    errors.invalid(
+      "status.podIPs",
+      shownIps(podIPs),
+      "podIP and podIPs must either both be set or both be unset",
+    );
+  } else if (podIPs) requireFirst(podIPs, podIP, "podIP", errors);
 }
 
-function validateUsers(status: JsonObject, os: string, errors: FieldErrors): void {
-  for (const list of Object.keys(STATUS_LISTS)) {
-    objectsIn(status, list).forEach((container, index) => {
-      const user = objectIn(container, "user");
-      if (!hasField(user, "linux")) return;
+function requireFirst(ips: readonly PodIP[], single = "", name: string, errors: FieldErrors): void {
+  const first = ips[0]?.ip ?? single;
+  if (first !== single) errors.invalid(`status.${name}s[0].ip`, first, `must be equal to \`${name}\``);
+}
+
+/** At most one IP of each family; those that the pod already has are not checked again. */
+function validateIps(
+  ips: readonly PodIP[],
+  before: readonly PodIP[] = [],
+  field: string,
+  errors: FieldErrors,
+  gates: Gates,
+): void {
+  // Bound: a stored status has at most two.
+  ips.forEach(({ ip }, index) => {
+    if (!before.some((old) => old.ip === ip))
+      errors.string(`${field}[${index}]`, ip, legacyIpCheck({ gates }));
+  });
+  if (ips.length < 2) return;
+  const unparsed = ips.find(({ ip }) => parseIp(ip) === undefined);
+  if (unparsed) {
+    const detail = `failed to check for dual stack with error:invalid IP[${ips.indexOf(unparsed)}] ${unparsed.ip}`;
+    errors.addAll([{ type: "InternalError", field, detail }]);
+  }
+  if (unparsed || ips.length > 2 || parseIp(ips[0]!.ip)?.length === parseIp(ips[1]!.ip)?.length) {
+    errors.invalid(field, shownIps(ips), "may specify no more than one IP for each IP family");
+  }
+}
+
+function validateUsers(status: PodStatus, system: string, errors: FieldErrors): void {
+  for (const [list] of LISTS) {
+    status[list]?.forEach(({ user }, index) => {
+      if (user?.linux === undefined) return;
       const at = `status.${list}[${index}].user.linux`;
-      const linux = objectIn(user, "linux");
-      if (os === "windows") errors.forbidden(at, "cannot be set for a windows pod");
-      else if (os === "linux") {
-        validateId(`${at}.uid`, numberIn(linux, "uid"), UID_MAX, errors);
-        validateId(`${at}.gid`, numberIn(linux, "gid"), GID_MAX, errors);
-        listIn(linux, "supplementalGroups").forEach((gid, place) => {
-          validateId(`${at}.supplementalGroups[${place}]`, Number(gid), GID_MAX, errors);
-        });
-      }
-    });
-  }
-}
-
-function validateId(field: string, id: number, max: number, errors: FieldErrors): void {
-  if (id < 0 || id > max) errors.invalid(field, id, `must be between 0 and ${max}, inclusive`);
-}
-
-/** A container's allocated devices and their health. */
-function validateAllocated(status: JsonObject, spec: JsonObject, errors: FieldErrors): void {
-  for (const [list, containers] of Object.entries(STATUS_LISTS)) {
-    let specs: Map<string, JsonObject> | undefined;
-    objectsIn(status, list).forEach((item, index) => {
-      const allocated = objectsIn(item, "allocatedResourcesStatus");
-      if (allocated.length === 0) return;
-      const at = `status.${list}[${index}].allocatedResourcesStatus`;
-      if (containers === "ephemeralContainers") {
-        errors.forbidden(at, "must not be specified in container status");
-        return;
-      }
-      specs ??= firstByName(objectsIn(spec, containers));
-      const container = specs.get(stringIn(item, "name"));
-      allocated.forEach((resource, place) => {
-        const name = stringIn(resource, "name");
-        const isKnown = name.startsWith("claim:") || hasField(requestsOf(container), name);
-        if (container !== undefined && !isKnown) {
-          const why = "must match one of the container's resource requests";
-          errors.invalid(`${at}[${place}].name`, name, why);
-        }
-        validateHealth(resource, `${at}[${place}].resources`, errors);
+      if (system === "windows") errors.forbidden(at, "cannot be set for a windows pod");
+      if (system !== "linux") return;
+      const { uid, gid, supplementalGroups } = user.linux;
+      if (uid < 0 || uid > UID_MAX) errors.invalid(`${at}.uid`, uid, rangeText(0, UID_MAX));
+      validateId(gid, at, ".gid", errors);
+      supplementalGroups?.forEach((group, position) => {
+        validateId(group, at, `.supplementalGroups[${position}]`, errors);
       });
     });
   }
 }
 
-function requestsOf(container: JsonObject | undefined): JsonObject {
-  return objectIn(objectIn(container, "resources"), "requests");
-}
-
-function validateHealth(resource: JsonObject, field: string, errors: FieldErrors): void {
-  const seen = new Set<string>();
-  objectsIn(resource, "resources").forEach((device, index) => {
-    const at = `${field}[${index}]`;
-    const health = stringIn(device, "health");
-    const id = stringIn(device, "resourceID");
-    if (!HEALTH.includes(health)) errors.notSupported(`${at}.health`, health, HEALTH);
-    if (seen.has(id)) errors.duplicate(`${at}.resourceID`, id);
-    seen.add(id);
-  });
+function validateImageDigests(status: PodStatus, errors: FieldErrors): void {
+  for (const [list] of LISTS) {
+    status[list]?.forEach(({ volumeMounts }, index) => {
+      volumeMounts?.forEach(({ volumeStatus }, position) => {
+        if (volumeStatus?.image === undefined) return;
+        const { imageRef } = volumeStatus.image;
+        const at = `status.${list}[${index}].volumeMounts[${position}].volumeStatus.imageVolumeStatus.imageRef`;
+        if (!imageRef) errors.required(at, "imageRef must not be empty");
+        else if (Buffer.byteLength(imageRef) > IMAGE_REF_BYTES_MAX) errors.tooLong(at, IMAGE_REF_BYTES_MAX);
+      });
+    });
+  }
 }
