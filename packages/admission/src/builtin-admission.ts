@@ -13,6 +13,7 @@ import {
   silent,
   systemRandom,
 } from "@quorate/base";
+import { DEFAULT_FEATURE_GATES, type FeatureGateName, type FeatureGates } from "@quorate/base/feature-gates";
 import type { JsonObject } from "@quorate/object";
 import type { ConvertObjects, ObjectStores } from "@quorate/registry";
 import { ObjectLookup } from "@quorate/registry";
@@ -53,6 +54,7 @@ import { ExtendedResourceToleration } from "./plugins/pods/extended-resource-tol
 import { ImagePolicyWebhook, readImagePolicy } from "./plugins/pods/image-policy-webhook.ts";
 import { LimitPodHardAntiAffinityTopology } from "./plugins/pods/limit-pod-hard-anti-affinity-topology.ts";
 import { NodeDeclaredFeatureValidator } from "./plugins/pods/node-declared-feature-validator.ts";
+import { PodGroupProtection } from "./plugins/pods/pod-group-protection.ts";
 import { PodNodeSelector, readNodeSelectors } from "./plugins/pods/pod-node-selector.ts";
 import { PodResizeValidator } from "./plugins/pods/pod-resize-validator.ts";
 import {
@@ -99,16 +101,18 @@ export interface BuiltinAdmissionOptions extends AdmissionSettings, ServiceRoute
  */
 export function builtinAdmission(options: BuiltinAdmissionOptions): Admission {
   const { rbac, authorizer, schema, stores, enabled = [] } = options;
-  const factories = pluginFactories(options);
+  const gates = schema?.gates ?? DEFAULT_FEATURE_GATES;
+  const factories = pluginFactories(options, gates);
   const plugins = chosenPlugins(options).flatMap((name) => {
-    const plugin = factories[name]();
+    const gate = PLUGIN_GATES[name];
+    const plugin = gate === undefined || gates.isEnabled(gate) ? factories[name]() : new Idle(name);
     if (plugin !== undefined) return [plugin];
     if (!enabled.includes(name)) return [];
     throw new CodedError("UnknownPlugin", `the admission plugin ${name} needs a schema`);
   });
   // No flag turns these off: in kube-apiserver they are part of validation or of the registry.
   const access = schema && new ParameterAccess(authorizer, schema, new ObjectLookup(stores));
-  const claims = new ClaimAccess(authorizer, new ObjectLookup(stores));
+  const claims = new ClaimAccess(authorizer, new ObjectLookup(stores), gates);
   const signing = new PodCertificateSigning(authorizer);
   const escalation = rbac && new RoleEscalation(rbac, authorizer);
   const privileges = options.allowsPrivileged === false ? new DenyPrivileged() : undefined;
@@ -117,9 +121,18 @@ export function builtinAdmission(options: BuiltinAdmissionOptions): Admission {
   );
 }
 
+/** Plugins that do nothing while their feature gate is disabled. */
+const PLUGIN_GATES: Readonly<Partial<Record<PluginName, FeatureGateName>>> = {
+  ClusterTrustBundleAttest: "ClusterTrustBundle",
+  MutatingAdmissionPolicy: "MutatingAdmissionPolicy",
+  PodGroupProtection: "GenericWorkload",
+  PodTopologyLabels: "PodTopologyLabelsAdmission",
+};
+
 /** One factory for each name in plugin-names.ts. Those that need a schema return undefined without one. */
 function pluginFactories(
   options: BuiltinAdmissionOptions,
+  gates: FeatureGates,
 ): Record<PluginName, () => AdmissionPlugin | undefined> {
   const { stores, authorizer, schema, configurations = {} } = options;
   const { clock = new SystemClock(), random = systemRandom(), log = silent } = options;
@@ -137,7 +150,7 @@ function pluginFactories(
     LimitPodHardAntiAffinityTopology: () => new LimitPodHardAntiAffinityTopology(),
     LimitRanger: () => new LimitRanger(objects),
     ServiceAccount: () => new ServiceAccount(objects, clock, random),
-    NodeRestriction: () => new NodeRestriction(objects, authorizer),
+    NodeRestriction: () => new NodeRestriction(objects, authorizer, gates),
     TaintNodesByCondition: () => new TaintNodesByCondition(),
     AlwaysPullImages: () => new AlwaysPullImages(),
     ImagePolicyWebhook: () => {
@@ -147,7 +160,7 @@ function pluginFactories(
     PodSecurity: () =>
       new PodSecurity(objects, clock, options.podSecurity ?? configured("PodSecurity", readPodSecurity)),
     PodNodeSelector: () => new PodNodeSelector(objects, configured("PodNodeSelector", readNodeSelectors)),
-    Priority: () => new Priority(objects),
+    Priority: () => new Priority(objects, gates),
     DefaultTolerationSeconds: () => new DefaultTolerationSeconds(options.tolerationSeconds),
     PodTolerationRestriction: () =>
       new PodTolerationRestriction(
@@ -158,8 +171,7 @@ function pluginFactories(
     ExtendedResourceToleration: () => new ExtendedResourceToleration(),
     DefaultStorageClass: () => new DefaultStorageClass(objects),
     StorageObjectInUseProtection: () => new StorageObjectInUseProtection(),
-    // Pod groups are not served by default, here and in kube-apiserver.
-    PodGroupProtection: () => new Idle("PodGroupProtection"),
+    PodGroupProtection: () => new PodGroupProtection(),
     OwnerReferencesPermissionEnforcement: () =>
       schema && new OwnerReferencesPermissionEnforcement(authorizer, schema),
     PersistentVolumeClaimResize: () => new PersistentVolumeClaimResize(objects),

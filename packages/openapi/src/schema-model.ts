@@ -122,12 +122,14 @@ export class SchemaCollector {
 
   #property(field: FieldTable, description: string): JsonObject {
     const out: JsonObject = {};
-    if (description !== "") out.description = description;
+    const hasEnums = this.#schema.gates.isEnabled("OpenAPIEnums");
+    const text = hasEnums ? description : description.split("Possible enum values:")[0]!.trim();
+    if (text !== "") out.description = text;
     const isV3 = this.#dialect === "v3";
     Object.assign(out, this.#value(field.value));
     const isDefaulted = isV3 && field.openApiDefault !== undefined;
     if (isDefaulted) out.default = field.openApiDefault as JsonValue;
-    if (field.enum !== undefined) this.#addEnum(out, field.enum);
+    if (field.enum !== undefined && hasEnums) this.#addEnum(out, field.enum);
     if (field.listMapKeys !== undefined) out["x-kubernetes-list-map-keys"] = [...field.listMapKeys];
     if (field.listType !== undefined) out["x-kubernetes-list-type"] = field.listType;
     if (field.mapType !== undefined) out["x-kubernetes-map-type"] = field.mapType;

@@ -150,12 +150,18 @@ test("feature gates are parsed as kube-apiserver parses them", async (t) => {
 test("a gate that cannot be set is named in a warning, and the others apply", async (t) => {
   const { gates, warnings } = await gatesOf(
     "envfile=false,constructor=true,ImageVolume=false,WorkloadWithJob=true,ResourceHealthStatus=false",
+    "KMSv1=true,StorageVersionAPI=true,EtcdRangeStream=false,QOSReserved=true",
   );
   t.regex(warnings, /envfile=false has no effect: unknown feature gate; did you mean EnvFiles\?/);
   t.regex(warnings, /constructor=true has no effect: unknown feature gate$/m);
   t.regex(warnings, /ImageVolume=false has no effect: the gate is locked to true/);
   t.regex(warnings, /WorkloadWithJob is disabled, because it depends on GenericWorkload/);
   t.regex(warnings, /ResourceHealthStatusMessage is disabled, because it depends on ResourceHealthStatus/);
+  t.regex(warnings, /KMSv1=true has no effect: only KMS v2/);
+  t.regex(warnings, /StorageVersionAPI=true is not fully supported/);
+  t.regex(warnings, /EtcdRangeStream=false has no effect: it tunes/);
+  t.regex(warnings, /QOSReserved=true has no effect: it is a gate of other/);
+  t.deepEqual([gates.isEnabled("KMSv1"), gates.isEnabled("StorageVersionAPI")], [false, true]);
   t.true(gates.isEnabled("ImageVolume"));
   t.false(gates.isEnabled("WorkloadWithJob") || gates.isEnabled("ResourceHealthStatusMessage"));
 });

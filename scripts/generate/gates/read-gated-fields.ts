@@ -7,6 +7,8 @@ import { typesDirectory } from "./read-resources.ts";
 const POD_SPEC = "io.k8s.api.core.v1.PodSpec";
 /** Tags whose gate has another name in kube-apiserver. */
 const RENAMED: Readonly<Record<string, string>> = { PodCertificateProjection: "PodCertificateRequest" };
+/** Tags whose gate was removed after it became GA. */
+const REMOVED = new Set(["CSIStorageCapacity"]);
 /** Tagged fields that kube-apiserver keeps even where their gate is off. */
 const NEVER_DROPPED = new Set([
   "AllocationResult.allocationTimestamp",
@@ -26,6 +28,7 @@ export interface TaggedFields {
   readonly paths: Map<string, Map<string, string[]>>;
   /** Where the pod spec is, by `<Kind>.<group>`. */
   readonly podSpecs: Map<string, string>;
+  readonly problems: string[];
 }
 
 /** The gates of each tagged field, by `<model name>.<JSON name>`. */
@@ -53,9 +56,17 @@ function readTags(): Map<string, string[]> {
 }
 
 /** A path has `[]` after a list and `*` for the values of a map: `spec.devices[].capacity.*.requestPolicy`. */
-export function readGatedFields(canBeOff: (gate: string) => boolean): TaggedFields {
+export function readGatedFields(
+  canBeSet: (gate: string) => boolean,
+  exists: (gate: string) => boolean,
+): TaggedFields {
   const tags = readTags();
-  const found: TaggedFields = { paths: new Map(), podSpecs: new Map() };
+  const found: TaggedFields = { paths: new Map(), podSpecs: new Map(), problems: [] };
+  for (const [field, gates] of tags) {
+    for (const gate of gates.filter((name) => !exists(name) && !REMOVED.has(name))) {
+      found.problems.push(`no rule for the field ${field}: its tag names ${gate}, which is not a gate`);
+    }
+  }
 
   function visitValue(scope: string, value: ValueTable, path: string, above: readonly string[]): void {
     if (value.elem) visitValue(scope, value.elem, `${path}${value.type === "list" ? "[]" : ".*"}`, above);
@@ -68,7 +79,7 @@ export function readGatedFields(canBeOff: (gate: string) => boolean): TaggedFiel
     for (const { name, value } of type.fields) {
       const field = `${type.name.split(".").at(-1)}.${name}`;
       if (NEVER_DROPPED.has(field) || NOT_ENTERED.has(field)) continue;
-      for (const gate of tags.get(`${type.name}.${name}`)?.filter(canBeOff) ?? []) {
+      for (const gate of tags.get(`${type.name}.${name}`)?.filter(canBeSet) ?? []) {
         const byGate = found.paths.get(scope) ?? new Map<string, string[]>();
         found.paths.set(scope, byGate.set(gate, [...(byGate.get(gate) ?? []), prefix + name]));
       }

@@ -11,7 +11,7 @@ import { type AdmissionWebhook, webhooksOf } from "./admission-webhook.ts";
 
 /** Webhooks, policies and their bindings: a stored webhook that intercepts them could lock everybody out. */
 const RULES_GROUP = "admissionregistration.k8s.io";
-/** Authentication and authorization reviews, which no webhook intercepts. */
+/** Authentication and authorization reviews, which by default no webhook intercepts. */
 const REVIEW_GROUPS: ReadonlySet<string> = new Set(["authentication.k8s.io", "authorization.k8s.io"]);
 
 /** A webhook with its index among all of its kind, which audit annotations name. */
@@ -80,7 +80,8 @@ export class ActiveWebhooks {
 
   #find(target: AdmissionTarget): readonly PlacedWebhook[] {
     const { group } = target.resource;
-    if (REVIEW_GROUPS.has(group)) return [];
+    if (REVIEW_GROUPS.has(group) && this.#schema.gates.isEnabled("ExcludeAdmissionWebhookVirtualResources"))
+      return [];
     const all = group === RULES_GROUP ? this.#all.slice(0, this.#fromFiles.length) : this.#all;
     return all.filter(({ hook }) => this.#matcher.mayMatch(hook.criteria, target));
   }

@@ -80,7 +80,7 @@ export async function defaultChain(
     tracing && new tracing.TracingFilter(tracer, { clock, connections }), // WithTracing
     audit && new AuditFilter(audit, clock), // WithAudit
     new StaleCacheFilter(options.stores),
-    new ImpersonationFilter(authorizer), // WithConstrainedImpersonation
+    new ImpersonationFilter(authorizer, options.schema.gates), // WithConstrainedImpersonation
     flows // WithPriorityAndFairness, or else WithMaxInFlightLimit
       ? new PriorityAndFairnessFilter({ ...options, ...flows, requestTimeoutMs: limits.requestTimeoutMs })
       : new MaxInFlightFilter(limits.readingInFlightMax, limits.mutatingInFlightMax),

@@ -2,7 +2,9 @@
  * Impersonation: authorizes each attribute in the Impersonate-* headers and replaces the user; otherwise a
  * 403.
  */
+
 import { type Authorizer, impersonate, impersonates, readWantedUser } from "@quorate/auth";
+import type { FeatureGates } from "@quorate/base/feature-gates";
 import type { Exchange } from "../exchange.ts";
 import { STAGE } from "../timing/stage-times.ts";
 import type { Filter } from "./filter.ts";
@@ -11,8 +13,10 @@ import type { Filter } from "./filter.ts";
 export class ImpersonationFilter implements Filter {
   readonly stage = STAGE.authorization;
   readonly #authorizer: Authorizer;
+  readonly #allowsConstrained: boolean;
 
-  constructor(authorizer: Authorizer) {
+  constructor(authorizer: Authorizer, gates: FeatureGates) {
+    this.#allowsConstrained = gates.isEnabled("ConstrainedImpersonation");
     this.#authorizer = authorizer;
   }
 
@@ -22,7 +26,8 @@ export class ImpersonationFilter implements Filter {
 
   async #impersonate(exchange: Exchange): Promise<void> {
     const wanted = readWantedUser(exchange.headers, (name) => exchange.request.valuesOf(name));
-    const { user, constraint } = await impersonate(this.#authorizer, exchange.user!, wanted, exchange.info);
+    const attributes = this.#allowsConstrained ? exchange.info : undefined;
+    const { user, constraint } = await impersonate(this.#authorizer, exchange.user!, wanted, attributes);
     exchange.impersonation = { requester: exchange.user!, constraint };
     exchange.user = user;
     exchange.audit?.impersonated(user, constraint);

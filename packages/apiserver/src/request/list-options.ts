@@ -3,6 +3,7 @@
  * deletecollection. A parse error is a 400, an invalid combination a 422 of kind ListOptions, both with
  * kube-apiserver's messages.
  */
+import type { FeatureGates } from "@quorate/base/feature-gates";
 import {
   badRequest,
   type FieldError,
@@ -93,8 +94,8 @@ export interface ParsedWatch {
 export function parseWatchOptions(
   query: RequestQuery,
   resource: ResourceTable,
-  namespace: string,
-  name: string,
+  { namespace, name }: { readonly namespace: string; readonly name: string },
+  gates: FeatureGates,
 ): ParsedWatch {
   const timeoutSeconds = query.integer("timeoutSeconds");
   query.integer("limit");
@@ -110,6 +111,10 @@ export function parseWatchOptions(
           "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan",
         ),
       );
+    }
+    if (!gates.isEnabled("WatchList")) {
+      const why = "sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled";
+      errors.push(forbidden("sendInitialEvents", why));
     }
   } else if (match !== "") {
     errors.push(

@@ -49,7 +49,8 @@ const PARTIAL_LIST: GroupVersionKind = { ...PARTIAL, kind: "PartialObjectMetadat
 export class Representation {
   readonly #schema: SchemaRegistry;
   readonly #clock: Clock;
-  readonly #gzipThresholdBytes: number;
+  /** Undefined: responses are never compressed. */
+  readonly #gzipThresholdBytes: number | undefined;
   readonly #repeated: RepeatedLists;
   readonly #codecs = new WeakMap<ResourceTable, ResourceCodec>();
 
@@ -57,7 +58,15 @@ export class Representation {
     this.#schema = schema;
     this.#clock = clock;
     this.#repeated = new RepeatedLists(clock);
-    this.#gzipThresholdBytes = gzipThresholdBytes;
+    this.#gzipThresholdBytes = schema.gates.isEnabled("APIResponseCompression")
+      ? gzipThresholdBytes
+      : undefined;
+  }
+
+  /** A response of unknown length counts as large. */
+  #takesGzip(exchange: Exchange, bytes: number | undefined): boolean {
+    const threshold = this.#gzipThresholdBytes;
+    return threshold !== undefined && takesGzip(exchange, bytes ?? threshold, threshold);
   }
 
   codecOf(resource: ResourceTable): ResourceCodec {
@@ -214,7 +223,7 @@ export class Representation {
   /** Bodies of unknown length are long ones. */
   #sendChunks(exchange: Exchange, media: MediaType, { length, chunks, isShared }: Chunks): Promise<void> {
     if (length !== undefined) exchange.ticket?.holds(Math.min(length, STREAMED_BYTES_MAX));
-    const gzip = takesGzip(exchange, length ?? this.#gzipThresholdBytes, this.#gzipThresholdBytes);
+    const gzip = this.#takesGzip(exchange, length);
     const contentType = CONTENT_TYPES[media.encoding];
     return sendChunks(exchange, 200, { contentType, chunks, length, gzip, isShared });
   }
@@ -231,7 +240,7 @@ export class Representation {
 
   #sendWhole(exchange: Exchange, media: MediaType, body: Buffer): Promise<void> | void {
     const contentType = CONTENT_TYPES[media.encoding];
-    const gzip = takesGzip(exchange, body.length, this.#gzipThresholdBytes);
+    const gzip = this.#takesGzip(exchange, body.length);
     if (!gzip && body.length <= BLOCK_BYTES_MAX) return exchange.respond(200, contentType, body);
     exchange.ticket?.holds(body.length);
     // Sent in pieces, so that the request lasts while its client reads and other requests can run.

@@ -5,7 +5,13 @@ import { joinConnections } from "../proxy/join-connections.ts";
 import type { ResourceRequest } from "../resource-request.ts";
 import { wantsWebSocket } from "../response/web-socket-sink.ts";
 import type { Kubelet } from "./kubelets.ts";
-import { joinKubelet, requestSpdy, requireCreation, requireUpgrade } from "./open-tunnel.ts";
+import {
+  joinKubelet,
+  requestSpdy,
+  requireCreation,
+  requireUpgrade,
+  translatesWebSockets,
+} from "./open-tunnel.ts";
 import { podOf, requireNode } from "./pod-target.ts";
 
 /** Resolves when the client has closed all its connections. */
@@ -20,7 +26,7 @@ export async function forwardPort(request: ResourceRequest, admitted: JsonObject
   const path = `/portForward/${request.namespace}/${pod.metadata.name}${asked}`;
   const isWebSocket = wantsWebSocket(exchange);
   const tunnel =
-    isWebSocket && !kubelet.speaksWebSockets
+    isWebSocket && translatesWebSockets(request, kubelet, "PortForwardWebsockets")
       ? offeredProtocols(exchange).find((name) => tunnelledProtocol(name) !== undefined)
       : undefined;
   if (isWebSocket) api.tunnelMetrics.webSocket("portforward", tunnel !== undefined);

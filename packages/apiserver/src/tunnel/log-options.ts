@@ -1,4 +1,5 @@
 /** PodLogOptions: validated as in kube-apiserver, and converted to the kubelet's query. */
+import type { FeatureGates } from "@quorate/base/feature-gates";
 import {
   badRequest,
   type FieldError,
@@ -6,14 +7,16 @@ import {
   formatTime,
   invalid,
   invalidObject,
+  notSupported,
   parseTime,
 } from "@quorate/object";
 import type { RequestQuery } from "../request/request-query.ts";
 
+const STREAMS = ["All", "Stderr", "Stdout"];
 const GO_TIME = "2006-01-02T15:04:05Z07:00";
 
 /** The query for the kubelet. Throws a 400 or 422 that names what is wrong. */
-export function logQuery(query: RequestQuery, podName: string): string {
+export function logQuery(query: RequestQuery, podName: string, gates: FeatureGates): string {
   const tailLines = query.integer("tailLines");
   const limitBytes = query.integer("limitBytes");
   const sinceSeconds = query.integer("sinceSeconds");
@@ -32,7 +35,16 @@ export function logQuery(query: RequestQuery, podName: string): string {
   } else if (sinceSeconds !== undefined && sinceSeconds < 1) {
     errors.push(invalid("sinceSeconds", sinceSeconds, "must be greater than 0"));
   }
-  if (query.has("stream")) errors.push(forbidden("stream", "may not be specified"));
+  const splitsStreams = gates.isEnabled("PodLogsQuerySplitStreams");
+  const stream = query.has("stream") ? query.text1("stream") : "All";
+  if (!splitsStreams) {
+    if (query.has("stream")) errors.push(forbidden("stream", "may not be specified"));
+  } else {
+    if (!STREAMS.includes(stream)) errors.push(notSupported("stream", stream, STREAMS));
+    if (stream !== "All" && tailLines !== undefined) {
+      errors.push(forbidden("", "`tailLines` and specific `stream` are mutually exclusive for now"));
+    }
+  }
   if (errors.length > 0) throw invalidObject({ group: "", kind: "PodLogOptions" }, podName, errors);
   const asked = new URLSearchParams();
   for (const name of ["follow", "previous", "timestamps"]) if (query.isTrue(name)) asked.append(name, "true");
@@ -40,6 +52,7 @@ export function logQuery(query: RequestQuery, podName: string): string {
     if (value !== undefined) asked.append(name, String(value));
   }
   if (sinceMs !== undefined) asked.append("sinceTime", formatTime(sinceMs));
+  if (splitsStreams) asked.append("stream", stream);
   return asked.toString();
 }
 

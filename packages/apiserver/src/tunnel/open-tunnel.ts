@@ -20,9 +20,20 @@ const OF_WEB_SOCKET = /^sec-websocket-/;
  * Throws a 403 unless the user may `create`.
  */
 export async function requireCreation({ api, info, user, ref, name }: ResourceRequest): Promise<void> {
-  if (info.verb === "create") return;
+  if (info.verb === "create" || !api.schema.gates.isEnabled("AuthorizePodWebsocketUpgradeCreatePermission"))
+    return;
   const result = await api.authorizer.authorize(user, { ...info, verb: "create" });
   if (result.decision !== "allow") throw forbiddenAccess(ref, name, result.reason);
+}
+
+/** Whether WebSockets are converted to SPDY for this kubelet; `gate` is the one that allows it. */
+export function translatesWebSockets(
+  { api }: ResourceRequest,
+  kubelet: Kubelet,
+  gate: "TranslateStreamCloseWebsocketRequests" | "PortForwardWebsockets",
+): boolean {
+  const { gates } = api.schema;
+  return gates.isEnabled(gate) && !(kubelet.speaksWebSockets && gates.isEnabled("ExtendWebSocketsToKubelet"));
 }
 
 /** Throws a 400 unless the request is an upgrade. */

@@ -19,7 +19,7 @@ const WEB_SOCKET_PROTOCOLS: readonly string[] = ["binary.k8s.io", BASE64_PROTOCO
 /** Resolves when the log is sent, which may take as long as the container runs. */
 export async function readLog(request: ResourceRequest): Promise<void> {
   const { api, exchange, query } = request;
-  const asked = logQuery(query, request.name);
+  const asked = logQuery(query, request.name, request.api.schema.gates);
   const pod = await podOf(request);
   const container = containerOf(pod, query.text1("container"));
   const node = nodeOf(pod);

@@ -3,7 +3,7 @@ import { badRequest, isTrueIn, type JsonObject, stringIn, stringsIn } from "@quo
 import { type CommandOptions, offeredProtocols } from "@quorate/streams";
 import type { ResourceRequest } from "../resource-request.ts";
 import { wantsWebSocket } from "../response/web-socket-sink.ts";
-import { joinKubelet, requireCreation, requireUpgrade } from "./open-tunnel.ts";
+import { joinKubelet, requireCreation, requireUpgrade, translatesWebSockets } from "./open-tunnel.ts";
 import { containerOf, podOf, requireNode } from "./pod-target.ts";
 import { translateCommand } from "./translate-command.ts";
 
@@ -46,7 +46,9 @@ async function streamContainer(
   const path = `/${action}/${request.namespace}/${pod.metadata.name}/${container}?${wanted}`;
   const isWebSocket = wantsWebSocket(exchange);
   const isTranslated =
-    isWebSocket && !kubelet.speaksWebSockets && offeredProtocols(exchange).includes(TRANSLATED_PROTOCOL);
+    isWebSocket &&
+    translatesWebSockets(request, kubelet, "TranslateStreamCloseWebsocketRequests") &&
+    offeredProtocols(exchange).includes(TRANSLATED_PROTOCOL);
   if (isWebSocket) api.tunnelMetrics.webSocket(action, isTranslated);
   if (!isTranslated) return joinKubelet(request, kubelet, path);
   if (!options.stdin && !options.stdout && !options.stderr) {

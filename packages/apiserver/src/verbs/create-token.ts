@@ -107,7 +107,10 @@ function fillIn(
   if (metadata.uid && metadata.uid !== uid) {
     const head = `the UID in the token request (${metadata.uid})`;
     const why = `${head} does not match the UID of the service account (${uid})`;
-    throw conflict({ group: TOKEN_REQUEST.group, resource: TOKEN_REQUEST.kind }, request.name, why);
+    if (request.api.schema.gates.isEnabled("TokenRequestServiceAccountUIDValidation")) {
+      throw conflict({ group: TOKEN_REQUEST.group, resource: TOKEN_REQUEST.kind }, request.name, why);
+    }
+    request.exchange.audit?.annotate("authentication.k8s.io/token-request-uid-mismatch", why);
   }
   Object.assign(metadata, {
     name: request.name,

@@ -72,6 +72,9 @@ async function parseDeleteOptions(request: ResourceRequest): Promise<ParsedDelet
       ? decodeBinaryOptions(request, bytes)
       : check(api, parseOptions(request, await prepareBody(bytes, encoding)), DELETE_OPTIONS, reject).object;
   exchange.audit?.sentValue({ kind: DELETE_OPTIONS.kind, apiVersion: "meta.k8s.io/v1", ...body });
+  if (!api.schema.gates.isEnabled("AllowUnsafeMalformedObjectDeletion")) {
+    delete body.ignoreStoreReadErrorWithClusterBreakingPotential;
+  }
   return deleteOptionsFromBody(body);
 }
 

@@ -21,7 +21,12 @@ export async function watchObjects(request: ResourceRequest): Promise<void> {
   const { representation } = api;
   const media = representation.negotiate(exchange, WATCH_OFFER, codec);
   const name = request.info.verbByPath ? request.name : "";
-  const parsed = parseWatchOptions(request.query, request.resource, request.namespace, name);
+  const parsed = parseWatchOptions(
+    request.query,
+    request.resource,
+    { namespace: request.namespace, name },
+    request.api.schema.gates,
+  );
   const cursor = await request.enterStore().watch(parsed.options);
   const watch = exchange.faults?.lagMs ? laggingWatch(cursor, api.clock, exchange.faults.lagMs) : cursor;
   const isMessages = wantsWebSocket(exchange);

@@ -58,12 +58,15 @@ const WAYS: readonly Way[] = [
   { name: "user-info", fits: ({ name }) => nodeOf(name) === undefined && accountOf(name) === undefined },
 ];
 
-/** Throws the first 403 if no mode allows it; `attributes` are those of the request itself. */
+/**
+ * Throws the first 403 if no mode allows it. `attributes` are those of the request itself; without them only
+ * the general verb counts, as with the gate ConstrainedImpersonation disabled.
+ */
 export async function impersonate(
   authorizer: Authorizer,
   requester: UserInfo,
   wanted: WantedUser,
-  attributes: AccessAttributes,
+  attributes: AccessAttributes | undefined,
 ): Promise<Impersonated> {
   let rejection: StatusError | undefined;
   const may = async (who: UserInfo, needed: readonly AccessAttributes[]): Promise<boolean> => {
@@ -76,7 +79,7 @@ export async function impersonate(
     return true;
   };
   for (const way of WAYS) {
-    if (!way.fits(wanted, requester)) continue;
+    if (attributes === undefined || !way.fits(wanted, requester)) continue;
     const constraint = `impersonate:${way.name}`;
     const forAnyNode = way.name === "associated-node";
     const who = forAnyNode ? withoutExtraValues(requester) : requester;

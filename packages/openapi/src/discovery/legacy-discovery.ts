@@ -41,7 +41,7 @@ export function apiResourceList(
   const table = schema.findGroup(group)?.versions.find((candidate) => candidate.version === version);
   if (table === undefined) return undefined;
   const resources = table.resources.flatMap((resource) => [
-    resourceEntry(resource),
+    resourceEntry(resource, schema.gates.isEnabled("StorageVersionHash")),
     ...resource.subresources.map((subresource) => subresourceEntry(resource, subresource)),
   ]);
   const groupVersion = apiVersionOf(group, version);
@@ -58,7 +58,7 @@ function groupEntry(group: GroupTable): JsonObject {
   return { name: group.group, versions, preferredVersion: versions[0] };
 }
 
-function resourceEntry(resource: ResourceTable): JsonObject {
+function resourceEntry(resource: ResourceTable, hasHashes: boolean): JsonObject {
   const entry: JsonObject = {
     name: resource.resource,
     singularName: resource.singular,
@@ -68,7 +68,10 @@ function resourceEntry(resource: ResourceTable): JsonObject {
   };
   if (resource.shortNames.length > 0) entry.shortNames = [...resource.shortNames];
   if (resource.categories.length > 0) entry.categories = [...resource.categories];
-  if (resource.storageVersionHash !== undefined) entry.storageVersionHash = resource.storageVersionHash;
+  // Compat: the gate does not apply to custom resources.
+  if (resource.storageVersionHash !== undefined && (hasHashes || resource.customKind)) {
+    entry.storageVersionHash = resource.storageVersionHash;
+  }
   return entry;
 }
 

@@ -14,6 +14,8 @@ import {
   isFeatureGateName,
 } from "@quorate/base/feature-gates";
 import { distance } from "fastest-levenshtein";
+import { API_SERVER_GATES } from "../generated/api-server-gates.ts";
+import { GATE_LIMITS, type GateLimit } from "./gate-limits.ts";
 
 type Overrides = Partial<Record<FeatureGateName, boolean>>;
 type Warn = (text: string) => void;
@@ -48,6 +50,7 @@ export function readFeatureGates(given: readonly string[], warnOfFlag: Warn): Fe
     else if (isOn !== spec.default)
       warn(`${name}=${isOn} has no effect: the gate is locked to ${spec.default}`);
   }
+  applyLimits(overrides, values, warn);
   disableUnmetDependents(overrides, warn);
   return { overrides };
 }
@@ -76,6 +79,25 @@ function suggestionFor(name: string): string {
     if (edits < least) [nearest, least] = [known, edits];
   }
   return nearest && `; did you mean ${nearest}?`;
+}
+
+/** Warns of values that do less than in kube-apiserver, and resets the gates that cannot be changed. */
+function applyLimits(overrides: Overrides, named: ReadonlyMap<string, boolean>, warn: Warn): void {
+  const limits: Partial<Record<FeatureGateName, GateLimit>> = GATE_LIMITS;
+  const consulted = new Set<string>(API_SERVER_GATES);
+  for (const [name, isOn] of Object.entries(overrides) as [FeatureGateName, boolean][]) {
+    const limit = limits[name];
+    const isChanged = isOn !== DEFAULT_FEATURE_GATES.isEnabled(name);
+    if (limit?.kind === "partial") {
+      const isAsked = isChanged || named.has(name);
+      if (isAsked && isOn === limit.when) warn(`${name}=${isOn} is not fully supported: ${limit.why}`);
+    } else if (isChanged && limit?.kind === "fixed") {
+      delete overrides[name];
+      warn(`${name}=${isOn} has no effect: ${limit.why}`);
+    } else if (isChanged && named.has(name) && (limit !== undefined || !consulted.has(name))) {
+      warn(`${name}=${isOn} has no effect: ${limit?.why ?? "it is a gate of other Kubernetes components"}`);
+    }
+  }
 }
 
 /** Bound: each round disables at least one gate. */

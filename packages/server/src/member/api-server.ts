@@ -32,6 +32,7 @@ import type { Kv } from "@quorate/mvcc";
 import { type CacheImage, ObjectLookup, type ObjectStores, openObjectStores } from "@quorate/registry";
 import { ConfiguredWebhooks, convertByWebhook } from "@quorate/webhook";
 import { authorizationSource } from "../flags/authorization-flags.ts";
+import { reportFeatureGates } from "../metrics/feature-metrics.ts";
 import { addProcessWideMetrics } from "../metrics/process-wide-metrics.ts";
 import { measureCaches, measureWrites } from "../metrics/storage-metrics.ts";
 import type { ApiServerSettings } from "./api-server-settings.ts";
@@ -110,6 +111,7 @@ export function openStores(
     observeWrites: measureWrites(metrics),
   });
   measureCaches(metrics, stores);
+  reportFeatureGates(metrics, schema.gates);
   addProcessWideMetrics(metrics);
   const webhooks = new ConfiguredWebhooks(new ObjectLookup(stores), serviceRouteOf(settings, stores, random));
   return stores;
@@ -132,7 +134,7 @@ export async function openApiServer(
     meter: metrics,
     serverId: settings.serverId ?? "",
     rbac,
-    node: new NodeAuthorizer(references),
+    node: new NodeAuthorizer(references, schema.gates),
     ...authorizationSource(settings.access?.authorization),
   });
   const audit = settings.access?.audit && openAudit(settings.access.audit, clock, log, metrics);

@@ -36,6 +36,11 @@ export async function openAdmission(
 ): Promise<Admission> {
   const route = serviceRouteOf(settings, stores, random);
   const conversions = new ConfiguredWebhooks(new ObjectLookup(stores), route);
+  const manifests = manifestsOf(settings.admission);
+  if (Object.keys(manifests).length > 0 && !schema.gates.isEnabled("ManifestBasedAdmissionControlConfig")) {
+    const why = "staticManifestsDir needs --feature-gates=ManifestBasedAdmissionControlConfig=true";
+    throw new CodedError("BAD_FLAGS", `--admission-control-config-file: ${why}`);
+  }
   const admission = builtinAdmission({
     ...settings.admission,
     stores,
@@ -47,7 +52,7 @@ export async function openAdmission(
     ...route,
     rbac,
     convert: (request) => convertByWebhook(conversions, request),
-    manifests: manifestsOf(settings.admission),
+    manifests,
     serverId: settings.serverId ?? "",
   });
   try {

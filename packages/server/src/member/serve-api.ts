@@ -156,7 +156,10 @@ function startBuiltinControllers(
     rootCertificate: options.rootCertificate,
     kubeletClientGroup: kubeletClientGroup(options),
     signSecretToken: tokens && ((token) => tokens.issueForSecret(token)),
-    identity: identity && { ...identity, address: `${endpointAddress ?? options.listen.host}:${port}` },
+    identity:
+      identity && schema.gates.isEnabled("APIServerIdentity")
+        ? { ...identity, address: `${endpointAddress ?? options.listen.host}:${port}` }
+        : undefined,
     endpoints: endpointAddress
       ? { leases: new MasterLeases(options.kv, options.keyPrefix), address: endpointAddress, port }
       : undefined,

@@ -7,6 +7,7 @@
 
 import type { AccessAttributes, Authorizer } from "@quorate/auth";
 import { boundNodeOf, forbiddenRequest, type UserInfo } from "@quorate/auth";
+import type { FeatureGates } from "@quorate/base/feature-gates";
 import {
   type FieldError,
   forbidden,
@@ -33,8 +34,10 @@ export class ClaimAccess implements AdmissionPlugin {
   readonly name = "ClaimAccess";
   readonly #authorizer: Authorizer;
   readonly #objects: ObjectLookup;
+  readonly #authorizesStatusParts: boolean;
 
-  constructor(authorizer: Authorizer, objects: ObjectLookup) {
+  constructor(authorizer: Authorizer, objects: ObjectLookup, gates: FeatureGates) {
+    this.#authorizesStatusParts = gates.isEnabled("DRAResourceClaimGranularStatusAuthorization");
     this.#authorizer = authorizer;
     this.#objects = objects;
   }
@@ -47,7 +50,7 @@ export class ClaimAccess implements AdmissionPlugin {
   async validate(request: AdmissionRequest): Promise<void> {
     const { object, oldObject, resource, name } = request;
     const errors = await this.#adminErrors(request);
-    if (oldObject !== undefined) {
+    if (oldObject !== undefined && this.#authorizesStatusParts) {
       const [status, former] = [object!.status ?? {}, oldObject.status ?? {}];
       errors.push(...(await this.#bindingErrors(request, status, former)));
       errors.push(...(await this.#driverErrors(request, status, former)));

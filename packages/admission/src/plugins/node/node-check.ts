@@ -1,5 +1,7 @@
 /** The signature that the checks of the NodeRestriction plugin share. */
+
 import type { Authorizer } from "@quorate/auth";
+import type { FeatureGates } from "@quorate/base/feature-gates";
 import type { ObjectLookup } from "@quorate/registry";
 import type { AdmissionRequest } from "../../admission.ts";
 
@@ -7,6 +9,7 @@ import type { AdmissionRequest } from "../../admission.ts";
 export interface NodeCheckDependencies {
   readonly objects: ObjectLookup;
   readonly authorizer: Authorizer;
+  readonly gates: FeatureGates;
 }
 
 /** Throws a 403 unless the node may write this. */

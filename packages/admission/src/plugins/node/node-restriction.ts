@@ -6,7 +6,8 @@
 import type { Authorizer } from "@quorate/auth";
 import { nodeOf } from "@quorate/auth";
 import { lookupTable } from "@quorate/base";
-import { stringIn } from "@quorate/object";
+import type { FeatureGates } from "@quorate/base/feature-gates";
+import { semanticEqual, stringIn } from "@quorate/object";
 import type { ObjectLookup } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
 import { deny } from "../../rejection.ts";
@@ -44,9 +45,12 @@ const CHECKS: Readonly<Record<string, NodeCheck>> = lookupTable({
     if (nameOf(request) === node) return;
     throw deny(request, "can only access node lease with the same name as the requesting node");
   },
-  "storage.k8s.io/csinodes": (node, request) => {
-    if (nameOf(request) === node) return;
-    throw deny(request, "can only access CSINode with the same name as the requesting node");
+  "storage.k8s.io/csinodes": admitOwnCsiNode,
+  "storage.k8s.io/csinodes/status": (node, request, { gates }) => {
+    admitOwnCsiNode(node, request);
+    if (!gates.isEnabled("CSIVolumeHealth")) throw deny(request, "CSIVolumeHealth feature gate is disabled");
+    if (semanticEqual(request.object?.spec, request.oldObject?.spec)) return;
+    throw deny(request, `node "${node}" is not allowed to modify CSINode spec via status`);
   },
   "resource.k8s.io/resourceslices": (node, request) => {
     if (request.operation === "UPDATE") return;
@@ -62,8 +66,8 @@ export class NodeRestriction implements AdmissionPlugin {
   readonly name = "NodeRestriction";
   readonly #dependencies: NodeCheckDependencies;
 
-  constructor(objects: ObjectLookup, authorizer: Authorizer) {
-    this.#dependencies = { objects, authorizer };
+  constructor(objects: ObjectLookup, authorizer: Authorizer, gates: FeatureGates) {
+    this.#dependencies = { objects, authorizer, gates };
   }
 
   concerns(target: AdmissionTarget): boolean {
@@ -81,6 +85,11 @@ export class NodeRestriction implements AdmissionPlugin {
 function checkOf({ resource, subresource }: AdmissionTarget): NodeCheck | undefined {
   const key = `${resource.group}/${resource.resource}`;
   return subresource === "" ? CHECKS[key] : (CHECKS[`${key}/${subresource}`] ?? CHECKS[`${key}/*`]);
+}
+
+function admitOwnCsiNode(node: string, request: AdmissionRequest): void {
+  if (nameOf(request) === node) return;
+  throw deny(request, "can only access CSINode with the same name as the requesting node");
 }
 
 function nameOf({ name, object }: AdmissionRequest): string {

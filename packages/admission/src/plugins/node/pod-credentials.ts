@@ -55,7 +55,9 @@ export async function admitToken(
   if (stringIn(pod.spec, "nodeName") !== node) {
     throw deny(request, "node requested token bound to a pod scheduled on a different node");
   }
-  await requireAudience(request, pod, dependencies);
+  if (dependencies.gates.isEnabled("ServiceAccountNodeAudienceRestriction")) {
+    await requireAudience(request, pod, dependencies);
+  }
 }
 
 async function requireAudience(
@@ -172,7 +174,12 @@ export async function admitPodCertificate(
 }
 
 /** A kubelet may create CSRs only for its own name. */
-export function admitCertificateRequest(node: string, request: AdmissionRequest): void {
+export function admitCertificateRequest(
+  node: string,
+  request: AdmissionRequest,
+  { gates }: NodeCheckDependencies,
+): void {
+  if (gates.isEnabled("AllowInsecureKubeletCertificateSigningRequests")) return;
   const { object, operation } = request;
   if (operation !== "CREATE" || !KUBELET_SIGNERS.has(stringIn(object?.spec, "signerName"))) return;
   let commonName: string;

@@ -1,4 +1,5 @@
-/** Priority: resolves a new pod's PriorityClass to a number, and allows at most one default class. */
+/** Priority: resolves the PriorityClass of a new pod or pod group, and allows at most one default class. */
+import type { FeatureGates } from "@quorate/base/feature-gates";
 import { isTrueIn, type JsonObject, type KubernetesObject, numberIn, stringIn } from "@quorate/object";
 import type { ObjectLookup } from "@quorate/registry";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
@@ -7,6 +8,11 @@ import { isObjectOf } from "../../target.ts";
 
 const GROUP = "scheduling.k8s.io";
 const CLASSES = "priorityclasses";
+/** What messages call them, by resource. */
+const POD_GROUPS = new Map([
+  ["podgroups", "pod group"],
+  ["compositepodgroups", "composite pod group"],
+]);
 const DEFAULT_PREEMPTION = "PreemptLowerPriority";
 
 interface Standing {
@@ -20,18 +26,22 @@ interface Standing {
 export class Priority implements AdmissionPlugin {
   readonly name = "Priority";
   readonly #objects: ObjectLookup;
+  readonly #gates: FeatureGates;
 
-  constructor(objects: ObjectLookup) {
+  constructor(objects: ObjectLookup, gates: FeatureGates) {
+    this.#gates = gates;
     this.#objects = objects;
   }
 
   concerns(target: AdmissionTarget): boolean {
     if (target.operation !== "CREATE" && target.operation !== "UPDATE") return false;
+    const { resource } = target.resource;
+    if (POD_GROUPS.has(resource)) return target.operation === "CREATE" && isObjectOf(target, GROUP, resource);
     return isObjectOf(target, "", "pods") || isObjectOf(target, GROUP, CLASSES);
   }
 
   mutate(request: AdmissionRequest): void | Promise<void> {
-    if (request.resource.resource !== "pods") return;
+    if (request.resource.resource === CLASSES) return;
     const pod = request.object!;
     pod.spec ??= {};
     if (request.operation === "CREATE") return this.#setPriority(request, pod.spec);
@@ -52,14 +62,18 @@ export class Priority implements AdmissionPlugin {
       ? this.#defaultStanding()
       : this.#standingOf(request, name));
     if (className !== "") spec.priorityClassName = className;
+    const podGroup = POD_GROUPS.get(request.resource.resource);
     if (typeof spec.priority === "number" && spec.priority !== priority) {
-      throw deny(request, given("integer value of priority", spec.priority, priority));
+      if (podGroup === undefined)
+        throw deny(request, given("integer value of priority", "pod", spec.priority, priority));
+      const computed = `the priority computed (${priority}) based on the priority class set in the spec`;
+      throw deny(request, `priority set in the ${podGroup} (${spec.priority}) must match ${computed}`);
     }
     spec.priority = priority;
-    if (preemption === "") return;
+    if (preemption === "" || (podGroup && !this.#gates.isEnabled("PodGroupPreemptionPolicy"))) return;
     const wanted = stringIn(spec, "preemptionPolicy");
     if (wanted !== "" && wanted !== preemption) {
-      throw deny(request, given("string value of PreemptionPolicy", wanted, preemption));
+      throw deny(request, given("string value of PreemptionPolicy", podGroup ?? "pod", wanted, preemption));
     }
     spec.preemptionPolicy = preemption;
   }
@@ -101,8 +115,8 @@ function preemptionOf(object: KubernetesObject): string {
   return stringIn(object, "preemptionPolicy");
 }
 
-function given(what: string, sent: unknown, computed: unknown): string {
-  const head = `the ${what} (${String(sent)}) must not be provided in pod spec`;
+function given(what: string, owner: string, sent: unknown, computed: unknown): string {
+  const head = `the ${what} (${String(sent)}) must not be provided in ${owner} spec`;
   const why = `priority admission controller computed ${String(computed)} from the given PriorityClass name`;
   return `${head}; ${why}`;
 }

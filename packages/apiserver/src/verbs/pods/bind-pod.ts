@@ -2,6 +2,7 @@
  * pods/binding and the legacy bindings resource: the scheduler assigns a pod to a node. A binding is
  * permanent.
  */
+import type { FeatureGates } from "@quorate/base/feature-gates";
 import {
   badRequest,
   bindNamespace,
@@ -49,7 +50,7 @@ export async function bindPod(request: ResourceRequest): Promise<void> {
     .update(
       request.namespace,
       name,
-      (pod) => assign(pod as KubernetesObject, binding, api.clock.wallMs()),
+      (pod) => assign(pod as KubernetesObject, binding, api.clock.wallMs(), api.schema.gates),
       context,
     );
   sendSuccess(request, media);
@@ -67,7 +68,12 @@ function requireTarget(binding: KubernetesObject): void {
   throw unclassified(texts.length === 1 ? texts[0]! : `[${texts.join(", ")}]`);
 }
 
-function assign(pod: KubernetesObject, binding: KubernetesObject, nowMs: number): KubernetesObject {
+function assign(
+  pod: KubernetesObject,
+  binding: KubernetesObject,
+  nowMs: number,
+  gates: FeatureGates,
+): KubernetesObject {
   const { name = "", uid, resourceVersion } = pod.metadata;
   const wanted = binding.metadata;
   if (wanted.uid && wanted.uid !== uid) {
@@ -85,10 +91,12 @@ function assign(pod: KubernetesObject, binding: KubernetesObject, nowMs: number)
   pod.spec ??= {};
   pod.spec.nodeName = stringIn(objectIn(binding, "target"), "name");
   if (wanted.annotations) pod.metadata.annotations = { ...pod.metadata.annotations, ...wanted.annotations };
-  if (wanted.labels) pod.metadata.labels = { ...pod.metadata.labels, ...wanted.labels };
+  if (wanted.labels && gates.isEnabled("PodTopologyLabelsAdmission")) {
+    pod.metadata.labels = { ...pod.metadata.labels, ...wanted.labels };
+  }
   pod.status ??= {};
   const { status } = pod;
-  delete status.nominatedNodeName;
+  if (gates.isEnabled("ClearingNominatedNodeNameAfterBinding")) delete status.nominatedNodeName;
   setPodCondition(status, { type: "PodScheduled", status: "True" }, nowMs);
   return pod;
 }

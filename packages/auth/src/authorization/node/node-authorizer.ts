@@ -4,6 +4,7 @@
  */
 
 import { lookupTable } from "@quorate/base";
+import { DEFAULT_FEATURE_GATES, type FeatureGates } from "@quorate/base/feature-gates";
 import { parseFieldSelector } from "@quorate/object";
 import type { UserInfo } from "../../authentication/user-info.ts";
 import {
@@ -28,6 +29,10 @@ type Result = AuthorizationResult | Promise<AuthorizationResult>;
 /** How requests for one resource are evaluated. */
 type Rule = (authorizer: NodeAuthorizer, node: string, wanted: AccessAttributes) => Result;
 
+const READS_SERVICE_ACCOUNTS = [
+  "KubeletServiceAccountTokenForCredentialProviders",
+  "PodCertificateRequest",
+] as const;
 const LEASE_NAMESPACE = "kube-node-lease";
 const OWN_VERBS: ReadonlySet<string> = new Set(["get", "create", "update", "patch", "delete"]);
 const READING: ReadonlySet<string> = new Set(["get", "list", "watch"]);
@@ -46,7 +51,12 @@ const RESOURCE_RULES: Readonly<Record<string, Rule>> = lookupTable({
   },
   "/persistentvolumes": getOne,
   "/serviceaccounts": (authorizer, node, wanted) => {
-    if (wanted.verb === "get" && wanted.subresource === "") return readNamespaced(authorizer, node, wanted);
+    if (wanted.verb === "get" && wanted.subresource === "") {
+      const isNeeded = READS_SERVICE_ACCOUNTS.some((gate) => authorizer.gates.isEnabled(gate));
+      return isNeeded
+        ? readNamespaced(authorizer, node, wanted)
+        : because("not allowed to get service accounts");
+    }
     if (wanted.verb !== "create" || wanted.name === "") {
       return because("can only create tokens for individual service accounts");
     }
@@ -76,9 +86,15 @@ const RESOURCE_RULES: Readonly<Record<string, Rule>> = lookupTable({
     return because("can only list/watch/deletecollection resourceslices with nodeName field selector");
   },
   "storage.k8s.io/volumeattachments": getOne,
-  "storage.k8s.io/csinodes": (_authorizer, node, { verb, subresource, name }) => {
-    if (subresource === "status") return because("CSINode status access requires CSIVolumeHealth feature");
-    if (subresource !== "") return because("cannot authorize CSINode subresources");
+  "certificates.k8s.io/clustertrustbundles": ({ gates }, _node, { verb, subresource }) =>
+    gates.isEnabled("ClusterTrustBundle") && subresource === "" && READING.has(verb) ? ALLOW : NO_OPINION,
+  "storage.k8s.io/csinodes": ({ gates }, node, { verb, subresource, name }) => {
+    if (subresource === "status") {
+      if (!gates.isEnabled("CSIVolumeHealth"))
+        return because("CSINode status access requires CSIVolumeHealth feature");
+      if (verb !== "get" && verb !== "update" && verb !== "patch")
+        return because("can only get, update, or patch CSINode status");
+    } else if (subresource !== "") return because("cannot authorize CSINode subresources");
     if (!OWN_VERBS.has(verb)) return because("can only get, create, update, patch, or delete a CSINode");
     if (verb === "create" || name === node) return ALLOW;
     return because("can only access CSINode with the same name as the requesting node");
@@ -93,6 +109,7 @@ const RESOURCE_RULES: Readonly<Record<string, Rule>> = lookupTable({
   },
   "certificates.k8s.io/podcertificaterequests": (authorizer, node, wanted) => {
     const { verb, subresource } = wanted;
+    if (!authorizer.gates.isEnabled("PodCertificateRequest")) return NO_OPINION;
     if (subresource !== "")
       return because("nodes may not access the status subresource of PodCertificateRequests");
     if (verb === "create") return ALLOW;
@@ -106,9 +123,11 @@ const RESOURCE_RULES: Readonly<Record<string, Rule>> = lookupTable({
 /** kube-apiserver's authorization mode `Node`. */
 export class NodeAuthorizer implements Authorizer {
   readonly name = "node";
+  readonly gates: FeatureGates;
   readonly #source: ReferenceSource;
 
-  constructor(source: ReferenceSource) {
+  constructor(source: ReferenceSource, gates = DEFAULT_FEATURE_GATES) {
+    this.gates = gates;
     this.#source = source;
   }
 

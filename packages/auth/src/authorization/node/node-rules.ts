@@ -22,7 +22,6 @@ export const NODE_RULES: readonly PolicyRule[] = [
   rule(["create", "update", "patch"], ["", "events.k8s.io"], ["events"]),
   rule(["get"], [""], ["endpoints"]),
   rule(["create", ...READ], ["certificates.k8s.io"], ["certificatesigningrequests"]),
-  rule(READ, ["certificates.k8s.io"], ["clustertrustbundles"]),
   rule(READ, ["storage.k8s.io"], ["csidrivers"]),
   rule(READ, ["node.k8s.io"], ["runtimeclasses"]),
 ];

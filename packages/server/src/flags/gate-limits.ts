@@ -1,0 +1,51 @@
+/**
+ * The gates that kube-apiserver consults and Quorate does not fully honour. Every other gate of
+ * `API_SERVER_GATES` is honoured: the tidy test fails if no code asks for it, and if docs/feature-gates.md
+ * does not list the ones here.
+ */
+import type { API_SERVER_GATES } from "../generated/api-server-gates.ts";
+
+/** Why setting a gate does not have the effect that it has in kube-apiserver. */
+export type GateLimit =
+  /** `internal`: it changes nothing that a client sees. `fixed`: it keeps its default. */
+  | { readonly kind: "internal" | "fixed"; readonly why: string }
+  /** The gate acts, but with the value `when` something is missing. */
+  | { readonly kind: "partial"; readonly when: boolean; readonly why: string };
+
+const internal = (what: string): GateLimit => ({
+  kind: "internal",
+  why: `it tunes kube-apiserver's ${what}`,
+});
+const fixed = (why: string): GateLimit => ({ kind: "fixed", why });
+const partial = (when: boolean, why: string): GateLimit => ({ kind: "partial", when, why });
+
+/** Sorted by name. */
+export const GATE_LIMITS: Readonly<Partial<Record<(typeof API_SERVER_GATES)[number], GateLimit>>> = {
+  APIServerWebhookAuthenticationToken: fixed("tokens cannot be bound to webhook configurations"),
+  APIServingWithRoutine: internal("goroutines"),
+  AllowParsingUserUIDFromCertAuth: fixed("the UID of a client certificate is always read"),
+  AllowUnsafeMalformedObjectDeletion: partial(true, "the option that deletes unreadable objects gets a 400"),
+  CRDObservedGenerationTracking: {
+    kind: "internal",
+    why: "no controller of kube-apiserver sets these fields",
+  },
+  ConcurrentWatchObjectDecode: internal("etcd client"),
+  ConsistentListFromCacheSkipTimeoutFallback: internal("watch cache"),
+  CoordinatedLeaderElection: partial(true, "no controller elects a leader among LeaseCandidates"),
+  DetectCacheInconsistency: internal("watch cache"),
+  EtcdRangeStream: internal("etcd client"),
+  KMSv1: fixed("only KMS v2 is supported"),
+  ListFromCacheSnapshot: internal("watch cache"),
+  RemoteRequestHeaderUID: fixed("the UID is always passed in the X-Remote-Uid header"),
+  ShardedListAndWatch: fixed("lists and watches take no shardSelector"),
+  SizeBasedListCostEstimate: fixed("the cost of a list is always estimated by its size"),
+  StorageVersionAPI: partial(true, "members do not publish StorageVersion objects"),
+  StructuredAuthenticationConfigurationEgressSelector: fixed("egressSelectorType is always accepted"),
+  StructuredAuthenticationConfigurationJWKSMetrics: fixed("the JWKS metrics are always served"),
+  UnauthenticatedHTTP2DOSMitigation: fixed("the HTTP/2 server's own limits always apply"),
+  UnknownVersionInteroperabilityProxy: partial(
+    true,
+    "requests are not proxied to members of another release",
+  ),
+  WebhookRoundTripLoadBalancing: internal("webhook connection pool"),
+};
