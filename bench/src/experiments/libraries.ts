@@ -1,5 +1,5 @@
 /**
- * Hand-written code beside the library that could replace it: the figures of ADRs 0039 to 0042. Each is the
+ * Hand-written code beside the library that could replace it: the figures of the ADRs. Each is the
  * CPU time of the process, garbage collection included, in the best of several rounds.
  */
 import type { Experiment, Finding, Lab } from "./experiment.ts";
@@ -31,7 +31,7 @@ async function runLibraries({ size }: Lab): Promise<Finding[]> {
   }));
 }
 
-/** Protobuf, spans, regular expressions and routing. */
+/** Protobuf, JSON, spans, regular expressions and routing. */
 export const libraries: Experiment = {
   name: "libraries",
   title: "hand-written code beside libraries, CPU time",

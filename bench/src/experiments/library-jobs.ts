@@ -9,6 +9,7 @@ import { BasicTracerProvider, type ReadableSpan } from "@opentelemetry/sdk-trace
 import { ProtoWriter, writeKeyValueFields } from "@quorate/base";
 import { Regex } from "@quorate/cel";
 import { builtinSchema } from "@quorate/kinds";
+import { inKeyOrder, objectJson, parseJson } from "@quorate/object";
 import { encodeMessage } from "@quorate/schema";
 import { exportRequest, spansOf } from "@quorate/server/spans";
 import Koa from "koa";
@@ -60,6 +61,26 @@ function objectJobs(): Job[] {
   return [
     ["ConfigMap, BackwardWriter", 10_000, own],
     ["ConfigMap, protobufjs", 10_000, () => type.encode(object).finish()],
+  ];
+}
+
+/** What exact int64 and sorted keys cost an object that has no large integer. */
+function jsonJobs(): Job[] {
+  const container = (i: number) => ({
+    ...{ name: `web-${i}`, image: `example.com/web@sha256:${"0a1b2c3d".repeat(8)}` },
+    ...{ ports: [{ containerPort: 8080 + i, protocol: "TCP" }], resources: { limits: { cpu: "500m" } } },
+    env: Array.from({ length: 10 }, (_, at) => ({ name: `SETTING_${at}`, value: `${at * 1000}` })),
+  });
+  const metadata = { name: "web", uid: crypto.randomUUID(), creationTimestamp: "2026-01-02T03:04:05Z" };
+  const object = { metadata, spec: { containers: [0, 1, 2].map(container) } };
+  const text = objectJson(object);
+  deepStrictEqual(parseJson(text), JSON.parse(text));
+  return [
+    ["parse a pod, parseJson", 10_000, () => parseJson(text)],
+    ["parse a pod, JSON.parse", 10_000, () => JSON.parse(text)],
+    ["write a pod, objectJson", 10_000, () => objectJson(object)],
+    ["write a pod, JSON.stringify", 10_000, () => JSON.stringify(object)],
+    ["write a pod with sorted keys", 10_000, () => objectJson(inKeyOrder(object))],
   ];
 }
 
@@ -141,6 +162,7 @@ const SUBDOMAIN = "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9]
 export const jobs: readonly Job[] = [
   ...rangeJobs(),
   ...objectJobs(),
+  ...jsonJobs(),
   ...spanJobs(),
   ["compile a DNS subdomain pattern, own", 300, () => new Regex(SUBDOMAIN)],
   ["compile a DNS subdomain pattern, re2js", 300, () => RE2JS.compile(SUBDOMAIN)],

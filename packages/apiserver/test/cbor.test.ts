@@ -1,7 +1,8 @@
 import { FeatureGates } from "@quorate/base/feature-gates";
 import { decodeCbor, encodeCbor, SELF_DESCRIBED } from "@quorate/codec/cbor";
+import { yamlText } from "@quorate/codec/yaml";
 import { builtinSchema } from "@quorate/kinds";
-import type { JsonValue } from "@quorate/object";
+import { type JsonValue, objectJson } from "@quorate/object";
 import { CONFIG_MAPS } from "./support/objects.ts";
 import { testWithServer } from "./support/with-server.ts";
 
@@ -14,7 +15,8 @@ test("values go through CBOR unchanged", (t) => {
   const value: JsonValue = {
     text: "café",
     empty: "",
-    numbers: [0, 23, 24, 255, 256, 65_536, 2 ** 32, 2 ** 53, -1, -500, 1.5, -0.1],
+    numbers: [0, 23, 24, 255, 256, 65_536, 2 ** 32, -1, -500, 1.5, -0.1],
+    int64: [2 ** 53 - 1, 2n ** 53n, -(2n ** 53n), 2n ** 63n - 1n, -(2n ** 63n)],
     nothing: null,
     isTrue: true,
     isFalse: false,
@@ -72,6 +74,31 @@ test("events of a watch are a sequence of documents", async (t) => {
   t.is(watched.headers["content-type"], "application/cbor-seq");
   const event = decodeCbor(watched.bytes) as { type: string; object: { metadata: { name: string } } };
   t.deepEqual([event.type, event.object.metadata.name], ["ADDED", "seen"]);
+});
+
+test("an int64 is exact in every media type, in both directions", async (t) => {
+  const { admin } = t.context;
+  const path = "/apis/apps/v1/namespaces/default/controllerrevisions";
+  const revision = 2n ** 63n - 2n;
+  const object = (name: string, padding = "") => ({
+    metadata: { name },
+    revision,
+    data: { revision, padding },
+  });
+  await admin.post(path, encodeCbor(object("cbor")), CBOR);
+  // Large YAML is converted in a worker thread.
+  for (const [name, padding] of Object.entries({ small: "", large: "x".repeat(70_000) })) {
+    await admin.post(path, yamlText(object(name, padding)), { "content-type": "application/yaml" });
+  }
+  const count = async (query: string, accept: string) => {
+    const { bytes } = await admin.get(path + query, { accept });
+    const text = accept === "application/cbor" ? objectJson(decodeCbor(bytes)) : bytes.toString();
+    return text.match(new RegExp(`revision"?: ?${revision}\\b`, "g"))?.length;
+  };
+  for (const type of ["json", "yaml", "cbor"]) t.is(await count("", `application/${type}`), 6, type);
+  t.is(await count("?pretty=true", "application/json"), 6);
+  t.is(await count("/large", "application/yaml"), 2);
+  t.is(await count("?includeObject=Object", "application/json;as=Table;g=meta.k8s.io;v=v1"), 6);
 });
 
 test("the version is JSON for who takes that too, and a body above the limit is too large", async (t) => {

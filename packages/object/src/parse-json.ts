@@ -34,7 +34,7 @@ export class NumberRangeError extends SyntaxError {
 export function parseSentJson(sent: string, mayHaveFloats = true): JsonValue {
   const text = wellFormed(sent);
   const value = JSON.parse(text) as JsonValue;
-  return mayHaveFloats || hasLongDigits(text) ? (withNumbers(text, value, exactNumber) as JsonValue) : value;
+  return mayHaveFloats || hasLongDigits(text) ? (withNumbers(text, value, finiteNumber) as JsonValue) : value;
 }
 
 /**
@@ -73,9 +73,13 @@ function isDigit(code: number): boolean {
 function exactNumber(literal: string): number | bigint | undefined {
   const near = Number(literal);
   if (Math.abs(near) <= Number.MAX_SAFE_INTEGER) return undefined;
-  if (!Number.isFinite(near)) throw new NumberRangeError(literal);
   const isInteger = literal.length <= INT64_LENGTH_MAX && !FLOAT.test(literal);
   return isInteger ? jsonInteger(BigInt(literal)) : near;
+}
+
+function finiteNumber(literal: string): number | bigint | undefined {
+  if (!Number.isFinite(Number(literal))) throw new NumberRangeError(literal);
+  return exactNumber(literal);
 }
 
 /**

@@ -12,7 +12,7 @@ import { jsonMembers } from "./json-members.ts";
 import { fieldOf } from "./json-read.ts";
 import { inKeyOrder } from "./key-order.ts";
 import type { JsonValue } from "./kubernetes-object.ts";
-import { parseSentJson } from "./parse-json.ts";
+import { parseJson } from "./parse-json.ts";
 import { jsonEqual } from "./patch/json-equal.ts";
 
 type Path = readonly string[];
@@ -94,7 +94,7 @@ export function inheritRawExtensions(next: Typed, former: Typed): void {
 export function rawExtensionText(value: unknown): string {
   const text = isComposite(value) ? texts.get(value) : undefined;
   // Admission may have changed the value in place.
-  return text !== undefined && jsonEqual(parseSentJson(text), value)
+  return text !== undefined && jsonEqual(parseJson(text), value)
     ? text
     : goJson(inKeyOrder(value as JsonValue));
 }

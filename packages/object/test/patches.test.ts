@@ -5,11 +5,15 @@ import {
   applyStrategicMergePatch,
   cloneJson,
   decodeJsonPatch,
+  inKeyOrder,
   JSON_PATCH_COPY_BYTES_MAX,
   JSON_PATCH_OPERATIONS_MAX,
   type JsonObject,
+  objectJson,
   type PatchField,
   type PatchSchema,
+  parseJson,
+  parseSentJson,
   StatusError,
   semanticEqual,
   unknownPatchField,
@@ -157,4 +161,42 @@ test("quantities are equal by value, strings that look like them are not", (t) =
   t.false(holds((string) => ({ attributes: { limits: { string } } })));
   t.true(semanticEqual({ cpu: "1" }, { cpu: "1000m" }, "requests"));
   t.false(semanticEqual({ cpu: "1" }, { cpu: "1001m" }, "requests"));
+});
+
+test("JSON keeps all of int64 at any offset, and leaves strings and other numbers alone", (t) => {
+  const numbers = [
+    2 ** 53 - 1,
+    2n ** 53n,
+    -(2n ** 53n) - 1n,
+    2n ** 63n - 1n,
+    -(2n ** 63n),
+    2 ** 63,
+    0.1 + 0.2,
+    1e300,
+    0,
+  ];
+  for (const number of numbers) {
+    for (let length = 0; length < 20; length++) {
+      const value = ["x".repeat(length), number];
+      t.deepEqual(parseJson(objectJson(value)), value);
+    }
+  }
+  const text = String.raw`{"__proto__":9007199254740993,"a\":9007199254740993":[1,null,"\\",9007199254740995]}`;
+  t.is(objectJson(parseJson(text)), text);
+  t.is(
+    objectJson([Number.NaN, undefined, 1, 2n ** 60n], 1),
+    "[\n null,\n null,\n 1,\n 1152921504606846976\n]",
+  );
+});
+
+test("JSON of a client has no half surrogate pairs and no infinite numbers", (t) => {
+  const sent = String.raw`["\ud83d", "\\ud83d", "\ud83d\uD83D\uDE80\ude80"]`;
+  t.deepEqual(parseSentJson(sent), ["\ufffd", "\\ud83d", "\ufffd🚀\ufffd"]);
+  t.throws(() => parseSentJson("[-1e400]"), { message: /cannot unmarshal number -1e400/ });
+});
+
+test("keys are sorted by their bytes, those that look like indexes too", (t) => {
+  const value = { z: [{ b: 1, a: 2n ** 60n }], 9: 1, 10: { "🚀": 1, "\ufffd": 2 }, "-": 0 };
+  const sorted = '{"-":0,"10":{"\ufffd":2,"🚀":1},"9":1,"z":[{"a":1152921504606846976,"b":1}]}';
+  t.is(objectJson(inKeyOrder(value)), sorted);
 });

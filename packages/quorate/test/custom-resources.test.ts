@@ -105,3 +105,35 @@ test("a rejected apply names the wrong field, and none of the free ones beside i
   });
   await t.throwsAsync(applying, { message: /\): .metadata.colour: field not declared in schema$/ });
 });
+
+test("an int64 is exact through the client, a mutating webhook and a watch, and keys are sorted", async (t) => {
+  const plane = await open(t);
+  const { client } = plane;
+  const n = 1_700_000_000_123_456_789n;
+  await plane.addWebhook({
+    resources: [NAME],
+    mutate: ({ spec }) => Object.assign(spec as object, { next: (spec as { n: bigint }).n + 1n }),
+  });
+  const made = await client.create({ ...WIDGET, metadata: { name: "b" }, spec: { safe: 2 ** 53 - 1, n } });
+  const expected = Object.entries({ n, next: n + 1n, safe: 2 ** 53 - 1 });
+  t.deepEqual(Object.entries(made.spec), expected);
+  const events = client.watch(WIDGET.apiVersion, WIDGET.kind, { fieldSelector: "metadata.name=b" });
+  for await (const { object } of events) {
+    t.deepEqual(Object.entries(object.spec as object), expected);
+    break;
+  }
+});
+
+test("a pod with the longest grace period can be deleted", async (t) => {
+  const { client } = await open(t);
+  const spec = {
+    nodeName: "n",
+    terminationGracePeriodSeconds: 2n ** 63n - 1n,
+    containers: [{ name: "c", image: "i" }],
+  };
+  const pod = { apiVersion: "v1", kind: "Pod", name: "p" };
+  await client.create({ apiVersion: "v1", kind: "Pod", metadata: { name: "p" }, spec });
+  await client.delete(pod);
+  await client.request("DELETE", "/api/v1/namespaces/default/pods/p", { gracePeriodSeconds: 2n ** 60n });
+  t.like(await client.get(pod), { metadata: { deletionGracePeriodSeconds: 2 ** 53 - 1 }, spec });
+});

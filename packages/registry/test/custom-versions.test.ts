@@ -112,6 +112,19 @@ test("a webhook converts what is stored in another version, in one question for 
   t.is((await reader.until(4)).length, 4);
 });
 
+test("a get without a resourceVersion and a deletion call the webhook each time", async (t) => {
+  const { dials, requested } = await openConverted(t);
+  await dials("v1").create(dial("v1", "one", { a: "1" }), context("ns"));
+  await dials("v2").get("ns", "one");
+  await dials("v2").get("ns", "one", { resourceVersion: "0" });
+  await dials("v1").get("ns", "one");
+  t.deepEqual(requested, [1]);
+  await dials("v2").get("ns", "one");
+  t.deepEqual(requested, [1, 1]);
+  await dials("v2").delete("ns", "one", {}, context("ns"));
+  t.true(requested.length > 2);
+});
+
 const selecting = (fields: string) => ({ namespace: "ns", fieldSelector: parseFieldSelector(fields) });
 const namesOf = ({ items }: ListResult) => items.map(({ name }) => name);
 

@@ -1,6 +1,6 @@
 /** What a kube-apiserver has written into the store is served as it would serve it. */
 import type { JsonObject, KubernetesObject } from "@quorate/object";
-import { encodeProtobuf } from "@quorate/schema";
+import { encodeProtobuf, isProtobuf } from "@quorate/schema";
 import test, { type ExecutionContext } from "ava";
 import { context, openStores, schema } from "./support/open-stores.ts";
 
@@ -105,4 +105,22 @@ test("claim templates say what they are, stored by others or created here", asyn
     const [claim] = (object.spec as JsonObject).volumeClaimTemplates as JsonObject[];
     t.deepEqual([claim!.kind, claim!.apiVersion], ["PersistentVolumeClaim", "v1"]);
   }
+});
+
+test("an object whose JSON is beyond the store's limit is stored as protobuf", async (t) => {
+  const { kv, stores } = await openStores(t);
+  const store = stores.store("", "configmaps");
+  const data = { rows: '"a"\n'.repeat(260_000) };
+  const made = await store.create(
+    { kind: "ConfigMap", apiVersion: "v1", metadata: { name: "a" }, data },
+    context("n"),
+  );
+  const isStoredAsProtobuf = async () =>
+    isProtobuf((await kv.range({ key: Buffer.from("/registry/configmaps/n/a") })).kvs[0]!.value);
+  t.true((made.decode().data as typeof data).rows === data.rows);
+  t.true(await isStoredAsProtobuf());
+  const same = await store.update("n", "a", (current) => current!, context("n"));
+  t.is(same.object.revision, made.revision, "a no-op update writes nothing");
+  await store.update("n", "a", (current) => ({ ...current!, data: { rows: "" } }), context("n"));
+  t.false(await isStoredAsProtobuf());
 });

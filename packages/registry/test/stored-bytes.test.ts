@@ -1,4 +1,5 @@
 import { BytePool } from "@quorate/base";
+import { type KubernetesObject, parseJson } from "@quorate/object";
 import { encodeProtobuf } from "@quorate/schema";
 import test from "ava";
 import { CachedObject } from "../src/cache/cached-object.ts";
@@ -70,5 +71,5 @@ test("values that somebody else has stored are read: protobuf, and JSON in anoth
 test("the ends of int64 are stored as they came, and texts that look like them stay", (t) => {
   const spec = '{"a":[9223372036854775807,-9223372036854775808],"b":"\\":9223372036854776000,"}';
   const text = `{"kind":"K","apiVersion":"v1","metadata":{},"spec":${spec}}`;
-  t.is(encodeStored(JSON.parse(text)).toString(), text);
+  t.is(encodeStored(parseJson(text) as KubernetesObject).toString(), text);
 });

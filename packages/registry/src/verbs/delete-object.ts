@@ -6,6 +6,7 @@
 import {
   conflict,
   formatTime,
+  type Int64,
   inheritRawExtensions,
   type KubernetesObject,
   notFound,
@@ -220,6 +221,16 @@ function beginDeletion(
 
 type Grace = { readonly seconds: number; readonly time: string } | "pending" | "none";
 
+/** Deviation: a grace period is at most 2^53 - 1 seconds, so that it is never a bigint. */
+function cappedSeconds(seconds: Int64): number {
+  return Math.min(Number(seconds), Number.MAX_SAFE_INTEGER);
+}
+
+/** Compat: beyond 292 years Go's nanoseconds overflow. So the result is always a time that can be written. */
+function durationMs(seconds: number): number {
+  return Number(BigInt.asIntN(64, BigInt(seconds) * 1_000_000_000n) / 1_000_000n);
+}
+
 /** `none`: this object gets no grace period; `pending`: it has one that this deletion does not shorten. */
 function gracePeriod(
   graceSeconds: (object: KubernetesObject, requested: number | undefined) => number,
@@ -227,18 +238,20 @@ function gracePeriod(
   options: DeleteOptions,
   context: WriteContext,
 ): Grace {
-  const { deletionTimestamp, deletionGracePeriodSeconds: given } = object.metadata;
-  const wish = options.gracePeriodSeconds;
+  const { deletionTimestamp } = object.metadata;
+  const [given, wish] = [object.metadata.deletionGracePeriodSeconds, options.gracePeriodSeconds].map(
+    (seconds) => (seconds === undefined ? undefined : cappedSeconds(seconds)),
+  );
   const asked = wish !== undefined && wish < 0 ? 1 : wish;
   const nowMs = parseTime(context.now);
   if (!deletionTimestamp) {
-    const seconds = graceSeconds(object, asked);
-    return { seconds, time: formatTime(nowMs + seconds * 1_000) };
+    const seconds = cappedSeconds(graceSeconds(object, asked));
+    return { seconds, time: formatTime(nowMs + durationMs(seconds)) };
   }
   const left = given !== undefined && given < 0 ? 1 : given;
   if (left === undefined || left === 0) return "none";
   if (asked === undefined || asked >= left) return "pending";
-  const timeMs = parseTime(deletionTimestamp) + (asked - left) * 1_000;
+  const timeMs = parseTime(deletionTimestamp) + durationMs(asked - left);
   if (timeMs >= nowMs) return { seconds: asked, time: formatTime(timeMs) };
   // Once the grace period has elapsed, a graceful request gets the shortest period that is still graceful.
   return { seconds: asked === 0 ? 0 : 1, time: context.now };

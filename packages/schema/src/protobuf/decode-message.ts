@@ -6,7 +6,7 @@ import {
   formatDuration,
   type JsonObject,
   type JsonValue,
-  parseSentJson,
+  parseJson,
   rememberRawExtension,
   setOwn,
 } from "@quorate/object";
@@ -223,7 +223,7 @@ function readRaw(bytes: Buffer | undefined, keepsBytes: boolean): JsonValue {
   if (bytes === undefined || bytes.length === 0) return null;
   try {
     const text = bytes.toString("utf8");
-    const value = parseSentJson(text);
+    const value = parseJson(text);
     if (keepsBytes) rememberRawExtension(value, text);
     return value;
   } catch {

@@ -347,7 +347,7 @@ export class PodRunner {
     const { deletionGracePeriodSeconds = GRACE_SECONDS } = this.#pod.metadata as {
       deletionGracePeriodSeconds?: number;
     };
-    this.#graceMs = deletionGracePeriodSeconds * 1000;
+    this.#graceMs = Number(deletionGracePeriodSeconds) * 1000;
     this.#ending ??= this.#confirm();
     return this.#ending;
   }
