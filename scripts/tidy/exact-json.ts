@@ -16,12 +16,15 @@ const FOLDERS = [
 ];
 const IMPLEMENTATIONS = ["packages/object/src/parse-json.ts", "packages/object/src/object-json.ts"];
 
+/** Also Node's two other ways to `JSON.parse`. */
+const INEXACT = /(?<!`)\bJSON\.(?:parse|stringify)\b|\bjson\b[^;\n]*"node:stream\/consumers"|\.json\(\)/;
+
 /** Calls of `JSON.parse` and `JSON.stringify` where an API object may pass. */
 export function findInexactJson(project: Project): string[] {
   return project.sources
     .filter(
       ({ path }) => FOLDERS.some((folder) => path.startsWith(folder)) && !IMPLEMENTATIONS.includes(path),
     )
-    .filter(({ text }) => /(?<!`)\bJSON\.(?:parse|stringify)\b/.test(text))
+    .filter(({ text }) => INEXACT.test(text))
     .map(({ path }) => `${path}: use parseJson and objectJson of @quorate/object, which keep all of int64`);
 }

@@ -1,5 +1,5 @@
-import type { JsonObject } from "@quorate/object";
-import { checkObject, DecodeError, parseApiVersion } from "@quorate/schema";
+import { type JsonObject, semanticEqual } from "@quorate/object";
+import { checkObject, DecodeError, parseApiVersion, type ValueTable } from "@quorate/schema";
 import test from "ava";
 import { builtinSchema } from "../src/builtin-schema.ts";
 import { type DecodeRow, readFixture } from "./support/fixture.ts";
@@ -30,3 +30,27 @@ for (const row of readFixture<DecodeRow>("decode")) {
     );
   });
 }
+
+test("semanticEqual compares by value exactly the fields that the tables call quantities", (t) => {
+  const schema = builtinSchema();
+  const sample = ({ type, elem }: ValueTable, text: string): unknown =>
+    elem ? (type === "list" ? [sample(elem, text)] : { max: sample(elem, text) }) : text;
+  const leafOf = (value: ValueTable): ValueTable => (value.elem ? leafOf(value.elem) : value);
+  const names = new Set(Object.values(schema.builtinKinds()).flatMap((kinds) => Object.values(kinds)));
+  const wrong: string[] = [];
+  for (const name of names) {
+    const { fields, byName } = schema.resolve(name);
+    const siblings = Object.fromEntries(
+      ["name", "key"].filter((key) => byName.has(key)).map((key) => [key, "a"]),
+    );
+    for (const { name: field, value } of fields) {
+      const { type, ref } = leafOf(value);
+      if (type === "struct") names.add(ref!);
+      if (type !== "string" && type !== "quantity") continue;
+      const [a, b] = ["1", "1000m"].map((text) => ({ ...siblings, [field]: sample(value, text) }));
+      if (semanticEqual(a, b) !== (type === "quantity")) wrong.push(`${name}.${field}`);
+    }
+  }
+  t.true(names.size > 500);
+  t.deepEqual(wrong, []);
+});

@@ -3,7 +3,7 @@
  * empty map are alike, and quantities are compared by value. An empty struct is not absent: an empty selector
  * matches everything, no selector nothing.
  *
- * What a value is follows from the name of its field, so callers need no type table. A test of `kinds`
+ * What a value is follows from the name of its field, so callers need no type table. A test in `kinds`
  * checks these names against the generated tables.
  */
 import type { JsonObject } from "./kubernetes-object.ts";

@@ -110,7 +110,7 @@ test("an int64 is exact through the client, a mutating webhook and a watch, and 
   const plane = await open(t);
   const { client } = plane;
   const n = 1_700_000_000_123_456_789n;
-  await plane.addWebhook({
+  await plane.addWebhooks({
     resources: [NAME],
     mutate: ({ spec }) => Object.assign(spec as object, { next: (spec as { n: bigint }).n + 1n }),
   });
@@ -122,6 +122,14 @@ test("an int64 is exact through the client, a mutating webhook and a watch, and 
     t.deepEqual(Object.entries(object.spec as object), expected);
     break;
   }
+});
+
+test("a top-level field may be named like an index", async (t) => {
+  const { client } = await open(t);
+  await client.create({ ...WIDGET, metadata: { name: "b", labels: { a: "b" } }, 0: "zero" });
+  await client.patch({ ...WIDGET, name: "b" }, { 1: "one" });
+  const listed = await client.list(WIDGET.apiVersion, WIDGET.kind, { labelSelector: "a=b" });
+  t.like(listed, [{ 0: "zero", 1: "one" }]);
 });
 
 test("a pod with the longest grace period can be deleted", async (t) => {

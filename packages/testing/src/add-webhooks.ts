@@ -5,9 +5,9 @@
 import { once } from "node:events";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
-import { json } from "node:stream/consumers";
+import { text } from "node:stream/consumers";
 import { CodedError } from "@quorate/base";
-import { objectIn, objectJson, objectsIn, stringIn } from "@quorate/object";
+import { objectIn, objectJson, objectsIn, parseJson, stringIn } from "@quorate/object";
 import { readManifests } from "./manifests.ts";
 import { type ControlPlane, WEBHOOK_PORT, type Webhooks } from "./plane.ts";
 import type { PlainObject } from "./plane-client.ts";
@@ -81,7 +81,9 @@ async function serve(
   const { certificate: cert, key } = await plane.issueServer();
   const server = createServer({ cert, key }, async (incoming, outgoing) => {
     try {
-      const { request, ...review } = (await json(incoming)) as { request: WebhookRequest };
+      const { request, ...review } = parseJson(await text(incoming)) as unknown as {
+        request: WebhookRequest;
+      };
       const response = await responseOf(
         hook,
         incoming.url?.startsWith("/mutate") ? "mutate" : "validate",

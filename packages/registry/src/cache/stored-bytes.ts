@@ -36,7 +36,9 @@ export function encodeStored(object: KubernetesObject): Buffer {
   if (metadata.selfLink !== undefined) metadata = { ...metadata, selfLink: undefined };
   if (beginsAsStored(object)) return bytesOf(object, stringifyObject({ ...object, metadata }));
   const { kind, apiVersion, metadata: _given, ...rest } = object;
-  return bytesOf(object, objectJson({ kind, apiVersion, metadata, ...rest }));
+  // In one JavaScript object, a key such as "0" would come before `kind`.
+  const [head, tail] = [objectJson({ kind, apiVersion, metadata }), objectJson(rest)];
+  return bytesOf(object, tail === "{}" ? head : `${head.slice(0, -1)},${tail.slice(1)}`);
 }
 
 /** A custom resource as it is stored and served: the keys after its metadata are sorted, at every depth. */
