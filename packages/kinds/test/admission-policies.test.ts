@@ -1,11 +1,14 @@
-import { type KubernetesObject, textOf } from "@quorate/object";
+import { textOf } from "@quorate/object";
 import test from "ava";
 import {
   validateMutatingBinding,
-  validateMutatingPolicy,
   validateValidatingBinding,
+} from "../src/admissionregistration/validation/bindings.ts";
+import {
+  validateMutatingPolicy,
   validateValidatingPolicy,
 } from "../src/admissionregistration/validation/policies.ts";
+import { context } from "./support/context.ts";
 
 const matchConstraints = {
   matchPolicy: "Equivalent",
@@ -16,13 +19,13 @@ const matchConstraints = {
   ],
 };
 
-function policy(kind: string, spec: object, name = "p"): KubernetesObject {
+function policy(kind: string, spec: object, name = "p"): never {
   return {
     apiVersion: "admissionregistration.k8s.io/v1",
     kind,
     metadata: { name },
     spec: { failurePolicy: "Fail", matchConstraints, ...spec },
-  } as unknown as KubernetesObject;
+  } as never;
 }
 
 function validating(spec: object, current?: object): string[] {
@@ -31,6 +34,7 @@ function validating(spec: object, current?: object): string[] {
   const found = validateValidatingPolicy(
     policy(kind, { validations, ...spec }),
     current && policy(kind, { validations, ...current }),
+    context,
   );
   return found.map((error) => textOf(error).split("\n")[0]!);
 }
@@ -89,6 +93,8 @@ test("mutations build what their type says", (t) => {
   const mutating = (mutation: object) =>
     validateMutatingPolicy(
       policy("MutatingAdmissionPolicy", { reinvocationPolicy: "Never", mutations: [mutation] }),
+      undefined,
+      context,
     ).map(textOf);
   t.deepEqual(
     mutating({ patchType: "ApplyConfiguration", applyConfiguration: { expression: "Object{}" } }),
@@ -110,10 +116,10 @@ test("mutations build what their type says", (t) => {
 test("bindings name a policy, its parameters and what is done", (t) => {
   const binding = (spec: object, name?: string) => policy("Binding", spec, name);
   const good = { policyName: "p", validationActions: ["Warn", "Audit"] };
-  t.deepEqual(validateValidatingBinding(binding(good)), []);
+  t.deepEqual(validateValidatingBinding(binding(good), undefined, context), []);
   const bad = { policyName: "p", validationActions: ["Deny", "Warn"], paramRef: {} };
   t.deepEqual(
-    validateValidatingBinding(binding(bad)).map(({ type, field }) => `${type} ${field}`),
+    validateValidatingBinding(binding(bad), undefined, context).map(({ type, field }) => `${type} ${field}`),
     [
       "Required spec.paramRef",
       "Required spec.paramRef.parameterNotFoundAction",
@@ -123,10 +129,15 @@ test("bindings name a policy, its parameters and what is done", (t) => {
   const resourceRules = [{ ...matchConstraints.resourceRules[0], operations: ["DELETE"] }];
   const matchResources = { ...matchConstraints, resourceRules };
   t.deepEqual(
-    validateMutatingBinding(binding({ policyName: "p", matchResources })).map(({ field }) => field),
+    validateMutatingBinding(binding({ policyName: "p", matchResources }), undefined, context).map(
+      ({ field }) => field,
+    ),
     ["spec.matchResources.resourceRules.operations"],
   );
-  t.regex(textOf(validateMutatingBinding(binding(good, "a.static.k8s.io"))[0]!), /are reserved for static/);
+  t.regex(
+    textOf(validateMutatingBinding(binding(good, "a.static.k8s.io"), undefined, context)[0]!),
+    /are reserved for static/,
+  );
 });
 
 test("more expressions than anybody reads are rejected before they are compiled", (t) => {

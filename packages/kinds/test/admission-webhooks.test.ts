@@ -1,7 +1,9 @@
-import { type KubernetesObject, textOf } from "@quorate/object";
+import { textOf } from "@quorate/object";
+import type { MutatingWebhookConfiguration } from "@quorate/schema/api/admissionregistration/v1";
 import test from "ava";
 import { validateWebhooks } from "../src/admissionregistration/validation/webhooks.ts";
 import { webhookWarnings } from "../src/admissionregistration/warnings.ts";
+import { context } from "./support/context.ts";
 
 const good = {
   name: "a.example.com",
@@ -11,16 +13,16 @@ const good = {
   admissionReviewVersions: ["v1"],
 };
 
-function configuration(...webhooks: object[]): KubernetesObject {
+function configuration(...webhooks: object[]): MutatingWebhookConfiguration {
   return {
     ...{ apiVersion: "admissionregistration.k8s.io/v1", kind: "MutatingWebhookConfiguration" },
     ...{ metadata: { name: "c" }, webhooks: webhooks.map((webhook) => ({ ...good, ...webhook })) },
-  } as unknown as KubernetesObject;
+  } as MutatingWebhookConfiguration;
 }
 
 /** What is wrong with one webhook, its fields without `webhooks[0]`. */
 function errorsOf(webhook: object, before?: object): string[] {
-  const found = validateWebhooks(configuration(webhook), before && configuration(before));
+  const found = validateWebhooks(configuration(webhook), before && configuration(before), context);
   return found.map((error) => textOf(error).split("\n")[0]!.replace("webhooks[0].", ""));
 }
 
@@ -52,20 +54,23 @@ test("what an older server has accepted may stay, and may not come anew", (t) =>
   t.is(errorsOf(odd).length, 3);
   t.deepEqual(errorsOf(odd, odd), []);
   t.is(errorsOf({ sideEffects: "Maybe" }, odd).length, 1);
-  const twins = validateWebhooks(configuration({}, {}));
+  const twins = validateWebhooks(configuration({}, {}), undefined, context);
   t.deepEqual(twins.map(textOf), ['webhooks[1].name: Duplicate value: "a.example.com"']);
-  t.deepEqual(validateWebhooks(configuration({}, {}), configuration({}, {})), []);
+  t.deepEqual(validateWebhooks(configuration({}, {}), configuration({}, {}), context), []);
 });
 
 test("a name like those of files is rejected for a new configuration only", (t) => {
   const named = { ...configuration({}), metadata: { name: "a.static.k8s.io" } };
-  t.regex(validateWebhooks(named).map(textOf).join(), /^metadata.name: .* reserved for static/);
-  t.deepEqual(validateWebhooks(named, named), []);
+  t.regex(
+    validateWebhooks(named, undefined, context).map(textOf).join(),
+    /^metadata.name: .* reserved for static/,
+  );
+  t.deepEqual(validateWebhooks(named, named, context), []);
 });
 
 test("a rule that names a review is warned of, a wildcard is not", (t) => {
   const rules = [{ apiGroups: ["", "authentication.k8s.io"], resources: ["pods", "tokenreviews"] }];
-  const warnings = webhookWarnings(configuration({}, { rules }));
+  const warnings = webhookWarnings(configuration({}, { rules }), undefined, context);
   t.deepEqual(
     warnings.map((text) => text.split(" is ")[0]),
     ["webhooks[1].rules[0]: tokenreviews.authentication.k8s.io"],

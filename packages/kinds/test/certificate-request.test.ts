@@ -12,6 +12,7 @@ function wrongFields(text: string): string[] {
     apiVersion: "certificates.k8s.io/v1",
     metadata: {},
     spec,
+    status: {},
   };
   return validateCertificateRequest(object).map(({ field }) => field);
 }

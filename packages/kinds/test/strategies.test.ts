@@ -96,8 +96,8 @@ test("field errors of quotas, slices and classes have kube-apiserver's texts and
     ["endpoints[0].addresses: "],
   );
   t.deepEqual(found("rbac.authorization.k8s.io", "Role", { rules: [{ apiGroups: [""] }] }), [
+    "rules[0].verbs: verbs must contain at least one value",
     "rules[0].resources: resource rules must supply at least one resource",
-    "rules[0].verbs: ",
   ]);
   const fields = found("storage.k8s.io", "StorageClass", {
     reclaimPolicy: "X",

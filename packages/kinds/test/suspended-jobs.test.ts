@@ -5,6 +5,7 @@ import type { StrategyContext } from "@quorate/schema";
 import test from "ava";
 import { builtinSchema } from "../src/builtin-schema.ts";
 import { strategyFor } from "../src/strategy-for.ts";
+import { decoded } from "./support/decoded.ts";
 
 const strategy = strategyFor(builtinSchema().findResource("batch", "v1", "jobs")!);
 const context: StrategyContext = {
@@ -28,7 +29,7 @@ function job(
   const containers = [{ name: "c", image: "i", imagePullPolicy: "Always", terminationMessagePolicy: "File" }];
   const fixed = { restartPolicy: "Never", dnsPolicy: "Default", terminationGracePeriodSeconds: 30 };
   const spec = { containers, ...fixed, ...pod };
-  return {
+  return decoded({
     apiVersion: "batch/v1",
     kind: "Job",
     metadata: { name: "a", namespace: "ns", uid: "u", resourceVersion: "1" },
@@ -42,7 +43,7 @@ function job(
       template: { metadata: { labels: { ...LABELS, ...labels } }, spec },
     },
     status,
-  };
+  });
 }
 
 const fields = (next: KubernetesObject, current: KubernetesObject) =>

@@ -42,7 +42,8 @@ function changesOf(group: string, kind: string, before: Body, after: Body): stri
   const metadata = { name: "a", namespace: "ns", uid: "u", resourceVersion: "1" };
   const object = (body: Body) =>
     ({ apiVersion: `${group}/v1`, kind, metadata, ...body }) as unknown as KubernetesObject;
-  return strategyFor(table).validateUpdate(object(after), object(before), context).map(textOf);
+  const read = (body: Body) => (group === "apps" ? decoded(object(body)) : object(body));
+  return strategyFor(table).validateUpdate(read(after), read(before), context).map(textOf);
 }
 
 /** `[what is wrong with it, the object's body, the field errors]`; the first body is a valid one. */
@@ -136,7 +137,11 @@ test("priority levels have limits, unless they are the one that is exempt", (t) 
       { spec: { type: "Exempt" } },
       ["spec.type: Invalid value: \"Exempt\": must be 'Exempt' if and only if `name` is 'exempt'"],
     ],
-    ["no limits", { spec: { type: "Limited" } }, ["spec.limited: Required value"]],
+    [
+      "no limits",
+      { spec: { type: "Limited" } },
+      ["spec.limited: Required value: must not be empty when type is Limited"],
+    ],
     [
       "shares",
       level({ nominalConcurrencyShares: -1, lendablePercent: 101 }),
@@ -161,7 +166,7 @@ test("priority levels have limits, unless they are the one that is exempt", (t) 
     [
       "queues of a level that rejects",
       level({ limitResponse: { type: "Reject", queuing } }),
-      [`${at}.queuing: Forbidden`],
+      [`${at}.queuing: Forbidden: must be nil if limited.limitResponse.type is not Limited`],
     ],
   ]);
 });
@@ -460,7 +465,7 @@ test("what stateful sets and revisions are known by stays", (t) => {
     'spec.serviceName: Invalid value: "other": field is immutable',
     'spec.podManagementPolicy: Invalid value: "OrderedReady": field is immutable',
   ]);
-  t.deepEqual(findingsOf("apps", "ControllerRevision", { revision: 1 }), [
+  t.deepEqual(findingsOf("apps", "ControllerRevision", { revision: 1, data: null }), [
     "data: Required value: data is mandatory",
   ]);
   t.deepEqual(

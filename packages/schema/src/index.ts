@@ -51,7 +51,7 @@ export { customRules, RuleStrategy, type StrategyResource } from "./strategy/rul
 export { withoutStoredErrors } from "./strategy/stored-errors.ts";
 export { parseType } from "./type-notation.ts";
 export { DeclarativeStrategy, type VersionedType } from "./validation/declarative/declarative-strategy.ts";
-export { FieldErrors, type FieldName, POINTER } from "./validation/field-errors.ts";
+export { collectErrors, FieldErrors, type FieldName, POINTER } from "./validation/field-errors.ts";
 export {
   ANNOTATIONS_BYTES_MAX,
   anyName,

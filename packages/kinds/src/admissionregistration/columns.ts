@@ -1,68 +1,60 @@
 /** Printer columns of admission webhook configurations and admission policies. */
-
-import {
-  hasField,
-  type KubernetesObject,
-  listIn,
-  objectIn,
-  objectsIn,
-  stringIn,
-  stringsIn,
-} from "@quorate/object";
+import type {
+  MutatingAdmissionPolicy,
+  MutatingAdmissionPolicyBinding,
+  MutatingWebhookConfiguration,
+  ParamKind,
+  ParamRef,
+  ValidatingAdmissionPolicy,
+} from "@quorate/schema/api/admissionregistration/v1";
 import { ageCell, type CellPrinter, nameOf } from "../generic/columns.ts";
 
 /** The cells of a webhook configuration, in the order of its columns. */
-export const webhookConfigurationCells: CellPrinter = (object, nowMs) => [
+export const webhookConfigurationCells: CellPrinter<MutatingWebhookConfiguration> = (object, nowMs) => [
   nameOf(object),
-  listIn(object, "webhooks").length,
+  object.webhooks?.length ?? 0,
   ageCell(object, nowMs),
 ];
 
-function paramKindText(object: KubernetesObject): string {
-  const kind = objectIn(object.spec, "paramKind");
-  if (!hasField(object.spec, "paramKind")) return "<unset>";
-  return `${stringIn(kind, "apiVersion")}/${stringIn(kind, "kind")}`;
+function paramKindCell(kind: ParamKind | undefined): string {
+  return kind ? `${kind.apiVersion ?? ""}/${kind.kind ?? ""}` : "<unset>";
 }
 
 /** The cells of a ValidatingAdmissionPolicy, in the order of its columns. */
-export const validatingPolicyCells: CellPrinter = (object, nowMs) => [
-  nameOf(object),
-  listIn(object.spec, "validations").length,
-  paramKindText(object),
-  ageCell(object, nowMs),
+export const validatingPolicyCells: CellPrinter<ValidatingAdmissionPolicy> = (policy, nowMs) => [
+  nameOf(policy),
+  policy.spec.validations?.length ?? 0,
+  paramKindCell(policy.spec.paramKind),
+  ageCell(policy, nowMs),
 ];
 
 /** The cells of a MutatingAdmissionPolicy, in the order of its columns. */
-export const mutatingPolicyCells: CellPrinter = (object, nowMs) => [
-  nameOf(object),
-  listIn(object.spec, "mutations").length,
-  paramKindText(object),
-  ageCell(object, nowMs),
+export const mutatingPolicyCells: CellPrinter<MutatingAdmissionPolicy> = (policy, nowMs) => [
+  nameOf(policy),
+  policy.spec.mutations?.length ?? 0,
+  paramKindCell(policy.spec.paramKind),
+  ageCell(policy, nowMs),
 ];
 
 /** The cells of a binding of either policy, in the order of its columns. */
-export const policyBindingCells: CellPrinter = (object, nowMs) => [
-  nameOf(object),
-  stringIn(object.spec, "policyName"),
-  paramRefText(object),
-  ageCell(object, nowMs),
+export const policyBindingCells: CellPrinter<MutatingAdmissionPolicyBinding> = (binding, nowMs) => [
+  nameOf(binding),
+  binding.spec.policyName ?? "",
+  paramRefCell(binding.spec.paramRef),
+  ageCell(binding, nowMs),
 ];
 
 /** Compat: a selector is printed in Go's struct form. */
-function paramRefText(object: KubernetesObject): string {
-  const ref = objectIn(object.spec, "paramRef");
-  const name = stringIn(ref, "name");
-  if (name !== "") return `${stringIn(ref, "namespace") || "*"}/${name}`;
-  if (!hasField(ref, "selector")) return "<unset>";
-  const selector = objectIn(ref, "selector");
-  const labels = Object.entries(objectIn(selector, "matchLabels"))
+function paramRefCell({ name, namespace, selector }: ParamRef = {}): string {
+  if (name) return `${namespace || "*"}/${name}`;
+  if (!selector) return "<unset>";
+  const labels = Object.entries(selector.matchLabels ?? {})
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([key, value]) => `${key}: ${value},`)
     .join("");
-  const expressions = objectsIn(selector, "matchExpressions").map(
-    (item) =>
-      `LabelSelectorRequirement{Key:${stringIn(item, "key")},Operator:${stringIn(item, "operator")},` +
-      `Values:[${stringsIn(item, "values").join(" ")}],},`,
+  const expressions = (selector.matchExpressions ?? []).map(
+    ({ key, operator, values = [] }) =>
+      `LabelSelectorRequirement{Key:${key},Operator:${operator},Values:[${values.join(" ")}],},`,
   );
   const list = `[]LabelSelectorRequirement{${expressions.join("")}}`;
   return `&LabelSelector{MatchLabels:map[string]string{${labels}},MatchExpressions:${list},}`;

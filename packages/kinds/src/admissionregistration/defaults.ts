@@ -1,47 +1,45 @@
 /** Defaults of admission webhook configurations and admission policies. */
-import type { JsonObject } from "@quorate/object";
-import { type Defaulter, type Defaulters, fillNil } from "@quorate/schema";
+import { type Defaulters, fillNil } from "@quorate/schema";
+import type { MatchResources, ValidatingWebhook } from "@quorate/schema/api/admissionregistration/v1";
 import { defaultServicePort } from "../generic/defaults.ts";
 
-function matching(object: JsonObject): void {
-  fillNil(object, "matchPolicy", "Equivalent");
-  fillNil(object, "namespaceSelector", {});
-  fillNil(object, "objectSelector", {});
+function matching(match: MatchResources): void {
+  fillNil(match, "matchPolicy", "Equivalent");
+  fillNil(match, "namespaceSelector", {});
+  fillNil(match, "objectSelector", {});
 }
 
-function webhook(object: JsonObject): void {
-  fillNil(object, "failurePolicy", "Fail");
-  matching(object);
-  fillNil(object, "timeoutSeconds", 10);
+function webhook(hook: ValidatingWebhook): void {
+  failurePolicy(hook);
+  matching(hook);
+  fillNil(hook, "timeoutSeconds", 10);
 }
 
-function mutatingWebhook(object: JsonObject): void {
-  webhook(object);
-  fillNil(object, "reinvocationPolicy", "Never");
-}
-
-const scope: Defaulter = (object) => fillNil(object, "scope", "*");
-const failurePolicy: Defaulter = (object) => fillNil(object, "failurePolicy", "Fail");
-
-function ofAdmission(version: string): Record<string, Defaulter> {
-  const prefix = `io.k8s.api.admissionregistration.${version}.`;
-  return {
-    [`${prefix}ValidatingWebhook`]: webhook,
-    [`${prefix}MutatingWebhook`]: mutatingWebhook,
-    [`${prefix}RuleWithOperations`]: scope,
-    [`${prefix}NamedRuleWithOperations`]: scope,
-    [`${prefix}ServiceReference`]: defaultServicePort,
-    [`${prefix}ValidatingAdmissionPolicySpec`]: failurePolicy,
-    [`${prefix}MutatingAdmissionPolicySpec`]: failurePolicy,
-    [`${prefix}MatchResources`]: matching,
-  };
-}
+const scope = (rule: { scope?: string }) => fillNil(rule, "scope", "*");
+const failurePolicy = (spec: { failurePolicy?: string }) => fillNil(spec, "failurePolicy", "Fail");
 
 /** Defaulters by OpenAPI model name. */
 export const admissionregistrationDefaults: Defaulters = {
-  ...ofAdmission("v1"),
-  ...ofAdmission("v1beta1"),
-  ...ofAdmission("v1alpha1"),
-  "io.k8s.api.admissionregistration.v1alpha1.ParamRef": (object) =>
-    fillNil(object, "parameterNotFoundAction", "Deny"),
+  "io.k8s.api.admissionregistration.v1.ValidatingWebhook": webhook,
+  "io.k8s.api.admissionregistration.v1.MutatingWebhook": (hook) => {
+    webhook(hook);
+    fillNil(hook, "reinvocationPolicy", "Never");
+  },
+  "io.k8s.api.admissionregistration.v1.RuleWithOperations": scope,
+  "io.k8s.api.admissionregistration.v1.NamedRuleWithOperations": scope,
+  "io.k8s.api.admissionregistration.v1.ServiceReference": defaultServicePort,
+  "io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicySpec": failurePolicy,
+  "io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicySpec": failurePolicy,
+  "io.k8s.api.admissionregistration.v1.MatchResources": matching,
+  "io.k8s.api.admissionregistration.v1beta1.NamedRuleWithOperations": scope,
+  "io.k8s.api.admissionregistration.v1beta1.ServiceReference": defaultServicePort,
+  "io.k8s.api.admissionregistration.v1beta1.ValidatingAdmissionPolicySpec": failurePolicy,
+  "io.k8s.api.admissionregistration.v1beta1.MutatingAdmissionPolicySpec": failurePolicy,
+  "io.k8s.api.admissionregistration.v1beta1.MatchResources": matching,
+  "io.k8s.api.admissionregistration.v1alpha1.NamedRuleWithOperations": scope,
+  "io.k8s.api.admissionregistration.v1alpha1.ValidatingAdmissionPolicySpec": failurePolicy,
+  "io.k8s.api.admissionregistration.v1alpha1.MutatingAdmissionPolicySpec": failurePolicy,
+  "io.k8s.api.admissionregistration.v1alpha1.MatchResources": matching,
+  "io.k8s.api.admissionregistration.v1alpha1.ParamRef": (ref) =>
+    fillNil(ref, "parameterNotFoundAction", "Deny"),
 };

@@ -1,5 +1,7 @@
 /** The kinds of the admissionregistration.k8s.io API group. */
-import type { ApiGroup } from "../api-group.ts";
+import type * as v1 from "@quorate/schema/api/admissionregistration/v1";
+import { type ApiGroup, defineKind } from "../api-group.ts";
+import { onCreateAndUpdate } from "../generic/on-create-and-update.ts";
 import {
   mutatingPolicyCells,
   policyBindingCells,
@@ -7,69 +9,59 @@ import {
   webhookConfigurationCells,
 } from "./columns.ts";
 import { admissionregistrationDefaults } from "./defaults.ts";
+import { validateMutatingBinding, validateValidatingBinding } from "./validation/bindings.ts";
 import {
-  validateMutatingBinding,
   validateMutatingPolicy,
   validatePolicyStatus,
-  validateValidatingBinding,
   validateValidatingPolicy,
 } from "./validation/policies.ts";
 import { validateWebhooks } from "./validation/webhooks.ts";
-import { webhookWarnings } from "./warnings.ts";
+import { staticSuffixWarnings, webhookWarnings } from "./warnings.ts";
 
-const WEBHOOK_COLUMNS = "Name/name Webhooks:integer Age";
-const POLICY_BINDING_COLUMNS = "Name/name PolicyName ParamRef Age";
+const policyRules = { generationOf: ["spec"], warnings: staticSuffixWarnings };
+const bindingRules = {
+  ...policyRules,
+  columns: "Name/name PolicyName ParamRef Age",
+  cells: policyBindingCells,
+};
+
+/** A validating webhook is a mutating one without a reinvocation policy. */
+const webhookConfiguration = defineKind<v1.MutatingWebhookConfiguration>({
+  generationOf: ["webhooks"],
+  ...onCreateAndUpdate(validateWebhooks),
+  warnings: webhookWarnings,
+  columns: "Name/name Webhooks:integer Age",
+  cells: webhookConfigurationCells,
+});
 
 /** The rules, columns and defaults of each kind. */
 export const admissionregistrationGroup: ApiGroup = {
   name: "admissionregistration.k8s.io",
   kinds: {
-    MutatingAdmissionPolicy: {
-      generationOf: ["spec"],
-      validate: (object) => validateMutatingPolicy(object),
-      validateUpdate: validateMutatingPolicy,
+    MutatingAdmissionPolicy: defineKind<v1.MutatingAdmissionPolicy>({
+      ...policyRules,
+      ...onCreateAndUpdate(validateMutatingPolicy),
       columns: "Name/name Mutations:integer ParamKind Age",
       cells: mutatingPolicyCells,
-    },
-    MutatingAdmissionPolicyBinding: {
-      generationOf: ["spec"],
-      validate: (object) => validateMutatingBinding(object),
-      validateUpdate: validateMutatingBinding,
-      columns: POLICY_BINDING_COLUMNS,
-      cells: policyBindingCells,
-    },
-    MutatingWebhookConfiguration: {
-      generationOf: ["webhooks"],
-      validate: (object) => validateWebhooks(object),
-      validateUpdate: validateWebhooks,
-      warnings: webhookWarnings,
-      columns: WEBHOOK_COLUMNS,
-      cells: webhookConfigurationCells,
-    },
-    ValidatingAdmissionPolicy: {
-      generationOf: ["spec"],
+    }),
+    MutatingAdmissionPolicyBinding: defineKind<v1.MutatingAdmissionPolicyBinding>({
+      ...bindingRules,
+      ...onCreateAndUpdate(validateMutatingBinding),
+    }),
+    MutatingWebhookConfiguration: webhookConfiguration,
+    ValidatingAdmissionPolicy: defineKind<v1.ValidatingAdmissionPolicy>({
+      ...policyRules,
       statusResetsMetadata: true,
-      validate: (object) => validateValidatingPolicy(object),
-      validateUpdate: validateValidatingPolicy,
+      ...onCreateAndUpdate(validateValidatingPolicy),
       validateStatus: validatePolicyStatus,
       columns: "Name/name Validations:integer ParamKind Age",
       cells: validatingPolicyCells,
-    },
-    ValidatingAdmissionPolicyBinding: {
-      generationOf: ["spec"],
-      validate: (object) => validateValidatingBinding(object),
-      validateUpdate: validateValidatingBinding,
-      columns: POLICY_BINDING_COLUMNS,
-      cells: policyBindingCells,
-    },
-    ValidatingWebhookConfiguration: {
-      generationOf: ["webhooks"],
-      validate: (object) => validateWebhooks(object),
-      validateUpdate: validateWebhooks,
-      warnings: webhookWarnings,
-      columns: WEBHOOK_COLUMNS,
-      cells: webhookConfigurationCells,
-    },
+    }),
+    ValidatingAdmissionPolicyBinding: defineKind<v1.ValidatingAdmissionPolicyBinding>({
+      ...bindingRules,
+      ...onCreateAndUpdate(validateValidatingBinding),
+    }),
+    ValidatingWebhookConfiguration: webhookConfiguration,
   },
   defaults: admissionregistrationDefaults,
 };

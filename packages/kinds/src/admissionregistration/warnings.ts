@@ -1,32 +1,55 @@
-/** Warnings of webhook rules that match resources for which webhooks are never called. */
-import { type KubernetesObject, objectsIn, stringsIn } from "@quorate/object";
+/** Warnings of webhook configurations and admission policies. */
+import type { KubernetesObject } from "@quorate/object";
+import type { StrategyContext } from "@quorate/schema";
+import type {
+  MutatingWebhookConfiguration,
+  RuleWithOperations,
+} from "@quorate/schema/api/admissionregistration/v1";
+import { checkStaticSuffix } from "./validation/static-suffix.ts";
 
-const REVIEWS = {
-  "authentication.k8s.io": ["selfsubjectreviews", "tokenreviews"],
-  "authorization.k8s.io": [
-    "localsubjectaccessreviews",
-    "selfsubjectaccessreviews",
-    "selfsubjectrulesreviews",
-    "subjectaccessreviews",
+/** Webhooks are never called for these. */
+const EXCLUDED: ReadonlyMap<string, readonly string[]> = new Map([
+  ["authentication.k8s.io", ["selfsubjectreviews", "tokenreviews"]],
+  [
+    "authorization.k8s.io",
+    [
+      "localsubjectaccessreviews",
+      "selfsubjectaccessreviews",
+      "selfsubjectrulesreviews",
+      "subjectaccessreviews",
+    ],
   ],
-};
-const WHY = "is excluded from admission webhooks; this rule will have no effect";
+]);
 
-/** Of a mutating or validating configuration. */
-export function webhookWarnings(configuration: KubernetesObject): string[] {
-  return objectsIn(configuration, "webhooks").flatMap((hook, i) =>
-    objectsIn(hook, "rules").flatMap((rule, j) =>
-      reviewsOf(stringsIn(rule, "apiGroups"), stringsIn(rule, "resources")).map(
-        (name) => `webhooks[${i}].rules[${j}]: ${name} ${WHY}`,
+/** Warns of a reserved name where validation accepts it: on update, or with the feature gate off. */
+export function staticSuffixWarnings({ metadata }: KubernetesObject): string[] {
+  return checkStaticSuffix(metadata.name ?? "").map((why) => `metadata.name: ${why}`);
+}
+
+/** Warnings of a mutating or validating configuration. */
+export function webhookWarnings(
+  configuration: MutatingWebhookConfiguration,
+  _current: unknown,
+  { gates }: StrategyContext,
+): string[] {
+  const found = staticSuffixWarnings(configuration);
+  if (!gates.isEnabled("ExcludeAdmissionWebhookVirtualResources")) return found;
+  const why = "is excluded from admission webhooks; this rule will have no effect";
+  return found.concat(
+    (configuration.webhooks ?? []).flatMap(({ rules = [] }, i) =>
+      rules.flatMap((rule, j) =>
+        excludedBy(rule).map((name) => `webhooks[${i}].rules[${j}]: ${name} ${why}`),
       ),
     ),
   );
 }
 
-function reviewsOf(groups: readonly string[], resources: readonly string[]): string[] {
-  return Object.entries(REVIEWS)
-    .filter(([group]) => groups.includes(group))
-    .flatMap(([group, reviews]) =>
-      reviews.filter((one) => resources.includes(one)).map((one) => `${one}.${group}`),
-    );
+/** The excluded resources that a rule names, in its order. */
+function excludedBy({ apiGroups = [], resources = [] }: RuleWithOperations): string[] {
+  if (resources.includes("*")) return [];
+  return [...new Set(apiGroups)].flatMap((group) => {
+    const excluded = EXCLUDED.get(group);
+    if (!excluded) return [];
+    return [...new Set(resources)].filter((one) => excluded.includes(one)).map((one) => `${one}.${group}`);
+  });
 }

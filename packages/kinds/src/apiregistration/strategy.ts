@@ -1,13 +1,13 @@
 /** Create and update strategies of APIServices. */
 
-import { hasField } from "@quorate/object";
-import { type KindRules, pathSegmentName } from "@quorate/schema";
+import type { KindRules } from "@quorate/schema";
+import type { APIService } from "@quorate/schema/api/apiregistration/v1";
 
-export const apiServiceStrategy: KindRules = {
-  checkName: pathSegmentName,
+/** A local APIService starts as available. */
+export const apiServiceStrategy: KindRules<APIService> = {
   statusResetsMetadata: true,
   prepareCreate(service, context) {
-    if (hasField(service.spec, "service")) return;
+    if (service.spec.service) return;
     service.status = {
       conditions: [
         {

@@ -1,72 +1,72 @@
 /** Printer columns of Deployments, ReplicaSets, StatefulSets, DaemonSets and ControllerRevisions. */
-
-import {
-  fieldOf,
-  type KubernetesObject,
-  type LabelSelectorSpec,
-  labelSelectorFrom,
-  numberIn,
-  objectIn,
-  stringMapIn,
-} from "@quorate/object";
-import { ageCell, type CellPrinter, containerCells, formatLabels, nameOf } from "../generic/columns.ts";
-import { podSpecOf, replicaCounts, selectorText } from "../generic/workload/columns.ts";
+import { formatLabelSelector, labelSelectorFrom } from "@quorate/object";
+import type {
+  ControllerRevision,
+  DaemonSet,
+  Deployment,
+  ReplicaSet,
+  StatefulSet,
+} from "@quorate/schema/api/apps/v1";
+import { ageCell, type CellPrinter, formatLabels, nameOf } from "../generic/columns.ts";
+import { replicaCells, templateCells } from "../generic/workload/columns.ts";
 
 /** The cells of a ReplicaSet, in the order of its columns. */
-export const replicaSetCells: CellPrinter = (object, nowMs) => [
-  ...replicaCounts(object, nowMs),
-  ...containerCells(podSpecOf(objectIn(object.spec, "template"))),
-  selectorText(object.spec),
+export const replicaSetCells: CellPrinter<ReplicaSet> = (set, nowMs) => [
+  ...replicaCells(set, nowMs),
+  formatLabelSelector(set.spec.selector),
 ];
 
+function readyCell({ spec, status }: Deployment | StatefulSet): string {
+  return `${status.readyReplicas ?? 0}/${spec.replicas ?? 0}`;
+}
+
 /** The cells of a Deployment, in the order of its columns. */
-export const deploymentCells: CellPrinter = (object, nowMs) => [
-  nameOf(object),
-  `${numberIn(object.status, "readyReplicas")}/${numberIn(object.spec, "replicas")}`,
-  numberIn(object.status, "updatedReplicas"),
-  numberIn(object.status, "availableReplicas"),
-  ageCell(object, nowMs),
-  ...containerCells(podSpecOf(objectIn(object.spec, "template"))),
-  deploymentSelector(object),
+export const deploymentCells: CellPrinter<Deployment> = (deployment, nowMs) => [
+  nameOf(deployment),
+  readyCell(deployment),
+  deployment.status.updatedReplicas ?? 0,
+  deployment.status.availableReplicas ?? 0,
+  ageCell(deployment, nowMs),
+  ...templateCells(deployment.spec.template),
+  deploymentSelector(deployment),
 ];
 
 /** Deployments print an empty selector as nothing, other kinds as `<none>`. */
-function deploymentSelector(object: KubernetesObject): string {
+function deploymentSelector({ spec }: Deployment): string {
   try {
-    return labelSelectorFrom(fieldOf(object.spec, "selector") as LabelSelectorSpec | undefined).toString();
+    return labelSelectorFrom(spec.selector).toString();
   } catch {
     return "<invalid>";
   }
 }
 
 /** The cells of a StatefulSet, in the order of its columns. */
-export const statefulSetCells: CellPrinter = (object, nowMs) => [
-  nameOf(object),
-  `${numberIn(object.status, "readyReplicas")}/${numberIn(object.spec, "replicas")}`,
-  ageCell(object, nowMs),
-  ...containerCells(podSpecOf(objectIn(object.spec, "template"))),
+export const statefulSetCells: CellPrinter<StatefulSet> = (set, nowMs) => [
+  nameOf(set),
+  readyCell(set),
+  ageCell(set, nowMs),
+  ...templateCells(set.spec.template),
 ];
 
 /** The cells of a DaemonSet, in the order of its columns. */
-export const daemonSetCells: CellPrinter = (object, nowMs) => {
-  const { status } = object;
-  const podSpec = podSpecOf(objectIn(object.spec, "template"));
+export const daemonSetCells: CellPrinter<DaemonSet> = (set, nowMs) => {
+  const { spec, status } = set;
   return [
-    nameOf(object),
-    numberIn(status, "desiredNumberScheduled"),
-    numberIn(status, "currentNumberScheduled"),
-    numberIn(status, "numberReady"),
-    numberIn(status, "updatedNumberScheduled"),
-    numberIn(status, "numberAvailable"),
-    formatLabels(stringMapIn(podSpec, "nodeSelector")),
-    ageCell(object, nowMs),
-    ...containerCells(podSpec),
-    selectorText(object.spec),
+    nameOf(set),
+    status.desiredNumberScheduled,
+    status.currentNumberScheduled,
+    status.numberReady,
+    status.updatedNumberScheduled ?? 0,
+    status.numberAvailable ?? 0,
+    formatLabels(spec.template.spec.nodeSelector ?? {}),
+    ageCell(set, nowMs),
+    ...templateCells(spec.template),
+    formatLabelSelector(spec.selector),
   ];
 };
 
 /** The cells of a ControllerRevision, in the order of its columns. */
-export const controllerRevisionCells: CellPrinter = (object, nowMs) => {
+export const controllerRevisionCells: CellPrinter<ControllerRevision> = (object, nowMs) => {
   const owner = object.metadata.ownerReferences?.find((reference) => reference.controller);
   let controller = "<none>";
   if (owner) {
@@ -74,5 +74,5 @@ export const controllerRevisionCells: CellPrinter = (object, nowMs) => {
     const kind = slash < 0 ? owner.kind : `${owner.kind}.${owner.apiVersion.slice(0, slash)}`;
     controller = `${kind.toLowerCase()}/${owner.name}`;
   }
-  return [nameOf(object), controller, numberIn(object, "revision"), ageCell(object, nowMs)];
+  return [nameOf(object), controller, object.revision, ageCell(object, nowMs)];
 };

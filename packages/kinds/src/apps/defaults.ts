@@ -1,49 +1,45 @@
 /** Defaults of apps/v1. */
-import type { JsonObject } from "@quorate/object";
-import { type Defaulters, fillNil, fillZero, objectAt, objectOrNew } from "@quorate/schema";
+import { type Defaulters, type DefaultsContext, fillNil, fillZero } from "@quorate/schema";
+import type { DaemonSet, Deployment, StatefulSet } from "@quorate/schema/api/apps/v1";
 
-function deployment(object: JsonObject): void {
-  const spec = objectOrNew(object, "spec");
+function deployment({ spec }: Deployment): void {
   fillNil(spec, "replicas", 1);
-  const strategy = objectOrNew(spec, "strategy");
+  const { strategy } = spec;
   fillZero(strategy, "type", "RollingUpdate");
   if (strategy.type === "RollingUpdate") {
-    const rolling = objectOrNew(strategy, "rollingUpdate");
-    fillNil(rolling, "maxUnavailable", "25%");
-    fillNil(rolling, "maxSurge", "25%");
+    strategy.rollingUpdate ??= {};
+    fillNil(strategy.rollingUpdate, "maxUnavailable", "25%");
+    fillNil(strategy.rollingUpdate, "maxSurge", "25%");
   }
   fillNil(spec, "revisionHistoryLimit", 10);
   fillNil(spec, "progressDeadlineSeconds", 600);
 }
 
-function daemonSet(object: JsonObject): void {
-  const spec = objectOrNew(object, "spec");
-  const strategy = objectOrNew(spec, "updateStrategy");
+function daemonSet({ spec }: DaemonSet): void {
+  const strategy = spec.updateStrategy;
   fillZero(strategy, "type", "RollingUpdate");
   if (strategy.type === "RollingUpdate") {
-    const rolling = objectOrNew(strategy, "rollingUpdate");
-    fillNil(rolling, "maxUnavailable", 1);
-    fillNil(rolling, "maxSurge", 0);
+    strategy.rollingUpdate ??= {};
+    fillNil(strategy.rollingUpdate, "maxUnavailable", 1);
+    fillNil(strategy.rollingUpdate, "maxSurge", 0);
   }
   fillNil(spec, "revisionHistoryLimit", 10);
 }
 
-function statefulSet(object: JsonObject): void {
-  const spec = objectOrNew(object, "spec");
+function statefulSet({ spec }: StatefulSet, { gates }: DefaultsContext): void {
   fillZero(spec, "podManagementPolicy", "OrderedReady");
-  const strategy = objectOrNew(spec, "updateStrategy");
+  const strategy = spec.updateStrategy;
   if (!strategy.type) {
     strategy.type = "RollingUpdate";
-    objectOrNew(strategy, "rollingUpdate");
+    strategy.rollingUpdate ??= {};
   }
-  const rolling = objectAt(strategy, "rollingUpdate");
-  if (strategy.type === "RollingUpdate" && rolling !== undefined) {
-    fillNil(rolling, "partition", 0);
-    fillNil(rolling, "maxUnavailable", 1);
+  if (strategy.type === "RollingUpdate" && strategy.rollingUpdate) {
+    fillNil(strategy.rollingUpdate, "partition", 0);
+    if (gates.isEnabled("MaxUnavailableStatefulSet")) fillNil(strategy.rollingUpdate, "maxUnavailable", 1);
   }
-  const retention = objectOrNew(spec, "persistentVolumeClaimRetentionPolicy");
-  fillZero(retention, "whenDeleted", "Retain");
-  fillZero(retention, "whenScaled", "Retain");
+  spec.persistentVolumeClaimRetentionPolicy ??= {};
+  fillZero(spec.persistentVolumeClaimRetentionPolicy, "whenDeleted", "Retain");
+  fillZero(spec.persistentVolumeClaimRetentionPolicy, "whenScaled", "Retain");
   fillNil(spec, "replicas", 1);
   fillNil(spec, "revisionHistoryLimit", 10);
 }
@@ -53,5 +49,5 @@ export const appsDefaults: Defaulters = {
   "io.k8s.api.apps.v1.Deployment": deployment,
   "io.k8s.api.apps.v1.DaemonSet": daemonSet,
   "io.k8s.api.apps.v1.StatefulSet": statefulSet,
-  "io.k8s.api.apps.v1.ReplicaSet": (object) => fillNil(objectOrNew(object, "spec"), "replicas", 1),
+  "io.k8s.api.apps.v1.ReplicaSet": ({ spec }) => fillNil(spec, "replicas", 1),
 };

@@ -1,9 +1,16 @@
 /** The kinds of the apps API group. */
-import type { ControllerRevision } from "@quorate/schema/api/apps/v1";
+import type {
+  ControllerRevision,
+  DaemonSet,
+  Deployment,
+  ReplicaSet,
+  StatefulSet,
+} from "@quorate/schema/api/apps/v1";
 import { type ApiGroup, defineKind } from "../api-group.ts";
+import { onCreateAndUpdate } from "../generic/on-create-and-update.ts";
 import { REPLICA_COLUMNS, WORKLOAD_COLUMNS } from "../generic/workload/columns.ts";
-import { validateReplicaSetStatus } from "../generic/workload/validation.ts";
-import { templateOf, templateWarnings, workloadWarnings } from "../generic/workload/warnings.ts";
+import { validateReplicaSetStatus } from "../generic/workload/status.ts";
+import { workloadWarnings } from "../generic/workload/warnings.ts";
 import {
   controllerRevisionCells,
   daemonSetCells,
@@ -13,68 +20,55 @@ import {
 } from "./columns.ts";
 import { appsDefaults } from "./defaults.ts";
 import { daemonSetStrategy, deploymentStrategy, statefulSetStrategy } from "./strategy.ts";
-import {
-  validateControllerRevision,
-  validateControllerRevisionUpdate,
-  validateDaemonSet,
-  validateDaemonSetStatus,
-  validateDeployment,
-  validateDeploymentStatus,
-  validateReplicaSet,
-  validateStatefulSet,
-  validateStatefulSetStatus,
-  validateStatefulSetUpdate,
-  withImmutableSelector,
-} from "./validation.ts";
+import { validateControllerRevision } from "./validation/controller-revision.ts";
+import { validateDaemonSet, validateDaemonSetStatus } from "./validation/daemon-set.ts";
+import { validateDeployment, validateDeploymentStatus, validateReplicaSet } from "./validation/deployment.ts";
+import { validateStatefulSet, validateStatefulSetStatus } from "./validation/stateful-set.ts";
+import { daemonSetWarnings, statefulSetWarnings } from "./warnings.ts";
 
 /** The rules, columns and defaults of each kind. */
 export const appsGroup: ApiGroup = {
   name: "apps",
   kinds: {
     ControllerRevision: defineKind<ControllerRevision>({
-      validate: validateControllerRevision,
-      validateUpdate: validateControllerRevisionUpdate,
+      ...onCreateAndUpdate(validateControllerRevision),
       columns: "Name/name Controller Revision Age",
       cells: controllerRevisionCells,
     }),
-    DaemonSet: {
+    DaemonSet: defineKind<DaemonSet>({
       ...daemonSetStrategy,
-      validate: validateDaemonSet,
-      validateUpdate: withImmutableSelector(validateDaemonSet),
+      ...onCreateAndUpdate(validateDaemonSet),
       validateStatus: validateDaemonSetStatus,
-      warnings: templateWarnings(templateOf, "spec.template.", false),
+      warnings: daemonSetWarnings,
       columns:
-        "Name/name Desired:integer Current:integer Ready:integer Up-to-date:integer Available:integer Node_Selector " +
-        `Age ${WORKLOAD_COLUMNS}`,
+        "Name/name Desired:integer Current:integer Ready:integer Up-to-date:integer Available:integer " +
+        `Node_Selector Age ${WORKLOAD_COLUMNS}`,
       cells: daemonSetCells,
-    },
-    Deployment: {
+    }),
+    Deployment: defineKind<Deployment>({
       ...deploymentStrategy,
-      validate: validateDeployment,
-      validateUpdate: withImmutableSelector(validateDeployment),
+      ...onCreateAndUpdate(validateDeployment),
       validateStatus: validateDeploymentStatus,
       warnings: workloadWarnings,
       columns: `Name/name Ready Up-to-date Available Age ${WORKLOAD_COLUMNS}`,
       cells: deploymentCells,
-    },
-    ReplicaSet: {
+    }),
+    ReplicaSet: defineKind<ReplicaSet>({
       generationOf: ["spec"],
-      validate: validateReplicaSet,
-      validateUpdate: withImmutableSelector(validateReplicaSet),
+      ...onCreateAndUpdate(validateReplicaSet),
       validateStatus: validateReplicaSetStatus,
       warnings: workloadWarnings,
       columns: REPLICA_COLUMNS,
       cells: replicaSetCells,
-    },
-    StatefulSet: {
+    }),
+    StatefulSet: defineKind<StatefulSet>({
       ...statefulSetStrategy,
-      validate: validateStatefulSet,
-      validateUpdate: validateStatefulSetUpdate,
+      ...onCreateAndUpdate(validateStatefulSet),
       validateStatus: validateStatefulSetStatus,
-      warnings: workloadWarnings,
+      warnings: statefulSetWarnings,
       columns: "Name/name Ready Age Containers* Images*",
       cells: statefulSetCells,
-    },
+    }),
   },
   defaults: appsDefaults,
 };

@@ -2,166 +2,155 @@
  * Conversion of HorizontalPodAutoscalers: autoscaling/v1 has only CPU utilization, so the other v2 fields
  * round-trip through annotations.
  */
-
-import { type JsonObject, type JsonValue, setOwn } from "@quorate/object";
+import { goJson, isObject, type JsonObject, type JsonValue, type ObjectMeta, setOwn } from "@quorate/object";
 import { checkObject, type SchemaRegistry } from "@quorate/schema";
+import type * as v1 from "@quorate/schema/api/autoscaling/v1";
+import type * as v2 from "@quorate/schema/api/autoscaling/v2";
+import { internalForm } from "../generic/internal-form.ts";
 import { metricSpecToV1, metricSpecToV2, metricStatusToV1, metricStatusToV2 } from "./metric-conversion.ts";
+import { cpuMetric } from "./metric-sources.ts";
 
 const PREFIX = "autoscaling.alpha.kubernetes.io/";
 const METRICS = `${PREFIX}metrics`;
 const BEHAVIOR = `${PREFIX}behavior`;
 const CURRENT_METRICS = `${PREFIX}current-metrics`;
 const CONDITIONS = `${PREFIX}conditions`;
-const V1 = "io.k8s.api.autoscaling.v1.";
-const DEFAULT_CPU_UTILIZATION = 80;
+const ROUND_TRIP = [
+  METRICS,
+  BEHAVIOR,
+  CURRENT_METRICS,
+  CONDITIONS,
+  `${PREFIX}scale-down-tolerance`,
+  `${PREFIX}scale-up-tolerance`,
+];
+
+/** The types of the annotations that hold a list. */
+interface ListItems {
+  MetricSpec: v1.MetricSpec;
+  MetricStatus: v1.MetricStatus;
+  HorizontalPodAutoscalerCondition: v1.HorizontalPodAutoscalerCondition;
+}
 
 /** v2 to v1. The result is not normalised. */
-export function autoscalerToV1(schema: SchemaRegistry, object: JsonObject): JsonObject {
-  const { metrics, behavior, ...spec } = objectIn(object, "spec");
-  const { currentMetrics, conditions, ...status } = objectIn(object, "status");
-  const all = listOf(metrics);
-  const [cpu] = all.filter(isCpuUtilization);
-  if (cpu !== undefined) spec.targetCPUUtilizationPercentage = targetOf(cpu).averageUtilization;
-  for (const metric of listOf(currentMetrics)) {
-    if (!isCpu(metric)) continue;
-    const utilization = objectIn(objectIn(metric, "resource"), "current").averageUtilization;
-    if (utilization !== undefined) status.currentCPUUtilizationPercentage = utilization;
-  }
-  const annotations = withoutKept(object);
-  const others = all.filter((metric) => !isCpuUtilization(metric)).map(metricSpecToV1);
-  if (others.length > 0) annotations[METRICS] = textOf(schema, "MetricSpec", others);
-  const current = listOf(currentMetrics).map(metricStatusToV1);
-  if (current.length > 0) annotations[CURRENT_METRICS] = textOf(schema, "MetricStatus", current);
-  if (behavior) annotations[BEHAVIOR] = JSON.stringify(behaviorToKept(behavior as JsonObject));
-  if (listOf(conditions).length > 0) {
-    annotations[CONDITIONS] = textOf(schema, "HorizontalPodAutoscalerCondition", listOf(conditions));
-  }
-  return { ...object, metadata: { ...objectIn(object, "metadata"), annotations }, spec, status };
-}
-
-/** v1 to v2. The result is not normalised. */
-export function autoscalerToV2(schema: SchemaRegistry, object: JsonObject): JsonObject {
-  const { targetCPUUtilizationPercentage: target, ...spec } = objectIn(object, "spec");
-  const { currentCPUUtilizationPercentage: current, ...status } = objectIn(object, "status");
-  const kept = objectIn(objectIn(object, "metadata"), "annotations");
-  const others = listFrom(schema, "MetricSpec", kept[METRICS]);
-  const metrics = (others ?? []).map(metricSpecToV2);
-  if (target !== undefined && target !== null) metrics.push(cpuMetric(target));
-  spec.metrics = metrics.length > 0 ? metrics : [cpuMetric(DEFAULT_CPU_UTILIZATION)];
-  const behavior = behaviorFromKept(kept[BEHAVIOR]);
-  if (behavior !== undefined) spec.behavior = behavior;
-  if (current !== undefined && current !== null) {
-    const resource = { name: "cpu", current: { averageUtilization: current } };
-    status.currentMetrics = [{ type: "Resource", resource }];
-  }
-  const statuses = listFrom(schema, "MetricStatus", kept[CURRENT_METRICS]);
-  if (statuses !== undefined) status.currentMetrics = statuses.map(metricStatusToV2);
-  const conditions = listFrom(schema, "HorizontalPodAutoscalerCondition", kept[CONDITIONS]);
-  if (conditions !== undefined) status.conditions = conditions;
-  const metadata = { ...objectIn(object, "metadata"), annotations: withoutKept(object) };
-  return { ...object, metadata, spec, status };
-}
-
-function objectIn(from: JsonObject, field: string): JsonObject {
-  const value = from[field];
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? value : {};
-}
-
-function listOf(value: JsonValue | undefined): JsonObject[] {
-  return Array.isArray(value) ? (value as JsonObject[]) : [];
-}
-
-function targetOf(metric: JsonObject): JsonObject {
-  return objectIn(objectIn(metric, "resource"), "target");
-}
-
-function isCpu(metric: JsonObject): boolean {
-  return metric.type === "Resource" && objectIn(metric, "resource").name === "cpu";
-}
-
-function isCpuUtilization(metric: JsonObject): boolean {
-  return isCpu(metric) && typeof targetOf(metric).averageUtilization === "number";
-}
-
-function cpuMetric(averageUtilization: JsonValue): JsonObject {
-  return { type: "Resource", resource: { name: "cpu", target: { type: "Utilization", averageUtilization } } };
-}
-
-/** Annotations without those that carry parts of the other version. */
-function withoutKept(object: JsonObject): JsonObject {
-  const {
-    [METRICS]: _a,
-    [BEHAVIOR]: _b,
-    [CURRENT_METRICS]: _c,
-    [CONDITIONS]: _d,
-    ...others
-  } = objectIn(objectIn(object, "metadata"), "annotations");
-  return others;
-}
-
-function textOf(schema: SchemaRegistry, type: string, items: readonly JsonObject[]): string {
-  const table = schema.resolve(V1 + type);
-  return JSON.stringify(items.map((item) => checkObject(table, item, (ref) => schema.resolve(ref)).object));
-}
-
-/**
- * What an annotation holds; undefined where it is absent or can't be read, which kube-apiserver ignores, too.
- */
-function listFrom(
+export function autoscalerToV1(
   schema: SchemaRegistry,
-  type: string,
-  text: JsonValue | undefined,
-): JsonObject[] | undefined {
-  if (typeof text !== "string") return undefined;
-  try {
-    const items: unknown = JSON.parse(text);
-    if (!Array.isArray(items)) return undefined;
-    const table = schema.resolve(V1 + type);
-    return items.map((item: unknown) => checkObject(table, item, (ref) => schema.resolve(ref)).object);
-  } catch {
-    return undefined;
+  object: v2.HorizontalPodAutoscaler,
+): v1.HorizontalPodAutoscaler {
+  const { metrics = [], behavior, ...spec } = object.spec;
+  const { currentMetrics, conditions = [], currentReplicas = 0, ...status } = object.status;
+  const targetOf = (metric: v2.MetricSpec) =>
+    isCpu(metric) ? metric.resource?.target.averageUtilization : undefined;
+  const currentOf = (metric: v2.MetricStatus) =>
+    isCpu(metric) ? metric.resource?.current.averageUtilization : undefined;
+  const annotations = withoutRoundTrip(object.metadata);
+  const annotate = <Type extends keyof ListItems>(key: string, type: Type, items: ListItems[Type][]) => {
+    if (items.length > 0)
+      annotations[key] = goJson(items.map((item) => normalize(schema, `v1.${type}`, item)));
+  };
+  annotate(METRICS, "MetricSpec", metrics.filter((one) => targetOf(one) === undefined).map(metricSpecToV1));
+  annotate(CURRENT_METRICS, "MetricStatus", currentMetrics?.map(metricStatusToV1) ?? []);
+  annotate(CONDITIONS, "HorizontalPodAutoscalerCondition", conditions);
+  if (behavior) {
+    annotations[BEHAVIOR] = goJson(
+      internalForm({ scaleUp: allFields(behavior.scaleUp), scaleDown: allFields(behavior.scaleDown) }),
+    );
   }
-}
-
-/**
- * Compat: the annotation holds kube-apiserver's internal type, whose fields are capitalised and never left
- * out.
- */
-function behaviorToKept(behavior: JsonObject): JsonObject {
-  return { ScaleUp: rulesToKept(behavior.scaleUp), ScaleDown: rulesToKept(behavior.scaleDown) };
-}
-
-function rulesToKept(rules: JsonValue | undefined): JsonValue {
-  if (typeof rules !== "object" || rules === null || Array.isArray(rules)) return null;
-  const policies = Array.isArray(rules.policies) ? listOf(rules.policies) : undefined;
+  const isSet = (utilization: number | undefined) => utilization !== undefined;
   return {
-    StabilizationWindowSeconds: rules.stabilizationWindowSeconds ?? null,
-    SelectPolicy: rules.selectPolicy ?? null,
-    Policies:
-      policies?.map(({ type, value, periodSeconds }) => {
-        return { Type: type ?? "", Value: value ?? 0, PeriodSeconds: periodSeconds ?? 0 };
-      }) ?? null,
-    Tolerance: rules.tolerance ?? null,
+    ...object,
+    metadata: { ...object.metadata, annotations },
+    spec: { ...spec, targetCPUUtilizationPercentage: metrics.map(targetOf).find(isSet) },
+    status: {
+      ...status,
+      currentReplicas,
+      currentCPUUtilizationPercentage: currentMetrics?.map(currentOf).findLast(isSet),
+    },
   };
 }
 
-function behaviorFromKept(text: JsonValue | undefined): JsonObject | undefined {
-  if (typeof text !== "string") return undefined;
+/**
+ * v1 to v2. The result is not normalised. An annotation that can't be read is dropped; `schema` may be left
+ * out if the server wrote them.
+ */
+export function autoscalerToV2(
+  schema: SchemaRegistry | undefined,
+  object: v1.HorizontalPodAutoscaler,
+): v2.HorizontalPodAutoscaler {
+  const { targetCPUUtilizationPercentage: target, ...spec } = object.spec;
+  const { currentCPUUtilizationPercentage: averageUtilization, ...status } = object.status;
+  const { annotations = {} } = object.metadata;
+  const listIn = <Type extends keyof ListItems>(key: string, type: Type) =>
+    read(annotations[key], (items) =>
+      (items as JsonValue[]).map((item) => normalize(schema, `v1.${type}`, item) as ListItems[Type]),
+    );
+  const metrics = listIn(METRICS, "MetricSpec")?.map(metricSpecToV2) ?? [];
+  if (target !== undefined || metrics.length === 0) metrics.push(cpuMetric(target));
+  const behavior = read(
+    annotations[BEHAVIOR],
+    (value): v2.HorizontalPodAutoscalerBehavior =>
+      normalize(schema, "v2.HorizontalPodAutoscalerBehavior", uncapitalize(value)),
+  );
+  const cpu = { type: "Resource", resource: { name: "cpu", current: { averageUtilization } } };
+  return {
+    ...object,
+    metadata: { ...object.metadata, annotations: withoutRoundTrip(object.metadata) },
+    spec: { ...spec, metrics, behavior: behavior?.scaleUp || behavior?.scaleDown ? behavior : undefined },
+    status: {
+      ...status,
+      currentMetrics:
+        listIn(CURRENT_METRICS, "MetricStatus")?.map(metricStatusToV2) ??
+        (averageUtilization === undefined ? null : [cpu]),
+      conditions: listIn(CONDITIONS, "HorizontalPodAutoscalerCondition"),
+    },
+  };
+}
+
+/** In autoscaling/v2 the round-trip annotations mean nothing, and a write drops them. */
+export function dropRoundTripAnnotations({ apiVersion, metadata }: v2.HorizontalPodAutoscaler): void {
+  if (apiVersion !== "autoscaling/v2" || !metadata.annotations) return;
+  metadata.annotations = withoutRoundTrip(metadata);
+  if (Object.keys(metadata.annotations).length === 0) delete metadata.annotations;
+}
+
+function withoutRoundTrip(metadata: ObjectMeta): Record<string, string> {
+  const annotations = { ...metadata.annotations };
+  for (const key of ROUND_TRIP) delete annotations[key];
+  return annotations;
+}
+
+function isCpu({ type, resource }: v2.MetricSpec | v2.MetricStatus): boolean {
+  return type === "Resource" && resource?.name === "cpu";
+}
+
+/** Throws if the value does not fit the type. */
+function normalize(schema: SchemaRegistry | undefined, type: string, value: unknown): JsonObject {
+  if (!schema) return value as JsonObject;
+  const table = schema.resolve(`io.k8s.api.autoscaling.${type}`);
+  return checkObject(table, value, (ref) => schema.resolve(ref)).object;
+}
+
+function read<T>(annotation: string | undefined, decode: (value: JsonValue) => T): T | undefined {
+  if (annotation === undefined) return undefined;
   try {
-    const kept = uncapitalized(JSON.parse(text) as JsonValue);
-    if (typeof kept !== "object" || kept === null || Array.isArray(kept)) return undefined;
-    return kept.scaleUp || kept.scaleDown ? kept : undefined;
+    return decode(JSON.parse(annotation) as JsonValue);
   } catch {
     return undefined;
   }
 }
 
-function uncapitalized(value: JsonValue): JsonValue {
-  if (Array.isArray(value)) return value.map(uncapitalized);
-  if (typeof value !== "object" || value === null) return value;
+/** Compat: the behavior annotation holds kube-apiserver's internal type, which omits no field. */
+function allFields(rules: v2.HPAScalingRules | undefined): JsonObject | undefined {
+  if (!rules) return undefined;
+  const { stabilizationWindowSeconds, selectPolicy, policies, tolerance } = rules;
+  return { stabilizationWindowSeconds, selectPolicy, policies, tolerance };
+}
+
+function uncapitalize(value: JsonValue): JsonValue {
+  if (Array.isArray(value)) return value.map(uncapitalize);
+  if (!isObject(value)) return value;
   const out: JsonObject = {};
   for (const [key, item] of Object.entries(value)) {
-    setOwn(out, key.slice(0, 1).toLowerCase() + key.slice(1), uncapitalized(item ?? null));
+    setOwn(out, key.slice(0, 1).toLowerCase() + key.slice(1), uncapitalize(item ?? null));
   }
   return out;
 }

@@ -1,21 +1,15 @@
-/**
- * Defaults of autoscaling/v2 and v1. The v1 target of 80 % CPU comes from conversion, as in kube-apiserver.
- */
-import type { JsonObject } from "@quorate/object";
-import { type Defaulters, fillNil, isEmptyAt, objectAt, objectOrNew } from "@quorate/schema";
+/** Defaults of autoscaling/v2 and v1. The v1 target of 80 % CPU comes from conversion. */
+import { type Defaulters, fillNil } from "@quorate/schema";
+import type { HorizontalPodAutoscaler } from "@quorate/schema/api/autoscaling/v2";
+import { cpuMetric } from "./metric-sources.ts";
 
 const PERIOD_SECONDS = 15;
-const CPU_UTILIZATION = 80;
 
-function autoscalerV2(object: JsonObject): void {
-  const spec = objectOrNew(object, "spec");
+function autoscalerV2({ spec }: HorizontalPodAutoscaler): void {
   fillNil(spec, "minReplicas", 1);
-  if (isEmptyAt(spec, "metrics")) {
-    const target = { type: "Utilization", averageUtilization: CPU_UTILIZATION };
-    spec.metrics = [{ type: "Resource", resource: { name: "cpu", target } }];
-  }
-  const behavior = objectAt(spec, "behavior");
-  if (behavior === undefined) return;
+  if (!spec.metrics?.length) spec.metrics = [cpuMetric()];
+  const { behavior } = spec;
+  if (!behavior) return;
   behavior.scaleUp = {
     stabilizationWindowSeconds: 0,
     selectPolicy: "Max",
@@ -23,18 +17,17 @@ function autoscalerV2(object: JsonObject): void {
       { type: "Pods", value: 4, periodSeconds: PERIOD_SECONDS },
       { type: "Percent", value: 100, periodSeconds: PERIOD_SECONDS },
     ],
-    ...objectAt(behavior, "scaleUp"),
+    ...behavior.scaleUp,
   };
   behavior.scaleDown = {
     selectPolicy: "Max",
     policies: [{ type: "Percent", value: 100, periodSeconds: PERIOD_SECONDS }],
-    ...objectAt(behavior, "scaleDown"),
+    ...behavior.scaleDown,
   };
 }
 
 /** Defaulters of autoscaling, by model. */
 export const autoscalingDefaults: Defaulters = {
-  "io.k8s.api.autoscaling.v1.HorizontalPodAutoscaler": (object) =>
-    fillNil(objectOrNew(object, "spec"), "minReplicas", 1),
+  "io.k8s.api.autoscaling.v1.HorizontalPodAutoscaler": ({ spec }) => fillNil(spec, "minReplicas", 1),
   "io.k8s.api.autoscaling.v2.HorizontalPodAutoscaler": autoscalerV2,
 };

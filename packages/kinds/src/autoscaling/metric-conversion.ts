@@ -1,154 +1,150 @@
 /**
  * Metrics of a HorizontalPodAutoscaler in the form of autoscaling/v1 (flat, kept in annotations) and of v2.
- * Results hold undefined for what is absent; whoever uses them normalises.
+ * Results hold undefined for what is absent; the caller normalises them.
  */
-import type { JsonObject, JsonValue } from "@quorate/object";
-
-/** The member of a metric that its type names: `Pods` -> `pods`. */
-const MEMBERS = ["object", "pods", "resource", "containerResource", "external"] as const;
-type Member = (typeof MEMBERS)[number];
-type Rewrite = Readonly<Record<Member, (from: JsonObject) => JsonObject>>;
-
-function objectIn(from: JsonObject, field: string): JsonObject {
-  const value = from[field];
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? value : {};
-}
-
-function rewritten(metric: JsonObject, rewrite: Rewrite): JsonObject {
-  const out: JsonObject = { type: metric.type };
-  for (const member of MEMBERS) {
-    if (metric[member]) out[member] = rewrite[member](objectIn(metric, member));
-  }
-  return out;
-}
-
-function isZeroQuantity(value: JsonValue | undefined): boolean {
-  return value === undefined || value === null || value === "0";
-}
-
-const resourceSpecToV1 = (from: JsonObject): JsonObject => {
-  const { averageUtilization, averageValue } = objectIn(from, "target");
-  const flat = { targetAverageUtilization: averageUtilization, targetAverageValue: averageValue };
-  return { name: from.name, container: from.container, ...flat };
-};
-
-const SPEC_TO_V1: Rewrite = {
-  object: (from) => ({
-    target: from.describedObject,
-    metricName: objectIn(from, "metric").name,
-    selector: objectIn(from, "metric").selector,
-    targetValue: objectIn(from, "target").value,
-    averageValue: objectIn(from, "target").averageValue,
-  }),
-  pods: (from) => ({
-    metricName: objectIn(from, "metric").name,
-    selector: objectIn(from, "metric").selector,
-    targetAverageValue: objectIn(from, "target").averageValue,
-  }),
-  resource: resourceSpecToV1,
-  containerResource: resourceSpecToV1,
-  external: (from) => ({
-    metricName: objectIn(from, "metric").name,
-    metricSelector: objectIn(from, "metric").selector,
-    targetValue: objectIn(from, "target").value,
-    targetAverageValue: objectIn(from, "target").averageValue,
-  }),
-};
-
-const resourceSpecToV2 = (from: JsonObject): JsonObject => {
-  const averageUtilization = from.targetAverageUtilization ?? undefined;
-  const type = averageUtilization === undefined ? "AverageValue" : "Utilization";
-  const target = { type, averageValue: from.targetAverageValue, averageUtilization };
-  return { name: from.name, container: from.container, target };
-};
-
-const SPEC_TO_V2: Rewrite = {
-  object: (from) => {
-    const averageValue = from.averageValue ?? undefined;
-    const isAverage = averageValue !== undefined;
-    const value = isAverage && isZeroQuantity(from.targetValue) ? undefined : (from.targetValue ?? "0");
-    return {
-      describedObject: from.target,
-      target: { type: isAverage ? "AverageValue" : "Value", value, averageValue },
-      metric: { name: from.metricName, selector: from.selector },
-    };
-  },
-  pods: (from) => ({
-    metric: { name: from.metricName, selector: from.selector },
-    target: { type: "AverageValue", averageValue: from.targetAverageValue ?? "0" },
-  }),
-  resource: resourceSpecToV2,
-  containerResource: resourceSpecToV2,
-  external: (from) => {
-    const type = (from.targetValue ?? undefined) === undefined ? "AverageValue" : "Value";
-    return {
-      metric: { name: from.metricName, selector: from.metricSelector },
-      target: { type, value: from.targetValue, averageValue: from.targetAverageValue },
-    };
-  },
-};
-
-const resourceStatusToV1 = (from: JsonObject): JsonObject => {
-  const { averageUtilization, averageValue } = objectIn(from, "current");
-  const flat = { currentAverageUtilization: averageUtilization, currentAverageValue: averageValue };
-  return { name: from.name, container: from.container, ...flat };
-};
-
-const STATUS_TO_V1: Rewrite = {
-  object: (from) => ({
-    target: from.describedObject,
-    metricName: objectIn(from, "metric").name,
-    selector: objectIn(from, "metric").selector,
-    currentValue: objectIn(from, "current").value,
-    averageValue: objectIn(from, "current").averageValue,
-  }),
-  pods: (from) => ({
-    metricName: objectIn(from, "metric").name,
-    selector: objectIn(from, "metric").selector,
-    currentAverageValue: objectIn(from, "current").averageValue,
-  }),
-  resource: resourceStatusToV1,
-  containerResource: resourceStatusToV1,
-  external: (from) => ({
-    metricName: objectIn(from, "metric").name,
-    metricSelector: objectIn(from, "metric").selector,
-    currentValue: objectIn(from, "current").value,
-    currentAverageValue: objectIn(from, "current").averageValue,
-  }),
-};
-
-const resourceStatusToV2 = (from: JsonObject): JsonObject => ({
-  name: from.name,
-  container: from.container,
-  current: {
-    averageValue: from.currentAverageValue ?? "0",
-    averageUtilization: from.currentAverageUtilization,
-  },
-});
-
-const STATUS_TO_V2: Rewrite = {
-  object: (from) => ({
-    metric: { name: from.metricName, selector: from.selector },
-    current: { value: from.currentValue ?? "0", averageValue: from.averageValue },
-    describedObject: from.target,
-  }),
-  pods: (from) => ({
-    metric: { name: from.metricName, selector: from.selector },
-    current: { averageValue: from.currentAverageValue ?? "0" },
-  }),
-  resource: resourceStatusToV2,
-  containerResource: resourceStatusToV2,
-  external: (from) => ({
-    metric: { name: from.metricName, selector: from.metricSelector },
-    current: { value: from.currentValue ?? "0", averageValue: from.currentAverageValue },
-  }),
-};
+import type * as v1 from "@quorate/schema/api/autoscaling/v1";
+import type * as v2 from "@quorate/schema/api/autoscaling/v2";
 
 /** A metric of the spec, v2 to v1. */
-export const metricSpecToV1 = (metric: JsonObject): JsonObject => rewritten(metric, SPEC_TO_V1);
-/** A metric of the spec, v1 to v2. */
-export const metricSpecToV2 = (metric: JsonObject): JsonObject => rewritten(metric, SPEC_TO_V2);
+export function metricSpecToV1(metric: v2.MetricSpec): v1.MetricSpec {
+  const { type, object, pods, resource, containerResource, external } = metric;
+  const flatten = ({ name, target }: v2.ResourceMetricSource) => ({
+    name,
+    targetAverageUtilization: target.averageUtilization,
+    targetAverageValue: target.averageValue,
+  });
+  return {
+    type,
+    object: object && {
+      target: object.describedObject,
+      metricName: object.metric.name,
+      selector: object.metric.selector,
+      targetValue: object.target.value ?? "0",
+      averageValue: object.target.averageValue,
+    },
+    pods: pods && {
+      metricName: pods.metric.name,
+      selector: pods.metric.selector,
+      targetAverageValue: pods.target.averageValue ?? "0",
+    },
+    resource: resource && flatten(resource),
+    containerResource: containerResource && {
+      ...flatten(containerResource),
+      container: containerResource.container,
+    },
+    external: external && {
+      metricName: external.metric.name,
+      metricSelector: external.metric.selector,
+      targetValue: external.target.value,
+      targetAverageValue: external.target.averageValue,
+    },
+  };
+}
+
+/** A metric of the spec, v1 to v2. The type of a target follows from which values it has. */
+export function metricSpecToV2(metric: v1.MetricSpec): v2.MetricSpec {
+  const { type, object, pods, resource, containerResource, external } = metric;
+  const nest = ({ name, targetAverageUtilization, targetAverageValue }: v1.ResourceMetricSource) => ({
+    name,
+    target: {
+      type: targetAverageUtilization === undefined ? "AverageValue" : "Utilization",
+      averageValue: targetAverageValue,
+      averageUtilization: targetAverageUtilization,
+    },
+  });
+  return {
+    type,
+    object: object && {
+      describedObject: object.target,
+      metric: { name: object.metricName, selector: object.selector },
+      target: {
+        type: object.averageValue ? "AverageValue" : "Value",
+        value: object.averageValue && object.targetValue === "0" ? undefined : object.targetValue,
+        averageValue: object.averageValue,
+      },
+    },
+    pods: pods && {
+      metric: { name: pods.metricName, selector: pods.selector },
+      target: { type: "AverageValue", averageValue: pods.targetAverageValue },
+    },
+    resource: resource && nest(resource),
+    containerResource: containerResource && {
+      ...nest(containerResource),
+      container: containerResource.container,
+    },
+    external: external && {
+      metric: { name: external.metricName, selector: external.metricSelector },
+      target: {
+        type: external.targetValue ? "Value" : "AverageValue",
+        value: external.targetValue,
+        averageValue: external.targetAverageValue,
+      },
+    },
+  };
+}
+
 /** A metric of the status, v2 to v1. */
-export const metricStatusToV1 = (metric: JsonObject): JsonObject => rewritten(metric, STATUS_TO_V1);
+export function metricStatusToV1(metric: v2.MetricStatus): v1.MetricStatus {
+  const { type, object, pods, resource, containerResource, external } = metric;
+  const flatten = ({ name, current }: v2.ResourceMetricStatus) => ({
+    name,
+    currentAverageUtilization: current.averageUtilization,
+    currentAverageValue: current.averageValue ?? "0",
+  });
+  return {
+    type,
+    object: object && {
+      target: object.describedObject,
+      metricName: object.metric.name,
+      selector: object.metric.selector,
+      currentValue: object.current.value ?? "0",
+      averageValue: object.current.averageValue,
+    },
+    pods: pods && {
+      metricName: pods.metric.name,
+      selector: pods.metric.selector,
+      currentAverageValue: pods.current.averageValue ?? "0",
+    },
+    resource: resource && flatten(resource),
+    containerResource: containerResource && {
+      ...flatten(containerResource),
+      container: containerResource.container,
+    },
+    external: external && {
+      metricName: external.metric.name,
+      metricSelector: external.metric.selector,
+      currentValue: external.current.value ?? "0",
+      currentAverageValue: external.current.averageValue,
+    },
+  };
+}
+
 /** A metric of the status, v1 to v2. */
-export const metricStatusToV2 = (metric: JsonObject): JsonObject => rewritten(metric, STATUS_TO_V2);
+export function metricStatusToV2(metric: v1.MetricStatus): v2.MetricStatus {
+  const { type, object, pods, resource, containerResource, external } = metric;
+  const nest = ({ name, currentAverageValue, currentAverageUtilization }: v1.ResourceMetricStatus) => ({
+    name,
+    current: { averageValue: currentAverageValue, averageUtilization: currentAverageUtilization },
+  });
+  return {
+    type,
+    object: object && {
+      metric: { name: object.metricName, selector: object.selector },
+      current: { value: object.currentValue, averageValue: object.averageValue },
+      describedObject: object.target,
+    },
+    pods: pods && {
+      metric: { name: pods.metricName, selector: pods.selector },
+      current: { averageValue: pods.currentAverageValue },
+    },
+    resource: resource && nest(resource),
+    containerResource: containerResource && {
+      ...nest(containerResource),
+      container: containerResource.container,
+    },
+    external: external && {
+      metric: { name: external.metricName, selector: external.metricSelector },
+      current: { value: external.currentValue, averageValue: external.currentAverageValue },
+    },
+  };
+}

@@ -1,26 +1,22 @@
 /** Defaults of batch/v1. */
-import type { JsonObject } from "@quorate/object";
-import { type Defaulters, fillNil, fillZero, isEmptyAt, objectAt, objectOrNew } from "@quorate/schema";
+import { type Defaulters, fillNil, fillZero } from "@quorate/schema";
+import type { CronJob, Job } from "@quorate/schema/api/batch/v1";
 
 const INT32_MAX = 2_147_483_647;
 
-function job(object: JsonObject): void {
-  const spec = objectOrNew(object, "spec");
-  const isUnset = (field: string) => spec[field] === undefined || spec[field] === null;
-  if (isUnset("completions") && isUnset("parallelism")) spec.completions = 1;
+function job({ metadata, spec }: Job): void {
+  if (spec.parallelism === undefined) fillNil(spec, "completions", 1);
   fillNil(spec, "parallelism", 1);
-  fillNil(spec, "backoffLimit", isUnset("backoffLimitPerIndex") ? 6 : INT32_MAX);
-  const labels = objectAt(objectAt(objectAt(spec, "template") ?? {}, "metadata") ?? {}, "labels");
-  const metadata = objectOrNew(object, "metadata");
-  if (labels !== undefined && isEmptyAt(metadata, "labels")) metadata.labels = { ...labels };
+  fillNil(spec, "backoffLimit", spec.backoffLimitPerIndex === undefined ? 6 : INT32_MAX);
+  const { labels } = spec.template.metadata;
+  if (labels && Object.keys(metadata.labels ?? {}).length === 0) metadata.labels = { ...labels };
   fillNil(spec, "completionMode", "NonIndexed");
   fillNil(spec, "suspend", false);
-  fillNil(spec, "podReplacementPolicy", isUnset("podFailurePolicy") ? "TerminatingOrFailed" : "Failed");
+  fillNil(spec, "podReplacementPolicy", spec.podFailurePolicy ? "Failed" : "TerminatingOrFailed");
   fillNil(spec, "manualSelector", false);
 }
 
-function cronJob(object: JsonObject): void {
-  const spec = objectOrNew(object, "spec");
+function cronJob({ spec }: CronJob): void {
   fillZero(spec, "concurrencyPolicy", "Allow");
   fillNil(spec, "suspend", false);
   fillNil(spec, "successfulJobsHistoryLimit", 3);
@@ -31,6 +27,6 @@ function cronJob(object: JsonObject): void {
 export const batchDefaults: Defaulters = {
   "io.k8s.api.batch.v1.Job": job,
   "io.k8s.api.batch.v1.CronJob": cronJob,
-  "io.k8s.api.batch.v1.PodFailurePolicyOnPodConditionsPattern": (object) =>
-    fillZero(object, "status", "True"),
+  "io.k8s.api.batch.v1.PodFailurePolicyOnPodConditionsPattern": (pattern) =>
+    fillZero(pattern, "status", "True"),
 };

@@ -1,36 +1,35 @@
 /** The kinds of the batch API group. */
-import type { ApiGroup } from "../api-group.ts";
+import type { CronJob, Job } from "@quorate/schema/api/batch/v1";
+import { type ApiGroup, defineKind } from "../api-group.ts";
+import { onCreateAndUpdate } from "../generic/on-create-and-update.ts";
 import { WORKLOAD_COLUMNS } from "../generic/workload/columns.ts";
-import { workloadWarnings } from "../generic/workload/warnings.ts";
 import { cronJobCells, jobCells } from "./columns.ts";
 import { batchDefaults } from "./defaults.ts";
 import { jobStrategy } from "./strategy.ts";
-import { validateCronJob, validateCronJobUpdate } from "./validation/cron-job.ts";
-import { validateJob, validateJobUpdate } from "./validation/job.ts";
+import { validateCronJob } from "./validation/cron-job.ts";
+import { validateJob } from "./validation/job.ts";
 import { validateJobStatus } from "./validation/job-status.ts";
-import { cronJobWarnings } from "./warnings.ts";
+import { cronJobWarnings, jobWarnings } from "./warnings.ts";
 
 /** The rules, columns and defaults of each kind. */
 export const batchGroup: ApiGroup = {
   name: "batch",
   kinds: {
-    CronJob: {
+    CronJob: defineKind<CronJob>({
       generationOf: ["spec"],
-      validate: validateCronJob,
-      validateUpdate: validateCronJobUpdate,
+      ...onCreateAndUpdate(validateCronJob),
       warnings: cronJobWarnings,
       columns: `Name/name Schedule Timezone Suspend:boolean Active:integer Last_Schedule Age ${WORKLOAD_COLUMNS}`,
       cells: cronJobCells,
-    },
-    Job: {
+    }),
+    Job: defineKind<Job>({
       ...jobStrategy,
-      validate: validateJob,
-      validateUpdate: validateJobUpdate,
+      ...onCreateAndUpdate(validateJob),
       validateStatus: validateJobStatus,
-      warnings: workloadWarnings,
+      warnings: jobWarnings,
       columns: `Name/name Status Completions Duration Age ${WORKLOAD_COLUMNS}`,
       cells: jobCells,
-    },
+    }),
   },
   defaults: batchDefaults,
 };

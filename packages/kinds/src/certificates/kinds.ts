@@ -1,7 +1,12 @@
 /** The kinds of the certificates.k8s.io API group. */
-
 import { anyName } from "@quorate/schema";
-import type { ApiGroup } from "../api-group.ts";
+import type {
+  CertificateSigningRequest,
+  ClusterTrustBundle,
+  PodCertificateRequest,
+} from "@quorate/schema/api/certificates/v1";
+import { type ApiGroup, defineKind } from "../api-group.ts";
+import { onCreateAndUpdate } from "../generic/on-create-and-update.ts";
 import { certificateRequestCells, clusterTrustBundleCells, podCertificateRequestCells } from "./columns.ts";
 import { certificateStrategy } from "./strategy.ts";
 import {
@@ -10,41 +15,37 @@ import {
 } from "./validation/pod-certificate-request.ts";
 import { validatePodCertificateStatus } from "./validation/pod-certificate-status.ts";
 import { validateCertificateRequest, validateCertificateSubresource } from "./validation/signing-request.ts";
-import {
-  trustBundleName,
-  validateTrustBundle,
-  validateTrustBundleUpdate,
-} from "./validation/trust-bundle.ts";
+import { trustBundleName, validateTrustBundle } from "./validation/trust-bundle.ts";
 
 /** The rules, columns and defaults of each kind. */
 export const certificatesGroup: ApiGroup = {
   name: "certificates.k8s.io",
   kinds: {
-    CertificateSigningRequest: {
+    CertificateSigningRequest: defineKind<CertificateSigningRequest>({
       ...certificateStrategy,
       checkName: anyName,
       validate: validateCertificateRequest,
+      // The strategy has restored spec and status.
       validateUpdate: () => [],
-      validateSubresource: (next, current, context) =>
-        validateCertificateSubresource(next, current, context.subresource),
+      validateSubresource: validateCertificateSubresource,
       columns: "Name/name Age SignerName Requestor RequestedDuration Condition",
       cells: certificateRequestCells,
-    },
-    ClusterTrustBundle: {
+    }),
+    ClusterTrustBundle: defineKind<ClusterTrustBundle>({
       checkNameOf: trustBundleName,
-      validate: validateTrustBundle,
-      validateUpdate: validateTrustBundleUpdate,
+      checksNameOnUpdate: true,
+      ...onCreateAndUpdate(validateTrustBundle),
       columns: "Name/name SignerName",
       cells: clusterTrustBundleCells,
-    },
-    PodCertificateRequest: {
+    }),
+    PodCertificateRequest: defineKind<PodCertificateRequest>({
       statusResetsMetadata: true,
       validate: validatePodCertificateRequest,
       validateUpdate: validatePodCertificateRequestUpdate,
-      validateSubresource: (next, current, { now }) =>
+      validateStatus: (next, current, { now }) =>
         validatePodCertificateStatus(next, current, Date.parse(now)),
       columns: "Name/name PodName ServiceAccountName NodeName SignerName State UnverifiedUserAnnotations",
       cells: podCertificateRequestCells,
-    },
+    }),
   },
 };

@@ -2,17 +2,16 @@
  * Strategy of CertificateSigningRequests (CSRs): the requester is the authenticated user, the spec is
  * immutable, approvals change only through their subresource, and the server timestamps the conditions.
  */
+import type { KindRules } from "@quorate/schema";
+import type {
+  CertificateSigningRequest,
+  CertificateSigningRequestCondition as Condition,
+} from "@quorate/schema/api/certificates/v1";
 
-import { hasField, type JsonObject, type KubernetesObject, objectsIn, stringIn } from "@quorate/object";
-import type { KindRules, StrategyContext } from "@quorate/schema";
-import { ownPart } from "../generic/strategy.ts";
-
-const APPROVALS: readonly string[] = ["Approved", "Denied"];
-
-export const certificateStrategy: KindRules = {
-  prepareCreate(request, context) {
-    const spec = ownPart(request, "spec");
-    for (const key of ["username", "uid", "groups", "extra"]) delete spec[key];
+/** A write of the object itself changes only its metadata. */
+export const certificateStrategy: KindRules<CertificateSigningRequest> = {
+  prepareCreate({ spec }, context) {
+    for (const key of ["username", "uid", "groups", "extra"] as const) delete spec[key];
     if (context.userName !== "") spec.username = context.userName;
     if (context.userUid) spec.uid = context.userUid;
     if (context.userGroups.length > 0) spec.groups = [...context.userGroups];
@@ -25,44 +24,38 @@ export const certificateStrategy: KindRules = {
   },
 
   prepareSubresource: {
-    status(next, current, context) {
-      keepApprovals(next, current);
-      fillTimes(next, current, context);
+    status({ status: { conditions = [] } }, { status: { conditions: old = [] } }, { now }) {
+      keepApprovals(conditions, old);
+      fillTimes(conditions, old, now);
     },
-    approval(next, current, context) {
-      fillTimes(next, current, context);
-      const conditions = next.status?.conditions;
+    approval(next, current, { now }) {
+      const { conditions } = next.status;
+      const { conditions: old = [], ...status } = current.status;
+      fillTimes(conditions ?? [], old, now);
       next.spec = current.spec;
-      next.status = { ...current.status };
-      if (conditions === undefined) delete next.status.conditions;
-      else next.status.conditions = conditions;
+      next.status = conditions ? { conditions, ...status } : status;
     },
   },
 };
 
-/** A status write keeps approvals as they are; adding or removing one is found by validation. */
-function keepApprovals(next: KubernetesObject, current: KubernetesObject): void {
-  const conditions = objectsIn(next.status, "conditions");
-  for (const type of APPROVALS) {
-    const old = objectsIn(current.status, "conditions").filter((item) => item.type === type);
-    const given = conditions.filter((item) => item.type === type);
-    if (old.length !== given.length) continue;
-    given.forEach((item, index) => {
-      Object.assign(item, old[index]);
+/** A status write keeps approvals as they are; validation rejects adding or removing one. */
+function keepApprovals(conditions: Condition[], old: readonly Condition[]): void {
+  for (const type of ["Approved", "Denied"]) {
+    const stored = old.filter((one) => one.type === type);
+    const places = conditions.flatMap((one, index) => (one.type === type ? [index] : []));
+    if (stored.length !== places.length) continue;
+    places.forEach((place, index) => {
+      conditions[place] = { ...stored[index]! };
     });
   }
 }
 
-function fillTimes(next: KubernetesObject, current: KubernetesObject, context: StrategyContext): void {
-  const old = objectsIn(current.status, "conditions");
-  for (const condition of objectsIn(next.status, "conditions")) {
-    if (!hasField(condition, "lastUpdateTime")) condition.lastUpdateTime = context.now;
-    if (hasField(condition, "lastTransitionTime")) continue;
-    const same = old.find((item) => isSameState(item, condition) && hasField(item, "lastTransitionTime"));
-    condition.lastTransitionTime = same ? same.lastTransitionTime : context.now;
+/** A condition whose status stays keeps its transition time. */
+function fillTimes(conditions: readonly Condition[], old: readonly Condition[], now: string): void {
+  const stateOf = ({ type, status }: Condition) => JSON.stringify([type, status]);
+  const transitions = new Map(old.map((one) => [stateOf(one), one.lastTransitionTime]));
+  for (const condition of conditions) {
+    condition.lastUpdateTime ??= now;
+    condition.lastTransitionTime ??= transitions.get(stateOf(condition)) ?? now;
   }
-}
-
-function isSameState(a: JsonObject, b: JsonObject): boolean {
-  return stringIn(a, "type") === stringIn(b, "type") && stringIn(a, "status") === stringIn(b, "status");
 }

@@ -3,9 +3,6 @@ import { labelName, pathSegmentName } from "@quorate/schema";
 import type { ApiGroup } from "../api-group.ts";
 import { validateCoreEvent } from "../events/validation.ts";
 import { nameAndAgeCells } from "../generic/columns.ts";
-import { REPLICA_COLUMNS } from "../generic/workload/columns.ts";
-import { validateReplicaSetStatus } from "../generic/workload/validation.ts";
-import { workloadWarnings } from "../generic/workload/warnings.ts";
 import { componentStatusCells } from "./component-status/columns.ts";
 import { configMapCells, secretCells } from "./config/columns.ts";
 import { configDefaults } from "./config/defaults.ts";
@@ -48,10 +45,8 @@ import {
   validateResourceQuotaStatus,
   validateResourceQuotaUpdate,
 } from "./quota/validation.ts";
-import { replicationControllerCells } from "./replication-controller/columns.ts";
 import { replicationControllerDefaults } from "./replication-controller/defaults.ts";
-import { replicationControllerStrategy } from "./replication-controller/strategy.ts";
-import { validateReplicationController } from "./replication-controller/validation.ts";
+import { replicationControllerKind } from "./replication-controller/kind.ts";
 import { endpointsCells, serviceCells } from "./service/columns.ts";
 import { serviceDefaults } from "./service/defaults.ts";
 import { serviceStrategy } from "./service/strategy.ts";
@@ -131,14 +126,7 @@ export const coreGroup: ApiGroup = {
     },
     Pod: podKind,
     PodTemplate: podTemplateKind,
-    ReplicationController: {
-      ...replicationControllerStrategy,
-      validate: validateReplicationController,
-      validateStatus: validateReplicaSetStatus,
-      warnings: workloadWarnings,
-      columns: REPLICA_COLUMNS,
-      cells: replicationControllerCells,
-    },
+    ReplicationController: replicationControllerKind,
     ResourceQuota: {
       validate: validateResourceQuota,
       validateUpdate: validateResourceQuotaUpdate,

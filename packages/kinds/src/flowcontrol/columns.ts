@@ -1,49 +1,38 @@
 /** Printer columns of FlowSchemas and PriorityLevelConfigurations (APF). */
-
-import { hasField, type KubernetesObject, numberIn, objectIn, stringIn } from "@quorate/object";
-import type { PrintedList } from "@quorate/schema";
-import { ageCell, type CellPrinter, conditionOf, nameOf } from "../generic/columns.ts";
+import type { FlowSchema, PriorityLevelConfiguration } from "@quorate/schema/api/flowcontrol/v1";
+import { ageCell, type CellPrinter, nameOf } from "../generic/columns.ts";
 
 /** The cells of a FlowSchema, in the order of its columns. */
-export const flowSchemaCells: CellPrinter = (object, nowMs) => {
-  const { spec } = object;
-  const dangling = conditionOf(object, "Dangling");
+export const flowSchemaCells: CellPrinter<FlowSchema> = (schema, nowMs) => {
+  const { spec, status } = schema;
+  const dangling = status.conditions?.find(({ type }) => type === "Dangling");
   return [
-    nameOf(object),
-    stringIn(objectIn(spec, "priorityLevelConfiguration"), "name"),
-    numberIn(spec, "matchingPrecedence"),
-    hasField(spec, "distinguisherMethod")
-      ? stringIn(objectIn(spec, "distinguisherMethod"), "type")
-      : "<none>",
-    ageCell(object, nowMs),
-    dangling ? stringIn(dangling, "status") : "?",
+    nameOf(schema),
+    spec.priorityLevelConfiguration.name,
+    spec.matchingPrecedence,
+    spec.distinguisherMethod?.type ?? "<none>",
+    ageCell(schema, nowMs),
+    dangling ? (dangling.status ?? "") : "?",
   ];
 };
 
 /** The cells of a PriorityLevelConfiguration, in the order of its columns. */
-export const priorityLevelCells: CellPrinter = (object, nowMs) => {
-  const limited = objectIn(object.spec, "limited");
-  const response = objectIn(limited, "limitResponse");
-  const queuing = objectIn(response, "queuing");
-  const number = (holder: boolean, value: unknown, key: string) => (holder ? numberIn(value, key) : "<none>");
-  const hasQueues = hasField(response, "queuing");
-  return [
-    nameOf(object),
-    stringIn(object.spec, "type"),
-    number(hasField(object.spec, "limited"), limited, "nominalConcurrencyShares"),
-    number(hasQueues, queuing, "queues"),
-    number(hasQueues, queuing, "handSize"),
-    number(hasQueues, queuing, "queueLengthLimit"),
-    ageCell(object, nowMs),
+export const priorityLevelCells: CellPrinter<PriorityLevelConfiguration> = (level, nowMs) => {
+  const { type, limited } = level.spec;
+  const queuing = limited?.limitResponse.queuing;
+  const numbers = [
+    limited?.nominalConcurrencyShares,
+    queuing?.queues,
+    queuing?.handSize,
+    queuing?.queueLengthLimit,
   ];
+  return [nameOf(level), type, ...numbers.map((number) => number ?? "<none>"), ageCell(level, nowMs)];
 };
 
 /** FlowSchemas are listed by matching precedence, then by name. */
-export function printFlowSchemas(schemas: readonly KubernetesObject[], nowMs: number): PrintedList {
+export function printFlowSchemas(schemas: readonly FlowSchema[], nowMs: number) {
   const objects = [...schemas].sort(
-    (a, b) =>
-      numberIn(a.spec, "matchingPrecedence") - numberIn(b.spec, "matchingPrecedence") ||
-      ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1),
+    (a, b) => a.spec.matchingPrecedence - b.spec.matchingPrecedence || (nameOf(a) < nameOf(b) ? -1 : 1),
   );
   return { objects, cells: objects.map((object) => flowSchemaCells(object, nowMs)) };
 }

@@ -1,14 +1,17 @@
 /** The kinds of the flowcontrol.apiserver.k8s.io API group. */
-import type { ApiGroup } from "../api-group.ts";
+import type { FlowSchema, PriorityLevelConfiguration } from "@quorate/schema/api/flowcontrol/v1";
+import { type ApiGroup, defineKind } from "../api-group.ts";
 import { flowSchemaCells, printFlowSchemas, priorityLevelCells } from "./columns.ts";
 import { flowcontrolDefaults } from "./defaults.ts";
-import { validateFlowControlStatus, validateFlowSchema, validatePriorityLevel } from "./validation.ts";
+import { validateFlowSchema } from "./validation/flow-schema.ts";
+import { validatePriorityLevel } from "./validation/priority-level.ts";
+import { validateFlowControlStatus } from "./validation/status.ts";
 
 /** The rules, columns and defaults of each kind. */
 export const flowcontrolGroup: ApiGroup = {
   name: "flowcontrol.apiserver.k8s.io",
   kinds: {
-    FlowSchema: {
+    FlowSchema: defineKind<FlowSchema>({
       generationOf: ["spec"],
       statusResetsMetadata: true,
       validate: validateFlowSchema,
@@ -16,15 +19,15 @@ export const flowcontrolGroup: ApiGroup = {
       columns: "Name/name PriorityLevel MatchingPrecedence DistinguisherMethod Age MissingPL",
       cells: flowSchemaCells,
       printList: printFlowSchemas,
-    },
-    PriorityLevelConfiguration: {
+    }),
+    PriorityLevelConfiguration: defineKind<PriorityLevelConfiguration>({
       generationOf: ["spec"],
       statusResetsMetadata: true,
       validate: validatePriorityLevel,
       validateStatus: validateFlowControlStatus,
       columns: "Name/name Type NominalConcurrencyShares Queues HandSize QueueLengthLimit Age",
       cells: priorityLevelCells,
-    },
+    }),
   },
   defaults: flowcontrolDefaults,
 };

@@ -1,7 +1,13 @@
 /** The mandatory FlowSchemas and PriorityLevelConfigurations: they always exist and are mostly immutable. */
 
 import { lookupTable } from "@quorate/base";
-import { type FieldError, invalid, type JsonObject, jsonEqual, type KubernetesObject } from "@quorate/object";
+import { type FieldError, invalid, semanticEqual } from "@quorate/object";
+import type {
+  FlowSchema,
+  FlowSchemaSpec,
+  PriorityLevelConfiguration,
+  PriorityLevelConfigurationSpec,
+} from "@quorate/schema/api/flowcontrol/v1";
 
 const EVERYTHING = {
   resourceRules: [
@@ -12,7 +18,7 @@ const EVERYTHING = {
 
 const groups = (...names: string[]) => names.map((name) => ({ kind: "Group", group: { name } }));
 
-const SCHEMAS: Readonly<Record<string, JsonObject>> = lookupTable({
+const SCHEMAS: Readonly<Record<string, FlowSchemaSpec>> = lookupTable({
   exempt: {
     priorityLevelConfiguration: { name: "exempt" },
     matchingPrecedence: 1,
@@ -26,27 +32,27 @@ const SCHEMAS: Readonly<Record<string, JsonObject>> = lookupTable({
   },
 });
 
-const CATCH_ALL_LEVEL: JsonObject = {
+const CATCH_ALL_LEVEL: PriorityLevelConfigurationSpec = {
   type: "Limited",
   limited: { nominalConcurrencyShares: 5, limitResponse: { type: "Reject" }, lendablePercent: 0 },
 };
 
 /** Field errors of a mandatory flow schema that differs from what it must be. */
-export function validateMandatorySchema({ metadata, spec = {} }: KubernetesObject): FieldError[] {
+export function validateMandatorySchema({ metadata, spec }: FlowSchema): FieldError[] {
   const { name = "" } = metadata;
-  if (!Object.hasOwn(SCHEMAS, name) || jsonEqual(spec, SCHEMAS[name])) return [];
+  if (!Object.hasOwn(SCHEMAS, name) || semanticEqual(spec, SCHEMAS[name])) return [];
   return [invalid("spec", spec, `spec of '${name}' must equal the fixed value`)];
 }
 
 /** Errors if a mandatory priority level differs from its fixed spec; the shares of `exempt` may change. */
-export function validateMandatoryLevel({ metadata, spec = {} }: KubernetesObject): FieldError[] {
+export function validateMandatoryLevel({ metadata, spec }: PriorityLevelConfiguration): FieldError[] {
   if (metadata.name === "exempt") {
     const { exempt: _, ...rest } = spec;
-    if (jsonEqual(rest, { type: "Exempt" })) return [];
+    if (semanticEqual(rest, { type: "Exempt" })) return [];
     return [
       invalid("spec", spec, "spec of 'exempt' except the 'spec.exempt' field must equal the fixed value"),
     ];
   }
-  if (metadata.name !== "catch-all" || jsonEqual(spec, CATCH_ALL_LEVEL)) return [];
+  if (metadata.name !== "catch-all" || semanticEqual(spec, CATCH_ALL_LEVEL)) return [];
   return [invalid("spec", spec, "spec of 'catch-all' must equal the fixed value")];
 }

@@ -1,13 +1,12 @@
 /** Printer columns of PodDisruptionBudgets. */
-
-import { fieldOf, numberIn } from "@quorate/object";
+import type { PodDisruptionBudget } from "@quorate/schema/api/policy/v1";
 import { ageCell, type CellPrinter, nameOf } from "../generic/columns.ts";
 
 /** The cells of a PodDisruptionBudget, in the order of its columns. */
-export const disruptionBudgetCells: CellPrinter = (object, nowMs) => [
-  nameOf(object),
-  String(fieldOf(object.spec, "minAvailable") ?? "N/A"),
-  String(fieldOf(object.spec, "maxUnavailable") ?? "N/A"),
-  numberIn(object.status, "disruptionsAllowed"),
-  ageCell(object, nowMs),
+export const disruptionBudgetCells: CellPrinter<PodDisruptionBudget> = (budget, nowMs) => [
+  nameOf(budget),
+  String(budget.spec.minAvailable ?? "N/A"),
+  String(budget.spec.maxUnavailable ?? "N/A"),
+  budget.status.disruptionsAllowed,
+  ageCell(budget, nowMs),
 ];

@@ -1,35 +1,36 @@
 /** Validation of PodDisruptionBudgets. */
-import { type FieldError, fieldOf, type KubernetesObject } from "@quorate/object";
+import type { FieldError } from "@quorate/object";
 import { FieldErrors, POINTER } from "@quorate/schema";
-import { type StatusValidator, validateConditions, validateSelectorIn } from "../generic/validation.ts";
+import type { PodDisruptionBudget } from "@quorate/schema/api/policy/v1";
+import { internalForm } from "../generic/internal-form.ts";
+import { hasInvalidSelectorValue, validateConditions, validateLabelSelector } from "../generic/validation.ts";
 
-export function validateDisruptionBudget(object: KubernetesObject): FieldError[] {
+/** At most one of minAvailable and maxUnavailable is set. */
+export function validateDisruptionBudget(
+  { spec }: PodDisruptionBudget,
+  current: PodDisruptionBudget | undefined,
+): FieldError[] {
   const errors = new FieldErrors();
-  const spec = object.spec ?? {};
-  const min = fieldOf(spec, "minAvailable");
-  const max = fieldOf(spec, "maxUnavailable");
-  if (min !== undefined && max !== undefined) {
-    errors.invalid("spec", spec, "minAvailable and maxUnavailable cannot be both set");
+  const { minAvailable, selector, maxUnavailable, unhealthyPodEvictionPolicy } = spec;
+  if (minAvailable !== undefined && maxUnavailable !== undefined) {
+    const shown = internalForm({ minAvailable, selector, maxUnavailable, unhealthyPodEvictionPolicy });
+    errors.invalid("spec", shown, "minAvailable and maxUnavailable cannot be both set");
   }
-  for (const [key, value] of [
-    ["minAvailable", min],
-    ["maxUnavailable", max],
-  ] as const) {
-    errors.intOrPercent(`spec.${key}`, value);
-    errors.notMoreThan100Percent(`spec.${key}`, value);
+  for (const key of ["minAvailable", "maxUnavailable"] as const) {
+    errors.intOrPercent(`spec.${key}`, spec[key]);
+    errors.notMoreThan100Percent(`spec.${key}`, spec[key]);
   }
-  validateSelectorIn(spec, "selector", "spec", errors);
-  const policies = ["AlwaysAllow", "IfHealthyBudget"];
-  errors.oneOf(spec, "unhealthyPodEvictionPolicy", "spec", policies, POINTER);
+  validateLabelSelector(selector, "spec.selector", errors, hasInvalidSelectorValue(current?.spec.selector));
+  errors.oneOf(spec, "unhealthyPodEvictionPolicy", "spec", ["AlwaysAllow", "IfHealthyBudget"], POINTER);
   return errors.list;
 }
 
 /** Validates the conditions; no count is negative. */
-export const validateDisruptionBudgetStatus: StatusValidator = ({ status }) => {
+export function validateDisruptionBudgetStatus({ status }: PodDisruptionBudget): FieldError[] {
   const errors = new FieldErrors();
-  validateConditions(status ?? {}, "status", errors);
-  for (const key of ["disruptionsAllowed", "currentHealthy", "desiredHealthy", "expectedPods"]) {
+  validateConditions(status, "status", errors);
+  for (const key of ["disruptionsAllowed", "currentHealthy", "desiredHealthy", "expectedPods"] as const) {
     errors.nonNegative(status, key, "status");
   }
   return errors.list;
-};
+}

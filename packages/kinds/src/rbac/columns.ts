@@ -1,25 +1,21 @@
-/** Printer columns of RBAC roles and bindings. */
-
-import { objectIn, objectsIn, stringIn } from "@quorate/object";
+/** Printer columns of RBAC bindings. */
+import type { RoleBinding, Subject } from "@quorate/schema/api/rbac/v1";
 import { ageCell, type CellPrinter, nameOf } from "../generic/columns.ts";
 
-/** The cells of a RoleBinding, in the order of its columns. */
-export const roleBindingCells: CellPrinter = (object, nowMs) => {
-  const role = objectIn(object, "roleRef");
-  const subjects = objectsIn(object, "subjects");
-  const namesOf = (kind: string) => subjects.filter((subject) => subject.kind === kind);
+/** The cells of a RoleBinding or ClusterRoleBinding, in the order of its columns. */
+export const roleBindingCells: CellPrinter<RoleBinding> = (binding, nowMs) => {
+  const { roleRef, subjects = [] } = binding;
+  const names = (kind: string, show = ({ name }: Subject) => name) =>
+    subjects
+      .filter((subject) => subject.kind === kind)
+      .map(show)
+      .join(", ");
   return [
-    nameOf(object),
-    `${stringIn(role, "kind")}/${stringIn(role, "name")}`,
-    ageCell(object, nowMs),
-    namesOf("User")
-      .map((subject) => stringIn(subject, "name"))
-      .join(", "),
-    namesOf("Group")
-      .map((subject) => stringIn(subject, "name"))
-      .join(", "),
-    namesOf("ServiceAccount")
-      .map((subject) => `${stringIn(subject, "namespace")}/${stringIn(subject, "name")}`)
-      .join(", "),
+    nameOf(binding),
+    `${roleRef.kind}/${roleRef.name}`,
+    ageCell(binding, nowMs),
+    names("User"),
+    names("Group"),
+    names("ServiceAccount", ({ namespace = "", name }) => `${namespace}/${name}`),
   ];
 };

@@ -1,16 +1,13 @@
 /** Defaults of rbac.authorization.k8s.io: the group of roles and subjects. */
-import type { JsonObject } from "@quorate/object";
-import { type Defaulters, fillZero, objectOrNew } from "@quorate/schema";
+import { type Defaulters, fillZero } from "@quorate/schema";
 
-const GROUP = "rbac.authorization.k8s.io";
-
-const roleRef = (object: JsonObject): void => fillZero(objectOrNew(object, "roleRef"), "apiGroup", GROUP);
+/** The API group of roles, users and groups. */
+export const RBAC_GROUP = "rbac.authorization.k8s.io";
 
 /** Defaulters of rbac, by model. */
 export const rbacDefaults: Defaulters = {
-  "io.k8s.api.rbac.v1.ClusterRoleBinding": roleRef,
-  "io.k8s.api.rbac.v1.RoleBinding": roleRef,
-  "io.k8s.api.rbac.v1.Subject": (object) => {
-    if (object.kind === "User" || object.kind === "Group") fillZero(object, "apiGroup", GROUP);
+  "io.k8s.api.rbac.v1.RoleRef": (roleRef) => fillZero(roleRef, "apiGroup", RBAC_GROUP),
+  "io.k8s.api.rbac.v1.Subject": (subject) => {
+    if (subject.kind === "User" || subject.kind === "Group") fillZero(subject, "apiGroup", RBAC_GROUP);
   },
 };

@@ -1,45 +1,28 @@
 /** The kinds of the rbac.authorization.k8s.io API group. */
-
 import { pathSegmentName } from "@quorate/schema";
-import type { ApiGroup } from "../api-group.ts";
+import type { ClusterRole, Role, RoleBinding } from "@quorate/schema/api/rbac/v1";
+import { type ApiGroup, defineKind } from "../api-group.ts";
+import { onCreateAndUpdate } from "../generic/on-create-and-update.ts";
 import { roleBindingCells } from "./columns.ts";
-import { rbacDefaults } from "./defaults.ts";
-import {
-  validateClusterRole,
-  validateClusterRoleBinding,
-  validateRole,
-  validateRoleBinding,
-  withImmutableRole,
-} from "./validation.ts";
+import { RBAC_GROUP, rbacDefaults } from "./defaults.ts";
+import { validateBinding, validateClusterRole, validateRole } from "./validation.ts";
 
-const BINDING_COLUMNS = "Name/name Role Age Users* Groups* ServiceAccounts*";
+const bindingKind = (isNamespaced: boolean) =>
+  defineKind<RoleBinding>({
+    checkName: pathSegmentName,
+    ...onCreateAndUpdate<RoleBinding>((binding, current) => validateBinding(binding, current, isNamespaced)),
+    columns: "Name/name Role Age Users* Groups* ServiceAccounts*",
+    cells: roleBindingCells,
+  });
 
 /** The rules, columns and defaults of each kind. */
 export const rbacGroup: ApiGroup = {
-  name: "rbac.authorization.k8s.io",
+  name: RBAC_GROUP,
   kinds: {
-    ClusterRole: {
-      checkName: pathSegmentName,
-      validate: validateClusterRole,
-    },
-    ClusterRoleBinding: {
-      checkName: pathSegmentName,
-      validate: validateClusterRoleBinding,
-      validateUpdate: withImmutableRole(validateClusterRoleBinding),
-      columns: BINDING_COLUMNS,
-      cells: roleBindingCells,
-    },
-    Role: {
-      checkName: pathSegmentName,
-      validate: validateRole,
-    },
-    RoleBinding: {
-      checkName: pathSegmentName,
-      validate: validateRoleBinding,
-      validateUpdate: withImmutableRole(validateRoleBinding),
-      columns: BINDING_COLUMNS,
-      cells: roleBindingCells,
-    },
+    ClusterRole: defineKind<ClusterRole>({ checkName: pathSegmentName, validate: validateClusterRole }),
+    ClusterRoleBinding: bindingKind(false),
+    Role: defineKind<Role>({ checkName: pathSegmentName, validate: validateRole }),
+    RoleBinding: bindingKind(true),
   },
   defaults: rbacDefaults,
 };

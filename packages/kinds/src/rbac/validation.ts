@@ -1,128 +1,83 @@
 /** Validation of RBAC roles and bindings. */
-import {
-  checkDns1123Subdomain,
-  checkPathSegment,
-  type FieldError,
-  fieldOf,
-  hasField,
-  type JsonObject,
-  jsonEqual,
-  type KubernetesObject,
-  objectIn,
-  objectsIn,
-  stringIn,
-  stringsIn,
-} from "@quorate/object";
-import { FieldErrors } from "@quorate/schema";
+import { checkDns1123Subdomain, checkPathSegment, type FieldError, semanticEqual } from "@quorate/object";
+import { FieldErrors, IMMUTABLE } from "@quorate/schema";
+import type { ClusterRole, Role, RoleBinding, Subject } from "@quorate/schema/api/rbac/v1";
+import { internalForm } from "../generic/internal-form.ts";
 import { validateLabelSelector } from "../generic/validation.ts";
+import { RBAC_GROUP } from "./defaults.ts";
 
-const GROUP = "rbac.authorization.k8s.io";
-
-function validateRules(object: KubernetesObject, namespaced: boolean, errors: FieldErrors): void {
-  objectsIn(object, "rules").forEach((rule, index) => {
+function validateRules({ rules }: Role, isNamespaced: boolean): FieldErrors {
+  const errors = new FieldErrors();
+  rules?.forEach(({ verbs, apiGroups, resources, resourceNames, nonResourceURLs: urls }, index) => {
     const at = `rules[${index}]`;
-    const urls = stringsIn(rule, "nonResourceURLs");
-    const groups = stringsIn(rule, "apiGroups");
-    const resources = stringsIn(rule, "resources");
-    if (urls.length > 0) {
-      if (namespaced) {
-        errors.invalid(`${at}.nonResourceURLs`, urls, "namespaced rules cannot apply to non-resource URLs");
-      }
-      if (groups.length + resources.length + stringsIn(rule, "resourceNames").length > 0) {
-        const text = "rules cannot apply to both regular resources and non-resource URLs";
-        errors.invalid(`${at}.nonResourceURLs`, urls, text);
+    if (!verbs?.length) errors.required(`${at}.verbs`, "verbs must contain at least one value");
+    if (urls?.length) {
+      const reject = (detail: string) => errors.invalid(`${at}.nonResourceURLs`, urls, detail);
+      if (isNamespaced) reject("namespaced rules cannot apply to non-resource URLs");
+      if (apiGroups?.length || resources?.length || resourceNames?.length) {
+        reject("rules cannot apply to both regular resources and non-resource URLs");
       }
       return;
     }
-    if (groups.length === 0) {
+    if (!apiGroups?.length)
       errors.required(`${at}.apiGroups`, "resource rules must supply at least one api group");
-    }
-    if (resources.length === 0) {
+    if (!resources?.length)
       errors.required(`${at}.resources`, "resource rules must supply at least one resource");
-    }
   });
-  // Compat: kube-apiserver reports errors of declarative validation after the hand-written ones.
-  objectsIn(object, "rules").forEach((rule, index) => {
-    if (stringsIn(rule, "verbs").length === 0) errors.required(`rules[${index}].verbs`);
-  });
+  return errors;
 }
 
-export function validateRole(object: KubernetesObject): FieldError[] {
-  const errors = new FieldErrors();
-  validateRules(object, true, errors);
-  return errors.list;
+/** Each rule has verbs, API groups and resources. */
+export function validateRole(role: Role): FieldError[] {
+  return validateRules(role, true).list;
 }
 
-export function validateClusterRole(object: KubernetesObject): FieldError[] {
-  const errors = new FieldErrors();
-  validateRules(object, false, errors);
-  const selectors = objectsIn(objectIn(object, "aggregationRule"), "clusterRoleSelectors");
-  if (hasField(object, "aggregationRule") && selectors.length === 0) {
-    const text = "at least one clusterRoleSelector required if aggregationRule is non-nil";
-    errors.required("aggregationRule.clusterRoleSelectors", text);
+/** Rules may name non-resource URLs instead of resources. */
+export function validateClusterRole(role: ClusterRole): FieldError[] {
+  const errors = validateRules(role, false);
+  const field = "aggregationRule.clusterRoleSelectors";
+  const selectors = role.aggregationRule?.clusterRoleSelectors ?? [];
+  if (role.aggregationRule && selectors.length === 0) {
+    errors.required(field, "at least one clusterRoleSelector required if aggregationRule is non-nil");
   }
   selectors.forEach((selector, index) => {
-    const at = `aggregationRule.clusterRoleSelectors[${index}]`;
     const before = errors.list.length;
-    validateLabelSelector(selector, at, errors);
-    if (errors.list.length > before) errors.invalid(at, selector, "invalid label selector.");
+    validateLabelSelector(selector, `${field}[${index}]`, errors);
+    if (errors.list.length > before) errors.invalid(`${field}[${index}]`, null, "invalid label selector.");
   });
   return errors.list;
 }
 
-function validateBinding(
-  object: KubernetesObject,
-  kinds: readonly string[],
-  namespaced: boolean,
+/** Validates both kinds of binding. roleRef is immutable: the right to grant the role was checked on create. */
+export function validateBinding(
+  { roleRef, subjects }: RoleBinding,
+  current: RoleBinding | undefined,
+  isNamespaced: boolean,
 ): FieldError[] {
   const errors = new FieldErrors();
-  const role = objectIn(object, "roleRef");
-  const group = stringIn(role, "apiGroup");
-  if (group !== GROUP) errors.notSupported("roleRef.apiGroup", group, [GROUP]);
-  if (!kinds.includes(stringIn(role, "kind"))) {
-    errors.notSupported("roleRef.kind", stringIn(role, "kind"), kinds);
-  }
-  const name = stringIn(role, "name");
-  if (name === "") errors.required("roleRef.name");
-  else errors.string("roleRef.name", name, checkPathSegment);
-  objectsIn(object, "subjects").forEach((subject, index) => {
-    validateSubject(subject, namespaced, `subjects[${index}]`, errors);
+  const { apiGroup, kind, name } = roleRef;
+  if (apiGroup !== RBAC_GROUP) errors.notSupported("roleRef.apiGroup", apiGroup, [RBAC_GROUP]);
+  const kinds = isNamespaced ? ["Role", "ClusterRole"] : ["ClusterRole"];
+  if (!kinds.includes(kind)) errors.notSupported("roleRef.kind", kind, kinds);
+  errors.requiredString(roleRef, "name", "roleRef", checkPathSegment);
+  subjects?.forEach((subject, index) => {
+    validateSubject(subject, isNamespaced, `subjects[${index}]`, errors);
   });
+  if (current && !semanticEqual(roleRef, current.roleRef)) {
+    errors.invalid("roleRef", internalForm({ apiGroup, kind, name }), IMMUTABLE);
+  }
   return errors.list;
 }
 
-function validateSubject(subject: JsonObject, namespaced: boolean, field: string, errors: FieldErrors): void {
-  const name = stringIn(subject, "name");
-  const group = stringIn(subject, "apiGroup");
-  const kind = stringIn(subject, "kind");
-  if (name === "") errors.required(`${field}.name`);
-  if (kind === "ServiceAccount") {
-    if (name !== "") errors.string(`${field}.name`, name, checkDns1123Subdomain);
-    if (group !== "") errors.notSupported(`${field}.apiGroup`, group, [""]);
-    if (!namespaced && stringIn(subject, "namespace") === "") errors.required(`${field}.namespace`);
-  } else if (kind === "User" || kind === "Group") {
-    if (group !== GROUP) errors.notSupported(`${field}.apiGroup`, group, [GROUP]);
-  } else errors.notSupported(`${field}.kind`, kind, ["ServiceAccount", "User", "Group"]);
-}
-
-export function validateRoleBinding(object: KubernetesObject): FieldError[] {
-  return validateBinding(object, ["Role", "ClusterRole"], true);
-}
-
-export function validateClusterRoleBinding(object: KubernetesObject): FieldError[] {
-  return validateBinding(object, ["ClusterRole"], false);
-}
-
-/** roleRef is immutable: the right to grant the role was checked on create. */
-export function withImmutableRole(
-  validate: (object: KubernetesObject) => FieldError[],
-): (next: KubernetesObject, current: KubernetesObject) => FieldError[] {
-  return (next, current) => {
-    const errors = new FieldErrors();
-    const role = fieldOf(next, "roleRef");
-    if (!jsonEqual(role, fieldOf(current, "roleRef"))) {
-      errors.invalid("roleRef", role ?? null, "cannot change roleRef");
-    }
-    return [...validate(next), ...errors.list];
-  };
+function validateSubject(subject: Subject, isNamespaced: boolean, field: string, errors: FieldErrors): void {
+  const { kind, apiGroup = "", namespace } = subject;
+  const isAccount = kind === "ServiceAccount";
+  errors.requiredString(subject, "name", field, isAccount ? checkDns1123Subdomain : undefined);
+  if (!isAccount && kind !== "User" && kind !== "Group") {
+    errors.notSupported(`${field}.kind`, kind, ["ServiceAccount", "User", "Group"]);
+    return;
+  }
+  const expected = isAccount ? "" : RBAC_GROUP;
+  if (apiGroup !== expected) errors.notSupported(`${field}.apiGroup`, apiGroup, [expected]);
+  if (isAccount && !isNamespaced && !namespace) errors.required(`${field}.namespace`);
 }

@@ -80,6 +80,9 @@ function structRef(table: ValueTable): TypeName {
   return table.type === "struct" ? ref : `${ref.slice(0, ref.lastIndexOf("JSONSchemaProps"))}JSONSchemaProps`;
 }
 
+/** Compat: an autoscaler's absent `policies` get a default, while an empty list is an error. */
+const SCALING_POLICY = "io.k8s.api.autoscaling.v2.HPAScalingPolicy";
+
 /** How one field is read, and whether it is left out. */
 export class FieldPlan extends ValuePlan {
   readonly name: string;
@@ -99,7 +102,7 @@ export class FieldPlan extends ValuePlan {
     this.goName = field.embeddedIn === undefined ? field.name : `${field.embeddedIn}.${field.name}`;
     this.index = index;
     this.pointer = field.pointer;
-    this.omits = field.omitEmpty;
+    this.omits = field.omitEmpty && field.value.elem?.ref !== SCALING_POLICY;
     this.omitsZeroTime = field.omitZero;
     this.always = !field.omitZero && (field.omitEmpty ? !field.pointer && isGoStruct(this.code) : true);
   }

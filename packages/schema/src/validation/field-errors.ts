@@ -43,6 +43,8 @@ export interface EnumOptions {
 export const POINTER: EnumOptions = { optional: true, pointer: true };
 
 const DRIVER_NAME_MAX = 63;
+const HTTP_PATH = String.raw`[A-Za-z0-9/\-._~%!$&'()*+,;=:]+`;
+const HTTP_PATH_PATTERN = new RegExp(`^${HTTP_PATH}$`);
 
 /** Ends the validation of an object that has more errors than a response lists. */
 class TooManyErrors extends Error {
@@ -150,6 +152,10 @@ export class FieldErrors {
     } else {
       for (const text of checkDns1123Subdomain(path.slice(0, slash))) {
         this.invalid(field, path.slice(0, slash), text);
+      }
+      const rest = path.slice(slash + 1);
+      if (!HTTP_PATH_PATTERN.test(rest)) {
+        this.invalid(field, rest, `Invalid path (regex used for validation is '${HTTP_PATH}')`);
       }
     }
   }

@@ -4,17 +4,9 @@
  */
 
 import { PolicyExpressions, type Type } from "@quorate/cel";
-import {
-  type GroupVersionKind,
-  hasField,
-  type JsonObject,
-  type KubernetesObject,
-  objectIn,
-  objectsIn,
-  stringIn,
-  stringsIn,
-} from "@quorate/object";
+import type { GroupVersionKind, KubernetesObject } from "@quorate/object";
 import { parseApiVersion, type SchemaRegistry } from "@quorate/schema";
+import type { Rule, ValidatingAdmissionPolicySpec } from "@quorate/schema/api/admissionregistration/v1";
 import { expressionTypeOf } from "./expression-type.ts";
 
 /** An entry of `status.typeChecking.expressionWarnings`. */
@@ -29,8 +21,8 @@ const COMPILED_PREFIX = "compilation failed: ";
 
 /** Type errors for the kinds that a ValidatingAdmissionPolicy names; rules with `*` name none. */
 export function policyWarnings(schema: SchemaRegistry, policy: KubernetesObject): ExpressionWarning[] {
-  const { spec = {} } = policy;
-  const validations = objectsIn(spec, "validations");
+  const spec: ValidatingAdmissionPolicySpec = policy.spec ?? {};
+  const { validations = [] } = spec;
   const params = paramType(schema, spec);
   const checks = kindsOf(schema, spec).flatMap((kind) => {
     const object = expressionTypeOf(schema, kind);
@@ -38,9 +30,9 @@ export function policyWarnings(schema: SchemaRegistry, policy: KubernetesObject)
   });
   const warnings: ExpressionWarning[] = [];
   validations.forEach((validation, index) => {
-    for (const key of ["expression", "messageExpression"]) {
-      const text = stringIn(validation, key);
-      if (text === "") continue;
+    for (const key of ["expression", "messageExpression"] as const) {
+      const text = validation[key];
+      if (!text) continue;
       const found = checks.flatMap(({ kind, expressions }) => {
         const { problem = "", issues = [] } = { issues: [], ...expressions.compile(text) };
         if (issues.length === 0) return [];
@@ -54,29 +46,30 @@ export function policyWarnings(schema: SchemaRegistry, policy: KubernetesObject)
   return warnings;
 }
 
-function expressionsFor(spec: JsonObject, object: Type, params: Type | undefined): PolicyExpressions {
+function expressionsFor(
+  spec: ValidatingAdmissionPolicySpec,
+  object: Type,
+  params: Type | undefined,
+): PolicyExpressions {
   return new PolicyExpressions({
     isStored: true,
-    hasParams: hasField(spec, "paramKind"),
+    hasParams: spec.paramKind !== undefined,
     hasAuthorizer: true,
-    variables: objectsIn(spec, "variables").map((variable) => ({
-      name: stringIn(variable, "name"),
-      expression: stringIn(variable, "expression"),
-    })),
+    variables: spec.variables ?? [],
     types: { object, params },
   });
 }
 
-function paramType(schema: SchemaRegistry, spec: JsonObject): Type | undefined {
-  const given = objectIn(spec, "paramKind");
-  const gv = parseApiVersion(stringIn(given, "apiVersion"));
-  return gv && expressionTypeOf(schema, { ...gv, kind: stringIn(given, "kind") });
+function paramType(schema: SchemaRegistry, spec: ValidatingAdmissionPolicySpec): Type | undefined {
+  const { apiVersion = "", kind = "" } = spec.paramKind ?? {};
+  const gv = parseApiVersion(apiVersion);
+  return gv && expressionTypeOf(schema, { ...gv, kind });
 }
 
 /** In the order of group, version and kind, each once. */
-function kindsOf(schema: SchemaRegistry, spec: JsonObject): GroupVersionKind[] {
+function kindsOf(schema: SchemaRegistry, spec: ValidatingAdmissionPolicySpec): GroupVersionKind[] {
   const found = new Map<string, GroupVersionKind>();
-  for (const rule of objectsIn(objectIn(spec, "matchConstraints"), "resourceRules")) {
+  for (const rule of spec.matchConstraints?.resourceRules ?? []) {
     let count = 0;
     for (const { group, version, kind } of resourcesOf(schema, rule)) {
       found.set(`${group}/${version}/${kind}`, { group, version, kind });
@@ -86,9 +79,9 @@ function kindsOf(schema: SchemaRegistry, spec: JsonObject): GroupVersionKind[] {
   return sorted(found);
 }
 
-function* resourcesOf(schema: SchemaRegistry, rule: JsonObject): IterableIterator<GroupVersionKind> {
-  const [groups, versions, resources] = ["apiGroups", "apiVersions", "resources"].map((key) =>
-    [...stringsIn(rule, key)].sort(),
+function* resourcesOf(schema: SchemaRegistry, rule: Rule): IterableIterator<GroupVersionKind> {
+  const [groups, versions, resources] = [rule.apiGroups, rule.apiVersions, rule.resources].map((names = []) =>
+    [...names].sort(),
   ) as [string[], string[], string[]];
   if ([...groups, ...versions].some((name) => name.includes("*"))) return;
   for (const group of groups) {

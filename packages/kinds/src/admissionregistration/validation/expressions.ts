@@ -1,15 +1,15 @@
 /** Compiles the CEL expressions of an admission policy during validation, with the policy's variables. */
 
 import { type Compiled, type ExpressionUse, PolicyExpressions } from "@quorate/cel";
-import {
-  hasField,
-  internalFieldError,
-  type JsonObject,
-  objectIn,
-  objectsIn,
-  stringIn,
-} from "@quorate/object";
+import { internalFieldError } from "@quorate/object";
 import type { FieldErrors } from "@quorate/schema";
+import type {
+  MutatingAdmissionPolicySpec,
+  ValidatingAdmissionPolicySpec,
+} from "@quorate/schema/api/admissionregistration/v1";
+
+/** The spec of either kind of policy. */
+export type PolicySpec = ValidatingAdmissionPolicySpec & MutatingAdmissionPolicySpec;
 
 const IDENTIFIER = /^[_a-zA-Z][_a-zA-Z0-9]*$/;
 const RESERVED: ReadonlySet<string> = new Set(
@@ -58,22 +58,20 @@ export class SpecExpressions {
   readonly #stored: ReadonlySet<string>;
 
   constructor(
-    spec: JsonObject,
-    current: JsonObject | undefined,
+    spec: PolicySpec,
+    current: PolicySpec | undefined,
     errors: FieldErrors,
     alwaysHasVariables = false,
   ) {
     this.#errors = errors;
     this.#stored = storedExpressions(current);
-    const given = objectsIn(spec, "variables");
-    const places = given.flatMap((variable, i) => {
+    const given = spec.variables ?? [];
+    const places = given.flatMap(({ name, expression }, i) => {
       const at = `spec.variables[${i}]`;
-      const name = stringIn(variable, "name");
       if (name.trim() === "") errors.required(`${at}.name`, "name is not specified");
       else if (!IDENTIFIER.test(name) || RESERVED.has(name)) {
         errors.invalid(`${at}.name`, name, "must be a valid CEL identifier");
       }
-      const expression = stringIn(variable, "expression");
       if (expression.trim() === "") errors.required(`${at}.expression`, "expression is not specified");
       else if (mayCompile(`${at}.expression`, expression, errors)) {
         return [{ name, expression, at: `${at}.expression` }];
@@ -81,7 +79,7 @@ export class SpecExpressions {
       return [];
     });
     const options = {
-      hasParams: hasField(spec, "paramKind"),
+      hasParams: spec.paramKind !== undefined,
       hasAuthorizer: true,
       ...((alwaysHasVariables || given.length > 0) && { variables: places }),
     };
@@ -109,20 +107,23 @@ export class SpecExpressions {
   }
 }
 
-function storedExpressions(spec: JsonObject | undefined): Set<string> {
+function storedExpressions({
+  validations = [],
+  auditAnnotations = [],
+  mutations = [],
+}: PolicySpec = {}): Set<string> {
   const found = new Set<string>();
-  const add = (use: ExpressionUse, holder: JsonObject, key: string) => {
-    if (hasField(holder, key)) found.add(`${use} ${stringIn(holder, key)}`);
+  const add = (use: ExpressionUse, text: string | undefined) => {
+    if (text !== undefined) found.add(`${use} ${text}`);
   };
-  for (const validation of objectsIn(spec, "validations")) {
-    add("condition", validation, "expression");
-    add("message", validation, "messageExpression");
+  for (const { expression, messageExpression } of validations) {
+    add("condition", expression);
+    add("message", messageExpression);
   }
-  for (const annotation of objectsIn(spec, "auditAnnotations"))
-    add("annotation", annotation, "valueExpression");
-  for (const mutation of objectsIn(spec, "mutations")) {
-    add("applyConfiguration", objectIn(mutation, "applyConfiguration"), "expression");
-    add("jsonPatch", objectIn(mutation, "jsonPatch"), "expression");
+  for (const { valueExpression } of auditAnnotations) add("annotation", valueExpression);
+  for (const { applyConfiguration, jsonPatch } of mutations) {
+    add("applyConfiguration", applyConfiguration?.expression);
+    add("jsonPatch", jsonPatch?.expression);
   }
   return found;
 }

@@ -4,26 +4,26 @@
  */
 
 import { PolicyExpressions } from "@quorate/cel";
-import {
-  checkPathSegment,
-  hasField,
-  type JsonObject,
-  JsonSet,
-  objectIn,
-  objectsIn,
-  stringIn,
-  stringsIn,
-} from "@quorate/object";
+import { checkPathSegment } from "@quorate/object";
 import type { FieldErrors } from "@quorate/schema";
-import { validateSelectorIn } from "../../generic/validation.ts";
+import type {
+  MatchCondition,
+  MatchResources,
+  RuleWithOperations,
+} from "@quorate/schema/api/admissionregistration/v1";
+import { validateLabelSelector } from "../../generic/validation.ts";
 import { mayCompile, reportProblem } from "./expressions.ts";
 
 const OPERATIONS = ["*", "CONNECT", "CREATE", "DELETE", "UPDATE"];
 const CONDITIONS_MAX = 64;
 
 /** A rule of operations, groups, versions and resources. */
-export function validateRuleWithOperations(rule: JsonObject, field: string, errors: FieldErrors): void {
-  const operations = stringsIn(rule, "operations");
+export function validateRuleWithOperations(
+  rule: RuleWithOperations,
+  field: string,
+  errors: FieldErrors,
+): void {
+  const { operations = [], apiVersions = [], resources = [] } = rule;
   if (operations.length === 0) errors.required(`${field}.operations`);
   if (operations.length > 1 && operations.includes("*")) {
     const text = "if '*' is present, must not specify other operations";
@@ -38,16 +38,16 @@ export function validateRuleWithOperations(rule: JsonObject, field: string, erro
     ["apiGroups", "API groups"],
     ["apiVersions", "API versions"],
   ] as const) {
-    const values = stringsIn(rule, key);
+    const values = rule[key] ?? [];
     if (values.length === 0) errors.required(`${field}.${key}`);
     if (values.length > 1 && values.includes("*")) {
       errors.invalid(`${field}.${key}`, values, `if '*' is present, must not specify other ${what}`);
     }
   }
-  stringsIn(rule, "apiVersions").forEach((version, index) => {
+  apiVersions.forEach((version, index) => {
     if (version === "") errors.required(`${field}.apiVersions[${index}]`);
   });
-  validateResources(stringsIn(rule, "resources"), `${field}.resources`, errors);
+  validateResources(resources, `${field}.resources`, errors);
   errors.oneOf(rule, "scope", field, ["*", "Cluster", "Namespaced"], { optional: true, pointer: true });
 }
 
@@ -89,20 +89,20 @@ function validateResources(resources: readonly string[], field: string, errors: 
 }
 
 /** `matchConstraints` of a policy, `matchResources` of a binding. */
-export function validateMatchResources(resources: JsonObject, field: string, errors: FieldErrors): void {
+export function validateMatchResources(resources: MatchResources, field: string, errors: FieldErrors): void {
   errors.oneOf(resources, "matchPolicy", field, ["Equivalent", "Exact"], { pointer: true });
-  for (const key of ["namespaceSelector", "objectSelector"]) {
-    if (!hasField(resources, key)) errors.required(`${field}.${key}`);
-    validateSelectorIn(resources, key, field, errors);
+  for (const key of ["namespaceSelector", "objectSelector"] as const) {
+    if (!resources[key]) errors.required(`${field}.${key}`);
+    validateLabelSelector(resources[key], `${field}.${key}`, errors);
   }
-  for (const key of ["resourceRules", "excludeResourceRules"]) {
-    objectsIn(resources, key).forEach((rule, index) => {
+  for (const key of ["resourceRules", "excludeResourceRules"] as const) {
+    resources[key]?.forEach((rule, index) => {
       const at = `${field}.${key}[${index}]`;
-      const names = stringsIn(rule, "resourceNames");
-      const seen = new JsonSet();
-      names.forEach((name, i) => {
+      const seen = new Set<string>();
+      rule.resourceNames?.forEach((name, i) => {
         errors.string(`${at}.resourceNames[${i}]`, name, checkPathSegment);
-        if (!seen.add(name)) errors.duplicate(`${at}.resourceNames[${i}]`, name);
+        if (seen.has(name)) errors.duplicate(`${at}.resourceNames[${i}]`, name);
+        seen.add(name);
       });
       validateRuleWithOperations(rule, at, errors);
     });
@@ -118,28 +118,24 @@ export interface ConditionOptions {
 
 /** `matchConditions` of a policy or a webhook. Variables are not available to them. */
 export function validateMatchConditions(
-  holder: JsonObject,
-  field: string,
+  conditions: readonly MatchCondition[] | undefined,
+  at: string,
   errors: FieldErrors,
   { hasParams = false, stored = new Set() }: ConditionOptions = {},
 ): void {
-  const conditions = objectsIn(holder, "matchConditions");
-  if (conditions.length === 0) return;
-  const at = `${field}.matchConditions`;
+  if (!conditions?.length) return;
   if (conditions.length > CONDITIONS_MAX) errors.tooMany(at, conditions.length, CONDITIONS_MAX);
   const options = { hasParams, hasAuthorizer: true };
   const fresh = new PolicyExpressions(options);
   const newest = new PolicyExpressions({ ...options, isStored: true });
   const names = new Set<string>();
-  conditions.forEach((condition, index) => {
-    const text = stringIn(condition, "expression");
+  conditions.forEach(({ name, expression: text }, index) => {
     const expression = text.trim();
     if (expression === "") errors.required(`${at}[${index}].expression`);
     else if (mayCompile(`${at}[${index}].expression`, expression, errors)) {
-      const compiled = (stored.has(text) ? newest : fresh).compileFor("condition", expression);
+      const compiled = (stored.has(expression) ? newest : fresh).compileFor("condition", expression);
       reportProblem(`${at}[${index}].expression`, expression, compiled, errors);
     }
-    const name = stringIn(condition, "name");
     if (name === "") errors.required(`${at}[${index}].name`);
     else errors.qualifiedName(`${at}[${index}].name`, name);
     if (name !== "" && names.has(name)) errors.duplicate(`${at}[${index}].name`, name);
@@ -147,20 +143,15 @@ export function validateMatchConditions(
   });
 }
 
-/** `paramRef` of a binding, where there is one. */
-export function validateParamRef(spec: JsonObject, field: string, errors: FieldErrors): void {
-  if (!hasField(spec, "paramRef")) return;
-  const ref = objectIn(spec, "paramRef");
-  const at = `${field}.paramRef`;
-  const name = stringIn(ref, "name");
-  const isSelected = hasField(ref, "selector");
-  const exclusive = "name and selector are mutually exclusive";
-  if (name !== "") {
-    errors.string(`${at}.name`, name, checkPathSegment);
-    if (isSelected) errors.forbidden(`${at}.name`, exclusive);
+/** A mutating policy can't match deletions; `field` is the path of `resources`. */
+export function validateMutatingOperations(
+  resources: MatchResources | undefined,
+  field: string,
+  errors: FieldErrors,
+): void {
+  const supported = OPERATIONS.filter((operation) => operation !== "DELETE");
+  for (const operation of resources?.resourceRules?.flatMap(({ operations = [] }) => operations) ?? []) {
+    if (!supported.includes(operation))
+      errors.notSupported(`${field}.resourceRules.operations`, operation, supported);
   }
-  validateSelectorIn(ref, "selector", at, errors);
-  if (isSelected && name !== "") errors.forbidden(`${at}.selector`, exclusive);
-  if (!isSelected && name === "") errors.required(at, "one of name or selector must be specified");
-  errors.oneOf(ref, "parameterNotFoundAction", at, ["Deny", "Allow"]);
 }

@@ -1,254 +1,208 @@
 /**
- * Validation of admission policies and their bindings. Expressions are compiled as they will run; new ones
- * with the CEL library of the previous minor version, so that a cluster can be rolled back.
+ * Validation of admission policies. Expressions are compiled as they will run; new ones with the CEL library
+ * of the previous minor version, so that a cluster can be rolled back.
  */
+import { messageOf } from "@quorate/base";
+import { compileJsonPath } from "@quorate/crd";
+import { checkDns1035Label, checkDns1123Subdomain, type FieldError, semanticEqual } from "@quorate/object";
+import { FieldErrors, POINTER, type StrategyContext } from "@quorate/schema";
+import type {
+  AuditAnnotation,
+  MutatingAdmissionPolicy,
+  Mutation,
+  ParamKind,
+  ValidatingAdmissionPolicy,
+  Validation,
+} from "@quorate/schema/api/admissionregistration/v1";
+import { internalForm } from "../../generic/internal-form.ts";
+import { validateConditions } from "../../generic/validation.ts";
+import { type PolicySpec, SpecExpressions } from "./expressions.ts";
 import {
-  checkDns1035Label,
-  checkDns1123Subdomain,
-  type FieldError,
-  hasField,
-  type JsonObject,
-  JsonSet,
-  jsonEqual,
-  type KubernetesObject,
-  objectIn,
-  objectsIn,
-  stringIn,
-  stringsIn,
-} from "@quorate/object";
-import { FieldErrors, POINTER } from "@quorate/schema";
-import { type StatusValidator, validateConditions } from "../../generic/validation.ts";
-import { SpecExpressions } from "./expressions.ts";
-import { validateMatchConditions, validateMatchResources, validateParamRef } from "./match-resources.ts";
+  validateMatchConditions,
+  validateMatchResources,
+  validateMutatingOperations,
+} from "./match-resources.ts";
 import { validateStaticSuffix } from "./static-suffix.ts";
 
-const MUTATING_OPERATIONS = ["*", "CONNECT", "CREATE", "UPDATE"];
 const REASONS = ["Forbidden", "Invalid", "RequestEntityTooLarge"];
-const ACTIONS = ["Audit", "Deny", "Warn"];
 const ANNOTATIONS_MAX = 20;
 const ANNOTATION_BYTES_MAX = 5 * 1024;
 
-/** Field errors of a ValidatingAdmissionPolicy; `current` is what an update replaces. */
-export function validateValidatingPolicy(policy: KubernetesObject, current?: KubernetesObject): FieldError[] {
+/** A policy has validations, audit annotations or both. */
+export function validateValidatingPolicy(
+  policy: ValidatingAdmissionPolicy,
+  current: ValidatingAdmissionPolicy | undefined,
+  context: StrategyContext,
+): FieldError[] {
   const errors = new FieldErrors();
-  const { spec = {} } = policy;
-  validateCommonSpec(spec, current?.spec, errors);
+  const { spec, metadata } = policy;
+  validateConstraints(spec, errors);
+  validateChangedConditions(spec, current?.spec, errors);
   const expressions = new SpecExpressions(spec, current?.spec, errors);
-  const validations = objectsIn(spec, "validations");
-  const annotations = objectsIn(spec, "auditAnnotations");
+  const { validations = [], auditAnnotations: annotations = [] } = spec;
   if (validations.length === 0 && annotations.length === 0) {
-    const text = "validations or auditAnnotations must contain at least one item";
-    errors.required("spec.validations", text);
-    errors.required("spec.auditAnnotations", text);
+    const detail = "validations or auditAnnotations must contain at least one item";
+    errors.required("spec.validations", detail);
+    errors.required("spec.auditAnnotations", detail);
   }
   validations.forEach((validation, index) => {
     validateValidation(validation, `spec.validations[${index}]`, expressions, errors);
   });
   if (annotations.length > ANNOTATIONS_MAX) {
-    const text = `must not have more than ${ANNOTATIONS_MAX} auditAnnotations`;
-    errors.invalid("spec.auditAnnotations", annotations, text);
+    const detail = `must not have more than ${ANNOTATIONS_MAX} auditAnnotations`;
+    errors.invalid("spec.auditAnnotations", internalForm(annotations), detail);
   }
   const keys = new Set<string>();
   annotations.forEach((annotation, index) => {
     const at = `spec.auditAnnotations[${index}]`;
-    validateAnnotation(annotation, at, policy.metadata.name ?? "", expressions, errors);
-    const key = stringIn(annotation, "key");
+    const { key } = annotation;
+    if (metadata.name) errors.qualifiedName(`${at}.key`, `${metadata.name}/${key}`);
+    else errors.invalid(`${at}.key`, key, "requires metadata.name be non-empty");
+    validateAnnotationValue(annotation, `${at}.valueExpression`, expressions, errors);
     if (keys.has(key)) errors.duplicate(`${at}.key`, key);
     keys.add(key);
   });
-  if (current === undefined) validateStaticSuffix(policy, errors);
+  if (!current) validateStaticSuffix(policy, context, errors);
   return errors.list;
 }
 
-/** Field errors of a MutatingAdmissionPolicy; `current` is what an update replaces. */
-export function validateMutatingPolicy(policy: KubernetesObject, current?: KubernetesObject): FieldError[] {
+/** A policy has mutations, and may not match deletions. */
+export function validateMutatingPolicy(
+  policy: MutatingAdmissionPolicy,
+  current: MutatingAdmissionPolicy | undefined,
+  context: StrategyContext,
+): FieldError[] {
   const errors = new FieldErrors();
-  const { spec = {} } = policy;
-  validateCommonSpec(spec, current?.spec, errors, () =>
-    validateMutatingOperations(spec, "matchConstraints", errors),
-  );
+  const { spec } = policy;
+  validateConstraints(spec, errors);
+  validateMutatingOperations(spec.matchConstraints, "spec.matchConstraints", errors);
+  validateChangedConditions(spec, current?.spec, errors);
   const expressions = new SpecExpressions(spec, current?.spec, errors, true);
-  const mutations = objectsIn(spec, "mutations");
-  if (mutations.length === 0) errors.required("spec.mutations", "mutations must contain at least one item");
-  mutations.forEach((mutation, index) => {
+  if (!spec.mutations?.length) errors.required("spec.mutations", "mutations must contain at least one item");
+  spec.mutations?.forEach((mutation, index) => {
     validateMutation(mutation, `spec.mutations[${index}]`, expressions, errors);
   });
   errors.oneOf(spec, "reinvocationPolicy", "spec", ["IfNeeded", "Never"]);
-  if (current === undefined) validateStaticSuffix(policy, errors);
+  if (!current) validateStaticSuffix(policy, context, errors);
   return errors.list;
 }
 
-/** Field errors of a ValidatingAdmissionPolicyBinding. */
-export function validateValidatingBinding(
-  binding: KubernetesObject,
-  current?: KubernetesObject,
-): FieldError[] {
-  const { spec = {} } = binding;
-  const errors = validateBinding(binding, current);
-  const actions = stringsIn(spec, "validationActions");
-  const at = "spec.validationActions";
-  const seen = new JsonSet();
-  actions.forEach((action, index) => {
-    if (!ACTIONS.includes(action)) errors.notSupported(`${at}[${index}]`, action, ACTIONS);
-    if (!seen.add(action)) errors.duplicate(`${at}[${index}]`, action);
-  });
-  if (actions.includes("Deny") && actions.includes("Warn")) {
-    const why = "repeating the same validation failure information in the API response and headers";
-    errors.invalid(at, actions, `must not contain both Deny and Warn (${why} serves no purpose)`);
-  }
-  if (actions.length === 0) errors.required(at);
-  return errors.list;
-}
-
-/** Field errors of a MutatingAdmissionPolicyBinding. */
-export function validateMutatingBinding(binding: KubernetesObject, current?: KubernetesObject): FieldError[] {
-  const errors = validateBinding(binding, current);
-  validateMutatingOperations(binding.spec ?? {}, "matchResources", errors);
-  return errors.list;
-}
-
-function validateBinding(binding: KubernetesObject, current: KubernetesObject | undefined): FieldErrors {
-  const errors = new FieldErrors();
-  const { spec = {} } = binding;
-  errors.requiredString(spec, "policyName", "spec", checkDns1123Subdomain);
-  validateParamRef(spec, "spec", errors);
-  if (hasField(spec, "matchResources")) {
-    validateMatchResources(objectIn(spec, "matchResources"), "spec.matchResources", errors);
-  }
-  if (current === undefined) validateStaticSuffix(binding, errors);
-  return errors;
-}
-
-/** What both kinds of policy have; `more` adds checks for a policy that has constraints. */
-function validateCommonSpec(
-  spec: JsonObject,
-  current: JsonObject | undefined,
-  errors: FieldErrors,
-  more: () => void = () => undefined,
-): void {
+function validateConstraints(spec: PolicySpec, errors: FieldErrors): void {
+  const { paramKind, matchConstraints } = spec;
   errors.oneOf(spec, "failurePolicy", "spec", ["Fail", "Ignore"], { pointer: true });
-  if (hasField(spec, "paramKind")) validateParamKind(objectIn(spec, "paramKind"), errors);
-  if (hasField(spec, "matchConstraints")) {
-    const constraints = objectIn(spec, "matchConstraints");
-    validateMatchResources(constraints, "spec.matchConstraints", errors);
-    if (objectsIn(constraints, "resourceRules").length === 0) {
-      errors.required("spec.matchConstraints.resourceRules");
-    }
-    more();
+  if (paramKind) validateParamKind(paramKind, errors);
+  if (matchConstraints) {
+    validateMatchResources(matchConstraints, "spec.matchConstraints", errors);
+    if (!matchConstraints.resourceRules?.length) errors.required("spec.matchConstraints.resourceRules");
   } else errors.required("spec.matchConstraints");
-  const isSame = (key: string) => jsonEqual(spec[key] ?? null, current?.[key] ?? null);
-  if (current !== undefined && isSame("paramKind") && isSame("matchConditions")) return;
-  const stored = new Set(objectsIn(current, "matchConditions").map((one) => stringIn(one, "expression")));
-  validateMatchConditions(spec, "spec", errors, { hasParams: hasField(spec, "paramKind"), stored });
 }
 
-function validateMutatingOperations(spec: JsonObject, key: string, errors: FieldErrors): void {
-  for (const rule of objectsIn(objectIn(spec, key), "resourceRules")) {
-    for (const operation of stringsIn(rule, "operations")) {
-      if (MUTATING_OPERATIONS.includes(operation)) continue;
-      errors.notSupported(`spec.${key}.resourceRules.operations`, operation, MUTATING_OPERATIONS);
-    }
-  }
+function validateChangedConditions(
+  { paramKind, matchConditions }: PolicySpec,
+  old: PolicySpec | undefined,
+  errors: FieldErrors,
+): void {
+  if (old && semanticEqual(paramKind, old.paramKind) && semanticEqual(matchConditions, old.matchConditions))
+    return;
+  const stored = new Set(old?.matchConditions?.map(({ expression }) => expression));
+  validateMatchConditions(matchConditions, "spec.matchConditions", errors, {
+    hasParams: paramKind !== undefined,
+    stored,
+  });
 }
 
-function validateParamKind(kind: JsonObject, errors: FieldErrors): void {
+function validateParamKind({ apiVersion = "", kind = "" }: ParamKind, errors: FieldErrors): void {
   const at = "spec.paramKind.apiVersion";
-  const apiVersion = stringIn(kind, "apiVersion");
-  const parts = apiVersion === "/" ? ["", ""] : apiVersion.split("/");
+  const [version = "", group = "", ...more] = apiVersion.split("/").reverse();
   if (apiVersion === "") errors.required(at);
-  else if (parts.length > 2) {
-    errors.invalid(at, apiVersion, `unexpected GroupVersion string: ${apiVersion}`);
-  } else {
-    const [group, version] = parts.length === 1 ? ["", parts[0]!] : (parts as [string, string]);
-    const bad = group === "" ? [] : checkDns1123Subdomain(group);
-    if (bad.length > 0) errors.invalid(at, group, bad.join(","));
+  else if (more.length > 0) errors.invalid(at, apiVersion, `unexpected GroupVersion string: ${apiVersion}`);
+  else {
+    const badGroup = group === "" ? [] : checkDns1123Subdomain(group);
+    if (badGroup.length > 0) errors.invalid(at, group, badGroup.join(","));
     const badVersion = checkDns1035Label(version);
     if (version === "") errors.invalid(at, apiVersion, "version must be specified");
     else if (badVersion.length > 0) errors.invalid(at, version, badVersion.join(","));
   }
-  const name = stringIn(kind, "kind");
-  const bad = checkDns1035Label(name.toLowerCase());
-  if (name === "") errors.required("spec.paramKind.kind");
+  const bad = checkDns1035Label(kind.toLowerCase());
+  if (kind === "") errors.required("spec.paramKind.kind");
   else if (bad.length > 0) {
-    const text = `may have mixed case, but should otherwise match: ${bad.join(",")}`;
-    errors.invalid("spec.paramKind.kind", name, text);
+    errors.invalid(
+      "spec.paramKind.kind",
+      kind,
+      `may have mixed case, but should otherwise match: ${bad.join(",")}`,
+    );
   }
 }
 
 function validateValidation(
-  validation: JsonObject,
+  validation: Validation,
   at: string,
   expressions: SpecExpressions,
   errors: FieldErrors,
 ): void {
-  const expression = stringIn(validation, "expression");
+  const { expression, messageExpression, message } = validation;
   if (expression.trim() === "") errors.required(`${at}.expression`, "expression is not specified");
   else expressions.check("condition", `${at}.expression`, expression);
   const blank = "must be non-empty if specified";
-  const messageExpression = stringIn(validation, "messageExpression");
-  if (messageExpression !== "" && messageExpression.trim() === "") {
-    errors.invalid(`${at}.messageExpression`, messageExpression, blank);
-  } else if (messageExpression !== "") {
-    expressions.check("message", `${at}.messageExpression`, messageExpression);
-  }
-  const message = stringIn(validation, "message");
-  if (message !== "" && message.trim() === "") errors.invalid(`${at}.message`, message, blank);
-  else if (/[\n\r]/.test(message.trim())) {
+  if (messageExpression?.trim()) expressions.check("message", `${at}.messageExpression`, messageExpression);
+  else if (messageExpression) errors.invalid(`${at}.messageExpression`, messageExpression, blank);
+  if (message && message.trim() === "") errors.invalid(`${at}.message`, message, blank);
+  else if (message && /[\n\r]/.test(message.trim())) {
     errors.invalid(`${at}.message`, message, "must not contain line breaks");
   }
   errors.oneOf(validation, "reason", at, REASONS, POINTER);
 }
 
-function validateAnnotation(
-  annotation: JsonObject,
-  at: string,
-  name: string,
+function validateAnnotationValue(
+  { valueExpression }: AuditAnnotation,
+  field: string,
   expressions: SpecExpressions,
   errors: FieldErrors,
 ): void {
-  const key = stringIn(annotation, "key");
-  if (name === "") errors.invalid(`${at}.key`, key, "requires metadata.name be non-empty");
-  else errors.qualifiedName(`${at}.key`, `${name}/${key}`);
-  const field = `${at}.valueExpression`;
-  const text = stringIn(annotation, "valueExpression");
-  const expression = text.trim();
+  const expression = valueExpression.trim();
   if (expression === "") errors.required(field, "valueExpression is not specified");
   else if (Buffer.byteLength(expression) > ANNOTATION_BYTES_MAX) {
     errors.required(field, `must not exceed ${ANNOTATION_BYTES_MAX} bytes in length`);
-  } else expressions.check("annotation", field, text, expression);
+  } else expressions.check("annotation", field, valueExpression, expression);
 }
 
-const PATCHES = { ApplyConfiguration: "applyConfiguration", JSONPatch: "jsonPatch" } as const;
-
 function validateMutation(
-  mutation: JsonObject,
+  mutation: Mutation,
   at: string,
   expressions: SpecExpressions,
   errors: FieldErrors,
 ): void {
-  errors.oneOf(mutation, "patchType", at, Object.keys(PATCHES));
-  const type = stringIn(mutation, "patchType");
+  errors.oneOf(mutation, "patchType", at, ["ApplyConfiguration", "JSONPatch"]);
+  const { patchType: type } = mutation;
   if (type !== "ApplyConfiguration" && type !== "JSONPatch") return;
-  const key = PATCHES[type];
-  const other = key === "jsonPatch" ? "applyConfiguration" : "jsonPatch";
-  if (hasField(mutation, key)) {
-    const text = stringIn(objectIn(mutation, key), "expression");
-    const expression = text.trim();
-    if (expression === "") errors.required(`${at}.${key}.expression`);
-    else expressions.check(key, `${at}.${key}.expression`, text, expression);
-  } else errors.required(`${at}.${key}`, `must be specified when patchType is ${type}`);
-  if (hasField(mutation, other)) {
+  const key = type === "JSONPatch" ? "jsonPatch" : "applyConfiguration";
+  const other = type === "JSONPatch" ? "applyConfiguration" : "jsonPatch";
+  const text = mutation[key]?.expression ?? "";
+  if (!mutation[key]) errors.required(`${at}.${key}`, `must be specified when patchType is ${type}`);
+  else if (text.trim() === "") errors.required(`${at}.${key}.expression`);
+  else expressions.check(key, `${at}.${key}.expression`, text, text.trim());
+  if (mutation[other]) {
     errors.invalid(`${at}.${other}`, `{${other}}`, `must not be specified when patchType is ${type}`);
   }
 }
 
-/** Validates the type-checking warnings and conditions of a ValidatingAdmissionPolicy. */
-export const validatePolicyStatus: StatusValidator = ({ status }) => {
+/** Validates the type-checking warnings, whose fieldRef is a JSONPath, and the conditions. */
+export function validatePolicyStatus({ status }: ValidatingAdmissionPolicy): FieldError[] {
   const errors = new FieldErrors();
-  objectsIn(objectIn(status, "typeChecking"), "expressionWarnings").forEach((warning, index) => {
+  status.typeChecking?.expressionWarnings?.forEach((warning, index) => {
     const at = `status.typeChecking.expressionWarnings[${index}]`;
-    for (const key of ["warning", "fieldRef"]) errors.requiredString(warning, key, at);
+    errors.requiredString(warning, "warning", at);
+    errors.requiredString({ fieldRef: warning.fieldRef.trim() }, "fieldRef", at, checkJsonPath);
   });
-  validateConditions(status ?? {}, "status", errors);
+  validateConditions(status, "status", errors);
   return errors.list;
-};
+}
+
+function checkJsonPath(path: string): string[] {
+  try {
+    compileJsonPath(path);
+    return [];
+  } catch (error) {
+    return [`invalid JSONPath: ${messageOf(error)}`];
+  }
+}

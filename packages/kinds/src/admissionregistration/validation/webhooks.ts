@@ -1,92 +1,110 @@
 /** Validation of MutatingWebhookConfigurations and ValidatingWebhookConfigurations. */
+import { checkDns1123Subdomain, type FieldError, semanticEqual } from "@quorate/object";
 import {
-  checkDns1123Subdomain,
-  type FieldError,
-  hasField,
-  type JsonObject,
-  jsonEqual,
-  type KubernetesObject,
-  numberIn,
-  objectIn,
-  objectsIn,
-  stringIn,
-  stringsIn,
-} from "@quorate/object";
-import { FieldErrors, validateReviewVersions, validateWebhookTarget } from "@quorate/schema";
-import { validateSelectorIn } from "../../generic/validation.ts";
+  FieldErrors,
+  POINTER,
+  type StrategyContext,
+  validateReviewVersions,
+  validateWebhookTarget,
+} from "@quorate/schema";
+import type {
+  MutatingWebhook,
+  MutatingWebhookConfiguration,
+  WebhookClientConfig,
+} from "@quorate/schema/api/admissionregistration/v1";
+import { hasInvalidSelectorValue, validateLabelSelector } from "../../generic/validation.ts";
 import { validateMatchConditions, validateRuleWithOperations } from "./match-resources.ts";
 import { validateStaticSuffix } from "./static-suffix.ts";
 
-const HARMLESS = ["None", "NoneOnDryRun"];
-const ALL_EFFECTS = ["None", "NoneOnDryRun", "Some", "Unknown"];
+const NO_SIDE_EFFECTS = ["None", "NoneOnDryRun"];
+const ALL_SIDE_EFFECTS = [...NO_SIDE_EFFECTS, "Some", "Unknown"];
 const TIMEOUT_SECONDS_MAX = 30;
+const SELECTORS = ["namespaceSelector", "objectSelector"] as const;
 
-/** What was accepted before, perhaps by another server, stays acceptable. */
-interface Accepted {
-  readonly hasOddVersions: boolean;
-  readonly hasEffects: boolean;
-  readonly hasTwins: boolean;
+/** What an update may have because the stored configuration has it, perhaps from another server. */
+interface Ratchet {
+  readonly allowsUnknownVersions: boolean;
+  readonly allowsSideEffects: boolean;
+  readonly allowsDuplicateNames: boolean;
+  readonly allowsAnySelectorValue: boolean;
   readonly expressions: ReadonlySet<string>;
   readonly hasSameConditions: boolean;
 }
 
-/** Both kinds; only mutating webhooks have a reinvocation policy. */
-export function validateWebhooks(object: KubernetesObject, old?: KubernetesObject): FieldError[] {
+/** Validates both kinds; only mutating webhooks have a reinvocation policy. */
+export function validateWebhooks(
+  configuration: MutatingWebhookConfiguration,
+  current: MutatingWebhookConfiguration | undefined,
+  context: StrategyContext,
+): FieldError[] {
   const errors = new FieldErrors();
-  const accepted = acceptedIn(objectsIn(old, "webhooks"), objectsIn(object, "webhooks"));
+  const { webhooks = [] } = configuration;
+  const ratchet = ratchetOf(current?.webhooks ?? [], webhooks);
   const names = new Set<string>();
-  objectsIn(object, "webhooks").forEach((hook, index) => {
+  webhooks.forEach((hook, index) => {
     const at = `webhooks[${index}]`;
-    validateWebhook(hook, at, accepted, errors);
-    const name = stringIn(hook, "name");
-    if (names.has(name) && name !== "" && !accepted.hasTwins) errors.duplicate(`${at}.name`, name);
+    validateWebhook(hook, at, ratchet, errors);
+    const { name } = hook;
+    if (names.has(name) && name !== "" && !ratchet.allowsDuplicateNames) errors.duplicate(`${at}.name`, name);
     names.add(name);
   });
-  if (old === undefined) validateStaticSuffix(object, errors);
+  if (!current) validateStaticSuffix(configuration, context, errors);
   return errors.list;
 }
 
-function acceptedIn(old: readonly JsonObject[], next: readonly JsonObject[]): Accepted {
-  const effects = (hook: JsonObject) => stringIn(hook, "sideEffects");
-  const conditions = (hook: JsonObject | undefined) => objectsIn(hook, "matchConditions");
-  const versionsOf = (hook: JsonObject) => stringsIn(hook, "admissionReviewVersions");
+function ratchetOf(old: readonly MutatingWebhook[], next: readonly MutatingWebhook[]): Ratchet {
+  const isUnknown = (version: string) => version !== "v1" && version !== "v1beta1";
   return {
-    hasOddVersions: old.some((hook) => !versionsOf(hook).some((one) => one === "v1" || one === "v1beta1")),
-    hasEffects: old.some((hook) => !HARMLESS.includes(effects(hook))),
-    hasTwins: new Set(old.map((hook) => stringIn(hook, "name"))).size < old.length,
-    expressions: new Set(old.flatMap((hook) => conditions(hook).map((one) => stringIn(one, "expression")))),
+    allowsUnknownVersions: old.some(
+      ({ admissionReviewVersions: versions }) => versions?.length && versions.every(isUnknown),
+    ),
+    allowsSideEffects: old.some(({ sideEffects }) => !NO_SIDE_EFFECTS.includes(sideEffects ?? "")),
+    allowsDuplicateNames: new Set(old.map(({ name }) => name)).size < old.length,
+    allowsAnySelectorValue: old.some((hook) => SELECTORS.some((key) => hasInvalidSelectorValue(hook[key]))),
+    expressions: new Set(
+      old.flatMap(({ matchConditions = [] }) => matchConditions.map((one) => one.expression)),
+    ),
     hasSameConditions:
-      old.length === next.length && old.every((hook, i) => jsonEqual(conditions(hook), conditions(next[i]))),
+      old.length === next.length &&
+      old.every((hook, i) => semanticEqual(hook.matchConditions, next[i]!.matchConditions)),
   };
 }
 
-function validateWebhook(hook: JsonObject, field: string, accepted: Accepted, errors: FieldErrors): void {
-  validateName(stringIn(hook, "name"), `${field}.name`, errors);
-  objectsIn(hook, "rules").forEach((rule, index) => {
+function validateWebhook(hook: MutatingWebhook, field: string, ratchet: Ratchet, errors: FieldErrors): void {
+  validateName(hook.name, `${field}.name`, errors);
+  hook.rules?.forEach((rule, index) => {
     validateRuleWithOperations(rule, `${field}.rules[${index}]`, errors);
   });
-  const pointer = { optional: true, pointer: true };
-  errors.oneOf(hook, "failurePolicy", field, ["Fail", "Ignore"], pointer);
-  errors.oneOf(hook, "matchPolicy", field, ["Equivalent", "Exact"], pointer);
-  const effects = accepted.hasEffects ? ALL_EFFECTS : HARMLESS;
-  if (!hasField(hook, "sideEffects")) {
+  errors.oneOf(hook, "failurePolicy", field, ["Fail", "Ignore"], POINTER);
+  errors.oneOf(hook, "matchPolicy", field, ["Equivalent", "Exact"], POINTER);
+  const effects = ratchet.allowsSideEffects ? ALL_SIDE_EFFECTS : NO_SIDE_EFFECTS;
+  if (hook.sideEffects === null)
     errors.required(`${field}.sideEffects`, `must specify one of ${effects.join(", ")}`);
-  } else errors.oneOf(hook, "sideEffects", field, effects, pointer);
-  const seconds = numberIn(hook, "timeoutSeconds");
-  if (hasField(hook, "timeoutSeconds") && (seconds < 1 || seconds > TIMEOUT_SECONDS_MAX)) {
-    const text = `the timeout value must be between 1 and ${TIMEOUT_SECONDS_MAX} seconds`;
-    errors.invalid(`${field}.timeoutSeconds`, seconds, text);
+  errors.oneOf(hook, "sideEffects", field, effects, POINTER);
+  const { timeoutSeconds: seconds = 1 } = hook;
+  if (seconds < 1 || seconds > TIMEOUT_SECONDS_MAX) {
+    const detail = `the timeout value must be between 1 and ${TIMEOUT_SECONDS_MAX} seconds`;
+    errors.invalid(`${field}.timeoutSeconds`, seconds, detail);
   }
-  validateSelectorIn(hook, "namespaceSelector", field, errors);
-  validateSelectorIn(hook, "objectSelector", field, errors);
-  errors.oneOf(hook, "reinvocationPolicy", field, ["IfNeeded", "Never"], pointer);
-  errors.addAll(validateWebhookTarget(objectIn(hook, "clientConfig"), `${field}.clientConfig`));
-  if (!accepted.hasSameConditions) {
-    validateMatchConditions(hook, field, errors, { stored: accepted.expressions });
+  for (const key of SELECTORS)
+    validateLabelSelector(hook[key], `${field}.${key}`, errors, ratchet.allowsAnySelectorValue);
+  errors.oneOf(hook, "reinvocationPolicy", field, ["IfNeeded", "Never"], POINTER);
+  errors.addAll(validateWebhookTarget(withSwappedNames(hook.clientConfig), `${field}.clientConfig`));
+  if (!ratchet.hasSameConditions) {
+    validateMatchConditions(hook.matchConditions, `${field}.matchConditions`, errors, {
+      stored: ratchet.expressions,
+    });
   }
-  const options = { isLenient: accepted.hasOddVersions, isNamed: true };
-  const versions = stringsIn(hook, "admissionReviewVersions");
+  const options = { isLenient: ratchet.allowsUnknownVersions, isNamed: true };
+  const versions = hook.admissionReviewVersions ?? [];
   errors.addAll(validateReviewVersions(versions, `${field}.admissionReviewVersions`, options));
+}
+
+/** Compat: for admission webhooks kube-apiserver reports a missing name as the namespace, and vice versa. */
+function withSwappedNames({ service, ...config }: WebhookClientConfig): WebhookClientConfig {
+  return service
+    ? { ...config, service: { ...service, name: service.namespace, namespace: service.name } }
+    : config;
 }
 
 function validateName(name: string, field: string, errors: FieldErrors): void {

@@ -3,17 +3,19 @@ import { goQuote } from "@quorate/object";
 
 type Interval = readonly [first: number, last: number];
 
-/** What is wrong with a list of indexes below `completions`; undefined where nothing is. */
-export function checkIndexes(text: string, completions: number): string | undefined {
-  if (text === "") return undefined;
+/** How many indexes below `completions` the list names, or what is wrong with it. */
+export function countIndexes(text: string, completions: number): number | string {
+  if (text === "") return 0;
+  let count = 0;
   let previous = -1;
   for (const part of text.split(",")) {
     const interval = readInterval(part, completions);
     if (typeof interval === "string") return interval;
     if (previous >= interval[0]) return outOfOrder(previous, interval[0]);
     previous = interval[1];
+    count += interval[1] - interval[0] + 1;
   }
-  return undefined;
+  return count;
 }
 
 /** The first index that both lists have; parts that can't be read are left out. */
@@ -42,7 +44,7 @@ function readInterval(text: string, completions: number): Interval | string {
   }
   const numbers: number[] = [];
   for (const part of parts) {
-    if (!/^[+]?\d{1,15}$/.test(part)) return `cannot convert string to integer for index: ${goQuote(part)}`;
+    if (!/^[+]?\d{1,18}$/.test(part)) return `cannot convert string to integer for index: ${goQuote(part)}`;
     if (Number(part) >= completions) return `too large index: ${goQuote(part)}`;
     numbers.push(Number(part));
   }

@@ -1,15 +1,5 @@
 /** Validation of the spec of a PodCertificateRequest, which must prove that the kubelet holds the key. */
-import {
-  checkQualifiedName,
-  type FieldError,
-  hasField,
-  type JsonObject,
-  type KubernetesObject,
-  numberIn,
-  objectIn,
-  omitted,
-  stringIn,
-} from "@quorate/object";
+import { checkQualifiedName, type FieldError, omitted } from "@quorate/object";
 import {
   type CertificateRequest,
   type PublicKey,
@@ -17,6 +7,7 @@ import {
   verifySignature,
 } from "@quorate/pki";
 import { ANNOTATIONS_BYTES_MAX, FieldErrors } from "@quorate/schema";
+import type { PodCertificateRequest, PodCertificateRequestSpec } from "@quorate/schema/api/certificates/v1";
 import { validateSignerName } from "./signer-name.ts";
 
 /** The shortest lifetime of a pod certificate. */
@@ -37,36 +28,48 @@ export function lifetimeSecondsMax(signer: string): number {
 }
 
 /** Annotations for a signer: domain-prefixed keys, and no larger than those of an object. */
-export function validateUserAnnotations(annotations: JsonObject, field: string, errors: FieldErrors): void {
+export function validateUserAnnotations(
+  annotations: Readonly<Record<string, string>>,
+  field: string,
+  errors: FieldErrors,
+): void {
   let bytes = 0;
-  for (const key of Object.keys(annotations)) {
-    bytes += Buffer.byteLength(key) + Buffer.byteLength(stringIn(annotations, key));
-    const [why] = checkQualifiedName(key.toLowerCase());
-    const detail =
-      why ?? (key.includes("/") ? undefined : 'must be a domain-prefixed key (such as "acme.io/foo")');
-    if (detail !== undefined) errors.invalid(field, key.toLowerCase(), detail);
+  for (const [key, value] of Object.entries(annotations)) {
+    bytes += Buffer.byteLength(key) + Buffer.byteLength(value);
+    if (key === "") errors.required(field);
+    else errors.string(field, key.toLowerCase(), checkDomainPrefixedKey);
   }
   if (bytes > ANNOTATIONS_BYTES_MAX) errors.tooLong(field, ANNOTATIONS_BYTES_MAX);
 }
 
+function checkDomainPrefixedKey(key: string): string[] {
+  const found = checkQualifiedName(key);
+  return found.length > 0 || key.includes("/")
+    ? found
+    : ['must be a domain-prefixed key (such as "acme.io/foo")'];
+}
+
 /** Field errors of a new request. */
-export function validatePodCertificateRequest({ spec = {} }: KubernetesObject): FieldError[] {
+export function validatePodCertificateRequest({ spec }: PodCertificateRequest): FieldError[] {
   const errors = new FieldErrors();
-  const signer = stringIn(spec, "signerName");
+  const {
+    signerName: signer,
+    unverifiedUserAnnotations: annotations = {},
+    maxExpirationSeconds: seconds,
+  } = spec;
   validateSignerName(signer, "spec.signerName", errors);
-  const annotations = objectIn(spec, "unverifiedUserAnnotations");
   validateUserAnnotations(annotations, "spec.unverifiedUserAnnotations", errors);
   for (const [name, uid] of IDENTITIES) {
-    errors.subdomain(`spec.${name}`, stringIn(spec, name));
-    const bytes = Buffer.byteLength(stringIn(spec, uid));
+    errors.subdomain(`spec.${name}`, spec[name]);
+    const bytes = Buffer.byteLength(spec[uid]);
     if (bytes === 0) errors.invalid(`spec.${uid}`, "", "must not be empty");
     if (bytes > UID_BYTES_MAX) errors.tooLong(`spec.${uid}`, UID_BYTES_MAX);
   }
-  if (!hasField(spec, "maxExpirationSeconds")) {
+  if (seconds === undefined) {
     errors.required("spec.maxExpirationSeconds", "must be set");
     return errors.list;
   }
-  const [seconds, max] = [numberIn(spec, "maxExpirationSeconds"), lifetimeSecondsMax(signer)];
+  const max = lifetimeSecondsMax(signer);
   if (seconds < LIFETIME_SECONDS_MIN || seconds > max) {
     const detail = `must be in the range [${LIFETIME_SECONDS_MIN}, ${max}]`;
     errors.invalid("spec.maxExpirationSeconds", seconds, detail);
@@ -77,8 +80,8 @@ export function validatePodCertificateRequest({ spec = {} }: KubernetesObject): 
 
 /** The spec is immutable and not validated again. */
 export function validatePodCertificateRequestUpdate(
-  next: KubernetesObject,
-  current: KubernetesObject,
+  next: PodCertificateRequest,
+  current: PodCertificateRequest,
 ): FieldError[] {
   const errors = new FieldErrors();
   errors.immutable(next.spec, current.spec, "spec");
@@ -86,17 +89,20 @@ export function validatePodCertificateRequestUpdate(
 }
 
 /** The stub CSR of a request; undefined, with an error, if it can't be parsed. */
-export function stubRequestOf(spec: JsonObject, errors: FieldErrors): CertificateRequest | undefined {
+export function stubRequestOf(
+  spec: PodCertificateRequestSpec,
+  errors: FieldErrors,
+): CertificateRequest | undefined {
   try {
-    return parseCertificateRequest(Buffer.from(stringIn(spec, "stubPKCS10Request"), "base64"));
+    return parseCertificateRequest(Buffer.from(spec.stubPKCS10Request ?? "", "base64"));
   } catch {
     errors.invalid(STUB, omitted, "must be a valid PKCS#10 CSR");
     return undefined;
   }
 }
 
-function validateStub(spec: JsonObject, errors: FieldErrors): void {
-  const bytes = Buffer.byteLength(stringIn(spec, "stubPKCS10Request"), "base64");
+function validateStub(spec: PodCertificateRequestSpec, errors: FieldErrors): void {
+  const bytes = Buffer.byteLength(spec.stubPKCS10Request ?? "", "base64");
   if (bytes === 0) {
     const detail = "exactly one of (stubPKCS10Request) or (pkixPublicKey, proofOfPossession) must be set";
     errors.invalid("spec", omitted, detail);

@@ -2,19 +2,14 @@
  * Validation of the status of a PodCertificateRequest: it is written once, as Issued, Denied or Failed, and
  * an issued certificate is for the requested key and lifetime. Who may write it is checked in admission.
  */
-import {
-  type FieldError,
-  hasField,
-  type JsonObject,
-  type KubernetesObject,
-  numberIn,
-  objectsIn,
-  omitted,
-  semanticEqual,
-  stringIn,
-} from "@quorate/object";
+import { type FieldError, omitted, semanticEqual } from "@quorate/object";
 import { type Certificate, decodePem, maybeParseCertificate } from "@quorate/pki";
 import { FieldErrors } from "@quorate/schema";
+import type {
+  PodCertificateRequest,
+  PodCertificateRequestSpec,
+  PodCertificateRequestStatus,
+} from "@quorate/schema/api/certificates/v1";
 import { validateConditions } from "../../generic/validation.ts";
 import { LIFETIME_SECONDS_MIN, stubRequestOf } from "./pod-certificate-request.ts";
 
@@ -29,15 +24,16 @@ const EMAIL_ADDRESS = new RegExp(
   String.raw`^(?:${ATOMS}|"(?:[^"\\]|\\.)+")@(?:${ATOMS}|\[[0-9a-fA-F.:]+\])$`,
 );
 
-function outcomeOf(status: JsonObject): string | undefined {
-  const conditions = objectsIn(status, "conditions");
+type TimeField = "notBefore" | "notAfter" | "beginRefreshAt";
+
+function outcomeOf({ conditions = [] }: PodCertificateRequestStatus): string | undefined {
   return OUTCOMES.find((type) => conditions.some((one) => one.type === type && one.status === "True"));
 }
 
 /** Field errors of a write of the status at the time `nowMs`. */
 export function validatePodCertificateStatus(
-  { status = {} }: KubernetesObject,
-  { spec = {}, status: stored = {} }: KubernetesObject,
+  { status }: PodCertificateRequest,
+  { spec, status: stored }: PodCertificateRequest,
   nowMs: number,
 ): FieldError[] {
   const errors = new FieldErrors();
@@ -56,11 +52,11 @@ export function validatePodCertificateStatus(
   return errors.list;
 }
 
-function validateOutcomes(status: JsonObject, errors: FieldErrors): void {
+function validateOutcomes(status: PodCertificateRequestStatus, errors: FieldErrors): void {
   let count = 0;
-  objectsIn(status, "conditions").forEach((condition, index) => {
+  status.conditions?.forEach((condition, index) => {
     const at = `status.conditions.[${index}]`;
-    const type = stringIn(condition, "type");
+    const { type } = condition;
     if (!OUTCOMES.includes(type)) {
       errors.notSupported(`${at}.type`, type, OUTCOMES);
       return;
@@ -69,13 +65,17 @@ function validateOutcomes(status: JsonObject, errors: FieldErrors): void {
       const detail = 'There may be at most one condition with type "Issued", "Denied", or "Failed"';
       errors.invalid(`${at}.type`, type, detail);
     }
-    if (condition.status !== "True")
-      errors.notSupported(`${at}.status`, stringIn(condition, "status"), ["True"]);
+    if (condition.status !== "True") errors.notSupported(`${at}.status`, condition.status, ["True"]);
   });
 }
 
-function validateIssued(spec: JsonObject, status: JsonObject, nowMs: number, errors: FieldErrors): void {
-  const chain = stringIn(status, "certificateChain");
+function validateIssued(
+  spec: PodCertificateRequestSpec,
+  status: PodCertificateRequestStatus,
+  nowMs: number,
+  errors: FieldErrors,
+): void {
+  const { certificateChain: chain = "" } = status;
   if (Buffer.byteLength(chain) > CHAIN_BYTES_MAX) {
     errors.tooLong(CHAIN, CHAIN_BYTES_MAX);
     return;
@@ -97,27 +97,36 @@ function validateIssued(spec: JsonObject, status: JsonObject, nowMs: number, err
     ["notAfter", "consistent with the issued certificate"],
     ["beginRefreshAt", "in the range [notbefore+10min, notafter-10min]"],
   ] as const) {
-    if (!hasField(status, field)) errors.required(`status.${field}`, `must be present and ${detail}`);
+    if (!status[field]) errors.required(`status.${field}`, `must be present and ${detail}`);
   }
   if (errors.list.length > 0) return;
-  const problem = timeProblem(leaf, status, numberIn(spec, "maxExpirationSeconds"), nowMs);
-  if (!problem) return;
+  const problem = timeProblem(leaf, status, spec.maxExpirationSeconds ?? 0, nowMs);
+  if (!problem) {
+    errors.string(CHAIN, chain, checkIntermediates);
+    return;
+  }
   const [field, detail] = problem;
   const lifetimeNs = (leaf.notAfterMs - leaf.notBeforeMs) * 1e6;
   errors.invalid(`status.${field}`, field === "certificateChain" ? lifetimeNs : status[field], detail);
 }
 
-/** The first certificate, or what is wrong with the chain. */
+/** The first certificate, or what is wrong with it. */
 function leafOf(chain: string): Certificate | string {
-  let leaf: Certificate | undefined;
-  for (const { type, bytes } of decodePem(chain)) {
+  const [block] = decodePem(chain);
+  if (!block) return "issued certificate chain must contain at least one certificate";
+  if (block.type !== "CERTIFICATE")
+    return "issued certificate chain must consist entirely of CERTIFICATE PEM blocks";
+  return maybeParseCertificate(block.bytes) ?? "leaf certificate does not parse as valid X.509";
+}
+
+function checkIntermediates(chain: string): string[] {
+  for (const { type, bytes } of [...decodePem(chain)].slice(1)) {
+    // Compat: the spelling is kube-apiserver's.
     if (type !== "CERTIFICATE")
-      return "issued certificate chain must consist entirely of CERTIFICATE PEM blocks";
-    const certificate = maybeParseCertificate(bytes);
-    if (!certificate) return `${leaf ? "intermediate" : "leaf"} certificate does not parse as valid X.509`;
-    leaf ??= certificate;
+      return ["issued certificate chain must consist entirely of CERTFICATE PEM blocks"];
+    if (!maybeParseCertificate(bytes)) return ["intermediate certificate does not parse as valid X.509"];
   }
-  return leaf ?? "issued certificate chain must contain at least one certificate";
+  return [];
 }
 
 function validateNames({ dnsNames, emailAddresses }: Certificate, errors: FieldErrors): void {
@@ -136,11 +145,11 @@ function validateNames({ dnsNames, emailAddresses }: Certificate, errors: FieldE
 
 function timeProblem(
   { notBeforeMs, notAfterMs }: Certificate,
-  status: JsonObject,
+  status: PodCertificateRequestStatus,
   secondsMax: number,
   nowMs: number,
-): readonly [field: string, detail: string] | undefined {
-  const timeOf = (field: string) => Date.parse(stringIn(status, field));
+): readonly [field: TimeField | "certificateChain", detail: string] | undefined {
+  const timeOf = (field: TimeField) => Date.parse(status[field] ?? "");
   const seconds = (notAfterMs - notBeforeMs) / 1000;
   if (timeOf("notBefore") !== notBeforeMs) {
     return ["notBefore", "must be set to the NotBefore time encoded in the leaf certificate"];

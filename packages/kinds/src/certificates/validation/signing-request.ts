@@ -1,18 +1,13 @@
 /** Validation of CertificateSigningRequests. The request is parsed on create only: the spec never changes. */
 
 import { messageOf } from "@quorate/base";
-import {
-  type FieldError,
-  goQuote,
-  hasField,
-  type KubernetesObject,
-  numberIn,
-  objectsIn,
-  stringIn,
-  stringsIn,
-} from "@quorate/object";
+import { type FieldError, goQuote } from "@quorate/object";
 import { decodePem, isCaEntry, parsePemCertificateRequest, verifySignature } from "@quorate/pki";
-import { FieldErrors } from "@quorate/schema";
+import { FieldErrors, type StrategyContext } from "@quorate/schema";
+import type {
+  CertificateSigningRequest,
+  CertificateSigningRequestCondition as Condition,
+} from "@quorate/schema/api/certificates/v1";
 import { validateSignerName } from "./signer-name.ts";
 
 const USAGES = [
@@ -41,20 +36,20 @@ const USAGES = [
   "timestamping",
 ];
 const CONDITION_STATUSES = ["False", "True", "Unknown"];
+/** These conditions are always True, and can't be removed. */
+const FINAL_TYPES = ["Approved", "Denied", "Failed"];
 const EXPIRATION_SECONDS_MIN = 600;
 
 /** Field errors of a new request, whose signature must prove that the requester holds the key. */
-export function validateCertificateRequest(object: KubernetesObject): FieldError[] {
+export function validateCertificateRequest({ spec }: CertificateSigningRequest): FieldError[] {
   const errors = new FieldErrors();
-  const { spec } = object;
-  const request = stringIn(spec, "request");
+  const { request, usages = [], signerName, expirationSeconds: seconds } = spec;
   try {
-    const parsed = parsePemCertificateRequest(Buffer.from(request, "base64"));
+    const parsed = parsePemCertificateRequest(Buffer.from(request ?? "", "base64"));
     verifySignature(parsed, parsed.publicKey);
   } catch (error) {
     errors.invalid("spec.request", request, messageOf(error));
   }
-  const usages = stringsIn(spec, "usages");
   if (usages.length === 0) errors.required("spec.usages");
   const seen = new Set<string>();
   usages.forEach((usage, index) => {
@@ -62,9 +57,8 @@ export function validateCertificateRequest(object: KubernetesObject): FieldError
     if (seen.has(usage)) errors.duplicate(`spec.usages[${index}]`, usage);
     seen.add(usage);
   });
-  validateRequestedSigner(stringIn(spec, "signerName"), errors);
-  const seconds = numberIn(spec, "expirationSeconds");
-  if (hasField(spec, "expirationSeconds") && seconds < EXPIRATION_SECONDS_MIN) {
+  validateRequestedSigner(signerName, errors);
+  if (seconds !== undefined && seconds < EXPIRATION_SECONDS_MIN) {
     const text = "may not specify a duration less than 600 seconds (10 minutes)";
     errors.invalid("spec.expirationSeconds", seconds, text);
   }
@@ -80,31 +74,26 @@ function validateRequestedSigner(signer: string, errors: FieldErrors): void {
 
 /** Approvals change only through the approval subresource, certificates only through status. */
 export function validateCertificateSubresource(
-  next: KubernetesObject,
-  current: KubernetesObject,
-  subresource: string,
+  { status: { conditions = [], certificate = "" } }: CertificateSigningRequest,
+  { status: { conditions: old = [], certificate: oldCertificate = "" } }: CertificateSigningRequest,
+  { subresource }: StrategyContext,
 ): FieldError[] {
   const errors = new FieldErrors();
-  const before = stringIn(current.status, "certificate");
-  const now = stringIn(next.status, "certificate");
-  if (subresource === "approval") {
-    if (now !== before) errors.forbidden("status.certificate", "updates may not set certificate content");
-  } else if (before !== "" && now !== before) {
+  validateConditions(conditions, errors);
+  if (certificate !== oldCertificate) validateIssued(certificate, errors);
+  const countOf = (list: readonly Condition[], type: string) =>
+    list.filter((one) => one.type === type).length;
+  const growthOf = (type: string) => countOf(conditions, type) - countOf(old, type);
+  for (const type of FINAL_TYPES.filter((one) => growthOf(one) < 0)) {
+    errors.forbidden("status.conditions", `updates may not remove a condition of type "${type}"`);
+  }
+  for (const type of subresource === "approval" ? [] : ["Approved", "Denied"]) {
+    if (growthOf(type) > 0)
+      errors.forbidden("status.conditions", `updates may not add a condition of type "${type}"`);
+  }
+  if (oldCertificate !== "" && certificate !== oldCertificate) {
     errors.forbidden("status.certificate", "updates may not modify existing certificate content");
   }
-  if (now !== before) validateIssued(now, errors);
-  for (const type of ["Approved", "Denied", "Failed"]) {
-    const old = objectsIn(current.status, "conditions").filter((item) => item.type === type).length;
-    const given = objectsIn(next.status, "conditions").filter((item) => item.type === type).length;
-    if (given < old) {
-      const text = `updates may not remove a condition of type "${type}"`;
-      errors.forbidden("status.conditions", text);
-    }
-    if (given > old && subresource === "status" && type !== "Failed") {
-      errors.forbidden("status.conditions", `updates may not add a condition of type "${type}"`);
-    }
-  }
-  validateConditions(next, current, errors);
   return errors.list;
 }
 
@@ -127,24 +116,17 @@ function validateIssued(certificate: string, errors: FieldErrors): void {
   }
 }
 
-function validateConditions(request: KubernetesObject, current: KubernetesObject, errors: FieldErrors): void {
-  const stored = new Map(objectsIn(current.status, "conditions").map(({ type, status }) => [type, status]));
+function validateConditions(conditions: readonly Condition[], errors: FieldErrors): void {
   const types = new Set<string>();
-  objectsIn(request.status, "conditions").forEach((condition, index) => {
+  conditions.forEach((condition, index) => {
     const at = `status.conditions[${index}]`;
-    const type = stringIn(condition, "type");
-    const status = stringIn(condition, "status");
+    const { type } = condition;
     if (type === "") errors.required(`${at}.type`);
-    if (status === "") errors.required(`${at}.status`);
-    else if (["Approved", "Denied", "Failed"].includes(type) && status !== "True") {
-      errors.notSupported(`${at}.status`, status, ["True"]);
-    } else if (!CONDITION_STATUSES.includes(status) && stored.get(type) !== status) {
-      errors.notSupported(`${at}.status`, status, CONDITION_STATUSES);
+    errors.oneOf(condition, "status", at, FINAL_TYPES.includes(type) ? ["True"] : CONDITION_STATUSES);
+    if ((type === "Approved" && types.has("Denied")) || (type === "Denied" && types.has("Approved"))) {
+      errors.invalid("status.conditions", type, "Approved and Denied conditions are mutually exclusive");
     }
     if (types.has(type)) errors.duplicate(`${at}.type`, type);
     types.add(type);
   });
-  if (types.has("Approved") && types.has("Denied")) {
-    errors.invalid("status.conditions", "Denied", "Approved and Denied conditions are mutually exclusive");
-  }
 }

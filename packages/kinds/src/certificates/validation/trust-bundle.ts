@@ -1,7 +1,8 @@
 /** Validation of ClusterTrustBundles: a bundle of a signer is named after it, and its entries are CAs. */
-import { type FieldError, type KubernetesObject, stringIn } from "@quorate/object";
+import type { FieldError } from "@quorate/object";
 import { decodePem, isCaEntry, type PemBlock } from "@quorate/pki";
 import { FieldErrors, type NameCheck, subdomainName } from "@quorate/schema";
+import type { ClusterTrustBundle } from "@quorate/schema/api/certificates/v1";
 import { validateSignerName } from "./signer-name.ts";
 
 /** Bound: all certificates of a bundle together. */
@@ -12,8 +13,8 @@ const FIELD = "spec.trustBundle";
 const OMITTED = "<value omitted>";
 
 /** A name that begins with the signer's, whose slash is a colon; without a signer, one without a colon. */
-export function trustBundleName(object: KubernetesObject): NameCheck {
-  const signer = stringIn(object.spec, "signerName");
+export function trustBundleName({ spec }: ClusterTrustBundle): NameCheck {
+  const { signerName: signer = "" } = spec;
   return (name, isPrefix) => {
     if (signer === "") {
       if (name.includes(":")) return ['ClusterTrustBundle without signer name must not have ":" in its name'];
@@ -27,28 +28,17 @@ export function trustBundleName(object: KubernetesObject): NameCheck {
   };
 }
 
-/** Field errors beyond the metadata. */
-export function validateTrustBundle(object: KubernetesObject): FieldError[] {
+/** The signer is immutable. Unchanged certificates are not parsed again. */
+export function validateTrustBundle(
+  { spec }: ClusterTrustBundle,
+  current: ClusterTrustBundle | undefined,
+): FieldError[] {
   const errors = new FieldErrors();
-  validateSigner(object, errors);
-  validateCertificates(stringIn(object.spec, "trustBundle"), errors);
+  const { signerName = "", trustBundle } = spec;
+  if (signerName !== "") validateSignerName(signerName, "spec.signerName", errors);
+  if (trustBundle !== current?.spec.trustBundle) validateCertificates(trustBundle, errors);
+  if (current) errors.immutable(signerName, current.spec.signerName ?? "", "spec.signerName");
   return errors.list;
-}
-
-/** Unchanged certificates are not parsed again. */
-export function validateTrustBundleUpdate(next: KubernetesObject, current: KubernetesObject): FieldError[] {
-  const errors = new FieldErrors();
-  validateSigner(next, errors);
-  const bundle = stringIn(next.spec, "trustBundle");
-  if (bundle !== stringIn(current.spec, "trustBundle")) validateCertificates(bundle, errors);
-  const field = "spec.signerName";
-  errors.immutable(stringIn(next.spec, "signerName"), stringIn(current.spec, "signerName"), field);
-  return errors.list;
-}
-
-function validateSigner({ spec }: KubernetesObject, errors: FieldErrors): void {
-  const signer = stringIn(spec, "signerName");
-  if (signer !== "") validateSignerName(signer, "spec.signerName", errors);
 }
 
 function validateCertificates(bundle: string, errors: FieldErrors): void {

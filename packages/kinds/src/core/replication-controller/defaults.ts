@@ -1,18 +1,12 @@
 /** Defaults of ReplicationControllers. */
-import type { JsonObject } from "@quorate/object";
-import { type Defaulters, isEmptyAt, objectAt, objectOrNew } from "@quorate/schema";
+import type { Defaulters } from "@quorate/schema";
 
-function replicationController(object: JsonObject): void {
-  const spec = objectOrNew(object, "spec");
-  const template = objectAt(spec, "template");
-  const labels = template && objectAt(objectAt(template, "metadata") ?? {}, "labels");
-  if (labels === undefined) return;
-  if (isEmptyAt(spec, "selector")) spec.selector = { ...labels };
-  const metadata = objectOrNew(object, "metadata");
-  if (isEmptyAt(metadata, "labels")) metadata.labels = { ...labels };
-}
-
-/** Defaulters by OpenAPI model name. */
+/** The selector and the labels default to the template's labels. */
 export const replicationControllerDefaults: Defaulters = {
-  "io.k8s.api.core.v1.ReplicationController": replicationController,
+  "io.k8s.api.core.v1.ReplicationController": ({ metadata, spec }) => {
+    const labels = spec.template?.metadata.labels;
+    if (labels === undefined) return;
+    if (Object.keys(spec.selector ?? {}).length === 0) spec.selector = { ...labels };
+    if (Object.keys(metadata.labels ?? {}).length === 0) metadata.labels = { ...labels };
+  },
 };

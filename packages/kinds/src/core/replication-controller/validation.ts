@@ -1,29 +1,46 @@
 /** Validation of ReplicationControllers. */
-
-import { DEFAULT_FEATURE_GATES } from "@quorate/base/feature-gates";
-import { type FieldError, hasField, type KubernetesObject, objectIn, stringMapIn } from "@quorate/object";
+import { semanticEqual } from "@quorate/object";
 import { FieldErrors } from "@quorate/schema";
-import type { PodTemplateSpec } from "@quorate/schema/api/core/v1";
-import { SELECTOR_MISMATCH, validateAlwaysRestarts } from "../../generic/workload/validation.ts";
+import type { ReplicationController } from "@quorate/schema/api/core/v1";
+import {
+  validateAlwaysRestarts,
+  validateSelectsTemplate,
+  type WriteValidator,
+} from "../../generic/workload/validation.ts";
 import { validatePodTemplate } from "../pod/validation/pod.ts";
 
-export function validateReplicationController(object: KubernetesObject): FieldError[] {
+/** Unlike in apps, the selector may change. */
+export const validateReplicationController: WriteValidator<ReplicationController> = (
+  { spec },
+  current,
+  context,
+) => {
   const errors = new FieldErrors();
-  const spec = object.spec ?? {};
+  const { selector = {}, template } = spec;
   errors.nonNegative(spec, "minReadySeconds", "spec");
-  const selector = stringMapIn(spec, "selector");
   if (Object.keys(selector).length === 0) errors.required("spec.selector");
   errors.nonNegative(spec, "replicas", "spec");
-  if (!hasField(spec, "template")) errors.required("spec.template");
-  else {
-    const template = objectIn(spec, "template");
-    const labels = stringMapIn(objectIn(template, "metadata"), "labels");
-    const all = Object.entries(selector).every(([key, value]) => labels[key] === value);
-    if (!all) errors.invalid("spec.template.metadata.labels", labels, SELECTOR_MISMATCH);
-    validatePodTemplate(template as PodTemplateSpec, "spec.template", errors, {
-      gates: DEFAULT_FEATURE_GATES,
-    });
+  if (template) {
+    validateSelectsTemplate({ matchLabels: selector }, template, errors);
+    validatePodTemplate(template, "spec.template", errors, context, current?.spec.template);
     validateAlwaysRestarts(template, "ReplicationController", errors);
-  }
+  } else errors.required("spec.template");
+  if (current) validateNonConvertible(selector, current, errors);
   return errors.list;
+};
+
+/** Compat: an annotation can mark a field as lost in a conversion; only the selector is known to be one. */
+function validateNonConvertible(
+  selector: Record<string, string>,
+  { metadata, spec }: ReplicationController,
+  errors: FieldErrors,
+): void {
+  for (const [key, value] of Object.entries(metadata.annotations ?? {})) {
+    const [prefix = "", field] = key.split("/");
+    if (!prefix.startsWith("non-convertible.kubernetes.io") || field === undefined) continue;
+    if (!field.includes("selector")) errors.notFound(field, value, "unknown non-convertible field");
+    else if (!semanticEqual(selector, spec.selector, "labels")) {
+      errors.invalid("spec.selector", selector, "cannot update non-convertible selector");
+    }
+  }
 }

@@ -1,27 +1,24 @@
-/** Warnings of all kinds with a pod template. */
-import { type JsonObject, type KubernetesObject, objectIn } from "@quorate/object";
+/** Warnings that the kinds with a pod template share. */
+import type { KubernetesObject } from "@quorate/object";
 import type { PodTemplateSpec } from "@quorate/schema/api/core/v1";
 import { podSpecWarnings } from "../../core/pod/warnings.ts";
-import { nameWarnings, type Warnings } from "../warnings.ts";
+import { nameWarnings } from "../warnings.ts";
 
-function isSame(object: KubernetesObject, current: KubernetesObject | undefined): boolean {
-  return current !== undefined && current.metadata.generation === object.metadata.generation;
+/** Whether the write is a create, or an update that changes the spec. Other writes repeat no warnings. */
+export function isNewGeneration(object: KubernetesObject, current: KubernetesObject | undefined): boolean {
+  return current === undefined || current.metadata.generation !== object.metadata.generation;
 }
 
-/** Warnings of a kind whose pod template `at` returns. */
-export function templateWarnings(
-  at: (object: KubernetesObject) => JsonObject,
-  field: string,
-  isNamed = true,
-): Warnings {
-  return (object, current) => {
-    if (isSame(object, current)) return [];
-    const names = isNamed && !current ? nameWarnings(object, "Pod names and hostnames") : [];
-    return [...names, ...podSpecWarnings(at(object) as PodTemplateSpec, field)];
-  };
+/** Warns on create of a name that makes a poor pod hostname. */
+export function podNameWarnings(object: KubernetesObject, current: KubernetesObject | undefined): string[] {
+  return current ? [] : nameWarnings(object, "Pod names and hostnames");
 }
 
-/** The pod template at spec.template. */
-export const templateOf = (object: KubernetesObject): JsonObject => objectIn(object.spec, "template");
 /** Warnings of a workload's name and of its spec.template. */
-export const workloadWarnings = templateWarnings(templateOf, "spec.template.");
+export function workloadWarnings(
+  object: KubernetesObject & { spec: { template?: PodTemplateSpec } },
+  current: KubernetesObject | undefined,
+): string[] {
+  if (!isNewGeneration(object, current)) return [];
+  return [...podNameWarnings(object, current), ...podSpecWarnings(object.spec.template, "spec.template.")];
+}
