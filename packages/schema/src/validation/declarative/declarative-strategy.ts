@@ -1,6 +1,6 @@
 /**
  * Kubernetes' declarative validation (KEP-5073): the `+k8s:` tags of the API version that a request names.
- * Its errors follow the hand-written ones, and replace those that report the same thing.
+ * Its errors follow the hand-written ones; that of a beta tag replaces its hand-written twin.
  */
 import type { FieldError, KubernetesObject } from "@quorate/object";
 import type { TypeName, TypeTable } from "../../kind.ts";
@@ -28,7 +28,7 @@ export class DeclarativeStrategy extends RuleStrategy {
   }
 
   override validateCreate(object: KubernetesObject, context: StrategyContext): FieldError[] {
-    return merge(super.validateCreate(object, context), this.#validate(object, undefined, context));
+    return this.#validate(super.validateCreate(object, context), object, undefined, context);
   }
 
   override validateUpdate(
@@ -36,29 +36,28 @@ export class DeclarativeStrategy extends RuleStrategy {
     current: KubernetesObject,
     context: StrategyContext,
   ): FieldError[] {
-    return merge(super.validateUpdate(next, current, context), this.#validate(next, current, context));
+    return this.#validate(super.validateUpdate(next, current, context), next, current, context);
   }
 
   #validate(
+    handWritten: FieldError[],
     next: KubernetesObject,
     current: KubernetesObject | undefined,
     { gates }: StrategyContext,
   ): FieldError[] {
     const version = this.#version;
-    if (version === undefined) return [];
-    return collectErrors(() => {
-      const validation = { errors: new FieldErrors(), gates, isUpdate: current !== undefined };
+    if (version === undefined) return handWritten;
+    const betaErrors: FieldError[] = [];
+    const declared = collectErrors(() => {
+      const validation = { errors: new FieldErrors(), betaErrors, gates, isUpdate: current !== undefined };
       const validate = structValidator(version.type, version.resolve);
       validate(validation, "", version.fromStorage(next), current && version.fromStorage(current));
       return validation.errors.list;
     });
+    if (declared.length === 0) return handWritten;
+    const replaced = new Set(betaErrors.map(identityOf));
+    return handWritten.filter((error) => !replaced.has(identityOf(error))).concat(declared);
   }
-}
-
-function merge(handWritten: FieldError[], declared: FieldError[]): FieldError[] {
-  if (declared.length === 0) return handWritten;
-  const reported = new Set(declared.map(identityOf));
-  return handWritten.filter((error) => !reported.has(identityOf(error))).concat(declared);
 }
 
 /** The levels that resource.k8s.io/v1beta1 has more or less than the storage version. */

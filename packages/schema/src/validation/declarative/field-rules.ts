@@ -4,7 +4,7 @@
  * `beta:ifEnabled(HPAScaleToZero):minimum=0`. Rules run only for a value that is new or has changed.
  */
 import type { FeatureGateName, FeatureGates } from "@quorate/base/feature-gates";
-import { type JsonObject, semanticEqual } from "@quorate/object";
+import { type FieldError, type JsonObject, semanticEqual } from "@quorate/object";
 import type { FieldTable } from "../../kind.ts";
 import type { FieldErrors } from "../field-errors.ts";
 import { IMMUTABLE } from "../metadata.ts";
@@ -13,6 +13,8 @@ import { CUSTOM_CHECKS, FORMATS } from "./formats.ts";
 /** The validation of one object. */
 export interface Validation {
   readonly errors: FieldErrors;
+  /** Those of `errors` that come from beta tags, which have a hand-written twin. */
+  readonly betaErrors: FieldError[];
   readonly gates: FeatureGates;
   readonly isUpdate: boolean;
 }
@@ -58,25 +60,29 @@ export function isSet({ pointer, value: { type } }: FieldTable, value: unknown):
   return pointer || Boolean(value);
 }
 
-/** Whether the gates that a rule's prefixes name let it run. */
-export function conditionOf({ prefixes }: RuleText): (gates: FeatureGates) => boolean {
+/** Makes `rule` depend on the gates that the prefixes of its text name. */
+export function withPrefixes({ prefixes }: RuleText, rule: Rule): Rule {
+  const isBeta = prefixes.includes("beta");
   const conditions = prefixes.flatMap((prefix): [FeatureGateName, boolean][] => {
     if (prefix === "beta") return [["DeclarativeValidationBeta", true]];
     const match = /^if(En|Dis)abled\((\w+)\)$/.exec(prefix);
     return match ? [[match[2] as FeatureGateName, match[1] === "En"]] : [];
   });
-  return (gates) => conditions.every(([gate, isEnabled]) => gates.isEnabled(gate) === isEnabled);
+  return (validation, path, value, old) => {
+    const { errors, gates, betaErrors } = validation;
+    if (conditions.some(([gate, isEnabled]) => gates.isEnabled(gate) !== isEnabled)) return;
+    const { length } = errors.list;
+    rule(validation, path, value, old);
+    if (isBeta) for (let at = length; at < errors.list.length; at++) betaErrors.push(errors.list[at]!);
+  };
 }
 
 /** Compiles a rule; throws if it is unknown. */
 export function compileRule(text: RuleText, field: RuleField): Rule {
-  const applies = conditionOf(text);
   let rule = plainRule(text, field);
   if (text.prefixes.includes("eachVal")) rule = forEachItem(rule, field);
   if (text.prefixes.includes("eachKey")) rule = forEachKey(rule);
-  return (validation, path, value, old) => {
-    if (applies(validation.gates)) rule(validation, path, value, old);
-  };
+  return withPrefixes(text, rule);
 }
 
 function plainRule({ name, argument }: RuleText, field: RuleField): Rule {

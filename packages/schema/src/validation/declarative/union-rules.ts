@@ -4,7 +4,7 @@
  */
 import { type JsonObject, semanticEqual } from "@quorate/object";
 import type { FieldTable } from "../../kind.ts";
-import { conditionOf, isSet, itemsOf, type Rule, type RuleText } from "./field-rules.ts";
+import { isSet, itemsOf, type Rule, type RuleText, withPrefixes } from "./field-rules.ts";
 
 /** A field and one of its rules. */
 export type TaggedField = readonly [field: FieldTable, rule: RuleText];
@@ -36,27 +36,24 @@ export function itemUnionRule(list: FieldTable, rules: readonly RuleText[]): Rul
 }
 
 function membersRule(members: readonly Member[], text: RuleText, count: "exactly" | "at most"): Rule {
-  const applies = conditionOf(text);
   const all = members.map(({ name }) => `\`${name}\``).join(", ");
   const setIn = (holder: unknown) => members.filter((one) => one.isSetIn(holder)).map(({ name }) => name);
-  return ({ errors, gates }, path, value, old) => {
+  return withPrefixes(text, ({ errors }, path, value, old) => {
     const names = setIn(value);
-    if (names.length === 1 || !applies(gates)) return;
+    if (names.length === 1) return;
     if (old !== undefined && setIn(old).join() === names.join()) return;
     if (names.length > 1)
       errors.invalid(path, `{${names.join(", ")}}`, `must specify ${count} one of: ${all}`);
     else if (count === "exactly") errors.invalid(path, "", `must specify one of: ${all}`);
-  };
+  });
 }
 
 /** `+k8s:ifMode`: a field is required or optional for one value of a discriminator, and otherwise forbidden. */
 export function modeRule([field, text]: TaggedField): Rule {
-  const applies = conditionOf(text);
   const [discriminator = "", mode, presence] = text.argument.split(",");
   const { name } = field;
-  return ({ errors, gates }, path, value, old) => {
+  return withPrefixes(text, ({ errors }, path, value, old) => {
     const [next, before] = [value as JsonObject, old as JsonObject | undefined];
-    if (!applies(gates)) return;
     if (before && next[discriminator] === before[discriminator] && semanticEqual(next[name], before[name])) {
       return;
     }
@@ -64,5 +61,5 @@ export function modeRule([field, text]: TaggedField): Rule {
     if (isSet(field, next[name])) {
       if (!isInMode) errors.forbidden(`${path}.${name}`, "");
     } else if (isInMode && presence === "required") errors.required(`${path}.${name}`);
-  };
+  });
 }
