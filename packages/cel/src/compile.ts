@@ -28,7 +28,7 @@ export type Compiled =
 /** The program of an expression, or what is wrong with it. Never throws. */
 export function compile(expression: string, environment: Environment): Compiled {
   const issues = new Issues(expression);
-  const tree = parse(expression, issues);
+  const tree = parse(expression, issues, environment.hasBindings);
   if (tree) {
     try {
       check(tree, environment, issues);

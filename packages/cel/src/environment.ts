@@ -37,6 +37,13 @@ export interface EnvironmentOptions {
   readonly isStored?: boolean;
   /** Functions for this environment alone. */
   readonly functions?: readonly Overload[];
+  /** Whether `cel.bind` is available. */
+  readonly hasBindings?: boolean;
+  /**
+   * For cost estimates, instead of the variables' schemas: the largest size of the value at a path, which is
+   * a variable followed by fields, `@items`, `@keys` and `@values`. Undefined: unknown.
+   */
+  readonly maxSizeAt?: (path: readonly string[]) => number | undefined;
 }
 
 const TYPES: ReadonlyMap<string, Type> = new Map(
@@ -48,6 +55,8 @@ const TYPES: ReadonlyMap<string, Type> = new Map(
 
 /** The names that expressions can use, and what they mean. */
 export class Environment {
+  readonly hasBindings: boolean;
+  readonly maxSizeAt: EnvironmentOptions["maxSizeAt"];
   readonly #variables: ReadonlyMap<string, Type | Shape>;
   readonly #firstShape: Shape | undefined;
   readonly #findStruct: (name: string) => Type | undefined;
@@ -60,6 +69,8 @@ export class Environment {
       | Shape
       | undefined;
     this.#findStruct = findStruct;
+    this.hasBindings = options.hasBindings ?? false;
+    this.maxSizeAt = options.maxSizeAt;
     const own = Map.groupBy(functions, ({ name }) => name);
     this.#functions = [own, isStored ? NEWEST_FUNCTIONS : FUNCTIONS];
   }

@@ -21,8 +21,10 @@
  *   matches in linear time, or an error.
  */
 export { type Compiled, compile } from "./compile.ts";
+export { compileDeviceExpression, type DeviceFeatures } from "./device-expression.ts";
 export { Environment } from "./environment.ts";
 export type { Authorize, AuthorizerCheck, AuthorizerDecision } from "./library/authorization.ts";
+export { compareSemver, isSemver } from "./library/versions.ts";
 export { ACCESS_REVIEW } from "./policy/access-review-shape.ts";
 export { toApplyConfiguration, toJsonPatch } from "./policy/patch-types.ts";
 export {

@@ -272,7 +272,7 @@ class Checker {
       return secondVariable ? name(INT, item) : name(item, item);
     }
     if (range.kind === "map") return name(range.parameters[0]!, range.parameters[1]!);
-    if (isDynamic(range)) {
+    if (isDynamic(range) && range.kind !== "any") {
       this.#bindings.isAssignable(DYN, range);
       return name(DYN, DYN);
     }

@@ -259,7 +259,12 @@ class Estimator {
   }
 
   /** What the schema of a variable says about the size at a path. */
-  #sizeAt([name, ...steps]: Path): CostRange | undefined {
+  #sizeAt(path: Path): CostRange | undefined {
+    if (this.#environment.maxSizeAt) {
+      const max = this.#environment.maxSizeAt(path);
+      return max === undefined ? undefined : { min: 0, max };
+    }
+    const [name, ...steps] = path;
     let shape: Shape | undefined = name === undefined ? undefined : this.#environment.findSizes(name);
     for (const step of steps) {
       if (step === "@items" || step === "@values") shape = shape?.element;

@@ -5,7 +5,8 @@ import { CelError } from "../value/cel-error.ts";
 import { doubleOf, intOf } from "../value/number.ts";
 import { declare } from "./declaration.ts";
 
-const QUANTITY_TYPE = struct("kubernetes.Quantity");
+/** Of `quantity("1Gi")`. */
+export const QUANTITY_TYPE = struct("kubernetes.Quantity");
 /** Digits that kube-apiserver holds as an int and a power of ten; other quantities are never integers. */
 const DIGITS_MAX = 18;
 

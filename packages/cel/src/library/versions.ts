@@ -6,7 +6,8 @@ import { intOf } from "../value/number.ts";
 import { compareText } from "../value/text.ts";
 import { declare } from "./declaration.ts";
 
-const VERSION_TYPE = struct("kubernetes.Semver");
+/** Of `semver("1.2.3")`. */
+export const VERSION_TYPE = struct("kubernetes.Semver");
 
 class Version extends Boxed {
   /** Major, minor, patch. */
@@ -89,6 +90,17 @@ function parse(text: string): Version | CelError {
     }
   }
   return new Version(numbers.map(BigInt), prerelease?.split(".") ?? []);
+}
+
+/** Whether the text is a semantic version. */
+export function isSemver(text: string): boolean {
+  return parse(text) instanceof Version;
+}
+
+/** Orders two semantic versions; an invalid one counts as 0.0.0. */
+export function compareSemver(a: string, b: string): number {
+  const versionOf = (text: string) => parse(isSemver(text) ? text : "0.0.0") as Version;
+  return compare(versionOf(a), versionOf(b));
 }
 
 function wrongNumber(name: string, text: string): CelError {

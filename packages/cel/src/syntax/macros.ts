@@ -187,6 +187,21 @@ const METHODS: Readonly<Record<string, Macro>> = lookupTable({
   "sortBy/2": sortBy,
 });
 
+/** `cel.bind(name, value, result)` of cel-go's bindings extension, if that is what a call is. */
+export function findBindMacro(
+  name: string,
+  argumentCount: number,
+  target: Node | undefined,
+): Macro | undefined {
+  if (name !== "bind" || argumentCount !== 3 || target?.kind !== "identifier" || target.name !== "cel") {
+    return undefined;
+  }
+  return (at, [variable, value, result]) => {
+    if (variable!.kind === "identifier") return bind(at, variable!.name, value!, result!);
+    throw new MacroError(variable!.at, "cel.bind() variable names must be simple identifiers");
+  };
+}
+
 /** The macro that a call expands to, if it is one. */
 export function findMacro(name: string, argumentCount: number, hasTarget: boolean): Macro | undefined {
   if (!hasTarget) return name === "has" && argumentCount === 1 ? has : undefined;

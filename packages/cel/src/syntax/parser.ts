@@ -5,7 +5,7 @@
 import { CelError } from "../value/cel-error.ts";
 import { doubleOf, intOf, uintOf } from "../value/number.ts";
 import type { Issues } from "./issues.ts";
-import { findMacro, MacroError } from "./macros.ts";
+import { findBindMacro, findMacro, MacroError } from "./macros.ts";
 import { call, identifier, type ListLiteral, literal, type MapLiteral, type Node } from "./node.ts";
 import { type Token, tokenize } from "./tokens.ts";
 import { unescapeBytes, unescapeString } from "./unescape.ts";
@@ -43,7 +43,7 @@ const FIELD_STARTS = "{'}', ',', '?', IDENTIFIER, ESC_IDENTIFIER}";
 class SyntaxFailure extends Error {}
 
 /** Parses an expression; undefined on errors, which are added to the issues. */
-export function parse(source: string, issues: Issues): Node | undefined {
+export function parse(source: string, issues: Issues, hasBindings = false): Node | undefined {
   const size = source.length > CODE_POINTS_MAX ? Array.from(source).length : source.length;
   if (size > CODE_POINTS_MAX) {
     issues.add(
@@ -53,7 +53,7 @@ export function parse(source: string, issues: Issues): Node | undefined {
     return undefined;
   }
   try {
-    const node = new Parser(source, tokenize(source, issues), issues).parseAll();
+    const node = new Parser(source, tokenize(source, issues), issues, hasBindings).parseAll();
     return issues.isEmpty ? node : undefined;
   } catch (error) {
     if (error instanceof SyntaxFailure) return undefined;
@@ -65,11 +65,13 @@ class Parser {
   readonly #source: string;
   readonly #tokens: readonly Token[];
   readonly #issues: Issues;
+  readonly #hasBindings: boolean;
   #next = 0;
   #nesting = 0;
   #chain = 0;
 
-  constructor(source: string, tokens: readonly Token[], issues: Issues) {
+  constructor(source: string, tokens: readonly Token[], issues: Issues, hasBindings: boolean) {
+    this.#hasBindings = hasBindings;
     this.#source = source;
     this.#tokens = tokens;
     this.#issues = issues;
@@ -238,7 +240,9 @@ class Parser {
   }
 
   #callOrMacro(at: number, name: string, args: readonly Node[], target?: Node): Node {
-    const macro = findMacro(name, args.length, target !== undefined);
+    const macro =
+      findMacro(name, args.length, target !== undefined) ??
+      (this.#hasBindings ? findBindMacro(name, args.length, target) : undefined);
     if (!macro) return call(at, name, args, target);
     try {
       return macro(at, args, target as Node);

@@ -125,7 +125,7 @@ export class TypeBindings {
 }
 
 function isAnything(type: Type): boolean {
-  return type.kind === "dyn" || type.kind === "error";
+  return type.kind === "dyn" || type.kind === "any" || type.kind === "error";
 }
 
 function isNullable(type: Type): boolean {
@@ -139,8 +139,8 @@ export function mostGeneral(a: Type, b: Type): Type {
 
 function saysNoMore(a: Type, b: Type): boolean {
   if (a === b) return true;
-  if (a.kind === "dyn" || a.kind === "parameter") return true;
-  if (b.kind === "dyn" || b.kind === "parameter") return false;
+  if (a.kind === "dyn" || a.kind === "any" || a.kind === "parameter") return true;
+  if (b.kind === "dyn" || b.kind === "any" || b.kind === "parameter") return false;
   if (a.kind !== b.kind) return false;
   if (a.kind === "type") return true;
   if (a.parameters.length === 0) return a.is(b);

@@ -113,6 +113,7 @@ export class Type extends Boxed {
 }
 
 const SHORT_NAMES: Readonly<Partial<Record<Kind, string>>> = {
+  any: "any",
   duration: "duration",
   error: "!error!",
   null: "null",
@@ -121,6 +122,8 @@ const SHORT_NAMES: Readonly<Partial<Record<Kind, string>>> = {
 
 /** The dynamic type, resolved at run time. */
 export const DYN = new Type("dyn", "dyn");
+/** Like `dyn`, except that a comprehension cannot range over it. */
+export const ANY = new Type("any", "google.protobuf.Any");
 /** The type of an expression that failed to type-check. */
 export const ERROR = new Type("error", "error");
 /** Of `null`. */
@@ -186,7 +189,7 @@ export const MAP = mapOf(DYN, DYN);
 
 /** Whether the type is only known at run time. */
 export function isDynamic(type: Type): boolean {
-  return type.kind === "dyn" || type.kind === "error" || type.kind === "parameter";
+  return type.kind === "dyn" || type.kind === "any" || type.kind === "error" || type.kind === "parameter";
 }
 
 /** The content type of an optional, or undefined for other types. */
