@@ -4,6 +4,7 @@ import { admissionregistrationGroup } from "./admissionregistration/kinds.ts";
 import type { ApiGroup, KindEntry } from "./api-group.ts";
 import { apiextensionsGroup } from "./apiextensions/kinds.ts";
 import { apiregistrationGroup } from "./apiregistration/kinds.ts";
+import { apiserverinternalGroup } from "./apiserverinternal/kinds.ts";
 import { appsGroup } from "./apps/kinds.ts";
 import { authenticationGroup } from "./authentication/kinds.ts";
 import { autoscalingGroup } from "./autoscaling/kinds.ts";
@@ -14,6 +15,7 @@ import { coreGroup } from "./core/kinds.ts";
 import { discoveryGroup } from "./discovery/kinds.ts";
 import { eventsGroup } from "./events/kinds.ts";
 import { flowcontrolGroup } from "./flowcontrol/kinds.ts";
+import { lifecycleGroup } from "./lifecycle/kinds.ts";
 import { networkingGroup } from "./networking/kinds.ts";
 import { nodeGroup } from "./node/kinds.ts";
 import { policyGroup } from "./policy/kinds.ts";
@@ -28,6 +30,7 @@ export const API_GROUPS: readonly ApiGroup[] = [
   admissionregistrationGroup,
   apiextensionsGroup,
   apiregistrationGroup,
+  apiserverinternalGroup,
   appsGroup,
   authenticationGroup,
   autoscalingGroup,
@@ -38,6 +41,7 @@ export const API_GROUPS: readonly ApiGroup[] = [
   discoveryGroup,
   eventsGroup,
   flowcontrolGroup,
+  lifecycleGroup,
   networkingGroup,
   nodeGroup,
   policyGroup,

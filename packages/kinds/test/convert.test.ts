@@ -25,8 +25,14 @@ for (const row of readFixture<DecodeRow>("decode")) {
 }
 
 test("a kind without conversion between two versions says so", (t) => {
-  const claim: JsonObject = { apiVersion: "resource.k8s.io/v1", kind: "ResourceClaim", metadata: {} };
-  const error = t.throws(() => convert(schema, claim, { group: "resource.k8s.io", version: "v1beta1" }));
+  const request: JsonObject = {
+    apiVersion: "certificates.k8s.io/v1",
+    kind: "PodCertificateRequest",
+    metadata: {},
+  };
+  const error = t.throws(() =>
+    convert(schema, request, { group: "certificates.k8s.io", version: "v1beta1" }),
+  );
   t.like(error, { code: "NoConversion" });
 });
 

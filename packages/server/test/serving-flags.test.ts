@@ -98,7 +98,7 @@ test("versions are turned on and off, one word after the other", (t) => {
   t.false(some("storagemigration.k8s.io/v1beta1/storageversionmigrations"));
   t.regex(
     warnings.join(),
-    /not served, for want of a conversion: .*resource\.k8s\.io\/v1beta1\/resourceclaims,/,
+    /not served, for want of a conversion: certificates\.k8s\.io\/v1beta1\/podcertificaterequests/,
   );
   const few = served("api/all=false", "/v1=true", "coordination.k8s.io/v1");
   t.true(few("/v1/pods") && few("coordination.k8s.io/v1/leases"));

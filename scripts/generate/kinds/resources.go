@@ -107,6 +107,10 @@ func resourceOf(docs *discoveryDocs, doc groupVersionDoc, resource apiResource) 
 		StorageVersionHash: resource.StorageVersionHash, Key: specialKeys[id], Flags: resourceFlags[id],
 		FieldSelectors: fieldSelectors[id],
 	}
+	// Its older versions allow updates without a resourceVersion.
+	if id == "devicetaintrules.resource.k8s.io" && doc.version == "v1" {
+		row.Flags = "n"
+	}
 	if id == "pods" {
 		row.GracePeriod = 30
 	}

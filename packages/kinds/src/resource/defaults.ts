@@ -1,30 +1,27 @@
 /** Defaults of the kinds of Dynamic Resource Allocation (DRA). */
-import type { JsonObject } from "@quorate/object";
-import { type Defaulter, type Defaulters, type DefaultsContext, fillNil, fillZero } from "@quorate/schema";
+import { type Defaulter, type Defaulters, fillNil, fillZero } from "@quorate/schema";
+import type { DeviceTaint, ExactDeviceRequest } from "@quorate/schema/api/resource/v1";
 
-function deviceRequest(request: JsonObject): void {
+function deviceRequest(request: Pick<ExactDeviceRequest, "allocationMode" | "count">): void {
   fillZero(request, "allocationMode", "ExactCount");
   if (request.allocationMode === "ExactCount") fillZero(request, "count", 1);
 }
 
-function deviceTaint(taint: JsonObject, context: DefaultsContext): void {
-  fillNil(taint, "timeAdded", context.now);
-}
-
-function ofResource(version: string): Record<string, Defaulter> {
-  const prefix = `io.k8s.api.resource.${version}.`;
-  return {
-    [`${prefix}ExactDeviceRequest`]: deviceRequest,
-    [`${prefix}DeviceSubRequest`]: deviceRequest,
-    [`${prefix}DeviceTaint`]: deviceTaint,
-  };
-}
+const deviceTaint: Defaulter<DeviceTaint> = (taint, { now }) => fillNil(taint, "timeAdded", now);
 
 /** Defaulters by OpenAPI model name. */
 export const resourceDefaults: Defaulters = {
-  ...ofResource("v1"),
-  ...ofResource("v1beta2"),
-  ...ofResource("v1beta1"),
-  ...ofResource("v1alpha3"),
-  "io.k8s.api.resource.v1alpha3.ResourcePoolStatusRequestSpec": (object) => fillNil(object, "limit", 100),
+  "io.k8s.api.resource.v1.ExactDeviceRequest": deviceRequest,
+  "io.k8s.api.resource.v1.DeviceSubRequest": deviceRequest,
+  "io.k8s.api.resource.v1.DeviceTaint": deviceTaint,
+  "io.k8s.api.resource.v1beta2.ExactDeviceRequest": deviceRequest,
+  "io.k8s.api.resource.v1beta2.DeviceSubRequest": deviceRequest,
+  "io.k8s.api.resource.v1beta2.DeviceTaint": deviceTaint,
+  // A request without a class has subrequests.
+  "io.k8s.api.resource.v1beta1.DeviceRequest": (request) => {
+    if (request.deviceClassName !== "") deviceRequest(request);
+  },
+  "io.k8s.api.resource.v1beta1.DeviceSubRequest": deviceRequest,
+  "io.k8s.api.resource.v1beta1.DeviceTaint": deviceTaint,
+  "io.k8s.api.resource.v1alpha3.DeviceTaint": deviceTaint,
 };

@@ -1,17 +1,30 @@
-/** Strategy of DeviceTaintRules (Dynamic Resource Allocation). */
-
-import { objectIn, stringIn } from "@quorate/object";
-import type { KindRules } from "@quorate/schema";
+/** Prepare steps and warnings of the kinds of Dynamic Resource Allocation (DRA). */
+import { goQuote } from "@quorate/object";
+import type { StrategyContext } from "@quorate/schema";
+import type { DeviceTaintRule, ResourceClaim, ResourceSlice } from "@quorate/schema/api/resource/v1";
+import { allocatedDevices, deviceIdOf } from "./validation/claim-status.ts";
 
 /** Changing the effect resets timeAdded, unless the client changed that too. */
-export const deviceTaintRuleStrategy: KindRules = {
-  generationOf: ["spec"],
-  statusResetsMetadata: true,
-  prepareUpdate(next, current, context) {
-    const taint = objectIn(next.spec, "taint");
-    const old = objectIn(current.spec, "taint");
-    if (stringIn(taint, "effect") !== stringIn(old, "effect") && taint.timeAdded === old.timeAdded) {
-      next.spec = { ...next.spec, taint: { ...taint, timeAdded: context.now } };
-    }
-  },
-};
+export function resetTimeAdded(
+  next: DeviceTaintRule,
+  current: DeviceTaintRule,
+  { now }: StrategyContext,
+): void {
+  const [taint, old] = [next.spec.taint, current.spec.taint];
+  if (taint.effect === old.effect || taint.timeAdded !== old.timeAdded) return;
+  next.spec = { ...next.spec, taint: { ...taint, timeAdded: now } };
+}
+
+/** Drops the statuses of the devices that this write deallocates, which the scheduler does not know about. */
+export function dropDeallocatedDevices({ status }: ResourceClaim, current: ResourceClaim): void {
+  if (!status.devices) return;
+  const [before, after] = [allocatedDevices(current.status), allocatedDevices(status)];
+  status.devices = status.devices.filter((one) => after.has(deviceIdOf(one)) || !before.has(deviceIdOf(one)));
+  if (status.devices.length === 0) delete status.devices;
+}
+
+/** Warns of a driver name with upper-case letters. */
+export function sliceWarnings({ spec: { driver } }: ResourceSlice): string[] {
+  if (driver === driver.toLowerCase()) return [];
+  return [`spec.driver: driver names should be lowercase; ${goQuote(driver)} contains uppercase characters`];
+}

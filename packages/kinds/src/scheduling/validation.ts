@@ -1,54 +1,144 @@
-/** Validation of PriorityClasses. */
+/** Validation of PriorityClasses, Workloads and PodGroups. The latter two are mostly validated by tags. */
 import { lookupTable } from "@quorate/base";
-import {
-  type FieldError,
-  fieldOf,
-  hasField,
-  type KubernetesObject,
-  numberIn,
-  stringIn,
-} from "@quorate/object";
+import type { FieldError } from "@quorate/object";
 import { FieldErrors } from "@quorate/schema";
+import type { PriorityClass } from "@quorate/schema/api/scheduling/v1";
+import type {
+  CompositePodGroupTemplate,
+  PodGroup,
+  Workload,
+  WorkloadSpec,
+} from "@quorate/schema/api/scheduling/v1beta1";
+import { type StatusValidator, validateConditions } from "../generic/validation.ts";
 
 const PRIORITY_MAX = 1_000_000_000;
 const SYSTEM_CLASSES: Readonly<Record<string, number>> = lookupTable({
   "system-cluster-critical": 2_000_000_000,
   "system-node-critical": 2_000_001_000,
 });
+/** Levels of templates, counting the pod groups at the bottom. */
+const TEMPLATE_DEPTH_MAX = 4;
 
-export function validatePriorityClass(object: KubernetesObject): FieldError[] {
+/** The prefix `system-` and the highest values are reserved for the two system classes. */
+export function validatePriorityClass(priorityClass: PriorityClass): FieldError[] {
   const errors = new FieldErrors();
-  const { name = "" } = object.metadata;
-  const value = numberIn(object, "value");
-  if (name.startsWith("system-")) {
-    if (SYSTEM_CLASSES[name] !== value) {
-      const why = SYSTEM_CLASSES[name] === undefined ? `${name} is not a known system priority class` : "";
-      const text = "priority class names with 'system-' prefix are reserved for system use only. error: ";
-      errors.forbidden(
-        "metadata.name",
-        text + (why || `value of ${name} PriorityClass must be ${SYSTEM_CLASSES[name]}`),
-      );
-    }
-  } else if (value > PRIORITY_MAX) {
+  if (priorityClass.metadata.name?.startsWith("system-")) {
+    const reserved = "priority class names with 'system-' prefix are reserved for system use only";
+    const why = systemClassMismatch(priorityClass);
+    if (why !== undefined) errors.forbidden("metadata.name", `${reserved}. error: ${why}`);
+  } else if (priorityClass.value > PRIORITY_MAX) {
     errors.forbidden("value", `maximum allowed value of a user defined priority is ${PRIORITY_MAX}`);
   }
-  const policy = stringIn(object, "preemptionPolicy");
-  if (policy === "" && hasField(object, "preemptionPolicy")) errors.required("preemptionPolicy");
-  if (policy !== "" && policy !== "PreemptLowerPriority" && policy !== "Never") {
-    errors.notSupported("preemptionPolicy", policy, ["PreemptLowerPriority", "Never"]);
+  const { preemptionPolicy: policy } = priorityClass;
+  const policies = ["PreemptLowerPriority", "Never"];
+  if (policy === "") errors.required("preemptionPolicy");
+  else if (policy && !policies.includes(policy)) errors.notSupported("preemptionPolicy", policy, policies);
+  return errors.list;
+}
+
+function systemClassMismatch({
+  metadata: { name = "" },
+  value,
+  globalDefault,
+}: PriorityClass): string | undefined {
+  const wanted = SYSTEM_CLASSES[name];
+  if (wanted === undefined) return `${name} is not a known system priority class`;
+  if (value !== wanted) return `value of ${name} PriorityClass must be ${wanted}`;
+  return globalDefault ? `globalDefault of ${name} PriorityClass must be false` : undefined;
+}
+
+/** The value and the preemption policy are immutable. */
+export function validatePriorityClassUpdate(next: PriorityClass, current: PriorityClass): FieldError[] {
+  const errors = new FieldErrors();
+  if (next.value !== current.value) errors.forbidden("value", "may not be changed in an update.");
+  errors.immutable(next.preemptionPolicy, current.preemptionPolicy, "preemptionPolicy");
+  return errors.list;
+}
+
+/** A new pod group with a parent belongs to a workload. */
+export function validatePodGroup({ spec }: PodGroup): FieldError[] {
+  const errors = new FieldErrors();
+  if (spec.parentCompositePodGroupName !== undefined && !spec.workloadRef) {
+    errors.required("spec.workloadRef", "must be set when parentCompositePodGroupName is set");
   }
   return errors.list;
 }
 
-export function validatePriorityClassUpdate(next: KubernetesObject, current: KubernetesObject): FieldError[] {
+/** Validates the conditions, and that each claim status belongs to a claim of the spec. */
+export const validatePodGroupStatus: StatusValidator<PodGroup> = ({ spec, status }) => {
   const errors = new FieldErrors();
-  if (numberIn(next, "value") !== numberIn(current, "value")) {
-    errors.forbidden("value", "may not be changed in an update.");
-  }
-  errors.immutable(
-    fieldOf(next, "preemptionPolicy"),
-    fieldOf(current, "preemptionPolicy"),
-    "preemptionPolicy",
-  );
+  validateConditions(status, "status", errors);
+  const claims = new Set(spec.resourceClaims?.map(({ name }) => name));
+  status.resourceClaimStatuses?.forEach(({ name }, index) => {
+    const at = `status.resourceClaimStatuses[${index}].name`;
+    if (!claims.has(name))
+      errors.invalid(at, name, "must match the name of an entry in `spec.resourceClaims`");
+  });
   return errors.list;
+};
+
+type Parent = WorkloadSpec | CompositePodGroupTemplate;
+
+/** Calls `visit` for all composite templates below `parent`, each before its children. */
+function eachComposite(
+  parent: Parent,
+  field: string,
+  visit: (template: CompositePodGroupTemplate, field: string) => void,
+): void {
+  parent.compositePodGroupTemplates?.forEach((template, index) => {
+    const at = `${field}.compositePodGroupTemplates[${index}]`;
+    visit(template, at);
+    eachComposite(template, at, visit);
+  });
+}
+
+function isDeeperThan(template: CompositePodGroupTemplate, levels: number): boolean {
+  return (
+    levels === 0 || (template.compositePodGroupTemplates ?? []).some((one) => isDeeperThan(one, levels - 1))
+  );
+}
+
+/** The tree of templates: unique names, a limited depth, one priority, and no composite without children. */
+export function validateWorkload({ spec }: Workload): FieldError[] {
+  const errors = new FieldErrors();
+  const names = new Set<string>();
+  // Duplicates within one list are reported by its tags.
+  const validateNames = (parent: Parent, field: string) => {
+    for (const key of ["podGroupTemplates", "compositePodGroupTemplates"] as const) {
+      parent[key]?.forEach(({ name }, at) => {
+        if (names.has(name)) errors.duplicate(`${field}.${key}[${at}].name`, name);
+      });
+      for (const { name } of parent[key] ?? []) names.add(name);
+    }
+  };
+  validateNames(spec, "spec");
+  eachComposite(spec, "spec", validateNames);
+  spec.compositePodGroupTemplates?.forEach((template, index) => {
+    if (!isDeeperThan(template, TEMPLATE_DEPTH_MAX - 1)) return;
+    const detail = `maximum template hierarchy depth is ${TEMPLATE_DEPTH_MAX}`;
+    errors.invalid(`spec.compositePodGroupTemplates[${index}]`, template.compositePodGroupTemplates, detail);
+  });
+  validatePriorities(spec, errors);
+  eachComposite(spec, "spec", ({ name, podGroupTemplates, compositePodGroupTemplates }, at) => {
+    if (podGroupTemplates || compositePodGroupTemplates) return;
+    errors.invalid(at, name, "must have at least one child PodGroupTemplate or CompositePodGroupTemplate");
+  });
+  return errors.list;
+}
+
+function validatePriorities(spec: WorkloadSpec, errors: FieldErrors): void {
+  const priorities = new Set<string>();
+  const add = ({ priority, priorityClassName = "" }: { priority?: number; priorityClassName?: string }) =>
+    priorities.add(`${priority} ${priorityClassName}`);
+  spec.podGroupTemplates?.forEach(add);
+  if (priorities.size > 1) {
+    errors.invalid("spec", null, "detected multiple priority configurations");
+    return;
+  }
+  eachComposite(spec, "", (template) => {
+    add(template);
+    template.podGroupTemplates?.forEach(add);
+  });
+  const identical = "all priority and priorityClassName values must be identical";
+  if (priorities.size > 1) errors.invalid("spec", null, `${identical}, detected multiple values`);
 }

@@ -1,18 +1,14 @@
 /** Printer columns of StorageVersionMigrations. */
-
-import { objectIn, objectsIn, stringIn } from "@quorate/object";
+import type { StorageVersionMigration } from "@quorate/schema/api/storagemigration/v1";
 import { type CellPrinter, nameOf } from "../generic/columns.ts";
 
+const STATES = ["Running", "Failed", "Succeeded"];
+
 /** The cells of a StorageVersionMigration, in the order of its columns. */
-export const storageVersionMigrationCells: CellPrinter = (object) => {
-  const resource = objectIn(object.spec, "resource");
-  const group = stringIn(resource, "group");
-  const name = stringIn(resource, "resource");
-  let status = "Unknown";
-  for (const condition of objectsIn(object.status, "conditions")) {
-    const type = stringIn(condition, "type");
-    const counts = type === "Running" || type === "Failed" || type === "Succeeded";
-    if (counts && condition.status === "True") status = type;
-  }
-  return [nameOf(object), group === "" ? name : `${name}.${group}`, status];
+export const storageVersionMigrationCells: CellPrinter<StorageVersionMigration> = (migration) => {
+  const { group, resource } = migration.spec.resource;
+  const state = migration.status.conditions?.findLast(
+    ({ type, status }) => status === "True" && STATES.includes(type),
+  );
+  return [nameOf(migration), group === "" ? resource : `${resource}.${group}`, state?.type ?? "Unknown"];
 };

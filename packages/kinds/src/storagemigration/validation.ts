@@ -1,30 +1,46 @@
 /** Validation of StorageVersionMigrations. */
-
-import { type KubernetesObject, objectsIn, stringIn } from "@quorate/object";
+import { checkDns1035Label, checkDns1123Subdomain, type FieldError } from "@quorate/object";
 import { FieldErrors, IMMUTABLE } from "@quorate/schema";
+import type { StorageVersionMigration } from "@quorate/schema/api/storagemigration/v1";
 import { type StatusValidator, validateConditions } from "../generic/validation.ts";
 
-/** resourceVersion is set once; Succeeded and Failed exclude each other and are final. */
-export const validateMigrationStatus: StatusValidator = (next, current) => {
+/** The spec names a resource and is immutable; `current` is absent on create. */
+export function validateMigration(
+  { spec }: StorageVersionMigration,
+  current?: StorageVersionMigration,
+): FieldError[] {
   const errors = new FieldErrors();
-  const version = stringIn(next.status, "resourceVersion");
-  const before = stringIn(current.status, "resourceVersion");
+  const { group, resource } = spec.resource;
+  const report = (key: string, value: string, messages: string[]) => {
+    if (messages.length > 0) errors.invalid(`spec.resource.${key}`, value, messages.join(","));
+  };
+  if (resource === "") errors.required("spec.resource.resource", "resource is required to be set");
+  else report("resource", resource, checkDns1035Label(resource));
+  if (group !== "") report("group", group, checkDns1123Subdomain(group));
+  if (current) errors.immutable(spec, current.spec, "spec");
+  return errors.list;
+}
+
+/** resourceVersion is set once; Succeeded and Failed exclude each other and are final. */
+export const validateMigrationStatus: StatusValidator<StorageVersionMigration> = (next, current) => {
+  const errors = new FieldErrors();
+  const { resourceVersion: version = "", conditions = null } = next.status;
+  const before = current.status.resourceVersion;
   const at = "status.resourceVersion";
   if (version !== "" && !/^[1-9]\d*$/.test(version)) {
     errors.invalid(at, version, `resource version is not well formed: ${version}`);
   }
-  validateConditions(next.status ?? {}, "status", errors);
-  if (before !== "" && version !== before) errors.invalid(at, version, IMMUTABLE);
-  const isTrue = ({ status }: KubernetesObject, type: string) =>
-    objectsIn(status, "conditions").some((item) => item.type === type && item.status === "True");
-  const say = (text: string) =>
-    errors.invalid("status.conditions", objectsIn(next.status, "conditions"), text);
+  validateConditions(next.status, "status", errors);
+  if (before && version !== before) errors.invalid(at, version, IMMUTABLE);
+  const isTrue = ({ status }: StorageVersionMigration, type: string) =>
+    status.conditions?.find((condition) => condition.type === type)?.status === "True";
+  const reject = (detail: string) => errors.invalid("status.conditions", conditions, detail);
   if (isTrue(next, "Succeeded") && isTrue(next, "Failed")) {
-    say("Both success and failed conditions cannot be true at the same time");
+    reject("Both success and failed conditions cannot be true at the same time");
   }
   for (const [type, name] of [["Succeeded", "Success"] as const, ["Failed", "Failed"] as const]) {
     if (isTrue(current, type) && !isTrue(next, type)) {
-      say(`${name} condition cannot be set to false once it is true`);
+      reject(`${name} condition cannot be set to false once it is true`);
     }
   }
   return errors.list;
