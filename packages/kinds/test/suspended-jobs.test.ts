@@ -48,7 +48,7 @@ function job(
 
 const fields = (next: KubernetesObject, current: KubernetesObject) =>
   strategy
-    .validateUpdate(next, current, context)
+    .validateUpdate(decoded(next), decoded(current), context)
     .map(({ field }) => field)
     .filter((field) => field.startsWith("spec.template"));
 
