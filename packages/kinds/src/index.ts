@@ -5,6 +5,7 @@ export { applyDefaults } from "./apply-defaults.ts";
 export { nameClaimTemplates } from "./apps/strategy.ts";
 export { builtinSchema } from "./builtin-schema.ts";
 export { convert, isConvertible } from "./convert.ts";
+export { dropInitContainerAnnotations } from "./core/pod/annotations.ts";
 export {
   addAll,
   type Half,

@@ -31,7 +31,7 @@ export function logQuery(query: RequestQuery, podName: string, gates: FeatureGat
     errors.push(invalid("limitBytes", limitBytes, "must be greater than 0"));
   }
   if (sinceSeconds !== undefined && query.has("sinceTime")) {
-    errors.push(forbidden("", "at most one of `sinceTime` or `sinceSeconds` may be specified"));
+    errors.push(forbidden("[]", "at most one of `sinceTime` or `sinceSeconds` may be specified"));
   } else if (sinceSeconds !== undefined && sinceSeconds < 1) {
     errors.push(invalid("sinceSeconds", sinceSeconds, "must be greater than 0"));
   }
@@ -42,7 +42,7 @@ export function logQuery(query: RequestQuery, podName: string, gates: FeatureGat
   } else {
     if (!STREAMS.includes(stream)) errors.push(notSupported("stream", stream, STREAMS));
     if (stream !== "All" && tailLines !== undefined) {
-      errors.push(forbidden("", "`tailLines` and specific `stream` are mutually exclusive for now"));
+      errors.push(forbidden("[]", "`tailLines` and specific `stream` are mutually exclusive for now"));
     }
   }
   if (errors.length > 0) throw invalidObject({ group: "", kind: "PodLogOptions" }, podName, errors);

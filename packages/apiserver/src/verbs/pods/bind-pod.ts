@@ -3,12 +3,15 @@
  * permanent.
  */
 import type { FeatureGates } from "@quorate/base/feature-gates";
+import { dropInitContainerAnnotations } from "@quorate/kinds";
 import {
   badRequest,
   bindNamespace,
+  checkDns1123Subdomain,
   conflict,
   type FieldError,
   type GroupVersionKind,
+  invalid,
   type KubernetesObject,
   listIn,
   notSupported,
@@ -61,8 +64,12 @@ function requireTarget(binding: KubernetesObject): void {
   const target = objectIn(binding, "target");
   const kind = stringIn(target, "kind");
   const errors: FieldError[] = [];
-  if (kind !== "" && kind !== "Node") errors.push(notSupported("target.kind", kind, ["Node", "<empty>"]));
-  if (stringIn(target, "name") === "") errors.push(required("target.name", ""));
+  const name = stringIn(target, "name");
+  const isNode = kind === "" || kind === "Node";
+  if (!isNode) errors.push(notSupported("target.kind", kind, ["Node", "<empty>"]));
+  if (name === "") errors.push(required("target.name", ""));
+  else if (isNode)
+    errors.push(...checkDns1123Subdomain(name).map((why) => invalid("target.name", name, why)));
   if (errors.length === 0) return;
   const texts = errors.map(textOf);
   throw unclassified(texts.length === 1 ? texts[0]! : `[${texts.join(", ")}]`);
@@ -91,6 +98,7 @@ function assign(
   pod.spec ??= {};
   pod.spec.nodeName = stringIn(objectIn(binding, "target"), "name");
   if (wanted.annotations) pod.metadata.annotations = { ...pod.metadata.annotations, ...wanted.annotations };
+  dropInitContainerAnnotations(pod.metadata);
   if (wanted.labels && gates.isEnabled("PodTopologyLabelsAdmission")) {
     pod.metadata.labels = { ...pod.metadata.labels, ...wanted.labels };
   }

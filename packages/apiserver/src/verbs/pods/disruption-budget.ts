@@ -93,7 +93,8 @@ function requireAllowance({ metadata, status }: KubernetesObject): void {
   const allowed = numberIn(status, "disruptionsAllowed");
   if (allowed < 0) throw forbidden(name, "pdb disruptions allowed is negative");
   if (Object.keys(objectIn(status, "disruptedPods")).length > DISRUPTED_PODS_MAX) {
-    throw forbidden(name, "too many pending evictions not confirmed by PDB controller");
+    const why = "DisruptedPods map too big - too many evictions not confirmed by PDB controller";
+    throw forbidden(name, why, "too many pending evictions not confirmed by PDB controller");
   }
   if (allowed > 0) return;
   throw budgetViolation(noneAllowed(name, status), 0);
@@ -115,9 +116,9 @@ function noneAllowed(name: string, status: JsonObject | undefined): string {
   return message === "" ? head : `${head} (${reason}): ${message}`;
 }
 
-function forbidden(name: string, why: string): Error {
+function forbidden(name: string, why: string, cause = why): Error {
   const error = forbiddenAccess({ group: "policy", resource: "poddisruptionbudget" }, name, why);
-  const message = `The disruption budget ${name} does not allow evicting pods currently: ${why}`;
+  const message = `The disruption budget ${name} does not allow evicting pods currently: ${cause}`;
   error.status.details!.causes = [{ reason: "DisruptionBudget", message }];
   return error;
 }

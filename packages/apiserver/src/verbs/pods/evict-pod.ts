@@ -6,6 +6,8 @@
 import {
   badRequest,
   bindNamespace,
+  invalid,
+  invalidObject,
   type JsonObject,
   type KubernetesObject,
   objectsIn,
@@ -48,7 +50,7 @@ export async function evictPod(request: ResourceRequest): Promise<void> {
   const sent = await readSent(request, EVICTION, "CreateOptions");
   const eviction = sent.object;
   bindNamespace(eviction, request.namespace);
-  const readOptions = () => deleteOptionsFromBody((eviction.deleteOptions ?? {}) as JsonObject);
+  const readOptions = () => deleteOptionsOf(eviction, request.name);
   const dryRun = sent.options.dryRun || readOptions().dryRun;
   const write: WriteKind = { operation: "CREATE", dryRun, kind: EVICTION, options: sent.options.given };
   await mutate(request, write, eviction, undefined);
@@ -61,6 +63,16 @@ export async function evictPod(request: ResourceRequest): Promise<void> {
   const pods = api.stores.store("", "pods");
   await evict({ request, pods, options: given.options, dryRun: dryRun || given.dryRun });
   sendSuccess(request, media);
+}
+
+function deleteOptionsOf(eviction: KubernetesObject, name: string): ReturnType<typeof deleteOptionsFromBody> {
+  const given = (eviction.deleteOptions ?? {}) as JsonObject;
+  const unsafe = "ignoreStoreReadErrorWithClusterBreakingPotential";
+  if (given[unsafe] === true) {
+    const why = "can not be set for pod eviction, try after removing the option";
+    throw invalidObject(EVICTION, name, [invalid(`deleteOptions.${unsafe}`, true, why)]);
+  }
+  return deleteOptionsFromBody(given);
 }
 
 async function evict(eviction: Eviction, tries = 1): Promise<void> {
