@@ -44,16 +44,13 @@ const METADATA_KEPT_BY_STATUS: ReadonlySet<string> = new Set([
 const SPECIAL: Readonly<Record<string, readonly string[]>> = lookupTable({
   "/Namespace finalize": ["status"],
   "/Pod status": ["spec", "metadata.deletionTimestamp", "metadata.ownerReferences"],
+  // Compat: these track all that the client sent, also what the strategy then resets.
+  "/Pod ephemeralcontainers": [],
+  "/Pod resize": [],
   "apps/Deployment status": ["spec", "metadata.labels"],
   "certificates.k8s.io/CertificateSigningRequest ": ["spec", "status"],
   "certificates.k8s.io/CertificateSigningRequest status": ["spec", "status.conditions"],
   "certificates.k8s.io/CertificateSigningRequest approval": ["spec", "status.certificate"],
-});
-
-/** Subresources that change a few fields of the spec. */
-const PARTS_OF_SPEC: Readonly<Record<string, readonly string[]>> = lookupTable({
-  ephemeralcontainers: ["ephemeralContainers"],
-  resize: ["containers", "initContainers", "resources"],
 });
 
 /** What the server sets itself, in objects of every kind. */
@@ -74,10 +71,7 @@ function newFields(): Fields {
 export function ignoredFields(resource: ResourceTable, subresource: string): IgnoredFields {
   const fields = newFields();
   for (const path of resetPaths(resource, subresource)) ignore(fields, path.split("."));
-  const parts = PARTS_OF_SPEC[subresource];
-  if (parts === undefined) return fields;
-  const others: IgnoredFields = { get: (name) => (parts.includes(name) ? undefined : true) };
-  return { get: (name) => (name === "spec" ? others : true) };
+  return fields;
 }
 
 function resetPaths(resource: ResourceTable, subresource: string): readonly string[] {

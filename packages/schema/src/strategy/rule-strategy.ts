@@ -167,7 +167,7 @@ export class RuleStrategy implements KindStrategy {
 }
 
 /** The same error of two passes is listed once. Bound: those that no response would list stay as they are. */
-function dedupe(errors: FieldError[]): FieldError[] {
+export function dedupe(errors: FieldError[]): FieldError[] {
   if (errors.length < 2) return errors;
   const valuesByText = new Map<string, JsonSet>();
   let kept = 0;

@@ -8,7 +8,7 @@ const ips = (...list: string[]) => list.map((ip) => ({ ip }));
 export default cases({}, (c) => {
   const gpu = { limits: { "a.b/gpu": "1", "a.b/none": "0" }, claims: [{ name: "a" }, { name: "b", request: "r" }] };
   const pod = c.kind(POD).with({ "spec.containers[0].resources": gpu, "spec.initContainers": [container("init")], "spec.resourceClaims": [{ name: "a", resourceClaimName: "a" }, { name: "b", resourceClaimTemplateName: "b" }] }).at("status");
-  const writes = (list: Record<string, unknown>[], subject = pod) => list.forEach((changes) => subject.status("", changes));
+  const writes = (list: Record<string, unknown>[], subject = pod) => { for (const changes of list) subject.status("", changes); };
 
   writes([{ phase: "Running", "/spec.hostname": "a", "/metadata.labels.a": "b", "/metadata.ownerReferences": [{ apiVersion: "v1", kind: "Node", name: "n", uid: "00000000" }] }, { qosClass: undefined }, { qosClass: "Guaranteed" }, { observedGeneration: -1 }, { nominatedNodeName: "A" }, { nominatedNodeName: "a" }, { conditions: [{ type: "a b" }, { type: "Ready", observedGeneration: -1 }, {}] }, { "/metadata.annotations[kubernetes.io/config.mirror]": "a" }, { "/metadata.annotations[pod.beta.kubernetes.io/init-containers]": "a" }]);
   pod.with({ "/spec.nodeName": "n" }).status("a bound pod is nominated", { nominatedNodeName: "a" });

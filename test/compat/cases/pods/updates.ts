@@ -6,7 +6,7 @@ const APPARMOR = "/metadata.annotations[container.apparmor.security.beta.kuberne
 
 export default cases({}, (c) => {
   const pod = c.kind(POD).with({ "spec.initContainers": [container("init")], "spec.containers[0].resources": sized("1", "1Gi"), "spec.tolerations": [{ key: "a", effect: "NoExecute", tolerationSeconds: 5 }] }).at("spec");
-  const updates = (subject: typeof pod, list: Record<string, unknown>[], options = {}) => list.forEach((changes) => subject.update("", changes, options));
+  const updates = (subject: typeof pod, list: Record<string, unknown>[], options = {}) => { for (const changes of list) subject.update("", changes, options); };
 
   updates(pod, [{ "/metadata.labels.a": "b" }, { "containers[0].image": "b", "initContainers[0].image": "b" }, { "containers[0].image": "" }, { "initContainers[0].image": " b" }, { "containers[+]": container("b") }, { initContainers: undefined }, { "containers[0].args": ["a"] }, { "containers[0].resources": sized("1000m", "1073741824") }, { "containers[0].resources": sized("2", "1Gi") }, { nodeName: "a" }, { nodeSelector: { a: "b" } }, { terminationGracePeriodSeconds: 1 }, { ephemeralContainers: [container("e")] }, { schedulingGates: [{ name: "a" }] }, { "/status.phase": "Running" }]);
   updates(pod, [{ "tolerations[0].tolerationSeconds": 9 }, { "tolerations[+]": { key: "b" } }, { "tolerations[+]": { key: "b c" } }, { "tolerations[0].key": "b c" }]);

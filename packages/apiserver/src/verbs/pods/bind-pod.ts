@@ -84,7 +84,7 @@ function assign(
   const { name = "", uid, resourceVersion } = pod.metadata;
   const wanted = binding.metadata;
   if (wanted.uid && wanted.uid !== uid) {
-    throw reject(name, otherUid(wanted.uid, uid ?? ""));
+    throw conflict(POD_REF, name, otherUid(wanted.uid, uid ?? ""));
   }
   if (wanted.resourceVersion && wanted.resourceVersion !== resourceVersion) throw conflict(POD_REF, name);
   if (pod.metadata.deletionTimestamp) {

@@ -6,6 +6,7 @@
 import {
   badRequest,
   bindNamespace,
+  conflict,
   invalid,
   invalidObject,
   type JsonObject,
@@ -129,7 +130,10 @@ async function remove(eviction: Eviction, resourceVersion: string | undefined): 
       const { metadata } = pod!;
       // Safety: another pod of the name must not be marked; the deletion below rejects.
       if (preconditions.uid !== undefined && preconditions.uid !== metadata.uid) return pod!;
-      if (preconditions.resourceVersion) metadata.resourceVersion = preconditions.resourceVersion;
+      if (version && version !== metadata.resourceVersion) {
+        const why = `the ResourceVersion in the precondition (${version}) does not match the ResourceVersion in record (${metadata.resourceVersion})`;
+        throw conflict({ group: "", resource: "Pod" }, name, `${why}. The object might have been modified`);
+      }
       const status = pod!.status ?? {};
       pod!.status = status;
       setPodCondition(status, EVICTED, api.clock.wallMs());

@@ -111,7 +111,11 @@ export const podDefaults: Defaulters = {
   "io.k8s.api.core.v1.SecretVolumeSource": defaultMode,
   "io.k8s.api.core.v1.ConfigMapVolumeSource": defaultMode,
   "io.k8s.api.core.v1.DownwardAPIVolumeSource": defaultMode,
-  "io.k8s.api.core.v1.ProjectedVolumeSource": defaultMode,
+  "io.k8s.api.core.v1.ProjectedVolumeSource": (object) => {
+    defaultMode(object);
+    // Compat: kube-apiserver's storage does not tell an empty list from none.
+    if (object.sources?.length === 0) object.sources = null;
+  },
   "io.k8s.api.core.v1.ServiceAccountTokenProjection": (object) =>
     fillNil(object, "expirationSeconds", HOUR_SECONDS),
   "io.k8s.api.core.v1.HostPathVolumeSource": (object) => fillNil(object, "type", ""),

@@ -2,11 +2,11 @@
  * Kubernetes' declarative validation (KEP-5073): the `+k8s:` tags of the API version that a request names.
  * Its errors follow the hand-written ones; that of a beta tag replaces its hand-written twin.
  */
-import type { FieldError, KubernetesObject } from "@quorate/object";
+import { ERRORS_MAX, type FieldError, type KubernetesObject } from "@quorate/object";
 import type { TypeName, TypeTable } from "../../kind.ts";
 import type { KindRules } from "../../strategy/kind-rules.ts";
 import type { StrategyContext } from "../../strategy/kind-strategy.ts";
-import { RuleStrategy, type StrategyResource } from "../../strategy/rule-strategy.ts";
+import { dedupe, RuleStrategy, type StrategyResource } from "../../strategy/rule-strategy.ts";
 import { collectErrors, FieldErrors } from "../field-errors.ts";
 import { hasDeclarativeRules, structValidator } from "./struct-validator.ts";
 
@@ -40,11 +40,13 @@ export class DeclarativeStrategy extends RuleStrategy {
   }
 
   #validate(
-    handWritten: FieldError[],
+    found: FieldError[],
     next: KubernetesObject,
     current: KubernetesObject | undefined,
     { gates }: StrategyContext,
   ): FieldError[] {
+    // Compat: kube-apiserver lists equal errors once. Safety: a list that was cut short must stay recognisable.
+    const handWritten = found.length > ERRORS_MAX ? found : dedupe(found);
     const version = this.#version;
     if (version === undefined) return handWritten;
     const betaErrors: FieldError[] = [];

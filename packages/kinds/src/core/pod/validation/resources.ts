@@ -183,23 +183,22 @@ function validateClaims(
   errors: FieldErrors,
 ): void {
   const used = new Set<string>();
-  const requestCounts = new Map<string, number>();
+  const usedInPart = new Set<string>();
   claims.forEach(({ name, request }, index) => {
     const at = `${field}[${index}]`;
     if (name === "") {
       errors.required(at);
       return;
     }
-    const requests = requestCounts.get(name) ?? 0;
     if (used.has(name)) errors.duplicate(at, name);
     else if (request) {
       const key = `${name}/${request}`;
       errors.label(`${at}.request`, request);
       if (used.has(key)) errors.duplicate(at, key);
-      else requestCounts.set(name, requests + 1);
+      usedInPart.add(name);
       used.add(key);
     } else {
-      for (let count = 0; count < requests; count++) errors.duplicate(at, name);
+      if (usedInPart.has(name)) errors.duplicate(at, name);
       used.add(name);
     }
     known.require(name, at, errors);

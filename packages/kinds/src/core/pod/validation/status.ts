@@ -147,7 +147,7 @@ function validateIps(
   if (ips.length < 2) return;
   const unparsed = ips.find(({ ip }) => parseIp(ip) === undefined);
   if (unparsed) {
-    const detail = `failed to check for dual stack with error:invalid IP[${ips.indexOf(unparsed)}] ${unparsed.ip}`;
+    const detail = `failed to check for dual stack with error:invalid IP[${ips.indexOf(unparsed)}]: ${unparsed.ip}`;
     errors.addAll([{ type: "InternalError", field, detail }]);
   }
   if (unparsed || ips.length > 2 || parseIp(ips[0]!.ip)?.length === parseIp(ips[1]!.ip)?.length) {

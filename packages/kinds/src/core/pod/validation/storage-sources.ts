@@ -118,10 +118,8 @@ function quobyte(source: QuobyteVolumeSource, field: string, errors: FieldErrors
   if (registry === "") errors.required(`${field}.registry`, form);
   else if (Buffer.byteLength(tenant) > TENANT_BYTES_MAX) {
     errors.required(`${field}.tenant`, "must be a UUID and may not exceed a length of 64 characters");
-  } else {
-    for (const pair of registry.split(",")) {
-      if (!HOST_AND_PORT.test(pair)) errors.invalid(`${field}.registry`, registry, form);
-    }
+  } else if (!registry.split(",").every((pair) => HOST_AND_PORT.test(pair))) {
+    errors.invalid(`${field}.registry`, registry, form);
   }
   errors.requiredString(source, "volume", field);
 }

@@ -4,13 +4,11 @@ import { FieldErrors, type StrategyContext } from "@quorate/schema";
 import type { NodeSelectorTerm, Pod, PodSpec, Toleration } from "@quorate/schema/api/core/v1";
 import { REQUIRED } from "../affinity-terms.ts";
 import { isMirror } from "../annotations.ts";
-import { validateAnnotationUpdates, validatePodAnnotations } from "./annotations.ts";
-import { validateImagePadding } from "./containers.ts";
+import { validateAnnotationUpdates } from "./annotations.ts";
 import { PodOptions } from "./options.ts";
 import { validatePodFields } from "./pod.ts";
 import { INT32_MAX } from "./pod-spec.ts";
 import { shownNodeTerm } from "./shown-values.ts";
-import { allowsComparison, validateTolerations } from "./tolerations.ts";
 
 const UPDATABLE = [
   "`spec.containers[*].image`",
@@ -20,24 +18,14 @@ const UPDATABLE = [
   "`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)",
 ].join(",");
 
-/** Compat: kube-apiserver checks the annotations and the tolerations twice, and lists their errors twice. */
-function validateWrite(next: Pod, current: Pod, errors: FieldErrors, options: PodOptions): void {
-  validatePodFields(next, errors, options);
-  validateAnnotationUpdates(next, current, errors);
-  validatePodAnnotations(next, "metadata.annotations", errors, options);
-}
-
 /** Images may change, the deadline may shrink, tolerations may be added and scheduling gates removed. */
 export function validatePodUpdate(next: Pod, current: Pod, { gates }: StrategyContext): FieldError[] {
   const errors = new FieldErrors();
-  const options = new PodOptions(gates, current);
   const [spec, old] = [next.spec, current.spec];
-  validateWrite(next, current, errors, options);
-  if (!validateContainerUpdates(spec, old, errors) || !validateDeadline(spec, old, errors))
-    return errors.list;
-  if (keepsTolerations(spec.tolerations, old.tolerations)) {
-    validateTolerations(spec.tolerations, "spec.tolerations", errors, allowsComparison(options));
-  } else {
+  validatePodFields(next, errors, new PodOptions(gates, current));
+  validateAnnotationUpdates(next, current, errors);
+  if (!validateContainerCounts(spec, old, errors) || !validateDeadline(spec, old, errors)) return errors.list;
+  if (!keepsTolerations(spec.tolerations, old.tolerations)) {
     errors.forbidden(
       "spec.tolerations",
       "existing toleration can not be modified except its tolerationSeconds",
@@ -83,19 +71,11 @@ function fixedPart(spec: PodSpec, old: PodSpec): object {
 }
 
 /** Returns whether the pod has as many containers as before. */
-function validateContainerUpdates(spec: PodSpec, old: PodSpec, errors: FieldErrors): boolean {
-  for (const list of ["containers", "initContainers"] as const) {
-    const containers = spec[list] ?? [];
-    if (containers.length !== (old[list]?.length ?? 0)) {
-      errors.forbidden(`spec.${list}`, "pod updates may not add or remove containers");
-      return false;
-    }
-    containers.forEach((container, index) => {
-      errors.requiredString(container, "image", `spec.${list}[${index}]`);
-      validateImagePadding(container, `spec.${list}[${index}]`, errors);
-    });
-  }
-  return true;
+function validateContainerCounts(spec: PodSpec, old: PodSpec, errors: FieldErrors): boolean {
+  const lists = ["containers", "initContainers"] as const;
+  const changed = lists.find((list) => spec[list]?.length !== old[list]?.length);
+  if (changed) errors.forbidden(`spec.${changed}`, "pod updates may not add or remove containers");
+  return changed === undefined;
 }
 
 /** Returns whether validation continues. */
@@ -172,7 +152,8 @@ export function validateEphemeralUpdate(next: Pod, current: Pod, { gates }: Stra
     errors.forbidden("[]", "static pods do not support ephemeral containers");
     return errors.list;
   }
-  validateWrite(next, current, errors, new PodOptions(gates, current));
+  validatePodFields(next, errors, new PodOptions(gates, current));
+  validateAnnotationUpdates(next, current, errors);
   const containers = new Map(next.spec.ephemeralContainers?.map((container) => [container.name, container]));
   for (const old of current.spec.ephemeralContainers ?? []) {
     const container = containers.get(old.name);
