@@ -37,5 +37,9 @@ export default cases({ alpha: true }, (c) => {
   covered.update("a resize covers the claims", { "resources.requests.cpu": "3" }, taking("cpu", "1"));
   covered.update("a request below the claims", { "resources.requests.cpu": "2" }, taking("cpu", "1"));
   covered.update("a limit below a container with its claims", { "resources.limits.cpu": "6" }, taking("cpu", "1"));
+  const pages = (limits: object) => covered.with({ "containers[0].resources.limits.hugepages-2Mi": "2Mi", resources: { limits: { cpu: "8", ...limits }, requests: { cpu: "4" } } });
+  pages({ "hugepages-2Mi": "8Mi" }).update("huge pages cover the claims", { "resources.limits.cpu": "9" }, taking("hugepages-2Mi", "4Mi"));
+  pages({}).update("huge pages that the pod does not limit", { "containers[0].resources.limits.memory": "1Gi" }, taking("hugepages-1Gi", "1Gi"));
+  claimed.status("an older kubelet keeps node resources", { [FIELD]: undefined }, { fromStatus: taking("cpu", "1").fromStatus });
   covered.update("huge pages below the claims", { "containers[0].resources": sized("1", "1Gi") }, taking("hugepages-2Mi", "4Mi"));
 });

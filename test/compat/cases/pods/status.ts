@@ -14,6 +14,8 @@ export default cases({}, (c) => {
   pod.with({ "/spec.nodeName": "n" }).status("a bound pod is nominated", { nominatedNodeName: "a" });
   writes([{ podIP: "10.0.0.1" }, { podIPs: ips("10.0.0.1", "FD00::1") }, { podIP: "10.0.0.2", podIPs: ips("10.0.0.1", "fd00::1") }, { podIPs: ips("10.0.0.1", "10.0.0.2") }, { podIPs: ips("10.0.0.1", "fd00::1", "fd00::2") }, { podIPs: ips("10.0.0.1", "x") }, { podIPs: ips("") }, { podIP: "010.0.0.1" }]);
   writes([{ hostIP: "x" }, { hostIPs: ips("10.0.0.1") }, { hostIP: "FD00::1", hostIPs: ips("FD00::1", "10.0.0.1") }, { hostIP: "x", hostIPs: ips("x", "10.0.0.1") }, { hostIP: "::1", hostIPs: ips("::1", "::2") }]);
+  pod.status("addresses that the pod has already", { phase: "Running" }, { fromStatus: { "status.hostIP": "10.0.0.1", "status.hostIPs": ips("10.0.0.1"), "status.ephemeralContainerStatuses": [running("e")] } });
+  pod.get("the status subresource", { sub: "status" });
   const users = [running("app", { user: { linux: { uid: 2 ** 32, gid: 2 ** 31, supplementalGroups: [1, -1] } } }), running("b", { user: {} }), running("c", { user: { linux: { uid: 2 ** 32 - 1, gid: 0 } } })];
   for (const name of ["linux", "windows"]) pod.with({ "/spec.os.name": name }).status(`users on ${name}`, { containerStatuses: users, initContainerStatuses: users, ephemeralContainerStatuses: users });
 
@@ -51,5 +53,5 @@ export default cases({}, (c) => {
     shown.table(`the row: ${title}`);
   }
   shown.status("a status to select", { status: { phase: "Running", podIP: "10.0.0.1" } });
-  for (const fieldSelector of ["spec.nodeName=n", "spec.host=n", "status.phase=Running", "status.podIP=10.0.0.1", "status.podIPs=10.0.0.1", "spec.hostNetwork=false,spec.nodeName=n", "status.hostIP=a"]) shown.list({ fieldSelector });
+  for (const fieldSelector of ["spec.nodeName=n", "spec.host=n", "status.phase=Running", "status.podIP=10.0.0.1", "status.podIPs=10.0.0.1", "spec.hostNetwork=false,spec.nodeName=n", "status.hostIP=a"]) shown.list(`fieldSelector=${encodeURIComponent(fieldSelector)}`);
 });

@@ -1,4 +1,4 @@
-import { cases } from "../../src/cases.ts";
+import { cases, times } from "../../src/cases.ts";
 import { container, POD } from "./base.ts";
 
 const PODS = "/api/v1/namespaces/{ns}/pods";
@@ -38,6 +38,11 @@ export default cases({}, (c) => {
   pending.post("a dry eviction", "eviction", eviction("pending", { dryRun: ["All"] }));
   pending.post("an eviction", "eviction", eviction("pending", { gracePeriodSeconds: 100 }));
   pending.get("the evicted pod");
+  pending.post("an eviction of a terminating pod", "eviction", { ...eviction("pending", { gracePeriodSeconds: 50 }), apiVersion: "policy/v1beta1" });
+  pending.post("a binding of a terminating pod", "binding", binding("pending", { name: "m" }));
+  c.request("an eviction of no pod", `POST ${PODS}/none/eviction`, eviction("none"));
+  c.request("the log of no pod", `GET ${PODS}/none/log`);
+  given("unguarded", { nodeName: "n" }, ready("True")).post("an eviction without a budget", "eviction", eviction("unguarded", { dryRun: ["All"] }), { query: "dryRun=All" });
   const budgets: Record<string, [status: object, isReady: string, spec?: object]> = {
     unobserved: [{}, "True"],
     allowing: [{ observedGeneration: 1, disruptionsAllowed: 1 }, "True"],
@@ -45,13 +50,15 @@ export default cases({}, (c) => {
     healthy: [{ observedGeneration: 1, desiredHealthy: 1, currentHealthy: 2 }, "True"],
     unready: [{ observedGeneration: 1, desiredHealthy: 1, currentHealthy: 1 }, "False"],
     lenient: [{ observedGeneration: 1 }, "False", { unhealthyPodEvictionPolicy: "AlwaysAllow" }],
+    explained: [{ observedGeneration: 1, desiredHealthy: 1, currentHealthy: 2, conditions: [{ type: "DisruptionAllowed", status: "False", reason: "Other", message: "m", lastTransitionTime: "2020-01-01T00:00:00Z" }] }, "True"],
+    crowded: [{ observedGeneration: 1, disruptionsAllowed: 1, disruptedPods: Object.fromEntries(times(2001, (n) => [`p${n}`, "2020-01-01T00:00:00Z"])) }, "True"],
     failing: [{ observedGeneration: 1, conditions: [{ type: "DisruptionAllowed", status: "False", reason: "SyncFailed", message: "m", lastTransitionTime: "2020-01-01T00:00:00Z" }] }, "True"],
   };
   const budget = (name: string, app: string, status: object, spec = {}) => c.given({ apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata: { name }, spec: { minAvailable: 1, selector: { matchLabels: { app } }, ...spec }, status });
   for (const [name, [status, isReady, spec]] of Object.entries(budgets)) {
     const stored = budget(name, name, status, spec);
     given(name, { nodeName: "n" }, ready(isReady), { labels: { app: name } }).post(`an eviction under a budget: ${name}`, "eviction", eviction(name));
-    stored.get(`the budget: ${name}`, { only: ["status"] });
+    stored.get(`the budget: ${name}`, { only: ["status"], quiet: name === "crowded" });
   }
   budget("second", "healthy", {});
   c.request("an eviction under two budgets", `POST ${PODS}/healthy/eviction`, eviction("healthy"));

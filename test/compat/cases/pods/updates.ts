@@ -1,5 +1,5 @@
 import { cases } from "../../src/cases.ts";
-import { container, MIRROR, POD, REQUIRED, sized } from "./base.ts";
+import { container, MIRROR, POD, PREFERRED, REQUIRED, sized } from "./base.ts";
 
 const is = (key: string, ...values: string[]) => ({ key, operator: "In", values });
 const APPARMOR = "/metadata.annotations[container.apparmor.security.beta.kubernetes.io/app]";
@@ -17,6 +17,15 @@ export default cases({}, (c) => {
   updates(pod.with({ activeDeadlineSeconds: 10 }), [{ activeDeadlineSeconds: 9 }, { activeDeadlineSeconds: 11, hostname: "a" }, { activeDeadlineSeconds: undefined }]);
   pod.with({ resources: sized("2", "2Gi") }).update("a client that drops pod-level resources", { resources: undefined });
   pod.with({ "/metadata.labels.app": "a", topologySpreadConstraints: [{ maxSkew: 1, topologyKey: "k", whenUnsatisfiable: "DoNotSchedule", labelSelector: {}, matchLabelKeys: ["app"] }] }).update("merged label keys stay", { "/metadata.labels.app": "b" });
+
+  const term = { topologyKey: "k", labelSelector: { matchLabels: { a: "b" } } };
+  const terms = { [REQUIRED]: [term], [PREFERRED]: [{ weight: 1, podAffinityTerm: term }] };
+  const rich = pod.with({ automountServiceAccountToken: true, hostUsers: false, affinity: { podAffinity: terms, podAntiAffinity: terms }, volumes: [{ name: "i", image: { reference: "a" } }], "securityContext.sysctls": [{ name: "net.a", value: "1" }], "containers[0].resources.limits.hugepages-2Mi": "2Mi", "containers[0].securityContext": { allowPrivilegeEscalation: false, capabilities: { add: ["NET_ADMIN"] } }, "initContainers[0].resizePolicy": [{ resourceName: "cpu", restartPolicy: "NotRequired" }], "initContainers[0].securityContext.allowPrivilegeEscalation": true });
+  rich.update("a valid pod earns no exceptions", { hostNetwork: true, [`affinity.podAffinity.${REQUIRED}[0].labelSelector.matchExpressions`]: [is("a", "b c")], "volumes[0].image.reference": "", "containers[0].resources.limits.hugepages-2Mi": "3Mi", "containers[0].securityContext.capabilities.add": ["CAP_SYS_ADMIN"], "initContainers[0].resizePolicy[0].restartPolicy": "RestartContainer" });
+  rich.update("a token without a service account", { serviceAccountName: undefined, serviceAccount: undefined, "volumes[1]": { name: "t", projected: { sources: [{ serviceAccountToken: { path: "../t" } }] } } }, { from: { "spec.automountServiceAccountToken": false } });
+  pod.update("a pod that Go writes back", { "/metadata.labels.a": "b" }, { protobuf: true });
+  pod.update("an update without a version", { "/metadata.resourceVersion": undefined, "/metadata.labels.a": "b" });
+  for (const sub of ["resize", "ephemeralcontainers"]) pod.get(`the ${sub} subresource`, { sub });
 
   const gated = pod.with({ schedulingGates: [{ name: "a" }, { name: "b" }] });
   const TERMS = `affinity.nodeAffinity.${REQUIRED}.nodeSelectorTerms`;
@@ -46,5 +55,8 @@ export default cases({}, (c) => {
   pod.with({ os: { name: "windows" } }).update("a Windows pod is resized", {}, resize);
   c.kind(POD).with(MIRROR).update("a mirror pod is resized", {}, resize);
   for (const resources of [undefined, {}]) pod.update(`a resize of a running container with resources ${JSON.stringify(resources)}`, { "containers[0].resources.limits.cpu": "2" }, { ...resize, fromStatus: { "status.containerStatuses": [{ name: "app", state: { running: {} }, resources }] } });
+  pod.update("a resize swaps a resource", { "containers[0].resources.limits": { cpu: "1", "ephemeral-storage": "1" } }, resize);
+  pod.apply("a resize by apply", { containers: [{ name: "app", resources: { limits: { cpu: "3" } } }] }, { ...resize, force: true });
+  pod.apply("an ephemeral container by apply", { ephemeralContainers: [container("e")] }, { sub: "ephemeralcontainers" });
   pod.patch("a resize by patch", { spec: { containers: [{ name: "app", resources: { limits: { cpu: "3" } } }] } }, resize);
 });

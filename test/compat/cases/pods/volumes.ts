@@ -62,6 +62,7 @@ export default cases({}, (c) => {
   projections("certificates", [{ maxExpirationSeconds: 3599, keyType: "DSA" }, { maxExpirationSeconds: 8_000_000 }, { signerName: "kubernetes.io/a", maxExpirationSeconds: 90_000 }, { userAnnotations: { plain: "a" } }, { userAnnotations: { "a.b/c": long(270_000) } }].map((more, index) => ({ podCertificate: { ...SIGNER, keyPath: `/${index}`, ...more } })));
   projections("overlapping projections", [{ secret: { name: "s", items: items("a/b", "x") } }, {}, { configMap: { name: "c", items: items("a") } }, { downwardAPI: { items: files("a/b/c", "a-b") } }, { serviceAccountToken: { path: "x/" } }, { clusterTrustBundle: { signerName: "a.b/c", path: "x/y" } }, { clusterTrustBundle: { name: "n", path: "k" } }, { podCertificate: { ...SIGNER, keyPath: "k/1", credentialBundlePath: "k/2", certificateChainPath: "k/3" } }, { secret: { name: "all" } }]);
   pod.create("overlapping items", { volumes: volumesOf([{ secret: { secretName: "s", items: items("a", "a/", "ab") } }, { configMap: { name: "c", items: items("a/b", "a/c", "a") } }, { downwardAPI: { items: files("a", "a/b") } }]) });
+  template.create("a path of slashes and an empty list of items", { volumes: volumesOf([{ configMap: { name: "c", items: [] } }, { downwardAPI: { items: files("a//", "a/./b") } }]) });
   template.create("a template's ephemeral volume and token", { volumes: volumesOf([{ ephemeral: VALID.ephemeral }, { projected: { sources: [{ serviceAccountToken: { path: "t" } }] } }]) });
 
   const mounting = pod.with({ volumes: [{ name: "dir" }, { name: "disk", persistentVolumeClaim: { claimName: "c" } }, { name: "own", ephemeral: VALID.ephemeral }, { name: "Bad" }] });
@@ -70,5 +71,6 @@ export default cases({}, (c) => {
   mounts("propagation", ["", "Both", "Bidirectional", "None", "HostToContainer"].map((mountPropagation) => ({ mountPropagation })));
   mounts("recursiveReadOnly", [{ recursiveReadOnly: "Yes" }, { recursiveReadOnly: "Enabled" }, { recursiveReadOnly: "IfPossible", readOnly: true, mountPropagation: "HostToContainer" }, { recursiveReadOnly: "Disabled" }, { recursiveReadOnly: "Enabled", readOnly: true, mountPropagation: "None" }]);
   mounting.create("devices", { "containers[0].volumeMounts": [{ name: "disk", mountPath: "/m" }], "containers[0].volumeDevices": [{}, {}, { name: "dir", devicePath: "/a" }, { name: "none", devicePath: "/a" }, { name: "disk", devicePath: "/../b" }, { name: "own", devicePath: "/m" }, { name: "own", devicePath: "/../b" }] });
+  mounting.create("a mount at the path of a device", { "containers[0].volumeMounts": [{ name: "dir", mountPath: "/m" }], "containers[0].volumeDevices": [{ name: "disk", devicePath: "/m" }] });
   pod.create("a privileged container mounts both ways", { volumes: [{ name: "dir" }], "containers[0].securityContext.privileged": true, "containers[0].volumeMounts": [{ name: "dir", mountPath: "/a", mountPropagation: "Bidirectional" }] });
 });

@@ -1,4 +1,4 @@
-/** `--allow-privileged=false`: no privileged container in a pod, nor in a template of pods. */
+/** `--allow-privileged=false`: no privileged or HostProcess container in a pod, nor in a template of pods. */
 import { forbidden, invalidObject, isTrueIn, type JsonObject, objectIn } from "@quorate/object";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
 import { containersOf } from "./pod-containers.ts";
@@ -21,10 +21,18 @@ export class DenyPrivileged implements AdmissionPlugin {
   validate(request: AdmissionRequest): void {
     const path = pathToPod(request)!;
     const pod = path.reduce<JsonObject>(objectIn, request.object as unknown as JsonObject);
-    const errors = containersOf(objectIn(pod, "spec"))
+    const spec = objectIn(pod, "spec");
+    const errors = containersOf(spec)
       .filter(({ container }) => isTrueIn(container.securityContext, "privileged"))
       .map(({ field }) => [...path, field, "securityContext.privileged"].join("."))
       .map((field) => forbidden(field, "disallowed by cluster policy"));
+    const hostProcessOf = (owner: JsonObject) =>
+      objectIn(owner.securityContext, "windowsOptions").hostProcess;
+    if (containersOf(spec).some(({ container }) => hostProcessOf(container) ?? hostProcessOf(spec))) {
+      errors.push(
+        forbidden([...path, "spec"].join("."), "hostProcess containers are disallowed by cluster policy"),
+      );
+    }
     if (errors.length > 0) throw invalidObject(request.resource, request.object!.metadata.name ?? "", errors);
   }
 }
