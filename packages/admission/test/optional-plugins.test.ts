@@ -264,6 +264,11 @@ test(
         spec: { template: { spec } },
       };
       t.is(await messageOf(t, () => admit(job)), `Job.batch "j" is invalid: spec.template.${why}`);
+      const onHost = {
+        containers: [{ name: "c" }],
+        securityContext: { windowsOptions: { hostProcess: true } },
+      };
+      t.regex(await messageOf(t, () => admit(pod(onHost))), /spec: Forbidden: hostProcess containers/);
       await t.notThrowsAsync(admit(pod()));
     },
     { allowsPrivileged: false },

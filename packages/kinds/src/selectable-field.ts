@@ -5,7 +5,6 @@
 
 import { lookupTable } from "@quorate/base";
 import type { JsonValue } from "@quorate/object";
-import type { PodIP } from "@quorate/schema/api/core/v1";
 
 const ZERO_TEXTS: Readonly<Record<string, string>> = lookupTable({
   "spec.unschedulable": "false",
@@ -25,7 +24,8 @@ type ValueAt = (path: string) => JsonValue | undefined;
 const SPECIAL: Readonly<Record<string, (valueAt: ValueAt) => string>> = lookupTable({
   "Event source": (at) => textOf(at("source.component"), "") || textOf(at("reportingComponent"), ""),
   "Job status.successful": (at) => textOf(at("status.succeeded"), "0"),
-  "Pod status.podIPs": (at) => (at("status.podIPs") as PodIP[] | undefined)?.[0]?.ip ?? "",
+  // Compat: kube-apiserver accepts this field, but never gives it a value.
+  "Pod status.podIPs": () => "",
 });
 
 /** The text of a selectable field of a stored object; "" where it is absent. */
