@@ -1,5 +1,13 @@
 /** Validation of updates of a pod and of its ephemeral containers. */
-import { type FieldError, goQuote, JsonSet, ownField, rangeText, semanticEqual } from "@quorate/object";
+import {
+  type FieldError,
+  goQuote,
+  JsonSet,
+  jsonEqual,
+  ownField,
+  rangeText,
+  semanticEqual,
+} from "@quorate/object";
 import { FieldErrors, type StrategyContext } from "@quorate/schema";
 import type { NodeSelectorTerm, Pod, PodSpec, Toleration } from "@quorate/schema/api/core/v1";
 import { REQUIRED } from "../affinity-terms.ts";
@@ -32,7 +40,7 @@ export function validatePodUpdate(next: Pod, current: Pod, { gates }: StrategyCo
     );
   }
   if (spec.schedulingGates) validateGateUpdates(spec, old, errors);
-  if (semanticEqual(spec, old)) return errors.list;
+  if (jsonEqual(spec, old)) return errors.list;
   if (old.schedulingGates) validateNarrowing(spec, old, errors);
   const changed = differingFields(fixedPart(spec, old), fixedPart(old, old), "spec.");
   if (changed)
