@@ -1,5 +1,5 @@
 /** Warnings of a pod's containers: duplicate variables, conflicting ports, fractional bytes. */
-import { addToGroup, goQuote, Quantity } from "@quorate/object";
+import { addToGroup, goQuote, objectJson, Quantity } from "@quorate/object";
 import type { Container, ContainerPort, PodSpec } from "@quorate/schema/api/core/v1";
 import { forEachContainer, someContainer } from "./containers.ts";
 
@@ -80,7 +80,7 @@ function numberWarnings(ports: readonly PlacedPort[]): string[] {
       const shown = `{Name:${name} HostPort:0 ContainerPort:${containerPort} Protocol:${protocol} HostIP:${hostIP}}`;
       warnings.push(`${field}: hostIP set without hostPort: ${shown}`);
     }
-    const number = JSON.stringify([containerPort, protocol]);
+    const number = objectJson([containerPort, protocol]);
     const onHost = `${number}${hostPort}`;
     const onAddress = `${onHost}/${hostIP}`;
     const sameHostPort = hostIP === "" ? [onHost] : [onAddress, `${onHost}/`];

@@ -1,5 +1,5 @@
 /** Validation of the annotations of pods and pod templates that stand for fields. */
-import { goJsonError, goQuote, isObject, ownField } from "@quorate/object";
+import { goJsonError, goQuote, isObject, ownField, parseJson } from "@quorate/object";
 import type { FieldErrors } from "@quorate/schema";
 import type { PodTemplateSpec, SeccompProfile, Toleration } from "@quorate/schema/api/core/v1";
 import { APPARMOR_PREFIX, LOCALHOST, MIRROR, POD_SECCOMP, SECCOMP_PREFIX } from "../annotations.ts";
@@ -81,7 +81,7 @@ function wrongType(value: unknown, target: string): string {
 function parseTolerations(text: string): Toleration[] | string {
   let list: unknown;
   try {
-    list = JSON.parse(text) ?? [];
+    list = parseJson(text) ?? [];
   } catch {
     return goJsonError(text);
   }
@@ -93,7 +93,11 @@ function parseTolerations(text: string): Toleration[] | string {
     for (const [name, value] of Object.entries(item ?? {})) {
       const [key, goName, goType] = TOLERATION_FIELDS.get(name.toLowerCase()) ?? [];
       if (key === undefined || value === null) continue;
-      if (goType === "int64" ? !Number.isInteger(value) : typeof value !== "string") {
+      if (
+        goType === "int64"
+          ? !(Number.isInteger(value) || typeof value === "bigint")
+          : typeof value !== "string"
+      ) {
         return wrongType(value, `struct field Toleration.${goName} of type ${goType}`);
       }
       Object.assign(toleration, { [key]: value });

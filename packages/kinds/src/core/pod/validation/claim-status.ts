@@ -1,5 +1,5 @@
 /** Validation of what a pod's status says about resource claims and allocated devices. */
-import { checkDns1123Subdomain, ownField, Quantity } from "@quorate/object";
+import { checkDns1123Subdomain, objectJson, ownField, Quantity } from "@quorate/object";
 import type { FieldErrors } from "@quorate/schema";
 import type {
   Container,
@@ -66,7 +66,7 @@ function validateExtendedClaim(
       );
     }
     errors.label(`${field}.requestName`, requestName);
-    const identity = JSON.stringify([containerName, resourceName, requestName]);
+    const identity = objectJson([containerName, resourceName, requestName]);
     if (seen.has(identity)) {
       for (const key of ["containerName", "resourceName", "requestName"] as const) {
         errors.duplicate(`${at}.${key}`, mapping[key]);

@@ -49,7 +49,7 @@ export function validateNodeSelectorTerm(
 }
 
 /** A requirement on a label. */
-export function validateNodeSelectorRequirement(
+function validateNodeSelectorRequirement(
   { key, operator, values = [] }: NodeSelectorRequirement,
   field: string,
   errors: FieldErrors,

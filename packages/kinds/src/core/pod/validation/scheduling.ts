@@ -1,5 +1,5 @@
 /** Validation of affinity and topology spread constraints. */
-import { checkDns1123Label } from "@quorate/object";
+import { checkDns1123Label, objectJson } from "@quorate/object";
 import { FieldErrors, POINTER } from "@quorate/schema";
 import type {
   Affinity,
@@ -143,7 +143,7 @@ export function validateTopologySpread(
   errors: FieldErrors,
   options: PodOptions,
 ): void {
-  const pairs = constraints.map((one) => JSON.stringify([one.topologyKey, one.whenUnsatisfiable]));
+  const pairs = constraints.map((one) => objectJson([one.topologyKey, one.whenUnsatisfiable]));
   const lastIndexes = new Map(pairs.map((pair, index) => [pair, index]));
   const validateKeys = keyCheckOf(options);
   constraints.forEach((constraint, index) => {
