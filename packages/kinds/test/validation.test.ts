@@ -26,12 +26,8 @@ function findingsOf(group: string, kind: string, body: Body, name = "a"): string
   )!;
   const metadata = { name, ...(table.namespaced ? { namespace: "ns" } : {}) };
   const object = { apiVersion: group === "" ? "v1" : `${group}/v1`, kind, metadata, ...body };
-  return strategyFor(table)
-    .validateCreate(
-      kind === "Pod" || kind === "Job" ? decoded(object) : (object as KubernetesObject),
-      context,
-    )
-    .map(textOf);
+  const read = kind === "Pod" || kind === "Job" ? decoded(object) : (object as KubernetesObject);
+  return strategyFor(table).validateCreate(read, context).map(textOf);
 }
 
 /** The field errors of a change from one body to another. */

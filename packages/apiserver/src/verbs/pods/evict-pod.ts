@@ -131,7 +131,9 @@ async function remove(eviction: Eviction, resourceVersion: string | undefined): 
       // Safety: another pod of the name must not be marked; the deletion below rejects.
       if (preconditions.uid !== undefined && preconditions.uid !== metadata.uid) return pod!;
       if (version && version !== metadata.resourceVersion) {
-        const why = `the ResourceVersion in the precondition (${version}) does not match the ResourceVersion in record (${metadata.resourceVersion})`;
+        const why =
+          `the ResourceVersion in the precondition (${version}) does not match ` +
+          `the ResourceVersion in record (${metadata.resourceVersion})`;
         throw conflict({ group: "", resource: "Pod" }, name, `${why}. The object might have been modified`);
       }
       const status = pod!.status ?? {};
