@@ -23,7 +23,7 @@ export function isJsonNumber(value: unknown): value is number | bigint {
   return typeof value === "number" || typeof value === "bigint";
 }
 
-/** Whether Go holds the value as an int64. A request may also have a whole double such as `1e18`: that is not. */
+/** Whether Go holds the value as an int64. A whole double in a request, such as `1e18`, is none. */
 export function isInt64(value: unknown): value is number | bigint {
   return typeof value === "bigint" || Number.isSafeInteger(value);
 }

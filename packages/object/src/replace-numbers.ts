@@ -1,4 +1,4 @@
-/** Rewrites the numbers of a JSON text. Node 20 has neither `JSON.rawJSON` nor a reviver that sees the text. */
+/** Rewrites numbers in JSON. Node 20 has neither `JSON.rawJSON` nor source text in a reviver. */
 import { stringEnd } from "./string-end.ts";
 
 const NUMBER = /[-+.\deE]+/y;

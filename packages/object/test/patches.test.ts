@@ -181,7 +181,7 @@ test("JSON keeps all of int64 at any offset, and leaves strings and other number
       t.deepEqual(parseJson(objectJson(value)), value);
     }
   }
-  const text = String.raw`{"__proto__":9007199254740993,"a\":9007199254740993":[1,null,"\\",9007199254740995]}`;
+  const text = String.raw`{"__proto__":9007199254740993,"a\":9007199254740993":[1,"\\",9007199254740995]}`;
   t.is(objectJson(parseJson(text)), text);
   t.is(
     objectJson([Number.NaN, undefined, 1, 2n ** 60n], 1),

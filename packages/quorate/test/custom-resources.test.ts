@@ -106,7 +106,7 @@ test("a rejected apply names the wrong field, and none of the free ones beside i
   await t.throwsAsync(applying, { message: /\): .metadata.colour: field not declared in schema$/ });
 });
 
-test("an int64 is exact through the client, a mutating webhook and a watch, and keys are sorted", async (t) => {
+test("an int64 is exact through the client, a webhook and a watch, and keys are sorted", async (t) => {
   const plane = await open(t);
   const { client } = plane;
   const n = 1_700_000_000_123_456_789n;

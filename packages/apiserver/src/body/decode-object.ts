@@ -180,7 +180,7 @@ export async function decodeObject(
   return withDefaults(api, object, kind);
 }
 
-/** The result of `parseWholeFloats`, for a second `check`; undefined for custom resources, which allow them. */
+/** `parseWholeFloats` for a second `check`; undefined for custom resources, which allow them. */
 export function wholeFloatsOf(api: Api, json: string, kind: GroupVersionKind): unknown {
   return api.schema.kindOf(kind).versions === undefined ? parseWholeFloats(json) : undefined;
 }

@@ -1,4 +1,4 @@
-/** The versions in which kube-apiserver can decode a built-in kind, including those that it no longer serves. */
+/** The versions in which kube-apiserver can decode a built-in kind, served or not. */
 import type { GroupVersionKind } from "@quorate/object";
 import { parseApiVersion, type SchemaRegistry } from "@quorate/schema";
 

@@ -121,7 +121,7 @@ export class PatchBody {
     return this.#patched(base as unknown as JsonObject);
   }
 
-  /** Compat: JSON and merge patches keep the text of a number, so `1.0` is no integer, as in a whole object. */
+  /** Compat: JSON and merge patches keep the text of a number, so `1.0` is no integer. */
   #rejectWholeFloats(base: JsonObject): void {
     const patch = wholeFloatsOf(this.#api, this.#text, this.#kind);
     if (patch === undefined) return;
@@ -161,7 +161,7 @@ export class PatchBody {
 
   /**
    * Compat: the result of a strategic patch is read as the endpoint's kind whatever it says; Ansible sends
-   * `kind: Deployment` to `/scale`. Other patches may remove a built-in kind, or name another of its versions.
+   * `kind: Deployment` to `/scale`. Other patches may remove a built-in kind, or name another version.
    */
   #isTypeIgnored({ kind, apiVersion }: JsonObject): boolean {
     if (this.#type === "strategic") return true;

@@ -2,7 +2,15 @@
  * Conversion of HorizontalPodAutoscalers: autoscaling/v1 has only CPU utilization, so the other v2 fields
  * round-trip through annotations.
  */
-import { goJson, isObject, type JsonObject, type JsonValue, type ObjectMeta, setOwn } from "@quorate/object";
+import {
+  goJson,
+  isObject,
+  type JsonObject,
+  type JsonValue,
+  type ObjectMeta,
+  parseJson,
+  setOwn,
+} from "@quorate/object";
 import { checkObject, type SchemaRegistry } from "@quorate/schema";
 import type * as v1 from "@quorate/schema/api/autoscaling/v1";
 import type * as v2 from "@quorate/schema/api/autoscaling/v2";
@@ -132,7 +140,7 @@ function normalize(schema: SchemaRegistry | undefined, type: string, value: unkn
 function read<T>(annotation: string | undefined, decode: (value: JsonValue) => T): T | undefined {
   if (annotation === undefined) return undefined;
   try {
-    return decode(JSON.parse(annotation) as JsonValue);
+    return decode(parseJson(annotation) as JsonValue);
   } catch {
     return undefined;
   }

@@ -2,6 +2,8 @@
  * Strategy of CertificateSigningRequests (CSRs): the requester is the authenticated user, the spec is
  * immutable, approvals change only through their subresource, and the server timestamps the conditions.
  */
+
+import { objectJson } from "@quorate/object";
 import type { KindRules } from "@quorate/schema";
 import type {
   CertificateSigningRequest,
@@ -52,7 +54,7 @@ function keepApprovals(conditions: Condition[], old: readonly Condition[]): void
 
 /** A condition whose status stays keeps its transition time. */
 function fillTimes(conditions: readonly Condition[], old: readonly Condition[], now: string): void {
-  const stateOf = ({ type, status }: Condition) => JSON.stringify([type, status]);
+  const stateOf = ({ type, status }: Condition) => objectJson([type, status]);
   const transitions = new Map(old.map((one) => [stateOf(one), one.lastTransitionTime]));
   for (const condition of conditions) {
     condition.lastUpdateTime ??= now;

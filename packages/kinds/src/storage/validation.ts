@@ -10,6 +10,7 @@ import {
   type KubernetesObject,
   numberIn,
   objectIn,
+  objectJson,
   objectsIn,
   Quantity,
   stringIn,
@@ -37,7 +38,7 @@ export function validateStorageClass(object: KubernetesObject): FieldError[] {
 
 /** No two topologies are equal, and none repeats a key. */
 function validateTopologies(topologies: readonly JsonObject[], errors: FieldErrors): void {
-  const seen = new Set([JSON.stringify([])]);
+  const seen = new Set([objectJson([])]);
   topologies.forEach((topology, index) => {
     const path = `allowedTopologies[${index}].matchLabelExpressions`;
     const byKey = new Map<string, string[]>();
@@ -55,7 +56,7 @@ function validateTopologies(topologies: readonly JsonObject[], errors: FieldErro
       if (byKey.has(key)) errors.duplicate(`${at}.key`, key);
       byKey.set(key, [...distinct].sort());
     });
-    const text = JSON.stringify([...byKey].sort(([a], [b]) => (a < b ? -1 : 1)));
+    const text = objectJson([...byKey].sort(([a], [b]) => (a < b ? -1 : 1)));
     if (seen.has(text)) errors.duplicate(path, "");
     seen.add(text);
   });

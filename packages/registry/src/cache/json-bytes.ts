@@ -5,7 +5,7 @@
  */
 
 import { BoundedCache } from "@quorate/base";
-import { parseJson } from "@quorate/object";
+import { objectJson, parseJson } from "@quorate/object";
 import { isAt } from "./stored-bytes.ts";
 
 const QUOTE = 0x22;
@@ -29,7 +29,7 @@ class JsonPath {
   constructor(text: string) {
     this.text = text;
     this.#names = text.split(".");
-    this.#keys = this.#names.map((name) => Buffer.from(JSON.stringify(name)));
+    this.#keys = this.#names.map((name) => Buffer.from(objectJson(name)));
   }
 
   /** The offset of the value in the document `json`; -1 if it is absent. */

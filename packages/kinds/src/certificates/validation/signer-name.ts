@@ -1,6 +1,6 @@
 /** Validation of signer names (`example.com/name`), for all kinds that have one. */
 
-import { checkDns1123Label, checkDns1123Subdomain } from "@quorate/object";
+import { checkDns1123Label, checkDns1123Subdomain, objectJson } from "@quorate/object";
 import type { FieldErrors } from "@quorate/schema";
 
 const DOMAIN_BYTES_MAX = 253;
@@ -38,7 +38,7 @@ function validateSegments(
   for (const segment of text.split(".")) {
     const bad = check(segment);
     for (const detail of bad) {
-      errors.invalid(field, text, `validating label ${JSON.stringify(segment)}: ${detail}`);
+      errors.invalid(field, text, `validating label ${objectJson(segment)}: ${detail}`);
     }
     if (bad.length > 0) return;
   }

@@ -8,6 +8,7 @@ import {
   isTrueIn,
   jsonEqual,
   type KubernetesObject,
+  parseJson,
   stringIn,
   stringMapIn,
 } from "@quorate/object";
@@ -104,7 +105,7 @@ export function validateSecret(object: KubernetesObject): FieldError[] {
 
 function validateDockerConfig(base64: string, key: string, errors: FieldErrors): void {
   try {
-    const value: unknown = JSON.parse(Buffer.from(base64, "base64").toString("utf8"));
+    const value: unknown = parseJson(Buffer.from(base64, "base64").toString("utf8"));
     if (typeof value === "object" && value !== null && !Array.isArray(value)) return;
   } catch {
     // Falls through: the text of kube-apiserver's JSON parser is all that is missing.

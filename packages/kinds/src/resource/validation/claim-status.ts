@@ -1,5 +1,5 @@
 /** Validation of the status of ResourceClaims: the allocation, its consumers and the devices' statuses. */
-import { addressText, type FieldError, goQuote, JsonSet, parseCidr } from "@quorate/object";
+import { addressText, type FieldError, goQuote, JsonSet, objectJson, parseCidr } from "@quorate/object";
 import { FieldErrors } from "@quorate/schema";
 import type {
   AllocatedDeviceStatus,
@@ -33,7 +33,7 @@ type DeviceReference = Pick<AllocatedDeviceStatus, "driver" | "pool" | "device" 
 
 /** What identifies a device, or one share of it. */
 export function deviceIdOf({ driver, pool, device, shareID = "" }: DeviceReference): string {
-  return JSON.stringify([driver, pool, device, shareID]);
+  return objectJson([driver, pool, device, shareID]);
 }
 
 /** The ids of the devices that a claim has been allocated. */
