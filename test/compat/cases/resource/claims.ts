@@ -75,6 +75,17 @@ export default cases({}, (c) => {
     held.status(`device status by ${name}`, { devices: [device] }, { as: name });
     r.status(`invalid allocation by ${name}`, { ...allocated, "status.allocation.devices.results[0].device": "D" }, { as: name });
   }
+  const account = `system:serviceaccount:${c.namespace}:default`;
+  const ofNode = { name: `${c.namespace}-node` };
+  c.given({ apiVersion: `${rbac}/v1`, kind: "ClusterRole", metadata: ofNode, rules: [rule("status", ["update"]), rule("driver", ["associated-node:update"])] });
+  c.given({ apiVersion: `${rbac}/v1`, kind: "ClusterRoleBinding", metadata: ofNode, roleRef: { apiGroup: rbac, kind: "ClusterRole", ...ofNode }, subjects: [account, "person"].map((name) => ({ kind: "User", name })) });
+  const onNodes = (nodeSelector: object) => status.using({ fromStatus: { ...allocated, "status.allocation.nodeSelector": nodeSelector } });
+  const boundTo = (node: string, as = account) => ({ as, headers: { "impersonate-extra-authentication.kubernetes.io%2fnode-name": node } });
+  for (const node of ["n", "m", "N"]) onNodes(onNode).status(`driver on node ${node}`, { devices: [device] }, boundTo(node));
+  onNodes(onNode).status("driver on no node", { devices: [device] }, { as: account });
+  onNodes(onNode).status("no service account", { devices: [device] }, boundTo("n", "person"));
+  const terms = { "two terms": [...onNode.nodeSelectorTerms, ...onNode.nodeSelectorTerms], labels: [{ matchExpressions: [{ key: "a", operator: "Exists" }] }], "another node": [{ matchFields: [{ key: "metadata.name", operator: "NotIn", values: ["n"] }] }] };
+  for (const [title, nodeSelectorTerms] of Object.entries(terms)) onNodes({ nodeSelectorTerms }).status(`allocated by ${title}`, { devices: [device] }, boundTo("n"));
   exactly.create("admin access in an invalid claim", { adminAccess: true, count: -1 });
 
   const deleted = c.given({ ...claim, metadata: { name: "deleted", finalizers: ["a.io/b"] }, status: { allocation: allocated["status.allocation"], reservedFor: [user] } });

@@ -4,6 +4,9 @@ import { long, type Script, times } from "../../src/cases.ts";
 export const V1 = "resource.k8s.io/v1";
 export const DRIVER = "gpu.example.com";
 export const UUID = "00000000-0000-4000-8000-00000000000a";
+const OFF = ["DeclarativeValidationBeta", "DRAConsumableCapacity", "DRADeviceBindingConditions", "DRADeviceTaintRules", "DRADeviceTaints", "DRAFractionalCapacityRange", "DRAPartitionableDevices"];
+/** A profile that serves Workloads and ResourcePoolStatusRequests, with the gates of single fields off. */
+export const GATES_OFF = { flags: [`--feature-gates=GenericWorkload=true,DRAResourcePoolStatus=true,${OFF.map((gate) => `${gate}=false`)}`, "--runtime-config=scheduling.k8s.io/v1beta1=true,resource.k8s.io/v1alpha3=true"] };
 export const request = { name: "gpu", exactly: { deviceClassName: "gpus" } };
 export const claim = { apiVersion: V1, kind: "ResourceClaim", spec: { devices: { requests: [request] } } };
 export const slice = { apiVersion: V1, kind: "ResourceSlice", spec: { driver: DRIVER, pool: { name: "p", generation: 1, resourceSliceCount: 1 }, nodeName: "n", devices: [{ name: "d" }] } };
@@ -57,7 +60,7 @@ export function versionCases(c: Script, version: string): void {
     subject.create(title);
     subject.create(`${title}, invalid`, { [list]: item });
     subject.create(`${title}, a name alone`, { [list]: { name: "z" } });
-    subject.update(`${title}, labelled`, { "metadata.labels.a": "b" });
+    subject.update(`${title}, labelled`, { "metadata.labels.a": "b", "metadata.resourceVersion": undefined });
     const name = `in-${version}`;
     c.given({ apiVersion, ...object, metadata: { name } });
     for (const other of ["v1", "v1beta1"]) c.request(`${title} as ${other}`, `GET /apis/resource.k8s.io/${other}/${path}/${name}`);

@@ -16,7 +16,8 @@ export default cases({}, (c) => {
   spec.with({ nodeName: undefined }).each("nodeSelector", [onNode, {}, { nodeSelectorTerms: [{}, {}] }]);
   spec.update("immutable", { driver: "a.io", "pool.name": "q", nodeName: undefined, allNodes: true });
   spec.update("generation", { "pool.generation": 2 });
-  spec.update("upper-case driver", { "pool.generation": 2 }, { from: { "spec.driver": "A.io" } });
+  spec.update("upper-case driver", { "pool.generation": 2, driver: "A.io" }, { from: { "spec.driver": "A.io" } });
+  spec.with({ nodeName: undefined, allNodes: true }).list("fieldSelector=spec.nodeName=,spec.pool.name=p");
   spec.create("129 devices", { devices: times(129, (i) => ({ name: `d${i}` })) });
   const taint = { key: "k", effect: "None" };
   const counters = { m: { value: "1" } };
@@ -58,7 +59,7 @@ export default cases({}, (c) => {
   k.create("class lists", { "spec.selectors": [{}], "spec.config": [{}, opaque(1, "")] });
   k.create("long class lists", { "spec.selectors": times(33, () => ({})), "spec.config": times(33, () => ({})) });
   k.each("spec.extendedResourceName", ["a.io/gpu", "", "gpu", "kubernetes.io/gpu", "requests.a.io/gpu", "a.io/a b"]);
-  k.update("class generation", { "spec.extendedResourceName": "a.io/gpu" });
+  k.update("class generation", { "metadata.resourceVersion": undefined, "spec.extendedResourceName": "a.io/gpu" });
   k.update("class selector", { "spec.selectors[+]": cel("1"), "spec.config[+]": opaque({ a: long(10 * 1024) }) });
   k.table("class");
   selectorCases(c);
