@@ -77,7 +77,10 @@ function dropFromTemplates(
 ): Drop<Workload> {
   const drop = (next: Templates, current: Templates | undefined): void => {
     next.podGroupTemplates?.forEach((template, index) => {
-      if (current?.podGroupTemplates?.[index]?.[field] === undefined) delete template[field];
+      if (current?.podGroupTemplates?.[index]?.[field]) return;
+      // This field has no omitempty.
+      if (field === "schedulingConstraints") template[field] = null;
+      else delete template[field];
     });
     const oldByName = new Map(current?.compositePodGroupTemplates?.map((one) => [one.name, one]));
     for (const template of next.compositePodGroupTemplates ?? []) {
