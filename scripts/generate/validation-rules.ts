@@ -1,13 +1,12 @@
 /**
  * Translates the `+k8s:` validation tags of one field into the rules that
- * packages/schema/src/validation/declarative/struct-validator.ts reads. Alpha tags are left out, since kube-apiserver
- * never reports their errors. An unknown tag throws.
+ * packages/schema/src/validation/declarative/struct-validator.ts reads. Alpha tags are left out, since
+ * kube-apiserver never reports their errors. An unknown tag throws.
  */
 import type { GoField, GoType } from "./go-structs.ts";
 
 /** Tags of other generators, and those that select what is validated rather than how. */
-const NOT_VALIDATION =
-  /^(deepcopy-gen|prerelease-lifecycle-gen|conversion-|openapi-|protobuf-gen|defaulter-gen|deprecated|validation-gen|supportsSubresource|isSubresource)/;
+const NOT_VALIDATION = /^(\w+(-lifecycle)?-gen|conversion-fn|openapi-|deprecated|(supports|is)Subresource)/;
 
 /** Tags that become a rule of the same name. */
 const PLAIN = new Set(

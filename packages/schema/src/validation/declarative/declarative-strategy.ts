@@ -45,7 +45,8 @@ export class DeclarativeStrategy extends RuleStrategy {
     current: KubernetesObject | undefined,
     { gates }: StrategyContext,
   ): FieldError[] {
-    // Compat: kube-apiserver lists equal errors once. Safety: a list that was cut short must stay recognisable.
+    // Compat: kube-apiserver lists equal errors once.
+    // Safety: a list that was cut short must stay recognisable.
     const handWritten = found.length > ERRORS_MAX ? found : dedupe(found);
     const version = this.#version;
     if (version === undefined) return handWritten;

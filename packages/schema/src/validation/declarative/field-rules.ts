@@ -19,7 +19,7 @@ export interface Validation {
   readonly isUpdate: boolean;
 }
 
-/** `value` and `old` are undefined for a nil pointer, and `old` also where the old object has no such place. */
+/** `value` and `old` are undefined for a nil pointer, `old` also if the old object has no such place. */
 export type Rule = (validation: Validation, path: string, value: unknown, old: unknown) => void;
 
 /** A word of the table, taken apart. */

@@ -48,7 +48,7 @@ function membersRule(members: readonly Member[], text: RuleText, count: "exactly
   });
 }
 
-/** `+k8s:ifMode`: a field is required or optional for one value of a discriminator, and otherwise forbidden. */
+/** `+k8s:ifMode`: a field is required or optional for one value of a discriminator, else forbidden. */
 export function modeRule([field, text]: TaggedField): Rule {
   const [discriminator = "", mode, presence] = text.argument.split(",");
   const { name } = field;
