@@ -2,6 +2,7 @@
  * Conversion of resource.k8s.io/v1beta1, where a request has the fields of `exactly` itself and a device has
  * its fields in `basic`. Later versions have the shape of v1.
  */
+import { lookupTable } from "@quorate/base";
 import type { JsonObject } from "@quorate/object";
 import type * as v1 from "@quorate/schema/api/resource/v1";
 import type * as v1beta1 from "@quorate/schema/api/resource/v1beta1";
@@ -48,8 +49,8 @@ function bothWays(kind: string, toV1: Convert, fromV1: Convert): Record<string, 
 }
 
 /** By `Kind from to`. */
-export const resourceConversions: Record<string, Conversion> = {
+export const resourceConversions: Record<string, Conversion> = lookupTable({
   ...bothWays("ResourceClaim", ofSpec(claimToV1), ofSpec(claimFromV1)),
   ...bothWays("ResourceClaimTemplate", ofSpec(ofSpec(claimToV1)), ofSpec(ofSpec(claimFromV1))),
   ...bothWays("ResourceSlice", ofSpec(sliceToV1), ofSpec(sliceFromV1)),
-};
+});
