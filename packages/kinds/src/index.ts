@@ -15,5 +15,6 @@ export {
   resourcesIn,
   resourcesOf,
 } from "./core/pod/resource-lists.ts";
-export { needsHealthPort, needsNodePort } from "./core/service/strategy.ts";
+export { clusterIpErrors } from "./core/service/cluster-ip-validation.ts";
+export { allocatesNodePorts, isHeadless, needsHealthPort, needsNodePort } from "./core/service/traits.ts";
 export { valueCountErrors } from "./generic/validation.ts";

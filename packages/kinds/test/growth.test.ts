@@ -136,7 +136,7 @@ test("an update with 20,000 wrong labels gets each error once, as many as a resp
 });
 
 test("addresses that an update may keep never hide a new wrong one, however many they are", (t) => {
-  const kept = times(ERRORS_MAX + 5, (i) => `old${i}`);
+  const kept = times(ERRORS_MAX + 5, (i) => `010.0.${i >> 8}.${i & 255}`);
   const spec = {
     type: "ClusterIP",
     sessionAffinity: "None",
@@ -146,7 +146,7 @@ test("addresses that an update may keep never hide a new wrong one, however many
   };
   const serviceOf = (externalIPs: string[]) => objectOf({ spec: { ...spec, externalIPs } });
   const { strategy } = kindOf("Service");
-  t.deepEqual(strategy.validateUpdate(serviceOf(["old0"]), serviceOf(kept), CONTEXT).map(textOf), []);
+  t.deepEqual(strategy.validateUpdate(serviceOf([kept[0]!]), serviceOf(kept), CONTEXT).map(textOf), []);
   t.not(strategy.validateUpdate(serviceOf([...kept, "new"]), serviceOf(kept), CONTEXT).length, 0);
 });
 

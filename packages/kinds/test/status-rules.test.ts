@@ -151,7 +151,7 @@ const cases: readonly Case[] = [
     },
     [
       `status.capacity.cpu: Invalid value: "-1": ${NEGATIVE}`,
-      'status.addresses[1]: Duplicate value: {"type":"a","address":"b"}',
+      'status.addresses[1]: Duplicate value: {"Type":"a","Address":"b"}',
     ],
   ],
   [

@@ -215,7 +215,8 @@ test("drivers have short names, nodes one network of each family", (t) => {
   ]);
   const taint = { key: "k", effect: "NoSchedule" };
   t.deepEqual(findingsOf("", "Node", { spec: { taints: [taint, taint] } }), [
-    'metadata.taints[1]: Duplicate value: {"key":"k","effect":"NoSchedule"}: taints must be ' +
+    'metadata.taints[1]: Duplicate value: {"Key":"k","Value":"","Effect":"NoSchedule","TimeAdded":null}: ' +
+      "taints must be " +
       "unique by key and " +
       "effect pair",
   ]);

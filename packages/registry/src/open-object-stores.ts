@@ -106,7 +106,17 @@ class KvObjectStores implements ObjectStores {
     });
     const cacheOf = (group: string, resource: string) => this.#directory.cacheOf(group, resource);
     this.#directory.open(
-      openServiceHooks({ root, clock, random, feed, cacheOf, serviceCidrs, nodePorts, loaded: started }),
+      openServiceHooks({
+        root,
+        gates: schema.gates,
+        clock,
+        random,
+        feed,
+        cacheOf,
+        serviceCidrs,
+        nodePorts,
+        loaded: started,
+      }),
     );
     feed.onRebuilt(() => {
       for (const watcher of this.#directory.watchers()) watcher.displace();

@@ -46,10 +46,7 @@ test("an address that is asked for is given once, and only within the range", as
     (await ask("10.0.0.1")).message ?? "",
     /failed to allocate IP 10\.0\.0\.1: provided IP is already allocated$/,
   );
-  t.regex(
-    (await ask("10.1.0.1")).message ?? "",
-    /not in the valid range\. The range of valid IPs is 10\.0\.0\.0\/24$/,
-  );
+  t.regex((await ask("10.1.0.1")).message ?? "", /the provided network does not match the current range$/);
   t.is((await ask("10.0.0.999")).code, 422);
 });
 

@@ -55,6 +55,7 @@ export { collectErrors, FieldErrors, type FieldName, POINTER } from "./validatio
 export {
   ANNOTATIONS_BYTES_MAX,
   anyName,
+  checkFinalizerName,
   IMMUTABLE,
   labelName,
   type NameCheck,

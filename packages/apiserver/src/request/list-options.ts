@@ -192,7 +192,7 @@ function restrictToName(selector: FieldSelector, name: string): FieldSelector {
 function requireKnownFields(selector: FieldSelector, resource: ResourceTable): FieldSelector {
   const { group, version, kind, namespaced, fieldSelectors, customKind } = resource;
   const hasOwnFields = fieldSelectors.length > 0 || customKind !== undefined;
-  // Compat: the list of a kind with fields of its own leaves out the namespace if it has none, and in one case.
+  // Compat: a kind with fields of its own has no namespace field if it is cluster-scoped, and in one case.
   const hasNamespace = !hasOwnFields || (namespaced && (customKind || kind !== "PodCertificateRequest"));
   const requirements = selector.requirements.map((requirement) => {
     const { field } = requirement;

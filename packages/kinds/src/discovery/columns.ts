@@ -1,20 +1,17 @@
 /** Printer columns of EndpointSlices. */
-
-import { hasField, numberIn, objectsIn, stringIn, stringsIn } from "@quorate/object";
+import type { EndpointSlice } from "@quorate/schema/api/discovery/v1";
 import { SHOWN_MAX } from "../core/service/columns.ts";
-import { ageCell, type CellPrinter, listWithMore, nameOf, or } from "../generic/columns.ts";
+import { ageCell, type CellPrinter, listWithMore, nameOf } from "../generic/columns.ts";
 
 /** The cells of an EndpointSlice, in the order of its columns. */
-export const endpointSliceCells: CellPrinter = (object, nowMs) => {
-  const ports = objectsIn(object, "ports").map((port) =>
-    hasField(port, "port") ? String(numberIn(port, "port")) : or(stringIn(port, "name"), "*"),
-  );
-  const addresses = objectsIn(object, "endpoints").flatMap((endpoint) => stringsIn(endpoint, "addresses"));
+export const endpointSliceCells: CellPrinter<EndpointSlice> = (slice, nowMs) => {
+  const ports = slice.ports?.map(({ port, name }) => String(port ?? name ?? "*")) ?? [];
+  const addresses = slice.endpoints?.flatMap((endpoint) => endpoint.addresses ?? []) ?? [];
   return [
-    nameOf(object),
-    stringIn(object, "addressType"),
-    listWithMore(ports, SHOWN_MAX, "<unset>"),
+    nameOf(slice),
+    slice.addressType,
+    listWithMore(ports, SHOWN_MAX, "") || "<unset>",
     listWithMore(addresses, SHOWN_MAX, "<unset>"),
-    ageCell(object, nowMs),
+    ageCell(slice, nowMs),
   ];
 };

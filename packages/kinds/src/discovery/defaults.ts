@@ -1,8 +1,8 @@
 /** Defaults of EndpointSlices. */
-import type { JsonObject } from "@quorate/object";
 import { type Defaulters, fillNil } from "@quorate/schema";
+import type { EndpointPort } from "@quorate/schema/api/discovery/v1";
 
-function endpointPort(port: JsonObject): void {
+function endpointPort(port: EndpointPort): void {
   fillNil(port, "name", "");
   fillNil(port, "protocol", "TCP");
 }

@@ -1,5 +1,7 @@
 /** The kinds of the discovery.k8s.io API group. */
-import type { ApiGroup } from "../api-group.ts";
+
+import type { EndpointSlice } from "@quorate/schema/api/discovery/v1";
+import { type ApiGroup, defineKind } from "../api-group.ts";
 import { endpointSliceCells } from "./columns.ts";
 import { discoveryDefaults } from "./defaults.ts";
 import { endpointSliceStrategy } from "./strategy.ts";
@@ -10,14 +12,15 @@ import { endpointSliceWarnings } from "./warnings.ts";
 export const discoveryGroup: ApiGroup = {
   name: "discovery.k8s.io",
   kinds: {
-    EndpointSlice: {
+    EndpointSlice: defineKind<EndpointSlice>({
+      checksNameOnUpdate: true,
       ...endpointSliceStrategy,
       validate: validateEndpointSlice,
       validateUpdate: validateEndpointSliceUpdate,
       warnings: endpointSliceWarnings,
       columns: "Name/name AddressType Ports Endpoints Age",
       cells: endpointSliceCells,
-    },
+    }),
   },
   defaults: discoveryDefaults,
 };

@@ -1,6 +1,11 @@
 /** Events: core/v1 and events.k8s.io/v1 are one object under two sets of names. */
 import { lookupTable } from "@quorate/base";
 import type { JsonObject } from "@quorate/object";
+import type { Event as CoreEvent } from "@quorate/schema/api/core/v1";
+import type { Event } from "@quorate/schema/api/events/v1";
+
+/** An Event of either API group. */
+export type AnyEvent = CoreEvent | Event;
 
 const CORE_TO_EVENTS: Readonly<Record<string, string>> = lookupTable({
   involvedObject: "regarding",
@@ -19,6 +24,11 @@ const EVENTS_TO_CORE = Object.fromEntries(
 export const coreToEvents = (object: JsonObject): JsonObject => renamed(object, CORE_TO_EVENTS);
 /** events.k8s.io/v1 to core/v1. */
 export const eventsToCore = (object: JsonObject): JsonObject => renamed(object, EVENTS_TO_CORE);
+
+/** The Event with the field names of core/v1, whichever it has. */
+export function asCoreEvent(event: AnyEvent): CoreEvent {
+  return "involvedObject" in event ? event : (eventsToCore(event) as CoreEvent);
+}
 
 function renamed(object: JsonObject, names: Readonly<Record<string, string>>): JsonObject {
   return Object.fromEntries(Object.entries(object).map(([key, value]) => [names[key] ?? key, value]));

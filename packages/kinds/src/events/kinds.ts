@@ -1,19 +1,20 @@
 /** The kinds of the events.k8s.io API group. */
-import type { ApiGroup } from "../api-group.ts";
+import { type ApiGroup, defineKind } from "../api-group.ts";
 import { EVENT_COLUMNS, eventCells } from "../core/event/columns.ts";
-import { coreToEvents, eventsToCore } from "./conversion.ts";
+import { type AnyEvent, coreToEvents, eventsToCore } from "./conversion.ts";
 import { validateNewEvent, validateNewEventUpdate } from "./validation.ts";
 
 /** The rules, columns and defaults of each kind. */
 export const eventsGroup: ApiGroup = {
   name: "events.k8s.io",
   kinds: {
-    Event: {
+    Event: defineKind<AnyEvent>({
+      defaultPropagation: "Unsupported",
       validate: validateNewEvent,
       validateUpdate: validateNewEventUpdate,
       columns: EVENT_COLUMNS,
       cells: eventCells,
-    },
+    }),
   },
   conversions: {
     "Event v1 events.k8s.io/v1": (_schema, object) => coreToEvents(object),

@@ -1,138 +1,109 @@
 /**
  * Validation of Events. core/v1 events are validated leniently; events.k8s.io events strictly, and after
- * creation only their series may change. Both are validated in the stored (core/v1) form.
+ * creation only their series may change. Errors name the fields of core/v1.
  */
-import { lookupTable } from "@quorate/base";
-import {
-  type FieldError,
-  fieldOf,
-  hasField,
-  type JsonObject,
-  jsonEqual,
-  type KubernetesObject,
-  numberIn,
-  objectIn,
-  stringIn,
-} from "@quorate/object";
+import { type FieldError, jsonEqual } from "@quorate/object";
 import { FieldErrors } from "@quorate/schema";
+import type { Event } from "@quorate/schema/api/core/v1";
+import { type AnyEvent, asCoreEvent } from "./conversion.ts";
 
-const LIMITS = ["reportingInstance", "action", "reason"];
-const TEXT_MAX = 128;
-const NOTE_MAX = 1024;
-
-/** The names of fields in the core group, and what events.k8s.io calls them. */
-const NEW_NAMES: Readonly<Record<string, string>> = lookupTable({
-  involvedObject: "regarding",
-  message: "note",
-  source: "deprecatedSource",
-  firstTimestamp: "deprecatedFirstTimestamp",
-  lastTimestamp: "deprecatedLastTimestamp",
-  count: "deprecatedCount",
-  reportingComponent: "reportingController",
-});
-
-function read(event: KubernetesObject, key: string): unknown {
-  return fieldOf(event, key) ?? fieldOf(event, NEW_NAMES[key] ?? key);
-}
-
-function textOf(event: KubernetesObject, key: string): string {
-  const value = read(event, key);
-  return typeof value === "string" ? value : "";
-}
+const TEXT_BYTES_MAX = 128;
+const NOTE_BYTES_MAX = 1024;
 
 /** Checks common to all events; `reporter` is the name of the controller field in the request's version. */
-function validateAnyEvent(event: KubernetesObject, reporter: string): FieldErrors {
+function validateAnyEvent(event: Event, reporter: string): FieldErrors {
   const errors = new FieldErrors();
-  const involved = stringIn(read(event, "involvedObject"), "namespace");
+  const involved = event.involvedObject?.namespace ?? "";
   const { namespace = "" } = event.metadata;
-  const isNew = hasField(event, "eventTime");
-  const own = isNew ? ["default", "kube-system"] : ["", "default"];
-  // A new-style event may be in another namespace than its object.
-  const isApart = involved === "" ? !own.includes(namespace) : !isNew && involved !== namespace;
-  if (isApart) {
-    errors.invalid("involvedObject.namespace", involved, "does not match event.namespace");
-  }
-  if (isNew) validateReport(event, reporter, errors);
+  const ofClusterScoped = event.eventTime ? ["default", "kube-system"] : ["", "default"];
+  // An event with an eventTime may be in another namespace than its object.
+  const isApart =
+    involved === "" ? !ofClusterScoped.includes(namespace) : !event.eventTime && involved !== namespace;
+  if (isApart) errors.invalid("involvedObject.namespace", involved, "does not match event.namespace");
+  if (event.eventTime) validateReport(event, reporter, errors);
   return errors;
 }
 
-/** Events with an eventTime are of the new kind: reporter, action and reason are needed. */
-function validateReport(event: KubernetesObject, reporter: string, errors: FieldErrors): void {
-  const component = textOf(event, "reportingComponent");
-  if (component === "") errors.required(reporter);
-  errors.qualifiedName(reporter, component);
-  for (const key of LIMITS) {
-    const value = textOf(event, key);
-    if (value === "") errors.required(key);
-    if (value.length > TEXT_MAX) errors.invalid(key, "", `can have at most ${TEXT_MAX} characters`);
+/** Events with an eventTime need a reporter, an action and a reason. Their limits count bytes. */
+function validateReport(event: Event, reporter: string, errors: FieldErrors): void {
+  const limit = (key: "reportingInstance" | "action" | "reason" | "message", bytesMax: number) => {
+    if (Buffer.byteLength(event[key] ?? "") <= bytesMax) return;
+    errors.invalid(key, "", `can have at most ${bytesMax} characters`);
+  };
+  if (!event.reportingComponent) errors.required(reporter);
+  errors.qualifiedName(reporter, event.reportingComponent ?? "");
+  for (const key of ["reportingInstance", "action", "reason"] as const) {
+    if (!event[key]) errors.required(key);
+    limit(key, TEXT_BYTES_MAX);
   }
-  const tooLong = textOf(event, "message").length > NOTE_MAX;
-  if (tooLong) errors.invalid("message", "", `can have at most ${NOTE_MAX} characters`);
+  limit("message", NOTE_BYTES_MAX);
 }
 
 /** An event of the core group, new or changed. */
-export function validateCoreEvent(event: KubernetesObject): FieldError[] {
+export function validateCoreEvent(event: Event): FieldError[] {
   return validateAnyEvent(event, "reportingComponent").list;
 }
 
-function validateSeries(event: KubernetesObject, errors: FieldErrors): void {
-  if (!hasField(event, "series")) return;
-  const series = objectIn(event, "series");
-  if (numberIn(series, "count") < 2) errors.invalid("series.count", "", "should be at least 2");
-  if (!hasField(series, "lastObservedTime")) errors.required("series.lastObservedTime");
-}
-
-function isGiven(value: unknown): boolean {
-  if (value === undefined || value === null || value === 0) return false;
-  return typeof value !== "object" || Object.keys(value).length > 0;
+function validateSeries({ series }: Event, errors: FieldErrors): void {
+  if (!series) return;
+  if ((series.count ?? 0) < 2) errors.invalid("series.count", "", "should be at least 2");
+  if (!series.lastObservedTime) errors.required("series.lastObservedTime");
 }
 
 /** A new event of events.k8s.io: the deprecated fields may not be set. */
-export function validateNewEvent(event: KubernetesObject): FieldError[] {
+export function validateNewEvent(given: AnyEvent): FieldError[] {
+  const event = asCoreEvent(given);
   const errors = validateAnyEvent(event, "reportingController");
   validateSeries(event, errors);
-  if (!hasField(event, "eventTime")) errors.required("eventTime");
-  const type = stringIn(event, "type");
-  if (type !== "Normal" && type !== "Warning") {
-    errors.invalid("type", "", `has invalid value: ${type}`);
+  if (!event.eventTime) errors.required("eventTime");
+  const { type = "", source } = event;
+  if (type !== "Normal" && type !== "Warning") errors.invalid("type", "", `has invalid value: ${type}`);
+  for (const key of ["firstTimestamp", "lastTimestamp", "count"] as const) {
+    if (event[key]) errors.invalid(key, "", "needs to be unset");
   }
-  for (const key of ["firstTimestamp", "lastTimestamp", "count", "source"]) {
-    if (isGiven(read(event, key))) errors.invalid(key, "", "needs to be unset");
-  }
+  if (source?.component || source?.host) errors.invalid("source", "", "needs to be unset");
   return errors.list;
 }
 
-const FIXED = [
-  "involvedObject",
-  "reason",
-  "message",
-  "source",
-  "firstTimestamp",
-  "lastTimestamp",
-  "count",
-  "type",
-  "eventTime",
-  "action",
-  "related",
-  "reportingController",
-  "reportingInstance",
-];
+/** The immutable fields, as errors name and show them. */
+function fixedFields(event: Event): Record<string, unknown> {
+  const { reason = "", message = "", count = 0, type = "", action = "", source, related } = event;
+  return {
+    involvedObject: referenceFields(event.involvedObject),
+    reason,
+    message,
+    source: { Component: source?.component ?? "", Host: source?.host ?? "" },
+    firstTimestamp: event.firstTimestamp,
+    lastTimestamp: event.lastTimestamp,
+    count,
+    type,
+    eventTime: event.eventTime,
+    action,
+    related: related && referenceFields(related),
+    reportingController: event.reportingComponent ?? "",
+    reportingInstance: event.reportingInstance ?? "",
+  };
+}
+
+function referenceFields(reference: Event["involvedObject"] = {}): Record<string, string> {
+  return {
+    Kind: reference.kind ?? "",
+    Namespace: reference.namespace ?? "",
+    Name: reference.name ?? "",
+    UID: reference.uid ?? "",
+    APIVersion: reference.apiVersion ?? "",
+    ResourceVersion: reference.resourceVersion ?? "",
+    FieldPath: reference.fieldPath ?? "",
+  };
+}
 
 /** Of an event of events.k8s.io only the series changes. */
-export function validateNewEventUpdate(next: KubernetesObject, current: KubernetesObject): FieldError[] {
+export function validateNewEventUpdate(given: AnyEvent, stored: AnyEvent): FieldError[] {
+  const [next, current] = [asCoreEvent(given), asCoreEvent(stored)];
   const errors = validateAnyEvent(next, "reportingController");
-  if (!jsonEqual(fieldOf(next, "series") ?? null, fieldOf(current, "series") ?? null)) {
-    validateSeries(next, errors);
-  }
-  for (const name of FIXED) {
-    const key = name === "reportingController" ? "reportingComponent" : name;
-    const [now, before] = [read(next, key), read(current, key)];
-    if (isGiven(now) || isGiven(before)) errors.immutable(plain(now), plain(before), name);
-  }
+  if (!jsonEqual(next.series, current.series)) validateSeries(next, errors);
+  const before = fixedFields(current);
+  for (const [field, value] of Object.entries(fixedFields(next)))
+    errors.immutable(value, before[field], field);
   return errors.list;
-}
-
-/** Empty objects are written by some and left out by others. */
-function plain(value: unknown): unknown {
-  return isGiven(value) ? (value as JsonObject) : null;
 }

@@ -2,7 +2,8 @@
  * Building blocks of printer columns: a printer returns the cells of one object in column order. The
  * placeholders for absent values are kube-apiserver's: `<none>`, `<unset>`, `<unknown>`.
  */
-import { ageOf, type JsonObject, type KubernetesObject, objectsIn, stringIn } from "@quorate/object";
+import { ageOf, type KubernetesObject } from "@quorate/object";
+import type { PodSpec } from "@quorate/schema/api/core/v1";
 
 /** The cells of one object; `nowMs` (since the epoch) is what ages are counted to. */
 export type CellPrinter<T = KubernetesObject> = (object: T, nowMs: number) => unknown[];
@@ -26,13 +27,6 @@ export function formatLabels(labels: Readonly<Record<string, string>>): string {
     .join(",");
 }
 
-/** The names and the images of containers, each joined by commas. */
-export function containerCells(podSpec: JsonObject): [string, string] {
-  const containers = objectsIn(podSpec, "containers");
-  const names = containers.map((container) => stringIn(container, "name")).join(",");
-  return [names, containers.map((container) => stringIn(container, "image")).join(",")];
-}
-
 /** `a,b,c + 4 more...`; what is beyond `max` is only counted. */
 export function listWithMore(
   items: readonly string[],
@@ -45,17 +39,18 @@ export function listWithMore(
   return count > max ? `${text} + ${count - max} more...` : text;
 }
 
-/** The condition of a type, undefined where there is none. */
-export function conditionOf(object: KubernetesObject, type: string): JsonObject | undefined {
-  return objectsIn(object.status, "conditions").find((condition) => condition.type === type);
+/** The names and the images of containers, each joined by commas. */
+export function containerCells(spec: PodSpec | undefined): [string, string] {
+  const containers = spec?.containers ?? [];
+  return [containers.map(({ name }) => name).join(","), containers.map(({ image = "" }) => image).join(",")];
 }
 
-export function hasTrueCondition(object: KubernetesObject, type: string): boolean {
-  return stringIn(conditionOf(object, type), "status") === "True";
-}
-
-export function or(text: string, otherwise: string): string {
-  return text === "" ? otherwise : text;
+/** Whether the first condition of a type has the status True. */
+export function hasTrueCondition(
+  object: { status?: { conditions?: readonly { type: string; status: string }[] | null } },
+  type: string,
+): boolean {
+  return object.status?.conditions?.find((condition) => condition.type === type)?.status === "True";
 }
 
 /** The cells of a kind that shows its name and age only, in the order of its columns. */

@@ -6,14 +6,12 @@ import {
   checkQualifiedName,
   type FieldError,
   forbidden,
-  type JsonObject,
-  type JsonSet,
   type KubernetesObject,
   parseCidr,
   parseIp,
   required,
 } from "@quorate/object";
-import type { FieldErrors, FieldName, StrategyContext } from "@quorate/schema";
+import type { FieldErrors, StrategyContext } from "@quorate/schema";
 import type { Condition, LabelSelector, LabelSelectorRequirement } from "@quorate/schema/api/meta/v1";
 
 /** What validation needs of a request to know which rules apply. */
@@ -27,12 +25,12 @@ const MESSAGE_BYTES_MAX = 32 * 1024;
 
 /** Each of `holder.conditions` has a type of its own, a status, a time and a reason. */
 export function validateConditions(
-  holder: { conditions?: Condition[] | null } | JsonObject,
+  holder: { conditions?: Condition[] | null },
   field: string,
   errors: FieldErrors,
 ): void {
   const types = new Set<string>();
-  (holder.conditions as Condition[] | undefined)?.forEach((condition, index) => {
+  holder.conditions?.forEach((condition, index) => {
     const at = `${field}.conditions[${index}]`;
     const { type, observedGeneration = 0, reason = "", message = "" } = condition;
     if (types.has(type)) errors.duplicate(at, type);
@@ -62,35 +60,13 @@ export function checkConditionReason(reason: string): string[] {
   ];
 }
 
-/**
- * Drops the errors about values in `kept`. An update may keep addresses and CIDRs that the object already
- * has: an older server may have accepted them under laxer rules.
- */
-export function withoutExistingValues(
-  errors: readonly FieldError[],
-  kept: ReadonlySet<string>,
-): FieldError[] {
-  return errors.filter(({ type, value }) => type !== "Invalid" || !kept.has(value as string));
-}
-
-/** Checks the selector in `holder[key]`, where there is one. */
-export function validateSelectorIn<T>(
-  holder: T,
-  key: FieldName<T>,
-  field: string,
-  errors: FieldErrors,
-): void {
-  validateLabelSelector((holder as Record<string, LabelSelector>)[key], `${field}.${key}`, errors);
-}
-
 /** `allowsAnyValue`: the values of matchExpressions need not be label values, as in old objects. */
 export function validateLabelSelector(
-  given: LabelSelector | JsonObject | null | undefined,
+  selector: LabelSelector | null | undefined,
   field: string,
   errors: FieldErrors,
   allowsAnyValue = false,
 ): void {
-  const selector = given as LabelSelector | undefined;
   if (selector?.matchLabels) errors.labels(selector.matchLabels, `${field}.matchLabels`);
   selector?.matchExpressions?.forEach((requirement, index) => {
     validateRequirement(requirement, `${field}.matchExpressions[${index}]`, errors, allowsAnyValue);
@@ -121,8 +97,7 @@ export function hasInvalidSelectorValue(selector: LabelSelector | null | undefin
 }
 
 /** Whether the selector has no requirements. */
-export function isEmptySelector(given: LabelSelector | JsonObject | null | undefined): boolean {
-  const selector = given as LabelSelector | undefined;
+export function isEmptySelector(selector: LabelSelector | null | undefined): boolean {
   return Object.keys(selector?.matchLabels ?? {}).length === 0 && !selector?.matchExpressions?.length;
 }
 
@@ -142,15 +117,6 @@ export function valueCountErrors(operator: string, count: number, field: string)
 
 /** Returns the field errors of a status update. */
 export type StatusValidator<T = KubernetesObject> = (next: T, current: T) => FieldError[];
-
-/** Addresses that were already present are not validated again. */
-export function validateNewIps(
-  ips: readonly (readonly [field: string, ip: string])[],
-  before: JsonSet,
-  errors: FieldErrors,
-): void {
-  for (const [field, ip] of ips) if (!before.has(ip)) errors.string(field, ip, checkIp);
-}
 
 /**
  * The check of an IP address in a field that predates StrictIPCIDRValidation: without that gate, ambiguous

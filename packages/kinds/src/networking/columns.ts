@@ -1,83 +1,73 @@
 /** Printer columns of Ingresses, IngressClasses, NetworkPolicies, IPAddresses and ServiceCIDRs. */
-
-import {
-  fieldOf,
-  formatLabelSelector,
-  hasField,
-  type JsonObject,
-  type LabelSelectorSpec,
-  listIn,
-  objectIn,
-  objectsIn,
-  stringIn,
-  stringsIn,
-} from "@quorate/object";
+import { formatLabelSelector, type LabelSelectorSpec } from "@quorate/object";
+import type {
+  Ingress,
+  IngressClass,
+  IngressRule,
+  IPAddress,
+  NetworkPolicy,
+  ParentReference,
+  ServiceCIDR,
+} from "@quorate/schema/api/networking/v1";
 import { loadBalancerAddresses, SHOWN_MAX } from "../core/service/columns.ts";
 import { ageCell, type CellPrinter, nameOf } from "../generic/columns.ts";
 
 /** The cells of an Ingress, in the order of its columns. */
-export const ingressCells: CellPrinter = (object, nowMs) => [
-  nameOf(object),
-  hasField(object.spec, "ingressClassName") ? stringIn(object.spec, "ingressClassName") : "<none>",
-  hostsText(objectsIn(object.spec, "rules")),
-  loadBalancerAddresses(object).join(","),
-  listIn(object.spec, "tls").length > 0 ? "80, 443" : "80",
-  ageCell(object, nowMs),
+export const ingressCells: CellPrinter<Ingress> = (ingress, nowMs) => [
+  nameOf(ingress),
+  ingress.spec.ingressClassName ?? "<none>",
+  hostsText(ingress.spec.rules ?? []),
+  loadBalancerAddresses(ingress).join(","),
+  ingress.spec.tls?.length ? "80, 443" : "80",
+  ageCell(ingress, nowMs),
 ];
 
-function hostsText(rules: readonly JsonObject[]): string {
+function hostsText(rules: readonly IngressRule[]): string {
   const hosts: string[] = [];
-  let more = false;
-  for (const rule of rules) {
-    if (hosts.length === SHOWN_MAX) more = true;
-    const host = stringIn(rule, "host");
-    if (!more && host !== "") hosts.push(host);
+  for (const { host } of rules) {
+    if (hosts.length === SHOWN_MAX) return `${hosts.join(",")} + ${rules.length - SHOWN_MAX} more...`;
+    if (host) hosts.push(host);
   }
-  if (hosts.length === 0) return "*";
-  return more ? `${hosts.join(",")} + ${rules.length - SHOWN_MAX} more...` : hosts.join(",");
+  return hosts.join(",") || "*";
 }
 
 const DEFAULT_INGRESS_CLASS = "ingressclass.kubernetes.io/is-default-class";
 
 /** The cells of an IngressClass, in the order of its columns. */
-export const ingressClassCells: CellPrinter = (object, nowMs) => {
+export const ingressClassCells: CellPrinter<IngressClass> = (object, nowMs) => {
   const isDefault = object.metadata.annotations?.[DEFAULT_INGRESS_CLASS] === "true";
-  const parameters = objectIn(object.spec, "parameters");
-  const group = hasField(parameters, "apiGroup") ? `.${stringIn(parameters, "apiGroup")}` : "";
+  const { controller = "", parameters } = object.spec;
+  const group = parameters?.apiGroup === undefined ? "" : `.${parameters.apiGroup}`;
   return [
     isDefault ? `${nameOf(object)} (default)` : nameOf(object),
-    stringIn(object.spec, "controller"),
-    hasField(object.spec, "parameters")
-      ? `${stringIn(parameters, "kind")}${group}/${stringIn(parameters, "name")}`
-      : "<none>",
+    controller,
+    parameters ? `${parameters.kind}${group}/${parameters.name}` : "<none>",
     ageCell(object, nowMs),
   ];
 };
 
 /** The cells of a NetworkPolicy, in the order of its columns. */
-export const networkPolicyCells: CellPrinter = (object, nowMs) => [
-  nameOf(object),
-  formatLabelSelector((fieldOf(object.spec, "podSelector") ?? {}) as LabelSelectorSpec),
-  ageCell(object, nowMs),
+export const networkPolicyCells: CellPrinter<NetworkPolicy> = (policy, nowMs) => [
+  nameOf(policy),
+  formatLabelSelector((policy.spec.podSelector ?? {}) as LabelSelectorSpec),
+  ageCell(policy, nowMs),
 ];
 
 /** The cells of a ServiceCIDR, in the order of its columns. */
-export const serviceCidrCells: CellPrinter = (object, nowMs) => [
+export const serviceCidrCells: CellPrinter<ServiceCIDR> = (object, nowMs) => [
   nameOf(object),
-  stringsIn(object.spec, "cidrs").join(","),
+  object.spec.cidrs?.join(",") ?? "",
   ageCell(object, nowMs),
 ];
 
 /** Compat: kube-apiserver has a third cell without a column. */
-export const ipAddressCells: CellPrinter = (object, nowMs) => {
-  const parent = objectIn(object.spec, "parentRef");
-  let text = "<none>";
-  if (hasField(object.spec, "parentRef")) {
-    const group = stringIn(parent, "group");
-    const resource = stringIn(parent, "resource");
-    text = (group === "" ? resource : `${resource}.${group}`).toLowerCase();
-    if (stringIn(parent, "namespace") !== "") text += `/${stringIn(parent, "namespace")}`;
-    text += `/${stringIn(parent, "name")}`;
-  }
-  return [nameOf(object), text, ageCell(object, nowMs)];
-};
+export const ipAddressCells: CellPrinter<IPAddress> = (address, nowMs) => [
+  nameOf(address),
+  address.spec.parentRef ? parentText(address.spec.parentRef) : "<none>",
+  ageCell(address, nowMs),
+];
+
+function parentText({ group, resource = "", namespace, name = "" }: ParentReference): string {
+  const type = (group ? `${resource}.${group}` : resource).toLowerCase();
+  return namespace ? `${type}/${namespace}/${name}` : `${type}/${name}`;
+}

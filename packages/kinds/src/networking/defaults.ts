@@ -1,21 +1,15 @@
 /** Defaults of NetworkPolicies and IngressClasses. */
-import type { JsonObject } from "@quorate/object";
-import { type Defaulters, fillNil, isEmptyAt, objectAt, objectOrNew } from "@quorate/schema";
+import { type Defaulters, fillNil } from "@quorate/schema";
+import type { NetworkPolicySpec } from "@quorate/schema/api/networking/v1";
 
-function networkPolicy(object: JsonObject): void {
-  const spec = objectOrNew(object, "spec");
-  if (!isEmptyAt(spec, "policyTypes")) return;
-  spec.policyTypes = isEmptyAt(spec, "egress") ? ["Ingress"] : ["Ingress", "Egress"];
-}
-
-function ingressClass(object: JsonObject): void {
-  const parameters = objectAt(objectAt(object, "spec") ?? {}, "parameters");
-  if (parameters !== undefined) fillNil(parameters, "scope", "Cluster");
+function policyTypes(spec: NetworkPolicySpec): void {
+  if (!spec.policyTypes?.length) spec.policyTypes = spec.egress?.length ? ["Ingress", "Egress"] : ["Ingress"];
 }
 
 /** Defaulters by OpenAPI model name. */
 export const networkingDefaults: Defaulters = {
-  "io.k8s.api.networking.v1.NetworkPolicy": networkPolicy,
-  "io.k8s.api.networking.v1.NetworkPolicyPort": (object) => fillNil(object, "protocol", "TCP"),
-  "io.k8s.api.networking.v1.IngressClass": ingressClass,
+  "io.k8s.api.networking.v1.NetworkPolicySpec": policyTypes,
+  "io.k8s.api.networking.v1.NetworkPolicyPort": (port) => fillNil(port, "protocol", "TCP"),
+  "io.k8s.api.networking.v1.IngressClassParametersReference": (reference) =>
+    fillNil(reference, "scope", "Cluster"),
 };

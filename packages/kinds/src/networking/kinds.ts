@@ -1,5 +1,14 @@
 /** The kinds of the networking.k8s.io API group. */
-import type { ApiGroup } from "../api-group.ts";
+
+import { checkCanonicalIp } from "@quorate/object";
+import type {
+  Ingress,
+  IngressClass,
+  IPAddress,
+  NetworkPolicy,
+  ServiceCIDR,
+} from "@quorate/schema/api/networking/v1";
+import { type ApiGroup, defineKind } from "../api-group.ts";
 import { validateLoadBalancerStatus } from "../core/service/validation.ts";
 import { loadBalancerWarnings } from "../core/service/warnings.ts";
 import {
@@ -11,32 +20,34 @@ import {
 } from "./columns.ts";
 import { networkingDefaults } from "./defaults.ts";
 import {
-  addressName,
+  validateIpAddress,
+  validateIpAddressUpdate,
+  validateServiceCidr,
+  validateServiceCidrUpdate,
+} from "./validation/addresses.ts";
+import {
   validateIngress,
   validateIngressClass,
   validateIngressClassUpdate,
   validateIngressUpdate,
-  validateIpAddress,
-  validateIpAddressUpdate,
-  validateNetworkPolicy,
-  validateNetworkPolicyUpdate,
-  validateServiceCidr,
-  validateServiceCidrUpdate,
-} from "./validation.ts";
+} from "./validation/ingress.ts";
+import { validateNetworkPolicy, validateNetworkPolicyUpdate } from "./validation/network-policy.ts";
 import { ingressWarnings, networkPolicyWarnings } from "./warnings.ts";
 
 /** The rules, columns and defaults of each kind. */
 export const networkingGroup: ApiGroup = {
   name: "networking.k8s.io",
   kinds: {
-    IPAddress: {
-      checkName: addressName,
+    IPAddress: defineKind<IPAddress>({
+      checksNameOnUpdate: true,
+      checkName: checkCanonicalIp,
       validate: validateIpAddress,
       validateUpdate: validateIpAddressUpdate,
       columns: "Name/name ParentRef",
       cells: ipAddressCells,
-    },
-    Ingress: {
+    }),
+    Ingress: defineKind<Ingress>({
+      checksNameOnUpdate: true,
       generationOf: ["spec"],
       validate: validateIngress,
       validateUpdate: validateIngressUpdate,
@@ -45,29 +56,30 @@ export const networkingGroup: ApiGroup = {
       statusWarnings: loadBalancerWarnings,
       columns: "Name/name Class Hosts Address Ports Age",
       cells: ingressCells,
-    },
-    IngressClass: {
+    }),
+    IngressClass: defineKind<IngressClass>({
+      checksNameOnUpdate: true,
       generationOf: ["spec"],
       validate: validateIngressClass,
       validateUpdate: validateIngressClassUpdate,
       columns: "Name/name Controller Parameters Age",
       cells: ingressClassCells,
-    },
-    NetworkPolicy: {
+    }),
+    NetworkPolicy: defineKind<NetworkPolicy>({
       generationOf: ["spec"],
       validate: validateNetworkPolicy,
       validateUpdate: validateNetworkPolicyUpdate,
       warnings: networkPolicyWarnings,
       columns: "Name/name Pod-Selector Age",
       cells: networkPolicyCells,
-    },
-    ServiceCIDR: {
+    }),
+    ServiceCIDR: defineKind<ServiceCIDR>({
       statusResetsMetadata: true,
       validate: validateServiceCidr,
       validateUpdate: validateServiceCidrUpdate,
       columns: "Name/name CIDRs Age",
       cells: serviceCidrCells,
-    },
+    }),
   },
   defaults: networkingDefaults,
 };

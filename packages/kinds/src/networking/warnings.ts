@@ -1,40 +1,25 @@
 /** Warnings of Ingresses and NetworkPolicies. */
-import {
-  cidrWarnings,
-  hasField,
-  type JsonObject,
-  type KubernetesObject,
-  objectIn,
-  objectsIn,
-  stringIn,
-  stringsIn,
-} from "@quorate/object";
+import { cidrWarnings } from "@quorate/object";
+import type { Ingress, NetworkPolicy } from "@quorate/schema/api/networking/v1";
 import { listWarnings, type Warnings } from "../generic/warnings.ts";
+import { CLASS_ANNOTATION } from "./validation/ingress.ts";
+import { rulesOf } from "./validation/network-policy.ts";
 
-/** Ingress rules first, then egress rules. */
-export function networkPolicyWarnings({ spec }: KubernetesObject): string[] {
-  return [...blockWarnings(spec, "ingress", "from"), ...blockWarnings(spec, "egress", "to")];
-}
-
-function blockWarnings(spec: JsonObject | undefined, rules: string, peers: string): string[] {
-  return objectsIn(spec, rules).flatMap((rule, index) =>
-    objectsIn(rule, peers).flatMap((peer, position) => {
-      const block = objectIn(peer, "ipBlock");
-      const field = `spec.${rules}[${index}].${peers}[${position}].ipBlock`;
+/** Warns of ambiguous CIDRs. */
+export function networkPolicyWarnings({ spec }: NetworkPolicy): string[] {
+  return rulesOf(spec).flatMap(({ peersField, peers }) =>
+    peers.flatMap(({ ipBlock }, index) => {
+      const field = `${peersField}[${index}].ipBlock`;
       return [
-        ...cidrWarnings(`${field}.cidr`, stringIn(block, "cidr")),
-        ...listWarnings(stringsIn(block, "except"), `${field}.except`, cidrWarnings),
+        ...cidrWarnings(`${field}.cidr`, ipBlock?.cidr ?? ""),
+        ...listWarnings(ipBlock?.except ?? [], `${field}.except`, cidrWarnings),
       ];
     }),
   );
 }
 
-const INGRESS_CLASS = "kubernetes.io/ingress.class";
-
-/** Warns of the deprecated ingress class annotation. */
-export const ingressWarnings: Warnings = ({ metadata, spec }) =>
-  metadata.annotations &&
-  Object.hasOwn(metadata.annotations, INGRESS_CLASS) &&
-  !hasField(spec, "ingressClassName")
-    ? [`annotation "${INGRESS_CLASS}" is deprecated, please use 'spec.ingressClassName' instead`]
+/** Warns when a new Ingress names its class by the deprecated annotation alone. */
+export const ingressWarnings: Warnings<Ingress> = ({ metadata, spec }, current) =>
+  !current && metadata.annotations?.[CLASS_ANNOTATION] !== undefined && spec.ingressClassName === undefined
+    ? [`annotation "${CLASS_ANNOTATION}" is deprecated, please use 'spec.ingressClassName' instead`]
     : [];

@@ -1,11 +1,10 @@
 /** Printer columns of RuntimeClasses. */
-
-import { stringIn } from "@quorate/object";
+import type { RuntimeClass } from "@quorate/schema/api/node/v1";
 import { ageCell, type CellPrinter, nameOf } from "../generic/columns.ts";
 
 /** The cells of a RuntimeClass, in the order of its columns. */
-export const runtimeClassCells: CellPrinter = (object, nowMs) => [
+export const runtimeClassCells: CellPrinter<RuntimeClass> = (object, nowMs) => [
   nameOf(object),
-  stringIn(object, "handler"),
+  object.handler,
   ageCell(object, nowMs),
 ];

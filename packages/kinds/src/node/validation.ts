@@ -1,40 +1,39 @@
 /** Validation of RuntimeClasses. */
-import {
-  checkDns1123Label,
-  type FieldError,
-  hasField,
-  JsonSet,
-  type KubernetesObject,
-  objectIn,
-  objectsIn,
-  stringIn,
-  stringMapIn,
-} from "@quorate/object";
+import { type FieldError, objectJson } from "@quorate/object";
 import { FieldErrors } from "@quorate/schema";
+import type { RuntimeClass } from "@quorate/schema/api/node/v1";
+import { validateOverhead } from "../core/pod/validation/resources.ts";
 import { validateTolerations } from "../core/pod/validation/tolerations.ts";
 
-export function validateRuntimeClass(object: KubernetesObject): FieldError[] {
+/** The handler, the overhead and where pods of the class may run. */
+export function validateRuntimeClass({ handler, overhead, scheduling = {} }: RuntimeClass): FieldError[] {
   const errors = new FieldErrors();
-  const handler = stringIn(object, "handler");
-  if (handler === "") errors.required("handler");
-  else errors.string("handler", handler, checkDns1123Label);
-  if (hasField(object, "scheduling")) {
-    const scheduling = objectIn(object, "scheduling");
-    errors.labels(stringMapIn(scheduling, "nodeSelector"), "scheduling.nodeSelector");
-    const tolerations = objectsIn(scheduling, "tolerations");
-    validateTolerations(tolerations, "scheduling.tolerations", errors);
-    const seen = new JsonSet();
-    tolerations.forEach((toleration, index) => {
-      if (!seen.add(toleration)) {
-        errors.duplicate(`scheduling.tolerations[${index}]`, toleration);
+  if (handler) errors.label("handler", handler);
+  else errors.required("handler");
+  if (overhead?.podFixed) validateOverhead(overhead.podFixed, "overhead", errors);
+  const { nodeSelector = {}, tolerations = [] } = scheduling;
+  errors.labels(nodeSelector, "scheduling.nodeSelector");
+  validateTolerations(tolerations, "scheduling.tolerations", errors);
+  const seen = new Set<string>();
+  tolerations.forEach(
+    ({ key = "", operator = "", value = "", effect = "", tolerationSeconds = null }, index) => {
+      const compared = { Key: key, Operator: operator, Value: value, Effect: effect };
+      const identity = objectJson(compared);
+      if (seen.has(identity)) {
+        errors.duplicate(`scheduling.tolerations[${index}]`, {
+          ...compared,
+          TolerationSeconds: tolerationSeconds,
+        });
       }
-    });
-  }
+      seen.add(identity);
+    },
+  );
   return errors.list;
 }
 
-export function validateRuntimeClassUpdate(next: KubernetesObject, current: KubernetesObject): FieldError[] {
+/** As on create; the handler is immutable. */
+export function validateRuntimeClassUpdate(next: RuntimeClass, current: RuntimeClass): FieldError[] {
   const errors = new FieldErrors();
-  errors.immutable(stringIn(next, "handler"), stringIn(current, "handler"), "handler");
-  return errors.list;
+  errors.immutable(next.handler, current.handler, "handler");
+  return [...validateRuntimeClass(next), ...errors.list];
 }

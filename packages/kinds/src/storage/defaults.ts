@@ -1,22 +1,23 @@
 /** Defaults of storage.k8s.io. */
-import type { JsonObject } from "@quorate/object";
-import { type Defaulters, fillNil, isEmptyAt, objectOrNew } from "@quorate/schema";
+import { type Defaulters, type DefaultsContext, fillNil } from "@quorate/schema";
+import type { CSIDriver, StorageClass } from "@quorate/schema/api/storage/v1";
 
-function storageClass(object: JsonObject): void {
+function storageClass(object: StorageClass): void {
   fillNil(object, "reclaimPolicy", "Delete");
   fillNil(object, "volumeBindingMode", "Immediate");
 }
 
-function csiDriver(object: JsonObject): void {
-  const spec = objectOrNew(object, "spec");
+function csiDriver(driver: CSIDriver, { gates }: DefaultsContext): void {
+  driver.spec ??= {};
+  const { spec } = driver;
   fillNil(spec, "attachRequired", true);
   fillNil(spec, "podInfoOnMount", false);
   fillNil(spec, "storageCapacity", false);
   fillNil(spec, "fsGroupPolicy", "ReadWriteOnceWithFSType");
-  if (isEmptyAt(spec, "volumeLifecycleModes")) spec.volumeLifecycleModes = ["Persistent"];
+  if (!spec.volumeLifecycleModes?.length) spec.volumeLifecycleModes = ["Persistent"];
   fillNil(spec, "requiresRepublish", false);
   fillNil(spec, "seLinuxMount", false);
-  fillNil(spec, "preventPodSchedulingIfMissing", false);
+  if (gates.isEnabled("VolumeLimitScaling")) fillNil(spec, "preventPodSchedulingIfMissing", false);
 }
 
 /** Defaulters of storage, by model. */

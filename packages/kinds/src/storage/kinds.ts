@@ -1,5 +1,14 @@
 /** The kinds of the storage.k8s.io API group. */
-import type { ApiGroup } from "../api-group.ts";
+
+import type {
+  CSIDriver,
+  CSINode,
+  CSIStorageCapacity,
+  StorageClass,
+  VolumeAttachment,
+  VolumeAttributesClass,
+} from "@quorate/schema/api/storage/v1";
+import { type ApiGroup, defineKind } from "../api-group.ts";
 import {
   csiDriverCells,
   csiNodeCells,
@@ -9,66 +18,79 @@ import {
   volumeAttributesClassCells,
 } from "./columns.ts";
 import { storageDefaults } from "./defaults.ts";
-import { csiDriverStrategy } from "./strategy.ts";
+import { csiDriverStrategy, csiNodeStrategy } from "./strategy.ts";
 import {
-  validateCsiDriver,
-  validateCsiNode,
-  validateStorageCapacity,
-  validateStorageCapacityUpdate,
   validateStorageClass,
   validateStorageClassUpdate,
-  validateVolumeAttachment,
-  validateVolumeAttachmentUpdate,
   validateVolumeAttributesClass,
   validateVolumeAttributesClassUpdate,
-} from "./validation.ts";
-import { csiDriverWarnings, storageClassWarnings } from "./warnings.ts";
+} from "./validation/classes.ts";
+import {
+  validateCsiDriver,
+  validateCsiDriverUpdate,
+  validateCsiNode,
+  validateCsiNodeStatus,
+  validateCsiNodeUpdate,
+  validateStorageCapacity,
+  validateStorageCapacityUpdate,
+} from "./validation/csi.ts";
+import { validateVolumeAttachment, validateVolumeAttachmentUpdate } from "./validation/volume-attachment.ts";
+import { csiDriverWarnings, storageCapacityWarnings, storageClassWarnings } from "./warnings.ts";
 
 /** The rules, columns and defaults of each kind. */
 export const storageGroup: ApiGroup = {
   name: "storage.k8s.io",
   kinds: {
-    CSIDriver: {
+    CSIDriver: defineKind<CSIDriver>({
       ...csiDriverStrategy,
       validate: validateCsiDriver,
+      validateUpdate: validateCsiDriverUpdate,
       warnings: csiDriverWarnings,
       columns:
         "Name/name AttachRequired:boolean PodInfoOnMount:boolean StorageCapacity:boolean TokenRequests " +
         "RequiresRepublish:boolean Modes Age",
       cells: csiDriverCells,
-    },
-    CSINode: {
-      statusResetsMetadata: true,
+    }),
+    CSINode: defineKind<CSINode>({
+      checksNameOnUpdate: true,
+      ...csiNodeStrategy,
       validate: validateCsiNode,
+      validateUpdate: validateCsiNodeUpdate,
+      validateStatus: validateCsiNodeStatus,
       columns: "Name/name Drivers:integer Age",
       cells: csiNodeCells,
-    },
-    CSIStorageCapacity: {
+    }),
+    CSIStorageCapacity: defineKind<CSIStorageCapacity>({
+      checksNameOnUpdate: true,
       validate: validateStorageCapacity,
       validateUpdate: validateStorageCapacityUpdate,
-    },
-    StorageClass: {
+      warnings: storageCapacityWarnings,
+    }),
+    StorageClass: defineKind<StorageClass>({
+      checksNameOnUpdate: true,
       validate: validateStorageClass,
       validateUpdate: validateStorageClassUpdate,
       warnings: storageClassWarnings,
       columns: "Name/name Provisioner ReclaimPolicy VolumeBindingMode AllowVolumeExpansion Age",
       cells: storageClassCells,
       printList: printStorageClasses,
-    },
-    VolumeAttachment: {
+    }),
+    VolumeAttachment: defineKind<VolumeAttachment>({
+      checksNameOnUpdate: true,
       statusResetsMetadata: true,
       validate: validateVolumeAttachment,
       validateUpdate: validateVolumeAttachmentUpdate,
       validateStatus: validateVolumeAttachmentUpdate,
       columns: "Name/name Attacher/name PV Node Attached:boolean Age",
       cells: volumeAttachmentCells,
-    },
-    VolumeAttributesClass: {
+    }),
+    VolumeAttributesClass: defineKind<VolumeAttributesClass>({
+      checksNameOnUpdate: true,
       validate: validateVolumeAttributesClass,
       validateUpdate: validateVolumeAttributesClassUpdate,
       columns: "Name/name DriverName Age",
       cells: volumeAttributesClassCells,
-    },
+    }),
   },
   defaults: storageDefaults,
 };

@@ -1,15 +1,13 @@
-/** Warnings of StorageClasses and CSIDrivers. */
-
-import { fieldOf, hasField, jsonEqual, objectsIn, stringIn } from "@quorate/object";
-import { nodeLabelMessage } from "../core/node/deprecated-labels.ts";
+/** Warnings of StorageClasses, CSIDrivers and CSIStorageCapacities. */
+import { semanticEqual } from "@quorate/object";
+import type { CSIDriver, CSIStorageCapacity, StorageClass } from "@quorate/schema/api/storage/v1";
+import { nodeLabelMessage, nodeLabelSelectorWarnings } from "../core/node/deprecated-labels.ts";
 import type { Warnings } from "../generic/warnings.ts";
 
-/** Warns of token requests whose tokens would be passed in volume attributes. */
-export const csiDriverWarnings: Warnings = ({ spec }, current) => {
-  const requests = fieldOf(spec, "tokenRequests");
-  const isNews = !current || !jsonEqual(requests ?? [], fieldOf(current.spec, "tokenRequests") ?? []);
-  if (!isNews || objectsIn(spec, "tokenRequests").length === 0) return [];
-  if (hasField(spec, "serviceAccountTokenInSecrets")) return [];
+/** Warns of new token requests whose tokens would be passed in volume attributes. */
+export const csiDriverWarnings: Warnings<CSIDriver> = ({ spec }, current) => {
+  if (!spec.tokenRequests?.length || spec.serviceAccountTokenInSecrets !== undefined) return [];
+  if (semanticEqual(spec.tokenRequests, current?.spec.tokenRequests)) return [];
   return [
     "spec.serviceAccountTokenInSecrets is unset; if supported by this CSI driver, set to true to prevent possible " +
       "logging of tokens in volume attributes",
@@ -17,12 +15,18 @@ export const csiDriverWarnings: Warnings = ({ spec }, current) => {
 };
 
 /** Warns of deprecated node labels in allowedTopologies. */
-export const storageClassWarnings: Warnings = (object) =>
-  objectsIn(object, "allowedTopologies").flatMap((topology, i) =>
-    objectsIn(topology, "matchLabelExpressions").flatMap((expression, j) => {
-      const message = nodeLabelMessage(stringIn(expression, "key"));
-      return message === undefined
-        ? []
-        : [`allowedTopologies[${i}].matchLabelExpressions[${j}].key: ${message}`];
+export function storageClassWarnings({ allowedTopologies = [] }: StorageClass): string[] {
+  return allowedTopologies.flatMap(({ matchLabelExpressions = [] }, index) =>
+    matchLabelExpressions.flatMap(({ key }, position) => {
+      const message = nodeLabelMessage(key);
+      return message
+        ? [`allowedTopologies[${index}].matchLabelExpressions[${position}].key: ${message}`]
+        : [];
     }),
   );
+}
+
+/** Warns of deprecated node labels in nodeTopology. */
+export function storageCapacityWarnings({ nodeTopology = {} }: CSIStorageCapacity): string[] {
+  return nodeLabelSelectorWarnings(nodeTopology, "nodeTopology");
+}

@@ -5,7 +5,7 @@
  *   10.0.0.0/24: first 10.0.0.1, last 10.0.0.254, static band 10.0.0.1 .. 10.0.0.16
  */
 import type { Random } from "@quorate/base";
-import { addressText, checkIp, parseCidr, parseIp } from "@quorate/object";
+import { addressText, parseCidr, parseIp } from "@quorate/object";
 
 /** As a Service's ipFamilies name them. */
 export type IpFamily = "IPv4" | "IPv6";
@@ -73,12 +73,6 @@ export class AddressRange {
   #text(value: bigint): string {
     return addressText(bytesOf(value, this.family === "IPv4" ? 4 : 16));
   }
-}
-
-/** An address in canonical form; undefined if the string is invalid. */
-export function canonicalAddress(text: string): string | undefined {
-  const bytes = parseIp(text);
-  return bytes && checkIp(text).length === 0 ? addressText(bytes) : undefined;
 }
 
 function staticSize(size: bigint): bigint {

@@ -2,7 +2,8 @@
  * Deletion of namespaces: the first DELETE sets the phase Terminating, and the namespace controller empties
  * it. It is removed only when spec.finalizers has been emptied through the finalize subresource.
  */
-import { conflict, type KubernetesObject, listIn } from "@quorate/object";
+import { conflict, type KubernetesObject } from "@quorate/object";
+import type { Namespace } from "@quorate/schema/api/core/v1";
 import type { DeleteOptions, WriteContext } from "../resource-store.ts";
 import { FOREGROUND, ORPHAN } from "../verbs/deletion-finalizers.ts";
 import type { KindHooks } from "../verbs/write-environment.ts";
@@ -11,7 +12,7 @@ const NAMESPACES = { group: "", resource: "namespaces" };
 
 /** The deletion hooks of namespaces. */
 export const namespaceHooks: KindHooks = {
-  mayDeleteDuringUpdate: (next) => listIn(next.spec, "finalizers").length === 0,
+  mayDeleteDuringUpdate: (next) => !hasContent(next),
 
   checkDeletion(current, { preconditions }) {
     const { metadata } = current;
@@ -29,9 +30,14 @@ export const namespaceHooks: KindHooks = {
 
   beginDeletion(current, options, context) {
     if (!current.metadata.deletionTimestamp) return terminating(current, options, context);
-    return listIn(current.spec, "finalizers").length > 0 ? "wait" : undefined;
+    return hasContent(current) ? "wait" : undefined;
   },
 };
+
+/** Whether a finalizer of the spec still waits for the namespace's content to go. */
+function hasContent(namespace: KubernetesObject): boolean {
+  return Boolean((namespace as Namespace).spec?.finalizers?.length);
+}
 
 function terminating(
   current: KubernetesObject,

@@ -1,6 +1,7 @@
 /** Sets up the allocators of Services: cluster IPs and node ports, each stored in keys of their own. */
 
 import type { Clock, Random } from "@quorate/base";
+import type { FeatureGates } from "@quorate/base/feature-gates";
 import type { ChangeFeed } from "../cache/change-feed.ts";
 import { ResourceCache } from "../cache/resource-cache.ts";
 import { STORE_DEFAULTS } from "../store-defaults.ts";
@@ -16,6 +17,7 @@ export interface ServiceRangeOptions {
   readonly root: string;
   readonly clock: Clock;
   readonly random: Random;
+  readonly gates: FeatureGates;
   readonly feed: ChangeFeed;
   /** The cache of a built-in resource in version v1. */
   readonly cacheOf: (group: string, resource: string) => ResourceCache;
@@ -50,6 +52,7 @@ export function openServiceHooks(options: ServiceRangeOptions): KindHooks {
     addresses: cacheOf("networking.k8s.io", "ipaddresses"),
     serviceCidrs: cacheOf("networking.k8s.io", "servicecidrs"),
     random,
+    gates: options.gates,
     defaultCidrs: serviceCidrs,
   });
   const range = new PortRange(nodePorts.first, nodePorts.last);

@@ -3,25 +3,27 @@
  * no two members can allocate the same one and none leaks. Ranges are the cluster's ServiceCIDRs.
  */
 import type { Random } from "@quorate/base";
+import type { FeatureGates } from "@quorate/base/feature-gates";
+import { isHeadless } from "@quorate/kinds";
 import {
+  addressText,
   formatTime,
   internalError,
   invalid,
   invalidObject,
-  type JsonObject,
   type KubernetesObject,
-  objectsIn,
+  parseIp,
   parseTime,
-  stringIn,
-  stringsIn,
 } from "@quorate/object";
+import type { Service, ServiceSpec } from "@quorate/schema/api/core/v1";
+import type { IPAddress, ServiceCIDR } from "@quorate/schema/api/networking/v1";
 import type { ResourceCache } from "../cache/resource-cache.ts";
 import { encodeStored } from "../cache/stored-bytes.ts";
 import { fillSystemMetadata } from "../object-names.ts";
 import type { CompanionWrite } from "../object-writer.ts";
 import type { WriteContext } from "../resource-store.ts";
-import { AddressRange, canonicalAddress, type IpFamily } from "./address-range.ts";
-import { familyOf, fillFamilies, isHeadless, keepsFamilies } from "./service-families.ts";
+import { AddressRange } from "./address-range.ts";
+import { familyOf, fillFamilies, keepsFamilies } from "./service-families.ts";
 
 const MANAGED_BY = "ipallocator.k8s.io";
 const SERVICE = { group: "", kind: "Service" };
@@ -32,6 +34,7 @@ export interface ServiceAddressesOptions {
   readonly services: ResourceCache;
   readonly serviceCidrs: ResourceCache;
   readonly random: Random;
+  readonly gates: FeatureGates;
   /** Used until there are ServiceCIDRs. */
   readonly defaultCidrs: readonly string[];
 }
@@ -50,19 +53,21 @@ export class ServiceAddresses {
 
   /** Fills in families and addresses of `next`; returns the IPAddresses to write and to delete. */
   companions(
-    next: KubernetesObject | undefined,
-    current: KubernetesObject | undefined,
+    next: Service | undefined,
+    current: Service | undefined,
     context: WriteContext,
   ): CompanionWrite[] {
     const taken = addressesOf(current?.spec);
     if (!next) return this.#release(taken, current);
-    const spec = next.spec ?? {};
+    const { spec } = next;
     if (keepsFamilies(spec, current?.spec)) return [];
     const ranges = this.#currentRanges();
     const families = [...new Set(ranges.map((range) => range.family))];
-    const errors = fillFamilies(spec, current?.spec, families);
+    const errors = fillFamilies(spec, current?.spec, families, this.#options.gates);
     if (errors.length > 0) throw invalidObject(SERVICE, next.metadata.name ?? "", errors);
-    const added = hasAddresses(spec) ? this.#take(next, spec, taken, ranges) : [];
+    const added = hasAddresses(spec)
+      ? this.#take(next, firstNewPosition(current?.spec), ranges, context.dryRun)
+      : [];
     const kept = new Set(addressesOf(spec));
     return [
       ...added.map((address) => this.#addressWrite(address, next, context)),
@@ -73,50 +78,41 @@ export class ServiceAddresses {
     ];
   }
 
-  /** Allocates an address for each family of the Service; returns the newly allocated ones. */
-  #take(
-    service: KubernetesObject,
-    spec: JsonObject,
-    owned: readonly string[],
-    ranges: readonly AddressRange[],
-  ): string[] {
-    const ips = [...stringsIn(spec, "clusterIPs")];
-    const added: string[] = [];
-    for (const [index, family] of stringsIn(spec, "ipFamilies").entries()) {
-      const requested = ips[index];
-      if (requested !== undefined && owned.includes(canonicalAddress(requested) ?? requested)) continue;
-      const address = requested
-        ? this.#reserve(service, requested, ips, ranges)
-        : this.#findFree(service, family as IpFamily, ranges);
-      // Validation reports a malformed address.
-      if (address === undefined) continue;
-      ips[index] = address;
-      added.push(address);
-    }
-    spec.clusterIPs = ips;
-    if (!stringIn(spec, "clusterIP") && ips[0]) spec.clusterIP = ips[0];
+  /**
+   * Allocates an address for each family from position `first` on; returns them. Compat: a dry run gets the
+   * network's address, and may request one that is taken.
+   */
+  #take(service: Service, first: number, ranges: readonly AddressRange[], dryRun: boolean): string[] {
+    const { spec } = service;
+    const { ipFamilies = [] } = spec;
+    if (first >= ipFamilies.length) return [];
+    const ips = ipFamilies.map((_, index) => spec.clusterIPs?.[index] ?? "");
+    const added = ipFamilies.slice(first).map((family, offset) => {
+      const own = ranges.filter((range) => range.family === family);
+      const requested = ips[first + offset];
+      if (!requested) return dryRun ? own[0]!.cidr.split("/")[0]! : this.#findFree(service, own);
+      const why = this.#rejection(canonical(requested), own, dryRun);
+      if (!why) return canonical(requested);
+      const error = invalid("spec.clusterIPs", ips, `failed to allocate IP ${requested}: ${why}`);
+      throw invalidObject(SERVICE, service.metadata.name ?? "", [error]);
+    });
+    spec.clusterIPs = ips.map((ip, index) => ip || added[index - first]!);
+    spec.clusterIP ||= spec.clusterIPs[0];
     return added;
   }
 
-  #reserve(
-    service: KubernetesObject,
-    requested: string,
-    ips: readonly string[],
-    ranges: readonly AddressRange[],
-  ): string | undefined {
-    const address = canonicalAddress(requested);
-    if (address === undefined) return undefined;
-    const inside = ranges.some((range) => range.contains(address));
-    if (inside && !this.#isTaken(address)) return address;
-    const why = inside ? "provided IP is already allocated" : outOfRange(address, ranges);
-    const text = `failed to allocate IP ${requested}: ${why}`;
-    throw invalidObject(SERVICE, service.metadata.name ?? "", [invalid("spec.clusterIPs", ips, text)]);
+  #rejection(address: string, ranges: readonly AddressRange[], dryRun: boolean): string | undefined {
+    if (ranges.some((range) => range.contains(address))) {
+      return !dryRun && this.#isTaken(address) ? "provided IP is already allocated" : undefined;
+    }
+    if (!dryRun) return "the provided network does not match the current range";
+    const valid = ranges.map((range) => range.cidr).join(", ");
+    return `the provided IP (${address}) is not in the valid range. The range of valid IPs is ${valid}`;
   }
 
-  #findFree(service: KubernetesObject, family: IpFamily, ranges: readonly AddressRange[]): string {
+  #findFree(service: Service, ranges: readonly AddressRange[]): string {
     const isTaken = (address: string): boolean => this.#isTaken(address);
     for (const range of ranges) {
-      if (range.family !== family) continue;
       const address = range.findFree(isTaken, this.#options.random);
       if (address !== undefined) return address;
     }
@@ -133,7 +129,7 @@ export class ServiceAddresses {
     const { services, addresses } = this.#options;
     const foreign = new Set<string>();
     services.tree.visit("", undefined, (_key, service) => {
-      for (const address of addressesOf(service.decode().spec)) {
+      for (const address of addressesOf(service.decode().spec as ServiceSpec)) {
         if (!addresses.tree.get(address)) foreign.add(address);
       }
       return true;
@@ -141,7 +137,7 @@ export class ServiceAddresses {
     return foreign;
   }
 
-  #addressWrite(address: string, service: KubernetesObject, context: WriteContext): CompanionWrite {
+  #addressWrite(address: string, service: Service, context: WriteContext): CompanionWrite {
     const object: KubernetesObject = {
       kind: "IPAddress",
       apiVersion: "networking.k8s.io/v1",
@@ -165,13 +161,13 @@ export class ServiceAddresses {
   }
 
   /** The IPAddresses that belong to the Service; one that was reallocated to another owner stays. */
-  #release(addresses: readonly string[], service: KubernetesObject | undefined): CompanionWrite[] {
+  #release(addresses: readonly string[], service: Service | undefined): CompanionWrite[] {
     if (!service) return [];
     const { addresses: cache } = this.#options;
     const { namespace, name } = service.metadata;
     return addresses.flatMap((address) => {
-      const parent = cache.tree.get(address)?.decode().spec?.parentRef;
-      const isOwn = stringIn(parent, "namespace") === namespace && stringIn(parent, "name") === name;
+      const parent = (cache.tree.get(address)?.decode() as IPAddress | undefined)?.spec?.parentRef;
+      const isOwn = parent !== undefined && parent.namespace === namespace && parent.name === name;
       return isOwn ? [{ key: cache.prefix + address, value: undefined }] : [];
     });
   }
@@ -182,9 +178,8 @@ export class ServiceAddresses {
     if (this.#rangesRevision === serviceCidrs.changedAt) return this.#ranges;
     const cidrs: string[] = [];
     serviceCidrs.tree.visit("", undefined, (_key, cached) => {
-      const object = cached.decode();
-      if (!object.metadata.deletionTimestamp && isReady(object))
-        cidrs.push(...stringsIn(object.spec, "cidrs"));
+      const object = cached.decode() as ServiceCIDR;
+      if (!object.metadata.deletionTimestamp && isReady(object)) cidrs.push(...(object.spec.cidrs ?? []));
       return true;
     });
     const texts = [...new Set(serviceCidrs.tree.size > 0 ? cidrs : defaultCidrs)];
@@ -195,23 +190,30 @@ export class ServiceAddresses {
 }
 
 /** A ServiceCIDR without a Ready condition counts as ready. */
-function isReady(serviceCidr: KubernetesObject): boolean {
-  const ready = objectsIn(serviceCidr.status, "conditions").find((item) => item.type === "Ready");
+function isReady({ status }: ServiceCIDR): boolean {
+  const ready = status?.conditions?.find(({ type }) => type === "Ready");
   return ready === undefined || ready.status === "True";
 }
 
-function hasAddresses(spec: JsonObject): boolean {
-  return stringIn(spec, "type") !== "ExternalName" && !isHeadless(spec);
+function hasAddresses(spec: ServiceSpec): boolean {
+  return spec.type !== "ExternalName" && spec.clusterIP !== "None" && !isHeadless(spec);
 }
 
-function addressesOf(spec: JsonObject | undefined): string[] {
-  if (!spec || !hasAddresses(spec)) return [];
-  return stringsIn(spec, "clusterIPs").map((ip) => canonicalAddress(ip) ?? ip);
+/**
+ * The position of the first address that a write may allocate. Safety: validation rejects an update that
+ * changes the addresses before it.
+ */
+function firstNewPosition(old: ServiceSpec | undefined): number {
+  if (!old || old.type === "ExternalName") return 0;
+  return hasAddresses(old) ? (old.clusterIPs?.length ?? 0) : Number.POSITIVE_INFINITY;
 }
 
-function outOfRange(address: string, ranges: readonly AddressRange[]): string {
-  const own = ranges.filter((range) => range.family === familyOf(address));
-  if (own.length === 0) return "the provided network does not match the current range";
-  const valid = own.map((range) => range.cidr).join(", ");
-  return `the provided IP (${address}) is not in the valid range. The range of valid IPs is ${valid}`;
+function addressesOf(spec: ServiceSpec | undefined): string[] {
+  return spec && hasAddresses(spec) ? (spec.clusterIPs ?? []).map(canonical) : [];
+}
+
+/** The name of an address's IPAddress. */
+function canonical(ip: string): string {
+  const bytes = parseIp(ip);
+  return bytes ? addressText(bytes) : ip;
 }

@@ -1,4 +1,5 @@
 /** Services: cluster IPs and node ports are allocated and released in the same txn as the Service itself. */
+import type { Service } from "@quorate/schema/api/core/v1";
 import type { KindHooks } from "../verbs/write-environment.ts";
 import type { ServiceAddresses } from "./service-addresses.ts";
 import type { ServicePorts } from "./service-ports.ts";
@@ -10,10 +11,14 @@ export function serviceHooks(
   loaded: () => Promise<unknown>,
 ): KindHooks {
   return {
-    async companions(next, current, context) {
-      if (context.subresource !== "" && next) return [];
+    async companions(given, stored, context) {
+      if (context.subresource !== "" && given) return [];
       await loaded();
-      return [...addresses.companions(next, current, context), ...ports.companions(next, current)];
+      const [next, current] = [given as Service | undefined, stored as Service | undefined];
+      return [
+        ...addresses.companions(next, current, context),
+        ...ports.companions(next, current, context.dryRun),
+      ];
     },
   };
 }

@@ -4,18 +4,9 @@
  * which a crash leaves wrong until it is repaired.
  */
 import type { Random } from "@quorate/base";
-import { needsHealthPort, needsNodePort } from "@quorate/kinds";
-import {
-  internalError,
-  invalid,
-  invalidObject,
-  type JsonObject,
-  type KubernetesObject,
-  numberIn,
-  objectJson,
-  objectsIn,
-  stringIn,
-} from "@quorate/object";
+import { allocatesNodePorts, needsHealthPort, needsNodePort } from "@quorate/kinds";
+import { internalError, invalid, invalidObject, objectJson, unclassified } from "@quorate/object";
+import type { Service, ServiceSpec } from "@quorate/schema/api/core/v1";
 import type { ResourceCache } from "../cache/resource-cache.ts";
 import type { CompanionWrite } from "../object-writer.ts";
 import type { PortRange } from "./port-range.ts";
@@ -42,10 +33,10 @@ export class ServicePorts {
   }
 
   /** Fills in node ports of `next`; returns the keys to write and to delete. */
-  companions(next: KubernetesObject | undefined, current: KubernetesObject | undefined): CompanionWrite[] {
+  companions(next: Service | undefined, current: Service | undefined, dryRun: boolean): CompanionWrite[] {
     const before = portsOf(current?.spec);
     if (before.size === 0 && !(next?.spec && needsNodePort(next.spec))) return [];
-    if (next) new PortAllocation(next, before, this).take();
+    if (next) new PortAllocation(next, this, dryRun).take(current?.spec);
     const after = portsOf(next?.spec);
     const { namespace, name } = (next ?? current!).metadata;
     const owner = Buffer.from(objectJson({ service: `${namespace}/${name}` }));
@@ -77,119 +68,115 @@ export class ServicePorts {
     const { services, ports } = this.#options;
     const foreign = new Set<number>();
     services.tree.visit("", undefined, (_key, service) => {
-      for (const port of portsOf(service.decode().spec)) if (!ports.tree.get(String(port))) foreign.add(port);
+      for (const port of portsOf(service.decode().spec as ServiceSpec))
+        if (!ports.tree.get(String(port))) foreign.add(port);
       return true;
     });
     return foreign;
   }
 }
 
+/** Compat: a dry run does not check the range, and counts up from here or from the last port that it took. */
+const DRY_RUN_PORT = 32_768;
+
 /** The port allocations of one write of a Service. */
 class PortAllocation {
-  readonly #service: KubernetesObject;
-  readonly #spec: JsonObject;
-  readonly #owned: ReadonlySet<number>;
+  readonly #service: Service;
   readonly #ports: ServicePorts;
+  readonly #dryRun: boolean;
   readonly #taken = new Set<number>();
+  #last = DRY_RUN_PORT;
 
-  constructor(service: KubernetesObject, owned: ReadonlySet<number>, ports: ServicePorts) {
+  constructor(service: Service, ports: ServicePorts, dryRun: boolean) {
+    this.#dryRun = dryRun;
     this.#service = service;
-    this.#spec = service.spec ?? {};
-    this.#owned = owned;
     this.#ports = ports;
   }
 
-  take(): void {
-    if (needsNodePort(this.#spec)) this.#allocatePorts();
-    if (!needsHealthPort(this.#spec)) return;
-    const asked = numberIn(this.#spec, "healthCheckNodePort");
-    if (asked === 0) this.#spec.healthCheckNodePort = this.#free("a HealthCheck NodePort");
-    else if (!this.#owned.has(asked)) {
-      const why = this.#rejection(asked);
-      if (why) throw internalError(`failed to allocate requested HealthCheck NodePort ${asked}: ${why}`);
-      this.#taken.add(asked);
-    }
+  /** `old` is the stored spec, whose ports the Service has already. */
+  take(old: ServiceSpec | undefined): void {
+    const { spec } = this.#service;
+    if (!needsNodePort(spec)) return;
+    if (old) this.#takeForUpdate(spec, old);
+    else this.#takeForCreate(spec);
+    if (!needsHealthPort(spec) || (old && needsHealthPort(old))) return;
+    const requested = spec.healthCheckNodePort;
+    const why = requested && this.#reserve(requested);
+    if (why) throw internalError(`failed to allocate requested HealthCheck NodePort ${requested}: ${why}`);
+    spec.healthCheckNodePort ||= this.#findFree("a HealthCheck NodePort");
   }
 
-  #allocatePorts(): void {
-    const ports = objectsIn(this.#spec, "ports");
-    const isAuto =
-      stringIn(this.#spec, "type") === "NodePort" || this.#spec.allocateLoadBalancerNodePorts !== false;
-    ports.forEach((port, index) => {
-      const asked = numberIn(port, "nodePort");
-      if (asked === 0 || this.#owned.has(asked) || this.#taken.has(asked)) return;
-      const why = this.#rejection(asked);
-      if (why) {
-        const error = invalid(`spec.ports[${index}].nodePort`, asked, why);
-        throw invalidObject(SERVICE, this.#service.metadata.name ?? "", [error]);
+  /** Entries with the same port share a node port: the first that one of them names, or a free one. */
+  #takeForCreate(spec: ServiceSpec): void {
+    const ports = spec.ports ?? [];
+    const requested = new Map<number, number>();
+    for (const { port, nodePort } of ports)
+      if (nodePort && !requested.has(port)) requested.set(port, nodePort);
+    const shared = new Map<number, number>();
+    ports.forEach((entry, index) => {
+      if (!entry.nodePort && !allocatesNodePorts(spec)) return;
+      if (!shared.has(entry.port)) {
+        const nodePort = requested.get(entry.port);
+        if (nodePort) this.#require(nodePort, index);
+        shared.set(entry.port, nodePort ?? this.#findFree("a nodePort"));
       }
-      this.#taken.add(asked);
-    });
-    if (!isAuto) return;
-    const assigned = new AssignedPorts(ports);
-    ports.forEach((port, index) => {
-      if (numberIn(port, "nodePort") !== 0) return;
-      port.nodePort = assigned.findShared(port) ?? this.#free("a nodePort");
-      assigned.add(port, index);
+      entry.nodePort ||= shared.get(entry.port)!;
+      if (entry.nodePort !== shared.get(entry.port)) this.#require(entry.nodePort, index);
     });
   }
 
-  #rejection(port: number): string | undefined {
+  /** Entries may name the same node port for different protocols; one that names none gets its own. */
+  #takeForUpdate(spec: ServiceSpec, old: ServiceSpec): void {
+    const owned = new Set(needsNodePort(old) ? old.ports?.map(({ nodePort }) => nodePort) : []);
+    const seen = new Set<string>();
+    const ports = spec.ports ?? [];
+    ports.forEach(({ protocol, nodePort }, index) => {
+      if (!nodePort) return;
+      if (!owned.has(nodePort) && !this.#taken.has(nodePort)) this.#require(nodePort, index);
+      // Compat: kube-apiserver responds with 500 here, before validation would report the duplicate.
+      const identity = `{${protocol} ${nodePort}}`;
+      if (seen.has(identity)) throw unclassified(`duplicate nodePort: ${identity}`);
+      seen.add(identity);
+    });
+    if (allocatesNodePorts(spec)) for (const entry of ports) entry.nodePort ||= this.#findFree("a nodePort");
+  }
+
+  #require(port: number, index: number): void {
+    const why = this.#reserve(port);
+    if (!why) return;
+    const error = invalid(`spec.ports[${index}].nodePort`, port, why);
+    throw invalidObject(SERVICE, this.#service.metadata.name ?? "", [error]);
+  }
+
+  /** Returns why the port can't be had, if it can't. */
+  #reserve(port: number): string | undefined {
     const { range } = this.#ports;
-    if (!range.contains(port)) {
+    if (!this.#dryRun && !range.contains(port)) {
       return `provided port is not in the valid range. The range of valid ports is ${range}`;
     }
-    return this.#ports.isTaken(port) ? "provided port is already allocated" : undefined;
+    if (this.#isTaken(port)) return "provided port is already allocated";
+    this.#taken.add(port);
+    this.#last = port;
+    return undefined;
   }
 
-  #free(what: string): number {
-    const isTaken = (port: number): boolean =>
-      this.#ports.isTaken(port) || this.#taken.has(port) || this.#owned.has(port);
-    const port = this.#ports.findFree(isTaken);
+  #isTaken(port: number): boolean {
+    return this.#taken.has(port) || this.#ports.isTaken(port);
+  }
+
+  #findFree(what: string): number {
+    const port = this.#dryRun
+      ? this.#last + 1
+      : this.#ports.findFree((candidate) => this.#isTaken(candidate));
     if (port === undefined) throw internalError(`failed to allocate ${what}: range is full`);
     this.#taken.add(port);
+    this.#last = port;
     return port;
   }
 }
 
-/** The entries of a service that have a node port: the same port of another protocol shares it. */
-class AssignedPorts {
-  /** Node ports by port, each with the first entry that has both. */
-  readonly #byPort = new Map<number, Map<number, number>>();
-  readonly #byProtocol = new Map<string, Set<number>>();
-
-  constructor(ports: readonly JsonObject[]) {
-    for (const [index, port] of ports.entries()) if (numberIn(port, "nodePort") !== 0) this.add(port, index);
-  }
-
-  add(port: JsonObject, index: number): void {
-    const [number, nodePort, protocol] = [
-      numberIn(port, "port"),
-      numberIn(port, "nodePort"),
-      stringIn(port, "protocol"),
-    ];
-    const indexes = this.#byPort.get(number) ?? new Map<number, number>();
-    this.#byPort.set(number, indexes.set(nodePort, Math.min(index, indexes.get(nodePort) ?? index)));
-    this.#byProtocol.set(protocol, (this.#byProtocol.get(protocol) ?? new Set<number>()).add(nodePort));
-  }
-
-  /** The node port of the first entry with the same port that the protocol does not use yet. */
-  findShared(port: JsonObject): number | undefined {
-    const used = this.#byProtocol.get(stringIn(port, "protocol"));
-    let shared: number | undefined;
-    let first = Number.POSITIVE_INFINITY;
-    for (const [nodePort, index] of this.#byPort.get(numberIn(port, "port")) ?? []) {
-      if (index < first && !used?.has(nodePort)) [shared, first] = [nodePort, index];
-    }
-    return shared;
-  }
-}
-
-function portsOf(spec: JsonObject | undefined): Set<number> {
-  const ports = new Set<number>();
-  if (!spec || !needsNodePort(spec)) return ports;
-  for (const port of objectsIn(spec, "ports")) ports.add(numberIn(port, "nodePort"));
-  ports.add(numberIn(spec, "healthCheckNodePort"));
-  ports.delete(0);
-  return ports;
+function portsOf(spec: ServiceSpec | undefined): Set<number> {
+  if (!spec || !needsNodePort(spec)) return new Set();
+  const ports = [...(spec.ports ?? []).map(({ nodePort }) => nodePort), spec.healthCheckNodePort];
+  return new Set(ports.filter((port): port is number => Boolean(port)));
 }

@@ -7,7 +7,6 @@ import {
   bindNamespace,
   generateNameConflict,
   inheritRawExtensions,
-  invalidObject,
   type KubernetesObject,
   type StatusError,
   serverTimeout,
@@ -19,6 +18,7 @@ import { fillSystemMetadata, generatedName } from "../object-names.ts";
 import type { CompanionWrite, WriteOutcome } from "../object-writer.ts";
 import type { WriteContext } from "../resource-store.ts";
 import { retryWithoutManagedFields } from "./retry-without-managed-fields.ts";
+import { validationFailure } from "./validation-failure.ts";
 import type { WriteEnvironment } from "./write-environment.ts";
 
 /** Bound: names that are tried for one generateName. */
@@ -35,6 +35,11 @@ export async function createObject(
   environment.trackFields(undefined, object, context);
   const { metadata } = object;
   if (!metadata.generateName || metadata.name) return createOnce(environment, object, context);
+  if (environment.resource.kind === "IPAddress" && environment.resource.customKind === undefined) {
+    // Compat: an address gets no random suffix.
+    metadata.name = metadata.generateName;
+    return createOnce(environment, object, context);
+  }
   for (let tries = 1; ; tries++) {
     const attempt = tries < NAMES_MAX ? structuredClone(object) : object;
     inheritRawExtensions(attempt, object);
@@ -84,7 +89,7 @@ async function prepareNew(
   if (pacer?.isLarge) await pacer.pause();
   const errors = strategy.validateCreate(object, strategyContext);
   if (pacer?.isLarge) await pacer.pause();
-  if (errors.length > 0) throw invalidObject(resource, object.metadata.name ?? "", errors);
+  if (errors.length > 0) throw validationFailure(resource, object, errors);
   for (const text of strategy.warnings?.(object, undefined, strategyContext) ?? []) context.warn?.(text);
   if (pacer?.isLarge) await pacer.pause();
   if (context.admit) await context.admit(object, undefined);

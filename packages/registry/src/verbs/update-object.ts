@@ -26,6 +26,7 @@ import type { UpdateOptions, WriteContext } from "../resource-store.ts";
 import { createOnce } from "./create-object.ts";
 import { isRejection } from "./is-rejection.ts";
 import { retryWithoutManagedFields } from "./retry-without-managed-fields.ts";
+import { validationFailure } from "./validation-failure.ts";
 import type { WriteEnvironment } from "./write-environment.ts";
 
 /** Computes the new object from a copy of the current one. */
@@ -175,7 +176,7 @@ async function prepare(
   if (errors.length > 0) {
     const update = { next, current, context: strategyContext, errors };
     const own = resource.customKind === undefined ? withoutStoredErrors(strategy, update) : errors;
-    if (own.length > 0) throw invalidObject(resource, next.metadata.name ?? "", own);
+    if (own.length > 0) throw validationFailure(resource, next, own);
     for (const error of errors.slice(0, STORED_ERRORS_SHOWN_MAX)) {
       context.warn?.(
         `the stored object is invalid; an update may keep this error but add none: ${textOf(error)}`,

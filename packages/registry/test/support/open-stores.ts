@@ -64,6 +64,7 @@ export function pod(name: string, spec: JsonObject = {}, metadata: ObjectMeta = 
         {
           name: "c",
           image: "i",
+          resources: {},
           imagePullPolicy: "Always",
           terminationMessagePath: "/dev/termination-log",
           terminationMessagePolicy: "File",

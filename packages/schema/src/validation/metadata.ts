@@ -190,16 +190,21 @@ function validateFinalizers(finalizers: readonly string[] | undefined, errors: F
 
 const STANDARD_FINALIZERS: ReadonlySet<string> = new Set(["kubernetes", "orphan", "foregroundDeletion"]);
 
-/** Finalizers of built-in kinds: one that Kubernetes knows, or one with a domain. */
+/** A finalizer of a built-in kind is one that Kubernetes knows, or has a domain. */
+export function checkFinalizerName(name: string): string[] {
+  if (name.includes("/") || STANDARD_FINALIZERS.has(name)) return [];
+  return ["name is neither a standard finalizer name nor is it fully qualified"];
+}
+
+/** Applies `checkFinalizerName` to each entry. */
 export function validateFinalizerNames(
   finalizers: readonly string[] | undefined,
   field: string,
 ): FieldError[] {
   const errors: FieldError[] = [];
   finalizers?.forEach((name, index) => {
-    if (name.includes("/") || STANDARD_FINALIZERS.has(name) || errors.length > ERRORS_MAX) return;
-    const text = "name is neither a standard finalizer name nor is it fully qualified";
-    errors.push(invalid(`${field}[${index}]`, name, text));
+    if (errors.length > ERRORS_MAX) return;
+    for (const text of checkFinalizerName(name)) errors.push(invalid(`${field}[${index}]`, name, text));
   });
   return errors;
 }

@@ -37,6 +37,7 @@ export const GATE_LIMITS: Readonly<Partial<Record<(typeof API_SERVER_GATES)[numb
   KMSv1: fixed("only KMS v2 is supported"),
   ListFromCacheSnapshot: internal("watch cache"),
   RemoteRequestHeaderUID: fixed("the UID is always passed in the X-Remote-Uid header"),
+  ServiceCIDRStatusFieldWiping: fixed("a ServiceCIDR's status is only written through its subresource"),
   ShardedListAndWatch: fixed("lists and watches take no shardSelector"),
   SizeBasedListCostEstimate: fixed("the cost of a list is always estimated by its size"),
   StorageVersionAPI: partial(true, "members do not publish StorageVersion objects"),

@@ -1,12 +1,11 @@
 /** Printer columns of ComponentStatuses. */
-
-import { objectsIn, stringIn } from "@quorate/object";
+import type { ComponentStatus } from "@quorate/schema/api/core/v1";
 import { type CellPrinter, nameOf } from "../../generic/columns.ts";
 
 /** The cells of a ComponentStatus, in the order of its columns. */
-export const componentStatusCells: CellPrinter = (object) => {
-  const healthy = objectsIn(object, "conditions").find((condition) => condition.type === "Healthy");
-  if (!healthy) return [nameOf(object), "Unknown", "", ""];
-  const status = stringIn(healthy, "status") === "True" ? "Healthy" : "Unhealthy";
-  return [nameOf(object), status, stringIn(healthy, "message"), stringIn(healthy, "error")];
+export const componentStatusCells: CellPrinter<ComponentStatus> = (component) => {
+  const healthy = component.conditions?.find(({ type }) => type === "Healthy");
+  if (!healthy) return [nameOf(component), "Unknown", "", ""];
+  const { status, message = "", error = "" } = healthy;
+  return [nameOf(component), status === "True" ? "Healthy" : "Unhealthy", message, error];
 };

@@ -1,19 +1,18 @@
 /** Printer columns of ConfigMaps and Secrets. */
-
-import { objectIn, stringIn } from "@quorate/object";
+import type { ConfigMap, Secret } from "@quorate/schema/api/core/v1";
 import { ageCell, type CellPrinter, nameOf } from "../../generic/columns.ts";
 
 /** The cells of a Secret, in the order of its columns. */
-export const secretCells: CellPrinter = (object, nowMs) => [
-  nameOf(object),
-  stringIn(object, "type"),
-  Object.keys(objectIn(object, "data")).length,
-  ageCell(object, nowMs),
+export const secretCells: CellPrinter<Secret> = (secret, nowMs) => [
+  nameOf(secret),
+  secret.type ?? "",
+  Object.keys(secret.data ?? {}).length,
+  ageCell(secret, nowMs),
 ];
 
 /** The cells of a ConfigMap, in the order of its columns. */
-export const configMapCells: CellPrinter = (object, nowMs) => [
-  nameOf(object),
-  Object.keys(objectIn(object, "data")).length + Object.keys(objectIn(object, "binaryData")).length,
-  ageCell(object, nowMs),
+export const configMapCells: CellPrinter<ConfigMap> = (configMap, nowMs) => [
+  nameOf(configMap),
+  Object.keys(configMap.data ?? {}).length + Object.keys(configMap.binaryData ?? {}).length,
+  ageCell(configMap, nowMs),
 ];

@@ -1,11 +1,10 @@
 /** Printer columns of Namespaces. */
-
-import { stringIn } from "@quorate/object";
+import type { Namespace } from "@quorate/schema/api/core/v1";
 import { ageCell, type CellPrinter, nameOf } from "../../generic/columns.ts";
 
 /** The cells of a Namespace, in the order of its columns. */
-export const namespaceCells: CellPrinter = (object, nowMs) => [
-  nameOf(object),
-  stringIn(object.status, "phase"),
-  ageCell(object, nowMs),
+export const namespaceCells: CellPrinter<Namespace> = (namespace, nowMs) => [
+  nameOf(namespace),
+  namespace.status?.phase ?? "",
+  ageCell(namespace, nowMs),
 ];

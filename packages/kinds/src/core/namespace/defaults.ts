@@ -1,14 +1,14 @@
 /** Defaults of Namespaces. */
-import type { JsonObject } from "@quorate/object";
-import { type Defaulters, fillZero, objectOrNew } from "@quorate/schema";
+import { type Defaulters, fillZero } from "@quorate/schema";
+import type { Namespace } from "@quorate/schema/api/core/v1";
 
-function namespace(object: JsonObject): void {
-  const metadata = objectOrNew(object, "metadata");
-  if (metadata.name) objectOrNew(metadata, "labels")["kubernetes.io/metadata.name"] = metadata.name;
+/** Selectors can name a Namespace by this label. */
+export function labelWithName({ metadata }: Namespace): void {
+  if (metadata?.name) metadata.labels = { ...metadata.labels, "kubernetes.io/metadata.name": metadata.name };
 }
 
 /** Defaulters by OpenAPI model name. */
 export const namespaceDefaults: Defaulters = {
-  "io.k8s.api.core.v1.Namespace": namespace,
-  "io.k8s.api.core.v1.NamespaceStatus": (object) => fillZero(object, "phase", "Active"),
+  "io.k8s.api.core.v1.Namespace": labelWithName,
+  "io.k8s.api.core.v1.NamespaceStatus": (status) => fillZero(status, "phase", "Active"),
 };

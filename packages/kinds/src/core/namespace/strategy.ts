@@ -2,28 +2,23 @@
  * Strategy of Namespaces: created Active with the `kubernetes` finalizer, which only the finalize subresource
  * removes, and always labelled with their name.
  */
-import { type KubernetesObject, stringsIn } from "@quorate/object";
 import { type KindRules, labelName } from "@quorate/schema";
+import type { Namespace } from "@quorate/schema/api/core/v1";
+import { labelWithName } from "./defaults.ts";
 
 /** The finalizer that the namespace controller removes when all content is gone. */
 const NAMESPACE_FINALIZER = "kubernetes";
-const NAME_LABEL = "kubernetes.io/metadata.name";
 
-function labelWithName(namespace: KubernetesObject): void {
-  const { name } = namespace.metadata;
-  if (name) namespace.metadata.labels = { ...namespace.metadata.labels, [NAME_LABEL]: name };
-}
-
-export const namespaceStrategy: KindRules = {
+/** Prepares a Namespace for each of its writes. */
+export const namespaceStrategy: KindRules<Namespace> = {
   checkName: labelName,
   settle: labelWithName,
 
   prepareCreate(namespace) {
     namespace.status = { phase: "Active" };
-    const finalizers = stringsIn(namespace.spec, "finalizers");
-    if (!finalizers.includes(NAMESPACE_FINALIZER)) {
-      namespace.spec = { ...namespace.spec, finalizers: [...finalizers, NAMESPACE_FINALIZER] };
-    }
+    const finalizers = namespace.spec?.finalizers ?? [];
+    if (!finalizers.includes(NAMESPACE_FINALIZER))
+      namespace.spec = { finalizers: [...finalizers, NAMESPACE_FINALIZER] };
     labelWithName(namespace);
   },
 

@@ -1,43 +1,37 @@
 /** Validation of Namespaces. */
-import {
-  checkQualifiedName,
-  type FieldError,
-  type KubernetesObject,
-  stringIn,
-  stringsIn,
-} from "@quorate/object";
-import { FieldErrors } from "@quorate/schema";
+import type { FieldError } from "@quorate/object";
+import { checkFinalizerName, FieldErrors } from "@quorate/schema";
+import type { Namespace } from "@quorate/schema/api/core/v1";
 
-/** Finalizers of a namespace's spec: a domain of their own, or the one of Kubernetes. */
-function validateSpecFinalizers(object: KubernetesObject, withIndex: boolean, errors: FieldErrors): void {
-  stringsIn(object.spec, "finalizers").forEach((name, index) => {
-    const at = withIndex ? `spec.finalizers[${index}]` : "spec.finalizers";
-    errors.string(at, name, checkQualifiedName);
-    if (!name.includes("/") && name !== "kubernetes" && name !== "orphan" && name !== "foregroundDeletion") {
-      errors.invalid(at, name, "name is neither a standard finalizer name nor is it fully qualified");
-    }
-  });
-}
-
-export function validateNamespace(object: KubernetesObject): FieldError[] {
+function validateFinalizers({ spec }: Namespace, fieldOf: (index: number) => string): FieldError[] {
   const errors = new FieldErrors();
-  validateSpecFinalizers(object, false, errors);
+  spec?.finalizers?.forEach((name, index) => {
+    errors.qualifiedName(fieldOf(index), name);
+    errors.string(fieldOf(index), name, checkFinalizerName);
+  });
   return errors.list;
 }
 
-export function validateNamespaceSubresource(next: KubernetesObject, subresource: string): FieldError[] {
+/** Compat: on create, errors name the list of finalizers, not the entry. */
+export function validateNamespace(namespace: Namespace): FieldError[] {
+  return validateFinalizers(namespace, () => "spec.finalizers");
+}
+
+/** A write of the finalize subresource. */
+export function validateNamespaceFinalize(namespace: Namespace): FieldError[] {
+  return validateFinalizers(namespace, (index) => `spec.finalizers[${index}]`);
+}
+
+/** The phase follows the deletionTimestamp. */
+export function validateNamespaceStatus({ metadata, status }: Namespace): FieldError[] {
   const errors = new FieldErrors();
-  if (subresource === "finalize") validateSpecFinalizers(next, true, errors);
-  else {
-    const phase = stringIn(next.status, "phase");
-    if (!next.metadata.deletionTimestamp) {
-      if (phase !== "Active") {
-        errors.invalid("status.Phase", phase, "may only be 'Active' if `deletionTimestamp` is empty");
-      }
-    } else if (phase !== "Terminating") {
-      const text = "may only be 'Terminating' if `deletionTimestamp` is not empty";
-      errors.invalid("status.Phase", phase, text);
-    }
+  const [phase, when] = metadata.deletionTimestamp ? ["Terminating", "not empty"] : ["Active", "empty"];
+  if (status?.phase !== phase) {
+    errors.invalid(
+      "status.Phase",
+      status?.phase ?? "",
+      `may only be '${phase}' if \`deletionTimestamp\` is ${when}`,
+    );
   }
   return errors.list;
 }

@@ -1,36 +1,34 @@
 /** Printer columns of Nodes. */
-
-import { isTrueIn, type KubernetesObject, objectIn, objectsIn, stringIn } from "@quorate/object";
-import { ageCell, type CellPrinter, conditionOf, nameOf, or } from "../../generic/columns.ts";
+import type { Node } from "@quorate/schema/api/core/v1";
+import { ageCell, type CellPrinter, nameOf } from "../../generic/columns.ts";
 
 /** The cells of a Node, in the order of its columns. */
-export const nodeCells: CellPrinter = (object, nowMs) => {
-  const info = objectIn(object.status, "nodeInfo");
-  const architecture = stringIn(info, "architecture");
-  const kernel = or(stringIn(info, "kernelVersion"), "<unknown>");
+export const nodeCells: CellPrinter<Node> = (node, nowMs) => {
+  const info = node.status?.nodeInfo;
+  const kernel = info?.kernelVersion || "<unknown>";
   return [
-    nameOf(object),
-    nodeStatus(object),
-    nodeRoles(object).join(",") || "<none>",
-    ageCell(object, nowMs),
-    stringIn(info, "kubeletVersion"),
-    nodeAddress(object, "InternalIP"),
-    nodeAddress(object, "ExternalIP"),
-    or(stringIn(info, "osImage"), "<unknown>"),
-    architecture === "" ? kernel : `${kernel} (${architecture})`,
-    or(stringIn(info, "containerRuntimeVersion"), "<unknown>"),
+    nameOf(node),
+    nodeStatus(node),
+    nodeRoles(node).join(",") || "<none>",
+    ageCell(node, nowMs),
+    info?.kubeletVersion ?? "",
+    nodeAddress(node, "InternalIP"),
+    nodeAddress(node, "ExternalIP"),
+    info?.osImage || "<unknown>",
+    info?.architecture ? `${kernel} (${info.architecture})` : kernel,
+    info?.containerRuntimeVersion || "<unknown>",
   ];
 };
 
-function nodeStatus(node: KubernetesObject): string {
-  const ready = conditionOf(node, "Ready");
-  const state = ready ? (stringIn(ready, "status") === "True" ? "Ready" : "NotReady") : "Unknown";
-  return isTrueIn(node.spec, "unschedulable") ? `${state},SchedulingDisabled` : state;
+function nodeStatus({ spec, status }: Node): string {
+  const ready = status?.conditions?.findLast(({ type }) => type === "Ready");
+  const state = ready ? (ready.status === "True" ? "Ready" : "NotReady") : "Unknown";
+  return spec?.unschedulable ? `${state},SchedulingDisabled` : state;
 }
 
 const ROLE_PREFIX = "node-role.kubernetes.io/";
 
-function nodeRoles(node: KubernetesObject): string[] {
+function nodeRoles(node: Node): string[] {
   const roles = new Set<string>();
   for (const [key, value] of Object.entries(node.metadata.labels ?? {})) {
     if (key.startsWith(ROLE_PREFIX)) roles.add(key.slice(ROLE_PREFIX.length));
@@ -40,7 +38,6 @@ function nodeRoles(node: KubernetesObject): string[] {
   return [...roles].sort();
 }
 
-function nodeAddress(node: KubernetesObject, type: string): string {
-  const address = objectsIn(node.status, "addresses").find((item) => item.type === type);
-  return address ? stringIn(address, "address") : "<none>";
+function nodeAddress({ status }: Node, type: string): string {
+  return status?.addresses?.find((address) => address.type === type)?.address ?? "<none>";
 }

@@ -1,5 +1,6 @@
 /** Deprecated node labels, and the warnings for selectors that use them. */
-import { type JsonObject, objectsIn, stringIn } from "@quorate/object";
+import type { NodeSelectorTerm } from "@quorate/schema/api/core/v1";
+import type { LabelSelector } from "@quorate/schema/api/meta/v1";
 
 const MESSAGES: ReadonlyMap<string, string> = new Map([
   ["beta.kubernetes.io/arch", 'deprecated since v1.14; use "kubernetes.io/arch" instead'],
@@ -30,10 +31,18 @@ export function nodeLabelMessage(key: string): string | undefined {
 }
 
 /** Warnings of one term of a node selector. */
-export function nodeSelectorTermWarnings(term: JsonObject, field: string): string[] {
-  return objectsIn(term, "matchExpressions").flatMap((expression, index) => {
-    const key = stringIn(expression, "key");
+export function nodeSelectorTermWarnings(term: NodeSelectorTerm, field: string): string[] {
+  return (term.matchExpressions ?? []).flatMap(({ key }, index) => {
     const message = nodeLabelMessage(key);
     return message === undefined ? [] : [`${field}.matchExpressions[${index}].key: ${key} is ${message}`];
   });
+}
+
+/** Warnings of a label selector over nodes. */
+export function nodeLabelSelectorWarnings(selector: LabelSelector, field: string): string[] {
+  const ofLabels = Object.keys(selector.matchLabels ?? {}).flatMap((key) => {
+    const message = nodeLabelMessage(key);
+    return message === undefined ? [] : [`${field}.matchLabels.${key}: ${message}`];
+  });
+  return [...nodeSelectorTermWarnings(selector, field), ...ofLabels];
 }

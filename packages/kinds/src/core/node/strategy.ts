@@ -1,17 +1,20 @@
 /** Create and update strategies of Nodes. */
-
-import { hasField } from "@quorate/object";
 import type { KindRules } from "@quorate/schema";
+import type { Node } from "@quorate/schema/api/core/v1";
 
-/** A Node keeps the status that it registers with. */
-export const nodeStrategy: KindRules = {
+/** A Node keeps the status that it registers with. Dynamic kubelet configuration can't be added any more. */
+export const nodeStrategy: KindRules<Node> = {
   keepsStatus: true,
-  /** Dynamic kubelet configuration has been removed. */
-  prepareCreate(node) {
-    if (hasField(node.spec, "configSource")) delete node.spec?.configSource;
-    if (hasField(node.status, "config")) delete node.status?.config;
+  prepareCreate({ spec, status }) {
+    if (spec?.configSource) delete spec.configSource;
+    if (status?.config) delete status.config;
   },
-  prepareUpdate(next, current) {
-    if (!hasField(current.spec, "configSource")) delete next.spec?.configSource;
+  prepareUpdate({ spec }, current) {
+    if (spec?.configSource && !current.spec?.configSource) delete spec.configSource;
+  },
+  prepareSubresource: {
+    status({ status }, current) {
+      if (status?.config && !current.status?.config) delete status.config;
+    },
   },
 };

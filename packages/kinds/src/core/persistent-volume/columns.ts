@@ -1,6 +1,7 @@
 /** Printer columns of PersistentVolumes and PersistentVolumeClaims. */
-import { fieldOf, hasField, type KubernetesObject, objectIn, stringIn, stringsIn } from "@quorate/object";
+import type { PersistentVolume, PersistentVolumeClaim } from "@quorate/schema/api/core/v1";
 import { ageCell, type CellPrinter, nameOf } from "../../generic/columns.ts";
+import { CLASS_ANNOTATION } from "./strategy.ts";
 
 const MODES: readonly (readonly [string, string])[] = [
   ["ReadWriteOnce", "RWO"],
@@ -8,60 +9,51 @@ const MODES: readonly (readonly [string, string])[] = [
   ["ReadWriteMany", "RWX"],
   ["ReadWriteOncePod", "RWOP"],
 ];
-const BETA_CLASS = "volume.beta.kubernetes.io/storage-class";
 
-function modesText(modes: readonly string[]): string {
+function modesText(modes: readonly string[] = []): string {
   return MODES.filter(([mode]) => modes.includes(mode))
     .map(([, short]) => short)
     .join(",");
 }
 
-/** The legacy annotation takes precedence over the field. */
-function classOf(object: KubernetesObject): string {
-  return object.metadata.annotations?.[BETA_CLASS] ?? stringIn(object.spec, "storageClassName");
+function classOf({ metadata, spec }: PersistentVolume | PersistentVolumeClaim): string {
+  return metadata.annotations?.[CLASS_ANNOTATION] ?? spec.storageClassName ?? "";
 }
 
-function orUnset(value: unknown, key: string): string {
-  return hasField(value, key) ? stringIn(value, key) : "<unset>";
-}
-
-function phaseOf(object: KubernetesObject): string {
-  return object.metadata.deletionTimestamp ? "Terminating" : stringIn(object.status, "phase");
+function phaseOf({ metadata, status }: PersistentVolume | PersistentVolumeClaim): string {
+  return metadata.deletionTimestamp ? "Terminating" : (status?.phase ?? "");
 }
 
 /** The cells of a PersistentVolume, in the order of its columns. */
-export const persistentVolumeCells: CellPrinter = (object, nowMs) => {
-  const spec = object.spec ?? {};
-  const claim = objectIn(spec, "claimRef");
+export const persistentVolumeCells: CellPrinter<PersistentVolume> = (volume, nowMs) => {
+  const { spec, status } = volume;
   return [
-    nameOf(object),
-    String(fieldOf(objectIn(spec, "capacity"), "storage") ?? "0"),
-    modesText(stringsIn(spec, "accessModes")),
-    stringIn(spec, "persistentVolumeReclaimPolicy"),
-    phaseOf(object),
-    hasField(spec, "claimRef") ? `${stringIn(claim, "namespace")}/${stringIn(claim, "name")}` : "",
-    classOf(object),
-    orUnset(spec, "volumeAttributesClassName"),
-    stringIn(object.status, "reason"),
-    ageCell(object, nowMs),
-    orUnset(spec, "volumeMode"),
+    nameOf(volume),
+    spec.capacity?.storage ?? "0",
+    modesText(spec.accessModes),
+    spec.persistentVolumeReclaimPolicy ?? "",
+    phaseOf(volume),
+    spec.claimRef ? `${spec.claimRef.namespace ?? ""}/${spec.claimRef.name ?? ""}` : "",
+    classOf(volume),
+    spec.volumeAttributesClassName ?? "<unset>",
+    status?.reason ?? "",
+    ageCell(volume, nowMs),
+    spec.volumeMode ?? "<unset>",
   ];
 };
 
 /** The cells of a PersistentVolumeClaim, in the order of its columns. */
-export const persistentVolumeClaimCells: CellPrinter = (object, nowMs) => {
-  const spec = object.spec ?? {};
-  const volume = stringIn(spec, "volumeName");
-  const isBound = volume !== "";
+export const persistentVolumeClaimCells: CellPrinter<PersistentVolumeClaim> = (claim, nowMs) => {
+  const { spec, status } = claim;
   return [
-    nameOf(object),
-    phaseOf(object),
-    volume,
-    isBound ? String(fieldOf(objectIn(object.status, "capacity"), "storage") ?? "0") : "",
-    isBound ? modesText(stringsIn(object.status, "accessModes")) : "",
-    classOf(object),
-    orUnset(spec, "volumeAttributesClassName"),
-    ageCell(object, nowMs),
-    orUnset(spec, "volumeMode"),
+    nameOf(claim),
+    phaseOf(claim),
+    spec.volumeName ?? "",
+    spec.volumeName ? (status?.capacity?.storage ?? "0") : "",
+    spec.volumeName ? modesText(status?.accessModes) : "",
+    classOf(claim),
+    spec.volumeAttributesClassName ?? "<unset>",
+    ageCell(claim, nowMs),
+    spec.volumeMode ?? "<unset>",
   ];
 };

@@ -1,54 +1,58 @@
 /** Strategies of PersistentVolumes and PersistentVolumeClaims: phases, transition times, data sources. */
-
-import { fieldOf, hasField, type JsonObject, objectIn, stringIn } from "@quorate/object";
 import type { KindRules } from "@quorate/schema";
-import { ownPart } from "../../generic/strategy.ts";
+import type {
+  PersistentVolume,
+  PersistentVolumeClaim,
+  PersistentVolumeClaimSpec,
+} from "@quorate/schema/api/core/v1";
 
-export const persistentVolumeStrategy: KindRules = {
+/** The predecessor of storageClassName, which still takes precedence. */
+export const CLASS_ANNOTATION = "volume.beta.kubernetes.io/storage-class";
+/** The predecessor of mountOptions. */
+export const MOUNT_OPTIONS_ANNOTATION = "volume.beta.kubernetes.io/mount-options";
+
+/** A volume starts Pending, and each change of its phase gets a time. */
+export const persistentVolumeStrategy: KindRules<PersistentVolume> = {
   prepareCreate(volume, context) {
     volume.status = { phase: "Pending", lastPhaseTransitionTime: context.now };
   },
   prepareSubresource: {
-    status(next, current, context) {
-      const status = ownPart(next, "status");
-      const since = fieldOf(current.status, "lastPhaseTransitionTime");
-      const samePhase = stringIn(status, "phase") === stringIn(current.status, "phase");
-      const given = fieldOf(status, "lastPhaseTransitionTime");
-      if (samePhase && given === undefined && since !== undefined) status.lastPhaseTransitionTime = since;
-      if (!samePhase && (given === undefined || given === since))
-        status.lastPhaseTransitionTime = context.now;
+    status({ status }, { status: old }, context) {
+      const since = old?.lastPhaseTransitionTime;
+      if (status.lastPhaseTransitionTime && status.lastPhaseTransitionTime !== since) return;
+      const time = status.phase === old?.phase ? since : context.now;
+      if (time) status.lastPhaseTransitionTime = time;
     },
   },
 };
 
-export const persistentVolumeClaimStrategy: KindRules = {
+/** A claim starts Pending, and names its data source in both fields. */
+export const persistentVolumeClaimStrategy: KindRules<PersistentVolumeClaim> = {
   prepareCreate(claim) {
     claim.status = { phase: "Pending" };
-    normalizeDataSource(ownPart(claim, "spec"), undefined);
+    dropUnknownDataSource(claim.spec);
+    claim.spec = withBothDataSources(claim.spec);
   },
-  prepareUpdate(next, current) {
-    normalizeDataSource(ownPart(next, "spec"), current.spec);
+  prepareUpdate(next, { spec: old }) {
+    if (!old.dataSource && !old.dataSourceRef) dropUnknownDataSource(next.spec);
+    next.spec = withBothDataSources(next.spec);
   },
 };
 
-/** dataSource holds claims and snapshots only; dataSourceRef is the newer spelling; each fills the other. */
-function normalizeDataSource(spec: JsonObject, old: JsonObject | undefined): void {
-  const inUse = hasField(old, "dataSource") || hasField(old, "dataSourceRef");
-  if (!inUse && !hasField(spec, "dataSourceRef") && !isClaimOrSnapshot(spec)) delete spec.dataSource;
-  const source = objectIn(spec, "dataSource");
-  const ref = objectIn(spec, "dataSourceRef");
-  if (hasField(spec, "dataSource") && !hasField(spec, "dataSourceRef")) spec.dataSourceRef = { ...source };
-  else if (hasField(spec, "dataSourceRef") && !hasField(spec, "dataSource") && !stringIn(ref, "namespace")) {
-    spec.dataSource = { ...ref };
-  }
+/** Compat: dataSource alone holds claims and snapshots only; anything else is ignored. */
+function dropUnknownDataSource(spec: PersistentVolumeClaimSpec): void {
+  if (!spec.dataSource || spec.dataSourceRef) return;
+  const { kind, apiGroup } = spec.dataSource;
+  const isClaim = kind === "PersistentVolumeClaim" && !apiGroup;
+  const isSnapshot = kind === "VolumeSnapshot" && apiGroup === "snapshot.storage.k8s.io";
+  if (!isClaim && !isSnapshot) delete spec.dataSource;
 }
 
-function isClaimOrSnapshot(spec: JsonObject): boolean {
-  const source = objectIn(spec, "dataSource");
-  const kind = stringIn(source, "kind");
-  const group = stringIn(source, "apiGroup");
-  return (
-    (kind === "PersistentVolumeClaim" && group === "") ||
-    (kind === "VolumeSnapshot" && group === "snapshot.storage.k8s.io")
-  );
+/** The spec with dataSource and dataSourceRef each filled from the other, unless that names a namespace. */
+export function withBothDataSources(spec: PersistentVolumeClaimSpec): PersistentVolumeClaimSpec {
+  const { dataSource, dataSourceRef } = spec;
+  if (dataSource) return dataSourceRef ? spec : { ...spec, dataSourceRef: { ...dataSource } };
+  if (!dataSourceRef || dataSourceRef.namespace) return spec;
+  const { apiGroup, kind, name } = dataSourceRef;
+  return { ...spec, dataSource: { apiGroup, kind, name } };
 }

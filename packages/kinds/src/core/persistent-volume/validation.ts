@@ -1,64 +1,20 @@
-/** Validation of PersistentVolumes and PersistentVolumeClaims. */
-import {
-  checkDns1123Subdomain,
-  checkQualifiedName,
-  cloneJson,
-  type FieldError,
-  fieldOf,
-  hasField,
-  type JsonObject,
-  jsonEqual,
-  type KubernetesObject,
-  objectIn,
-  Quantity,
-  stringIn,
-  stringMapIn,
-  stringsIn,
-} from "@quorate/object";
-import { FieldErrors, POINTER } from "@quorate/schema";
-import type { NodeSelector } from "@quorate/schema/api/core/v1";
-import type { StatusValidator } from "../../generic/validation.ts";
-import { validateNodeSelector } from "../pod/validation/node-selector.ts";
+/** Validation of PersistentVolumes, alone or inline in a VolumeAttachment. */
+import { checkDns1123Subdomain, type FieldError, Quantity, semanticEqual } from "@quorate/object";
+import { FieldErrors, IMMUTABLE, POINTER } from "@quorate/schema";
+import type {
+  NodeSelectorRequirement,
+  PersistentVolume,
+  PersistentVolumeSpec,
+  VolumeNodeAffinity,
+} from "@quorate/schema/api/core/v1";
+import type { Gated } from "../../generic/validation.ts";
+import { hasInvalidLabelValue, validateNodeSelector } from "../pod/validation/node-selector.ts";
 import { PERSISTENT_SOURCE_KEYS, validatePersistentSource } from "../pod/validation/persistent-sources.ts";
-import { validateAmount } from "../pod/validation/resources.ts";
-import { VOLUME_MODES, validateAccessModes, validateClaimSpec } from "./claim-spec-validation.ts";
+import { VOLUME_MODES, validateAccessModes } from "./claim-spec-validation.ts";
+import { MOUNT_OPTIONS_ANNOTATION } from "./strategy.ts";
 
 const RECLAIM = ["Delete", "Recycle", "Retain"];
-
-export function validatePersistentVolume(object: KubernetesObject): FieldError[] {
-  const errors = new FieldErrors();
-  const spec = object.spec ?? {};
-  const modes = stringsIn(spec, "accessModes");
-  if (modes.length === 0) errors.required("spec.accessModes");
-  validateAccessModes(modes, "spec.accessModes", errors);
-  validateCapacity(spec, errors);
-  errors.oneOf(spec, "persistentVolumeReclaimPolicy", "spec", RECLAIM, { optional: true });
-  const affinity = objectIn(spec, "nodeAffinity");
-  if (hasField(affinity, "required")) {
-    validateNodeSelector(
-      objectIn(affinity, "required") as NodeSelector,
-      "spec.nodeAffinity.required",
-      errors,
-    );
-  } else if (hasField(spec, "nodeAffinity")) {
-    errors.required("spec.nodeAffinity.required", "must specify required node constraints");
-  }
-  validatePersistentSource(spec, "spec", errors);
-  if (hasField(spec, "local") && !hasField(affinity, "required")) {
-    errors.required("spec.nodeAffinity", "Local volume requires node affinity");
-  }
-  const isRoot = /^\/+$/.test(stringIn(objectIn(spec, "hostPath"), "path"));
-  if (isRoot && stringIn(spec, "persistentVolumeReclaimPolicy") === "Recycle") {
-    const text = "may not be 'recycle' for a hostPath mount of '/'";
-    errors.forbidden("spec.persistentVolumeReclaimPolicy", text);
-  }
-  errors.optionalString(spec, "storageClassName", "spec", checkDns1123Subdomain);
-  errors.oneOf(spec, "volumeMode", "spec", VOLUME_MODES, POINTER);
-  validateMountOptions(object, errors);
-  return errors.list;
-}
-
-const MOUNT_OPTIONS = "volume.beta.kubernetes.io/mount-options";
+const ISCSI_NAME_BYTES_MAX = 64;
 const SOURCES_WITH_MOUNT_OPTIONS = [
   "gcePersistentDisk",
   "awsElasticBlockStore",
@@ -73,153 +29,190 @@ const SOURCES_WITH_MOUNT_OPTIONS = [
   "vsphereVolume",
   "azureDisk",
   "photonPersistentDisk",
-];
+] as const;
 
-/** Checks the annotation only; spec.mountOptions is accepted for every source. */
-function validateMountOptions({ metadata, spec = {} }: KubernetesObject, errors: FieldErrors): void {
-  if (metadata.annotations?.[MOUNT_OPTIONS] === undefined) return;
-  if (errors.countSet(spec, SOURCES_WITH_MOUNT_OPTIONS) > 0) return;
-  const field = `metadata.annotations.${MOUNT_OPTIONS}`;
-  errors.forbidden(field, "may not specify mount options for this volume type");
+/** A new PersistentVolume. */
+export function validatePersistentVolume(volume: PersistentVolume): FieldError[] {
+  const errors = new FieldErrors();
+  validateVolume(volume, undefined, errors);
+  return errors.list;
 }
 
-function validateCapacity(spec: JsonObject, errors: FieldErrors): void {
-  const capacity = objectIn(spec, "capacity");
-  const names = Object.keys(capacity);
-  if (names.length === 0) errors.required("spec.capacity");
-  if (!hasField(capacity, "storage") || names.length > 1) {
-    errors.notSupported("spec.capacity", names.length === 0 ? null : capacity, ["storage"]);
+function validateVolume(
+  { metadata, spec }: PersistentVolume,
+  old: PersistentVolumeSpec | undefined,
+  errors: FieldErrors,
+): void {
+  validateModes(spec, "spec", errors);
+  validateCapacity(spec, errors);
+  errors.oneOf(spec, "persistentVolumeReclaimPolicy", "spec", RECLAIM, { optional: true });
+  const required = spec.nodeAffinity?.required;
+  if (required) {
+    const allowsAnyValue = hasInvalidLabelValue(old?.nodeAffinity?.required?.nodeSelectorTerms ?? []);
+    validateNodeSelector(required, "spec.nodeAffinity.required", errors, allowsAnyValue);
+  } else if (spec.nodeAffinity) {
+    errors.required("spec.nodeAffinity.required", "must specify required node constraints");
   }
-  for (const name of names) {
-    const amount = Quantity.parse(capacity[name] as string);
-    const path = `spec.capacity[${name}]`;
-    if (amount.sign < 0) errors.invalid(path, Number(amount.value()), "must be a valid resource quantity");
-    if (amount.sign <= 0) errors.invalid(path, amount.toString(), "must be greater than zero");
+  validateSource(spec, metadata.name ?? "", "spec", errors);
+  errors.optionalString(spec, "storageClassName", "spec", checkDns1123Subdomain);
+  errors.oneOf(spec, "volumeMode", "spec", VOLUME_MODES, POINTER);
+  if (spec.volumeAttributesClassName !== undefined) {
+    if (spec.volumeAttributesClassName === "") {
+      errors.required("spec.volumeAttributesClassName", "an empty string is disallowed");
+    }
+    errors.optionalString(spec, "volumeAttributesClassName", "spec", checkDns1123Subdomain);
+    if (!spec.csi) errors.required("spec.csi", "has to be specified when using volumeAttributesClassName");
+  }
+  // The annotation only: spec.mountOptions is accepted for every source.
+  const hasOptions = metadata.annotations?.[MOUNT_OPTIONS_ANNOTATION] !== undefined;
+  if (hasOptions && errors.countSet(spec, SOURCES_WITH_MOUNT_OPTIONS) === 0) {
+    const field = `metadata.annotations.${MOUNT_OPTIONS_ANNOTATION}`;
+    errors.forbidden(field, "may not specify mount options for this volume type");
   }
 }
 
+/** A pod's inline volume in a VolumeAttachment: a CSI source, without what binding needs. */
+export function validateInlineVolumeSpec(
+  spec: PersistentVolumeSpec,
+  field: string,
+  errors: FieldErrors,
+): void {
+  const inline = "in the context of inline volumes";
+  for (const key of ["claimRef", "capacity", "nodeAffinity", "storageClassName"] as const) {
+    if (spec[key]) errors.forbidden(`${field}.${key}`, `may not be specified ${inline}`);
+  }
+  if (!spec.csi) errors.required(`${field}.csi`, `has to be specified ${inline}`);
+  validateModes(spec, field, errors);
+  if ((spec.persistentVolumeReclaimPolicy || "Retain") !== "Retain") {
+    errors.forbidden(`${field}.persistentVolumeReclaimPolicy`, `may only be Retain ${inline}`);
+  }
+  validateSource({ ...spec, nodeAffinity: undefined }, "", field, errors);
+  if ((spec.volumeMode ?? "Filesystem") !== "Filesystem") {
+    errors.forbidden(`${field}.volumeMode`, `may not specify volumeMode other than Filesystem ${inline}`);
+  }
+}
+
+function validateModes({ accessModes = [] }: PersistentVolumeSpec, field: string, errors: FieldErrors): void {
+  if (accessModes.length === 0) errors.required(`${field}.accessModes`);
+  validateAccessModes(accessModes, `${field}.accessModes`, errors);
+}
+
+/** The source, and the rules that tie it to other fields. Those of a second source are not checked. */
+function validateSource(spec: PersistentVolumeSpec, name: string, field: string, errors: FieldErrors): void {
+  validatePersistentSource(spec, field, errors);
+  const source = PERSISTENT_SOURCE_KEYS.find((key) => spec[key]);
+  if (source === "local" && !spec.nodeAffinity) {
+    errors.required(`${field}.nodeAffinity`, "Local volume requires node affinity");
+  }
+  const { iscsi, hostPath } = spec;
+  const hasInitiator = source === "iscsi" && iscsi?.initiatorName !== undefined;
+  if (hasInitiator && Buffer.byteLength(`${name}:${iscsi.targetPortal}`) > ISCSI_NAME_BYTES_MAX) {
+    const text =
+      `Total length of <volume name>:<iscsi.targetPortal> must be under ${ISCSI_NAME_BYTES_MAX} characters ` +
+      "if iscsi.initiatorName is specified.";
+    errors.invalid(`${field}.iscsi.targetportal`, iscsi.targetPortal, text);
+  }
+  if (hostPath && spec.persistentVolumeReclaimPolicy === "Recycle" && isRoot(hostPath.path)) {
+    errors.forbidden(
+      `${field}.persistentVolumeReclaimPolicy`,
+      "may not be 'recycle' for a hostPath mount of '/'",
+    );
+  }
+}
+
+/** A path with `..` is rejected anyway. */
+function isRoot(path: string): boolean {
+  return (
+    path.startsWith("/") && path.split("/").every((part) => part === "" || part === "." || part === "..")
+  );
+}
+
+function validateCapacity({ capacity }: PersistentVolumeSpec, errors: FieldErrors): void {
+  const amounts = Object.entries(capacity ?? {});
+  if (amounts.length === 0) errors.required("spec.capacity");
+  if (capacity?.storage === undefined || amounts.length > 1) {
+    errors.notSupported("spec.capacity", capacity ?? null, ["storage"]);
+  }
+  for (const [name, amount] of amounts) {
+    const at = `spec.capacity[${name}]`;
+    validateNotNegative(amount, at, errors);
+    if (Quantity.parse(amount).sign <= 0) errors.invalid(at, amount, "must be greater than zero");
+  }
+}
+
+/** An amount of a volume or of a claim's status. */
+export function validateNotNegative(text: string, field: string, errors: FieldErrors): void {
+  const amount = Quantity.parse(text);
+  if (amount.sign < 0) errors.invalid(field, amount.value(), "must be a valid resource quantity");
+}
+
+/** Names the `keys` whose values differ, where kube-apiserver prints a diff; "" if none does. */
+export function changedFields(next: object, current: object, keys: readonly string[]): string {
+  const differs = (key: string) => !semanticEqual(Reflect.get(next, key), Reflect.get(current, key), key);
+  const changed = keys.filter(differs).sort();
+  return changed.length === 0 ? "" : `changed: ${changed.map((key) => `spec.${key}`).join(", ")}`;
+}
+
+/** As on create; the source, the volume mode and an existing node affinity are immutable. */
 export function validatePersistentVolumeUpdate(
-  next: KubernetesObject,
-  current: KubernetesObject,
+  next: PersistentVolume,
+  { spec: old }: PersistentVolume,
+  { gates }: Gated,
 ): FieldError[] {
   const errors = new FieldErrors();
-  const changed = PERSISTENT_SOURCE_KEYS.filter(
-    (key) => !jsonEqual(sourceOf(next, current, key), fieldOf(current.spec, key)),
-  );
-  if (changed.length > 0) {
-    const list = changed.map((key) => `spec.${key}`).join(", ");
-    const text = `spec.persistentvolumesource is immutable after creation\nchanged: ${list}`;
-    errors.forbidden("spec.persistentvolumesource", text);
+  const { spec } = next;
+  validateVolume(next, old, errors);
+  // A secret for expansion may be added to a CSI volume later.
+  const addsSecret = spec.csi && !old.csi?.controllerExpandSecretRef;
+  const source = addsSecret ? { ...spec, csi: { ...spec.csi, controllerExpandSecretRef: undefined } } : spec;
+  const changed = changedFields(source, old, PERSISTENT_SOURCE_KEYS);
+  if (changed) {
+    const field = "spec.persistentvolumesource";
+    errors.forbidden(field, `${field} is immutable after creation\n${changed}`);
   }
-  errors.immutable(fieldOf(next.spec, "volumeMode"), fieldOf(current.spec, "volumeMode"), "volumeMode");
-  const affinity = fieldOf(current.spec, "nodeAffinity");
-  if (affinity !== undefined) {
-    errors.immutable(fieldOf(next.spec, "nodeAffinity"), affinity, "nodeAffinity");
+  errors.immutable(spec.volumeMode, old.volumeMode, "volumeMode");
+  const isFixed = old.nodeAffinity && !gates.isEnabled("MutablePVNodeAffinity");
+  if (isFixed && !semanticEqual(withOldLabels(spec.nodeAffinity, old.nodeAffinity), old.nodeAffinity)) {
+    const text = `${IMMUTABLE}, except for updating from beta label to GA`;
+    errors.invalid("nodeAffinity", shownAffinity(spec.nodeAffinity), text);
   }
-  return [...validatePersistentVolume(next), ...errors.list];
-}
-
-/** A secret for expansion may be added to a CSI volume later. */
-function sourceOf(next: KubernetesObject, current: KubernetesObject, key: string): unknown {
-  const source = fieldOf(next.spec, key);
-  if (key !== "csi" || source === undefined) return source;
-  if (hasField(objectIn(current.spec, "csi"), "controllerExpandSecretRef")) return source;
-  const { controllerExpandSecretRef: _, ...rest } = source as JsonObject;
-  return rest;
-}
-
-export function validateClaim(object: KubernetesObject): FieldError[] {
-  const errors = new FieldErrors();
-  validateClaimSpec(object.spec ?? {}, "spec", errors);
-  return errors.list;
-}
-
-/** A bound claim may grow and change its attributes class, nothing else; an unbound one may be bound. */
-export function validateClaimUpdate(next: KubernetesObject, current: KubernetesObject): FieldError[] {
-  const errors = new FieldErrors();
-  validateClaimSpec(next.spec ?? {}, "spec", errors);
-  const old = current.spec ?? {};
-  const munged = cloneJson(next.spec ?? {});
-  const isBound = stringIn(next.status, "phase") === "Bound";
-  if (stringIn(old, "volumeName") === "") copyField(munged, old, "volumeName");
-  if (isBound) {
-    copyField(munged, old, "volumeAttributesClassName");
-    munged.resources = { ...objectIn(munged, "resources") };
-    copyField(munged.resources as JsonObject, objectIn(old, "resources"), "requests");
-  }
-  if (!hasField(old, "storageClassName")) copyField(munged, old, "storageClassName");
-  if (!jsonEqual(munged, old)) {
-    const keys = Object.keys({ ...munged, ...old }).filter((key) => !jsonEqual(munged[key], old[key]));
-    const allowed = "resources.requests and volumeAttributesClassName for bound claims";
-    const list = keys
-      .sort()
-      .map((key) => `spec.${key}`)
-      .join(", ");
-    errors.forbidden("spec", `spec is immutable after creation except ${allowed}\nchanged: ${list}`);
-  }
-  validateShrink(next, current, errors);
-  errors.immutable(fieldOf(next.spec, "volumeMode"), fieldOf(old, "volumeMode"), "volumeMode");
-  return errors.list;
-}
-
-function copyField(to: JsonObject, from: JsonObject, key: string): void {
-  if (from[key] === undefined) delete to[key];
-  else to[key] = from[key];
-}
-
-function storageOf(holder: unknown, part: string): Quantity {
-  const value = fieldOf(objectIn(holder, part), "storage");
-  return value === undefined ? Quantity.zero : Quantity.parse(value as string);
-}
-
-function validateShrink(next: KubernetesObject, current: KubernetesObject, errors: FieldErrors): void {
-  const size = storageOf(objectIn(next.spec, "resources"), "requests");
-  const before = storageOf(objectIn(current.spec, "resources"), "requests");
-  if (size.compare(before) >= 0) return;
-  const path = "spec.resources.requests.storage";
-  const capacity = storageOf(current.status, "capacity");
-  if (size.compare(capacity) <= 0) errors.forbidden(path, "field can not be less than status.capacity");
-}
-
-const RESIZES = [
-  ...["ControllerResizeInProgress", "ControllerResizeInfeasible", "NodeResizeInProgress"],
-  ...["NodeResizeInfeasible", "NodeResizePending"],
-].sort();
-
-/** Validates the capacity, allocated resources and resize states of a PersistentVolumeClaim. */
-export const validateClaimStatus: StatusValidator = (next) => {
-  const errors = new FieldErrors();
-  const { status } = next;
-  const notNegative = (value: unknown, at: string) => {
-    const amount = Quantity.parse(value as string);
-    if (amount.sign >= 0) return true;
-    errors.invalid(at, Number(amount.value()), "must be a valid resource quantity");
-    return false;
-  };
-  for (const [name, value] of Object.entries(objectIn(status, "capacity"))) {
-    notNegative(value, `status.capacity[${name}]`);
-  }
-  const statuses = "status.allocatedResourceStatuses";
-  for (const [name, state] of Object.entries(stringMapIn(status, "allocatedResourceStatuses"))) {
-    validateClaimResource(name, statuses, errors);
-    // Compat: the error shows the resource name instead of the state.
-    if (!RESIZES.includes(state)) errors.notSupported(statuses, name, RESIZES);
-  }
-  const allocated = "status.allocatedResources";
-  for (const [name, value] of Object.entries(objectIn(status, "allocatedResources"))) {
-    if (!validateClaimResource(name, allocated, errors)) continue;
-    const at = `${allocated}[${name}]`;
-    if (notNegative(value, at)) validateAmount("storage", value, at, errors);
+  if (old.volumeAttributesClassName !== undefined && spec.volumeAttributesClassName === undefined) {
+    errors.forbidden("spec.volumeAttributesClassName", "update from non-nil value to nil is forbidden");
   }
   return errors.list;
-};
+}
 
-function validateClaimResource(name: string, field: string, errors: FieldErrors): boolean {
-  const before = errors.list.length;
-  errors.string(field, name, checkQualifiedName);
-  const isNative = !name.includes("/") || name.includes("kubernetes.io/");
-  if (errors.list.length === before && isNative && name !== "storage") {
-    errors.notSupported(field, name, ["storage"]);
-  }
-  return errors.list.length === before;
+const SUCCESSORS: ReadonlyMap<string, string> = new Map([
+  ["failure-domain.beta.kubernetes.io/zone", "topology.kubernetes.io/zone"],
+  ["failure-domain.beta.kubernetes.io/region", "topology.kubernetes.io/region"],
+  ["beta.kubernetes.io/os", "kubernetes.io/os"],
+  ["beta.kubernetes.io/arch", "kubernetes.io/arch"],
+  ["beta.kubernetes.io/instance-type", "node.kubernetes.io/instance-type"],
+]);
+
+/** The affinity with each move from a beta label of `old` to its successor undone. */
+function withOldLabels(
+  affinity?: VolumeNodeAffinity,
+  old?: VolumeNodeAffinity,
+): VolumeNodeAffinity | undefined {
+  const copy = structuredClone(affinity);
+  copy?.required?.nodeSelectorTerms?.forEach((term, index) => {
+    term.matchExpressions?.forEach((requirement, position) => {
+      const before = old?.required?.nodeSelectorTerms?.[index]?.matchExpressions?.[position]?.key ?? "";
+      if (SUCCESSORS.get(before) === requirement.key) requirement.key = before;
+    });
+  });
+  return copy;
+}
+
+/** Compat: kube-apiserver prints its internal type. */
+function shownAffinity(affinity: VolumeNodeAffinity | undefined): unknown {
+  const shown = (list: NodeSelectorRequirement[] | undefined) =>
+    list?.map(({ key, operator, values = null }) => ({ Key: key, Operator: operator, Values: values })) ??
+    null;
+  const terms = affinity?.required?.nodeSelectorTerms?.map((term) => ({
+    MatchExpressions: shown(term.matchExpressions),
+    MatchFields: shown(term.matchFields),
+  }));
+  return affinity ? { Required: affinity.required ? { NodeSelectorTerms: terms ?? null } : null } : null;
 }

@@ -1,60 +1,58 @@
 /** Warnings of PersistentVolumes and PersistentVolumeClaims. */
-
-import { hasField, objectIn, objectsIn, stringIn, stringMapIn } from "@quorate/object";
-import type { Warnings } from "../../generic/warnings.ts";
+import type { ObjectMeta } from "@quorate/object";
+import type {
+  PersistentVolume,
+  PersistentVolumeClaim,
+  PersistentVolumeClaimSpec,
+} from "@quorate/schema/api/core/v1";
 import { nodeSelectorTermWarnings } from "../node/deprecated-labels.ts";
 import { byteFraction } from "../pod/container-warnings.ts";
 import { OLD_VOLUMES } from "../pod/volume-warnings.ts";
+import { CLASS_ANNOTATION, MOUNT_OPTIONS_ANNOTATION } from "./strategy.ts";
 
-const STORAGE_CLASS = "volume.beta.kubernetes.io/storage-class";
-const MOUNT_OPTIONS = "volume.beta.kubernetes.io/mount-options";
-/** Of PersistentVolumes, in kube-apiserver's order. */
-const OLD_VOLUME_TYPES = [
-  "cephfs",
-  "photonPersistentDisk",
-  "scaleIO",
-  "storageOS",
-  "glusterfs",
-  "rbd",
-] as const;
+/** In kube-apiserver's order. */
+const OLD_SOURCES = ["cephfs", "photonPersistentDisk", "scaleIO", "storageos", "glusterfs", "rbd"] as const;
+
+function annotationWarnings(
+  { annotations }: ObjectMeta,
+  key: string,
+  since: string,
+  field: string,
+): string[] {
+  if (annotations?.[key] === undefined) return [];
+  return [`metadata.annotations[${key}]: deprecated since ${since}; use "${field}" attribute instead`];
+}
 
 /** Warns of deprecated annotations, node labels, volume types and the Recycle policy. */
-export const persistentVolumeWarnings: Warnings = ({ metadata, spec = {} }) => {
-  const found: string[] = [];
-  for (const [key, text] of [
-    [STORAGE_CLASS, 'deprecated since v1.8; use "storageClassName" attribute instead'],
-    [MOUNT_OPTIONS, 'deprecated since v1.31; use "mountOptions" attribute instead'],
-  ] as const) {
-    if (metadata.annotations && Object.hasOwn(metadata.annotations, key)) {
-      found.push(`metadata.annotations[${key}]: ${text}`);
-    }
-  }
-  if (stringIn(spec, "persistentVolumeReclaimPolicy") === "Recycle") {
-    found.push(
-      "spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. Instead, the recommended " +
-        "approach is to use dynamic provisioning.",
-    );
-  }
-  const required = objectIn(objectIn(spec, "nodeAffinity"), "required");
-  objectsIn(required, "nodeSelectorTerms").forEach((term, index) => {
-    found.push(...nodeSelectorTermWarnings(term, `spec.nodeAffinity.required.nodeSelectorTerms[${index}]`));
-  });
-  for (const type of OLD_VOLUME_TYPES) {
-    if (hasField(spec, type)) found.push(`spec.${type}: ${OLD_VOLUMES[type]}`);
-  }
-  return found;
-};
+export function persistentVolumeWarnings({ metadata, spec }: PersistentVolume): string[] {
+  const recycle =
+    "spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. " +
+    "Instead, the recommended approach is to use dynamic provisioning.";
+  // Compat: one warning spells its field otherwise than the API does.
+  const sources = OLD_SOURCES.filter((key) => spec[key]).map((key) =>
+    key === "storageos" ? "storageOS" : key,
+  );
+  return [
+    ...annotationWarnings(metadata, CLASS_ANNOTATION, "v1.8", "storageClassName"),
+    ...annotationWarnings(metadata, MOUNT_OPTIONS_ANNOTATION, "v1.31", "mountOptions"),
+    ...(spec.persistentVolumeReclaimPolicy === "Recycle" ? [recycle] : []),
+    ...(spec.nodeAffinity?.required?.nodeSelectorTerms ?? []).flatMap((term, index) =>
+      nodeSelectorTermWarnings(term, `spec.nodeAffinity.required.nodeSelectorTerms[${index}]`),
+    ),
+    ...sources.map((key) => `spec.${key}: ${OLD_VOLUMES[key]}`),
+  ];
+}
 
 /** Warns of the deprecated storage class annotation and of fractional bytes. */
-export const claimWarnings: Warnings = ({ metadata, spec }) => {
-  const found: string[] = [];
-  if (metadata.annotations && Object.hasOwn(metadata.annotations, STORAGE_CLASS)) {
-    const text = 'deprecated since v1.8; use "storageClassName" attribute instead';
-    found.push(`metadata.annotations[${STORAGE_CLASS}]: ${text}`);
-  }
-  const resources = objectIn(spec, "resources");
-  for (const list of ["requests", "limits"]) {
-    found.push(...byteFraction(stringMapIn(resources, list), "storage", `spec.resources.${list}`));
-  }
-  return found;
-};
+export function claimWarnings({ metadata, spec }: PersistentVolumeClaim): string[] {
+  return [
+    ...annotationWarnings(metadata, CLASS_ANNOTATION, "v1.8", "storageClassName"),
+    ...fractionWarnings(spec),
+  ];
+}
+
+function fractionWarnings({ resources }: PersistentVolumeClaimSpec): string[] {
+  return (["requests", "limits"] as const).flatMap((list) =>
+    byteFraction(resources?.[list] ?? {}, "storage", `spec.resources.${list}`),
+  );
+}

@@ -1,12 +1,12 @@
-/** Defaults of ResourceQuotas and LimitRanges. */
-import type { JsonObject } from "@quorate/object";
-import { type Defaulters, objectAt } from "@quorate/schema";
+/** Defaults of LimitRanges. */
+import type { Defaulters } from "@quorate/schema";
+import type { LimitRangeItem } from "@quorate/schema/api/core/v1";
 
 /** Container limits: max gives the default, the default gives the default request, min fills the rest. */
-function limitRangeItem(item: JsonObject): void {
+function limitRangeItem(item: LimitRangeItem): void {
   if (item.type !== "Container") return;
-  const limits = { ...objectAt(item, "max"), ...objectAt(item, "default") };
-  const requests = { ...objectAt(item, "min"), ...limits, ...objectAt(item, "defaultRequest") };
+  const limits = { ...item.max, ...item.default };
+  const requests = { ...item.min, ...limits, ...item.defaultRequest };
   if (Object.keys(limits).length > 0) item.default = limits;
   if (Object.keys(requests).length > 0) item.defaultRequest = requests;
 }

@@ -1,87 +1,68 @@
 /** Printer columns of Services and Endpoints. */
-
-import {
-  type JsonObject,
-  type KubernetesObject,
-  numberIn,
-  objectIn,
-  objectsIn,
-  stringIn,
-  stringMapIn,
-  stringsIn,
-} from "@quorate/object";
-import { ageCell, type CellPrinter, formatLabels, listWithMore, nameOf, or } from "../../generic/columns.ts";
+import type { EndpointSubset, Endpoints, Service, ServicePort } from "@quorate/schema/api/core/v1";
+import { ageCell, type CellPrinter, formatLabels, listWithMore, nameOf } from "../../generic/columns.ts";
+import type { LoadBalanced } from "./validation.ts";
 
 /** How many items of a list a cell shows. */
 export const SHOWN_MAX = 3;
 
 /** The cells of a Service, in the order of its columns. */
-export const serviceCells: CellPrinter = (object, nowMs) => {
-  const spec = object.spec ?? {};
-  const ports = objectsIn(spec, "ports").map(portText).join(",");
+export const serviceCells: CellPrinter<Service> = (service, nowMs) => {
+  const { type = "", clusterIPs, ports, selector = {} } = service.spec;
   return [
-    nameOf(object),
-    stringIn(spec, "type"),
-    stringsIn(spec, "clusterIPs")[0] ?? "<none>",
-    externalIp(object),
-    or(ports, "<none>"),
-    ageCell(object, nowMs),
-    formatLabels(stringMapIn(spec, "selector")),
+    nameOf(service),
+    type,
+    clusterIPs?.[0] ?? "<none>",
+    externalIp(service),
+    ports?.map(portText).join(",") || "<none>",
+    ageCell(service, nowMs),
+    formatLabels(selector),
   ];
 };
 
-function portText(port: JsonObject): string {
-  const nodePort = numberIn(port, "nodePort");
-  const number = nodePort > 0 ? `${numberIn(port, "port")}:${nodePort}` : `${numberIn(port, "port")}`;
-  return `${number}/${stringIn(port, "protocol")}`;
+function portText({ port, nodePort = 0, protocol = "" }: ServicePort): string {
+  return nodePort > 0 ? `${port}:${nodePort}/${protocol}` : `${port}/${protocol}`;
 }
 
-function externalIp(service: KubernetesObject): string {
-  const { spec } = service;
-  const external = stringsIn(spec, "externalIPs");
-  switch (stringIn(spec, "type")) {
+function externalIp(service: Service): string {
+  const { type, externalIPs = [], externalName = "" } = service.spec;
+  switch (type) {
     case "ClusterIP":
     case "NodePort":
-      return external.length > 0 ? external.join(",") : "<none>";
-    case "LoadBalancer": {
-      const all = [...loadBalancerAddresses(service), ...external];
-      return all.length > 0 ? all.join(",") : "<pending>";
-    }
+      return externalIPs.join(",") || "<none>";
+    case "LoadBalancer":
+      return [...loadBalancerAddresses(service), ...externalIPs].join(",") || "<pending>";
     case "ExternalName":
-      return stringIn(spec, "externalName");
+      return externalName;
     default:
       return "<unknown>";
   }
 }
 
 /** The IPs or host names of status.loadBalancer, for a Service or an Ingress. */
-export function loadBalancerAddresses(object: KubernetesObject): string[] {
-  const points = objectsIn(objectIn(object.status, "loadBalancer"), "ingress");
-  const addresses = points.map((point) => or(stringIn(point, "ip"), stringIn(point, "hostname")));
-  return [...new Set(addresses.filter((address) => address !== ""))].sort();
+export function loadBalancerAddresses({ status }: LoadBalanced): string[] {
+  const addresses = status?.loadBalancer?.ingress?.flatMap(({ ip, hostname }) => ip || hostname || []);
+  return [...new Set(addresses)].sort();
 }
 
 /** The cells of an Endpoints object, in the order of its columns. */
-export const endpointsCells: CellPrinter = (object, nowMs) => [
-  nameOf(object),
-  endpointsText(objectsIn(object, "subsets")),
-  ageCell(object, nowMs),
+export const endpointsCells: CellPrinter<Endpoints> = (endpoints, nowMs) => [
+  nameOf(endpoints),
+  endpointsText(endpoints.subsets ?? []),
+  ageCell(endpoints, nowMs),
 ];
 
 /** A subset without ports counts its addresses, one with ports each address once a port. */
-function endpointsText(subsets: readonly JsonObject[]): string {
+function endpointsText(subsets: readonly EndpointSubset[]): string {
   if (subsets.length === 0) return "<none>";
   const shown: string[] = [];
   let count = 0;
-  for (const subset of subsets) {
-    const addresses = objectsIn(subset, "addresses");
-    const ips = addresses.slice(0, SHOWN_MAX).map((address) => stringIn(address, "ip"));
-    const ports = objectsIn(subset, "ports");
+  for (const { addresses = [], ports = [] } of subsets) {
+    const ips = addresses.slice(0, SHOWN_MAX).map(({ ip }) => ip);
     count += addresses.length * Math.max(1, ports.length);
     if (ports.length === 0) shown.push(...ips);
-    for (const port of ports.slice(0, SHOWN_MAX)) {
-      const number = numberIn(port, "port");
-      shown.push(...ips.map((ip) => (ip.includes(":") ? `[${ip}]:${number}` : `${ip}:${number}`)));
+    for (const { port } of ports.slice(0, SHOWN_MAX)) {
+      shown.push(...ips.map((ip) => (ip.includes(":") ? `[${ip}]:${port}` : `${ip}:${port}`)));
     }
   }
   return listWithMore(shown, SHOWN_MAX, "", count);

@@ -1,75 +1,58 @@
 /** Warnings of Services and Endpoints. */
-import {
-  cidrWarnings,
-  ipWarnings,
-  type KubernetesObject,
-  objectIn,
-  objectsIn,
-  stringIn,
-  stringsIn,
-} from "@quorate/object";
-import { listWarnings, type Warnings } from "../../generic/warnings.ts";
+import { cidrWarnings, ipWarnings } from "@quorate/object";
+import type { Endpoints, Service } from "@quorate/schema/api/core/v1";
+import { listWarnings } from "../../generic/warnings.ts";
+import { type LoadBalanced, TOPOLOGY_HINTS, TOPOLOGY_MODE } from "./validation.ts";
 
 const MANAGED_BY = "endpoints.kubernetes.io/managed-by";
 
 /** What the controllers write is canonical already. */
-export function endpointsWarnings(object: KubernetesObject): string[] {
-  if (object.metadata.labels?.[MANAGED_BY] === "endpoint-controller") return [];
-  return objectsIn(object, "subsets").flatMap((subset, index) =>
-    ["addresses", "notReadyAddresses"].flatMap((list) =>
-      objectsIn(subset, list).flatMap((address, position) =>
-        ipWarnings(`subsets[${index}].${list}[${position}].ip`, stringIn(address, "ip")),
+export function endpointsWarnings({ metadata, subsets = [] }: Endpoints): string[] {
+  if (metadata.labels?.[MANAGED_BY] === "endpoint-controller") return [];
+  return subsets.flatMap((subset, index) =>
+    (["addresses", "notReadyAddresses"] as const).flatMap((list) =>
+      (subset[list] ?? []).flatMap(({ ip }, position) =>
+        ipWarnings(`subsets[${index}].${list}[${position}].ip`, ip),
       ),
     ),
   );
 }
 
-const TOPOLOGY_HINTS = "service.kubernetes.io/topology-aware-hints";
-
 /** Warns of deprecated fields, fields that the Service's type ignores, and ambiguous IPs. */
-export const serviceWarnings: Warnings = ({ metadata, spec = {} }) => {
+export function serviceWarnings({ metadata, spec }: Service): string[] {
+  const { externalIPs = [], clusterIPs = [], loadBalancerSourceRanges = [], loadBalancerIP = "" } = spec;
   const found: string[] = [];
-  if (metadata.annotations && Object.hasOwn(metadata.annotations, TOPOLOGY_HINTS)) {
-    found.push(
-      `annotation ${TOPOLOGY_HINTS} is deprecated, please use service.kubernetes.io/topology-mode instead`,
-    );
+  if (metadata.annotations?.[TOPOLOGY_HINTS] !== undefined) {
+    found.push(`annotation ${TOPOLOGY_HINTS} is deprecated, please use ${TOPOLOGY_MODE} instead`);
   }
-  const type = stringIn(spec, "type");
-  const isExternal = type === "ExternalName";
-  const isHeadless = type === "ClusterIP" && stringIn(spec, "clusterIP") === "None";
-  const hasExternalIps = stringsIn(spec, "externalIPs").length > 0;
-  if (!isExternal && !isHeadless) {
-    found.push(...listWarnings(stringsIn(spec, "clusterIPs"), "spec.clusterIPs", ipWarnings));
-  }
+  const isExternal = spec.type === "ExternalName";
+  const isHeadless = spec.type === "ClusterIP" && spec.clusterIP === "None";
+  const hasExternalIps = externalIPs.length > 0;
+  found.push(...listWarnings(clusterIPs, "spec.clusterIPs", ipWarnings));
   if (isHeadless) {
-    if (stringIn(spec, "loadBalancerIP")) found.push("spec.loadBalancerIP is ignored for headless services");
+    if (loadBalancerIP) found.push("spec.loadBalancerIP is ignored for headless services");
     if (hasExternalIps) found.push("spec.externalIPs is ignored for headless services");
-    if (stringIn(spec, "sessionAffinity") !== "None") {
-      found.push("spec.SessionAffinity is ignored for headless services");
-    }
+    if (spec.sessionAffinity !== "None") found.push("spec.SessionAffinity is ignored for headless services");
   }
-  found.push(...listWarnings(stringsIn(spec, "externalIPs"), "spec.externalIPs", ipWarnings));
+  found.push(...listWarnings(externalIPs, "spec.externalIPs", ipWarnings));
   if (hasExternalIps && !isHeadless && !isExternal) {
     found.push("spec.externalIPs is deprecated and may no longer be implemented in some clusters");
   }
-  found.push(...ipWarnings("spec.loadBalancerIP", stringIn(spec, "loadBalancerIP")));
-  const ranges = stringsIn(spec, "loadBalancerSourceRanges");
-  found.push(...listWarnings(ranges, "spec.loadBalancerSourceRanges", cidrWarnings));
+  found.push(...ipWarnings("spec.loadBalancerIP", loadBalancerIP));
+  found.push(...listWarnings(loadBalancerSourceRanges, "spec.loadBalancerSourceRanges", cidrWarnings));
   if (isExternal && hasExternalIps)
     found.push('spec.externalIPs is ignored when spec.type is "ExternalName"');
-  if (!isExternal && stringIn(spec, "externalName")) {
+  if (!isExternal && spec.externalName) {
     found.push('spec.externalName is ignored when spec.type is not "ExternalName"');
   }
-  if (stringIn(spec, "trafficDistribution") === "PreferClose") {
+  if (spec.trafficDistribution === "PreferClose") {
     found.push('spec.trafficDistribution: "PreferClose" is deprecated; use "PreferSameZone"');
   }
   return found;
-};
+}
 
 /** Warns of ambiguous IPs in status.loadBalancer of a Service or an Ingress. */
-export function loadBalancerWarnings({ status }: KubernetesObject): string[] {
-  return objectsIn(objectIn(status, "loadBalancer"), "ingress").flatMap((ingress, index) => {
-    const ip = stringIn(ingress, "ip");
-    return ip === "" ? [] : ipWarnings(`status.loadBalancer.ingress[${index}]`, ip);
-  });
+export function loadBalancerWarnings({ status }: LoadBalanced): string[] {
+  const ips = status?.loadBalancer?.ingress?.map(({ ip = "" }) => ip) ?? [];
+  return listWarnings(ips, "status.loadBalancer.ingress", ipWarnings);
 }

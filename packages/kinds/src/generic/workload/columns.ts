@@ -10,7 +10,7 @@ export const REPLICA_COLUMNS = `Name/name Desired:integer Current:integer Ready:
 
 /** The Containers and Images cells. */
 export function templateCells(template: PodTemplateSpec | undefined): [string, string] {
-  return containerCells(template?.spec ?? {});
+  return containerCells(template?.spec);
 }
 
 /** The cells of `REPLICA_COLUMNS`, without the selector. */

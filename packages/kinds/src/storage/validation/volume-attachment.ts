@@ -1,0 +1,64 @@
+/** Validation of VolumeAttachments. */
+import type { FieldError } from "@quorate/object";
+import { FieldErrors } from "@quorate/schema";
+import type {
+  VolumeAttachment,
+  VolumeAttachmentSource,
+  VolumeAttachmentStatus,
+} from "@quorate/schema/api/storage/v1";
+import { validateInlineVolumeSpec } from "../../core/persistent-volume/validation.ts";
+
+const METADATA_BYTES_MAX = 256 * 1024;
+const MESSAGE_BYTES_MAX = 1024;
+
+/** The spec and the status. */
+export function validateVolumeAttachment({ spec, status }: VolumeAttachment): FieldError[] {
+  const errors = new FieldErrors();
+  errors.driverName("spec.attacher", spec.attacher);
+  validateSource(spec.source, errors);
+  errors.subdomain("spec.nodeName", spec.nodeName);
+  validateStatus(status, errors);
+  return errors.list;
+}
+
+function validateSource(
+  { inlineVolumeSpec, persistentVolumeName: name }: VolumeAttachmentSource,
+  errors: FieldErrors,
+): void {
+  const field = "spec.source";
+  const text = "must specify exactly one of inlineVolumeSpec and persistentVolumeName";
+  if (name === undefined) {
+    if (inlineVolumeSpec) validateInlineVolumeSpec(inlineVolumeSpec, `${field}.inlineVolumeSpec`, errors);
+    else errors.required(field, text);
+    return;
+  }
+  if (inlineVolumeSpec) errors.forbidden(field, text);
+  else if (name === "")
+    errors.required(`${field}.persistentVolumeName`, "must specify non empty persistentVolumeName");
+  errors.subdomain(`${field}.persistentVolumeName`, name);
+}
+
+function validateStatus(status: VolumeAttachmentStatus | undefined, errors: FieldErrors): void {
+  const metadata = Object.entries(status?.attachmentMetadata ?? {}).flat();
+  if (Buffer.byteLength(metadata.join("")) > METADATA_BYTES_MAX) {
+    errors.tooLong("status.attachmentMetadata", METADATA_BYTES_MAX);
+  }
+  for (const key of ["attachError", "detachError"] as const) {
+    const { message = "", errorCode = 0 } = status?.[key] ?? {};
+    if (Buffer.byteLength(message) > MESSAGE_BYTES_MAX)
+      errors.tooLong(`status.${key}.message`, MESSAGE_BYTES_MAX);
+    if (errorCode < 0) {
+      errors.invalid(`status.${key}.errorCode`, errorCode, "must be between 0 and 2147483647, inclusive");
+    }
+  }
+}
+
+/** Of the object and of its status; the spec is immutable. */
+export function validateVolumeAttachmentUpdate(
+  next: VolumeAttachment,
+  current: VolumeAttachment,
+): FieldError[] {
+  const errors = new FieldErrors();
+  errors.immutable(next.spec, current.spec, "spec");
+  return [...validateVolumeAttachment(next), ...errors.list];
+}
