@@ -1,0 +1,78 @@
+/** PersistentVolumes and their claims, but for the rules of each volume source. */
+import { cases, long } from "../../src/cases.ts";
+
+export default cases({}, (c) => {
+  const note = (key: string) => `/metadata.annotations[volume.beta.kubernetes.io/${key}]`;
+  const affinity = (key: string, values = ["a"]) => ({ required: { nodeSelectorTerms: [{ matchExpressions: [{ key, operator: "In", values }] }] } });
+  const v = c.kind({ apiVersion: "v1", kind: "PersistentVolume", spec: { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], csi: { driver: "a", volumeHandle: "a" } } }).at("spec");
+  const other = v.with({ csi: undefined });
+  v.create("status is reset", { "/status.phase": "Bound" });
+  v.each("accessModes", [undefined, ["x", "ReadWriteOncePod"], ["ReadWriteOncePod", "ReadOnlyMany"]]);
+  v.each("capacity", [undefined, { storage: "0" }, { storage: "-1", cpu: "1" }]);
+  v.create("invalid values", { persistentVolumeReclaimPolicy: "x", storageClassName: "A", volumeMode: "", volumeAttributesClassName: "A" });
+  v.each("volumeAttributesClassName", ["", "a"]);
+  v.each("nodeAffinity", [{}, { required: {} }, affinity("beta.kubernetes.io/os"), affinity("a", ["a b"])]);
+  v.create("mount options", { [note("mount-options")]: "a" });
+  other.create("no source");
+  other.create("attributes without CSI", { hostPath: { path: "/a" }, volumeAttributesClassName: "a" });
+  other.create("deprecated annotations", { nfs: { server: "a", path: "/" }, [note("mount-options")]: "a", [note("storage-class")]: "a" });
+  other.with({ persistentVolumeReclaimPolicy: "Recycle" }).each("hostPath.path", ["/", "//./", "/a"]);
+  other.with({ local: { path: "/a" } }).each("nodeAffinity", [undefined, {}, affinity("a")]);
+  other.create("local as second source", { hostPath: { path: "/a" }, local: { path: "/a" } });
+  const later = "gcePersistentDisk awsElasticBlockStore glusterfs flocker nfs rbd quobyte cephfs iscsi cinder fc azureFile vsphereVolume photonPersistentDisk portworxVolume azureDisk scaleIO local storageos csi";
+  other.create("every source", { hostPath: { path: "/a" }, ...Object.fromEntries(later.split(" ").map((name) => [name, {}])) });
+  other.create("long iSCSI name", { iscsi: { targetPortal: long(60), iqn: "iqn.2001-04.a:b", lun: 0, initiatorName: "iqn.2001-04.a:b" } });
+  for (const source of [{ storageos: { volumeName: "a" } }, { cephfs: { monitors: ["a"] } }, { photonPersistentDisk: { pdID: "a" } }, { glusterfs: { endpoints: "a", path: "a" } }, { rbd: { monitors: ["a"], image: "a" } }, { scaleIO: { gateway: "a", system: "a", volumeName: "a" } }]) other.create("", source);
+  const secret = { name: "a", namespace: "a" };
+  v.update("mutable fields", { "capacity.storage": "2Gi", "csi.controllerExpandSecretRef": secret, nodeAffinity: affinity("a"), volumeAttributesClassName: "a" });
+  v.update("immutable fields", { "csi.volumeHandle": "b", volumeMode: "Block", volumeAttributesClassName: undefined }, { from: { volumeAttributesClassName: "a" } });
+  v.update("expansion secret changes", { "csi.controllerExpandSecretRef.name": "b" }, { from: { "csi.controllerExpandSecretRef": secret } });
+  const zoned = v.with({ nodeAffinity: affinity("failure-domain.beta.kubernetes.io/zone") });
+  for (const nodeAffinity of [affinity("topology.kubernetes.io/zone"), affinity("topology.kubernetes.io/zone", ["b"]), affinity("topology.kubernetes.io/region"), undefined]) zoned.update("", { nodeAffinity });
+  const old = "2020-01-01T00:00:00Z";
+  const available = v.using({ fromStatus: { status: { phase: "Available", lastPhaseTransitionTime: old } } });
+  for (const status of [{ phase: "Available" }, { phase: "Bound" }, { phase: "Bound", lastPhaseTransitionTime: old }, { phase: "Bound", lastPhaseTransitionTime: "2021-01-01T00:00:00Z" }]) available.status("", { "/status": status });
+  v.table("unbound");
+  v.table("bound", { claimRef: { namespace: "a", name: "b" }, accessModes: ["ReadWriteMany", "ReadWriteOnce"], [note("storage-class")]: "a", volumeAttributesClassName: "b" });
+  for (const selector of ["metadata.name=subject", "name=subject"]) v.list(`fieldSelector=${selector}`);
+
+  const p = c.kind({ apiVersion: "v1", kind: "PersistentVolumeClaim", spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "2Gi" } } } }).at("spec");
+  const claim = { kind: "PersistentVolumeClaim", name: "a" };
+  const snapshot = { apiGroup: "snapshot.storage.k8s.io", kind: "VolumeSnapshot", name: "a" };
+  const custom = { apiGroup: "a.b", kind: "A", name: "a" };
+  p.each("accessModes", [undefined, ["x"], ["ReadWriteOncePod", "ReadWriteOnce"]]);
+  p.each("resources", [undefined, { requests: { storage: "0" } }, { requests: { storage: "1.5" }, limits: { storage: "2.5" } }]);
+  p.create("invalid values", { storageClassName: "A", volumeMode: "x", volumeAttributesClassName: "A", selector: { matchExpressions: [{ key: "a", operator: "In", values: ["a b"] }] } });
+  p.create("empty classes", { storageClassName: "", volumeAttributesClassName: "", [note("storage-class")]: "a" });
+  p.each("dataSource", [claim, snapshot, custom, { ...claim, name: "" }]);
+  p.each("dataSourceRef", [claim, custom, {}, { ...custom, apiGroup: "A" }, { kind: "A", name: "a" }, { ...claim, namespace: "" }, { ...claim, namespace: "a" }]);
+  p.with({ dataSourceRef: claim }).each("dataSource", [claim, snapshot, { ...claim, apiGroup: "" }]);
+  p.update("gets a volume and a class", { volumeName: "a", storageClassName: "a" });
+  p.update("the same size in another unit", { "resources.requests.storage": "2147483648" });
+  p.update("unbound grows", { "resources.requests.storage": "3Gi" });
+  p.update("", { volumeMode: "Block" });
+  p.update("", { volumeName: "b" }, { from: { volumeName: "a" } });
+  p.update("", { storageClassName: "b" }, { from: { storageClassName: "a" } });
+  p.update("", { volumeAttributesClassName: "a" });
+  p.update("", { [note("storage-class")]: "a" });
+  p.update("unknown source is ignored", { dataSource: custom });
+  p.update("old client leaves out dataSourceRef", { dataSourceRef: undefined }, { from: { dataSourceRef: custom } });
+  p.update("any group for an existing source", { dataSource: undefined, "dataSourceRef.apiGroup": "A" }, { from: { dataSourceRef: custom } });
+  const annotated = p.with({ [note("storage-class")]: "a" });
+  for (const storageClassName of [undefined, "a", "b"]) for (const value of [undefined, "a", "b"]) annotated.update("", { storageClassName, [note("storage-class")]: value });
+  const status = { phase: "Bound", capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"] };
+  const bound = p.with({ volumeName: "a", volumeAttributesClassName: "a" }).using({ fromStatus: { status } });
+  for (const storage of ["3Gi", "1536Mi", "1Gi"]) bound.update(`bound requests ${storage}`, { "resources.requests.storage": storage });
+  bound.update("bound requests nothing", { resources: undefined });
+  bound.update("bound requests another resource", { "resources.requests.cpu": "1" });
+  for (const name of ["b", "", undefined]) {
+    bound.update(`attributes class ${name}`, { volumeAttributesClassName: name });
+    bound.update(`applied attributes class ${name}`, { volumeAttributesClassName: name }, { fromStatus: { status: { ...status, currentVolumeAttributesClassName: "a" } } });
+  }
+  p.status("valid", { "/status": { ...status, allocatedResources: { storage: "1", "a.b/c": "0.5" }, allocatedResourceStatuses: { storage: "NodeResizePending" } } });
+  p.status("invalid", { "/status": { capacity: { storage: "-1" }, allocatedResources: { storage: "-1", cpu: "1", "a b": "1" }, allocatedResourceStatuses: { cpu: "x" } } });
+  p.list("fieldSelector=metadata.name=subject");
+  p.update("while resources are allocated", { volumeName: "a" }, { fromStatus: { "status.allocatedResources.storage": "1Gi" } });
+  p.table("pending");
+  bound.table("bound");
+});
