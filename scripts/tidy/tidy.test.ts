@@ -6,6 +6,7 @@ import { checkArrows } from "./arrows.ts";
 import { findCycles } from "./cycles.ts";
 import { findDeadFiles } from "./dead-files.ts";
 import { findInexactJson } from "./exact-json.ts";
+import { checkFeatureGates } from "./feature-gates.ts";
 import { findLeaks } from "./leaks.ts";
 import { checkLinks } from "./links.ts";
 import { findMissingParts } from "./lock-file.ts";
@@ -57,6 +58,10 @@ test("tables with string keys have no prototype", (t) => {
 
 test("JSON that may hold an API object keeps all of int64", (t) => {
   t.deepEqual(findInexactJson(project), []);
+});
+
+test("every gate that kube-apiserver consults is honoured, or documented as a limit", (t) => {
+  t.deepEqual(checkFeatureGates(project), []);
 });
 
 test("every file is reached from an entry point", (t) => {

@@ -129,3 +129,26 @@ test("programs of the checkout get all that the package exports", async (t) => {
   const ofCheckout = await import("../src/checkout.mjs");
   t.deepEqual({ ...ofCheckout }, { ...ofPackage });
 });
+
+test("control planes with different feature gates run side by side, and forks keep them", async (t) => {
+  const warnings: string[] = [];
+  await using plain = await startControlPlane();
+  await using origin = await startControlPlane({
+    featureGates: { EmptyDirVolumeMode: true, OpenAPIEnums: false, GenericWorkload: true, EnvFile: false },
+    runtimeConfig: "scheduling.k8s.io/v1beta1=true",
+    log: (level, text) => level === "warn" && warnings.push(text),
+  });
+  await using gated = await origin.fork();
+  t.regex(warnings.join(), /EnvFile=false has no effect.*did you mean EnvFiles/);
+  const spec = { containers: [{ name: "c", image: "i" }], volumes: [{ name: "v", emptyDir: { mode: 448 } }] };
+  const body = { metadata: { name: "a" }, template: { spec } };
+  for (const plane of [plain, gated]) {
+    const isOn = plane === gated;
+    const created = await call(plane, "POST", "/api/v1/namespaces/default/podtemplates", { body });
+    t.deepEqual([created.status, created.text.includes('"mode":448')], [201, isOn]);
+    t.is((await call(plane, "GET", "/apis/scheduling.k8s.io/v1beta1/workloads")).status, isOn ? 200 : 404);
+    t.is((await call(plane, "GET", "/openapi/v3/apis/policy/v1")).text.includes('"enum":'), !isOn);
+    const series = `kubernetes_feature_enabled{name="EmptyDirVolumeMode",stage="ALPHA"} ${Number(isOn)}`;
+    t.true((await call(plane, "GET", "/metrics")).text.includes(series));
+  }
+});

@@ -2,8 +2,8 @@
 import { globSync, readFileSync } from "node:fs";
 import { moduleDirectory } from "./go-modules.ts";
 
-const OF_KUBERNETES =
-  "{cmd/kube-apiserver,plugin,pkg/{api,apis,auth,controlplane,kubeapiserver,printers,quota,registry,serviceaccount}}";
+const PACKAGES = "api,apis,auth,controlplane,kubeapiserver,printers,quota,registry,serviceaccount";
+const OF_KUBERNETES = `{cmd/kube-apiserver,plugin,pkg/{${PACKAGES}}}`;
 const SOURCES = [
   ["k8s.io/kubernetes", OF_KUBERNETES],
   ["k8s.io/apiserver", "{pkg,plugin}"],

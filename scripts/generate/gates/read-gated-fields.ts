@@ -55,7 +55,7 @@ function readTags(): Map<string, string[]> {
   return tags;
 }
 
-/** A path has `[]` after a list and `*` for the values of a map: `spec.devices[].capacity.*.requestPolicy`. */
+/** A path has `[]` after a list and `*` for the values of a map: `devices[].capacity.*.requestPolicy`. */
 export function readGatedFields(
   canBeSet: (gate: string) => boolean,
   exists: (gate: string) => boolean,

@@ -111,6 +111,8 @@ function fillIn(
       throw conflict({ group: TOKEN_REQUEST.group, resource: TOKEN_REQUEST.kind }, request.name, why);
     }
     request.exchange.audit?.annotate("authentication.k8s.io/token-request-uid-mismatch", why);
+    const future = "In the future, this will return a conflict error";
+    request.exchange.warn(`${why} but TokenRequestServiceAccountUIDValidation is not enabled. ${future}`);
   }
   Object.assign(metadata, {
     name: request.name,

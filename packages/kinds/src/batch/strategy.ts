@@ -4,6 +4,7 @@
  */
 import type { KindRules } from "@quorate/schema";
 import type { Job } from "@quorate/schema/api/batch/v1";
+import { INHERITED_LABELS } from "./defaults.ts";
 
 /** The label that the generated selector requires. */
 const CONTROLLER_UID = "batch.kubernetes.io/controller-uid";
@@ -30,6 +31,7 @@ export const jobStrategy: KindRules<Job> = {
     spec.template.metadata.labels = labels;
     // Compat: kube-apiserver's decoder copies them from the template whenever a Job without labels is read.
     if (Object.keys(metadata.labels ?? {}).length === 0) metadata.labels = { ...labels };
+    else if (INHERITED_LABELS.has(metadata.labels!)) metadata.labels = { ...labels, ...metadata.labels };
     const matchLabels = { [CONTROLLER_UID]: metadata.uid ?? "", ...spec.selector?.matchLabels };
     spec.selector = { ...spec.selector, matchLabels };
   },

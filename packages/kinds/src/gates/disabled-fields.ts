@@ -37,23 +37,27 @@ export function disabledFieldRules({ group, kind }: StrategyResource): KindRules
 }
 
 function dropsOf(scope: string, part: Part, gates: FeatureGates): Drop<JsonObject>[] {
-  const drops = new Map<string, Drop<JsonObject>>();
-  for (const [gate, paths] of Object.entries(ownField(TAGGED, scope) ?? {})) {
-    const own = paths.filter((path) => path.startsWith("status.") === (part === "status"));
-    // A status may also have the gate's fields where the stored spec uses the gate.
-    if (own.length > 0) drops.set(gate, dropUnlessUsed(own, part === "status" ? paths : own));
-  }
-  for (const [gate, drop] of Object.entries(UNTAGGED_FIELDS[scope]?.[part] ?? {})) {
-    drops.set(gate, drop as Drop<JsonObject>);
-  }
-  return [...drops].filter(([gate]) => !gates.isEnabled(gate as FeatureGateName)).map(([, drop]) => drop);
-}
-
-function dropUnlessUsed(dropped: readonly string[], uses: readonly string[]): Drop<JsonObject> {
-  const [fields, usedBy] = [new FieldPaths(dropped), new FieldPaths(uses)];
-  return (next, current) => {
-    if (fields.isAnySet(next) && !usedBy.isAnySet(current)) fields.deleteFrom(next);
+  const isOff = ([gate]: [string, unknown]) => !gates.isEnabled(gate as FeatureGateName);
+  const untagged = UNTAGGED_FIELDS[scope]?.[part] ?? {};
+  const tagged = Object.entries(ownField(TAGGED, scope) ?? {})
+    .filter((entry) => isOff(entry) && !Object.hasOwn(untagged, entry[0]))
+    .map(([, paths]) => {
+      const own = paths.filter((path) => path.startsWith("status.") === (part === "status"));
+      // A status may also have the gate's fields where the stored spec uses the gate.
+      return { own, fields: new FieldPaths(own), uses: new FieldPaths(part === "status" ? paths : own) };
+    });
+  // Nearly every object has none of the fields, which one walk shows for all gates.
+  const all = new FieldPaths(tagged.flatMap(({ own }) => own));
+  const dropTagged: Drop<JsonObject> = (next, current) => {
+    if (!all.isAnySet(next)) return;
+    for (const { fields, uses } of tagged) if (!uses.isAnySet(current)) fields.deleteFrom(next);
   };
+  return [
+    dropTagged,
+    ...Object.entries(untagged)
+      .filter(isOff)
+      .map(([, drop]) => drop as Drop<JsonObject>),
+  ];
 }
 
 function podSpecDropsOf(scope: string, gates: FeatureGates): Drop<JsonObject>[] {
@@ -69,7 +73,8 @@ function podSpecDropsOf(scope: string, gates: FeatureGates): Drop<JsonObject>[] 
     (next, current) => {
       const template = templateOf(next);
       if (template === undefined) return;
-      for (const drop of drops) drop(template.spec, templateOf(current)?.spec);
+      const oldSpec = templateOf(current)?.spec;
+      for (const drop of drops) drop(template.spec, oldSpec);
       dropInitContainerAnnotations(template.metadata);
     },
   ];

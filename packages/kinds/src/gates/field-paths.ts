@@ -9,21 +9,25 @@ import type { JsonObject } from "@quorate/object";
 interface Step {
   /** A field's name, or `*` for every value of a map. */
   readonly name: string;
-  /** Empty where a path ends. */
+  /** A path ends here; longer ones through this field add nothing. */
+  isEnd: boolean;
   readonly next: Step[];
 }
 
-/** Paths have `[]` after a list and `*` for the values of a map. None may be the beginning of another. */
+/** Paths have `[]` after a list and `*` for the values of a map. */
 export class FieldPaths {
   readonly #steps: Step[] = [];
 
   constructor(paths: readonly string[]) {
     for (const path of paths) {
       let steps = this.#steps;
+      let last: Step | undefined;
       for (const name of path.replaceAll("[]", "").split(".")) {
-        if (!steps.some((step) => step.name === name)) steps.push({ name, next: [] });
-        steps = steps.find((step) => step.name === name)!.next;
+        if (!steps.some((step) => step.name === name)) steps.push({ name, isEnd: false, next: [] });
+        last = steps.find((step) => step.name === name)!;
+        steps = last.next;
       }
+      last!.isEnd = true;
     }
   }
 
@@ -50,10 +54,10 @@ function visit(value: unknown, steps: readonly Step[], found: Visitor): boolean 
     return false;
   }
   const owner = value as JsonObject;
-  for (const { name, next } of steps) {
+  for (const { name, isEnd, next } of steps) {
     const inner = name === "*" ? Object.values(owner) : owner[name];
     if (inner === undefined || inner === null) continue;
-    if (next.length === 0 ? found(owner, name) : visit(inner, next, found)) return true;
+    if (isEnd ? found(owner, name) : visit(inner, next, found)) return true;
   }
   return false;
 }
