@@ -7,10 +7,17 @@ export { type Fields, literal } from "./exact-json.ts";
 export type { Script } from "./script.ts";
 export type { CaseOptions, Subject } from "./subject.ts";
 
-/** The default export of a case file. Only generators use `seed`. */
+/** What generated cases depend on. */
+export interface Draw {
+  readonly seed: number;
+  /** Multiplies the number of cases. */
+  readonly scale: number;
+}
+
+/** The default export of a case file. */
 export interface Cases {
   readonly profile: Profile;
-  readonly write: (script: Script, seed: number) => void;
+  readonly write: (script: Script, draw: Draw) => void;
 }
 
 /** Cases for a server with this profile; `{}` is the default flags. */

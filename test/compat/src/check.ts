@@ -89,7 +89,7 @@ export function totalsOf(results: readonly FileResult[]): string {
     const all = findings.filter((finding) => finding.aspect === aspect);
     const open = all.filter(({ reason }) => reason === undefined).length;
     const share = (Math.floor(10_000 * (1 - open / Math.max(steps, 1))) / 100).toFixed(2);
-    return `${aspect.padEnd(9)}${share.padStart(6)} %  ${open} differ, ${all.length - open} more as documented`;
+    return `${aspect.padEnd(9)}${share.padStart(6)} %  ${open} differ, ${all.length - open} documented`;
   });
   return [`${steps} steps in ${results.length} files`, ...rows].join("\n");
 }

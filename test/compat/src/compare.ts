@@ -1,4 +1,4 @@
-/** The differences between kube-apiserver's outcome of a step and ours. `-` is kube-apiserver, `+` Quorate. */
+/** The differences between two outcomes of a step. `-` is kube-apiserver, `+` Quorate. */
 import { isFields, stringifyExact } from "./exact-json.ts";
 import type { Outcome } from "./outcome.ts";
 

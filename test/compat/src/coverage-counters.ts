@@ -4,13 +4,10 @@
  */
 import { execFile } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { homedir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { gunzipSync, gzipSync } from "node:zlib";
-import type { CaseFile } from "./case-file.ts";
-
-const CACHE = join(process.env["XDG_CACHE_HOME"] ?? join(homedir(), ".cache"), "quorate-compat");
+import { CACHE, type CaseFile } from "./case-file.ts";
 
 /** A basic block of kube-apiserver. */
 export interface Block {

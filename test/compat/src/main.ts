@@ -1,19 +1,18 @@
 /** `npm run compat`: records, checks, and reports coverage. README.md describes the commands. */
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { messageOf } from "@quorate/base";
 import { KUBERNETES_VERSION } from "@quorate/base/kubernetes-version";
 import { Command, InvalidArgumentError } from "commander";
-import { type CaseFile, loadCaseFiles } from "./case-file.ts";
+import { CACHE, type CaseFile, loadCaseFiles } from "./case-file.ts";
 import { printCoverage } from "./coverage.ts";
 import { stringifyExact } from "./exact-json.ts";
 import { record } from "./record.ts";
-import { readRecording, recordingsOf } from "./recording.ts";
+import { isRecorded, readRecording, recordingsOf } from "./recording.ts";
 import { findPrograms } from "./start-kube-apiserver.ts";
 
 interface CheckFlags {
   readonly seed?: number;
+  readonly scale: number;
   readonly release: string;
   readonly apiserver?: string;
   readonly max: number;
@@ -46,19 +45,13 @@ async function printCheck(files: readonly CaseFile[], recordings: string, flags:
 }
 
 async function runCheck(filters: string[], flags: CheckFlags): Promise<void> {
-  const { seed } = flags;
-  const files = await loadCaseFiles(
-    seed !== undefined && filters.length === 0 ? ["generated"] : filters,
-    seed,
-  );
-  if (seed === undefined) return printCheck(files, recordingsOf(flags.release), flags);
-  const folder = await mkdtemp(join(tmpdir(), "quorate-compat-seed-"));
-  try {
-    await record(files, await findPrograms(flags.apiserver), folder);
-    await printCheck(files, folder, flags);
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  const { seed, scale } = flags;
+  if (seed === undefined) return printCheck(await loadCaseFiles(filters), recordingsOf(flags.release), flags);
+  const files = await loadCaseFiles(filters.length === 0 ? ["generated"] : filters, { seed, scale });
+  const folder = join(CACHE, "seeds", `${flags.release}-${seed}-${scale}`);
+  const missing = files.filter((file) => !isRecorded(folder, file));
+  if (missing.length > 0) await record(missing, await findPrograms(flags.apiserver), folder);
+  await printCheck(files, folder, flags);
 }
 
 async function runRecord(filters: string[], flags: { apiserver?: string }): Promise<void> {
@@ -92,6 +85,7 @@ program
   .command("check [files...]")
   .description("replay on Quorate and print the differences")
   .option("--seed <n>", "generate other cases and compare with a live kube-apiserver", wholeNumber)
+  .option("--scale <n>", "with --seed: that many times the number of cases", wholeNumber, 1)
   .option("--max <n>", "how many differences to print", wholeNumber, 60)
   .option("--grep <pattern>", "print only the differences that match")
   .option("--no-messages", "do not print differences in wording")

@@ -44,3 +44,13 @@ export function readRecording(folder: string, file: CaseFile): Outcome[] {
   if (stale) throw new Error(`the recording of ${file.name} is stale from "${stale.title}" on: ${fix}`);
   return outcomes;
 }
+
+/** Whether the file has a recording that is not stale. */
+export function isRecorded(folder: string, file: CaseFile): boolean {
+  try {
+    readRecording(folder, file);
+    return true;
+  } catch {
+    return false;
+  }
+}

@@ -55,6 +55,14 @@ export class Script {
     this.steps.push({ ...options, title, method, path, body });
   }
 
+  /** Adds `name` to the titles of the steps that `write` adds. */
+  section(name: string, write: () => void): void {
+    const first = this.steps.length;
+    write();
+    for (const step of this.steps.splice(first))
+      this.steps.push({ ...step, title: `${name}: ${step.title}` });
+  }
+
   /** Gives kube-apiserver's informers time. A replay does not wait. */
   pause(pauseMs = INFORMER_PAUSE_MS): void {
     this.steps.push({ title: "pause", method: "PAUSE", path: "", quiet: true, pauseMs });

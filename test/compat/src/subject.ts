@@ -3,7 +3,7 @@
  * a freshly stored base, so cases are independent; after `live()` they are real and build on each other.
  */
 import { type Changes, changed } from "./changes.ts";
-import { type Fields, stringifyExact } from "./exact-json.ts";
+import { type Fields, isFields, stringifyExact } from "./exact-json.ts";
 import type { Script } from "./script.ts";
 import type { RequestOptions, Step } from "./step.ts";
 
@@ -30,7 +30,10 @@ interface SubjectState {
 const TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io";
 
 function titleOf(value: unknown): string {
-  return (stringifyExact(value) ?? "removed").slice(0, 70);
+  const entries =
+    isFields(value) && Object.entries(value).map(([key, one]) => [key, one === undefined ? "removed" : one]);
+  const text = stringifyExact(entries ? Object.fromEntries(entries) : value) ?? "removed";
+  return text.replace(/a{20,}/g, (run) => `a*${run.length}`).slice(0, 200);
 }
 
 /** An object under test. Immutable: `with`, `at`, `using` and `live` return another. */
@@ -142,7 +145,10 @@ export class Subject {
     const { apiVersion, kind, metadata } = this.base;
     const empty = { apiVersion, kind, metadata: { name: (metadata as Fields).name } };
     const { manager = "applier" } = this.#merge(options);
-    this.#patch("apply-patch+yaml", title, changed(empty, this.#absolute(changes)), { ...options, manager });
+    this.#patch("apply-patch+yaml", title || titleOf(changes), changed(empty, this.#absolute(changes)), {
+      ...options,
+      manager,
+    });
   }
 
   /** A real DELETE with these DeleteOptions, then a GET of what is left. */
