@@ -3,12 +3,12 @@
  * cost on the largest object that the schema allows must be within the limits. Defaults must pass them.
  */
 
-import { type FieldError, forbidden, invalid } from "@quorate/object";
+import { type FieldError, forbidden, internalFieldError, invalid } from "@quorate/object";
 import { type RuleNode, ruleTree } from "./cel-rule-tree.ts";
 import type { CompiledRule } from "./compiled-cel-rule.ts";
 import { goRule } from "./go-crd.ts";
 import { runRulesOnDefaults } from "./run-cel-rules.ts";
-import type { SchemaProps } from "./schema-props.ts";
+import { additionalPropertiesOf, itemsOf, type SchemaProps } from "./schema-props.ts";
 
 /** Bound: estimated costs of one expression, and of all of a schema. */
 const EXPRESSION_MAX = 10_000_000;
@@ -38,6 +38,34 @@ export function validateRules(schema: SchemaProps, path: string, faulty: readonl
   costs.node(root, path, { count: 1, uncorrelated: undefined });
   const errors = costs.errors(path);
   return errors.length > 0 || faulty.length > 0 ? errors : runRulesOnDefaults(root, path);
+}
+
+/** Errors for rules on values that have no CEL type. The arguments are those of `validateRules`. */
+export function untypedRuleErrors(
+  schema: SchemaProps,
+  path: string,
+  faulty: readonly string[],
+): FieldError[] {
+  const errors: FieldError[] = [];
+  const visit = (props: SchemaProps | undefined, at: string): void => {
+    if (props === undefined) return;
+    visit(additionalPropertiesOf(props), `${at}.additionalProperties`);
+    for (const name in props.properties) visit(props.properties[name], `${at}.properties[${name}]`);
+    visit(itemsOf(props), `${at}.items`);
+    if (!props["x-kubernetes-validations"]?.length || !isFreeForm(props)) return;
+    if (faulty.some((field) => field.startsWith(at))) return;
+    const text = "rules need a value with a type: set `type` beside x-kubernetes-preserve-unknown-fields";
+    errors.push(internalFieldError(`${at}.x-kubernetes-validations`, text));
+  };
+  visit(schema, path);
+  return errors;
+}
+
+/** Expressions have no type for a value of any type, nor for a list or a map of such. */
+function isFreeForm(schema: SchemaProps): boolean {
+  if (!schema.type) return schema["x-kubernetes-preserve-unknown-fields"] === true;
+  const element = schema.type === "array" ? itemsOf(schema) : additionalPropertiesOf(schema);
+  return element !== undefined && isFreeForm(element);
 }
 
 class RuleCosts {
@@ -87,9 +115,7 @@ class RuleCosts {
     this.#observe(field, "estimated rule cost", (rule.program?.estimate().max ?? 0) * times);
     if (rule.problem !== undefined) {
       this.#errors.push(invalid(field, goRule(props), rule.problem));
-      return;
-    }
-    if (message.problem !== undefined) {
+    } else if (message.problem !== undefined) {
       this.#errors.push(invalid(`${path}.messageExpression`, goRule(props), message.problem));
     } else if (message.program !== undefined) {
       const cost = message.program.estimate().max;

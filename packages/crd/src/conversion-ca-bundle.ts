@@ -28,7 +28,8 @@ export function bundleErrors(crd: KubernetesObject, current: KubernetesObject | 
     ({ type, status }) => type === "Established" && status === "True",
   );
   if (!current || !isEstablished || hasUsableBundle(crd) || !hasUsableBundle(current)) return [];
-  return [invalid(FIELD, bundleOf(crd.spec), "must hold at least one certificate in PEM")];
+  const text = "unable to load root certificates: unable to parse bytes as PEM block";
+  return [invalid(FIELD, bundleOf(crd.spec), text)];
 }
 
 function bundleOf(spec: JsonObject | undefined): string {

@@ -16,7 +16,7 @@ const MIXED = "may have mixed case, but should otherwise match: ";
 export function crdNameErrors(names: JsonObject, field: string): FieldError[] {
   const errors: FieldError[] = [];
   const check = (key: string, name: string, isKind = false) => {
-    if (name === "") return;
+    if (name === "" && !key.endsWith("]")) return;
     const bad = checkDns1035Label(isKind ? name.toLowerCase() : name);
     if (bad.length > 0) errors.push(invalid(`${field}.${key}`, name, (isKind ? MIXED : "") + bad.join(",")));
   };

@@ -11,7 +11,7 @@ import {
   textOf,
 } from "@quorate/object";
 import { addErrors, CRD_ERRORS_MAX } from "./add-errors.ts";
-import { validateRules } from "./cel-rule-costs.ts";
+import { untypedRuleErrors, validateRules } from "./cel-rule-costs.ts";
 import type { CrdCondition } from "./crd-approval.ts";
 import { validateDefaults } from "./default-validation.ts";
 import { goSchema } from "./go-crd.ts";
@@ -56,6 +56,15 @@ const UNSUPPORTED = [
   ...["id", "$schema", "$ref", "patternProperties", "dependencies", "additionalItems", "definitions"],
 ] as readonly (keyof SchemaProps)[];
 
+/** A schema with such a node gets only the errors of its nodes, not the structural ones. */
+function isUnsupported(props: SchemaProps): boolean {
+  return (
+    UNSUPPORTED.some((key) => props[key]) ||
+    props["x-kubernetes-preserve-unknown-fields"] === false ||
+    Array.isArray(props.items)
+  );
+}
+
 /** Field errors of the schema of a version; `path` is that of what holds it. */
 export function validateCrdSchema(
   schema: SchemaProps,
@@ -68,8 +77,7 @@ export function validateCrdSchema(
   if (before !== undefined && jsonEqual(schema as JsonObject, before as JsonObject)) return errors;
   if (schema.nullable) errors.push(forbidden(`${at}.nullable`, "nullable cannot be true at the root"));
   let isStructural = false;
-  const unsupported = UNSUPPORTED.find((key) => schema[key]);
-  if (unsupported === undefined && !mayBeLoose) {
+  if (!mayBeLoose && !someSchema(schema, isUnsupported)) {
     const structural = validateStructural(schema, at);
     const found = structural.length > 0 ? structural : validateDefaults(new SchemaNode(schema), at);
     isStructural = found.length === 0;
@@ -82,6 +90,7 @@ export function validateCrdSchema(
   }
   if (!isStructural || errors.length >= CRD_ERRORS_MAX) return errors;
   const faulty = others.map(({ field }) => field);
+  addErrors(errors, untypedRuleErrors(schema, at, faulty));
   return errors.concat(validateRules(schema, at, faulty));
 }
 

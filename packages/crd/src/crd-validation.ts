@@ -321,9 +321,16 @@ function storedVersionErrors({ spec, status }: KubernetesObject): FieldError[] {
   const field = "status.storedVersions";
   const stored = stringsIn(status, "storedVersions");
   if (stored.length === 0) return [invalid(field, null, "must have at least one stored version")];
-  const names = new Set(objectsIn(spec, "versions").map((version) => stringIn(version, "name")));
-  return stored.flatMap((name, i) => {
-    if (names.has(name)) return [];
+  const unlisted = new Set(stored);
+  const errors: FieldError[] = [];
+  for (const version of objectsIn(spec, "versions")) {
+    const name = stringIn(version, "name");
+    if (!unlisted.delete(name) && version.storage === true) {
+      errors.push(invalid(field, stored, `must have the storage version ${name}`));
+    }
+  }
+  const missing = stored.flatMap((name, i) => {
+    if (!unlisted.has(name)) return [];
     const stays =
       "must remain in spec.versions until a storage migration ensures no data remains persisted in";
     const text =
@@ -331,4 +338,5 @@ function storedVersionErrors({ spec, status }: KubernetesObject): FieldError[] {
       `and removes ${name} from status.storedVersions`;
     return [invalid(`${field}[${i}]`, name, text)];
   });
+  return errors.concat(missing);
 }

@@ -67,7 +67,7 @@ export function validateScale(scale: ScaleProps, object: KubernetesObject, isSta
     const parts = partsOf(path);
     const value = valueAt(object, parts);
     const why = value === undefined ? whyNoWay(object, parts) : whyNoCount(value, path);
-    if (why !== "") errors.push(invalid(path, isJsonNumber(value) ? value : 0, why));
+    if (why !== "") errors.push(invalid(path, value !== undefined && isInt64(value) ? value : 0, why));
   }
   const { labelSelectorPath } = scale;
   if (!labelSelectorPath) return errors;

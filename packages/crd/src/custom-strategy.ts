@@ -86,7 +86,7 @@ export class CustomStrategy implements KindStrategy {
       const found = duplicateItems(node, json);
       if (found.length > 0 && duplicateItems(node, old).length === 0) errors.push(...found);
     }
-    return this.#withRules(errors, json, old);
+    return this.#withRules(errors, json, old, context.warn);
   }
 
   warnings(
@@ -100,11 +100,16 @@ export class CustomStrategy implements KindStrategy {
     return [...new Set(added)].sort().flatMap(finalizerWarnings);
   }
 
-  #withRules(errors: FieldError[], object: JsonObject, old: JsonObject | undefined): FieldError[] {
+  #withRules(
+    errors: FieldError[],
+    object: JsonObject,
+    old: JsonObject | undefined,
+    warn?: StrategyContext["warn"],
+  ): FieldError[] {
     const { rules, node } = this.#kind;
     if (rules === undefined) return errors;
     if (errors.some(({ type }) => BLOCKING.has(type))) errors.push(invalid("<nil>", null, NOT_CHECKED));
-    else addErrors(errors, runRules(rules, node, object, old));
+    else addErrors(errors, runRules(rules, node, object, { old, warn }));
     return errors;
   }
 }

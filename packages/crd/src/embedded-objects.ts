@@ -28,7 +28,7 @@ export function validateEmbedded(
     }
     return found;
   }
-  const errors = node.isEmbedded ? validateObject(value, path) : [];
+  const errors = node.isEmbedded ? validateTypeAndMetadata(value, path) : [];
   for (const key in value) {
     const property = node.properties?.get(key);
     const name = property === undefined ? `${path}[${key}]` : path === "" ? key : `${path}.${key}`;
@@ -37,7 +37,11 @@ export function validateEmbedded(
   return errors;
 }
 
-function validateObject({ apiVersion, kind, metadata }: JsonObject, path: string): FieldError[] {
+/** Field errors of one object that must have a kind and an apiVersion. */
+export function validateTypeAndMetadata(
+  { apiVersion, kind, metadata }: JsonObject,
+  path: string,
+): FieldError[] {
   const errors: FieldError[] = [];
   const versionField = `${path}.apiVersion`;
   if (apiVersion === undefined) errors.push(required(versionField));

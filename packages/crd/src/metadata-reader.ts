@@ -29,6 +29,12 @@ export function metadataReader(schema: SchemaRegistry): ReadMetadata {
   const type = resolve(OBJECT_META);
   return (object: JsonObject, path: string) => {
     const prefix = path === "" ? "metadata" : `${path}.metadata`;
+    for (const key of path === "" ? [] : ["apiVersion", "kind"]) {
+      if (object[key] === undefined || typeof object[key] === "string") continue;
+      const field = `${path}.${key}`;
+      throw new DecodeError(textOf(invalid(field, object[key], "must be a string")), field);
+    }
+    if (path !== "" && object.metadata === undefined) return [];
     try {
       const { object: metadata, unknownFields } = check(type, object.metadata ?? {}, resolve);
       object.metadata = metadata;
@@ -57,8 +63,11 @@ export function storedMetadataReader(schema: SchemaRegistry): ReadMetadata {
   return (object, path) => {
     if (unknownIn(object.metadata)?.length === 0) return [];
     const fields = Object.entries(isObject(object.metadata) ? object.metadata : {});
-    object.metadata = Object.fromEntries(fields.filter(([key, value]) => unknownIn({ [key]: value })));
-    read(object, path);
+    const kept: JsonObject = {
+      metadata: Object.fromEntries(fields.filter(([key, value]) => unknownIn({ [key]: value }))),
+    };
+    read(kept, path);
+    object.metadata = kept.metadata;
     return [path];
   };
 }

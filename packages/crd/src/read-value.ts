@@ -91,7 +91,6 @@ export class ValueReader {
   }
 
   #embedded(object: JsonObject): void {
-    if (object.metadata === undefined) return;
     for (const path of this.#readMetadata(object, this.#pathOf(""))) this.unknown.push(path);
   }
 

@@ -1,9 +1,10 @@
 /**
  * Evaluates the CEL rules of a schema on an object. They share one cost budget; exceeding it ends the
- * validation. Ratcheting: on update, a rule without `oldSelf` does not fail for an unchanged value.
+ * validation. Ratcheting: on update, a rule without `oldSelf` only warns for an unchanged value.
  */
 
 import {
+  ERRORS_MAX,
   type FieldError,
   forbidden,
   invalid,
@@ -14,6 +15,7 @@ import {
   omitted,
   ownField,
   required,
+  textOf,
 } from "@quorate/object";
 import type { RuleNode } from "./cel-rule-tree.ts";
 import { timeCel } from "./cel-timer.ts";
@@ -47,16 +49,17 @@ interface Ratchet {
 
 const NO_RATCHET: Ratchet = { here: undefined, above: undefined };
 
-/** Field errors of a whole object; `old` is what an update replaces. */
+/** Field errors of a whole object; `old` is what an update replaces, `warn` gets the ratcheted errors. */
 export function runRules(
   rules: RuleNode,
   node: SchemaNode,
   object: JsonObject,
-  old: JsonObject | undefined,
+  { old, warn }: { readonly old: JsonObject | undefined; readonly warn?: (text: string) => void },
 ): FieldError[] {
   const run = new RuleRun();
   const here = old && { node, value: object, old };
   timeCel("evaluation", () => run.value(rules, object, old, "", { here, above: undefined }));
+  for (const error of run.ratcheted) warn?.(textOf(error));
   return run.errors;
 }
 
@@ -79,6 +82,7 @@ export function runRulesOnDefaults(rules: RuleNode, path: string): FieldError[] 
 
 class RuleRun {
   readonly errors: FieldError[] = [];
+  readonly ratcheted: FieldError[] = [];
   #budget = BUDGET;
   #isOver = false;
 
@@ -178,16 +182,17 @@ class RuleRun {
     if (result === true) return;
     const isOld = !compiled.usesOldSelf && isRatcheted(ratchet);
     const message = this.#message(compiled, variables);
-    if (isOld) return;
+    if (isOld && this.ratcheted.length >= ERRORS_MAX) return;
+    const errors = isOld ? this.ratcheted : this.errors;
     const at =
       compiled.fieldPath === "" ? field : path === "" ? compiled.fieldPath : `${path}.${compiled.fieldPath}`;
     if (message.failure !== undefined) {
       this.#isOver = true;
-      this.errors.push(message.failure(at, schema.type ?? ""));
+      errors.push(message.failure(at, schema.type ?? ""));
       return;
     }
     const shown = schema.type === "object" || schema.type === "array" ? omitted : value;
-    this.errors.push(fieldError(at, shown, message.text, props.reason));
+    errors.push(fieldError(at, shown, message.text, props.reason));
   }
 
   /** The result of the rule's `messageExpression`, or else its fixed message. */

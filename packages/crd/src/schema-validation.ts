@@ -1,13 +1,5 @@
 /** Validation of each node of a CRD's schema, apart from the structural checks. */
-import {
-  type FieldError,
-  forbidden,
-  internalFieldError,
-  invalid,
-  notSupported,
-  ownField,
-  required,
-} from "@quorate/object";
+import { type FieldError, forbidden, invalid, notSupported, ownField, required } from "@quorate/object";
 import { findField } from "./field-path.ts";
 import { additionalPropertiesOf, itemsOf, type RuleProps, type SchemaProps } from "./schema-props.ts";
 
@@ -78,17 +70,6 @@ function check(schema: SchemaProps, path: string, place: Place, errors: FieldErr
   schema["x-kubernetes-validations"]?.forEach((rule, i) => {
     checkRule(schema, rule, `${path}.x-kubernetes-validations[${i}]`, errors);
   });
-  if (schema["x-kubernetes-validations"]?.length && isFreeForm(schema)) {
-    const text = "rules need a value with a type: set `type` beside x-kubernetes-preserve-unknown-fields";
-    errors.push(internalFieldError(`${path}.x-kubernetes-validations`, text));
-  }
-}
-
-/** Expressions have no type for a value of any type, nor for a list or a map of such. */
-function isFreeForm(schema: SchemaProps): boolean {
-  if (!schema.type) return schema["x-kubernetes-preserve-unknown-fields"] === true;
-  const element = schema.type === "array" ? itemsOf(schema) : additionalPropertiesOf(schema);
-  return element !== undefined && isFreeForm(element);
 }
 
 function checkValue(schema: SchemaProps, path: string, place: Place, errors: FieldError[]): void {

@@ -4,7 +4,7 @@
  */
 
 import { lookupTable } from "@quorate/base";
-import { isIpv6, parseCidr, parseDuration, parseIp } from "@quorate/object";
+import { parseCidr, parseDuration, parseIp } from "@quorate/object";
 
 /** Whether a string has a format. */
 export type FormatCheck = (text: string) => boolean;
@@ -14,6 +14,8 @@ const LABEL = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
 const SHORT_NAME = new RegExp(`^${LABEL}$`);
 const LONG_NAME = new RegExp(`^${LABEL}(\\.${LABEL})*$`);
 const HOST_PART = /^[a-zA-Z0-9\p{S}\p{L}]([a-zA-Z0-9\-\p{S}\p{L}]*[a-zA-Z0-9\p{S}\p{L}])?$/u;
+/** Compat: a name without a dot may have a dash only in second place. */
+const SINGLE_HOST = /^[0-9\p{S}\p{L}]-?[0-9\p{S}\p{L}]*$/u;
 const TOP_DOMAIN = /^[a-zA-Z\p{L}]{2,63}$/u;
 const MAC_FORMS = /^(?:[0-9a-f]{2}([:-])[0-9a-f]{2}(?:\1[0-9a-f]{2})+|[0-9a-f]{4}(?:\.[0-9a-f]{4})+)$/i;
 const MAC_BYTES: ReadonlySet<number> = new Set([6, 8, 20]);
@@ -46,7 +48,7 @@ const CHECKS: Readonly<Record<string, FormatCheck>> = lookupTable({
   hexcolor: (text) => /^#?([0-9a-f]{3}|[0-9a-f]{6})$/i.test(text),
   hostname: isHostname,
   ipv4: (text) => text.includes(".") && parseIp(text) !== undefined,
-  ipv6: isIpv6,
+  ipv6: (text) => text.includes(":") && parseIp(text) !== undefined,
   isbn: (text) => isIsbn10(text) || isIsbn13(text),
   isbn10: isIsbn10,
   isbn13: isIsbn13,
@@ -113,10 +115,10 @@ function isEmail(text: string): boolean {
 }
 
 function isHostname(text: string): boolean {
-  if (text.length > 255) return false;
+  if (Buffer.byteLength(text) > 255) return false;
   const parts = text.split(".");
-  if (parts.some((part) => part.length > 63)) return false;
-  if (parts.length === 1) return HOST_PART.test(text);
+  if (parts.some((part) => Buffer.byteLength(part) > 63)) return false;
+  if (parts.length === 1) return SINGLE_HOST.test(text);
   const top = parts.pop()!;
   return TOP_DOMAIN.test(top) && parts.every((part) => HOST_PART.test(part));
 }

@@ -60,7 +60,7 @@ export async function check(files: readonly CaseFile[], recordings: string): Pro
         const findings = findingsOf(file, readRecording(recordings, file), await player.play(steps));
         results.push({ name, compared: steps.filter(({ quiet }) => !quiet).length, findings });
       } catch (error) {
-        results.push({ name, compared: 0, findings: [], error: messageOf(error) });
+        results.push({ name, compared: 0, findings: [], error: `${name}: ${messageOf(error)}` });
       }
     }
     player.close();

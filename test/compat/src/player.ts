@@ -1,6 +1,7 @@
 /** Sends the steps of a case file to a server, one after the other. */
 import { Agent, request } from "node:https";
 import { setTimeout as delay } from "node:timers/promises";
+import { messageOf } from "@quorate/base";
 import type { JsonObject } from "@quorate/object";
 import { decodeProtobuf, encodeProtobuf, isProtobuf, parseApiVersion } from "@quorate/schema";
 import { changed, valueAt } from "./changes.ts";
@@ -50,7 +51,9 @@ export class Player {
   async play(steps: readonly Step[]): Promise<Outcome[]> {
     const outcomes: Outcome[] = [];
     for (const step of steps) {
-      const response = await this.#run(step);
+      const response = await this.#run(step).catch((error) => {
+        throw new Error(`${step.title}: ${messageOf(error)}`, { cause: error });
+      });
       if (step.id) this.#responses.set(step.id, response.body);
       outcomes.push(step.quiet && response.code < 300 ? { code: 200 } : outcomeOf(step, response));
     }

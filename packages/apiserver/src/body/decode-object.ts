@@ -261,7 +261,8 @@ function requireKind(api: Api, value: JsonObject, kind: AcceptedKind): void {
     throw badRequest("Object 'Kind' and 'apiVersion' must be strings");
   }
   if (givenKind === "") value.kind = kind.kind;
-  if (givenVersion === "" || isOlder(givenVersion, kind)) value.apiVersion = apiVersion;
+  if (givenVersion === "" || givenVersion === `${kind.group}/${kind.version}` || isOlder(givenVersion, kind))
+    value.apiVersion = apiVersion;
   if (value.kind === kind.kind && value.apiVersion === apiVersion) return;
   throw wrongKind(api, value, kind);
 }

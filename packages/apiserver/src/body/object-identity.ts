@@ -13,21 +13,11 @@ export function bindIdentity(
   name: string,
 ): void {
   const { metadata } = object;
-  if (!metadata.name) {
-    throw badRequest(
-      `the name of the object (${name} based on URL) was undeterminable: name must be provided`,
-    );
-  }
-  if (metadata.name !== name) {
-    throw badRequest(
-      `the name of the object (${metadata.name}) does not match the name on the URL (${name})`,
-    );
-  }
+  requireName(object, name);
   if (!resource.namespaced) delete metadata.namespace;
   else if (!metadata.namespace) metadata.namespace = namespace;
   else if (metadata.namespace !== namespace) {
-    const url = `the namespace on the URL (${namespace})`;
-    throw badRequest(`the namespace of the object (${metadata.namespace}) does not match ${url}`);
+    throw badRequest("the namespace of the provided object does not match the namespace sent on the request");
   }
 }
 
@@ -35,5 +25,10 @@ export function bindIdentity(
 export function requireName(object: KubernetesObject, name: string): void {
   const given = object.metadata.name ?? "";
   if (given === name) return;
+  if (given === "") {
+    throw badRequest(
+      `the name of the object (${name} based on URL) was undeterminable: name must be provided`,
+    );
+  }
   throw badRequest(`the name of the object (${given}) does not match the name on the URL (${name})`);
 }

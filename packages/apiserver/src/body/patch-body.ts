@@ -25,6 +25,7 @@ import {
   objectJson,
   parseSentJson,
   StatusError,
+  stringIn,
   unsupportedPatchType,
 } from "@quorate/object";
 import { apiVersionOf } from "@quorate/schema";
@@ -144,6 +145,16 @@ export class PatchBody {
     const apiVersion = apiVersionOf(this.#kind.group, this.#kind.version);
     if (patched.kind !== kind || patched.apiVersion !== apiVersion) {
       if (!this.#isTypeIgnored(patched)) {
+        const isCustom = this.#api.schema.kindOf(this.#kind).versions !== undefined;
+        if (
+          isCustom &&
+          patched.apiVersion === apiVersion &&
+          typeof patched.kind === "string" &&
+          patched.kind
+        ) {
+          const error = invalid("kind", patched.kind, `must be ${kind}`);
+          throw invalidObject(this.#kind, stringIn(patched.metadata, "name"), [error]);
+        }
         throw this.#reject(patched, `a patch can't change kind and apiVersion of a ${kind} of ${apiVersion}`);
       }
       Object.assign(patched, { kind, apiVersion });
@@ -226,8 +237,8 @@ const MEMBERS: ReadonlySet<string> = new Set(["op", "path", "from", "value"]);
 
 /** The unknown members of a JSON patch's operations. */
 function unknownMembers(operations: unknown): string[] {
-  return (operations as object[]).flatMap((operation, index) =>
-    Object.keys(operation)
+  return (operations as (object | null)[]).flatMap((operation, index) =>
+    Object.keys(operation ?? {})
       .filter((name) => !MEMBERS.has(name))
       .map((name) => `[${index}].${name}`),
   );

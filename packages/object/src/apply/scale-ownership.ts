@@ -47,7 +47,8 @@ export function ownershipAfterScale(
   path: readonly string[],
   apiVersion: string,
 ): Ownership {
-  const field = fieldSetOf(path.map(fieldElement));
+  const elements = path.map(fieldElement);
+  const field = fieldSetOf(elements);
   const kept: OwnedFields[] = [];
   // A Scale has other fields too, which have no owner in the object.
   const left = new Set(scale.filter(({ fieldsV1 }) => containsField(fieldsV1, REPLICAS)));
@@ -67,10 +68,12 @@ export function ownershipAfterScale(
     if (same !== undefined) left.delete(same);
     const fields = same === undefined ? differenceOf(entry.fieldsV1, field) : unionOf(entry.fieldsV1, field);
     if (fields === undefined) continue;
-    if (same === undefined ? fields === entry.fieldsV1 : same.time === entry.time) kept.push(entry);
-    else kept.push({ ...withFields(entry, fields), ...(same?.time ? { time: same.time } : {}) });
+    kept.push(
+      containsField(entry.fieldsV1, elements) === (same !== undefined) ? entry : withFields(entry, fields),
+    );
   }
-  for (const entry of left) kept.push({ ...withFields(entry, field), apiVersion });
+  // Compat: a write to the scale sets no time, neither in a new entry nor in an existing one.
+  for (const { time: _, ...entry } of left) kept.push({ ...withFields(entry, field), apiVersion });
   return sortedOwnership(kept);
 }
 

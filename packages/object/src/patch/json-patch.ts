@@ -37,6 +37,7 @@ export function decodeJsonPatch(body: unknown): JsonPatchOperation[] {
     throw entityTooLarge(`The allowed maximum operations in a JSON patch is ${max}, got ${body.length}`);
   }
   return body.map((item, index) => {
+    if (item === null) return {} as JsonPatchOperation;
     if (!isObject(item)) throw badRequest(`error decoding patch: operation ${index} must be an object`);
     for (const key of ["op", "path", "from"]) {
       const value = item[key];

@@ -5,9 +5,11 @@
  * the stored encoding is stale. Removing the last finalizer of a terminating object deletes it.
  */
 import {
+  badRequest,
   bindNamespace,
   conflict,
   differOnlyInTime,
+  goJson,
   inheritRawExtensions,
   invalid,
   invalidObject,
@@ -149,7 +151,11 @@ function checkVersion(
 ): void {
   const { resourceVersion = "" } = next.metadata;
   if (resourceVersion === current.metadata.resourceVersion) return;
-  if (resourceVersion !== "" && resourceVersion !== "0") throw conflict(resource, name);
+  // Deviation: kube-apiserver responds 500.
+  if (!/^\d*$/.test(resourceVersion)) {
+    throw badRequest(`metadata.resourceVersion must be a number, not ${goJson(resourceVersion)}`);
+  }
+  if (Number(resourceVersion) !== 0) throw conflict(resource, name);
   if (resource.flags.unconditionalUpdate) {
     next.metadata.resourceVersion = current.metadata.resourceVersion;
     return;

@@ -15,7 +15,7 @@ export interface MutationScope {
 }
 
 /** The player depends on these, and cases/machinery covers them. */
-const SKIPPED = /^(kind|apiVersion|metadata\.(name|namespace|uid|resourceVersion|managedFields))$/;
+const SKIPPED = /^(kind|apiVersion|metadata\.(name|namespace|uid|resourceVersion|selfLink|managedFields))$/;
 const sizes = new Map<string, number>();
 
 /** The number of fields below a value, to three levels. */
