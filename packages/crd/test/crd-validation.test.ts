@@ -70,6 +70,7 @@ test("names, scope, versions and the group's approval", (t) => {
     "spec.versions[1].schema.openAPIV3Schema",
     "spec.versions",
     "spec.versions",
+    "status.storedVersions",
     "metadata.annotations[api-approved.kubernetes.io]",
     "spec.preserveUnknownFields",
   ]);
@@ -85,7 +86,8 @@ test("a version with stored objects stays, and so do names that are in use", (t)
   (after.spec!.names as JsonObject).kind = "Gadget";
   const found = texts(validateCrd(after, before));
   t.is(found[0], 'spec.names.kind: Invalid value: "Gadget": field is immutable');
-  t.regex(found[1] ?? "", /^status\.storedVersions\[0\]: Invalid value: "v1": missing from spec\.versions/);
+  t.is(found[1], 'status.storedVersions: Invalid value: ["v1"]: must have the storage version v2');
+  t.regex(found[2] ?? "", /^status\.storedVersions\[0\]: Invalid value: "v1": missing from spec\.versions/);
 });
 
 test("formats that nobody knows and sets of objects are warned of, once for a CRD", (t) => {

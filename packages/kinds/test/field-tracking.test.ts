@@ -114,9 +114,10 @@ test("a scale maps the owner of the replicas to where a CRD keeps them, and back
   t.deepEqual(
     after.map(({ manager, apiVersion, fieldsV1 }) => [manager, apiVersion, fieldsV1]),
     [
+      // A new entry has no time, and so comes first.
+      ["cid", "x.io/v1", wanted],
       ["ann", "x.io/v1", { "f:spec": { "f:text": {} } }],
       ["bob", "x.io/v1", { "f:a": {} }],
-      ["cid", "x.io/v1", wanted],
     ],
   );
 });

@@ -28,7 +28,10 @@ export function deleteOptionsFromQuery(query: RequestQuery): ParsedDelete {
   if (query.text === "") return { options: {}, dryRun: false, given: {} };
   const grace = query.integer("gracePeriodSeconds");
   const policy = query.text1("propagationPolicy");
+  const named = ["uid", "resourceVersion"].filter((name) => query.has(name));
+  const preconditions = Object.fromEntries(named.map((name) => [name, query.text1(name)]));
   return checked({
+    ...(named.length === 0 ? {} : { preconditions }),
     ...(grace === undefined ? {} : { gracePeriodSeconds: grace }),
     ...(query.has("orphanDependents") ? { orphanDependents: query.isTrue("orphanDependents") } : {}),
     ...(policy === "" ? {} : { propagationPolicy: policy }),

@@ -132,7 +132,7 @@ export class FieldTracking {
     const stored = live?.metadata.managedFields;
     const ownership = this.#ownershipBefore(stored, next.metadata.managedFields);
     // An object stored without managed fields gets none until the first apply.
-    if (ownership.length === 0 && live !== undefined) {
+    if (ownership === UNOWNED && live !== undefined) {
       delete next.metadata.managedFields;
       return;
     }
@@ -178,7 +178,7 @@ export class FieldTracking {
     if (ownership === undefined)
       throw badRequest("the object's managed fields can't be read: reset them with [{}]");
     try {
-      if (ownership.length === 0 && live !== undefined) {
+      if (ownership === UNOWNED && live !== undefined) {
         const before = this.#owner(BEFORE_FIRST_APPLY, "Update");
         ownership = yield* trackUpdate(this.#blankObject, object, ownership, version, before, now);
       }
@@ -235,7 +235,7 @@ export class FieldTracking {
     if (this.#subresource === "" && given !== undefined && given !== stored) {
       if (isReset(given)) return UNOWNED;
       const sent = jsonEqual(given, stored) ? undefined : readOwnership(given);
-      if (sent !== undefined && sent.length > 0) return lastOfEachOwner(sent);
+      if (sent !== undefined) return lastOfEachOwner(sent);
     }
     return readOwnership(stored) ?? UNOWNED;
   }
