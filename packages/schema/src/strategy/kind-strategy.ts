@@ -32,8 +32,6 @@ export interface StrategyContext {
   /** Adds a Warning header, also to a response that then rejects the write. */
   readonly warn?: (text: string) => void;
   readonly gates: FeatureGates;
-  /** Adds a Warning header during validation, also to a rejection. */
-  readonly warn?: (text: string) => void;
 }
 
 export interface KindStrategy {
