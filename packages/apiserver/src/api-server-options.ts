@@ -14,6 +14,8 @@ import type { ProxyClient } from "./aggregation/remote-client.ts";
 import type { ClientActivity } from "./chain/activity-filter.ts";
 import type { NamedCertificate } from "./connection/named-certificates.ts";
 import type { ServingRules } from "./connection/serving-rules.ts";
+import type { SetVerbosity } from "./diagnostics/debug-paths.ts";
+import type { DiagnosticsSettings, MetricsSet } from "./diagnostics/diagnostics-settings.ts";
 import type { EgressSettings } from "./egress/egress-settings.ts";
 import type { HostEndpoint } from "./endpoints/host-routes.ts";
 import type { FaultSource } from "./faults/fault-source.ts";
@@ -91,7 +93,12 @@ export interface ApiServerOptions {
    * Prometheus text of all processes that serve this port, which `/metrics` serves instead of this one's own;
    * if it fails, its own is served.
    */
-  readonly collectMetrics?: () => Promise<string>;
+  readonly collectMetrics?: (set: MetricsSet) => Promise<string>;
+  /** Resets the metrics of all processes that serve this port; absent: of this one. */
+  readonly resetMetrics?: (set: MetricsSet) => Promise<void>;
+  readonly diagnostics?: DiagnosticsSettings;
+  /** For `PUT /debug/flags/v`; absent: there is no such path. */
+  readonly setVerbosity?: SetVerbosity;
   /** Collects traces; absent: no tracing. */
   readonly tracer?: RequestTracer;
   /** Injects faults, for tests of clients. */
@@ -104,8 +111,11 @@ export interface ApiServerOptions {
   readonly collectActivity?: () => Promise<readonly ClientActivity[]>;
   /** Slow request records of all processes that serve this port; absent: of this one. */
   readonly collectRequests?: () => Promise<readonly RequestRecord[]>;
-  /** The host:port that discovery advertises to clients; absent: the listening address. */
-  readonly serverAddress?: string;
+  /**
+   * The name or address, with or without a port, that `/api` and OpenID discovery advertise to clients;
+   * absent: the listening address.
+   */
+  readonly externalHost?: string;
 }
 
 /** Options of a graceful shutdown. */
@@ -129,7 +139,9 @@ export interface RunningApiServer {
   /** Uses a rotated certificate or client CA for new connections. */
   renewTls(tls: TlsMaterial): void;
   /** This process's own metrics. */
-  metrics(): Promise<MetricsSnapshot>;
+  metrics(set?: MetricsSet): Promise<MetricsSnapshot>;
+  /** Resets this process's own metrics. */
+  resetMetrics(set: MetricsSet): void;
   /** This process's own APF state; undefined if APF is disabled. */
   flows(): FlowView | undefined;
   /** The records of this process's slow requests, the newest first. */

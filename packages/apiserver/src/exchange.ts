@@ -10,6 +10,7 @@ import type { Clock } from "@quorate/base";
 import { type RequestStream, type ResponseSink, type SwitchedConnection, wireText } from "@quorate/http2";
 import { Pacer } from "@quorate/registry";
 import type { ResourceTable } from "@quorate/schema";
+import { throttledConnection } from "./connection/throttled-connection.ts";
 import type { RequestFaults } from "./faults/fault-source.ts";
 import type { FlowTicket } from "./flow/flow-ticket.ts";
 import { isLongRunning, type RequestInfo } from "./request/request-info.ts";
@@ -67,6 +68,8 @@ export class Exchange {
   readonly timing: StageTimes;
   /** Graceful shutdown: ends a tunnel or log stream; absent for all other requests. */
   endWell: (() => void) | undefined;
+  /** The bandwidth of its connection after an upgrade; 0: no limit. */
+  tunnelBytesPerSecond = 0;
   /** Fault injection: set by FaultFilter alone. */
   faults: RequestFaults | undefined;
 
@@ -152,7 +155,8 @@ export class Exchange {
     // Compat: consoles of virtual machines, for example, stay open for hours, though they are not listed as
     // long-running.
     this.deadlineAt = Number.POSITIVE_INFINITY;
-    return connection;
+    if (this.tunnelBytesPerSecond === 0) return connection;
+    return { ...connection, socket: throttledConnection(connection.socket, this.tunnelBytesPerSecond) };
   }
 
   /** Aborts this request's stream or connection, before or during the response. */

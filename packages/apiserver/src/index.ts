@@ -6,6 +6,8 @@ export type { ClientActivity } from "./chain/activity-filter.ts";
 export { originProblem } from "./chain/origin-problem.ts";
 export type { NamedCertificate } from "./connection/named-certificates.ts";
 export type { ServingRules } from "./connection/serving-rules.ts";
+export type { SetVerbosity } from "./diagnostics/debug-paths.ts";
+export type { DiagnosticsSettings, MetricsSet } from "./diagnostics/diagnostics-settings.ts";
 export { egressConnect } from "./egress/egress-connect.ts";
 export type { EgressSettings } from "./egress/egress-settings.ts";
 export type { HostEndpoint, HostResponse } from "./endpoints/host-routes.ts";

@@ -54,6 +54,12 @@ export interface Limits {
   readonly gzipThresholdBytes: number;
   /** Requests that take this long are recorded with their latency breakdown; 0: all of them. */
   readonly slowRequestMs: number;
+  /** Bytes a second in each direction of an upgraded exec, attach, port-forward or proxy; 0: no limit. */
+  readonly tunnelBytesPerSecond: number;
+  /** At shutdown the ends of watches are spread over at most this time; 0: all end at once. */
+  readonly watchTerminationMs: number;
+  /** At shutdown the port stays open until requests have drained, and new ones get a 429. */
+  readonly shutdownSendsRetryAfter: boolean;
 }
 
 /** kube-apiserver's values, where it has one. */
@@ -80,4 +86,7 @@ export const DEFAULT_LIMITS: Limits = {
   listedObjectsMax: 100_000,
   gzipThresholdBytes: 128 * 1024,
   slowRequestMs: 500,
+  tunnelBytesPerSecond: 0,
+  watchTerminationMs: 0,
+  shutdownSendsRetryAfter: false,
 };

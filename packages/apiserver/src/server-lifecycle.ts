@@ -7,6 +7,7 @@ import type { Clock } from "@quorate/base";
 import type { HealthCheck, RunningApiServer, StopOptions } from "./api-server-options.ts";
 import type { InFlightFilter } from "./chain/in-flight-filter.ts";
 import type { SecureListener } from "./connection/secure-listener.ts";
+import type { Limits } from "./limits.ts";
 import type { WatchTracker } from "./verbs/watch-tracker.ts";
 
 const GRACE_MS = 10_000;
@@ -20,10 +21,12 @@ export class ServerLifecycle {
   readonly #clock: Clock;
   readonly #inFlight: InFlightFilter;
   readonly #watches: WatchTracker;
+  readonly #limits: Limits;
   #isStopping = false;
   #stopped: Promise<void> | undefined;
 
-  constructor(clock: Clock, inFlight: InFlightFilter, watches: WatchTracker) {
+  constructor(clock: Clock, inFlight: InFlightFilter, watches: WatchTracker, limits: Limits) {
+    this.#limits = limits;
     this.#clock = clock;
     this.#inFlight = inFlight;
     this.#watches = watches;
@@ -42,7 +45,7 @@ export class ServerLifecycle {
     listener: SecureListener,
     host: string,
     port: number,
-  ): Omit<RunningApiServer, "metrics" | "renewTls" | "flows" | "requests" | "activity"> {
+  ): Omit<RunningApiServer, "metrics" | "resetMetrics" | "renewTls" | "flows" | "requests" | "activity"> {
     let end: (error: Error | undefined) => void;
     const ended = new Promise<Error | undefined>((resolve) => {
       end = resolve;
@@ -62,12 +65,14 @@ export class ServerLifecycle {
   async #stop(listener: SecureListener, { graceMs = GRACE_MS }: StopOptions = {}): Promise<void> {
     this.#isStopping = true;
     const drained = this.#inFlight.drain();
-    const closed = listener.stopAccepting();
-    this.#watches.close();
+    const { shutdownSendsRetryAfter, watchTerminationMs } = this.#limits;
+    let closed = shutdownSendsRetryAfter ? undefined : listener.stopAccepting();
+    this.#watches.close(watchTerminationMs);
     await this.#within(drained, Math.min(TUNNEL_MS, graceMs / 2));
     this.#inFlight.endTunnels();
     await this.#within(drained, graceMs);
     this.#inFlight.abortAll();
+    closed ??= listener.stopAccepting();
     await this.#within(closed, LINGER_MS);
     listener.destroyAll();
     await closed;

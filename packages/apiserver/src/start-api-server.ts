@@ -1,5 +1,6 @@
 /** Starts the API server: one HTTPS port, one filter chain, and every resource of the schema. */
 
+import { isIPv6 } from "node:net";
 import { type Log, silent } from "@quorate/base";
 import { logConnectionLimits } from "@quorate/base/connection-budget";
 import type { RequestStream } from "@quorate/http2";
@@ -16,6 +17,7 @@ import { InFlightFilter } from "./chain/in-flight-filter.ts";
 import { ConnectionCertificates } from "./connection/connection-certificates.ts";
 import { ConnectionTimes } from "./connection/connection-times.ts";
 import { SecureListener } from "./connection/secure-listener.ts";
+import type { MetricsSet } from "./diagnostics/diagnostics-settings.ts";
 import { egressConnect } from "./egress/egress-connect.ts";
 import { Exchange } from "./exchange.ts";
 import { flowView } from "./flow/flow-view.ts";
@@ -23,6 +25,7 @@ import { startFlows } from "./flow/start-flows.ts";
 import { DEFAULT_LIMITS, type Limits } from "./limits.ts";
 import { addBuildInfo } from "./metrics/build-info.ts";
 import { DeprecatedApis } from "./metrics/deprecated-apis.ts";
+import { HealthMetrics } from "./metrics/health-metrics.ts";
 import { TunnelMetrics } from "./metrics/tunnel-metrics.ts";
 import { WatchMetrics } from "./metrics/watch-metrics.ts";
 import { BackendPool, type Connect } from "./proxy/backend-pool.ts";
@@ -45,20 +48,38 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   const registry = options.metrics ?? new MetricsRegistry();
   registry.addProcessMetrics();
   addBuildInfo(registry);
+  const disabled = registry.counter("disabled_metrics_total", "Metrics that --disabled-metrics names", "max");
+  disabled.child({}).value = options.diagnostics?.metricsFilter?.disabled.length ?? 0;
   let { tls } = options;
   const services = new ApiServices(options.stores, clock, log);
   measureApiServices(registry, services);
   const api = makeApi({ options, limits, log, registry, services, proxyClient: () => tls.proxyClient });
   options.admission.measure?.(registry);
   options.authenticator.measure?.(registry);
-  const inFlight = new InFlightFilter(clock);
-  const lifecycle = new ServerLifecycle(clock, inFlight, api.watches);
-  let address = options.serverAddress ?? "";
+  const inFlight = new InFlightFilter(clock, limits.shutdownSendsRetryAfter);
+  const lifecycle = new ServerLifecycle(clock, inFlight, api.watches, limits);
+  const healthMetrics = new HealthMetrics();
+  const registries = { metrics: registry, slis: healthMetrics.registry };
+  const resetMetrics = (set: MetricsSet): void => {
+    registries[set].resetCounts();
+    if (set === "metrics") api.deprecatedApis.reset();
+  };
+  const startedAtMs = options.diagnostics?.startedAtMs ?? clock.wallMs();
+  let address = "";
   const loadRoutes = async () => {
     const { serverRoutes } = await import("./endpoints/server-routes.ts");
     const { readiness } = lifecycle;
     const collected = { collectFlows, collectRequests, collectActivity };
-    return serverRoutes({ options, api, registry, readiness, ...collected, address: () => address });
+    const metrics = { registry, healthMetrics, resetMetrics: options.resetMetrics ?? resetMetrics };
+    return serverRoutes({
+      options,
+      api,
+      readiness,
+      startedAtMs,
+      ...metrics,
+      ...collected,
+      address: () => address,
+    });
   };
   const records = new RequestRecords();
   const requests = () => records.all();
@@ -87,7 +108,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
     flows?.stop();
     throw error;
   });
-  address ||= `${options.listen.host}:${port}`;
+  address = withPort(options.externalHost ?? options.listen.host, port);
   const running = lifecycle.run(listener, options.listen.host, port);
   void running.ended.then(() => {
     flows?.stop();
@@ -103,11 +124,18 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
       certificates.renew(tls);
       api.kubelets.renew(tls.kubelet ?? {});
     },
-    metrics: () => registry.getMetricsAsJSON(),
+    metrics: (set = "metrics") => registries[set].getMetricsAsJSON(),
+    resetMetrics,
     flows: ownFlows,
     requests,
     activity: () => activity.look(),
   };
+}
+
+/** A host that names a port keeps it. */
+function withPort(host: string, port: number): string {
+  if (isIPv6(host)) return `[${host}]:${port}`;
+  return /:\d+$/.test(host) ? host : `${host}:${port}`;
 }
 
 /** Loaded only if the feature gate is on. */

@@ -1,5 +1,8 @@
+import { randomBytes } from "node:crypto";
 import { once } from "node:events";
+import { type AddressInfo, connect, createServer } from "node:net";
 import test from "ava";
+import { throttledConnection } from "../src/connection/throttled-connection.ts";
 import { ApiClient, responseOf } from "./support/api-client.ts";
 import { CONFIG_MAPS, configMap } from "./support/objects.ts";
 import { startTestServer } from "./support/test-server.ts";
@@ -56,4 +59,46 @@ test("a port in use is an error of the start", async (t) => {
   const error = await t.throwsAsync(() => startTestServer({ listen: { host: "127.0.0.1", port } }));
   t.is((error as NodeJS.ErrnoException).code, "EADDRINUSE");
   await started.close();
+});
+
+test("with Retry-After, new connections get a 429 while requests drain, and watches end in steps", async (t) => {
+  const started = await startTestServer({
+    limits: { shutdownSendsRetryAfter: true, watchTerminationMs: 5_000 },
+  });
+  const { server, ca, admin } = started;
+  const client = new ApiClient(server.url, ca, admin);
+  const watches = Array.from({ length: 50 }, () => client.open("GET", `${CONFIG_MAPS}?watch=1`).resume());
+  await Promise.all(watches.map((watch) => once(watch, "response")));
+  const writing = client.session.request({
+    ":method": "POST",
+    ":path": CONFIG_MAPS,
+    "content-type": "application/json",
+  });
+  const written = responseOf(writing);
+  await client.get("/readyz");
+  const ended = Promise.all(watches.map((watch) => once(watch, "close")));
+  const stoppedAt = performance.now();
+  const stopped = server.stop({ graceMs: 30_000 });
+  await ended;
+  t.true(performance.now() - stoppedAt > 190);
+  const late = new ApiClient(server.url, ca, admin);
+  t.like(await late.get(CONFIG_MAPS), { status: 429, headers: { "retry-after": "5" } });
+  writing.end(JSON.stringify(configMap("late")));
+  t.is((await written).status, 201);
+  await stopped;
+  await started.close();
+});
+
+test("a throttled connection passes all bytes in both directions, no faster than allowed", async (t) => {
+  const server = createServer((socket) => {
+    const throttled = throttledConnection(socket, 1_000_000);
+    throttled.pipe(throttled);
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  t.teardown(() => server.close());
+  const sent = randomBytes(400_000);
+  const startedAt = performance.now();
+  const socket = connect((server.address() as AddressInfo).port, "127.0.0.1").end(sent);
+  t.true(Buffer.concat(await socket.toArray()).equals(sent));
+  t.true(performance.now() - startedAt > 190);
 });

@@ -194,3 +194,18 @@ test("deletecollection deletes what the selector chooses and nothing else", asyn
   t.is((await admin.get(`${CONFIG_MAPS}/c1`)).status, 404);
   t.is((await admin.get(`${CONFIG_MAPS}/c3`)).status, 200);
 });
+
+test("an unsafe deletion stands alone, is for single objects, and not for readable ones", async (t) => {
+  const { admin } = t.context;
+  const unsafe = { ignoreStoreReadErrorWithClusterBreakingPotential: true };
+  const path = `${CONFIG_MAPS}/readable`;
+  await admin.post(CONFIG_MAPS, configMap("readable"));
+  t.is((await admin.delete(path, unsafe)).status, 409);
+  t.is((await admin.delete(`${path}?${Object.keys(unsafe)}=true`)).status, 409);
+  t.regex(
+    (await admin.delete(path, { ...unsafe, gracePeriodSeconds: 0 })).json.message,
+    /together with .grace/,
+  );
+  t.regex((await admin.delete(CONFIG_MAPS, unsafe)).json.message, /not allowed with DELETECOLLECTION/);
+  t.is((await admin.get(path)).status, 200);
+});

@@ -1,6 +1,6 @@
 /** Quorate's version, and the versions of kube-apiserver and etcd that it is compatible with. */
 
-import { KUBERNETES_VERSION } from "@quorate/base/kubernetes-version";
+import { KUBERNETES_RELEASE, KUBERNETES_VERSION } from "@quorate/base/kubernetes-version";
 import packageFile from "../package.json" with { type: "json" };
 
 /** The etcd version that the store reports. */
@@ -26,4 +26,9 @@ export function versionText(): string {
   return Object.entries(versions())
     .map(([name, value]) => `${name} ${value}\n`)
     .join("");
+}
+
+/** What `quorate serve --version` prints. Compat: installers parse this form of kube-apiserver's. */
+export function kubeApiserverVersionText(): string {
+  return `Kubernetes ${KUBERNETES_RELEASE}+quorate.${ownVersion()}\n`;
 }

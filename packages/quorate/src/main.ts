@@ -6,6 +6,12 @@ import { failureLine } from "@quorate/host/failure-line";
 
 const FAILED = 1;
 
+/** With this flag no command runs. kube-apiserver's also takes a value. */
+function hasVersionFlag(args: readonly string[]): boolean {
+  const own = args.includes("--") ? args.slice(0, args.indexOf("--")) : args;
+  return own.some((argument) => /^(-V|--version(=true|=raw)?)$/.test(argument));
+}
+
 async function run(words: readonly string[]): Promise<void> {
   const [name, ...args] = words;
   if ((name === "--version" || name === "-V") && args.length === 0) {
@@ -15,6 +21,9 @@ async function run(words: readonly string[]): Promise<void> {
   } else if (name === "store") {
     // Its flags are read as etcd reads them.
     await (await import("@quorate/store-server/run-store")).runStore(args);
+  } else if (hasVersionFlag(args)) {
+    const { versionText, kubeApiserverVersionText } = await import("@quorate/host/version");
+    process.stdout.write(name === "serve" ? kubeApiserverVersionText() : versionText());
   } else if (name === "help") {
     await run([...args, "--help"]);
   } else {

@@ -189,6 +189,35 @@ test.serial("metrics are those of all workers, and every worker is ready", async
   }
 });
 
+test.serial(
+  "what the member has once is counted once; a reset and the SLIs are of all workers",
+  async (t) => {
+    const [one, two] = await member.connectedToEach(t);
+    const { text } = await call(one, "GET", "/metrics");
+    const stored = JSON.parse((await call(two, "GET", "/api/v1/configmaps")).text).items.length;
+    for (const line of [
+      /^kubernetes_build_info\{.*\} 1$/m,
+      new RegExp(`^apiserver_resource_objects\\{group="",resource="configmaps"\\} ${stored}$`, "m"),
+      new RegExp(
+        `^apiserver_storage_events_received_total\\{group="",resource="configmaps"\\} ${stored}$`,
+        "m",
+      ),
+      /^apiserver_storage_size_bytes\{storage_cluster_id="etcd-0"\} [1-9]/m,
+      /^workqueue_adds_total\{name="root-ca-certificate-publisher-controller"\} [1-9]/m,
+      /^etcd_request_duration_seconds_count\{operation="create",group="",resource="configmaps"\} [1-9]/m,
+    ]) {
+      t.regex(text, line);
+    }
+    for (const path of ["/metrics", "/metrics/slis"]) t.is((await call(one, "DELETE", path)).status, 200);
+    t.notRegex((await call(two, "GET", "/metrics")).text, /^apiserver_request_total.*code="201"/m);
+    for (const session of [one, two]) await call(session, "GET", "/livez");
+    const slis = (await call(one, "GET", "/metrics/slis")).text;
+    t.regex(slis, /^kubernetes_healthchecks_total\{name="ping",type="livez",status="success"\} 2$/m);
+    t.regex(slis, /^kubernetes_healthcheck\{name="ping",type="livez"\} 1$/m);
+    t.is((await call(two, "PUT", "/debug/flags/v", 2)).status, 200);
+  },
+);
+
 test.serial("priority levels have the seats of one process, and are looked into as one", async (t) => {
   const [session] = await member.connectedToEach(t);
   const { text } = await call(session, "GET", "/metrics");

@@ -148,10 +148,7 @@ test("flags are rejected by name: unknown ones, wrong values, and those without 
   t.regex(await start("--event-ttl=soon"), /--event-ttl.*'soon'.*duration/);
   t.regex(await start("--service-cluster-ip-range=10.0.0.0"), /--service-cluster-ip-range.*range like/);
   t.regex(await start("--controllers=nobody"), /--controllers names "nobody"/);
-  t.regex(
-    await start("--emulated-version=1.36"),
-    /--emulated-version is a flag of kube-apiserver.*leave it out/,
-  );
+  t.regex(await start("--emulated-version=1.36"), /--emulated-version "1.36" is not supported.*leave it out/);
   t.regex(await start("--heartbeat-interval=500"), /--election-timeout 1000 must be at least five times/);
 });
 

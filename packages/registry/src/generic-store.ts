@@ -21,6 +21,7 @@ import type { StoredObject } from "./stored-object.ts";
 import { createObject } from "./verbs/create-object.ts";
 import { deleteCollection } from "./verbs/delete-collection.ts";
 import { deleteObject } from "./verbs/delete-object.ts";
+import { deleteUnreadable } from "./verbs/delete-unreadable.ts";
 import { type ChangeObject, updateObject } from "./verbs/update-object.ts";
 import type { WriteEnvironment } from "./verbs/write-environment.ts";
 
@@ -78,7 +79,8 @@ export class GenericStore implements ResourceStore {
     options: DeleteOptions,
     context: WriteContext,
   ): Promise<DeleteResult> {
-    return deleteObject(this.#environment, { namespace, name, options, context });
+    const verb = options.ignoreReadErrors ? deleteUnreadable : deleteObject;
+    return verb(this.#environment, { namespace, name, options, context });
   }
 
   deleteCollection(list: ListOptions, options: DeleteOptions, context: WriteContext): Promise<ListResult> {

@@ -84,6 +84,11 @@ export class ObjectWriter {
     this.#leases = leases;
   }
 
+  /** The prefix of its keys in the store. */
+  get prefix(): string {
+    return this.#cache.prefix;
+  }
+
   create(key: string, stored: Buffer, companions?: readonly CompanionWrite[]): Promise<WriteOutcome> {
     return this.replace(key, stored, 0, companions);
   }
@@ -133,6 +138,14 @@ export class ObjectWriter {
     const isDone = response.succeeded || (isRepeated && !kv);
     if (isDone) return { removed: true, revision: response.header.revision, took: response.took };
     return { removed: false, current: kv && this.#objectOf(key, kv) };
+  }
+
+  /** The object as the store has it now, readable or not. */
+  async readStored(key: string): Promise<CachedObject | undefined> {
+    const { kvs } = await this.#kv.range({ key: this.#bytesOf(key) }).catch((error: unknown) => {
+      throw statusOfKvError(error);
+    });
+    return kvs[0] && this.#objectOf(key, kvs[0]);
   }
 
   async #put(

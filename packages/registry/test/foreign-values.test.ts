@@ -124,3 +124,21 @@ test("an object whose JSON is beyond the store's limit is stored as protobuf", a
   await store.update("n", "a", (current) => ({ ...current!, data: { rows: "" } }), context("n"));
   t.false(await isStoredAsProtobuf());
 });
+
+test("an unsafe deletion removes what can't be read, and nothing else", async (t) => {
+  const { kv, configMaps } = await openStores(t);
+  const remove = (name: string, dryRun = false) =>
+    configMaps.delete("n", name, { ignoreReadErrors: true }, { ...context("n"), dryRun });
+  const ours = '{"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"a"';
+  const values = { encrypted: "k8s:enc:aescbc:v1:lost:abc", cut: ours, good: `${ours}}}` };
+  for (const [name, value] of Object.entries(values))
+    await kv.put(put(`/registry/configmaps/n/${name}`, Buffer.from(value)));
+  await t.throwsAsync(remove("good"), { message: /unsafe deletion is not allowed/ });
+  await remove("encrypted", true);
+  for (const name of ["encrypted", "cut"]) t.true((await remove(name)).deleted);
+  await t.throwsAsync(remove("cut"), { message: /not found/ });
+  t.deepEqual(
+    (await configMaps.list({ namespace: "" })).items.map(({ name }) => name),
+    ["good"],
+  );
+});

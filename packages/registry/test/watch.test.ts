@@ -207,6 +207,20 @@ test("a slow watcher that the ring has overtaken goes on from history, others ne
   t.is(fast.events.length, 300);
 });
 
+test("a slow watcher whose history is compacted counts as terminated", async (t) => {
+  const { configMaps, clock, kv, stores } = await openStores(t);
+  const slow = await follow(configMaps, { resourceVersion: "1" });
+  for (let i = 0; i < 300; i++) {
+    if (i % 100 === 0) clock.advance(100_000);
+    await put(configMaps, "a", { i: String(i) });
+  }
+  await kv.compact({ revision: 50 });
+  const late = await follow(configMaps, { resourceVersion: "10" });
+  t.deepEqual([await slow.until(1), await late.until(1)], [["ERROR 410"], ["ERROR 410"]]);
+  const counts = stores.statistics().find(({ resource }) => resource === "configmaps");
+  t.like(counts, { watchersTerminated: 1, eventsReceived: 300 });
+});
+
 test("a watch from a compacted version ends in a 410 within the stream", async (t) => {
   const { configMaps, kv } = await overflow(t);
   await kv.compact({ revision: 50 });
@@ -267,7 +281,7 @@ test("the stores tell how many objects and watches there are", async (t) => {
   await put(configMaps, "a");
   const watch = await configMaps.watch({ namespace: "", allowBookmarks: false });
   const of = () => stores.statistics().find(({ resource }) => resource === "configmaps");
-  t.deepEqual(of(), { group: "", resource: "configmaps", objects: 1, recentChanges: 1, watches: 1 });
+  t.like(of(), { group: "", resource: "configmaps", objects: 1, recentChanges: 1, watches: 1 });
   t.is(stores.revision, 2);
   watch.close();
   t.is(of()?.watches, 0);

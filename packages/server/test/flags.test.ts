@@ -6,6 +6,7 @@ import test from "ava";
 import { Command, InvalidArgumentError } from "commander";
 import { addApiserverFlags, checkApiserverFlags } from "../src/flags/apiserver-flags.ts";
 import { checkServeArgs } from "../src/flags/check-serve-args.ts";
+import { ownAddresses } from "../src/flags/default-route.ts";
 import { addressRanges, boolean, duration, integer, list, urlList } from "../src/flags/flag-values.ts";
 import { kubeletSettingsOf } from "../src/flags/kubelet-flags.ts";
 import { readApiServerSettings } from "../src/flags/read-api-server-settings.ts";
@@ -61,8 +62,8 @@ test("serve takes kube-apiserver's flags in the ways that they are written", (t)
 
 test("flags without effect are named, those that would be a promise are rejected", (t) => {
   const read = (...args: string[]) => checkApiserverFlags(parseServe(...args));
-  t.deepEqual(read("--profiling", "--storage-backend=etcd3", "--watch-cache=false"), [
-    "profiling",
+  t.deepEqual(read("--apiserver-count=3", "--storage-backend=etcd3", "--watch-cache=false"), [
+    "apiserver-count",
     "storage-backend",
     "watch-cache",
   ]);
@@ -112,9 +113,9 @@ test("paths are shown as a shell reads them back", (t) => {
 });
 
 test("flags of kube-apiserver never take the place of one that has an effect", (t) => {
-  const command = new Command("x").option("--profiling <kind>", "ours");
+  const command = new Command("x").option("--vmodule <kind>", "ours");
   addApiserverFlags(command);
-  t.is(command.options.filter(({ long }) => long === "--profiling").length, 1);
+  t.is(command.options.filter(({ long }) => long === "--vmodule").length, 1);
 });
 
 test("the system's errors become one line that names the thing and the fix", (t) => {
@@ -164,4 +165,91 @@ test("a gate that cannot be set is named in a warning, and the others apply", as
   t.deepEqual([gates.isEnabled("KMSv1"), gates.isEnabled("StorageVersionAPI")], [false, true]);
   t.true(gates.isEnabled("ImageVolume"));
   t.false(gates.isEnabled("WorkloadWithJob") || gates.isEnabled("ResourceHealthStatusMessage"));
+});
+
+test("a flag that is supported in part is accepted with the values that describe this server", (t) => {
+  const read = (...args: string[]) => checkApiserverFlags(parseServe(...args));
+  const events = "--etcd-servers-overrides=/events#https://a:2379;https://b:2379";
+  for (const flag of [
+    "--emulated-version=1.37",
+    "--emulated-version=kube=1.37",
+    "--min-compatibility-version=1.36",
+    events,
+  ]) {
+    t.is(read(flag).length, 1, flag);
+  }
+  for (const flags of [
+    ["--emulated-version=1.3"],
+    ["--min-compatibility-version=1.35"],
+    ["--insecure-port=8080"],
+    [`${events},coordination.k8s.io/leases#https://a:2379`],
+    ["--etcd-servers-overrides=/pods#https://a:2379", events],
+  ]) {
+    t.throws(() => read(...flags), { code: "BAD_FLAGS", message: /is not supported/ }, flags.join());
+  }
+});
+
+test("underscores, -v=4, deprecated names and empty values are read as kube-apiserver reads them", (t) => {
+  const flags = parseServe(
+    ...["--service_node_port_range=80-90", "-v=12", "--audit-webhook-batch-initial-backoff", "3s"],
+    ...["--oidc-ca-file=", "--etcd_prefix=/a_b"],
+  );
+  t.like(flags, { v: 12, auditWebhookInitialBackoff: 3_000, oidcCaFile: undefined, etcdPrefix: "/a_b" });
+  t.deepEqual(flags["serviceNodePortRange"], { first: 80, last: 90 });
+  t.throws(() => parseServe("--no_such"), { message: /unknown option '--no_such'/ });
+});
+
+test("flags for diagnostics and limits become settings, and /flagz has their values", async (t) => {
+  const warnings: string[] = [];
+  const read = (...args: string[]) =>
+    readApiServerSettings(parseServe(...args) as unknown as ServeFlags, (text) => warnings.push(text));
+  const { diagnostics, limits, access, externalHost } = await read(
+    ...["--profiling=false", "--enable-logs-handler", "--disabled-metrics=a,b", "--watch-cache=false"],
+    ...["--allow-metric-labels=m,code='200,201'", '--allow-metric-labels="n,a=1,2","n,b=3"'],
+    ...["--http2-max-streams-per-connection=1000", "--event-ttl=90m", "--audit-log-path=-"],
+    ...["--external-hostname=api.example.com", "--advertise-address=192.0.2.7"],
+  );
+  t.like(diagnostics, { isProfiling: false, logsDirectory: "/var/log" });
+  t.deepEqual(diagnostics!.metricsFilter!.allowed.map(Object.values), [
+    ["m", "code", ["200", "201"]],
+    ["n", "a", ["1", "2"]],
+    ["n", "b", ["3"]],
+  ]);
+  t.like(diagnostics!.flags, {
+    "disabled-metrics": "[a,b]",
+    "event-ttl": "1h30m0s",
+    "http2-max-streams-per-connection": "1000",
+    "service-node-port-range": "30000-32767",
+    "client-ca-file": "",
+    "watch-cache": "false",
+  });
+  t.deepEqual(
+    [limits!.streamsPerConnectionMax, externalHost, access!.audit],
+    [1000, "api.example.com", undefined],
+  );
+  t.regex(warnings.join(), /^no audit events are recorded: --audit-log-path needs --audit-policy-file/);
+  await t.throwsAsync(read("--allow-metric-labels=m=1"), { message: /"m" must be like metric,label/ });
+});
+
+test("the address of the default route's interface comes first", (t) => {
+  const at = (...addresses: string[]) =>
+    addresses.map((address) => ({ address, family: address.includes(":") ? "IPv6" : "IPv4" }) as never);
+  const interfaces = {
+    docker0: at("172.17.0.1"),
+    wlan0: at("10.8.0.5"),
+    eth0: at("fe80::1", "fd00::5", "10.9.0.5"),
+  };
+  const zeros = "0".repeat(32);
+  const tables = {
+    IPv4: [
+      "Iface Destination Gateway Flags RefCnt Use Metric Mask",
+      "docker0 000011AC 00000000 0001 0 0 0 0000FFFF",
+      "wlan0 00000000 0100080A 0003 0 0 600 00000000",
+      "eth0 00000000 0100090A 0003 0 0 100 00000000",
+    ].join("\n"),
+    IPv6: `${zeros} 00 ${zeros} 00 ${zeros} 00000400 00000001 00000000 00000003 eth0\n`,
+  };
+  t.deepEqual(ownAddresses("IPv4", interfaces, tables), ["10.9.0.5", "10.8.0.5", "fd00::5", "172.17.0.1"]);
+  t.is(ownAddresses("IPv6", interfaces, tables)[0], "fd00::5");
+  t.is(ownAddresses("IPv4", interfaces, { IPv4: "", IPv6: "" })[0], "172.17.0.1");
 });

@@ -4,12 +4,13 @@
  */
 import { type IncomingHttpHeaders, type IncomingMessage, STATUS_CODES } from "node:http";
 import type { Socket } from "node:net";
+import type { Duplex } from "node:stream";
 import { SPDY_PROTOCOL } from "./spdy/frame.ts";
 
 /** What Node gives with an `upgrade` event. */
-export interface UpgradeRequest {
+export interface UpgradeRequest<Connection extends Duplex = Socket> {
   readonly request: IncomingMessage;
-  readonly socket: Socket;
+  readonly socket: Connection;
   /** Bytes that the client has sent after the request. */
   readonly head: Buffer;
 }
@@ -36,7 +37,7 @@ export function listedIn(header: string | readonly string[] | undefined): string
 
 /** Responds with a plain text error and ends the connection. */
 export function rejectUpgrade(
-  { socket }: UpgradeRequest,
+  { socket }: UpgradeRequest<Duplex>,
   status: number,
   text: string,
   headers: readonly string[] = [],

@@ -19,6 +19,7 @@ import { AuditFilter, FailedAuthenticationAuditFilter } from "./audit-filter.ts"
 import { auditIdFilter } from "./audit-id-filter.ts";
 import { AuthenticationFilter } from "./authentication-filter.ts";
 import { AuthorizationFilter } from "./authorization-filter.ts";
+import { bandwidthFilter } from "./bandwidth-filter.ts";
 import { DeadlineFilter } from "./deadline-filter.ts";
 import { DispatchFilter } from "./dispatch-filter.ts";
 import { FaultFilter } from "./fault-filter.ts";
@@ -85,6 +86,7 @@ export async function defaultChain(
       ? new PriorityAndFairnessFilter({ ...options, ...flows, requestTimeoutMs: limits.requestTimeoutMs })
       : new MaxInFlightFilter(limits.readingInFlightMax, limits.mutatingInFlightMax),
     new AuthorizationFilter(authorizer), // WithAuthorization
+    limits.tunnelBytesPerSecond > 0 && bandwidthFilter(limits.tunnelBytesPerSecond),
     faults && new FaultFilter(faults, clock),
     shared.activity,
     new DispatchFilter(api.aggregator, new ResourceDispatcher(api), shared.loadRoutes),

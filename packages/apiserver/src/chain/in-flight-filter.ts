@@ -3,23 +3,28 @@
  * reports when all are done. One sweep checks all deadlines, so a request needs no timer.
  */
 import { type Clock, PassingMap, type Timer } from "@quorate/base";
-import { serviceUnavailable, timeout } from "@quorate/object";
+import { serviceUnavailable, timeout, tooManyRequests } from "@quorate/object";
 import type { Exchange } from "../exchange.ts";
 import { sendStatus } from "../response/send-status.ts";
 import type { Filter } from "./filter.ts";
 
 /** How far after its deadline a request may be ended. */
 const SWEEP_MS = 100;
+/** As kube-apiserver with --shutdown-send-retry-after. */
+const RETRY_AFTER_SECONDS = 5;
 
 /** Holds an exchange from its arrival until its handler has returned. */
 export class InFlightFilter implements Filter {
   readonly #clock: Clock;
   readonly #exchanges = new PassingMap<Exchange>();
+  readonly #sendsRetryAfter: boolean;
   #sweep: Timer | undefined;
   #isDraining = false;
   #whenIdle: (() => void) | undefined;
 
-  constructor(clock: Clock) {
+  /** `sendsRetryAfter`: during shutdown new requests get a 429 instead of a 503. */
+  constructor(clock: Clock, sendsRetryAfter = false) {
+    this.#sendsRetryAfter = sendsRetryAfter;
     this.#clock = clock;
   }
 
@@ -30,9 +35,10 @@ export class InFlightFilter implements Filter {
   apply(exchange: Exchange): void {
     this.#exchanges.set(exchange.serial, exchange);
     if (this.#isDraining && !isHealthPath(exchange.path)) {
-      const refusal = serviceUnavailable("apiserver is shutting down");
-      refusal.status.details = { retryAfterSeconds: 1 };
-      throw refusal;
+      if (this.#sendsRetryAfter) throw tooManyRequests("apiserver is shutting down", RETRY_AFTER_SECONDS);
+      const rejection = serviceUnavailable("apiserver is shutting down");
+      rejection.status.details = { retryAfterSeconds: 1 };
+      throw rejection;
     }
     this.#sweep ??= this.#clock.setTimer(SWEEP_MS, this.#onSweep);
   }

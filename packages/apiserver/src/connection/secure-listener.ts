@@ -44,6 +44,8 @@ const CIPHERS = DEFAULT_CIPHERS.split(":")
 const KEEP_ALIVE_MS = 30_000;
 /** How often connections are checked for the header timeout. */
 const CHECK_EVERY_MS = 5_000;
+/** Bound: stream windows of unread request bodies that one connection may hold. */
+const WINDOWS_MAX = 1_000;
 const MEGABYTE = 1024 * 1024;
 const PLAIN_HTTP_RESPONSE =
   "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n";
@@ -132,7 +134,7 @@ export class SecureListener {
 
   /** Resolves with the port once it is open. */
   async listen(host: string, port: number): Promise<number> {
-    this.#server.listen(port, host);
+    this.#server.listen({ port, host, ...(this.#rules.sharesPort && { reusePort: true }) });
     await once(this.#server, "listening");
     return (this.#server.address() as AddressInfo).port;
   }
@@ -186,7 +188,7 @@ export class SecureListener {
       closed: (connection) => this.#connections.delete(connection),
       concurrentStreamsMax: limits.streamsPerConnectionMax,
       streamWindowBytes: limits.streamWindowBytes,
-      connectionWindowBytes: limits.streamWindowBytes * limits.streamsPerConnectionMax,
+      connectionWindowBytes: limits.streamWindowBytes * Math.min(limits.streamsPerConnectionMax, WINDOWS_MAX),
       headerBytesMax: limits.headerBytesMax,
       queuedBytesMax: limits.connectionQueueMb * MEGABYTE,
       resets: limits.streamResets,

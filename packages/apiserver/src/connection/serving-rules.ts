@@ -8,6 +8,8 @@ export interface ServingRules {
   readonly curves?: string;
   /** The header Strict-Transport-Security of every response; absent: none. */
   readonly transportSecurity?: string;
+  /** Binds with SO_REUSEPORT, so that other processes can listen on the same port. */
+  readonly sharesPort?: boolean;
   /** No HTTP/2. */
   readonly isHttp1Only?: boolean;
   /** Patterns of the allowed CORS origins; absent: same origin only. */

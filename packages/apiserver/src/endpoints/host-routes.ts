@@ -1,6 +1,6 @@
 /** Routes that the server's host adds, which belong to the surrounding program and not to the API. */
 import { readBody } from "../body/read-body.ts";
-import type { Routes } from "./fixed-routes.ts";
+import type { RouteContext, Routes } from "./fixed-routes.ts";
 
 /** The response of a host endpoint. */
 export interface HostResponse {
@@ -34,10 +34,14 @@ export function addHostEndpoints(
   for (const { method, path, serve } of endpoints) {
     router[method](path, async (ctx) => {
       const sent = method === "get" ? NOTHING : await readBody(ctx.state.exchange, bodyBytesMax);
-      const { status = 200, type, body, headers = {} } = await serve(sent);
-      ctx.status = status;
-      ctx.set({ ...headers, "content-type": type, "x-content-type-options": "nosniff" });
-      ctx.body = body;
+      setResponse(ctx, await serve(sent));
     });
   }
+}
+
+/** Makes this the response of a route. */
+export function setResponse(ctx: RouteContext, { status = 200, type, body, headers }: HostResponse): void {
+  ctx.status = status;
+  ctx.set({ ...headers, "content-type": type, "x-content-type-options": "nosniff" });
+  ctx.body = body;
 }

@@ -9,26 +9,33 @@ import type { Api } from "../api.ts";
 import type { ApiServerOptions, HealthCheck } from "../api-server-options.ts";
 import type { ClientActivity } from "../chain/activity-filter.ts";
 import type { FlowView } from "../flow/flow-view.ts";
-import { HealthMetrics } from "../metrics/health-metrics.ts";
+import type { HealthMetrics } from "../metrics/health-metrics.ts";
 import type { RequestRecord } from "../timing/request-record.ts";
 import { addActivity } from "./activity-route.ts";
+import { addDebug } from "./debug-routes.ts";
 import { DiscoveryRoutes } from "./discovery-routes.ts";
 import { FixedRoutes } from "./fixed-routes.ts";
 import { addFlows } from "./flow-routes.ts";
 import { HealthRoutes } from "./health-routes.ts";
 import { addHostEndpoints } from "./host-routes.ts";
-import { addMetrics } from "./metrics-routes.ts";
+import { addLogs } from "./logs-routes.ts";
+import { addMetrics, type MetricsSources } from "./metrics-routes.ts";
 import { OpenApiRoutes } from "./openapi-routes.ts";
 import { addOpenId } from "./openid-routes.ts";
 import { addRequests } from "./request-routes.ts";
 import { addRoot } from "./root-route.ts";
 import { addVersion } from "./version-route.ts";
+import { addZPages } from "./z-page-routes.ts";
 
 /** The dependencies of the routes. */
 export interface ServedThings {
   readonly options: ApiServerOptions;
   readonly api: Api;
   readonly registry: MetricsRegistry;
+  readonly healthMetrics: HealthMetrics;
+  /** Resets the metrics of all processes. */
+  readonly resetMetrics: MetricsSources["reset"];
+  readonly startedAtMs: number;
   readonly readiness: HealthCheck;
   /** Absent where APF is off. */
   readonly collectFlows: (() => Promise<readonly FlowView[]>) | undefined;
@@ -38,21 +45,30 @@ export interface ServedThings {
   readonly address: () => string;
 }
 
+/** The paths for operators that every server has, which `/statusz` lists. */
+const STATUS_PATHS = ["/healthz", "/livez", "/metrics", "/readyz", "/version"];
+
 /** The application with every route. */
 export function serverRoutes(served: ServedThings): FixedRoutes {
   const { options, api, registry, readiness, collectFlows, collectRequests, address } = served;
   const merged = new MergedDiscovery(options.schema, api.aggregator, options.clock);
   const discovery = new DiscoveryRoutes(options.schema, api.representation, merged, address);
-  const levels = new HealthMetrics();
+  const { healthMetrics, resetMetrics: reset, startedAtMs } = served;
+  const { isProfiling = true, logsDirectory, flags = {} } = options.diagnostics ?? {};
   const checks = allChecks(options.healthChecks ?? [], readiness);
-  const health = new HealthRoutes(options.clock, api.log, levels, checks);
+  const health = new HealthRoutes(options.clock, api.log, healthMetrics, checks);
   return new FixedRoutes((router) => {
     discovery.add(router);
     health.add(router);
     new OpenApiRoutes(options.schema, new RemoteOpenApi(api.aggregator, options.clock)).add(router);
     addVersion(router);
     if (options.tokens !== undefined) addOpenId(router, options.tokens, address);
-    addMetrics(router, { registry, levels, log: api.log, ...options });
+    const registries = { metrics: registry, slis: healthMetrics.registry };
+    addMetrics(router, { ...options, registries, reset, log: api.log });
+    if (isProfiling) addDebug(router, options.setVerbosity);
+    if (logsDirectory !== undefined) addLogs(router, logsDirectory);
+    const paths = [...STATUS_PATHS, ...(logsDirectory === undefined ? [] : ["/logs"])];
+    addZPages(router, api, { startedAtMs, flags, paths });
     if (collectFlows) addFlows(router, collectFlows);
     addRequests(router, collectRequests);
     addActivity(router, served.collectActivity);

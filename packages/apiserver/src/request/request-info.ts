@@ -161,5 +161,6 @@ const LONG_SUBRESOURCES: ReadonlySet<string> = new Set(["attach", "exec", "proxy
 
 /** Requests that stay open: no deadline, not counted as in flight. */
 export function isLongRunning(info: RequestInfo): boolean {
-  return info.isResource && (LONG_VERBS.has(info.verb) || LONG_SUBRESOURCES.has(info.subresource));
+  if (!info.isResource) return info.path.startsWith("/debug/pprof/");
+  return LONG_VERBS.has(info.verb) || LONG_SUBRESOURCES.has(info.subresource);
 }

@@ -2,7 +2,7 @@
  * A response as messages of a WebSocket (RFC 6455): each write is one. Browsers, and Java clients, watch that
  * way. What the client sends is ignored.
  */
-import type { Socket } from "node:net";
+import type { Duplex } from "node:stream";
 import type { ResponseSink } from "@quorate/http2";
 import { badRequest } from "@quorate/object";
 import { loadWs } from "@quorate/streams";
@@ -60,10 +60,10 @@ function requireHandshake({ headers, method }: Exchange): void {
 class WebSocketSink implements ResponseSink {
   readonly keepsWrites = true;
   readonly #webSocket: WebSocket;
-  readonly #socket: Socket;
+  readonly #socket: Duplex;
   readonly #isText: boolean;
 
-  constructor(webSocket: WebSocket, socket: Socket, isText: boolean) {
+  constructor(webSocket: WebSocket, socket: Duplex, isText: boolean) {
     this.#webSocket = webSocket;
     this.#socket = socket;
     this.#isText = isText;

@@ -1,4 +1,7 @@
 /** DELETE of a collection: what the selectors match, object by object. The response is the list of them. */
+
+import { invalid } from "@quorate/object";
+import { invalidDeleteOptions, UNSAFE_OPTION } from "../request/delete-options.ts";
 import { parseListOptions } from "../request/list-options.ts";
 import type { ResourceRequest } from "../resource-request.ts";
 import { LIST_OFFER } from "../response/media-type.ts";
@@ -11,6 +14,10 @@ export async function deleteCollection(request: ResourceRequest): Promise<void> 
   const media = api.representation.negotiate(exchange, LIST_OFFER, codec);
   const list = parseListOptions(request.query, request.resource, request.namespace);
   const { options, dryRun, given } = await readDeleteOptions(request);
+  if (given[UNSAFE_OPTION] === true) {
+    const why = "is not allowed with DELETECOLLECTION, try again after removing the option";
+    throw invalidDeleteOptions([invalid(UNSAFE_OPTION, true, why)]);
+  }
   const write: WriteKind = { operation: "DELETE", dryRun, options: given };
   const { admit, ...context } = writeContext(request, write);
   const result = await request.enterStore().deleteCollection(list, options, {

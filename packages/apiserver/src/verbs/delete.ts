@@ -17,10 +17,12 @@ import {
   deleteOptionsFromBody,
   deleteOptionsFromQuery,
   type ParsedDelete,
+  UNSAFE_OPTION,
 } from "../request/delete-options.ts";
 import type { ResourceRequest } from "../resource-request.ts";
 import { OBJECT_OFFER } from "../response/media-type.ts";
 import { type WriteKind, writeContext } from "./admit.ts";
+import { deleteUnsafely } from "./delete-unsafely.ts";
 import { STATUS_KIND } from "./send-success.ts";
 
 const DELETE_OPTIONS: GroupVersionKind = { group: "meta.k8s.io", version: "v1", kind: "DeleteOptions" };
@@ -34,6 +36,7 @@ export async function deleteObject(request: ResourceRequest): Promise<void> {
   const { options, dryRun, given } = await readDeleteOptions(request);
   const write: WriteKind = { operation: "DELETE", dryRun, options: given };
   const context = writeContext(request, write);
+  if (given[UNSAFE_OPTION] === true) return deleteUnsafely(request, context, media);
   const result = await request.enterStore().delete(request.namespace, request.name, options, context);
   const { object, deleted } = result;
   // Compat: 202 only for clients that said they would not wait for the dependents.
@@ -63,7 +66,8 @@ export async function readDeleteOptions(request: ResourceRequest): Promise<Parse
 async function parseDeleteOptions(request: ResourceRequest): Promise<ParsedDelete> {
   const { api, exchange } = request;
   const bytes = await readBody(exchange, api.limits.bodyBytesMax);
-  if (bytes.length === 0) return deleteOptionsFromQuery(request.query);
+  const hasUnsafeOption = api.schema.gates.isEnabled("AllowUnsafeMalformedObjectDeletion");
+  if (bytes.length === 0) return deleteOptionsFromQuery(request.query, hasUnsafeOption);
   const encoding = bodyEncoding(exchange.headers["content-type"]);
   const reject = (message: string) =>
     badRequest(`DeleteOptions in version "v1" cannot be handled as a DeleteOptions: ${message}`);
@@ -72,10 +76,7 @@ async function parseDeleteOptions(request: ResourceRequest): Promise<ParsedDelet
       ? decodeBinaryOptions(request, bytes)
       : check(api, parseOptions(request, await prepareBody(bytes, encoding)), DELETE_OPTIONS, reject).object;
   exchange.audit?.sentValue({ kind: DELETE_OPTIONS.kind, apiVersion: "meta.k8s.io/v1", ...body });
-  if (!api.schema.gates.isEnabled("AllowUnsafeMalformedObjectDeletion")) {
-    delete body.ignoreStoreReadErrorWithClusterBreakingPotential;
-  }
-  return deleteOptionsFromBody(body);
+  return deleteOptionsFromBody(body, hasUnsafeOption);
 }
 
 /**

@@ -5,6 +5,9 @@
 import type { Clock, Timer } from "@quorate/base";
 
 const TICK_MS = 250;
+const ENDING_STEP_MS = 100;
+/** kube-apiserver's lowest rate of ending watches at shutdown: 200 a second. */
+const ENDS_A_STEP_MIN = 20;
 const BOOKMARK_EVERY_MS = 60_000;
 /** The last bookmark comes this long before the end, so that it is sure to arrive. */
 const LAST_BOOKMARK_MS = 2_000;
@@ -52,12 +55,25 @@ export class WatchTracker {
     this.#entries.delete(watch);
   }
 
-  /** Ends all, and every one that is added from now on. */
-  close(): void {
+  /**
+   * Ends all, and every one that is added from now on. With a grace period the ends are spread over it, so
+   * that the clients don't all reconnect to the other members at once.
+   */
+  close(gracePeriodMs = 0): void {
     this.#isClosed = true;
     this.#tick?.cancel();
-    for (const { watch } of [...this.#entries.values()]) watch.end();
-    this.#entries.clear();
+    const steps = Math.max(1, Math.floor(gracePeriodMs / ENDING_STEP_MS));
+    const aStep = Math.max(ENDS_A_STEP_MIN, Math.ceil(this.#entries.size / steps));
+    const step = (): void => {
+      let left = aStep;
+      for (const watch of this.#entries.keys()) {
+        if (left-- === 0) break;
+        this.#entries.delete(watch);
+        watch.end();
+      }
+      if (this.#entries.size > 0) this.#clock.setTimer(ENDING_STEP_MS, step);
+    };
+    step();
   }
 
   readonly #onTick = (): void => {

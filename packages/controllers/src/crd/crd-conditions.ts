@@ -62,7 +62,7 @@ function setCondition(conditions: JsonObject[], wanted: CrdCondition, now: strin
   const isSame = known !== undefined && known.status === wanted.status;
   const time = isSame ? stringIn(known, "lastTransitionTime") || now : now;
   const { type, status, reason, message } = wanted;
-  const condition: JsonObject = { type, status, lastTransitionTime: time, reason, message };
+  const condition: JsonObject = { ...known, type, status, lastTransitionTime: time, reason, message };
   if (known === undefined) conditions.push(condition);
   else conditions[at] = condition;
 }

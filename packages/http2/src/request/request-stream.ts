@@ -4,6 +4,7 @@
  */
 import type { IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import type { Socket } from "node:net";
+import type { Duplex } from "node:stream";
 
 /** Where the bytes of a response go. Node's response is one. */
 export interface ResponseSink {
@@ -33,7 +34,7 @@ export interface BodyListener {
 export interface SwitchedConnection {
   /** The upgrade request, for libraries that read the handshake themselves. */
   readonly request: IncomingMessage;
-  readonly socket: Socket;
+  readonly socket: Duplex;
   /** Bytes that the client has sent already. */
   readonly head: Buffer;
 }

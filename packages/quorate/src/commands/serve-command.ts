@@ -11,24 +11,18 @@ import { checkApiserverFlags } from "@quorate/server/apiserver-flags";
 import { addServeFlags, type ServeFlags } from "@quorate/server/serve-flags";
 import { Command } from "commander";
 
-/** From kube-apiserver's verbosity 4 on, its lines are what others call debug. */
-const DEBUG_VERBOSITY = 4;
 /** Bound: a member that can't stop cleanly within this is ended all the same. */
 const STOP_MS = 9_000;
 
-function levelOf({ logLevel, v }: ServeFlags): string {
-  return logLevel ?? ((v ?? 0) >= DEBUG_VERBOSITY ? "debug" : "info");
-}
-
 async function serve(flags: ServeFlags, stopping: StopSignals): Promise<void> {
-  const [{ completeFlags }, { openLog }, { startMember }] = await Promise.all([
+  const [{ completeFlags }, { levelOfVerbosity, openLog }, { startMember }] = await Promise.all([
     import("@quorate/server/complete-flags"),
     import("@quorate/server/member-log"),
     import("@quorate/server/start-member"),
   ]);
   const ignored = checkApiserverFlags(flags as unknown as Record<string, unknown>);
   const options = await completeFlags(flags);
-  const log = openLog(levelOf(flags), options.name, options.logFormat);
+  const log = openLog(flags.logLevel ?? levelOfVerbosity(flags.v ?? 0), options.name, options.logFormat);
   for (const warning of options.warnings) log.warn(warning);
   if (ignored.length > 0) log.warn({ flags: ignored }, "flags of kube-apiserver without effect here");
   const start = options.externalStore
@@ -52,7 +46,8 @@ async function serve(flags: ServeFlags, stopping: StopSignals): Promise<void> {
   if (failure instanceof Error) throw failure;
   log.info({ why: failure }, "stopping");
   void notifySystemd("STOPPING=1");
-  const overdue = startTimer(STOP_MS + options.shutdownDelayMs, () => {
+  const drainMs = options.shutdownDelayMs + flags.shutdownWatchTerminationGracePeriod;
+  const overdue = startTimer(STOP_MS + drainMs, () => {
     log.error("stopping took too long, ending now");
     process.exit(1);
   });

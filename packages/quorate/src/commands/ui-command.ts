@@ -1,9 +1,10 @@
 /** `quorate ui`: prints a one-time login link for the live page of a cluster. */
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import { formatDuration } from "@quorate/object";
 import { READ_ONLY_ROLE } from "@quorate/server/default-role";
 import { duration } from "@quorate/server/flag-values";
-import { Command } from "commander";
+import { Command, Option } from "commander";
 
 const LASTS_MS = 8 * 3_600_000;
 /** Bound: the member of the kubeconfig may be down. */
@@ -42,6 +43,10 @@ export function uiCommand(): Command {
       "cluster role of the page's token; the default reads all but Secrets",
       READ_ONLY_ROLE,
     )
-    .option("--lasts <duration>", "how long the browser stays logged in, at least 10m", duration, LASTS_MS)
+    .addOption(
+      new Option("--lasts <duration>", "how long the browser stays logged in, at least 10m")
+        .argParser(duration)
+        .default(LASTS_MS, formatDuration(LASTS_MS * 1e6)),
+    )
     .action(printLink);
 }

@@ -84,6 +84,7 @@ export class VersionedStore extends GenericStore {
     options: DeleteOptions,
     context: WriteContext,
   ): Promise<DeleteResult> {
+    if (options.ignoreReadErrors) return super.delete(namespace, name, options, context);
     // A deletion begins with such a get, and fails while the conversion webhook does.
     if (this.convert !== undefined) await this.get(namespace, name);
     const { object, deleted, uid } = await super.delete(namespace, name, options, context);

@@ -110,25 +110,24 @@ function fail(message: string): never {
 }
 
 /** Reads the files; throws BAD_FLAGS that names flag, file and fix. */
-export async function readAccessSettings(flags: AccessFlags): Promise<AccessSettings> {
+export async function readAccessSettings(
+  flags: AccessFlags,
+  warn: (text: string) => void,
+): Promise<AccessSettings> {
   return {
-    audit: await readAudit(flags),
+    audit: await readAudit(flags, warn),
     authorization: await readAuthorizationSettings(flags),
     encryption: await readEncryptionSettings(flags),
   };
 }
 
-async function readAudit(flags: AccessFlags): Promise<AccessSettings["audit"]> {
+async function readAudit(flags: AccessFlags, warn: (text: string) => void): Promise<AccessSettings["audit"]> {
   const { auditPolicyFile, auditLogPath, auditWebhookConfigFile } = flags;
-  if (auditLogPath === undefined && auditWebhookConfigFile === undefined) {
-    if (auditPolicyFile === undefined) return undefined;
-    fail(
-      "--audit-policy-file needs --audit-log-path or --audit-webhook-config-file: nothing is recorded without",
-    );
-  }
+  const hasBackend = auditLogPath !== undefined || auditWebhookConfigFile !== undefined;
   if (auditPolicyFile === undefined) {
     const given = auditLogPath === undefined ? "--audit-webhook-config-file" : "--audit-log-path";
-    fail(`${given} needs --audit-policy-file beside it: it says what is recorded`);
+    if (hasBackend) warn(`no audit events are recorded: ${given} needs --audit-policy-file beside it`);
+    return undefined;
   }
   const policy = await readYamlFile("--audit-policy-file", auditPolicyFile);
   const { AuditPolicy } = await import("@quorate/audit");
@@ -136,6 +135,11 @@ async function readAudit(flags: AccessFlags): Promise<AccessSettings["audit"]> {
     AuditPolicy.from(policy);
   } catch (error) {
     fail(`--audit-policy-file ${auditPolicyFile}: ${messageOf(error)}`);
+  }
+  if (!hasBackend) {
+    const backends = "--audit-log-path or --audit-webhook-config-file";
+    warn(`no audit events are recorded: --audit-policy-file needs ${backends} beside it`);
+    return undefined;
   }
   return {
     policy,

@@ -1,15 +1,16 @@
 /**
  * kube-apiserver flags that `quorate serve` does not implement. Those that change nothing a user relies on
- * are accepted and logged. Those that would change behaviour (authorization, auditing, encryption) stop the
- * start with an error. Documented in docs/compat.md.
+ * are accepted and logged. A value that would change behaviour stops the start with an error.
+ * Documented in docs/compat.md.
  */
 import { CodedError, lookupTable } from "@quorate/base";
+import { KUBERNETES } from "@quorate/base/kubernetes-version";
 import { type Command, Option } from "commander";
+import { propertyOf } from "./flag-rows.ts";
 
 /** Accepted without effect: they tune something that works differently here, or have one possible value. */
 const IGNORED: Readonly<Record<string, string>> = lookupTable({
-  "allow-metric-labels": "metric labels are fixed",
-  "allow-metric-labels-manifest": "metric labels are fixed",
+  "apiserver-count": "members are counted by their leases",
   "audit-log-batch-max-size": "events are batched per event loop turn",
   "audit-log-batch-max-wait": "events are batched per event loop turn",
   "audit-log-batch-throttle-burst": "events are batched per event loop turn",
@@ -22,31 +23,27 @@ const IGNORED: Readonly<Record<string, string>> = lookupTable({
   "coordinated-leadership-lease-duration": "the Raft leader runs the controllers",
   "coordinated-leadership-renew-deadline": "the Raft leader runs the controllers",
   "coordinated-leadership-retry-period": "the Raft leader runs the controllers",
+  "default-watch-cache-size": "the cache is bounded by bytes",
   "delete-collection-workers": "deletions of a collection share log batches",
-  "disabled-metrics": "all metrics are served",
   "emulation-forward-compatible": "one Kubernetes release is served",
   "etcd-count-metric-poll-period": "counts are always current",
   "etcd-db-metric-poll-interval": "sizes are always current",
   "etcd-healthcheck-timeout": "two seconds, as kube-apiserver's default",
   "etcd-readycheck-timeout": "two seconds, as kube-apiserver's default",
-  "external-hostname": "only documentation shows it",
-  "http2-max-streams-per-connection": "kube-apiserver's default applies",
   "kubelet-read-only-port": "kubelets are reached on their secure port",
   "lease-reuse-duration-seconds": "events share leases",
   "livez-grace-period": "livez passes during start-up",
   "log-flush-frequency": "lines are written at once",
+  "log-json-info-buffer-size": "lines are written at once",
+  "log-json-split-stream": "the log is one stream",
   "log-text-info-buffer-size": "lines are written at once",
   "log-text-split-stream": "the log is one stream",
   "peer-advertise-ip": "every member serves every resource",
   "peer-advertise-port": "every member serves every resource",
   "peer-ca-file": "every member serves every resource",
-  "permit-address-sharing": "the port is the member's own",
-  "permit-port-sharing": "the port is the member's own",
-  profiling: "Node's own tools profile it",
+  "permit-address-sharing": "the port is always bound with SO_REUSEADDR",
   "runtime-config-emulation-forward-compatible": "one Kubernetes release is served",
-  "show-hidden-metrics-for-version": "all metrics are served",
-  "shutdown-send-retry-after": "clients get a GOAWAY",
-  "shutdown-watch-termination-grace-period": "watches end with the server",
+  "show-hidden-metrics-for-version": "no metric is hidden",
   "storage-backend": "the store is part of the member",
   "storage-initialization-timeout": "a member waits for its quorum",
   "storage-media-type": "objects are stored as JSON",
@@ -55,39 +52,65 @@ const IGNORED: Readonly<Record<string, string>> = lookupTable({
   "watch-cache-sizes": "the cache is bounded by bytes",
 });
 
-/** Rejected, with the reason. */
-const REJECTED: Readonly<Record<string, string>> = lookupTable({
-  "debug-socket-path": "there is no debug socket",
-  "emulated-version": "one Kubernetes release is served",
-  "enable-logs-handler": "no files of the machine are served",
-  "etcd-servers-overrides": "all resources are in one store",
-  "max-connection-bytes-per-sec": "tunnels are not throttled",
-  "min-compatibility-version": "one Kubernetes release is served",
+/** A flag of which only some values describe what Quorate does. */
+interface RestrictedFlag {
+  /** Matches the values that are accepted, without effect. */
+  readonly accepted: RegExp;
+  /** Why others are rejected, and the fix. */
+  readonly why: string;
+}
+
+const { major, minor } = KUBERNETES;
+const ONE_RELEASE = "one Kubernetes release is served; leave it out";
+
+const RESTRICTED: Readonly<Record<string, RestrictedFlag>> = lookupTable({
+  "emulated-version": { accepted: new RegExp(`^((kube=)?v?${major}\\.${minor})?$`), why: ONE_RELEASE },
+  "min-compatibility-version": {
+    accepted: new RegExp(`^((kube=)?v?${major}\\.(${minor - 1}|${minor}))?$`),
+    why: ONE_RELEASE,
+  },
+  // Events expire anyway, so those in the other etcd are not missed. Any other resource would seem deleted.
+  "etcd-servers-overrides": {
+    accepted: /^((events\.k8s\.io)?\/events#[^,]+(,|$))*$/,
+    why: "all resources are in one store; move the others there, and name at most /events",
+  },
+  // Compat: kube-apiserver has dropped it; older k3s and k0s still write it.
+  "insecure-port": { accepted: /^0$/, why: "there is no port without TLS; leave it out" },
 });
 
-function camel(name: string): string {
-  return name.replace(/-([a-z])/g, (_, letter: string) => letter.toUpperCase());
-}
+const NAMES = [...Object.keys(IGNORED), ...Object.keys(RESTRICTED)];
 
 /** Registers all of these flags, hidden from `--help`. */
 export function addApiserverFlags(command: Command): Command {
   const taken = new Set(command.options.map((option) => option.long));
-  for (const name of [...Object.keys(IGNORED), ...Object.keys(REJECTED)]) {
-    if (!taken.has(`--${name}`)) command.addOption(new Option(`--${name} [value]`).hideHelp());
+  for (const name of NAMES.filter((one) => !taken.has(`--${one}`))) {
+    const option = new Option(`--${name} [value]`).hideHelp();
+    // All values of a repeated flag are checked.
+    if (name in RESTRICTED)
+      option.argParser((text: string, before?: string) => (before ? `${before},${text}` : text));
+    command.addOption(option);
   }
   return command;
+}
+
+/** Those of these flags that were given, with their values. */
+export function givenApiserverFlags(given: Readonly<Record<string, unknown>>): [string, string][] {
+  return NAMES.flatMap((name) => {
+    const value = given[propertyOf(name)];
+    return value === undefined ? [] : [[name, String(value)]];
+  });
 }
 
 /**
  * The names of the flags that were given and have no effect. Throws BAD_FLAGS for the first that is rejected.
  */
 export function checkApiserverFlags(given: Readonly<Record<string, unknown>>): readonly string[] {
-  for (const [name, why] of Object.entries(REJECTED)) {
-    if (given[camel(name)] === undefined) continue;
+  return givenApiserverFlags(given).map(([name, value]) => {
+    const restricted = RESTRICTED[name];
+    if (restricted === undefined || restricted.accepted.test(value)) return name;
     throw new CodedError(
       "BAD_FLAGS",
-      `--${name} is a flag of kube-apiserver that has no effect here: ${why}; leave it out`,
+      `--${name} ${JSON.stringify(value)} is not supported: ${restricted.why}`,
     );
-  }
-  return Object.keys(IGNORED).filter((name) => given[camel(name)] !== undefined);
+  });
 }

@@ -6,7 +6,6 @@
 
 import { access } from "node:fs/promises";
 import { isIPv6 } from "node:net";
-import { networkInterfaces } from "node:os";
 import { join, resolve } from "node:path";
 import { CodedError, ETCD_DEFAULTS } from "@quorate/base";
 import {
@@ -24,6 +23,7 @@ import type { ExternalEtcd } from "@quorate/store-server/external-etcd";
 import type { CredentialFiles, MemberOptions } from "../member/member-options.ts";
 import type { ControllerSettings } from "../member/serve-api.ts";
 import { readAuthenticationSettings, serviceAccountIssuerOf } from "./authentication-flags.ts";
+import { ownAddresses } from "./default-route.ts";
 import { kubeletFilesOf } from "./kubelet-flags.ts";
 import { MEMBER_NAME } from "./member-name.ts";
 import { proxyClientOf } from "./proxy-flags.ts";
@@ -147,11 +147,6 @@ function isWildcard(address: string): boolean {
   return address === "0.0.0.0" || address === "::";
 }
 
-function ownAddresses(): string[] {
-  const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
-  return all.filter(({ internal, scopeid }) => !internal && !scopeid).map(({ address }) => address);
-}
-
 function endpointOf(address: string, port: number): string {
   const host = isWildcard(address) ? "127.0.0.1" : address;
   return `https://${isIPv6(host) ? `[${host}]` : host}:${port}`;
@@ -170,7 +165,8 @@ function controllerSettingsOf(flags: ServeFlags, advertiseAddress: string): Cont
   const isLoopback = advertiseAddress.startsWith("127.") || advertiseAddress === "::1";
   return {
     controllers: selectControllers([...off, ...flags.controllers]),
-    endpointAddress: flags.endpointReconcilerType === "lease" && !isLoopback ? advertiseAddress : undefined,
+    advertisePort: flags.advertisePort || undefined,
+    endpointAddress: flags.endpointReconcilerType !== "none" && !isLoopback ? advertiseAddress : undefined,
     kubernetesNodePort: flags.kubernetesServiceNodePort,
     compactionIntervalMs: flags.etcdCompactionInterval,
   };
@@ -190,7 +186,7 @@ async function makeCredentials(
   flags: ServeFlags,
   { dataDirectory, hosts }: { readonly dataDirectory: string; readonly hosts: readonly string[] },
 ): Promise<MadeCredentials> {
-  await checkPortFree(flags.bindAddress, flags.securePort, "--secure-port");
+  if (!flags.permitPortSharing) await checkPortFree(flags.bindAddress, flags.securePort, "--secure-port");
   const writer = new LockedWriter(dataDirectory);
   try {
     const made = await ensureClusterCertificates({
@@ -235,15 +231,21 @@ export async function completeFlags(given: ServeFlags): Promise<MemberOptions> {
   checkFlags(flags);
   const dataDirectory = resolve(flags.dataDir ?? `${flags.name}.quorate`);
   await checkPeerCertificates(flags, join(dataDirectory, "pki"));
-  const hosts = isWildcard(flags.bindAddress) ? ownAddresses() : [flags.bindAddress];
-  const advertiseAddress = flags.advertiseAddress ?? hosts[0] ?? "127.0.0.1";
+  const hosts = isWildcard(flags.bindAddress)
+    ? ownAddresses(isIPv6(flags.bindAddress) ? "IPv6" : "IPv4")
+    : [flags.bindAddress];
+  const { advertiseAddress: wanted = "0.0.0.0" } = flags;
+  const advertiseAddress = isWildcard(wanted) ? (hosts[0] ?? "127.0.0.1") : wanted;
   const advertiseUrls = flags.initialAdvertisePeerUrls ?? flags.listenPeerUrls;
   const externalStore = externalStoreOf(flags);
   const tokenIssuer = serviceAccountIssuerOf(flags);
   const warnings: string[] = [];
   const warn = (text: string) => void warnings.push(text);
-  const apiServer = await readApiServerSettings(flags, warn);
+  const apiServer = await readApiServerSettings({ ...flags, advertiseAddress }, warn);
   const controllers = controllerSettingsOf(flags, advertiseAddress);
+  if (flags.endpointReconcilerType === "master-count") {
+    warn("--endpoint-reconciler-type=master-count is deprecated: lease is used instead");
+  }
   const isSecurePeer = !externalStore && flags.listenPeerUrls.some((url) => url.startsWith("https:"));
   const { made, kubeconfigFile } = needsCertificates(flags, isSecurePeer)
     ? await makeCredentials(flags, {
@@ -277,6 +279,7 @@ export async function completeFlags(given: ServeFlags): Promise<MemberOptions> {
     tokenIssuer,
     externalStore,
     apiWorkers: flags.apiWorkers,
+    debugSocketPath: flags.debugSocketPath,
     shutdownDelayMs: flags.shutdownDelayDuration,
     peers: {
       initialCluster: flags.initialCluster ?? advertiseUrls.map((url) => `${flags.name}=${url}`).join(","),

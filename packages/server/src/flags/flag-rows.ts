@@ -8,3 +8,8 @@ export type FlagRow = readonly [
   parse?: ((text: string) => unknown) | typeof list | typeof texts | typeof pairs,
   initial?: unknown,
 ];
+
+/** The property under which commander returns a flag: `secure-port` is `securePort`. */
+export function propertyOf(name: string): string {
+  return name.replace(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
+}

@@ -6,12 +6,14 @@ import type { AdmissionSettings } from "@quorate/admission";
 import type { MemberOptions } from "../member/member-options.ts";
 import { readAccessSettings } from "./access-flags.ts";
 import { ADMISSION_FLAG_NAMES } from "./admission-flags.ts";
+import { readDiagnosticsSettings } from "./diagnostics-flags.ts";
 import { kubeletSettingsOf } from "./kubelet-flags.ts";
 import { proxySettingsOf } from "./proxy-flags.ts";
 import { readServedApi } from "./read-served-api.ts";
 import { requestLimits } from "./request-limits.ts";
 import type { ServeFlags } from "./serve-flags.ts";
 import { nodePortsOf, servingRulesOf } from "./serving-flags.ts";
+import { shownFlags } from "./shown-flags.ts";
 
 /** All but authentication, which needs the certificates that are generated later. Throws BAD_FLAGS. */
 export async function readApiServerSettings(
@@ -21,7 +23,9 @@ export async function readApiServerSettings(
   const { egressSelectorConfigFile: egress, tracingConfigFile: tracing } = flags;
   return {
     listen: { host: flags.bindAddress, port: flags.securePort },
-    access: await readAccessSettings(flags),
+    externalHost: flags.externalHostname ?? flags.advertiseAddress,
+    diagnostics: await readDiagnosticsSettings(flags, shownFlags(flags)),
+    access: await readAccessSettings(flags, warn),
     admission: await admissionOf(flags),
     rules: await servingRulesOf(flags, warn),
     ...(await readServedApi(flags, warn)),

@@ -1,6 +1,7 @@
 /** Turns flags into request limits: seats, requests in flight, memory and timeouts. */
 import { totalmem } from "node:os";
 import type { Limits } from "@quorate/apiserver";
+import { DEFAULT_LIMITS } from "@quorate/apiserver/limits";
 import { CodedError } from "@quorate/base";
 import type { ServeFlags } from "./serve-flags.ts";
 
@@ -37,5 +38,9 @@ export function requestLimits(flags: ServeFlags): Partial<Limits> {
     requestBytesMax: flags.maxRequestMemory || defaultMemory(),
     goawayChance: flags.goawayChance,
     slowRequestMs: flags.slowRequestThreshold,
+    streamsPerConnectionMax: flags.http2MaxStreamsPerConnection || DEFAULT_LIMITS.streamsPerConnectionMax,
+    tunnelBytesPerSecond: flags.maxConnectionBytesPerSec,
+    watchTerminationMs: flags.shutdownWatchTerminationGracePeriod,
+    shutdownSendsRetryAfter: flags.shutdownSendRetryAfter,
   };
 }

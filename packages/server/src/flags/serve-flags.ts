@@ -17,6 +17,7 @@ import { ADMISSION_FLAGS, type AdmissionFlags } from "./admission-flags.ts";
 import { addApiserverFlags } from "./apiserver-flags.ts";
 import { AUTHENTICATION_FLAGS, type AuthenticationFlags } from "./authentication-flags.ts";
 import { AUTHORIZATION_FLAGS } from "./authorization-flags.ts";
+import { DIAGNOSTICS_FLAGS, type DiagnosticsFlags } from "./diagnostics-flags.ts";
 import { ENCRYPTION_FLAGS } from "./encryption-flags.ts";
 import type { FlagRow } from "./flag-rows.ts";
 import {
@@ -33,6 +34,7 @@ import {
   texts,
   urlList,
 } from "./flag-values.ts";
+import { acceptGoSpellings } from "./go-spellings.ts";
 import { KUBELET_FLAGS, type KubeletFlags } from "./kubelet-flags.ts";
 import { PROXY_FLAGS, type ProxyFlags } from "./proxy-flags.ts";
 import { SERVING_FLAGS, type ServingFlags } from "./serving-flags.ts";
@@ -42,6 +44,7 @@ export interface ServeFlags
   extends AccessFlags,
     AdmissionFlags,
     AuthenticationFlags,
+    DiagnosticsFlags,
     KubeletFlags,
     ProxyFlags,
     ServingFlags {
@@ -50,6 +53,8 @@ export interface ServeFlags
   readonly bindAddress: string;
   readonly securePort: number;
   readonly advertiseAddress?: string;
+  readonly advertisePort: number;
+  readonly externalHostname?: string;
   readonly clientCaFile?: string;
   readonly certDir?: string;
   readonly tlsCertFile?: string;
@@ -60,7 +65,7 @@ export interface ServeFlags
   readonly rootCaFile?: string;
   readonly controllers: string[];
   readonly enableGarbageCollector: boolean;
-  readonly endpointReconcilerType: "lease" | "none";
+  readonly endpointReconcilerType: "lease" | "master-count" | "none";
   /** Milliseconds, as every duration here. */
   readonly eventTtl: number;
   readonly requestTimeout: number;
@@ -72,6 +77,8 @@ export interface ServeFlags
   readonly slowRequestThreshold: number;
   readonly goawayChance: number;
   readonly shutdownDelayDuration: number;
+  readonly shutdownSendRetryAfter: boolean;
+  readonly shutdownWatchTerminationGracePeriod: number;
   readonly ui: boolean;
   readonly featureGates: readonly string[];
   readonly apiWorkers: number;
@@ -110,9 +117,16 @@ const API_FLAGS: readonly FlagRow[] = [
   ["--secure-port <port>", "port to listen on", port, 6443],
   [
     "--advertise-address <ip>",
-    "address at which clients reach this member (default: the bind address)",
+    "address at which clients reach this member (default: the bind address, or that of the default route)",
     ipAddress,
   ],
+  [
+    "--advertise-port <port>",
+    "port in the kubernetes Service's endpoints, as in k3s (0: --secure-port)",
+    integer(0, 65_535),
+    0,
+  ],
+  ["--external-hostname <host>", "host in OpenID discovery and /api (default: --advertise-address)"],
   [
     "--client-ca-file <file>",
     "CA bundle that verifies client certificates (mTLS): CN is the user, O are the groups",
@@ -133,7 +147,7 @@ const API_FLAGS: readonly FlagRow[] = [
   [
     "--endpoint-reconciler-type <type>",
     "lease, or none to not reconcile the endpoints of the kubernetes Service",
-    oneOf("lease", "none"),
+    oneOf("lease", "master-count", "none"),
     "lease",
   ],
   ["--event-ttl <duration>", "how long Events are retained", duration, STORE_DEFAULTS.eventTtlSeconds * 1000],
@@ -194,6 +208,18 @@ const API_FLAGS: readonly FlagRow[] = [
     1,
   ],
   ["--shutdown-delay-duration <duration>", "time to keep serving while /readyz fails", duration, 0],
+  [
+    "--shutdown-send-retry-after [boolean]",
+    "keep the port open while requests drain; new ones get a 429",
+    boolean,
+    false,
+  ],
+  [
+    "--shutdown-watch-termination-grace-period <duration>",
+    "time over which watches are ended at shutdown, at least 200 a second (0: at once)",
+    duration,
+    0,
+  ],
   ["--etcd-prefix <prefix>", "key prefix of all objects", undefined, STORE_DEFAULTS.root],
   [
     "--etcd-compaction-interval <duration>",
@@ -277,7 +303,7 @@ const MEMBER_FLAGS: readonly FlagRow[] = [
 const LOG_FLAGS: readonly FlagRow[] = [
   ["--logging-format <form>", "json or text (default: text at a terminal, else json)", oneOf("json", "text")],
   ["--log-level <level>", "debug, info, warn or error", oneOf("debug", "info", "warn", "error")],
-  ["-v, --v <number>", "log verbosity as in kube-apiserver: 4 and above is debug", integer(0, 10)],
+  ["-v, --v <number>", "log verbosity as in kube-apiserver: 4 and above is debug", integer(0)],
 ];
 
 const NS_PER_MS = 1e6;
@@ -291,7 +317,7 @@ function listAfter(
     parse === list && text === "" ? (before ?? []) : parse(text, before, before === initial);
 }
 
-/** Compat: scripts write `--feature-gates=` when they set no gate. It counts as not given. */
+/** Compat: scripts write `--feature-gates=` or `--oidc-ca-file=` for no value. It counts as not given. */
 function ignoreEmpty(command: Command, option: Option): void {
   const name = option.attributeName();
   command.on(`option:${option.name()}`, () => {
@@ -299,36 +325,39 @@ function ignoreEmpty(command: Command, option: Option): void {
   });
 }
 
+/** The flags that have an effect, under the headings of --help. */
+export const SERVE_FLAG_GROUPS: readonly (readonly [string, readonly FlagRow[]])[] = [
+  ["API server flags:", API_FLAGS],
+  ["Serving flags:", SERVING_FLAGS],
+  ["Authentication flags:", AUTHENTICATION_FLAGS],
+  ["Authorization flags:", AUTHORIZATION_FLAGS],
+  ["Audit flags:", AUDIT_FLAGS],
+  ["API aggregation and proxy flags:", PROXY_FLAGS],
+  ["Encryption flags:", ENCRYPTION_FLAGS],
+  ["Kubelet flags (for exec, attach, logs and port-forward):", KUBELET_FLAGS],
+  ["Controller flags (as kube-controller-manager's; disable those that one already runs):", CONTROLLER_FLAGS],
+  ["External etcd flags (instead of the built-in store):", EXTERNAL_FLAGS],
+  ["Member and store flags (as etcd's):", MEMBER_FLAGS],
+  ["Profiling and metrics flags:", DIAGNOSTICS_FLAGS],
+  ["Log flags:", LOG_FLAGS],
+];
+
 /** Adds every flag to the command, in the groups that --help shows. */
 export function addServeFlags(command: Command): Command {
-  const groups: readonly (readonly [string, readonly FlagRow[]])[] = [
-    ["API server flags:", API_FLAGS],
-    ["Serving flags:", SERVING_FLAGS],
-    ["Authentication flags:", AUTHENTICATION_FLAGS],
-    ["Authorization flags:", AUTHORIZATION_FLAGS],
-    ["Audit flags:", AUDIT_FLAGS],
-    ["API aggregation and proxy flags:", PROXY_FLAGS],
-    ["Encryption flags:", ENCRYPTION_FLAGS],
-    ["Kubelet flags (for exec, attach, logs and port-forward):", KUBELET_FLAGS],
-    [
-      "Controller flags (as kube-controller-manager's; disable those that one already runs):",
-      CONTROLLER_FLAGS,
-    ],
-    ["External etcd flags (instead of the built-in store):", EXTERNAL_FLAGS],
-    ["Member and store flags (as etcd's):", MEMBER_FLAGS],
-    ["Log flags:", LOG_FLAGS],
-  ];
-  for (const [heading, rows] of groups) {
+  for (const [heading, rows] of SERVE_FLAG_GROUPS) {
     for (const [flags, description, parse, initial] of rows) {
       const option = new Option(flags, description).helpGroup(heading);
       if (parse === list || parse === texts) {
         option.argParser(listAfter(parse as typeof list, initial));
       } else if (parse) option.argParser(parse as (text: string) => unknown);
-      if (parse === duration) option.default(initial, formatDuration((initial as number) * NS_PER_MS));
+      if (parse === duration && initial !== undefined)
+        option.default(initial, formatDuration((initial as number) * NS_PER_MS));
       else if (initial !== undefined) option.default(initial);
       command.addOption(option);
-      if (parse === list || parse === sparseList) ignoreEmpty(command, option);
+      // Safety: an empty --data-dir is the current directory, where a member may have its data.
+      const isOptionalString = !parse && initial === undefined && rows !== MEMBER_FLAGS;
+      if (parse === list || parse === sparseList || isOptionalString) ignoreEmpty(command, option);
     }
   }
-  return addApiserverFlags(command);
+  return acceptGoSpellings(addApiserverFlags(command));
 }

@@ -25,6 +25,9 @@ export interface ServingFlags {
   readonly strictTransportSecurityDirectives?: string[];
   readonly tlsSniCertKey?: string[];
   readonly disableHttp2Serving: boolean;
+  readonly http2MaxStreamsPerConnection: number;
+  readonly maxConnectionBytesPerSec: number;
+  readonly permitPortSharing: boolean;
   readonly corsAllowedOrigins?: string[];
   readonly runtimeConfig?: string[];
   readonly tracingConfigFile?: string;
@@ -135,6 +138,19 @@ export const SERVING_FLAGS: readonly FlagRow[] = [
   ],
   ["--disable-http2-serving [boolean]", "serve HTTP/1.1 alone", boolean, false],
   [
+    "--http2-max-streams-per-connection <number>",
+    "concurrent requests of one connection (0: 100)",
+    integer(0, 2 ** 31 - 1),
+    0,
+  ],
+  [
+    "--max-connection-bytes-per-sec <bytes>",
+    "bandwidth of each exec, attach, port-forward and upgraded proxy connection (0: no limit)",
+    integer(0),
+    0,
+  ],
+  ["--permit-port-sharing [boolean]", "bind with SO_REUSEPORT (Linux, Node 22.12 or newer)", boolean, false],
+  [
     "--cors-allowed-origins <patterns>",
     "allowed CORS origins as regular expressions, like //example\\.com(:|$)",
     list,
@@ -214,8 +230,16 @@ export async function servingRulesOf(
     curves: flags.tlsCurvePreferences?.join(":") || undefined,
     transportSecurity: flags.strictTransportSecurityDirectives?.join("; "),
     isHttp1Only,
+    sharesPort: flags.permitPortSharing && canSharePort(warn),
     corsOrigins: corsAllowedOrigins,
   };
+}
+
+function canSharePort(warn: (text: string) => void): boolean {
+  const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
+  const can = process.platform === "linux" && (major > 23 || (major === 22 && minor >= 12));
+  if (!can) warn("--permit-port-sharing has no effect: it needs Linux, and Node 22.12 or newer");
+  return can;
 }
 
 function ciphersOf(flags: ServingFlags, warn: (text: string) => void): string | undefined {

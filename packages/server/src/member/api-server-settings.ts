@@ -3,6 +3,7 @@
 import type { AdmissionSettings } from "@quorate/admission";
 import type {
   AccessSettings,
+  DiagnosticsSettings,
   EgressSettings,
   KubeletSettings,
   Limits,
@@ -19,6 +20,9 @@ import type { ServedApi } from "./served-schema.ts";
 export interface ApiServerSettings extends ServedApi {
   /** Port 0 picks a free one. */
   readonly listen: { readonly host: string; readonly port: number };
+  /** What discovery advertises to clients; absent: the listening address. */
+  readonly externalHost?: string;
+  readonly diagnostics?: DiagnosticsSettings;
   readonly tls: TlsMaterial;
   readonly rules?: ServingRules;
   /** Inclusive; absent: 30000 to 32767. */
@@ -47,6 +51,8 @@ export interface ApiServerSettings extends ServedApi {
 /** The type forces every setting to be listed, so a new one always reaches the workers. */
 const NAMES: Readonly<Record<keyof ApiServerSettings, true>> = {
   listen: true,
+  externalHost: true,
+  diagnostics: true,
   tls: true,
   rules: true,
   runtimeConfig: true,

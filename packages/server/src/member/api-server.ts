@@ -4,12 +4,14 @@
  */
 
 import {
+  type ApiServerOptions,
   type ClientActivity,
   type FaultSource,
   type FlowView,
   type HostEndpoint,
   type RequestRecord,
   type RunningApiServer,
+  type SetVerbosity,
   startApiServer,
 } from "@quorate/apiserver";
 import { openAudit } from "@quorate/audit";
@@ -56,7 +58,11 @@ export interface ApiServerDependencies {
   /** Prometheus text that `/metrics` appends to its own. */
   readonly storeMetrics?: () => Promise<string>;
   /** Prometheus text of all processes, which `/metrics` returns instead. */
-  readonly collectMetrics?: () => Promise<string>;
+  readonly collectMetrics?: ApiServerOptions["collectMetrics"];
+  /** Resets the metrics of all processes. */
+  readonly resetMetrics?: ApiServerOptions["resetMetrics"];
+  /** Sets the log verbosity of all processes; absent: it can't be changed. */
+  readonly setVerbosity?: SetVerbosity;
   /** The status of all members, as JSON. */
   readonly members?: () => Promise<string>;
   /** See ApiServerOptions. */
@@ -76,6 +82,8 @@ export interface ApiServerHandle {
   readonly server: RunningApiServer;
   /** Replaces the service account keys. */
   renewKeys(keys: ServiceAccountKeys): void;
+  /** Sets the log verbosity of all its processes. */
+  setVerbosity(verbosity: number): void;
   /** The bootstrap objects exist, so /readyz may pass. */
   bootstrapDone(): void;
   /** Makes /readyz fail before a shutdown. */
@@ -166,6 +174,8 @@ export async function openApiServer(
     tls: settings.tls,
     rules: settings.rules,
     limits: settings.limits,
+    externalHost: settings.externalHost,
+    diagnostics: settings.diagnostics,
     proxying: settings.proxying,
     egress: settings.egress,
     kubelets: settings.kubelets,
@@ -185,6 +195,8 @@ export async function openApiServer(
     metrics,
     extraMetrics: storeMetrics,
     collectMetrics,
+    resetMetrics: dependencies.resetMetrics,
+    setVerbosity: dependencies.setVerbosity,
     collectFlows,
     collectRequests,
     collectActivity: dependencies.collectActivity,
@@ -204,6 +216,7 @@ export async function openApiServer(
       },
     },
     renewKeys: (keys) => tokens?.renewKeys(keys),
+    setVerbosity: (verbosity) => void dependencies.setVerbosity?.(verbosity),
     bootstrapDone: () => {
       state.isBootstrapped = true;
     },

@@ -17,9 +17,10 @@ import {
 } from "@quorate/cluster-pki/read-credentials";
 import { RenewedFiles } from "@quorate/cluster-pki/renewed-files";
 import { identityLeaseName, type Leadership } from "@quorate/controllers";
+import { checkPortFree } from "@quorate/host/port-probe";
 import type { Kv } from "@quorate/mvcc";
 import type { WorkersPlan } from "../workers/workers-plan.ts";
-import type { Logger } from "./member-log.ts";
+import { type Logger, levelOfVerbosity } from "./member-log.ts";
 import type { KubeletFiles, MemberOptions } from "./member-options.ts";
 import type { RunningApi } from "./serve-api.ts";
 
@@ -81,6 +82,11 @@ async function readKubeletTls({ client, caFile }: KubeletFiles): Promise<Kubelet
   };
 }
 
+/** Rejects if the API's port is in use, unless it may be shared. */
+export async function checkSecurePort({ apiServer: { listen, rules } }: MemberOptions): Promise<void> {
+  if (!rules?.sharesPort) await checkPortFree(listen.host, listen.port, "--secure-port");
+}
+
 /** Waits for the store, calling `late` where that takes long. Rejects only where the store has ended. */
 export async function untilStoreResponds(kv: Kv, late: () => void): Promise<void> {
   const note = setTimeout(late, NOTE_MS);
@@ -112,7 +118,11 @@ export async function serveMemberApi(
   const say: Log = (level, message, fields) => log[level](fields ?? {}, message);
   const current = renewableOf(credentials);
   const { workers } = store;
-  const logging = { level: log.level, member: options.name, format: options.logFormat };
+  // Read at each start of a worker, since the level may have changed.
+  const logging = () => ({ level: log.level, member: options.name, format: options.logFormat });
+  const setVerbosity = (verbosity: number): void => {
+    log.level = levelOfVerbosity(verbosity);
+  };
   const api = await serveApi({
     ...options.apiServer,
     ...options.controllers,
@@ -125,6 +135,7 @@ export async function serveMemberApi(
     clock,
     random: systemRandom(),
     log: say,
+    setVerbosity,
     tls: credentials.tls,
     rootCertificate: credentials.rootCertificate,
     serviceAccounts: { ...credentials.serviceAccountKeys, ...options.tokenIssuer },
@@ -132,6 +143,14 @@ export async function serveMemberApi(
     identity: { hostname: hostname(), identity: identityOf(options) },
     shutdownDelayMs: options.shutdownDelayMs,
   });
+  const { debugSocketPath } = options;
+  const debugSocket =
+    debugSocketPath === undefined
+      ? undefined
+      : await (await import("@quorate/apiserver/debug-socket")).openDebugSocket(
+          debugSocketPath,
+          api.setVerbosity,
+        );
   const reload = new RenewedFiles({
     log: say,
     read: async () => renewableOf(await readCredentials(options)),
@@ -144,6 +163,7 @@ export async function serveMemberApi(
     ...api,
     stop: () => {
       reload.stop();
+      debugSocket?.close();
       return api.stop();
     },
   };

@@ -11,6 +11,13 @@ export type { Logger } from "pino";
 export type LogFormat = "json" | "text";
 
 const STDOUT = 1;
+/** From kube-apiserver's verbosity 4 on, its lines are what others call debug. */
+const DEBUG_VERBOSITY = 4;
+
+/** The log level that a value of `-v` stands for. */
+export function levelOfVerbosity(verbosity: number): string {
+  return verbosity >= DEBUG_VERBOSITY ? "debug" : "info";
+}
 
 /** `level` as etcd names it; `format` is readable at a terminal and JSON elsewhere where absent. */
 export function openLog(level: string, member: string, format?: LogFormat): Logger {

@@ -50,6 +50,8 @@ export interface MemberOptions {
   readonly externalStore?: ExternalEtcd;
   /** Processes that serve the API; 1: the member's own. */
   readonly apiWorkers: number;
+  /** A Unix socket for profiling; absent: none. */
+  readonly debugSocketPath?: string;
   /** How long it keeps serving, unready, after a shutdown signal. */
   readonly shutdownDelayMs: number;
   readonly peers: {

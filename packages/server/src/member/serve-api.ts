@@ -41,6 +41,8 @@ export interface ControllerSettings {
   readonly controllers?: ReadonlySet<ControllerName>;
   /** The address in the `kubernetes` service's endpoints; absent: none. */
   readonly endpointAddress?: string;
+  /** The port in those endpoints; absent: the one that the server listens on. */
+  readonly advertisePort?: number;
   /** The node port of the `kubernetes` Service; absent or 0: none. */
   readonly kubernetesNodePort?: number;
   /** Between two compactions of the store's history; absent or 0: never. */
@@ -71,6 +73,8 @@ export interface ServeApiOptions extends ApiServerSettings, ControllerSettings {
   readonly faults?: ApiServerDependencies["faults"];
   /** See ApiServerDependencies. */
   readonly endpoints?: ApiServerDependencies["endpoints"];
+  /** Sets the verbosity of `log`; absent: it can't be changed. */
+  readonly setVerbosity?: ApiServerDependencies["setVerbosity"];
   /** Serve from API worker processes; absent: from this process. */
   readonly workers?: WorkersPlan;
 }
@@ -81,6 +85,8 @@ export interface RunningApi {
   readonly stores: ObjectStores;
   /** Replaces the service account keys. */
   renewKeys(keys: ServiceAccountKeys): void;
+  /** Sets the log verbosity of all processes. */
+  readonly setVerbosity: (verbosity: number) => void;
   /** Resolves once the bootstrap objects exist. */
   bootstrapped(): Promise<void>;
   stop(): Promise<void>;
@@ -174,10 +180,11 @@ async function openLocalOrWorkers(
   options: ServeApiOptions,
   dependencies: Pick<ApiServerDependencies, "stores" | "schema" | "encryption" | "metrics">,
 ): Promise<ApiServerHandle> {
-  const { workers, storeMetrics, members } = options;
+  const { workers, storeMetrics, members, setVerbosity } = options;
   if (workers) {
     const { ApiWorkers } = await import("../workers/api-workers.ts");
     return ApiWorkers.start(options, workers, {
+      setVerbosity,
       log: options.log,
       metrics: dependencies.metrics,
       storeMetrics,
@@ -197,6 +204,7 @@ async function openLocalOrWorkers(
     metrics,
     storeMetrics,
     members,
+    setVerbosity,
     faults,
     endpoints,
   });
@@ -244,7 +252,7 @@ export async function serveApi(options: ServeApiOptions): Promise<RunningApi> {
     const dependencies = {
       stores,
       schema,
-      port: server.port,
+      port: options.advertisePort ?? server.port,
       tls: () => tls,
       tokens,
       remote,
@@ -266,13 +274,14 @@ export async function serveApi(options: ServeApiOptions): Promise<RunningApi> {
         tokens?.renewKeys(keys);
         handle.renewKeys(keys);
       },
+      setVerbosity: (verbosity) => handle.setVerbosity(verbosity),
       bootstrapped: () => bootstrapped,
       stop: async () => {
         handle.markShuttingDown();
         compactor?.stop();
         const delayMs = options.shutdownDelayMs ?? 0;
         if (delayMs > 0) await new Promise<void>((resolve) => startTimer(delayMs, resolve));
-        const drained = server.stop({ graceMs: DRAIN_MS });
+        const drained = server.stop({ graceMs: DRAIN_MS + (options.limits?.watchTerminationMs ?? 0) });
         await within(controllers.stop(), clock, LAST_WRITES_MS);
         remote.close();
         await admitted.stop();

@@ -4,12 +4,18 @@
  * the controllers.
  */
 import { SystemClock } from "@quorate/base";
-import { checkPortFree } from "@quorate/host/port-probe";
 import type { Kv } from "@quorate/mvcc";
 import { listenKvSocket } from "@quorate/replica/kv-socket";
 import { ETCD_FLAGS, openExternalEtcd } from "@quorate/store-server/external-etcd";
 import { placeSocket } from "../workers/workers-plan.ts";
-import { identityOf, readCredentials, SETTLE_MS, serveMemberApi, untilStoreResponds } from "./member-api.ts";
+import {
+  checkSecurePort,
+  identityOf,
+  readCredentials,
+  SETTLE_MS,
+  serveMemberApi,
+  untilStoreResponds,
+} from "./member-api.ts";
 import type { Logger } from "./member-log.ts";
 import type { MemberOptions } from "./member-options.ts";
 import type { RunningApi } from "./serve-api.ts";
@@ -45,7 +51,7 @@ export async function startExternalMember(
   { log, leaderChanged }: MemberHooks,
 ): Promise<RunningMember> {
   const credentials = await readCredentials(options);
-  await checkPortFree(options.apiServer.listen.host, options.apiServer.listen.port, "--secure-port");
+  await checkSecurePort(options);
   const kv = await openExternalEtcd(options.externalStore!, ETCD_FLAGS, {
     note: (line) => log.info({ part: "etcd" }, line),
     barrierKey: options.apiServer.keyPrefix + PROBE_KEY,

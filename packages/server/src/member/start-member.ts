@@ -5,13 +5,13 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { hasCode } from "@quorate/base";
 import { readCaBundle, readKeyPair } from "@quorate/cluster-pki/read-credentials";
-import { checkPortFree } from "@quorate/host/port-probe";
 import type { KvSocketAddress } from "@quorate/replica";
 import { type RunningReplica, startReplica } from "@quorate/store-server/start-replica";
 import { DEFAULT_ETCD_API, type EtcdApiSettings } from "@quorate/store-server/surface-settings";
 import { placeSocket } from "../workers/workers-plan.ts";
 import { LeaderWatch } from "./leader-watch.ts";
 import {
+  checkSecurePort,
   type MemberCredentials,
   type MemberStore,
   readCredentials,
@@ -118,7 +118,7 @@ export async function startMember(options: MemberOptions, hooks: MemberHooks): P
   const { log } = hooks;
   const credentials = await readCredentials(options);
   await checkPeerCredentials(options);
-  await checkPortFree(options.apiServer.listen.host, options.apiServer.listen.port, "--secure-port");
+  await checkSecurePort(options);
   const leaders = new LeaderWatch((leader) => {
     log.info({ leader }, leader === undefined ? "no leader is known" : `${leader} leads`);
     hooks.leaderChanged(leader);

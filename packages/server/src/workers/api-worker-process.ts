@@ -5,7 +5,14 @@
 import cluster, { type Worker } from "node:cluster";
 import { EventEmitter } from "node:events";
 import { CodedError, startTimer } from "@quorate/base";
-import type { Collected, FromWorker, ToWorker, WorkerReport, WorkerSettings } from "./worker-messages.ts";
+import type {
+  Collected,
+  Command,
+  FromWorker,
+  ToWorker,
+  WorkerReport,
+  WorkerSettings,
+} from "./worker-messages.ts";
 
 const FIRST_PAUSE_MS = 100;
 const LONGEST_PAUSE_MS = 15_000;
@@ -22,7 +29,7 @@ interface WorkerEvents {
   /** It crashed, and is restarted after the backoff. */
   died: [how: string, pauseMs: number];
   /** It requests data collected from all workers. */
-  collect: [what: Collected, respond: (text: string | undefined) => void];
+  collect: [what: Collected | Command, respond: (text: string | undefined) => void];
 }
 
 /** Starts, restarts and stops the process; emits its events. */

@@ -15,16 +15,17 @@ import { MetricsRegistry } from "@quorate/metrics/registry";
 import { connectKvSocket } from "@quorate/replica/kv-socket";
 import { type ApiServerHandle, openApiServer, openStores } from "../member/api-server.ts";
 import { ImportGuard } from "../member/import-guard.ts";
-import { openLog } from "../member/member-log.ts";
+import { type Logger, levelOfVerbosity, openLog } from "../member/member-log.ts";
 import { openEncryptionOf } from "../member/open-encryption.ts";
 import { servedSchema } from "../member/served-schema.ts";
-import type { Collected, FromWorker, ToWorker, WorkerSettings } from "./worker-messages.ts";
+import type { Collected, Command, FromWorker, ToWorker, WorkerSettings } from "./worker-messages.ts";
 
 const delay = new EventLoopDelay();
 const collecting = new Map<number, (text: string | undefined) => void>();
 let nextCollect = 1;
 let handle: ApiServerHandle | undefined;
 let isStopping = false;
+let logger: Logger | undefined;
 let closeStores: () => Promise<void> = async () => {};
 
 function tell(message: FromWorker): Promise<void> {
@@ -35,7 +36,7 @@ function tell(message: FromWorker): Promise<void> {
 }
 
 /** Data of all processes, collected by the member's process. */
-async function collect(what: Collected): Promise<string> {
+async function collect(what: Collected | Command): Promise<string> {
   const id = nextCollect++;
   const text = await new Promise<string | undefined>((resolve) => {
     collecting.set(id, resolve);
@@ -47,8 +48,8 @@ async function collect(what: Collected): Promise<string> {
 
 async function start(settings: WorkerSettings): Promise<void> {
   const { level, member, format } = settings.logging;
-  const logger = openLog(level, member, format).child({ worker: settings.number });
-  const log: Log = (level, message, fields) => logger[level](fields ?? {}, message);
+  logger = openLog(level, member, format).child({ worker: settings.number });
+  const log: Log = (level, message, fields) => logger![level](fields ?? {}, message);
   const { kv, closed } = await connectKvSocket(settings.socket);
   void closed.then(() => {
     if (isStopping) return;
@@ -69,7 +70,6 @@ async function start(settings: WorkerSettings): Promise<void> {
   };
   await stores.ready();
   await imports.open();
-  const collectMetrics = () => collect("metrics");
   const collectFlows = async () => JSON.parse(await collect("flows")) as FlowView[];
   const collectRequests = async () => JSON.parse(await collect("requests")) as RequestRecord[];
   const collectActivity = async () => JSON.parse(await collect("activity")) as ClientActivity[];
@@ -77,7 +77,9 @@ async function start(settings: WorkerSettings): Promise<void> {
   const members = () => collect("members");
   handle = await openApiServer(settings, {
     ...dependencies,
-    collectMetrics,
+    collectMetrics: collect,
+    resetMetrics: async (set) => void (await collect({ type: "reset-metrics", set })),
+    setVerbosity: async (verbosity) => void (await collect({ type: "set-verbosity", verbosity })),
     collectFlows,
     collectRequests,
     collectActivity,
@@ -99,11 +101,12 @@ async function stop(graceMs: number | undefined): Promise<void> {
 
 async function report(id: number, hasRequests: boolean): Promise<void> {
   const metrics = (await handle?.server.metrics()) ?? [];
+  const slis = (await handle?.server.metrics("slis")) ?? [];
   const flows = handle?.server.flows();
   const delaySeconds = delay.takeP999();
   const requests =
     hasRequests && handle ? { requests: handle.server.requests(), activity: handle.server.activity() } : {};
-  const report = { metrics, delaySeconds, flows, ...requests };
+  const report = { metrics, slis, delaySeconds, flows, ...requests };
   await tell({ type: "reported", id, report });
 }
 
@@ -113,6 +116,8 @@ async function hear(message: ToWorker): Promise<void> {
   else if (message.type === "shutting-down") handle?.markShuttingDown();
   else if (message.type === "renew-tls") handle?.server.renewTls(message.tls);
   else if (message.type === "renew-keys") handle?.renewKeys(message.keys);
+  else if (message.type === "reset-metrics") handle?.server.resetMetrics(message.set);
+  else if (message.type === "set-verbosity") logger!.level = levelOfVerbosity(message.verbosity);
   else if (message.type === "report") await report(message.id, message.hasRequests);
   else if (message.type === "stop") await stop(message.graceMs);
   else {

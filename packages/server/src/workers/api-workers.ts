@@ -9,11 +9,12 @@
 
 import cluster from "node:cluster";
 import { fileURLToPath } from "node:url";
-import type { RunningApiServer } from "@quorate/apiserver";
+import type { RunningApiServer, SetVerbosity } from "@quorate/apiserver";
 import type { Log } from "@quorate/base";
 import { CodedError, messageOf } from "@quorate/base";
 import { logConnectionLimits } from "@quorate/base/connection-budget";
 import type { ServiceAccountKeys } from "@quorate/cluster-pki/read-credentials";
+import { mergeMetrics } from "@quorate/metrics/merge";
 import type { MetricsRegistry } from "@quorate/metrics/registry";
 import type { ApiServerHandle } from "../member/api-server.ts";
 import { type ApiServerSettings, pickApiServerSettings } from "../member/api-server-settings.ts";
@@ -21,7 +22,7 @@ import { ApiWorkerProcess } from "./api-worker-process.ts";
 import { boundHandovers } from "./bound-handovers.ts";
 import { collectedMetrics } from "./collected-metrics.ts";
 import { shareOut } from "./share-out.ts";
-import type { Collected } from "./worker-messages.ts";
+import type { Collected, Command } from "./worker-messages.ts";
 import type { WorkersPlan } from "./workers-plan.ts";
 
 /** What the member's process provides to the workers. */
@@ -30,6 +31,8 @@ export interface WorkersHost {
   /** The metrics of this process, which are added to those of the workers. */
   readonly metrics: MetricsRegistry;
   readonly storeMetrics: ((delays?: readonly number[]) => Promise<string>) | undefined;
+  /** Sets the verbosity of this process's log. */
+  readonly setVerbosity: SetVerbosity | undefined;
   readonly members: (() => Promise<string>) | undefined;
 }
 
@@ -71,7 +74,7 @@ export class ApiWorkers implements ApiServerHandle {
       return new ApiWorkerProcess(number, () => ({
         number,
         socket: plan.socket,
-        logging: plan.log,
+        logging: plan.log(),
         isBootstrapped: this.#isBootstrapped,
         ...whole,
         tls: this.#tls,
@@ -101,6 +104,10 @@ export class ApiWorkers implements ApiServerHandle {
   renewKeys(keys: ServiceAccountKeys): void {
     if (this.#serviceAccounts) this.#serviceAccounts = { ...this.#serviceAccounts, ...keys };
     for (const worker of this.#workers) worker.tell({ type: "renew-keys", keys });
+  }
+
+  setVerbosity(verbosity: number): void {
+    this.#command({ type: "set-verbosity", verbosity });
   }
 
   bootstrapDone(): void {
@@ -156,7 +163,19 @@ export class ApiWorkers implements ApiServerHandle {
     });
   }
 
-  async #collected(what: Collected): Promise<string> {
+  /** Applies a command here and in all workers, which get it before any later message. */
+  #command(command: Command): void {
+    if (command.type === "set-verbosity") void this.#host.setVerbosity?.(command.verbosity);
+    else this.server.resetMetrics(command.set);
+    for (const worker of this.#workers) worker.tell(command);
+  }
+
+  async #collected(what: Collected | Command): Promise<string> {
+    if (typeof what !== "string") {
+      this.#command(what);
+      return "";
+    }
+    if (what === "slis") return this.#collectSlis();
     if (what === "members") return (await this.#host.members?.()) ?? "[]";
     if (what === "activity") return this.#collectActivity();
     if (what === "requests") return this.#collectRequests();
@@ -170,6 +189,11 @@ export class ApiWorkers implements ApiServerHandle {
     const text = await collectedMetrics(await this.#host.metrics.getMetricsAsJSON(), reports);
     const delays = reports.flatMap(({ report }) => report?.delaySeconds ?? []);
     return text + ((await this.#host.storeMetrics?.(delays)) ?? "");
+  }
+
+  async #collectSlis(): Promise<string> {
+    const reports = await Promise.all(this.#workers.map((worker) => worker.report()));
+    return mergeMetrics(reports.flatMap((report) => (report ? [report.slis] : [])));
   }
 
   async #collectFlows(): Promise<string> {
@@ -210,6 +234,9 @@ export class ApiWorkers implements ApiServerHandle {
         for (const worker of this.#workers) worker.tell({ type: "renew-tls", tls });
       },
       metrics: () => this.#host.metrics.getMetricsAsJSON(),
+      resetMetrics: (set) => {
+        if (set === "metrics") this.#host.metrics.resetCounts();
+      },
       flows: () => undefined,
       requests: () => [],
       activity: () => [],

@@ -1,5 +1,11 @@
 /** The IPC messages between a member's process and its API workers. */
-import type { ClientActivity, FlowView, RequestRecord, RunningApiServer } from "@quorate/apiserver";
+import type {
+  ClientActivity,
+  FlowView,
+  MetricsSet,
+  RequestRecord,
+  RunningApiServer,
+} from "@quorate/apiserver";
 import type { ServiceAccountKeys } from "@quorate/cluster-pki/read-credentials";
 import type { MetricsSnapshot } from "@quorate/metrics/merge";
 import type { KvSocketAddress } from "@quorate/replica";
@@ -11,17 +17,24 @@ export interface WorkerSettings extends ApiServerSettings {
   /** Starts at 1; a restarted worker keeps its number. */
   readonly number: number;
   readonly socket: KvSocketAddress;
-  readonly logging: WorkersPlan["log"];
+  readonly logging: ReturnType<WorkersPlan["log"]>;
   /** The bootstrap objects already exist. */
   readonly isBootstrapped: boolean;
 }
 
 /** What a worker can request from all workers. */
-export type Collected = "metrics" | "flows" | "members" | "requests" | "activity";
+export type Collected = MetricsSet | "flows" | "members" | "requests" | "activity";
+
+/** What one worker is asked for and all processes must do. */
+export type Command =
+  | { readonly type: "reset-metrics"; readonly set: MetricsSet }
+  | { readonly type: "set-verbosity"; readonly verbosity: number };
 
 /** A worker's metrics and state. */
 export interface WorkerReport {
   readonly metrics: MetricsSnapshot;
+  /** The results of its health checks. */
+  readonly slis: MetricsSnapshot;
   /** Absent if APF is off. */
   readonly flows?: FlowView;
   /** The timings of its slow requests; only on request. */
@@ -39,6 +52,7 @@ export type ToWorker =
   | { readonly type: "shutting-down" }
   | { readonly type: "renew-tls"; readonly tls: Parameters<RunningApiServer["renewTls"]>[0] }
   | { readonly type: "renew-keys"; readonly keys: ServiceAccountKeys }
+  | Command
   /** Requests a report. */
   | { readonly type: "report"; readonly id: number; readonly hasRequests: boolean }
   /** The response to `collect`; without a string if that failed. */
@@ -52,5 +66,5 @@ export type FromWorker =
   /** It can't serve; its process ends after this. */
   | { readonly type: "failed"; readonly code: string; readonly message: string }
   | { readonly type: "reported"; readonly id: number; readonly report: WorkerReport }
-  /** Requests data of all workers, as a string. */
-  | { readonly type: "collect"; readonly id: number; readonly what: Collected };
+  /** Requests data of all workers, as a string; or a command for all, with "" as the response. */
+  | { readonly type: "collect"; readonly id: number; readonly what: Collected | Command };

@@ -11,8 +11,8 @@ export interface WorkersPlan {
   readonly count: number;
   /** Where the store is served to them. */
   readonly socket: KvSocketAddress;
-  /** Their log settings: level, member name and optional format. */
-  readonly log: { readonly level: string; readonly member: string; readonly format?: LogFormat };
+  /** Their current log settings: level, member name and optional format. */
+  readonly log: () => { readonly level: string; readonly member: string; readonly format?: LogFormat };
   /** Aborts the start. */
   readonly signal: AbortSignal;
 }

@@ -4,6 +4,8 @@
  * Bound: a client's message may have any length, and comes as pieces of PIECE_BYTES_MAX at most.
  */
 import type { IncomingMessage } from "node:http";
+import { Socket } from "node:net";
+import type { Duplex } from "node:stream";
 import { guardStream } from "@quorate/base";
 import type { WebSocket, WebSocketServer } from "ws";
 import { listedIn, type UpgradeRequest } from "../upgrade.ts";
@@ -39,7 +41,10 @@ export function offeredProtocols(request: Pick<IncomingMessage, "headers">): str
  * Responds with 101, and with `protocol` unless it is "". Resolves with the WebSocket; undefined if the
  * client disconnected or its handshake was rejected.
  */
-export function acceptWebSocket(upgrade: UpgradeRequest, protocol: string): Promise<WebSocket | undefined> {
+export function acceptWebSocket(
+  upgrade: UpgradeRequest<Duplex>,
+  protocol: string,
+): Promise<WebSocket | undefined> {
   const { request, socket, head } = upgrade;
   if (protocol !== "") agreed.set(request, protocol);
   delete request.headers["sec-websocket-protocol"];
@@ -47,7 +52,7 @@ export function acceptWebSocket(upgrade: UpgradeRequest, protocol: string): Prom
     socket.destroy();
     return Promise.resolve(undefined);
   }
-  socket.setTimeout(0).setNoDelay();
+  if (socket instanceof Socket) socket.setTimeout(0).setNoDelay();
   const cutter = new MessageCutter(socket, head);
   return new Promise((resolve) => {
     cutter.once("close", () => resolve(undefined));
