@@ -32,7 +32,9 @@ export class MetricsRegistry extends Registry implements Meter {
   /** Adds a family whose samples are read at each scrape. */
   collect(header: Header, read: () => Family["values"] | Promise<Family["values"]>): void {
     const { name, help, type, aggregator = "sum" } = header;
-    const get = async () => ({ name, help, type, aggregator, values: await read() });
+    // prom-client can't aggregate a sample without `labels`.
+    const labelled = (sample: Sample) => (sample.labels ? sample : { ...sample, labels: {} });
+    const get = async () => ({ name, help, type, aggregator, values: (await read()).map(labelled) });
     this.registerMetric({ name, get } as unknown as Metric);
   }
 

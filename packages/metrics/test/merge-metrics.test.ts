@@ -69,3 +69,10 @@ test("a filter drops disabled metrics, and adds up the series of label values th
     ],
   );
 });
+
+test("samples without labels are summed up too", async (t) => {
+  const registry = new MetricsRegistry();
+  registry.collect({ name: "calls", help: "help", type: "counter" }, () => [{ value: 2 }]);
+  const snapshot = await registry.getMetricsAsJSON();
+  t.regex(await mergeMetrics([snapshot, snapshot]), /^calls 4$/m);
+});

@@ -24,7 +24,6 @@ export const GATE_LIMITS: Readonly<Partial<Record<(typeof API_SERVER_GATES)[numb
   APIServerWebhookAuthenticationToken: fixed("tokens cannot be bound to webhook configurations"),
   APIServingWithRoutine: internal("goroutines"),
   AllowParsingUserUIDFromCertAuth: fixed("the UID of a client certificate is always read"),
-  AllowUnsafeMalformedObjectDeletion: partial(true, "the option that deletes unreadable objects gets a 400"),
   CRDObservedGenerationTracking: {
     kind: "internal",
     why: "no controller of kube-apiserver sets these fields",
