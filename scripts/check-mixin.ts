@@ -37,7 +37,9 @@ let agent: Agent | undefined;
 let failures = 0;
 
 async function call(method: string, path: string, body?: object): Promise<number> {
-  const headers = { "content-type": "application/json" };
+  const headers = {
+    "content-type": method === "PATCH" ? "application/merge-patch+json" : "application/json",
+  };
   const sent = request({ host: "127.0.0.1", port: apiPort, method, path, headers, agent });
   const [response] = await once(sent.end(body && JSON.stringify(body)), "response");
   await once(response.resume(), "end");
@@ -92,10 +94,14 @@ async function breakThings(caBundle: string): Promise<void> {
   };
   const configurations = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations";
   await call("POST", configurations, { metadata: { name: "broken" }, webhooks: [webhook] });
-  const service = { namespace: "default", name: "none" };
-  await call("POST", "/apis/apiregistration.k8s.io/v1/apiservices", {
-    metadata: { name: "v1.example.com" },
-    spec: { group: "example.com", version: "v1", groupPriorityMinimum: 1, versionPriority: 1, service },
+  // Only an APIService that was available counts as an error; one without a Service is.
+  const services = "/apis/apiregistration.k8s.io/v1/apiservices";
+  const metadata = { name: "v1.example.com" };
+  const spec = { group: "example.com", version: "v1", groupPriorityMinimum: 1, versionPriority: 1 };
+  await call("POST", services, { metadata, spec });
+  await pause(2_000);
+  await call("PATCH", `${services}/${metadata.name}`, {
+    spec: { service: { namespace: "default", name: "none" } },
   });
 }
 

@@ -24,8 +24,10 @@ local mixin = (import 'rules/kube_apiserver.libsonnet') + (import 'alerts/kube_a
   + (import 'alerts/system_alerts.libsonnet') + (import 'dashboards/apiserver.libsonnet')
   + (import 'config.libsonnet');
 {
-  groups: [{ name: g.name, rules: g.rules } for g in mixin.prometheusRules.groups + mixin.prometheusAlerts.groups],
-  queries: [t.expr for p in mixin.grafanaDashboards['apiserver.json'].panels for t in std.get(p, 'targets', [])],
+  groups: [{ name: g.name, rules: g.rules }
+    for g in mixin.prometheusRules.groups + mixin.prometheusAlerts.groups],
+  queries: [t.expr for p in mixin.grafanaDashboards['apiserver.json'].panels
+    for t in std.get(p, 'targets', [])],
 }`;
 
 /** The rules are unchanged; the groups lose their own evaluation intervals. */

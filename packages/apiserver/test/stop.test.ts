@@ -61,7 +61,7 @@ test("a port in use is an error of the start", async (t) => {
   await started.close();
 });
 
-test("with Retry-After, new connections get a 429 while requests drain, and watches end in steps", async (t) => {
+test("new requests can get a 429 while others drain, and watches end in steps", async (t) => {
   const started = await startTestServer({
     limits: { shutdownSendsRetryAfter: true, watchTerminationMs: 5_000 },
   });

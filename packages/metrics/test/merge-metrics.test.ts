@@ -52,7 +52,7 @@ test("a reset hides counters and histograms until they count again, and keeps ga
   t.deepEqual(await samples(), ['calls{a="1"} 1', "open 3"]);
 });
 
-test("a filter drops disabled metrics, and adds up the series of label values that are not allowed", async (t) => {
+test("a filter drops disabled metrics, and adds up label values that are not allowed", async (t) => {
   const registry = new MetricsRegistry();
   const times = registry.histogram("times", "help", [1]);
   for (const code of ["200", "404", 'a "b" c']) times.child({ code, other: "x" }).observe(2);

@@ -117,7 +117,7 @@ export interface UpdateOptions {
 
 /** meta/v1 DeleteOptions, validated. */
 export interface DeleteOptions {
-  /** Removes an object that can't be decrypted or decoded, and no other; finalizers and admission are skipped. */
+  /** Removes an unreadable object, and no other; finalizers and admission are skipped. */
   readonly ignoreReadErrors?: boolean;
   readonly gracePeriodSeconds?: number;
   readonly propagationPolicy?: "Orphan" | "Background" | "Foreground";

@@ -1,4 +1,4 @@
-/** `/logs` (`--enable-logs-handler`): the files of one directory, as Go's file server lists and sends them. */
+/** `/logs` (`--enable-logs-handler`): lists and sends the files of one directory. */
 import { open, readdir, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import type { Exchange } from "../exchange.ts";

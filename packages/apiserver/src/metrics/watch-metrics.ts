@@ -1,4 +1,4 @@
-/** Watch metrics: events, bytes and the latency of watch lists. The time series are looked up once per resource. */
+/** Watch metrics: events, bytes and the latency of watch lists. Series are cached by resource. */
 
 import type { Distribution, MeteredFamily, Tally } from "@quorate/metrics";
 import type { MetricsRegistry } from "@quorate/metrics/registry";

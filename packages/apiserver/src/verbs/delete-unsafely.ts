@@ -1,6 +1,6 @@
 /**
- * DELETE with `ignoreStoreReadErrorWithClusterBreakingPotential` (AllowUnsafeMalformedObjectDeletion): removes
- * an object that can't be decrypted or decoded. It needs a verb of its own, besides `delete`.
+ * DELETE with `ignoreStoreReadErrorWithClusterBreakingPotential` (AllowUnsafeMalformedObjectDeletion):
+ * removes an object that can't be decrypted or decoded. It needs a verb of its own, besides `delete`.
  */
 import { forbiddenAccess, type JsonObject, success } from "@quorate/object";
 import type { WriteContext } from "@quorate/registry";

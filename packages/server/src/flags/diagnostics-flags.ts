@@ -1,4 +1,4 @@
-/** The flags of `quorate serve` for profiling, metrics and `/logs`, with kube-apiserver's names and defaults. */
+/** The flags of `quorate serve` for profiling, metrics and `/logs`, as kube-apiserver has them. */
 import type { DiagnosticsSettings } from "@quorate/apiserver";
 import { CodedError } from "@quorate/base";
 import { readYamlFile } from "@quorate/host/read-yaml-file";

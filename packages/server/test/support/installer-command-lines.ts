@@ -24,7 +24,8 @@ const SUITES = ["ECDSA", "RSA"]
   .join();
 const AUDIT_LOG =
   "--audit-log-path=$D/audit.log --audit-log-maxage=30 --audit-log-maxbackup=10 --audit-log-maxsize=100";
-const KUBEADM = `--authorization-mode=Node,RBAC --enable-bootstrap-token-auth=true --service-account-issuer=${ISSUER}
+const KUBEADM = `--authorization-mode=Node,RBAC --enable-bootstrap-token-auth=true
+  --service-account-issuer=${ISSUER}
   --requestheader-allowed-names=front-proxy-client --service-cluster-ip-range=10.96.0.0/12`;
 const RANCHER = `--anonymous-auth=false --authorization-mode=Node,RBAC --cert-dir=$D/temporary-certs
   --enable-admission-plugins=NodeRestriction --kubelet-certificate-authority=$D/ca.crt --profiling=false
@@ -110,7 +111,8 @@ export const INSTALLER_COMMAND_LINES: Readonly<Record<string, readonly string[]>
      --max-mutating-requests-inflight=200 --vmodule=httplog=3 --v=2 --watch-cache-sizes=secrets#500
      --api-audiences=kubernetes --enable-aggregator-routing=true --enable-bootstrap-token-auth=true
      --etcd-servers-overrides=/events#https://etcd-events-client:2379 --external-hostname=api.example.com
-     --default-not-ready-toleration-seconds=300 --default-unreachable-toleration-seconds=300 --event-ttl=1h0m0s
+     --default-not-ready-toleration-seconds=300 --default-unreachable-toleration-seconds=300
+     --event-ttl=1h0m0s
      --runtime-config=apps/v1=false,autoscaling/v2=false,batch/v1=false,discovery.k8s.io/v1=false
      --runtime-config=policy/v1=false,storage.k8s.io/v1/csinodes=false
      --service-account-issuer=https://api.example.com --service-account-issuer=https://old.example.com
