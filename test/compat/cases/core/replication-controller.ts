@@ -15,5 +15,7 @@ export default cases({}, (c) => {
   rc.update("selector changed", relabel);
   rc.update("template removed", { "spec.template": undefined });
   rc.update("non-convertible selector changed", relabel, { from: { [`${LOST}spec.selector]`]: "x" } });
-  rc.update("other non-convertible field", {}, { from: { [`${LOST}spec.other]`]: "x" } });
+  const frozen = rc.live({ from: { [`${LOST}spec.other]`]: "x" } });
+  frozen.update("other non-convertible field");
+  frozen.delete("without the orphan finalizer", { propagationPolicy: "Background" });
 });
