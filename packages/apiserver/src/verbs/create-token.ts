@@ -23,10 +23,12 @@ import {
   stringsIn,
 } from "@quorate/object";
 import { parseApiVersion } from "@quorate/schema";
+import type { TokenRequestSpec } from "@quorate/schema/api/authentication/v1";
 import type { ResourceRequest } from "../resource-request.ts";
 import { PLAIN_OFFER } from "../response/media-type.ts";
 import { admissionRequest, mutate, type WriteKind } from "./admit.ts";
 import { readSent } from "./read-sent.ts";
+import { tokenRequestErrors } from "./token-request-errors.ts";
 
 const TOKEN_REQUEST: GroupVersionKind = {
   group: "authentication.k8s.io",
@@ -34,8 +36,6 @@ const TOKEN_REQUEST: GroupVersionKind = {
   kind: "TokenRequest",
 };
 const DEFAULT_SECONDS = 3600;
-const SECONDS_MIN = 600;
-const SECONDS_MAX = 2 ** 32;
 /**
  * The lifetime that kubelets request: such tokens are extended, and their use after this time raises a
  * warning.
@@ -135,20 +135,8 @@ function shortened({ api, exchange }: ResourceRequest, { spec }: KubernetesObjec
 }
 
 function requireValid({ spec }: KubernetesObject): void {
-  const seconds = numberIn(spec, "expirationSeconds");
-  const field = "spec.expirationSeconds";
-  let error: FieldError | undefined;
-  if (seconds < SECONDS_MIN)
-    error = invalid(field, seconds, "may not specify a duration less than 10 minutes");
-  if (seconds > SECONDS_MAX) {
-    error = invalid(field, seconds, "may not specify a duration larger than 2^32 seconds");
-  }
-  const attestations = objectIn(spec, "attestations");
-  if (Object.keys(attestations).length > 0) {
-    const why = "attestations may only be specified with a webhook bound object reference";
-    error = invalid("spec.attestations", attestations, why);
-  }
-  if (error !== undefined) throw invalidObject(TOKEN_REQUEST, "", [error]);
+  const errors = tokenRequestErrors(spec as TokenRequestSpec);
+  if (errors.length > 0) throw invalidObject(TOKEN_REQUEST, "", errors);
 }
 
 async function bindingsOf(request: ResourceRequest, { spec }: KubernetesObject): Promise<TokenBindings> {

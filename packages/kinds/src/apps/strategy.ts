@@ -78,7 +78,11 @@ function templateGenerationOf({ metadata }: DaemonSet): bigint {
 /** The server counts the template generation; only a create may choose where it starts. */
 export const daemonSetStrategy: KindRules<DaemonSet> = {
   generationOf: ["spec"],
-  settle({ metadata }) {
+  settle({ metadata, spec }) {
+    // Compat: defaults skip the rollingUpdate of another strategy, but kube-apiserver stores zeros in it.
+    const rollingUpdate = spec?.updateStrategy?.rollingUpdate;
+    if (rollingUpdate)
+      spec.updateStrategy.rollingUpdate = { maxUnavailable: 0, maxSurge: 0, ...rollingUpdate };
     setAnnotation(metadata, TEMPLATE_GENERATION, metadata.annotations?.[TEMPLATE_GENERATION] ?? 0n);
   },
   prepareCreate(set) {

@@ -1,6 +1,9 @@
 /** Defaults of autoscaling/v2 and v1. The v1 target of 80 % CPU comes from conversion. */
 import { type Defaulters, fillNil } from "@quorate/schema";
-import type { HorizontalPodAutoscaler } from "@quorate/schema/api/autoscaling/v2";
+import type {
+  HorizontalPodAutoscaler,
+  HorizontalPodAutoscalerBehavior,
+} from "@quorate/schema/api/autoscaling/v2";
 import { cpuMetric } from "./metric-sources.ts";
 
 const PERIOD_SECONDS = 15;
@@ -8,8 +11,11 @@ const PERIOD_SECONDS = 15;
 function autoscalerV2({ spec }: HorizontalPodAutoscaler): void {
   fillNil(spec, "minReplicas", 1);
   if (!spec.metrics?.length) spec.metrics = [cpuMetric()];
-  const { behavior } = spec;
-  if (!behavior) return;
+  if (spec.behavior) fillBehavior(spec.behavior);
+}
+
+/** Fills in both directions. */
+export function fillBehavior(behavior: HorizontalPodAutoscalerBehavior): void {
   behavior.scaleUp = {
     stabilizationWindowSeconds: 0,
     selectPolicy: "Max",

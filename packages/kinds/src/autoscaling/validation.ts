@@ -91,9 +91,7 @@ function validateMetric(
   if (type === "") errors.required(`${field}.type`, "must specify a metric source type");
   if (!expected) errors.notSupported(`${field}.type`, type, METRIC_TYPES);
   validateFirstSource(metric, field, allowsBadVersion, errors);
-  // Compat: kube-apiserver reports an unknown type twice.
-  if (!expected) errors.notSupported(`${field}.type`, type, METRIC_TYPES);
-  else if (!metric[expected]) {
+  if (expected && !metric[expected]) {
     errors.required(`${field}.${expected}`, "must populate information for the given metric source");
   }
   const present = METRIC_TYPES.map((one) => sourceKeyOf(one)!).filter((key) => metric[key]);

@@ -5,7 +5,7 @@ import { onCreateAndUpdate } from "../generic/on-create-and-update.ts";
 import { WORKLOAD_COLUMNS } from "../generic/workload/columns.ts";
 import { cronJobCells, jobCells } from "./columns.ts";
 import { batchDefaults } from "./defaults.ts";
-import { jobStrategy } from "./strategy.ts";
+import { jobStrategy, storeEmptyAsNull } from "./strategy.ts";
 import { validateCronJob } from "./validation/cron-job.ts";
 import { validateJob } from "./validation/job.ts";
 import { validateJobStatus } from "./validation/job-status.ts";
@@ -17,6 +17,8 @@ export const batchGroup: ApiGroup = {
   kinds: {
     CronJob: defineKind<CronJob>({
       generationOf: ["spec"],
+      prepareCreate: ({ spec }) => storeEmptyAsNull(spec.jobTemplate.spec),
+      prepareUpdate: ({ spec }) => storeEmptyAsNull(spec.jobTemplate.spec),
       ...onCreateAndUpdate(validateCronJob),
       warnings: cronJobWarnings,
       columns: `Name/name Schedule Timezone Suspend:boolean Active:integer Last_Schedule Age ${WORKLOAD_COLUMNS}`,

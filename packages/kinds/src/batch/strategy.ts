@@ -3,7 +3,7 @@
  * without any) are generated from its name and uid.
  */
 import type { KindRules } from "@quorate/schema";
-import type { Job } from "@quorate/schema/api/batch/v1";
+import type { Job, JobSpec } from "@quorate/schema/api/batch/v1";
 import { INHERITED_LABELS } from "./defaults.ts";
 
 /** The label that the generated selector requires. */
@@ -19,13 +19,21 @@ export function generatedLabels({ metadata: { name = "", uid = "" } }: Job): Rec
   };
 }
 
+/** Compat: an empty list comes back as null. */
+export function storeEmptyAsNull({ podFailurePolicy }: JobSpec): void {
+  if (podFailurePolicy?.rules?.length === 0) podFailurePolicy.rules = null;
+}
+
 /** Compat: batch/v1 orphans the pods of a deleted Job by default. */
 export const jobStrategy: KindRules<Job> = {
   generationOf: ["spec"],
   defaultPropagation: "Orphan",
 
+  prepareUpdate: ({ spec }) => storeEmptyAsNull(spec),
+
   prepareCreate(job) {
     const { metadata, spec } = job;
+    storeEmptyAsNull(spec);
     if (spec.manualSelector) return;
     const labels = { ...generatedLabels(job), ...spec.template.metadata.labels };
     spec.template.metadata.labels = labels;

@@ -7,6 +7,13 @@ import { validateFlowSchema } from "./validation/flow-schema.ts";
 import { validatePriorityLevel } from "./validation/priority-level.ts";
 import { validateFlowControlStatus } from "./validation/status.ts";
 
+/** Compat: an empty list comes back as null. */
+function storeEmptyAsNull({ spec }: FlowSchema): void {
+  for (const rule of spec.rules?.flatMap(({ resourceRules = [] }) => resourceRules) ?? []) {
+    if (rule.namespaces?.length === 0) rule.namespaces = null;
+  }
+}
+
 /** The rules, columns and defaults of each kind. */
 export const flowcontrolGroup: ApiGroup = {
   name: "flowcontrol.apiserver.k8s.io",
@@ -14,6 +21,8 @@ export const flowcontrolGroup: ApiGroup = {
     FlowSchema: defineKind<FlowSchema>({
       generationOf: ["spec"],
       statusResetsMetadata: true,
+      prepareCreate: storeEmptyAsNull,
+      prepareUpdate: storeEmptyAsNull,
       validate: validateFlowSchema,
       validateStatus: validateFlowControlStatus,
       columns: "Name/name PriorityLevel MatchingPrecedence DistinguisherMethod Age MissingPL",

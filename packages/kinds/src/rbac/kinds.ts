@@ -7,6 +7,17 @@ import { roleBindingCells } from "./columns.ts";
 import { RBAC_GROUP, rbacDefaults } from "./defaults.ts";
 import { validateBinding, validateClusterRole, validateRole } from "./validation.ts";
 
+/** Compat: an empty list comes back as null. */
+function storeEmptyAsNull(role: Role): void {
+  if (role.rules?.length === 0) role.rules = null;
+}
+
+const roleStrategy = {
+  checkName: pathSegmentName,
+  prepareCreate: storeEmptyAsNull,
+  prepareUpdate: storeEmptyAsNull,
+};
+
 const bindingKind = (isNamespaced: boolean) =>
   defineKind<RoleBinding>({
     checkName: pathSegmentName,
@@ -19,9 +30,9 @@ const bindingKind = (isNamespaced: boolean) =>
 export const rbacGroup: ApiGroup = {
   name: RBAC_GROUP,
   kinds: {
-    ClusterRole: defineKind<ClusterRole>({ checkName: pathSegmentName, validate: validateClusterRole }),
+    ClusterRole: defineKind<ClusterRole>({ ...roleStrategy, validate: validateClusterRole }),
     ClusterRoleBinding: bindingKind(false),
-    Role: defineKind<Role>({ checkName: pathSegmentName, validate: validateRole }),
+    Role: defineKind<Role>({ ...roleStrategy, validate: validateRole }),
     RoleBinding: bindingKind(true),
   },
   defaults: rbacDefaults,

@@ -135,7 +135,7 @@ export class RuleStrategy implements KindStrategy {
 
   validateUpdate(next: KubernetesObject, current: KubernetesObject, context: StrategyContext): FieldError[] {
     const checksName =
-      next.metadata.generateName !== current.metadata.generateName &&
+      (next.metadata.generateName !== current.metadata.generateName || this.#rules.checkNameOf) &&
       this.#rules.checksNameOnUpdate &&
       context.subresource === "";
     const errors = dedupe([

@@ -11,7 +11,7 @@ export default cases({}, (c) => {
     const x = c.kind(base).using({ without: ["status", "managedFields"] });
     const { kind } = base;
     const spec = x.at("spec");
-    const each = (path: string, values: readonly unknown[]) => values.forEach((value, index) => spec.create(`${kind} ${path} ${index}`, { [path]: value }));
+    const each = (path: string, values: readonly unknown[]) => { for (const [index, value] of values.entries()) spec.create(`${kind} ${path} ${index}`, { [path]: value }); };
     x.create(kind);
     x.create(`empty ${kind}`, { spec: {}, "metadata.name": "a.static.k8s.io" });
     x.merge(`${kind} labels`, { metadata: { labels: { a: "b" } } });

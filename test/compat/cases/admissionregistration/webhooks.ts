@@ -7,7 +7,7 @@ export default cases({}, (c) => {
     const base = webhookConfiguration(type);
     const x = c.kind(base);
     const hook = x.at("webhooks[0]");
-    const each = (path: string, values: readonly unknown[]) => values.forEach((value, index) => hook.create(`${type} ${path} ${index}`, { [path]: value }));
+    const each = (path: string, values: readonly unknown[]) => { for (const [index, value] of values.entries()) hook.create(`${type} ${path} ${index}`, { [path]: value }); };
     x.create(type);
     x.create(`${type} with a reserved name`, { "metadata.name": "a.static.k8s.io" });
     x.create(`${type} with an empty and a repeated webhook`, { webhooks: [{}, ...base.webhooks, ...base.webhooks] });

@@ -1,6 +1,6 @@
 /** Workloads, Jobs, autoscalers and admission objects with their beta feature gates off. */
 import { cases } from "../../src/cases.ts";
-import { webhookConfiguration, POLICIES } from "../admissionregistration/objects.ts";
+import { POLICIES, webhookConfiguration } from "../admissionregistration/objects.ts";
 import { autoscaler, external } from "../autoscaling/objects.ts";
 import { job } from "../batch/objects.ts";
 import { workload } from "./workload.ts";

@@ -14,7 +14,7 @@ export default cases({}, (c) => {
     review("empty", {});
     review("both attributes", { user, resourceAttributes, nonResourceAttributes });
     review("with a name", { user, nonResourceAttributes }, { name: "a" });
-    Object.entries({ empty: {}, raw: { rawSelector: "a=b" }, unparsable: { rawSelector: "a b c" }, both: { rawSelector: "a=b", requirements }, "unknown operator": { requirements: requirements.slice(3) } }).forEach(([title, selector]) => review(`selectors: ${title}`, { user, resourceAttributes: { ...resourceAttributes, namespace, fieldSelector: selector, labelSelector: selector } }));
+    for (const [title, selector] of Object.entries({ empty: {}, raw: { rawSelector: "a=b" }, unparsable: { rawSelector: "a b c" }, both: { rawSelector: "a=b", requirements }, "unknown operator": { requirements: requirements.slice(3) } })) review(`selectors: ${title}`, { user, resourceAttributes: { ...resourceAttributes, namespace, fieldSelector: selector, labelSelector: selector } });
   }
 
   const apiVersion = "authentication.k8s.io/v1";

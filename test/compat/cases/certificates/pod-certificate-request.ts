@@ -15,7 +15,7 @@ export default cases({}, (c) => {
   spec.each("maxExpirationSeconds", [3599, 7_862_400, 7_862_401]);
   spec.create("lifetime of a Kubernetes signer", { signerName: "a.kubernetes.io/b", maxExpirationSeconds: 86_401 });
   spec.each("unverifiedUserAnnotations", [{ "A.b/c": "d" }, { a: "b" }, { "": "b" }, { "a b/": "c" }, { "a.b/c": long(256 * 1024) }]);
-  Object.entries({ ...CSRS, forged: forged(CSRS.ed25519), broken: "AAAA", large: long(14_000) }).forEach(([title, der]) => spec.create(`stub: ${title}`, { stubPKCS10Request: der }));
+  for (const [title, der] of Object.entries({ ...CSRS, forged: forged(CSRS.ed25519), broken: "AAAA", large: long(14_000) })) spec.create(`stub: ${title}`, { stubPKCS10Request: der });
   spec.update("spec changed", { podName: "q" });
   x.update("status is kept", { "status.conditions": [outcome("Denied")], "metadata.labels": { a: "b" } });
 
@@ -26,7 +26,7 @@ export default cases({}, (c) => {
   status.status("denied with a certificate", { conditions: [outcome("Denied")], certificateChain: pem(leaf) });
   status.status("after the outcome", { conditions: [outcome("Failed")] }, { fromStatus: { "status.conditions": [outcome("Denied")] } });
   const issued = { conditions: [outcome("Issued")] };
-  Object.entries({ none: "", large: long(102_401), key: pem(leaf, "KEY"), broken: pem("AAAA"), names: pem(names), "other key": pem(other), "no times": pem(leaf) }).forEach(([title, chain]) => status.status(`chain: ${title}`, { ...issued, certificateChain: chain }));
+  for (const [title, chain] of Object.entries({ none: "", large: long(102_401), key: pem(leaf, "KEY"), broken: pem("AAAA"), names: pem(names), "other key": pem(other), "no times": pem(leaf) })) status.status(`chain: ${title}`, { ...issued, certificateChain: chain });
   status.status("other times", { ...issued, certificateChain: pem(leaf), notBefore: TIME, notAfter: TIME, beginRefreshAt: TIME });
   x.table("denied", {}, { fromStatus: { "status.conditions": [outcome("Denied")] } });
   for (const selector of ["spec.podName=p", "spec.nodeName=m", "spec.signerName=example.com/a", "metadata.namespace=a"]) x.list(`fieldSelector=${selector}`);

@@ -20,7 +20,7 @@ export default cases({}, (c) => {
   const conditions = [[condition("Approved")], [condition("Failed"), condition("Other", "Unknown")], [condition("Approved"), condition("Denied")], [condition("Denied"), condition("Approved")], [condition("Denied", "False"), condition("", ""), condition("A", "Maybe"), condition("A")]];
   for (const list of conditions) for (const sub of ["status", "approval"]) x.update("", { "status.conditions": list }, { sub });
   x.update("certificate through approval", { "status.certificate": btoa(pem(leaf)) }, { sub: "approval" });
-  Object.entries({ valid: `text\n${pem(leaf)}${pem(ca)}`, text: "x", key: pem(leaf, "KEY"), headers: pem(leaf, "CERTIFICATE", "A: b\n\n"), empty: pem(""), broken: pem("AAAA") }).forEach(([title, text]) => x.status(`certificate: ${title}`, { "status.certificate": btoa(text) }));
+  for (const [title, text] of Object.entries({ valid: `text\n${pem(leaf)}${pem(ca)}`, text: "x", key: pem(leaf, "KEY"), headers: pem(leaf, "CERTIFICATE", "A: b\n\n"), empty: pem(""), broken: pem("AAAA") })) x.status(`certificate: ${title}`, { "status.certificate": btoa(text) });
   x.list("fieldSelector=spec.signerName=example.com/a");
   x.list("fieldSelector=metadata.namespace=");
 
@@ -35,7 +35,7 @@ export default cases({}, (c) => {
   live.table("issued");
 
   const bundle = c.kind({ apiVersion, kind: "ClusterTrustBundle", spec: { trustBundle: pem(ca) } });
-  Object.entries({ two: pem(ca) + pem(other), none: "", twice: pem(ca) + pem(other) + pem(ca), bad: pem(leaf) + pem(ca, "KEY") + pem(ca, "CERTIFICATE", "A: b\n\n") + pem("AAAA"), large: long(1024 * 1024 + 1) }).forEach(([title, text]) => bundle.create(`bundle: ${title}`, { "spec.trustBundle": text }));
+  for (const [title, text] of Object.entries({ two: pem(ca) + pem(other), none: "", twice: pem(ca) + pem(other) + pem(ca), bad: pem(leaf) + pem(ca, "KEY") + pem(ca, "CERTIFICATE", "A: b\n\n") + pem("AAAA"), large: long(1024 * 1024 + 1) })) bundle.create(`bundle: ${title}`, { "spec.trustBundle": text });
   bundle.create("colon without a signer", { "metadata.name": "a:b" });
   for (const name of ["example.com:a:b", "b", "example.com:a:B"]) bundle.create(`signed bundle ${name}`, { "metadata.name": name, "spec.signerName": "example.com/a" });
   bundle.update("other anchors", { "spec.trustBundle": pem(other) });

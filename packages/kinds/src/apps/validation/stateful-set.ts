@@ -80,7 +80,7 @@ function validateStrategy(
 
 /**
  * Compat: older releases of Kubernetes checked only the labels and annotations of this template. If the
- * stored one is invalid, so does an update; otherwise their errors are listed twice.
+ * stored one is invalid, so does an update.
  */
 function validateTemplate(
   spec: StatefulSetSpec,
@@ -97,7 +97,7 @@ function validateTemplate(
   const found = errorsOf(spec);
   if (found.length === 0) return;
   if (!old || errorsOf(old).length === 0) errors.addAll(found);
-  errors.addAll(found.filter(({ field }) => /^spec\.template\.(labels|annotations)/.test(field)));
+  else errors.addAll(found.filter(({ field }) => /^spec\.template\.(labels|annotations)/.test(field)));
 }
 
 /** The controller sets hostname and subdomain, and a claim template replaces a volume of the same name. */

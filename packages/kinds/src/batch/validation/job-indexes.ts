@@ -44,7 +44,7 @@ function readInterval(text: string, completions: number): Interval | string {
   }
   const numbers: number[] = [];
   for (const part of parts) {
-    if (!/^[+]?\d{1,18}$/.test(part)) return `cannot convert string to integer for index: ${goQuote(part)}`;
+    if (!/^[+]?0*\d{1,18}$/.test(part)) return `cannot convert string to integer for index: ${goQuote(part)}`;
     if (Number(part) >= completions) return `too large index: ${goQuote(part)}`;
     numbers.push(Number(part));
   }
