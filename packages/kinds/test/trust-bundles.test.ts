@@ -86,7 +86,7 @@ test("an update reads only certificates that are new, and leaves the signer", (t
       .map(({ field }) => field);
   t.deepEqual(errorsOf(stored), []);
   t.deepEqual(errorsOf(bundle("a", "other")), ["spec.trustBundle"]);
-  t.deepEqual(errorsOf(bundle("a", "as it was taken once", "a.b/c")), ["spec.signerName"]);
+  t.deepEqual(errorsOf(bundle("a", "as it was taken once", "a.b/c")), ["metadata.name", "spec.signerName"]);
 });
 
 test("a signer's name is a domain and a path, and the error says which part is wrong", (t) => {
