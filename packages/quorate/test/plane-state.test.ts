@@ -93,6 +93,22 @@ test("what can't be read is rejected by its name, and leaves nothing running", a
   await t.throwsAsync(startControlPlane({ objects: noKind }), { message: /without apiVersion and kind/ });
 });
 
+const POD = { apiVersion: "v1", kind: "Pod" };
+const containers = [{ name: "main", image: "any" }];
+
+test("nodes stay ready when a reset brings back an old Lease", async (t) => {
+  await using origin = await startControlPlane({ nodes: 1 });
+  const { client, until } = origin;
+  const lease = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", namespace: "kube-node-lease" };
+  await client.patch({ ...lease, name: "node-1" }, { spec: { renewTime: "2020-01-01T00:00:00.000000Z" } });
+  const metadata = { labels: { changed: "yes" } };
+  await client.patch({ apiVersion: "v1", kind: "Node", name: "node-1" }, { metadata });
+  await origin.settled();
+  await client.create({ ...POD, metadata: { name: "p" }, spec: { containers } });
+  const phase = async () => ((await client.get({ ...POD, name: "p" })).status as { phase: string }).phase;
+  t.true(await until(async () => (await phase()) === "Running"));
+});
+
 const WIDGET = { apiVersion: "example.com/v1", kind: "Widget" };
 
 test("a fork has the objects, past and users of its origin, and goes its own way", async (t) => {

@@ -20,6 +20,7 @@ export class NodeHeartbeat {
   readonly #log: Log;
   #timer: NodeJS.Timeout | undefined;
   #toldMs = 0;
+  #beatMs = performance.now();
   #isStopped = false;
 
   constructor(api: ApiClient, identity: NodeIdentity, log: Log) {
@@ -50,7 +51,10 @@ export class NodeHeartbeat {
   async #beat(): Promise<void> {
     try {
       await this.#renew();
-      if (Date.now() - this.#toldMs >= STATUS_MS) await this.#register();
+      // After an outage the node may have been marked Unknown, which only a new status undoes.
+      const wasSilent = performance.now() - this.#beatMs >= LEASE_SECONDS * 1000;
+      if (wasSilent || performance.now() - this.#toldMs >= STATUS_MS) await this.#register();
+      this.#beatMs = performance.now();
     } catch (error) {
       this.#miss(error);
     }
@@ -70,7 +74,7 @@ export class NodeHeartbeat {
     const node = found ?? (await this.#api.call("POST", NODES, nodeObject(this.#identity)));
     const status = nodeStatus(this.#identity, node, Date.now());
     await this.#api.call("PATCH", `${path}/status`, { status }, STRATEGIC_PATCH);
-    this.#toldMs = Date.now();
+    this.#toldMs = performance.now();
   }
 
   async #renew(): Promise<void> {

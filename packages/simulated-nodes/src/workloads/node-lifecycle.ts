@@ -18,6 +18,8 @@ export class NodeLifecycleController {
   readonly #nodes: ObjectCache;
   readonly #leases: ObjectCache;
   readonly #queue: WorkQueue;
+  /** By node: the `renewTime` of its Lease, and when this process first saw that value. */
+  readonly #heartbeats = new Map<string, { readonly renewTime: string; readonly seenMs: number }>();
 
   constructor(nodes: ObjectCache, leases: ObjectCache, log: Log) {
     this.#nodes = nodes;
@@ -37,13 +39,11 @@ export class NodeLifecycleController {
 
   async #reconcile(key: string): Promise<number | undefined> {
     const node = this.#nodes.find(key);
-    if (node === undefined) return undefined;
-    const lease = this.#leases.find(`kube-node-lease/${node.metadata.name}`);
-    const heardMs = Math.max(
-      Date.parse(stringIn(lease?.spec, "renewTime")) || 0,
-      Date.parse(node.metadata.creationTimestamp ?? "") || 0,
-    );
-    const isGone = Date.now() - heardMs > GRACE_MS;
+    if (node === undefined) {
+      this.#heartbeats.delete(key);
+      return undefined;
+    }
+    const isGone = this.#silenceMs(node) > GRACE_MS;
     if (isGone && hasCondition(node, "Ready")) await this.#giveUp(node);
     const isReady = !isGone && hasCondition(node, "Ready");
     const taints = objectsIn(node.spec, "taints");
@@ -53,6 +53,19 @@ export class NodeLifecycleController {
     const names = (list: readonly unknown[]) => list.map((one) => stringIn(one, "key")).join();
     if (names(kept) !== names(taints)) await this.#nodes.patch(node, { spec: { taints: kept } });
     return LOOK_MS;
+  }
+
+  /**
+   * As in kube-controller-manager, any change of `renewTime` is a heartbeat, and its value is not compared
+   * with the clock: a restore or a reset brings old Leases back, and tests set the date.
+   */
+  #silenceMs(node: KubernetesObject): number {
+    const lease = this.#leases.find(`kube-node-lease/${node.metadata.name}`);
+    const renewTime = stringIn(lease?.spec, "renewTime");
+    const last = this.#heartbeats.get(keyOf(node));
+    if (last?.renewTime === renewTime) return performance.now() - last.seenMs;
+    this.#heartbeats.set(keyOf(node), { renewTime, seenMs: performance.now() });
+    return 0;
   }
 
   async #giveUp(node: KubernetesObject): Promise<void> {
