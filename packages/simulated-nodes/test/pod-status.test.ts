@@ -88,3 +88,16 @@ test("times stay as they were told, however old the pod is that a watch shows", 
   const told = podStatus(unwritten, [], place, 0);
   t.deepEqual(podStatus(withWrittenTimes(unwritten, told), [], place, 5_000), told);
 });
+
+test("init containers end; sidecars run on, count towards readiness and never fail the pod", (t) => {
+  const initContainers = [{ name: "migrate" }, { name: "init", restartPolicy: "Always" }];
+  for (const restartPolicy of ["Always", "Never"]) {
+    const one = pod(restartPolicy, { spec: { restartPolicy, initContainers } });
+    t.is(containerScript(one, "migrate").runForMs, 1000);
+    t.is(containerScript(one, "init").runForMs, undefined);
+    const records = [record(ended(137), "init"), record(RUNNING, "main", true)];
+    const status = podStatus(one, records, { hostIp: "10.0.0.1", podIp: "10.0.0.2" }, 0);
+    t.is(status["phase"], "Running");
+    t.like(objectsIn(status, "conditions")[3], { type: "Ready", status: "False" });
+  }
+});

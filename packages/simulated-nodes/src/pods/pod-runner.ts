@@ -202,6 +202,7 @@ export class PodRunner {
     for (const container of this.#of("init")) {
       if (isSidecar(this.#pod, container.record.name)) {
         sidecars.push(this.#keepRunning(container));
+        while (!this.#isStopping && container.run === undefined) await this.#timer.wait(undefined);
         continue;
       }
       const { state } = container.record;
@@ -278,6 +279,7 @@ export class PodRunner {
     container.run = run;
     if (this.#isStopping) run.stop(this.#graceMs);
     record.state = { is: "running", startedMs };
+    this.#timer.wake();
     this.#events.write(this.#pod, "Normal", "Started", `Container started: ${name}`);
     void this.#status.write();
     const readiness = this.#trackReadiness(container, run, startedMs);

@@ -4,6 +4,7 @@
  *   node.quorate/exit-code: "1"          node.quorate/exit-code.web: "1"
  */
 import { isTrueIn, type KubernetesObject, objectsIn, parseDuration, stringIn } from "@quorate/object";
+import { isSidecar } from "./pod-status.ts";
 
 /** The prefix of these annotations. */
 const SCRIPT_PREFIX = "node.quorate/";
@@ -25,7 +26,7 @@ export interface ContainerScript {
   readonly log: string;
 }
 
-/** The default run time of containers in Jobs and other pods that run to completion. */
+/** The default run time of init containers, and of containers in pods that run to completion. */
 const SHORT_RUN_MS = 1_000;
 
 /** An unparsable value counts as absent. */
@@ -41,7 +42,10 @@ export function containerScript(pod: KubernetesObject, container: string): Conta
   const reads = objectsIn(pod.spec, "containers").some(
     (one) => stringIn(one, "name") === container && isTrueIn(one, "stdin"),
   );
-  const endsByItself = !reads && (stringIn(pod.spec, "restartPolicy") || "Always") !== "Always";
+  const isInit = objectsIn(pod.spec, "initContainers").some((one) => stringIn(one, "name") === container);
+  const endsByItself = isInit
+    ? !isSidecar(pod, container)
+    : !reads && (stringIn(pod.spec, "restartPolicy") || "Always") !== "Always";
   return {
     startAfterMs: time("start-after") ?? 0,
     readyAfterMs: annotation("ready-after") === "never" ? undefined : (time("ready-after") ?? 0),

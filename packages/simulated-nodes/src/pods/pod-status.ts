@@ -19,11 +19,11 @@ export function phaseOf(pod: KubernetesObject, records: readonly ContainerRecord
   const policy = stringIn(pod.spec, "restartPolicy") || "Always";
   const of = (kind: ContainerKind) => records.filter((record) => record.kind === kind);
   const failedInit = of("init").some(
-    ({ state }) => state.is === "terminated" && state.exitCode !== 0 && policy === "Never",
+    ({ name, state }) =>
+      state.is === "terminated" && state.exitCode !== 0 && policy === "Never" && !isSidecar(pod, name),
   );
   if (failedInit) return "Failed";
   const main = of("main");
-  const isFresh = ({ state, last }: ContainerRecord) => state.is === "waiting" && last === undefined;
   if (!areInitialized(pod, records) || main.some(isFresh)) return "Pending";
   const ended = main.map(({ state }) => (state.is === "terminated" ? state.exitCode : undefined));
   if (policy === "Always" && pod.metadata.deletionTimestamp === undefined) return "Running";
@@ -32,13 +32,18 @@ export function phaseOf(pod: KubernetesObject, records: readonly ContainerRecord
   return policy === "OnFailure" && pod.metadata.deletionTimestamp === undefined ? "Running" : "Failed";
 }
 
-/** Whether all init containers have succeeded or are running as sidecars. */
+/** Whether the container has never started. */
+function isFresh({ state, last }: ContainerRecord): boolean {
+  return state.is === "waiting" && last === undefined;
+}
+
+/** Whether all init containers have succeeded and all sidecars have started; a later exit changes nothing. */
 function areInitialized(pod: KubernetesObject, records: readonly ContainerRecord[]): boolean {
   return records.every(
-    ({ kind, name, state }) =>
-      kind !== "init" ||
-      (state.is === "terminated" && state.exitCode === 0) ||
-      (state.is === "running" && isSidecar(pod, name)),
+    (record) =>
+      record.kind !== "init" ||
+      (record.state.is === "terminated" && record.state.exitCode === 0) ||
+      (isSidecar(pod, record.name) && !isFresh(record)),
   );
 }
 
@@ -58,7 +63,9 @@ export function podStatus(
 ): JsonObject {
   const phase = phaseOf(pod, records);
   const isOver = phase === "Succeeded" || phase === "Failed";
-  const unready = records.filter(({ kind, isReady }) => kind === "main" && !isReady).map(({ name }) => name);
+  const unready = records
+    .filter(({ kind, name, isReady }) => (kind === "main" || isSidecar(pod, name)) && !isReady)
+    .map(({ name }) => name);
   const why = isOver
     ? { reason: phase === "Succeeded" ? "PodCompleted" : "PodFailed" }
     : { reason: "ContainersNotReady", message: `containers with unready status: [${unready.join(" ")}]` };
