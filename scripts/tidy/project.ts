@@ -108,7 +108,7 @@ export function readProject(): Project {
     .filter((path) => TEXT.test(path))
     .map((path) => ({ path, text: readFileSync(join(ROOT, path), "utf8") }));
   const sources = texts
-    .filter(({ path }) => /\.(ts|mjs)$/.test(path) && !/\/(generated|fixtures)\//.test(path))
+    .filter(({ path }) => /\.(ts|mjs)$/.test(path) && !/(?<!cases)\/(generated|fixtures)\//.test(path))
     .map(parseSource);
   const packages = texts
     .filter(({ path }) => /(^|\/)package\.json$/.test(path) && !/\/(fixtures)\//.test(path))

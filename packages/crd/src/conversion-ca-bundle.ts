@@ -27,6 +27,7 @@ export function bundleErrors(crd: KubernetesObject, current: KubernetesObject | 
   const isEstablished = objectsIn(current?.status, "conditions").some(
     ({ type, status }) => type === "Established" && status === "True",
   );
+  if (objectIn(crd.spec, "conversion").strategy !== "Webhook") return [];
   if (!current || !isEstablished || hasUsableBundle(crd) || !hasUsableBundle(current)) return [];
   const text = "unable to load root certificates: unable to parse bytes as PEM block";
   return [invalid(FIELD, bundleOf(crd.spec), text)];

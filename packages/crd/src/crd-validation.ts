@@ -245,7 +245,15 @@ class CrdSpecValidator {
 
   #selectable(version: JsonObject, schema: SchemaProps | undefined, path: string): void {
     const fields = objectsIn(version, "selectableFields");
-    if (schema === undefined || fields.length === 0) return;
+    if (fields.length === 0) return;
+    if (schema === undefined) {
+      const text =
+        path === "spec.selectableFields"
+          ? "may only be set when validations.schema is included"
+          : "may only be set when `version.schema.openAPIV3Schema` is not included";
+      this.#errors.push(invalid(path, "", text));
+      return;
+    }
     const seen = new Set<string>();
     fields.forEach((one, i) => {
       const field = `${path}[${i}].jsonPath`;

@@ -58,6 +58,8 @@ export function semanticEqual(a: unknown, b: unknown, field = ""): boolean {
 /** The field name by which to compare the member `key` of `holder`, which is the value of `field`. */
 function memberField(holder: JsonObject, field: string, key: string): string {
   if (STRUCT_MAPS.has(field)) return "";
+  // The capacity that a device request asks for is a struct, not a map.
+  if (key === "capacity" && "deviceClassName" in holder) return "";
   if (typeof holder[key] !== "string") return key;
   if (QUANTITY_MAPS.has(field)) return "quantity";
   // The selector of a Service is a map of labels; other selectors are structs without quantities.

@@ -2,7 +2,7 @@
  * How admission plugins read other objects: from the cache, and from the store on a miss (the cache may lag
  * by a moment). A missing object is `undefined`, never an error.
  */
-import { type KubernetesObject, StatusError } from "@quorate/object";
+import { checkPathSegment, type KubernetesObject, StatusError } from "@quorate/object";
 import type { CachedObjects, ObjectStores } from "./resource-store.ts";
 import type { StoredObject } from "./stored-object.ts";
 
@@ -28,6 +28,7 @@ export class ObjectLookup {
     namespace: string,
     name: string,
   ): Promise<StoredObject | undefined> {
+    if (isImpossible(name)) return undefined;
     return (
       (await this.findCached(group, resource, namespace, name)) ??
       (await absentToUndefined(this.#stores.store(group, resource).get(namespace, name)))
@@ -41,6 +42,7 @@ export class ObjectLookup {
     namespace: string,
     name: string,
   ): Promise<StoredObject | undefined> {
+    if (isImpossible(name)) return Promise.resolve(undefined);
     return absentToUndefined(this.#stores.store(group, resource).get(namespace, name, FROM_CACHE));
   }
 
@@ -54,6 +56,11 @@ export class ObjectLookup {
     const { items } = await this.#stores.store(group, resource).list({ namespace, resourceVersion: "0" });
     return items;
   }
+}
+
+/** Names come from fields that are not validated yet; a store would reject such a one with a 400. */
+function isImpossible(name: string): boolean {
+  return name === "" || checkPathSegment(name).length > 0;
 }
 
 async function absentToUndefined(found: Promise<StoredObject>): Promise<StoredObject | undefined> {

@@ -93,7 +93,8 @@ function scrubberOf(step: Step): (value: unknown) => unknown {
   const prefix = valueAt(step.body, "metadata.generateName");
   const escaped = typeof prefix === "string" && prefix.slice(0, 58).replace(/[^\w]/g, "\\$&");
   const generatedName = escaped && new RegExp(`(${escaped})[b-df-hj-np-tv-xz24-9]{5}(?![a-z0-9])`, "g");
-  const text = (one: string) => scrubText(generatedName ? one.replace(generatedName, "$1<random>") : one);
+  const text = (one: string) =>
+    generatedName ? scrubText(one).replace(generatedName, "$1<random>") : scrubText(one);
   const scrub = (value: unknown): unknown => {
     if (typeof value === "string") return text(value);
     if (Array.isArray(value)) return value.map(scrub);

@@ -125,7 +125,9 @@ export class Player {
     const body = step.changes ? changed(await this.#stored(step.object!), step.changes) : step.body;
     if (body === undefined) return {};
     const text = await this.#fill(typeof body === "string" ? body : stringifyExact(body), step);
-    if (!step.protobuf || step.contentType || !isFields(body) || body.kind === undefined) {
+    // A Status stands in for a stored object whose set-up has failed.
+    const isObject = isFields(body) && body.kind !== undefined && body.kind !== "Status";
+    if (!step.protobuf || step.contentType || !isObject) {
       return { bytes: Buffer.from(text), type: step.contentType ?? "application/json" };
     }
     const kind = { ...parseApiVersion(String(body.apiVersion))!, kind: String(body.kind) };

@@ -4,7 +4,6 @@
  */
 import { type Changes, changed } from "./changes.ts";
 import { type Fields, isFields, stringifyExact } from "./exact-json.ts";
-import type { Script } from "./script.ts";
 import type { RequestOptions, Step } from "./step.ts";
 
 /** The options of a case. */
@@ -18,6 +17,16 @@ export interface CaseOptions extends RequestOptions {
   /** Of a patch or an apply. */
   readonly manager?: string;
   readonly force?: boolean;
+}
+
+/** What a subject needs from the script that it writes to; `script.ts` documents it. */
+interface Script {
+  readonly steps: Step[];
+  collectionOf(object: Fields): string;
+  pathOf(object: Fields): string;
+  store(body: Fields, status: Changes | undefined): void;
+  written(path: string): void;
+  remove(path: string): void;
 }
 
 interface SubjectState {

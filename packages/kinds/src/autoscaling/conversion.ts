@@ -120,6 +120,14 @@ export function dropRoundTripAnnotations({ apiVersion, metadata }: v2.Horizontal
   if (Object.keys(metadata.annotations).length === 0) delete metadata.annotations;
 }
 
+/** Compat: kube-apiserver converts before it tracks fields, so a v1 writer owns the default target. */
+export function settleAutoscaler(autoscaler: v2.HorizontalPodAutoscaler): void {
+  dropRoundTripAnnotations(autoscaler);
+  if (autoscaler.apiVersion !== "autoscaling/v1" || autoscaler.metadata.annotations?.[METRICS]) return;
+  const { spec } = autoscaler as Pick<v1.HorizontalPodAutoscaler, "spec">;
+  spec.targetCPUUtilizationPercentage ??= cpuMetric().resource?.target.averageUtilization;
+}
+
 function withoutRoundTrip(metadata: ObjectMeta): Record<string, string> {
   const annotations = { ...metadata.annotations };
   for (const key of ROUND_TRIP) delete annotations[key];

@@ -2,7 +2,7 @@
 import { semanticEqual } from "@quorate/object";
 import type { KindRules } from "@quorate/schema";
 import type { HorizontalPodAutoscaler } from "@quorate/schema/api/autoscaling/v2";
-import { dropRoundTripAnnotations } from "./conversion.ts";
+import { dropRoundTripAnnotations, settleAutoscaler } from "./conversion.ts";
 import { fillBehavior } from "./defaults.ts";
 
 /**
@@ -17,7 +17,7 @@ function normalize(autoscaler: HorizontalPodAutoscaler): void {
 
 /** The generation follows the spec only under the gate HPAGeneration. */
 export const autoscalerStrategy: KindRules<HorizontalPodAutoscaler> = {
-  settle: dropRoundTripAnnotations,
+  settle: settleAutoscaler,
   prepareCreate(autoscaler, { gates }) {
     normalize(autoscaler);
     if (gates.isEnabled("HPAGeneration")) autoscaler.metadata.generation = 1;

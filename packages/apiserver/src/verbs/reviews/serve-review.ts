@@ -5,6 +5,15 @@ import { PLAIN_OFFER } from "../../response/media-type.ts";
 import { admissionRequest, mutate, type WriteKind } from "../admit.ts";
 import { readSent } from "../read-sent.ts";
 
+/** As on any create, clients can't set these. */
+const SYSTEM_METADATA = [
+  "uid",
+  "creationTimestamp",
+  "deletionTimestamp",
+  "deletionGracePeriodSeconds",
+  "selfLink",
+] as const;
+
 /** `fill` sets the review's status, or throws if the review is invalid. */
 export async function serveReview(
   request: ResourceRequest,
@@ -14,6 +23,7 @@ export async function serveReview(
   const media = api.representation.negotiate(exchange, PLAIN_OFFER);
   const { object: review, options } = await readSent(request, kind, "CreateOptions");
   bindNamespace(review, request.namespace);
+  for (const key of SYSTEM_METADATA) delete review.metadata[key];
   const now = formatTime(api.clock.wallMs());
   await request.fields.update(undefined, review, { manager: request.managerOf(options), now });
   const write: WriteKind = { operation: "CREATE", dryRun: options.dryRun, options: options.given };
