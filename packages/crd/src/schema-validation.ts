@@ -65,6 +65,9 @@ function check(schema: SchemaProps, path: string, place: Place, errors: FieldErr
       visit(one, `.${key}[${i}]`);
     });
   }
+  for (const name in schema.definitions) {
+    visit(schema.definitions[name] as SchemaProps, `.definitions[${name}]`);
+  }
   visit(itemsOf(schema), ".items");
   checkLists(schema, path, errors);
   schema["x-kubernetes-validations"]?.forEach((rule, i) => {
