@@ -1,3 +1,4 @@
+/** Pods with all feature gates on. */
 import { cases, long } from "../../src/cases.ts";
 import { container, containersWith, POD, sized, TEMPLATE, volumesOf } from "./base.ts";
 

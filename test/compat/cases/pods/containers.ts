@@ -1,3 +1,4 @@
+/** The containers of pods. */
 import { cases, long, times } from "../../src/cases.ts";
 import { container, containersWith, POD, sized, TEMPLATE } from "./base.ts";
 

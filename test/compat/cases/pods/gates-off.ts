@@ -1,3 +1,4 @@
+/** Pods with their feature gates off. */
 import { cases } from "../../src/cases.ts";
 import { container, POD, sized } from "./base.ts";
 

@@ -1,3 +1,4 @@
+/** The scheduling fields of pods. */
 import { cases, long, times } from "../../src/cases.ts";
 import { container, POD, PREFERRED, REQUIRED, TEMPLATE } from "./base.ts";
 

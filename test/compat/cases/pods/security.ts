@@ -1,3 +1,4 @@
+/** The security settings of pods. */
 import { cases, long } from "../../src/cases.ts";
 import { container, containersWith, MIRROR, POD, TEMPLATE } from "./base.ts";
 

@@ -1,3 +1,4 @@
+/** The status of pods. */
 import { cases, long } from "../../src/cases.ts";
 import { container, POD } from "./base.ts";
 

@@ -1,3 +1,4 @@
+/** The subresources of pods. */
 import { cases, times } from "../../src/cases.ts";
 import { container, POD } from "./base.ts";
 

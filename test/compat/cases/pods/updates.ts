@@ -1,3 +1,4 @@
+/** Updates of pods. */
 import { cases } from "../../src/cases.ts";
 import { container, MIRROR, POD, PREFERRED, REQUIRED, sized } from "./base.ts";
 

@@ -1,3 +1,4 @@
+/** The volumes of pods. */
 import { cases, long } from "../../src/cases.ts";
 import { POD, TEMPLATE, volumesOf } from "./base.ts";
 
