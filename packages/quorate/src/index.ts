@@ -21,6 +21,7 @@ export type { FaultKind, FaultOrder } from "@quorate/testing/fault-order";
 export type { GivenFault, TracedFault } from "@quorate/testing/fault-trace";
 export type { Faults } from "@quorate/testing/faults";
 export type { Chart, Manifest } from "@quorate/testing/manifests";
+export type { ObjectInput, Stored, StoredMetadata, StoredObject } from "@quorate/testing/object-types";
 export type { FaultOptions, Webhooks } from "@quorate/testing/plane";
 export {
   ApiError,

@@ -85,6 +85,26 @@ test("settled means that the garbage is gone and namespaces have what belongs to
   t.is(await client.find({ apiVersion: "v1", kind: "Namespace", name: "new" }), undefined);
 });
 
+test("the client takes objects whose fields are optional, and whole objects as references", async (t) => {
+  interface Model {
+    apiVersion?: string;
+    kind?: string;
+    metadata?: { name?: string; namespace?: string; creationTimestamp?: Date };
+    data?: Record<string, string>;
+  }
+  const map: Model = { ...CONFIG_MAP, metadata: { name: "a", namespace: "kube-system" } };
+  const mutate = (one: Model) => Object.assign(one, { data: { k: "v" } });
+  await using plane = await startControlPlane({ webhooks: { resources: ["configmaps"], mutate } });
+  const { client } = plane;
+  const uid: string = (await client.create(map)).metadata.uid;
+  t.is((await client.get(map)).metadata.uid, uid);
+  t.is((await client.find<Model>(map))?.data?.["k"], "v");
+  await client.delete(map);
+  t.is(await client.find(map), undefined);
+  await t.throwsAsync(client.find(CONFIG_MAP), { message: /needs name or metadata.name/ });
+  await t.throwsAsync(client.create({ metadata: { name: "a" } }), { message: /needs apiVersion and kind/ });
+});
+
 test("what can't be read is rejected by its name, and leaves nothing running", async (t) => {
   await t.throwsAsync(startControlPlane({ objects: "/no/such/file.yaml" }), {
     message: /^\/no\/such\/file\.yaml: ENOENT/,

@@ -8,7 +8,7 @@ import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { CodedError } from "@quorate/base";
 import { objectIn, objectJson, objectsIn, parseJson, stringIn } from "@quorate/object";
-import { readManifests } from "./manifests.ts";
+import { type Manifest, readManifests } from "./manifests.ts";
 import { type ControlPlane, WEBHOOK_PORT, type Webhooks } from "./plane.ts";
 import type { PlainObject } from "./plane-client.ts";
 import { responseOf, type TestWebhook, type WebhookPhase, type WebhookRequest } from "./test-webhook.ts";
@@ -35,7 +35,9 @@ export async function addWebhooks(plane: ControlPlane, given: Webhooks, place: W
   };
   for (const one of [given].flat()) {
     const isManifest = typeof one === "string" || "kind" in one || "chart" in one;
-    const objects = isManifest ? await readManifests(one) : await serve(plane, one, atStop);
+    const objects = isManifest
+      ? await readManifests(one as Manifest)
+      : await serve(plane, one as TestWebhook, atStop);
     const configurations = objects.filter(({ kind }) => Object.values(KINDS).includes(kind));
     if (configurations.length === 0)
       fail(`${typeof one === "string" ? one : "an object"} has no ${KINDS.mutate} or ${KINDS.validate}`);

@@ -2,6 +2,7 @@
 import { messageOf, textOfFile } from "@quorate/base";
 import { fieldOf } from "@quorate/object";
 import { rejectManifest as fail, manifestFiles } from "./manifest-files.ts";
+import type { ObjectInput } from "./object-types.ts";
 import type { PlainObject } from "./plane-client.ts";
 
 /** A Helm chart with values beside its own. */
@@ -12,7 +13,7 @@ export interface Chart {
 }
 
 /** A file, a folder with all below it, an http(s) URL, a chart by any of these, or an object. */
-export type Manifest = string | PlainObject | Chart;
+export type Manifest = string | PlainObject | ObjectInput | Chart;
 
 const CRD_KIND = "CustomResourceDefinition";
 /** Kustomize's own files, which are skipped. */

@@ -7,6 +7,7 @@ import { ApiClient } from "@quorate/client/api-client";
 import { ApiError } from "@quorate/client/api-error";
 import type { CertificateFiles } from "@quorate/cluster-pki/certificate-request";
 import { parseJson } from "@quorate/object";
+import type { ObjectInput, Stored, StoredObject } from "./object-types.ts";
 import { type ObjectEvent, watchEvents } from "./watch-events.ts";
 
 export { ApiError };
@@ -76,41 +77,55 @@ export class PlaneClient {
     this.#client = new ApiClient({ url, ca: authority, cert, key }, { headers, timeoutMs: 0, backoffMs: [] });
   }
 
-  create<T extends PlainObject>(object: T): Promise<T> {
+  create<T extends ObjectInput = PlainObject>(object: T): Promise<Stored<T>> {
     return this.#write("POST", object, false);
   }
 
   /** Replaces the object; a resourceVersion in it is a precondition. */
-  replace<T extends PlainObject>(object: T): Promise<T> {
+  replace<T extends ObjectInput = PlainObject>(object: T): Promise<Stored<T>> {
     return this.#write("PUT", object, true);
   }
 
   /** Server-side apply. */
-  apply<T extends PlainObject>(object: T, options: { manager?: string; force?: boolean } = {}): Promise<T> {
+  apply<T extends ObjectInput = PlainObject>(
+    object: T,
+    options: { manager?: string; force?: boolean } = {},
+  ): Promise<Stored<T>> {
     const { manager = "test", force = false } = options;
     const query = `?fieldManager=${encodeURIComponent(manager)}&force=${force}`;
     return this.#write("PATCH", object, true, query, APPLY_TYPE);
   }
 
   /** A merge patch of the object, or of its `subresource`. */
-  async patch<T extends PlainObject>(of: ObjectReference, change: object, subresource = ""): Promise<T> {
+  async patch<T extends ObjectInput = StoredObject>(
+    of: ObjectReference | ObjectInput,
+    change: object,
+    subresource = "",
+  ): Promise<T> {
     const path = `${await this.#pathOf(of)}${subresource && `/${subresource}`}`;
     return (await this.request("PATCH", path, change, MERGE_TYPE)) as T;
   }
 
-  async get<T extends PlainObject>(of: ObjectReference): Promise<T> {
-    return (await this.request("GET", `${await this.#pathOf(of)}${queryOf({ asOf: of.asOf })}`)) as T;
+  async get<T extends ObjectInput = StoredObject>(of: ObjectReference | ObjectInput): Promise<T> {
+    const query = queryOf({ asOf: (of as ObjectReference).asOf });
+    return (await this.request("GET", `${await this.#pathOf(of)}${query}`)) as T;
   }
 
   /** As `get`; undefined where there is none. */
-  async find<T extends PlainObject>(of: ObjectReference): Promise<T | undefined> {
+  async find<T extends ObjectInput = StoredObject>(
+    of: ObjectReference | ObjectInput,
+  ): Promise<T | undefined> {
     return this.get<T>(of).catch((error: unknown) => {
       if (error instanceof ApiError && error.code === 404) return undefined;
       throw error;
     });
   }
 
-  async list<T extends PlainObject>(apiVersion: string, kind: string, query: ListQuery = {}): Promise<T[]> {
+  async list<T extends ObjectInput = StoredObject>(
+    apiVersion: string,
+    kind: string,
+    query: ListQuery = {},
+  ): Promise<T[]> {
     const { namespace = "", labelSelector, fieldSelector, asOf } = query;
     const path = pathIn(await this.#placeOf(apiVersion, kind), namespace);
     const found = await this.request("GET", path + queryOf({ labelSelector, fieldSelector, asOf }));
@@ -118,7 +133,7 @@ export class PlaneClient {
   }
 
   /** All objects, then every change, until the loop is left or the client closed. Reconnects on failure. */
-  watch<T extends PlainObject>(
+  watch<T extends ObjectInput = StoredObject>(
     apiVersion: string,
     kind: string,
     query: Omit<ListQuery, "asOf"> = {},
@@ -133,7 +148,7 @@ export class PlaneClient {
     return watchEvents(open, () => this.#isClosed);
   }
 
-  async delete(of: ObjectReference): Promise<void> {
+  async delete(of: ObjectReference | ObjectInput): Promise<void> {
     await this.request("DELETE", await this.#pathOf(of));
   }
 
@@ -147,26 +162,31 @@ export class PlaneClient {
     this.#client.close();
   }
 
-  async #write<T extends PlainObject>(
+  async #write<T extends ObjectInput>(
     method: string,
     object: T,
     isNamed: boolean,
     query = "",
     contentType = JSON_TYPE,
-  ): Promise<T> {
-    const { apiVersion, kind, metadata } = object;
+  ): Promise<Stored<T>> {
+    const { apiVersion, kind, metadata = {} } = object as object as Partial<PlainObject>;
     const place = await this.#placeOf(apiVersion, kind);
     const path = pathIn(place, metadata.namespace ?? "default");
     const name = isNamed ? `/${encodeURIComponent(metadata.name ?? "")}` : "";
-    return (await this.request(method, `${path}${name}${query}`, object, contentType)) as T;
+    return (await this.request(method, `${path}${name}${query}`, object, contentType)) as Stored<T>;
   }
 
-  async #pathOf({ apiVersion, kind, name, namespace = "default" }: ObjectReference): Promise<string> {
+  /** Of a reference, or of a whole object. */
+  async #pathOf(of: ObjectReference | ObjectInput): Promise<string> {
+    const { apiVersion, kind, metadata, ...own } = of as Partial<PlainObject & ObjectReference>;
+    const { name, namespace = own.namespace ?? "default" } = own.name === undefined ? (metadata ?? {}) : own;
+    if (name === undefined) throw new ApiError(400, "BadRequest", `the ${kind} needs name or metadata.name`);
     return `${pathIn(await this.#placeOf(apiVersion, kind), namespace)}/${encodeURIComponent(name)}`;
   }
 
   /** CRDs are added while a test runs, so a cache miss calls discovery again. */
-  async #placeOf(apiVersion: string, kind: string): Promise<Place> {
+  async #placeOf(apiVersion: string | undefined, kind: string | undefined): Promise<Place> {
+    if (!apiVersion || !kind) throw new ApiError(400, "BadRequest", "the object needs apiVersion and kind");
     const key = `${apiVersion} ${kind}`;
     const known = this.#places.get(key);
     if (known !== undefined) return known;

@@ -1,6 +1,7 @@
 /** Admission webhooks that are functions in the test's process. */
 import { messageOf } from "@quorate/base";
 import { objectJson } from "@quorate/object";
+import type { Unchecked } from "./object-types.ts";
 import type { PlainObject } from "./plane-client.ts";
 
 /** The `request` of an AdmissionReview. */
@@ -15,7 +16,7 @@ export interface WebhookRequest {
 }
 
 /** Needs `mutate`, `validate` or both. For a DELETE they get the object being deleted. */
-export interface TestWebhook {
+export interface TestWebhook<T = Unchecked> {
   /** As kubectl names them in full: `pods`, `deployments.apps`, `widgets.example.com/status`. */
   readonly resources: readonly string[];
   /** CREATE and UPDATE where absent. */
@@ -25,9 +26,9 @@ export interface TestWebhook {
   /** `Fail` where absent. */
   readonly failurePolicy?: "Fail" | "Ignore";
   /** Mutates the object in place; throws to deny. */
-  mutate?(object: PlainObject, request: WebhookRequest): unknown;
+  mutate?(object: T, request: WebhookRequest): unknown;
   /** Denies by throwing (with the error's message) or by returning false. */
-  validate?(object: PlainObject, request: WebhookRequest): unknown;
+  validate?(object: T, request: WebhookRequest): unknown;
 }
 
 /** Which of the two functions is called. */

@@ -1,0 +1,26 @@
+/** The types of the objects that tests send and receive. */
+
+// biome-ignore lint/suspicious/noExplicitAny: without a type of its own, a test reads any field unchecked.
+export type Unchecked = any;
+
+/** What can be sent, such as the models of @kubernetes/client-node, whose fields are all optional. */
+export interface ObjectInput {
+  readonly apiVersion?: string | undefined;
+  readonly kind?: string | undefined;
+  readonly metadata?: object | undefined;
+}
+
+/** The metadata of an object that the API server has stored. */
+export interface StoredMetadata {
+  name: string;
+  namespace?: string;
+  uid: string;
+  resourceVersion: string;
+  [field: string]: Unchecked;
+}
+
+/** A `T` as a write returns it. */
+export type Stored<T> = T & { apiVersion: string; kind: string; metadata: StoredMetadata };
+
+/** What a read returns unless the test names a type. */
+export type StoredObject = Stored<{ [field: string]: Unchecked }>;
