@@ -16,7 +16,13 @@ function configMap(labels: Record<string, string> = {}, namespace = "default"): 
 function autoscaler(version: string): KubernetesObject {
   const spec = { maxReplicas: 3, scaleTargetRef: { kind: "Deployment", name: "x" } };
   const metadata = { name: "h" };
-  return { kind: "HorizontalPodAutoscaler", apiVersion: `autoscaling/${version}`, metadata, spec };
+  return {
+    kind: "HorizontalPodAutoscaler",
+    apiVersion: `autoscaling/${version}`,
+    metadata,
+    spec,
+    status: {},
+  };
 }
 
 test(

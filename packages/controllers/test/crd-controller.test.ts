@@ -112,7 +112,9 @@ test("a CRD whose webhook has no readable CA waits until it has one", async (t) 
     });
   await change("");
   await plane.until(at, established);
-  await t.throwsAsync(change(clientConfig.caBundle), { message: /caBundle.*at least one certificate/ });
+  await t.throwsAsync(change(clientConfig.caBundle), {
+    message: /caBundle.*unable to load root certificates/,
+  });
 });
 
 test("a CRD goes after its last instance, and takes no new ones meanwhile", async (t) => {

@@ -42,7 +42,9 @@ export function foreignReader(schema: SchemaRegistry, resource: ResourceTable): 
   const read = (value: Uint8Array): Buffer => {
     const object = crdFromV1beta1(decode(value));
     if (isCustom) return encodeStored(inStoredOrder(object));
-    const own = convert(schema, object as unknown as JsonObject, resource.storage);
+    const converted = convert(schema, object as unknown as JsonObject, resource.storage);
+    // JSON written by hand may lack structs that Go always writes, and that the rules rely on.
+    const own = isProtobuf(value) ? converted : schema.kindOf(gvk).check(converted).object;
     const now = object.metadata.creationTimestamp ?? "";
     applyDefaults(schema.typeOf(gvk), own, (ref) => schema.resolve(ref), { now, gates: schema.gates });
     nameClaimTemplates(own as unknown as KubernetesObject);

@@ -5,7 +5,7 @@
 
 import type { Authorizer, UserInfo } from "@quorate/auth";
 import { SystemClock, seededRandom } from "@quorate/base";
-import { applyDefaults, builtinSchema } from "@quorate/kinds";
+import { builtinSchema } from "@quorate/kinds";
 import { LocalKv } from "@quorate/mvcc";
 import type { KubernetesObject } from "@quorate/object";
 import { type ObjectStores, openObjectStores } from "@quorate/registry";
@@ -74,12 +74,9 @@ export async function openFixture(options: FixtureOptions = {}): Promise<Admissi
     add: async (object) => {
       const table = resourceOf(object);
       const { group, resource, namespaced } = table;
-      const copy = structuredClone(object);
-      const resolve = (ref: string) => schema.resolve(ref);
-      applyDefaults(schema.typeOf(table), copy as never, resolve, {
-        now: "2026-01-01T00:00:00Z",
-        gates: schema.gates,
-      });
+      const kind = schema.kindOf(table);
+      const copy = kind.check(structuredClone(object)).object as unknown as KubernetesObject;
+      kind.applyDefaults(copy as never, { now: "2026-01-01T00:00:00Z" });
       const namespace = namespaced ? (object.metadata.namespace ?? "default") : "";
       const context = { subresource: "", now: "2026-01-01T00:00:00Z", userName: "", userGroups: [] } as const;
       const stored = await stores

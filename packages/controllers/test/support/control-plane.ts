@@ -1,8 +1,8 @@
 /** Object stores on an in-memory Kv: what a controller sees of a member, without the member. */
 import { SystemClock, systemRandom } from "@quorate/base";
-import { applyDefaults, builtinSchema } from "@quorate/kinds";
+import { builtinSchema } from "@quorate/kinds";
 import { LocalKv } from "@quorate/mvcc";
-import { formatTime, type JsonObject, type KubernetesObject } from "@quorate/object";
+import { formatTime, type KubernetesObject } from "@quorate/object";
 import {
   type ObjectStores,
   openObjectStores,
@@ -65,12 +65,11 @@ export async function controlPlane(t: TestScope): Promise<ControlPlane> {
     find,
     create: (group, resource, object) => {
       const { version } = store(group, resource).resource.storage;
-      const type = schema.typeOf({ group, version, kind: object.kind });
-      applyDefaults(type, object as unknown as JsonObject, (ref) => schema.resolve(ref), {
-        gates: schema.gates,
-        now: formatTime(clock.wallMs()),
-      });
-      return store(group, resource).create(object, serverContext(clock, object.metadata.namespace ?? ""));
+      const kind = schema.kindOf({ group, version, kind: object.kind });
+      const decoded = kind.check(object).object;
+      kind.applyDefaults(decoded, { now: formatTime(clock.wallMs()) });
+      const context = serverContext(clock, object.metadata.namespace ?? "");
+      return store(group, resource).create(decoded as unknown as KubernetesObject, context);
     },
     until: (at, holds) => untilObject(store(at[0], at[1]), at[2], at[3], holds),
   };

@@ -2,7 +2,7 @@
  * Reads FlowSchemas and priority levels from files, validates them as the API does, and merges them with the
  * cluster's.
  */
-import { CodedError } from "@quorate/base";
+import { CodedError, messageOf } from "@quorate/base";
 import { type FlowConfiguration, readFlowSchema, readPriorityLevel } from "@quorate/flow";
 import { builtinSchema } from "@quorate/kinds";
 import { type JsonObject, type KubernetesObject, textOf } from "@quorate/object";
@@ -31,8 +31,14 @@ export async function readFlowObjects(files: readonly string[]): Promise<readonl
       if (!KINDS.has(kind) || apiVersion !== `${GROUP}/v1`) {
         fail(`--config ${file}: ${apiVersion} ${kind} is neither a FlowSchema nor a level of ${GROUP}/v1`);
       }
-      const at = { group: GROUP, version: "v1", kind };
-      schema.kindOf(at).applyDefaults(given as unknown as JsonObject, { now });
+      const served = schema.kindOf({ group: GROUP, version: "v1", kind });
+      let object: KubernetesObject;
+      try {
+        object = served.check(given).object as unknown as KubernetesObject;
+      } catch (error) {
+        fail(`--config ${file}: ${kind} ${metadata.name}: ${messageOf(error)}`);
+      }
+      served.applyDefaults(object as unknown as JsonObject, { now });
       const context = {
         namespace: "",
         subresource: "",
@@ -42,11 +48,11 @@ export async function readFlowObjects(files: readonly string[]): Promise<readonl
         dryRun: true,
         gates: schema.gates,
       } as const;
-      const findings = schema.kindOf(at).strategy.validateCreate(given, context);
+      const findings = served.strategy.validateCreate(object, context);
       if (findings.length > 0) {
         fail(`--config ${file}: ${kind} ${metadata.name}: ${findings.map(textOf).join("; ")}`);
       }
-      out.push(given);
+      out.push(object);
     }
   }
   return out;
