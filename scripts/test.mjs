@@ -29,6 +29,7 @@ const ENVIRONMENT = {
   // Every test file is a process, which would strip the types of the same hundreds of files again.
   NODE_COMPILE_CACHE: join(ROOT, "node_modules", ".cache", "quorate-compiled"),
   NODE_OPTIONS: `${process.env["NODE_OPTIONS"] ?? ""} --import=${new URL("resolve-sources.mjs", import.meta.url)}`,
+  ...(flags.reference && { TEST_ALL: "1" }),
   TURBO_TELEMETRY_DISABLED: "1",
   TURBO_NO_UPDATE_NOTIFIER: "1",
   DO_NOT_TRACK: "1",

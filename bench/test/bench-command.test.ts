@@ -15,10 +15,19 @@ interface Results {
   readonly skipped: Skipped[];
 }
 
-test("--smoke runs every workload and experiment and leaves JSON, a table and plots", async (t) => {
+/** Experiments that start servers of their own take two minutes together: `npm run test:reference` runs them. */
+const IN_PROCESS = ["test-planes", "expressions", "libraries"];
+const chosen = experiments
+  .filter(
+    ({ name, needsReference }) => !needsReference && (process.env["TEST_ALL"] || IN_PROCESS.includes(name)),
+  )
+  .map(({ name }) => name);
+
+test("--smoke runs every workload and the experiments, and leaves JSON, a table and plots", async (t) => {
   const out = await mkdtemp(join(tmpdir(), "quorate-bench-test-"));
   t.teardown(() => rm(out, { recursive: true, force: true }));
-  const end = await runCommand("main.ts", ["--smoke", "--out", out]);
+  const only = [...workloads.map(({ name }) => name), ...chosen].join();
+  const end = await runCommand("main.ts", ["--smoke", "--only", only, "--out", out]);
   t.is(end.code, 0, end.stdout.slice(-3_000) + end.stderr.slice(-1_000));
   const { measurements, findings, skipped } = JSON.parse(
     await readFile(join(out, "bench.json"), "utf8"),
@@ -30,10 +39,7 @@ test("--smoke runs every workload and experiment and leaves JSON, a table and pl
   const unsupported = skipped.length;
   const seen = new Set(measurements.map(({ workload }) => workload));
   t.is(seen.size + unsupported, workloads.length);
-  t.deepEqual(
-    [...new Set(findings.map(({ experiment }) => experiment))],
-    experiments.filter(({ needsReference }) => !needsReference).map(({ name }) => name),
-  );
+  t.deepEqual([...new Set(findings.map(({ experiment }) => experiment))], chosen);
   for (const measurement of measurements) {
     t.true(measurement.operations > 0 && measurement.operationsPerSecond > 0, measurement.workload);
     t.deepEqual(measurement.errors, {}, `${measurement.workload} on ${measurement.surface}`);
