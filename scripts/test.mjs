@@ -23,12 +23,13 @@ function buildReferenceServers() {
 const { values: flags } = parseArgs({ options: { reference: { type: "boolean" } } });
 const REFERENCES = flags.reference ? [buildReferenceServers()] : [];
 const BIN = join(ROOT, "node_modules", ".bin");
+const RESOLVE_SOURCES = new URL("resolve-sources.mjs", import.meta.url);
 const ENVIRONMENT = {
   ...process.env,
   PATH: [dirname(PROJECT_NODE), BIN, ...REFERENCES, process.env["PATH"]].join(delimiter),
   // Every test file is a process, which would strip the types of the same hundreds of files again.
   NODE_COMPILE_CACHE: join(ROOT, "node_modules", ".cache", "quorate-compiled"),
-  NODE_OPTIONS: `${process.env["NODE_OPTIONS"] ?? ""} --import=${new URL("resolve-sources.mjs", import.meta.url)}`,
+  NODE_OPTIONS: `${process.env["NODE_OPTIONS"] ?? ""} --import=${RESOLVE_SOURCES}`,
   ...(flags.reference && { TEST_ALL: "1" }),
   TURBO_TELEMETRY_DISABLED: "1",
   TURBO_NO_UPDATE_NOTIFIER: "1",

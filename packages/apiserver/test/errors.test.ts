@@ -155,7 +155,7 @@ test("bad options name the option", async (t) => {
   isFailure(t, await admin.post(`${CONFIG_MAPS}?dryRun=Some`, configMap("x")), 422, "Invalid");
 });
 
-test("anonymous users may ask for health and version, and who shows wrong credentials for nothing", async (t) => {
+test("anonymous users get health and version; wrong credentials get nothing", async (t) => {
   const { started } = t.context;
   const ask = async (path: string, headers: Record<string, string> = {}) => {
     const stranger = new ApiClient(started.server.url, started.ca);

@@ -419,7 +419,7 @@ test("what comes of a stream is an error where its client has ended it, not wher
   t.is((await until(([type]) => type === 7))?.[3].readUInt32BE(4), constants.NGHTTP2_STREAM_CLOSED);
 });
 
-test("a request that has its response may be sent to its end, and is given back to the windows", async (t) => {
+test("a request may be sent to its end after its response, and its window is returned", async (t) => {
   const port = await serve(t, (stream) => {
     stream.listener = ignoring;
     stream.respond(head(413));

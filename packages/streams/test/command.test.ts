@@ -55,7 +55,7 @@ test("a command over SPDY has its streams and tells its exit code", async (t) =>
   await connection.closed;
 });
 
-test("the old versions of SPDY commands tell a failure in words, and unknown ones are rejected", async (t) => {
+test("old SPDY protocols report a failure as text, and unknown ones are rejected", async (t) => {
   const port = await shouting(t);
   const connection = await spdyClient(port, "v2.channel.k8s.io");
   const command = await openCommand(connection, ALL);

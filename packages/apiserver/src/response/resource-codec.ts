@@ -103,7 +103,7 @@ export class ResourceCodec {
     return stored.json.subarray(start, end);
   }
 
-  /** As `decode`, without the managed fields: they are up to half of an object, and no built-in column shows them. */
+  /** As `decode`, without the managed fields: up to half of an object, and in no built-in column. */
   decodeForPrinting(stored: StoredObject): KubernetesObject {
     if (!this.#isStorage || this.itemsNameKind) return this.decode(stored);
     return stored.decodeWithoutManagedFields();

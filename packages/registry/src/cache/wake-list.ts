@@ -1,7 +1,7 @@
 /**
- * Watchers that are caught up and wait. They are indexed by scope (all, a namespace, one object, one value of a field
- * or label), so an event only touches those that it may match. They are woken in batches: once per event loop turn, or less often if
- * there are many (see `wake-pace.ts`).
+ * Watchers that are caught up and wait. They are indexed by scope (all, a namespace, one object, one value of
+ * a field or label), so an event only touches those that it may match. They are woken in batches: once per
+ * event loop turn, or less often if there are many (see `wake-pace.ts`).
  */
 import type { Clock } from "@quorate/base";
 import type { CacheEvent } from "./cache-event.ts";
