@@ -183,7 +183,7 @@ function pluginFactories(
     DefaultIngressClass: () => new DefaultIngressClass(objects),
     DenyServiceExternalIPs: () => new DenyServiceExternalIPs(),
     PodTopologyLabels: () => new PodTopologyLabels(objects),
-    NodeDeclaredFeatureValidator: () => new NodeDeclaredFeatureValidator(objects),
+    NodeDeclaredFeatureValidator: () => new NodeDeclaredFeatureValidator(objects, gates),
     PodResizeValidator: () => new PodResizeValidator(objects),
     MutatingAdmissionPolicy: () => policies?.mutating(),
     MutatingAdmissionWebhook: () => webhooks?.mutating(),

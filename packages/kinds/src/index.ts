@@ -8,6 +8,7 @@ export { convert, isConvertible } from "./convert.ts";
 export { dropInitContainerAnnotations } from "./core/pod/annotations.ts";
 export {
   addAll,
+  containerResources,
   type Half,
   podResources,
   type Resources,

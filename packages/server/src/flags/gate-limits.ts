@@ -31,7 +31,6 @@ export const GATE_LIMITS: Readonly<Partial<Record<(typeof API_SERVER_GATES)[numb
   ConcurrentWatchObjectDecode: internal("etcd client"),
   ConsistentListFromCacheSkipTimeoutFallback: internal("watch cache"),
   CoordinatedLeaderElection: partial(true, "no controller elects a leader among LeaseCandidates"),
-  DRANodeAllocatableResources: partial(true, "ResourceSlices are not checked against their nodes' features"),
   DetectCacheInconsistency: internal("watch cache"),
   EtcdRangeStream: internal("etcd client"),
   KMSv1: fixed("only KMS v2 is supported"),

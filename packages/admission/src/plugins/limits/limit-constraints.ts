@@ -76,6 +76,7 @@ function aboveRatio(
   }
   if (limit === undefined || limit.sign === 0) return `${head}, but no limit is specified or limit is 0`;
   const ratio = Number(limit.milliValue()) / Number(request.milliValue());
-  if (ratio <= Number(bound.milliValue()) / 1000) return undefined;
+  // Compat: kube-apiserver rounds in the same way, which rejects a few ratios that equal the bound.
+  if (ratio * 1000 <= Number(bound.milliValue())) return undefined;
   return `${head}, but provided ratio is ${ratio.toFixed(6)}`;
 }

@@ -3,7 +3,7 @@
  * LimitRanges on pods and PersistentVolumeClaims.
  */
 
-import { type Half, podResources, resourcesIn } from "@quorate/kinds";
+import { containerResources, type Half, type Resources, resourcesIn } from "@quorate/kinds";
 import {
   type JsonObject,
   type KubernetesObject,
@@ -14,6 +14,7 @@ import {
   stringMapIn,
 } from "@quorate/object";
 import type { ObjectLookup } from "@quorate/registry";
+import type { PodSpec } from "@quorate/schema/api/core/v1";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
 import { deny } from "../../rejection.ts";
 import { brokenLimits, brokenRequests } from "./limit-constraints.ts";
@@ -113,7 +114,7 @@ function fillIn(container: JsonObject, items: readonly JsonObject[], what: strin
 function brokenByPod(pod: KubernetesObject, item: JsonObject): string[] {
   const type = stringIn(item, "type");
   if (type === "Pod") {
-    const requested = { requests: podResources(pod, "requests"), limits: podResources(pod, "limits") };
+    const requested = { requests: podTotal(pod, "requests"), limits: podTotal(pod, "limits") };
     return brokenLimits(item, type, requested);
   }
   if (type !== "Container") return [];
@@ -132,4 +133,14 @@ function brokenByClaim(claim: KubernetesObject, item: JsonObject): string[] {
   return type === "PersistentVolumeClaim"
     ? brokenRequests(item, type, resourcesIn(claim.spec, "requests"))
     : [];
+}
+
+/** Compat: pod-level CPU and memory replace the containers' total, but pod-level huge pages do not. */
+function podTotal(pod: KubernetesObject, half: Half): Resources {
+  const spec = pod.spec as PodSpec | undefined;
+  const total = containerResources(spec, half);
+  for (const [name, quantity] of resourcesIn(spec, half)) {
+    if (name === "cpu" || name === "memory") total.set(name, quantity);
+  }
+  return total;
 }

@@ -24,14 +24,19 @@ import { isObjectOf } from "../../target.ts";
 import { addExtendedResources } from "./extended-resource-usage.ts";
 import { QuotaCharges } from "./quota-charges.ts";
 import { isInScope } from "./quota-scopes.ts";
+import { requireKnownUsage } from "./quota-status.ts";
 import { usageOf } from "./quota-usage.ts";
 import { type LimitedResource, requireCovered } from "./resource-quota-limits.ts";
 
 const UNCOUNTED: ReadonlySet<string> = new Set([
   ...["/bindings", "/events", "events.k8s.io/events", "authorization.k8s.io/localsubjectaccessreviews"],
 ]);
-/** The kinds whose usage changes with an update. */
-const GROWING: ReadonlySet<string> = new Set(["pods", "services", "persistentvolumeclaims"]);
+/** The kinds whose usage changes with an update, and the subresources through which it does. */
+const GROWING: ReadonlyMap<string, readonly string[]> = new Map([
+  ["pods", ["", "resize"]],
+  ["services", [""]],
+  ["persistentvolumeclaims", ["", "status"]],
+]);
 /** Compat: containers must specify these resources if a quota limits them. */
 const REQUIRED = /^(requests\.|limits\.)?(cpu|memory)$/;
 /** Bound: more Services than are created during one retry. */
@@ -57,8 +62,7 @@ export class ResourceQuota implements AdmissionPlugin {
     const { group, resource: name, namespaced } = resource;
     if (!namespaced || UNCOUNTED.has(`${group}/${name}`)) return false;
     if (operation === "CREATE") return subresource === "";
-    const isResize = subresource === "resize";
-    return operation === "UPDATE" && group === "" && GROWING.has(name) && (subresource === "" || isResize);
+    return operation === "UPDATE" && group === "" && (GROWING.get(name)?.includes(subresource) ?? false);
   }
 
   validate(request: AdmissionRequest): void | Promise<void> {
@@ -84,6 +88,7 @@ export class ResourceQuota implements AdmissionPlugin {
       if (!isInScope(quota, object, isPod)) continue;
       const wanted = this.#growth(request, quota, usage, isPod);
       if (isPod) requireSpecified(request, quota, object);
+      requireKnownUsage(request, quota, usage);
       if (wanted.size > 0) charges.set(quota.metadata.name!, wanted);
     }
     if (charges.size > 0) await this.#chargeOnce(request, charges);

@@ -1,79 +1,70 @@
 /**
- * NodeDeclaredFeatureValidator: a running pod is not changed in a way that the kubelet of its node does not
- * support. Kubelets declare in their node's status which features they have.
+ * NodeDeclaredFeatureValidator: a running pod or a ResourceSlice may not need a feature that its node
+ * lacks. Kubelets declare in their node's status which features they have.
  */
 
 import { lookupTable } from "@quorate/base";
-import {
-  fieldOf,
-  type JsonObject,
-  jsonEqual,
-  type KubernetesObject,
-  objectIn,
-  objectsIn,
-  stringIn,
-  stringsIn,
-} from "@quorate/object";
+import type { FeatureGates } from "@quorate/base/feature-gates";
+import { semanticEqual } from "@quorate/object";
 import type { ObjectLookup } from "@quorate/registry";
+import type { Node, PodSpec, Volume } from "@quorate/schema/api/core/v1";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
 import { deny } from "../../rejection.ts";
-
-type Spec = JsonObject | undefined;
+import { isObjectOf } from "../../target.ts";
+import { requireNodeSupport } from "../devices/node-allocatable.ts";
 
 /** Whether a change needs the feature. */
-const NEEDS: Readonly<Record<string, (next: Spec, before: Spec) => boolean>> = lookupTable({
-  InPlacePodLevelResourcesVerticalScaling: (next, before) =>
-    !jsonEqual(fieldOf(next, "resources") ?? null, fieldOf(before, "resources") ?? null),
-  InPlacePodVerticalScalingInitContainers: (next, before) => {
-    const containers = objectsIn(next, "initContainers");
-    return objectsIn(before, "initContainers").some(
+const NEEDS: Readonly<Record<string, (next: PodSpec, before: PodSpec) => boolean>> = lookupTable({
+  InPlacePodLevelResourcesVerticalScaling: (next, before) => !semanticEqual(next.resources, before.resources),
+  InPlacePodVerticalScalingInitContainers: (next, { initContainers = [] }) =>
+    initContainers.some(
       (old, index) =>
-        stringIn(old, "restartPolicy") !== "Always" &&
-        !jsonEqual(objectIn(old, "resources"), objectIn(containers[index], "resources")),
-    );
-  },
-  InPlacePodVerticalScalingMemoryBackedVolumes: (next, before) => {
-    const volumes = objectsIn(next, "volumes");
-    return objectsIn(before, "volumes").some((old, index) => {
-      const [was, is] = [memorySize(old), memorySize(volumes[index])];
-      return was !== undefined && is !== undefined && was !== is;
-    });
-  },
+        old.restartPolicy !== "Always" &&
+        !semanticEqual(old.resources ?? {}, next.initContainers?.[index]?.resources ?? {}),
+    ),
+  InPlacePodVerticalScalingMemoryBackedVolumes: (next, { volumes = [] }) =>
+    volumes.some((old, index) => {
+      const [was, is] = [memorySize(old), memorySize(next.volumes?.[index])];
+      return was !== undefined && is !== undefined && !semanticEqual(was, is, "sizeLimit");
+    }),
 });
 
-function memorySize(volume: JsonObject | undefined): string | undefined {
-  const directory = objectIn(volume, "emptyDir");
-  return stringIn(directory, "medium") === "Memory"
-    ? stringIn(directory, "sizeLimit") || undefined
-    : undefined;
+function memorySize(volume: Volume | undefined): string | undefined {
+  return volume?.emptyDir?.medium === "Memory" ? volume.emptyDir.sizeLimit : undefined;
 }
 
-/** Checks updates and resizes of pods that have a node. */
+/** Checks updates and resizes of pods that have a node, and writes of ResourceSlices. */
 export class NodeDeclaredFeatureValidator implements AdmissionPlugin {
   readonly name = "NodeDeclaredFeatureValidator";
   readonly #objects: ObjectLookup;
+  readonly #checksSlices: boolean;
 
-  constructor(objects: ObjectLookup) {
+  constructor(objects: ObjectLookup, gates: FeatureGates) {
     this.#objects = objects;
+    this.#checksSlices = gates.isEnabled("DRANodeAllocatableResources");
   }
 
-  concerns({ operation, resource, subresource }: AdmissionTarget): boolean {
+  concerns(target: AdmissionTarget): boolean {
+    const { operation, resource, subresource } = target;
+    if (isObjectOf(target, "resource.k8s.io", "resourceslices")) {
+      return this.#checksSlices && (operation === "CREATE" || operation === "UPDATE");
+    }
     const isPod = resource.group === "" && resource.resource === "pods";
     return isPod && operation === "UPDATE" && (subresource === "" || subresource === "resize");
   }
 
   validate(request: AdmissionRequest): void | Promise<void> {
-    const [next, before] = [request.object!.spec, request.oldObject?.spec];
-    const node = stringIn(next, "nodeName");
-    if (node === "" || before === undefined) return;
+    if (request.resource.resource !== "pods") return requireNodeSupport(request, this.#objects);
+    const [next, before] = [request.object!.spec, request.oldObject?.spec] as (PodSpec | undefined)[];
+    if (!next?.nodeName || before === undefined) return;
     const needed = Object.keys(NEEDS).filter((feature) => NEEDS[feature]!(next, before));
-    if (needed.length > 0) return this.#require(request, node, needed);
+    if (needed.length > 0) return this.#require(request, next.nodeName, needed);
   }
 
   async #require(request: AdmissionRequest, name: string, needed: readonly string[]): Promise<void> {
-    const node: KubernetesObject | undefined = (await this.#objects.find("", "nodes", "", name))?.decode();
+    const node = (await this.#objects.find("", "nodes", "", name))?.decode() as Node | undefined;
     if (node === undefined) throw deny(request, `node "${name}" not found`);
-    const declared = stringsIn(node.status, "declaredFeatures");
+    const declared = node.status?.declaredFeatures ?? [];
     const missing = needed.filter((feature) => !declared.includes(feature));
     if (missing.length === 0) return;
     const features = missing.join(", ");

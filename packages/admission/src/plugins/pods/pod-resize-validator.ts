@@ -2,10 +2,10 @@
 
 import { addAll, podResources, resourcesOf } from "@quorate/kinds";
 import {
-  jsonEqual,
   type KubernetesObject,
   Quantity,
   type StatusError,
+  semanticEqual,
   stringIn,
   stringMapIn,
 } from "@quorate/object";
@@ -30,7 +30,7 @@ export class PodResizeValidator implements AdmissionPlugin {
   async validate(request: AdmissionRequest): Promise<void> {
     const pod = request.object!;
     const name = stringIn(pod.spec, "nodeName");
-    if (name === "" || jsonEqual(pod.spec, request.oldObject?.spec)) return;
+    if (name === "" || semanticEqual(pod.spec, request.oldObject?.spec)) return;
     const node = (await this.#objects.find("", "nodes", "", name))?.decode();
     if (node === undefined) throw deny(request, `node "${name}" not found`);
     const system = node.metadata.labels?.["kubernetes.io/os"] ?? "linux";

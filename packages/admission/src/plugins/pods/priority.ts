@@ -2,6 +2,7 @@
 import type { FeatureGates } from "@quorate/base/feature-gates";
 import { isTrueIn, type JsonObject, type KubernetesObject, numberIn, stringIn } from "@quorate/object";
 import type { ObjectLookup } from "@quorate/registry";
+import type { PodSpec } from "@quorate/schema/api/core/v1";
 import type { AdmissionPlugin, AdmissionRequest, AdmissionTarget } from "../../admission.ts";
 import { deny } from "../../rejection.ts";
 import { isObjectOf } from "../../target.ts";
@@ -71,8 +72,8 @@ export class Priority implements AdmissionPlugin {
     }
     spec.priority = priority;
     if (preemption === "" || (podGroup && !this.#gates.isEnabled("PodGroupPreemptionPolicy"))) return;
-    const wanted = stringIn(spec, "preemptionPolicy");
-    if (wanted !== "" && wanted !== preemption) {
+    const wanted = (spec as PodSpec).preemptionPolicy;
+    if (wanted !== undefined && wanted !== preemption) {
       throw deny(request, given("string value of PreemptionPolicy", podGroup ?? "pod", wanted, preemption));
     }
     spec.preemptionPolicy = preemption;

@@ -2,11 +2,11 @@
 import {
   hasField,
   type JsonObject,
-  jsonEqual,
   type KubernetesObject,
   objectIn,
   objectsIn,
   ownField,
+  semanticEqual,
   stringIn,
   stringMapIn,
 } from "@quorate/object";
@@ -49,8 +49,9 @@ export class RuntimeClass implements AdmissionPlugin {
     if (hasField(found, "overhead")) {
       const overhead = objectIn(objectIn(found, "overhead"), "podFixed");
       const sent = objectIn(spec, "overhead");
-      if (Object.keys(sent).length > 0 && !jsonEqual(sent, overhead)) throw deny(request, DIFFERS);
-      spec.overhead = { ...overhead };
+      if (Object.keys(sent).length > 0 && !semanticEqual(sent, overhead, "overhead"))
+        throw deny(request, DIFFERS);
+      if (Object.keys(overhead).length > 0) spec.overhead = { ...overhead };
     }
     if (hasField(found, "scheduling")) schedule(request, spec, objectIn(found, "scheduling"));
   }
@@ -63,7 +64,7 @@ export class RuntimeClass implements AdmissionPlugin {
       return;
     }
     const overhead = objectIn(objectIn(found, "overhead"), "podFixed");
-    if (!jsonEqual(objectIn(spec, "overhead"), overhead)) throw deny(request, DIFFERS);
+    if (!semanticEqual(spec?.overhead, overhead, "overhead")) throw deny(request, DIFFERS);
   }
 
   async #classOf(request: AdmissionRequest): Promise<KubernetesObject> {

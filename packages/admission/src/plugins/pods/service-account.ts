@@ -49,7 +49,9 @@ export class ServiceAccount implements AdmissionPlugin {
 
   async mutate(request: AdmissionRequest): Promise<void> {
     const pod = request.object!;
-    if (request.operation !== "CREATE" || isMirrorPod(pod)) return;
+    if (request.operation !== "CREATE") return;
+    // Compat: a new pod is checked in both phases, so the 403 comes before webhooks and validation.
+    if (isMirrorPod(pod)) return requireHarmlessMirror(request, pod);
     pod.spec ??= {};
     const { spec } = pod;
     if (stringIn(spec, "serviceAccountName") === "") {
@@ -64,6 +66,7 @@ export class ServiceAccount implements AdmissionPlugin {
     if (listIn(spec, "imagePullSecrets").length === 0 && secrets.length > 0) {
       spec.imagePullSecrets = secrets.map((secret) => ({ name: stringIn(secret, "name") }));
     }
+    requireAllowedSecrets(request, account);
   }
 
   async validate(request: AdmissionRequest): Promise<void> {
@@ -77,9 +80,7 @@ export class ServiceAccount implements AdmissionPlugin {
       const path = `${request.namespace}/${pod.metadata.name ?? ""}`;
       throw deny(request, `no service account specified for pod ${path}`);
     }
-    const account = await this.#account(request, name);
-    const enforced = account.metadata.annotations?.[ENFORCE_ANNOTATION] ?? "";
-    if (parseBool(enforced)) requireMountableSecrets(request, pod, account);
+    requireAllowedSecrets(request, await this.#account(request, name));
   }
 
   async #account(request: AdmissionRequest, name: string): Promise<KubernetesObject> {
@@ -138,4 +139,9 @@ function tokenVolume(name: string): JsonObject {
       defaultMode: READ_MODE,
     },
   };
+}
+
+function requireAllowedSecrets(request: AdmissionRequest, account: KubernetesObject): void {
+  const enforced = account.metadata.annotations?.[ENFORCE_ANNOTATION] ?? "";
+  if (parseBool(enforced)) requireMountableSecrets(request, request.object!, account);
 }
