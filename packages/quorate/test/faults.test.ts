@@ -148,3 +148,25 @@ test("a trace gives the same requests the same faults, in whatever order objects
   t.deepEqual((await run("", { replay })).faults.missed, replay);
   await t.throwsAsync(origin.fork({ replay: [{ ...replay[0], nth: "1" }] }), { message: /replay\[0\]\.nth/ });
 });
+
+test("faults match by group and subresource, and misspelt names are reported", async (t) => {
+  const warnings: string[] = [];
+  await using plane = await startControlPlane({
+    ...{ crd: "config/crd" },
+    users: { bob: { clusterRole: "editor" } },
+    webhooks: { resources: ["deployment.apps"], validate: () => {} },
+    log: (level, text) => void (level === "warn" && warnings.push(text)),
+  });
+  const { client, faults } = plane;
+  for (const resource of ["deployments.apps", "namespaces/status", "configmpas"]) {
+    faults.order({ fault: "unavailable", resource });
+  }
+  await t.throwsAsync(client.list("apps/v1", "Deployment"), { code: 503 });
+  await client.request("GET", "/api/v1/namespaces/default");
+  await t.throwsAsync(client.request("GET", "/api/v1/namespaces/default/status"), { code: 503 });
+  t.throws(() => faults.order({ fault: "delay", resource: "deployment" }), { message: /deployments\.apps/ });
+  t.deepEqual(
+    warnings.map((text) => text.split(" ").at(-1)),
+    ["crds?", "edit?", "deployments.apps", "configmaps?"],
+  );
+});

@@ -8,6 +8,7 @@ import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { CodedError } from "@quorate/base";
 import { objectIn, objectJson, objectsIn, parseJson, stringIn } from "@quorate/object";
+import { parseResourceName } from "./fault-order.ts";
 import { type Manifest, readManifests } from "./manifests.ts";
 import { type ControlPlane, WEBHOOK_PORT, type Webhooks } from "./plane.ts";
 import type { PlainObject } from "./plane-client.ts";
@@ -17,6 +18,8 @@ interface WebhookPlace {
   /** Where the services of manifests listen. */
   readonly port: number | undefined;
   readonly atStop: (end: () => unknown) => void;
+  /** Warns of mistakes in a webhook that is otherwise valid. */
+  readonly check: (hook: TestWebhook) => void;
 }
 
 const KINDS = { mutate: "MutatingWebhookConfiguration", validate: "ValidatingWebhookConfiguration" };
@@ -25,7 +28,7 @@ const PHASES: readonly WebhookPhase[] = ["mutate", "validate"];
 /** Resolves once they apply to the next request. Rejects with BAD_WEBHOOK or BAD_MANIFEST. */
 export async function addWebhooks(plane: ControlPlane, given: Webhooks, place: WebhookPlace): Promise<void> {
   const { client, authority } = plane;
-  const { port = WEBHOOK_PORT, atStop } = place;
+  const { port = WEBHOOK_PORT } = place;
   const caBundle = Buffer.from(authority).toString("base64");
   const led = (hook: unknown) => {
     const config = objectIn(hook, "clientConfig");
@@ -37,7 +40,7 @@ export async function addWebhooks(plane: ControlPlane, given: Webhooks, place: W
     const isManifest = typeof one === "string" || "kind" in one || "chart" in one;
     const objects = isManifest
       ? await readManifests(one as Manifest)
-      : await serve(plane, one as TestWebhook, atStop);
+      : await serve(plane, one as TestWebhook, place);
     const configurations = objects.filter(({ kind }) => Object.values(KINDS).includes(kind));
     if (configurations.length === 0)
       fail(`${typeof one === "string" ? one : "an object"} has no ${KINDS.mutate} or ${KINDS.validate}`);
@@ -71,7 +74,7 @@ async function leadConversions({ client }: ControlPlane, led: (hook: unknown) =>
 async function serve(
   plane: ControlPlane,
   hook: TestWebhook,
-  atStop: WebhookPlace["atStop"],
+  { atStop, check }: WebhookPlace,
 ): Promise<PlainObject[]> {
   const { resources, operations = ["CREATE", "UPDATE"], name = "webhook.quorate.test", failurePolicy } = hook;
   const phases = PHASES.filter((phase) => typeof hook[phase] === "function");
@@ -80,6 +83,7 @@ async function serve(
     fail('resources must be a list, as ["widgets.example.com"]');
   const rules = resources.map((text) => ({ operations, ...ruleOf(text) }));
   for (const rule of rules) await requireGroup(plane, rule);
+  check(hook);
   const { certificate: cert, key } = await plane.issueServer();
   const server = createServer({ cert, key }, async (incoming, outgoing) => {
     try {
@@ -110,8 +114,12 @@ async function serve(
 }
 
 function ruleOf(text: string) {
-  const [, plural = "", group = "", subresource = ""] = /^([^./]*)\.?([^/]*)(.*)$/.exec(text) ?? [];
-  return { apiGroups: [group], apiVersions: ["*"], resources: [plural + subresource] };
+  const { plural, group, subresource } = parseResourceName(text);
+  return {
+    apiGroups: [group],
+    apiVersions: ["*"],
+    resources: [subresource ? `${plural}/${subresource}` : plural],
+  };
 }
 
 /** A forgotten group would leave a webhook that is never called, and a test that passes. */

@@ -13,6 +13,7 @@ import { SystemClock } from "@quorate/base";
 import { LocalKv } from "@quorate/mvcc";
 import { DEFAULT_SERVICE_RANGE, kubernetesServiceAddress } from "@quorate/registry/service-address";
 import { readServedApi } from "@quorate/server/read-served-api";
+import { checkOptions, warnerOf } from "./check-names.ts";
 import { fillPlane } from "./fill-plane.ts";
 import { openPlane } from "./open-plane.ts";
 import type { ControlPlane, ControlPlaneOptions, Switches } from "./plane.ts";
@@ -22,6 +23,7 @@ export type { ClientIdentity, ControlPlane, ControlPlaneOptions, PlaneUser } fro
 
 /** Resolves once it serves requests, has the initial objects, and its controllers are idle. */
 export async function startControlPlane(options: ControlPlaneOptions = {}): Promise<ControlPlane> {
+  checkOptions(options, warnerOf(options));
   const { host = "127.0.0.1", serviceRanges = DEFAULT_SERVICE_RANGE, users = {} } = options;
   const identities = Object.entries(users).map(([user, { groups }]) => ({ user, groups }));
   const served = await servedApiOf(options);
@@ -36,9 +38,9 @@ export async function startControlPlane(options: ControlPlaneOptions = {}): Prom
   });
 }
 
-function servedApiOf({ featureGates, runtimeConfig, log }: ControlPlaneOptions) {
-  // A misspelt gate makes a test lie, so these warnings appear even where nothing else is logged.
-  const warn = (text: string) => (log ? log("warn", text) : process.stderr.write(`quorate: ${text}\n`));
+function servedApiOf(options: ControlPlaneOptions) {
+  const { featureGates, runtimeConfig } = options;
+  const warn = warnerOf(options);
   return readServedApi({ featureGates: pairsOf(featureGates), runtimeConfig: pairsOf(runtimeConfig) }, warn);
 }
 

@@ -29,7 +29,7 @@ export interface FaultOrder {
    * to.
    */
   readonly verbs?: readonly string[];
-  /** The plural, as `deployments`. */
+  /** The plural, with or without group and subresource: `deployments`, `deployments.apps/status`. */
   readonly resource?: string;
   readonly namespace?: string;
   readonly name?: string;
@@ -122,12 +122,37 @@ export function readFaultOrder(text: string): FaultOrder {
   return order;
 }
 
-/** Whether a rule matches a request, and the webhook that it is about to call. */
-export function isFor(order: FaultOrder, request: RequestName, webhook: string | undefined): boolean {
+/** The parts of `widgets.example.com/status`; "" for those that are left out. */
+export function parseResourceName(text: string): { plural: string; group: string; subresource: string } {
+  const [, plural = "", group = "", subresource = ""] = /^([^./]*)\.?([^/]*)\/?(.*)$/.exec(text) ?? [];
+  return { plural, group, subresource };
+}
+
+/** A request as rules see it. */
+export interface MatchedRequest {
+  readonly request: RequestName;
+  readonly group?: string;
+  readonly subresource?: string;
+  /** The webhook that it is about to call. */
+  readonly webhook?: string;
+}
+
+function isResourceOf(text: string, matched: MatchedRequest): boolean {
+  const { plural, group, subresource } = parseResourceName(text);
+  return (
+    plural === matched.request.resource &&
+    (group === "" || group === matched.group) &&
+    (subresource === "" || subresource === matched.subresource)
+  );
+}
+
+/** Whether a rule matches a request. */
+export function isFor(order: FaultOrder, matched: MatchedRequest): boolean {
+  const { request, webhook } = matched;
   const verbs = order.verbs ?? FITTING[order.fault];
   return (
     (verbs === undefined || verbs.includes(request.verb)) &&
-    (order.resource === undefined || order.resource === request.resource) &&
+    (order.resource === undefined || isResourceOf(order.resource, matched)) &&
     (order.namespace === undefined || order.namespace === request.namespace) &&
     (order.name === undefined || order.name === request.name) &&
     (order.webhook === undefined || order.webhook === webhook) &&

@@ -10,6 +10,7 @@ import {
   type FaultKind,
   type FaultOrder,
   isFor,
+  type MatchedRequest,
   type RequestName,
 } from "./fault-order.ts";
 import { checkFaultTrace, type GivenFault, type TracedFault } from "./fault-trace.ts";
@@ -29,12 +30,9 @@ export interface Faults {
 }
 
 /** A point in a request's handling at which a fault can be injected. */
-export interface Occasion {
-  readonly request: RequestName;
+export interface Occasion extends MatchedRequest {
   readonly nth: number;
   readonly kinds: readonly FaultKind[];
-  /** The webhook that it is about to call. */
-  readonly webhook?: string;
   /** The number of the event that a watch is about to send, from 1. */
   readonly news?: number;
   /** For how long a watch has been open. */
@@ -48,6 +46,8 @@ export interface FaultBookOptions {
   readonly revision: () => number;
   /** Faults to replay; rules then have no effect. */
   readonly replay: readonly TracedFault[] | undefined;
+  /** Called with the resource of a rule before it is added; throws to reject it. */
+  readonly checkResource: (resource: string) => void;
   /** Called for every rule that is added. */
   readonly ordered: (order: FaultOrder) => void;
 }
@@ -79,6 +79,7 @@ export class FaultBook implements Faults {
 
   order(order: FaultOrder): () => void {
     checkFaultOrder(order);
+    if (order.resource !== undefined) this.#options.checkResource(order.resource);
     if (this.#due) return () => {};
     const { revision, ordered } = this.#options;
     const standing = { order, revision: revision(), left: order.times ?? Number.POSITIVE_INFINITY };
@@ -117,12 +118,13 @@ export class FaultBook implements Faults {
     return at < 0 ? undefined : due.splice(at, 1)[0];
   }
 
-  #ordered({ request, nth, kinds, webhook, news, ageMs = 0 }: Occasion): TracedFault | undefined {
+  #ordered(occasion: Occasion): TracedFault | undefined {
+    const { request, nth, kinds, webhook, news, ageMs = 0 } = occasion;
     const { random, revision } = this.#options;
     for (const standing of this.#orders) {
       const { order } = standing;
       const { fault, chance, ms = DEFAULT_MS } = order;
-      if (!kinds.includes(fault) || !isFor(order, request, webhook)) continue;
+      if (!kinds.includes(fault) || !isFor(order, occasion)) continue;
       if (chance !== undefined && random.next() >= chance) continue;
       if (--standing.left <= 0) this.#orders.delete(standing);
       return {

@@ -1,4 +1,7 @@
 /** Writes a test control plane's initial state: CRDs, RBAC, objects, and last the webhooks. */
+
+import { suggestionFor } from "@quorate/server/suggestion";
+import { warnerOf } from "./check-names.ts";
 import { isCrd, readCrds, readManifests } from "./manifests.ts";
 import type { ControlPlane, ControlPlaneOptions } from "./plane.ts";
 import { ApiError, type PlainObject } from "./plane-client.ts";
@@ -24,8 +27,19 @@ export async function fillPlane(plane: ControlPlane, options: ControlPlaneOption
   // Pods need the service account of their namespace.
   await plane.settled();
   for (const object of objects) if (!isNamespace(object)) await create(plane, object);
+  await checkRoles(plane, options);
   if (options.webhooks) await plane.addWebhooks(options.webhooks);
   await plane.settled();
+}
+
+/** Only a warning, because the test may create the role later. */
+async function checkRoles({ client }: ControlPlane, options: ControlPlaneOptions): Promise<void> {
+  const kind = { apiVersion: "rbac.authorization.k8s.io/v1", kind: "ClusterRole" };
+  for (const [user, { clusterRole: name }] of Object.entries(options.users ?? {})) {
+    if (name === undefined || (await client.find({ ...kind, name }))) continue;
+    const names = (await client.list(kind.apiVersion, kind.kind)).map(({ metadata }) => metadata.name);
+    warnerOf(options)(`users.${user}: there is no ClusterRole "${name}"${suggestionFor(name, names)}`);
+  }
 }
 
 async function ensureNamespace(plane: ControlPlane, name: string): Promise<void> {

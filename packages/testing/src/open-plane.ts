@@ -11,6 +11,7 @@ import type { LocalKv } from "@quorate/mvcc";
 import type { CacheImage } from "@quorate/registry";
 import { type RunningApi, type ServeApiOptions, serveApi } from "@quorate/server/serve-api";
 import { Baseline } from "./baseline.ts";
+import { checkFaultResource, checkWebhook, warnerOf } from "./check-names.ts";
 import { leadOnceWritten } from "./lead-once-written.ts";
 import { OrderedFaults } from "./ordered-faults.ts";
 import type { ControlPlane, ControlPlaneOptions, FaultOptions, PlaneUser } from "./plane.ts";
@@ -66,10 +67,17 @@ async function wire(
   const { options, keys, kv, clock } = dependencies;
   const revision = () => kv.store.revision;
   const random = seededRandom(options.seed ?? 1);
-  const faults = new OrderedFaults({ random, revision, replay: options.replay });
+  const warn = warnerOf(options);
+  const checkResource = (resource: string) => checkFaultResource(resource, api.schema, warn);
+  const faults: OrderedFaults = new OrderedFaults({
+    random,
+    revision,
+    replay: options.replay,
+    checkResource,
+  });
   /** Set once the control plane is ready. */
   let baseline: Baseline | undefined;
-  const api = await serveApi({
+  const api: RunningApi = await serveApi({
     ...settingsOf(dependencies),
     faults: (target) => baseline && faults.source(target),
     endpoints: planeEndpoints(() => baseline && plane),
@@ -87,7 +95,11 @@ async function wire(
     },
     addWebhooks: async (webhooks, { port = options.webhookPort } = {}) => {
       const { addWebhooks } = await import("./add-webhooks.ts");
-      await addWebhooks(plane, webhooks, { port, atStop });
+      await addWebhooks(plane, webhooks, {
+        port,
+        atStop,
+        check: (hook) => checkWebhook(hook, api.schema, warn),
+      });
     },
     settled: ({ timeoutMs = WAIT_MS } = {}) => untilSettled({ revision, clock, quietMs, timeoutMs }),
     until: (check, { timeoutMs = WAIT_MS } = {}) => untilTrue(check, timeoutMs),

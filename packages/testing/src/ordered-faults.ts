@@ -14,7 +14,7 @@ import { FAULT_KINDS } from "./fault-order.ts";
 import type { TracedFault } from "./fault-trace.ts";
 import { FaultBook, type FaultBookOptions, type Occasion } from "./faults.ts";
 
-interface OpenWatch extends Pick<Occasion, "request" | "nth"> {
+interface OpenWatch extends Pick<Occasion, "request" | "nth" | "group" | "subresource"> {
   readonly sinceMs: number;
 }
 
@@ -43,9 +43,9 @@ export class OrderedFaults {
   /** For the server. */
   readonly source: FaultSource = (target) => {
     const { book } = this;
-    const { verb, resource, namespace, name } = target.info;
+    const { verb, group, resource, subresource, namespace, name } = target.info;
     const request = { verb, resource, namespace, name, userAgent: target.userAgent };
-    const which = { request, nth: book.count(request) };
+    const which = { request, group, subresource, nth: book.count(request) };
     if (verb === "watch") {
       this.#watches.set(target, { ...which, sinceMs: performance.now() });
       target.onClose(() => this.#watches.delete(target));

@@ -13,9 +13,9 @@ import {
   type FeatureGateSettings,
   isFeatureGateName,
 } from "@quorate/base/feature-gates";
-import { distance } from "fastest-levenshtein";
 import { API_SERVER_GATES } from "../generated/api-server-gates.ts";
 import { GATE_LIMITS, type GateLimit } from "./gate-limits.ts";
+import { suggestionFor } from "./suggestion.ts";
 
 type Overrides = Partial<Record<FeatureGateName, boolean>>;
 type Warn = (text: string) => void;
@@ -42,7 +42,9 @@ export function readFeatureGates(given: readonly string[], warnOfFlag: Warn): Fe
   for (const [name, isOn] of values) {
     if (STAGES.has(name)) continue;
     if (!isFeatureGateName(name)) {
-      warn(`${name}=${isOn} has no effect: unknown feature gate${suggestionFor(name)}`);
+      warn(
+        `${name}=${isOn} has no effect: unknown feature gate${suggestionFor(name, [...FEATURE_GATE_NAMES, ...STAGES.keys()])}`,
+      );
       continue;
     }
     const spec = DEFAULT_FEATURE_GATES.specOf(name);
@@ -67,18 +69,6 @@ function parse(given: readonly string[]): Map<string, boolean> {
     values.set(name.trim(), isOn);
   }
   return values;
-}
-
-function suggestionFor(name: string): string {
-  let nearest = "";
-  // More edits than a quarter of the letters make another name, not a misspelling.
-  let least = Math.max(2, Math.floor(name.length / 4)) + 1;
-  for (const known of [...FEATURE_GATE_NAMES, ...STAGES.keys()]) {
-    if (Math.abs(known.length - name.length) >= least) continue;
-    const edits = distance(name.toLowerCase(), known.toLowerCase());
-    if (edits < least) [nearest, least] = [known, edits];
-  }
-  return nearest && `; did you mean ${nearest}?`;
 }
 
 /** Warns of values that do less than in kube-apiserver, and resets the gates that cannot be changed. */

@@ -83,6 +83,8 @@ export interface ServeApiOptions extends ApiServerSettings, ControllerSettings {
 export interface RunningApi {
   readonly server: RunningApiServer;
   readonly stores: ObjectStores;
+  /** The served kinds and resources. */
+  readonly schema: ReturnType<typeof builtinSchema>;
   /** Replaces the service account keys. */
   renewKeys(keys: ServiceAccountKeys): void;
   /** Sets the log verbosity of all processes. */
@@ -270,6 +272,7 @@ export async function serveApi(options: ServeApiOptions): Promise<RunningApi> {
     return {
       server,
       stores,
+      schema,
       renewKeys: (keys) => {
         tokens?.renewKeys(keys);
         handle.renewKeys(keys);
