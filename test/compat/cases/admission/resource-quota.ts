@@ -42,4 +42,12 @@ export default cases({}, (c) => {
   c.kind(CLAIM).create("class", { "spec.storageClassName": "gold" });
   c.kind({ apiVersion: "coordination.k8s.io/v1", kind: "Lease" }).create("object count");
   c.kind({ apiVersion: "v1", kind: "ConfigMap" }).create("ConfigMap count");
+
+  const claim = c.given({ ...CLAIM, metadata: { name: "growing" } }).using({ only: ["kind"] });
+  const storage = quota({ "requests.storage": "4Gi" }, {}, { "requests.storage": "2Gi" });
+  for (const size of ["3Gi", "5Gi"]) {
+    claim.status(`${size} allocated`, { "status.allocatedResources": { storage: size } });
+    c.pause();
+    storage.get(`after ${size} allocated`, { only: ["status"] });
+  }
 });

@@ -132,7 +132,8 @@ function usedAfter(
   const after = new Map(used);
   for (const [key, more] of wanted) after.set(key, used.get(key)!.add(more));
   const exceeded = [...wanted.keys()].filter((key) => after.get(key)!.compare(hard.get(key)!) > 0).sort();
-  if (exceeded.length > 0) {
+  // A status reports what is already in use, so it is charged even beyond the limit.
+  if (exceeded.length > 0 && request.subresource !== "status") {
     const show = (list: Resources) => exceeded.map((key) => `${key}=${list.get(key)}`).join(",");
     const texts = `requested: ${show(wanted)}, used: ${show(used)}, limited: ${show(hard)}`;
     throw deny(request, `exceeded quota: ${name}, ${texts}`);

@@ -1,5 +1,5 @@
 /** A kubelet may report volume expansion in a PersistentVolumeClaim's status, and change nothing else. */
-import { jsonEqual, type KubernetesObject } from "@quorate/object";
+import { type KubernetesObject, semanticEqual } from "@quorate/object";
 import type { AdmissionRequest } from "../../admission.ts";
 import { deny } from "../../rejection.ts";
 
@@ -9,7 +9,7 @@ const OWN_FIELDS = ["capacity", "conditions", "allocatedResourceStatuses", "allo
 export function admitClaimStatus(node: string, request: AdmissionRequest): void {
   const { object: next, oldObject: current, operation } = request;
   if (next === undefined || current === undefined) throw deny(request, `unexpected operation "${operation}"`);
-  if (jsonEqual(withoutOwnFields(next), withoutOwnFields(current))) return;
+  if (semanticEqual(withoutOwnFields(next), withoutOwnFields(current))) return;
   const fields = "fields other than status.quantity and status.conditions";
   throw deny(request, `node "${node}" is not allowed to update ${fields}`);
 }

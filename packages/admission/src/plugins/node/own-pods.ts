@@ -109,7 +109,7 @@ async function admitMirror(
     throw deny(request, `node "${node}" must not set blockOwnerDeletion on an owner reference`);
   }
   const own = (await objects.find("", "nodes", "", node))?.decode();
-  if (own === undefined) throw notFound({ group: "", resource: "nodes" }, node);
+  if (own === undefined) throw notFound({ group: "", resource: "node" }, node);
   const uid = stringIn(owner, "uid");
   if (uid !== own.metadata.uid) {
     throw deny(request, `node ${node} UID mismatch: expected ${uid} got ${own.metadata.uid}`);
@@ -155,6 +155,6 @@ async function podOf(
 ): Promise<KubernetesObject> {
   const podName = name || (object?.metadata.name ?? "");
   const pod = await objects.find("", "pods", namespace, podName);
-  if (pod === undefined) throw notFound({ group: "", resource: "pods" }, podName);
+  if (pod === undefined) throw notFound({ group: "", resource: "pod" }, podName);
   return pod.decode();
 }

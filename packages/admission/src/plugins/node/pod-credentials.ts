@@ -199,6 +199,6 @@ async function podNamed(
   name: string,
 ): Promise<KubernetesObject> {
   const pod = await objects.find("", "pods", namespace, name);
-  if (pod === undefined) throw notFound({ group: "", resource: "pods" }, name);
+  if (pod === undefined) throw notFound({ group: "", resource: "pod" }, name);
   return pod.decode();
 }
