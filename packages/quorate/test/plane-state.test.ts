@@ -194,3 +194,37 @@ test("a project's webhook configuration is led to the port of its server", async
   const withoutGroup = plane.addWebhooks({ resources: ["deployments"], validate: () => {} });
   await t.throwsAsync(withoutGroup, { message: /with its group/ });
 });
+
+test("a disruption budget allows evictions until it is used up", async (t) => {
+  await using plane = await startControlPlane({ nodes: 1 });
+  const { client, until } = plane;
+  const labels = { app: "web" };
+  const selector = { matchLabels: labels };
+  const template = { metadata: { labels }, spec: { containers } };
+  const metadata = { name: "web" };
+  await client.create({
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata,
+    spec: { replicas: 3, selector, template },
+  });
+  const spec = { selector, maxUnavailable: "30%" };
+  const budget = await client.create({
+    apiVersion: "policy/v1",
+    kind: "PodDisruptionBudget",
+    metadata,
+    spec,
+  });
+  await until(async () => (await client.get(budget)).status.disruptionsAllowed === 1);
+  // The replacement of an evicted pod stays Pending.
+  await client.patch({ apiVersion: "v1", kind: "Node", name: "node-1" }, { spec: { unschedulable: true } });
+  const [first, second] = (await client.list("v1", "Pod")).map((pod) => pod.metadata.name);
+  const evict = (name?: string) =>
+    client.request("POST", `/api/v1/namespaces/default/pods/${name}/eviction`, {
+      ...{ apiVersion: "policy/v1", kind: "Eviction", metadata: { name } },
+    });
+  await evict(first);
+  await until(async () => (await client.get(budget)).status.disruptedPods === undefined);
+  t.like((await client.get(budget)).status, { expectedPods: 3, desiredHealthy: 2, currentHealthy: 2 });
+  await t.throwsAsync(evict(second), { code: 429 });
+});

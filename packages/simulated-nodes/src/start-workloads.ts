@@ -8,6 +8,7 @@ import { openApiClient } from "./open-api-client.ts";
 import { cronJobController } from "./workloads/cron-jobs.ts";
 import { daemonSetController } from "./workloads/daemon-sets.ts";
 import { deploymentController } from "./workloads/deployments.ts";
+import { disruptionController } from "./workloads/disruption-budgets.ts";
 import { endpointSliceController } from "./workloads/endpoint-slices.ts";
 import { jobController } from "./workloads/jobs.ts";
 import { NodeLifecycleController } from "./workloads/node-lifecycle.ts";
@@ -34,20 +35,24 @@ export function startWorkloads(access: ApiEndpoint, log: Log): { stop(): Promise
   const leases = follow({ prefix: "/apis/coordination.k8s.io/v1", resource: "leases" });
   const sets = follow({ prefix: APPS, resource: "replicasets" });
   const jobs = follow({ prefix: BATCH, resource: "jobs" });
+  const deployments = follow({ prefix: APPS, resource: "deployments" });
+  const statefulSets = follow({ prefix: APPS, resource: "statefulsets" });
+  const budgets = follow({ prefix: "/apis/policy/v1", resource: "poddisruptionbudgets" });
   const controllers: readonly { stop(): Promise<void> }[] = [
     new NodeLifecycleController(nodes, leases, log),
     new PodScheduler(api, pods, nodes, log),
     replicaSetController(sets, pods, log),
-    deploymentController(follow({ prefix: APPS, resource: "deployments" }), sets, log),
+    deploymentController(deployments, sets, log),
     jobController(jobs, pods, log),
     cronJobController(follow({ prefix: BATCH, resource: "cronjobs" }), jobs, log),
     daemonSetController(follow({ prefix: APPS, resource: "daemonsets" }), pods, nodes, log),
     statefulSetController(
-      follow({ prefix: APPS, resource: "statefulsets" }),
+      statefulSets,
       pods,
       follow({ prefix: CORE, resource: "persistentvolumeclaims" }),
       log,
     ),
+    disruptionController(budgets, pods, [sets, deployments, statefulSets], log),
     endpointSliceController(
       follow({ prefix: CORE, resource: "services" }),
       follow({ prefix: "/apis/discovery.k8s.io/v1", resource: "endpointslices" }),

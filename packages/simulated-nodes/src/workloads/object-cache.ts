@@ -60,6 +60,14 @@ export class ObjectCache {
     return undefined;
   }
 
+  findByUid(uid: string): KubernetesObject | undefined {
+    return this.#objects.get(uid);
+  }
+
+  inNamespace(namespace: string | undefined): KubernetesObject[] {
+    return [...this.#objects.values()].filter(({ metadata }) => metadata.namespace === namespace);
+  }
+
   /** Those that the object of this uid controls. */
   ownedBy(uid: string): KubernetesObject[] {
     return [...(this.#byOwner.get(uid) ?? [])].map((one) => this.#objects.get(one)!);
@@ -83,9 +91,9 @@ export class ObjectCache {
     this.#learn(await this.#api.call("PATCH", this.#path(object), { ...change, metadata }, MERGE_PATCH));
   }
 
-  /** Lists of conditions are merged by type. */
-  async patchStatus(object: KubernetesObject, status: object): Promise<void> {
-    const body = { metadata: { uid: object.metadata.uid }, status };
+  /** Lists of conditions are merged by type. A `resourceVersion` is a precondition. */
+  async patchStatus(object: KubernetesObject, status: object, resourceVersion?: string): Promise<void> {
+    const body = { metadata: { uid: object.metadata.uid, resourceVersion }, status };
     this.#learn(await this.#api.call("PATCH", `${this.#path(object)}/status`, body, STRATEGIC_PATCH));
   }
 
