@@ -228,3 +228,39 @@ test("a disruption budget allows evictions until it is used up", async (t) => {
   t.like((await client.get(budget)).status, { expectedPods: 3, desiredHealthy: 2, currentHealthy: 2 });
   await t.throwsAsync(evict(second), { code: 429 });
 });
+
+test("a pod waits for its claim, which gets a volume that fits or a new one", async (t) => {
+  await using plane = await startControlPlane({ nodes: 1 });
+  const { client, until } = plane;
+  const inPhase = (object: PlainObject, phase: string) =>
+    until(async () => (await client.get(object)).status.phase === phase);
+  const volumes = [{ name: "v", persistentVolumeClaim: { claimName: "data" } }];
+  const pod = await client.create({ ...POD, metadata: { name: "p" }, spec: { containers, volumes } });
+  const { message } = await until(
+    async () => (await client.list("v1", "Event", { namespace: "default" }))[0],
+  );
+  t.regex(message, /persistentvolumeclaim "data" not found/);
+  const accessModes = ["ReadWriteOnce"];
+  const claimOf = (name: string, more = {}) =>
+    client.create({
+      ...{ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name } },
+      spec: { accessModes, resources: { requests: { storage: "3Gi" } }, ...more },
+    });
+  const data = await claimOf("data");
+  await inPhase(pod, "Running");
+  const volume = await client.create({
+    ...{ apiVersion: "v1", kind: "PersistentVolume", metadata: { name: "static" } },
+    spec: {
+      accessModes,
+      capacity: { storage: "10Gi" },
+      storageClassName: "manual",
+      hostPath: { path: "/data" },
+    },
+  });
+  const manual = await claimOf("manual", { storageClassName: "manual" });
+  await inPhase(manual, "Bound");
+  t.is((await client.get(manual)).status.capacity.storage, "10Gi");
+  for (const object of [pod, data, manual]) await client.delete(object);
+  await inPhase(volume, "Released");
+  await until(async () => (await client.list("v1", "PersistentVolume")).length === 1);
+});

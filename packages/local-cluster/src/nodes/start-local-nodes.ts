@@ -76,6 +76,7 @@ export async function startLocalNodes(options: LocalNodesOptions): Promise<Local
     usages: ["clientAuth"],
   });
   const workloads = startWorkloads(accessOf(manager), log);
+  await workloads.ready;
   return {
     names,
     stop: async () => {

@@ -87,7 +87,7 @@ export class PodRunner {
       status: (lastWritten) =>
         podStatus(withWrittenTimes(this.#pod, lastWritten), this.#records, { hostIp, podIp }, Date.now()),
     });
-    this.#events = new EventWriter(api, context.nodeName);
+    this.#events = new EventWriter(api, { component: "kubelet", host: context.nodeName });
     for (const kind of ["init", "main", "ephemeral"] as const) this.#learn(kind);
     this.#ran = this.#run().catch((error: unknown) => {
       log("warn", "a pod can't run", { pod: this.#path, why: messageOf(error) });

@@ -16,6 +16,8 @@ export interface OwnerControllerOptions {
   readonly kind: string;
   readonly owners: ObjectCache;
   readonly owned: readonly ObjectCache[];
+  /** Whether objects that are being deleted are reconciled too. */
+  readonly syncsDeleted?: boolean;
   /** Returning a number requeues after that many milliseconds. The object must not be modified. */
   readonly sync: (object: KubernetesObject) => Promise<number | undefined>;
 }
@@ -26,14 +28,15 @@ const CONCURRENCY = 5;
 export class OwnerController {
   readonly #queue: WorkQueue;
 
-  constructor({ name, log, kind, owners, owned, sync }: OwnerControllerOptions) {
+  constructor({ name, log, kind, owners, owned, syncsDeleted, sync }: OwnerControllerOptions) {
     this.#queue = new WorkQueue({
       clock: new SystemClock(),
       concurrency: CONCURRENCY,
       run: async (key) => {
         const object = owners.find(key);
+        if (object === undefined) return undefined;
         // The garbage collector deletes the dependents of an owner that is being deleted.
-        if (object === undefined || object.metadata.deletionTimestamp !== undefined) return undefined;
+        if (object.metadata.deletionTimestamp !== undefined && !syncsDeleted) return undefined;
         return sync(object);
       },
       failed: (object, why) => log("debug", `${name} tries again`, { object, why }),

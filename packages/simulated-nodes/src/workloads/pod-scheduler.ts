@@ -6,9 +6,11 @@ import { type Log, messageOf, SystemClock } from "@quorate/base";
 import { type ApiClient, ApiError } from "@quorate/client";
 import { WorkQueue } from "@quorate/client/work-queue";
 import { formatTime, type KubernetesObject, listIn, numberIn, objectsIn, stringIn } from "@quorate/object";
+import { EventWriter } from "../pods/event-writer.ts";
 import { unfitReason } from "./node-fit.ts";
 import { keyOf, type ObjectCache } from "./object-cache.ts";
 import { isActive } from "./pods-of-template.ts";
+import { claimNamesOf, isBound } from "./volume-binder.ts";
 
 const SCHEDULER = "default-scheduler";
 const SCHEDULER_LEASE = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler";
@@ -21,14 +23,18 @@ export class PodScheduler {
   readonly #api: ApiClient;
   readonly #pods: ObjectCache;
   readonly #nodes: ObjectCache;
+  readonly #claims: ObjectCache;
+  readonly #events: EventWriter;
   readonly #queue: WorkQueue;
   #lookedMs = 0;
   #hasScheduler = false;
 
-  constructor(api: ApiClient, pods: ObjectCache, nodes: ObjectCache, log: Log) {
+  constructor(api: ApiClient, pods: ObjectCache, nodes: ObjectCache, claims: ObjectCache, log: Log) {
     this.#api = api;
     this.#pods = pods;
     this.#nodes = nodes;
+    this.#claims = claims;
+    this.#events = new EventWriter(api, { component: SCHEDULER });
     this.#queue = new WorkQueue({
       clock: new SystemClock(),
       // Serially, so that each decision sees the previous bindings.
@@ -39,9 +45,10 @@ export class PodScheduler {
     pods.onChange((pod) => {
       if (isWaiting(pod)) this.#queue.add(keyOf(pod));
     });
-    nodes.onChange(() => {
-      for (const pod of pods.all()) if (isWaiting(pod)) this.#queue.add(keyOf(pod));
-    });
+    for (const cache of [nodes, claims])
+      cache.onChange(() => {
+        for (const pod of pods.all()) if (isWaiting(pod)) this.#queue.add(keyOf(pod));
+      });
   }
 
   stop(): Promise<void> {
@@ -52,6 +59,8 @@ export class PodScheduler {
     const pod = this.#pods.find(key);
     if (pod === undefined || !isWaiting(pod)) return undefined;
     if (await this.#isAside()) return LOOK_MS;
+    const unmet = this.#unmetClaim(pod);
+    if (unmet !== undefined) return this.#markUnschedulable(pod, unmet);
     const onNodes = new Map<string, KubernetesObject[]>();
     for (const other of this.#pods.all()) {
       const node = stringIn(other.spec, "nodeName");
@@ -66,7 +75,7 @@ export class PodScheduler {
       if (unfit !== undefined) reasons.push(unfit);
       else if (best === undefined || others.length < best.pods) best = { name, pods: others.length };
     }
-    if (best === undefined) return this.#markUnschedulable(pod, reasons);
+    if (best === undefined) return this.#markUnschedulable(pod, summaryOf(reasons));
     const { namespace, name, uid } = pod.metadata;
     try {
       await this.#api.call("POST", `/api/v1/namespaces/${namespace}/pods/${name}/binding`, {
@@ -83,12 +92,21 @@ export class PodScheduler {
     return undefined;
   }
 
+  /** Why the pod must wait for one of its claims, with kube-scheduler's message. */
+  #unmetClaim(pod: KubernetesObject): string | undefined {
+    for (const name of claimNamesOf(pod)) {
+      const claim = this.#claims.find(`${pod.metadata.namespace}/${name}`);
+      if (claim === undefined) return `persistentvolumeclaim "${name}" not found`;
+      if (claim.metadata.deletionTimestamp !== undefined)
+        return `persistentvolumeclaim "${name}" is being deleted`;
+      if (!isBound(claim)) return "pod has unbound immediate PersistentVolumeClaims";
+    }
+    return undefined;
+  }
+
   /** Reports once why the pod is unschedulable. */
-  async #markUnschedulable(pod: KubernetesObject, reasons: readonly string[]): Promise<number> {
-    const counts = new Map<string, number>();
-    for (const one of reasons) counts.set(one, (counts.get(one) ?? 0) + 1);
-    const why = [...counts].map(([text, count]) => `${count} ${text}`).join(", ");
-    const message = `0/${reasons.length} nodes are available${why === "" ? "" : `: ${why}`}.`;
+  async #markUnschedulable(pod: KubernetesObject, why: string): Promise<number> {
+    const message = `0/${[...this.#nodes.all()].length} nodes are available${why === "" ? "" : `: ${why}`}.`;
     const scheduled = objectsIn(pod.status, "conditions").find(
       (one) => stringIn(one, "type") === "PodScheduled",
     );
@@ -102,6 +120,7 @@ export class PodScheduler {
         lastTransitionTime,
       };
       await this.#pods.patchStatus(pod, { conditions: [condition] });
+      this.#events.write(pod, "Warning", "FailedScheduling", message);
     }
     return RETRY_MS;
   }
@@ -115,6 +134,12 @@ export class PodScheduler {
     this.#hasScheduler = stringIn(spec, "holderIdentity") !== "" && endsMs > Date.now();
     return this.#hasScheduler;
   }
+}
+
+function summaryOf(reasons: readonly string[]): string {
+  const counts = new Map<string, number>();
+  for (const one of reasons) counts.set(one, (counts.get(one) ?? 0) + 1);
+  return [...counts].map(([text, count]) => `${count} ${text}`).join(", ");
 }
 
 function isWaiting(pod: KubernetesObject): boolean {

@@ -1,0 +1,240 @@
+/**
+ * persistentvolume-binder-controller, with a provisioner of volumes that exist only as objects: binds claims,
+ * and releases or deletes their volumes afterwards.
+ */
+import type { Log } from "@quorate/base";
+import { type ApiClient, ApiError } from "@quorate/client";
+import {
+  fieldOf,
+  type KubernetesObject,
+  type LabelSelectorSpec,
+  labelSelectorFrom,
+  objectIn,
+  objectsIn,
+  Quantity,
+  stringIn,
+  stringsIn,
+} from "@quorate/object";
+import { EventWriter } from "../pods/event-writer.ts";
+import type { ObjectCache } from "./object-cache.ts";
+import { OwnerController } from "./owner-controller.ts";
+
+/** What the binder watches. */
+export interface VolumeCaches {
+  readonly claims: ObjectCache;
+  readonly volumes: ObjectCache;
+  readonly classes: ObjectCache;
+  readonly pods: ObjectCache;
+}
+
+const NAME = "persistentvolume-binder-controller";
+const PROVISIONER = "node.quorate/simulated";
+const PROVISIONED_BY = "pv.kubernetes.io/provisioned-by";
+const IS_DEFAULT = "storageclass.kubernetes.io/is-default-class";
+const CLASSES = "/apis/storage.k8s.io/v1/storageclasses";
+/** Of two default classes from the same second the first by name wins, so this one sorts late. */
+const DEFAULT_CLASS = "virtual-disk";
+
+/** Creates the default StorageClass, unless the cluster has one. */
+export async function ensureDefaultClass(api: ApiClient): Promise<void> {
+  const classes = objectsIn(await api.call("GET", CLASSES), "items").map((one) => objectIn(one, "metadata"));
+  const isTaken = classes.some(
+    (one) =>
+      stringIn(one, "name") === DEFAULT_CLASS ||
+      stringIn(objectIn(one, "annotations"), IS_DEFAULT) === "true",
+  );
+  if (isTaken) return;
+  const metadata = { name: DEFAULT_CLASS, annotations: { [IS_DEFAULT]: "true" } };
+  await api.call("POST", CLASSES, {
+    apiVersion: "storage.k8s.io/v1",
+    kind: "StorageClass",
+    metadata,
+    provisioner: PROVISIONER,
+  });
+}
+
+/** The names of the claims in a pod's volumes. */
+export function claimNamesOf({ spec }: KubernetesObject): string[] {
+  const names = objectsIn(spec, "volumes").map((one) =>
+    stringIn(objectIn(one, "persistentVolumeClaim"), "claimName"),
+  );
+  return names.filter((name) => name !== "");
+}
+
+/** Whether a claim or a volume is bound. */
+export function isBound({ status }: KubernetesObject): boolean {
+  return stringIn(status, "phase") === "Bound";
+}
+
+/** Runs from construction until `stop`. */
+export class VolumeBinder {
+  readonly #api: ApiClient;
+  readonly #caches: VolumeCaches;
+  readonly #events: EventWriter;
+  readonly #controllers: readonly OwnerController[];
+  /** The versions of claims that have had their event. */
+  readonly #reported = new WeakSet<KubernetesObject>();
+
+  constructor(api: ApiClient, caches: VolumeCaches, log: Log) {
+    const { claims, volumes, classes, pods } = caches;
+    this.#api = api;
+    this.#caches = caches;
+    this.#events = new EventWriter(api, { component: NAME }, "PersistentVolumeClaim");
+    const shared = { name: NAME, log, owned: [] };
+    const ofClaims = new OwnerController({
+      ...shared,
+      kind: "PersistentVolumeClaim",
+      owners: claims,
+      sync: (claim) => this.#syncClaim(claim),
+    });
+    const ofVolumes = new OwnerController({
+      ...shared,
+      kind: "PersistentVolume",
+      owners: volumes,
+      syncsDeleted: true,
+      sync: (volume) => this.#syncVolume(volume),
+    });
+    this.#controllers = [ofClaims, ofVolumes];
+    const retry = () => ofClaims.addAll([...claims.all()].filter((claim) => !isBound(claim)));
+    volumes.onChange(retry);
+    classes.onChange(retry);
+    pods.onChange((pod) => claimNamesOf(pod).length > 0 && retry());
+    claims.onChange((claim) =>
+      ofVolumes.addAll([...volumes.all()].filter((one) => isReservedFor(one, claim))),
+    );
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all(this.#controllers.map((controller) => controller.stop()));
+  }
+
+  async #syncClaim(claim: KubernetesObject): Promise<undefined> {
+    if (isBound(claim)) return;
+    const { claims, volumes } = this.#caches;
+    const volume = await this.#volumeFor(claim);
+    if (volume === undefined) return;
+    const { name, resourceVersion } = volume.metadata;
+    // Safety: the precondition keeps two claims from taking one volume.
+    await volumes.patch(volume, { metadata: { resourceVersion }, spec: { claimRef: referenceTo(claim) } });
+    await volumes.patchStatus(volume, { phase: "Bound" });
+    const annotations = { "pv.kubernetes.io/bind-completed": "yes" };
+    await claims.patch(claim, { metadata: { annotations }, spec: { volumeName: name } });
+    const [accessModes, capacity] = [
+      stringsIn(volume.spec, "accessModes"),
+      objectIn(volume.spec, "capacity"),
+    ];
+    await claims.patchStatus(claim, { phase: "Bound", accessModes, capacity });
+  }
+
+  /** The volume reserved for the claim, else the smallest that fits, else a new one. */
+  async #volumeFor(claim: KubernetesObject): Promise<KubernetesObject | undefined> {
+    const { volumes, classes, pods } = this.#caches;
+    const wanted = stringIn(claim.spec, "volumeName");
+    const all = [...volumes.all()].filter(({ metadata }) => wanted === "" || metadata.name === wanted);
+    const reserved = all.find((one) => isReservedFor(one, claim));
+    if (reserved !== undefined) return reserved;
+    const className = stringIn(claim.spec, "storageClassName");
+    const storageClass = classes.find(`/${className}`);
+    const isUsed = () =>
+      pods
+        .inNamespace(claim.metadata.namespace)
+        .some((pod) => claimNamesOf(pod).includes(claim.metadata.name!));
+    if (
+      wanted === "" &&
+      stringIn(storageClass, "volumeBindingMode") === "WaitForFirstConsumer" &&
+      !isUsed()
+    ) {
+      return undefined;
+    }
+    const [smallest] = all.filter((one) => fits(one, claim)).sort((a, b) => sizeOf(a).compare(sizeOf(b)));
+    if (smallest !== undefined) return smallest;
+    if (wanted === "" && stringIn(storageClass, "provisioner") === PROVISIONER) {
+      return volumes.create(provisioned(claim, stringIn(storageClass, "reclaimPolicy")));
+    }
+    if (!this.#reported.has(claim)) {
+      this.#reported.add(claim);
+      const message = `no PersistentVolume fits, and simulated nodes provision only for a StorageClass with provisioner ${PROVISIONER}; the claim's class is "${className}"`;
+      this.#events.write(claim, "Warning", "FailedBinding", message);
+    }
+    return undefined;
+  }
+
+  async #syncVolume(volume: KubernetesObject): Promise<undefined> {
+    const { claims, volumes } = this.#caches;
+    const { metadata, spec, status } = volume;
+    const reference = objectIn(spec, "claimRef");
+    const uid = stringIn(reference, "uid");
+    if (uid !== "" && (claims.findByUid(uid) || (await this.#claimUid(reference)) === uid)) return;
+    const phase = uid === "" ? "Available" : "Released";
+    if (stringIn(status, "phase") !== phase)
+      await volumes.patchStatus(volume, { phase }, metadata.resourceVersion);
+    const isOurs = metadata.annotations?.[PROVISIONED_BY] === PROVISIONER;
+    const isDue = phase === "Released" && stringIn(spec, "persistentVolumeReclaimPolicy") === "Delete";
+    if (isOurs && isDue && metadata.deletionTimestamp === undefined) await volumes.delete(volume);
+  }
+
+  /** Safety: read from the API server, because a claim may be missing from a cache that lags. */
+  async #claimUid(reference: unknown): Promise<string | undefined> {
+    const path = `/api/v1/namespaces/${stringIn(reference, "namespace")}/persistentvolumeclaims`;
+    try {
+      return (await this.#api.call("GET", `${path}/${stringIn(reference, "name")}`)).metadata.uid;
+    } catch (error) {
+      if (error instanceof ApiError && error.code === 404) return undefined;
+      throw error;
+    }
+  }
+}
+
+function referenceTo({ metadata: { namespace, name, uid } }: KubernetesObject) {
+  return { apiVersion: "v1", kind: "PersistentVolumeClaim", namespace, name, uid };
+}
+
+function isReservedFor({ spec }: KubernetesObject, { metadata }: KubernetesObject): boolean {
+  const reference = objectIn(spec, "claimRef");
+  return (
+    stringIn(reference, "name") === metadata.name &&
+    stringIn(reference, "namespace") === metadata.namespace &&
+    ["", metadata.uid].includes(stringIn(reference, "uid"))
+  );
+}
+
+function sizeOf({ spec }: KubernetesObject): Quantity {
+  return Quantity.parse(stringIn(objectIn(spec, "capacity"), "storage"));
+}
+
+function requestOf({ spec }: KubernetesObject): string {
+  return stringIn(objectIn(objectIn(spec, "resources"), "requests"), "storage");
+}
+
+function fits(volume: KubernetesObject, claim: KubernetesObject): boolean {
+  const selector = (fieldOf(claim.spec, "selector") ?? {}) as LabelSelectorSpec;
+  const modes = stringsIn(volume.spec, "accessModes");
+  return (
+    volume.metadata.deletionTimestamp === undefined &&
+    fieldOf(volume.spec, "claimRef") === undefined &&
+    ["storageClassName", "volumeMode"].every(
+      (field) => stringIn(volume.spec, field) === stringIn(claim.spec, field),
+    ) &&
+    stringsIn(claim.spec, "accessModes").every((mode) => modes.includes(mode)) &&
+    sizeOf(volume).compare(Quantity.parse(requestOf(claim))) >= 0 &&
+    labelSelectorFrom(selector).matches(volume.metadata.labels)
+  );
+}
+
+function provisioned(claim: KubernetesObject, persistentVolumeReclaimPolicy: string): KubernetesObject {
+  const name = `pvc-${claim.metadata.uid}`;
+  return {
+    apiVersion: "v1",
+    kind: "PersistentVolume",
+    metadata: { name, annotations: { [PROVISIONED_BY]: PROVISIONER } },
+    spec: {
+      accessModes: [...stringsIn(claim.spec, "accessModes")],
+      storageClassName: stringIn(claim.spec, "storageClassName"),
+      volumeMode: stringIn(claim.spec, "volumeMode"),
+      capacity: { storage: requestOf(claim) },
+      claimRef: referenceTo(claim),
+      persistentVolumeReclaimPolicy,
+      csi: { driver: "simulated.node.quorate", volumeHandle: name },
+    },
+  } as KubernetesObject;
+}
