@@ -105,6 +105,28 @@ test("the client takes objects whose fields are optional, and whole objects as r
   await t.throwsAsync(client.create({ metadata: { name: "a" } }), { message: /needs apiVersion and kind/ });
 });
 
+test("fixtures may be saved from a cluster or be a JSON stream, and what is dropped is named", async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), "quorate-manifests-"));
+  t.teardown(() => rm(folder, { recursive: true }));
+  const maps = [
+    { ...CONFIG_MAP, metadata: { name: "a", resourceVersion: "1234" }, data: { k: '"}' } },
+    { ...CONFIG_MAP, metadata: { name: "b" }, date: {} },
+    { ...WIDGET, metadata: { name: "c" }, status: { ready: true } },
+  ];
+  const objects = join(folder, "all.json");
+  await writeFile(objects, maps.map((one) => JSON.stringify(one)).join("\r\n"));
+  const crds = parseAllDocuments(WIDGETS)[0]!.toJS();
+  crds.spec.versions[0].subresources = { status: {} };
+  const warnings: string[] = [];
+  const log = (level: string, text: string) => void (level === "warn" && warnings.push(text));
+  await using plane = await startControlPlane({ crds, objects, log });
+  for (const one of maps) t.truthy(await plane.client.find(one));
+  t.regex(
+    warnings.join("\n"),
+    /^\S+all.json: ConfigMap b: .*unknown field "date"\n.*Widget c: status is ignored/,
+  );
+});
+
 test("what can't be read is rejected by its name, and leaves nothing running", async (t) => {
   await t.throwsAsync(startControlPlane({ objects: "/no/such/file.yaml" }), {
     message: /^\/no\/such\/file\.yaml: ENOENT/,

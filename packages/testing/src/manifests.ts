@@ -1,6 +1,6 @@
 /** Reads a test's initial objects: from files, URLs, Helm charts or literal objects. */
 import { messageOf, textOfFile } from "@quorate/base";
-import { fieldOf } from "@quorate/object";
+import { fieldOf, parseJson } from "@quorate/object";
 import { rejectManifest as fail, manifestFiles } from "./manifest-files.ts";
 import type { ObjectInput } from "./object-types.ts";
 import type { PlainObject } from "./plane-client.ts";
@@ -20,6 +20,15 @@ const CRD_KIND = "CustomResourceDefinition";
 const OF_KUSTOMIZE = /(^|\/)(kustomization|kustomizeconfig)\.ya?ml$|(^|\/)patches\//;
 const CHART_CRDS = /^(charts\/[^/]+\/)*crds\//;
 const CHART_TEMPLATES = /^(charts\/[^/]+\/)*templates\//;
+
+const FILES = new WeakMap<object, string>();
+const STRING_OR_BRACE = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}]/g;
+
+/** Names an object in messages, with the file that it was read from. */
+export function describeObject(object: PlainObject): string {
+  const file = FILES.get(object);
+  return `${file === undefined ? "" : `${file}: `}${object.kind} ${object.metadata.name}`;
+}
 
 /** Whether it is a CRD. */
 export function isCrd({ kind }: PlainObject): boolean {
@@ -76,11 +85,31 @@ async function parsed(file: string, text: string): Promise<PlainObject[]> {
   const { yamlDocuments } = await import("@quorate/codec/yaml");
   let values: unknown[];
   try {
-    values = yamlDocuments(text).map(({ value }) => value);
+    values = jsonStream(text) ?? yamlDocuments(text).map(({ value }) => value);
   } catch (error) {
     fail(`${file} is no YAML: ${messageOf(error)}`);
   }
-  return values.flatMap((value) => objectsOf(file, value));
+  const objects = values.flatMap((value) => objectsOf(file, value));
+  for (const object of objects) FILES.set(object, file);
+  return objects;
+}
+
+/** Several JSON objects in a row, as jq writes them; undefined for any other text. */
+function jsonStream(text: string): unknown[] | undefined {
+  if (!/^\s*\{\s*"/.test(text)) return undefined;
+  const values: unknown[] = [];
+  let [start, depth] = [0, 0];
+  try {
+    for (const { 0: token, index } of text.matchAll(STRING_OR_BRACE)) {
+      if (token === "{") depth++;
+      if (token !== "}" || --depth > 0) continue;
+      values.push(parseJson(text.slice(start, index + 1)));
+      start = index + 1;
+    }
+  } catch {
+    return undefined;
+  }
+  return values.length > 1 && text.slice(start).trim() === "" ? values : undefined;
 }
 
 function objectsOf(where: string, value: unknown): PlainObject[] {

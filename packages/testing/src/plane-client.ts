@@ -77,8 +77,12 @@ export class PlaneClient {
     this.#client = new ApiClient({ url, ca: authority, cert, key }, { headers, timeoutMs: 0, backoffMs: [] });
   }
 
-  create<T extends ObjectInput = PlainObject>(object: T): Promise<Stored<T>> {
-    return this.#write("POST", object, false);
+  /** With `fieldValidation: "Strict"` an unknown field is rejected instead of dropped. */
+  create<T extends ObjectInput = PlainObject>(
+    object: T,
+    options: { fieldValidation?: "Strict" } = {},
+  ): Promise<Stored<T>> {
+    return this.#write("POST", object, false, queryOf({ fieldValidation: options.fieldValidation }));
   }
 
   /** Replaces the object; a resourceVersion in it is a precondition. */
