@@ -286,3 +286,32 @@ test("a pod waits for its claim, which gets a volume that fits or a new one", as
   await inPhase(volume, "Released");
   await until(async () => (await client.list("v1", "PersistentVolume")).length === 1);
 });
+
+test("Jobs fail by restarts and by policy, are suspended and resumed, and expire", async (t) => {
+  await using plane = await startControlPlane({ nodes: 1 });
+  const { client, until } = plane;
+  const jobOf = (name: string, code: string, restartPolicy: string, more: object) => {
+    const annotations = { "node.quorate/exit-code": code, "node.quorate/run-for": "10ms" };
+    const template = { metadata: { annotations }, spec: { restartPolicy, containers } };
+    return client.create({
+      apiVersion: "batch/v1",
+      kind: "Job",
+      metadata: { name },
+      spec: { template, ...more },
+    });
+  };
+  const reasonOf = async (job: PlainObject, type: string) => {
+    const conditions = async () =>
+      (await client.get(job)).status.conditions as { type: string; reason: string }[];
+    return (await until(async () => (await conditions()).find((one) => one.type === type))).reason;
+  };
+  const rules = [{ action: "FailJob", onExitCodes: { operator: "In", values: [42] } }];
+  const restarts = await jobOf("restarts", "1", "OnFailure", { backoffLimit: 1 });
+  const policy = await jobOf("policy", "42", "Never", { podFailurePolicy: { rules } });
+  const held = await jobOf("held", "0", "Never", { suspend: true, ttlSecondsAfterFinished: 0 });
+  t.is(await reasonOf(restarts, "Failed"), "BackoffLimitExceeded");
+  t.is(await reasonOf(policy, "Failed"), "PodFailurePolicy");
+  t.is(await reasonOf(held, "Suspended"), "JobSuspended");
+  await client.patch(held, { spec: { suspend: false } });
+  await until(async () => (await client.find(held)) === undefined);
+});

@@ -4,13 +4,16 @@ import {
   formatTime,
   hasField,
   isTrueIn,
+  type JsonObject,
   type KubernetesObject,
   numberIn,
   objectIn,
   objectsIn,
   stringIn,
+  stringMapIn,
 } from "@quorate/object";
-import type { ObjectCache } from "./object-cache.ts";
+import { failureAction, hasTooManyRestarts } from "./job-failures.ts";
+import { hasCondition, keyOf, type ObjectCache } from "./object-cache.ts";
 import { OwnerController } from "./owner-controller.ts";
 import { isActive, isReady, podOf } from "./pods-of-template.ts";
 
@@ -32,9 +35,65 @@ export function jobController(jobs: ObjectCache, pods: ObjectCache, log: Log): O
   });
 }
 
-function isOver({ status }: KubernetesObject): boolean {
-  return objectsIn(status, "conditions").some(
-    (one) => ["Complete", "Failed"].includes(stringIn(one, "type")) && stringIn(one, "status") === "True",
+/** Why a Job ends. */
+interface Outcome {
+  readonly type: "Complete" | "Failed";
+  readonly reason: string;
+  readonly message: string;
+}
+
+const COMPLETE: Outcome = {
+  type: "Complete",
+  reason: "CompletionsReached",
+  message: "Reached expected number of succeeded pods",
+};
+const LATE: Outcome = {
+  type: "Failed",
+  reason: "DeadlineExceeded",
+  message: "Job was active longer than specified deadline",
+};
+const EXHAUSTED: Outcome = {
+  type: "Failed",
+  reason: "BackoffLimitExceeded",
+  message: "Job has reached the specified backoff limit",
+};
+const SUSPENDED = { type: "Suspended", status: "True", reason: "JobSuspended", message: "Job suspended" };
+const RESUMED = { type: "Suspended", status: "False", reason: "JobResumed", message: "Job resumed" };
+
+function trueCondition({ status }: KubernetesObject, type: string): JsonObject | undefined {
+  return objectsIn(status, "conditions").find((one) => one["type"] === type && one["status"] === "True");
+}
+
+/** ttl-after-finished-controller; returns the time until the Job is due. */
+async function expire(
+  job: KubernetesObject,
+  end: JsonObject,
+  jobs: ObjectCache,
+): Promise<number | undefined> {
+  if (!hasField(job.spec, "ttlSecondsAfterFinished")) return undefined;
+  const dueMs =
+    Date.parse(stringIn(end, "lastTransitionTime")) + 1000 * numberIn(job.spec, "ttlSecondsAfterFinished");
+  if (dueMs > Date.now()) return Math.min(dueMs - Date.now(), PAUSE_MS_MAX);
+  await jobs.delete(job);
+  return undefined;
+}
+
+/** A failure that was announced stands, although the pods that caused it are deleted. */
+function announcedFailure(job: KubernetesObject): Outcome | undefined {
+  const target = trueCondition(job, "FailureTarget");
+  return (
+    target && { type: "Failed", reason: stringIn(target, "reason"), message: stringIn(target, "message") }
+  );
+}
+
+function policyFailure(job: KubernetesObject, failed: readonly KubernetesObject[]): Outcome | undefined {
+  const pod = failed.find((one) => failureAction(job, one) === "FailJob");
+  return (
+    pod && {
+      type: "Failed",
+      reason: "PodFailurePolicy",
+      message: `Pod ${keyOf(pod)} failed and matches a FailJob rule`,
+    }
   );
 }
 
@@ -43,31 +102,38 @@ async function sync(
   jobs: ObjectCache,
   pods: ObjectCache,
 ): Promise<number | undefined> {
-  if (isOver(job)) return undefined;
+  const end = trueCondition(job, "Complete") ?? trueCondition(job, "Failed");
+  if (end !== undefined) return expire(job, end, jobs);
   const { spec, status } = job;
   const own = pods.ownedBy(job.metadata.uid!);
-  const ended = (phase: string) => own.filter((pod) => stringIn(pod.status, "phase") === phase);
+  // A pod that was stopped by its deletion has neither done its work nor failed at it.
+  const ended = (phase: string) =>
+    own.filter(
+      (pod) => stringIn(pod.status, "phase") === phase && pod.metadata.deletionTimestamp === undefined,
+    );
   const active = own.filter(isActive);
+  const counted = ended("Failed").filter((pod) => failureAction(job, pod) !== "Ignore");
   // Pods that were deleted since still count.
   const succeeded = Math.max(ended("Succeeded").length, numberIn(status, "succeeded"));
-  const failed = Math.max(ended("Failed").length, numberIn(status, "failed"));
+  let failed = Math.max(counted.length, numberIn(status, "failed"));
   const parallelism = hasField(spec, "parallelism") ? numberIn(spec, "parallelism") : 1;
   const completions = hasField(spec, "completions") ? numberIn(spec, "completions") : undefined;
   const limit = hasField(spec, "backoffLimit") ? numberIn(spec, "backoffLimit") : BACK_OFF_LIMIT;
   const isDone = completions === undefined ? succeeded > 0 && active.length === 0 : succeeded >= completions;
-  const hasFailed = !isDone && failed > limit;
   const isSuspended = isTrueIn(spec, "suspend");
   const now = formatTime(Date.now());
   const startTime = stringIn(status, "startTime") || now;
   const deadlineMs = 1000 * numberIn(spec, "activeDeadlineSeconds");
-  const isLate = !isDone && deadlineMs > 0 && Date.parse(startTime) + deadlineMs <= Date.now();
+  const isLate = !isSuspended && deadlineMs > 0 && Date.parse(startTime) + deadlineMs <= Date.now();
+  const isExhausted = failed > limit || hasTooManyRestarts(active, limit);
+  const outcome =
+    announcedFailure(job) ??
+    (isDone ? COMPLETE : policyFailure(job, counted)) ??
+    (isLate ? LATE : isExhausted ? EXHAUSTED : undefined);
 
   let waitMs: number | undefined;
   let running = active;
-  if (isDone || hasFailed || isLate || isSuspended) {
-    if (!isDone) await Promise.all(active.map((pod) => pods.delete(pod)));
-    running = isDone ? active : [];
-  } else {
+  if (outcome === undefined && !isSuspended) {
     waitMs = pauseMs(ended("Failed"));
     const left = completions === undefined ? (succeeded > 0 ? 0 : parallelism) : completions - succeeded;
     const missing = waitMs > 0 ? 0 : Math.min(parallelism, left) - active.length;
@@ -80,44 +146,35 @@ async function sync(
     );
     running = [...active, ...made];
     if (waitMs === 0) waitMs = deadlineMs > 0 ? Date.parse(startTime) + deadlineMs - Date.now() : undefined;
+  } else if (outcome !== COMPLETE) {
+    await Promise.all(active.map((pod) => pods.delete(pod)));
+    if (outcome !== undefined) failed += active.length;
+    running = [];
   }
   const counts = { active: running.length, ready: running.filter(isReady).length, succeeded, failed };
+  const condition = nextCondition(job, outcome, running.length === 0);
   const isUpToDate = Object.entries(counts).every(([name, value]) => numberIn(status, name) === value);
-  const last = isDone
-    ? { type: "Complete", reason: "CompletionsReached", message: "Reached expected number of succeeded pods" }
-    : isLate
-      ? {
-          type: "Failed",
-          reason: "DeadlineExceeded",
-          message: "Job was active longer than specified deadline",
-        }
-      : hasFailed
-        ? {
-            type: "Failed",
-            reason: "BackoffLimitExceeded",
-            message: "Job has reached the specified backoff limit",
-          }
-        : undefined;
-  if (isUpToDate && last === undefined && stringIn(status, "startTime") !== "") return waitMs;
-  const condition = (type: string) => ({
-    ...last,
-    type,
-    status: "True",
-    lastProbeTime: now,
-    lastTransitionTime: now,
-  });
-  const first = last && condition(isDone ? "SuccessCriteriaMet" : "FailureTarget");
-  const isAnnounced =
-    first && objectsIn(status, "conditions").some((one) => stringIn(one, "type") === first.type);
-  // Compat: the interim condition precedes the terminal one, and a finished Job has no active pods.
-  const isFinal = isAnnounced === true && running.length === 0;
+  if (isUpToDate && condition === undefined && (isSuspended || hasField(status, "startTime"))) return waitMs;
   await jobs.patchStatus(job, {
     ...counts,
-    ...(!isSuspended && { startTime }),
-    ...(last && { conditions: [isFinal ? condition(last.type) : first] }),
-    ...(isFinal && isDone && { completionTime: now }),
+    // The deadline starts again when the Job is resumed.
+    startTime: isSuspended && outcome === undefined ? null : startTime,
+    ...(condition && { conditions: [{ ...condition, lastProbeTime: now, lastTransitionTime: now }] }),
+    ...(condition?.type === "Complete" && { completionTime: now }),
   });
   return waitMs;
+}
+
+/** Compat: the interim condition precedes the terminal one, and a finished Job has no active pods. */
+function nextCondition(job: KubernetesObject, outcome: Outcome | undefined, isIdle: boolean) {
+  if (outcome === undefined) {
+    const isSuspended = isTrueIn(job.spec, "suspend");
+    if (isSuspended === hasCondition(job, "Suspended")) return undefined;
+    return isSuspended ? SUSPENDED : RESUMED;
+  }
+  const interim = outcome === COMPLETE ? "SuccessCriteriaMet" : "FailureTarget";
+  if (!hasCondition(job, interim)) return { ...outcome, type: interim, status: "True" };
+  return isIdle ? { ...outcome, status: "True" } : undefined;
 }
 
 /** The remaining backoff since the last failure. */
@@ -149,10 +206,10 @@ function indexed(
   index: number | undefined,
 ): { [name: string]: string | { [name: string]: string } } {
   if (index === undefined) return {};
-  const { template } = job.spec as { template?: { metadata?: { labels?: Record<string, string> } } };
+  const metadata = objectIn(objectIn(job.spec, "template"), "metadata");
   return {
     generateName: `${job.metadata.name}-${index}-`,
-    annotations: { [INDEX]: String(index) },
-    labels: { ...template?.metadata?.labels, [INDEX]: String(index) },
+    annotations: { ...stringMapIn(metadata, "annotations"), [INDEX]: String(index) },
+    labels: { ...stringMapIn(metadata, "labels"), [INDEX]: String(index) },
   };
 }
