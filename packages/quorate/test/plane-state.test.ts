@@ -138,8 +138,13 @@ test("what can't be read is rejected by its name, and leaves nothing running", a
 const POD = { apiVersion: "v1", kind: "Pod" };
 const containers = [{ name: "main", image: "any" }];
 
-test("nodes stay ready when a reset brings back an old Lease", async (t) => {
-  await using origin = await startControlPlane({ nodes: 1 });
+test("nodes stay ready and pods run on when old Leases and statuses come back", async (t) => {
+  const early = {
+    ...POD,
+    metadata: { name: "early" },
+    spec: { containers, initContainers: [{ name: "i", image: "any" }] },
+  };
+  await using origin = await startControlPlane({ nodes: 1, objects: early });
   const { client, until } = origin;
   const lease = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", namespace: "kube-node-lease" };
   await client.patch({ ...lease, name: "node-1" }, { spec: { renewTime: "2020-01-01T00:00:00.000000Z" } });
@@ -149,6 +154,10 @@ test("nodes stay ready when a reset brings back an old Lease", async (t) => {
   await client.create({ ...POD, metadata: { name: "p" }, spec: { containers } });
   const phase = async () => ((await client.get({ ...POD, name: "p" })).status as { phase: string }).phase;
   t.true(await until(async () => (await phase()) === "Running"));
+  const isRunning = async () => (await client.get(early)).status.phase === "Running";
+  await until(isRunning);
+  await origin.reset();
+  t.true(await until(isRunning));
 });
 
 const WIDGET = { apiVersion: "example.com/v1", kind: "Widget" };

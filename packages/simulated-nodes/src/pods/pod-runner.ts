@@ -110,6 +110,7 @@ export class PodRunner {
   /** Handles a watch event for the pod. */
   update(pod: KubernetesObject): void {
     this.#pod = pod;
+    this.#status.observe(pod);
     for (const name of this.#learn("ephemeral")) void this.#keepRunning(this.containers.get(name)!);
     if (pod.metadata.deletionTimestamp !== undefined) void this.#end();
     for (const { run } of this.containers.values()) run?.changed();

@@ -2,7 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { type Log, messageOf } from "@quorate/base";
 import { type ApiClient, ApiError, STRATEGIC_PATCH } from "@quorate/client";
-import { type JsonObject, jsonEqual } from "@quorate/object";
+import { type JsonObject, jsonEqual, type KubernetesObject, stringIn } from "@quorate/object";
 
 const PAUSE_MS = 1_000;
 
@@ -21,6 +21,7 @@ export interface StatusWriterOptions {
 export class StatusWriter {
   readonly #options: StatusWriterOptions;
   #written: JsonObject | undefined;
+  #writtenRevision = 0;
   #isDue = false;
   #turn: Promise<void> | undefined;
   #isStopped = false;
@@ -41,6 +42,18 @@ export class StatusWriter {
     return this.#turn;
   }
 
+  /** A reset or a restore can put a started pod back to Pending; the next write then repeats its status. */
+  observe({ metadata, status }: KubernetesObject): void {
+    const isNewer = Number(metadata.resourceVersion) > this.#writtenRevision;
+    if (
+      isNewer &&
+      stringIn(status, "phase") === "Pending" &&
+      stringIn(this.#written, "phase") !== "Pending"
+    ) {
+      this.#written = undefined;
+    }
+  }
+
   /** Stops writing. */
   stop(): void {
     this.#isStopped = true;
@@ -53,8 +66,9 @@ export class StatusWriter {
       const body = { metadata: { uid }, status: status(this.#written) };
       if (jsonEqual(body.status, this.#written)) continue;
       try {
-        await api.call("PATCH", `${path}/status`, body, STRATEGIC_PATCH);
+        const { metadata } = await api.call("PATCH", `${path}/status`, body, STRATEGIC_PATCH);
         this.#written = body.status;
+        this.#writtenRevision = Number(metadata.resourceVersion);
       } catch (error) {
         // The pod was deleted, or replaced by one with the same name.
         if (error instanceof ApiError && (error.code === 404 || error.code === 409)) return;
