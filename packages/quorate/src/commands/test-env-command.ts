@@ -97,6 +97,9 @@ async function testEnv(words: readonly string[], { trace, replay, ...flags }: Te
       ...flags,
       controllers,
       replay: replay ? await readTrace(replay) : undefined,
+    }).catch((error: Error) => {
+      // A rejected object is the user's mistake, so it is shown without a stack frame.
+      throw error.name === "ApiError" ? new CodedError("BAD_MANIFEST", error.message) : error;
     });
     try {
       const kubeconfig = join(folder, "kubeconfig");
