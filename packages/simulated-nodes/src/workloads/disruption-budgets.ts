@@ -108,7 +108,7 @@ function targetOf(
   };
 }
 
-/** The replicas of the pods' workloads. A pod of another kind of controller counts as one, a bare pod as none. */
+/** The replicas of the pods' workloads. A pod of another controller counts as one, a bare pod as none. */
 function scaleOf(pods: readonly KubernetesObject[], workloads: readonly ObjectCache[]): number {
   const ownerUid = ({ metadata }: KubernetesObject) =>
     metadata.ownerReferences?.find((one) => one.controller)?.uid;

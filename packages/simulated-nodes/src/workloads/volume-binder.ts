@@ -153,7 +153,9 @@ export class VolumeBinder {
     }
     if (!this.#reported.has(claim)) {
       this.#reported.add(claim);
-      const message = `no PersistentVolume fits, and simulated nodes provision only for a StorageClass with provisioner ${PROVISIONER}; the claim's class is "${className}"`;
+      const message =
+        `no PersistentVolume of class "${className}" fits; simulated nodes create volumes ` +
+        `only for a StorageClass with the provisioner ${PROVISIONER}`;
       this.#events.write(claim, "Warning", "FailedBinding", message);
     }
     return undefined;
