@@ -1,7 +1,9 @@
 /** The types of the objects that tests send and receive. */
 
+// biome-ignore-start lint/suspicious/noExplicitAny: unknown would need a cast for each read.
 /** The value of a field that a test reads without a type of its own. */
-export type Unchecked = ReturnType<typeof JSON.parse>;
+export type Unchecked = any;
+// biome-ignore-end lint/suspicious/noExplicitAny: only this type.
 
 /** What can be sent, such as the models of @kubernetes/client-node, whose fields are all optional. */
 export interface ObjectInput {
