@@ -46,6 +46,8 @@ function servedApiOf(options: ControlPlaneOptions) {
 
 function pairsOf(given: Switches = []): string[] {
   const isText = typeof given === "string" || Array.isArray(given);
-  const texts = isText ? [given].flat() : Object.entries(given).map(([name, isOn]) => `${name}=${isOn}`);
+  const texts = isText
+    ? [given].flat()
+    : Object.entries(given).flatMap(([name, isOn]) => (isOn === undefined ? [] : `${name}=${isOn}`));
   return texts.flatMap((text) => String(text).split(",")).filter((text) => text.trim() !== "");
 }
