@@ -19,3 +19,4 @@ export {
 export { clusterIpErrors } from "./core/service/cluster-ip-validation.ts";
 export { allocatesNodePorts, isHeadless, needsHealthPort, needsNodePort } from "./core/service/traits.ts";
 export { valueCountErrors } from "./generic/validation.ts";
+export { readOldVersion } from "./stored/read-old-version.ts";

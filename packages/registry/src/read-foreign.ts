@@ -3,7 +3,7 @@
  * order or version) to our encoding. As in kube-apiserver, defaults are applied on read.
  */
 
-import { applyDefaults, convert, nameClaimTemplates } from "@quorate/kinds";
+import { applyDefaults, convert, nameClaimTemplates, readOldVersion } from "@quorate/kinds";
 import {
   type JsonObject,
   type KubernetesObject,
@@ -16,6 +16,7 @@ import {
   isProtobuf,
   type ResourceTable,
   type SchemaRegistry,
+  unwrapProtobuf,
 } from "@quorate/schema";
 import type { ForeignReader } from "./cache/cached-object.ts";
 import { encodeStored, inStoredOrder, isEncryptedValue } from "./cache/stored-bytes.ts";
@@ -30,14 +31,21 @@ export function foreignReader(schema: SchemaRegistry, resource: ResourceTable): 
   const isCustom = resource.customKind !== undefined;
   const decode = (value: Uint8Array): KubernetesObject => {
     if (isEncryptedValue(value)) throw new Error(ENCRYPTED);
-    if (isProtobuf(value)) return decodeProtobuf(schema, value, gvk) as unknown as KubernetesObject;
+    if (isProtobuf(value)) {
+      const envelope = unwrapProtobuf(value);
+      const old = readOldVersion(schema, envelope, envelope.message, gvk);
+      return (old ?? decodeProtobuf(schema, value, gvk)) as unknown as KubernetesObject;
+    }
     const text = Buffer.from(value.buffer, value.byteOffset, value.length).toString("utf8");
     const object = parseJson(text) as KubernetesObject;
     object.kind ??= resource.kind;
     object.apiVersion ??= apiVersion;
     object.metadata ??= {};
     rememberSentRawExtensions(object, text);
-    return object;
+    if (isCustom) return object;
+    const from = { apiVersion: object.apiVersion, kind: object.kind };
+    const old = readOldVersion(schema, from, object as unknown as JsonObject, gvk);
+    return (old ?? object) as unknown as KubernetesObject;
   };
   const read = (value: Uint8Array): Buffer => {
     const object = crdFromV1beta1(decode(value));

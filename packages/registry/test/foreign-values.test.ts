@@ -1,6 +1,6 @@
 /** What a kube-apiserver has written into the store is served as it would serve it. */
 import type { JsonObject, KubernetesObject } from "@quorate/object";
-import { encodeProtobuf, isProtobuf } from "@quorate/schema";
+import { encodeProtobuf, isProtobuf, wrapProtobuf } from "@quorate/schema";
 import test, { type ExecutionContext } from "ava";
 import { context, openStores, schema } from "./support/open-stores.ts";
 
@@ -39,6 +39,7 @@ test("a CRD is v1, whatever version it was stored in", async (t) => {
       validation: { openAPIV3Schema: { type: "object" } },
       subresources: { status: {} },
       additionalPrinterColumns: columns,
+      selectableFields: [{ jsonPath: ".color" }],
       versions: [
         { name: "v1", served: true, storage: true },
         { name: "v2", served: true, storage: false, schema: { openAPIV3Schema: { type: "string" } } },
@@ -60,6 +61,7 @@ test("a CRD is v1, whatever version it was stored in", async (t) => {
   const shared = {
     subresources: { status: {} },
     additionalPrinterColumns: [{ name: "Age", type: "date", jsonPath }],
+    selectableFields: [{ jsonPath: ".color" }],
   };
   t.deepEqual(versions, [
     { name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } }, ...shared },
@@ -141,4 +143,113 @@ test("an unsafe deletion removes what can't be read, and nothing else", async (t
     (await configMaps.list({ namespace: "" })).items.map(({ name }) => name),
     ["good"],
   );
+});
+
+/** A protobuf field: a varint below 128, or the concatenation of its parts. */
+function field(number: number, ...parts: (string | Buffer)[] | [number]): Buffer {
+  if (typeof parts[0] === "number") return Buffer.from([number << 3, parts[0]]);
+  const bytes = Buffer.concat(parts.map((part) => Buffer.from(part as string)));
+  const { length } = bytes;
+  const size = length < 128 ? [length] : [(length & 127) | 128, length >> 7];
+  return Buffer.concat([Buffer.from([(number << 3) | 2, ...size]), bytes]);
+}
+
+/** Stores an object in an old version, as JSON and as protobuf, and gives what both are served as. */
+async function servedFrom(t: ExecutionContext, name: string, json: object, ...fields: Buffer[]) {
+  const [apiVersion, kind] = name.split(" ") as [string, string];
+  const [group, version] = apiVersion.split("/") as [string, string];
+  const { resource, keyPrefix, namespaced } = schema.findResourceOfKind(group, "v1", kind)!;
+  const metadata = { name: "a", namespace: namespaced ? "n" : "" };
+  const message = Buffer.concat([field(1, field(1, "a"), field(3, metadata.namespace)), ...fields]);
+  const key = `${keyPrefix}${namespaced ? "n/" : ""}a`;
+  const text = Buffer.from(JSON.stringify({ kind, apiVersion, metadata, ...json }));
+  const read = await served(t, key, text, group, resource);
+  t.is(read.apiVersion, `${group}/v1`);
+  t.deepEqual(await served(t, key, wrapProtobuf({ group, version, kind }, message), group, resource), read);
+  return read;
+}
+
+test("an old version with the fields of v1 is read as v1", async (t) => {
+  const spec = { cidrs: ["10.96.0.0/16"] };
+  const cidr = field(2, field(1, "10.96.0.0/16"));
+  t.like(await servedFrom(t, "networking.k8s.io/v1beta1 ServiceCIDR", { spec }, cidr), { spec });
+  const request = await servedFrom(
+    t,
+    "certificates.k8s.io/v1beta1 PodCertificateRequest",
+    { spec: { signerName: "a/b", pkixPublicKey: "YQ==" } },
+    field(2, field(1, "a/b"), field(9, "a")),
+  );
+  t.like(request.spec, { signerName: "a/b", pkixPublicKey: undefined });
+});
+
+test("an old version whose fields are not known is an error", async (t) => {
+  const gvk = { group: "rbac.authorization.k8s.io", version: "v1alpha1", kind: "ClusterRole" };
+  const value = wrapProtobuf(gvk, field(1, field(1, "a")));
+  await t.throwsAsync(served(t, "/registry/clusterroles/a", value, gvk.group, "clusterroles"), {
+    message: /no kind "ClusterRole" is registered for version "rbac.authorization.k8s.io\/v1alpha1"/,
+  });
+});
+
+test("a v1beta1 Ingress keeps its backends", async (t) => {
+  const paths = [{ backend: { serviceName: "b", servicePort: "web" } }];
+  const named = field(2, field(1, "b"), field(2, field(1, 1), field(3, "web")));
+  const { spec } = await servedFrom(
+    t,
+    "networking.k8s.io/v1beta1 Ingress",
+    { spec: { backend: { serviceName: "a", servicePort: 80 }, rules: [{ http: { paths } }] } },
+    field(2, field(1, field(1, "a"), field(2, field(2, 80))), field(3, field(2, field(1, field(1, named))))),
+  );
+  const backend = { service: { name: "b", port: { name: "web" } } };
+  t.deepEqual(spec, {
+    defaultBackend: { service: { name: "a", port: { number: 80 } } },
+    rules: [{ http: { paths: [{ pathType: "ImplementationSpecific", backend }] } }],
+  });
+});
+
+test("a v1beta1 EndpointSlice keeps its zones and hints", async (t) => {
+  const topology = { "topology.kubernetes.io/zone": "z", "kubernetes.io/hostname": "h", rack: "r" };
+  const labels = Object.entries(topology).map(([key, value]) => field(5, field(1, key), field(2, value)));
+  const kept = {
+    addresses: ["10.0.0.1"],
+    conditions: {},
+    nodeName: "h",
+    hints: { forZones: [{ name: "y" }] },
+  };
+  const { endpoints } = await servedFrom(
+    t,
+    "discovery.k8s.io/v1beta1 EndpointSlice",
+    { endpoints: [{ ...kept, topology }] },
+    field(2, field(1, "10.0.0.1"), ...labels, field(6, "h"), field(7, field(1, field(1, "y")))),
+  );
+  t.deepEqual(endpoints, [{ ...kept, zone: "z", deprecatedTopology: { rack: "r" } }]);
+});
+
+test("the empty selector of a v1beta1 PodDisruptionBudget still matches no pod", async (t) => {
+  const name = "policy/v1beta1 PodDisruptionBudget";
+  const key = "pdb.kubernetes.io/deprecated-v1beta1-empty-selector-match";
+  const none = await servedFrom(t, name, { spec: { selector: {} } }, field(2, field(2, "")));
+  t.deepEqual(none.spec, { selector: { matchExpressions: [{ key, operator: "Exists" }] } });
+  const selector = { matchExpressions: [{ key, operator: "DoesNotExist" }] };
+  const expression = field(2, field(1, key), field(2, "DoesNotExist"));
+  const all = await servedFrom(t, name, { spec: { selector } }, field(2, field(2, expression)));
+  t.deepEqual(all.spec, { selector: {} });
+  t.deepEqual((await servedFrom(t, name, {})).spec, {});
+});
+
+test("old priority levels keep their shares, and old webhooks their defaults", async (t) => {
+  for (const [version, name, stored, nominalConcurrencyShares] of [
+    ["v1beta2", "assuredConcurrencyShares", 7, 7],
+    ["v1beta3", "nominalConcurrencyShares", 0, 30],
+  ] as const) {
+    const { spec } = await servedFrom(
+      t,
+      `flowcontrol.apiserver.k8s.io/${version} PriorityLevelConfiguration`,
+      { spec: { limited: { [name]: stored } } },
+      field(2, field(2, field(1, stored))),
+    );
+    t.like(spec, { limited: { nominalConcurrencyShares } });
+  }
+  const name = "admissionregistration.k8s.io/v1beta1 ValidatingWebhookConfiguration";
+  const { webhooks } = await servedFrom(t, name, { webhooks: [{ name: "w" }] }, field(2, field(1, "w")));
+  t.like(webhooks, [{ failurePolicy: "Ignore", matchPolicy: "Exact", timeoutSeconds: 30 }]);
 });

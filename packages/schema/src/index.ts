@@ -29,6 +29,7 @@ export type {
 export { mergeTypeOf } from "./merge-types.ts";
 export { patchSchemaOf } from "./patch-schema.ts";
 export { BackwardWriter } from "./protobuf/backward-writer.ts";
+export { decodeMessage } from "./protobuf/decode-message.ts";
 export { encodeMessage } from "./protobuf/encode-message.ts";
 export {
   decodeProtobuf,

@@ -17,10 +17,10 @@ export function crdFromV1beta1(object: KubernetesObject): KubernetesObject {
 
 function specOf(spec: JsonObject): JsonObject {
   const { version, validation, subresources, additionalPrinterColumns, versions, conversion, ...rest } = spec;
-  const { preserveUnknownFields, ...kept } = rest;
+  const { preserveUnknownFields, selectableFields, ...kept } = rest;
   const own = listOf(versions);
   const all = own.length > 0 ? own : [{ name: version ?? "", served: true, storage: true }];
-  const shared = { validation, subresources, additionalPrinterColumns };
+  const shared = { validation, subresources, additionalPrinterColumns, selectableFields };
   return {
     ...kept,
     versions: all.map((one) => versionOf(one, shared)),
@@ -34,6 +34,7 @@ interface Shared {
   readonly validation: JsonValue | undefined;
   readonly subresources: JsonValue | undefined;
   readonly additionalPrinterColumns: JsonValue | undefined;
+  readonly selectableFields: JsonValue | undefined;
 }
 
 function versionOf(version: JsonObject, shared: Shared): JsonObject {
@@ -41,11 +42,13 @@ function versionOf(version: JsonObject, shared: Shared): JsonObject {
   const validation = schema ?? shared.validation;
   const sub = subresources ?? shared.subresources;
   const columns = listOf(additionalPrinterColumns ?? shared.additionalPrinterColumns);
+  const selectableFields = version.selectableFields ?? shared.selectableFields;
   return {
     ...rest,
     ...(validation === undefined ? {} : { schema: validation }),
     ...(sub === undefined ? {} : { subresources: sub }),
     ...(columns.length === 0 ? {} : { additionalPrinterColumns: columns.map(columnOf) }),
+    ...(selectableFields === undefined ? {} : { selectableFields }),
   };
 }
 
