@@ -26,11 +26,15 @@ export type RemoveOutcome =
 
 /**
  * A key that is written together with the object, in the same txn: an allocation such as a cluster IP or node
- * port. A value is written only where the key is absent; without one the key is deleted.
+ * port. A value is written only where the key still has `revision`; without one the key is deleted.
  */
 export interface CompanionWrite {
   readonly key: string;
   readonly value: Buffer | undefined;
+  /** Default 0: the key is absent. */
+  readonly revision?: number;
+  /** For a key that many objects share (one in a txn at most): the same change to its newest revision. */
+  readonly rebase?: () => Promise<CompanionWrite>;
 }
 
 /** Bound: attempts of a write that a leader change interrupted. */
@@ -69,6 +73,8 @@ export class ObjectWriter {
   readonly #clock: Clock;
   readonly #compact: (json: Buffer) => Buffer;
   readonly #observe: WriteObserver | undefined;
+  /** The last of the txns that write a shared key. */
+  #sharedTurn: Promise<unknown> = Promise.resolve();
 
   constructor(
     kv: Kv,
@@ -129,8 +135,8 @@ export class ObjectWriter {
   ): Promise<RemoveOutcome> {
     this.#requireWritable?.();
     const bytes = this.#bytesOf(key);
-    const request = guarded(bytes, revision, { op: "delete-range", request: { key: bytes } }, companions);
-    const { response, isRepeated } = await this.#try(request, "delete").catch((error) => {
+    const write: RequestOp = { op: "delete-range", request: { key: bytes } };
+    const { response, isRepeated } = await this.#commit(bytes, revision, write, companions).catch((error) => {
       throw statusOfKvError(error);
     });
     const kv = rangedKv(response);
@@ -159,16 +165,37 @@ export class ObjectWriter {
       const lease = this.#leases ? await this.#leases.take() : 0n;
       const put: RequestOp = { op: "put", request: { key: bytes, value: stored, lease } };
       try {
-        return await this.#try(
-          guarded(bytes, revision, put, companions),
-          revision === 0 ? "create" : "update",
-        );
+        return await this.#commit(bytes, revision, put, companions);
       } catch (error) {
         // A shared lease may be gone: revoked manually, or lost in a restore.
         if (isAgain || !this.#leases || !hasCode(error, "LEASE_NOT_FOUND")) throw statusOfKvError(error);
         this.#leases.forget(lease);
       }
     }
+  }
+
+  /**
+   * Txns that write a shared key take turns, and are repeated for as long as other servers change that key:
+   * such a conflict is not the object's, and must not use up its retries or run admission again.
+   */
+  #commit(key: Buffer, revision: number, write: RequestOp, all: readonly CompanionWrite[]): Promise<Tried> {
+    const operation = write.op !== "put" ? "delete" : revision === 0 ? "create" : "update";
+    const rebase = all.find((companion) => companion.rebase)?.rebase;
+    if (!rebase) return this.#try(guarded(key, revision, write, all), operation);
+    const own = all.filter((companion) => !companion.rebase);
+    const turn = this.#sharedTurn.then(async () => {
+      for (let shared = await rebase(); ; ) {
+        const tried = await this.#try(guarded(key, revision, write, [...own, shared]), operation);
+        const { response, isRepeated } = tried;
+        if (response.succeeded || isRepeated) return tried;
+        if ((rangedKv(response)?.modRevision ?? 0) !== revision) return tried;
+        const newer = await rebase();
+        if (newer.revision === shared.revision) return tried;
+        shared = newer;
+      }
+    });
+    this.#sharedTurn = turn.catch(() => undefined);
+    return turn;
   }
 
   #written(key: string, revision: number, stored: Buffer): WriteOutcome & { readonly written: true } {
@@ -219,7 +246,7 @@ function guarded(
   for (const companion of companions) {
     const other = Buffer.from(companion.key);
     if (companion.value) {
-      compare.push({ target: "mod", key: other, result: "equal", modRevision: 0 });
+      compare.push({ target: "mod", key: other, result: "equal", modRevision: companion.revision ?? 0 });
       success.push({ op: "put", request: { key: other, value: companion.value } });
     } else success.push({ op: "delete-range", request: { key: other } });
   }

@@ -107,6 +107,8 @@ class KvObjectStores implements ObjectStores {
     const cacheOf = (group: string, resource: string) => this.#directory.cacheOf(group, resource);
     this.#directory.open(
       openServiceHooks({
+        kv,
+        schema,
         root,
         gates: schema.gates,
         clock,

@@ -1,6 +1,7 @@
 import { seededRandom } from "@quorate/base";
 import type { KubernetesObject } from "@quorate/object";
 import { objectsIn, stringIn, stringsIn } from "@quorate/object";
+import { encodeProtobuf } from "@quorate/schema";
 import test, { type ExecutionContext } from "ava";
 import { openObjectStores, type ResourceStore } from "../src/index.ts";
 import { AddressRange } from "../src/kinds/address-range.ts";
@@ -83,6 +84,75 @@ test("what imported services hold is not given again, though nothing else says s
     (await refusal(t, services.create(service("c", NODE_PORT), context("ns")))).message ?? "",
     /range is full$/,
   );
+  await services.delete("ns", "old", {}, context("ns"));
+  t.deepEqual(nodePorts(await create("d", { ...NODE_PORT, clusterIP: "10.0.0.7" })), [30_000]);
+});
+
+const BITMAP = Buffer.from("/registry/ranges/servicenodeports");
+const withPort = (nodePort: number) => ({
+  ...NODE_PORT,
+  ports: [{ port: 80, protocol: "TCP", targetPort: 80, nodePort }],
+});
+
+/** Services on a store that has kube-apiserver's bitmap. */
+async function openWithBitmap(t: ExecutionContext) {
+  const server = await openServices(t);
+  const setBitmap = (...bytes: number[]) => {
+    const gvk = { group: "", version: "v1", kind: "RangeAllocation" };
+    const data = Buffer.from(bytes).toString("base64");
+    const value = encodeProtobuf(schema, gvk, { metadata: {}, range: "30000-32767", data });
+    return server.kv.put({ key: BITMAP, value });
+  };
+  const bits = async () => {
+    const { data } = JSON.parse(
+      Buffer.from((await server.kv.range({ key: BITMAP })).kvs[0]!.value).toString(),
+    );
+    return BigInt(`0x0${Buffer.from(data, "base64").toString("hex")}`);
+  };
+  await setBitmap();
+  return { ...server, setBitmap, bits };
+}
+
+test("beside a kube-apiserver a node port has one owner, and is free once either deletes it", async (t) => {
+  const { kv, clock, create, services, setBitmap, bits } = await openWithBitmap(t);
+  await setBitmap(0b10, 0);
+  t.is((await refusal(t, create("early", withPort(30_009)))).code, 422, "its Service is not written yet");
+  await create("a", withPort(30_001));
+  t.is(await bits(), 0b10_0000_0010n);
+
+  await kv.deleteRange({ key: Buffer.from("/registry/services/specs/ns/a") });
+  await setBitmap(0b10, 0);
+  await create("b", withPort(30_001));
+  await services.delete("ns", "b", {}, context("ns"));
+  t.is(await bits(), 0b10_0000_0000n);
+
+  await clock.advance(60_000);
+  t.deepEqual(nodePorts(await create("late", withPort(30_009))), [30_009], "the bit has leaked");
+});
+
+test("a bit that leaked before the start is free at once", async (t) => {
+  const { kv, clock, setBitmap, bits } = await openWithBitmap(t);
+  await setBitmap(0b11);
+  const restarted = openObjectStores({ kv, schema, clock, random: seededRandom(2) });
+  t.teardown(() => restarted.close());
+  await restarted.ready();
+  await restarted.store("", "services").create(service("a", withPort(30_000)), context("ns"));
+  t.is(await bits(), 1n);
+});
+
+test("concurrent writers of the bitmap lose no bit and no request", async (t) => {
+  const { kv, clock, services, bits } = await openWithBitmap(t);
+  const other = openObjectStores({ kv, schema, clock, random: seededRandom(2) });
+  t.teardown(() => other.close());
+  await other.ready();
+  const members = [services, other.store("", "services")];
+  const all = Array.from({ length: 120 }, (_, i) => i);
+  await Promise.all(
+    all.map((i) => members[i % 2]!.create(service(`s${i}`, withPort(30_000 + i)), context("ns"))),
+  );
+  t.is(await bits(), (1n << 120n) - 1n);
+  await Promise.all(all.map((i) => members[i % 2]!.delete("ns", `s${i}`, {}, context("ns"))));
+  t.is(await bits(), 0n);
 });
 
 test("a full range is an error, and a deleted service makes room", async (t) => {

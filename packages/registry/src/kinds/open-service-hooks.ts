@@ -2,10 +2,13 @@
 
 import type { Clock, Random } from "@quorate/base";
 import type { FeatureGates } from "@quorate/base/feature-gates";
+import type { Kv } from "@quorate/mvcc";
+import type { SchemaRegistry } from "@quorate/schema";
 import type { ChangeFeed } from "../cache/change-feed.ts";
 import { ResourceCache } from "../cache/resource-cache.ts";
 import { STORE_DEFAULTS } from "../store-defaults.ts";
 import type { KindHooks } from "../verbs/write-environment.ts";
+import { readPortBitmap } from "./port-bitmap.ts";
 import { PortRange } from "./port-range.ts";
 import { ServiceAddresses } from "./service-addresses.ts";
 import { serviceHooks } from "./service-hooks.ts";
@@ -15,6 +18,8 @@ import { ServicePorts } from "./service-ports.ts";
 export interface ServiceRangeOptions {
   /** The prefix of all keys, with a trailing slash. */
   readonly root: string;
+  readonly kv: Kv;
+  readonly schema: SchemaRegistry;
   readonly clock: Clock;
   readonly random: Random;
   readonly gates: FeatureGates;
@@ -29,6 +34,8 @@ export interface ServiceRangeOptions {
 
 /** Keys that are not API objects: the allocated node ports. */
 const NODE_PORTS_PREFIX = "ranges/servicenodeports/";
+/** The key of kube-apiserver's bitmap of node ports. */
+const PORT_BITMAP_KEY = "ranges/servicenodeports";
 
 /** The hooks of Services; adds the cache of node ports to the feed. */
 export function openServiceHooks(options: ServiceRangeOptions): KindHooks {
@@ -56,5 +63,7 @@ export function openServiceHooks(options: ServiceRangeOptions): KindHooks {
     defaultCidrs: serviceCidrs,
   });
   const range = new PortRange(nodePorts.first, nodePorts.last);
-  return serviceHooks(addresses, new ServicePorts({ ports, services, range, random }), options.loaded);
+  const readBitmap = () => readPortBitmap(options.kv, options.schema, options.root + PORT_BITMAP_KEY);
+  const allocator = new ServicePorts({ ports, services, range, random, clock, readBitmap });
+  return serviceHooks(addresses, allocator, options.loaded);
 }

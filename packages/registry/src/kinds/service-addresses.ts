@@ -45,7 +45,7 @@ export class ServiceAddresses {
   #ranges: readonly AddressRange[] = [];
   #rangesRevision = -1;
   /** Addresses of Services that another server stored without an IPAddress. */
-  #foreign: Set<string> | undefined;
+  #foreign: Map<string, string> | undefined;
 
   constructor(options: ServiceAddressesOptions) {
     this.#options = options;
@@ -122,15 +122,20 @@ export class ServiceAddresses {
 
   #isTaken(address: string): boolean {
     this.#foreign ??= this.#findForeign();
-    return this.#foreign.has(address) || this.#options.addresses.tree.get(address) !== undefined;
+    const { addresses, services } = this.#options;
+    if (addresses.tree.get(address)) return true;
+    const key = this.#foreign.get(address);
+    const holder = key === undefined ? undefined : services.tree.get(key);
+    return holder !== undefined && [...addressesOf(holder.decode().spec as ServiceSpec)].includes(address);
   }
 
-  #findForeign(): Set<string> {
+  /** The key of the Service that holds each address. */
+  #findForeign(): Map<string, string> {
     const { services, addresses } = this.#options;
-    const foreign = new Set<string>();
-    services.tree.visit("", undefined, (_key, service) => {
+    const foreign = new Map<string, string>();
+    services.tree.visit("", undefined, (key, service) => {
       for (const address of addressesOf(service.decode().spec as ServiceSpec)) {
-        if (!addresses.tree.get(address)) foreign.add(address);
+        if (!addresses.tree.get(address)) foreign.set(address, key);
       }
       return true;
     });

@@ -15,9 +15,10 @@ export function serviceHooks(
       if (context.subresource !== "" && given) return [];
       await loaded();
       const [next, current] = [given as Service | undefined, stored as Service | undefined];
+      const bitmap = await ports.bitmapFor(next, current);
       return [
         ...addresses.companions(next, current, context),
-        ...ports.companions(next, current, context.dryRun),
+        ...ports.companions(next, current, context.dryRun, bitmap),
       ];
     },
   };

@@ -1,14 +1,17 @@
 /**
  * The node port allocator. Each port is a key of its own below `ranges/servicenodeports/`, written in one txn
  * with its Service. Deviation: kube-apiserver keeps one bitmap, which writers of all Services contend for and
- * which a crash leaves wrong until it is repaired.
+ * which a crash leaves wrong until it is repaired. If the store has that bitmap, the same txn updates it, so
+ * that a kube-apiserver on the same store never gives out the same port.
  */
-import type { Random } from "@quorate/base";
+import type { Clock, Random } from "@quorate/base";
 import { allocatesNodePorts, needsHealthPort, needsNodePort } from "@quorate/kinds";
 import { internalError, invalid, invalidObject, objectJson, unclassified } from "@quorate/object";
 import type { Service, ServiceSpec } from "@quorate/schema/api/core/v1";
 import type { ResourceCache } from "../cache/resource-cache.ts";
 import type { CompanionWrite } from "../object-writer.ts";
+import { HeldPorts, portsOf } from "./held-ports.ts";
+import { bitmapWrite, type PortBitmap } from "./port-bitmap.ts";
 import type { PortRange } from "./port-range.ts";
 
 const SERVICE = { group: "", kind: "Service" };
@@ -20,60 +23,94 @@ export interface ServicePortsOptions {
   readonly services: ResourceCache;
   readonly range: PortRange;
   readonly random: Random;
+  readonly clock: Clock;
+  readonly readBitmap: () => Promise<PortBitmap | undefined>;
+}
+
+/** kube-apiserver sets a port's bit before it writes the Service, at most one request timeout earlier. */
+const PENDING_MS = 60_000;
+
+/** The free ports, as one write sees them. */
+interface FreePorts {
+  readonly range: PortRange;
+  readonly random: Random;
+  isTaken(port: number): boolean;
 }
 
 /** Allocates node ports. */
 export class ServicePorts {
   readonly #options: ServicePortsOptions;
-  /** Ports of Services that another server stored without our allocation key. */
-  #foreign: Set<number> | undefined;
+  /** When each port was first seen in the bitmap without a Service. */
+  readonly #unheldSince = new Map<number, number>();
+  readonly #held: HeldPorts;
 
   constructor(options: ServicePortsOptions) {
     this.#options = options;
+    this.#held = new HeldPorts(options.services, (port) => this.#unheldSince.delete(port));
+  }
+
+  /** Reads kube-apiserver's bitmap, if this write involves node ports. */
+  async bitmapFor(next: Service | undefined, current: Service | undefined): Promise<PortBitmap | undefined> {
+    return involvesPorts(next, current) ? this.#options.readBitmap() : undefined;
   }
 
   /** Fills in node ports of `next`; returns the keys to write and to delete. */
-  companions(next: Service | undefined, current: Service | undefined, dryRun: boolean): CompanionWrite[] {
-    const before = portsOf(current?.spec);
-    if (before.size === 0 && !(next?.spec && needsNodePort(next.spec))) return [];
-    if (next) new PortAllocation(next, this, dryRun).take(current?.spec);
-    const after = portsOf(next?.spec);
+  companions(
+    next: Service | undefined,
+    current: Service | undefined,
+    dryRun: boolean,
+    bitmap: PortBitmap | undefined,
+  ): CompanionWrite[] {
+    if (!involvesPorts(next, current)) return [];
+    const { ports, range, random } = this.#options;
+    const leaked = this.#leakedIn(bitmap);
+    const revisionOf = (port: number) => ports.tree.get(String(port))?.revision ?? 0;
+    // A key without a Service is free: kube-apiserver deletes a Service and leaves our key.
+    const isTaken = (port: number) =>
+      this.#held.has(port) ||
+      (!this.#held.isComplete && revisionOf(port) > 0) ||
+      (bitmap?.ports.has(port) === true && !leaked.has(port));
+    if (next) new PortAllocation(next, { range, random, isTaken }, dryRun).take(current?.spec);
+    const [before, after] = [portsOf(current?.spec), portsOf(next?.spec)];
+    const added = [...after].filter((port) => !before.has(port));
+    const removed = [...before].filter((port) => !after.has(port));
     const { namespace, name } = (next ?? current!).metadata;
     const owner = Buffer.from(objectJson({ service: `${namespace}/${name}` }));
-    const { prefix } = this.#options.ports;
-    return [
-      ...[...after]
-        .filter((port) => !before.has(port))
-        .map((port) => ({ key: `${prefix}${port}`, value: owner })),
-      ...[...before]
-        .filter((port) => !after.has(port))
-        .map((port) => ({ key: `${prefix}${port}`, value: undefined })),
+    const writes: CompanionWrite[] = [
+      ...added.map((port) => ({ key: `${ports.prefix}${port}`, value: owner, revision: revisionOf(port) })),
+      ...removed.map((port) => ({ key: `${ports.prefix}${port}`, value: undefined })),
     ];
+    if (!bitmap || writes.length === 0) return writes;
+    const write = bitmapWrite(bitmap, added, new Set([...removed, ...leaked]));
+    const rebase = async (): Promise<CompanionWrite> => {
+      const newest = await this.#options.readBitmap();
+      if (!newest || newest.revision === bitmap.revision) return write;
+      // The outdated write fails the txn, and the Service allocates again.
+      if (added.some((port) => newest.ports.has(port))) return write;
+      return bitmapWrite(newest, added, new Set(removed));
+    };
+    return [...writes, { ...write, rebase }];
   }
 
-  get range(): PortRange {
-    return this.#options.range;
+  /** The bits that no Service holds or is about to: left by a crash, or by a release that ignored them. */
+  #leakedIn(bitmap: PortBitmap | undefined): Set<number> {
+    const leaked = new Set<number>();
+    if (!bitmap || !this.#held.isComplete) return leaked;
+    const { clock, ports } = this.#options;
+    const predatesCache = bitmap.revision <= ports.ring.completeSince;
+    for (const port of this.#unheldSince.keys()) if (!bitmap.ports.has(port)) this.#unheldSince.delete(port);
+    for (const port of bitmap.ports) {
+      if (this.#held.has(port)) continue;
+      const since = this.#unheldSince.get(port) ?? clock.now() - (predatesCache ? PENDING_MS : 0);
+      this.#unheldSince.set(port, since);
+      if (predatesCache || clock.now() - since >= PENDING_MS) leaked.add(port);
+    }
+    return leaked;
   }
+}
 
-  isTaken(port: number): boolean {
-    this.#foreign ??= this.#findForeign();
-    return this.#foreign.has(port) || this.#options.ports.tree.get(String(port)) !== undefined;
-  }
-
-  findFree(isTaken: (port: number) => boolean): number | undefined {
-    return this.#options.range.findFree(isTaken, this.#options.random);
-  }
-
-  #findForeign(): Set<number> {
-    const { services, ports } = this.#options;
-    const foreign = new Set<number>();
-    services.tree.visit("", undefined, (_key, service) => {
-      for (const port of portsOf(service.decode().spec as ServiceSpec))
-        if (!ports.tree.get(String(port))) foreign.add(port);
-      return true;
-    });
-    return foreign;
-  }
+function involvesPorts(next: Service | undefined, current: Service | undefined): boolean {
+  return [next, current].some((service) => service?.spec && needsNodePort(service.spec));
 }
 
 /** Compat: a dry run does not check the range, and counts up from here or from the last port that it took. */
@@ -82,12 +119,12 @@ const DRY_RUN_PORT = 32_768;
 /** The port allocations of one write of a Service. */
 class PortAllocation {
   readonly #service: Service;
-  readonly #ports: ServicePorts;
+  readonly #ports: FreePorts;
   readonly #dryRun: boolean;
   readonly #taken = new Set<number>();
   #last = DRY_RUN_PORT;
 
-  constructor(service: Service, ports: ServicePorts, dryRun: boolean) {
+  constructor(service: Service, ports: FreePorts, dryRun: boolean) {
     this.#dryRun = dryRun;
     this.#service = service;
     this.#ports = ports;
@@ -167,16 +204,10 @@ class PortAllocation {
   #findFree(what: string): number {
     const port = this.#dryRun
       ? this.#last + 1
-      : this.#ports.findFree((candidate) => this.#isTaken(candidate));
+      : this.#ports.range.findFree((candidate) => this.#isTaken(candidate), this.#ports.random);
     if (port === undefined) throw internalError(`failed to allocate ${what}: range is full`);
     this.#taken.add(port);
     this.#last = port;
     return port;
   }
-}
-
-function portsOf(spec: ServiceSpec | undefined): Set<number> {
-  if (!spec || !needsNodePort(spec)) return new Set();
-  const ports = [...(spec.ports ?? []).map(({ nodePort }) => nodePort), spec.healthCheckNodePort];
-  return new Set(ports.filter((port): port is number => Boolean(port)));
 }
