@@ -152,3 +152,9 @@ async function readKey(file: string, flag: string, parse: (pem: string) => KeyOb
   }
   return pem;
 }
+
+/** Whether a CA of the bundle signed a certificate of the chain. Both are PEM. */
+export function isSignedBy(chain: string, caBundle: string): boolean {
+  const keys = certificateBlocks(caBundle).map((part) => new X509Certificate(part).publicKey);
+  return certificateBlocks(chain).some((part) => keys.some((key) => new X509Certificate(part).verify(key)));
+}

@@ -38,6 +38,8 @@ export interface ControllersOptions extends ControllerContext {
   readonly bootstrap: BootstrapOptions;
   /** The PEM CA bundle of the serving certificates, published to every namespace. */
   readonly rootCertificate: string;
+  /** See RootCa. */
+  readonly isRootCaGuessed?: boolean | undefined;
   /** Issues the tokens for service account token Secrets; absent: they are not filled. */
   readonly signSecretToken?: SecretTokensOptions["sign"];
   /** The group of the generated kubelet client certificate; absent: the operator grants the permissions. */
@@ -83,10 +85,11 @@ function loopNamed(name: ControllerName, given: ControllersOptions): Controller 
     case "serviceaccount-token-controller":
       return new SecretTokens(options, {
         rootCertificate: options.rootCertificate,
+        isRootCaGuessed: options.isRootCaGuessed,
         sign: options.signSecretToken!,
       });
     case "root-ca-certificate-publisher-controller":
-      return rootCertificate(options, options.rootCertificate);
+      return rootCertificate(options, options.rootCertificate, options.isRootCaGuessed);
     case "clusterrole-aggregation-controller":
       return new RoleAggregation(options);
     case "persistentvolumeclaim-protection-controller":

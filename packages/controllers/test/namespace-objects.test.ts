@@ -43,3 +43,55 @@ test("every namespace gets its service account and the root certificate, also af
   );
   t.deepEqual(stringMapIn(mended, "data"), { "ca.crt": AUTHORITY });
 });
+
+const OTHER = AUTHORITY.replace("AAAA", "BBBB");
+
+for (const [why, reverts] of [
+  ["holds its Lease", 0],
+  ["--root-ca-file is not set", 0],
+  ["restored its bundle", 1],
+] as const) {
+  test(`another controller's CA bundle stays, and the log says: ${why}`, async (t) => {
+    const plane = await controlPlane(t);
+    const logged = Promise.withResolvers<unknown>();
+    const log: typeof plane.log = (_level, _message, fields) => logged.resolve(fields?.["why"]);
+    const loop = rootCertificate({ ...plane, log }, AUTHORITY, why.startsWith("--"));
+    t.teardown(() => loop.stop());
+    await plane.create("", "namespaces", { kind: "Namespace", apiVersion: "v1", metadata: { name: "a" } });
+    const at = ["", "configmaps", "a", "kube-root-ca.crt"] as const;
+    const holds = (bundle: string) =>
+      plane.until(at, (object) => stringMapIn(object, "data")["ca.crt"] === bundle);
+    const publish = (bundle: string) =>
+      plane
+        .store("", "configmaps")
+        .update(
+          "a",
+          at[3],
+          (object) => ({ ...object!, data: { "ca.crt": bundle } }),
+          serverContext(plane.clock, "a"),
+        );
+    loop.start();
+    await holds(AUTHORITY);
+    if (why === "holds its Lease") {
+      await plane.create("coordination.k8s.io", "leases", {
+        kind: "Lease",
+        apiVersion: "coordination.k8s.io/v1",
+        metadata: { name: "kube-controller-manager", namespace: "kube-system" },
+        spec: {
+          holderIdentity: "one",
+          leaseDurationSeconds: 60,
+          renewTime: new Date().toISOString().replace("Z", "000Z"),
+        },
+      });
+    }
+    for (let i = 0; i < reverts; i++) {
+      await publish(OTHER);
+      await holds(AUTHORITY);
+    }
+    await publish(OTHER);
+    t.regex(String(await logged.promise), new RegExp(why));
+    await holds(OTHER);
+    await publish("");
+    await holds(AUTHORITY);
+  });
+}

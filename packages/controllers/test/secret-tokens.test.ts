@@ -63,3 +63,24 @@ test("a secret gets the token of its account, and goes with it", async (t) => {
   await plane.until(at("robot-token"), (object) => object === undefined);
   t.truthy(await plane.find(...at("other")), "others' secrets are left alone");
 });
+
+test("another controller's CA bundle stays if ours is a guess", async (t) => {
+  const plane = await controlPlane(t);
+  const logged = Promise.withResolvers<string>();
+  const loop = new SecretTokens(
+    { ...plane, log: (_level, message) => logged.resolve(message) },
+    { rootCertificate: "ours", isRootCaGuessed: true, sign: async () => "token" },
+  );
+  t.teardown(() => loop.stop());
+  const data = {
+    "ca.crt": btoa("-----BEGIN CERTIFICATE-----"),
+    token: btoa("a"),
+    namespace: btoa("default"),
+  };
+  await plane.create("", "serviceaccounts", account("robot"));
+  await plane.create("", "secrets", { ...secret("theirs", "robot"), data });
+  loop.start();
+  t.regex(await logged.promise, /does not overwrite another CA bundle/);
+  await loop.stop();
+  t.deepEqual(stringMapIn(await plane.find("", "secrets", "default", "theirs"), "data"), data);
+});

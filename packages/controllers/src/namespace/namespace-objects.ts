@@ -7,6 +7,7 @@ import { WorkQueue } from "@quorate/client/work-queue";
 import { type KubernetesObject, parseFieldSelector } from "@quorate/object";
 import { ObjectInformer, type ResourceStore } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
+import type { RootCaOwnership } from "../root-ca-ownership.ts";
 import { changeObject, createIfAbsent, findObject, hasStatus } from "../write-as-server.ts";
 
 /** Which object, and how it is created and reconciled. */
@@ -19,6 +20,11 @@ export interface NamespaceObjectOptions {
   readonly make: (namespace: string) => KubernetesObject;
   /** Reconciles an object in place; false if unchanged. */
   readonly reconcile?: (object: KubernetesObject) => boolean;
+  /** For an object with a CA bundle, which kube-controller-manager may publish too. */
+  readonly rootCa?: {
+    readonly ownership: RootCaOwnership;
+    readonly bundleOf: (object: KubernetesObject) => string;
+  };
 }
 
 const CONCURRENCY = 5;
@@ -76,19 +82,32 @@ export class NamespaceObjects implements Controller {
   }
 
   async #sync(name: string): Promise<undefined> {
-    const namespace = await findObject(this.#namespaces, "", name, true);
-    if (!namespace || namespace.decode().metadata.deletionTimestamp) return undefined;
-    const { objectName, make, reconcile } = this.#options;
+    const namespace = (await findObject(this.#namespaces, "", name, true))?.decode();
+    if (!namespace || namespace.metadata.deletionTimestamp) return undefined;
+    const { objectName, make, reconcile, rootCa } = this.#options;
     const { clock } = this.#context;
     const found = await findObject(this.#objects, name, objectName, true);
-    if (!found) await this.#create(make(name));
-    else if (reconcile?.(found.decode())) {
-      await changeObject(this.#objects, clock, {
+    if (!found) {
+      const delayMs = await rootCa?.ownership.delayForNew(namespace);
+      if (delayMs) this.#queue?.addAfter(name, delayMs);
+      else await this.#create(make(name));
+    } else if (reconcile?.(found.decode())) {
+      const object = found.decode();
+      const bundle = rootCa?.bundleOf(object) ?? "";
+      const delayMs = await rootCa?.ownership.delayForExisting(object, bundle);
+      if (delayMs) {
+        this.#queue?.addAfter(name, delayMs);
+        return undefined;
+      }
+      const written = await changeObject(this.#objects, clock, {
         namespace: name,
         name: objectName,
         manager: this.name,
-        change: reconcile,
+        // A newer revision is synced again, and may have a bundle that must stay.
+        change: (current) =>
+          current.metadata.resourceVersion === object.metadata.resourceVersion && reconcile(current),
       });
+      rootCa?.ownership.replaced(bundle, written);
     }
     return undefined;
   }

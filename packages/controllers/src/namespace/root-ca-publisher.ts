@@ -1,8 +1,10 @@
 /** root-ca-certificate-publisher-controller: publishes the API server's CA bundle to every namespace. */
 import { stringMapIn } from "@quorate/object";
 import type { ControllerContext } from "../controller.ts";
+import { RootCaOwnership } from "../root-ca-ownership.ts";
 import { NamespaceObjects } from "./namespace-objects.ts";
 
+const CONTROLLER = "root-ca-certificate-publisher-controller";
 const NAME = "kube-root-ca.crt";
 const KEY = "ca.crt";
 const DESCRIPTION = "kubernetes.io/description";
@@ -11,10 +13,16 @@ const DESCRIPTION_TEXT =
   "internal service IP or kubernetes.default.svc. No other usage is guaranteed across distributions of Kubernetes " +
   "clusters.";
 
-/** The controller; `caBundle` is PEM. It reverts changes to the data. */
-export function rootCertificate(context: ControllerContext, caBundle: string): NamespaceObjects {
+/** The controller; `caBundle` is PEM. It reverts changes to the data, as far as RootCaOwnership allows. */
+export function rootCertificate(
+  context: ControllerContext,
+  caBundle: string,
+  isRootCaGuessed = false,
+): NamespaceObjects {
+  const ownership = new RootCaOwnership(context, CONTROLLER, { rootCertificate: caBundle, isRootCaGuessed });
   return new NamespaceObjects(context, {
-    controllerName: "root-ca-certificate-publisher-controller",
+    controllerName: CONTROLLER,
+    rootCa: { ownership, bundleOf: (configMap) => stringMapIn(configMap, "data")[KEY] ?? "" },
     resource: "configmaps",
     objectName: NAME,
     make: (namespace) => ({

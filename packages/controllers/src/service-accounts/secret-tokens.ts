@@ -14,12 +14,11 @@ import {
 } from "@quorate/object";
 import { ObjectInformer, type ResourceStore, type StoredObject } from "@quorate/registry";
 import type { Controller, ControllerContext } from "../controller.ts";
+import { type RootCa, RootCaOwnership } from "../root-ca-ownership.ts";
 import { changeObject, findObject, hasStatus, serverContext } from "../write-as-server.ts";
 
 /** What is needed to issue tokens. */
-export interface SecretTokensOptions {
-  /** PEM, for `ca.crt`. */
-  readonly rootCertificate: string;
+export interface SecretTokensOptions extends RootCa {
   /** Signs a service account token for a Secret in the same namespace. */
   readonly sign: (token: {
     readonly namespace: string;
@@ -40,12 +39,14 @@ export class SecretTokens implements Controller {
   readonly #options: SecretTokensOptions;
   readonly #secrets: ResourceStore;
   readonly #accounts: ResourceStore;
+  readonly #ownership: RootCaOwnership;
   #followers: readonly ObjectInformer[] = [];
   #queue: WorkQueue | undefined;
 
   constructor(context: ControllerContext, options: SecretTokensOptions) {
     this.#context = context;
     this.#options = options;
+    this.#ownership = new RootCaOwnership(context, this.name, options);
     this.#secrets = context.stores.store("", "secrets");
     this.#accounts = context.stores.store("", "serviceaccounts");
   }
@@ -110,18 +111,32 @@ export class SecretTokens implements Controller {
     const uid = account?.metadata.uid ?? "";
     if (account === undefined || (wanted.uid !== "" && wanted.uid !== uid)) return this.#remove(secret);
     if (this.#isWhole(secret)) return undefined;
+    const data = stringMapIn(secret, "data");
+    const bundle = Buffer.from(data["ca.crt"] ?? "", "base64").toString();
+    const delayMs =
+      data["token"] && data["namespace"]
+        ? await this.#ownership.delayForExisting(secret, bundle)
+        : await this.#ownership.delayForNew(secret);
+    if (delayMs > 0) {
+      this.#queue?.addAfter(key, delayMs);
+      return undefined;
+    }
     const token = await this.#options.sign({
       namespace,
       account: { name: wanted.name, uid },
       secretName: name,
     });
-    await changeObject(this.#secrets, this.#context.clock, {
+    const written = await changeObject(this.#secrets, this.#context.clock, {
       namespace,
       name,
       manager: this.name,
       uid: secret.metadata.uid,
-      change: (current) => this.#fill(current, uid, token),
+      // A newer revision is synced again, and may have a bundle that must stay.
+      change: (current) =>
+        current.metadata.resourceVersion === secret.metadata.resourceVersion &&
+        this.#fill(current, uid, token),
     });
+    this.#ownership.replaced(bundle, written);
     return undefined;
   }
 

@@ -8,6 +8,7 @@ import type { KubeletTls, TlsMaterial } from "@quorate/apiserver";
 import type { Log } from "@quorate/base";
 import { hasCode, SystemClock, systemRandom } from "@quorate/base";
 import {
+  isSignedBy,
   readCaBundle,
   readKeyPair,
   readNamedKeyPair,
@@ -138,6 +139,8 @@ export async function serveMemberApi(
     setVerbosity,
     tls: credentials.tls,
     rootCertificate: credentials.rootCertificate,
+    isRootCaGuessed:
+      !options.files.rootCaFile && !isSignedBy(credentials.tls.cert, credentials.rootCertificate),
     serviceAccounts: { ...credentials.serviceAccountKeys, ...options.tokenIssuer },
     serverId: identityLeaseName(identityOf(options)),
     identity: { hostname: hostname(), identity: identityOf(options) },

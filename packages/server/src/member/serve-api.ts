@@ -60,6 +60,8 @@ export interface ServeApiOptions extends ApiServerSettings, ControllerSettings {
   readonly log: Log;
   /** PEM of the CA of serving certificates, for kube-root-ca.crt. */
   readonly rootCertificate: string;
+  /** `rootCertificate` is only the client CA, and did not issue the serving certificate. */
+  readonly isRootCaGuessed?: boolean;
   /** Absent: no identity lease. */
   readonly identity?: Omit<IdentityLeaseOptions, "address">;
   /** How long it keeps serving, unready, before it stops. */
@@ -162,6 +164,7 @@ function startBuiltinControllers(
       nodePort: options.kubernetesNodePort,
     },
     rootCertificate: options.rootCertificate,
+    isRootCaGuessed: options.isRootCaGuessed,
     kubeletClientGroup: kubeletClientGroup(options),
     signSecretToken: tokens && ((token) => tokens.issueForSecret(token)),
     identity:

@@ -1,0 +1,87 @@
+/**
+ * Decides whether a controller writes the `ca.crt` of an object. kube-controller-manager publishes its own
+ * `--root-ca-file`, which may differ from ours; if both insisted they would overwrite each other for ever.
+ */
+import type { KubernetesObject } from "@quorate/object";
+import type { StoredObject } from "@quorate/registry";
+import type { Lease } from "@quorate/schema/api/coordination/v1";
+import type { ControllerContext } from "./controller.ts";
+import { findObject } from "./write-as-server.ts";
+
+/** How long kube-controller-manager has to fill a new object; it may run without that controller. */
+const HEAD_START_MS = 3_000;
+/** How often an object that was left alone is checked again. */
+const RECHECK_MS = 30_000;
+/** Bound: a forgotten replacement only costs one more write. */
+const REPLACED_MAX = 100_000;
+
+/** The CA bundle that a controller publishes. */
+export interface RootCa {
+  /** PEM. */
+  readonly rootCertificate: string;
+  /** It is only the client CA, and did not issue the serving certificate. */
+  readonly isRootCaGuessed?: boolean | undefined;
+}
+
+/** One for each controller that writes `ca.crt`. */
+export class RootCaOwnership {
+  readonly #context: ControllerContext;
+  readonly #controller: string;
+  readonly #rootCa: RootCa;
+  /** By uid: the bundle that this controller replaced, and the revision of that write. */
+  readonly #replaced = new Map<string, { readonly bundle: string; readonly revision: number }>();
+  readonly #logged = new Set<string>();
+
+  constructor(context: ControllerContext, controller: string, rootCa: RootCa) {
+    this.#context = context;
+    this.#controller = controller;
+    this.#rootCa = rootCa;
+  }
+
+  /** Milliseconds to wait before the first write for a new namespace or Secret; 0: write now. */
+  async delayForNew({ metadata }: KubernetesObject): Promise<number> {
+    const ageMs = this.#context.clock.wallMs() - Date.parse(metadata.creationTimestamp ?? "");
+    const isNew = Math.abs(ageMs) < HEAD_START_MS;
+    return isNew && (await this.#isLeaseHeld()) ? HEAD_START_MS - ageMs : 0;
+  }
+
+  /** Milliseconds to leave an object whose `ca.crt` is `bundle` alone before asking again; 0: write now. */
+  async delayForExisting({ metadata }: KubernetesObject, bundle: string): Promise<number> {
+    if (!this.#isForeign(bundle)) return 0;
+    const replaced = this.#replaced.get(metadata.uid ?? "");
+    let why: string;
+    if (await this.#isLeaseHeld()) why = "kube-controller-manager holds its Lease";
+    else if (this.#rootCa.isRootCaGuessed) {
+      why = "--root-ca-file is not set, and --client-ca-file did not issue the serving certificate";
+    } else if (replaced?.bundle === bundle && Number(metadata.resourceVersion) > replaced.revision) {
+      why = "another controller restored its bundle; give both the same --root-ca-file";
+    } else return 0;
+    if (!this.#logged.has(why)) {
+      this.#logged.add(why);
+      const object = `${metadata.namespace}/${metadata.name}`;
+      this.#context.log("warn", `${this.#controller} does not overwrite another CA bundle`, { why, object });
+    }
+    return RECHECK_MS;
+  }
+
+  /** Records that `written` replaced an object whose `ca.crt` was `bundle`. */
+  replaced(bundle: string, written: StoredObject | undefined): void {
+    if (!written || !this.#isForeign(bundle)) return;
+    if (this.#replaced.size >= REPLACED_MAX) this.#replaced.clear();
+    this.#replaced.set(written.decode().metadata.uid ?? "", { bundle, revision: written.revision });
+  }
+
+  /** No controller publishes a value without a certificate, so such a value is always repaired. */
+  #isForeign(bundle: string): boolean {
+    return bundle !== this.#rootCa.rootCertificate && bundle.includes("-----BEGIN CERTIFICATE-----");
+  }
+
+  async #isLeaseHeld(): Promise<boolean> {
+    const { stores, clock } = this.#context;
+    const leases = stores.store("coordination.k8s.io", "leases");
+    const found = await findObject(leases, "kube-system", "kube-controller-manager", true);
+    const spec = (found?.decode() as Lease | undefined)?.spec;
+    if (!spec?.holderIdentity) return false;
+    return Date.parse(spec.renewTime ?? "") + (spec.leaseDurationSeconds ?? 0) * 1_000 > clock.wallMs();
+  }
+}
