@@ -1,4 +1,4 @@
-/** The node ports that stored Services hold, whichever server wrote them. Follows the watch cache on demand. */
+/** The node ports that stored Services hold, whichever server wrote them. */
 import { needsNodePort } from "@quorate/kinds";
 import type { ServiceSpec } from "@quorate/schema/api/core/v1";
 import type { CachedObject } from "../cache/cached-object.ts";
