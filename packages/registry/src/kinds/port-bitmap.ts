@@ -3,7 +3,7 @@
  * for each port of its range. kube-apiserver creates it from the stored Services when it first starts.
  */
 import type { Kv } from "@quorate/mvcc";
-import { parseJson } from "@quorate/object";
+import { objectJson, parseJson } from "@quorate/object";
 import { decodeProtobuf, isProtobuf, type SchemaRegistry } from "@quorate/schema";
 import type { RangeAllocation } from "@quorate/schema/api/core/v1";
 import { statusOfKvError } from "../kv-status.ts";
@@ -55,7 +55,7 @@ export function bitmapWrite(
   }
   const data = bytes.reverse().toString("base64");
   const allocation = { kind: GVK.kind, apiVersion: "v1", metadata: {}, range: String(range), data };
-  return { key, revision, value: Buffer.from(JSON.stringify(allocation)) };
+  return { key, revision, value: Buffer.from(objectJson(allocation)) };
 }
 
 function decode(schema: SchemaRegistry, value: Uint8Array): RangeAllocation | undefined {
