@@ -98,12 +98,13 @@ const turbo = [
   "--force",
   "--no-daemon",
   "--no-update-notifier",
+  "--output-logs=full",
+  "--log-order=grouped",
+  "--log-prefix=none",
+  "--",
+  `--config=${join(ROOT, "scripts", "test-groups", "ava.config.mjs")}`,
 ];
-count.endRun(
-  await run("turbo", [...turbo, "--output-logs=full", "--log-order=grouped", "--log-prefix=none"], (line) =>
-    count.readLine(line),
-  ),
-);
+count.endRun(await run("turbo", turbo, (line) => count.readLine(line)));
 
 process.stdout.write(`\n${count.passed} passed, ${count.failed} failed, ${count.skipped} skipped\n`);
 process.exitCode = count.failed === 0 && count.passed > 0 ? 0 : 1;
