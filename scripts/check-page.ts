@@ -33,7 +33,7 @@ const folder = await mkdtemp(join(tmpdir(), "quorate-page-"));
 const plane = await startControlPlane();
 const { client } = plane;
 const browser = await Browser.start(join(folder, "browser"));
-const linkFor = (role: string) => loginLinkBy(join(folder, "kubeconfig"), role, 3_600_000);
+const linkFor = (role: string) => loginLinkBy({ dataDir: folder }, role, 3_600_000);
 
 async function write(
   count: number,

@@ -25,6 +25,8 @@ export interface ApiEndpoint extends WebhookEndpoint {
 export interface ApiClientOptions extends Partial<TransportOptions> {
   /** The pause before each further round over all servers; empty: no retries. */
   readonly backoffMs?: readonly number[];
+  /** No retries until a server has responded: a cluster that is down is reported at once. */
+  readonly failsFast?: boolean;
 }
 
 /** A response of any status. */
@@ -50,6 +52,7 @@ export class ApiClient {
   readonly #urls: readonly URL[];
   readonly #transport: ApiTransport;
   readonly #backoffMs: readonly number[];
+  #failsFast: boolean;
   #at = 0;
   #isClosed = false;
 
@@ -58,6 +61,7 @@ export class ApiClient {
     this.#urls = (endpoint.urls ?? [endpoint.url]).map((url) => new URL(url));
     this.#transport = new ApiTransport(endpoint, settings);
     this.#backoffMs = settings.backoffMs;
+    this.#failsFast = options.failsFast ?? false;
   }
 
   /** The server in use. */
@@ -68,9 +72,7 @@ export class ApiClient {
   /** Resolves before the body is read. Rejects with an ApiError, or with the last connection error. */
   async open(method: string, path: string, object?: unknown, contentType?: string): Promise<IncomingMessage> {
     const body = object === undefined ? undefined : objectJson(object);
-    const response = await this.#retry(() =>
-      this.#transport.send(this.url, { method, path, body, contentType }),
-    );
+    const response = await this.#retry(() => this.#send({ method, path, body, contentType }));
     const { statusCode = 0 } = response;
     if (statusCode < 400) return response;
     const text = await readText(response);
@@ -89,16 +91,17 @@ export class ApiClient {
    */
   async request(request: ApiRequest, signal?: AbortSignal): Promise<ApiResponse> {
     const attempt = async (isLast: boolean): Promise<ApiResponse> => {
-      const response = await this.#transport.send(this.url, request);
+      const response = await this.#send(request);
       const [status, text] = [response.statusCode ?? 0, await readText(response)];
       if (BUSY.has(status) && !isLast) throw new Error(`status ${status}`);
       return { status, text, body: findObject(text) ?? { message: text.trim().slice(0, 200) } };
     };
     return this.#retry(attempt, signal).catch((cause: unknown) => {
       signal?.throwIfAborted();
-      throw new CodedError("API_UNREACHABLE", `${this.url.origin} can't be reached: ${messageOf(cause)}`, {
-        cause,
-      });
+      const isDown = this.#failsFast && (cause as NodeJS.ErrnoException).code === "ECONNREFUSED";
+      const why = isDown ? "connection refused (is the cluster started?)" : messageOf(cause);
+      const servers = (this.#failsFast ? this.#urls : [this.url]).map(({ origin }) => origin).join(", ");
+      throw new CodedError("API_UNREACHABLE", `${servers} can't be reached: ${why}`, { cause });
     });
   }
 
@@ -117,6 +120,12 @@ export class ApiClient {
     this.#transport.close();
   }
 
+  async #send(request: ApiRequest): Promise<IncomingMessage> {
+    const response = await this.#transport.send(this.url, request);
+    this.#failsFast = false;
+    return response;
+  }
+
   async #retry<T>(attempt: (isLast: boolean) => Promise<T>, signal?: AbortSignal): Promise<T> {
     const servers = this.#urls.length;
     const triesMax = servers * (this.#backoffMs.length + 1);
@@ -129,7 +138,7 @@ export class ApiClient {
       try {
         return await attempt(tries >= triesMax);
       } catch (error) {
-        if (this.#isClosed || tries >= triesMax) throw error;
+        if (this.#isClosed || tries >= (this.#failsFast ? servers : triesMax)) throw error;
       }
       this.#at = (this.#at + 1) % servers;
       if (tries % servers === 0) await delay(this.#backoffMs[tries / servers - 1]);

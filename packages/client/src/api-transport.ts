@@ -2,7 +2,7 @@
  * Sends single requests as the user of a kubeconfig, like client-go's transport: mTLS, bearer token or basic
  * authentication, exec plugins, impersonation and `proxy-url`, on keep-alive connections.
  */
-import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
+import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import { Agent, request } from "node:https";
 import { connect } from "node:tls";
 import type { WebhookEndpoint } from "@quorate/webhook";
@@ -27,6 +27,8 @@ export interface TransportOptions {
   readonly headers: OutgoingHttpHeaders;
   /** Until the response begins, and between two of its chunks; 0: no timeout. */
   readonly timeoutMs: number;
+  /** Until the TLS handshake of a new connection is done; by default `timeoutMs` alone applies. */
+  readonly connectTimeoutMs?: number;
 }
 
 /** Keeps its connections until `close`. */
@@ -35,9 +37,13 @@ export class ApiTransport {
   readonly #endpoint: WebhookEndpoint;
   readonly #headers: OutgoingHttpHeaders;
   readonly #timeoutMs: number;
+  readonly #connectTimeoutMs: number | undefined;
   readonly #agent: Agent;
 
-  constructor(endpoint: WebhookEndpoint, { connections, headers, timeoutMs }: TransportOptions) {
+  constructor(
+    endpoint: WebhookEndpoint,
+    { connections, headers, timeoutMs, connectTimeoutMs }: TransportOptions,
+  ) {
     const { proxyUrl, impersonation = [] } = endpoint;
     const impersonate: Record<string, string[]> = {};
     for (const [name, value] of impersonation) impersonate[name] = [...(impersonate[name] ?? []), value];
@@ -45,6 +51,7 @@ export class ApiTransport {
     this.#endpoint = endpoint;
     this.#headers = { ...headers, ...impersonate };
     this.#timeoutMs = timeoutMs;
+    this.#connectTimeoutMs = connectTimeoutMs;
     this.#agent = new Agent({ keepAlive: true, maxSockets: connections });
     if (proxyUrl !== undefined) useProxy(this.#agent, proxyUrl);
   }
@@ -70,6 +77,7 @@ export class ApiTransport {
     return new Promise<IncomingMessage>((resolve, reject) => {
       const sent = request(new URL(path, server), { ...tls, method, headers: all, agent: this.#agent });
       if (timeoutMs > 0) timer = setTimeout(() => sent.destroy(timedOut()), timeoutMs).unref();
+      if (this.#connectTimeoutMs) limitHandshake(sent, this.#connectTimeoutMs);
       sent.on("response", (response) => {
         if (response.statusCode === 401) this.credentials.unauthorized();
         resolve(response.setTimeout(timeoutMs, () => response.destroy(timedOut())));
@@ -82,6 +90,15 @@ export class ApiTransport {
   close(): void {
     this.#agent.destroy();
   }
+}
+
+function limitHandshake(sent: ClientRequest, timeoutMs: number): void {
+  sent.once("socket", (socket) => {
+    if (!socket.connecting) return;
+    const giveUp = () => sent.destroy(new Error(`no connection within ${timeoutMs / 1000} s`));
+    const timer = setTimeout(giveUp, timeoutMs).unref();
+    socket.once("secureConnect", () => clearTimeout(timer));
+  });
 }
 
 function useProxy(agent: Agent, proxyUrl: string): void {

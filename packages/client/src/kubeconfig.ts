@@ -1,7 +1,7 @@
 /** The kubeconfig reader, for commands and webhooks: files, exec plugins, impersonation, `proxy-url`. */
 
 import { readFile } from "node:fs/promises";
-import { basename, dirname, resolve } from "node:path";
+import { basename, delimiter, dirname, resolve } from "node:path";
 import { CodedError, lookupTable, messageOf, textOfFile } from "@quorate/base";
 import { readYamlFile } from "@quorate/host/read-yaml-file";
 import {
@@ -24,21 +24,48 @@ export async function readKubeconfig(
   file: string,
   contextName?: string,
 ): Promise<WebhookEndpoint> {
-  const config = await readYamlFile(flag, file);
+  return (await readKubeconfigContext(flag, [file], contextName)).endpoint;
+}
+
+/** A context of a kubeconfig, resolved. */
+export interface KubeconfigContext {
+  readonly context: string;
+  /** The context's default namespace. */
+  readonly namespace: string;
+  /** The file that defines the context's cluster. */
+  readonly file: string;
+  /** The cluster's CA as that file gives it: embedded, or as a path. */
+  readonly ca: string;
+  readonly endpoint: WebhookEndpoint;
+}
+
+/**
+ * Merges the files as kubectl does: the first that has a name or a current-context wins, and paths are
+ * relative to the file that has them. Throws BAD_FLAGS that names flag and files.
+ */
+export async function readKubeconfigContext(
+  flag: string,
+  files: readonly string[],
+  contextName?: string,
+): Promise<KubeconfigContext> {
+  const configs = await Promise.all(files.map((file) => readYamlFile(flag, file)));
   const fail = (what: string): never => {
-    throw new CodedError("BAD_FLAGS", `${flag} ${file}: ${what}`);
+    throw new CodedError("BAD_FLAGS", `${flag} ${files.join(delimiter)}: ${what}`);
   };
-  const find = (list: string, name: string): unknown => {
-    const all = objectsIn(config, list);
-    const found =
-      name === "" && all.length === 1 ? all[0] : all.find((one) => stringIn(one, "name") === name);
-    return found ?? fail(`${list} has none of the name "${name}"`);
+  const find = (list: "context" | "cluster" | "user", name: string): [value: JsonObject, file: string] => {
+    const all = configs.flatMap((config, at) =>
+      objectsIn(config, `${list}s`).map((entry) => ({ entry, name: stringIn(entry, "name"), at })),
+    );
+    const found = name === "" && all.length === 1 ? all[0] : all.find((one) => one.name === name);
+    if (found) return [objectIn(found.entry, list), files[found.at]!];
+    const known = all.length === 0 ? "" : `: it has ${all.map((one) => one.name).join(", ")}`;
+    return fail(`${list}s has none of the name "${name}"${known}`);
   };
-  const current = contextName ?? stringIn(config, "current-context");
-  const context = objectIn(find("contexts", current), "context");
-  const cluster = objectIn(find("clusters", stringIn(context, "cluster")), "cluster");
+  const current = contextName ?? configs.map((one) => stringIn(one, "current-context")).find(Boolean) ?? "";
+  const [context] = find("context", current);
+  const [cluster, file] = find("cluster", stringIn(context, "cluster"));
   const userName = stringIn(context, "user");
-  const user = userName === "" ? {} : objectIn(find("users", userName), "user");
+  const [user, userFile] = userName === "" ? [{}, file] : find("user", userName);
   const url = stringIn(cluster, "server");
   if (!/^https?:\/\/./.test(url)) fail(`clusters[].cluster.server "${url}" must be an http or https URL`);
 
@@ -48,11 +75,21 @@ export async function readKubeconfig(
   } catch (error) {
     fail(`proxy-url: ${messageOf(error)}`);
   }
-  const read = readerOf(flag, file);
-  const [ca, caFile] = await read.data(cluster, "certificate-authority");
+  const [ca, caFile] = await readerOf(flag, file).data(cluster, "certificate-authority");
   const given = withoutAbsent({ ca, caFile, proxyUrl, serverName: stringIn(cluster, "tls-server-name") });
   const skipsVerification = isTrueIn(cluster, "insecure-skip-tls-verify");
-  return { url, ...given, ...(await read.credential(user, clusterInfoOf(cluster, ca))), skipsVerification };
+  const credential = await readerOf(flag, userFile).credential(user, clusterInfoOf(cluster, ca));
+  return {
+    context: current,
+    namespace: stringIn(context, "namespace") || "default",
+    file,
+    ca: caOf(cluster),
+    endpoint: { url, ...given, ...credential, skipsVerification },
+  };
+}
+
+function caOf(cluster: unknown): string {
+  return stringIn(cluster, "certificate-authority-data") || stringIn(cluster, "certificate-authority");
 }
 
 /** All users by name: the credentials for admission webhooks. Throws BAD_FLAGS. */
@@ -73,8 +110,8 @@ export async function readKubeconfigUsers(flag: string, file: string): Promise<W
 export interface KubeconfigMember {
   readonly name: string;
   readonly endpoint: string;
-  /** The context that selects it; undefined if that was removed. */
-  readonly context: string | undefined;
+  /** As in `KubeconfigContext`. */
+  readonly ca: string;
 }
 
 /** The clusters named `quorate-<member>`; none in other kubeconfigs. Throws BAD_FLAGS. */
@@ -83,9 +120,11 @@ export async function readKubeconfigMembers(file: string): Promise<KubeconfigMem
   return objectsIn(config, "clusters").flatMap((entry) => {
     const name = stringIn(entry, "name");
     if (!name.startsWith(MEMBER_PREFIX)) return [];
-    const contexts = objectsIn(config, "contexts").filter((one) => stringIn(one.context, "cluster") === name);
-    const context = stringIn(contexts.find((one) => one.name === name) ?? contexts[0], "name") || undefined;
-    return { name: name.slice(MEMBER_PREFIX.length), endpoint: stringIn(entry.cluster, "server"), context };
+    return {
+      name: name.slice(MEMBER_PREFIX.length),
+      endpoint: stringIn(entry.cluster, "server"),
+      ca: caOf(entry.cluster),
+    };
   });
 }
 

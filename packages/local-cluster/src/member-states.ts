@@ -1,7 +1,7 @@
 /** The status of a kubeconfig's members, from their API servers, so that it works remotely. */
-import { CodedError, messageOf } from "@quorate/base";
+import { messageOf } from "@quorate/base";
 import { ApiClient, type ApiEndpoint } from "@quorate/client/api-client";
-import { readKubeconfig, readKubeconfigMembers } from "@quorate/client/kubeconfig";
+import type { FoundCluster } from "@quorate/client/find-cluster";
 
 const TIMEOUT_MS = 3_000;
 
@@ -51,21 +51,9 @@ async function readState(name: string, server: ApiEndpoint): Promise<MemberState
   }
 }
 
-/** Queries every member of the kubeconfig. Throws KUBECONFIG_UNREADABLE if that is unusable. */
-export async function readMemberStates(file: string): Promise<readonly MemberState[]> {
-  const unreadable = (error: unknown): never => {
-    const why = messageOf(error).replace(/^--kubeconfig /, "");
-    throw new CodedError("KUBECONFIG_UNREADABLE", `${why}: start a cluster first, or give --kubeconfig`);
-  };
-  const members = await readKubeconfigMembers(file).catch(unreadable);
-  if (members.length === 0) {
-    throw new CodedError("KUBECONFIG_UNREADABLE", `${file} was not written by quorate: give its kubeconfig`);
-  }
-  return Promise.all(
-    members.map(async ({ name, endpoint: url, context }) =>
-      readState(name, { ...(await readKubeconfig("--kubeconfig", file, context).catch(unreadable)), url }),
-    ),
-  );
+/** Queries the API server of every member. */
+export function readMemberStates({ endpoint, members }: FoundCluster): Promise<readonly MemberState[]> {
+  return Promise.all(members.map(({ name, url }) => readState(name, { ...endpoint, url })));
 }
 
 /** A table with a line for each member. */

@@ -64,7 +64,7 @@ async function tokenOf(name: string, role: string): Promise<string> {
 }
 
 async function logIn(role: string): Promise<string> {
-  const [, code] = (await loginLinkBy(join(folder, "kubeconfig"), role, 3_600_000)).split("#login=");
+  const [, code] = (await loginLinkBy({ dataDir: folder }, role, 3_600_000)).split("#login=");
   return ((await plane.client.request("POST", "/ui/login", { code })) as Json).token;
 }
 

@@ -1,15 +1,12 @@
 /** Calls a control endpoint of the control plane that `quorate test-env` has started. */
 import { CodedError } from "@quorate/base";
+import type { ClusterFlags } from "@quorate/client/find-cluster";
 import { type JsonObject, objectJson, stringIn } from "@quorate/object";
 
 /** A POST with a body, otherwise a GET. */
-export async function askPlane(kubeconfig: string, path: string, body?: object): Promise<JsonObject> {
-  const [{ ApiClient }, { readKubeconfig }] = await Promise.all([
-    import("@quorate/client/api-client"),
-    import("@quorate/client/kubeconfig"),
-  ]);
-  const client = new ApiClient(await readKubeconfig("--kubeconfig", kubeconfig));
-  try {
+export async function askPlane(flags: ClusterFlags, path: string, body?: object): Promise<JsonObject> {
+  const { findCluster, withClient } = await import("@quorate/client/find-cluster");
+  return withClient(await findCluster(flags), async (client) => {
     const sent = body && { method: "POST", body: objectJson(body) };
     const { status, body: response } = await client.request({ path, ...sent });
     if (status === 200) return response;
@@ -18,7 +15,5 @@ export async function askPlane(kubeconfig: string, path: string, body?: object):
         ? "this is no control plane for tests: quorate test-env and startControlPlane start one"
         : stringIn(response, "message") || `code ${status}`;
     throw new CodedError("API_REFUSED", why);
-  } finally {
-    client.close();
-  }
+  });
 }

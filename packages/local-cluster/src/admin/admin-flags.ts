@@ -1,6 +1,6 @@
 /**
  * How the admin commands find the cluster: at `--endpoints` with etcd's API, at `--peer-urls` on the peer
- * port, or by default in the data directory of a local cluster.
+ * port, or in the data directory of a local cluster, which by default is that of the kubeconfig.
  */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -13,10 +13,10 @@ import type { ClusterAdmin } from "@quorate/store-server/cluster-admin";
 import type { Command } from "commander";
 import type { ClusterLayout } from "../cluster-layout.ts";
 import { readLayout } from "../read-layout.ts";
+import { type DataDirFlags, describeDataDir, withDataDirFlags } from "./kubeconfig-flags.ts";
 
 /** The flags of every command that connects to a cluster. */
-export interface AdminFlags {
-  readonly dataDir: string;
+export interface AdminFlags extends DataDirFlags {
   readonly endpoints?: readonly string[];
   readonly cacert?: string;
   readonly cert?: string;
@@ -29,8 +29,7 @@ export interface AdminFlags {
 
 /** Declares them. */
 export function withAdminFlags(command: Command): Command {
-  return command
-    .option("--data-dir <folder>", "data directory of a cluster on this machine", ".quorate")
+  return withDataDirFlags(command)
     .option("--endpoints <urls>", "members' client URLs (etcd API)", list)
     .option("--cacert <file>", "CA bundle that verifies the endpoints")
     .option("--cert <file>", "client certificate for the endpoints")
@@ -58,8 +57,8 @@ export async function openAdmin(flags: AdminFlags): Promise<ClusterAdmin> {
   if (!peerUrls || peerUrls.length === 0) {
     throw new CodedError(
       "CLUSTER_NOT_FOUND",
-      `${flags.dataDir} holds no cluster of this machine: start one with "quorate cluster", ` +
-        "or give --data-dir, --endpoints or --peer-urls",
+      `${describeDataDir(flags)} holds no cluster of this machine: start one with "quorate cluster", ` +
+        "give a member's own data directory as --data-dir, or give --endpoints or --peer-urls",
     );
   }
   const tls = (await readPeerTls(flags)) ?? local?.tls;

@@ -11,22 +11,22 @@ import { FAULT_KINDS, type FaultOrder } from "@quorate/testing/fault-order";
 import type { GivenFault } from "@quorate/testing/fault-trace";
 import { PLANE_PATHS } from "@quorate/testing/plane-endpoints";
 import { Argument, Command } from "commander";
-import { planeKubeconfigOption } from "./plane-command.ts";
+import { type ClusterFlags, withClusterFlags } from "./cluster-flags.ts";
 
-interface FaultFlags extends Omit<FaultOrder, "fault"> {
-  readonly kubeconfig: string;
+interface FaultFlags extends Omit<FaultOrder, "fault">, ClusterFlags {
   readonly clear?: true;
 }
 
 async function fault(kind: string | undefined, flags: FaultFlags): Promise<void> {
-  const { kubeconfig, clear, ...which } = flags;
-  if (clear) await askPlane(kubeconfig, PLANE_PATHS.clear, {});
+  const { kubeconfig, context, dataDir, clear, ...which } = flags;
+  const cluster = { kubeconfig, context, dataDir };
+  if (clear) await askPlane(cluster, PLANE_PATHS.clear, {});
   if (kind !== undefined) {
-    await askPlane(kubeconfig, PLANE_PATHS.faults, { fault: kind, ...which });
+    await askPlane(cluster, PLANE_PATHS.faults, { fault: kind, ...which });
   } else if (Object.keys(which).length > 0) {
     throw new CodedError("BAD_FLAGS", `say which fault: ${FAULT_KINDS.join(", ")}`);
   } else if (!clear) {
-    const given = (await askPlane(kubeconfig, PLANE_PATHS.faults)) as JsonObject & readonly GivenFault[];
+    const given = (await askPlane(cluster, PLANE_PATHS.faults)) as JsonObject & readonly GivenFault[];
     for (const one of given) process.stdout.write(`${escapeControlCharacters(lineOf(one))}\n`);
   }
 }
@@ -38,7 +38,7 @@ function lineOf({ fault: kind, verb, resource, namespace, name, userAgent }: Giv
 
 /** The command. */
 export function faultCommand(): Command {
-  return new Command("fault")
+  return withClusterFlags(new Command("fault"))
     .description("inject faults into a test control plane; without a kind, list the injected ones")
     .addArgument(new Argument("[kind]", "what happens").choices(FAULT_KINDS))
     .option("--verbs <verbs>", "only these verbs (default: all that the fault applies to)", list)
@@ -55,6 +55,5 @@ export function faultCommand(): Command {
       integer(0),
     )
     .option("--clear", "first remove all earlier faults")
-    .addOption(planeKubeconfigOption())
     .action(fault);
 }

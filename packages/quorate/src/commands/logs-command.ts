@@ -2,6 +2,11 @@
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { CodedError, escapeControlCharacters } from "@quorate/base";
+import {
+  type DataDirFlags,
+  describeDataDir,
+  withDataDirFlags,
+} from "@quorate/local-cluster/kubeconfig-flags";
 import { LogFollower } from "@quorate/local-cluster/log-follower";
 import { integer, oneOf } from "@quorate/server/flag-values";
 import { parseLogLine, readableLine } from "@quorate/server/log-line";
@@ -10,8 +15,7 @@ import { Command } from "commander";
 const LOOK_MS = 250;
 const DEFAULT_TAIL = 100;
 
-interface LogsFlags {
-  readonly dataDir: string;
+interface LogsFlags extends DataDirFlags {
   readonly follow: boolean;
   readonly tail: number;
   readonly output?: "text" | "json";
@@ -37,24 +41,27 @@ async function readNew(followers: readonly LogFollower[]): Promise<string[]> {
   return lines.sort((a, b) => (a.ts < b.ts ? -1 : a.ts > b.ts ? 1 : 0)).map(({ text }) => text);
 }
 
-async function filesOf(members: readonly string[], dataDirectory: string): Promise<string[]> {
+async function filesOf(members: readonly string[], flags: DataDirFlags): Promise<string[]> {
   const { readLayout } = await import("@quorate/local-cluster/read-layout");
-  const layout = await readLayout(dataDirectory);
+  const layout = await readLayout(flags.dataDir);
   if (!layout) {
     const why = "quorate serve writes its log to its own output, a service's is in the journal";
-    throw new CodedError("CLUSTER_NOT_FOUND", `${dataDirectory} holds no cluster of this machine: ${why}`);
+    throw new CodedError(
+      "CLUSTER_NOT_FOUND",
+      `${describeDataDir(flags)} holds no cluster of this machine: ${why}`,
+    );
   }
   const names = layout.members.map(({ name }) => name);
   const unknown = members.find((name) => !names.includes(name));
   if (unknown) {
     throw new CodedError("MEMBER_NOT_FOUND", `no member is called ${unknown}: there are ${names.join(", ")}`);
   }
-  return (members.length > 0 ? members : names).map((name) => join(dataDirectory, "logs", `${name}.log`));
+  return (members.length > 0 ? members : names).map((name) => join(flags.dataDir, "logs", `${name}.log`));
 }
 
 async function showLogs(members: readonly string[], flags: LogsFlags): Promise<void> {
-  const { dataDir, follow, tail } = flags;
-  const followers = (await filesOf(members, dataDir)).map((file) => new LogFollower(file));
+  const { follow, tail } = flags;
+  const followers = (await filesOf(members, flags)).map((file) => new LogFollower(file));
   const isTerminal = process.stdout.isTTY;
   const isText = (flags.output ?? (isTerminal ? "text" : "json")) === "text";
   const print = (lines: readonly string[]) => {
@@ -75,10 +82,9 @@ async function showLogs(members: readonly string[], flags: LogsFlags): Promise<v
 
 /** The command with its flags. */
 export function logsCommand(): Command {
-  return new Command("logs")
+  return withDataDirFlags(new Command("logs"))
     .description("show the logs of a local cluster's members")
     .argument("[members...]", "only these members, like m1")
-    .option("--data-dir <folder>", "data directory of the cluster", ".quorate")
     .option("-f, --follow", "stream new lines", false)
     .option("-n, --tail <lines>", "number of recent lines to show (0: all)", integer(0), DEFAULT_TAIL)
     .option(

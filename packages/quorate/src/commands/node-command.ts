@@ -3,19 +3,21 @@ import { dirname, join, resolve } from "node:path";
 import { CodedError } from "@quorate/base";
 import { KUBERNETES_RELEASE } from "@quorate/base/kubernetes-version";
 import type { ApiEndpoint } from "@quorate/client";
+import type { FoundCluster } from "@quorate/client/find-cluster";
 import type { CertificateFiles } from "@quorate/cluster-pki/certificate-request";
 import { shownPath } from "@quorate/host/shown-path";
 import { untilAskedToStop } from "@quorate/host/stop-signals";
+import { withKubeconfigFlags } from "@quorate/local-cluster/kubeconfig-flags";
 import { ipAddress, list, port } from "@quorate/server/flag-values";
 import type { NodeOptions } from "@quorate/simulated-nodes";
 import { Command, InvalidArgumentError } from "commander";
+import { type ClusterFlags, clusterOf } from "./cluster-flags.ts";
 
 const NODE_NAME = /^[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/;
 const YEAR_MS = 365 * 24 * 3_600_000;
 
-interface NodeFlags {
+interface NodeFlags extends ClusterFlags {
   readonly name: string;
-  readonly kubeconfig: string;
   readonly dataDir?: string;
   readonly bindAddress: string;
   readonly port: number;
@@ -46,11 +48,9 @@ function labelsOf(texts: readonly string[]): Record<string, string> {
  */
 async function credentialsOf(
   flags: NodeFlags,
+  { file, endpoint, urls }: FoundCluster,
 ): Promise<Pick<NodeOptions, "api" | "tls"> & { user: ApiEndpoint }> {
-  const file = resolve(flags.kubeconfig);
-  const { readKubeconfig, readKubeconfigMembers } = await import("@quorate/client/kubeconfig");
   const { readClusterCa } = await import("@quorate/cluster-pki/user-kubeconfig");
-  const endpoint = await readKubeconfig("--kubeconfig", file);
   const { url, ca, proxyUrl, serverName, skipsVerification } = endpoint;
   if (ca === undefined) {
     throw new CodedError("BAD_FLAGS", `--kubeconfig ${shownPath(file)} must have certificate-authority`);
@@ -59,8 +59,6 @@ async function credentialsOf(
     if (error instanceof CodedError && error.code === "NO_AUTHORITY") return undefined;
     throw error;
   });
-  const members = await readKubeconfigMembers(file);
-  const urls = members.length > 0 ? members.map(({ endpoint }) => endpoint) : [url];
   const hosts = [...new Set([flags.bindAddress, "127.0.0.1", "localhost"])];
   let own: CertificateFiles;
   if (authority === undefined) {
@@ -95,7 +93,9 @@ async function runNode(flags: NodeFlags): Promise<void> {
     const { openLog } = await import("@quorate/server/member-log");
     const logger = openLog(flags.logLevel, flags.name);
     const { startNode, startWorkloads } = await import("@quorate/simulated-nodes");
-    const { user, ...credentials } = await credentialsOf(flags);
+    // Here --data-dir is the node's own.
+    const cluster = await clusterOf({ kubeconfig: flags.kubeconfig, context: flags.context });
+    const { user, ...credentials } = await credentialsOf(flags, cluster);
     const log: NodeOptions["log"] = (level, message, fields) => logger[level](fields ?? {}, message);
     const node = await startNode({
       ...credentials,
@@ -103,7 +103,7 @@ async function runNode(flags: NodeFlags): Promise<void> {
       host: flags.bindAddress,
       port: flags.port,
       runsCommands: flags.runCommands,
-      folder: resolve(flags.dataDir ?? join(dirname(resolve(flags.kubeconfig)), "nodes", flags.name)),
+      folder: resolve(flags.dataDir ?? join(dirname(cluster.file), "nodes", flags.name)),
       labels: labelsOf(flags.nodeLabels),
       version: KUBERNETES_RELEASE,
       log,
@@ -121,10 +121,9 @@ async function runNode(flags: NodeFlags): Promise<void> {
 
 /** The command with its flags. */
 export function nodeCommand(): Command {
-  return new Command("node")
+  return withKubeconfigFlags(new Command("node"))
     .description("run a simulated node: pods get a status, and exec, logs and port-forward work")
     .option("--name <name>", "name of the Node object", nodeName, "node-1")
-    .option("--kubeconfig <file>", "kubeconfig, preferably the admin's", join(".quorate", "kubeconfig"))
     .option("--data-dir <folder>", "directory of container logs and files (default: next to the kubeconfig)")
     .option("--bind-address <ip>", "address of its kubelet API", ipAddress, "127.0.0.1")
     .option(

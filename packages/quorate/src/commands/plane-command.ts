@@ -1,22 +1,15 @@
 /** `quorate plane`: what the functions of the testing API do, for tests in any language. */
-import { join } from "node:path";
+
 import { askPlane } from "@quorate/testing/ask-plane";
 import { PLANE_PATHS } from "@quorate/testing/plane-endpoints";
-import { Command, Option } from "commander";
-
-/** `quorate test-env` passes the kubeconfig of its control plane in the environment. */
-export function planeKubeconfigOption(): Option {
-  return new Option("--kubeconfig <file>", "the administrator's")
-    .env("KUBECONFIG")
-    .default(join(".quorate", "kubeconfig"));
-}
+import { Command } from "commander";
+import { type ClusterFlags, withClusterFlags } from "./cluster-flags.ts";
 
 function action(name: "settled" | "reset", description: string): Command {
-  return new Command(name)
+  return withClusterFlags(new Command(name))
     .description(description)
-    .addOption(planeKubeconfigOption())
-    .action(async ({ kubeconfig }: { readonly kubeconfig: string }) => {
-      await askPlane(kubeconfig, PLANE_PATHS[name], {});
+    .action(async (flags: ClusterFlags) => {
+      await askPlane(flags, PLANE_PATHS[name], {});
     });
 }
 

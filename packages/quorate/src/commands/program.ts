@@ -45,8 +45,13 @@ export async function makeProgram(asked: string | undefined): Promise<Command> {
     .exitOverride();
   const one = asked !== undefined && Object.hasOwn(COMMANDS, asked) ? COMMANDS[asked] : undefined;
   for (const make of one ? [one] : Object.values(COMMANDS)) {
-    const command = await make();
-    program.addCommand(command.copyInheritedSettings(program).exitOverride());
+    program.addCommand(inherit((await make()).copyInheritedSettings(program), program));
   }
   return program;
+}
+
+/** Subcommands at every depth report usage errors as the program does. */
+function inherit(command: Command, program: Command): Command {
+  for (const subcommand of command.commands) inherit(subcommand, program);
+  return command.configureOutput(program.configureOutput()).exitOverride();
 }

@@ -1,15 +1,16 @@
 /** `quorate status`: the leader and the health of every member, as the members report it. */
-import { dirname, join } from "node:path";
-import { hasCode } from "@quorate/base";
+import { CodedError, hasCode } from "@quorate/base";
 import { type AdminFlags, openAdmin, withAdminFlags } from "@quorate/local-cluster/admin-flags";
 import type { MemberState } from "@quorate/local-cluster/member-states";
 import type { AdminStatus } from "@quorate/store-server/cluster-admin";
 import { Command } from "commander";
 import { type OutputForm, outputOption, printOutput } from "../terminal/output.ts";
 import { renderBytes, renderTable } from "../terminal/render-table.ts";
+import { clusterOf } from "./cluster-flags.ts";
+
+const UNHEALTHY = "no member is ready: the cluster is stopped or has lost its quorum";
 
 interface StatusFlags extends AdminFlags {
-  readonly kubeconfig?: string;
   readonly output: OutputForm;
 }
 
@@ -61,7 +62,7 @@ export function renderStatus(members: readonly ShownStatus[]): string {
     ...members.map((member) => [
       member.name || "-",
       member.id?.toString(16) ?? "-",
-      member.endpoint,
+      member.api ?? member.endpoint,
       ...(hasApi ? [readiness(member)] : []),
       member.role,
       cell(member.term),
@@ -76,32 +77,26 @@ export function renderStatus(members: readonly ShownStatus[]): string {
   ]);
 }
 
-async function doorsOf(flags: StatusFlags): Promise<readonly MemberState[]> {
-  if (flags.endpoints) return [];
+async function apiServersOf(flags: StatusFlags, command: Command): Promise<readonly MemberState[]> {
+  const { kubeconfig, context, dataDir, dataDirSource } = flags;
+  if (flags.endpoints && !kubeconfig && !context) return [];
   const { readMemberStates } = await import("@quorate/local-cluster/member-states");
-  const file = flags.kubeconfig ?? join(flags.dataDir, "kubeconfig");
+  const isByDataDir = command.getOptionValueSource("dataDir") === "cli" || !(dataDirSource || context);
   try {
-    return await readMemberStates(file);
+    const cluster = await clusterOf({ kubeconfig, context, dataDir: isByDataDir ? dataDir : undefined });
+    return await readMemberStates(cluster);
   } catch (error) {
     // A store alone has no API server.
-    if (flags.kubeconfig === undefined && hasCode(error, "KUBECONFIG_UNREADABLE")) return [];
+    if (hasCode(error, "CLUSTER_NOT_FOUND")) return [];
     throw error;
   }
 }
 
-/** A kubeconfig inside a data directory means that local cluster; any other means only its API servers. */
-function placeOf(flags: StatusFlags, command: Command): StatusFlags {
-  const isPlaceGiven = command.getOptionValueSource("dataDir") === "cli";
-  if (flags.kubeconfig === undefined || isPlaceGiven) return flags;
-  return { ...flags, dataDir: dirname(flags.kubeconfig) };
-}
-
-async function showStatus(given: StatusFlags, command: Command): Promise<void> {
-  const flags = placeOf(given, command);
+async function showStatus(flags: StatusFlags, command: Command): Promise<void> {
   const { output } = flags;
   const [admin, apiServers] = await Promise.all([
     openAdmin(flags).catch((error: unknown) => error as Error),
-    doorsOf(flags),
+    apiServersOf(flags, command),
   ]);
   if (admin instanceof Error) {
     if (apiServers.length === 0) throw admin;
@@ -113,7 +108,7 @@ async function showStatus(given: StatusFlags, command: Command): Promise<void> {
     await printOutput(members, output, () => renderStatus(members));
     // A member that responds without a problem has a leader.
     if (!members.some(({ role, problem }) => role !== "unknown" && problem === undefined))
-      process.exitCode = 1;
+      throw new CodedError("UNHEALTHY", UNHEALTHY);
   } finally {
     admin.close();
   }
@@ -123,13 +118,12 @@ async function showStatus(given: StatusFlags, command: Command): Promise<void> {
 async function showApiServers(apiServers: readonly MemberState[], output: OutputForm): Promise<void> {
   const { renderMemberStates } = await import("@quorate/local-cluster/member-states");
   await printOutput(apiServers, output, () => renderMemberStates(apiServers));
-  if (!apiServers.some((state) => state.isReady)) process.exitCode = 1;
+  if (!apiServers.some((state) => state.isReady)) throw new CodedError("UNHEALTHY", UNHEALTHY);
 }
 
 /** The command. */
 export function statusCommand(): Command {
   return withAdminFlags(new Command("status").description("show the leader and the health of every member"))
-    .option("--kubeconfig <file>", "kubeconfig of the API servers (default: that of the data directory)")
     .addOption(outputOption("table"))
     .action(showStatus);
 }

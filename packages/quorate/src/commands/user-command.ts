@@ -1,15 +1,18 @@
 /** `quorate user`: kubeconfigs for users other than the admin. RBAC decides what they may do. */
-import { join, resolve } from "node:path";
+
+import { existsSync, realpathSync } from "node:fs";
+import { resolve } from "node:path";
+import { CodedError } from "@quorate/base";
 import { shellWord, shownPath } from "@quorate/host/shown-path";
 import { list } from "@quorate/server/flag-values";
 import { Command, InvalidArgumentError } from "commander";
+import { type ClusterFlags, clusterOf, withClusterFlags } from "./cluster-flags.ts";
 
 /** As long as a certificate's common name may be. */
 const NAME_LENGTH_MAX = 64;
 
-interface UserFlags {
+interface UserFlags extends ClusterFlags {
   readonly group: string[];
-  readonly kubeconfig: string;
   readonly out?: string;
 }
 
@@ -21,15 +24,22 @@ function userName(text: string): string {
   );
 }
 
-async function addUser(user: string, { group, kubeconfig, out }: UserFlags): Promise<void> {
+async function addUser(user: string, flags: UserFlags): Promise<void> {
+  const { group, out } = flags;
+  const { file: kubeconfig } = await clusterOf(flags);
   const { writeUserKubeconfig } = await import("@quorate/cluster-pki/user-kubeconfig");
   const file = resolve(out ?? `${user.replace(/[^\p{L}\p{N}._@-]+/gu, "-")}.kubeconfig`);
+  if (existsSync(file) && realpathSync(file) === realpathSync(kubeconfig)) {
+    throw new CodedError("BAD_FLAGS", `--out ${out} is the administrator's kubeconfig: choose another file`);
+  }
+  const isReplaced = existsSync(file);
   await writeUserKubeconfig({ kubeconfig: resolve(kubeconfig), user, groups: group, file });
   const admin = shellWord(shownPath(resolve(kubeconfig)));
   const subject = group.length > 0 ? `--group ${shellWord(group[0]!)}` : `--user ${shellWord(user)}`;
   process.stdout.write(
     `${[
-      `Made ${shownPath(file)} for ${user}${group.length > 0 ? ` of ${group.join(", ")}` : ""}.`,
+      `${isReplaced ? "Replaced" : "Made"} ${shownPath(file)} for ${user}${group.length > 0 ? ` of ${group.join(", ")}` : ""}.`,
+      ...(isReplaced ? ["The certificate in the earlier file stays valid until it expires."] : []),
       "What roles are bound to the user decides what it may do, for example",
       `  kubectl --kubeconfig ${admin} create rolebinding ${shellWord(`${group[0] ?? user}-edit`)} \\`,
       `    --clusterrole edit ${subject} --namespace default`,
@@ -40,11 +50,10 @@ async function addUser(user: string, { group, kubeconfig, out }: UserFlags): Pro
 
 /** The command with its subcommands. */
 export function userCommand(): Command {
-  const add = new Command("add")
+  const add = withClusterFlags(new Command("add"))
     .description("write a kubeconfig for a user, signed by the cluster's CA")
     .argument("<name>", "the user's name", userName)
     .option("--group <names>", "groups that the user is in", list, [])
-    .option("--kubeconfig <file>", "the administrator's", join(".quorate", "kubeconfig"))
     .option("--out <file>", "where to (default: <name>.kubeconfig)")
     .action(addUser);
   return new Command("user").description("manage kubeconfigs of users other than the admin").addCommand(add);

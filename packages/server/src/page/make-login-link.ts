@@ -1,7 +1,7 @@
 /** Creates a one-time login link for the live page. */
 import { CodedError } from "@quorate/base";
-import { ApiClient } from "@quorate/client/api-client";
-import { readKubeconfig } from "@quorate/client/kubeconfig";
+import type { ApiClient } from "@quorate/client/api-client";
+import { type ClusterFlags, findCluster, withClient } from "@quorate/client/find-cluster";
 import {
   isExpiredPageBinding,
   PAGE_ACCOUNT_NAMESPACE,
@@ -32,16 +32,13 @@ const BINDINGS = `/apis/${RBAC}/v1/clusterrolebindings`;
 const ROLES = `/apis/${RBAC}/v1/clusterroles`;
 const APPLY = "application/apply-patch+yaml";
 
-/** The link to the server of a kubeconfig, made as its user. */
-export async function loginLinkBy(kubeconfig: string, role: string, lastsMs: number): Promise<string> {
-  const endpoint = await readKubeconfig("--kubeconfig", kubeconfig);
-  const client = new ApiClient(endpoint);
-  try {
-    const options = { server: new URL(endpoint.url).origin, role, lastsSeconds: Math.ceil(lastsMs / 1000) };
-    return await makeLoginLink(client, options, new AbortController().signal);
-  } finally {
-    client.close();
-  }
+/** The link to the first server of the cluster that responds, made as the kubeconfig's user. */
+export async function loginLinkBy(flags: ClusterFlags, role: string, lastsMs: number): Promise<string> {
+  return withClient(await findCluster(flags), async (client) => {
+    await client.request({ path: "/version" });
+    const options = { server: client.url.origin, role, lastsSeconds: Math.ceil(lastsMs / 1000) };
+    return makeLoginLink(client, options, new AbortController().signal);
+  });
 }
 
 /** Links that nobody has opened leave their secrets behind. */

@@ -4,10 +4,12 @@ import { setTimeout as delay } from "node:timers/promises";
 import { CodedError, escapeControlCharacters, messageOf } from "@quorate/base";
 import { duration, integer, list, oneOf } from "@quorate/server/flag-values";
 import { Command, InvalidArgumentError } from "commander";
-import type { AuditEvent } from "./audit-event.ts";
+import { type AuditEvent, parseAuditEvent } from "./audit-event.ts";
 import type { EventFilterOptions } from "./event-filter.ts";
 
 const LOOK_MS = 250;
+/** Bound: a log that shares its file with other output has an event within this many lines. */
+const PROBED_LINES = 10_000;
 const DEFAULT_TAIL = 20;
 /** Default locations of the audit log. */
 const USUAL_PLACES = [".quorate/audit.log", "audit.log", "/var/log/quorate/audit.log"];
@@ -38,6 +40,19 @@ async function findLog(given: string | undefined): Promise<string> {
   throw new CodedError("AUDIT_LOG_NOT_FOUND", `${where}: ${hint}`);
 }
 
+/** Throws if the file begins with text that holds no event. An empty log is fine. */
+async function requireAuditLog(path: string): Promise<void> {
+  const { linesOf } = await import("./audit-files.ts");
+  let lines = 0;
+  for await (const line of linesOf(path)) {
+    if (parseAuditEvent(line) || line.startsWith('{"kind":"Event"')) return;
+    if (line.trim() !== "" && ++lines === PROBED_LINES) break;
+  }
+  if (lines === 0) return;
+  const fix = "name the file of --audit-log-path, written with --audit-log-format=json";
+  throw new CodedError("AUDIT_LOG_UNREADABLE", `${path} holds no audit events: ${fix}`);
+}
+
 /** Prints events as they arrive, with a date line when the day changes. */
 function printer(isText: boolean, render: typeof import("./event-line.ts")) {
   const hasColor = process.stdout.isTTY === true;
@@ -64,6 +79,7 @@ async function tail(given: string | undefined, flags: TailFlags): Promise<void> 
     import("@quorate/local-cluster/log-follower"),
   ]);
   const path = await findLog(given);
+  await requireAuditLog(path);
   const { slower, follow, output, tail: count } = flags;
   const filter = new EventFilter({ ...flags, slowerMs: slower });
   const isText = (output ?? (process.stdout.isTTY ? "text" : "json")) === "text";

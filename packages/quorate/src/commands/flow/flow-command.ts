@@ -1,5 +1,5 @@
 /** `quorate flow`: the state of API Priority and Fairness (APF), and how a request is classified. */
-import { join } from "node:path";
+
 import { setTimeout as delay } from "node:timers/promises";
 import { CodedError } from "@quorate/base";
 import type { FlowAttributes, FlowUser, RehearsedFlow } from "@quorate/flow";
@@ -8,15 +8,14 @@ import { integer, list } from "@quorate/server/flag-values";
 import { Command } from "commander";
 import { type OutputForm, outputOption, printOutput } from "../../terminal/output.ts";
 import { renderTable } from "../../terminal/render-table.ts";
+import { type ClusterFlags, clusterOf, withClusterFlags } from "../cluster-flags.ts";
 
-interface ShowFlags {
-  readonly kubeconfig: string;
+interface ShowFlags extends ClusterFlags {
   readonly watch: boolean;
   readonly output: OutputForm;
 }
 
-interface ExplainFlags {
-  readonly kubeconfig: string;
+interface ExplainFlags extends ClusterFlags {
   readonly user?: string;
   readonly group: string[];
   readonly verb: string;
@@ -30,7 +29,6 @@ interface ExplainFlags {
 }
 
 const LOOK_MS = 1_000;
-const KUBECONFIG = join(".quorate", "kubeconfig");
 const DEFAULT_SEATS = 600;
 const ACCOUNT = /^system:serviceaccount:([^:]+):[^:]+$/;
 /** Puts the cursor at the top and clears what is below. */
@@ -50,12 +48,16 @@ async function untilStopped(work: (signal: AbortSignal) => Promise<void>): Promi
   }
 }
 
-async function show({ kubeconfig, watch, output }: ShowFlags): Promise<void> {
+async function show(flags: ShowFlags): Promise<void> {
+  const { watch, output } = flags;
+  const cluster = await clusterOf(flags);
+  const { requireResponse } = await import("../query-members.ts");
   const { readMemberFlows } = await import("./member-flows.ts");
   const { renderFlows } = await import("./render-flows.ts");
   await untilStopped(async (signal) => {
     for (;;) {
-      const members = await readMemberFlows(kubeconfig, signal);
+      const members = await readMemberFlows(cluster, signal);
+      if (!watch) requireResponse(members);
       if (watch && output === "plain" && process.stdout.isTTY) process.stdout.write(CLEAR);
       await printOutput(members, output, () => renderFlows(members));
       if (members.every(({ views }) => views.length === 0)) process.exitCode = 1;
@@ -102,7 +104,11 @@ async function explain(flags: ExplainFlags): Promise<void> {
   const { readFlowObjects } = await import("./flow-objects.ts");
   const { explainRequest, renderExplained } = await import("./explain-request.ts");
   await untilStopped(async (signal) => {
-    const configuration = await readClusterFlows(flags.kubeconfig, await readFlowObjects(config), signal);
+    const configuration = await readClusterFlows(
+      await clusterOf(flags),
+      await readFlowObjects(config),
+      signal,
+    );
     const explained = explainRequest(configuration, seats, userOf(user, flags.group), wantedOf(flags));
     await printOutput(explained, output, () => renderExplained(explained));
   });
@@ -117,12 +123,12 @@ async function rehearseLog(flags: ExplainFlags, log: string): Promise<void> {
   await untilStopped(async (signal) => {
     const changed = await readFlowObjects(config);
     const requests = await readRecordedRequests(log);
-    const now = rehearse(requests, await readClusterFlows(flags.kubeconfig, [], signal), seats);
+    const now = rehearse(requests, await readClusterFlows(await clusterOf(flags), [], signal), seats);
     if (changed.length === 0) {
       await printOutput({ now }, output, () => renderRehearsed([["", now]]));
       return;
     }
-    const then = rehearse(requests, await readClusterFlows(flags.kubeconfig, changed, signal), seats);
+    const then = rehearse(requests, await readClusterFlows(await clusterOf(flags), changed, signal), seats);
     await printOutput({ now, then }, output, () =>
       renderRehearsed([
         ["as it is", now],
@@ -152,7 +158,7 @@ function renderRehearsed(sides: readonly (readonly [string, readonly RehearsedFl
 
 function explainCommand(): Command {
   return (
-    new Command("explain")
+    withClusterFlags(new Command("explain"))
       .description("show the FlowSchema and priority level of a request, or simulate APF on an audit log")
       .option("--user <name>", "the requesting user, like jane or system:serviceaccount:default:web")
       .option("--group <names>", "groups that the user is in", list, [])
@@ -163,7 +169,6 @@ function explainCommand(): Command {
       .option("--config <files>", "FlowSchemas and priority levels that override the cluster's", list)
       .option("--audit-log <file>", "replay the requests of this audit log in simulated time")
       .option("--seats <number>", "seats that all levels share", integer(1), DEFAULT_SEATS)
-      .option("--kubeconfig <file>", "kubeconfig of the cluster", KUBECONFIG)
       .addOption(outputOption("text"))
       // Options that the command above has too are read there.
       .action((_flags: ExplainFlags, command: Command) => explain(command.optsWithGlobals<ExplainFlags>()))
@@ -172,10 +177,9 @@ function explainCommand(): Command {
 
 /** The command with its subcommand. */
 export function flowCommand(): Command {
-  return new Command("flow")
+  return withClusterFlags(new Command("flow"))
     .description("show API Priority and Fairness (APF): seats, queues and the heaviest clients")
     .option("-w, --watch", "refresh every second, until Ctrl-C", false)
-    .option("--kubeconfig <file>", "the administrator's", KUBECONFIG)
     .addOption(outputOption("table"))
     .action(show)
     .addCommand(explainCommand());

@@ -1,8 +1,9 @@
 /** Fetches the APF state and configuration from the members of a kubeconfig. */
 import type { FlowView } from "@quorate/apiserver";
+import { type FoundCluster, withClient } from "@quorate/client/find-cluster";
 import type { FlowConfiguration } from "@quorate/flow";
 import { objectsIn } from "@quorate/object";
-import { queryMembers, withContext } from "../reencrypt/query-members.ts";
+import { queryMembers } from "../query-members.ts";
 import { type FlowObject, flowConfiguration } from "./flow-objects.ts";
 
 const STATE = "/debug/api_priority_and_fairness/state";
@@ -16,8 +17,11 @@ export interface MemberFlows {
 }
 
 /** Every member's APF at this moment. */
-export async function readMemberFlows(file: string, signal: AbortSignal): Promise<readonly MemberFlows[]> {
-  const responses = await queryMembers(file, STATE, signal);
+export async function readMemberFlows(
+  cluster: FoundCluster,
+  signal: AbortSignal,
+): Promise<readonly MemberFlows[]> {
+  const responses = await queryMembers(cluster, STATE, signal);
   return responses.map(({ name, response = [], problem }) => ({
     name,
     views: response as unknown as readonly FlowView[],
@@ -27,11 +31,11 @@ export async function readMemberFlows(file: string, signal: AbortSignal): Promis
 
 /** Schemas and levels as the cluster has them; `changed` take the place of those of their names. */
 export async function readClusterFlows(
-  file: string,
+  cluster: FoundCluster,
   changed: readonly FlowObject[],
   signal: AbortSignal,
 ): Promise<FlowConfiguration> {
-  return withContext(file, undefined, async (client) => {
+  return withClient(cluster, async (client) => {
     const kinds = { flowschemas: "FlowSchema", prioritylevelconfigurations: "PriorityLevelConfiguration" };
     const lists = await Promise.all(
       Object.entries(kinds).map(async ([resource, kind]) =>

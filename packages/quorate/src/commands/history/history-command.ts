@@ -1,16 +1,16 @@
 /** `quorate history deploy/web`: an object's revisions, and who changed what. */
-import { join } from "node:path";
+
 import { CodedError, escapeControlCharacters } from "@quorate/base";
 import { type JsonObject, type JsonValue, objectJson } from "@quorate/object";
 import { integer } from "@quorate/server/flag-values";
 import { Command } from "commander";
 import { type OutputForm, outputOption, printOutput } from "../../terminal/output.ts";
+import { type ClusterFlags, clusterOf, withClusterFlags } from "../cluster-flags.ts";
 import type { FieldChange, Writer } from "./object-changes.ts";
 import type { HistoryEnd, ObjectState } from "./object-history.ts";
 
-interface HistoryFlags {
-  readonly namespace: string;
-  readonly kubeconfig: string;
+interface HistoryFlags extends ClusterFlags {
+  readonly namespace?: string;
   readonly limit: number;
   readonly output: OutputForm;
 }
@@ -35,17 +35,18 @@ function parse(words: readonly string[]): readonly [resource: string, name: stri
 
 async function showHistory(words: readonly string[], flags: HistoryFlags): Promise<void> {
   const [word, name] = parse(words);
-  const [{ ApiClient }, { findResource }, { historyOf }, { readKubeconfig }] = await Promise.all([
-    import("@quorate/client/api-client"),
+  const [{ withClient }, { findResource }, { historyOf }] = await Promise.all([
+    import("@quorate/client/find-cluster"),
     import("@quorate/client/find-resource"),
     import("./object-history.ts"),
-    import("@quorate/client/kubeconfig"),
   ]);
-  const client = new ApiClient(await readKubeconfig("--kubeconfig", flags.kubeconfig));
-  try {
+  const cluster = await clusterOf(flags);
+  await withClient(cluster, async (client) => {
     const { signal } = new AbortController();
     const { root, plural, isNamespaced } = await findResource(client, word, signal);
-    const scope = isNamespaced ? `/namespaces/${encodeURIComponent(flags.namespace)}` : "";
+    const scope = isNamespaced
+      ? `/namespaces/${encodeURIComponent(flags.namespace ?? cluster.namespace)}`
+      : "";
     const collection = `${root}${scope}/${plural}`;
     const place = { collection, path: `${collection}/${encodeURIComponent(name)}` };
     const states: ObjectState[] = [];
@@ -56,9 +57,7 @@ async function showHistory(words: readonly string[], flags: HistoryFlags): Promi
     const shown = steps.slice(0, flags.limit);
     const text = () => render(shown, next.value as HistoryEnd, states.length > flags.limit);
     await printOutput(shown, flags.output, text, objectJson);
-  } finally {
-    client.close();
-  }
+  });
 }
 
 async function stepsOf(states: readonly ObjectState[], { isComplete }: HistoryEnd): Promise<Step[]> {
@@ -96,11 +95,10 @@ function shown(value: JsonValue | undefined): string {
 
 /** The command. */
 export function historyCommand(): Command {
-  return new Command("history")
+  return withClusterFlags(new Command("history"))
     .description("show an object's revisions, and who changed what")
     .argument("[object...]", "deploy/web, or deploy web")
-    .option("-n, --namespace <name>", "namespace of the object", "default")
-    .option("--kubeconfig <file>", "kubeconfig of the cluster", join(".quorate", "kubeconfig"))
+    .option("-n, --namespace <name>", "namespace of the object (default: that of the context)")
     .option("--limit <number>", "number of revisions to show", integer(1, 1000), 10)
     .addOption(outputOption("text"))
     .action(showHistory);

@@ -2,35 +2,34 @@
  * `quorate reencrypt`: rewrites stored objects with the current encryption configuration, as after a key
  * rotation.
  */
-import { join } from "node:path";
+
 import { CodedError } from "@quorate/base";
+import type { ApiClient } from "@quorate/client/api-client";
 import { untilAskedToStop } from "@quorate/host/stop-signals";
 import { integer } from "@quorate/server/flag-values";
 import { Command } from "commander";
 import { type OutputForm, outputOption, printOutput } from "../../terminal/output.ts";
 import { renderTable } from "../../terminal/render-table.ts";
+import { type ClusterFlags, clusterOf, withClusterFlags } from "../cluster-flags.ts";
 import type { RewriteProgress, RewriteResult } from "./rewrite-objects.ts";
 
-interface ReencryptFlags {
-  readonly kubeconfig: string;
+interface ReencryptFlags extends ClusterFlags {
   readonly requests: number;
   readonly output: OutputForm;
 }
 
 const FAILURES_SHOWN = 10;
+/** A long run outlasts the restart of a member. */
+const BACKOFF_MS = [200, 400, 800, 1_600, 3_200, 6_400, 12_800];
 
 async function reencrypt(wanted: readonly string[], flags: ReencryptFlags): Promise<void> {
-  const [{ ApiClient }, { storedResources }, { rewriteObjects }, { ProgressLine }, { readKubeconfig }] =
-    await Promise.all([
-      import("@quorate/client/api-client"),
-      import("./stored-resources.ts"),
-      import("./rewrite-objects.ts"),
-      import("../../terminal/progress-line.ts"),
-      import("@quorate/client/kubeconfig"),
-    ]);
-  const client = new ApiClient(await readKubeconfig("--kubeconfig", flags.kubeconfig), {
-    connections: flags.requests,
-  });
+  const [{ withClient }, { storedResources }, { rewriteObjects }, { ProgressLine }] = await Promise.all([
+    import("@quorate/client/find-cluster"),
+    import("./stored-resources.ts"),
+    import("./rewrite-objects.ts"),
+    import("../../terminal/progress-line.ts"),
+  ]);
+  const cluster = await clusterOf(flags);
   const stopping = untilAskedToStop();
   const controller = new AbortController();
   const { signal } = controller;
@@ -41,13 +40,15 @@ async function reencrypt(wanted: readonly string[], flags: ReencryptFlags): Prom
   const progress = (now: RewriteProgress) => line.show(() => textOf(now), now.seen >= now.total);
   const results: RewriteResult[] = [];
   try {
-    for (const resource of await storedResources(client, wanted, signal)) {
-      results.push(await rewriteObjects(resource, { client, signal, atOnce: flags.requests, progress }));
-    }
+    const rewrite = async (client: ApiClient) => {
+      for (const resource of await storedResources(client, wanted, signal)) {
+        results.push(await rewriteObjects(resource, { client, signal, atOnce: flags.requests, progress }));
+      }
+    };
+    await withClient(cluster, rewrite, { connections: flags.requests, backoffMs: BACKOFF_MS });
   } finally {
     line.end();
     stopping.close();
-    client.close();
   }
   await printOutput(results, flags.output, () => render(results));
   if (results.some(({ failed }) => failed.length > 0)) process.exitCode = 1;
@@ -86,13 +87,12 @@ function render(results: readonly RewriteResult[]): string {
 
 /** The command with its flags. */
 export function reencryptCommand(): Command {
-  return new Command("reencrypt")
+  return withClusterFlags(new Command("reencrypt"))
     .description("rewrite stored objects with the current encryption configuration, as after a key rotation")
     .argument(
       "[resources...]",
       "only these, like secrets, deployments.apps or '*.apps' (default: all but events)",
     )
-    .option("--kubeconfig <file>", "the administrator's", join(".quorate", "kubeconfig"))
     .option("--requests <number>", "concurrent requests", integer(1, 100), 8)
     .addOption(outputOption("text"))
     .action(reencrypt);

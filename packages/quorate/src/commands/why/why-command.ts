@@ -1,28 +1,29 @@
 /** `quorate why AUDIT-ID`: a request's latency breakdown; without an ID, the slow requests. */
-import { join } from "node:path";
+
 import type { RequestRecord } from "@quorate/apiserver";
 import { CodedError, escapeControlCharacters } from "@quorate/base";
 import { integer } from "@quorate/server/flag-values";
 import { Command } from "commander";
 import { type OutputForm, outputOption, printOutput } from "../../terminal/output.ts";
+import { type ClusterFlags, clusterOf, withClusterFlags } from "../cluster-flags.ts";
 
-interface WhyFlags {
-  readonly kubeconfig: string;
+interface WhyFlags extends ClusterFlags {
   readonly limit: number;
   readonly output: OutputForm;
 }
 
 const PATH = "/debug/slow_requests";
 
-async function explain(auditId: string | undefined, { kubeconfig, limit, output }: WhyFlags): Promise<void> {
-  const [{ queryMembers }, { renderRequest, renderRequests }] = await Promise.all([
-    import("../reencrypt/query-members.ts"),
+async function explain(auditId: string | undefined, flags: WhyFlags): Promise<void> {
+  const { limit, output } = flags;
+  const [{ queryMembers, requireResponse }, { renderRequest, renderRequests }] = await Promise.all([
+    import("../query-members.ts"),
     import("./render-request.ts"),
   ]);
   const query = auditId === undefined ? "" : `?auditID=${encodeURIComponent(auditId)}`;
-  const members = await queryMembers(kubeconfig, PATH + query, new AbortController().signal);
+  const members = await queryMembers(await clusterOf(flags), PATH + query, new AbortController().signal);
   const problems = members.flatMap(({ name, problem }) => (problem ? [`${name}: ${problem}`] : []));
-  if (problems.length === members.length) throw new CodedError("API_REFUSED", problems.join("\n"));
+  requireResponse(members);
   for (const problem of problems) process.stderr.write(`quorate: ${escapeControlCharacters(problem)}\n`);
   const found = members
     .flatMap(({ name, response = [] }) =>
@@ -45,10 +46,9 @@ async function explain(auditId: string | undefined, { kubeconfig, limit, output 
 
 /** The command. */
 export function whyCommand(): Command {
-  return new Command("why")
+  return withClusterFlags(new Command("why"))
     .description("show the latency breakdown of a request, or list slow requests")
     .argument("[audit-id]", "the Audit-Id header of its response, or auditID in the audit log")
-    .option("--kubeconfig <file>", "the administrator's", join(".quorate", "kubeconfig"))
     .option("--limit <number>", "number of requests to list, newest first", integer(1, 10_000), 20)
     .addOption(outputOption("text"))
     .action(explain);
