@@ -4,11 +4,9 @@
  */
 import { arch, platform } from "node:process";
 import { lookupTable } from "@quorate/base";
-import { KUBERNETES, KUBERNETES_RELEASE } from "@quorate/base/kubernetes-version";
+import { type EffectiveVersion, gitVersionOf, KUBERNETES } from "@quorate/base/kubernetes-version";
 import packageFile from "../package.json" with { type: "json" };
 
-/** The oldest API version that this one is compatible with. */
-const MIN_COMPATIBLE_MINOR = String(KUBERNETES.minor - 1);
 const ARCHITECTURES: Readonly<Record<string, string>> = lookupTable({ x64: "amd64", ia32: "386" });
 const PLATFORMS: Readonly<Record<string, string>> = lookupTable({ win32: "windows" });
 
@@ -30,17 +28,16 @@ export interface ServerVersion {
 }
 
 /** The version of this package and of the runtime. */
-export function serverVersion(): ServerVersion {
+export function serverVersion({ release, emulated, minCompatibility }: EffectiveVersion): ServerVersion {
   const major = String(KUBERNETES.major);
-  const minor = String(KUBERNETES.minor);
   return {
     major,
-    minor,
+    minor: String(release),
     emulationMajor: major,
-    emulationMinor: minor,
+    emulationMinor: String(emulated),
     minCompatibilityMajor: major,
-    minCompatibilityMinor: MIN_COMPATIBLE_MINOR,
-    gitVersion: `${KUBERNETES_RELEASE}+quorate.${packageFile.version}`,
+    minCompatibilityMinor: String(minCompatibility),
+    gitVersion: `${gitVersionOf(release)}+quorate.${packageFile.version}`,
     gitCommit: "",
     gitTreeState: "clean",
     buildDate: "1970-01-01T00:00:00Z",

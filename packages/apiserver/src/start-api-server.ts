@@ -47,7 +47,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Running
   const { clock } = options;
   const registry = options.metrics ?? new MetricsRegistry();
   registry.addProcessMetrics();
-  addBuildInfo(registry);
+  addBuildInfo(registry, options.schema.gates.version);
   const disabled = registry.counter("disabled_metrics_total", "Metrics that --disabled-metrics names", "max");
   disabled.child({}).value = options.diagnostics?.metricsFilter?.disabled.length ?? 0;
   let { tls } = options;

@@ -3,7 +3,7 @@
  * servers with different gates can share a process. Rules ask it; none compares version strings.
  */
 import { GATE_DEPENDENCIES, GATE_SPECS } from "./generated/feature-gates.ts";
-import { KUBERNETES } from "./kubernetes-version.ts";
+import { DEFAULT_VERSION, type EffectiveVersion } from "./kubernetes-version.ts";
 
 /** The name of a gate, as `--feature-gates` spells it. */
 export type FeatureGateName = keyof typeof GATE_SPECS;
@@ -22,10 +22,8 @@ export interface FeatureSpec {
 export interface FeatureGateSettings {
   /** The gates that differ from their defaults. */
   readonly overrides?: Readonly<Partial<Record<FeatureGateName, boolean>>>;
-  /** The minor version of the release whose defaults apply; absent: the newest. */
-  readonly minor?: number;
-  /** The minor version of the oldest release to stay compatible with; absent: the one before `minor`. */
-  readonly minCompatibilityMinor?: number;
+  /** The versions whose gates and defaults apply; absent: the default release. */
+  readonly version?: EffectiveVersion | undefined;
 }
 
 type SpecRow = readonly [
@@ -55,14 +53,12 @@ export function dependenciesOf(name: FeatureGateName): readonly FeatureGateName[
 
 /** The feature gates of one server. */
 export class FeatureGates {
-  /** The minor version of the release that is served. */
-  readonly minor: number;
-  readonly #minCompatibilityMinor: number;
+  /** The versions that the server was started with. */
+  readonly version: EffectiveVersion;
   readonly #enabled: ReadonlySet<FeatureGateName>;
 
-  constructor({ overrides = {}, minor = KUBERNETES.minor, minCompatibilityMinor }: FeatureGateSettings = {}) {
-    this.minor = minor;
-    this.#minCompatibilityMinor = minCompatibilityMinor ?? minor - 1;
+  constructor({ overrides = {}, version = DEFAULT_VERSION }: FeatureGateSettings = {}) {
+    this.version = version;
     this.#enabled = new Set(
       FEATURE_GATE_NAMES.filter((name) => overrides[name] ?? this.specOf(name).default),
     );
@@ -75,7 +71,7 @@ export class FeatureGates {
   /** The gate's stage and default in the release that is served. */
   specOf(name: FeatureGateName): FeatureSpec {
     const row = SPECS[name].findLast(
-      (spec) => spec[0] <= this.minor && (spec[4] ?? 0) <= this.#minCompatibilityMinor,
+      (spec) => spec[0] <= this.version.emulated && (spec[4] ?? 0) <= this.version.minCompatibility,
     );
     return { stage: row?.[1] ?? "PreAlpha", default: row?.[2] ?? false, isLocked: row?.[3] ?? false };
   }

@@ -4,7 +4,7 @@
  */
 
 import { lookupTable } from "@quorate/base";
-import { KUBERNETES_VERSION } from "@quorate/base/kubernetes-version";
+import { versionText } from "@quorate/base/kubernetes-version";
 import { type JsonObject, objectJson, parseJson } from "@quorate/object";
 import type { SchemaRegistry } from "@quorate/schema";
 import { type AggregatedSpec, joinAggregatedSpecs } from "./aggregated-spec.ts";
@@ -17,7 +17,6 @@ import { PRETTY_TEXT, QueryTexts } from "./query-texts.ts";
 import { operationsOf } from "./resource-operations.ts";
 import { referenceTo, SchemaCollector } from "./schema-model.ts";
 
-const INFO = { title: "Kubernetes", version: KUBERNETES_VERSION };
 const OBJECT = ["application/json", "application/yaml", "application/vnd.kubernetes.protobuf"];
 const CUSTOM = ["application/json", "application/yaml"];
 const STREAMS = ["application/json;stream=watch", "application/vnd.kubernetes.protobuf;stream=watch"];
@@ -63,7 +62,8 @@ export function* openApiV2Text(
   const operations = Object.keys(ROOT_DOCUMENTS).map(rootOperation);
   for (const { group } of schema.groups()) operations.push(...groupOperations(group));
   for (const { group, version } of versions) operations.push(...operationsOf(schema, group, version));
-  yield `{"swagger":"2.0","info":${objectJson(INFO)},"paths":{`;
+  const info = { title: "Kubernetes", version: versionText(schema.gates.version.emulated) };
+  yield `{"swagger":"2.0","info":${objectJson(info)},"paths":{`;
   yield* entries(byPath(operations), (list) => writer.path(list));
   const own = { definitions: collector.schemas, parameters: writer.shared };
   const foreign = joinAggregatedSpecs(own, others);

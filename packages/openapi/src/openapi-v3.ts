@@ -3,7 +3,7 @@
  */
 
 import { lookupTable } from "@quorate/base";
-import { KUBERNETES_VERSION } from "@quorate/base/kubernetes-version";
+import { versionText } from "@quorate/base/kubernetes-version";
 import { type JsonObject, objectJson, parseJson } from "@quorate/object";
 import { parseApiVersion, type SchemaRegistry } from "@quorate/schema";
 import type { Descriptions } from "./descriptions.ts";
@@ -16,7 +16,6 @@ import { operationsOf } from "./resource-operations.ts";
 import { SchemaCollector } from "./schema-model.ts";
 
 /** `info.version` of the documents: the release they describe. */
-const INFO = { title: "Kubernetes", version: KUBERNETES_VERSION };
 const MEDIA: Readonly<Record<Operation["media"], readonly string[]>> = {
   object: ["application/json", "application/vnd.kubernetes.protobuf", "application/yaml"],
   stream: [
@@ -78,16 +77,18 @@ export function openApiV3Text(
     "v3",
     kindNames(schema, isVersion ? [version] : []),
   );
-  return pieces(operations, collector, new QueryTexts(schema, descriptions));
+  const info = { title: "Kubernetes", version: versionText(schema.gates.version.emulated) };
+  return pieces(operations, collector, new QueryTexts(schema, descriptions), info);
 }
 
 function* pieces(
   operations: readonly Operation[],
   collector: SchemaCollector,
   texts: QueryTexts,
+  info: JsonObject,
 ): Iterable<string> {
   const writer = new PathWriter(collector, texts);
-  yield `{"openapi":"3.0.0","info":${objectJson(INFO)},"paths":{`;
+  yield `{"openapi":"3.0.0","info":${objectJson(info)},"paths":{`;
   yield* entries(byPath(operations), (list) => writer.path(list));
   yield '},"components":{';
   if (Object.keys(collector.schemas).length > 0) {

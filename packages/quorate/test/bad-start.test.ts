@@ -148,7 +148,10 @@ test("flags are rejected by name: unknown ones, wrong values, and those without 
   t.regex(await start("--event-ttl=soon"), /--event-ttl.*'soon'.*duration/);
   t.regex(await start("--service-cluster-ip-range=10.0.0.0"), /--service-cluster-ip-range.*range like/);
   t.regex(await start("--controllers=nobody"), /--controllers names "nobody"/);
-  t.regex(await start("--emulated-version=1.36"), /--emulated-version "1.36" is not supported.*leave it out/);
+  t.regex(
+    await start("--emulated-version=1.33"),
+    /--emulated-version "1.33" is not supported: use one of 1.34/,
+  );
   t.regex(await start("--heartbeat-interval=500"), /--election-timeout 1000 must be at least five times/);
 });
 

@@ -11,7 +11,7 @@ test("every command and every flag that is shown can be completed, in each shell
   t.true(wordsAt("").includes("cluster"));
   t.true(wordsAt("/member/replace").includes("--new-peer-urls"));
   t.true(wordsAt("/store").includes("--wal-dir"));
-  t.false(wordsAt("/serve").includes("--emulated-version"), "what is hidden in --help");
+  t.false(wordsAt("/serve").includes("--apiserver-count"), "what is hidden in --help");
   for (const script of Object.values(SCRIPTS)) t.regex(script(places), /new-peer-urls/);
 });
 

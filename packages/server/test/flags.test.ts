@@ -68,10 +68,6 @@ test("flags without effect are named, those that would be a promise are rejected
     "watch-cache",
   ]);
   t.deepEqual(read(), []);
-  t.throws(() => read("--emulated-version=1.36"), {
-    code: "BAD_FLAGS",
-    message: /--emulated-version .*one Kubernetes release is served; leave it out/,
-  });
 });
 
 test("kubelets are reached without TLS only on request, and never beside a CA", (t) => {
@@ -170,17 +166,8 @@ test("a gate that cannot be set is named in a warning, and the others apply", as
 test("a flag that is supported in part is accepted with the values that describe this server", (t) => {
   const read = (...args: string[]) => checkApiserverFlags(parseServe(...args));
   const events = "--etcd-servers-overrides=/events#https://a:2379;https://b:2379";
-  for (const flag of [
-    "--emulated-version=1.37",
-    "--emulated-version=kube=1.37",
-    "--min-compatibility-version=1.36",
-    events,
-  ]) {
-    t.is(read(flag).length, 1, flag);
-  }
+  t.is(read(events).length, 1);
   for (const flags of [
-    ["--emulated-version=1.3"],
-    ["--min-compatibility-version=1.35"],
     ["--insecure-port=8080"],
     [`${events},coordination.k8s.io/leases#https://a:2379`],
     ["--etcd-servers-overrides=/pods#https://a:2379", events],

@@ -74,18 +74,18 @@ test("the port of the kubernetes service is one that services may have", (t) => 
   t.throws(() => ports("--service-node-port-range=9-5"), { message: /end cannot be less/ });
 });
 
-test("versions are turned on and off, one word after the other", (t) => {
+test("versions are turned on and off, one word after the other", async (t) => {
   const warnings: string[] = [];
-  const served = (...given: string[]) => {
-    const schema = servedSchema({
-      runtimeConfig: readRuntimeConfig(given, undefined, (text) => warnings.push(text)),
+  const served = async (...given: string[]) => {
+    const schema = await servedSchema({
+      runtimeConfig: await readRuntimeConfig(given, undefined, (text) => warnings.push(text)),
     });
     return (name: string) => {
       const [group, version, resource] = name.split("/");
       return schema.findResource(group!, version!, resource!) !== undefined;
     };
   };
-  const some = served(
+  const some = await served(
     "api/beta=true",
     "batch/v1=false",
     "apps/v1/deployments=0",
@@ -100,18 +100,19 @@ test("versions are turned on and off, one word after the other", (t) => {
     warnings.join(),
     /not served, for want of a conversion: certificates\.k8s\.io\/v1beta1\/podcertificaterequests/,
   );
-  const few = served("api/all=false", "/v1=true", "coordination.k8s.io/v1");
+  const few = await served("api/all=false", "/v1=true", "coordination.k8s.io/v1");
   t.true(few("/v1/pods") && few("coordination.k8s.io/v1/leases"));
   t.false(few("apps/v1/daemonsets"));
-  for (const core of ["v1", "api/v1"]) t.true(served("api/all=false", core, "api/legacy=false")("/v1/pods"));
+  for (const core of ["v1", "api/v1"])
+    t.true((await served("api/all=false", core, "api/legacy=false"))("/v1/pods"));
   const refuse = (message: RegExp, ...given: string[]) =>
-    t.throws(() => readRuntimeConfig(given, undefined, () => {}), { code: "BAD_FLAGS", message });
-  refuse(/api\/all=false alone/, "api/all=false");
-  refuse(/invalid value api\/beta=yes/, "api/beta=yes");
-  refuse(/unknown api groups example\.com\/v1/, "example.com/v1=true");
-  refuse(/apps\/v2 has not been registered: there are v1/, "apps/v2=true");
-  refuse(/no resource "Deployments"/, "apps/v1/Deployments=false");
-  refuse(/invalid key apps/, "apps=false");
+    t.throwsAsync(() => readRuntimeConfig(given, undefined, () => {}), { code: "BAD_FLAGS", message });
+  await refuse(/api\/all=false alone/, "api/all=false");
+  await refuse(/invalid value api\/beta=yes/, "api/beta=yes");
+  await refuse(/unknown api groups example\.com\/v1/, "example.com/v1=true");
+  await refuse(/apps\/v2 has not been registered: there are v1/, "apps/v2=true");
+  await refuse(/no resource "Deployments"/, "apps/v1/Deployments=false");
+  await refuse(/invalid key apps/, "apps=false");
 });
 
 test("an empty list says nothing, and truth has the spellings of Go", (t) => {

@@ -41,7 +41,14 @@ export async function startControlPlane(options: ControlPlaneOptions = {}): Prom
 function servedApiOf(options: ControlPlaneOptions) {
   const { featureGates, runtimeConfig } = options;
   const warn = warnerOf(options);
-  return readServedApi({ featureGates: pairsOf(featureGates), runtimeConfig: pairsOf(runtimeConfig) }, warn);
+  return readServedApi(
+    {
+      kubernetesVersion: options.version,
+      featureGates: pairsOf(featureGates),
+      runtimeConfig: pairsOf(runtimeConfig),
+    },
+    warn,
+  );
 }
 
 function pairsOf(given: Switches = []): string[] {

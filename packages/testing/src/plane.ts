@@ -27,6 +27,8 @@ export interface FaultOptions {
 
 /** All optional; by default it listens on a free loopback port. */
 export interface ControlPlaneOptions extends FaultOptions {
+  /** The Kubernetes release to be, such as `"1.35"`; 1.37 by default. */
+  readonly version?: string;
   readonly host?: string;
   readonly port?: number;
   readonly serviceRanges?: string;

@@ -61,7 +61,7 @@ export function serverRoutes(served: ServedThings): FixedRoutes {
     discovery.add(router);
     health.add(router);
     new OpenApiRoutes(options.schema, new RemoteOpenApi(api.aggregator, options.clock)).add(router);
-    addVersion(router);
+    addVersion(router, api.schema.gates.version);
     if (options.tokens !== undefined) addOpenId(router, options.tokens, address);
     const registries = { metrics: registry, slis: healthMetrics.registry };
     addMetrics(router, { ...options, registries, reset, log: api.log });

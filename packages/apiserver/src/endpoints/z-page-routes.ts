@@ -8,7 +8,7 @@ import type { Api } from "../api.ts";
 import type { Exchange } from "../exchange.ts";
 import { parseAccept } from "../request/accept.ts";
 import { PLAIN_TEXT } from "../response/page-not-found.ts";
-import { serverVersion } from "../server-version.ts";
+import { type ServerVersion, serverVersion } from "../server-version.ts";
 import type { RouteContext, Routes } from "./fixed-routes.ts";
 
 /** What the pages show. */
@@ -38,13 +38,13 @@ export function addZPages(router: Routes, { schema, clock }: Api, sources: ZPage
   const hasFlagz = schema.gates.isEnabled("ComponentFlagz");
   const paths = [...sources.paths, ...(hasFlagz ? ["/flagz"] : []), "/statusz"].sort();
   if (schema.gates.isEnabled("ComponentStatusz")) {
-    router.all("/statusz", (ctx) => send(ctx, statusPage({ ...sources, paths }, clock.wallMs())));
+    const version = serverVersion(schema.gates.version);
+    router.all("/statusz", (ctx) => send(ctx, statusPage({ ...sources, paths }, version, clock.wallMs())));
   }
   if (hasFlagz) router.all("/flagz", (ctx) => send(ctx, flagsPage(sources)));
 }
 
-function statusPage({ startedAtMs, paths }: ZPageSources, nowMs: number): Page {
-  const version = serverVersion();
+function statusPage({ startedAtMs, paths }: ZPageSources, version: ServerVersion, nowMs: number): Page {
   const uptimeSeconds = Math.max(0, Math.floor((nowMs - startedAtMs) / 1000));
   const fields = {
     startTime: formatTime(startedAtMs),

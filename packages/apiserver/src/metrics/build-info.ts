@@ -1,10 +1,12 @@
 /** `kubernetes_build_info`: the fields of `/version` as labels. */
+
+import type { EffectiveVersion } from "@quorate/base/kubernetes-version";
 import type { MetricsRegistry } from "@quorate/metrics/registry";
 import { serverVersion } from "../server-version.ts";
 
 /** Adds the metric; its value is always 1. */
-export function addBuildInfo(registry: MetricsRegistry): void {
-  const version = serverVersion();
+export function addBuildInfo(registry: MetricsRegistry, served: EffectiveVersion): void {
+  const version = serverVersion(served);
   const labels = {
     major: version.major,
     minor: version.minor,

@@ -1,11 +1,12 @@
-/** `--feature-gates` and `--runtime-config` of the commands that start API servers of their own. */
+/** The flags that choose the served API, for the commands that start API servers of their own. */
 import { sparseList } from "@quorate/server/flag-values";
 import type { ServedApiFlags } from "@quorate/server/read-served-api";
 import type { Command } from "commander";
 
-/** Adds both flags to a command. */
+/** Adds the flags to a command. */
 export function addServedApiOptions(command: Command): Command {
   return command
+    .option("--kubernetes-version <version>", "the Kubernetes release to be, such as 1.35 (default: 1.37)")
     .option(
       "--feature-gates <list>",
       "Kubernetes feature gates: Name=true,Other=false, AllAlpha=true",
@@ -19,8 +20,10 @@ export function addServedApiOptions(command: Command): Command {
 }
 
 /** The same as arguments of `quorate serve`. */
-export function servedApiArgs({ featureGates = [], runtimeConfig = [] }: ServedApiFlags): string[] {
+export function servedApiArgs(flags: ServedApiFlags): string[] {
+  const { kubernetesVersion, featureGates = [], runtimeConfig = [] } = flags;
   return [
+    ...(kubernetesVersion ? [`--kubernetes-version=${kubernetesVersion}`] : []),
     ...featureGates.map((pair) => `--feature-gates=${pair}`),
     ...runtimeConfig.map((pair) => `--runtime-config=${pair}`),
   ];

@@ -91,10 +91,12 @@ async function testEnv(words: readonly string[], { trace, replay, ...flags }: Te
   ]);
   // A list without a star runs only what it names.
   const controllers = flags.controllers === false ? ["-garbage-collector-controller"] : flags.controllers;
+  const { kubernetesVersion, ...options } = flags;
   const folder = await mkdtemp(join(tmpdir(), "quorate-test-env-"));
   try {
     const plane = await startControlPlane({
-      ...flags,
+      ...options,
+      version: kubernetesVersion,
       controllers,
       replay: replay ? await readTrace(replay) : undefined,
     }).catch((error: Error) => {

@@ -4,7 +4,6 @@
  * Documented in docs/compat.md.
  */
 import { CodedError, lookupTable } from "@quorate/base";
-import { KUBERNETES } from "@quorate/base/kubernetes-version";
 import { type Command, Option } from "commander";
 import { propertyOf } from "./flag-rows.ts";
 
@@ -25,7 +24,6 @@ const IGNORED: Readonly<Record<string, string>> = lookupTable({
   "coordinated-leadership-retry-period": "the Raft leader runs the controllers",
   "default-watch-cache-size": "the cache is bounded by bytes",
   "delete-collection-workers": "deletions of a collection share log batches",
-  "emulation-forward-compatible": "one Kubernetes release is served",
   "etcd-count-metric-poll-period": "counts are always current",
   "etcd-db-metric-poll-interval": "sizes are always current",
   "etcd-healthcheck-timeout": "two seconds, as kube-apiserver's default",
@@ -42,7 +40,6 @@ const IGNORED: Readonly<Record<string, string>> = lookupTable({
   "peer-advertise-port": "every member serves every resource",
   "peer-ca-file": "every member serves every resource",
   "permit-address-sharing": "the port is always bound with SO_REUSEADDR",
-  "runtime-config-emulation-forward-compatible": "one Kubernetes release is served",
   "show-hidden-metrics-for-version": "no metric is hidden",
   "storage-backend": "the store is part of the member",
   "storage-initialization-timeout": "a member waits for its quorum",
@@ -60,15 +57,7 @@ interface RestrictedFlag {
   readonly why: string;
 }
 
-const { major, minor } = KUBERNETES;
-const ONE_RELEASE = "one Kubernetes release is served; leave it out";
-
 const RESTRICTED: Readonly<Record<string, RestrictedFlag>> = lookupTable({
-  "emulated-version": { accepted: new RegExp(`^((kube=)?v?${major}\\.${minor})?$`), why: ONE_RELEASE },
-  "min-compatibility-version": {
-    accepted: new RegExp(`^((kube=)?v?${major}\\.(${minor - 1}|${minor}))?$`),
-    why: ONE_RELEASE,
-  },
   // Events expire anyway, so those in the other etcd are not missed. Any other resource would seem deleted.
   "etcd-servers-overrides": {
     accepted: /^((events\.k8s\.io)?\/events#[^,]+(,|$))*$/,

@@ -6,13 +6,14 @@
  */
 import { CodedError, escapeControlCharacters, parseBool } from "@quorate/base";
 import {
-  DEFAULT_FEATURE_GATES,
   dependenciesOf,
   FEATURE_GATE_NAMES,
   type FeatureGateName,
   type FeatureGateSettings,
+  FeatureGates,
   isFeatureGateName,
 } from "@quorate/base/feature-gates";
+import { type EffectiveVersion, versionText } from "@quorate/base/kubernetes-version";
 import { API_SERVER_GATES } from "../generated/api-server-gates.ts";
 import { GATE_LIMITS, type GateLimit } from "./gate-limits.ts";
 import { suggestionFor } from "./suggestion.ts";
@@ -27,7 +28,12 @@ const STAGES = new Map([
 ]);
 
 /** Parses `Name=true` strings; the last value of a name wins. Throws BAD_FLAGS for a malformed one. */
-export function readFeatureGates(given: readonly string[], warnOfFlag: Warn): FeatureGateSettings {
+export function readFeatureGates(
+  given: readonly string[],
+  warnOfFlag: Warn,
+  version?: EffectiveVersion,
+): FeatureGateSettings {
+  const defaults = new FeatureGates({ version });
   const warn: Warn = (text) => warnOfFlag(`--feature-gates: ${escapeControlCharacters(text)}`);
   const values = parse(given);
   const overrides: Overrides = {};
@@ -35,7 +41,7 @@ export function readFeatureGates(given: readonly string[], warnOfFlag: Warn): Fe
     const isOn = values.get(all);
     if (isOn === undefined) continue;
     for (const name of FEATURE_GATE_NAMES) {
-      const spec = DEFAULT_FEATURE_GATES.specOf(name);
+      const spec = defaults.specOf(name);
       if (spec.stage === stage && !spec.isLocked) overrides[name] = isOn;
     }
   }
@@ -47,14 +53,18 @@ export function readFeatureGates(given: readonly string[], warnOfFlag: Warn): Fe
       );
       continue;
     }
-    const spec = DEFAULT_FEATURE_GATES.specOf(name);
-    if (!spec.isLocked) overrides[name] = isOn;
+    const spec = defaults.specOf(name);
+    if (spec.stage === "PreAlpha") {
+      warn(
+        `${name}=${isOn} has no effect: Kubernetes ${versionText(defaults.version.emulated)} has no such gate`,
+      );
+    } else if (!spec.isLocked) overrides[name] = isOn;
     else if (isOn !== spec.default)
       warn(`${name}=${isOn} has no effect: the gate is locked to ${spec.default}`);
   }
-  applyLimits(overrides, values, warn);
-  disableUnmetDependents(overrides, warn);
-  return { overrides };
+  applyLimits(overrides, defaults, values, warn);
+  disableUnmetDependents(overrides, defaults, warn);
+  return { overrides, version };
 }
 
 function parse(given: readonly string[]): Map<string, boolean> {
@@ -72,12 +82,17 @@ function parse(given: readonly string[]): Map<string, boolean> {
 }
 
 /** Warns of values that do less than in kube-apiserver, and resets the gates that cannot be changed. */
-function applyLimits(overrides: Overrides, named: ReadonlyMap<string, boolean>, warn: Warn): void {
+function applyLimits(
+  overrides: Overrides,
+  defaults: FeatureGates,
+  named: ReadonlyMap<string, boolean>,
+  warn: Warn,
+): void {
   const limits: Partial<Record<FeatureGateName, GateLimit>> = GATE_LIMITS;
   const consulted = new Set<string>(API_SERVER_GATES);
   for (const [name, isOn] of Object.entries(overrides) as [FeatureGateName, boolean][]) {
     const limit = limits[name];
-    const isChanged = isOn !== DEFAULT_FEATURE_GATES.isEnabled(name);
+    const isChanged = isOn !== defaults.isEnabled(name);
     if (limit?.kind === "partial") {
       const isAsked = isChanged || named.has(name);
       if (isAsked && isOn === limit.when) warn(`${name}=${isOn} is not fully supported: ${limit.why}`);
@@ -91,8 +106,8 @@ function applyLimits(overrides: Overrides, named: ReadonlyMap<string, boolean>, 
 }
 
 /** Bound: each round disables at least one gate. */
-function disableUnmetDependents(overrides: Overrides, warn: Warn): void {
-  const isOn = (name: FeatureGateName) => overrides[name] ?? DEFAULT_FEATURE_GATES.isEnabled(name);
+function disableUnmetDependents(overrides: Overrides, defaults: FeatureGates, warn: Warn): void {
+  const isOn = (name: FeatureGateName) => overrides[name] ?? defaults.isEnabled(name);
   for (let isChanged = true; isChanged; ) {
     isChanged = false;
     for (const name of FEATURE_GATE_NAMES.filter(isOn)) {

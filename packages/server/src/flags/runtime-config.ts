@@ -23,14 +23,14 @@ function truthOf(key: string, value: string): boolean {
  * Parses `key=value` strings; the last of a key wins. Throws BAD_FLAGS for an unknown version or resource;
  * `warn` is called for enabled ones that can't be served.
  */
-export function readRuntimeConfig(
+export async function readRuntimeConfig(
   given: readonly string[],
   featureGates: FeatureGateSettings | undefined,
   warn: (text: string) => void,
-): RuntimeConfig {
+): Promise<RuntimeConfig> {
   const gates = new FeatureGates(featureGates);
   const config: Record<string, boolean> = {};
-  const schema = wholeSchema();
+  const schema = await wholeSchema(gates);
   for (const text of given) {
     const [, written = "", value = ""] = /^([^=]*)=?(.*)$/s.exec(text.trim()) ?? [];
     // Compat: the core group has older names, and `api/legacy` has lost its meaning.

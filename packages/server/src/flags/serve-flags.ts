@@ -81,6 +81,11 @@ export interface ServeFlags
   readonly shutdownWatchTerminationGracePeriod: number;
   readonly ui: boolean;
   readonly featureGates: readonly string[];
+  readonly kubernetesVersion?: string;
+  readonly emulatedVersion?: string;
+  readonly minCompatibilityVersion?: string;
+  readonly emulationForwardCompatible?: boolean;
+  readonly runtimeConfigEmulationForwardCompatible?: boolean;
   readonly apiWorkers: number;
   readonly etcdPrefix: string;
   readonly etcdCompactionInterval: number;
@@ -195,6 +200,25 @@ const API_FLAGS: readonly FlagRow[] = [
     0,
   ],
   ["--ui [boolean]", "serve the live page at /ui; quorate ui prints a login link", boolean, true],
+  ["--kubernetes-version <version>", "the Kubernetes release to be, such as 1.35 (default: 1.37)"],
+  [
+    "--emulated-version <version>",
+    "serve the feature gates and resources of this earlier release, as during an upgrade",
+  ],
+  [
+    "--min-compatibility-version <version>",
+    "the oldest release that a rollback must reach (default: the one before the emulated version)",
+  ],
+  [
+    "--emulation-forward-compatible [boolean]",
+    "also serve the later beta and GA versions of each resource of the emulated version",
+    boolean,
+  ],
+  [
+    "--runtime-config-emulation-forward-compatible [boolean]",
+    "let --runtime-config enable API versions that are later than the emulated version",
+    boolean,
+  ],
   [
     "--feature-gates <list>",
     "Kubernetes feature gates to enable or disable: Name=true,Other=false, AllAlpha=true, AllBeta=true",

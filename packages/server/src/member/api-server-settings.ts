@@ -57,6 +57,8 @@ const NAMES: Readonly<Record<keyof ApiServerSettings, true>> = {
   rules: true,
   runtimeConfig: true,
   featureGates: true,
+  emulationForwardCompatible: true,
+  runtimeConfigEmulationForwardCompatible: true,
   nodePorts: true,
   serviceAccounts: true,
   access: true,

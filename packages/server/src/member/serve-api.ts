@@ -218,7 +218,7 @@ async function openLocalOrWorkers(
 /** Resolves once the port is open and the caches have loaded, which needs a quorum. */
 export async function serveApi(options: ServeApiOptions): Promise<RunningApi> {
   const { kv, clock, random, log, keyPrefix } = options;
-  const schema = servedSchema(options);
+  const schema = await servedSchema(options);
   const metrics = new MetricsRegistry();
   const encryption = await openEncryptionOf(options, { kv, schema, clock, log, metrics });
   const imports = new ImportGuard({ kv, clock, log, keyPrefix });

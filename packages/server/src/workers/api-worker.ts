@@ -56,7 +56,7 @@ async function start(settings: WorkerSettings): Promise<void> {
     log("error", "the connection to the store has ended");
     process.exit(1);
   });
-  const schema = servedSchema(settings);
+  const schema = await servedSchema(settings);
   const [clock, random] = [new SystemClock(), systemRandom()];
   const metrics = new MetricsRegistry();
   const encryption = await openEncryptionOf(settings, { kv, schema, clock, log, metrics });
