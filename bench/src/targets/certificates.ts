@@ -39,6 +39,7 @@ async function privatePem(keys: KeyPair): Promise<string> {
 
 interface Issuer {
   readonly pem: string;
+  readonly keyPem: string;
   issue(subject: string, extensions: x509.Extension[]): Promise<{ cert: string; key: string }>;
 }
 
@@ -67,7 +68,7 @@ async function makeIssuer(): Promise<Issuer> {
     });
     return { cert: cert.toString("pem"), key: await privatePem(own) };
   };
-  return { pem: ca.toString("pem"), issue };
+  return { pem: ca.toString("pem"), keyPem: await privatePem(keys), issue };
 }
 
 /** Writes them into a directory; servers are valid for loopback and for `addresses`. */
@@ -94,6 +95,8 @@ export async function makeCertificates(
     await writeFile(path, text, { mode: 0o600 });
     return path;
   };
+  // For clients that issue their own certificates, one for each node.
+  await file("ca.key", issuer.keyPem);
   const { privateKey, publicKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   return {
     ca: await file("ca.crt", issuer.pem),

@@ -29,6 +29,7 @@ const LINKER_FLAGS = {
   etcd: "-s -w",
   expressions: "-s -w",
   client: "-s -w",
+  scale: "-s -w",
   "etcd-client": "-s -w",
   apiserver: APISERVER_LINKER_FLAGS,
   "apiserver-cover": APISERVER_LINKER_FLAGS,
@@ -39,24 +40,29 @@ const FOLDERS: Readonly<Partial<Record<Program, string>>> = {
   "apiserver-cover": "apiserver",
   expressions: "apiserver/expressions",
   client: "apiserver/client",
+  scale: "apiserver/scale",
   "etcd-client": "etcd/client",
 };
 
 type Program = keyof typeof LINKER_FLAGS;
 
+/** Built only when a command names them. */
+const ON_REQUEST = ["apiserver-cover", "scale"] as const;
+type RequestedProgram = (typeof ON_REQUEST)[number];
+
 /** Paths of the built programs. */
-export type ReferenceBinaries = Readonly<Record<Exclude<Program, "apiserver-cover">, string>>;
+export type ReferenceBinaries = Readonly<Record<Exclude<Program, RequestedProgram>, string>>;
 
 async function checkGo(): Promise<void> {
   const fix = `install Go 1.${GO_MINOR_MIN} or newer, or do without the comparison`;
   const { stdout } = await run("go", ["env", "GOVERSION"]).catch(() => {
     throw new Error(
-      `--reference builds kube-apiserver and etcd from their Go modules, and there is no Go here: ${fix}`,
+      `kube-apiserver, etcd and their clients are built from Go modules, and there is no Go here: ${fix}`,
     );
   });
   const minor = Number(/^go1\.(\d+)/.exec(stdout)?.[1] ?? GO_MINOR_MIN);
   if (minor < GO_MINOR_MIN)
-    throw new Error(`--reference needs a newer Go than ${stdout.trim().slice(2)}: ${fix}`);
+    throw new Error(`the build needs a newer Go than ${stdout.trim().slice(2)}: ${fix}`);
 }
 
 async function build(program: Program): Promise<string> {
@@ -81,7 +87,7 @@ async function build(program: Program): Promise<string> {
  */
 export async function buildReferences<Wanted extends Program = keyof ReferenceBinaries>(
   note: (line: string) => void,
-  programs = Object.keys(LINKER_FLAGS).filter((name) => name !== "apiserver-cover") as Wanted[],
+  programs = Object.keys(LINKER_FLAGS).filter((name) => !ON_REQUEST.some((one) => one === name)) as Wanted[],
 ): Promise<Record<Wanted, string>> {
   await mkdir(CACHE, { recursive: true });
   const binaries: Partial<Record<Program, string>> = {};

@@ -16,6 +16,9 @@ import type { ReferenceBinaries } from "./reference-binaries.ts";
 import { type StoreCommand, startStoreCluster } from "./store-target.ts";
 
 const READY_LIMIT_MS = 120_000;
+const RBAC_ONLY = ["--authorization-mode", "RBAC", "--disable-admission-plugins", "ServiceAccount"];
+
+type Servers = Pick<ReferenceBinaries, "etcd" | "apiserver">;
 
 function apiserverArgs(files: Certificates, directory: string, etcd: string, port: number): string[] {
   return [
@@ -24,24 +27,24 @@ function apiserverArgs(files: Certificates, directory: string, etcd: string, por
     ...["--secure-port", String(port), "--bind-address", "127.0.0.1", "--advertise-address", "127.0.0.1"],
     ...["--cert-dir", directory, "--endpoint-reconciler-type", "none"],
     ...["--client-ca-file", files.ca, "--tls-cert-file", files.cert, "--tls-private-key-file", files.key],
-    ...["--authorization-mode", "RBAC", "--service-cluster-ip-range", "10.0.0.0/24"],
+    ...["--service-cluster-ip-range", "10.0.0.0/24"],
     ...["--service-account-issuer", "https://kubernetes.default.svc"],
     ...["--service-account-key-file", files.serviceAccountKey],
     ...["--service-account-signing-key-file", files.serviceAccountKey],
-    ...["--disable-admission-plugins", "ServiceAccount"],
   ];
 }
 
 /** etcd by its command line. */
-export function etcdCommand(binaries: ReferenceBinaries): StoreCommand {
+export function etcdCommand(binaries: Servers): StoreCommand {
   return { side: "reference", program: binaries.etcd, args: [] };
 }
 
 /** Starts etcd, then an API server at each of its members; resolves once all are ready. */
 export async function startReference(
   members: number,
-  binaries: ReferenceBinaries,
+  binaries: Servers,
   extraArgs: readonly string[] = [],
+  accessArgs: readonly string[] = RBAC_ONLY,
 ): Promise<Target> {
   const directory = await mkdtemp(join(tmpdir(), "quorate-bench-reference-"));
   const children: ServerChild[] = [];
@@ -61,7 +64,7 @@ export async function startReference(
     const servers = etcd.urls.map((url, member) =>
       startChild(
         binaries.apiserver,
-        [...apiserverArgs(files, directory, url, base + member), ...extraArgs],
+        [...apiserverArgs(files, directory, url, base + member), ...accessArgs, ...extraArgs],
         join(directory, `apiserver-${member}.log`),
       ),
     );

@@ -1,0 +1,169 @@
+// The cluster's layout, and how its nodes register and connect.
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"sync"
+	"sync/atomic"
+
+	core "k8s.io/api/core/v1"
+	rbac "k8s.io/api/rbac/v1"
+	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+const (
+	podsPerApp       = 50
+	appsPerNamespace = 20
+	allPodsWatchers  = 5
+	// Every node runs one agent pod, whose mounts its kubelet watches. Nodes of one pool share them.
+	agentNamespace = "agents"
+	agentMounts    = 13
+	nodesPerPool   = 100
+	leases         = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
+	allPods        = "/api/v1/pods?"
+	controllerUser = "system:kube-controller-manager"
+)
+
+type kubelet struct {
+	*client
+	name, uid string
+	// Held during a renewal.
+	leaseLock    sync.Mutex
+	leaseVersion string
+	podEvents    tally
+}
+
+// A replica of an app. A pod that replaces another takes its slot with the next generation.
+type slot struct {
+	sync.Mutex
+	generation int
+}
+
+type cluster struct {
+	settings
+	issuer                       issuer
+	admin, controller, scheduler *client
+	kubelets                     []*kubelet
+	slots                        []slot
+	specs                        []core.PodSpec
+	podEvents                    tally
+	// The watchers of pods.
+	watchers []*watcher
+	// Counts operations that choose their own pod or node, so that successive orders choose others.
+	turn atomic.Int64
+}
+
+func newCluster(s settings) *cluster {
+	from := newIssuer(s)
+	c := &cluster{
+		settings: s, issuer: from, slots: make([]slot, s.Pods), kubelets: make([]*kubelet, s.Nodes),
+		admin:      from.client(1, "bench-admin", "system:masters"),
+		controller: from.client(0, controllerUser),
+		scheduler:  from.client(0, "system:kube-scheduler"),
+	}
+	for i := range c.kubelets {
+		name := fmt.Sprintf("node-%05d", i)
+		c.kubelets[i] = &kubelet{name: name, client: from.client(i, "system:node:"+name, "system:nodes")}
+	}
+	for app := range (s.Pods + podsPerApp - 1) / podsPerApp {
+		c.specs = append(c.specs, podSpec(appName(app), appMounts(app)))
+	}
+	return c
+}
+
+func appName(app int) string       { return fmt.Sprintf("app-%04d", app) }
+func appNamespace(app int) string  { return fmt.Sprintf("team-%03d", app/appsPerNamespace) }
+func appMounts(app int) []string   { return []string{appName(app) + "-config", appName(app) + "-secret"} }
+func in(namespace string) string   { return "/api/v1/namespaces/" + namespace + "/" }
+func (k *kubelet) ownPods() string { return allPods + "fieldSelector=spec.nodeName%3D" + k.name }
+
+func poolMounts(node int) (names []string) {
+	for i := range agentMounts {
+		names = append(names, fmt.Sprintf("pool-%d-%s-%d", node/nodesPerPool, []string{"config", "secret"}[i%2], i))
+	}
+	return names
+}
+
+func (c *cluster) createNamespace(name string) {
+	c.admin.create("/api/v1/namespaces", encode("v1", "Namespace", &core.Namespace{ObjectMeta: meta.ObjectMeta{Name: name}}))
+	account := &core.ServiceAccount{ObjectMeta: meta.ObjectMeta{Name: "default"}}
+	c.admin.create(in(name)+"serviceaccounts", encode("v1", "ServiceAccount", account), http.StatusConflict)
+}
+
+func (c *cluster) createMounts(namespace string, names []string) {
+	for _, name := range names {
+		resource, body := mountBody(name)
+		c.admin.create(in(namespace)+resource, body)
+	}
+}
+
+// Creates everything but the apps' pods.
+func (c *cluster) register() {
+	c.admin.create("/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
+		encode("rbac.authorization.k8s.io/v1", "ClusterRoleBinding", &rbac.ClusterRoleBinding{
+			ObjectMeta: meta.ObjectMeta{Name: "bench-controller"},
+			RoleRef:    rbac.RoleRef{APIGroup: rbac.GroupName, Kind: "ClusterRole", Name: "cluster-admin"},
+			Subjects:   []rbac.Subject{{APIGroup: rbac.GroupName, Kind: "User", Name: controllerUser}},
+		}))
+	c.createNamespace(agentNamespace)
+	for app := 0; app < len(c.specs); app += appsPerNamespace {
+		c.createNamespace(appNamespace(app))
+	}
+	parallel(len(c.specs), c.Clients, func(app int) { c.createMounts(appNamespace(app), appMounts(app)) })
+	for node := 0; node < c.Nodes; node += nodesPerPool {
+		c.createMounts(agentNamespace, poolMounts(node))
+	}
+	parallel(c.Nodes, c.Clients, func(node int) {
+		k, agent := c.kubelets[node], fmt.Sprint("agent-", node)
+		k.uid = string(field(metadataOf(k.create("/api/v1/nodes", nodeBody(k.name, node))), uidField))
+		k.leaseVersion = string(field(metadataOf(k.create(leases, leaseBody(k))), versionField))
+		c.admin.create(in(agentNamespace)+"pods", podBody(agent, "agent", k.name, podSpec("agent", poolMounts(node))))
+		k.patch(in(agentNamespace)+"pods/"+agent+"/status", runningPatch(c.Pods+node, node))
+	})
+}
+
+// Starts all watches, and takes over the nodes, leases and pods that exist.
+func (c *cluster) connect() {
+	c.podEvents = tally{}
+	c.watchers = make([]*watcher, allPodsWatchers+c.Nodes)
+	parallel(allPodsWatchers, 1, func(i int) {
+		c.watchers[i] = &watcher{client: c.issuer.client(0, controllerUser), path: allPods, expected: &c.podEvents}
+		c.watchers[i].start(c.WatchTimeouts, func(name []byte) {
+			var app, pod, generation int
+			if i > 0 {
+				return
+			}
+			if _, err := fmt.Sscanf(string(name), "app-%d-%d-%d", &app, &pod, &generation); err == nil {
+				c.slots[pod].generation = generation
+			}
+		})
+	})
+	parallel(c.Nodes, c.Clients, func(node int) {
+		k := c.kubelets[node]
+		if k.uid == "" {
+			k.uid = string(field(metadataOf(k.get("/api/v1/nodes/"+k.name)), uidField))
+			k.readLease()
+		}
+		k.podEvents = tally{}
+		c.watchers[allPodsWatchers+node] = &watcher{client: k.client, path: k.ownPods(), expected: &k.podEvents}
+		c.watchers[allPodsWatchers+node].start(c.WatchTimeouts, nil)
+		const named = "?fieldSelector=metadata.name%3D"
+		paths := []string{
+			"/api/v1/nodes" + named + k.name,
+			"/api/v1/services?fieldSelector=spec.clusterIP%21%3DNone",
+			"/apis/storage.k8s.io/v1/csidrivers?",
+			"/apis/node.k8s.io/v1/runtimeclasses?",
+		}
+		for _, name := range poolMounts(node) {
+			resource := "configmaps"
+			if isSecret(name) {
+				resource = "secrets"
+			}
+			paths = append(paths, in(agentNamespace)+resource+named+name)
+		}
+		for _, path := range paths {
+			(&watcher{client: k.client, path: path}).start(c.WatchTimeouts, nil)
+		}
+	})
+}

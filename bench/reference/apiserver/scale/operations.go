@@ -1,0 +1,178 @@
+// Single operations, each by the identity that does it in a cluster. Writes note the events that they cause.
+package main
+
+import (
+	"fmt"
+	"net/http"
+
+	core "k8s.io/api/core/v1"
+	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+const (
+	asMetadata = protobuf + ";as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"
+	asTable    = "application/json;as=Table;g=meta.k8s.io;v=v1"
+	// A prime: successive turns touch pods that lie far apart.
+	podStride = 7919
+)
+
+func (c *cluster) podName(pod int) string {
+	return fmt.Sprintf("%s-%06d-%d", appName(pod/podsPerApp), pod, c.slots[pod].generation)
+}
+
+func (c *cluster) podPath(pod int) string {
+	return in(appNamespace(pod/podsPerApp)) + "pods/" + c.podName(pod)
+}
+
+func (c *cluster) kubeletOf(pod int) *kubelet { return c.kubelets[pod%c.Nodes] }
+func (c *cluster) nextTurn() int              { return int(c.turn.Add(1)) }
+func (c *cluster) nextPod() int               { return c.nextTurn() * podStride % c.Pods }
+
+// The event for the watchers of all pods, and the one for the pod's kubelet, if any.
+func (c *cluster) expect(pod int, forAll, forKubelet string) {
+	name := []byte(c.podName(pod))
+	c.podEvents.add(forAll, name)
+	if forKubelet != "" {
+		c.kubeletOf(pod).podEvents.add(forKubelet, name)
+	}
+}
+
+func (c *cluster) postPod(pod int, node string) {
+	app := pod / podsPerApp
+	c.controller.create(in(appNamespace(app))+"pods", podBody(c.podName(pod), appName(app), node, c.specs[app]))
+}
+
+func (c *cluster) createPod(pod int) {
+	c.postPod(pod, "")
+	c.expect(pod, "ADDED", "")
+}
+
+func (c *cluster) bindPod(pod int) {
+	c.scheduler.create(c.podPath(pod)+"/binding", encode("v1", "Binding", &core.Binding{
+		ObjectMeta: meta.ObjectMeta{Name: c.podName(pod)},
+		Target:     core.ObjectReference{Kind: "Node", Name: c.kubeletOf(pod).name},
+	}))
+	c.expect(pod, "MODIFIED", "ADDED")
+}
+
+func (c *cluster) patchStatus(pod int, patch []byte) {
+	c.kubeletOf(pod).patch(c.podPath(pod)+"/status", patch)
+	c.expect(pod, "MODIFIED", "MODIFIED")
+}
+
+func (c *cluster) runPod(pod int) { c.patchStatus(pod, runningPatch(pod, pod%c.Nodes)) }
+
+// A running pod in two writes.
+func (c *cluster) fillPod(pod int) {
+	c.postPod(pod, c.kubeletOf(pod).name)
+	c.expect(pod, "ADDED", "ADDED")
+	c.runPod(pod)
+}
+
+var noGracePeriod = encode("v1", "DeleteOptions", meta.NewDeleteOptions(0))
+
+// Without a grace period, too, the deletion timestamp is written before the pod is removed.
+func (c *cluster) deletePod(pod int) {
+	c.controller.do(request{
+		method: "DELETE", path: c.podPath(pod), contentType: protobuf, body: noGracePeriod, applied: http.StatusNotFound,
+	})
+	c.expect(pod, "MODIFIED", "MODIFIED")
+	c.expect(pod, "DELETED", "DELETED")
+}
+
+func (c *cluster) writeEvent(pod int) {
+	k, namespace := c.kubeletOf(pod), appNamespace(pod/podsPerApp)
+	k.create(in(namespace)+"events", eventBody(namespace, c.podName(pod), k.name))
+}
+
+func (k *kubelet) readLease() {
+	k.leaseVersion = string(field(metadataOf(k.get(leases+"/"+k.name)), versionField))
+}
+
+func (k *kubelet) renewLease() {
+	k.leaseLock.Lock()
+	defer k.leaseLock.Unlock()
+	status, body := k.do(request{
+		method: "PUT", path: leases + "/" + k.name, contentType: protobuf, body: leaseBody(k), applied: http.StatusConflict,
+	})
+	if status == http.StatusConflict {
+		k.readLease()
+	} else {
+		k.leaseVersion = string(field(metadataOf(body), versionField))
+	}
+}
+
+func (k *kubelet) reportStatus() {
+	k.patch("/api/v1/nodes/"+k.name+"/status", conditionPatch("lastHeartbeatTime"))
+}
+
+func (c *client) list(r request) (items int) {
+	r.method = "GET"
+	c.stream(r, func(response *http.Response) (err error) {
+		items, err = countItems(response)
+		return err
+	})
+	return items
+}
+
+func (c *client) watchList(path string) (items int) {
+	r := request{method: "GET", path: path + "&watch=true&allowWatchBookmarks=true" + watchList}
+	c.stream(r, func(response *http.Response) error {
+		items = 0
+		return readEvents(countedBody{response.Body}, func(eventType string, metadata []byte) bool {
+			if eventType == "ADDED" {
+				items++
+			}
+			return !endsInitialEvents(eventType, metadata)
+		})
+	})
+	return items
+}
+
+// What a work does for the number of an operation, and how many run at a time.
+func (c *cluster) operation(work string) (func(int), int) {
+	expectItems := func(got, wanted int) {
+		if got != wanted {
+			fail("%s: %d pods instead of %d", work, got, wanted)
+		}
+	}
+	fullList := func(r request) func(int) {
+		r.path = allPods
+		return func(int) { expectItems(c.controller.list(r), c.Pods+c.Nodes) }
+	}
+	if do, known := map[string]func(int){
+		"list":       fullList(request{}),
+		"list-gzip":  fullList(request{gzip: true}),
+		"metadata":   fullList(request{accept: asMetadata}),
+		"table":      fullList(request{accept: asTable}),
+		"watch-list": func(int) { expectItems(c.controller.watchList(allPods), c.Pods+c.Nodes) },
+	}[work]; known {
+		return do, 1
+	}
+	do, known := map[string]func(int){
+		"fill":        c.fillPod,
+		"create":      c.createPod,
+		"bind":        c.bindPod,
+		"status":      c.runPod,
+		"delete":      c.deletePod,
+		"change":      func(int) { c.patchStatus(c.nextPod(), conditionPatch("lastProbeTime")) },
+		"event":       func(i int) { c.writeEvent(i % c.Pods) },
+		"lease":       func(i int) { c.kubelets[i%c.Nodes].renewLease() },
+		"node-status": func(i int) { c.kubelets[i%c.Nodes].reportStatus() },
+		"get":         func(i int) { c.kubeletOf(i % c.Pods).get(c.podPath(i % c.Pods)) },
+		"list-node": func(int) {
+			node := c.nextTurn() % c.Nodes
+			k := c.kubelets[node]
+			expectItems(k.list(request{path: k.ownPods()}), 1+(c.Pods+c.Nodes-1-node)/c.Nodes)
+		},
+		"list-label": func(int) {
+			app := c.nextTurn() % len(c.specs)
+			items := c.controller.list(request{path: allPods + "labelSelector=app%3D" + appName(app)})
+			expectItems(items, min(podsPerApp, c.Pods-app*podsPerApp))
+		},
+	}[work]
+	if !known {
+		fail("unknown work %q", work)
+	}
+	return do, c.Clients
+}

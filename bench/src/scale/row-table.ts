@@ -1,0 +1,44 @@
+/** The operations whose CPU is compared, in the order in which they run. */
+
+/** One operation. */
+export interface Row {
+  readonly name: string;
+  readonly title: string;
+  /** The ratio that is aimed at: CPU of kube-apiserver and etcd over Quorate's. */
+  readonly target?: number;
+  /** Operations of one measurement. */
+  count(size: { readonly pods: number; readonly operations: number }): number;
+  /** A list: it is measured in rounds, and pods change before each. */
+  readonly isList?: true;
+}
+
+const eachPod: Row["count"] = ({ pods }) => pods;
+const share =
+  (divisor: number): Row["count"] =>
+  ({ operations }) =>
+    Math.ceil(operations / divisor);
+const fullList = { count: () => 1, isList: true } as const;
+
+/** The rows that bring the pods into being. */
+export const POD_START_ROWS: readonly Row[] = [
+  { name: "create", title: "pod create", target: 5, count: eachPod },
+  { name: "bind", title: "bind", target: 5, count: eachPod },
+  { name: "status", title: "status patch", target: 5, count: eachPod },
+];
+
+/** All rows. */
+export const ROWS: readonly Row[] = [
+  ...POD_START_ROWS,
+  { name: "lease", title: "lease renewal", target: 6, count: share(1) },
+  { name: "node-status", title: "node status patch", count: share(3) },
+  { name: "event", title: "event create", count: share(3) },
+  { name: "get", title: "pod get", target: 10, count: share(1) },
+  { name: "list-node", title: "list of one node's pods", target: 10, count: share(15), isList: true },
+  { name: "list-label", title: "list by label", target: 10, count: share(50), isList: true },
+  { name: "list", title: "full list, protobuf", target: 8, ...fullList },
+  { name: "list-gzip", title: "full list, gzip", target: 5, ...fullList },
+  { name: "watch-list", title: "full list, watch list", target: 8, ...fullList },
+  { name: "metadata", title: "full list, metadata only", target: 5, ...fullList },
+  { name: "table", title: "full list, Table", target: 5, ...fullList },
+  { name: "delete", title: "pod delete", target: 5, count: eachPod },
+];

@@ -1,0 +1,164 @@
+/** What the commands of `npm run scale` share: servers, the Go client, the profiler, and stopping them all. */
+import { existsSync } from "node:fs";
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { GoProgram } from "../client/go-program.ts";
+import { descendants } from "../process-tree.ts";
+import type { Target } from "../target.ts";
+import { startQuorate } from "../targets/quorate-target.ts";
+import { buildReferences } from "../targets/reference-binaries.ts";
+import { startReference } from "../targets/reference-target.ts";
+import type { ScaleOptions } from "./scale-options.ts";
+import { ThreadProfiler } from "./thread-profiler.ts";
+
+const ACCESS_ARGS = ["--authorization-mode=Node,RBAC", "--enable-admission-plugins=NodeRestriction"];
+
+/** An order to bench/reference/apiserver/scale. */
+interface Order {
+  readonly work: string;
+  readonly count?: number;
+  readonly seconds?: number;
+  readonly rate?: number;
+  readonly listSeconds?: number;
+}
+
+interface OrderResult {
+  readonly seconds: number;
+  readonly bytes: number;
+  readonly retries: number;
+  readonly events: number;
+  readonly wrongWatchers: readonly string[];
+}
+
+/** With latencies in milliseconds. */
+export type SteadyResult = OrderResult & { readonly cpuMs: number } & Readonly<
+    Record<"writes" | "leases" | "gets" | "lists" | "probes", readonly number[]>
+  >;
+
+/** The Go client at one target. */
+export type ScaleClient = GoProgram<Order, OrderResult>;
+
+/** What a command found; it fails unless `missed` is empty. */
+export interface Outcome {
+  readonly text: string;
+  readonly figures: unknown;
+  readonly missed: readonly string[];
+}
+
+/** Kills members with SIGKILL, and their API workers with them. */
+export function killMembers(pids: readonly number[]): void {
+  for (const pid of descendants(pids)) process.kill(pid, "SIGKILL");
+}
+
+/** One run of one command. */
+export class ScaleRun {
+  readonly options: ScaleOptions;
+  readonly note: (line: string) => void;
+  readonly #program: string;
+  readonly #cleanups: (() => unknown)[] = [];
+  #profiler: ThreadProfiler | undefined;
+
+  constructor(options: ScaleOptions, program: string, note: (line: string) => void) {
+    this.options = options;
+    this.#program = program;
+    this.note = note;
+  }
+
+  /** With fresh data, unless `directory` has some. */
+  async startQuorate(members: number, directory?: string, args: readonly string[] = []): Promise<Target> {
+    if (this.options.profile && !this.#profiler) {
+      const profiler = await ThreadProfiler.listen(join(await this.#temporaryDirectory(), "profiler"));
+      this.#cleanups.push(() => profiler.close());
+      this.#profiler = profiler;
+    }
+    const target = await startQuorate({
+      members,
+      extraArgs: [...ACCESS_ARGS, ...args, ...this.options.memberArgs],
+      ...(this.#profiler && { environment: this.#profiler.environment }),
+      ...(directory !== undefined && { directory }),
+    });
+    this.#cleanups.push(target.stop);
+    return target;
+  }
+
+  async startPeer(): Promise<Target> {
+    const binaries = await buildReferences(this.note, ["etcd", "apiserver"]);
+    const target = await startReference(1, binaries, [], ACCESS_ARGS);
+    this.#cleanups.push(target.stop);
+    return target;
+  }
+
+  /** Controllers connect to the member `first`. */
+  client(target: Target, first = 0): ScaleClient {
+    const { nodes, pods, clients, command } = this.options;
+    const endpoints = [...target.endpoints.slice(first), ...target.endpoints.slice(0, first)];
+    const cluster = { nodes, pods, clients, watchTimeouts: command !== "rows" };
+    const client: ScaleClient = new GoProgram(this.#program, target, {
+      ...cluster,
+      endpoints,
+      directory: target.dataDirectory,
+    });
+    this.#cleanups.push(() => client.close());
+    return client;
+  }
+
+  /** Starts Quorate with all nodes and running pods: those of --data, if an earlier run left them there. */
+  async startFilled(members: number, args: readonly string[] = []): Promise<Target> {
+    const { nodes, pods, data } = this.options;
+    const directory = data ?? (await this.#temporaryDirectory());
+    await mkdir(directory, { recursive: true });
+    const marker = join(directory, "filled");
+    const size = `${members} member(s), ${nodes} nodes, ${pods} pods`;
+    const found = existsSync(marker) ? await readFile(marker, "utf8") : undefined;
+    if (found !== size && (await readdir(directory)).length > 0)
+      throw new Error(
+        `--data ${directory} holds ${found ?? "no finished run"}, not ${size}: use an empty one`,
+      );
+    const target = await this.startQuorate(members, directory, args);
+    if (found) return target;
+    this.note(`filling ${size}`);
+    const client = this.client(target);
+    await client.run({ work: "register" });
+    const { seconds } = await client.run({ work: "fill", count: pods });
+    client.close();
+    this.note(`filled in ${seconds.toFixed(0)} s`);
+    await writeFile(marker, size);
+    return target;
+  }
+
+  /** A client whose kubelets and controllers hold their watches. */
+  async connect(target: Target, first = 0): Promise<ScaleClient> {
+    const client = this.client(target, first);
+    const { seconds } = await client.run({ work: "connect" });
+    this.note(`connected in ${seconds.toFixed(0)} s`);
+    return client;
+  }
+
+  /** Pod changes, lease renewals, node status and, unless `listSeconds` is 0, full lists, for --seconds. */
+  steady(client: ScaleClient, listSeconds = this.options.listSeconds): Promise<SteadyResult> {
+    const { seconds, rate } = this.options;
+    return client.run({ work: "steady", seconds, rate, listSeconds }) as Promise<SteadyResult>;
+  }
+
+  /** Runs `work`, under the profiler if --profile names it. */
+  profiled<T>(name: string, work: () => Promise<T>): Promise<T> {
+    return this.#profiler && name === this.options.profile ? this.#profiler.during(work) : work();
+  }
+
+  /** Writes the profiles, if any were taken. */
+  async saveProfiles(): Promise<void> {
+    if (this.#profiler) this.note(`profile: ${await this.#profiler.save(this.options.profileDirectory)}`);
+  }
+
+  /** Stops everything that was started. */
+  async close(): Promise<void> {
+    while (this.#cleanups.length > 0) await this.#cleanups.pop()!();
+  }
+
+  async #temporaryDirectory(): Promise<string> {
+    const directory = await mkdtemp(join(tmpdir(), "quorate-scale-"));
+    this.#cleanups.push(() => rm(directory, { recursive: true, force: true }));
+    return directory;
+  }
+}
