@@ -4,7 +4,7 @@
  */
 import { readFile } from "node:fs/promises";
 import { CodedError, lookupTable, messageOf, textOfFile } from "@quorate/base";
-import { yaml12Scalar, yamlValues } from "@quorate/codec/yaml";
+import { yaml12Scalar, yamlScalar, yamlValues } from "@quorate/codec/yaml";
 import { type FlagKind, valueProblem } from "./go-flags.ts";
 import { STORE_FLAGS } from "./store-flags.ts";
 
@@ -27,49 +27,69 @@ const DISCOVERY: Readonly<Record<string, string>> = lookupTable({
   "discovery-token": "discovery-token",
 });
 
-function refused(path: string, why: string): CodedError<"BAD_FLAGS"> {
+const TYPED: ReadonlySet<FlagKind> = new Set(["bool", "uint", "int", "duration"]);
+
+/** Compat: etcd ignores the case of keys; of two that differ only in case, the last in byte order wins. */
+function entriesOf(map: object): [key: string, value: unknown][] {
+  return Object.entries(map)
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([key, value]) => [key.toLowerCase(), value]);
+}
+
+function rejected(path: string, why: string): CodedError<"BAD_FLAGS"> {
   return new CodedError("BAD_FLAGS", `--config-file ${path}: ${why}`);
 }
 
 /** A scalar or list as a flag value. Numeric durations are nanoseconds, as in Go. */
 function textOf(value: unknown, kind: FlagKind): string | undefined {
   if (Array.isArray(value)) return value.map(String).join(",");
+  // Compat: etcd reads YAML 1.1, where `yes` is true and `10_000` a number.
+  if (typeof value === "string" && TYPED.has(kind)) {
+    const resolved = yamlScalar(value);
+    if (resolved !== null && typeof resolved !== "string") return textOf(resolved, kind);
+  }
   if (typeof value === "number" && kind === "duration") return `${value}ns`;
   if (["string", "number", "boolean", "bigint"].includes(typeof value)) return String(value);
   return undefined;
 }
 
-/** The flags that a file sets. Throws BAD_FLAGS naming file, setting and what is wrong. */
-export async function readConfigFile(path: string): Promise<Map<string, string>> {
+/**
+ * The flags that a file sets; `onUnknown` gets each key that is no setting, which etcd ignores too. Throws
+ * BAD_FLAGS naming file, setting and what is wrong.
+ */
+export async function readConfigFile(
+  path: string,
+  onUnknown?: (key: string) => void,
+): Promise<Map<string, string>> {
   let content: unknown;
   try {
     // A member may be named `y` or `n`.
     [content] = yamlValues(textOfFile(await readFile(path)), { scalar: yaml12Scalar });
   } catch (error) {
-    throw refused(path, messageOf(error));
+    throw rejected(path, messageOf(error));
   }
   const given = new Map<string, string>();
   if (content === null || content === undefined) return given;
   if (typeof content !== "object" || Array.isArray(content))
-    throw refused(path, "it must be a map of settings");
+    throw rejected(path, "it must be a map of settings");
   const set = (name: string, value: unknown, label: string): void => {
     const spec = Object.hasOwn(STORE_FLAGS, name) ? STORE_FLAGS[name] : undefined;
-    // Like etcd, ignore unknown keys.
+    if (!spec) onUnknown?.(label);
     if (!spec || value === null || value === undefined) return;
     const text = textOf(value, spec.kind);
-    if (text === undefined) throw refused(path, `${label} must be one value`);
+    if (text === undefined) throw rejected(path, `${label} must be one value`);
     if (text === "" && spec.kind !== "text") return;
     const problem = valueProblem(spec.kind, text);
     if (problem !== undefined)
-      throw refused(path, `${label}: invalid value ${JSON.stringify(text)}: ${problem}`);
+      throw rejected(path, `${label}: invalid value ${JSON.stringify(text)}: ${problem}`);
     given.set(name, text);
   };
-  for (const [name, value] of Object.entries(content)) {
+  for (const [name, value] of entriesOf(content)) {
     if (name === "client-transport-security" || name === "peer-transport-security") {
       readSection(path, name, value, set);
     } else if (name === "discovery-config") {
-      for (const [key, part] of Object.entries((value ?? {}) as object)) {
-        if (DISCOVERY[key]) set(DISCOVERY[key], part, `${name}.${key}`);
+      for (const [key, part] of entriesOf((value ?? {}) as object)) {
+        set(DISCOVERY[key] ?? "", part, `${name}.${key}`);
       }
     } else if (name === "discovery-fallback") {
       // Validated only as a flag: a file may hold any value here.
@@ -87,11 +107,10 @@ function readSection(
   set: (name: string, value: unknown, label: string) => void,
 ): void {
   if (value === null || value === undefined) return;
-  if (typeof value !== "object" || Array.isArray(value)) throw refused(path, `invalid ${section}`);
+  if (typeof value !== "object" || Array.isArray(value)) throw rejected(path, `invalid ${section}`);
   const isPeer = section.startsWith("peer");
-  for (const [name, part] of Object.entries(value)) {
-    const flag = SECURITY[name];
-    if (flag === undefined) continue;
+  for (const [name, part] of entriesOf(value)) {
+    const flag = SECURITY[name] ?? "";
     const own = flag.startsWith("cert-allowed") ? `client-${flag}` : flag;
     set(isPeer ? `peer-${flag}` : own, part, `${section}.${name}`);
   }

@@ -88,7 +88,8 @@ async function gather(
     readEnvironment(given, environment, log);
     return new GivenFlags(given);
   }
-  const values = new GivenFlags(await readConfigFile(path));
+  const warnOf = (key: string) => log.warn("ignored an unknown key of the configuration file", { path, key });
+  const values = new GivenFlags(await readConfigFile(path, warnOf));
   log.info(
     "loaded server configuration, other configuration command line flags and environment variables " +
       "will be ignored if provided",
