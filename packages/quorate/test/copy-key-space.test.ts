@@ -44,6 +44,18 @@ test("keys and values are copied as they were at one revision, and compared", as
   t.deepEqual([report.copied.keys, report.sourceRevision, report.isResumed], [700, 701, false]);
 });
 
+test("no revision goes back, and a client at a revision of the source must relist", async (t) => {
+  const { source, target } = await stores(t);
+  for (let round = 0; round < 300; round++) await fill(source, 2);
+  const { sourceRevision } = await copyKeySpace({ source, target, prefix: "", replace: false });
+  t.deepEqual(await contents(target), await contents(source));
+  t.true((await target.range(ALL)).kvs.every(({ modRevision }) => modRevision > sourceRevision));
+  await t.throwsAsync(target.range({ ...ALL, revision: sourceRevision }), { code: "COMPACTED" });
+  const { target: far } = await stores(t);
+  const report = await copyKeySpace({ source, target: far, prefix: "", replace: false, revisionGapMax: 100 });
+  t.true(report.targetRevision < 100);
+});
+
 test("only keys of the prefix are copied, and only they must be absent in the target", async (t) => {
   const { source, target } = await stores(t);
   await fill(source, 3);

@@ -99,7 +99,8 @@ export class BatchWriter {
   }
 }
 
-function isPassing(error: unknown): boolean {
+/** Whether a write may succeed when it is sent again. */
+export function isPassing(error: unknown): boolean {
   return hasCode(error, "TIMEOUT", "UNAVAILABLE", "NO_LEADER", "LEADER_CHANGED", "TOO_MANY_REQUESTS");
 }
 

@@ -1,9 +1,10 @@
 /** The flags of `quorate import` and `quorate export`, and how both run: one reads what the other writes. */
 import { CodedError } from "@quorate/base";
 import { untilAskedToStop } from "@quorate/host/stop-signals";
-import { list, oneOf } from "@quorate/server/flag-values";
+import { integer, list, oneOf } from "@quorate/server/flag-values";
 import type { ExternalEtcd } from "@quorate/store-server/external-etcd";
 import type { Command } from "commander";
+import { REVISION_GAP_MAX } from "./advance-revision.ts";
 import type { CopyReport } from "./copy-key-space.ts";
 
 /** The parsed flags, as commander returns them. */
@@ -18,6 +19,7 @@ export interface CopyFlags {
   readonly key?: string;
   readonly prefix: string;
   readonly replace: boolean;
+  readonly maxRevisionGap: number;
   readonly output: string;
 }
 
@@ -42,6 +44,12 @@ export function addCopyFlags(command: Command, direction: CopyDirection): Comman
     .option("--key <file>", "private key of --cert")
     .option("--prefix <text>", "only keys with this prefix, for example /registry/", "")
     .option("--replace", `first delete the keys that ${into} holds under the prefix`, false)
+    .option(
+      "--max-revision-gap <number>",
+      `advance the revision of ${into} to the source's, a write each, if it is at most this far behind`,
+      integer(0),
+      REVISION_GAP_MAX,
+    )
     .option("-o, --output <form>", "json or text", oneOf("json", "text"), "text")
     .allowExcessArguments(false);
 }
@@ -94,8 +102,16 @@ export async function runCopy(flags: CopyFlags, direction: CopyDirection): Promi
   });
   const meter = new CopyMeter(process.stderr);
   try {
-    const { prefix, replace } = flags;
-    const copying = copyKeySpace({ source, target, prefix, replace, signal, progress: meter.show });
+    const { prefix, replace, maxRevisionGap: revisionGapMax } = flags;
+    const copying = copyKeySpace({
+      source,
+      target,
+      prefix,
+      replace,
+      revisionGapMax,
+      signal,
+      progress: meter.show,
+    });
     // An unresponsive store must not delay an interrupt.
     const report = await Promise.race([copying, interrupted]);
     meter.end();
@@ -120,7 +136,8 @@ function text(report: CopyReport): string {
   ];
   if (targetRevision < sourceRevision) {
     lines.push(
-      "Revisions start over in the target: restart API servers and whatever watches before they use it.",
+      "Revisions go back, since the target was more than --max-revision-gap behind. Before clients use it,",
+      "save a snapshot of it and restore that with --bump-revision, or restart everything that watches.",
     );
   }
   return `${lines.join("\n")}\n`;

@@ -6,6 +6,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { type Clock, CodedError, compareBytes, hasCode, SystemClock } from "@quorate/base";
 import type { KeyValue, Kv, Revision } from "@quorate/mvcc";
 import { type CopyMark, type FoundMark, MARK_KEY, readMark } from "@quorate/server/copy-mark";
+import { advanceRevision, REVISION_GAP_MAX } from "./advance-revision.ts";
 import { BatchWriter } from "./batch-writer.ts";
 import { ContentDigest, type ContentSummary } from "./content-digest.ts";
 import { keyPages, rangeOf } from "./key-pages.ts";
@@ -19,6 +20,8 @@ export interface CopyOptions {
   readonly prefix: string;
   /** Delete what the target holds below the prefix first. */
   readonly replace: boolean;
+  /** How far the target's revision may be advanced to reach the source's. */
+  readonly revisionGapMax?: number;
   readonly signal?: AbortSignal;
   readonly progress?: (progress: CopyProgress) => void;
   readonly clock?: Clock;
@@ -26,7 +29,7 @@ export interface CopyOptions {
 
 /** How far a copy is. */
 export interface CopyProgress {
-  readonly phase: "deleting" | "copying" | "verifying";
+  readonly phase: "deleting" | "advancing" | "copying" | "verifying";
   readonly keys: number;
   readonly total: number;
   readonly bytes: number;
@@ -76,6 +79,13 @@ export async function copyKeySpace(options: CopyOptions): Promise<CopyReport> {
       await deleteAll(options);
       await writer.markDeleted();
     }
+    // Safety: before the keys, so that each gets a revision that no client has seen in the source.
+    await advanceRevision(target, {
+      revision: header.revision,
+      gapMax: options.revisionGapMax ?? REVISION_GAP_MAX,
+      signal: options.signal,
+      progress: (keys, total) => options.progress?.({ phase: "advancing", keys, total, bytes: 0 }),
+    });
     const { copied, expiredKeys } = await copyAll(options, mark, writer, leases);
     const targetRevision = await verify(options, copied);
     leases.checkKept();

@@ -25,6 +25,7 @@ export class CopyMeter {
 
 function textOf({ phase, keys, total, bytes }: CopyProgress): string {
   const percent = total === 0 ? 100 : Math.floor((keys * 100) / total);
+  if (phase === "advancing") return `Advancing the revision by ${keys} of ${total} (${percent} %)`;
   const megabytes = (bytes / 1e6).toFixed(1);
   return `${LABELS[phase]} ${keys} of ${total} keys (${percent} %, ${megabytes} MB)`;
 }
