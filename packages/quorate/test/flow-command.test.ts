@@ -103,7 +103,7 @@ test("what is wrong with a file is said with its field", async (t) => {
     `--config=${config}`,
   ];
   const { code, stderr } = await runCommand(args);
-  t.is(code, 1);
+  t.is(code, 2);
   t.regex(stderr, /FlowSchema narrow: spec\.matchingPrecedence: Invalid value: -1/);
   const missing = await runCommand(["flow", "explain", "--user=jane"]);
   t.regex(missing.stderr, /give --resource/);

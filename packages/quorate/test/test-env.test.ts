@@ -38,7 +38,7 @@ test("a command finds a control plane of its own, and what it ends with is passe
 
 test("without a command, or with one that is not there, it says so", async (t) => {
   const nothing = await run([]);
-  t.is(nothing.code, 1);
+  t.is(nothing.code, 2);
   t.regex(nothing.err, /say what to run/);
   const missing = await run(["--", "no-such-program-anywhere"]);
   t.is(missing.code, 127);

@@ -35,7 +35,13 @@ const APPLY = "application/apply-patch+yaml";
 /** The link to the first server of the cluster that responds, made as the kubeconfig's user. */
 export async function loginLinkBy(flags: ClusterFlags, role: string, lastsMs: number): Promise<string> {
   return withClient(await findCluster(flags), async (client) => {
-    await client.request({ path: "/version" });
+    if ((await client.request({ path: "/readyz/etcd" })).status === 500) {
+      throw new CodedError(
+        "UNAVAILABLE",
+        `${client.url.origin} has no quorum, and a new login is a write: "quorate status" shows which ` +
+          `members are down; ${client.url.origin}/ui still takes a token that you have`,
+      );
+    }
     const options = { server: client.url.origin, role, lastsSeconds: Math.ceil(lastsMs / 1000) };
     return makeLoginLink(client, options, new AbortController().signal);
   });
