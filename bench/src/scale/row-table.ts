@@ -7,16 +7,23 @@ export interface Row {
   /** The ratio that is aimed at: CPU of kube-apiserver and etcd over Quorate's. */
   readonly target?: number;
   /** Operations of one measurement. */
-  count(size: { readonly pods: number; readonly operations: number }): number;
+  count(size: { readonly nodes: number; readonly pods: number; readonly operations: number }): number;
   /** A list: it is measured in rounds, and pods change before each. */
   readonly isList?: true;
 }
+
+const PODS_PER_APP = 50;
+/** Bound: a list with a selector may scan all pods. */
+const LISTS_MAX = 500;
 
 const eachPod: Row["count"] = ({ pods }) => pods;
 const share =
   (divisor: number): Row["count"] =>
   ({ operations }) =>
     Math.ceil(operations / divisor);
+/** No list is repeated within a round, so none can be served from a cache of responses. */
+const eachNode: Row["count"] = ({ nodes }) => Math.min(LISTS_MAX, nodes);
+const eachApp: Row["count"] = ({ pods }) => Math.min(LISTS_MAX, Math.ceil(pods / PODS_PER_APP));
 const fullList = { count: () => 1, isList: true } as const;
 
 /** The rows that bring the pods into being. */
@@ -33,8 +40,8 @@ export const ROWS: readonly Row[] = [
   { name: "node-status", title: "node status patch", count: share(3) },
   { name: "event", title: "event create", count: share(3) },
   { name: "get", title: "pod get", target: 10, count: share(1) },
-  { name: "list-node", title: "list of one node's pods", target: 10, count: share(15), isList: true },
-  { name: "list-label", title: "list by label", target: 10, count: share(50), isList: true },
+  { name: "list-node", title: "list of one node's pods", target: 10, count: eachNode, isList: true },
+  { name: "list-label", title: "list by label", target: 10, count: eachApp, isList: true },
   { name: "list", title: "full list, protobuf", target: 8, ...fullList },
   { name: "list-gzip", title: "full list, gzip", target: 5, ...fullList },
   { name: "watch-list", title: "full list, watch list", target: 8, ...fullList },

@@ -24,7 +24,8 @@ export const HELP = `npm run scale -- [rows|envelope|storm|churn] [options]
 rows:
   --only ROWS         of ${ROWS.map(({ name }) => name).join(",")}
   --without-peer      Quorate alone
-  --operations N      lease renewals and gets; other rows take a fixed share (default: --pods, at most 10000)
+  --operations N      lease renewals and gets; a third as many Events and node patches
+                      (default: --pods, at most 10000)
   --rounds N          measurements of each list row (default 3)
 
 envelope, storm, churn:

@@ -132,6 +132,11 @@ export class ScaleRun {
     const client = this.client(target, first);
     const { seconds } = await client.run({ work: "connect" });
     this.note(`connected in ${seconds.toFixed(0)} s`);
+    const { events } = await client.run({ work: "repair" });
+    if (events > 0) {
+      if (this.options.data === undefined) throw new Error("pods are missing or unbound after the fill");
+      this.note("recreated or bound the pods that an interrupted run left missing or unbound");
+    }
     return client;
   }
 

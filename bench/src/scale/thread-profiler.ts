@@ -9,6 +9,14 @@ import { profileReport } from "../report/cpu-profile.ts";
 
 const AGENT = new URL("./profile-agent.mjs", import.meta.url);
 
+/** Starting the profiler takes longer than a short row, and is sampled as a call of the inspector. */
+function discountOwnTime({ nodes, samples = [], timeDeltas = [] }: Profiler.Profile): void {
+  const own = new Set(
+    nodes.filter(({ callFrame }) => callFrame.url === "node:inspector").map(({ id }) => id),
+  );
+  for (const [index, id] of samples.entries()) if (index === 0 || own.has(id)) timeDeltas[index] = 0;
+}
+
 /** Adds a later profile of the same thread below the first one's root. */
 function append(first: Profiler.Profile, later: Profiler.Profile): void {
   const offset = first.nodes.reduce((most, { id }) => Math.max(most, id), 0);
@@ -81,6 +89,7 @@ export class ThreadProfiler {
       if (!line || line.done) continue;
       const { thread, profile } = JSON.parse(line.value) as { thread: string; profile?: Profiler.Profile };
       if (!profile) continue;
+      discountOwnTime(profile);
       const first = this.#profiles.get(thread);
       if (first) append(first, profile);
       else this.#profiles.set(thread, profile);

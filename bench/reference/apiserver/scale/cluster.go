@@ -38,6 +38,8 @@ type kubelet struct {
 type slot struct {
 	sync.Mutex
 	generation int
+	// It had a pod when the client connected.
+	found bool
 }
 
 type cluster struct {
@@ -123,6 +125,30 @@ func (c *cluster) register() {
 	})
 }
 
+func slotOf(podName []byte) (pod, generation int, ok bool) {
+	_, err := fmt.Sscanf(string(podName), "app-%d-%d-%d", new(int), &pod, &generation)
+	return pod, generation, err == nil
+}
+
+// Finishes the replacements of pods that an interrupted run left half done.
+func (c *cluster) repair() {
+	var unbound []int
+	c.controller.watchList(allPods+"fieldSelector=spec.nodeName%3D", func(name []byte) {
+		if pod, _, ok := slotOf(name); ok {
+			unbound = append(unbound, pod)
+		}
+	})
+	for _, pod := range unbound {
+		c.bindPod(pod)
+		c.runPod(pod)
+	}
+	parallel(c.Pods, c.Clients, func(pod int) {
+		if !c.slots[pod].found {
+			c.fillPod(pod)
+		}
+	})
+}
+
 // Starts all watches, and takes over the nodes, leases and pods that exist.
 func (c *cluster) connect() {
 	c.podEvents = tally{}
@@ -130,12 +156,11 @@ func (c *cluster) connect() {
 	parallel(allPodsWatchers, 1, func(i int) {
 		c.watchers[i] = &watcher{client: c.issuer.client(0, controllerUser), path: allPods, expected: &c.podEvents}
 		c.watchers[i].start(c.WatchTimeouts, func(name []byte) {
-			var app, pod, generation int
 			if i > 0 {
 				return
 			}
-			if _, err := fmt.Sscanf(string(name), "app-%d-%d-%d", &app, &pod, &generation); err == nil {
-				c.slots[pod].generation = generation
+			if pod, generation, ok := slotOf(name); ok {
+				c.slots[pod].generation, c.slots[pod].found = generation, true
 			}
 		})
 	})

@@ -85,6 +85,8 @@ func (c *cluster) run(o order) result {
 		c.register()
 	case "connect":
 		c.connect()
+	case "repair":
+		c.repair()
 	case "steady":
 		r.timings = c.steady(o)
 	default:

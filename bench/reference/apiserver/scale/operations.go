@@ -115,13 +115,14 @@ func (c *client) list(r request) (items int) {
 	return items
 }
 
-func (c *client) watchList(path string) (items int) {
+func (c *client) watchList(path string, each func(name []byte)) (items int) {
 	r := request{method: "GET", path: path + "&watch=true&allowWatchBookmarks=true" + watchList}
 	c.stream(r, func(response *http.Response) error {
 		items = 0
 		return readEvents(countedBody{response.Body}, func(eventType string, metadata []byte) bool {
 			if eventType == "ADDED" {
 				items++
+				each(field(metadata, nameField))
 			}
 			return !endsInitialEvents(eventType, metadata)
 		})
@@ -145,7 +146,7 @@ func (c *cluster) operation(work string) (func(int), int) {
 		"list-gzip":  fullList(request{gzip: true}),
 		"metadata":   fullList(request{accept: asMetadata}),
 		"table":      fullList(request{accept: asTable}),
-		"watch-list": func(int) { expectItems(c.controller.watchList(allPods), c.Pods+c.Nodes) },
+		"watch-list": func(int) { expectItems(c.controller.watchList(allPods, func([]byte) {}), c.Pods+c.Nodes) },
 	}[work]; known {
 		return do, 1
 	}
