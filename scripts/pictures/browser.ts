@@ -66,6 +66,16 @@ export class Browser {
     await this.#inTab("Page.navigate", { url });
   }
 
+  /** As wide as a phone, until the next `open`. */
+  async narrow(): Promise<void> {
+    await this.#inTab("Emulation.setDeviceMetricsOverride", { ...SCREEN, width: 420, height: 640 });
+  }
+
+  /** Follows a link within the page. */
+  async go(fragment: string): Promise<void> {
+    await this.evaluate(`location.hash = ${JSON.stringify(fragment)}`);
+  }
+
   /** What an expression comes to in the page. */
   async evaluate<T>(expression: string): Promise<T> {
     const asked = { expression, awaitPromise: true, returnByValue: true };

@@ -1,6 +1,8 @@
 /** Requests to the API server that served this page, as the logged-in user. */
 
 const KEY = "quorate-token";
+/** Bound: the wait for a response to begin. */
+const TIMEOUT_MS = 12_000;
 
 /** An error response. */
 export class ApiError extends Error {
@@ -31,16 +33,14 @@ export async function ask(path, { accept = "application/json", method = "GET", b
   // Without a token the browser's client certificate is used, if it has one.
   if (token) headers.authorization = `Bearer ${token}`;
   if (body !== undefined) headers["content-type"] = "application/json";
+  const late = new AbortController();
+  const timer = setTimeout(() => late.abort(new Error(`no response in ${TIMEOUT_MS / 1000} s`)), TIMEOUT_MS);
   const response = await fetch(path, {
     method,
     headers,
     ...(body !== undefined && { body: JSON.stringify(body) }),
-    ...(signal && { signal }),
-  }).catch((error) => {
-    if (!signal?.aborted) document.body.classList.add("away");
-    throw error;
-  });
-  document.body.classList.remove("away");
+    signal: AbortSignal.any([late.signal, ...(signal ? [signal] : [])]),
+  }).finally(() => clearTimeout(timer));
   if (response.ok) return response;
   const text = await response.text();
   /** @type {{ message?: string }} */
@@ -59,7 +59,17 @@ export async function ask(path, { accept = "application/json", method = "GET", b
  * @returns {Promise<any>}
  */
 export async function json(path, options) {
-  return (await ask(path, options)).json();
+  return parseJson(await (await ask(path, options)).text());
+}
+
+/** Integers that a number would round are kept as strings. @param {string} text */
+function parseJson(text) {
+  if (!/\d{16}/.test(text)) return JSON.parse(text);
+  return JSON.parse(
+    text,
+    (_key, value, /** @type {{ source?: string } | undefined} */ context = undefined) =>
+      Number.isInteger(value) && !Number.isSafeInteger(value) ? (context?.source ?? value) : value,
+  );
 }
 
 /**
@@ -69,17 +79,29 @@ export async function json(path, options) {
  * @param {{ accept?: string, signal: AbortSignal }} options
  * @param {(event: { type: string, object: any }) => void} seen
  */
-export async function watch(path, options, seen) {
+export function watch(path, options, seen) {
+  return readLines(path, options, (line) => line !== "" && seen(parseJson(line)));
+}
+
+/**
+ * Passes on the lines of a response as they arrive.
+ *
+ * @param {string} path
+ * @param {{ accept?: string, signal: AbortSignal }} options
+ * @param {(line: string) => void} seen
+ */
+export async function readLines(path, options, seen) {
   const response = await ask(path, options);
   const reader = /** @type {ReadableStream<Uint8Array>} */ (response.body).getReader();
   const decoder = new TextDecoder();
   let rest = "";
   for (;;) {
     const { done, value } = await reader.read();
+    if (done && rest !== "") seen(rest);
     if (done) return;
     const lines = (rest + decoder.decode(value, { stream: true })).split("\n");
     rest = lines.pop() ?? "";
-    for (const line of lines) if (line !== "") seen(JSON.parse(line));
+    for (const line of lines) seen(line);
   }
 }
 

@@ -16,6 +16,7 @@ export async function showFlow(main, signal) {
   try {
     await repeat(signal, 1000, async () => {
       const [views, slow] = await Promise.all([json(STATE, { signal }), slowRequests(signal)]);
+      signal.throwIfAborted();
       const levels = joined(views);
       const clients = levels.flatMap(({ name, clients }) =>
         clients.map((/** @type {any} */ client) => ({ level: name, ...client })),

@@ -1,121 +1,119 @@
-/** One object: its YAML and its revision history. */
-import { ApiError, ask } from "./page-api.js";
-import { lineDiff } from "./page-diff.js";
-import { ago, h } from "./page-dom.js";
+/** One object: its owners, and a tab each for its YAML, events, logs and history. */
+import { json, repeat } from "./page-api.js";
+import { h } from "./page-dom.js";
+import { eventList } from "./page-events.js";
+import { readYaml, showHistory, withoutManagedFields } from "./page-history.js";
+import { podSelectorOf, showLogs } from "./page-logs.js";
+import { secretMasker } from "./page-mask.js";
+import { collectionPath, findResource } from "./page-resources.js";
+import { changedHref, currentRoute, hrefOf, referenceHref } from "./page-route.js";
 
-const STEPS_MAX = 20;
+/** @typedef {import("./page-resources.js").Resource} Resource */
 
-/**
- * @param {string} path
- * @param {string} title
- * @param {() => void} close
- */
-export function showObject(path, title, close) {
-  const body = h("div", { class: "steps" }, "...");
-  const buttons = [
-    h("button", { onclick: () => void choose(0) }, "YAML"),
-    h("button", { onclick: () => void choose(1) }, "History"),
-  ];
-  /** @param {number} at */
-  const choose = async (at) => {
-    for (const [index, button] of buttons.entries()) button.ariaPressed = String(index === at);
-    body.replaceChildren("...");
-    try {
-      if (at === 0) body.replaceChildren(h("pre", {}, tidy(await yaml(path))));
-      else await showHistory(path, body);
-    } catch (error) {
-      body.replaceChildren(h("p", { class: "bad" }, String(/** @type {Error} */ (error).message)));
-    }
-  };
-  void choose(0);
-  const back = h("button", { onclick: close, title: "Escape" }, "Back");
-  return h(
-    "div",
-    { class: "pane" },
-    h("div", { class: "tools" }, back, h("strong", {}, title), ...buttons),
-    body,
-  );
-}
+const EVERY_MS = 2000;
+/** Bound: owners may form a cycle. */
+const OWNER_DEPTH_MAX = 5;
 
-/** @param {string} path */
-async function yaml(path) {
-  return (await ask(path, { accept: "application/yaml" })).text();
-}
-
-/** Managed fields are shown in the history instead. @param {string} text */
-function tidy(text) {
-  return text.replace(/^ {2}managedFields:\n(?: {2}- .*\n| {4}.*\n)*/m, "");
+/** @param {Resource} resource @param {string} namespace @param {string} name */
+function pathOf(resource, namespace, name) {
+  return `${collectionPath(resource, namespace)}/${encodeURIComponent(name)}`;
 }
 
 /**
- * The newest first, each as soon as it is known.
+ * Shows the object of the URL.
  *
- * @param {string} path
- * @param {HTMLElement} body
+ * @param {readonly Resource[]} all
+ * @param {Resource} resource
+ * @param {HTMLElement} pane
+ * @param {AbortSignal} signal
  */
-async function showHistory(path, body) {
-  let state = await yaml(path);
-  for (let count = 0; count < STEPS_MAX; count++) {
-    const revision = Number(/^ {2}resourceVersion: "?(\d+)/m.exec(state)?.[1]);
-    /** @type {string | undefined} */
-    let before;
-    let why = "created";
-    try {
-      before = await yaml(`${path}?asOf=${revision - 1}`);
-    } catch (error) {
-      if (!(error instanceof ApiError)) throw error;
-      if (error.code === 403) why = "as it is: earlier revisions need list or watch";
-      else if (error.code !== 404) why = "as it was: what came before is compacted";
-    }
-    const step = stepOf(revision, state, before, why);
-    if (count === 0) body.replaceChildren(step);
-    // The user has navigated away.
-    else if (body.firstElementChild?.tagName !== "SECTION") return;
-    else body.append(step);
-    if (before === undefined) return;
-    state = before;
+export async function showObject(all, resource, pane, signal) {
+  const route = currentRoute();
+  const [name = "", namespace = route.namespace || "default"] = route.object.split("/").reverse();
+  const path = pathOf(resource, namespace, name);
+  const href = hrefOf({ view: "Objects", resource: resource.id, filter: route.filter });
+  const title = h("strong", {}, resource.isNamespaced ? `${namespace}/${name}` : name);
+  const top = h("div", { class: "tools" }, h("a", { href, title: "Escape" }, resource.plural), "›", title);
+  const owners = h("div", { class: "owners faint" });
+  const tabs = h("nav", { class: "tabs" });
+  const body = h("div", { class: "steps" }, h("p", { class: "faint" }, "Loading ..."));
+  pane.replaceChildren(h("div", {}, top, owners, tabs), body);
+  /** @param {unknown} error */
+  const fail = (error) =>
+    body.replaceChildren(h("p", { class: "bad" }, /** @type {Error} */ (error).message));
+  try {
+    const object = await json(`${path}?resourceVersion=0`, { signal });
+    void showOwners(all, object, owners, signal);
+    const hasLogs = resource.id === "pods" || (resource.isNamespaced && podSelectorOf(object) !== "");
+    const names = ["YAML", "Events", ...(hasLogs ? ["Logs"] : []), "History"];
+    const tab = names.includes(route.tab) ? route.tab : "YAML";
+    const linkTo = (/** @type {string} */ one) =>
+      h("a", { href: changedHref({ tab: one }), "aria-current": one === tab && "page" }, one);
+    tabs.append(...names.map(linkTo));
+    if (tab === "Logs") return await showLogs(object, body, signal);
+    if (tab === "Events") return body.replaceChildren(eventList(signal, object));
+    let drawing = new AbortController();
+    /** @param {boolean} isMasked */
+    const draw = (isMasked) => {
+      drawing.abort();
+      drawing = new AbortController();
+      const own = AbortSignal.any([signal, drawing.signal]);
+      const show = tab === "History" ? showHistory : showYaml;
+      show(path, body, isMasked, own).catch((error) => own.aborted || fail(error));
+    };
+    // Not in the URL: a link must not uncover a Secret.
+    if (resource.id === "secrets") tabs.append(revealButton(draw));
+    draw(resource.id === "secrets");
+  } catch (error) {
+    fail(error);
   }
 }
 
+/** @param {(isMasked: boolean) => void} draw */
+function revealButton(draw) {
+  const button = h("button", { class: "reveal" }, "Show values");
+  let isMasked = true;
+  button.addEventListener("click", () => {
+    isMasked = !isMasked;
+    button.textContent = isMasked ? "Show values" : "Hide values";
+    draw(isMasked);
+  });
+  return button;
+}
+
+/** @type {typeof showHistory} */
+function showYaml(path, body, isMasked, signal) {
+  const output = h("pre");
+  body.replaceChildren(output);
+  return repeat(signal, EVERY_MS, async () => {
+    const yaml = withoutManagedFields(await readYaml(`${path}?resourceVersion=0`, signal));
+    const text = isMasked ? secretMasker()(yaml) : yaml;
+    if (output.textContent !== text) output.textContent = text;
+  });
+}
+
 /**
- * @param {number} revision
- * @param {string} state
- * @param {string | undefined} before
- * @param {string} why
+ * Links the object's owners, then the owners of its controller, and so on, as far as the user may read them.
+ *
+ * @param {readonly Resource[]} all
+ * @param {any} object
+ * @param {HTMLElement} place
+ * @param {AbortSignal} signal
  */
-function stepOf(revision, state, before, why) {
-  const known = new Set(writersOf(before ?? ""));
-  const all = writersOf(state);
-  const changed = all.filter((writer) => !known.has(writer));
-  // Times are whole seconds: a manager that writes twice within one leaves its entry unchanged.
-  const who = changed.length === 0 && all.length === 1 ? all : changed;
-  const lines = before === undefined ? [] : lineDiff(plain(before), plain(state));
-  const shown = lines.map(({ sign, text }) =>
-    h(sign === "+" ? "ins" : sign === "-" ? "del" : "span", {}, `${sign} ${text}\n`),
-  );
-  const by = who.map((writer) => {
-    const [manager = "", time = ""] = writer.split("\n");
-    return ` by ${manager}, ${ago(time)} ago`;
-  });
-  return h(
-    "section",
-    {},
-    h("div", { class: "faint" }, `revision ${revision}${by.join(";")}${before ? "" : `: ${why}`}`),
-    h("pre", {}, ...shown),
-  );
-}
-
-/** Without what every write changes. @param {string} text */
-function plain(text) {
-  return tidy(text).replace(/^ {2}resourceVersion: .*\n/m, "");
-}
-
-/** Manager and time of each entry. @param {string} text */
-function writersOf(text) {
-  const [fields = ""] = /^ {2}managedFields:\n(?: {2}- .*\n| {4}.*\n)*/m.exec(text) ?? [];
-  return fields.split(/^ {2}- /m).flatMap((entry) => {
-    const manager = /^(?: {4})?manager: "?([^"\n]*)/m.exec(entry)?.[1];
-    const time = /^(?: {4})?time: "?([^"\n]*)/m.exec(entry)?.[1];
-    return manager === undefined ? [] : [`${manager}\n${time ?? ""}`];
-  });
+async function showOwners(all, object, place, signal) {
+  const { namespace } = object.metadata;
+  for (let [depth, owned] = [0, object]; depth < OWNER_DEPTH_MAX; depth++) {
+    /** @type {any[]} */
+    const references = owned?.metadata.ownerReferences ?? [];
+    for (const [at, reference] of references.entries()) {
+      const link = h("a", { href: referenceHref({ ...reference, namespace }) }, reference.name);
+      place.append(at > 0 ? ", " : depth === 0 ? "Owned by " : ", owned by ", `${reference.kind} `, link);
+    }
+    const [only] = references;
+    if (references.length !== 1) return;
+    const resource = findResource(all, currentRoute(referenceHref(only)).resource);
+    if (!resource) return;
+    const path = `${pathOf(resource, namespace, only.name)}?resourceVersion=0`;
+    owned = await json(path, { signal }).catch(() => undefined);
+  }
 }

@@ -1,190 +1,174 @@
-/** The object browser: resources on the left, their objects in a live table, and one in full. */
-import { ApiError, json, repeat, watch } from "./page-api.js";
+/** The object browser: the resources, the objects of one in a live table, and one object in full. */
+import { json, repeat, watch } from "./page-api.js";
 import { h } from "./page-dom.js";
 import { showObject } from "./page-object.js";
-import { RowList } from "./page-table.js";
+import { collectionPath, findResource, readPermissions, readResources } from "./page-resources.js";
+import { currentRoute, hrefOf } from "./page-route.js";
+import { filterField, RowList } from "./page-table.js";
 
-const DISCOVERY = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 const TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io";
-/** What people look for first. */
-const FIRST = [
-  "pods",
-  "deployments",
-  "services",
-  "configmaps",
-  "secrets",
-  "nodes",
-  "namespaces",
-  "customresourcedefinitions",
-];
+const BAD_STATUS = /Err|BackOff|Fail|Invalid|NotReady|Unknown|OOMKilled|Evicted|Lost|ExitCode|Signal/;
+const WAITING_STATUS = /Pending|Creating|Init|Terminating|Suspended|Scheduling/;
 
 /**
- * @typedef {{ path: string, plural: string, group: string, isNamespaced: boolean }} Resource
+ * @typedef {import("./page-resources.js").Resource} Resource
  * @typedef {import("./page-table.js").Row} Row
  */
 
-/** @returns {Promise<Resource[]>} */
-async function resources() {
-  const lists = await Promise.all(["/api", "/apis"].map((path) => json(path, { accept: DISCOVERY })));
-  /** @type {Resource[]} */
-  const out = [];
-  for (const { items = [] } of lists) {
-    for (const { metadata, versions } of items) {
-      const group = metadata?.name ?? "";
-      const [version] = versions;
-      for (const { resource, scope, verbs } of version?.resources ?? []) {
-        if (!verbs.includes("list")) continue;
-        const root = group === "" ? `/api/${version.version}` : `/apis/${group}/${version.version}`;
-        out.push({
-          path: `${root}/${resource}`,
-          plural: resource,
-          group,
-          isNamespaced: scope === "Namespaced",
-        });
-      }
-    }
-  }
-  const rank = (/** @type {Resource} */ { plural }) =>
-    FIRST.includes(plural) ? FIRST.indexOf(plural) : FIRST.length;
-  return out.sort((a, b) => rank(a) - rank(b) || a.plural.localeCompare(b.plural));
-}
-
 /**
+ * Follows the URL's resource and object until the signal aborts. The table stays alive behind an object.
+ *
  * @param {HTMLElement} main
  * @param {AbortSignal} signal
  */
 export async function showObjects(main, signal) {
   main.className = "wide";
+  const { namespace } = currentRoute();
+  const [all, everywhere, here] = await Promise.all([
+    readResources(),
+    readPermissions(),
+    namespace ? readPermissions(namespace) : undefined,
+  ]);
+  signal.throwIfAborted();
+  const canList = (/** @type {Resource} */ one) => ((one.isNamespaced && here) || everywhere).canList(one);
   const names = h("div", {});
-  const search = h("input", { placeholder: "resources", type: "search", "aria-label": "resources" });
+  const search = h("input", { placeholder: "find resource", type: "search", "aria-label": "resources" });
   const pane = h("div", { class: "pane" });
   main.replaceChildren(h("div", { class: "resources" }, search, names), pane);
-  const all = await resources();
-  /** @type {AbortController | undefined} */
-  let following;
-  let chosen = "";
-  /** @param {Resource} resource */
-  const open = (resource) => {
-    following?.abort();
-    following = new AbortController();
-    chosen = resource.path;
-    draw();
-    void follow(resource, pane, AbortSignal.any([signal, following.signal]));
-  };
+  /** @type {{ resource: Resource, stop: AbortController, show: () => void } | undefined} */
+  let table;
+  let detail = new AbortController();
   const draw = () => {
-    const wanted = search.value.toLowerCase();
-    const found = all.filter(({ plural, group }) => `${plural}.${group}`.includes(wanted));
+    const wanted = search.value.trim().toLowerCase();
+    const exact = findResource(all, wanted);
+    const found = all.filter((one) => (wanted ? one.id.includes(wanted) : canList(one)));
     names.replaceChildren(
-      ...found.map((resource) =>
+      ...[...new Set([...(exact ? [exact] : []), ...found])].map((resource) =>
         h(
-          "button",
-          { "aria-current": resource.path === chosen, onclick: () => open(resource) },
+          "a",
+          {
+            href: hrefOf({ view: "Objects", resource: resource.id }),
+            title: resource.id,
+            class: canList(resource) ? undefined : "faint",
+            "aria-current": resource === table?.resource,
+          },
           resource.plural,
           h("small", {}, resource.group),
         ),
       ),
     );
   };
+  const follow = () => {
+    const route = currentRoute();
+    detail.abort();
+    detail = new AbortController();
+    const resource = route.resource ? findResource(all, route.resource) : (all.find(canList) ?? all[0]);
+    if (!resource) return pane.replaceChildren(h("p", {}, `The server has no resource "${route.resource}".`));
+    if (table?.resource !== resource) {
+      table?.stop.abort();
+      const stop = new AbortController();
+      table = { resource, stop, show: tableOf(resource, pane, AbortSignal.any([signal, stop.signal])) };
+      draw();
+    }
+    if (route.object) void showObject(all, resource, pane, AbortSignal.any([signal, detail.signal]));
+    else table.show();
+  };
   search.addEventListener("input", draw);
-  const [first] = all;
-  search.addEventListener("keydown", ({ key }) => key === "Enter" && names.querySelector("button")?.click());
-  if (first) open(first);
+  search.addEventListener("keydown", ({ key }) => key === "Enter" && names.querySelector("a")?.click());
+  addEventListener("hashchange", follow, { signal });
+  draw();
+  follow();
 }
 
 /**
+ * A function that puts the resource's table into the pane. The objects are read from its first call on.
+ *
  * @param {Resource} resource
  * @param {HTMLElement} pane
  * @param {AbortSignal} signal
  */
-async function follow(resource, pane, signal) {
+function tableOf(resource, pane, signal) {
+  const { namespace } = currentRoute();
+  const showsNamespace = resource.isNamespaced && namespace === "";
+  const where = resource.isNamespaced && namespace ? ` in the namespace ${namespace}` : "";
   /** @type {Map<string, Row>} */
   const rows = new Map();
   const count = h("span", { class: "faint" });
-  const filter = h("input", {
-    placeholder: "filter  /",
-    type: "search",
-    "data-filter": true,
-    "aria-label": "filter",
-  });
-  const list = new RowList((row) => openRow(row.key), signal);
-  const tools = h("div", { class: "tools" }, h("strong", {}, resource.plural), filter, count);
-  const show = () => {
-    pane.replaceChildren(tools, list.element);
-    list.focus();
-  };
+  const list = new RowList(({ key }) => {
+    location.hash = hrefOf({ view: "Objects", resource: resource.id, object: key, filter: filter.value });
+  }, signal);
   const draw = () => list.show(filtered);
+  const filter = filterField(list, draw);
   const filtered = () => {
     const wanted = filter.value.toLowerCase();
     const shown = [...rows.values()].filter(
       ({ cells }) => wanted === "" || cells.some((cell) => cell.toLowerCase().includes(wanted)),
     );
     count.textContent = wanted === "" ? `${rows.size}` : `${shown.length} of ${rows.size}`;
+    list.note(shown.length > 0 ? "" : `No ${wanted && "matching "}${resource.plural}${where}.`);
     return shown.sort((a, b) => (a.key < b.key ? -1 : 1));
   };
-  /** @param {string} key */
-  const openRow = (key) => {
-    const [namespace = "", name = ""] = key.split("/");
-    const at = resource.path.lastIndexOf("/");
-    const scope = resource.isNamespaced ? `/namespaces/${encodeURIComponent(namespace)}` : "";
-    const collection = `${resource.path.slice(0, at)}${scope}${resource.path.slice(at)}`;
-    const path = `${collection}/${encodeURIComponent(name)}`;
-    pane.replaceChildren(...showObject(path, resource.isNamespaced ? key : name, show).childNodes);
-  };
-  filter.addEventListener("input", draw);
-  filter.addEventListener("keydown", ({ key }) => ["Enter", "ArrowDown"].includes(key) && list.focus());
-  show();
-  /** @param {any} table */
+  /** The columns that kubectl shows without `-o wide`. @type {{ name: string, at: number }[]} */
+  let columns = [];
+  /** @param {any} table @returns {Row[]} */
   const take = (table) => {
     if (table.columnDefinitions?.length) {
-      const names = columnsOf(table).map(({ name }) => name);
-      list.columns(resource.isNamespaced ? ["Namespace", ...names] : names, ["Name", "Message", "Hosts"]);
-      ageAt = names.includes("Age") ? names.indexOf("Age") + Number(resource.isNamespaced) : -1;
-      shownAt = columnsOf(table).map(({ at }) => at);
+      columns = /** @type {{ name: string, priority: number }[]} */ (table.columnDefinitions)
+        .map(({ name, priority }, at) => ({ name, priority, at }))
+        .filter(({ priority }) => !priority);
+      list.columns([...(showsNamespace ? ["Namespace"] : []), ...columns.map(({ name }) => name)]);
     }
-    return (table.rows ?? []).map((/** @type {any} */ row) => ({
-      ...rowOf(row, shownAt, resource.isNamespaced),
-      age: { column: ageAt, since: row.object.metadata.creationTimestamp },
-    }));
+    return (table.rows ?? []).map((/** @type {any} */ row) => rowOf(row, columns, showsNamespace));
   };
-  /** @type {number[]} */
-  let shownAt = [];
-  let ageAt = -1;
-  try {
-    await repeat(signal, 1000, async () => {
-      const first = await json(resource.path, { accept: TABLE, signal });
-      rows.clear();
-      for (const row of take(first)) rows.set(row.key, row);
-      draw();
-      const from = `${resource.path}?watch=1&resourceVersion=${first.metadata.resourceVersion}`;
-      await watch(from, { accept: TABLE, signal }, ({ type, object }) => {
-        if (type === "ERROR") return;
-        for (const row of take(object)) {
-          if (type === "DELETED") rows.delete(row.key);
-          else rows.set(row.key, row);
-        }
-        draw();
-      });
+  const path = collectionPath(resource, namespace);
+  const follow = async () => {
+    // From the member's cache, which needs no quorum.
+    const first = await json(`${path}?resourceVersion=0`, { accept: TABLE, signal }).catch((error) => {
+      list.fail(error, resource.isNamespaced);
+      throw error;
     });
-  } catch (error) {
-    if (error instanceof ApiError) pane.replaceChildren(tools, h("p", { class: "bad" }, error.message));
-  }
-}
-
-/** The columns that kubectl shows without `-o wide`. @param {any} table */
-function columnsOf(table) {
-  return /** @type {{ name: string, priority: number }[]} */ (table.columnDefinitions)
-    .map(({ name, priority }, at) => ({ name, priority, at }))
-    .filter(({ priority }) => priority === 0);
+    rows.clear();
+    for (const row of take(first)) rows.set(row.key, row);
+    draw();
+    const from = `${path}?watch=1&resourceVersion=${first.metadata.resourceVersion}`;
+    await watch(from, { accept: TABLE, signal }, ({ type, object }) => {
+      if (type === "ERROR") return;
+      for (const row of take(object)) {
+        if (type === "DELETED") rows.delete(row.key);
+        else rows.set(row.key, row);
+      }
+      draw();
+    });
+  };
+  const tools = h("div", { class: "tools" }, h("strong", {}, resource.plural), filter, count);
+  let isFollowing = false;
+  return () => {
+    pane.replaceChildren(tools, list.element);
+    filter.value = currentRoute().filter;
+    if (rows.size > 0) draw();
+    list.focus();
+    if (isFollowing) return;
+    isFollowing = true;
+    // A failed list has been reported; without the right to watch, the rows stay as they were listed.
+    repeat(signal, 1000, follow).catch(() => count.append(rows.size > 0 ? " (not live)" : ""));
+  };
 }
 
 /**
  * @param {any} row
- * @param {readonly number[]} shownAt
- * @param {boolean} isNamespaced
+ * @param {readonly { name: string, at: number }[]} columns
+ * @param {boolean} showsNamespace
  * @returns {Row}
  */
-function rowOf({ cells, object }, shownAt, isNamespaced) {
-  const { name, namespace = "" } = object.metadata;
-  const texts = shownAt.map((at) => String(cells[at] ?? ""));
-  return { key: `${namespace}/${name}`, cells: isNamespaced ? [namespace, ...texts] : texts };
+function rowOf({ cells, object }, columns, showsNamespace) {
+  const { name, namespace, creationTimestamp: since } = object.metadata;
+  const texts = columns.map(({ at }) => String(cells[at] ?? ""));
+  const status = texts[columns.findIndex((column) => column.name === "Status")] ?? "";
+  const ageAt = columns.findIndex((column) => column.name === "Age");
+  return {
+    key: namespace ? `${namespace}/${name}` : name,
+    cells: showsNamespace ? [namespace, ...texts] : texts,
+    tone: BAD_STATUS.test(status) ? "bad" : WAITING_STATUS.test(status) ? "warn" : "",
+    age: { column: ageAt < 0 ? -1 : ageAt + Number(showsNamespace), since },
+  };
 }

@@ -1,7 +1,8 @@
 /** The overview: members and request rates. */
-import { ApiError, ask, json, repeat } from "./page-api.js";
+import { ApiError, ask, repeat } from "./page-api.js";
 import { pollClients } from "./page-clients.js";
 import { h, size, table } from "./page-dom.js";
+import { health } from "./page-health.js";
 
 const EVERY_MS = 2000;
 const POINTS_MAX = 60;
@@ -31,12 +32,14 @@ export async function showOverview(main, signal) {
   const points = [];
   /** @param {HTMLElement} place @param {unknown} error */
   const showError = (place, error) => {
-    if (!signal.aborted)
+    if (error instanceof ApiError && error.code === 403) place.parentElement?.remove();
+    else if (!signal.aborted)
       place.replaceChildren(h("p", { class: "faint" }, String(/** @type {Error} */ (error).message)));
   };
-  void repeat(signal, EVERY_MS, async () => {
-    members.replaceChildren(memberTable(await json("/ui/members", { signal })));
-  }).catch((error) => showError(members, error));
+  const showMembers = () => health.members && members.replaceChildren(...memberTable(health.members));
+  members.parentElement?.classList.add("members");
+  health.addEventListener("change", showMembers, { signal });
+  showMembers();
   pollClients(writers, watchers, signal).catch((error) => {
     for (const place of [writers, watchers]) showError(place, error);
   });
@@ -69,23 +72,27 @@ export async function showOverview(main, signal) {
 
 /** @param {any[]} members */
 function memberTable(members) {
-  if (members.length === 0) return h("p", { class: "faint" }, "Its store is in memory, or an etcd.");
+  if (members.length === 0) return [h("p", { class: "faint" }, "Its store is in memory, or an etcd.")];
   const newest = Math.max(0, ...members.map(({ lastIndex = 0 }) => lastIndex));
-  return table(
-    ["Name", "Role", "Term", "Behind", "Revision", "Data", "Disk, p99", ""],
-    members
-      .toSorted((a, b) => String(a.name).localeCompare(b.name))
-      .map(({ name, role, term, appliedIndex, revision, dbSizeBytes, diskMsP99, alarms = [], problem }) => [
-        name,
-        h("span", { class: role === "leader" ? "good" : role === "unknown" ? "bad" : "" }, role),
-        term,
-        appliedIndex === undefined ? "" : newest - appliedIndex,
-        revision,
-        dbSizeBytes === undefined ? "" : size(dbSizeBytes),
-        diskMsP99 === undefined ? "" : `${diskMsP99} ms`,
-        h("span", { class: "bad" }, [problem, ...alarms].filter(Boolean).join(", ")),
-      ]),
+  const rows = members.map(
+    ({ name, id, role, term, appliedIndex, revision, dbSizeBytes, diskMsP99, problem }) => [
+      name || id,
+      h(
+        "span",
+        { class: problem ? "bad" : role === "leader" ? "good" : "" },
+        role === "unknown" ? "unreachable" : role,
+      ),
+      appliedIndex === undefined ? "" : newest - appliedIndex,
+      term,
+      revision,
+      dbSizeBytes === undefined ? "" : size(dbSizeBytes),
+      diskMsP99 === undefined ? "" : `${diskMsP99} ms`,
+    ],
   );
+  const reasons = members
+    .filter(({ problem }) => problem)
+    .map(({ name, id, problem }) => h("p", { class: "bad" }, `${name || id}: ${problem}`));
+  return [table(["Name", "Role", "Behind", "Term", "Revision", "Data", "Disk, p99"], rows), ...reasons];
 }
 
 /** By verb and resource. @param {string} text */

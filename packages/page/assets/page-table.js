@@ -2,11 +2,15 @@
  * A virtualized list: only visible rows have elements, so ten thousand rows cost what forty do. It renders at
  * most ten times a second. Elements are reused, so that a click survives a render.
  */
+import { ApiError } from "./page-api.js";
 import { ago, h } from "./page-dom.js";
+import { currentRoute, replaceRoute } from "./page-route.js";
 
 const ROW_PX = 28;
 const DRAW_MS = 100;
 const SPARE_ROWS = 8;
+/** Longer cells are cut, and whole in their tooltip. */
+const COLUMN_CHARACTERS_MAX = 64;
 
 /**
  * @typedef {{ key: string, cells: readonly string[], tone?: string, age?: Age }} Row
@@ -25,6 +29,23 @@ function fit(parent, count, make) {
   while (parent.children.length < count) parent.append(make(parent.children.length));
 }
 
+/**
+ * The field that filters a list; its text is kept in the URL.
+ *
+ * @param {RowList} list
+ * @param {() => void} changed
+ */
+export function filterField(list, changed) {
+  const field = h("input", { placeholder: "filter  /", type: "search", "data-filter": true });
+  Object.assign(field, { ariaLabel: "filter", value: currentRoute().filter });
+  field.addEventListener("input", () => {
+    replaceRoute({ filter: field.value });
+    changed();
+  });
+  field.addEventListener("keydown", ({ key }) => ["Enter", "ArrowDown"].includes(key) && list.focus());
+  return field;
+}
+
 export class RowList {
   /** @type {readonly Row[]} */
   #rows = [];
@@ -37,6 +58,9 @@ export class RowList {
   #due;
   #head = h("div", { class: "head", role: "row" });
   #space = h("div", {});
+  #note = h("p", { class: "faint" }, "Loading ...");
+  /** The longest text of each column so far. @type {number[]} */
+  #widths = [];
   /** @type {(row: Row) => void} */
   #open;
 
@@ -52,19 +76,29 @@ export class RowList {
       { class: "rows", role: "grid", tabindex: 0, onscroll: () => this.#scrolled() },
       this.#head,
       this.#space,
+      this.#note,
     );
     this.element.addEventListener("keydown", (event) => this.#key(event));
     new ResizeObserver(() => this.#draw()).observe(this.element);
   }
 
-  /**
-   * @param {readonly string[]} names
-   * @param {readonly string[]} wide Those with long texts.
-   */
-  columns(names, wide) {
+  /** @param {readonly string[]} names */
+  columns(names) {
     this.#head.replaceChildren(...names.map((name) => h("span", { role: "columnheader" }, name)));
-    const widths = names.map((name) => (wide.includes(name) ? "minmax(10rem, 3fr)" : "minmax(4rem, 1fr)"));
-    this.element.style.setProperty("--columns", widths.join(" "));
+    this.#widths = names.map((name, at) => Math.max(name.length, this.#widths[at] ?? 0));
+  }
+
+  /** Says why there are no rows. @param {string} text */
+  note(text, tone = "faint") {
+    if (this.#note.textContent !== text) Object.assign(this.#note, { textContent: text, className: tone });
+  }
+
+  /** @param {Error} error @param {boolean} isNamespaced Whether another namespace may help. */
+  fail(error, isNamespaced) {
+    const isForbidden = error instanceof ApiError && error.code === 403;
+    const hint =
+      isForbidden && isNamespaced ? "\nChoose a namespace that you have access to, at the top." : "";
+    this.note(error.message + hint, isForbidden ? "faint" : "bad");
   }
 
   /** The rows have changed; they are read at the next render. @param {() => readonly Row[]} rows */
@@ -107,11 +141,24 @@ export class RowList {
       element.style.top = `${(first + at + 1) * ROW_PX}px`;
       fit(element, cells.length, () => h("span", { role: "gridcell" }));
       for (const [column, given] of cells.entries()) {
+        this.#widths[column] = Math.max(this.#widths[column] ?? 0, given.length);
         const text = column === age?.column ? ago(age.since) : given;
         const cell = /** @type {HTMLElement} */ (element.children[column]);
         if (cell.title !== text) Object.assign(cell, { title: text, textContent: text });
       }
     }
+    this.#layOut();
+  }
+
+  /** Columns are as wide as their texts; where that is too wide, the list scrolls sideways. */
+  #layOut() {
+    const most = this.element.clientWidth < 600 ? COLUMN_CHARACTERS_MAX / 3 : COLUMN_CHARACTERS_MAX;
+    const widths = this.#widths.map((width) => Math.ceil(Math.min(most, width + 1)));
+    const { style } = this.element;
+    const columns = widths.map((width) => `minmax(${width}ch, ${width}fr)`).join(" ");
+    if (style.getPropertyValue("--columns") === columns) return;
+    style.setProperty("--columns", columns);
+    style.setProperty("--width", `${widths.reduce((sum, width) => sum + width + 1, 2)}ch`);
   }
 
   /** @param {number} at Among the elements. */

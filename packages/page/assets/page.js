@@ -3,12 +3,20 @@ import { ApiError, json, keepToken } from "./page-api.js";
 import { h } from "./page-dom.js";
 import { showEvents } from "./page-events.js";
 import { showFlow } from "./page-flow.js";
+import { healthBanner } from "./page-health.js";
+import { namespacePicker } from "./page-namespaces.js";
 import { showObjects } from "./page-objects.js";
 import { showOverview } from "./page-overview.js";
+import { readPermissions } from "./page-resources.js";
+import { currentRoute, hrefOf, replaceRoute } from "./page-route.js";
 
 /** @type {Record<string, (main: HTMLElement, signal: AbortSignal) => Promise<void>>} */
 const VIEWS = { Overview: showOverview, Objects: showObjects, Events: showEvents, Flow: showFlow };
-const names = Object.keys(VIEWS);
+/** The views that need more than a right to objects. */
+const NEEDS = new Map([
+  ["Overview", "/ui/members"],
+  ["Flow", "/debug/api_priority_and_fairness/state"],
+]);
 const main = h("main");
 
 /** The user's name; undefined if not logged in. @returns {Promise<string | undefined>} */
@@ -29,7 +37,7 @@ async function whoAmI() {
 
 /** A link brings a code that works once, and a view: `#login=CODE/Objects`. @returns {Promise<string>} */
 async function takeCode() {
-  const [, code, view] = /^#login=([\w.-]+)(?:\/(\w+))?$/.exec(location.hash) ?? [];
+  const [, code, view] = /^#login=([\w.-]+)(?:\/(.+))?$/.exec(location.hash) ?? [];
   if (code === undefined) return "";
   history.replaceState(undefined, "", location.pathname + (view ? `#${view}` : ""));
   try {
@@ -67,33 +75,42 @@ function showLogin(problem) {
     h("div", {}, h("button", {}, "Log in")),
     problem === "" ? undefined : h("p", { class: "bad" }, problem),
   );
-  document.body.replaceChildren(h("header", {}, h("strong", {}, "Quorate")), h("main", {}, form));
+  const header = h("header", {}, h("strong", {}, "Quorate"));
+  document.body.replaceChildren(header, healthBanner("anonymous", restart()), h("main", {}, form));
   token.focus();
 }
 
-/** @type {AbortController | undefined} */
-let current;
+let current = new AbortController();
+
+/** Ends the view or the login form that is shown; returns the signal for the next. */
+function restart() {
+  current.abort();
+  current = new AbortController();
+  return current.signal;
+}
 
 /** @param {string} name */
 function open(name) {
-  current?.abort();
-  current = new AbortController();
-  for (const link of document.querySelectorAll("nav a")) {
-    if (link.textContent === name) link.setAttribute("aria-current", "page");
-    else link.removeAttribute("aria-current");
-  }
-  const { signal } = current;
+  const signal = restart();
   main.replaceChildren();
-  /** @type {(main: HTMLElement, signal: AbortSignal) => Promise<void>} */ (VIEWS[name])(main, signal).catch(
-    (error) => {
-      if (!signal.aborted) main.replaceChildren(h("p", { class: "bad" }, error.message));
-    },
-  );
+  VIEWS[name]?.(main, signal).catch((error) => {
+    if (!signal.aborted) main.replaceChildren(h("p", { class: "bad" }, error.message));
+  });
 }
 
 /** @param {string} user */
-function showViews(user) {
-  const links = names.map((name, at) => h("a", { href: `#${name}`, title: `key ${at + 1}` }, name));
+async function showViews(user) {
+  const { canGet, canList } = await readPermissions();
+  const names = Object.keys(VIEWS);
+  const allowed = names.filter((name) => !NEEDS.has(name) || canGet(NEEDS.get(name) ?? ""));
+  // A user without cluster-wide rights starts in their own namespace.
+  if (currentRoute().namespace === "" && !canList({ group: "", plural: "pods" })) {
+    const namespace = /^system:serviceaccount:([^:]+):/.exec(user)?.[1] ?? "default";
+    const isOwn = user.startsWith("system:serviceaccount:kube-system:quorate-ui-");
+    if (!isOwn) replaceRoute({ view: currentRoute().view || "Objects", namespace });
+  }
+  const links = allowed.map((name) => h("a", { title: `key ${names.indexOf(name) + 1}` }, name));
+  const picker = namespacePicker(canList({ group: "", plural: "namespaces" }));
   const out = h(
     "button",
     {
@@ -111,23 +128,37 @@ function showViews(user) {
       {},
       h("strong", {}, "Quorate"),
       h("nav", {}, ...links),
-      h(
-        "span",
-        { class: "bad away-note", role: "alert" },
-        "No response from this member: the data is stale.",
-      ),
-      h("span", { class: "who", title: user }, user.slice(user.lastIndexOf(":") + 1), " ", out),
+      picker,
+      h("span", { class: "who", title: user }, user.slice(user.lastIndexOf(":") + 1)),
+      out,
     ),
+    healthBanner(allowed.includes("Overview") ? "members" : "readiness", new AbortController().signal),
     main,
   );
-  const follow = () => open(names.find((name) => `#${name}` === location.hash) ?? "Overview");
+  let shown = "";
+  const follow = () => {
+    const { view, namespace } = currentRoute();
+    const name = allowed.find((one) => one === view) ?? allowed[0] ?? "";
+    if (view !== name && !view.startsWith("login=")) replaceRoute({ view: name });
+    for (const link of links) {
+      link.href = hrefOf({ view: link.text });
+      link.ariaCurrent = link.text === name ? "page" : null;
+    }
+    picker.hidden = NEEDS.has(name);
+    // Objects follows the rest of the URL itself.
+    const key = name === "Objects" ? `${name}/${namespace}` : location.hash;
+    if (shown !== key) open(name);
+    shown = key;
+  };
   addEventListener("hashchange", follow);
   addEventListener("keydown", (event) => {
-    if (event.target instanceof HTMLInputElement && event.key !== "Escape") return;
+    const isTyping = event.target instanceof HTMLInputElement || event.target instanceof HTMLSelectElement;
+    if (isTyping && event.key !== "Escape") return;
     const name = names[Number(event.key) - 1];
-    if (name !== undefined && !event.ctrlKey && !event.metaKey && !event.altKey) location.hash = name;
+    if (name !== undefined && !event.ctrlKey && !event.metaKey && !event.altKey)
+      location.hash = hrefOf({ view: name });
     if (event.key === "Escape")
-      /** @type {HTMLElement | null} */ (document.querySelector("button[title=Escape]"))?.click();
+      /** @type {HTMLElement | null} */ (document.querySelector("a[title=Escape]"))?.click();
     const filter = /** @type {HTMLElement | null} */ (document.querySelector("[data-filter]"));
     if (event.key !== "/" || filter === null) return;
     event.preventDefault();
@@ -142,7 +173,7 @@ async function start() {
     const user = await whoAmI();
     if (user === undefined)
       showLogin(problem || (sessionStorage.length > 0 ? "That token is not valid." : ""));
-    else showViews(user);
+    else await showViews(user);
   } catch (error) {
     document.body.replaceChildren(
       h(

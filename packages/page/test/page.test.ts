@@ -27,3 +27,56 @@ test("what differs is shown with a few lines around it", async (t) => {
   t.is(show("a\nb", "a\nb"), "");
   t.is(show("", "a"), "-|+a");
 });
+
+const load = (name: string) => import(`../assets/page-${name}.js`);
+
+test("the banner names a lost majority, an election, an alarm, and members that are down or lag", async (t) => {
+  const { problemsOf } = await load("problems");
+  const cluster = (...roles: string[]) =>
+    roles.map((role, at) => ({
+      name: `m${at + 1}`,
+      role,
+      alarms: [],
+      ...(role !== "unknown" && { appliedIndex: 9 }),
+    }));
+  const titles = (...given: object[][]) =>
+    problemsOf(...given)
+      .map(({ title }: { title: string }) => title)
+      .join("|");
+  const healthy = cluster("leader", "follower", "follower");
+  t.is(titles(healthy, healthy), "");
+  t.regex(titles(cluster("candidate", "unknown", "unknown")), /^The majority is lost: 1 of 3[^|]*$/);
+  t.regex(titles(cluster("candidate", "unknown", "learner")), /^The majority is lost: 1 of 2/);
+  t.regex(titles(cluster("candidate", "follower", "unknown")), /^The cluster has no leader/);
+  const full = cluster("leader", "follower", "unknown").map((one) => ({ ...one, alarms: ["NOSPACE"] }));
+  t.regex(titles(full), /^Alarm: NOSPACE.\|No response from m3/);
+  const at = (...indexes: number[]) =>
+    healthy.map((one, which) => ({ ...one, appliedIndex: indexes[which] }));
+  t.is(titles(at(5000, 9, 4000), healthy), "");
+  t.is(titles(at(50, 8, 40), healthy), "m2 lags behind the leader by 42 entries.");
+});
+
+test("a Secret's values and annotations are masked, and changed keys stay visible", async (t) => {
+  const mask = (await load("mask")).secretMasker();
+  const yaml = (value: string) =>
+    `data:\n  ? long\n  : ${value}\n  same: x1\nmetadata:\n  annotations:\n    a/b: |\n      ${value}\n\n` +
+    `      ${value}: 1\n    c: '${value}\u2028${value}'\n  name: db\ntype: Opaque\n`;
+  const masked = (mark: string) =>
+    `data:\n  long: *${mark}\n  same: *\nmetadata:\n  annotations:\n    a/b: *${mark}\n    c: *${mark}\n` +
+    "  name: db\ntype: Opaque\n";
+  t.is(mask(yaml("new")).replace(/•+/g, "*"), masked(""));
+  t.is(mask(yaml("old")).replace(/•+/g, "*"), masked(" (earlier value 1)"));
+});
+
+test("a route survives its URL, whatever the names hold", async (t) => {
+  const { currentRoute, hrefOf } = await load("route");
+  const route = {
+    view: "Objects",
+    resource: "roles",
+    object: "a/b:c?d#e f",
+    namespace: "a",
+    filter: "x&y=%?",
+  };
+  t.like(currentRoute(hrefOf(route)), route);
+  t.like(currentRoute("#Objects/%"), { view: "Objects", resource: "%", namespace: "" });
+});

@@ -92,7 +92,7 @@ test.serial("the page's default token reads what the page shows, and nothing tha
       const [resource, subresource] = name.split("/");
       const collection = `${root}${namespaced ? "/namespaces/default" : ""}/${resource}`;
       const item = `${collection}/x${subresource ? `/${subresource}` : ""}`;
-      const isReadable = verbs.includes("list") && name !== "secrets";
+      const isReadable = (verbs.includes("list") && name !== "secrets") || name === "pods/log";
       for (const method of ["GET", "POST", "PUT", "PATCH", "DELETE"]) {
         const path = subresource || method !== "POST" ? item : collection;
         const isAllowed = (await ask(token, method, path))[0] !== 403;

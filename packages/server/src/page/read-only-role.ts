@@ -1,7 +1,8 @@
 /**
  * The live page's default role. RBAC has no exceptions, so it names every resource that is served:
  *
- * - No wildcard and no subresource: `get` on pods/exec, attach, portforward and the proxies is not reading.
+ * - No wildcard, and no subresource but pods/log: `get` on pods/exec, attach, portforward and the proxies is
+ *   not reading.
  * - No Secrets: they hold tokens, among them unused login links, and a token that writes is a right to write.
  */
 
@@ -19,7 +20,10 @@ const PAGE_PATHS = [
 
 /** The rules for the resources that the server has now. */
 export async function readOnlyRules(client: ApiClient, signal: AbortSignal): Promise<JsonObject[]> {
-  const rules: JsonObject[] = [{ verbs: ["get"], nonResourceURLs: PAGE_PATHS }];
+  const rules: JsonObject[] = [
+    { verbs: ["get"], nonResourceURLs: PAGE_PATHS },
+    { verbs: ["get"], apiGroups: [""], resources: ["pods/log"] },
+  ];
   for (const root of ["/api", "/apis"]) {
     for (const item of objectsIn(await client.get(root, signal, AGGREGATED_DISCOVERY), "items")) {
       const group = stringIn(fieldOf(item, "metadata"), "name");
