@@ -95,6 +95,8 @@ async function runNode(flags: NodeFlags): Promise<void> {
     const { startNode, startWorkloads } = await import("@quorate/simulated-nodes");
     // Here --data-dir is the node's own.
     const cluster = await clusterOf({ kubeconfig: flags.kubeconfig, context: flags.context });
+    const { withClient } = await import("@quorate/client/find-cluster");
+    await withClient(cluster, (client) => client.request({ path: "/version" }));
     const { user, ...credentials } = await credentialsOf(flags, cluster);
     const log: NodeOptions["log"] = (level, message, fields) => logger[level](fields ?? {}, message);
     const node = await startNode({

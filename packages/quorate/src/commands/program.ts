@@ -1,6 +1,7 @@
 /** The commands of `quorate`, one file each. */
 
 import { lookupTable } from "@quorate/base";
+import { failureLine } from "@quorate/host/failure-line";
 import { Command } from "commander";
 
 /** In the order of --help. Only the requested command is loaded, which makes a member's start quicker. */
@@ -40,7 +41,7 @@ export async function makeProgram(asked: string | undefined): Promise<Command> {
     .option("-V, --version", "the same as version")
     .configureOutput({
       outputError: (text, write) =>
-        write(text.replace(/^error: /, "quorate: ").replace(/\n$/, " (see --help)\n")),
+        write(`quorate: ${failureLine(text.replace(/^error: /, ""))} (see --help)\n`),
     })
     .exitOverride();
   const one = asked !== undefined && Object.hasOwn(COMMANDS, asked) ? COMMANDS[asked] : undefined;

@@ -7,7 +7,7 @@ import type { Kv, Revision } from "@quorate/mvcc";
 import { isPassing } from "./batch-writer.ts";
 
 /** Bound: the writes that a copy spends on this by default. */
-export const REVISION_GAP_MAX = 2_000_000;
+export const REVISION_GAP_MAX = 200_000;
 const SCRATCH = { key: Buffer.from("quorate/copy-revision"), value: Buffer.alloc(0) };
 const WRITES_AT_ONCE = 512;
 
