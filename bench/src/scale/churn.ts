@@ -1,4 +1,4 @@
-/** `npm run scale -- churn`: whether memory, disk use and p99 creep while pods are replaced for a long time. */
+/** `npm run scale -- churn`: whether memory, disk use and p99 creep while pods are replaced for an hour. */
 import { MemorySampler } from "../memory-sampler.ts";
 import { markdownTable, shown } from "../report/markdown-table.ts";
 import { median } from "../statistics.ts";

@@ -1,4 +1,4 @@
-/** `npm run scale -- envelope`: one filled member under steady load, against Kubernetes' SLOs; then kill -9. */
+/** `npm run scale -- envelope`: one filled member under steady load, against the SLOs; then kill -9. */
 import { MemorySampler } from "../memory-sampler.ts";
 import { correctnessFigures, diskBytes, judged, latencyOf } from "./limits.ts";
 import { killMembers, type Outcome, type ScaleRun } from "./scale-run.ts";

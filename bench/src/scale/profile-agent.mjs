@@ -1,4 +1,4 @@
-/** Preloaded into every thread of a member: starts and stops V8's CPU profiler when ThreadProfiler says so. */
+/** Preloaded into every thread of a member: starts and stops V8's CPU profiler for ThreadProfiler. */
 import { Session } from "node:inspector/promises";
 import { connect } from "node:net";
 import { createInterface } from "node:readline";

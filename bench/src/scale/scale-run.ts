@@ -1,4 +1,4 @@
-/** What the commands of `npm run scale` share: servers, the Go client, the profiler, and stopping them all. */
+/** What the commands of `npm run scale` share: servers, the Go client, the profiler, and their cleanup. */
 import { existsSync } from "node:fs";
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
